@@ -13,13 +13,24 @@ export interface ResponseStatus {
   readonly errorMessage?: string | null
 }
 
-export function requireSuccess({ errorCode, errorMessage }: ResponseStatus): void {
-  if (errorCode !== errorCodes.NONE)
-    throw new CliError(printable(outcomeText(errorCode, errorMessage)))
+/** An error code of the cluster. Kafka's scripts print it as the exception of Kafka's clients. */
+export class ResponseError extends CliError {
+  readonly status: ResponseStatus
+
+  constructor({ errorCode, errorMessage = null }: ResponseStatus) {
+    super(printable(outcomeText(errorCode, errorMessage)))
+    this.status = { errorCode, errorMessage }
+  }
+}
+
+export function requireSuccess(status: ResponseStatus): void {
+  if (status.errorCode !== errorCodes.NONE) throw new ResponseError(status)
 }
 
 /** Works like `requireSuccess`, but lets `client.retry` repeat the request if that may help. */
-export function retryUnlessSuccess({ errorCode, errorMessage }: ResponseStatus): void {
-  if (errorCode === errorCodes.NONE) return
-  throw new RetriableError(outcomeText(errorCode, errorMessage), errorInfo(errorCode).retriable)
+export function retryUnlessSuccess(status: ResponseStatus): void {
+  const { errorCode, errorMessage } = status
+  if (errorCode !== errorCodes.NONE && errorInfo(errorCode).retriable)
+    throw new RetriableError(outcomeText(errorCode, errorMessage), true)
+  requireSuccess(status)
 }

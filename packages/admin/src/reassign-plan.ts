@@ -34,19 +34,15 @@ export function parsePlan(text: string, file: string): readonly Move[] {
       `${file} is not a reassignment file: ${why}. It is written ` +
         '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2,3]}]}.',
     )
-  let document: unknown
-  try {
-    document = JSON.parse(text)
-  } catch (error) {
-    throw bad((error as Error).message)
-  }
-  const partitions = (document as { partitions?: unknown } | null)?.partitions
-  if (!Array.isArray(partitions)) throw bad('it has no list "partitions"')
-  const moves = partitions.map((item: unknown, at) => {
+  const moves = listIn(text, 'partitions', bad).map((item, at) => {
     const { topic, partition, replicas } = (item ?? {}) as Partial<Record<keyof Move, unknown>>
     const where = `partitions[${at}]`
     if (typeof topic !== 'string' || topic === '') throw bad(`${where} has no topic`)
-    if (!isId(partition)) throw bad(`${where} has no partition number`)
+    if (partition === undefined) throw bad(`${where} has no partition number`)
+    if (!isId(partition))
+      throw bad(
+        `the partition of ${where} must be a whole number without quotes, not ${JSON.stringify(partition)}`,
+      )
     if (!Array.isArray(replicas) || !replicas.every(isId)) {
       throw bad(`the replicas of ${where} are not a list of broker ids`)
     }
@@ -56,6 +52,35 @@ export function parsePlan(text: string, file: string): readonly Move[] {
   const twice = names.find((name, at) => names.indexOf(name) !== at)
   if (twice !== undefined) throw bad(`${twice} is there twice`)
   return moves
+}
+
+/** Returns the names in a file of topics to move. `file` is named in the errors. */
+export function parseTopicsToMove(text: string, file: string): string[] {
+  const bad = (why: string): CliError =>
+    new UsageError(
+      `${file} is not a list of topics to move: ${why}. It is written {"version":1,"topics":[{"topic":"orders"}]}.`,
+    )
+  const names = listIn(text, 'topics', bad).map((item, at) => {
+    const topic = (item as { topic?: unknown } | null)?.topic
+    if (typeof topic !== 'string' || topic === '') throw bad(`topics[${at}] has no topic`)
+    return topic
+  })
+  const twice = names.find((name, at) => names.indexOf(name) !== at)
+  if (twice !== undefined) throw bad(`${twice} is there twice`)
+  return names
+}
+
+/** Returns the list under `key` of one of the JSON files of Kafka's tools. */
+export function listIn(text: string, key: string, bad: (why: string) => Error): unknown[] {
+  let document: Readonly<Record<string, unknown>> | null
+  try {
+    document = JSON.parse(text)
+  } catch (error) {
+    throw bad((error as Error).message)
+  }
+  const list = document?.[key]
+  if (!Array.isArray(list)) throw bad(`it has no list "${key}"`)
+  return list
 }
 
 const isId = (value: unknown): value is number => Number.isInteger(value) && Number(value) >= 0

@@ -6,6 +6,7 @@ import type { ClusterClient } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
 import { messageOf } from '@trimaran/terminal/output'
 import { bootstrapOf } from '@trimaran/cluster/processes/local-bootstrap'
+import { atMostOneOf } from './actions.ts'
 import { hosts, one, type OptionTable, type ScriptOptions } from './options.ts'
 import { runningNodes } from './running-nodes.ts'
 import type { ScriptContext } from './script.ts'
@@ -42,6 +43,8 @@ export const tidyHosts = (text: string): string =>
 export function bootstrapServersFor(options: ScriptOptions, context: ScriptContext): string {
   // The file is read even if it is not needed for the address: it may be missing, or ask for TLS.
   const settings = clientSettings(options.one('command-config'))
+  if (options.knows('bootstrap-controller'))
+    atMostOneOf(options, ['bootstrap-server', 'bootstrap-controller'])
   const old = options.one('broker-list')
   // For some scripts, --broker-list is a list of broker ids.
   const named =

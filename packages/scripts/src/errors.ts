@@ -1,6 +1,7 @@
 import { errorCodes, errorInfo } from '@trimaran/protocol'
+import { printable } from '@trimaran/common/printable'
 import { messageOf } from '@trimaran/terminal/output'
-import type { ResponseStatus } from '@trimaran/admin/client'
+import { ResponseError, type ResponseStatus } from '@trimaran/admin/client'
 
 /** Exceptions of Kafka's clients whose names do not follow from those of the error codes. */
 const exceptions: Readonly<Record<number, string>> = {
@@ -26,7 +27,8 @@ export class Refusal extends Error {
   readonly errorCode: number
 
   constructor(errorCode: number, message?: string | null) {
-    super(message || messages[errorCode] || errorInfo(errorCode).text)
+    // A broker's message may quote a name that a client has chosen.
+    super(printable(message || messages[errorCode] || errorInfo(errorCode).text))
     this.errorCode = errorCode
   }
 
@@ -48,5 +50,7 @@ export function throwIfRefused(outcome: ResponseStatus): void {
 }
 
 /** Returns an error as Kafka's tools print it. */
-export const exceptionText = (error: unknown): string =>
-  error instanceof Refusal ? error.asException : messageOf(error)
+export function exceptionText(error: unknown): string {
+  if (error instanceof ResponseError) return refusalOf(error.status).asException
+  return error instanceof Refusal ? error.asException : messageOf(error)
+}

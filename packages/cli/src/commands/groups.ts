@@ -1,44 +1,35 @@
-import { apis, errorCodes } from '@trimaran/protocol'
-import { printable } from '@trimaran/common/printable'
-import { partitionName, type ClusterClient } from '@trimaran/client'
 import { count, CliError } from '@trimaran/common/tool'
-import { nameOf } from '@trimaran/client/partition-name'
+import { printable } from '@trimaran/common/printable'
 import { dim, printJson, printLine, table } from '@trimaran/terminal/output'
-import { groupOffsets, lagText, sumOf, type Lag } from './group-offsets.ts'
 import { withClient } from '@trimaran/terminal/with-client'
-import { requireSuccess, retryUnlessSuccess } from '@trimaran/admin/client'
+import {
+  deleteGroup,
+  describeGroup,
+  listGroups,
+  type DescribedMember,
+} from '@trimaran/admin/groups'
+import { groupLags, totalLag, type Lag } from '@trimaran/admin/lag'
 import type { ClientVerbOptions } from '../program/options.ts'
-import { assignmentOf, deleteGroup } from '@trimaran/admin/groups'
 import { reportOutcomes } from './outcomes.ts'
+
+/** Returns `120`, `≤50` where the group has committed nothing, and `?` where a partition has no leader. */
+const lagText = ({ lag = null, lagMax = null }: Partial<Lag>): string | number =>
+  lag ?? (lagMax === null ? '?' : `≤${lagMax}`)
 
 /** `lag` also shows how far each group is behind, at the cost of a few requests per group. */
 export async function list(options: ClientVerbOptions & { readonly lag?: boolean }): Promise<void> {
   await withClient(options, async client => {
-    const metadata = await client.metadata([])
-    const groups: ({
-      group: string
-      protocol: string
-      state: string
-      type: string
-      coordinator: number
-    } & Partial<Lag>)[] = []
-    for (const broker of metadata.brokers) {
-      const response = await (await client.broker(broker.nodeId)).request(apis.listGroups, {})
-      requireSuccess(response)
-      for (const group of response.groups) {
-        groups.push({
-          group: group.groupId,
-          protocol: group.protocolType,
-          state: group.groupState,
-          type: group.groupType,
-          coordinator: broker.nodeId,
-        })
-      }
-    }
-    groups.sort((a, b) => (a.group < b.group ? -1 : 1))
-    if (options.lag === true) {
-      for (const group of groups)
-        Object.assign(group, sumOf(await groupOffsets(client, group.group)))
+    const groups = []
+    for (const each of await listGroups(client)) {
+      const {
+        groupId: group,
+        protocolType: protocol,
+        state,
+        type,
+        coordinatorId: coordinator,
+      } = each
+      const lag: Partial<Lag> = options.lag === true ? totalLag(await groupLags(client, group)) : {}
+      groups.push({ group, protocol, state, type, coordinator, ...lag })
     }
     const lagTitle = options.lag === true ? ['LAG'] : []
     if (options.json === true) printJson(groups)
@@ -52,9 +43,7 @@ export async function list(options: ClientVerbOptions & { readonly lag?: boolean
             each.state,
             each.type,
             each.coordinator,
-            ...(each.lagMax === undefined
-              ? []
-              : [lagText({ lag: null, ...each, lagMax: each.lagMax })]),
+            ...(options.lag === true ? [lagText(each)] : []),
           ]),
         ),
       )
@@ -64,32 +53,33 @@ export async function list(options: ClientVerbOptions & { readonly lag?: boolean
 export async function describe(groupId: string, options: ClientVerbOptions): Promise<void> {
   await withClient(options, async client => {
     const group = await describeGroup(client, groupId)
-    // Groups of Connect, Schema Registry and others assign other things than partitions.
-    const isOfConsumers = group.protocolType === 'consumer' || group.protocolType === ''
-    const owners = isOfConsumers ? ownersOf(group.members) : new Map<string, string>()
-    const offsets = await groupOffsets(client, groupId, owners.keys())
-    const rows = offsets.map(each => ({
-      ...each,
-      member: owners.get(partitionName(each.topic, each.partition)) ?? null,
-    }))
+    if (group === null) throw new CliError(`There is no group "${groupId}".`)
+    const rows = await groupLags(client, groupId, group.members)
     if (options.json === true) {
       printJson({
         group: groupId,
-        state: group.groupState,
-        protocol: group.protocolData,
-        members: group.members.map(member => ({
-          memberId: member.memberId,
-          clientId: member.clientId,
-          host: member.clientHost,
+        state: group.state,
+        protocol: group.assignor,
+        members: group.members.map(({ memberId, clientId, host }) => ({
+          memberId,
+          clientId,
+          host,
         })),
-        offsets: rows,
+        offsets: rows.map(({ topic, partition, offset, end, lag, lagMax, member }) => ({
+          topic,
+          partition,
+          offset,
+          end,
+          lag,
+          lagMax,
+          member: member?.memberId ?? null,
+        })),
       })
       return
     }
-    const members = new Map(group.members.map(member => [member.memberId, member]))
-    const behind = rows.length === 0 ? '' : `, ${lagText(sumOf(rows))} records behind`
+    const behind = rows.length === 0 ? '' : `, ${lagText(totalLag(rows))} records behind`
     printLine(
-      `${printable(groupId)}: ${group.groupState || 'Empty'}, ${count(group.members.length, 'member')}${behind}`,
+      `${printable(groupId)}: ${group.state || 'Empty'}, ${count(group.members.length, 'member')}${behind}`,
     )
     printLine(
       table(
@@ -98,52 +88,31 @@ export async function describe(groupId: string, options: ClientVerbOptions): Pro
           row.topic,
           row.partition,
           row.offset ?? '-',
-          row.end,
+          row.end ?? '?',
           lagText(row),
-          memberText(members.get(row.member ?? '')),
+          memberText(row.member),
         ]),
       ),
     )
     if (rows.some(({ offset }) => offset === null))
       printLine(dim('≤: nothing was committed there yet; every record that is there may wait.'))
+    if (rows.some(({ end }) => end === null))
+      printLine(dim('?: the partition has no leader; trimaran topics describe says why.'))
   })
 }
 
 /** This much of an id tells members apart; a whole one takes half a line. */
 const memberIdLengthMax = 20
 
-function memberText(member: DescribedGroup['members'][number] | undefined): string {
-  if (member === undefined) return '-'
-  const { memberId, clientHost } = member
+function memberText(member: DescribedMember | null): string {
+  if (member === null) return '-'
+  const { memberId, host } = member
   const end = memberId.slice(-8)
   const short =
     memberId.length <= memberIdLengthMax
       ? memberId
       : `${memberId.slice(0, memberIdLengthMax - end.length - 1)}…${end}`
-  return `${short} ${clientHost.replace(/^\//, '')}`.trimEnd()
-}
-
-type DescribedGroup = Awaited<ReturnType<typeof describeGroup>>
-
-async function describeGroup(client: ClusterClient, groupId: string) {
-  return client.retry(async () => {
-    const coordinator = await client.coordinator(groupId)
-    const response = await coordinator.request(apis.describeGroups, { groups: [groupId] })
-    const group = response.groups[0]
-    if (group === undefined)
-      throw new CliError(`The coordinator does not know the group "${groupId}".`)
-    if (group.errorCode === errorCodes.GROUP_ID_NOT_FOUND || group.groupState === 'Dead')
-      throw new CliError(`There is no group "${groupId}".`)
-    retryUnlessSuccess(group)
-    return group
-  })
-}
-
-function ownersOf(members: DescribedGroup['members']): Map<string, string> {
-  const owners = new Map<string, string>()
-  for (const { memberId, memberAssignment } of members)
-    for (const partition of assignmentOf(memberAssignment)) owners.set(nameOf(partition), memberId)
-  return owners
+  return `${short} ${host.replace(/^\//, '')}`.trimEnd()
 }
 
 export async function remove(names: readonly string[], options: ClientVerbOptions): Promise<void> {

@@ -1,4 +1,4 @@
-import { apis, errorCodes } from '@trimaran/protocol'
+import { errorCodes } from '@trimaran/protocol'
 import {
   explainDamagedLeader,
   explainLeaderless,
@@ -13,6 +13,7 @@ import {
   type KafkaConnection,
 } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
+import { describeLogDirs } from '@trimaran/admin/log-dirs'
 import { describePartitions } from '@trimaran/admin/partitions'
 
 /** The explanation is an extra: it must not hold up the table for long. */
@@ -97,21 +98,13 @@ async function copiesOn(
   nodeId: number,
   leaderless: readonly { readonly topic: string; readonly partition: number }[],
 ): Promise<Map<string, KnownCopy>> {
-  const topics = [...Map.groupBy(leaderless, ({ topic }) => topic)].map(([topic, each]) => ({
-    topic,
-    partitions: each.map(({ partition }) => partition),
-  }))
-  const { results } = await broker.request(apis.describeLogDirs, { topics }, timeoutMs)
-  const partitions = results.flatMap(directory =>
-    directory.topics.flatMap(({ name, partitions: told }) =>
-      told
-        .filter(({ isFutureKey }) => !isFutureKey)
-        .map(each => ({
-          key: partitionName(name, each.partitionIndex),
-          sizeBytes: each.partitionSize,
-          missingCount: each.offsetLag,
-        })),
-    ),
+  const directories = await describeLogDirs(broker, leaderless, timeoutMs)
+  return new Map(
+    directories
+      .flatMap(({ replicas }) => replicas.filter(({ isFuture }) => !isFuture))
+      .map(({ topic, partition, sizeBytes, offsetLag }) => [
+        partitionName(topic, partition),
+        { nodeId, sizeBytes, missingCount: offsetLag },
+      ]),
   )
-  return new Map(partitions.map(({ key, ...copy }) => [key, { nodeId, ...copy }]))
 }

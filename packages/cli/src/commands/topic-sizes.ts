@@ -1,5 +1,6 @@
-import { apis, errorCodes } from '@trimaran/protocol'
+import { errorCodes } from '@trimaran/protocol'
 import { outcomeText, type ClusterClient, type Metadata } from '@trimaran/client'
+import { describeLogDirs } from '@trimaran/admin/log-dirs'
 import { dim, printJson, printLine, table } from '@trimaran/terminal/output'
 
 interface SizeOptions {
@@ -42,33 +43,21 @@ export async function printSizes(
   const sizes = new Map(shown.map(({ name }) => [name ?? '', { all: 0, largest: 0 }]))
   const disks: DiskSize[] = []
   for (const { nodeId } of brokers.toSorted((a, b) => a.nodeId - b.nodeId)) {
-    const response = await (
-      await client.broker(nodeId)
-    ).request(apis.describeLogDirs, {
-      topics: null,
-    })
+    const directories = await describeLogDirs(await client.broker(nodeId), null)
     let topicBytes = 0
-    for (const directory of response.results) {
-      if (directory.errorCode !== errorCodes.NONE)
-        process.stderr.write(`node ${nodeId}: ${outcomeText(directory.errorCode)}\n`)
-      for (const { name, partitions } of directory.topics) {
-        const size = sizes.get(name)
-        for (const { partitionSize } of partitions) {
-          topicBytes += partitionSize
-          if (size === undefined) continue
-          size.all += partitionSize
-          size.largest = Math.max(size.largest, partitionSize)
-        }
+    for (const { errorCode, replicas } of directories) {
+      if (errorCode !== errorCodes.NONE)
+        process.stderr.write(`node ${nodeId}: ${outcomeText(errorCode)}\n`)
+      for (const { topic, sizeBytes } of replicas) {
+        topicBytes += sizeBytes
+        const size = sizes.get(topic)
+        if (size === undefined) continue
+        size.all += sizeBytes
+        size.largest = Math.max(size.largest, sizeBytes)
       }
     }
-    const [{ usableBytes = -1, totalBytes = -1 } = {}] = response.results
-    const known = (bytes: number): number | null => (bytes < 0 ? null : bytes)
-    disks.push({
-      node: nodeId,
-      topicBytes,
-      freeBytes: known(usableBytes),
-      totalBytes: known(totalBytes),
-    })
+    const [{ freeBytes = null, totalBytes = null } = {}] = directories
+    disks.push({ node: nodeId, topicBytes, freeBytes, totalBytes })
   }
   const topics = shown
     .map(({ name, partitions }): TopicSize => {

@@ -2,18 +2,24 @@ import { apis } from '@trimaran/protocol'
 import type { ClusterClient } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
+import { commandOf } from '../actions.ts'
 import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
 import { flag, hosts, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { columns, widthsFor } from './columns.ts'
-import { subcommandOf } from './subcommand.ts'
 import { throwIfRefused } from '../errors.ts'
+
+const commands = {
+  'cluster-id': {},
+  unregister: { needs: ['id'] },
+  'list-endpoints': { takes: ['include-fenced-brokers'] },
+}
 
 /** kafka-cluster.sh shows the cluster's id and its brokers, and unregisters brokers that are gone for good. */
 export const clusterTool: Script = {
-  purpose: 'cluster-id · list-endpoints · unregister --id 3',
+  purpose: 'Shows the id and the brokers of the cluster, and forgets brokers that are gone.',
   lastValueWins: true,
-  takesWords: true,
+  commands,
   options: {
     ...clusterOptions,
     ...controllerOption,
@@ -23,8 +29,7 @@ export const clusterTool: Script = {
     'include-fenced-brokers': flag('With list-endpoints: those that are down, too.'),
   },
   run: async (options, context) => {
-    const command = subcommandOf(options, ['cluster-id', 'unregister', 'list-endpoints'])
-    if (command === 'unregister') options.need('id')
+    const command = commandOf(options, commands)
     await withCluster(options, context, async client => {
       if (command === 'cluster-id')
         return printLine(`Cluster ID: ${(await client.metadata([])).clusterId}`)

@@ -1,6 +1,10 @@
+import { printable } from '@trimaran/common/printable'
+
+const shown = (cell: string | number): string => printable(String(cell))
+
 /** One line of a table with columns of fixed widths, as Kafka's tools print them. Width 0 adds no padding. */
 export const columns = (widths: readonly number[], cells: readonly (string | number)[]): string =>
-  cells.map((cell, at) => String(cell).padEnd(widths[at] ?? 0)).join(' ')
+  cells.map((cell, at) => shown(cell).padEnd(widths[at] ?? 0)).join(' ')
 
 /** Returns widths that hold every cell, and at least as many characters as given; 0 stays 0. */
 export const widthsFor = (
@@ -8,14 +12,16 @@ export const widthsFor = (
   rows: readonly (readonly (string | number)[])[],
 ): number[] =>
   least.map((width, at) =>
-    width === 0 ? 0 : rows.reduce((most, row) => Math.max(most, String(row[at]).length), width),
+    width === 0
+      ? 0
+      : rows.reduce((most, row) => Math.max(most, shown(row[at] ?? '').length), width),
   )
 
 /** Returns a table as Kafka's newer tools print it: each cell fills its column, and a tab follows it. */
 export function tabbedTable(rows: readonly (readonly (string | number)[])[]): string {
   const widths = widthsFor(rows[0]?.map(() => 1) ?? [], rows)
   return rows
-    .map(row => row.map((cell, at) => `${String(cell).padEnd(widths[at] ?? 0)}\t`).join(''))
+    .map(row => row.map((cell, at) => `${shown(cell).padEnd(widths[at] ?? 0)}\t`).join(''))
     .join('\n')
 }
 

@@ -24,24 +24,60 @@ export interface Entity {
   readonly name: string | undefined
 }
 
-export function entityOf(options: ScriptOptions): Entity {
-  const [asked] = options.all('entity-type')
-  if (asked !== undefined) {
-    const type = types.find(each => each === asked)
-    if (type === undefined)
-      throw new UsageError(
-        `Invalid entity type ${asked}, the entity type must be one of ${types.join(', ')}`,
-      )
-    const [name] = options.all('entity-name')
-    return { type, name: name ?? (options.has('entity-default') ? '' : undefined) }
-  }
-  for (const type of types) {
-    const name = options.one(shortForms[type])
-    if (name !== undefined) return { type, name }
-  }
-  const byDefault = withDefaults.find(type => options.has(`${shortForms[type]}-defaults`))
-  if (byDefault !== undefined) return { type: byDefault, name: '' }
-  throw new UsageError('At least one entity type must be specified')
+export const entityOptions = [
+  'entity-type',
+  'entity-name',
+  'entity-default',
+  ...Object.values(shortForms),
+  ...withDefaults.map(type => `${shortForms[type]}-defaults`),
+]
+
+/** Returns the entities that the options name. A change is for exactly one. */
+export function entitiesOf(options: ScriptOptions, isChange: boolean): Entity[] {
+  const short = shortEntities(options)
+  const asked = [...options.all('entity-type').map(typeOf), ...short.map(({ type }) => type)]
+  const [type] = asked
+  if (type === undefined) throw new UsageError('At least one entity type must be specified')
+  if (new Set(asked).size < asked.length)
+    throw new UsageError(`Duplicate entity type(s) specified: ${asked.join(',')}`)
+  if (asked.length > 1 && asked.toSorted().join() !== 'clients,users')
+    throw new UsageError("Only 'users' and 'clients' entity types may be specified together")
+  if (short.length > 0 && options.names.some(name => name.startsWith('entity-')))
+    throw new UsageError(
+      '--entity-{type,name,default} should not be used in conjunction with specific entity flags',
+    )
+  if (short.length > 0) return short
+  if (options.has('entity-default') && !withDefaults.some(each => each === type))
+    throw new UsageError(`--entity-default must not be specified with ${type}`)
+  const names = options.all('entity-name').map(name => checkedName('entity-name', name))
+  if (options.has('entity-default')) names.push('')
+  if (isChange && names.length !== asked.length)
+    throw new UsageError('An entity name must be specified for every entity type, and only one')
+  return names.length === 0 ? [{ type, name: undefined }] : names.map(name => ({ type, name }))
+}
+
+function typeOf(text: string): EntityType {
+  const type = types.find(each => each === text)
+  if (type !== undefined) return type
+  throw new UsageError(
+    `Invalid entity type ${text}, the entity type must be one of ${types.join(', ')}`,
+  )
+}
+
+/** An empty name, as from a variable that is not set, would stand for the defaults of all brokers. */
+function checkedName(option: string, name: string): string {
+  if (name === '') throw new UsageError(`--${option} is empty; it takes a name.`)
+  return name
+}
+
+function shortEntities(options: ScriptOptions): Entity[] {
+  const named = types.flatMap(type =>
+    options
+      .all(shortForms[type])
+      .map(name => ({ type, name: checkedName(shortForms[type], name) })),
+  )
+  const defaults = withDefaults.filter(type => options.has(`${shortForms[type]}-defaults`))
+  return [...named, ...defaults.map(type => ({ type, name: '' }))]
 }
 
 /** Turns `topics` into `topic`. */

@@ -3,11 +3,13 @@ import { parseProperties } from '@trimaran/server/config/properties-file'
 import type { ClusterClient, KafkaConnection } from '@trimaran/client'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
+import { printable } from '@trimaran/common/printable'
+import { atMostOneOf } from '../actions.ts'
 import { clusterOptions, controllerOption, readText, withCluster } from '../cluster.ts'
 import { exceptionText, Refusal, refusalOf, throwIfRefused } from '../errors.ts'
-import { flag, many, one, type ScriptOptions } from '../options.ts'
+import { flag, many, noEffect, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { entityOf, singular, type Entity } from './config-entity.ts'
+import { entitiesOf, entityOptions, singular, type Entity } from './config-entity.ts'
 import {
   topicResource,
   brokerResource,
@@ -22,6 +24,13 @@ import {
 /** kafka-configs.sh shows and changes the settings of topics and brokers. */
 export const configs: Script = {
   purpose: 'Shows and changes the settings of topics and brokers.',
+  actions: {
+    describe: { takes: [...entityOptions, 'all'], ignores: ['add-config-file'] },
+    alter: {
+      takes: [...entityOptions, 'add-config', 'add-config-file', 'delete-config'],
+      ignores: ['all'],
+    },
+  },
   options: {
     ...clusterOptions,
     ...controllerOption,
@@ -46,18 +55,19 @@ export const configs: Script = {
     'add-config': one('Settings to set: a=1,b=[x,y].'),
     'add-config-file': one('A properties file with settings to set.'),
     'delete-config': many('Settings that go back to their defaults: a,b.'),
-    force: flag('Accepted; nothing is asked.'),
-    'zk-tls-config-file': one('Accepted for the tools of 2.x and 3.x.'),
+    force: noEffect(flag('Nothing is asked.')),
+    'zk-tls-config-file': noEffect(one('ZooKeeper is not asked.')),
   },
   run: async (options, context) => {
-    if (options.has('describe') === options.has('alter'))
-      throw new UsageError('Command must include exactly one action: --describe, --alter')
-    const entity = entityOf(options)
+    const entities = entitiesOf(options, options.has('alter'))
     const changes = options.has('alter') ? changesOf(options) : null
     try {
-      await withCluster(options, context, client =>
-        changes === null ? describe(client, entity, options) : alter(client, entity, changes),
-      )
+      await withCluster(options, context, async client => {
+        for (const entity of entities)
+          await (changes === null
+            ? describe(client, entity, options)
+            : alter(client, entity, changes))
+      })
       return 0
     } catch (error) {
       if (!(error instanceof Refusal)) throw error
@@ -88,6 +98,7 @@ function checkSupported({ type }: Entity): void {
 }
 
 function changesOf(options: ScriptOptions): ConfigChange[] {
+  atMostOneOf(options, ['add-config', 'add-config-file'])
   const file = options.one('add-config-file')
   const settings = [
     ...(file === undefined ? [] : parseProperties(readText(file))),
@@ -137,9 +148,7 @@ async function alter(
   changes: readonly ConfigChange[],
 ): Promise<void> {
   checkSupported(entity)
-  const { type, name } = entity
-  if (name === undefined)
-    throw new UsageError('An entity name must be specified for every entity type')
+  const { type, name = '' } = entity
   const broker = await askedFor(client, entity)
   const responses = await alterConfigs(broker, [resourceOf(type, name)], changes)
   for (const each of responses) throwIfRefused(each)
@@ -190,7 +199,7 @@ async function describeOne(
   options: ScriptOptions,
 ): Promise<void> {
   const { type, name } = entity
-  const isThere = type !== 'brokers' || name === '' || (await isLive(client, name))
+  const isThere = type !== 'brokers' || !/^\d+$/.test(name) || (await isLive(client, name))
   if (!isThere) {
     printLine(`The broker '${name}' doesn't exist and doesn't have dynamic config.`)
     return
@@ -218,7 +227,9 @@ async function describeOne(
       each => `${sources[each.source] ?? 'UNKNOWN'}:${each.name}=${each.value}`,
     )
     printLine(
-      `  ${config.name}=${config.value} sensitive=${config.isSensitive} synonyms={${synonyms.join(', ')}}`,
+      printable(
+        `  ${config.name}=${config.value} sensitive=${config.isSensitive} synonyms={${synonyms.join(', ')}}`,
+      ),
     )
   }
 }

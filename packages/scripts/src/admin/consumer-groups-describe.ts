@@ -1,10 +1,13 @@
-import { fetchCommittedOffsets, partitionName, latest, type ClusterClient } from '@trimaran/client'
+import type { ClusterClient } from '@trimaran/client'
+import { errorCodes } from '@trimaran/protocol'
+import { printable } from '@trimaran/common/printable'
 import { printLine } from '@trimaran/terminal/output'
+import type { DescribedGroup, DescribedMember } from '@trimaran/admin/groups'
+import { groupLags } from '@trimaran/admin/lag'
+import { Refusal } from '../errors.ts'
 import type { ScriptOptions } from '../options.ts'
 import { columns, missing, widthsFor } from './columns.ts'
-import { describedGroup, type DescribedGroup, type DescribedMember } from './groups.ts'
-import { logOffsets } from './log-offsets.ts'
-import { byPartition } from '@trimaran/admin/partitions'
+import { consumerGroup } from './groups.ts'
 
 type Row = readonly (string | number)[]
 
@@ -14,7 +17,7 @@ export async function describeGroups(
   groupIds: readonly string[],
   options: ScriptOptions,
 ): Promise<void> {
-  const groups = await Promise.all([...groupIds].toSorted().map(id => describedGroup(client, id)))
+  const groups = await Promise.all([...groupIds].toSorted().map(id => knownGroup(client, id)))
   const isVerbose = options.has('verbose')
   for (const group of groups) {
     const rows = options.has('members')
@@ -27,7 +30,14 @@ export async function describeGroups(
   }
 }
 
-function printState({ groupId, state }: DescribedGroup): void {
+async function knownGroup(client: ClusterClient, groupId: string): Promise<DescribedGroup> {
+  const group = await consumerGroup(client, groupId)
+  if (group !== null) return group
+  throw new Refusal(errorCodes.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`)
+}
+
+function printState({ groupId: name, state }: DescribedGroup): void {
+  const groupId = printable(name)
   if (state === 'Empty')
     process.stderr.write(`\nConsumer group '${groupId}' has no active members.\n`)
   else if (state !== 'Stable')
@@ -49,38 +59,27 @@ async function offsetTable(
   group: DescribedGroup,
   isVerbose: boolean,
 ): Promise<string[]> {
-  const committed = await fetchCommittedOffsets(client, group.groupId, null)
-  const offsets = new Map(committed.map(each => [partitionName(each.topic, each.partition), each]))
-  const owned = group.members
-    .toSorted((a, b) => b.assignment.length - a.assignment.length)
-    .flatMap(member => member.assignment.map(each => ({ ...each, member })))
-  const names = new Set(owned.map(({ topic, partition }) => partitionName(topic, partition)))
-  const left = committed
-    .filter(({ topic, partition }) => !names.has(partitionName(topic, partition)))
-    .toSorted(byPartition)
-  const places: { topic: string; partition: number; member?: DescribedMember }[] = [
-    ...owned,
-    ...left.map(({ topic, partition }) => ({ topic, partition })),
-  ]
-  if (places.length === 0) return []
-  const ends = await logOffsets(client, places, latest)
-  const rows = places.map(({ topic, partition, member }): Row => {
-    const name = partitionName(topic, partition)
-    const { offset, leaderEpoch = -1 } = offsets.get(name) ?? {}
-    const end = ends.get(name)
-    return [
-      group.groupId,
-      topic,
-      partition,
-      leaderEpoch < 0 ? missing : leaderEpoch,
-      offset ?? missing,
-      end ?? missing,
-      offset === undefined || end === undefined ? missing : end - offset,
-      member?.memberId ?? missing,
-      member?.host ?? missing,
-      member?.clientId ?? missing,
-    ]
-  })
+  const lags = await groupLags(client, group.groupId, group.members)
+  if (lags.length === 0) return []
+  // The member with the most partitions comes first, and partitions without a member last.
+  const members = group.members.toSorted((a, b) => b.assignment.length - a.assignment.length)
+  const byMember = Map.groupBy(lags, ({ member }) => member)
+  const rows = [...members, null]
+    .flatMap(member => byMember.get(member) ?? [])
+    .map(({ topic, partition, leaderEpoch, offset, end, lag, member }): Row =>
+      [
+        group.groupId,
+        topic,
+        partition,
+        leaderEpoch,
+        offset,
+        end,
+        lag,
+        member?.memberId,
+        member?.host,
+        member?.clientId,
+      ].map(cell => cell ?? missing),
+    )
   const head =
     'GROUP TOPIC PARTITION LEADER-EPOCH CURRENT-OFFSET LOG-END-OFFSET LAG CONSUMER-ID HOST CLIENT-ID'
   const all = [head.split(' '), ...rows]
@@ -93,7 +92,7 @@ function memberTable({ groupId, members }: DescribedGroup, isVerbose: boolean): 
   const rows = members.map(({ memberId, instanceId, host, clientId, assignment }): Row => [
     groupId,
     memberId,
-    instanceId,
+    instanceId ?? '',
     host,
     clientId,
     assignment.length,
@@ -106,7 +105,7 @@ function memberTable({ groupId, members }: DescribedGroup, isVerbose: boolean): 
     'GROUP CONSUMER-ID GROUP-INSTANCE-ID HOST CLIENT-ID #PARTITIONS CURRENT-EPOCH CURRENT-ASSIGNMENT TARGET-EPOCH TARGET-ASSIGNMENT'
   const widths = [15, 15, 17, 15, 15, 15, 15, 20, 15, 20]
   const hidden = [
-    ...(members.some(({ instanceId }) => instanceId !== '') ? [] : [2]),
+    ...(members.some(({ instanceId }) => instanceId !== null) ? [] : [2]),
     ...(isVerbose ? [] : [6, 7, 8, 9]),
   ]
   const [shown = []] = without([widths], ...hidden)

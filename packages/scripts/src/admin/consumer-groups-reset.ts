@@ -1,16 +1,28 @@
-import { commitOffsets, type ClusterClient } from '@trimaran/client'
+import { fetchCommitted, type ClusterClient } from '@trimaran/client'
+import { printable } from '@trimaran/common/printable'
 import { UsageError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
-import { Refusal } from '../errors.ts'
-import type { ScriptOptions } from '../options.ts'
+import { executeReset, type NewOffset } from '@trimaran/admin/offset-reset'
+import { partitionOf } from '@trimaran/admin/partitions'
+import { atMostOneOf } from '../actions.ts'
+import { printNotice, type ScriptOptions } from '../options.ts'
 import { columns, widthsFor } from './columns.ts'
-import { atMostOneOf } from './exclusive.ts'
-import { describedGroup, partitionsNamed } from './groups.ts'
-import { newOffsets, scenarios, type NewOffset, type Scenario } from './new-offsets.ts'
-import { byPartition, partitionOf } from '@trimaran/admin/partitions'
+import { consumerGroup, partitionsNamed } from './groups.ts'
+import {
+  choiceOf,
+  fallbackWarnings,
+  newOffsets,
+  resetFromLines,
+  scenarios,
+  type Choice,
+} from './new-offsets.ts'
+import { csvLine } from './offsets-file.ts'
+
+/** The lines of a file for one group do not name it. */
+const isOfOneGroup = (options: ScriptOptions): boolean => options.all('group').length === 1
 
 /** Checks the options before a broker is asked, and returns how the new offsets are chosen. */
-export function resetScenario(options: ScriptOptions): Scenario {
+export function resetChoice(options: ScriptOptions): Choice {
   atMostOneOf(options, ['execute', 'dry-run'])
   const scenario = atMostOneOf(options, scenarios)
   if (scenario === undefined) {
@@ -19,63 +31,69 @@ export function resetScenario(options: ScriptOptions): Scenario {
       `Option '[reset-offsets]' requires one of the following scenarios: [${all}]`,
     )
   }
-  if (scenario !== 'from-file' && !options.has('topic') && !options.has('all-topics'))
+  const scopes = ['from-file', 'all-topics', 'topic'].filter(name => options.has(name))
+  if (scopes.length === 0)
     throw new UsageError('One of the reset scopes should be defined: --all-topics, --topic.')
-  return scenario
+  for (const name of scopes.slice(1)) printNotice(`--${name} has no effect with --${scopes[0]}.`)
+  const choice = choiceOf(options, scenario)
+  if (choice.kind === 'file' && choice.lines[0]?.groupId === null && !isOfOneGroup(options))
+    throw new UsageError(
+      `${options.need('from-file')} names no groups. For several groups its lines are group,topic,partition,offset.`,
+    )
+  return choice
 }
 
 /** Prints the new offsets of the groups, and sets them with --execute. Groups with members are left as they are. */
 export async function resetOffsets(
   client: ClusterClient,
   groupIds: readonly string[],
-  options: ScriptOptions,
+  { options, choice }: { readonly options: ScriptOptions; readonly choice: Choice },
 ): Promise<void> {
-  const scenario = resetScenario(options)
   if (!options.has('execute') && !options.has('dry-run'))
     process.stderr.write(
       'WARN: No action will be performed as the --execute option is missing. Add --dry-run to say that this is meant.\n',
     )
-  const planned: { groupId: string; offsets: readonly NewOffset[] }[] = []
+  // With --export, stdout is a file that --from-file must be able to read.
+  const remarks = options.has('export') ? process.stderr : process.stdout
+  const texts = options.has('all-topics') ? [] : options.all('topic')
+  const named = (await Promise.all(texts.map(text => partitionsNamed(client, text)))).flat()
+  const planned = new Map<string, readonly NewOffset[]>()
   for (const groupId of groupIds) {
-    const state = await stateOf(client, groupId)
-    if (state !== 'Empty' && state !== 'Dead') {
-      printLine(
-        `\nError: Assignments can only be reset if the group '${groupId}' is inactive, but the current state is ${state}.`,
+    // A group that does not exist can be given offsets before its first member joins.
+    const state = (await consumerGroup(client, groupId))?.state ?? 'Empty'
+    if (state !== 'Empty') {
+      remarks.write(
+        `\nError: Assignments can only be reset if the group '${printable(groupId)}' is inactive, but the current state is ${state}.\n`,
       )
       continue
     }
-    const offsets = await newOffsets(client, { groupId, scenario, options }, async committed =>
-      options.has('all-topics')
-        ? [...committed.keys()].map(partitionOf)
-        : (
-            await Promise.all(options.all('topic').map(text => partitionsNamed(client, text)))
-          ).flat(),
-    )
-    if (options.has('execute') && offsets.length > 0)
-      await commitOffsets(client, groupId, offsets, { memberId: '', generationId: -1 })
-    planned.push({ groupId, offsets })
+    const committed = await fetchCommitted(client, groupId, null)
+    const partitions = options.has('all-topics') ? [...committed.keys()].map(partitionOf) : named
+    const reset =
+      choice.kind === 'file'
+        ? resetFromLines(choice.lines, groupId)
+        : { partitions, target: choice }
+    if (choice.kind === 'file' && reset.partitions.length === 0)
+      remarks.write(`\nError: No reset plan for group ${printable(groupId)} found\n`)
+    const offsets = await newOffsets(client, { ...reset, committed })
+    remarks.write(fallbackWarnings(offsets))
+    planned.set(groupId, offsets)
   }
-  const rows = planned.flatMap(({ groupId, offsets }) =>
-    offsets
-      .toSorted(byPartition)
-      .map(({ topic, partition, offset }) => [groupId, topic, partition, offset] as const),
+  // All groups are planned first, so that a wrong partition of the last one leaves the others as they are.
+  if (options.has('execute'))
+    for (const [groupId, offsets] of planned) await executeReset(client, groupId, offsets)
+  const rows = [...planned].flatMap(([groupId, offsets]) =>
+    offsets.map(({ topic, partition, offset }) => [groupId, topic, `${partition}`, `${offset}`]),
   )
-  if (options.has('export')) {
-    const isOneGroup = options.all('group').length === 1
-    printLine(rows.map(row => `${row.slice(isOneGroup ? 1 : 0).join(',')}\n`).join(''))
-    return
-  }
+  if (options.has('export'))
+    return printCsv(rows.map(row => row.slice(isOfOneGroup(options) ? 1 : 0)))
   const widths = widthsFor([15, 15, 10, 0], [...rows, ...groupIds.map(id => [id, '', '', ''])])
   const lines = [['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET'], ...rows]
   printLine(`\n${lines.map(row => columns(widths, row)).join('\n')}`)
 }
 
-/** A group that does not exist counts as dead, so that it can be given offsets before its first member joins. */
-async function stateOf(client: ClusterClient, groupId: string): Promise<string> {
-  try {
-    return (await describedGroup(client, groupId)).state
-  } catch (error) {
-    if (error instanceof Refusal) return 'Dead'
-    throw error
-  }
+/** A file gets the names as they are, since they are read again. */
+function printCsv(rows: readonly (readonly string[])[]): void {
+  const lines = rows.map(csvLine).map(line => (process.stdout.isTTY ? printable(line) : line))
+  process.stdout.write(`${lines.map(line => `${line}\n`).join('')}\n`)
 }

@@ -1,34 +1,43 @@
-import { apis, errorCodes } from '@trimaran/protocol'
+import { errorCodes } from '@trimaran/protocol'
 import type { ClusterClient, AssignedPartition } from '@trimaran/client'
+import { nameOf } from '@trimaran/client/partition-name'
+import { printable } from '@trimaran/common/printable'
 import { CliError, UsageError, exitCodes } from '@trimaran/common/tool'
 import { printLine, messageOf } from '@trimaran/terminal/output'
+import { deleteGroup, deleteOffsets, isOfConsumers } from '@trimaran/admin/groups'
+import { byPartition } from '@trimaran/admin/partitions'
+import { actionOf, atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { exceptionText, Refusal } from '../errors.ts'
-import { flag, many, one, optional, type ScriptOptions } from '../options.ts'
+import { flag, many, noEffect, one, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { columns, missing } from './columns.ts'
 import { describeGroups } from './consumer-groups-describe.ts'
-import { resetOffsets, resetScenario } from './consumer-groups-reset.ts'
-import { atMostOneOf, oneActionOf } from './exclusive.ts'
-import { consumerGroupsOf, listedGroups, partitionsNamed } from './groups.ts'
-import { byPartition, byTopic } from '@trimaran/admin/partitions'
-import { deleteGroup } from '@trimaran/admin/groups'
+import { resetChoice, resetOffsets } from './consumer-groups-reset.ts'
+import { listedGroups, partitionsNamed } from './groups.ts'
+import { scenarioOptions, scenarios } from './new-offsets.ts'
 
-const actions = [
-  'list',
-  'describe',
-  'delete',
-  'reset-offsets',
-  'delete-offsets',
-  'validate-regex',
-] as const
-type Action = (typeof actions)[number]
-/** These actions need neither --group nor --all-groups. */
-const actionsOfAll: readonly Action[] = ['list', 'validate-regex']
+const groupScope = ['group', 'all-groups']
+const ofReset = ['all-topics', ...scenarios, 'execute', 'export']
+
+/** Kafka's tool deletes in spite of --dry-run. Here that option means what it says. */
+const actions = {
+  list: { takes: ['state', 'type', 'timeout'], ignores: ['all-groups', 'dry-run', ...ofReset] },
+  describe: {
+    takes: [...groupScope, 'timeout', 'members', 'offsets', 'state', 'verbose'],
+    ignores: ['dry-run', ...ofReset],
+  },
+  delete: { takes: [...groupScope, 'timeout', 'dry-run'], ignores: ofReset },
+  'reset-offsets': { takes: [...groupScope, 'timeout', 'topic', 'dry-run', ...ofReset] },
+  'delete-offsets': { needs: ['group', 'topic'], takes: ['dry-run', 'timeout'], ignores: ofReset },
+  'validate-regex': { ignores: [...groupScope, 'timeout', 'topic', 'dry-run', ...ofReset] },
+}
+type Action = keyof typeof actions
 
 /** kafka-consumer-groups.sh shows and manages the members, lags and offsets of consumer groups. */
 export const consumerGroups: Script = {
   purpose: 'Lists, describes and deletes consumer groups, and sets their offsets.',
+  actions,
   options: {
     ...clusterOptions,
     list: flag('List the groups.'),
@@ -46,29 +55,23 @@ export const consumerGroups: Script = {
     state: optional('With --describe: its state. With --list: their states, or only these.'),
     type: optional('With --list: their types, or only these.'),
     verbose: flag('With --describe: more columns.'),
-    'to-earliest': flag('To the first record that is there.'),
-    'to-latest': flag('Behind the last record.'),
-    'to-current': flag('Where the group is.'),
-    'to-offset': one('To this offset.'),
-    'shift-by': one('So many records on, or back if it is negative.'),
-    'to-datetime': one('To the first record since YYYY-MM-DDTHH:mm:SS.sss (UTC).'),
-    'by-duration': one('To the first record of the last PnDTnHnMnS.'),
-    'from-file': one('As a file says that --export has written.'),
+    ...scenarioOptions,
     execute: flag('Do it; without it, only say what would be done.'),
     'dry-run': flag('Only say what would be done.'),
     export: flag('As lines of topic,partition,offset.'),
     timeout: one('How long to wait for the cluster, in milliseconds.'),
-    'new-consumer': flag('Accepted for the tools of 1.x.'),
+    'new-consumer': noEffect(flag('It is one of Kafka 1.x.')),
   },
   run: async (options, context) => {
-    const action = checked(options)
+    const action = actionOf(options, actions)
     if (action === 'validate-regex') return printLine(regexVerdict(options.need(action)))
+    const work = workOf(action, options)
+    const timeoutMs = options.wholeNumber('timeout')
     try {
-      const timeoutMs = options.wholeNumber('timeout')
       await withCluster(
         options,
         context,
-        client => execute(action, client, options),
+        work,
         timeoutMs === undefined ? {} : { waitMs: timeoutMs },
       )
     } catch (error) {
@@ -76,50 +79,44 @@ export const consumerGroups: Script = {
       if (error instanceof CliError && error.exitCode === exitCodes.unreachable) throw error
       // Kafka's tool ends with 0 here, and scripts that clean up count on it.
       const why = action === 'reset-offsets' ? messageOf(error) : exceptionText(error)
-      printLine(`\nError: Executing consumer group command failed due to ${why}`)
+      printLine(`\nError: Executing consumer group command failed due to ${printable(why)}`)
       if (error instanceof Refusal && error.errorCode === errorCodes.GROUP_ID_NOT_FOUND)
-        process.stderr.write(`Consumer group '${options.one('group')}' does not exist.\n`)
+        process.stderr.write(
+          `Consumer group '${printable(options.one('group') ?? '')}' does not exist.\n`,
+        )
     }
     return 0
   },
 }
 
-function checked(options: ScriptOptions): Action {
-  const action = oneActionOf(options, actions)
-  atMostOneOf(options, ['group', 'all-groups'])
-  atMostOneOf(options, ['members', 'offsets', 'state'])
-  if (action === 'delete-offsets') {
-    options.need('group')
-    options.need('topic')
-  } else if (
-    !actionsOfAll.includes(action) &&
-    !options.has('group') &&
-    !options.has('all-groups')
-  ) {
-    throw new UsageError(`Option [${action}] takes one of these options: [all-groups], [group]`)
-  }
-  if (action === 'reset-offsets') resetScenario(options)
-  return action
-}
-
-async function execute(
-  action: Action,
-  client: ClusterClient,
+/** Checks the options before a broker is asked, and returns what is to be done with one. */
+function workOf(
+  action: Exclude<Action, 'validate-regex'>,
   options: ScriptOptions,
-): Promise<void> {
-  if (action === 'list') return list(client, options)
-  const groupIds = options.has('all-groups')
-    ? consumerGroupsOf(await listedGroups(client)).map(({ groupId }) => groupId)
-    : [...new Set(options.all('group'))]
+): (client: ClusterClient) => Promise<void> {
+  if (action === 'list') return client => list(client, options)
+  if (atMostOneOf(options, groupScope) === undefined)
+    throw new UsageError(`Option [${action}] takes one of these options: [all-groups], [group]`)
+  const groupIds = async (client: ClusterClient): Promise<string[]> =>
+    options.has('all-groups')
+      ? (await listedGroups(client)).filter(isOfConsumers).map(({ groupId }) => groupId)
+      : [...new Set(options.all('group'))]
   switch (action) {
     case 'describe':
-      return describeGroups(client, groupIds, options)
+      atMostOneOf(options, ['members', 'offsets', 'state'])
+      if (options.one('state'))
+        throw new UsageError('Option [describe] does not take a value for [state]')
+      return async client => describeGroups(client, await groupIds(client), options)
     case 'delete':
-      return remove(client, groupIds)
-    case 'reset-offsets':
-      return resetOffsets(client, groupIds, options)
+      return async client => remove(client, await groupIds(client), options)
+    case 'reset-offsets': {
+      const choice = resetChoice(options)
+      return async client => resetOffsets(client, await groupIds(client), { options, choice })
+    }
     case 'delete-offsets':
-      return removeOffsets(client, groupIds.at(-1) ?? '', options.all('topic'))
+      if (options.all('group').length > 1)
+        throw new UsageError('--delete-offsets takes only one --group.')
+      return client => removeOffsets(client, options.need('group'), options)
   }
 }
 
@@ -138,12 +135,12 @@ function regexVerdict(text: string): string {
 }
 
 const states = 'PreparingRebalance,CompletingRebalance,Stable,Dead,Empty,Assigning,Reconciling'
-const types = 'Consumer,Classic,Share,Streams'
+const types = 'Consumer,Classic'
 
 /** Returns the words of a filter in the spelling of `known`, or null if there is no filter. */
 function filterOf(options: ScriptOptions, name: string, known: string): readonly string[] | null {
   const text = options.one(name)
-  if (text === undefined) return null
+  if (text === undefined || text === '') return null
   return text.split(',').map(word => {
     const found = known.split(',').find(each => each.toLowerCase() === word.trim().toLowerCase())
     if (found !== undefined) return found
@@ -156,12 +153,14 @@ function filterOf(options: ScriptOptions, name: string, known: string): readonly
 async function list(client: ClusterClient, options: ScriptOptions): Promise<void> {
   const wantedStates = filterOf(options, 'state', states)
   const wantedTypes = filterOf(options, 'type', types)
-  const groups = consumerGroupsOf(await listedGroups(client)).filter(
-    ({ state, type }) =>
-      (wantedStates?.includes(state) ?? true) && (wantedTypes?.includes(type) ?? true),
-  )
+  const groups = (await listedGroups(client))
+    .filter(isOfConsumers)
+    .filter(
+      ({ state, type }) =>
+        (wantedStates?.includes(state) ?? true) && (wantedTypes?.includes(type) ?? true),
+    )
   if (!options.has('state') && !options.has('type')) {
-    for (const { groupId } of groups) printLine(groupId)
+    for (const { groupId } of groups) printLine(printable(groupId))
     return
   }
   const rows = [{ groupId: 'GROUP', type: 'TYPE', state: 'STATE' }, ...groups].map(
@@ -171,11 +170,21 @@ async function list(client: ClusterClient, options: ScriptOptions): Promise<void
       ...(options.has('state') ? [state] : []),
     ],
   )
-  const width = Math.max(15, ...groups.map(({ groupId }) => groupId.length)) + 10
+  const width = Math.max(15, ...groups.map(({ groupId }) => printable(groupId).length)) + 10
   for (const row of rows) printLine(columns([width, 20, 20], row))
 }
 
-async function remove(client: ClusterClient, groupIds: readonly string[]): Promise<void> {
+const quoted = (groupIds: readonly string[]): string => `'${groupIds.map(printable).join("', '")}'`
+
+async function remove(
+  client: ClusterClient,
+  groupIds: readonly string[],
+  options: ScriptOptions,
+): Promise<void> {
+  if (options.has('dry-run'))
+    return printLine(
+      `Without --dry-run these consumer groups would be deleted: ${quoted(groupIds)}`,
+    )
   const outcomes = await Promise.all(
     groupIds.map(async groupId => ({ groupId, errorCode: await deleteGroup(client, groupId) })),
   )
@@ -183,26 +192,26 @@ async function remove(client: ClusterClient, groupIds: readonly string[]): Promi
   const deleted = outcomes.filter(isDone).map(({ groupId }) => groupId)
   const failed = outcomes.filter(outcome => !isDone(outcome))
   if (failed.length === 0) {
-    printLine(`Deletion of requested consumer groups ('${deleted.join("', '")}') was successful.`)
+    printLine(`Deletion of requested consumer groups (${quoted(deleted)}) was successful.`)
     return
   }
   printLine('\nError: Deletion of some consumer groups failed:')
   for (const { groupId, errorCode } of failed)
     printLine(
-      `* Group '${groupId}' could not be deleted due to: ${new Refusal(errorCode).asException}`,
+      `* Group ${quoted([groupId])} could not be deleted due to: ${new Refusal(errorCode).asException}`,
     )
   if (deleted.length > 0)
-    printLine(`\nThese consumer groups were deleted successfully: '${deleted.join("', '")}'`)
+    printLine(`\nThese consumer groups were deleted successfully: ${quoted(deleted)}`)
 }
 
 async function removeOffsets(
   client: ClusterClient,
   groupId: string,
-  names: readonly string[],
+  options: ScriptOptions,
 ): Promise<void> {
   const rows: (AssignedPartition & { readonly error: string | null })[] = []
   const partitions: AssignedPartition[] = []
-  for (const name of names) {
+  for (const name of options.all('topic')) {
     try {
       partitions.push(...(await partitionsNamed(client, name)))
     } catch (error) {
@@ -210,25 +219,17 @@ async function removeOffsets(
       rows.push({ topic: name, partition: -1, error: error.asException })
     }
   }
-  const coordinator = await client.coordinator(groupId)
-  const response = await coordinator.request(apis.offsetDelete, {
-    groupId,
-    topics: byTopic(partitions, ({ partition }) => ({ partitionIndex: partition })),
-  })
-  const outcomes = new Map(
-    response.topics.flatMap(topic =>
-      topic.partitions.map(each => [`${topic.name}-${each.partitionIndex}`, each.errorCode]),
-    ),
-  )
-  for (const each of partitions) {
-    const code = response.errorCode || (outcomes.get(`${each.topic}-${each.partition}`) ?? 0)
-    rows.push({ ...each, error: code === errorCodes.NONE ? null : new Refusal(code).asException })
-  }
-  if (response.errorCode !== errorCodes.NONE)
-    printLine(`\nError: ${new Refusal(response.errorCode).message}`)
-  else if ([...outcomes.values()].some(code => code !== errorCodes.NONE))
+  if (options.has('dry-run'))
+    return printLine(
+      `Without --dry-run the offsets of these partitions would be deleted: ${partitions.map(nameOf).join(', ')}`,
+    )
+  const { errorCode, outcomes } = await deleteOffsets(client, groupId, partitions)
+  for (const { errorCode: code, ...place } of outcomes)
+    rows.push({ ...place, error: code === errorCodes.NONE ? null : new Refusal(code).asException })
+  if (errorCode !== errorCodes.NONE) printLine(`\nError: ${new Refusal(errorCode).message}`)
+  else if (outcomes.some(each => each.errorCode !== errorCodes.NONE))
     printLine('\nError: Encountered some partition-level error, see the follow-up details.')
-  else printLine(`Request succeeded for deleting offsets from group ${groupId}.`)
+  else printLine(`Request succeeded for deleting offsets from group ${printable(groupId)}.`)
   const width = Math.max(15, ...rows.map(({ topic }) => topic.length))
   printLine(`\n${columns([width, 10, 15], ['TOPIC', 'PARTITION', 'STATUS'])}`)
   for (const { topic, partition, error } of rows.toSorted(byPartition)) {

@@ -2,19 +2,20 @@ import { apis } from '@trimaran/protocol'
 import { softwareOf } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
+import { commandOf } from '../actions.ts'
 import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
 import { flag, many, one } from '../options.ts'
 import type { Script } from '../script.ts'
-import { subcommandOf } from './subcommand.ts'
 
-const commands = [
-  'describe',
-  'upgrade',
-  'downgrade',
-  'disable',
-  'version-mapping',
-  'feature-dependencies',
-] as const
+const levelOptions = ['feature', 'metadata', 'release-version']
+const commands = {
+  describe: { takes: ['node-id'] },
+  upgrade: { takes: [...levelOptions, 'dry-run'] },
+  downgrade: { takes: [...levelOptions, 'unsafe', 'dry-run'] },
+  disable: { takes: ['feature', 'unsafe', 'dry-run'] },
+  'version-mapping': { takes: ['release-version'] },
+  'feature-dependencies': { takes: ['feature'] },
+}
 
 /** Kafka's names for the levels of metadata.version, from `firstLevel` on. */
 const releases =
@@ -27,12 +28,13 @@ const levelWidth = 17
 
 /** kafka-features.sh shows which features the cluster has, and at which level. */
 export const features: Script = {
-  purpose: 'describe',
+  purpose: 'Shows the features of the cluster. Only describe is supported.',
   lastValueWins: true,
-  takesWords: true,
+  commands,
   options: {
     ...clusterOptions,
     ...controllerOption,
+    'node-id': one('The broker to ask.'),
     feature: many('A feature with its level: group.version=1.'),
     metadata: one('A level of the metadata.'),
     'release-version': one('A release with all its levels.'),
@@ -40,13 +42,15 @@ export const features: Script = {
     'dry-run': flag('Only say what would be done.'),
   },
   run: async (options, context) => {
-    const command = subcommandOf(options, commands)
+    const command = commandOf(options, commands)
     if (command !== 'describe')
       throw new CliError(
         `${command} is not supported: every feature has one level, which comes with the release of Trimaran. describe shows them.`,
       )
+    const nodeId = options.wholeNumber('node-id')
     await withCluster(options, context, async client => {
-      const { supportedFeatures, finalizedFeatures, finalizedFeaturesEpoch } = await client.request(
+      const asked = nodeId === undefined ? client : await client.broker(nodeId)
+      const { supportedFeatures, finalizedFeatures, finalizedFeaturesEpoch } = await asked.request(
         apis.apiVersions,
         softwareOf('kafka-features'),
       )

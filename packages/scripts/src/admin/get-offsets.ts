@@ -6,10 +6,10 @@ import {
 } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
+import { logOffsetsOfLed } from '@trimaran/admin/log-offsets'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { flag, one, type ScriptOptions } from '../options.ts'
+import { flag, noEffect, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { logOffsets } from './log-offsets.ts'
 import { topicPattern } from './topic-pattern.ts'
 import { partitionsOfTopics } from '@trimaran/admin/partitions'
 
@@ -23,8 +23,8 @@ export const getOffsets: Script = {
     'topic-partitions': one('Topics with their partitions: orders:0,payments:2-5,.*:1-'),
     time: one('latest (-1), earliest (-2), max-timestamp (-3), or milliseconds since 1970.'),
     'exclude-internal-topics': flag('Without topics such as __consumer_offsets.'),
-    offsets: one('Accepted for the tools of 1.x and 2.x.'),
-    'max-wait-ms': one('Accepted for the tools of 1.x and 2.x.'),
+    offsets: noEffect(one('One offset is shown for each partition.')),
+    'max-wait-ms': noEffect(one('It is one of Kafka 1.x and 2.x.')),
   },
   run: async (options, context) => {
     if (options.has('topic-partitions') && (options.has('topic') || options.has('partitions')))
@@ -35,7 +35,7 @@ export const getOffsets: Script = {
       const found = await partitionsOf(client, options, isWanted)
       if (found.length === 0)
         throw occurred('Could not match any topic-partitions with the specified filters')
-      const offsets = await logOffsets(client, found, timestamp)
+      const offsets = await logOffsetsOfLed(client, found, timestamp)
       for (const { topic, partition } of found) {
         const name = partitionName(topic, partition)
         if (!offsets.has(name))
@@ -85,8 +85,8 @@ function filterOf(options: ScriptOptions): Filter {
   }
   const pattern = topicPattern(options.one('topic') ?? '.*')
   const text = options.one('partitions') ?? ''
-  const partitions = text === '' ? null : text.split(',').map(Number)
-  if (partitions?.some(partition => !Number.isInteger(partition)) === true)
+  const partitions = text === '' ? null : options.list('partitions').map(Number)
+  if (partitions !== null && !/^\s*\d+\s*(?:,\s*\d+\s*)*,?$/.test(text))
     throw occurred(
       `--partitions expects a comma separated list of numeric partition ids, but received: ${text}`,
     )

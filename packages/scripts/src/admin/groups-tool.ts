@@ -1,14 +1,19 @@
-import { UsageError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
+import type { ListedGroup } from '@trimaran/admin/groups'
+import { atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { flag, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { columns } from './columns.ts'
-import { listedGroups, type ListedGroup } from './groups.ts'
+import { listedGroups } from './groups.ts'
+
+const kinds = ['consumer', 'share', 'streams']
+const types = ['Classic', 'Consumer', 'Share', 'Streams']
 
 /** kafka-groups.sh lists the groups of every kind. */
 export const groupsTool: Script = {
   purpose: 'Lists the groups of every kind.',
+  actions: { list: { takes: ['group-type', 'protocol', ...kinds] } },
   options: {
     ...clusterOptions,
     list: flag('List the groups.'),
@@ -19,10 +24,13 @@ export const groupsTool: Script = {
     streams: flag('Only groups of Kafka Streams.'),
   },
   run: async (options, context) => {
-    if (!options.has('list'))
-      throw new UsageError('Command must include exactly one action: --list')
+    atMostOneOf(options, [...kinds, 'group-type'])
+    atMostOneOf(options, [...kinds, 'protocol'])
+    const wanted = options.choice('group-type', types)
     await withCluster(options, context, async client => {
-      const groups = (await listedGroups(client)).filter(group => isWanted(group, options))
+      const groups = (await listedGroups(client)).filter(
+        group => (wanted ?? group.type) === group.type && isWanted(group, options),
+      )
       // Kafka's tool makes every column as wide as the longest name, and its rows one longer than the head.
       const width = Math.max(20, ...groups.map(({ groupId }) => groupId.length))
       const widths = [width, width, width]
@@ -34,9 +42,7 @@ export const groupsTool: Script = {
 }
 
 function isWanted({ type, protocolType }: ListedGroup, options: ScriptOptions): boolean {
-  const wanted = options.one('group-type')?.toLowerCase()
   return (
-    (wanted === undefined || type.toLowerCase() === wanted) &&
     (options.one('protocol') ?? protocolType) === protocolType &&
     (!options.has('consumer') || protocolType === 'consumer' || protocolType === '') &&
     (!options.has('share') || type === 'Share') &&

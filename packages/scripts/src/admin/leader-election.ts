@@ -3,15 +3,16 @@ import type { ClusterClient, AssignedPartition } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
+import { atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { Refusal, throwIfRefused } from '../errors.ts'
 import { flag, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { atMostOneOf } from './exclusive.ts'
 import { partitionsIn } from './partition-file.ts'
 import { electLeaders, type PartitionOutcome } from '@trimaran/admin/partitions'
 
 const electionTypes = ['PREFERRED', 'UNCLEAN'] as const
+const configOption = { ...one('A properties file for the client.'), alias: 'admin.config' }
 const fileOption = one('A file with the partitions: {"partitions":[{"topic":"a","partition":0}]}')
 
 /** kafka-leader-election.sh makes the preferred replica lead again, or any live one at the cost of records. */
@@ -19,7 +20,7 @@ export const leaderElection: Script = {
   purpose: 'Has the preferred replicas lead again, or any that live, at the cost of records.',
   options: {
     ...clusterOptions,
-    'command-config': { ...one('A properties file for the client.'), alias: 'admin.config' },
+    'command-config': configOption,
     'election-type': one('preferred, or unclean where no replica in sync is left.'),
     'path-to-json-file': fileOption,
     topic: one('One topic, with --partition.'),
@@ -48,7 +49,7 @@ export const preferredReplicaElection: Script = {
   purpose: 'Has the preferred replicas lead again; kafka-leader-election.sh since 2.4.',
   options: {
     ...clusterOptions,
-    'admin.config': one('A properties file.'),
+    'command-config': configOption,
     'path-to-json-file': fileOption,
   },
   run: async (options, context) => {

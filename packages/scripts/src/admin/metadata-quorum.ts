@@ -2,19 +2,24 @@ import { zeroUuid } from '@trimaran/common'
 import type { ClusterClient } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
+import { commandOf } from '../actions.ts'
 import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
 import { flag, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { tabbedTable } from './columns.ts'
-import { subcommandOf } from './subcommand.ts'
 import { describedQuorum, type Quorum, type QuorumMember } from '@trimaran/admin/quorum'
+
+const commands = {
+  describe: { takes: ['status', 'replication', 'human-readable'] },
+  'add-controller': { takes: ['controller-id', 'dry-run'] },
+  'remove-controller': { needs: ['controller-id'], takes: ['controller-directory-id', 'dry-run'] },
+}
 
 /** kafka-metadata-quorum.sh shows the leader, voters and observers of the metadata quorum, and changes its voters. */
 export const metadataQuorum: Script = {
-  purpose:
-    'describe --status · describe --replication · add-controller · remove-controller --controller-id 3',
+  purpose: 'Shows the metadata quorum, and changes its voters.',
   lastValueWins: true,
-  takesWords: true,
+  commands,
   options: {
     ...clusterOptions,
     ...controllerOption,
@@ -26,7 +31,7 @@ export const metadataQuorum: Script = {
     'dry-run': flag('Only say what would be done.'),
   },
   run: async (options, context) => {
-    const command = subcommandOf(options, ['describe', 'add-controller', 'remove-controller'])
+    const command = commandOf(options, commands)
     if (command === 'describe') checkDescribe(options)
     await withCluster(options, context, async client => {
       if (command !== 'describe') {

@@ -1,173 +1,90 @@
-import {
-  fetchCommitted,
-  partitionName,
-  earliest,
-  latest,
-  type ClusterClient,
-  type AssignedPartition,
-} from '@trimaran/client'
-import { UsageError } from '@trimaran/common/tool'
+/** The options by which kafka-consumer-groups and kafka-streams-application-reset choose new offsets. */
+import { earliest, latest, type ClusterClient } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
-import { printLine } from '@trimaran/terminal/output'
+import { UsageError } from '@trimaran/common/tool'
+import {
+  planReset,
+  type NewOffset,
+  type Reset,
+  type ResetTarget,
+} from '@trimaran/admin/offset-reset'
 import { readText } from '../cluster.ts'
-import type { ScriptOptions } from '../options.ts'
-import { everyLogOffset } from './log-offsets.ts'
+import { flag, one, type ScriptOptions } from '../options.ts'
 import { durationMs, momentMs } from './moments.ts'
-import { partitionsOfTopics } from '@trimaran/admin/partitions'
+import { parseOffsetsFile, type FiledOffset } from './offsets-file.ts'
 
-/** The ways to choose the new offsets of a group; each is an option. */
-export const scenarios = [
-  'to-offset',
-  'to-earliest',
-  'to-latest',
-  'to-current',
-  'shift-by',
-  'to-datetime',
-  'by-duration',
-  'from-file',
-] as const
-export type Scenario = (typeof scenarios)[number]
-
-export interface NewOffset extends AssignedPartition {
-  readonly offset: number
+export const scenarioOptions = {
+  'to-offset': one('To this offset.'),
+  'to-earliest': flag('To the first record that is there.'),
+  'to-latest': flag('Behind the last record.'),
+  'to-current': flag('Where the group is.'),
+  'shift-by': one('So many records on, or back if it is negative.'),
+  'to-datetime': one('To the first record since YYYY-MM-DDTHH:mm:SS.sss (UTC).'),
+  'by-duration': one('To the first record of the last PnDTnHnMnS.'),
+  'from-file': one('As a CSV file says: topic,partition,offset.'),
 }
+export type Scenario = keyof typeof scenarioOptions
+export const scenarios = Object.keys(scenarioOptions) as Scenario[]
 
-export interface Reset {
-  readonly groupId: string
-  readonly scenario: Scenario
-  readonly options: ScriptOptions
-}
+/** A file names the partitions as well as their offsets. */
+export type Choice = ResetTarget | { readonly kind: 'file'; readonly lines: readonly FiledOffset[] }
 
-/** Returns a group's new offsets. With --from-file the file names the partitions, otherwise `partitionsOf` does. */
-export async function newOffsets(
-  client: ClusterClient,
-  reset: Reset,
-  partitionsOf: (committed: ReadonlyMap<string, number>) => Promise<readonly AssignedPartition[]>,
-): Promise<readonly NewOffset[]> {
-  const { groupId, scenario, options } = reset
-  if (scenario === 'from-file') {
-    const plan = planFor(reset)
-    await checkThere(client, plan)
-    return withinLogs(client, plan)
-  }
-  const committed = await fetchCommitted(client, groupId, null)
-  const partitions = await partitionsOf(committed)
-  await checkThere(client, partitions)
+/** Reads the value or the file of a scenario. It asks no broker, so a wrong one is refused before anything is done. */
+export function choiceOf(options: ScriptOptions, scenario: Scenario): Choice {
   switch (scenario) {
     case 'to-earliest':
-      return at(partitions, await everyLogOffset(client, partitions, earliest))
+      return { kind: 'time', timestampMs: earliest }
     case 'to-latest':
-      return at(partitions, await everyLogOffset(client, partitions, latest))
-    case 'to-current': {
-      const ends = await everyLogOffset(client, partitions, latest)
-      return at(partitions, new Map([...ends, ...committed]))
-    }
-    case 'to-offset': {
-      const offset = options.wholeNumber('to-offset') ?? 0
-      return withinLogs(
-        client,
-        partitions.map(each => ({ ...each, offset })),
-      )
-    }
+      return { kind: 'time', timestampMs: latest }
+    case 'to-current':
+      return { kind: 'current' }
+    case 'to-offset':
+      return { kind: 'offset', offset: options.wholeNumber(scenario) ?? 0 }
     case 'shift-by':
-      return withinLogs(
-        client,
-        shifted(partitions, committed, options.wholeNumber('shift-by') ?? 0),
-      )
+      return { kind: 'shift', by: options.wholeNumber(scenario) ?? 0 }
     case 'to-datetime':
-      return atTime(client, partitions, momentMs(options.need('to-datetime')))
+      return since(momentMs(options.need(scenario)))
     case 'by-duration':
-      return atTime(client, partitions, Date.now() - durationMs(options.need('by-duration')))
+      return since(Date.now() - durationMs(options.need(scenario)))
+    case 'from-file': {
+      const file = options.need(scenario)
+      return { kind: 'file', lines: parseOffsetsFile(readText(file), file) }
+    }
   }
 }
 
-/** Throws for partitions that do not exist. The client would wait for their offsets. */
-async function checkThere(
-  client: ClusterClient,
-  partitions: readonly AssignedPartition[],
-): Promise<void> {
-  const { topics } = await client.metadata([...new Set(partitions.map(({ topic }) => topic))])
-  const known = new Set(partitionsOfTopics(topics).map(nameOf))
-  const absent = partitions.map(nameOf).filter(name => !known.has(name))
-  if (absent.length > 0) throw new Error(`The partitions "${absent.join(',')}" do not exist`)
+/** ListOffsets gives negative times other meanings, such as the end of the log. */
+const since = (timestampMs: number): ResetTarget => ({
+  kind: 'time',
+  timestampMs: Math.max(0, Math.round(timestampMs)),
+})
+
+/** Returns the partitions and offsets of the lines that are meant for a group. */
+export function resetFromLines(
+  lines: readonly FiledOffset[],
+  groupId: string,
+): Pick<Reset, 'partitions' | 'target'> {
+  const partitions = lines.filter(line => (line.groupId ?? groupId) === groupId)
+  const offsets = new Map(partitions.map(each => [nameOf(each), each.offset]))
+  return { partitions, target: { kind: 'listed', offsets } }
 }
 
-const at = (
-  partitions: readonly AssignedPartition[],
-  offsets: ReadonlyMap<string, number>,
-): NewOffset[] =>
-  partitions.map(({ topic, partition }) => ({
-    topic,
-    partition,
-    offset: offsets.get(partitionName(topic, partition)) ?? 0,
-  }))
-
-function shifted(
-  partitions: readonly AssignedPartition[],
-  committed: ReadonlyMap<string, number>,
-  by: number,
-): NewOffset[] {
-  return partitions.map(({ topic, partition }) => {
-    const name = partitionName(topic, partition)
-    const offset = committed.get(name)
-    if (offset === undefined)
-      throw new UsageError(
-        `Cannot shift offset for partition ${name} since there is no current committed offset`,
-      )
-    return { topic, partition, offset: offset + by }
-  })
-}
-
-async function atTime(
-  client: ClusterClient,
-  partitions: readonly AssignedPartition[],
-  timestampMs: number,
-): Promise<NewOffset[]> {
-  const found = await everyLogOffset(client, partitions, timestampMs)
-  const ends = await everyLogOffset(client, partitions, latest)
-  return partitions.map(({ topic, partition }) => {
-    const name = partitionName(topic, partition)
-    const offset = found.get(name) ?? -1
-    if (offset >= 0) return { topic, partition, offset }
-    printLine(
-      `\nWarn: Partition ${partition} from topic ${topic} is empty. Falling back to latest known offset.`,
+/** Plans a reset. Like Kafka's tools it refuses to shift what has no offset. */
+export function newOffsets(client: ClusterClient, reset: Reset): Promise<NewOffset[]> {
+  const unread = reset.partitions.map(nameOf).find(name => !reset.committed.has(name))
+  if (reset.target.kind === 'shift' && unread !== undefined)
+    throw new UsageError(
+      `Cannot shift offset for partition ${unread} since there is no current committed offset`,
     )
-    return { topic, partition, offset: ends.get(name) ?? 0 }
-  })
+  return planReset(client, reset)
 }
 
-/** Moves offsets into the log: not before its first record, and not after its end. */
-async function withinLogs(
-  client: ClusterClient,
-  offsets: readonly NewOffset[],
-): Promise<NewOffset[]> {
-  const [starts, ends] = await Promise.all([
-    everyLogOffset(client, offsets, earliest),
-    everyLogOffset(client, offsets, latest),
-  ])
-  return offsets.map(({ topic, partition, offset }) => {
-    const name = partitionName(topic, partition)
-    const start = starts.get(name) ?? 0
-    return { topic, partition, offset: Math.min(ends.get(name) ?? start, Math.max(start, offset)) }
-  })
-}
-
-/** Reads lines of `topic,partition,offset`, which begin with a group if the file is for several groups. */
-function planFor({ groupId, options }: Reset): NewOffset[] {
-  const file = options.need('from-file')
-  const lines = readText(file)
-    .split(/\r?\n/)
-    .filter(line => line.trim() !== '')
-  const plan = lines.flatMap((line): NewOffset[] => {
-    const fields = line.split(',').map(field => field.trim().replaceAll(/^"|"$/g, ''))
-    const group = fields.length === 4 ? fields.shift() : groupId
-    const [topic = '', partition = '', offset = ''] = fields
-    if (fields.length !== 3 || !/^\d+$/.test(partition) || !/^\d+$/.test(offset))
-      throw new UsageError(`${file}: "${line}" is not topic,partition,offset.`)
-    return group === groupId
-      ? [{ topic, partition: Number(partition), offset: Number(offset) }]
-      : []
-  })
-  if (plan.length === 0) printLine(`\nError: No reset plan for group ${groupId} found`)
-  return plan
-}
+/** Returns Kafka's warnings for the partitions that have no record since the time of a reset. */
+export const fallbackWarnings = (offsets: readonly NewOffset[]): string =>
+  offsets
+    .filter(({ isAfterLastRecord }) => isAfterLastRecord)
+    .map(
+      ({ topic, partition }) =>
+        `\nWarn: Partition ${partition} from topic ${topic} is empty. Falling back to latest known offset.\n`,
+    )
+    .join('')

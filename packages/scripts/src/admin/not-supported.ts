@@ -2,6 +2,7 @@ import { apis } from '@trimaran/protocol'
 import { softwareOf } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
+import { printable } from '@trimaran/common/printable'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { parseOptions } from '../options.ts'
 import type { Script } from '../script.ts'
@@ -18,13 +19,17 @@ interface Absence {
   readonly why: string
 }
 
+/** A change must not pass for done because a list is asked for beside it. */
+const isChange = (arg: string): boolean =>
+  /^--(?:add|remove|create|renew|expire|alter|delete|delete-offsets|reset-offsets)$/.test(arg)
+
 const absent = ({ purpose, lists, apiKey, why }: Absence): Script => ({
   purpose,
   takesAnything: true,
   options: clusterOptions,
   run: async (_, context) => {
     const { args } = context
-    if (!args.some(arg => lists.includes(arg)))
+    if (!args.some(arg => lists.includes(arg)) || args.some(isChange))
       throw new CliError(args.includes('--help') ? `${purpose} ${why}` : why)
     await withCluster(placeIn(args), context, async client => {
       const { apiKeys } = await client.request(apis.apiVersions, softwareOf(context.name))
@@ -76,14 +81,14 @@ const groupsOf = (type: 'Share' | 'Streams', why: string): Script => ({
   options: clusterOptions,
   run: async (_, context) => {
     const { args } = context
-    if (!args.includes('--list')) throw new CliError(why)
+    if (!args.includes('--list') || args.some(isChange)) throw new CliError(why)
     await withCluster(placeIn(args), context, async client => {
       const groups = (await listedGroups(client)).filter(group => group.type === type)
       const hasState = args.includes('--state')
       const width = Math.max(15, ...groups.map(({ groupId }) => groupId.length)) + 10
       if (hasState) printLine(columns([width, 20], ['GROUP', 'STATE']))
       for (const { groupId, state } of groups)
-        printLine(hasState ? columns([width, 20], [groupId, state]) : groupId)
+        printLine(hasState ? columns([width, 20], [groupId, state]) : printable(groupId))
     })
   },
 })

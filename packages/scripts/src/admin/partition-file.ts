@@ -1,5 +1,6 @@
 import { partitionName, type AssignedPartition } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
+import { listIn } from '@trimaran/admin/reassign-plan'
 import { readText } from '../cluster.ts'
 
 /** Reads `{"partitions":[{"topic":"orders","partition":0,…}]}`, with whole numbers under the names of `fields`. */
@@ -12,7 +13,7 @@ export function partitionsIn<const F extends string>(
     new CliError(
       `${file}: ${why}. It is written {"partitions":[{"topic":"orders","partition":0${example}}]}.`,
     )
-  const list = listIn(file, bad)
+  const list = listIn(readText(file), 'partitions', bad)
   const partitions = list.map((item, at) => {
     const each = (item ?? {}) as Readonly<Record<string, unknown>>
     if (typeof each['topic'] !== 'string') throw bad(`partitions[${at}] has no topic`)
@@ -24,18 +25,5 @@ export function partitionsIn<const F extends string>(
   const twice = names.filter((name, at) => names.indexOf(name) !== at)
   if (twice.length > 0)
     throw new CliError(`${file} contains duplicate topic partitions: ${twice.join(',')}`)
-  return partitions
-}
-
-function listIn(file: string, bad: (why: string) => CliError): readonly unknown[] {
-  let document: unknown
-  try {
-    document = JSON.parse(readText(file))
-  } catch (error) {
-    if (error instanceof CliError) throw error
-    throw bad((error as Error).message)
-  }
-  const partitions = (document as { partitions?: unknown } | null)?.partitions
-  if (!Array.isArray(partitions)) throw bad('it has no list "partitions"')
   return partitions
 }

@@ -13,11 +13,14 @@ export async function changeVoters(
 ): Promise<void> {
   const isDryRun = options.has('dry-run')
   if (command === 'add-controller') return add(client, newVoterId(options), isDryRun)
-  const id = options.wholeNumber('controller-id')
-  if (id === undefined) throw new UsageError('argument --controller-id/-i is required')
+  const id = options.wholeNumber('controller-id') ?? -1
+  const named = options.one('controller-directory-id')
+  if (named !== undefined && !/^[\w-]{22}$/.test(named))
+    throw new UsageError(
+      `Failed to parse --controller-directory-id: "${named}" is not an id. describe --replication shows them.`,
+    )
   const { voters } = await describedQuorum(client)
-  const directoryId =
-    options.one('controller-directory-id') ?? voters.find(each => each.id === id)?.directoryId
+  const directoryId = named ?? voters.find(each => each.id === id)?.directoryId
   if (directoryId === undefined) throw new CliError(`Controller ${id} is not a voter.`)
   if (!isDryRun) await removeVoter(client, id, directoryId)
   const verb = isDryRun ? 'DRY RUN of removing' : 'Removed'
@@ -29,8 +32,7 @@ export async function changeVoters(
 function newVoterId(options: ScriptOptions): number {
   const file = options.one('command-config')
   const text = options.one('controller-id') ?? clientSettings(file).get('node.id')
-  const id = text === undefined ? Number.NaN : Number(text)
-  if (Number.isInteger(id)) return id
+  if (text !== undefined && /^\s*\d+\s*$/.test(text)) return Number(text)
   throw new UsageError(
     'You must supply the configuration file of the controller you are adding when using add-controller: --command-config FILE with its node.id, or --controller-id.',
   )

@@ -7,34 +7,39 @@ import {
   parseBrokers,
   propose,
   parsePlan,
+  parseTopicsToMove,
+  listIn,
   type Move,
 } from '@trimaran/admin/reassign-plan'
 import { printLine, messageOf } from '@trimaran/terminal/output'
+import { actionOf } from '../actions.ts'
 import { clusterOptions, controllerOption, readText, withCluster } from '../cluster.ts'
 import { Refusal } from '../errors.ts'
-import { flag, one, type ScriptOptions } from '../options.ts'
+import { flag, noEffect, one, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { oneActionOf } from './exclusive.ts'
 import { knownTopic } from './groups.ts'
 import { byPartition, type PartitionOutcome } from '@trimaran/admin/partitions'
 import { topicResource, brokerResource, alterConfigs, toDefault } from '@trimaran/admin/configs'
 import { listReassignments, alterReassignments } from '@trimaran/admin/reassignments'
 
-const actions = ['generate', 'execute', 'verify', 'cancel', 'list'] as const
-type Action = (typeof actions)[number]
-
 const planOption = 'reassignment-json-file'
-const needed: Readonly<Record<Action, readonly string[]>> = {
-  generate: ['topics-to-move-json-file', 'broker-list'],
-  execute: [planOption],
-  verify: [planOption],
-  cancel: [planOption],
-  list: [],
+const numbers = ['throttle', 'replica-alter-log-dirs-throttle', 'timeout']
+const actions = {
+  generate: { needs: ['topics-to-move-json-file', 'broker-list'], takes: ['disable-rack-aware'] },
+  execute: {
+    needs: [planOption],
+    takes: ['additional', 'disallow-replication-factor-change', ...numbers],
+  },
+  verify: { needs: [planOption], takes: ['preserve-throttles'] },
+  cancel: { needs: [planOption], takes: ['preserve-throttles', 'timeout'] },
+  list: {},
 }
+type Action = keyof typeof actions
 
 /** kafka-reassign-partitions.sh moves replicas from broker to broker. */
 export const reassignPartitions: Script = {
   purpose: 'Moves the replicas of partitions to other brokers.',
+  actions,
   options: {
     ...clusterOptions,
     ...controllerOption,
@@ -46,19 +51,19 @@ export const reassignPartitions: Script = {
     [planOption]: one('The plan, as --generate prints it.'),
     'topics-to-move-json-file': one('{"topics":[{"topic":"a"}],"version":1}'),
     'broker-list': one('With --generate: the brokers that may have them: 1,2,3.'),
-    'disable-rack-aware': flag('Accepted.'),
+    'disable-rack-aware': flag('With --generate: as if the brokers had no racks.'),
     'disallow-replication-factor-change': flag(
       'Refuse a plan that changes how many copies there are.',
     ),
     additional: flag('Although something else is being moved.'),
-    throttle: one('Accepted; moves are not slowed down.'),
-    'replica-alter-log-dirs-throttle': one('Accepted.'),
+    throttle: noEffect(one('Moves are not slowed down.')),
+    'replica-alter-log-dirs-throttle': noEffect(one('A broker has one directory.')),
     'preserve-throttles': flag('Leave the settings of throttles as they are.'),
-    timeout: one('Accepted.'),
+    timeout: noEffect(one('It is for moves between directories, and a broker has one.')),
   },
   run: async (options, context) => {
-    const action = oneActionOf(options, actions)
-    for (const name of needed[action]) options.need(name)
+    const action = actionOf(options, actions)
+    for (const name of numbers) options.wholeNumber(name)
     try {
       await withCluster(options, context, client => executeAction(action, client, options))
       return 0
@@ -78,9 +83,17 @@ function executeAction(
   if (action === 'list') return list(client)
   if (action === 'generate') return generate(client, options)
   const file = options.need(planOption)
-  const plan = parsePlan(readText(file), file).toSorted(byPartition)
+  const text = readText(file)
+  const plan = parsePlan(text, file).toSorted(byPartition)
+  if (action === 'execute' && namesDirectories(text))
+    printNotice(`The log_dirs of ${file} have no effect. A broker has one directory.`)
   return { execute, verify, cancel }[action](client, plan, options)
 }
+
+const namesDirectories = (plan: string): boolean =>
+  listIn(plan, 'partitions', Error).some(item =>
+    [(item as { log_dirs?: unknown }).log_dirs ?? []].flat().some(each => each !== 'any'),
+  )
 
 const names = (moves: readonly Move[]): string => moves.map(nameOf).join(',')
 const plural = (moves: readonly unknown[]): string => (moves.length === 1 ? '' : 's')
@@ -99,12 +112,15 @@ const planText = (moves: readonly Move[]): string =>
 
 async function generate(client: ClusterClient, options: ScriptOptions): Promise<void> {
   const file = options.need('topics-to-move-json-file')
-  const document = JSON.parse(readText(file)) as { topics?: readonly { topic?: unknown }[] } | null
-  const wanted = (document?.topics ?? []).map(({ topic }) => String(topic))
+  const wanted = parseTopicsToMove(readText(file), file)
   const topics = await Promise.all(wanted.map(name => topicOf(client, name)))
   const current = currentMoves(topics)
   const brokers = parseBrokers('--broker-list', options.need('broker-list'))
-  const proposed = propose(current, brokers, await client.metadata([]))
+  const live = (await client.metadata([])).brokers
+  const placed = options.has('disable-rack-aware')
+    ? live.map(each => ({ ...each, rack: null }))
+    : live
+  const proposed = propose(current, brokers, { brokers: placed })
   printLine(`Current partition replica assignment\n${planText(current)}\n`)
   printLine(`Proposed partition reassignment configuration\n${planText(proposed)}`)
 }
@@ -148,8 +164,6 @@ async function execute(
   printLine(
     `Current partition replica assignment\n\n${planText(before)}\n\nSave this to use as the --reassignment-json-file option during rollback`,
   )
-  if (options.has('throttle'))
-    process.stderr.write('notice: moves are not slowed down; --throttle has no effect.\n')
   const outcomes = await alterReassignments(client, plan, {
     disallowReplicationFactorChange: options.has('disallow-replication-factor-change'),
   })

@@ -1,16 +1,34 @@
-import { apis, errorCodes } from '@trimaran/protocol'
-import { commitOffsets, type ClusterClient } from '@trimaran/client'
+import { fetchCommitted, latest, type ClusterClient } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
-import { CliError } from '@trimaran/common/tool'
+import { printable } from '@trimaran/common/printable'
+import { CliError, UsageError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
+import { removeMembers } from '@trimaran/admin/groups'
+import { executeReset, type NewOffset } from '@trimaran/admin/offset-reset'
+import { atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { Refusal, throwIfRefused } from '../errors.ts'
-import { flag, hosts, many, one, optional, type ScriptOptions } from '../options.ts'
+import { throwIfRefused } from '../errors.ts'
+import {
+  flag,
+  hosts,
+  many,
+  noEffect,
+  one,
+  optional,
+  printNotice,
+  type ScriptOptions,
+} from '../options.ts'
 import type { Script } from '../script.ts'
-import { atMostOneOf } from './exclusive.ts'
-import { describedGroup, partitionsNamed } from './groups.ts'
-import { newOffsets, scenarios, type Scenario } from './new-offsets.ts'
-import { byPartition } from '@trimaran/admin/partitions'
+import { consumerGroup, partitionsNamed } from './groups.ts'
+import {
+  choiceOf,
+  fallbackWarnings,
+  newOffsets,
+  resetFromLines,
+  scenarioOptions,
+  scenarios,
+  type Choice,
+} from './new-offsets.ts'
 
 /** kafka-streams-application-reset.sh makes an application of Kafka Streams read its input anew. */
 export const streamsReset: Script = {
@@ -24,65 +42,42 @@ export const streamsReset: Script = {
     'input-topics': many('What it reads: a,b.'),
     'intermediate-topics': many('What it writes and reads; it goes on at their ends.'),
     'internal-topics': many('Delete only these of its own topics.'),
+    ...scenarioOptions,
     'to-earliest': flag('To the first record, which is the default.'),
-    'to-latest': flag('Behind the last record.'),
-    'to-current': flag('Where it is.'),
-    'to-offset': one('To this offset.'),
-    'shift-by': one('So many records on, or back if it is negative.'),
-    'to-datetime': one('To the first record since YYYY-MM-DDTHH:mm:SS.sss (UTC).'),
-    'by-duration': one('To the first record of the last PnDTnHnMnS.'),
-    'from-file': one('As lines of topic,partition,offset say.'),
     'dry-run': flag('Only say what would be done.'),
-    execute: flag('Accepted for the tools of 0.11.'),
+    execute: noEffect(flag('Everything is done unless --dry-run is given.')),
     force: flag('Remove members that are left.'),
   },
   run: async (options, context) => {
     const groupId = options.need('application-id')
-    const scenario = atMostOneOf(options, scenarios) ?? 'to-earliest'
+    if (groupId === '') throw new UsageError('--application-id is empty.')
+    const scenario = atMostOneOf(options, scenarios)
+    const choice = choiceOf(options, scenario ?? 'to-earliest')
+    if (scenario !== undefined && !options.has('input-topics'))
+      printNotice(`--${scenario} has no effect without --input-topics.`)
+    // An empty --internal-topics, as from a variable that is not set, must not mean all of them.
+    for (const name of ['input-topics', 'intermediate-topics', 'internal-topics'])
+      if (options.has(name) && options.list(name).length === 0)
+        throw new UsageError(`--${name} names no topic.`)
     return withCluster(options, context, async client => {
-      await checkStopped(client, groupId, options)
+      const { topics } = await client.metadata(null)
+      const known = topics.map(({ name }) => name ?? '').toSorted()
+      const application = { groupId, options, known }
+      const internal = internalTopics(application)
+      await checkStopped(client, application)
       if (options.has('dry-run'))
         printLine(
           '----Dry run displays the actions which will be performed when running Streams Reset Tool----',
         )
-      const { topics } = await client.metadata(null)
-      const known = topics.map(({ name }) => name ?? '').toSorted()
-      const isWhole = await resetTopics(client, { groupId, scenario, options, known })
-      await removeInternal(client, { groupId, options, known })
+      const isWhole = await resetTopics(client, application, choice)
+      const how = options.has('internal-topics') ? 'specified' : 'inferred'
+      printLine(`Deleting ${how} internal topics [${internal.join(', ')}]`)
+      if (!options.has('dry-run') && internal.length > 0)
+        for (const each of await deleteTopics(client, internal)) throwIfRefused(each)
+      printLine('Done.')
       return isWhole ? 0 : 1
     })
   },
-}
-
-async function checkStopped(
-  client: ClusterClient,
-  groupId: string,
-  options: ScriptOptions,
-): Promise<void> {
-  const members = await describedGroup(client, groupId).then(
-    group => group.members,
-    (error: unknown) => {
-      // The application has never run, or its offsets are gone, so there is no member to stop.
-      if (error instanceof Refusal && error.errorCode === errorCodes.GROUP_ID_NOT_FOUND) return []
-      throw error
-    },
-  )
-  if (members.length === 0) return
-  if (!options.has('force'))
-    throw new CliError(
-      `ERROR: Consumer group '${groupId}' is still active and has following members: ${members.map(({ memberId }) => memberId).join(', ')}. Make sure to stop all running application instances before running the reset tool. You can use option '--force' to remove active members from the group.`,
-    )
-  printLine(`Force deleting all active members in the group: ${groupId}`)
-  const coordinator = await client.coordinator(groupId)
-  const outcome = await coordinator.request(apis.leaveGroup, {
-    groupId,
-    memberId: '',
-    members: members.map(({ memberId, instanceId }) => ({
-      memberId,
-      groupInstanceId: instanceId === '' ? null : instanceId,
-    })),
-  })
-  throwIfRefused(outcome)
 }
 
 interface Application {
@@ -91,14 +86,30 @@ interface Application {
   readonly known: readonly string[]
 }
 
+async function checkStopped(
+  client: ClusterClient,
+  { groupId, options }: Application,
+): Promise<void> {
+  const group = await consumerGroup(client, groupId)
+  if (group === null || group.members.length === 0) return
+  const members = group.members.map(({ memberId }) => printable(memberId)).join(', ')
+  if (!options.has('force'))
+    throw new CliError(
+      `ERROR: Consumer group '${groupId}' is still active and has following members: ${members}. Make sure to stop all running application instances before running the reset tool. You can use option '--force' to remove active members from the group.`,
+    )
+  printLine(`Force deleting all active members in the group: ${printable(groupId)}`)
+  if (!options.has('dry-run')) await removeMembers(client, group)
+}
+
 /** Returns false if a named topic does not exist. */
 async function resetTopics(
   client: ClusterClient,
-  { groupId, scenario, options, known }: Application & { readonly scenario: Scenario },
+  { groupId, options, known }: Application,
+  ofInput: Choice,
 ): Promise<boolean> {
   const kinds = [
-    { kind: 'input', scenario, what: 'Reset-offsets' },
-    { kind: 'intermediate', scenario: 'to-latest', what: 'Seek-to-end' },
+    { kind: 'input', choice: ofInput, what: 'Reset-offsets' },
+    { kind: 'intermediate', choice: { kind: 'time', timestampMs: latest }, what: 'Seek-to-end' },
   ] as const
   const asked = kinds.map(each => ({ ...each, topics: options.list(`${each.kind}-topics`) }))
   if (asked.every(({ topics }) => topics.length === 0)) {
@@ -106,7 +117,7 @@ async function resetTopics(
     return true
   }
   let isWhole = true
-  for (const { kind, scenario: way, what, topics } of asked) {
+  for (const { kind, choice, what, topics } of asked) {
     if (topics.length === 0) continue
     printLine(`${what} for ${kind} topics [${topics.join(', ')}]`)
     const absent = topics.filter(topic => !known.includes(topic))
@@ -115,42 +126,55 @@ async function resetTopics(
     isWhole &&= absent.length === 0
     const there = topics.filter(topic => known.includes(topic))
     if (there.length === 0) continue
-    const offsets = await newOffsets(client, { groupId, scenario: way, options }, async () =>
-      (await Promise.all(there.map(topic => partitionsNamed(client, topic)))).flat(),
-    )
+    const offsets = await offsetsOfTopics(client, groupId, there, choice)
+    process.stdout.write(fallbackWarnings(offsets))
     const end = kind === 'input' ? 'to' : 'to end'
     printLine(
-      `Following ${kind} topics offsets will be reset ${end} (for consumer group ${groupId})`,
+      `Following ${kind} topics offsets will be reset ${end} (for consumer group ${printable(groupId)})`,
     )
-    for (const { topic, partition, offset } of offsets.toSorted(byPartition))
+    for (const { topic, partition, offset } of offsets)
       printLine(`Topic: ${topic} Partition: ${partition} Offset: ${offset}`)
-    if (!options.has('dry-run'))
-      await commitOffsets(client, groupId, offsets, { memberId: '', generationId: -1 })
+    if (!options.has('dry-run')) await executeReset(client, groupId, offsets)
   }
   printLine('Done.')
   return isWhole
+}
+
+async function offsetsOfTopics(
+  client: ClusterClient,
+  groupId: string,
+  topics: readonly string[],
+  choice: Choice,
+): Promise<NewOffset[]> {
+  const committed = await fetchCommitted(client, groupId, null)
+  if (choice.kind !== 'file') {
+    const partitions = await Promise.all(topics.map(topic => partitionsNamed(client, topic)))
+    return newOffsets(client, { partitions: partitions.flat(), committed, target: choice })
+  }
+  const lines = choice.lines.filter(({ topic }) => topics.includes(topic))
+  if (lines.length < choice.lines.length)
+    printNotice('The lines of --from-file for other topics than the input topics have no effect.')
+  const reset = resetFromLines(lines, groupId)
+  if (reset.partitions.length === 0)
+    throw new CliError(`ERROR: --from-file has no line for the input topics of ${groupId}.`)
+  return newOffsets(client, { ...reset, committed })
 }
 
 /** Kafka Streams gives its internal topics such names, after the id of the application. */
 const internalPattern =
   /-(?:changelog|repartition|subscription-registration-topic|subscription-response-topic|KTABLE-FK-JOIN-SUBSCRIPTION-(?:REGISTRATION|RESPONSE)-\d+-topic)$/
 
-async function removeInternal(
-  client: ClusterClient,
-  { groupId, options, known }: Application,
-): Promise<void> {
+/** Returns the topics to delete. What the application is said to read is not its own, whatever its name (KAFKA-7930). */
+function internalTopics({ groupId, options, known }: Application): string[] {
+  const read = [...options.list('input-topics'), ...options.list('intermediate-topics')]
   const inferred = known.filter(
-    topic => topic.startsWith(`${groupId}-`) && internalPattern.test(topic),
+    topic =>
+      topic.startsWith(`${groupId}-`) && internalPattern.test(topic) && !read.includes(topic),
   )
-  const named = options.list('internal-topics')
-  if (named.some(topic => !inferred.includes(topic)))
-    throw new CliError(
-      'ERROR: Invalid topic specified in the --internal-topics option. Ensure that the topics specified are all internal topics. Do a dry run without the --internal-topics option to see the list of all internal topics that can be deleted.',
-    )
-  const [how, names] = named.length > 0 ? ['specified', named] : ['inferred', inferred]
-  printLine(`Deleting ${how} internal topics [${names.join(', ')}]`)
-  if (!options.has('dry-run') && names.length > 0) {
-    for (const each of await deleteTopics(client, names)) throwIfRefused(each)
-  }
-  printLine('Done.')
+  if (!options.has('internal-topics')) return inferred
+  const named = [...new Set(options.list('internal-topics'))]
+  if (named.every(topic => inferred.includes(topic))) return named
+  throw new CliError(
+    'ERROR: Invalid topic specified in the --internal-topics option. Ensure that the topics specified are all internal topics. Do a dry run without the --internal-topics option to see the list of all internal topics that can be deleted.',
+  )
 }

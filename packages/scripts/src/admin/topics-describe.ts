@@ -1,6 +1,7 @@
 import { zeroUuid } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import { partitionName, type ClusterClient, type TopicMetadata } from '@trimaran/client'
+import { printable } from '@trimaran/common/printable'
 import type { ScriptOptions } from '../options.ts'
 import { inJavaOrder } from './java-order.ts'
 import { describePartitions } from '@trimaran/admin/partitions'
@@ -8,16 +9,15 @@ import { configSources, topicResource, describeConfigs } from '@trimaran/admin/c
 import { listReassignments, type Moving } from '@trimaran/admin/reassignments'
 import { throwIfRefused } from '../errors.ts'
 
-const filters = [
+export const filters = [
   'under-replicated-partitions',
   'unavailable-partitions',
   'under-min-isr-partitions',
   'at-min-isr-partitions',
 ] as const
 
-/** Returns true if only partitions in some state are wanted. It is then no error if the topic does not exist. */
-export const hasFilter = (options: ScriptOptions): boolean =>
-  filters.some(name => options.has(name))
+/** Returns true if only partitions in some state are wanted. */
+const hasFilter = (options: ScriptOptions): boolean => filters.some(name => options.has(name))
 
 type Partition = TopicMetadata['partitions'][number]
 
@@ -121,7 +121,7 @@ function topicLine(topic: TopicMetadata, [first]: readonly Row[], own: readonly 
     ...(topic.topicId === zeroUuid ? [] : [`TopicId: ${topic.topicId}`]),
     `PartitionCount: ${topic.partitions.length}`,
     `ReplicationFactor: ${first?.replicationFactor ?? 0}`,
-    `Configs: ${own.map(({ name, value }) => `${name}=${value}`).join(',')}`,
+    `Configs: ${own.map(({ name, value }) => printable(`${name}=${value}`)).join(',')}`,
   ]
   return fields.join('\t')
 }

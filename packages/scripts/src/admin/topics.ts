@@ -2,22 +2,54 @@ import { errorCodes } from '@trimaran/protocol'
 import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
 import { UsageError } from '@trimaran/common/tool'
+import { actionOf, atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { exceptionText, throwIfRefused } from '../errors.ts'
-import { flag, many, one, type ScriptOptions } from '../options.ts'
+import { flag, many, noEffect, one, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { atMostOneOf, oneActionOf } from './exclusive.ts'
 import { topicPattern } from './topic-pattern.ts'
-import { describeTopics, hasFilter } from './topics-describe.ts'
+import { describeTopics, filters } from './topics-describe.ts'
 import { messageOf } from '@trimaran/terminal/output'
 import { topicResource, alterConfigs, toDefault } from '@trimaran/admin/configs'
 import { createTopics, createPartitions, parseAssignment } from '@trimaran/admin/topics'
 
-const actions = ['list', 'describe', 'create', 'alter', 'delete'] as const
+const pageSize = 'partition-size-limit-per-response'
+const actions = {
+  list: { takes: ['topic', 'exclude-internal'], ignores: ['topic-id', 'delete-config', pageSize] },
+  describe: {
+    takes: [
+      'topic',
+      'topic-id',
+      'if-exists',
+      'exclude-internal',
+      ...filters,
+      'topics-with-overrides',
+      pageSize,
+    ],
+    ignores: ['delete-config'],
+  },
+  create: {
+    needs: ['topic'],
+    takes: ['partitions', 'replication-factor', 'replica-assignment', 'config', 'if-not-exists'],
+    ignores: ['topic-id', 'delete-config', pageSize],
+  },
+  alter: {
+    needs: ['topic'],
+    takes: ['partitions', 'replica-assignment', 'if-exists', 'config', 'delete-config'],
+    ignores: ['topic-id', pageSize],
+  },
+  delete: {
+    needs: ['topic'],
+    takes: ['if-exists'],
+    ignores: ['topic-id', 'delete-config', pageSize],
+  },
+}
+type Action = keyof typeof actions
 
 /** kafka-topics.sh shows and manages the topics of a cluster, in the words of Kafka's own tool. */
 export const topics: Script = {
   purpose: 'Creates, deletes, describes and changes topics.',
+  actions,
   options: {
     ...clusterOptions,
     list: flag('List the topics.'),
@@ -40,13 +72,14 @@ export const topics: Script = {
     'under-min-isr-partitions': flag('Only partitions that refuse records with acks=all.'),
     'at-min-isr-partitions': flag('Only partitions that would after one more failure.'),
     'topics-with-overrides': flag('Only topics with settings of their own.'),
-    'partition-size-limit-per-response': one('Accepted for the tools of 3.8 and later.'),
-    force: flag('Accepted for the tools of 1.x and 2.x.'),
-    'disable-rack-aware': flag('Accepted for the tools of 1.x and 2.x.'),
+    [pageSize]: noEffect(one('All partitions are shown, whatever the size of a response.')),
+    force: noEffect(flag('Nothing is asked.')),
+    'disable-rack-aware': noEffect(flag('The controller places the replicas.')),
   },
   run: async (options, context) => {
-    const action = oneActionOf(options, actions)
-    if (action !== 'list' && action !== 'describe') options.need('topic')
+    const action = actionOf(options, actions)
+    if (action === 'describe') checkDescribe(options)
+    if (action === 'alter') checkAlter(options)
     try {
       await withCluster(options, context, client => execute(action, client, options))
       return 0
@@ -60,8 +93,30 @@ export const topics: Script = {
   },
 }
 
+function checkDescribe(options: ScriptOptions): void {
+  for (const filter of filters) atMostOneOf(options, [filter, 'topics-with-overrides'])
+  options.wholeNumber(pageSize)
+  const id = options.one('topic-id')
+  if (id !== undefined && !/^[\w-]{22}$/.test(id))
+    throw new UsageError(`--topic-id is 22 characters, as --describe shows them, not "${id}".`)
+  if (options.has('if-exists') && !options.has('topic') && !options.has('topic-id'))
+    throw new UsageError('--topic or --topic-id is required to describe a topic with --if-exists.')
+  if (options.has('topic') && options.has('topic-id'))
+    printNotice('--topic has no effect with --topic-id.')
+}
+
+function checkAlter(options: ScriptOptions): void {
+  // Kafka's tool has changed settings only through ZooKeeper.
+  if (options.has('config') && options.has('bootstrap-server') && !options.has('zookeeper'))
+    throw new UsageError(
+      `Option combination "[[config], [bootstrap-server]]" can't be used with option "[alter]". To alter topic configurations: kafka-configs.sh --alter --topic NAME --add-config KEY=VALUE`,
+    )
+  const changesSettings = options.has('config') || options.has('delete-config')
+  if (!changesSettings || options.has('replica-assignment')) options.need('partitions')
+}
+
 async function execute(
-  action: (typeof actions)[number],
+  action: Action,
   client: ClusterClient,
   options: ScriptOptions,
 ): Promise<void> {
@@ -72,12 +127,8 @@ async function execute(
     return undefined
   }
   const wanted = options.one('topic-id') ?? options.one('topic')
-  if (
-    wanted !== undefined &&
-    found.length === 0 &&
-    !options.has('if-exists') &&
-    !hasFilter(options)
-  )
+  if (wanted === '') printNotice('The empty name matches no topic.')
+  else if (wanted !== undefined && found.length === 0 && !options.has('if-exists'))
     throw new Error(`Topic '${wanted}' does not exist as expected`)
   if (action === 'describe') return describeTopics(client, found, options)
   if (found.length === 0) return undefined
@@ -154,8 +205,7 @@ async function alter(
     ...options.all('delete-config').map(toDefault),
   ]
   const count = countOf(options, 'partitions')
-  if (count === undefined && changes.length === 0)
-    throw new UsageError('Missing required argument "[partitions]"')
+  const added = parseAssignment(options.one('replica-assignment')?.trim() || undefined)
   if (changes.length > 0) {
     const resources = found.map(({ name }) => topicResource(name ?? ''))
     const responses = await alterConfigs(client, resources, changes)
@@ -163,7 +213,6 @@ async function alter(
     for (const { name } of found) process.stdout.write(`Updated config for topic ${name}.\n`)
   }
   if (count === undefined) return
-  const added = parseAssignment(options.one('replica-assignment')?.trim() || undefined)
   const wanted = found.map(({ name, partitions }) => ({
     name: name ?? '',
     count,

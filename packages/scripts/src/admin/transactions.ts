@@ -9,11 +9,11 @@ import {
 } from '@trimaran/admin/partition-producers'
 import { describeTransaction, fenceProducer, listTransactions } from '@trimaran/admin/transactions'
 import { printLine } from '@trimaran/terminal/output'
+import { commandOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { one, type ScriptOptions } from '../options.ts'
+import { one, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { tabbedTable } from './columns.ts'
-import { subcommandOf } from './subcommand.ts'
 
 const minuteMs = 60_000
 /** This is the default of transaction.max.timeout.ms. */
@@ -21,21 +21,26 @@ const timeoutMinutesMax = 15
 /** InitProducerId needs a timeout, although no transaction follows it. Kafka's tool gives that of its request. */
 const fenceTimeoutMs = 30_000
 
+const ofPartition = ['topic', 'partition']
+const ofProducer = ['producer-id', 'producer-epoch', 'coordinator-epoch']
 const commands = {
-  list,
-  describe,
-  'describe-producers': producers,
-  abort,
-  'find-hanging': findHanging,
-  forceTerminateTransaction: terminate,
+  // Kafka's tool reads --transactional-id here as the beginning of --transactional-id-pattern.
+  list: { run: list, takes: ['duration-filter', 'transactional-id-pattern', 'transactional-id'] },
+  describe: { run: describe, needs: ['transactional-id'] },
+  'describe-producers': { run: producers, needs: ofPartition, takes: ['broker-id'] },
+  abort: { run: abort, needs: ofPartition, takes: ['start-offset', ...ofProducer] },
+  'find-hanging': {
+    run: findHanging,
+    takes: [...ofPartition, 'broker-id', 'max-transaction-timeout'],
+  },
+  forceTerminateTransaction: { run: terminate, needs: ['transactional-id'] },
 }
-const names = Object.keys(commands) as (keyof typeof commands)[]
 
 /** kafka-transactions.sh shows transactions and producers, and finds and aborts hanging transactions. */
 export const transactions: Script = {
-  purpose: names.join(' | '),
+  purpose: 'Shows transactions and producers, and ends transactions that hang.',
   lastValueWins: true,
-  takesWords: true,
+  commands,
   options: {
     ...clusterOptions,
     'transactional-id': { ...one('The id to describe or to fence.'), alias: 'transactionalId' },
@@ -53,8 +58,8 @@ export const transactions: Script = {
     'coordinator-epoch': one('The epoch in its last marker.'),
   },
   run: (options, context) => {
-    const command = commands[subcommandOf(options, names)]
-    return withCluster(options, context, client => command(client, options))
+    const command = commands[commandOf(options, commands)]
+    return withCluster(options, context, client => command.run(client, options))
   },
 }
 
@@ -75,7 +80,8 @@ const partitionIn = (options: ScriptOptions): AssignedPartition => ({
 async function list(client: ClusterClient, options: ScriptOptions): Promise<void> {
   const listing = await listTransactions(client, {
     durationFilter: options.wholeNumber('duration-filter') ?? -1,
-    transactionalIdPattern: options.one('transactional-id-pattern') ?? null,
+    transactionalIdPattern:
+      options.one('transactional-id-pattern') ?? options.one('transactional-id') ?? null,
   })
   printTable(
     'TransactionalId Coordinator ProducerId TransactionState',
@@ -149,6 +155,8 @@ async function abort(client: ClusterClient, options: ScriptOptions): Promise<voi
   const place = partitionIn(options)
   const startOffset = options.wholeNumber('start-offset')
   if (startOffset !== undefined) {
+    for (const name of ofProducer.filter(each => options.has(each)))
+      printNotice(`--${name} has no effect with --start-offset.`)
     const found = (await describeProducers(client, place)).find(
       each => each.startOffset === startOffset,
     )

@@ -4,19 +4,30 @@ import { systemRandom } from '@trimaran/server/ports/random'
 import { randomUuid } from '@trimaran/common'
 import { claimDirectory } from '@trimaran/server/config/data-directory'
 import { parseProperties } from '@trimaran/server/config/properties-file'
-import { CliError, UsageError } from '@trimaran/common/tool'
+import { CliError } from '@trimaran/common/tool'
+import { atMostOneOf, commandOf } from '../actions.ts'
 import { readText } from '../cluster.ts'
-import { flag, many, one, type ScriptOptions } from '../options.ts'
+import { flag, many, noEffect, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { dataDirectoryOf, keepFormatArguments } from './format-arguments.ts'
 
 const release = '4.3-IV0'
 
+const ofQuorum = ['standalone', 'no-initial-controllers', 'initial-controllers']
+const commands = {
+  'random-uuid': {},
+  format: {
+    needs: ['config', 'cluster-id'],
+    takes: ['ignore-formatted', ...ofQuorum, 'release-version', 'feature', 'add-scram'],
+  },
+  info: { needs: ['config'] },
+}
+
 /** kafka-storage.sh makes ids for new clusters, and data directories that belong to one. */
 export const storage: Script = {
   purpose: 'Makes cluster ids and formats data directories: random-uuid, format, info.',
   lastValueWins: true,
-  takesWords: true,
+  commands,
   options: {
     config: { ...one('The server.properties of the node.'), letter: 'c' },
     'cluster-id': { ...one('The id of the cluster, for format.'), letter: 't' },
@@ -24,17 +35,15 @@ export const storage: Script = {
     standalone: { ...flag('The node is the only voter of a new quorum.'), letter: 's' },
     'no-initial-controllers': { ...flag('The node joins a quorum.'), letter: 'N' },
     'initial-controllers': { ...one('The first voters: id@host:port:directory,…'), letter: 'I' },
-    'release-version': { ...one('Accepted: there is one version.'), letter: 'r' },
-    feature: { ...many('Accepted: features are finalized when the cluster starts.'), letter: 'f' },
+    'release-version': { ...noEffect(one('There is one version.')), letter: 'r' },
+    feature: { ...noEffect(many('Features are finalized when the cluster starts.')), letter: 'f' },
     'add-scram': { ...many('Not supported: clients do not log in.'), letter: 'S' },
   },
   run: async options => {
-    const [command, ...others] = options.rest
-    if (others.length > 0) throw new UsageError(`unrecognized arguments: ${others.join(' ')}`)
+    const command = commandOf(options, commands)
     if (command === 'random-uuid') process.stdout.write(`${randomUuid(systemRandom())}\n`)
     else if (command === 'format') format(options)
-    else if (command === 'info') return info(options)
-    else throw new UsageError('The command is one of random-uuid, format and info.')
+    else return info(options)
     return 0
   },
 }
@@ -44,6 +53,7 @@ function settingsOf(options: ScriptOptions): ReadonlyMap<string, string> {
 }
 
 function format(options: ScriptOptions): void {
+  atMostOneOf(options, ofQuorum)
   const settings = settingsOf(options)
   const clusterId = options.need('cluster-id')
   if (options.has('add-scram'))

@@ -1,0 +1,51 @@
+import { apis } from '@trimaran/protocol'
+import type { AssignedPartition, KafkaConnection } from '@trimaran/client'
+import { requireSuccess } from './client.ts'
+import { byPartition, byTopic } from './partitions.ts'
+
+export interface StoredReplica extends AssignedPartition {
+  readonly sizeBytes: number
+  readonly offsetLag: number
+  /** The replica is being copied from another directory of its broker. */
+  readonly isFuture: boolean
+}
+
+export interface LogDir {
+  readonly path: string
+  readonly errorCode: number
+  /** These two are null if the broker does not report them. */
+  readonly freeBytes: number | null
+  readonly totalBytes: number | null
+  readonly replicas: readonly StoredReplica[]
+}
+
+const known = (bytes: number): number | null => (bytes < 0 ? null : bytes)
+
+/** Returns the directories of a broker with the replicas in them; with all of them if `wanted` is null. */
+export async function describeLogDirs(
+  broker: KafkaConnection,
+  wanted: readonly AssignedPartition[] | null,
+  timeoutMs?: number,
+): Promise<LogDir[]> {
+  const asked = wanted === null ? null : byTopic(wanted, ({ partition }) => partition)
+  const topics = asked?.map(({ name, partitions }) => ({ topic: name, partitions })) ?? null
+  const response = await broker.request(apis.describeLogDirs, { topics }, timeoutMs)
+  requireSuccess(response)
+  return response.results.map(directory => ({
+    path: directory.logDir,
+    errorCode: directory.errorCode,
+    freeBytes: known(directory.usableBytes),
+    totalBytes: known(directory.totalBytes),
+    replicas: directory.topics
+      .flatMap(({ name, partitions }) =>
+        partitions.map(each => ({
+          topic: name,
+          partition: each.partitionIndex,
+          sizeBytes: each.partitionSize,
+          offsetLag: each.offsetLag,
+          isFuture: each.isFutureKey,
+        })),
+      )
+      .toSorted(byPartition),
+  }))
+}

@@ -1,0 +1,97 @@
+import {
+  commitOffsets,
+  earliest,
+  latest,
+  type AssignedPartition,
+  type ClusterClient,
+} from '@trimaran/client'
+import { nameOf } from '@trimaran/client/partition-name'
+import { CliError } from '@trimaran/common/tool'
+import { logOffsets } from './log-offsets.ts'
+import { byPartition, partitionsOfTopics } from './partitions.ts'
+
+/** Where a group is to go on. A time may also be `earliest` or `latest`. */
+export type ResetTarget =
+  | { readonly kind: 'time'; readonly timestampMs: number }
+  | { readonly kind: 'offset'; readonly offset: number }
+  | { readonly kind: 'shift'; readonly by: number }
+  | { readonly kind: 'current' }
+  | { readonly kind: 'listed'; readonly offsets: ReadonlyMap<string, number> }
+
+export interface Reset {
+  readonly partitions: readonly AssignedPartition[]
+  /** The offsets of the group, by `topic-partition`. */
+  readonly committed: ReadonlyMap<string, number>
+  readonly target: ResetTarget
+}
+
+export interface NewOffset extends AssignedPartition {
+  /** The current offset is null if the group has committed none. */
+  readonly current: number | null
+  readonly offset: number
+  /** No record is as young as the target's time, so the group goes on at the end of the log. */
+  readonly isAfterLastRecord: boolean
+}
+
+/**
+ * Returns the new offsets, and changes nothing. As with Kafka's own tool they lie within the log: not before its first
+ * record, and not after its end. A shift leaves out the partitions without a committed offset.
+ */
+export async function planReset(client: ClusterClient, reset: Reset): Promise<NewOffset[]> {
+  const { committed, target } = reset
+  const partitions = [...new Map(reset.partitions.map(each => [nameOf(each), each])).values()]
+  await checkExistence(client, partitions)
+  const starts = await logOffsets(client, partitions, earliest)
+  const atTime =
+    target.kind === 'time' ? await logOffsets(client, partitions, target.timestampMs) : null
+  const ends = await logOffsets(client, partitions, latest)
+  return partitions.toSorted(byPartition).flatMap(({ topic, partition }) => {
+    const name = nameOf({ topic, partition })
+    const current = committed.get(name) ?? null
+    const byTime = atTime?.get(name) ?? 0
+    const wanted = wantedOffset(target, { name, current, byTime })
+    if (wanted === null) return []
+    const within = Math.min(ends.get(name) ?? 0, Math.max(starts.get(name) ?? 0, wanted))
+    const offset = target.kind === 'current' ? (current ?? within) : within
+    return [{ topic, partition, current, offset, isAfterLastRecord: byTime < 0 }]
+  })
+}
+
+function wantedOffset(
+  target: ResetTarget,
+  { name, current, byTime }: { name: string; current: number | null; byTime: number },
+): number | null {
+  switch (target.kind) {
+    case 'time':
+      return byTime < 0 ? Infinity : byTime
+    case 'offset':
+      return target.offset
+    case 'shift':
+      return current === null ? null : current + target.by
+    case 'current':
+      return current ?? Infinity
+    case 'listed':
+      return target.offsets.get(name) ?? null
+  }
+}
+
+/** Throws for partitions that do not exist. The client would wait for their leaders. */
+async function checkExistence(
+  client: ClusterClient,
+  partitions: readonly AssignedPartition[],
+): Promise<void> {
+  const { topics } = await client.metadata([...new Set(partitions.map(({ topic }) => topic))])
+  const known = new Set(partitionsOfTopics(topics).map(nameOf))
+  const absent = partitions.map(nameOf).filter(name => !known.has(name))
+  if (absent.length > 0) throw new CliError(`The partitions "${absent.join(',')}" do not exist`)
+}
+
+/** Commits the offsets from outside of the group. Its coordinator refuses that while it has members. */
+export async function executeReset(
+  client: ClusterClient,
+  groupId: string,
+  offsets: readonly NewOffset[],
+): Promise<void> {
+  if (offsets.length > 0)
+    await commitOffsets(client, groupId, offsets, { memberId: '', generationId: -1 })
+}
