@@ -1,0 +1,48 @@
+import type { Tool } from './tools.ts'
+
+/** An option's values on a command line. A flag has none. */
+type Values = readonly string[]
+
+/** Splits `describe --topic a --all` into the command and the options. */
+export function parsed(line: string): { command: string[]; options: Map<string, Values> } {
+  const [first = '', ...parts] = ` ${line}`.split(/\s+--/)
+  const options = parts.map(part => part.trim().split(' '))
+  return {
+    command: first.trim() === '' ? [] : [first.trim()],
+    options: new Map(options.map(([name = '', ...values]) => [name, values])),
+  }
+}
+
+/** How an option is given, by the sign after its name: twice, with an empty value, with a wrong one, or not at all. */
+export const ways: Readonly<Record<string, (values: Values) => Values | null>> = {
+  '+': values => [...values, ...values],
+  '=': () => [''],
+  '?': () => ['no-such%'],
+  '!': () => null,
+}
+
+const ofCluster = ['bootstrap-server', 'bootstrap-controller', 'command-config']
+
+/** Returns the arguments of an action with one option more, as `topic`, or with one changed, as `topic=`. */
+export function argumentsOf(tool: Tool, action: string, question: string): string[] {
+  const [, name = '', sign = ''] = /^(.*?)([+=?!]?)$/.exec(question) ?? []
+  const { command, options } = parsed(`${action} --bootstrap-server @brokers`)
+  const known = parsed(`${tool.options} ${tool.others ?? ''}`).options
+  const right = options.get(name) ?? known.get(name) ?? []
+  const values = sign === '' ? right : ways[sign](right)
+  if (values === null) options.delete(name)
+  else options.set(name, values)
+  const words = (isOfCluster: boolean): string[] =>
+    [...options]
+      .filter(([each]) => ofCluster.includes(each) === isOfCluster)
+      .flatMap(([each, all]) =>
+        all.length === 0 ? [`--${each}`] : all.flatMap(value => [`--${each}`, value]),
+      )
+  return tool.isCommandFirst === true
+    ? [...command, ...words(true), ...words(false)]
+    : [...words(true), ...command, ...words(false)]
+}
+
+/** Some tools end with 0 after they have printed that they failed. */
+export const verdictOf = (code: number, printed: string): 'done' | 'refused' =>
+  code === 0 && !/^Error:/m.test(printed) ? 'done' : 'refused'

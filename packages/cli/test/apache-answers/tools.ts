@@ -1,0 +1,176 @@
+/**
+ * The scripts whose options are compared with Apache's. In a value, `%` is a number that no other command line has, and
+ * `@name` a file or another thing that `setting.ts` makes.
+ */
+export interface Tool {
+  readonly mainClass: string
+  /** Every option of Kafka 4.3.1, with a value that is right. */
+  readonly options: string
+  /** Options of other releases or of our own, which Kafka 4.3.1 does not know. */
+  readonly others?: string
+  /** A command line for each action, after the address of the cluster. A second line prepares for the first. */
+  readonly actions: readonly (string | readonly [line: string, before: string])[]
+  /** Apache's tool wants the options of the cluster after the command's word. */
+  readonly isCommandFirst?: boolean
+}
+
+const java = 'org.apache.kafka.tools'
+const cluster = '--bootstrap-server @brokers --command-config @client'
+const controller = '--bootstrap-controller @brokers'
+const scenarios =
+  '--to-offset 1 --to-earliest --to-latest --shift-by 1 --to-datetime 2020-01-01T00:00:00.000 --by-duration PT1H --from-file @offsets'
+const newTopic = 'kafka-topics --create --topic old%'
+const newGroup =
+  'kafka-consumer-groups --reset-offsets --group old% --topic orders --to-earliest --execute'
+
+export const tools: Readonly<Record<string, Tool>> = {
+  'kafka-broker-api-versions': {
+    mainClass: `${java}.BrokerApiVersionsCommand`,
+    options: cluster,
+    actions: [''],
+  },
+  'kafka-cluster': {
+    mainClass: `${java}.ClusterTool`,
+    options: `${cluster} ${controller} --config @client --id 7 --include-fenced-brokers`,
+    actions: ['cluster-id', 'list-endpoints', 'unregister --id 7'],
+    isCommandFirst: true,
+  },
+  'kafka-configs': {
+    mainClass: 'kafka.admin.ConfigCommand',
+    options: `${cluster} ${controller} --describe --alter --all --entity-type topics --entity-name orders --entity-default
+      --topic orders --broker 1 --broker-defaults --broker-logger 1 --user ann --user-defaults --client app --client-defaults
+      --ip 127.0.0.1 --ip-defaults --group billing --client-metrics all --add-config retention.ms=100000000
+      --add-config-file @settings --delete-config segment.ms`,
+    others: '--force --zk-tls-config-file @client',
+    actions: [
+      '--describe --entity-type topics',
+      '--describe --entity-type topics --entity-name orders',
+      '--describe --entity-type brokers --entity-default',
+      '--describe --topic orders',
+      '--alter --entity-type topics --entity-name orders --add-config retention.ms=100000000',
+      '--alter --topic orders --delete-config segment.ms',
+      '--alter --entity-type brokers --entity-default --add-config message.max.bytes=2000000',
+    ],
+  },
+  'kafka-consumer-groups': {
+    mainClass: `${java}.consumer.group.ConsumerGroupCommand`,
+    options: `${cluster} --list --describe --delete --reset-offsets --delete-offsets --validate-regex a.* --group billing
+      --all-groups --topic orders --all-topics --members --offsets --state Empty --type Classic --verbose ${scenarios}
+      --to-current --execute --dry-run --export --timeout 5000`,
+    others: '--new-consumer',
+    actions: [
+      '--list',
+      '--validate-regex a.*',
+      '--describe --group billing',
+      '--reset-offsets --group billing --topic orders --to-earliest --execute',
+      '--reset-offsets --group billing --all-topics --shift-by 1',
+      '--reset-offsets --group billing --from-file @offsets --dry-run',
+      ['--delete --group old%', newGroup],
+      ['--delete-offsets --group old% --topic orders', newGroup],
+    ],
+  },
+  'kafka-delete-records': {
+    mainClass: `${java}.DeleteRecordsCommand`,
+    options: `${cluster} --offset-json-file @partitions`,
+    actions: ['--offset-json-file @partitions'],
+  },
+  'kafka-features': {
+    mainClass: `${java}.FeatureCommand`,
+    options: `${cluster} ${controller} --node-id 1 --feature group.version=1 --metadata 4.3 --release-version 4.3 --unsafe --dry-run`,
+    actions: ['describe'],
+  },
+  'kafka-get-offsets': {
+    mainClass: `${java}.GetOffsetShell`,
+    options: `${cluster} --topic orders --partitions 0 --topic-partitions orders:0 --time earliest --exclude-internal-topics`,
+    others: '--offsets 1 --max-wait-ms 1000',
+    actions: ['--topic orders', '--topic-partitions orders:0'],
+  },
+  'kafka-groups': {
+    mainClass: `${java}.GroupsCommand`,
+    options: `${cluster} --list --group-type classic --protocol consumer --consumer --share --streams`,
+    actions: ['--list', '--list --consumer', '--list --share', '--list --streams'],
+  },
+  'kafka-leader-election': {
+    mainClass: `${java}.LeaderElectionCommand`,
+    options: `${cluster} --admin.config @client --election-type preferred --path-to-json-file @partitions --topic orders
+      --partition 0 --all-topic-partitions`,
+    actions: [
+      '--election-type preferred --all-topic-partitions',
+      '--election-type preferred --topic orders --partition 0',
+      '--election-type unclean --path-to-json-file @partitions',
+    ],
+  },
+  'kafka-log-dirs': {
+    mainClass: `${java}.LogDirsCommand`,
+    options: `${cluster} --describe --topic-list orders --broker-list 1`,
+    actions: ['--describe'],
+  },
+  'kafka-metadata-quorum': {
+    mainClass: `${java}.MetadataQuorumCommand`,
+    options: `${cluster} ${controller} --status --replication --human-readable --controller-id 1
+      --controller-directory-id @topicId --dry-run`,
+    actions: [
+      'describe --status',
+      'describe --replication',
+      'remove-controller --controller-id 7 --controller-directory-id @topicId --dry-run',
+    ],
+  },
+  'kafka-reassign-partitions': {
+    mainClass: `${java}.reassign.ReassignPartitionsCommand`,
+    options: `${cluster} ${controller} --generate --execute --verify --cancel --list --reassignment-json-file @plan
+      --topics-to-move-json-file @topics --broker-list 1 --disable-rack-aware --disallow-replication-factor-change --additional
+      --throttle 1000000 --replica-alter-log-dirs-throttle 1000000 --preserve-throttles --timeout 5000`,
+    actions: [
+      '--list',
+      '--generate --topics-to-move-json-file @topics --broker-list 1',
+      '--execute --reassignment-json-file @plan',
+      '--verify --reassignment-json-file @plan',
+      '--cancel --reassignment-json-file @plan',
+    ],
+  },
+  'kafka-streams-application-reset': {
+    mainClass: `${java}.StreamsResetter`,
+    options: `${cluster} --config-file @client --application-id billing --input-topics orders --intermediate-topics payments
+      --internal-topics billing-sums-changelog ${scenarios} --dry-run --force`,
+    others: '--to-current --execute',
+    actions: [
+      '--application-id billing --input-topics orders --dry-run',
+      '--application-id billing --input-topics orders --to-latest --dry-run',
+    ],
+  },
+  'kafka-transactions': {
+    mainClass: `${java}.TransactionsCommand`,
+    options: `${cluster} --transactional-id till --transactionalId till --duration-filter 1 --transactional-id-pattern t.*
+      --topic orders --partition 0 --broker-id 1 --max-transaction-timeout 1 --start-offset 0 --producer-id 900
+      --producer-epoch 0 --coordinator-epoch 0`,
+    actions: [
+      'list',
+      'describe --transactional-id till',
+      'describe-producers --topic orders --partition 0',
+      'find-hanging --broker-id 1',
+      'find-hanging --topic orders',
+      'abort --topic payments --partition 0 --producer-id 900 --producer-epoch 0 --coordinator-epoch 0',
+      'forceTerminateTransaction --transactionalId till',
+    ],
+  },
+  // This one comes last, since it leaves many topics behind.
+  'kafka-topics': {
+    mainClass: `${java}.TopicCommand`,
+    options: `${cluster} --list --describe --create --alter --delete --topic orders --topic-id @topicId --partitions 2
+      --replication-factor 1 --replica-assignment 1,1 --config retention.ms=100000000 --delete-config segment.ms --if-exists
+      --if-not-exists --exclude-internal --under-replicated-partitions --unavailable-partitions --under-min-isr-partitions
+      --at-min-isr-partitions --topics-with-overrides --partition-size-limit-per-response 100`,
+    others: '--force --disable-rack-aware',
+    actions: [
+      '--list',
+      '--describe --topic orders',
+      '--describe --topic-id @topicId',
+      '--describe --topic orders --under-replicated-partitions',
+      '--describe --if-exists --topic orders',
+      ['--delete --topic old%', newTopic],
+      '--create --topic new%',
+      '--create --topic new% --replica-assignment 1',
+      ['--alter --topic old% --partitions 2', newTopic],
+    ],
+  },
+}
