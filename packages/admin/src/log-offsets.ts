@@ -5,7 +5,7 @@ import {
   type ClusterClient,
 } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
-import { byTopic } from './partitions.ts'
+import { byTopic, leadersOf } from './partitions.ts'
 
 /** Each topic takes two requests. So many topics are asked for together, which a broker answers without delay. */
 const topicsAtOnce = 32
@@ -35,17 +35,7 @@ export async function logOffsetsOfLed(
   wanted: readonly AssignedPartition[],
   timestamp: number,
 ): Promise<ReadonlyMap<string, number>> {
-  const { topics } = await client.metadata([...new Set(wanted.map(({ topic }) => topic))])
-  const led = new Set(
-    topics.flatMap(({ name, partitions }) =>
-      partitions
-        .filter(({ leaderId }) => leaderId >= 0)
-        .map(({ partitionIndex }) => partitionName(name ?? '', partitionIndex)),
-    ),
-  )
-  return logOffsets(
-    client,
-    wanted.filter(each => led.has(nameOf(each))),
-    timestamp,
-  )
+  const leaders = await leadersOf(client, wanted)
+  const led = wanted.filter(each => (leaders.get(nameOf(each)) ?? -1) >= 0)
+  return logOffsets(client, led, timestamp)
 }

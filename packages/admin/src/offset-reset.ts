@@ -8,7 +8,7 @@ import {
 import { nameOf } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
 import { logOffsets } from './log-offsets.ts'
-import { byPartition, partitionsOfTopics } from './partitions.ts'
+import { byPartition, leadersOf } from './partitions.ts'
 
 /** Where a group is to go on. A time may also be `earliest` or `latest`. */
 export type ResetTarget =
@@ -80,8 +80,7 @@ async function checkExistence(
   client: ClusterClient,
   partitions: readonly AssignedPartition[],
 ): Promise<void> {
-  const { topics } = await client.metadata([...new Set(partitions.map(({ topic }) => topic))])
-  const known = new Set(partitionsOfTopics(topics).map(nameOf))
+  const known = await leadersOf(client, partitions)
   const absent = partitions.map(nameOf).filter(name => !known.has(name))
   if (absent.length > 0) throw new CliError(`The partitions "${absent.join(',')}" do not exist`)
 }

@@ -36,6 +36,19 @@ export const partitionsOfTopics = (topics: readonly TopicMetadata[]): AssignedPa
       .toSorted(byPartition),
   )
 
+/** Returns the leaders in the topics of `wanted`, by `topic-partition`; −1 where there is none. */
+export async function leadersOf(
+  client: ClusterClient,
+  wanted: readonly AssignedPartition[],
+): Promise<ReadonlyMap<string, number>> {
+  const { topics } = await client.metadata([...new Set(wanted.map(({ topic }) => topic))])
+  return new Map(
+    topics.flatMap(({ name, partitions }) =>
+      partitions.map(each => [partitionName(name ?? '', each.partitionIndex), each.leaderId]),
+    ),
+  )
+}
+
 /** Elects leaders; for all partitions that need one if `wanted` is null. */
 export async function electLeaders(
   client: ClusterClient,

@@ -20,7 +20,8 @@ const configs = (line: string): Promise<Outcome> => script('kafka-configs.sh', l
 test('settings of a topic are set, shown with their synonyms, and deleted', async () => {
   const file = join(directory, 'topic.properties')
   writeFileSync(file, 'segment.ms=100000\n')
-  const changes = `--add-config retention.ms=5000,cleanup.policy=[compact,delete] --add-config-file ${file}`
+  await configs(`--alter --topic orders --add-config-file ${file}`)
+  const changes = '--add-config retention.ms=5000,cleanup.policy=[compact,delete]'
   expect(await configs(`--alter --topic orders ${changes}`)).toEqual({
     code: 0,
     stdout: 'Completed updating config for topic orders.\n',

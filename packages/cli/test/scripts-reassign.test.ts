@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, test } from 'vitest'
-import type { Outcome } from './support/local-cli.ts'
+import { trimaran, type Outcome } from './support/local-cli.ts'
 import { sharedCluster, scratchDirectory } from './support/fixtures.ts'
 
 /** These tests expect what kafka-reassign-partitions of Kafka 4.3.1 prints about the same cluster. */
@@ -79,6 +79,9 @@ test('partitions of a dead node are reported without waiting', async () => {
   }
   await scripts('kafka-topics.sh --create --topic halved --replica-assignment 3,2')
   await scripts('kafka-topics.sh --create --topic whole --replica-assignment 2:3')
+  await scripts(
+    'kafka-consumer-groups.sh --reset-offsets --group early --topic halved --to-latest --execute',
+  )
   await cluster.stop(3)
   try {
     const describe = 'kafka-topics.sh --describe --topic halved'
@@ -99,6 +102,8 @@ test('partitions of a dead node are reported without waiting', async () => {
     expect((await scripts(`${reset} --topic halved`)).stdout).toContain(
       'Error getting offsets of halved-0: there is no leader',
     )
+    const described = await trimaran('groups', 'describe', 'early', '-b', cluster.bootstrapServers)
+    expect(described.stdout).toMatch(/\nhalved +0 +0 +\? +\? /)
   } finally {
     await cluster.restart(3)
   }

@@ -8,6 +8,7 @@ import {
   type Reset,
   type ResetTarget,
 } from '@trimaran/admin/offset-reset'
+import { leadersOf } from '@trimaran/admin/partitions'
 import { readText } from '../cluster.ts'
 import { flag, one, type ScriptOptions } from '../options.ts'
 import { durationMs, momentMs } from './moments.ts'
@@ -69,13 +70,17 @@ export function resetFromLines(
   return { partitions, target: { kind: 'listed', offsets } }
 }
 
-/** Plans a reset. Like Kafka's tools it refuses to shift what has no offset. */
-export function newOffsets(client: ClusterClient, reset: Reset): Promise<NewOffset[]> {
+/** Plans a reset. Like Kafka's tools it waits for no leader, and refuses to shift what has no offset. */
+export async function newOffsets(client: ClusterClient, reset: Reset): Promise<NewOffset[]> {
   const unread = reset.partitions.map(nameOf).find(name => !reset.committed.has(name))
   if (reset.target.kind === 'shift' && unread !== undefined)
     throw new UsageError(
       `Cannot shift offset for partition ${unread} since there is no current committed offset`,
     )
+  const leaders = await leadersOf(client, reset.partitions)
+  const leaderless = reset.partitions.map(nameOf).filter(name => leaders.get(name) === -1)
+  if (leaderless.length > 0)
+    throw new Error(`Error getting offsets of ${leaderless.join(', ')}: there is no leader`)
   return planReset(client, reset)
 }
 
