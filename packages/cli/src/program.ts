@@ -1,49 +1,56 @@
 import { Command, CommanderError } from 'commander'
 import { CliError, exitCodes, productVersion } from '@trimaran/common/tool'
-import { configs, elect, quorum } from './program/admin.ts'
+import { brokers, configs, elect, quorum } from './program/admin.ts'
 import { chaos } from './program/chaos.ts'
 import { cluster, start } from './program/cluster.ts'
+import { contexts } from './program/contexts.ts'
 import { consume, produce } from './program/data.ts'
 import { dumpLog } from './program/dump-log.ts'
+import { firstHelp } from './program/first-help.ts'
 import { groups } from './program/groups.ts'
 import { perf } from './program/perf.ts'
 import { reassign } from './program/reassign.ts'
-import { script, scripts } from './program/scripts.ts'
+import { completion, script, scripts } from './program/scripts.ts'
 import { strays } from './program/strays.ts'
 import { topics } from './program/topics.ts'
 import { transactions } from './program/transactions.ts'
 import type { Verb } from './program/verb.ts'
+import { firstVerb, verbFirst } from './program/word-order.ts'
 
 /** The help lists the verbs in this order. */
 const verbs: readonly Verb[] = [
-  start,
   cluster,
   topics,
   produce,
   consume,
+  groups,
+  brokers,
+  configs,
+  transactions,
+  contexts,
+  start,
   perf,
   chaos,
-  groups,
-  transactions,
-  configs,
+  scripts,
+  script,
   quorum,
   elect,
   reassign,
   strays,
   dumpLog,
-  scripts,
-  script,
+  completion,
 ]
 
-export function buildProgram(): Command {
+/** If `wanted` names a verb, the program has no other: to declare them all takes longer than to run some. */
+export function buildProgram(wanted = ''): Command {
   const program = new Command('trimaran')
-    .description(
-      'A Kafka-compatible, Raft-replicated cluster, and the tools for it (and for any Kafka cluster).',
-    )
     .version(productVersion)
     .showHelpAfterError('(add --help for what is possible)')
     .exitOverride()
-  for (const add of verbs) add(program)
+  program.helpInformation = () => firstHelp(program)
+  if (wanted === '--version') return program
+  const named = verbs.find(({ names }) => names.includes(wanted))
+  for (const each of named === undefined ? verbs : [named]) each.addTo(program)
   return program
 }
 
@@ -59,7 +66,13 @@ export async function run(argv: readonly string[]): Promise<number> {
       const { runContainer } = await import('./image/container.ts')
       return await runContainer(argv.slice(3), process.env)
     }
-    await buildProgram().parseAsync([...argv])
+    if (argv[2] === '__complete') {
+      const { complete } = await import('./completion/complete.ts')
+      return await complete(buildProgram(), argv.slice(3))
+    }
+    const words = argv.slice(2)
+    const program = buildProgram(firstVerb(words))
+    await program.parseAsync(verbFirst(program, words), { from: 'user' })
     return typeof process.exitCode === 'number' ? process.exitCode : exitCodes.done
   } catch (error) {
     if (error instanceof CommanderError)

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { parseBootstrap, murmur2, partitionForKey } from '@trimaran/client'
 import { serverProperties } from '@trimaran/cluster/processes/node-config'
 import { count } from '@trimaran/common/tool'
-import { formatter } from '../src/commands/consume.ts'
+import { formatter as bytesFormatter } from '../src/records/formats.ts'
 import { painted, table } from '@trimaran/terminal/output'
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
@@ -49,6 +49,15 @@ test('a record prints in every format', () => {
     value: bytes('v'),
     headers: [{ key: 'h', value: null }],
   } as never
+  const formatter = (format: string) => {
+    const print = bytesFormatter({
+      format,
+      keyEncoding: 'text',
+      valueEncoding: 'text',
+      isTerminal: false,
+    })
+    return (each: never) => String(print(each))
+  }
   expect(formatter('value')(record)).toBe('v\n')
   expect(formatter('key-value')(record)).toBe('k\tv\n')
   expect(JSON.parse(formatter('json')(record))).toMatchObject({ topic: 't', offset: 41, key: 'k' })

@@ -3,6 +3,7 @@ import { basename, join } from 'node:path'
 import type { Writable } from 'node:stream'
 import { parsePartitionDirectoryName } from '@trimaran/log/formats'
 import { CliError, UsageError } from '@trimaran/common/tool'
+import { printWarning } from '@trimaran/terminal/output'
 import { walkBatches } from './batch-walk.ts'
 import { DumpRun, type DumpLogOptions } from './dump-run.ts'
 import { dumpIndex } from './index-dump.ts'
@@ -58,6 +59,12 @@ async function dumpPath(path: string, run: DumpRun): Promise<void> {
   if (partitions.length === 0) {
     throw new CliError(
       `${path} has no log: name a segment, or the directory of a partition or a node.`,
+    )
+  }
+  const { printData, deep, fromOffset, maxBatches } = run.options
+  if ((printData ?? deep ?? fromOffset ?? maxBatches) !== undefined) {
+    printWarning(
+      `${path} is only checked, one line a partition. Options about records and batches need a partition, such as ${join(path, partitions[0] ?? '')}.`,
     )
   }
   for (const name of partitions) {

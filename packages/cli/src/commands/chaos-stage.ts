@@ -32,7 +32,7 @@ import {
   type FoundCluster,
 } from '../find-cluster.ts'
 import { bold, dim } from '@trimaran/terminal/output'
-import { clusterVariable } from '../program/options.ts'
+import { clusterVariable } from '../program/which-cluster.ts'
 
 export interface StageOptions {
   readonly scenario?: string

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { leaderlessLines } from '@trimaran/server/leaderless'
+import { printableJson } from '@trimaran/common/printable'
 import type { Cell } from '@trimaran/common/text-table'
 import { directoryOfLosses, lossLines, otherStrayLines } from '@trimaran/server/stray-lines'
 import { unreachableLines, warningLines } from '@trimaran/server/warning-lines'
@@ -22,6 +23,7 @@ import {
   painted,
   printJson,
   printLine,
+  printWarning,
   red,
   screened,
   table,
@@ -54,15 +56,25 @@ export async function status(options: StatusOptions): Promise<void> {
       process.exitCode = exitCodes.partly
     return
   }
-  const pauseMs = (typeof options.watch === 'string' ? Number(options.watch) : 1) * 1000
-  for (;;) {
+  const pauseMs = watchSeconds(options.watch) * 1000
+  for (; ; await sleep(pauseMs)) {
     const view = await see()
+    if (options.json === true) {
+      printLine(printableJson(JSON.stringify(view)))
+      continue
+    }
     const last = dim(`${new Date().toLocaleTimeString()} · Ctrl-C ends`)
     process.stdout.write(
       `\u001b[H\u001b[2J${screened(fitted(draw(view, cluster)).join('\n'))}\n${last}\n`,
     )
-    await sleep(pauseMs)
   }
+}
+
+function watchSeconds(watch: boolean | string): number {
+  const seconds = typeof watch === 'string' ? Number(watch) : 1
+  if (seconds >= 0 && Number.isFinite(seconds)) return seconds
+  printWarning(`--watch takes seconds, not "${watch}"; the status is drawn every second.`)
+  return 1
 }
 
 /** Cuts off the last lines. The first ones say what is wrong, so they must not scroll out of the window. */

@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises'
 import { count, CliError, parseOverrides } from '@trimaran/common/tool'
+import { printable } from '@trimaran/common/printable'
 import { withEdits } from '@trimaran/cluster/processes/node-config'
 import { fetchStatus, isInternal } from '@trimaran/cluster/processes/node-status'
 import { stopNodes } from '@trimaran/cluster/processes/processes'
@@ -25,7 +26,15 @@ import {
 } from '@trimaran/cluster/processes/state'
 import { isInCharge, leaveAlone, takeOver } from '@trimaran/cluster/processes/terminal'
 import { composeCommand, isRunning, requireLocalNodes, searchContainers } from '../find-cluster.ts'
-import { bold, dim, printJson, printLine } from '@trimaran/terminal/output'
+import {
+  bold,
+  dim,
+  printJson,
+  printLine,
+  printNotice,
+  printWarning,
+} from '@trimaran/terminal/output'
+import type { Command } from 'commander'
 import type { ClusterVerbOptions, LocalVerbOptions } from '../program/options.ts'
 
 interface UpOptions extends LocalVerbOptions {
@@ -35,8 +44,9 @@ interface UpOptions extends LocalVerbOptions {
   readonly override: readonly string[]
 }
 
-export async function up(options: UpOptions): Promise<void> {
+export async function up(options: UpOptions, command: Command): Promise<void> {
   const known = readState(options.dir)
+  if (known !== null) printOtherShape(known, options, command)
   const { state: before, edits } =
     known === null
       ? { state: newCluster(options.nodes, options.port), edits: [] }
@@ -50,7 +60,7 @@ export async function up(options: UpOptions): Promise<void> {
   }
   await printIgnored()
   if (edits.length > 0) {
-    process.stderr.write(`Kept from the nodes' server.properties: ${edits.join('; ')}\n`)
+    printNotice(`Kept from the nodes' server.properties: ${edits.join('; ')}`)
   }
   const startedMs = performance.now()
   await startNodes(options.dir, before, toStart, ({ id }) =>
@@ -69,6 +79,17 @@ export async function up(options: UpOptions): Promise<void> {
     topicCount: known === null ? null : await topicCountOf(state),
   })
   if (options.detach !== true) await stopOnSignal(options.dir)
+}
+
+/** `--nodes` and `--port` shape a new cluster. One that exists keeps its shape. */
+function printOtherShape({ nodes }: LocalCluster, options: UpOptions, command: Command): void {
+  const shape = { nodes: nodes.length, port: nodes[0]?.port }
+  for (const key of ['nodes', 'port'] as const) {
+    if (command.getOptionValueSource(key) !== 'cli' || options[key] === shape[key]) continue
+    printWarning(
+      `--${key} has no effect: the cluster in ${options.dir} exists, with ${count(shape.nodes, 'node')} from port ${shape.port} on. Another --dir makes a new one.`,
+    )
+  }
 }
 
 /** Returns an error that names the cause if this directory's containers hold the ports of the nodes. */
@@ -158,7 +179,7 @@ function announce(
   printLine()
   printLine(`  bootstrap.servers  ${bold(bootstrapServers)}`)
   for (const [key, value] of Object.entries(settings)) {
-    printLine(`  ${key}=${value}  ${dim(`(up -o ${key} takes it back)`)}`)
+    printLine(`  ${printable(`${key}=${value}`)}  ${dim(`(up -o ${key} takes it back)`)}`)
   }
   printLine()
   printLine(`  npx trimaran topics create orders --partitions 6 --replication-factor 3${server}`)

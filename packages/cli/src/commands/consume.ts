@@ -2,23 +2,27 @@ import {
   PartitionReader,
   earliest,
   latest,
-  listOffsets,
   type ClusterClient,
   type ConsumedRecord,
   type Position,
 } from '@trimaran/client'
 import { Subscription } from '@trimaran/client/subscription'
 import { UsageError } from '@trimaran/common/tool'
-import { writeOut } from '@trimaran/terminal/output'
+import { printNotice, writeOut } from '@trimaran/terminal/output'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import { withClient } from '@trimaran/terminal/with-client'
+import type { Command } from 'commander'
+import type { ClientVerbOptions } from '../program/options.ts'
+import type { EncodingOptions } from '../records/encodings.ts'
+import { formatter } from '../records/formats.ts'
+import { startOf, startOffsets, type Start, type StartOptions } from '../records/start.ts'
+import { newestRecords } from '../records/tail.ts'
+import { chosenPartitions } from './chosen-partitions.ts'
 
-interface ConsumeOptions {
-  readonly bootstrapServer: string
-  readonly fromBeginning?: boolean
+interface ConsumeOptions extends ClientVerbOptions, StartOptions, EncodingOptions {
+  readonly follow?: boolean
   readonly group?: string
   readonly partition?: number
-  readonly offset?: number
   readonly maxMessages?: number
   readonly exitAtEnd?: boolean
   readonly timeoutMs?: number
@@ -28,14 +32,26 @@ interface ConsumeOptions {
 
 const commitIntervalMs = 1000
 
-export async function consume(topics: readonly string[], options: ConsumeOptions): Promise<void> {
-  checkOptions(topics, options)
-  const format = formatter(options.format)
+export async function consume(
+  named: readonly string[],
+  options: ConsumeOptions,
+  command: Command,
+): Promise<void> {
+  const topics = [...new Set(named)]
+  const start = startOf(options, Date.now())
+  checkOptions(topics, options, command)
+  const format = formatter({
+    ...options,
+    format: options.json === true ? 'json' : options.format,
+    isTerminal: process.stdout.isTTY === true,
+  })
+  const endsByItself =
+    options.exitAtEnd === true || (options.tail !== undefined && options.follow !== true)
   const stop = stopSignal()
   await withClient(options, async client => {
     const source =
       options.group === undefined
-        ? await stop.orDone(assignedSource(client, topics, options))
+        ? await stop.orDone(assignedSource(client, topics, options, start))
         : groupSource(client, topics, options, options.group)
     if (source === 'stopped') return
     let printed = 0
@@ -50,7 +66,7 @@ export async function consume(topics: readonly string[], options: ConsumeOptions
           lastRecordMs = performance.now()
           if (++printed === options.maxMessages) return
         }
-        if (options.exitAtEnd === true && source.isAtEnd()) return
+        if (endsByItself && source.isAtEnd()) return
         if (options.timeoutMs !== undefined && performance.now() - lastRecordMs > options.timeoutMs)
           return
       }
@@ -60,13 +76,20 @@ export async function consume(topics: readonly string[], options: ConsumeOptions
   })
 }
 
-function checkOptions(topics: readonly string[], options: ConsumeOptions): void {
-  if (options.offset !== undefined && options.partition === undefined)
-    throw new UsageError('--offset needs --partition.')
-  if (options.partition !== undefined && topics.length > 1)
+function checkOptions(topics: readonly string[], options: ConsumeOptions, command: Command): void {
+  const { group, partition, offset, since, tail, json, format } = options
+  if (json === true && format !== 'json' && command.getOptionValueSource('format') === 'cli')
+    throw new UsageError('--json and --format each say how records are printed; give one.')
+  if (options.follow === true && options.exitAtEnd === true)
+    throw new UsageError('--follow goes on at the end, and --exit-at-end stops there; give one.')
+  if (partition !== undefined && topics.length > 1)
     throw new UsageError('--partition goes with one topic.')
-  if (options.group !== undefined && options.partition !== undefined) {
+  if (group !== undefined && partition !== undefined)
     throw new UsageError('--group shares the partitions out itself; omit --partition.')
+  if (group !== undefined && (offset ?? since ?? tail) !== undefined) {
+    throw new UsageError(
+      'A group goes on at its committed offsets. Leave out --group, or move them with: trimaran groups reset',
+    )
   }
 }
 
@@ -81,41 +104,36 @@ async function assignedSource(
   client: ClusterClient,
   topics: readonly string[],
   options: ConsumeOptions,
+  start: Start,
 ): Promise<Source> {
+  const readCommitted = options.isolation === 'read_committed'
   const positions: Position[] = []
   for (const topic of topics) {
-    const all = (await client.topic(topic)).partitions.map(partition => partition.partitionIndex)
-    if (options.partition !== undefined && !all.includes(options.partition)) {
-      throw new UsageError(
-        `${topic} has partitions 0 to ${all.length - 1}, not ${options.partition}.`,
-      )
+    const partitions = chosenPartitions(await client.topic(topic), options.partition)
+    if (start.kind === 'offset' && (partitions.length > 1 || topics.length > 1))
+      throw new UsageError('--offset needs --partition: each partition has offsets of its own.')
+    const starts = await startOffsets(client, { topic, partitions, readCommitted }, start)
+    for (const partition of partitions) {
+      const nextOffset = starts.get(partition) ?? 0
+      positions.push({ topic, partition, nextOffset, highWatermark: -1 })
     }
-    const wanted = options.partition === undefined ? all : [options.partition]
-    const starts = await startOffsets(client, topic, wanted, options)
-    for (const partition of wanted)
-      positions.push({
-        topic,
-        partition,
-        nextOffset: starts.get(partition) ?? 0,
-        highWatermark: -1,
-      })
   }
-  const reader = readerFor(client, options)
+  const { tail: count } = options
+  const unread =
+    count === undefined ? [] : [await newestRecords(client, positions, { count, readCommitted })]
+  // An offset that is not in the log is an error. Any other reader goes on where the log still has records.
+  const whenGone = { to: start.kind === 'latest' ? latest : earliest, tell: printGone } as const
+  const reader = new PartitionReader(client, {
+    readCommitted,
+    ...(start.kind !== 'offset' && { whenGone }),
+  })
   reader.assign(positions)
   return {
-    poll: () => reader.poll(),
+    poll: async () => unread.pop() ?? reader.poll(),
     printed: () => {},
-    isAtEnd: () => reader.isAtEnd,
+    isAtEnd: () => count !== undefined || reader.isAtEnd,
     close: async () => {},
   }
-}
-
-/** An --offset that is not in the log is an error. Without it, the reader goes on where the log still has records. */
-function readerFor(client: ClusterClient, options: ConsumeOptions): PartitionReader {
-  const readCommitted = options.isolation === 'read_committed'
-  if (options.offset !== undefined) return new PartitionReader(client, { readCommitted })
-  const to = options.fromBeginning === true ? earliest : latest
-  return new PartitionReader(client, { readCommitted, whenGone: { to, tell: printGone } })
 }
 
 function printGone({ topic, partition, nextOffset }: Position, to: number): void {
@@ -123,24 +141,7 @@ function printGone({ topic, partition, nextOffset }: Position, to: number): void
     to > nextOffset
       ? `offsets ${nextOffset} to ${to - 1} were deleted before they were read`
       : `offset ${nextOffset} is beyond the end of its log, which may be that of a new topic`
-  process.stderr.write(`${topic}-${partition}: ${what}. Going on at ${to}.\n`)
-}
-
-async function startOffsets(
-  client: ClusterClient,
-  topic: string,
-  partitions: readonly number[],
-  options: ConsumeOptions,
-): Promise<Map<number, number>> {
-  const { offset } = options
-  if (offset !== undefined) return new Map(partitions.map(partition => [partition, offset]))
-  return listOffsets(
-    client,
-    topic,
-    partitions,
-    options.fromBeginning === true ? earliest : latest,
-    options.isolation === 'read_committed',
-  )
+  printNotice(`${topic}-${partition}: ${what}. Going on at ${to}.`)
 }
 
 /** Reads as a member of a group. What was printed is committed every second, at a rebalance and at the end. */
@@ -164,56 +165,4 @@ function groupSource(
     isAtEnd: () => subscription.isAtEnd,
     close: () => subscription.close(),
   }
-}
-
-const textOf = (bytes: Uint8Array | null): string =>
-  bytes === null ? '' : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('utf8')
-
-export function formatter(format: string): (record: ConsumedRecord) => string {
-  switch (format) {
-    case 'value':
-      return record => `${textOf(record.value)}\n`
-    case 'key-value':
-      return record => `${textOf(record.key)}\t${textOf(record.value)}\n`
-    case 'json':
-      return record => `${JSON.stringify(jsonOf(record))}\n`
-    default:
-      return patternFormatter(format)
-  }
-}
-
-function jsonOf(record: ConsumedRecord): unknown {
-  return {
-    topic: record.topic,
-    partition: record.partition,
-    offset: record.offset,
-    timestampMs: record.timestampMs,
-    key: record.key === null ? null : textOf(record.key),
-    value: record.value === null ? null : textOf(record.value),
-    headers: record.headers.map(({ key, value }) => ({
-      key,
-      value: value === null ? null : textOf(value),
-    })),
-  }
-}
-
-/** Formats with kcat's letters: %t topic, %p partition, %o offset, %T timestamp, %k key, %v or %s value, %% itself. */
-function patternFormatter(format: string): (record: ConsumedRecord) => string {
-  const fields: Readonly<Record<string, (record: ConsumedRecord) => string>> = {
-    t: record => record.topic,
-    p: record => String(record.partition),
-    o: record => String(record.offset),
-    T: record => String(record.timestampMs),
-    k: record => textOf(record.key),
-    v: record => textOf(record.value),
-    s: record => textOf(record.value),
-    '%': () => '%',
-  }
-  const unescaped = format.replaceAll('\\n', '\n').replaceAll('\\t', '\t')
-  for (const [, letter = ''] of unescaped.matchAll(/%(.)/g)) {
-    if (fields[letter] === undefined)
-      throw new UsageError(`--format does not know %${letter}; it knows %t %p %o %T %k %v %%.`)
-  }
-  return record =>
-    unescaped.replaceAll(/%(.)/g, (_, letter: string) => fields[letter]?.(record) ?? '')
 }

@@ -21,8 +21,12 @@ export function reportOutcomes(
   })
   if (json === true) printJson(outcomes)
   else {
-    for (const { name, ok, error } of outcomes) {
-      if (ok) printLine(`${done} ${printable(name)}.`)
+    for (const [at, { name, ok, error }] of outcomes.entries()) {
+      if (items[at]?.errorCode === tolerated)
+        printLine(
+          `${printable(name)} ${tolerated === errorCodes.TOPIC_ALREADY_EXISTS ? 'exists already' : 'does not exist'}; nothing was changed.`,
+        )
+      else if (ok) printLine(`${done} ${printable(name)}.`)
       else printNotice(`${red('error:')} ${printable(`${name}: ${error}`)}`)
     }
   }

@@ -1,14 +1,21 @@
-import type { Compression } from '@trimaran/protocol'
-import { Producer, type Delay, type Delivery } from '@trimaran/client'
+import { errorCodes, type Compression } from '@trimaran/protocol'
+import {
+  Producer,
+  type ClusterClient,
+  type Delay,
+  type TopicMetadata,
+  type Delivery,
+} from '@trimaran/client'
 import { count, CliError, exitCodes } from '@trimaran/common/tool'
-import { linesOf } from '@trimaran/terminal/lines'
-import { dim, printJson } from '@trimaran/terminal/output'
+import { dim, printJson, printWarning } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientVerbOptions } from '../program/options.ts'
+import { inputReader, type InputOptions, type InputRecord } from '../records/input.ts'
+import { chosenPartitions } from './chosen-partitions.ts'
 
-interface ProduceOptions extends ClientVerbOptions {
-  readonly keySeparator?: string
-  readonly partition?: number
+interface ProduceOptions extends ClientVerbOptions, InputOptions {
+  /** `--no-create` makes it false. */
+  readonly create?: boolean
   readonly acks: '0' | '1' | 'all'
   readonly compression: Compression
 }
@@ -18,7 +25,10 @@ const lingerMs = 5
 
 /** Produces one record per line of standard input. The exit code is 4 if some lines were not acknowledged. */
 export async function produce(topic: string, options: ProduceOptions): Promise<void> {
+  const read = inputReader(options)
   await withClient(options, async client => {
+    const metadata = await topicToWrite(client, topic, options)
+    chosenPartitions(metadata, options.partition)
     const totals = { acknowledged: 0, failed: 0, firstError: '' }
     const onDelivery = (delivery: Delivery): void => {
       if (delivery.error === null) totals.acknowledged += delivery.records.length
@@ -38,7 +48,7 @@ export async function produce(topic: string, options: ProduceOptions): Promise<v
     await producer.open()
     const startedMs = performance.now()
     try {
-      await sendLines(producer, options)
+      await send(producer, metadata, read(process.stdin))
     } finally {
       // If a line cannot be read, the lines before it are still sent.
       await producer.flush()
@@ -61,6 +71,24 @@ export async function produce(topic: string, options: ProduceOptions): Promise<v
   })
 }
 
+/** Brokers create a topic that a producer asks for, and a misspelt name would go unnoticed. */
+async function topicToWrite(
+  client: ClusterClient,
+  name: string,
+  { create }: ProduceOptions,
+): Promise<TopicMetadata> {
+  if (create === false) return client.topic(name)
+  const [known] = (await client.metadata([name])).topics
+  if (known?.errorCode === errorCodes.NONE) return known
+  const topic = await client.topic(name, true)
+  if (known?.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) {
+    printWarning(
+      `There was no topic "${name}", so the cluster has created it, with ${count(topic.partitions.length, 'partition')}. --no-create prevents that.`,
+    )
+  }
+  return topic
+}
+
 function delayText(topic: string, { partition, error, leader, ...copies }: Delay): string {
   const missing = copies.replicas.filter(id => !copies.inSync.includes(id))
   const why =
@@ -70,11 +98,16 @@ function delayText(topic: string, { partition, error, leader, ...copies }: Delay
   return `${topic}-${partition} takes no records yet (${why}). Retrying…`
 }
 
-async function sendLines(producer: Producer, options: ProduceOptions): Promise<void> {
+async function send(
+  producer: Producer,
+  topic: TopicMetadata,
+  records: AsyncIterable<InputRecord>,
+): Promise<void> {
   let linger: NodeJS.Timeout | null = null
   try {
-    for await (const line of linesOf(process.stdin)) {
-      await producer.send(recordOf(line, options.keySeparator), options.partition)
+    for await (const record of records) {
+      if (record.partition !== undefined) chosenPartitions(topic, record.partition)
+      await producer.send(record, record.partition)
       linger ??= setTimeout(() => {
         linger = null
         void producer.flush()
@@ -85,17 +118,4 @@ async function sendLines(producer: Producer, options: ProduceOptions): Promise<v
     // An open pipe would keep the process alive.
     process.stdin.destroy()
   }
-}
-
-function recordOf(
-  line: Buffer,
-  separator: string | undefined,
-): { key: Uint8Array | null; value: Uint8Array } {
-  if (separator === undefined) return { key: null, value: line }
-  const at = line.indexOf(separator)
-  if (at >= 0) return { key: line.subarray(0, at), value: line.subarray(at + separator.length) }
-  const text = line.toString()
-  throw new CliError(
-    `The line ${JSON.stringify(text.slice(0, 80))} has no key separator ${JSON.stringify(separator)}.`,
-  )
 }

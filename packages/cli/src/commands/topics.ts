@@ -4,7 +4,15 @@ import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
 import { count, CliError, UsageError, parseSetting } from '@trimaran/common/tool'
 import type { Command } from 'commander'
-import { painted, printJson, printLine, red, table, yellow } from '@trimaran/terminal/output'
+import {
+  painted,
+  printJson,
+  printLine,
+  printWarning,
+  red,
+  table,
+  yellow,
+} from '@trimaran/terminal/output'
 import { damagedLeadersOf, leaderlessOf } from './leaderless.ts'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientVerbOptions } from '../program/options.ts'
@@ -29,11 +37,21 @@ export async function create(names: readonly string[], options: CreateOptions): 
   const assignments = parseAssignment(replicaAssignment)
   const configs = options.config.map(setting => parseSetting('--config', setting))
   const wanted = names.map(name => ({ name, partitions, replicationFactor, assignments, configs }))
+  const startedMs = performance.now()
   const created = await withClient(options, client => createTopics(client, wanted))
   const tolerated = options.ifNotExists === true ? errorCodes.TOPIC_ALREADY_EXISTS : null
   reportOutcomes(options.json, 'Created topic', created, tolerated)
+  const isTaken = created.some(({ errorCode }) => errorCode === errorCodes.TOPIC_ALREADY_EXISTS)
+  if (isTaken && tolerated === null && performance.now() - startedMs > promptMsMax) {
+    printWarning(
+      'The request took long and may have been repeated, so the topic may be the one that this command has made. See: trimaran topics describe',
+    )
+  }
   for (const topic of created) printFragility(topic)
 }
+
+/** A cluster that answers within this time has not lost a first attempt. */
+const promptMsMax = 3000
 
 /** Warns if a new topic takes no records while one node is down. */
 function printFragility({

@@ -1,41 +1,56 @@
 import { clientOptions, clusterOptions } from './options.ts'
 import { family, oneOf, repeatable, required, verb, wholeNumber, withDefault } from './verb.ts'
 
-export const configs = family('configs', 'show and change the settings of topics and brokers', [
-  verb('describe', {
-    arguments: ['<topic|broker>', ['<name>', 'topic name or broker id']],
-    options: { '--all': 'defaults too, not only what was set', ...clientOptions },
-    examples: [
-      'trimaran configs describe topic orders',
-      'trimaran configs describe broker 1 --all',
-    ],
-    load: async () => (await import('../commands/configs.ts')).describe,
-  }),
-  verb('alter', {
-    arguments: [
-      '<topic|broker>',
-      ['<name>', 'topic name, broker id, or "default" for all brokers'],
-    ],
-    options: {
-      '--set <key=value>': repeatable('set a value'),
-      '--delete <key>': repeatable('restore the default'),
-      ...clientOptions,
-    },
-    examples: [
-      'trimaran configs alter topic orders --set retention.ms=86400000 --delete max.message.bytes',
-    ],
-    load: async () => (await import('../commands/configs.ts')).alter,
+export const brokers = family('brokers|broker', 'the brokers of any cluster, and what they hold', [
+  verb('list|ls', {
+    description: 'show each broker with its address, its rack, and how many partitions it has',
+    options: clientOptions,
+    examples: ['trimaran brokers list -b kafka-1:9092'],
+    load: async () => (await import('../commands/brokers.ts')).list,
   }),
 ])
+
+export const configs = family(
+  'configs|config',
+  'show and change the settings of topics and brokers',
+  [
+    verb('describe', {
+      description: 'show the settings of a topic or a broker',
+      arguments: ['<topic|broker>', ['<name>', 'topic name or broker id']],
+      options: { '--all': 'defaults too, not only what was set', ...clientOptions },
+      examples: [
+        'trimaran configs describe topic orders',
+        'trimaran configs describe broker 1 --all',
+      ],
+      load: async () => (await import('../commands/configs.ts')).describe,
+    }),
+    verb('alter', {
+      description: 'change settings of a topic, of a broker, or of all brokers',
+      arguments: [
+        '<topic|broker>',
+        ['<name>', 'topic name, broker id, or "default" for all brokers'],
+      ],
+      options: {
+        '--set <key=value>': repeatable('set a value'),
+        '--delete <key>': repeatable('restore the default'),
+        ...clientOptions,
+      },
+      examples: [
+        'trimaran configs alter topic orders --set retention.ms=86400000 --delete max.message.bytes',
+      ],
+      load: async () => (await import('../commands/configs.ts')).alter,
+    }),
+  ],
+)
 
 export const elect = verb('elect', {
   description:
     'elect leaders: preferred ones again, or any replica where none of the ISR is alive (may lose records)',
   options: {
     '--type <type>': oneOf(['preferred', 'unclean']),
-    '--topic <topic>': 'all its partitions; every topic without it',
-    '--partition <number>': wholeNumber('one partition of --topic', 0),
-    '--yes': 'do not ask at a terminal before records may be lost',
+    '-t, --topic <topic>': 'all its partitions; every topic without it',
+    '-p, --partition <number>': wholeNumber('one partition of --topic', 0),
+    '-y, --yes': 'do not ask at a terminal before records may be lost',
     ...clientOptions,
   },
   examples: ['trimaran elect', 'trimaran elect --type unclean --topic orders --partition 3'],
@@ -95,6 +110,11 @@ export const quorum = family('quorum', 'show the metadata quorum, change its vot
       '-y, --yes': 'do not ask',
       ...clusterOptions,
     },
+    noEffect: ({ config, override }, operands) => ({
+      dir:
+        (config !== undefined || override.length + operands.length > 0) &&
+        'beside a directory, --config or --override',
+    }),
     examples: [
       'trimaran quorum recover --dry-run',
       'trimaran quorum recover /var/lib/trimaran',

@@ -15,6 +15,7 @@ const nodeVerb = (name: NodeAction, description: string) =>
 
 export const start = verb('start', {
   description: 'run one node in this process, from a server.properties file and the environment',
+  summary: 'run one node in this process',
   options: {
     '-c, --config <file>': 'server.properties; without it a single combined node',
     '-o, --override <key=value>': repeatable('a setting that wins over the file'),
@@ -77,12 +78,25 @@ export const cluster = family('cluster', 'a local cluster: processes, or contain
       '--check': 'exit code 4 unless every partition serves and has all its replicas in sync',
       ...clusterOptions,
     },
+    noEffect: ({ watch }) => ({ check: watch !== undefined && 'with --watch' }),
     examples: [
       'trimaran cluster status',
       'trimaran cluster status --watch',
       'trimaran cluster status --json | jq .controller',
     ],
     load: async () => (await import('../commands/cluster-status.ts')).status,
+  }),
+  verb('logs', {
+    description: 'show the logs of the nodes as one, in the order of time',
+    arguments: [['[id...]', 'node ids; all nodes without them', nodeId]],
+    options: {
+      '-n, --tail <lines>': withDefault(100, wholeNumber('how many of the last lines', 1)),
+      '-f, --follow': 'go on with new lines, until Ctrl-C',
+      ...clusterOptions,
+      '--json': 'print one JSON object a line, as the nodes wrote them',
+    },
+    examples: ['trimaran cluster logs', 'trimaran cluster logs 2 --follow'],
+    load: async () => (await import('../commands/cluster-logs.ts')).logs,
   }),
   verb('kill', {
     description: 'SIGKILL: the node dies at once',
@@ -111,6 +125,7 @@ export const cluster = family('cluster', 'a local cluster: processes, or contain
       '--no-wait': 'return as soon as the node serves',
       ...clusterOptions,
     },
+    noEffect: ({ rolling }) => ({ wait: rolling === true && 'with --rolling' }),
     examples: ['trimaran cluster restart 1', 'trimaran cluster restart --rolling'],
     load: async () => (await import('../commands/cluster-node.ts')).restartNodes,
   }),

@@ -1,49 +1,83 @@
 import { bootstrapOption, clientOptions } from './options.ts'
-import { oneOf, verb, wholeNumber, withDefault } from './verb.ts'
+import { oneOf, repeatable, suggesting, verb, wholeNumber, withDefault } from './verb.ts'
+
+const encodings = ['text', 'hex', 'base64'] as const
 
 export const produce = verb('produce', {
   description: 'write one record per line of standard input',
   arguments: ['<topic>'],
   options: {
-    '-k, --key-separator <text>': 'the text between key and value',
+    '--key <text>': 'the key of every record',
+    '-k, --key-separator <text>': 'the text between key and value in each line',
+    '-H, --header <key=value>': repeatable('a header of every record'),
+    '--key-encoding <encoding>': oneOf(encodings, 'how keys are written'),
+    '--value-encoding <encoding>': oneOf(encodings, 'how values are written'),
+    '-Z, --tombstone': 'send an empty value as null, which deletes its key in a compacted topic',
+    '-f, --format <format>': oneOf(
+      ['lines', 'json', 'raw'],
+      'json: what consume -f json prints; raw: the whole input is one value',
+    ),
+    '--keep-partitions': 'with -f json: write each record to the partition that its line names',
+    '--keep-timestamps': 'with -f json: give each record the timestamp of its line',
     '-p, --partition <number>': wholeNumber('write all records to this partition', 0),
+    '--no-create': 'fail if the topic does not exist',
     '--acks <acks>': oneOf(['all', '0', '1'], 'how many replicas must acknowledge a record'),
-    '--compression <codec>': oneOf(['none', 'gzip', 'snappy', 'lz4', 'zstd']),
+    '-z, --compression <codec>': oneOf(['none', 'gzip', 'snappy', 'lz4', 'zstd']),
     ...clientOptions,
   },
   examples: [
-    'echo hello | trimaran produce orders',
+    'echo hello | trimaran produce orders --key alice -H source=shop',
     'trimaran produce orders --key-separator : < pairs.txt',
+    'echo 00ff10 | trimaran produce orders --value-encoding hex',
+    'trimaran produce pictures -f raw < cat.png',
+    'trimaran consume orders --from-beginning -e -f json | trimaran produce copy -f json',
   ],
   load: async () => (await import('../commands/produce.ts')).produce,
 })
 
 export const consume = verb('consume', {
-  description: 'print records as they come, until Ctrl-C or --max-messages',
+  description: 'print records as they come, or those that a topic has',
   arguments: ['<topic...>'],
   options: {
     '--from-beginning':
       'start at the oldest record (with a group: only where it has committed nothing)',
-    '-g, --group <id>': 'read as a member of a consumer group, and commit what was printed',
+    '-o, --offset <offset>': suggesting(
+      ['earliest', 'latest'],
+      'start at this offset of --partition; -5 is five before the end of each partition',
+    ),
+    '--since <time>': 'start at a time: 2026-12-01T10:00, 15m (ago), or milliseconds since 1970',
+    '--tail <count>': wholeNumber('print so many of the newest records, and stop', 1),
+    '--follow': 'with --tail: go on with new records',
+    '-g, --group <group>': 'read as a member of a consumer group, and commit what was printed',
     '-p, --partition <number>': wholeNumber('read only this partition', 0),
-    '--offset <number>': wholeNumber('start there (with --partition)', 0),
     '-n, --max-messages <count>': wholeNumber('stop after so many', 1),
     '-e, --exit-at-end': 'stop at the end of every partition',
     '--timeout-ms <ms>': wholeNumber('stop when nothing came for so long', 1),
     '-f, --format <format>': withDefault(
       'value',
-      'value, key-value, json, or text with %t %p %o %T %k %v \\n \\t',
+      suggesting(
+        ['value', 'key-value', 'json'],
+        'value, key-value, json, or text with %t %p %o %T %k %v %h %K %S \\n \\t',
+      ),
     ),
+    '--json': 'the same as --format json',
+    '--key-encoding <encoding>': oneOf(encodings, 'how keys are printed'),
+    '--value-encoding <encoding>': oneOf(encodings, 'how values are printed'),
     '--isolation <level>': oneOf(
       ['read_uncommitted', 'read_committed'],
       'read_committed leaves out aborted transactions, and waits for open ones',
     ),
     ...bootstrapOption,
   },
+  noEffect: ({ offset, tail }) => ({
+    fromBeginning: offset !== undefined && 'beside --offset',
+    follow: tail === undefined && 'without --tail',
+  }),
   examples: [
     'trimaran consume orders --from-beginning',
-    'trimaran consume orders --group billing',
-    'trimaran consume orders --from-beginning --isolation read_committed',
+    'trimaran consume orders --tail 5 -f json',
+    "trimaran consume orders --since 15m -e -f '%k %h %v\\n' --value-encoding hex",
+    'trimaran consume orders --group billing --isolation read_committed',
     "trimaran consume orders --partition 2 --offset 1000 -n 10 --format '%p %o %v\\n'",
   ],
   load: async () => (await import('../commands/consume.ts')).consume,

@@ -15,6 +15,19 @@ export const dumpLog = verb('dump-log', {
     '--metadata': "the log of the metadata quorum in a node's data directory",
     '--json': 'print one JSON object a line',
   },
+  noEffect: ({ metadata, verifyIndexOnly, indexSanityCheck, printData, deep }) => {
+    const withMetadata = metadata === true && 'with --metadata'
+    const withIndexes = (verifyIndexOnly ?? indexSanityCheck) === true && 'in a check of indexes'
+    const withoutRecords = (printData ?? deep) !== true && 'without --print-data or --deep'
+    return {
+      printData: withMetadata || withIndexes,
+      deep: withMetadata || withIndexes,
+      skipRecordMetadata: withMetadata || withIndexes || withoutRecords,
+      maxBatches: metadata !== true && withIndexes,
+      verifyIndexOnly: withMetadata || (indexSanityCheck === true && 'beside --index-sanity-check'),
+      indexSanityCheck: withMetadata,
+    }
+  },
   examples: [
     'trimaran dump-log data/orders-0',
     'trimaran dump-log data/orders-0/00000000000000000000.log --print-data --from-offset 1000',

@@ -1,12 +1,14 @@
 import { clientOptions } from './options.ts'
-import { family, verb, wholeNumber, withDefault } from './verb.ts'
+import { family, suggesting, verb, wholeNumber, withDefault } from './verb.ts'
 
-export const groups = family('groups', 'consumer groups: members, offsets, lag', [
-  verb('list', {
+export const groups = family('groups|group', 'consumer groups: members, offsets, lag', [
+  verb('list|ls', {
+    description: 'show the groups with their states',
     options: { '--lag': 'also show how many records each group is behind', ...clientOptions },
     load: async () => (await import('../commands/groups.ts')).list,
   }),
   verb('describe', {
+    description: 'show the offsets, the lag and the members of a group',
     arguments: ['<group>'],
     options: clientOptions,
     examples: ['trimaran groups describe billing'],
@@ -16,16 +18,20 @@ export const groups = family('groups', 'consumer groups: members, offsets, lag',
     description: 'set the committed offsets of a group that has no members',
     arguments: ['<group>'],
     options: {
-      '--topic <topic>': 'the topic whose offsets are set',
+      '-t, --topic <topic>': 'the topic whose offsets are set',
       '--all-topics': 'every topic of which the group has committed offsets',
       '--to <position>': withDefault(
         'earliest',
-        'earliest, latest, an offset, or a time as in 2026-12-01T10:00',
+        suggesting(
+          ['earliest', 'latest'],
+          'earliest, latest, an offset, or a time as in 2026-12-01T10:00',
+        ),
       ),
       '--by <records>': wholeNumber('move so many records forward, or back if it is negative'),
       '--execute': 'set the offsets; without it they are only shown',
       ...clientOptions,
     },
+    noEffect: ({ by }) => ({ to: by !== undefined && 'beside --by' }),
     examples: [
       'trimaran groups reset billing --topic orders --to earliest --execute',
       'trimaran groups reset billing --all-topics --to 2026-12-01T10:00',
@@ -33,7 +39,8 @@ export const groups = family('groups', 'consumer groups: members, offsets, lag',
     ],
     load: async () => (await import('../commands/groups-reset.ts')).reset,
   }),
-  verb('delete', {
+  verb('delete|rm', {
+    description: 'delete groups that have no members, with their offsets',
     arguments: ['<group...>'],
     options: clientOptions,
     load: async () => (await import('../commands/groups.ts')).remove,

@@ -1,34 +1,33 @@
-import { composeDirectory } from '@trimaran/cluster/containers/compose-file'
-import { bootstrapOf, kafkaDefault } from '@trimaran/cluster/processes/local-bootstrap'
+import { bootstrapOf } from '@trimaran/cluster/processes/local-bootstrap'
 import { defaultDirectory } from '@trimaran/cluster/processes/state'
-import { orVariable, withVariable } from './verb.ts'
-
-export const clusterVariable = 'TRIMARAN_CLUSTER_DIR'
-
-/** A client can do without Docker's answer, so it does not wait long for it. */
-const dockerTimeoutMs = 3000
-
-/** Returns the addresses of the nodes that compose has started in this directory, unless `cluster up` has some. */
-async function composeBootstrap(): Promise<string | null> {
-  if (process.env[clusterVariable] !== undefined || bootstrapOf() !== kafkaDefault) return null
-  const directory = composeDirectory()
-  if (directory === null) return null
-  const { findBootstrapServers } = await import('@trimaran/cluster/containers/compose-project')
-  return findBootstrapServers(directory, dockerTimeoutMs)
-}
+import { orVariable, withVariable, type TypedOptions } from './verb.ts'
+import {
+  bootstrapVariable,
+  chooseBrokers,
+  clusterVariable,
+  contextVariable,
+} from './which-cluster.ts'
 
 export const jsonOption = { '--json': 'print one JSON document' }
 
-export const bootstrapOption = {
+const brokerOptions = (hasFiles: boolean) => ({
   '-b, --bootstrap-server <host:port,…>': {
     ...withVariable(
-      'TRIMARAN_BOOTSTRAP_SERVER',
+      bootstrapVariable,
       () => bootstrapOf(process.env[clusterVariable]),
-      'brokers to ask first; by default the cluster that runs in this directory',
+      'brokers to ask first; by default those of the current context, or of the cluster that runs in this directory',
     ),
-    discover: composeBootstrap,
+    discover: (typed: TypedOptions) => chooseBrokers(typed, hasFiles),
   },
+  '--context <context>': orVariable(contextVariable, 'ask the cluster that has this name'),
+})
+
+export const bootstrapOption = {
+  ...brokerOptions(false),
+  '--dir <directory>': 'ask this cluster of `cluster up`',
 }
+/** These are for a verb that declares `--dir` itself, because it works on the files of a cluster too. */
+export const bootstrapBesideDirOption = brokerOptions(true)
 
 /** Every verb that is a client of a cluster has these options. */
 export const clientOptions = { ...bootstrapOption, ...jsonOption }

@@ -1,12 +1,30 @@
-import { bootstrapOption, localOptions } from './options.ts'
-import { decimal, family, repeatable, verb, wholeNumber, withDefault } from './verb.ts'
+import { bootstrapBesideDirOption, localOptions } from './options.ts'
+import {
+  decimal,
+  family,
+  repeatable,
+  verb,
+  wholeNumber,
+  withDefault,
+  type TypedOptions,
+} from './verb.ts'
 
 const loadOptions = {
   '--duration <seconds>': wholeNumber('stop after so long', 1),
   '--profile <directory>': 'write CPU profiles of the nodes of a local cluster there',
-  ...bootstrapOption,
+  ...bootstrapBesideDirOption,
   ...localOptions,
 }
+const besideBrokers = (
+  { profile }: { readonly profile?: string },
+  _: unknown,
+  typed: TypedOptions,
+) => ({
+  dir:
+    profile === undefined &&
+    ('bootstrapServer' in typed || 'context' in typed) &&
+    'beside -b or --context, without --profile',
+})
 const producerOptions = {
   '--producer-property <key=value>': repeatable(
     'acks, batch.size, linger.ms, compression.type, enable.idempotence, …',
@@ -32,6 +50,7 @@ export const perf = family('perf', 'load this or any Kafka cluster, and measure 
       ...producerOptions,
       ...loadOptions,
     },
+    noEffect: besideBrokers,
     examples: [
       'trimaran perf produce orders --num-records 1000000 --record-size 1024',
       'trimaran perf produce orders --duration 30 --throughput 1000 --producer-property linger.ms=5',
@@ -44,13 +63,14 @@ export const perf = family('perf', 'load this or any Kafka cluster, and measure 
     arguments: ['<topic...>'],
     options: {
       '-n, --messages <count>': wholeNumber('stop after so many', 1),
-      '-g, --group <id>': 'read as a group; without it one consumer reads all partitions',
+      '-g, --group <group>': 'read as a group; without it one consumer reads all partitions',
       '--members <count>': withDefault(1, wholeNumber('members of the group', 1)),
       '--workers <count>': workers,
       '--from-beginning':
         'start at the oldest record; without --messages and --duration, to the end of every partition',
       ...loadOptions,
     },
+    noEffect: besideBrokers,
     examples: [
       'trimaran perf consume orders --from-beginning',
       'trimaran perf consume orders --group billing --members 3 --messages 1000000 --from-beginning',
@@ -67,6 +87,7 @@ export const perf = family('perf', 'load this or any Kafka cluster, and measure 
       ...producerOptions,
       ...loadOptions,
     },
+    noEffect: besideBrokers,
     examples: [
       'trimaran perf e2e orders',
       'trimaran perf e2e orders --throughput 10000 --num-records 100000 --record-size 1024 --warm-up 5',

@@ -6,7 +6,7 @@ export const reassign = verb('reassign', {
     'move partitions to other brokers; files are those of kafka-reassign-partitions. Waits until they are there',
   arguments: ['[topic...]'],
   options: {
-    '--partition <number>': wholeNumber('one partition of the topic', 0),
+    '-p, --partition <number>': wholeNumber('one partition of the topic', 0),
     '--replicas <ids>': 'its new brokers, as in 2,3,1; the first is the preferred leader',
     '-f, --file <file>': 'many at once: {"version":1,"partitions":[{topic,partition,replicas}]}',
     '--execute': 'move the partitions (the default)',
@@ -19,6 +19,19 @@ export const reassign = verb('reassign', {
     '--brokers <ids>': 'for --generate: brokers to use, as in 1,2,3',
     '--replication-factor <number>': wholeNumber('for --generate: a new number of replicas', 1),
     ...clientOptions,
+  },
+  noEffect: ({ generate = false, list = false, cancel = false, verify = false }) => {
+    const mode = Object.entries({ generate, list, cancel, verify }).find(([, isOn]) => isOn)?.[0]
+    const withMode = mode !== undefined && `with --${mode}`
+    return {
+      brokers: !generate && 'without --generate',
+      replicationFactor: !generate && 'without --generate',
+      file: (generate || list) && withMode,
+      partition: (generate || list) && withMode,
+      replicas: !verify && withMode,
+      wait: withMode,
+      disallowReplicationFactorChange: withMode,
+    }
   },
   examples: [
     'trimaran reassign orders --partition 0 --replicas 2,3,1',

@@ -2,6 +2,7 @@ import { verb } from './verb.ts'
 
 export const scripts = verb('scripts', {
   description: "write Kafka's scripts (kafka-topics.sh and the others) into a directory",
+  summary: "write kafka-topics.sh and Kafka's others into a directory",
   arguments: ['<directory>'],
   examples: ['trimaran scripts kafka/bin', 'PATH=$PATH:$PWD/kafka/bin'],
   load: async () => (await import('@trimaran/scripts/write')).writeScripts,
@@ -13,4 +14,15 @@ export const script = verb('script', {
   arguments: ['<name>', '[arguments...]'],
   examples: ['trimaran script kafka-topics.sh --list'],
   load: async () => (await import('@trimaran/scripts/run')).runScript,
+})
+
+export const completion = verb('completion', {
+  description: 'print the script with which a shell completes verbs, options, topics and groups',
+  arguments: ['<bash|zsh|fish>'],
+  examples: [
+    'source <(trimaran completion bash)    # in ~/.bashrc',
+    'source <(trimaran completion zsh)     # in ~/.zshrc, after compinit',
+    'trimaran completion fish > ~/.config/fish/completions/trimaran.fish',
+  ],
+  load: async () => (await import('../completion/scripts.ts')).printScript,
 })

@@ -1,24 +1,29 @@
-import { bootstrapOption, clusterOptions } from './options.ts'
+import { bootstrapBesideDirOption, clusterOptions } from './options.ts'
 import { family, verb } from './verb.ts'
 
 const paths = [
   '[path...]',
   'folders …-stray, or data directories; by default those of the local cluster',
 ] as const
-const topicOption = { '--topic <topic>': 'only the folders of this topic' }
+const topicOption = { '-t, --topic <topic>': 'only the folders of this topic' }
 const confirmOptions = {
   '--dry-run': 'only say what would happen',
   '-y, --yes': 'do not ask',
 }
 
+const besidePaths = (_: unknown, operands: readonly string[]) => ({
+  dir: operands.length > 0 && 'beside a path',
+})
+
 export const strays = family(
   'strays',
   'records that nodes have set aside, and how to take them back',
   [
-    verb('list', {
+    verb('list|ls', {
       description: 'show the folders …-stray: what they hold, and why',
       arguments: [paths],
       options: { ...topicOption, ...clusterOptions },
+      noEffect: besidePaths,
       examples: ['trimaran strays list', 'trimaran strays list /var/lib/trimaran'],
       load: async () => (await import('../commands/strays.ts')).list,
     }),
@@ -32,7 +37,7 @@ export const strays = family(
         '--with-open-transactions': 'also records of transactions whose outcome the folder lacks',
         '--with-deleted': "also records below the partition's log start",
         ...confirmOptions,
-        ...bootstrapOption,
+        ...bootstrapBesideDirOption,
         ...clusterOptions,
       },
       examples: [
@@ -42,7 +47,7 @@ export const strays = family(
       ],
       load: async () => (await import('../commands/strays-restore.ts')).restore,
     }),
-    verb('delete', {
+    verb('delete|rm', {
       description: 'remove folders …-stray for good',
       arguments: [paths],
       options: {
@@ -51,6 +56,7 @@ export const strays = family(
         ...confirmOptions,
         ...clusterOptions,
       },
+      noEffect: besidePaths,
       examples: ['trimaran strays delete --topic orders', 'trimaran strays delete --all --dry-run'],
       load: async () => (await import('../commands/strays.ts')).remove,
     }),

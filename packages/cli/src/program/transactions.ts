@@ -5,11 +5,12 @@ export const transactions = family(
   'transactions',
   'transactions: which are open, which hang, and how to end them',
   [
-    verb('list', {
+    verb('list|ls', {
       description: 'show transactional ids, or what holds read_committed consumers back',
       options: {
         '--open': 'only ids whose transaction is not over',
-        '--topic <topic>': 'instead of ids: the open transactions in the partitions of this topic',
+        '-t, --topic <topic>':
+          'instead of ids: the open transactions in the partitions of this topic',
         '--hanging': 'instead of ids: transactions in partitions that no coordinator will end',
         ...clientOptions,
       },
@@ -31,7 +32,7 @@ export const transactions = family(
       description: 'abort the open transaction of an id, or the hanging ones of a partition',
       arguments: [['[id]', 'a transactional id; its producer is fenced and has to start again']],
       options: {
-        '--topic <topic>': 'instead of an id: the topic in which a transaction hangs',
+        '-t, --topic <topic>': 'instead of an id: the topic in which a transaction hangs',
         '-p, --partition <number>': wholeNumber('its partition', 0),
         '--start-offset <offset>': wholeNumber('only the transaction that begins there', 0),
         ...clientOptions,

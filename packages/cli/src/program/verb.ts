@@ -7,9 +7,20 @@ export interface OptionSpec<T> {
   /** The compiler infers the type from this field, which is never set. */
   readonly type?: T
   readonly configure?: (option: Option) => Option
-  /** Finds a better default when the command runs, or null. It may take time, which the help must not. */
-  readonly discover?: () => Promise<T | null>
+  /** Finds a better value when the command runs, or null. It may take time, which the help must not. */
+  readonly discover?: (typed: TypedOptions) => Promise<Discovery<T> | null>
 }
+
+/** The options that stand on the command line, without defaults and variables. */
+export type TypedOptions = Readonly<Record<string, unknown>>
+
+export interface Discovery<T> {
+  readonly value?: T
+  /** The source is `cli` if the value follows from what was typed. */
+  readonly source: 'cli' | 'default'
+  readonly warning?: string
+}
+
 /** The command always gets a value for such an option. */
 type Present<T> = OptionSpec<T> & { readonly isPresent: true }
 
@@ -56,9 +67,17 @@ type Action<A extends readonly ArgumentSpec[], O> = (
 ) => unknown
 
 interface VerbSpec<A, O, Run> {
-  readonly description?: string
+  readonly description: string
+  /** Stands for a description that is too long for a list of verbs. */
+  readonly summary?: string
   readonly arguments?: A
   readonly options?: O
+  /** Says of options when they do nothing, as in `without --generate`. One that was typed then gets a warning. */
+  readonly noEffect?: (
+    options: OptionValues<NoInfer<O>>,
+    operands: readonly string[],
+    typed: TypedOptions,
+  ) => { readonly [Name in NameOf<keyof NoInfer<O>>]?: string | false }
   readonly examples?: readonly string[]
   /** Returns text for the end of the help. */
   readonly notes?: () => string
@@ -66,8 +85,11 @@ interface VerbSpec<A, O, Run> {
   readonly load: () => Promise<Run>
 }
 
-/** Adds a verb, or a family of verbs, to its parent. */
-export type Verb = (parent: Command) => void
+/** A verb, or a family of verbs. It is declared with its other names behind bars, as in `list|ls`. */
+export interface Verb {
+  readonly names: readonly string[]
+  readonly addTo: (parent: Command) => void
+}
 
 /** The result is no `Verb`, and so does not compile, if the command reads an option that is not declared. */
 type Checked<Undeclared> = [Undeclared] extends [never] ? Verb : { undeclaredOption: Undeclared }
@@ -84,39 +106,86 @@ export function verb(
   name: string,
   spec: VerbSpec<readonly ArgumentSpec[], OptionTable, Function>,
 ): unknown {
-  return (parent: Command) => {
-    const command = parent.command(name).description(spec.description ?? '')
+  return declared(name, spec.description, command => {
+    if (spec.summary !== undefined) command.summary(spec.summary)
     for (const each of spec.arguments ?? []) {
       const [shown, help, parse] = typeof each === 'string' ? [each] : each
       const argument = new Argument(shown, help)
-      command.addArgument(parse === undefined ? argument : argument.argParser(parse))
+      if (parse !== undefined) {
+        argument.argParser((text, before: unknown = []) =>
+          argument.variadic ? [...(before as unknown[]), parse(text)] : parse(text),
+        )
+      }
+      command.addArgument(argument)
     }
-    const discoveries = new Map<string, () => Promise<unknown>>()
+    const discoveries = new Map<string, OptionSpec<unknown>['discover'] & {}>()
     for (const [flags, each] of Object.entries(spec.options ?? {})) {
       const { help, configure, discover } = specOf(each)
       const option = new Option(flags, help)
       command.addOption(configure?.(option) ?? option)
       if (discover !== undefined) discoveries.set(option.attributeName(), discover)
     }
+    const repeated = watchRepetitions(command)
     const examples = spec.examples?.map(line => `  $ ${line}\n`).join('')
     if (examples !== undefined) command.addHelpText('after', `\nExamples:\n${examples}`)
     if (spec.notes !== undefined) command.addHelpText('after', spec.notes)
     command.action(async (...values) => {
+      const typed = typedOptions(command)
+      const ignored = spec.noEffect?.(command.opts(), command.args, typed) ?? {}
+      const warnings = [...repeated(), ...ignoredTexts(command, typed, ignored)]
       for (const [key, discover] of discoveries) {
-        const found = command.getOptionValueSource(key) === 'default' ? await discover() : null
-        if (found !== null) command.setOptionValueWithSource(key, found, 'default')
+        const found = await discover(typed)
+        if (found?.value !== undefined)
+          command.setOptionValueWithSource(key, found.value, found.source)
+        if (found?.warning !== undefined) warnings.push(found.warning)
       }
+      for (const text of warnings) (await import('@trimaran/terminal/output')).printWarning(text)
       return (await spec.load())(...values)
     })
+  })
+}
+
+export const family = (name: string, description: string, verbs: readonly Verb[]): Verb =>
+  declared(name, description, command => {
+    for (const each of verbs) each.addTo(command)
+  })
+
+function declared(name: string, description: string, fill: (command: Command) => void): Verb {
+  const [first = '', ...aliases] = name.split('|')
+  return {
+    names: [first, ...aliases],
+    addTo: parent => fill(parent.command(first).aliases(aliases).description(description)),
   }
 }
 
-export const family =
-  (name: string, description: string, verbs: readonly Verb[]): Verb =>
-  parent => {
-    const command = parent.command(name).description(description)
-    for (const add of verbs) add(command)
+const typedOptions = (command: Command): TypedOptions =>
+  Object.fromEntries(
+    Object.entries(command.opts()).filter(([key]) => command.getOptionValueSource(key) === 'cli'),
+  )
+
+const ignoredTexts = (command: Command, typed: TypedOptions, ignored: TypedOptions): string[] =>
+  command.options.flatMap(option => {
+    const when = ignored[option.attributeName()]
+    const isIgnored = typeof when === 'string' && option.attributeName() in typed
+    return isIgnored ? [`${option.long} has no effect ${when}.`] : []
+  })
+
+/** Commander keeps the last value of an option that takes one. The result says which others were dropped. */
+function watchRepetitions(command: Command): () => string[] {
+  const given = new Map<Option, readonly string[]>()
+  for (const option of command.options) {
+    if (option.isBoolean() || Array.isArray(option.defaultValue)) continue
+    command.on(`option:${option.name()}`, (text: string) => {
+      given.set(option, [...(given.get(option) ?? []), text])
+    })
   }
+  return () =>
+    [...given]
+      .filter(([, texts]) => new Set(texts).size > 1)
+      .map(
+        ([{ long }, texts]) => `${long} takes one value; only the last, "${texts.at(-1)}", counts.`,
+      )
+}
 
 const specOf = <T>(spec: string | OptionSpec<T>): OptionSpec<T> =>
   typeof spec === 'string' ? { help: spec } : spec
@@ -153,8 +222,31 @@ export const oneOf = <const T extends string>(choices: readonly T[], help = ''):
 
 export const repeatable = (help: string): Present<readonly string[]> =>
   present(`${help} (repeatable)`, option =>
-    option.argParser((value, previous: readonly string[]) => [...previous, value]).default([]),
+    option
+      .argParser((value, previous: readonly string[]) => [...previous, value])
+      .default([], 'none'),
   )
+
+export const wholeNumbers = (help: string, min?: number): Present<readonly number[]> =>
+  present(`${help} (repeatable)`, option =>
+    option
+      .argParser((text, before: readonly number[]) => [
+        ...before,
+        parseWholeNumber(`--${option.name()}`, text, min),
+      ])
+      .default([], 'none'),
+  )
+
+/** Completion offers these values of options that take others too. */
+export const suggestions = new WeakMap<Option | Argument, readonly string[]>()
+
+export const suggesting = (values: readonly string[], help: string): OptionSpec<string> => ({
+  help,
+  configure: option => {
+    suggestions.set(option, values)
+    return option
+  },
+})
 
 export const decimal = (help: string): OptionSpec<number> => ({
   help,

@@ -22,7 +22,14 @@ export class DockerError extends CliError {
  * Runs the `docker` client, which knows the user's context and credentials, and returns its output. It gets a process
  * group of its own, so that Ctrl-C does not leave a container half started.
  */
-export function docker(args: readonly string[], timeoutMs = commandTimeoutMs): Promise<string> {
+export const docker = async (args: readonly string[], timeoutMs?: number): Promise<string> =>
+  (await dockerOutput(args, timeoutMs)).stdout
+
+/** Works like `docker`, for a command that answers on both streams. */
+export function dockerOutput(
+  args: readonly string[],
+  timeoutMs = commandTimeoutMs,
+): Promise<{ readonly stdout: string; readonly stderr: string }> {
   const command = `docker ${args[0]}`
   return new Promise((resolve, reject) => {
     const child = spawn('docker', args, { stdio: ['ignore', 'pipe', 'pipe'], detached: true })
@@ -44,7 +51,7 @@ export function docker(args: readonly string[], timeoutMs = commandTimeoutMs): P
     child.once('close', code => {
       clearTimeout(timer)
       const reason = noEngine.test(stderr) ? 'absent' : 'failed'
-      if (code === 0) resolve(stdout)
+      if (code === 0) resolve({ stdout, stderr })
       else reject(new DockerError(`${command} failed: ${stderr.trim()}`, reason))
     })
   })

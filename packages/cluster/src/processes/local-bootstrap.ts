@@ -2,17 +2,18 @@ import { bootstrapServersOf, defaultDirectory, readPid, readState } from './stat
 
 export const kafkaDefault = 'localhost:9092'
 
-/**
- * Returns the addresses of all nodes of the local cluster, so that it does not matter which of them is down. If none
- * runs, Kafka's default address.
- */
-export function bootstrapOf(directory = defaultDirectory): string {
+/** Returns the addresses of all nodes of the local cluster, so that it does not matter which is down; null if none runs. */
+export function runningBootstrapOf(directory = defaultDirectory): string | null {
   try {
     const nodes = readState(directory)?.nodes ?? []
     const isUp = nodes.some(({ id }) => readPid(directory, id) !== null)
-    return isUp ? bootstrapServersOf(nodes) : kafkaDefault
+    return isUp ? bootstrapServersOf(nodes) : null
   } catch {
     // The `cluster` commands say what is wrong with the state file; the others do without it.
-    return kafkaDefault
+    return null
   }
 }
+
+/** Works like `runningBootstrapOf`, with Kafka's default address if no node runs. */
+export const bootstrapOf = (directory?: string): string =>
+  runningBootstrapOf(directory) ?? kafkaDefault

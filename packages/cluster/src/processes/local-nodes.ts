@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { CliError } from '@trimaran/common/tool'
 import type {
   ManagedCluster,
@@ -72,6 +74,14 @@ export class LocalNodes implements ManagedCluster {
     if (action === 'stop') await stopNodes(this.directory, [id])
     else signal(pid, signals[action])
     if (action === 'kill') await waitUntilGone(this.directory, id, goneTimeoutMs)
+    if (action === 'pause') await this.#untilPaused(id)
+  }
+
+  /** A process stops only when it next gets a processor. Without /proc that cannot be seen. */
+  async #untilPaused(id: number): Promise<void> {
+    const deadlineMs = performance.now() + (existsSync('/proc') ? goneTimeoutMs : 0)
+    while (processState(this.directory, id) === 'running' && performance.now() < deadlineMs)
+      await sleep(5)
   }
 
   async restart(id: number): Promise<void> {

@@ -1,4 +1,4 @@
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs'
 import { logFile } from './state.ts'
 
 /** The end of a log that is read: it holds some dozens of lines, a stack trace among them. */
@@ -10,19 +10,65 @@ export const lastLogLines = (directory: string, id: number, lines: number): stri
 
 /** Returns the last bytes of a log, which may begin in the middle of a line. */
 export function endOfLog(directory: string, id: number, bytesMax: number): string {
+  const path = logFile(directory, id)
+  return bytesFrom(path, Math.max(0, sizeOf(path) - bytesMax)).toString()
+}
+
+const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0
+
+function bytesFrom(path: string, position: number): Buffer {
   let file: number
   try {
-    file = openSync(logFile(directory, id), 'r')
+    file = openSync(path, 'r')
   } catch {
-    return ''
+    return Buffer.alloc(0)
   }
   try {
-    const { size } = fstatSync(file)
-    const bytes = Buffer.alloc(Math.min(size, bytesMax))
-    const length = readSync(file, bytes, 0, bytes.length, size - bytes.length)
-    return bytes.toString('utf8', 0, length)
+    const bytes = Buffer.alloc(Math.max(0, fstatSync(file).size - position))
+    return bytes.subarray(0, readSync(file, bytes, 0, bytes.length, position))
   } finally {
     closeSync(file)
+  }
+}
+
+/** Resolves with the last lines of a log at the first call, and then with those that are new. */
+export type LogReader = () => Promise<readonly string[]>
+
+/** The node copies a full log to `node.log.1` and begins anew, so older and unread lines may be there. */
+export function fileLog(directory: string, id: number, firstLines: number): LogReader {
+  const path = logFile(directory, id)
+  let position: number | null = null
+  return async () => {
+    if (position === null) {
+      const { lines, end } = lastLinesOf(path, firstLines)
+      position = end
+      return [...lastLinesOf(`${path}.1`, firstLines - lines.length).lines, ...lines]
+    }
+    const isRotated = sizeOf(path) < position
+    const older = isRotated ? wholeLines(`${path}.1`, position).lines : []
+    const { lines, end } = wholeLines(path, isRotated ? 0 : position)
+    position = end
+    return [...older, ...lines]
+  }
+}
+
+/** Leaves out a last line that is still being written. */
+function wholeLines(path: string, position: number): { lines: string[]; end: number } {
+  const bytes = bytesFrom(path, position)
+  const length = bytes.lastIndexOf('\n') + 1
+  return {
+    lines: bytes.toString('utf8', 0, length).split('\n').slice(0, -1),
+    end: position + length,
+  }
+}
+
+function lastLinesOf(path: string, count: number): ReturnType<typeof wholeLines> {
+  for (let bytes = tailBytes; ; bytes *= 8) {
+    const position = Math.max(0, sizeOf(path) - bytes)
+    const { lines, end } = wholeLines(path, position)
+    // The first line may lack its beginning.
+    if (position === 0 || lines.length > count)
+      return { lines: lines.slice(Math.max(0, lines.length - count)), end }
   }
 }
 

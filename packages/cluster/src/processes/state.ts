@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { UsageError } from '@trimaran/common/tool'
 import { textOfFile } from '@trimaran/common/text-file'
 
@@ -59,8 +59,16 @@ export function requireState(directory: string): LocalCluster {
   return state
 }
 
+/** Keeps the data out of `git add .`. A directory that the user has made may hold other things, and is left alone. */
+function makeDirectory(directory: string): void {
+  const isNew = mkdirSync(directory, { recursive: true }) !== undefined
+  const isDefault = resolve(directory) === resolve(defaultDirectory)
+  const file = join(isDefault ? dirname(resolve(directory)) : directory, '.gitignore')
+  if ((isNew || isDefault) && !existsSync(file)) writeFileSync(file, '*\n')
+}
+
 export function writeState(directory: string, state: LocalCluster): void {
-  mkdirSync(directory, { recursive: true })
+  makeDirectory(directory)
   const temporary = `${stateFile(directory)}.tmp`
   writeFileSync(temporary, `${JSON.stringify(state, null, 2)}\n`)
   renameSync(temporary, stateFile(directory))

@@ -1,0 +1,36 @@
+import { byLeader, outcomeText, RetriableError, type ClusterClient } from '@trimaran/client'
+import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
+import { adminTimeoutMs, responseTimeoutMs } from './client.ts'
+
+/** Deletes the records before an offset of each partition, also while leaders move. Returns the error code of each. */
+export async function deleteRecordsBefore(
+  client: ClusterClient,
+  name: string,
+  offsets: ReadonlyMap<number, number>,
+): Promise<ReadonlyMap<number, number>> {
+  const codes = new Map<number, number>(
+    [...offsets.keys()].map(partition => [partition, errorCodes.LEADER_NOT_AVAILABLE]),
+  )
+  const open = (): number[] =>
+    [...codes].filter(([, code]) => errorInfo(code).retriable).map(([partition]) => partition)
+  const attempt = async (): Promise<void> => {
+    for (const [leaderId, group] of byLeader(await client.topic(name), open())) {
+      const partitions = group.map(each => ({
+        partitionIndex: each,
+        offset: offsets.get(each) ?? 0,
+      }))
+      const request = { topics: [{ name, partitions }], timeoutMs: adminTimeoutMs }
+      const leader = await client.broker(leaderId)
+      const response = await leader.request(apis.deleteRecords, request, responseTimeoutMs)
+      for (const each of response.topics[0]?.partitions ?? [])
+        codes.set(each.partitionIndex, each.errorCode)
+    }
+    if (open().length > 0)
+      throw new RetriableError(outcomeText(errorCodes.LEADER_NOT_AVAILABLE), true)
+  }
+  await client.retry(attempt).catch((error: unknown) => {
+    // The codes say which partitions were not done in time.
+    if (!(error instanceof RetriableError)) throw error
+  })
+  return codes
+}

@@ -1,0 +1,10 @@
+import type { TopicMetadata } from '@trimaran/client'
+import { UsageError } from '@trimaran/common/tool'
+
+/** Returns the partition that the user has named, if the topic has it. Without one it returns all, in order. */
+export function chosenPartitions(topic: TopicMetadata, named: number | undefined): number[] {
+  const { length } = topic.partitions
+  if (named === undefined) return Array.from({ length }, (_, at) => at)
+  if (named < length) return [named]
+  throw new UsageError(`${topic.name} has partitions 0 to ${length - 1}, not ${named}.`)
+}

@@ -1,0 +1,81 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { containerLog } from '@trimaran/cluster/containers/container-log'
+import { LocalNodes } from '@trimaran/cluster/processes/local-nodes'
+import { fileLog } from '@trimaran/cluster/processes/node-log'
+import { requireNode } from '@trimaran/cluster/processes/state'
+import { printableJson, printableLines } from '@trimaran/common/printable'
+import { logText } from '@trimaran/server/ports/log-text'
+import { dim, red, writeOut, yellow } from '@trimaran/terminal/output'
+import { requireCluster } from '../find-cluster.ts'
+import type { ClusterVerbOptions } from '../program/options.ts'
+
+interface LogsOptions extends ClusterVerbOptions {
+  readonly tail: number
+  readonly follow?: boolean
+}
+
+interface Line {
+  readonly id: number
+  readonly text: string
+  /** The event is null if the line is no JSON, like the last words of a node that could not start. */
+  readonly event: { readonly time: string; readonly level: number } | null
+  /** A line without a time of its own has that of the line before it. */
+  readonly time: string
+}
+
+/** Each look at a container starts a process. */
+const lookEveryMs = { files: 200, containers: 1000 }
+const levels = { warn: 40, error: 50 }
+
+/** Prints the logs of nodes as one, in the order of time. */
+export async function logs(named: readonly number[], options: LogsOptions): Promise<void> {
+  const cluster = await requireCluster(options.dir)
+  const isLocal = cluster instanceof LocalNodes
+  const ids = named.length > 0 ? [...new Set(named)] : cluster.nodes.map(({ id }) => id)
+  const readers = ids.map(id => ({
+    id,
+    read: isLocal
+      ? fileLog(cluster.directory, requireNode(cluster, id).id, options.tail)
+      : containerLog(requireNode(cluster, id).containerId, options.tail),
+  }))
+  const show = options.json === true ? jsonOf : textOf
+  for (let isFirst = true; ; isFirst = false) {
+    const read = await Promise.all(readers.map(async each => linesOf(each.id, await each.read())))
+    const all = read.flat().toSorted((a, b) => Number(a.time > b.time) - Number(a.time < b.time))
+    const lines = isFirst ? all.slice(Math.max(0, all.length - options.tail)) : all
+    if (!(await writeOut(lines.map(show).join(''))) || options.follow !== true) return
+    await sleep(isLocal ? lookEveryMs.files : lookEveryMs.containers)
+  }
+}
+
+function linesOf(id: number, texts: readonly string[]): Line[] {
+  let time = ''
+  return texts.map(text => {
+    const event = eventOf(text)
+    // With `log.format=text` a line begins with the time of day.
+    time = event?.time ?? /^\d\d:\d\d:\d\d\.\d+/.exec(text)?.[0] ?? time
+    return { id, text, event, time }
+  })
+}
+
+function eventOf(text: string): Line['event'] {
+  try {
+    const { time, level } = JSON.parse(text) as Readonly<Record<string, unknown>>
+    return typeof time === 'string' && typeof level === 'number' ? { time, level } : null
+  } catch {
+    return null
+  }
+}
+
+const jsonOf = ({ id, text, event }: Line): string =>
+  `${printableJson(event === null ? JSON.stringify({ nodeId: id, msg: text }) : text)}\n`
+
+function textOf({ id, text, event }: Line): string {
+  const words = event === null ? text : logText(text, ['nodeId', 'roles']).trimEnd()
+  const level = event?.level ?? 0
+  const paint = level >= levels.error ? red : level >= levels.warn ? yellow : String
+  return printableLines(words)
+    .split('\n')
+    .map(line => `${dim(`node ${id} |`)} ${paint(line)}\n`)
+    .join('')
+}

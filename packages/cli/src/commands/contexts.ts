@@ -1,0 +1,101 @@
+import { existsSync, mkdirSync, realpathSync, renameSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { parseBootstrap } from '@trimaran/client'
+import { printable } from '@trimaran/common/printable'
+import { CliError, UsageError } from '@trimaran/common/tool'
+import { printJson, printLine, printWarning, table } from '@trimaran/terminal/output'
+import {
+  contextFilePath,
+  readContexts,
+  requireContext,
+  type Context,
+  type ContextFile,
+} from '../program/context-file.ts'
+import { bootstrapVariable, clusterVariable, contextVariable } from '../program/which-cluster.ts'
+
+export function create(name: string, options: Context & { readonly use?: boolean }): void {
+  if (!/^[\p{L}\p{N}][\p{L}\p{N}._-]*$/u.test(name)) {
+    throw new UsageError(
+      `The name of a context has letters, digits, ".", "_" and "-", and begins with a letter or digit; "${printable(name)}" does not.`,
+    )
+  }
+  const file = readContexts()
+  if (Object.hasOwn(file.contexts, name))
+    throw new CliError(`The context ${name} exists. To change it: trimaran contexts alter ${name}`)
+  write({ ...file, contexts: { ...file.contexts, [name]: contextOf(options) } })
+  printLine(`Created context ${name} in ${contextFilePath()}.`)
+  if (options.use === true) use(name, {})
+  else printLine(`Give --context ${name} to a command, or to all: trimaran contexts use ${name}`)
+}
+
+export function alter(name: string, options: Context): void {
+  const file = readContexts()
+  const before = requireContext(file, name)
+  write({ ...file, contexts: { ...file.contexts, [name]: { ...before, ...contextOf(options) } } })
+  printLine(
+    printable(`Altered context ${name}: ${before.bootstrapServer} → ${options.bootstrapServer}`),
+  )
+}
+
+function contextOf({ bootstrapServer }: Context): Context {
+  parseBootstrap(bootstrapServer)
+  return { bootstrapServer }
+}
+
+export function use(name: string | undefined, { none }: { readonly none?: boolean }): void {
+  if ((name === undefined) !== (none === true))
+    throw new UsageError('Name a context, or say --none.')
+  const file = readContexts()
+  const asked =
+    name === undefined
+      ? 'the cluster that runs in their directory'
+      : `${name} (${requireContext(file, name).bootstrapServer})`
+  write({ ...file, current: name ?? null })
+  printLine(printable(`Commands now ask ${asked}.`))
+  printOverruling()
+}
+
+function printOverruling(): void {
+  const variable = [bootstrapVariable, contextVariable, clusterVariable].find(
+    each => process.env[each],
+  )
+  if (variable !== undefined)
+    printWarning(`${variable} is set in this shell, and counts before the current context.`)
+}
+
+export function list({ json }: { readonly json?: boolean }): void {
+  const { contexts, current } = readContexts()
+  const all = Object.entries(contexts)
+    .map(([name, { bootstrapServer }]) => ({ name, bootstrapServer, isCurrent: name === current }))
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+  if (json === true) return printJson(all)
+  if (all.length === 0)
+    return printLine('There is no context. Make one: trimaran contexts create NAME -b HOST:PORT')
+  const rows = all.map(each => [each.isCurrent ? '*' : ' ', each.name, each.bootstrapServer])
+  printLine(table(['', 'CONTEXT', 'BROKERS'], rows))
+  printOverruling()
+}
+
+export function remove(name: string): void {
+  const file = readContexts()
+  const { bootstrapServer } = requireContext(file, name)
+  const contexts = Object.fromEntries(Object.entries(file.contexts).filter(([key]) => key !== name))
+  const wasCurrent = file.current === name
+  write({ ...file, contexts, ...(wasCurrent && { current: null }) })
+  printLine(printable(`Deleted context ${name} (${bootstrapServer}).`))
+  if (wasCurrent) printLine('Commands now ask the cluster that runs in their directory.')
+}
+
+/** Replaces the file as a whole, or the one that it links to. Only its owner may read how to reach the clusters. */
+function write(file: ContextFile): void {
+  const named = contextFilePath()
+  try {
+    const path = existsSync(named) ? realpathSync(named) : named
+    const draft = `${path}.${process.pid}.tmp`
+    mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
+    writeFileSync(draft, `${JSON.stringify(file, null, 2)}\n`, { mode: 0o600, flush: true })
+    renameSync(draft, path)
+  } catch (error) {
+    throw new CliError(`${named} cannot be written: ${(error as Error).message}`)
+  }
+}

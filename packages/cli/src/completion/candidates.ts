@@ -1,0 +1,101 @@
+/** Says what may come next on a command line. All of it follows from the declarations of the verbs. */
+import type { Argument, Command, Option } from 'commander'
+import { suggestions, type TypedOptions } from '../program/verb.ts'
+import { leadingOptions, sortWords } from '../program/word-order.ts'
+
+export interface Candidate {
+  readonly word: string
+  readonly meaning?: string
+}
+
+export type NameKind = 'topic' | 'group' | 'context'
+export type NameLookup = (kind: NameKind, typed: TypedOptions) => Promise<readonly string[]>
+type Candidates = readonly Candidate[] | 'files'
+
+/** The last word is the one that is being typed, and may be empty. */
+export async function candidatesFor(
+  program: Command,
+  words: readonly string[],
+  namesOf: NameLookup,
+): Promise<Candidates> {
+  const current = words.at(-1) ?? ''
+  const { command, leading, rest } = sortWords(program, words.slice(0, -1))
+  const isFamily = command.commands.length > 0
+  if (isFamily && rest.length > 0 && rest[0] !== 'help') return []
+  const options = isFamily ? optionsBeforeVerbs(program) : command.options
+  const { typed, operands, pending } = read(options, [...leading, ...rest])
+  const valuesOf = async (declared: Option | Argument | undefined, prefix = '') => {
+    const values = await valuesFor(declared, operands, kind => namesOf(kind, typed))
+    return values === 'files' ? values : values.map(word => ({ word: prefix + word }))
+  }
+  const [, flag] = /^(--[\w-]+)=/.exec(current) ?? []
+  let all: Candidates
+  if (pending !== undefined) all = await valuesOf(pending)
+  else if (flag !== undefined) all = await valuesOf(optionNamed(options, flag), `${flag}=`)
+  else if (current.startsWith('-')) all = flagsOf(options, command)
+  else if (isFamily) all = command.commands.map(verbCandidate)
+  else all = await valuesOf(argumentAt(command, operands.length))
+  return all === 'files' ? all : all.filter(({ word }) => word.startsWith(current))
+}
+
+/** Takes the declarations of the leading options from a verb that has them all. */
+function optionsBeforeVerbs(program: Command): readonly Option[] {
+  const flags = [...leadingOptions.withValue, ...leadingOptions.switches]
+  const { options } = sortWords(program, ['topics', 'list']).command
+  return options.filter(({ long = '' }) => flags.includes(long))
+}
+
+const optionNamed = (options: readonly Option[], flag: string): Option | undefined =>
+  options.find(({ short, long }) => short === flag || long === flag)
+
+/** Commander's own parser would stop at the first mistake of a line that is not finished. */
+function read(options: readonly Option[], words: readonly string[]) {
+  const typed: Record<string, string> = {}
+  const operands: string[] = []
+  let pending: Option | undefined
+  for (const word of words) {
+    const [, flag = word, value] = /^(--[\w-]+(?==)|-\w(?=.))=?(.*)$/s.exec(word) ?? []
+    const option = optionNamed(options, flag)
+    if (pending !== undefined) {
+      typed[pending.attributeName()] = word
+      pending = undefined
+    } else if (!word.startsWith('-')) operands.push(word)
+    else if (option?.required === true && value === undefined) pending = option
+    else if (option?.required === true) typed[option.attributeName()] = value ?? ''
+  }
+  return { typed, operands, pending }
+}
+
+const verbCandidate = (verb: Command): Candidate => ({
+  word: verb.name(),
+  meaning: verb.summary() || verb.description(),
+})
+
+const flagsOf = (options: readonly Option[], { parent }: Command): Candidate[] => [
+  ...options.map(({ long = '', description }) => ({ word: long, meaning: description })),
+  { word: '--help', meaning: 'show options and examples' },
+  ...(parent === null ? [{ word: '--version', meaning: 'show the version' }] : []),
+]
+
+function argumentAt({ registeredArguments: all }: Command, at: number): Argument | undefined {
+  const last = all.at(-1)
+  return all[at] ?? (last?.variadic === true ? last : undefined)
+}
+
+/** The placeholder in the help says what a value is: `<topic>`, `<file>`, or choices as in `<topic|broker>`. */
+async function valuesFor(
+  declared: Option | Argument | undefined,
+  operands: readonly string[],
+  namesOf: (kind: NameKind) => Promise<readonly string[]>,
+): Promise<readonly string[] | 'files'> {
+  if (declared === undefined) return []
+  const choices = declared.argChoices ?? suggestions.get(declared)
+  if (choices !== undefined) return choices
+  const placeholder =
+    'flags' in declared ? (/[<[]([\w|]+)/.exec(declared.flags)?.[1] ?? '') : declared.name()
+  if (placeholder.includes('|')) return placeholder.split('|')
+  // In `configs describe topic NAME`, the word before it says what is named.
+  const kind = placeholder === 'name' && !('flags' in declared) ? operands[0] : placeholder
+  if (kind === 'topic' || kind === 'group' || kind === 'context') return namesOf(kind)
+  return ['file', 'directory', 'path'].includes(placeholder) ? 'files' : []
+}

@@ -1,0 +1,26 @@
+import { withClient } from '@trimaran/client'
+import { bootstrapOf } from '@trimaran/cluster/processes/local-bootstrap'
+import { apis } from '@trimaran/protocol'
+import type { TypedOptions } from '../program/verb.ts'
+import { bootstrapVariable, chooseBrokers, clusterVariable } from '../program/which-cluster.ts'
+
+/** Asks the cluster that the command would ask. */
+export async function clusterNames(
+  kind: 'topic' | 'group',
+  typed: TypedOptions,
+): Promise<readonly string[]> {
+  const bootstrapServer = String(
+    (await chooseBrokers(typed, true))?.value ??
+      typed['bootstrapServer'] ??
+      process.env[bootstrapVariable] ??
+      bootstrapOf(process.env[clusterVariable]),
+  )
+  return withClient({ bootstrapServer, retryTimeoutMs: 0 }, async client => {
+    const { brokers, topics } = await client.metadata(kind === 'topic' ? null : [])
+    if (kind === 'topic') return topics.map(({ name }) => name ?? '')
+    const responses = await Promise.all(
+      brokers.map(async ({ nodeId }) => (await client.broker(nodeId)).request(apis.listGroups, {})),
+    )
+    return responses.flatMap(({ groups }) => groups.map(({ groupId }) => groupId))
+  })
+}

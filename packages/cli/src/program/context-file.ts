@@ -1,0 +1,72 @@
+/** The user's names for clusters. Every client reads this file, so it imports next to nothing. */
+import { existsSync, readFileSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { join } from 'node:path'
+import { textOfFile } from '@trimaran/common/text-file'
+import { UsageError } from '@trimaran/common/tool'
+
+/** Says how to connect to a cluster. Each key has the name of the option that it stands for. */
+export interface Context {
+  readonly bootstrapServer: string
+}
+const contextKeys: readonly string[] = ['bootstrapServer'] satisfies (keyof Context)[]
+
+/** Keys of later releases stay in these objects, so that a change of the file keeps them. */
+export interface ContextFile {
+  readonly current?: string | null
+  readonly contexts: Readonly<Record<string, Context>>
+}
+
+export function contextFilePath(): string {
+  const { XDG_CONFIG_HOME, APPDATA, TRIMARAN_CONTEXTS_FILE } = process.env
+  if (TRIMARAN_CONTEXTS_FILE) return TRIMARAN_CONTEXTS_FILE
+  const own = XDG_CONFIG_HOME || (process.platform === 'win32' && APPDATA)
+  return join(own || join(homedir(), '.config'), 'trimaran', 'contexts.json')
+}
+
+const isObject = (value: unknown): value is Record<string, unknown> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+
+export function readContexts(): ContextFile {
+  const path = contextFilePath()
+  if (!existsSync(path)) return { contexts: {} }
+  let file: unknown
+  try {
+    file = JSON.parse(textOfFile(readFileSync(path)).trim() || '{"contexts":{}}')
+  } catch (error) {
+    throw new UsageError(`${path} cannot be read: ${(error as Error).message}`)
+  }
+  if (isContextFile(file)) return file
+  throw new UsageError(
+    `${path} must be of the form {"current":"a","contexts":{"a":{"bootstrapServer":"host:9092"}}}.`,
+  )
+}
+
+const isContextFile = (file: unknown): file is ContextFile =>
+  isObject(file) &&
+  typeof (file['current'] ?? '') === 'string' &&
+  isObject(file['contexts']) &&
+  Object.values(file['contexts']).every(
+    each => isObject(each) && typeof each['bootstrapServer'] === 'string',
+  )
+
+export function requireContext({ contexts }: ContextFile, name: string): Context {
+  const context = Object.hasOwn(contexts, name) ? contexts[name] : undefined
+  if (context !== undefined) return context
+  const names = Object.keys(contexts)
+  const advice =
+    names.length === 0
+      ? 'Make one with: trimaran contexts create NAME -b HOST:PORT'
+      : `It has ${names.join(', ')}.`
+  throw new UsageError(`There is no context "${name}" in ${contextFilePath()}. ${advice}`)
+}
+
+/** An unknown key may ask for encryption or a login, so no command connects without it. */
+export function usableContext(file: ContextFile, name: string): Context {
+  const context = requireContext(file, name)
+  const unknown = Object.keys(context).find(key => !contextKeys.includes(key))
+  if (unknown === undefined) return context
+  throw new UsageError(
+    `The context "${name}" in ${contextFilePath()} has "${unknown}", which this release does not know.`,
+  )
+}

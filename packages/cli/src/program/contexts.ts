@@ -1,0 +1,46 @@
+import { jsonOption } from './options.ts'
+import { family, required, verb } from './verb.ts'
+
+const connectionOptions = {
+  '-b, --bootstrap-server <host:port,…>': required('brokers to ask first'),
+}
+
+export const contexts = family(
+  'contexts|context',
+  'names for clusters, and the one that commands ask',
+  [
+    verb('create|add', {
+      description: 'give a cluster a name',
+      arguments: ['<name>'],
+      options: { ...connectionOptions, '--use': 'also make it the current context' },
+      examples: [
+        'trimaran contexts create staging -b kafka-1:9092,kafka-2:9092',
+        'trimaran topics list --context staging',
+      ],
+      load: async () => (await import('../commands/contexts.ts')).create,
+    }),
+    verb('alter|set', {
+      description: 'change a context',
+      arguments: ['<context>'],
+      options: connectionOptions,
+      load: async () => (await import('../commands/contexts.ts')).alter,
+    }),
+    verb('use', {
+      description: 'choose the context that commands ask if they name no cluster',
+      arguments: ['[context]'],
+      options: { '--none': 'no context: commands ask the cluster that runs in their directory' },
+      examples: ['trimaran contexts use staging', 'trimaran contexts use --none'],
+      load: async () => (await import('../commands/contexts.ts')).use,
+    }),
+    verb('list|ls', {
+      description: 'show the contexts; the current one has a star',
+      options: jsonOption,
+      load: async () => (await import('../commands/contexts.ts')).list,
+    }),
+    verb('delete|rm', {
+      description: 'forget a context; nothing happens to its cluster',
+      arguments: ['<context>'],
+      load: async () => (await import('../commands/contexts.ts')).remove,
+    }),
+  ],
+)

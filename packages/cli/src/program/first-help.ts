@@ -1,0 +1,35 @@
+import type { Command } from 'commander'
+
+/** The first help fits a window of 80 × 24, so only these verbs get a line. The others are named below them. */
+const explained = new Set([
+  'cluster',
+  'topics',
+  'produce',
+  'consume',
+  'groups',
+  'brokers',
+  'configs',
+  'transactions',
+  'contexts',
+  'start',
+  'perf',
+  'chaos',
+  'scripts',
+])
+
+export function firstHelp({ commands }: Command): string {
+  const lines = commands
+    .filter(each => explained.has(each.name()))
+    .map(each => `  ${each.name().padEnd(14)}${each.summary() || each.description()}`)
+  const others = commands.map(each => each.name()).filter(name => !explained.has(name))
+  return `Usage: trimaran [-b host:port | --context name] <command> [options]
+
+A Kafka-compatible, Raft-replicated cluster, and tools for any Kafka cluster.
+
+${lines.join('\n')}
+
+Also:   ${others.join(', ')}
+Begin:  trimaran cluster up
+More:   trimaran <command> --help, trimaran --version
+`
+}

@@ -1,0 +1,55 @@
+import type { Command } from 'commander'
+
+/** These options may stand before the verb, as in `trimaran -b host:9092 topics list`. */
+export const leadingOptions = {
+  withValue: ['-b', '--bootstrap-server', '--context', '--dir'],
+  switches: ['--json'],
+}
+
+/** Returns how many words the leading option at the start of `words` takes; 0 if there is none. */
+function leadingLength([word = '']: readonly string[]): number {
+  if (leadingOptions.withValue.includes(word)) return 2
+  const isJoined = leadingOptions.withValue.some(name =>
+    word.startsWith(name.startsWith('--') ? `${name}=` : name),
+  )
+  return Number(isJoined || leadingOptions.switches.includes(word))
+}
+
+/** Returns the first word that is not part of a leading option. */
+export function firstVerb(words: readonly string[]): string | undefined {
+  const length = leadingLength(words)
+  return length === 0 ? words[0] : firstVerb(words.slice(length))
+}
+
+export interface SortedWords {
+  /** The last verb or family that the words name. */
+  readonly command: Command
+  readonly path: readonly string[]
+  readonly leading: readonly string[]
+  readonly rest: readonly string[]
+}
+
+export function sortWords(program: Command, words: readonly string[]): SortedWords {
+  const path: string[] = []
+  const leading: string[] = []
+  const rest = [...words]
+  let command = program
+  while (command.commands.length > 0) {
+    const length = leadingLength(rest)
+    leading.push(...rest.splice(0, length))
+    if (length > 0) continue
+    const [word = ''] = rest
+    const next = command.commands.find(each => [each.name(), ...each.aliases()].includes(word))
+    if (next === undefined) break
+    command = next
+    path.push(...rest.splice(0, 1))
+  }
+  return { command, path, leading, rest }
+}
+
+/** Moves the leading options behind the verb, which refuses those that it does not take. */
+export function verbFirst(program: Command, words: readonly string[]): string[] {
+  const { command, path, leading, rest } = sortWords(program, words)
+  // Without a verb only a help or an error follows, and that should be about the verb.
+  return [...path, ...(command.commands.length === 0 ? leading : []), ...rest]
+}

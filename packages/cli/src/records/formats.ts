@@ -1,0 +1,73 @@
+/** How `consume` prints a record. A pipe or a file gets its bytes, and a terminal nothing that it would obey. */
+import type { ConsumedRecord } from '@trimaran/client'
+import { printableLines } from '@trimaran/common/printable'
+import { UsageError } from '@trimaran/common/tool'
+import { printWarning } from '@trimaran/terminal/output'
+import { bufferOf, type Encoding, type EncodingOptions } from './encodings.ts'
+import { jsonLineOf } from './record-json.ts'
+
+export interface FormatOptions extends EncodingOptions {
+  readonly format: string
+  readonly isTerminal: boolean
+}
+
+type Part = (record: ConsumedRecord) => string | Uint8Array
+
+const patterns = new Map([
+  ['value', '%v\n'],
+  ['key-value', '%k\t%v\n'],
+])
+
+export function formatter(options: FormatOptions): Part {
+  const { format } = options
+  if (format === 'json') return record => jsonLineOf(record, options)
+  const pattern = patterns.get(format) ?? format.replaceAll('\\n', '\n').replaceAll('\\t', '\t')
+  if (/^[\w-]*$/.test(pattern)) {
+    printWarning(
+      `--format "${format}" is none of value, key-value and json, and has no placeholder such as %v. It is printed as it is for each record.`,
+    )
+  }
+  const fields = fieldsOf(options)
+  const parts = pattern.split(/(%.)/).map((piece, at): Part => {
+    const field = at % 2 === 0 ? () => piece : fields[piece]
+    if (field !== undefined) return field
+    throw new UsageError(
+      `--format does not know ${piece}; it knows ${Object.keys(fields).join(' ')}.`,
+    )
+  })
+  return record => joined(parts.map(part => part(record)))
+}
+
+const joined = (pieces: readonly (string | Uint8Array)[]): Buffer =>
+  Buffer.concat(pieces.map(piece => (typeof piece === 'string' ? Buffer.from(piece) : piece)))
+
+/** The letters are kcat's. */
+function fieldsOf(options: FormatOptions): Readonly<Record<string, Part>> {
+  const shown = (bytes: Uint8Array | null, encoding: Encoding): string | Uint8Array => {
+    if (bytes === null) return ''
+    if (encoding !== 'text') return bufferOf(bytes).toString(encoding)
+    return options.isTerminal ? printableLines(bufferOf(bytes).toString()) : bytes
+  }
+  const value: Part = record => shown(record.value, options.valueEncoding)
+  return {
+    '%t': record => record.topic,
+    '%p': record => String(record.partition),
+    '%o': record => String(record.offset),
+    '%T': record => String(record.timestampMs),
+    '%k': record => shown(record.key, options.keyEncoding),
+    '%v': value,
+    '%s': value,
+    '%h': record => shown(headersOf(record), 'text'),
+    '%K': record => String(record.key?.length ?? -1),
+    '%S': record => String(record.value?.length ?? -1),
+    '%%': () => '%',
+  }
+}
+
+const headersOf = ({ headers }: ConsumedRecord): Buffer =>
+  joined(
+    headers.flatMap(({ key, value }, at) => [
+      at === 0 ? key : `,${key}`,
+      ...(value === null ? [] : ['=', value]),
+    ]),
+  )

@@ -1,0 +1,127 @@
+/** Turns the input of `produce` into records. */
+import type { OutgoingRecord } from '@trimaran/client'
+import { CliError, UsageError } from '@trimaran/common/tool'
+import { linesOf } from '@trimaran/terminal/lines'
+import { decoded, quoted, type EncodingOptions } from './encodings.ts'
+import { parseJsonLine } from './record-json.ts'
+
+export interface InputOptions extends EncodingOptions {
+  readonly format: 'lines' | 'json' | 'raw'
+  readonly key?: string
+  readonly keySeparator?: string
+  readonly header: readonly string[]
+  readonly tombstone?: boolean
+  readonly partition?: number
+  readonly keepPartitions?: boolean
+  readonly keepTimestamps?: boolean
+}
+
+export interface InputRecord extends OutgoingRecord {
+  readonly partition?: number | undefined
+}
+
+type Input = AsyncIterable<Uint8Array>
+
+/** Brokers refuse a larger request by default (`socket.request.max.bytes`). */
+const rawBytesMax = 100 * 1024 * 1024
+
+/** Checks the options at once, so that a wrong one is refused before a topic is created. */
+export function inputReader(options: InputOptions): (input: Input) => AsyncGenerator<InputRecord> {
+  checkOptions(options)
+  const { format, partition, tombstone = false } = options
+  const headers = options.header.map(parseHeader)
+  const key = options.key === undefined ? null : fixedKey(options.key, options)
+  const recordOf = (piece: Buffer): InputRecord => {
+    const own = format === 'json' ? fromJson(piece, options) : fromText(piece, options)
+    return {
+      partition,
+      ...own,
+      key: key ?? own.key,
+      value: tombstone && own.value?.length === 0 ? null : own.value,
+      headers: own.headers === undefined ? headers : [...own.headers, ...headers],
+    }
+  }
+  return async function* (input) {
+    let number = 0
+    for await (const piece of format === 'raw' ? whole(input) : linesOf(input)) {
+      number++
+      if (format === 'json' && piece.every(byte => byte === 32 || byte === 9)) continue
+      let record: InputRecord
+      try {
+        record = recordOf(piece)
+      } catch (error) {
+        if (!(error instanceof CliError) || format === 'raw') throw error
+        throw new CliError(`Line ${number}: ${error.message}`)
+      }
+      yield record
+    }
+  }
+}
+
+function checkOptions(options: InputOptions): void {
+  const { format, key, keySeparator, keepPartitions, keepTimestamps } = options
+  if (key !== undefined && keySeparator !== undefined)
+    throw new UsageError('--key and --key-separator each say what the key is; give one.')
+  if (keySeparator !== undefined && format !== 'lines')
+    throw new UsageError(`--key-separator splits lines, and does not go with -f ${format}.`)
+  if ((keepPartitions ?? keepTimestamps) !== undefined && format !== 'json')
+    throw new UsageError('--keep-partitions and --keep-timestamps need -f json.')
+  if (keepPartitions === true && options.partition !== undefined)
+    throw new UsageError('--keep-partitions and --partition each choose the partition; give one.')
+  if (options.keyEncoding !== 'text' && format !== 'json' && (key ?? keySeparator) === undefined)
+    throw new UsageError('--key-encoding needs --key or --key-separator.')
+}
+
+function fixedKey(text: string, { keyEncoding }: InputOptions): Buffer {
+  try {
+    return decoded(Buffer.from(text), keyEncoding)
+  } catch (error) {
+    throw new UsageError(`--key: ${(error as Error).message}`)
+  }
+}
+
+/** kcat writes `key=value` and rpk `key:value`. A key alone has null as its value. */
+function parseHeader(text: string): NonNullable<OutgoingRecord['headers']>[number] {
+  const at = text.indexOf(text.includes('=') ? '=' : ':')
+  if (at === 0 || text === '') throw new UsageError(`--header wants key=value, not "${text}".`)
+  if (at < 0) return { key: text, value: null }
+  return { key: text.slice(0, at), value: Buffer.from(text.slice(at + 1)) }
+}
+
+function fromText(line: Buffer, options: InputOptions): InputRecord {
+  const { keySeparator: separator, keyEncoding, valueEncoding } = options
+  if (separator === undefined) return { key: null, value: decoded(line, valueEncoding) }
+  const at = line.indexOf(separator)
+  if (at < 0) {
+    throw new CliError(
+      `The line ${quoted(line.toString())} has no key separator ${quoted(separator)}.`,
+    )
+  }
+  return {
+    key: decoded(line.subarray(0, at), keyEncoding),
+    value: decoded(line.subarray(at + Buffer.byteLength(separator)), valueEncoding),
+  }
+}
+
+function fromJson(line: Buffer, options: InputOptions): InputRecord {
+  const { key, value, headers, number } = parseJsonLine(line, options)
+  return {
+    key,
+    value,
+    headers,
+    ...(options.keepPartitions === true && { partition: number('partition') }),
+    ...(options.keepTimestamps === true && { timestampMs: number('timestampMs') }),
+  }
+}
+
+async function* whole(input: Input): AsyncGenerator<Buffer> {
+  const chunks: Uint8Array[] = []
+  let bytes = 0
+  for await (const chunk of input) {
+    bytes += chunk.length
+    if (bytes > rawBytesMax)
+      throw new CliError('The input has more than 100 MiB, which is too much for one record.')
+    chunks.push(chunk)
+  }
+  yield Buffer.concat(chunks)
+}

@@ -1,0 +1,105 @@
+/** A record as one line of JSON, which `consume` prints and `produce` reads. No byte is lost on the way. */
+import { isUtf8 } from 'node:buffer'
+import type { ConsumedRecord, OutgoingRecord } from '@trimaran/client'
+import { printableJson } from '@trimaran/common/printable'
+import { CliError } from '@trimaran/common/tool'
+import { bufferOf, decoded, encodings, quoted } from './encodings.ts'
+import type { Encoding, EncodingOptions } from './encodings.ts'
+
+type Field = 'key' | 'value'
+type Json = Readonly<Record<string, unknown>>
+
+/** Bytes that are no UTF-8 become base64, and a second field says so. */
+function fieldsOf(name: Field, bytes: Uint8Array | null, wanted: Encoding): Json {
+  if (bytes === null) return { [name]: null }
+  if (wanted === 'text' && isUtf8(bytes)) return { [name]: bufferOf(bytes).toString() }
+  const encoding = wanted === 'text' ? 'base64' : wanted
+  return { [name]: bufferOf(bytes).toString(encoding), [`${name}Encoding`]: encoding }
+}
+
+export function jsonLineOf(record: ConsumedRecord, options: EncodingOptions): string {
+  const { topic, partition, offset, timestampMs } = record
+  const json = {
+    topic,
+    partition,
+    offset,
+    timestampMs,
+    ...fieldsOf('key', record.key, options.keyEncoding),
+    ...fieldsOf('value', record.value, options.valueEncoding),
+    headers: record.headers.map(({ key, value }) => ({ key, ...fieldsOf('value', value, 'text') })),
+  }
+  return `${printableJson(JSON.stringify(json))}\n`
+}
+
+const headerFields = ['key', 'value', 'valueEncoding']
+const recordFields = [
+  ...headerFields,
+  'keyEncoding',
+  'headers',
+  'partition',
+  'timestampMs',
+  'topic',
+  'offset',
+]
+
+export interface JsonRecord extends Required<Pick<OutgoingRecord, 'key' | 'value' | 'headers'>> {
+  /** Returns a number of the line, which must have it. */
+  number(name: 'partition' | 'timestampMs'): number
+}
+
+/** The options say how those keys and values are written whose line does not. */
+export function parseJsonLine(line: Buffer, options: EncodingOptions): JsonRecord {
+  if (!isUtf8(line)) throw new CliError('It is not UTF-8, as JSON must be.')
+  const json = objectOf(parsed(line.toString()), recordFields)
+  // A line without a value would delete its key in a compacted topic.
+  if (json['value'] === undefined) throw new CliError('It has no "value"; a tombstone has null.')
+  const headers: unknown = json['headers'] ?? []
+  if (!Array.isArray(headers))
+    throw new CliError('"headers" must be a list, as in [{"key":"source","value":"shop"}].')
+  return {
+    key: bytesOf(json, 'key', options.keyEncoding),
+    value: bytesOf(json, 'value', options.valueEncoding),
+    headers: headers.map(each => {
+      const header = objectOf(each, headerFields)
+      const { key } = header
+      if (typeof key !== 'string') throw new CliError('A header needs a string as its "key".')
+      return { key, value: bytesOf(header, 'value', 'text') }
+    }),
+    number(name) {
+      const value = json[name]
+      // A record without a timestamp has −1.
+      const min = name === 'partition' ? 0 : -1
+      if (typeof value === 'number' && Number.isSafeInteger(value) && value >= min) return value
+      throw new CliError(`It needs a whole number as its "${name}".`)
+    },
+  }
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    throw new CliError(`${quoted(text)} is no JSON; a line is like {"key":"a","value":"b"}.`)
+  }
+}
+
+function objectOf(json: unknown, fields: readonly string[]): Json {
+  if (typeof json !== 'object' || json === null || Array.isArray(json))
+    throw new CliError(`${quoted(JSON.stringify(json))} is no object like {"key":"a","value":"b"}.`)
+  const unknown = Object.keys(json).find(key => !fields.includes(key))
+  if (unknown === undefined) return json as Json
+  throw new CliError(
+    `There is no field ${quoted(unknown)}, only ${fields.join(', ')}. To send lines of JSON as values, leave out -f json.`,
+  )
+}
+
+function bytesOf(json: Json, name: Field, fallback: Encoding): Buffer | null {
+  const text = json[name] ?? null
+  if (text === null) return null
+  if (typeof text !== 'string') throw new CliError(`"${name}" must be a string or null.`)
+  const named = json[`${name}Encoding`] ?? fallback
+  const encoding = encodings.find(each => each === named)
+  if (encoding === undefined)
+    throw new CliError(`"${name}Encoding" must be one of ${encodings.join(', ')}.`)
+  return decoded(Buffer.from(text), encoding)
+}

@@ -1,0 +1,94 @@
+/** Where `consume` begins without a group. */
+import { earliest, latest, listOffsets, type ClusterClient } from '@trimaran/client'
+import { UsageError } from '@trimaran/common/tool'
+
+export interface StartOptions {
+  readonly fromBeginning?: boolean
+  readonly offset?: string
+  readonly since?: string
+  readonly tail?: number
+}
+
+export type Start =
+  | { readonly kind: 'earliest' | 'latest' }
+  | { readonly kind: 'offset' | 'beforeEnd' | 'time'; readonly value: number }
+
+/** These are the words of Kafka's tools, of kcat and of rpk. */
+const namedStarts = new Map<string, 'earliest' | 'latest'>([
+  ['earliest', 'earliest'],
+  ['beginning', 'earliest'],
+  ['start', 'earliest'],
+  ['latest', 'latest'],
+  ['end', 'latest'],
+])
+
+export function startOf(options: StartOptions, nowMs: number): Start {
+  const { fromBeginning, offset, since, tail } = options
+  if ([offset ?? fromBeginning, since, tail].filter(each => each !== undefined).length > 1) {
+    throw new UsageError(
+      '--from-beginning, --offset, --since and --tail each say where to start; give one.',
+    )
+  }
+  if (since !== undefined) return { kind: 'time', value: parseTime(since, nowMs) }
+  if (offset === undefined) return { kind: fromBeginning === true ? 'earliest' : 'latest' }
+  const kind = namedStarts.get(offset)
+  if (kind !== undefined) return { kind }
+  const value = offset.trim() === '' ? Number.NaN : Number(offset)
+  if (Number.isSafeInteger(value))
+    return { kind: value < 0 ? 'beforeEnd' : 'offset', value: Math.abs(value) }
+  throw new UsageError(`--offset must be a whole number, earliest or latest, not "${offset}".`)
+}
+
+const unitsMs = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 }
+
+/** A date alone is midnight in UTC, and a time without a zone is that of this machine, as for `groups reset`. */
+function parseTime(text: string, nowMs: number): number {
+  if (/^-?(\d+(ms|s|m|h|d))+$/.test(text)) {
+    const parts = [...text.matchAll(/(\d+)(ms|s|m|h|d)/g)]
+    const agoMs = parts.reduce(
+      (sum, [, amount, unit]) => sum + Number(amount) * unitsMs[unit as keyof typeof unitsMs],
+      0,
+    )
+    return Math.max(0, nowMs - agoMs)
+  }
+  // Seconds since 1970 have ten digits. Fewer are more likely a duration that lacks its unit.
+  if (/^\d{10}$/.test(text)) return Number(text) * 1000
+  if (/^(0|\d{11,15})$/.test(text)) return Number(text)
+  const timeMs = isDate(text.slice(0, 10)) ? Date.parse(text) : Number.NaN
+  // Negative timestamps would mean the start or the end of the log.
+  if (!Number.isNaN(timeMs)) return Math.max(0, timeMs)
+  throw new UsageError(
+    `--since is a time as in 2026-12-01T10:00, a duration as in 90s, 15m, 2h or 7d, or milliseconds since 1970, not "${text}".`,
+  )
+}
+
+/** `Date.parse` takes the 31st of February for a day in March. */
+const isDate = (text: string): boolean => new Date(text).toJSON()?.slice(0, 10) === text
+
+export interface Partitions {
+  readonly topic: string
+  readonly partitions: readonly number[]
+  readonly readCommitted: boolean
+}
+
+export async function startOffsets(
+  client: ClusterClient,
+  { topic, partitions, readCommitted }: Partitions,
+  start: Start,
+): Promise<ReadonlyMap<number, number>> {
+  const at = (timestamp: number): Promise<Map<number, number>> =>
+    listOffsets(client, topic, partitions, timestamp, readCommitted)
+  if (start.kind === 'offset') return new Map(partitions.map(each => [each, start.value]))
+  if (start.kind === 'earliest') return at(earliest)
+  // The ends come first: a record that is written between the two questions is then read.
+  const ends = await at(latest)
+  if (start.kind === 'time') {
+    const found = [...(await at(start.value))].filter(([, offset]) => offset >= 0)
+    return new Map([...ends, ...found])
+  }
+  if (start.kind !== 'beforeEnd') return ends
+  const firsts = await at(earliest)
+  return new Map(
+    [...ends].map(([each, end]) => [each, Math.max(firsts.get(each) ?? 0, end - start.value)]),
+  )
+}

@@ -1,0 +1,64 @@
+/** Finds the newest records of partitions. Offsets cannot be counted for that: markers and compaction leave gaps. */
+import { earliest, listOffsets, PartitionReader } from '@trimaran/client'
+import type { ClusterClient, ConsumedRecord, Position } from '@trimaran/client'
+
+interface TailOptions {
+  readonly count: number
+  readonly readCommitted: boolean
+}
+
+/** Returns the records before the positions, the oldest first. Those of one partition keep their order. */
+export async function newestRecords(
+  client: ClusterClient,
+  ends: readonly Position[],
+  options: TailOptions,
+): Promise<readonly ConsumedRecord[]> {
+  let newest: readonly ConsumedRecord[] = []
+  for (const [topic, ofTopic] of Map.groupBy(ends, end => end.topic)) {
+    const partitions = ofTopic.map(({ partition }) => partition)
+    const firsts = await listOffsets(client, topic, partitions, earliest)
+    for (const end of ofTopic) {
+      const own = await lastOf(client, end, firsts.get(end.partition) ?? 0, options)
+      newest = merged(newest, own).slice(-options.count)
+    }
+  }
+  return newest
+}
+
+/** Reads ever longer stretches towards the start of the log, until it has enough. */
+async function lastOf(
+  client: ClusterClient,
+  end: Position,
+  firstOffset: number,
+  { count, readCommitted }: TailOptions,
+): Promise<readonly ConsumedRecord[]> {
+  // If retention deletes records meanwhile, there are fewer of them.
+  const whenGone = { to: earliest, tell: () => {} } as const
+  const reader = new PartitionReader(client, { readCommitted, whenGone })
+  let found: readonly ConsumedRecord[] = []
+  for (let to = end.nextOffset, span = count; to > firstOffset && found.length < count; span *= 4) {
+    const from = Math.max(firstOffset, to - span)
+    const position = { ...end, nextOffset: from, highWatermark: -1 }
+    reader.assign([position])
+    let stretch: readonly ConsumedRecord[] = []
+    while (position.nextOffset < to && !reader.isAtEnd) {
+      const before = to
+      const records = (await reader.poll()).filter(({ offset }) => offset < before)
+      stretch = [...stretch, ...records].slice(-count)
+    }
+    found = [...stretch, ...found].slice(-count)
+    to = from
+  }
+  return found
+}
+
+function merged(a: readonly ConsumedRecord[], b: readonly ConsumedRecord[]): ConsumedRecord[] {
+  const all: ConsumedRecord[] = []
+  let at = 0
+  for (const record of b) {
+    for (let next = a[at]; next && next.timestampMs <= record.timestampMs; next = a[++at])
+      all.push(next)
+    all.push(record)
+  }
+  return [...all, ...a.slice(at)]
+}

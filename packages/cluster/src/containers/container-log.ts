@@ -1,0 +1,19 @@
+import type { LogReader } from '../processes/node-log.ts'
+import { dockerOutput } from './docker.ts'
+
+/** `docker logs --follow` would end with the container. This reader goes on when the node is started again. */
+export function containerLog(containerId: string, firstLines: number): LogReader {
+  /** Docker's timestamps have a fixed width, so they compare as text. */
+  let seenUntil = ''
+  return async () => {
+    const range = seenUntil === '' ? ['--tail', String(firstLines)] : ['--since', seenUntil]
+    const { stdout, stderr } = await dockerOutput(['logs', '--timestamps', ...range, containerId])
+    const timeOf = (line: string): string => line.slice(0, Math.max(0, line.indexOf(' ')))
+    const lines = `${stdout}\n${stderr}`
+      .split(/\r?\n/)
+      .filter(line => timeOf(line) > seenUntil)
+      .toSorted((a, b) => Number(timeOf(a) > timeOf(b)) - Number(timeOf(a) < timeOf(b)))
+    seenUntil = timeOf(lines.at(-1) ?? `${seenUntil} `)
+    return lines.map(line => line.slice(line.indexOf(' ') + 1))
+  }
+}
