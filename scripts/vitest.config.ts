@@ -10,7 +10,10 @@ export default defineConfig({
       'test-cluster/**/*.test.ts',
     ],
     // A context of the person who runs the tests must not turn them on a real cluster.
-    env: { TRIMARAN_CONTEXTS_FILE: `${import.meta.dirname}/no-contexts.json`, TRIMARAN_CONTEXT: '' },
+    env: {
+      TRIMARAN_CONTEXTS_FILE: `${import.meta.dirname}/no-contexts.json`,
+      TRIMARAN_CONTEXT: '',
+    },
     testTimeout: 30_000,
     hookTimeout: 60_000,
     // Two workers fill two cores, and the cluster tests start processes of their own as well.

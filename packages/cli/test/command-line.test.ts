@@ -9,7 +9,10 @@ import { buildProgram } from '../src/program.ts'
 import { closedPort, scratchDirectory, sharedCluster } from './support/fixtures.ts'
 import { command } from './support/in-process-cli.ts'
 
-const { cluster, client } = await sharedCluster(1, { 'offsets.topic.num.partitions': 1, 'transaction.state.log.num.partitions': 1 })
+const { cluster, client } = await sharedCluster(1, {
+  'offsets.topic.num.partitions': 1,
+  'transaction.state.log.num.partitions': 1,
+})
 await cluster.createTopic({ name: 'orders' })
 const live = cluster.bootstrapServers
 const dead = `127.0.0.1:${await closedPort()}`

@@ -1,3 +1,5 @@
+import { printableLines } from '@trimaran/common/printable'
+
 const levelNames: Readonly<Record<number, string>> = {
   10: 'TRACE',
   20: 'DEBUG',
@@ -27,7 +29,8 @@ export function logText(json: string, omitted: readonly string[]): string {
   const cause = err === undefined ? '' : `: ${err?.message ?? valueText(err)}`
   const frames = (err?.stack ?? '').split('\n').filter(line => /^\s+at /.test(line))
   const head = `${time.slice(11, 23)} ${(levelNames[level] ?? '').padEnd(5)} ${msg}${cause}`
-  return `${[`${head}${pairs.join('')}`.replaceAll('\n', '\n  '), ...frames].join('\n')}\n`
+  const lines = [`${head}${pairs.join('')}`.replaceAll('\n', '\n  '), ...frames]
+  return `${printableLines(lines.join('\n'))}\n`
 }
 
 /** Anything but a plain word is quoted, so that a name which a client has chosen cannot pass for a line of the log. */
