@@ -27,7 +27,7 @@ export interface LoadReport extends Moved {
   readonly throttledMs: number
   /** The load was ended by its signal. */
   readonly aborted: boolean
-  /** Processor time of the threads that carried the load, over the whole run. */
+  /** Processor time of the threads that carried the load, over the whole run. Before Node 22.19, their busy time. */
   readonly cpuMs: number
 }
 

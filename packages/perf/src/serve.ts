@@ -32,8 +32,9 @@ function workOf(assignment: Assignment, post: (message: WorkMessage) => void): W
   }
 }
 
-/** The processor time of this thread alone. */
+/** The processor time of this thread alone. Node before 22.19 tells only how long the thread was not idle. */
 const cpuMs = (): number => {
+  if (typeof process.threadCpuUsage !== 'function') return performance.eventLoopUtilization().active
   const { user, system } = process.threadCpuUsage()
   return (user + system) / 1000
 }
