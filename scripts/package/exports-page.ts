@@ -1,5 +1,5 @@
 /** Builds docs/exports.md, which lists every exported name with the beginning of its docstring. */
-import { globSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileOf, publicEntries } from './entries.ts'
 
@@ -15,16 +15,25 @@ const declaration =
 const firstSentence = (comment: string): string =>
   /^.*?\.(?=\s|$)|^.*$/.exec(comment.replace(/\s*\n\s*\*\s?/g, ' ').trim())?.[0] ?? ''
 
-function declaredIn(directory: string): ReadonlyMap<string, Declared> {
-  const declared = new Map<string, Declared>()
-  for (const file of globSync('*.d.ts', { cwd: directory }).toSorted()) {
-    const text = readFileSync(join(directory, file), 'utf8')
-    for (const [, comment = '', kind = '', name = ''] of text.matchAll(declaration)) {
-      const words = firstSentence(comment)
-      if ((declared.get(name)?.words ?? '') === '') declared.set(name, { kind, words })
-    }
+/** Follows imports to the declaration of a name: several modules may declare the same one, such as `test`. */
+function declarationOf(directory: string, file: string, local: string): Declared | undefined {
+  const read = (name: string): string => readFileSync(join(directory, `${name}.d.ts`), 'utf8')
+  const text = read(file)
+  const own = [...text.matchAll(declaration)]
+    .filter(([, , , name]) => name === local)
+    .map(([, comment = '', kind = '']) => ({ kind, words: firstSentence(comment) }))
+  if (own.length > 0) return own.find(({ words }) => words !== '') ?? own[0]
+  for (const [, list = '', from = ''] of text.matchAll(
+    /^import \{([^}]*)\} from "\.\/(.*)\.js"/gm,
+  )) {
+    const imported = list
+      .split(',')
+      .map(each => each.trim().split(' as '))
+      .find(names => names.at(-1) === local)
+    const source = imported && exportedBy(read(from)).find(({ name }) => name === imported[0])
+    if (source !== undefined) return declarationOf(directory, from, source.local)
   }
-  return declared
+  return undefined
 }
 
 /** Returns the names that a module exports, by `export { A, type B, C as D }` or `export declare class E`. */
@@ -62,14 +71,13 @@ export function exportsPage(directory: string): {
   readonly page: string
   readonly missing: string[]
 } {
-  const declared = declaredIn(directory)
   const missing: string[] = []
   const sections = [...publicEntries().keys()].map(subpath => {
     const text = readFileSync(join(directory, `${fileOf(subpath)}.d.ts`), 'utf8')
     const rows = exportedBy(text)
       .toSorted((a, b) => (a.name < b.name ? -1 : 1))
       .map(({ name, local }) => {
-        const { kind, words } = declared.get(local) ?? reexported(name)
+        const { kind, words } = declarationOf(directory, fileOf(subpath), local) ?? reexported(name)
         if (words === '') missing.push(`${subpath}: ${name}`)
         return `| \`${name}\` | ${kind} | ${words.replaceAll('|', '\\|')} |`
       })
