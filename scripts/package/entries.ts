@@ -23,7 +23,11 @@ export const fileOf = (subpath: string): string =>
 
 /** Finds the command line and the modules that are started by path, as in `beside(import.meta, 'node-process')`. */
 function findProcesses(): ReadonlyMap<string, string> {
-  const found = new Map([['main', join(cli, 'src/main.ts')]])
+  const found = new Map([
+    ['main', join(cli, 'src/main.ts')],
+    // static/jest.cjs loads this one.
+    ['jest-tests', join(root, 'packages/cluster/src/testkit/jest-tests.ts')],
+  ])
   for (const file of globSync(join(root, 'packages/*/src/**/*.ts'))) {
     const text = readFileSync(file, 'utf8')
     for (const [, name = ''] of text.matchAll(/beside\(import\.meta, '([a-z-]+)'\)/g))

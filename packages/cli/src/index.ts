@@ -18,6 +18,7 @@ export type { Connect } from '@trimaran/cluster/testkit/clients'
 export { LocalCluster, startCluster } from '@trimaran/cluster/testkit/local-cluster'
 export type { Content, RecordBytes, Seed, StoredRecord } from '@trimaran/cluster/testkit/record'
 export type {
+  RecordsOptions,
   TestCluster,
   TopicOptions,
   Until,

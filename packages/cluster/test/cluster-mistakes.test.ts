@@ -22,19 +22,11 @@ const refusal = async (call: () => unknown): Promise<ClusterError> => {
 }
 
 test.for([
-  [{ brokers: 3 }, "startCluster: there is no 'brokers' here, use 'nodes'"],
   [{ nodes: '3' }, "nodes: '3' is no number of nodes"],
   [{ nodes: 0 }, 'nodes: 0 is no number of nodes'],
-  [{ configs: {} }, "there is no 'configs' here, use 'config'"],
-  [{ config: { 'num.partition': 3 } }, "no broker key 'num.partition', use 'num.partitions'"],
-  [{ config: { 'num.partitions': undefined } }, 'num.partitions: undefined is no value'],
   [{ config: { 'num.partitions': 'three' } }, 'Not a number of type INT'],
-  [{ directory: '/data' }, 'directory: a cluster in memory keeps nothing there'],
   [{ inMemory: false }, 'directory: where shall a cluster that is not in memory keep its data?'],
-  [{ ports: [9092] }, 'ports: 1 for 3 nodes; each needs one'],
-  [{ ports: 9092 }, 'ports: 9092 is no list of ports'],
   [{ logLevel: 'verbose' }, "logLevel: 'verbose' is no log level"],
-  [3, 'startCluster: 3 is no object of options'],
 ] as const)('startCluster(%o) is refused', async ([options, text]) => {
   const { code, message } = await refusal(() => startCluster(options as never))
   expect([code, message]).toEqual(['BAD_CONFIG', expect.stringContaining(text)])
@@ -54,24 +46,24 @@ test('a wrong argument of any verb is answered at once, with the right name', as
     [createTopic({ name: undefined }), 'createTopic: name is missing'],
     [createTopic({ name: 7 }), 'name: 7 is no name of a topic'],
     [createTopic({ name: 'all orders' }), 'contains one or more characters other than'],
-    [createTopic({ name, partitions: '3' }), "partitions: '3' is no number of partitions"],
+    [createTopic({ name, partitions: 'three' }), "partitions: 'three' is no number of partitions"],
     [createTopic({ name, replicationFactor: 0 }), 'replicationFactor: 0 is no number of replicas'],
     [createTopic({ name, replicationFactor: 4 }), 'Unable to replicate the partition 4 time(s)'],
-    [createTopic({ name, config: {} }), "there is no 'config' here, use 'configs'"],
     [
       createTopic({ name, configs: { 'retention.msec': 1 } }),
       "there is no 'retention.msec' here, use 'retention.ms'",
     ],
     [createTopic({ name, configs: { 'retention.ms': 'week' } }), 'Not a number of type LONG'],
     [createTopic({ name, configs: { 'retention.ms': null } }), 'retention.ms: null is no value'],
-    [createTopic({ name, configs: [] }), 'configs: [] is no object of keys and values'],
-    [() => untyped(cluster)['kill']?.(undefined), 'there is no node undefined; the nodes are 1'],
-    [() => untyped(cluster)['pause']?.('1'), 'there is no node 1; the nodes are 1'],
+    [() => untyped(cluster)['kill']?.(undefined), 'undefined is no node'],
+    [
+      () => cluster.kill(cluster.leaderOf('typo', 0)),
+      'null is no node: leaderOf, coordinatorOf and controller return it for a wrong name',
+    ],
+    [() => untyped(cluster)['pause']?.('1'), "'1' is no node: its id is a number; the nodes are 1"],
     [() => untyped(cluster)['partition']?.(1, 2), 'a group of nodes: 1 is no list of node ids'],
     [() => untyped(cluster)['addNode']?.(4), 'addNode: contacts: 4 is no list of node ids'],
-    [() => untyped(cluster)['partition']?.(), 'partition: which nodes?'],
     [() => untyped(cluster)['partitionOneWay']?.({ from: 1, to: [2] }), 'from: 1 is no list'],
-    [() => untyped(cluster)['leaderOf']?.('orders'), 'leaderOf: partition is missing'],
     [() => untyped(cluster)['lagOf']?.({ group: 'billing' }), 'is no name of a group'],
     [() => untyped(cluster)['membersOf']?.(), 'membersOf: group is missing'],
     [() => untyped(cluster)['coordinatorOf']?.(''), "group: '' is no name of a group"],

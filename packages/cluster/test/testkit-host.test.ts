@@ -8,6 +8,7 @@ import { ClusterError } from '@trimaran/cli'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { hostVariable, startHost } from '../src/testkit/host-process.ts'
 import { HostProvider } from '../src/testkit/cluster-provider.ts'
+import { startFailingConsumer } from './support/failing-consumer.ts'
 
 let endHost: () => Promise<void>
 /** Two workers of a test runner. */
@@ -21,10 +22,14 @@ afterAll(async () => {
 })
 
 const options = { nodes: 1 }
-const waitMs = 10_000
+
+async function begun(provider: HostProvider, waitMs = 10_000) {
+  const lease = await provider.acquire(options)
+  return { cluster: lease.begin(waitMs), end: (hasFailed = false) => lease.end(hasFailed) }
+}
 
 test('workers have clusters of their own, and names that do not collide', async () => {
-  const leases = await Promise.all([one.acquire(options, waitMs), other.acquire(options, waitMs)])
+  const leases = await Promise.all([begun(one), begun(other)])
   const [a, b] = leases.map(({ cluster }) => cluster)
   expect(a?.clusterId).not.toBe(b?.clusterId)
   await a?.createTopic({ name: 'orders', partitions: 1, records: [{ key: 'a' }] })
@@ -32,13 +37,13 @@ test('workers have clusters of their own, and names that do not collide', async 
   await b?.kill(1)
   expect(await a?.records('orders')).toMatchObject([{ key: 'a' }])
   await Promise.all(leases.map(lease => lease.end()))
-  await using next = (await one.acquire(options, waitMs)).cluster
+  await using next = (await begun(one)).cluster
   expect(next.topicNames()).toEqual([])
   expect(next.leaderOf('orders', 0)).toBe(null)
 })
 
 test('a cluster in another process answers synchronously where a local one does', async () => {
-  await using cluster = (await one.acquire(options, waitMs)).cluster
+  await using cluster = (await begun(one)).cluster
   await cluster.createTopic({
     name: 'orders',
     partitions: 1,
@@ -59,7 +64,7 @@ test('a cluster in another process answers synchronously where a local one does'
 })
 
 test('waits end before their test does, one after the other', async () => {
-  await using cluster = (await one.acquire(options, 300)).cluster
+  await using cluster = (await begun(one, 300)).cluster
   await expect(cluster.until.leader('orders', 0)).rejects.toThrow(/^waited (300|[12]\d\d) ms/)
   await expect(cluster.until.leader('orders', 0)).rejects.toThrow(/^waited 100 ms/)
   cluster.waitMs = 10
@@ -67,7 +72,7 @@ test('waits end before their test does, one after the other', async () => {
 })
 
 test('a failure on command is followed from another process', async () => {
-  await using cluster = (await one.acquire(options, waitMs)).cluster
+  await using cluster = (await begun(one)).cluster
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const producer = cluster.connect(Kafka).producer()
   await producer.connect()
@@ -82,7 +87,7 @@ test('a failure on command is followed from another process', async () => {
 })
 
 test('errors keep their class and code on the way, and lead to the line that asked', async () => {
-  await using cluster = (await one.acquire(options, waitMs)).cluster
+  await using cluster = (await begun(one)).cluster
   const later = await cluster.kill(7).catch((error: unknown) => error)
   expect(later).toBeInstanceOf(ClusterError)
   expect(later).toMatchObject({
@@ -107,9 +112,24 @@ test('a host that cannot start says why', async () => {
 })
 
 test('a cluster that was given back refuses further calls', async () => {
-  const { cluster, end } = await one.acquire(options, waitMs)
+  const { cluster, end } = await begun(one)
   await end()
   expect(() => cluster.controller()).toThrow('the test has ended')
+})
+
+test('a failed test is told what its handler threw and what it waited for, and its cluster is replaced', async () => {
+  const { cluster, end } = await begun(one)
+  await cluster.createTopic({ name: 'orders', records: [{ key: 'a' }] })
+  const thrown = await startFailingConsumer(cluster)
+  await expect(cluster.until.consumed('billing', 'orders', { timeoutMs: 0 })).rejects.toMatchObject(
+    {
+      message: expect.stringContaining('eachMessage of group billing threw TypeError: my bug'),
+      cause: thrown,
+    },
+  )
+  const waiting = cluster.until.leader('never', 0).catch((error: Error) => error.message)
+  expect(await end(true)).toContainEqual(expect.stringContaining('waited for until.leader'))
+  expect(await waiting).toContain('the cluster was stopped')
 })
 
 test('the host refuses a connection without the secret', async () => {
@@ -140,8 +160,8 @@ test('one cluster for all: tests wait for each other; it ends with a runner that
   const [first, second] = [new HostProvider(), new HostProvider()]
   await Promise.all([first.load(), second.load()])
   process.env[hostVariable] = own
-  const { cluster } = await first.acquire(options, waitMs)
-  const waiting = second.acquire(options, waitMs)
+  const { cluster } = await begun(first)
+  const waiting = begun(second)
   expect(await Promise.race([waiting, cluster.kill(1)])).toBe(undefined)
   // The host takes the cluster back when the worker's connection ends, as it does when the worker dies.
   await first.close()

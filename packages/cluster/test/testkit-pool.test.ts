@@ -1,6 +1,10 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { Kafka } from 'kafkajs'
-import { afterEach, expect, test } from 'vitest'
+import { afterEach, expect, onTestFinished, test } from 'vitest'
 import { ClusterPool } from '../src/testkit/pool.ts'
+import { startFailingConsumer } from './support/failing-consumer.ts'
 
 let pool = new ClusterPool()
 afterEach(async () => {
@@ -61,4 +65,51 @@ test('with a maximum, the next one waits until a cluster is given back', async (
   pool.release(first)
   expect(await other).not.toBe(first)
   expect(() => new ClusterPool(0)).toThrow('clusters: 0 is no number of clusters')
+})
+
+test('a test that has ended cannot use its cluster, which the next one has', async () => {
+  const lease = await pool.lease(options)
+  const cluster = lease.begin(10_000)
+  const { clock, until, clusterId } = cluster
+  await lease.end(false)
+  const next = (await pool.lease(options)).begin(10_000)
+  expect(next.clusterId).toBe(clusterId)
+  await expect(cluster.createTopic({ name: 'late' })).rejects.toThrow(
+    'createTopic: the test has ended',
+  )
+  await expect(clock.advance(1)).rejects.toThrow('clock.advance: the test has ended')
+  await expect(until.members('billing', 0)).rejects.toThrow('the test has ended')
+  for (const call of [() => cluster.pause(1), () => cluster.brokers, () => cluster.connect(Kafka)])
+    expect(call).toThrow('the test has ended')
+  expect(next.topicNames()).toEqual([])
+})
+
+test('the cluster of a failed test is replaced, and the test is told what its handler threw', async () => {
+  const lease = await pool.lease(options)
+  const cluster = lease.begin(10_000)
+  await cluster.createTopic({ name: 'orders', records: [{ key: 'a' }] })
+  await startFailingConsumer(cluster)
+  expect(await lease.end(true)).toEqual([
+    expect.stringMatching(/threw TypeError: my bug, in .*failing-consumer/),
+  ])
+  expect((await pool.acquire(options)).clusterId).not.toBe(cluster.clusterId)
+})
+
+test('a call that a test has not awaited does not reach the next test', async () => {
+  const lease = await pool.lease(options)
+  const cluster = lease.begin(10_000)
+  const forgotten = cluster.clock.advance(20_000).catch((error: Error) => error.message)
+  await lease.end(false)
+  expect((await pool.acquire(options)).clusterId).not.toBe(cluster.clusterId)
+  expect(await forgotten).toContain('the cluster was stopped')
+})
+
+test('a cluster on disk that is replaced has no topic of the last test', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'trimaran-pool-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const onDisk = { nodes: 1, inMemory: false, directory }
+  const first = await pool.acquire(onDisk)
+  await first.createTopic({ name: 'orders' })
+  pool.release(first, { hasFailed: true })
+  expect((await pool.acquire(onDisk)).topicNames()).toEqual([])
 })

@@ -4,6 +4,7 @@ import { testsFor } from '@trimaran/cli/runner'
 import { expect, test } from 'vitest'
 
 const failing = `
+  import assert from 'node:assert'
   import { Kafka } from 'kafkajs'
   import { testWith } from '@trimaran/cli/node-test'
   const test = testWith({ nodes: 1 })
@@ -16,9 +17,19 @@ const failing = `
     await consumer.subscribe({ topic: 'orders' })
     await consumer.run({ eachMessage: async () => {} })
     throw new Error('with a consumer that runs')
+  })
+  let late
+  test('times out', { timeout: 200 }, async ({ cluster }) => {
+    late = cluster
+    await cluster.until.members('billing', 1, { timeoutMs: 600_000 })
+  })
+  test('comes next', async ({ cluster, context }) => {
+    await assert.rejects(late.createTopic({ name: 'left-over' }), /the test has ended/)
+    assert.notEqual(cluster.clusterId, late.clusterId)
+    context.after(() => cluster.createTopic({ name: 'hooks-still-have-it' }))
   })`
 
-test('a file of node:test ends, even if a test fails while its consumer runs', async () => {
+test('a file of node:test ends, even if a test fails while its consumer runs, or times out while it waits', async () => {
   const run = promisify(execFile)(
     process.execPath,
     ['--input-type=module-typescript', '--test-reporter=tap', '-e', failing],
@@ -27,7 +38,10 @@ test('a file of node:test ends, even if a test fails while its consumer runs', a
   await expect(run).rejects.toMatchObject({
     code: 1,
     killed: false,
-    stdout: expect.stringMatching(/^ok 1 - passes.*^# 1 node.*^not ok 2 - fails/ms),
+    stdout: expect.stringMatching(
+      /^ok 1 - passes.*^# 1 node.*^not ok 2 - fails.*^not ok 3 - times out.*^ok 4 - comes next/ms,
+    ),
+    stderr: expect.stringContaining('times out: The test ended while it waited for until.members'),
   })
 })
 

@@ -3,6 +3,7 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
 import { startCluster } from '../src/testkit/local-cluster.ts'
 import { allowsHanging, begin, hang, hangingProducerId } from './support/transactions.ts'
+import { watchWarnings } from './support/warnings.ts'
 
 async function setUp(nodes = 1) {
   const cluster = await startCluster({ nodes, config: allowsHanging })
@@ -130,4 +131,20 @@ test('failNext fails the offsets of one topic in a transaction, and the others a
   await expect
     .poll(() => fetchCommitted(client, 'billing', null))
     .toEqual(new Map([['payments-0', 7]]))
+})
+
+test('the coordinator of a transaction can be named, and its records read before it ends', async () => {
+  const { cluster, client } = await setUp(3)
+  expect(cluster.transactionCoordinatorOf('a')).toBe(null)
+  for (const id of ['a', 'b', 'c']) await begin(client, id, 'orders')
+  const warnings = watchWarnings()
+  for (const { transactionalId, coordinator } of cluster.explain().transactions) {
+    expect(cluster.transactionCoordinatorOf(transactionalId)).toBe(coordinator)
+    expect(cluster.coordinatorOf(transactionalId)).toBe(coordinator)
+  }
+  expect(warnings()).toEqual(Array(3).fill(expect.stringContaining('use transactionCoordinatorOf')))
+  expect(await cluster.records('orders')).toEqual([])
+  expect(await cluster.records('orders', { isolation: 'read_uncommitted' })).toHaveLength(3)
+  await cluster.kill(cluster.transactionCoordinatorOf('a'))
+  await expect.poll(() => cluster.transactionCoordinatorOf('a'), { timeout: 20_000 }).not.toBe(null)
 })

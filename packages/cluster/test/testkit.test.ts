@@ -1,6 +1,7 @@
 import { Kafka } from 'kafkajs'
 import { Cluster, type LocalCluster, startCluster } from '@trimaran/cli'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { startFailingConsumer } from './support/failing-consumer.ts'
 
 let cluster: LocalCluster
 beforeAll(async () => {
@@ -132,6 +133,28 @@ describe('until', () => {
     expect(await cluster.until.leader('orders', 0)).not.toBe(leader)
   })
 
+  test('a wait that times out quotes the exception of a handler', async () => {
+    await cluster.createTopic({ name: 'orders', partitions: 1, records: [{ key: 'a' }] })
+    const cause = await startFailingConsumer(cluster)
+    await expect(cluster.until.stored('invoices', 1, { timeoutMs: 0 })).rejects.toMatchObject({
+      message: expect.stringMatching(
+        /^waited .*\n\neachMessage of group billing threw TypeError: my bug.*\n\nCluster/,
+      ),
+      cause,
+    })
+  })
+
+  test('produce without a quorum ends in time, with the state of the cluster', async () => {
+    await using own = await startCluster()
+    await own.createTopic({ name: 'orders', partitions: 1 })
+    await own.kill(1)
+    await own.kill(2)
+    own.waitMs = 200
+    const startedMs = performance.now()
+    await expect(own.produce('orders', { key: 'a' })).rejects.toThrow(/\n\nCluster .*1 {2}killed/s)
+    expect(performance.now() - startedMs).toBeLessThan(5000)
+  })
+
   test('a wait that times out says what it has found instead', async () => {
     const options = { timeoutMs: 20 }
     await cluster.createTopic({ name: 'orders', partitions: 1, records: [{ key: 'a' }] })
@@ -142,7 +165,7 @@ describe('until', () => {
       'the topics are orders',
     )
     await expect(cluster.until.consumed('billing', 'orders', options)).rejects.toThrow(
-      'group billing to commit all of topic orders, but 1 record',
+      'group billing to commit all of topic orders, but 1 record is left',
     )
     await expect(cluster.until.members('billing', 1, options)).rejects.toThrow(
       'but there is no such group; there are none',

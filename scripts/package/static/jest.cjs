@@ -1,6 +1,8 @@
 'use strict'
 
-const { afterAll, beforeAll, expect, test } = require('@jest/globals')
+const globals = require('@jest/globals')
 const { outside } = require('./outside.cjs')
 
-module.exports = { ...outside('./runner.js').testsFor({ test, beforeAll, afterAll }), expect }
+const tests = outside('./jest-tests.js').jestTests(globals, globalThis)
+
+module.exports = { ...tests, expect: globals.expect }

@@ -6,6 +6,7 @@ import type { ClusterNode } from '@trimaran/server/node'
 import { systemClock } from '@trimaran/server/ports/clock'
 import { openLogger } from '@trimaran/server/ports/logger'
 import { systemRandom } from '@trimaran/server/ports/random'
+import { warn, warnOfExtraArguments } from '../warnings.ts'
 import { Admin } from './admin.ts'
 import { ClusterClock } from './cluster-clock.ts'
 import { type ClusterReport, explain } from './explain.ts'
@@ -22,16 +23,16 @@ import {
   checkCut,
   checkDate,
   checkGroupsOfNodes,
+  checkLeaderOf,
   checkName,
   checkNewTopic,
-  checkPartition,
   checkStart,
 } from './option-rules.ts'
 import type { NewTopicOptions, OneWayCut, StartClusterOptions } from './options.ts'
 import { type Failure, RequestFaults, testkitClientId } from './request-faults.ts'
 import { Settings } from './settings.ts'
 import { Topics } from './topics.ts'
-import { endTransactions } from './transactions.ts'
+import { endTransactions, isTransactionalId, transactionCoordinatorOf } from './transactions.ts'
 import { Maintenance } from './maintenance.ts'
 import { addVoter, removeVoter } from './voters.ts'
 import { Waits } from './waits.ts'
@@ -40,6 +41,37 @@ import { Waits } from './waits.ts'
 const quietTurnsMin = 3
 /** A step of the clock waits for frames no longer than this, since some never arrive. */
 const settleMsMax = 100
+
+const argumentCounts = {
+  start: 0,
+  reset: 0,
+  heal: 0,
+  controller: 0,
+  explain: 0,
+  topicNames: 0,
+  groupIds: 0,
+  node: 1,
+  kill: 1,
+  restart: 1,
+  addNode: 1,
+  addVoter: 1,
+  removeVoter: 1,
+  pause: 1,
+  resume: 1,
+  stop: 1,
+  partitionOneWay: 1,
+  failNext: 1,
+  createTopic: 1,
+  deleteTopic: 1,
+  compact: 1,
+  expire: 1,
+  coordinatorOf: 1,
+  transactionCoordinatorOf: 1,
+  membersOf: 1,
+  deleteGroup: 1,
+  leaderOf: 2,
+  lagOf: 2,
+}
 
 /**
  * Starts a real cluster in this process, with sockets, quorum and logs for each node. Resolves when it takes records.
@@ -75,7 +107,12 @@ export class Cluster implements AsyncDisposable {
   readonly #founderIds: readonly NodeId[]
   #endWatch: () => void = () => {}
 
+  static {
+    warnOfExtraArguments(Cluster.prototype, argumentCounts)
+  }
+
   constructor(options: StartClusterOptions) {
+    warnOfExtraArguments(this.clock, { advance: 1, jump: 1, nowMs: 0 }, 'clock.')
     checkStart(options)
     const { directory, inMemory = true, nodes: count = 3 } = options
     this.#options = options
@@ -223,6 +260,7 @@ export class Cluster implements AsyncDisposable {
       return
     }
     this.#endWatch()
+    this.#waits.stopped()
     this.#requests.cancelAll()
     const isOnDisk = this.#options.inMemory === false
     await Promise.all(
@@ -344,7 +382,7 @@ export class Cluster implements AsyncDisposable {
    * Returns the leader of a partition, as the most up-to-date node knows it. Null if there is none, or if it is down.
    */
   leaderOf(topic: string, partition: number): NodeId | null {
-    checkPartition('leaderOf', topic, partition)
+    checkLeaderOf(topic, partition)
     const leader = this.#members.image?.topicsByName.get(topic)?.partitions[partition]?.leader ?? -1
     return this.#members.liveNode(leader) === null ? null : leader
   }
@@ -410,11 +448,25 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Returns the node that coordinates a group, or would do so. Null while it is down, and before the first group
-   * exists.
+   * exists. A transactional id that no group shares gets the answer of `transactionCoordinatorOf`, and a warning.
    */
   coordinatorOf(group: string): NodeId | null {
     checkName('coordinatorOf', 'group', group)
-    return this.#groups.coordinatorOf(group)
+    if (!isTransactionalId(this.#members, group) || !this.#groups.isUnknown(group))
+      return this.#groups.coordinatorOf(group)
+    warn(
+      `coordinatorOf: '${group}' is no group but a transactional id, use transactionCoordinatorOf`,
+    )
+    return this.transactionCoordinatorOf(group)
+  }
+
+  /**
+   * Returns the node that coordinates the transactions of a transactional id, or would do so. Null while it is down, and
+   * before the first transactional producer exists.
+   */
+  transactionCoordinatorOf(transactionalId: string): NodeId | null {
+    checkName('transactionCoordinatorOf', 'transaction', transactionalId)
+    return transactionCoordinatorOf(this.#members, transactionalId)
   }
 
   /** Returns how many members the group's coordinator reports. */

@@ -36,6 +36,8 @@ export interface FailingRule {
   readonly topic: string | undefined
 }
 
+const noEffect = "what shall happen? Give an error, after: 'stored', or delayMs"
+
 const isDuration = (value: unknown): boolean => Number.isFinite(value) && Number(value) >= 0
 
 /** Returns the code of an error, given by name or number; undefined if Kafka has no such error. */
@@ -50,13 +52,14 @@ export function failingRule(options: FailNextOptions): FailingRule {
     'failNext',
     {
       api: must(is('api', value => typeof value === 'string' || typeof value === 'number')),
-      error: may((error, name) =>
-        errorCodeOf(error) === undefined
-          ? [
-              `${name}: ${String(error)} is none of Kafka's: give a name, e.g. NOT_LEADER_OR_FOLLOWER`,
-            ]
-          : [],
-      ),
+      error: (error, name) => {
+        if (error === undefined)
+          return options.after === undefined && !options.delayMs ? [noEffect] : []
+        const advice = "is none of Kafka's: give a name, e.g. NOT_LEADER_OR_FOLLOWER"
+        return errorCodeOf(error) === undefined
+          ? [`${name}: ${String(error as string)} ${advice}`]
+          : []
+      },
       after: may(is("moment; there is 'stored'", value => value === 'stored')),
       delayMs: may(is('number of milliseconds', isDuration)),
       times: may(whole('number of requests', 1)),
@@ -67,8 +70,6 @@ export function failingRule(options: FailNextOptions): FailingRule {
     { errorCode: 'error', node: 'nodeId', count: 'times', delay: 'delayMs' },
   )
   const { api, error, after, delayMs = 0, times = 1, nodeId, topic } = options
-  if (error === undefined && after === undefined && delayMs === 0)
-    throw bad('failNext', ["what shall happen? Give an error, after: 'stored', or delayMs"])
   const definition = typeof api === 'number' ? apiByKey(api) : apis[api]
   if (definition === undefined) {
     const names = Object.keys(apis).join(', ')

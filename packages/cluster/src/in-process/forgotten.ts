@@ -1,4 +1,5 @@
 import { isMainThread } from 'node:worker_threads'
+import { warn } from '../warnings.ts'
 
 const checkEveryMs = 2_500
 /**
@@ -33,10 +34,9 @@ export function watchForgotten(brokers: readonly string[], lookMs = checkEveryMs
     looks = isAlone ? looks + 1 : 0
     if (looks < idleChecksMax) return
     clearInterval(timer)
-    process.emitWarning(
+    warn(
       `The Kafka cluster at ${brokers.join(',')} keeps this process alive. If its work is done, ` +
         'end it with `await cluster.stop()`, or begin it with `await using cluster = …`.',
-      'TrimaranWarning',
     )
   }, lookMs)
   timer.unref()

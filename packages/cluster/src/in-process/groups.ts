@@ -41,6 +41,12 @@ export class Groups {
     return this.#members.liveNode(leader) === null ? null : leader
   }
 
+  /** Returns false if the group exists, or if its coordinator is away. */
+  isUnknown(groupId: string): boolean {
+    if (this.#offsetsTopic === undefined) return true
+    return this.#coordinator(groupId) !== null && !this.ids.includes(groupId)
+  }
+
   membersOf(groupId: string): number {
     return this.#coordinator(groupId)?.describeGroup(groupId).members.length ?? 0
   }

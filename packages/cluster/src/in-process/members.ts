@@ -1,6 +1,8 @@
+import { types } from 'node:util'
 import { ClusterError, type NodeId } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import type { ClusterNode } from '@trimaran/server/node'
+import { shown } from '../warnings.ts'
 import type { LinkFaults } from './link-faults.ts'
 import type { Member } from './member.ts'
 
@@ -26,11 +28,11 @@ export class Members {
 
   get(nodeId: NodeId): Member {
     const member = this.#byId.get(nodeId)
-    if (member === undefined) {
-      const text = `there is no node ${nodeId}; the nodes are ${this.ids.join(', ')}`
-      throw new ClusterError('BAD_CONFIG', text)
-    }
-    return member
+    if (member !== undefined) return member
+    throw new ClusterError(
+      'BAD_CONFIG',
+      `${whyNoNode(nodeId)}; the nodes are ${this.ids.join(', ')}`,
+    )
   }
 
   /** The nodes that are not down, paused ones included. */
@@ -81,6 +83,14 @@ export class Members {
     if (down.length === 0) return 'all nodes run'
     return down.map(({ nodeId, state }) => `node ${nodeId} is ${state}`).join(', ')
   }
+}
+
+function whyNoNode(given: unknown): string {
+  if (typeof given === 'number') return `there is no node ${given}`
+  if (given === null)
+    return 'null is no node: leaderOf, coordinatorOf and controller return it for a wrong name, and while no running node has the role'
+  if (types.isPromise(given)) return 'a promise is no node: await it'
+  return `${shown(given)} is no node: its id is a number`
 }
 
 const epochOf = ({ node }: Member): number => node?.raft.status.epoch ?? -1

@@ -2,7 +2,21 @@ import { types } from 'node:util'
 import type { LogLevel } from '@trimaran/common'
 import { parseConfigValue, topicConfigs } from '@trimaran/metadata'
 import { kindOfKey, nearestKey } from '@trimaran/server/config/known-keys'
-import { bad, check, each, is, may, must, shown, text, unknownName, whole } from './arguments.ts'
+import { shown, warn } from '../warnings.ts'
+import {
+  bad,
+  check,
+  each,
+  is,
+  isObject,
+  may,
+  must,
+  report,
+  text,
+  tolerating,
+  unknownName,
+  whole,
+} from './arguments.ts'
 import type { Rule } from './arguments.ts'
 import type { NewTopicOptions, OneWayCut, StartClusterOptions } from './options.ts'
 
@@ -16,14 +30,18 @@ const logLevels: Readonly<Record<LogLevel | 'silent', true>> = {
   silent: true,
 }
 
+const isLogLevel = (value: unknown): boolean => Object.hasOwn(logLevels, String(value))
+
 const isValue = (value: unknown): boolean =>
   typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)
 
 const brokerConfig = each((key, value) => {
-  if (!isValue(value)) return `${key}: ${shown(value)} is no value`
+  if (!isValue(value)) return { warning: `${key}: ${shown(value)} is no value` }
   if (kindOfKey(key) !== 'unknown') return null
   const nearest = nearestKey(key)
-  return `there is no broker key '${key}'${nearest === null ? '' : `, use '${nearest}'`}`
+  return {
+    warning: `there is no broker key '${key}'${nearest === null ? '' : `, use '${nearest}'`}`,
+  }
 })
 
 const topicConfig = each((key, value) => {
@@ -35,9 +53,15 @@ const topicConfig = each((key, value) => {
   return def.validText === '' ? parsed.error : `${parsed.error} (valid: ${def.validText})`
 })
 
+const always = (): boolean => true
+const isDigits = (value: unknown): boolean => typeof value === 'string' && /^[1-9]\d*$/.test(value)
+
 /** −1 is Kafka's way to ask for the default. */
 const countOrDefault = (what: string): Rule =>
-  is(what, value => Number.isInteger(value) && (value === -1 || Number(value) > 0))
+  tolerating(
+    value => value === null || isDigits(value),
+    is(what, value => Number.isInteger(value) && (value === -1 || Number(value) > 0)),
+  )
 
 const nodeIds = is(
   'list of node ids',
@@ -45,22 +69,40 @@ const nodeIds = is(
 )
 
 export function checkStart(options: StartClusterOptions): void {
+  const given: unknown = options
+  if (given !== null && !isObject(given)) {
+    warn(`startCluster: ${shown(options)} is no object of options, as in { nodes: … }`)
+    return
+  }
   check<StartClusterOptions>(
     'startCluster',
     {
       nodes: may(whole('number of nodes', 1)),
-      inMemory: may(is('true or false', value => typeof value === 'boolean')),
-      directory: may(text('path of a directory')),
+      inMemory: may(
+        tolerating(
+          always,
+          is('true or false', value => typeof value === 'boolean'),
+        ),
+      ),
+      directory: may(tolerating(value => value === '', text('path of a directory'))),
       ports: may(
-        is(
-          'list of ports',
-          value =>
-            Array.isArray(value) &&
-            value.every(port => Number.isInteger(port) && port >= 0 && port < 65_536),
+        tolerating(
+          always,
+          is(
+            'list of ports',
+            value =>
+              Array.isArray(value) &&
+              value.every(port => Number.isInteger(port) && port >= 0 && port < 65_536),
+          ),
         ),
       ),
       config: may(brokerConfig),
-      logLevel: may(is('log level', value => Object.hasOwn(logLevels, String(value)))),
+      logLevel: may(
+        tolerating(
+          value => value === null || isLogLevel(String(value as string).toLowerCase()),
+          is('log level', isLogLevel),
+        ),
+      ),
     },
     options,
     { configs: 'config', brokers: 'nodes', port: 'ports', dir: 'directory' },
@@ -71,14 +113,12 @@ export function checkStart(options: StartClusterOptions): void {
       'directory: where shall a cluster that is not in memory keep its data?',
     ])
   }
-  if (inMemory && directory !== undefined) {
-    throw bad('startCluster', [
-      'directory: a cluster in memory keeps nothing there; give inMemory: false, too',
-    ])
-  }
-  if (ports !== undefined && ports.length < nodes) {
-    throw bad('startCluster', [`ports: ${ports.length} for ${nodes} nodes; each needs one`])
-  }
+  if (inMemory && directory !== undefined)
+    warn(
+      'startCluster: directory: a cluster in memory keeps nothing there; give inMemory: false, too',
+    )
+  if (Array.isArray(ports) && ports.length < nodes)
+    warn(`startCluster: ports: ${ports.length} for ${nodes} nodes; the others take free ones`)
 }
 
 export function checkNewTopic(options: NewTopicOptions): void {
@@ -102,23 +142,27 @@ export function checkNewTopic(options: NewTopicOptions): void {
 }
 
 export function checkCut(cut: OneWayCut): void {
-  check<OneWayCut>('partitionOneWay', { from: must(nodeIds), to: must(nodeIds) }, cut)
+  const side = must(tolerating(types.isSet, nodeIds))
+  check<OneWayCut>('partitionOneWay', { from: side, to: side }, cut)
 }
 
 export function checkContacts(contacts: readonly number[]): void {
-  const problems = nodeIds(contacts, 'contacts')
-  if (problems.length > 0) throw bad('addNode', problems)
+  report('addNode', nodeIds(contacts, 'contacts'))
 }
 
 export function checkGroupsOfNodes(groups: readonly (readonly number[])[]): void {
-  if (groups.length === 0) throw bad('partition', ['which nodes? As in partition([1], [2, 3])'])
+  if (groups.length === 0)
+    warn('partition: no link is cut; name nodes, as in partition([1], [2, 3])')
   const problems = groups.flatMap(group => nodeIds(group, 'a group of nodes'))
-  if (problems.length > 0) throw bad('partition', [...problems, 'as in partition([1], [2, 3])'])
+  if (problems.length > 0) report('partition', [...problems, 'as in partition([1], [2, 3])'])
 }
 
-export function checkName(verb: string, what: 'topic' | 'group', name: string): void {
-  const problems = must(text(`name of a ${what}`))(name, what)
-  if (problems.length > 0) throw bad(verb, problems)
+export function checkName(
+  verb: string,
+  what: 'topic' | 'group' | 'transaction',
+  name: string,
+): void {
+  report(verb, must(text(`name of a ${what}`))(name, what))
 }
 
 /** A number that means an earlier date is most likely a duration. */
@@ -135,7 +179,16 @@ export function checkDate(verb: string, to: Date | number): number {
   return ms
 }
 
+const partitionRules = { topic: must(text('name of a topic')), partition: must(whole('partition')) }
+
 export function checkPartition(verb: string, topic: string, partition: number): void {
-  const rules = { topic: must(text('name of a topic')), partition: must(whole('partition')) }
-  check(verb, rules, { topic, partition })
+  check(verb, partitionRules, { topic, partition })
+}
+
+/** `leaderOf` answers null for whatever is no partition. */
+export function checkLeaderOf(topic: string, partition: number): void {
+  report('leaderOf', [
+    ...tolerating(always, partitionRules.topic)(topic, 'topic'),
+    ...tolerating(always, partitionRules.partition)(partition, 'partition'),
+  ])
 }

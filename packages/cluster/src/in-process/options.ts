@@ -3,9 +3,13 @@ import type { LogLevel, NodeId } from '@trimaran/common'
 /** Kafka's keys with their values, which may be strings, numbers or booleans. */
 export type ConfigValues = Readonly<Record<string, string | number | boolean>>
 
-/** Returns the values as Kafka writes them. */
-export const asText = (configs: ConfigValues = {}): Record<string, string> =>
-  Object.fromEntries(Object.entries(configs).map(([key, value]) => [key, String(value)]))
+/** Returns the values as Kafka writes them. A key without a value is left out. */
+export const asText = (configs?: ConfigValues): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(configs ?? {})
+      .filter(([, value]) => value !== undefined && value !== null)
+      .map(([key, value]) => [key, String(value)]),
+  )
 
 /** The options of `startCluster`, each with a default. */
 export interface StartClusterOptions {

@@ -35,8 +35,10 @@ export class Topics {
       topics: [
         {
           name,
-          partitionCount: partitions ?? -1,
-          replicationFactor: replicationFactor ?? Math.min(3, this.#admin.members.ids.length),
+          partitionCount: Number(partitions ?? -1),
+          replicationFactor: Number(
+            replicationFactor ?? Math.min(3, this.#admin.members.ids.length),
+          ),
           assignments: [],
           configs: Object.entries(asText(configs)).map(([key, value]) => ({ name: key, value })),
         },

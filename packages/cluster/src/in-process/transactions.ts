@@ -1,5 +1,6 @@
 import { transactionStateTopic } from '@trimaran/broker'
 import type { NodeId, Offset } from '@trimaran/common'
+import { partitionFor } from '@trimaran/coordinator'
 import { errorCodes } from '@trimaran/protocol'
 import type { PartitionStatus } from '@trimaran/server/node/node-status'
 import type { Members } from './members.ts'
@@ -54,6 +55,19 @@ export function transactionsOf({ all, image }: Members): TransactionReport[] {
       }))
   })
   return reports.sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))
+}
+
+/** Returns null while the coordinator is down, and before the first transactional producer. */
+export function transactionCoordinatorOf(members: Members, transactionalId: string): NodeId | null {
+  const partitions = members.image?.topicsByName.get(transactionStateTopic)?.partitions ?? []
+  if (partitions.length === 0) return null
+  const leader = partitions[partitionFor(transactionalId, partitions.length)]?.leader ?? -1
+  return members.liveNode(leader) === null ? null : leader
+}
+
+export function isTransactionalId(members: Members, name: string): boolean {
+  const node = members.liveNode(transactionCoordinatorOf(members, name) ?? -1)
+  return node?.broker?.transactions.coordinator.describe(name).errorCode === errorCodes.NONE
 }
 
 /** Returns the transactions that are open in the log of a partition's leader, the earliest first. */

@@ -6,7 +6,10 @@ const defaultTimeoutMs = 30_000
 /** The cause of a failed attempt is usually over within a few round trips. */
 const retryMs = 5
 
-/** Waits for the cluster. Each wait ends with its result, with a timeout, or when a node crashes. */
+export const stoppedError = (): ClusterError =>
+  new ClusterError('STOPPING', 'the cluster was stopped while this call waited for it')
+
+/** Waits for the cluster. Each wait ends with its result, with a timeout, or when a node crashes or all stop. */
 export class Waits {
   readonly #explain: () => string
   readonly #waiting = new Set<(error: ClusterError) => void>()
@@ -59,6 +62,11 @@ export class Waits {
     this.#crash = cause
     const error = this.error('RPC_UNAVAILABLE', `node ${nodeId} crashed: ${why}`)
     for (const reject of this.#waiting) reject(error)
+  }
+
+  /** Nothing that is waited for can come from a cluster that has stopped. */
+  stopped(): void {
+    for (const reject of this.#waiting) reject(stoppedError())
   }
 
   /** Returns an error with the state of the cluster in its message, and the last crash as its cause. */

@@ -1,4 +1,6 @@
 import { ClusterError } from '@trimaran/common'
+import { warnOfExtraArguments } from '../warnings.ts'
+import { ConsumerErrors } from './consumer-errors.ts'
 import { silentLog } from './kafkajs-log.ts'
 
 /** These are saved when the module loads, since tests may replace the global ones by fake timers. */
@@ -64,11 +66,13 @@ const platformatic = {
 
 /** Clients of a cluster, each made with settings for tests, and closed together. */
 export class Clients {
+  readonly errors = new ConsumerErrors()
   readonly #brokers: () => string[]
   #closings: Closing[] = []
 
   constructor(brokers: () => string[]) {
     this.#brokers = brokers
+    warnOfExtraArguments<Clients>(this, { connect: 2 })
   }
 
   readonly connect: Connect = <Client>(
@@ -112,6 +116,7 @@ export class Clients {
     const timer = setTimeout(resolve, closeMsMax)
     await Promise.race([Promise.allSettled(closings.map(close => close())), late])
     clearTimeout(timer)
+    this.errors.clear()
   }
 
   /** `Kafka` has no connections of its own. The clients that it makes do, and have to be closed. */
@@ -123,6 +128,7 @@ export class Clients {
       made[kind] = (options?: object) => {
         const client = make.call(kafka, merged(defaults, options ?? {}))
         this.#closings.push(() => call(client, 'disconnect'))
+        if (kind === 'consumer') this.errors.watch(client, groupOf(options), isKafkajs)
         return client
       }
     }
@@ -131,6 +137,11 @@ export class Clients {
 }
 
 const examples = 'give it Kafka of kafkajs, or Producer, Consumer or Admin of @platformatic/kafka'
+
+function groupOf(options: object = {}): string {
+  const { groupId, kafkaJS, 'group.id': ofLibrdkafka } = options as Fields
+  return String(groupId ?? (kafkaJS as Fields | undefined)?.['groupId'] ?? ofLibrdkafka)
+}
 
 const hasAll = (methods: Fields | undefined, names: readonly string[]): boolean =>
   names.every(name => typeof methods?.[name] === 'function')

@@ -5,11 +5,15 @@ import type { ClusterPool } from './pool.ts'
 import { RemoteCluster } from './remote-cluster.ts'
 import type { TestCluster } from './test-cluster.ts'
 
-/** A cluster that a test has for itself. It is as good as new. */
+/** A cluster that is set aside for one test. It is as good as new. */
 export interface Lease {
-  readonly cluster: TestCluster
-  /** Closes the clients of the test, and makes the cluster ready for the next one. */
-  end(): Promise<void>
+  /** Hands the cluster out. Whatever the test then waits for comes within `waitMs`, or is given up. */
+  begin(waitMs: number): TestCluster
+  /**
+   * Takes the cluster away from the test, and closes its clients. A test that has failed may still run, so its cluster
+   * is replaced. Resolves with what such a test has not been told: errors of its handlers, and calls that did not end.
+   */
+  end(hasFailed: boolean): Promise<string[]>
 }
 
 /** Where the tests of a worker get their clusters. */
@@ -18,8 +22,8 @@ export interface ClusterProvider {
   announce(options: StartClusterOptions): void
   /** Makes the first clusters ready. This is slow, so it comes before the first test, whose time is short. */
   load(): Promise<void>
-  /** Lends a cluster. Whatever the test then waits for comes within `waitMs`, or is given up. */
-  acquire(options: StartClusterOptions, waitMs: number): Promise<Lease>
+  /** Waits for a start, a reset or another test, so it belongs into a hook with `acquireMsMax`. */
+  acquire(options: StartClusterOptions): Promise<Lease>
   /** Ends what it has started; the next lease starts it again. */
   close(): Promise<void>
 }
@@ -48,18 +52,8 @@ class PoolProvider implements ClusterProvider {
     pool.release(await pool.acquire(this.#announced))
   }
 
-  async acquire(options: StartClusterOptions, waitMs: number): Promise<Lease> {
-    const startedMs = performance.now()
-    const pool = await this.#open()
-    const cluster = await pool.acquire(options)
-    cluster.endWaitsIn(waitMs - (performance.now() - startedMs))
-    return {
-      cluster,
-      end: async () => {
-        await cluster.disconnect()
-        pool.release(cluster)
-      },
-    }
+  async acquire(options: StartClusterOptions): Promise<Lease> {
+    return (await this.#open()).lease(options)
   }
 
   async close(): Promise<void> {
@@ -88,9 +82,15 @@ export class HostProvider implements ClusterProvider {
     await this.#open()
   }
 
-  async acquire(options: StartClusterOptions, waitMs: number): Promise<Lease> {
-    const cluster = await RemoteCluster.take(await this.#open(), options, waitMs)
-    return { cluster, end: () => cluster.release() }
+  async acquire(options: StartClusterOptions): Promise<Lease> {
+    const cluster = await RemoteCluster.take(await this.#open(), options)
+    return {
+      begin: waitMs => {
+        cluster.begin(waitMs)
+        return cluster
+      },
+      end: hasFailed => cluster.release(hasFailed),
+    }
   }
 
   async close(): Promise<void> {
@@ -108,5 +108,12 @@ export class HostProvider implements ClusterProvider {
   }
 }
 
+/** With a maximum of clusters, a test may wait for many others. A start and a reset have limits of their own. */
+export const acquireMsMax = 3_600_000
+
 /** A wait must end before the test times out, since that would not say what was missing. */
-export const waitWithin = (testMs: number): number => Math.max(testMs * 0.8, testMs - 2000)
+export const waitWithin = (testMs: number): number => {
+  // Runners take 0 and Infinity for no limit.
+  const limitMs = testMs > 0 ? Math.min(testMs, acquireMsMax) : acquireMsMax
+  return Math.max(limitMs * 0.8, limitMs - 2000)
+}

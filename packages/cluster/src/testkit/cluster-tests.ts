@@ -1,6 +1,10 @@
 import type { StartClusterOptions } from '../index.ts'
-import { type ClusterProvider, waitWithin } from './cluster-provider.ts'
+import { warn } from '../warnings.ts'
+import { type ClusterProvider, type Lease, waitWithin } from './cluster-provider.ts'
 import type { TestCluster } from './test-cluster.ts'
+
+/** The clock is saved when the module loads, since tests may replace the global one by a fake. */
+const { performance } = globalThis
 
 /** The function of a test gets these. */
 export interface Fixtures {
@@ -37,8 +41,8 @@ export interface ClusterTests {
   readonly testWith: (options: StartClusterOptions) => ClusterTest
 }
 
-/** The time limit of a test unless it has its own. Jest has the same. */
-const defaultTestMs = 5000
+/** Waits reckon with this time limit if the test has none of its own, and the runner's is unknown. */
+export const defaultTestMs = 5000
 
 /** Brokers may take this long to load on a busy machine. */
 export const loadMsMax = 60_000
@@ -54,8 +58,12 @@ export function clusterTests(
     provider.announce(options)
     const lending =
       (run: Run): RunWithCluster =>
-      (name, body, timeoutMs = defaultTestMs) => {
-        run(name, () => runWith({ provider, options, testMs: timeoutMs }, body), timeoutMs)
+      (name, body, timeoutMs) => {
+        run(
+          name,
+          () => runWith({ provider, options, testMs: timeoutMs ?? defaultTestMs }, body),
+          timeoutMs,
+        )
       }
     return Object.assign(lending(test), { only: lending(test.only), skip: lending(test.skip) })
   }
@@ -70,14 +78,31 @@ interface LeaseRequest {
 }
 
 /** Runs the function of a test with a cluster, which is given back however it ends. */
-export async function runWith(
+async function runWith(
   { provider, options, testMs }: LeaseRequest,
   body: (fixtures: Fixtures) => unknown,
 ): Promise<void> {
-  const lease = await provider.acquire(options, waitWithin(testMs))
+  const askedMs = performance.now()
+  const lease = await provider.acquire(options)
+  let hasFailed = true
   try {
-    await body({ cluster: lease.cluster })
+    await body({
+      cluster: lease.begin(
+        Math.max(0, waitWithin(testMs) - Math.round(performance.now() - askedMs)),
+      ),
+    })
+    hasFailed = false
   } finally {
-    await lease.end()
+    for (const text of await lease.end(hasFailed)) warn(text)
   }
+}
+
+/** Throws what a failed test has not been told, so that the runner shows it beside the test's own error. */
+export async function endLease(lease: Lease, hasFailed: boolean): Promise<void> {
+  const untold = await lease.end(hasFailed)
+  if (untold.length === 0) return
+  const error = new Error(untold.join('\n\n'))
+  // The stack would lead into this package.
+  error.stack = `Error: ${error.message}`
+  throw error
 }

@@ -6,8 +6,16 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { StartClusterOptions } from '../index.ts'
 import { framed, FrameReader } from './frames.ts'
+import { Loan } from './loan.ts'
 import type { LocalCluster } from './local-cluster.ts'
-import { type HostResponse, pack, packError, type HostRequest, unpack } from './messages.ts'
+import {
+  type HostResponse,
+  pack,
+  packError,
+  type HostRequest,
+  testHasEnded,
+  unpack,
+} from './messages.ts'
 import type { ClusterPool } from './pool.ts'
 import { Verbs } from './verbs.ts'
 
@@ -40,13 +48,20 @@ export async function openHost(pool: ClusterPool): Promise<Host> {
   }
 }
 
+interface Taken {
+  readonly cluster: LocalCluster
+  readonly loan: Loan
+  readonly verbs: Verbs
+  isUnused: boolean
+}
+
 /** A worker of the test runner, and the clusters that it has taken. They go back to the pool when it dies. */
 class Caller {
   readonly #socket: Socket
   readonly #pool: ClusterPool
   readonly #reader = new FrameReader()
   readonly #secret: Buffer
-  readonly #clusters = new Map<number, { readonly cluster: LocalCluster; readonly verbs: Verbs }>()
+  readonly #clusters = new Map<number, Taken>()
   #lastCluster = 0
   #isKnown = false
   #isGone = false
@@ -69,7 +84,7 @@ class Caller {
     })
     socket.on('close', () => {
       this.#isGone = true
-      for (const id of this.#clusters.keys()) this.#release(id)
+      for (const id of this.#clusters.keys()) this.#release(id, false)
     })
   }
 
@@ -100,28 +115,31 @@ class Caller {
   }
 
   async #execute(id: number, verb: string, args: readonly unknown[]): Promise<unknown> {
-    if (verb === 'take') return this.#take(args[0] as StartClusterOptions, args[1] as number)
-    if (verb === 'release') return this.#release(id)
+    if (verb === 'take') return this.#take(args[0] as StartClusterOptions)
+    if (verb === 'release') return this.#release(id, args[0] === true)
     const taken = this.#clusters.get(id)
-    if (taken === undefined)
-      throw new TypeError(`${verb}: the test has ended, and its cluster was given back`)
+    if (taken === undefined) throw testHasEnded(verb)
+    if (verb === 'unfinished') return taken.loan.unfinished
+    taken.isUnused = false
+    if (verb === 'begin') return taken.cluster.endWaitsIn(args[0] as number)
     return taken.verbs.execute(verb, args)
   }
 
-  async #take(options: StartClusterOptions, waitMs: number): Promise<object> {
-    const startedMs = performance.now()
+  async #take(options: StartClusterOptions): Promise<object> {
     const cluster = await this.#pool.acquire(options)
     const id = ++this.#lastCluster
-    this.#clusters.set(id, { cluster, verbs: new Verbs(cluster) })
-    cluster.endWaitsIn(waitMs - (performance.now() - startedMs))
-    if (this.#isGone) this.#release(id)
+    const loan = new Loan(cluster)
+    this.#clusters.set(id, { cluster, loan, verbs: new Verbs(loan.cluster), isUnused: true })
+    if (this.#isGone) this.#release(id, false)
     const { clusterId } = cluster
     return { id, clusterId }
   }
 
-  #release(id: number): void {
+  #release(id: number, hasFailed: boolean): void {
     const taken = this.#clusters.get(id)
     this.#clusters.delete(id)
-    if (taken !== undefined) this.#pool.release(taken.cluster)
+    if (taken === undefined) return
+    const { cluster, loan, isUnused } = taken
+    this.#pool.release(cluster, { isUnused, hasFailed: hasFailed && !isUnused, calls: loan.end() })
   }
 }

@@ -1,10 +1,14 @@
 import { ClusterError } from '@trimaran/common'
+import { count } from '@trimaran/common/tool'
 import { Cluster, type StartClusterOptions } from '../index.ts'
+import { check, is, isObject, may, tolerating } from '../in-process/arguments.ts'
+import { warnOfExtraArguments } from '../warnings.ts'
 import { Clients, type Connect } from './clients.ts'
+import type { ConsumerErrors } from './consumer-errors.ts'
 import { encodeSeed, type Seed, type StoredRecord, toStored } from './record.ts'
-import type { TestCluster, TopicOptions, Until } from './test-cluster.ts'
+import type { RecordsOptions, TestCluster, TopicOptions, Until } from './test-cluster.ts'
 import { TopicAccess } from './topic-access.ts'
-import { ClusterWaits } from './until.ts'
+import { areOptions, ClusterWaits, duration } from './until.ts'
 
 /** Test runners give a test five seconds: a wait should say what is missing before they say "timed out". */
 const defaultWaitMs = 4000
@@ -14,6 +18,33 @@ const waitMsMin = 100
 
 /** Allows clients of `connect` short sessions: a group waits for a dead member until its session ends. */
 const testConfig = { 'group.min.session.timeout.ms': 1000 }
+
+function withTestConfig(options: StartClusterOptions): StartClusterOptions {
+  // Spreading what is no object would hide the mistake.
+  const { config = {} } = isObject(options) ? options : {}
+  if (!isObject(options) || !isObject(config)) return options
+  return { ...options, config: { ...testConfig, ...config } }
+}
+
+const isolations: readonly unknown[] = ['read_committed', 'read_uncommitted']
+
+/** Earlier releases ignored the options of `records`, so none is refused. */
+function recordsOptions(options: RecordsOptions): RecordsOptions {
+  if (!areOptions('records', options)) return {}
+  const isolation = is(`isolation level; there are ${isolations.join(' and ')}`, value =>
+    isolations.includes(value),
+  )
+  const rules = {
+    isolation: may(tolerating(() => true, isolation)),
+    timeoutMs: may(tolerating(() => true, duration)),
+  }
+  check('records', rules, options, { isolationLevel: 'isolation', timeout: 'timeoutMs' })
+  const { timeoutMs, ...rest } = options
+  return duration(timeoutMs, '').length === 0 ? options : rest
+}
+
+/** Fixtures ask for the errors of a cluster's consumers, which are no part of its interface. */
+export const consumerErrors = new WeakMap<LocalCluster, ConsumerErrors>()
 
 /**
  * Starts a real cluster in this process: three nodes unless told otherwise, each with its own sockets, quorum and logs.
@@ -42,11 +73,18 @@ export class LocalCluster extends Cluster implements TestCluster {
     cluster: this,
     topics: () => this.#access,
     waitMs: () => this.waitMs,
+    errors: this.#clients.errors,
   })
   readonly until: Until = this.#clusterWaits
 
+  static {
+    const counts = { createTopic: 1, records: 2, reset: 0, stop: 1, disconnect: 0 }
+    warnOfExtraArguments(LocalCluster.prototype, counts)
+  }
+
   constructor(options: StartClusterOptions = {}) {
-    super({ ...options, config: { ...testConfig, ...options.config } })
+    super(withTestConfig(options))
+    consumerErrors.set(this, this.#clients.errors)
   }
 
   get waitMs(): number {
@@ -89,10 +127,18 @@ export class LocalCluster extends Cluster implements TestCluster {
     return seeds.length === 0 ? [] : this.#produce(topic, seeds)
   }
 
-  async records<Value = unknown>(topic: string): Promise<StoredRecord<Value>[]> {
+  async records<Value = unknown>(
+    topic: string,
+    options: RecordsOptions = {},
+  ): Promise<StoredRecord<Value>[]> {
+    const { isolation, timeoutMs: ownMs } = recordsOptions(options)
     this.#mustExist(topic)
-    await this.#clusterWaits.markers(topic)
-    const found = await this.#access.read(topic, performance.now() + this.waitMs)
+    await this.#clusterWaits.markers(topic, ownMs ?? this.waitMs)
+    const timeoutMs = ownMs ?? this.waitMs
+    const untilMs = performance.now() + timeoutMs
+    const reading = this.#access.read(topic, untilMs, isolation !== 'read_uncommitted')
+    const wanted = `the records of topic ${topic}`
+    const found = await this.#clusterWaits.answer(reading, { wanted, timeoutMs, untilMs })
     return found.map(toStored<Value>)
   }
 
@@ -117,7 +163,10 @@ export class LocalCluster extends Cluster implements TestCluster {
 
   /** Clients of `connect` are closed first. */
   override async stop(nodeId?: number): Promise<void> {
-    if (nodeId === undefined) await this.disconnect()
+    if (nodeId === undefined) {
+      this.#clusterWaits.stopped()
+      await this.disconnect()
+    }
     await super.stop(nodeId)
   }
 
@@ -129,8 +178,19 @@ export class LocalCluster extends Cluster implements TestCluster {
   }
 
   async #produce(topic: string, seeds: ReturnType<typeof encodeSeed>[]): Promise<StoredRecord[]> {
-    const limits = { nowMs: this.clock.nowMs(), timeoutMs: this.waitMs }
-    const stored = await this.#access.produce(topic, seeds, limits)
+    const timeoutMs = this.waitMs
+    let batches = 0
+    const producing = this.#access.produce(topic, seeds, {
+      nowMs: this.clock.nowMs(),
+      timeoutMs,
+      onStored: () => batches++,
+    })
+    const stored = await this.#clusterWaits.answer(producing, {
+      wanted: `topic ${topic} to store ${count(seeds.length, 'record')}`,
+      timeoutMs,
+      untilMs: performance.now() + timeoutMs,
+      progress: () => batches,
+    })
     return stored.map(toStored)
   }
 
@@ -146,7 +206,7 @@ export class LocalCluster extends Cluster implements TestCluster {
   #mustExist(topic: string): void {
     const names = this.topicNames()
     // Internal topics are not listed, and may be read all the same.
-    if (names.includes(topic) || topic.startsWith('__')) return
+    if (names.includes(topic) || String(topic).startsWith('__')) return
     const known = names.length === 0 ? 'there are none' : `the topics are ${names.join(', ')}`
     throw new ClusterError('BAD_CONFIG', `there is no topic ${topic}; ${known}`)
   }

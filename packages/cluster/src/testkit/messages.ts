@@ -7,7 +7,7 @@ export interface HostRequest {
   readonly id: number
   /** Names one of the clusters that the caller has taken; it is 0 before the caller has one. */
   readonly cluster: number
-  /** A method of `TestCluster`, such as `kill` or `clock.advance`; or `take` or `release`. */
+  /** A method of `TestCluster`, such as `kill` or `clock.advance`; or `take`, `begin`, `unfinished` or `release`. */
   readonly verb: string
   readonly args: readonly unknown[]
 }
@@ -57,3 +57,6 @@ function errorOf({ name, message, code, exitCode, kafkaError }: PackedError): Er
   if (error.name !== name) error.name = name
   return code === undefined ? error : Object.assign(error, { code })
 }
+
+export const testHasEnded = (verb: string): TypeError =>
+  new TypeError(`${verb}: the test has ended, and its cluster was given back`)

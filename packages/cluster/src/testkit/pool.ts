@@ -1,7 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterError } from '@trimaran/common'
 import type { StartClusterOptions } from '../index.ts'
-import { type LocalCluster, startCluster } from './local-cluster.ts'
+import type { Lease } from './cluster-provider.ts'
+import { Loan } from './loan.ts'
+import { consumerErrors, type LocalCluster, startCluster } from './local-cluster.ts'
 
 /** Brokers notice a closed connection only a moment later. */
 const disconnectMsMax = 50
@@ -12,6 +14,14 @@ interface Slot {
   ready: Promise<LocalCluster>
   /** The cluster while it is lent; `soon` until it is ready; null while it is free. */
   lent: LocalCluster | 'soon' | null
+}
+
+/** How a test leaves its cluster. */
+interface Return {
+  readonly isUnused?: boolean
+  readonly hasFailed?: boolean
+  /** Calls of the test that are still under way. */
+  readonly calls?: readonly Promise<unknown>[]
 }
 
 /** Clusters that tests take for a while: each finds one as new, and has it for itself. */
@@ -44,11 +54,52 @@ export class ClusterPool {
     }
   }
 
-  /** The test that gives a cluster back does not wait for its reset. The next test that takes it does. */
-  release(cluster: LocalCluster): void {
+  /** Lends a cluster to a test in this process. */
+  async lease(options: StartClusterOptions): Promise<Lease> {
+    const cluster = await this.acquire(options)
+    const loan = new Loan(cluster)
+    let isUnused = true
+    let isOver = false
+    return {
+      begin: waitMs => {
+        if (isOver) return loan.cluster
+        isUnused = false
+        cluster.endWaitsIn(waitMs)
+        return loan.cluster
+      },
+      end: async hasFailed => {
+        // By now the cluster may be that of another test.
+        if (isOver) return []
+        isOver = true
+        const untold = hasFailed
+          ? [...(consumerErrors.get(cluster)?.untold ?? []), ...loan.unfinished]
+          : []
+        const calls = loan.end()
+        await cluster.disconnect()
+        this.release(cluster, { isUnused, hasFailed: hasFailed && !isUnused, calls })
+        return untold
+      },
+    }
+  }
+
+  /**
+   * The test that gives a cluster back does not wait for its reset; the next one that takes it does. A cluster that the
+   * test may still act on is replaced, since its addresses are known and its calls go on.
+   */
+  release(
+    cluster: LocalCluster,
+    { isUnused = false, hasFailed = false, calls = [] }: Return = {},
+  ): void {
     const slot = this.#slots.find(({ lent }) => lent === cluster)
     if (slot === undefined) return
-    slot.ready = renew(cluster, slot.options)
+    if (hasFailed || calls.length > 0) {
+      slot.ready = replace(cluster, slot.options)
+      // A call such as `restart` may open a node after the cluster has stopped.
+      if (calls.length > 0)
+        Promise.allSettled([slot.ready, ...calls])
+          .then(() => cluster.stop())
+          .catch(() => {})
+    } else if (!isUnused) slot.ready = renew(cluster, slot.options)
     // The next test that takes the cluster gets the error.
     slot.ready.catch(() => {})
     slot.lent = null
@@ -104,6 +155,19 @@ async function renew(cluster: LocalCluster, options: StartClusterOptions): Promi
       // The last test has left the cluster in a state that cannot be reset, so the next one gets a new cluster.
     }
   }
+  return replace(cluster, options)
+}
+
+async function replace(cluster: LocalCluster, options: StartClusterOptions): Promise<LocalCluster> {
   await cluster.stop()
-  return startCluster(options)
+  const next = await startCluster(options)
+  if (options.inMemory !== false) return next
+  // The directory still has the topics of the last test.
+  try {
+    await next.reset()
+    return next
+  } catch (error) {
+    await next.stop()
+    throw error
+  }
 }

@@ -1,8 +1,10 @@
 import type { ClusterReport, FailNextOptions, Failure, StartClusterOptions } from '../index.ts'
+import { warnOfExtraArguments } from '../warnings.ts'
 import { Clients, type Connect } from './clients.ts'
 import type { Caller, HostLink } from './host-link.ts'
+import { testHasEnded } from './messages.ts'
 import { encodeSeed, type RawRecord, type Seed, type StoredRecord, toStored } from './record.ts'
-import type { TestCluster, TopicOptions, Until, WaitOptions } from './test-cluster.ts'
+import type { RecordsOptions, TestCluster, TopicOptions, Until } from './test-cluster.ts'
 import type { plainVerbs } from './verbs.ts'
 
 type PlainVerb = (typeof plainVerbs)[number]
@@ -22,6 +24,7 @@ export class RemoteCluster implements TestCluster {
   readonly #link: HostLink
   readonly #id: number
   readonly #clients = new Clients(() => this.brokers)
+  #isOver = false
 
   private constructor(link: HostLink, { id, clusterId }: Taken) {
     this.#link = link
@@ -29,19 +32,29 @@ export class RemoteCluster implements TestCluster {
     this.clusterId = clusterId
   }
 
-  static async take(
-    link: HostLink,
-    options: StartClusterOptions,
-    waitMs: number,
-  ): Promise<RemoteCluster> {
-    const taken = (await link.ask(0, 'take', [options, waitMs])) as Taken
-    return new RemoteCluster(link, taken)
+  static {
+    const counts = { explain: 0, failNext: 1, createTopic: 1, reset: 0, records: 2 }
+    warnOfExtraArguments(RemoteCluster.prototype, counts)
   }
 
-  /** Ends the lease. Later calls fail. */
-  async release(): Promise<void> {
+  static async take(link: HostLink, options: StartClusterOptions): Promise<RemoteCluster> {
+    return new RemoteCluster(link, (await link.ask(0, 'take', [options])) as Taken)
+  }
+
+  /** From now on, all waits together take no longer than `waitMs`. */
+  begin(waitMs: number): void {
+    this.#askNow('begin', waitMs)
+  }
+
+  /** Ends the lease. Later calls fail. Resolves with what a failed test has not been told. */
+  async release(hasFailed = false): Promise<string[]> {
+    if (this.#isOver) return []
+    const { untold } = this.#clients.errors
+    const unfinished = hasFailed ? (this.#askNow('unfinished') as string[]) : []
+    this.#isOver = true
     await this.#clients.close()
-    await this.#link.ask(this.#id, 'release', [])
+    await this.#link.ask(this.#id, 'release', [hasFailed])
+    return hasFailed ? [...untold, ...unfinished] : []
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -78,6 +91,7 @@ export class RemoteCluster implements TestCluster {
   readonly leaderOf = this.#now('leaderOf')
   readonly controller = this.#now('controller')
   readonly coordinatorOf = this.#now('coordinatorOf')
+  readonly transactionCoordinatorOf = this.#now('transactionCoordinatorOf')
   readonly topicNames = this.#now('topicNames')
   readonly groupIds = this.#now('groupIds')
   readonly membersOf = this.#now('membersOf')
@@ -153,23 +167,30 @@ export class RemoteCluster implements TestCluster {
     return storedIn(await this.#ask(this.produce, 'produce', topic, ...records.map(encodedSeed)))
   }
 
-  async records<Value = unknown>(topic: string): Promise<StoredRecord<Value>[]> {
-    return storedIn(await this.#ask(this.records, 'records', topic))
+  async records<Value = unknown>(
+    topic: string,
+    options?: RecordsOptions,
+  ): Promise<StoredRecord<Value>[]> {
+    return storedIn(await this.#ask(this.records, 'records', topic, options))
   }
 
   readonly until: Until = {
-    stored: async <Value = unknown>(topic: string, count: number, options?: WaitOptions) =>
-      storedIn<Value>(await this.#ask(this.until.stored, 'until.stored', topic, count, options)),
+    stored: async <Value = unknown>(...args: Parameters<Until['stored']>) =>
+      storedIn<Value>(await this.#ask(this.until.stored, 'until.stored', ...args)),
     consumed: this.#later('until.consumed'),
     members: this.#later('until.members'),
     leader: this.#later('until.leader'),
   }
 
   #ask(caller: Caller, verb: string, ...args: readonly unknown[]): Promise<unknown> {
-    return this.#link.ask(this.#id, verb, args, caller)
+    if (this.#isOver) return Promise.reject(testHasEnded(verb))
+    return this.#link.ask(this.#id, verb, args, caller).catch((error: unknown) => {
+      throw this.#clients.errors.quoteIn(error)
+    })
   }
 
   #askNow(verb: string, ...args: readonly unknown[]): unknown {
+    if (this.#isOver) throw testHasEnded(verb)
     return this.#link.askNow(this.#id, verb, args)
   }
 
@@ -179,8 +200,10 @@ export class RemoteCluster implements TestCluster {
   }
 
   #now<Verb extends PlainVerb>(verb: Verb): TypeOf<Verb> {
-    const call = (...args: readonly unknown[]): unknown =>
-      this.#link.askNow(this.#id, verb, args, call)
+    const call = (...args: readonly unknown[]): unknown => {
+      if (this.#isOver) throw testHasEnded(verb)
+      return this.#link.askNow(this.#id, verb, args, call)
+    }
     return call as TypeOf<Verb>
   }
 }

@@ -26,6 +26,7 @@ type Shared = Pick<
   | 'leaderOf'
   | 'controller'
   | 'coordinatorOf'
+  | 'transactionCoordinatorOf'
   | 'explain'
   | 'deleteTopic'
   | 'compact'
@@ -51,7 +52,7 @@ export interface TestCluster extends Shared, AsyncDisposable {
    * Returns all records that a read_committed consumer could read now. The order within a partition is that of the
    * log; between partitions it goes by the timestamps.
    */
-  records<Value = unknown>(topic: string): Promise<StoredRecord<Value>[]>
+  records<Value = unknown>(topic: string, options?: RecordsOptions): Promise<StoredRecord<Value>[]>
   /**
    * Returns a client of this cluster with settings for tests, closed with the cluster or at the end of the test:
    * `connect(Kafka)` with the class of kafkajs or of Confluent's client, `connect(Consumer, { groupId: 'billing' })`
@@ -74,6 +75,12 @@ export interface TopicOptions extends NewTopicOptions {
 export interface WaitOptions {
   /** Replaces `waitMs` of the cluster. */
   readonly timeoutMs?: number
+}
+
+/** The options of `records`. */
+export interface RecordsOptions extends WaitOptions {
+  /** With `read_uncommitted`, the records of open and aborted transactions are returned, too. */
+  readonly isolation?: 'read_committed' | 'read_uncommitted'
 }
 
 /** Waits for states of a cluster. One that takes too long fails with what was there instead, and `explain()`. */

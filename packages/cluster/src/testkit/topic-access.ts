@@ -21,6 +21,7 @@ interface Reading {
   /** Returns true while a partition may still have wanted records. */
   readonly isOpen: (position: Position) => boolean
   readonly untilMs: number
+  readonly readCommitted: boolean
 }
 
 /** Writes and reads topics as any client does, over one set of connections that lives as long as the cluster. */
@@ -40,10 +41,10 @@ export class TopicAccess {
   async produce(
     topic: string,
     seeds: readonly EncodedSeed[],
-    options: { readonly nowMs: number; readonly timeoutMs: number },
+    options: { readonly nowMs: number; readonly timeoutMs: number; readonly onStored: () => void },
   ): Promise<RawRecord[]> {
     const untilMs = performance.now() + options.timeoutMs
-    const { partitions } = await again(untilMs, () => this.#client.topic(topic))
+    const { partitions } = await this.#again(untilMs, () => this.#client.topic(topic))
     const stray = seeds.find(({ partition }) => (partition ?? 0) >= partitions.length)
     if (stray !== undefined) {
       const text = `topic ${topic} has no partition ${stray.partition}; it has ${partitions.length}, counted from 0`
@@ -58,10 +59,10 @@ export class TopicAccess {
       // The producer gives a broker a third more than this.
       requestTimeoutMs: Math.ceil((options.timeoutMs * 3) / 4),
       onDelivery: ({ partition, records, baseOffset, error }) => {
-        if (error !== null) failures.push(error)
-        else
-          for (const [at, record] of records.entries())
-            places.set(record, { partition, offset: baseOffset + at })
+        if (error !== null) return void failures.push(error)
+        for (const [at, record] of records.entries())
+          places.set(record, { partition, offset: baseOffset + at })
+        options.onStored()
       },
     })
     await producer.open()
@@ -78,17 +79,21 @@ export class TopicAccess {
     })
   }
 
-  /** Returns all records that a read_committed consumer could read now. */
-  read(topic: string, untilMs: number): Promise<RawRecord[]> {
-    return again(untilMs, () => this.#read(topic, untilMs))
+  /** Returns all records that a consumer could read now. */
+  read(topic: string, untilMs: number, readCommitted: boolean): Promise<RawRecord[]> {
+    return this.#again(untilMs, () => this.#read(topic, untilMs, readCommitted))
   }
 
   /** Reads from the beginning until it has `count` records or the time is over. */
   wait(topic: string, count: number, untilMs: number): Promise<RawRecord[]> {
-    return again(untilMs, async () => {
+    return this.#again(untilMs, async () => {
       const positions = await this.#positions(topic)
       const isOpen = (): boolean => true
-      return this.#gather(positions, found => found.length < count, { isOpen, untilMs })
+      return this.#gather(positions, found => found.length < count, {
+        isOpen,
+        untilMs,
+        readCommitted: true,
+      })
     })
   }
 
@@ -96,12 +101,16 @@ export class TopicAccess {
     await this.#client.close()
   }
 
-  async #read(topic: string, untilMs: number): Promise<RawRecord[]> {
+  async #read(topic: string, untilMs: number, readCommitted: boolean): Promise<RawRecord[]> {
     const positions = await this.#positions(topic)
-    const ends = await this.#offsets(topic, positions, latest)
+    const ends = await this.#offsets(topic, positions, latest, readCommitted)
     const isOpen = ({ partition, nextOffset }: Position): boolean =>
       nextOffset < (ends.get(partition) ?? 0)
-    const found = await this.#gather(positions, () => positions.some(isOpen), { isOpen, untilMs })
+    const found = await this.#gather(positions, () => positions.some(isOpen), {
+      isOpen,
+      untilMs,
+      readCommitted,
+    })
     const left = positions.filter(isOpen).map(({ partition }) => partition)
     if (left.length === 0) return found
     const text = `topic ${topic}: partition ${left.join(', ')} could not be read to its end`
@@ -127,20 +136,25 @@ export class TopicAccess {
     topic: string,
     positions: readonly Position[],
     timestamp: number,
+    readCommitted = true,
   ): Promise<Map<number, number>> {
     const partitions = positions.map(({ partition }) => partition)
-    return listOffsets(this.#client, topic, partitions, timestamp, true)
+    return listOffsets(this.#client, topic, partitions, timestamp, readCommitted)
   }
 
   async #gather(
     positions: readonly Position[],
     wantsMore: (found: readonly RawRecord[]) => boolean,
-    { isOpen, untilMs }: Reading,
+    { isOpen, untilMs, readCommitted }: Reading,
   ): Promise<RawRecord[]> {
-    const reader = new PartitionReader(this.#client, { readCommitted: true, maxWaitMs: 0 })
+    const reader = new PartitionReader(this.#client, { readCommitted, maxWaitMs: 0 })
     const found: RawRecord[] = []
     // Look at least once, however short the time is.
-    for (let isOver = false; wantsMore(found) && !isOver; isOver = performance.now() > untilMs) {
+    for (
+      let isOver = false;
+      wantsMore(found) && !isOver;
+      isOver = this.#client.isClosed || performance.now() > untilMs
+    ) {
       // Do not ask for partitions that have been read to their ends.
       reader.assign(positions.filter(isOpen))
       const records = await reader.poll()
@@ -149,19 +163,20 @@ export class TopicAccess {
     }
     return inOrder(found)
   }
-}
 
-/**
- * The client gives up on a topic that its broker does not know, and on records that are gone. The topic is there,
- * though: this broker hears of it a moment later than others, or its log begins elsewhere by now.
- */
-async function again<T>(untilMs: number, attempt: () => Promise<T>): Promise<T> {
-  for (;;) {
-    try {
-      return await attempt()
-    } catch (error) {
-      if (!(error instanceof CliError) || performance.now() > untilMs) throw error
-      await sleep(lookAgainMs)
+  /**
+   * The client gives up on a topic that its broker does not know, and on records that are gone. The topic is there,
+   * though: this broker hears of it a moment later than others, or its log begins elsewhere by now.
+   */
+  async #again<T>(untilMs: number, attempt: () => Promise<T>): Promise<T> {
+    for (;;) {
+      try {
+        return await attempt()
+      } catch (error) {
+        const isOver = this.#client.isClosed || performance.now() > untilMs
+        if (!(error instanceof CliError) || isOver) throw error
+        await sleep(lookAgainMs)
+      }
     }
   }
 }

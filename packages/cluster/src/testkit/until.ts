@@ -1,18 +1,30 @@
 import { ClusterError, type NodeId } from '@trimaran/common'
 import type { Cluster, TransactionReport } from '../index.ts'
+import { check, is, isObject, may } from '../in-process/arguments.ts'
+import { checkPartition } from '../in-process/option-rules.ts'
+import { stoppedError } from '../in-process/waits.ts'
+import { shown, warn, warnOfExtraArguments } from '../warnings.ts'
+import { amend } from './amend.ts'
+import type { ConsumerErrors } from './consumer-errors.ts'
 import { type StoredRecord, toStored } from './record.ts'
 import type { Until, WaitOptions } from './test-cluster.ts'
 import type { TopicAccess } from './topic-access.ts'
 
 /** These are saved when the module loads, since tests may replace the global ones by fake timers. */
-const { setTimeout, performance } = globalThis
+const { setTimeout, clearTimeout, performance } = globalThis
 
 const lookAgainMs = 5
+
+/** A client that gives up by itself knows more of the reason, so it gets a little longer than its limit. */
+const graceMs = 300
+/** Even the shortest wait asks the brokers once, which takes a while on a busy machine. */
+const askingMsMin = 1500
 
 interface Sources {
   readonly cluster: Cluster
   readonly topics: () => TopicAccess
   readonly waitMs: () => number
+  readonly errors: ConsumerErrors
 }
 
 interface Wait<T> {
@@ -23,9 +35,22 @@ interface Wait<T> {
   readonly seen: () => string
 }
 
+interface Asking {
+  readonly wanted: string
+  readonly timeoutMs: number
+  readonly untilMs: number
+  readonly progress?: () => number
+}
+
 /** Waits for states of a cluster by looking at it, without a request of a client. */
 export class ClusterWaits implements Until {
   readonly #sources: Sources
+  #stops = 0
+
+  static {
+    const counts = { stored: 3, consumed: 3, members: 3, leader: 3 }
+    warnOfExtraArguments(ClusterWaits.prototype, counts, 'until.')
+  }
 
   constructor(sources: Sources) {
     this.#sources = sources
@@ -46,7 +71,8 @@ export class ClusterWaits implements Until {
       wanted,
       seen: () => `there is no such topic; ${listed('topic', cluster.topicNames())}`,
     })
-    const found = await topics().wait(topic, count, untilMs)
+    const reading = topics().wait(topic, count, untilMs)
+    const found = await this.answer(reading, { wanted, timeoutMs, untilMs })
     if (found.length < count)
       throw this.#error(timeoutMs, wanted, `it has ${text(found.length, 'record')}`)
     return found.map(toStored<Value>)
@@ -60,7 +86,8 @@ export class ClusterWaits implements Until {
       seen: () => {
         const lag = cluster.lagOf(group, topic)
         const members = text(cluster.membersOf(group), 'member')
-        if (lag !== Infinity) return `${text(lag, 'record')} are left, and the group has ${members}`
+        if (lag !== Infinity)
+          return `${text(lag, 'record')} ${lag === 1 ? 'is' : 'are'} left, and the group has ${members}`
         if (!cluster.groupIds().includes(group))
           return `there is no such group; ${listed('group', cluster.groupIds())}`
         return `its lag is unknown, and the group has ${members}`
@@ -81,8 +108,9 @@ export class ClusterWaits implements Until {
     })
   }
 
-  leader(topic: string, partition: number, options?: WaitOptions): Promise<NodeId> {
+  async leader(topic: string, partition: number, options?: WaitOptions): Promise<NodeId> {
     const { cluster } = this.#sources
+    checkPartition('until.leader', topic, partition)
     return this.#until(this.#limit('leader', options), {
       look: () => cluster.leaderOf(topic, partition),
       wanted: `a leader of partition ${partition} of topic ${topic}`,
@@ -94,8 +122,8 @@ export class ClusterWaits implements Until {
   }
 
   /** Waits until the topic has the markers of the transactions that are decided now. A commit is answered before that. */
-  async markers(topic: string): Promise<void> {
-    const { cluster, waitMs } = this.#sources
+  async markers(topic: string, timeoutMs: number): Promise<void> {
+    const { cluster } = this.#sources
     const due = (): TransactionReport[] =>
       cluster
         .explain()
@@ -106,7 +134,7 @@ export class ClusterWaits implements Until {
     for (const { transactionalId, startedMs, state } of due()) {
       const isSame = (other: TransactionReport): boolean =>
         other.transactionalId === transactionalId && other.startedMs === startedMs
-      await this.#until(waitMs(), {
+      await this.#until(timeoutMs, {
         look: () => (due().some(isSame) ? null : true),
         wanted: `the markers in topic ${topic}`,
         seen: () => `transaction ${transactionalId} is in ${state}`,
@@ -114,9 +142,41 @@ export class ClusterWaits implements Until {
     }
   }
 
+  /**
+   * Waits for requests of the cluster's own client, whose retries add up to more than any one of their limits. While
+   * `progress` grows, it goes on. A failure gets the state of the cluster.
+   */
+  async answer<T>(asked: Promise<T>, { wanted, timeoutMs, untilMs, progress }: Asking): Promise<T> {
+    const { promise: late, reject } = Promise.withResolvers<never>()
+    let seen = progress?.()
+    const look = (): void => {
+      if (progress?.() === seen)
+        reject(this.#error(timeoutMs, wanted, 'the brokers did not get it done'))
+      else timer = setTimeout(look, Math.max(timeoutMs + graceMs, askingMsMin))
+      seen = progress?.()
+    }
+    let timer = setTimeout(look, Math.max(untilMs + graceMs - performance.now(), askingMsMin))
+    const explained = asked.catch((error: unknown) => {
+      const isMistake = error instanceof ClusterError && error.code === 'BAD_CONFIG'
+      if (isMistake || !(error instanceof Error)) throw error
+      throw amend(error, String(this.#sources.cluster.explain()))
+    })
+    try {
+      return await Promise.race([explained, late])
+    } finally {
+      clearTimeout(timer)
+    }
+  }
+
+  /** Ends the waits that are under way. */
+  stopped(): void {
+    this.#stops++
+  }
+
   async #until<T>(timeoutMs: number, { look, wanted, seen }: Wait<T>): Promise<T> {
     const untilMs = performance.now() + timeoutMs
-    for (;;) {
+    for (const stops = this.#stops; ;) {
+      if (this.#stops !== stops) throw stoppedError()
       const found = look()
       if (found !== null) return found
       if (performance.now() >= untilMs) throw this.#error(timeoutMs, wanted, seen())
@@ -125,23 +185,31 @@ export class ClusterWaits implements Until {
   }
 
   #limit(verb: keyof Until, options: WaitOptions = {}): number {
-    const { timeoutMs = this.#sources.waitMs() } = options
-    if (Number.isFinite(timeoutMs) && timeoutMs >= 0) return timeoutMs
-    throw new ClusterError('BAD_CONFIG', `until.${verb}: timeoutMs ${timeoutMs} is not a duration`)
+    const name = `until.${verb}`
+    if (!areOptions(name, options)) return this.#sources.waitMs()
+    check(name, { timeoutMs: may(duration) }, options, { timeout: 'timeoutMs' })
+    return options.timeoutMs ?? this.#sources.waitMs()
   }
 
   #error(timeoutMs: number, wanted: string, seen: string): ClusterError {
     const report = this.#sources.cluster.explain()
-    return new ClusterError(
-      'RPC_TIMEOUT',
-      `waited ${timeoutMs} ms for ${wanted}, but ${seen}.\n\n${String(report)}`,
-    )
+    const text = `waited ${Math.round(timeoutMs)} ms for ${wanted}, but ${seen}.\n\n${String(report)}`
+    return this.#sources.errors.quoteIn(new ClusterError('RPC_TIMEOUT', text))
   }
+}
+
+export const duration = is('duration', value => Number.isFinite(value) && Number(value) >= 0)
+
+/** Returns false, with a warning, for options that are no object. */
+export function areOptions(verb: string, options: unknown): boolean {
+  if (isObject(options)) return true
+  warn(`${verb}: ${shown(options)} is no object of options, as in { timeoutMs: … }`)
+  return false
 }
 
 function checkCount(verb: keyof Until, count: number): void {
   if (Number.isInteger(count) && count >= 0) return
-  throw new ClusterError('BAD_CONFIG', `until.${verb}: ${count} is not a count`)
+  throw new ClusterError('BAD_CONFIG', `until.${verb}: ${shown(count)} is not a count`)
 }
 
 const text = (count: number, noun: string): string =>

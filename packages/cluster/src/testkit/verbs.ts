@@ -33,6 +33,7 @@ export const plainVerbs = [
   'resume',
   'stop',
   'topicNames',
+  'transactionCoordinatorOf',
   'until.consumed',
   'until.leader',
   'until.members',

@@ -1,0 +1,104 @@
+import { inspect, types } from 'node:util'
+import { ClusterError } from '@trimaran/common'
+import { amend } from './amend.ts'
+
+type Handler = (...args: unknown[]) => unknown
+
+/** The parts of a consumer of kafkajs, or of Confluent's client, that are watched. */
+interface Consumer {
+  run?: (config?: Record<string, unknown>) => unknown
+  readonly events?: { readonly CRASH?: string }
+  on(
+    event: string,
+    listener: (event: { readonly payload: { readonly error: unknown } }) => void,
+  ): unknown
+}
+
+interface Thrown {
+  readonly text: string
+  readonly error: unknown
+}
+
+/**
+ * The last error of each group's consumers. A consumer of kafkajs tells only its log what a handler has thrown, and
+ * tests have no log.
+ */
+export class ConsumerErrors {
+  readonly #ofHandlers = new Map<string, Thrown>()
+  readonly #crashes = new Map<string, Thrown>()
+  #isQuoted = false
+
+  watch(made: unknown, group: string, isKafkajs: boolean): void {
+    const consumer = made as Consumer | undefined
+    const run = consumer?.run
+    if (consumer === undefined || run === undefined) return
+    consumer.run = config => {
+      const handlers = Object.entries(config ?? {}).flatMap(([name, handler]) =>
+        (name === 'eachMessage' || name === 'eachBatch') && typeof handler === 'function'
+          ? [[name, this.#noting(group, name, handler as Handler)]]
+          : [],
+      )
+      return run.call(consumer, config && { ...config, ...Object.fromEntries(handlers) })
+    }
+    const crash = isKafkajs ? consumer.events?.CRASH : undefined
+    if (crash === undefined) return
+    consumer.on(crash, ({ payload: { error } }) => {
+      this.#crashes.set(group, {
+        text: `A consumer of group ${group} crashed with ${quoted(error)}`,
+        error,
+      })
+    })
+  }
+
+  /** Gives the error of a wait that took too long those of the consumers, in its message and as its cause. */
+  quoteIn<T>(error: T): T {
+    const last = this.#all.at(-1)
+    if (last === undefined || !(error instanceof ClusterError) || error.code !== 'RPC_TIMEOUT')
+      return error
+    this.#isQuoted = true
+    error.cause ??= last.error
+    amend(error, this.#all.map(({ text }) => text).join('\n'))
+    return error
+  }
+
+  /** The errors that no failed wait has told yet. */
+  get untold(): string[] {
+    return this.#isQuoted ? [] : this.#all.map(({ text }) => text)
+  }
+
+  clear(): void {
+    this.#ofHandlers.clear()
+    this.#crashes.clear()
+    this.#isQuoted = false
+  }
+
+  /** The crash that follows a handler's error says nothing new. */
+  get #all(): Thrown[] {
+    return [...new Map([...this.#crashes, ...this.#ofHandlers]).values()]
+  }
+
+  #noting(group: string, name: string, handler: Handler): Handler {
+    const note = (error: unknown): void => {
+      this.#isQuoted = false
+      this.#ofHandlers.set(group, {
+        text: `${name} of group ${group} threw ${quoted(error)}`,
+        error,
+      })
+    }
+    return async function (this: unknown, ...args) {
+      try {
+        return await handler.apply(this, args)
+      } catch (error) {
+        note(error)
+        throw error
+      }
+    }
+  }
+}
+
+/** Returns the error and the place where it was thrown. Runners would take a line that begins with "at" for a stack. */
+function quoted(error: unknown): string {
+  if (!types.isNativeError(error)) return inspect(error)
+  const [, place] = /^\s+at (.*)$/m.exec(error.stack ?? '') ?? []
+  return `${error.name}: ${error.message}${place === undefined ? '' : `, in ${place}`}`
+}

@@ -1,0 +1,38 @@
+/** Mistakes that a release has let pass are not refused: programs that make them must go on working. */
+import { inspect } from 'node:util'
+
+const warned = new Set<string>()
+const warnedMax = 1000
+
+/** Says each text once, since a test may make its mistake in a loop. */
+export function warn(text: string): void {
+  if (warned.has(text)) return
+  if (warned.size >= warnedMax) warned.clear()
+  warned.add(text)
+  process.emitWarning(text, 'TrimaranWarning')
+}
+
+export const shown = (value: unknown): string =>
+  typeof value === 'number' ? String(value) : inspect(value, { depth: 1, breakLength: Infinity })
+
+type Method = (this: unknown, ...args: unknown[]) => unknown
+
+/** Makes methods warn of arguments beyond the number that they take, which JavaScript would drop without a word. */
+export function warnOfExtraArguments<Owner extends object>(
+  owner: Owner,
+  counts: { readonly [Name in keyof Owner]?: number },
+  prefix = '',
+): void {
+  const methods = owner as Record<string, Method>
+  for (const [name, count] of Object.entries(counts) as [string, number][]) {
+    const method = methods[name] as Method
+    const takes = count === 1 ? '1 argument' : `${count === 0 ? 'no' : count} arguments`
+    methods[name] = function (...args) {
+      const extra = args.slice(count).filter(each => each !== undefined)
+      if (extra.length > 0)
+        warn(`${prefix}${name} takes ${takes}, and ignores ${extra.map(shown).join(', ')}`)
+      return method.apply(this, args.slice(0, count))
+    }
+    Object.defineProperty(methods[name], 'name', { value: name })
+  }
+}
