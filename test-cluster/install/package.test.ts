@@ -19,7 +19,7 @@ const url = `git+file://${root}`
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-install-'))
 const clone = join(scratch, 'clone')
 const timeout = 300_000
-const { config, version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+const { config, engines, version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 const tarball = join(clone, `trimaran-${version}.tgz`)
 
 /** A folder with programs that were written against earlier releases, and with a check of what those stored. */
@@ -32,6 +32,10 @@ const path = [
   dirname(process.execPath),
   ...process.env['PATH'].split(delimiter).filter(folder => !folder.includes('node_modules/.bin')),
 ].join(delimiter)
+
+/** The oldest Node that is promised, as in `22.15.0`, and a line of the shell that makes it the `node` of what follows. */
+const oldest = `${engines.node.slice('>='.length)}.0`
+const onOldest = `export PATH='${join(scratch, 'oldest/node_modules/node/bin')}':"$PATH" &&`
 
 /** Returns a function that runs a line of the shell in a folder, and resolves with what it has printed. */
 const shellIn = (cwd: string) => async (line: string) => {
@@ -61,7 +65,12 @@ async function recordsAfterKill(shell: (line: string) => Promise<string>, port: 
 
 beforeAll(async () => {
   await shellIn(scratch)(`git clone --quiet '${root}' clone`)
-  await shellIn(clone)('npm install && npm pack')
+  await Promise.all([
+    shellIn(clone)('npm install && npm pack'),
+    shellIn(scratch)(
+      `mkdir oldest && cd oldest && echo {} > package.json && npm install node@${oldest}`,
+    ),
+  ])
 }, timeout)
 // A busy disk takes more than a minute to delete the installed files.
 afterAll(() => rmSync(scratch, { recursive: true, force: true }), timeout)
@@ -74,6 +83,12 @@ test(
     expect(await shellIn(clone)('git status --porcelain')).toBe('')
   },
 )
+
+test('the README names the oldest Node that the package takes', () => {
+  expect(readFileSync(join(root, 'README.md'), 'utf8')).toContain(
+    `Node ${engines.node.slice('>='.length)} or newer`,
+  )
+})
 
 test('npm builds a clone again only after a change', { timeout }, async () => {
   const builtAtMs = () => statSync(join(clone, 'generated/main.js')).mtimeMs
@@ -123,9 +138,20 @@ describe.each([
   // Every way installs the same files.
   if (isCiTier && source !== url) return
 
+  test('a load runs on the oldest Node', async () => {
+    cpSync(join(import.meta.dirname, 'project/perf.mjs'), join(directory, 'perf.mjs'))
+    expect(await shell(`${onOldest} node perf.mjs`)).toContain(`${oldest} 20 true`)
+  })
+
+  // CI comes here once, with the oldest Node. The campaign runs the other ways with the pinned one.
+  const onNode = source === url ? onOldest : ''
+
   test.skipIf(released === '').each([
-    ['a script against the commands of a release', `'${released}/program.sh'`],
-    ['a program against its exports', `cp '${released}/program.mjs' . && node program.mjs`],
+    ['a script against the commands of a release', `${onNode} '${released}/program.sh'`],
+    [
+      'a program against its exports',
+      `${onNode} cp '${released}/program.mjs' . && node program.mjs`,
+    ],
     ['what releases have stored', `'${released}/check'`],
   ])('%s still works', async (_, line) => {
     expect(await shell(line)).toMatch(/^ok |is kept$|opened whole$/m)
@@ -138,7 +164,10 @@ describe.each([
     )
     cpSync(join(import.meta.dirname, 'project'), directory, { recursive: true })
     expect(await shell('npx vitest run')).toContain('1 passed')
-    expect(await shell('npx jest')).toContain('1 passed')
+    expect(await shell('npx jest kill-leader')).toContain('1 passed')
+    expect(await shell('npx jest fixtures --testTimeout 40000 || true')).toMatch(
+      /● times out.*The test ended while it waited for until.members.*1 failed, 5 passed/s,
+    )
     expect(await shell('node --test kill-leader.node.mjs')).toMatch(/pass 1\b/)
   })
 
