@@ -29,7 +29,7 @@ async function shared(limits: Partial<ListenerLimits> = {}) {
     await new Promise(resolve => session.once('connect', resolve))
     return session
   }
-  return { listener, log, node, client: () => new Client(port) }
+  return { ports, listener, log, node, client: () => new Client(port) }
 }
 
 const answersPing = (session: ClientHttp2Session): Promise<boolean> =>
@@ -125,4 +125,12 @@ test('a connection that is closed without a word leaves nothing behind', async (
   probe.socket.end()
   await probe.ended
   expect([log.length, listener.accepted]).toEqual([0, 0])
+})
+
+test('a connection that its peer has forgotten does not outlive the port', async () => {
+  const { ports, node } = await shared()
+  const session = await node()
+  expect(await answersPing(session)).toBe(true)
+  ports.close()
+  await expect.poll(() => session.destroyed, { timeout: 5000 }).toBe(true)
 })

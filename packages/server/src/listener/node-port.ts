@@ -10,6 +10,8 @@ const http2Preface = 'PRI '
  */
 const silentMaxMs = 5_000
 const silentMax = 256
+/** The last frames to other nodes get this long to leave. */
+const lastFramesMs = 250
 
 export interface NodePortOptions {
   readonly logEvent: LogEvent
@@ -27,6 +29,7 @@ export class NodePort {
   readonly #ports: TcpPorts
   /** Silent connections, the oldest first. Calling the function makes one count as a client's. */
   readonly #silent = new Map<Socket, () => void>()
+  readonly #ofGrpc = new Set<Socket>()
 
   constructor(options: NodePortOptions) {
     this.#options = options
@@ -41,10 +44,14 @@ export class NodePort {
     )
   }
 
-  /** Accepts no further connections. Those that have been passed on are closed by their new owners. */
+  /**
+   * Accepts no further connections. Those of clients are closed by their new owner. grpc-js closes none of its own
+   * without channelz, and a peer that gave up while it connected leaves one open, which would keep the process alive.
+   */
   close(): void {
     this.#ports.close()
     for (const socket of this.#silent.keys()) socket.destroy()
+    if (this.#ofGrpc.size > 0) setTimeout(destroyAll, lastFramesMs, this.#ofGrpc).unref()
   }
 
   #accept(socket: Socket): void {
@@ -80,6 +87,12 @@ export class NodePort {
   /** HTTP/2 has no half-open connections: with the peer's FIN the link is gone, as when its process is killed. */
   #giveToGrpc(socket: Socket): void {
     socket.allowHalfOpen = false
+    this.#ofGrpc.add(socket)
+    socket.on('close', () => this.#ofGrpc.delete(socket))
     this.#options.grpc(socket)
   }
+}
+
+function destroyAll(sockets: ReadonlySet<Socket>): void {
+  for (const socket of sockets) socket.destroy()
 }
