@@ -102,6 +102,9 @@ test('lag is an upper bound without commits, and offsets are reset by time, by n
   })
   expect(await reset('--all-topics --by -1')).toEqual([at('first', 3, 2), at('second', 1, 0)])
   expect(await reset('--topic first --by 100')).toEqual([at('first', 3, 4)])
+  expect((await trimaran('groups reset work --topic first --to 9')).stderr).toContain(
+    'first-0 ends at 4, so it gets that offset and not 9.',
+  )
   expect(await reset('--topic first --to 2000-01-01')).toEqual([at('first', 3, 0)])
   expect(await reset('--topic first --to 2999-01-01T00:00')).toEqual([at('first', 3, 4)])
   expect(await trimaran('groups reset work')).toMatchObject({

@@ -46,8 +46,18 @@ export async function reset(groupId: string, options: ResetOptions): Promise<voi
       await executeReset(client, groupId, offsets)
     }
     printResult(groupId, offsets, options)
+    if (target.kind === 'offset') warnOfOthers(target.offset, offsets)
     if (options.execute !== true && problem !== null) process.stderr.write(`${problem}\n`)
   })
+}
+
+function warnOfOthers(wanted: number, offsets: readonly NewOffset[]): void {
+  for (const { topic, partition, offset } of offsets.filter(each => each.offset !== wanted)) {
+    const where = offset < wanted ? 'ends' : 'begins'
+    process.stderr.write(
+      `${topic}-${partition} ${where} at ${offset}, so it gets that offset and not ${wanted}.\n`,
+    )
+  }
 }
 
 function printResult(groupId: string, offsets: readonly NewOffset[], options: ResetOptions): void {
