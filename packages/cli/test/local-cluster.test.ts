@@ -106,3 +106,9 @@ test("the shell's settings of some other Kafka reach no node, and that is said",
   const response = await fetch('http://127.0.0.1:25600/status')
   expect(await response.json()).toMatchObject({ nodeId: 1 })
 })
+
+test('a cluster that exists keeps its shape, and says so', async () => {
+  await up()
+  const { stderr } = await cluster('up', '-d', '-n', '2', '-p', '23610')
+  expect(stderr).toMatch(/--nodes has no effect.* 1 node from port 23600.*\n.*--port has no effect/)
+})

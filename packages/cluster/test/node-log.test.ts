@@ -1,3 +1,4 @@
+import { logText } from '@trimaran/server/ports/log-text'
 import { expect, test } from 'vitest'
 import { fatalMessage } from '../src/processes/node-log.ts'
 
@@ -10,4 +11,10 @@ test.each([
   ['', null],
 ])('the last words of the log %j are %j', (log, words) => {
   expect(fatalMessage(log)).toBe(words)
+})
+
+test('a log of text shows the control characters of an error escaped', () => {
+  const event = { level: 40, time: '2026-01-01T10:00:00.000Z', msg: 'refused' }
+  const json = JSON.stringify({ ...event, err: { message: 'group \u001b[2J' } })
+  expect(logText(json, [])).toBe('10:00:00.000 WARN  refused: group \\x1b[2J\n')
 })

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseProperties } from '@trimaran/server/config/properties-file'
-import { textOfFile } from '@trimaran/server/text-file'
+import { textOfFile } from '@trimaran/common/text-file'
 import type { ClusterClient } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
 import { messageOf } from '@trimaran/terminal/output'

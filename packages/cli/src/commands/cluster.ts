@@ -83,11 +83,14 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
 
 /** `--nodes` and `--port` shape a new cluster. One that exists keeps its shape. */
 function printOtherShape({ nodes }: LocalCluster, options: UpOptions, command: Command): void {
-  const shape = { nodes: nodes.length, port: nodes[0]?.port }
+  const port = nodes[0]?.port
+  // The command that has made the cluster still fits it after `cluster add`.
+  const founders = nodes.filter(({ joined }) => joined !== true)
+  const fitting = { nodes: [nodes.length, founders.length], port: [port] }
   for (const key of ['nodes', 'port'] as const) {
-    if (command.getOptionValueSource(key) !== 'cli' || options[key] === shape[key]) continue
+    if (command.getOptionValueSource(key) !== 'cli' || fitting[key].includes(options[key])) continue
     printWarning(
-      `--${key} has no effect: the cluster in ${options.dir} exists, with ${count(shape.nodes, 'node')} from port ${shape.port} on. Another --dir makes a new one.`,
+      `--${key} has no effect: the cluster in ${options.dir} exists, with ${count(nodes.length, 'node')} from port ${port} on. Another --dir makes a new one.`,
     )
   }
 }

@@ -10,7 +10,7 @@ export async function clusterNames(
   typed: TypedOptions,
 ): Promise<readonly string[]> {
   const bootstrapServer = String(
-    (await chooseBrokers(typed, true))?.value ??
+    (await chooseBrokers(typed))?.value ??
       typed['bootstrapServer'] ??
       process.env[bootstrapVariable] ??
       bootstrapOf(process.env[clusterVariable]),

@@ -28,6 +28,9 @@ export async function chooseBrokers(
   if (context !== undefined)
     return { value: usableContext(readContexts(), context).bootstrapServer, source: 'cli' }
   if (dir === undefined) return unnamedBrokers()
+  // These verbs were released with the variable counting before `--dir`.
+  if (hasFiles && process.env[bootstrapVariable] !== undefined)
+    return { source: 'default', warning: `${bootstrapVariable} names the brokers, not --dir.` }
   const value = runningBootstrapOf(dir)
   if (value !== null) return { value, source: hasFiles ? 'default' : 'cli' }
   const problem = `No node of a cluster in ${dir} runs`

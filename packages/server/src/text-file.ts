@@ -1,1 +1,0 @@
-export * from '@trimaran/common/text-file'
