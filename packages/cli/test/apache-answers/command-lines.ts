@@ -26,8 +26,9 @@ const ofCluster = ['bootstrap-server', 'bootstrap-controller', 'command-config']
 /** Returns the arguments of an action with one option more, as `topic`, or with one changed, as `topic=`. */
 export function argumentsOf(tool: Tool, action: string, question: string): string[] {
   const [, name = '', sign = ''] = /^(.*?)([+=?!]?)$/.exec(question) ?? []
-  const { command, options } = parsed(`${action} --bootstrap-server @brokers`)
+  const { command, options } = parsed(action)
   const known = parsed(`${tool.options} ${tool.others ?? ''}`).options
+  if (known.has('bootstrap-server')) options.set('bootstrap-server', ['@brokers'])
   const right = options.get(name) ?? known.get(name) ?? []
   const values = sign === '' ? right : ways[sign](right)
   if (values === null) options.delete(name)

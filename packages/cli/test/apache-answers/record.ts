@@ -51,7 +51,10 @@ async function answersOf(name: string, tool: Tool): Promise<string[]> {
       // The address is never wrong: a tool would look for another cluster.
       if (verdict === 'done' && values.length > 0 && (at === 0 || !isOfAll))
         signs.push(...(option === 'bootstrap-server' ? '+' : '+=?'))
-      for (const sign of signs) answers[await ask(tool, action, option + sign)].push(option + sign)
+      for (const question of signs.map(sign => option + sign)) {
+        if (tool.endless?.split(' ').includes(question) === true) continue
+        answers[await ask(tool, action, question)].push(question)
+      }
     }
     for (const [verdict, questions] of Object.entries(answers))
       lines.push(`${name} | ${line} | ${verdict} | ${questions.join(' ')}`.trimEnd())

@@ -15,7 +15,17 @@ const files = {
   topics: '{"version":1,"topics":[{"topic":"orders"}]}',
 }
 
+const nodeSettings = (directory: string): string => `process.roles=controller
+node.id=1
+listeners=CONTROLLER://127.0.0.1:9093
+controller.listener.names=CONTROLLER
+controller.quorum.bootstrap.servers=127.0.0.1:9093
+log.dirs=${join(directory, 'data')}
+`
+
 const preparations = [
+  'kafka-topics --create --topic filled',
+  'kafka-verifiable-producer --topic filled --max-messages 3',
   'kafka-topics --create --topic orders',
   'kafka-topics --create --topic payments',
   'kafka-topics --create --topic billing-sums-changelog',
@@ -28,10 +38,14 @@ const preparations = [
  * `run` carries out the command lines that prepare it.
  */
 export async function startSetting(directory: string, run = runScript) {
-  const config = { 'offsets.topic.num.partitions': 1, 'transaction.state.log.num.partitions': 1 }
+  const config = {
+    'offsets.topic.num.partitions': 1,
+    'transaction.state.log.num.partitions': 1,
+    'group.initial.rebalance.delay.ms': 0,
+  }
   const cluster = await startCluster({ nodes: 1, config })
   const things: Record<string, string> = { brokers: cluster.bootstrapServers }
-  for (const [name, text] of Object.entries(files)) {
+  for (const [name, text] of Object.entries({ ...files, node: nodeSettings(directory) })) {
     things[name] = join(directory, name)
     writeFileSync(things[name], text)
   }

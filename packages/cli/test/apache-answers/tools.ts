@@ -12,6 +12,10 @@ export interface Tool {
   readonly actions: readonly (string | readonly [line: string, before: string])[]
   /** Apache's tool wants the options of the cluster after the command's word. */
   readonly isCommandFirst?: boolean
+  /** Questions after which a tool would rightly run for ever. */
+  readonly endless?: string
+  /** The script starts threads or joins groups, so it is compared in the campaign. */
+  readonly isSlow?: boolean
 }
 
 const java = 'org.apache.kafka.tools'
@@ -19,6 +23,7 @@ const cluster = '--bootstrap-server @brokers --command-config @client'
 const controller = '--bootstrap-controller @brokers'
 const scenarios =
   '--to-offset 1 --to-earliest --to-latest --shift-by 1 --to-datetime 2020-01-01T00:00:00.000 --by-duration PT1H --from-file @offsets'
+const text = 'org.apache.kafka.common.serialization.StringDeserializer'
 const newTopic = 'kafka-topics --create --topic old%'
 const newGroup =
   'kafka-consumer-groups --reset-offsets --group old% --topic orders --to-earliest --execute'
@@ -152,6 +157,76 @@ export const tools: Readonly<Record<string, Tool>> = {
       'abort --topic payments --partition 0 --producer-id 900 --producer-epoch 0 --coordinator-epoch 0',
       'forceTerminateTransaction --transactionalId till',
     ],
+  },
+  'kafka-storage': {
+    mainClass: 'kafka.tools.StorageTool',
+    options: `--config @node --cluster-id 4L6g3nShT-eMCtK--X86sw --ignore-formatted --standalone --no-initial-controllers
+      --initial-controllers 1@127.0.0.1:9093:4L6g3nShT-eMCtK--X86sw --release-version 4.3 --feature group.version=1
+      --add-scram SCRAM-SHA-256=[name=ann,password=example]`,
+    actions: [
+      'random-uuid',
+      'format --config @node --cluster-id 4L6g3nShT-eMCtK--X86sw --standalone --ignore-formatted',
+      'info --config @node',
+    ],
+  },
+  'kafka-console-producer': {
+    mainClass: `${java}.ConsoleProducer`,
+    options: `${cluster} --topic filled --reader-property parse.key=true --property parse.key=true --reader-config @client
+      --line-reader ${java}.LineMessageReader --producer-property acks=1 --command-property acks=1 --producer.config @client
+      --request-required-acks 1 --compression-codec gzip --sync --batch-size 1000 --max-partition-memory-bytes 1000
+      --max-block-ms 1000 --timeout 10 --message-send-max-retries 3 --retry-backoff-ms 10 --request-timeout-ms 1000
+      --metadata-expiry-ms 10000 --max-memory-bytes 1000000 --socket-buffer-size 100000`,
+    others:
+      '--queue-size 1 --queue-enqueuetimeout-ms 1 --key-serializer a --value-serializer a --old-producer',
+    actions: ['--topic filled'],
+  },
+  'kafka-console-consumer': {
+    mainClass: `${java}.consumer.ConsoleConsumer`,
+    options: `${cluster} --topic filled --include filled --partition 0 --offset 0 --from-beginning --group new% --max-messages 1
+      --timeout-ms 500 --isolation-level read_committed --skip-message-on-error --formatter ${java}.consumer.DefaultMessageFormatter
+      --formatter-property print.key=true --property print.key=true --formatter-config @client --key-deserializer ${text}
+      --value-deserializer ${text} --consumer-property client.id=a --command-property client.id=a --consumer.config @client
+      --enable-systest-events`,
+    others:
+      '--new-consumer --delete-consumer-offsets --csv-reporter-enabled --metrics-dir a --whitelist filled --blacklist a',
+    actions: [
+      '--topic filled --from-beginning --max-messages 1 --timeout-ms 500',
+      '--topic filled --partition 0 --offset 0 --max-messages 1 --timeout-ms 500',
+    ],
+    isSlow: true,
+  },
+  'kafka-verifiable-producer': {
+    mainClass: `${java}.VerifiableProducer`,
+    options: `${cluster} --topic filled --max-messages 1 --throughput 1000 --acks 1 --producer.config @client
+      --message-create-time 1000 --value-prefix 1 --repeating-keys 2`,
+    actions: ['--topic filled --max-messages 1'],
+    endless: 'max-messages! topic=',
+  },
+  'kafka-verifiable-consumer': {
+    mainClass: `${java}.VerifiableConsumer`,
+    options: `${cluster} --topic filled --group-id new% --max-messages 1 --verbose --enable-autocommit --reset-policy earliest
+      --consumer.config @client --group-instance-id one --group-protocol classic --group-remote-assignor range
+      --session-timeout 10000 --assignment-strategy org.apache.kafka.clients.consumer.RangeAssignor`,
+    actions: ['--topic filled --group-id new% --max-messages 1'],
+    endless: 'max-messages! topic?',
+    isSlow: true,
+  },
+  'kafka-producer-perf-test': {
+    mainClass: `${java}.ProducerPerformance`,
+    options: `${cluster} --topic filled --num-records 2 --throughput 1000 --record-size 10 --payload-file @client
+      --payload-delimiter , --payload-monotonic --producer-props acks=all --command-property acks=all --producer.config @client
+      --warmup-records 1 --reporting-interval 1000 --print-metrics --transactional-id new% --transaction-duration-ms 1000`,
+    actions: ['--topic filled --num-records 2 --throughput 1000 --record-size 10'],
+    isSlow: true,
+  },
+  'kafka-consumer-perf-test': {
+    mainClass: `${java}.ConsumerPerformance`,
+    options: `${cluster} --topic filled --include filled --num-records 1 --messages 1 --group new% --from-latest --timeout 500
+      --fetch-size 100000 --show-detailed-stats --reporting-interval 1000 --hide-header --date-format yyyy --print-metrics
+      --consumer.config @client --command-property client.id=a --socket-buffer-size 100000`,
+    others: '--threads 1 --num-fetch-threads 1 --new-consumer',
+    actions: ['--topic filled --num-records 1 --timeout 500'],
+    isSlow: true,
   },
   // This one comes last, since it leaves many topics behind.
   'kafka-topics': {

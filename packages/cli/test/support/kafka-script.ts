@@ -7,8 +7,9 @@ import type { Outcome } from './local-cli.ts'
 export async function kafkaScript(name: string, args: readonly string[]): Promise<Outcome> {
   const texts = { stdout: '', stderr: '' }
   const spies = (['stdout', 'stderr'] as const).map(stream =>
-    vi.spyOn(process[stream], 'write').mockImplementation(chunk => {
+    vi.spyOn(process[stream], 'write').mockImplementation((chunk, ...rest) => {
       texts[stream] += String(chunk)
+      rest.find(each => typeof each === 'function')?.()
       return true
     }),
   )

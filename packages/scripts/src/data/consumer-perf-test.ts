@@ -1,6 +1,7 @@
 import { ClusterClient } from '@trimaran/client'
 import { runConsume, type ConsumeReport, type Progress } from '@trimaran/perf'
 import { UsageError } from '@trimaran/common/tool'
+import { atMostOneOf } from '../actions.ts'
 import { bootstrapServersFor, clusterOptions, untilReached } from '../cluster.ts'
 import { flag, many, noEffect, one, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
@@ -38,6 +39,9 @@ export const consumerPerfTest: Script = {
   },
   run: async (options, context) => {
     const bootstrapServers = bootstrapServersFor(options, context)
+    atMostOneOf(options, ['topic', 'include'])
+    atMostOneOf(options, ['num-records', 'messages'])
+    options.wholeNumber('reporting-interval')
     const numRecords = options.wholeNumber('num-records') ?? options.wholeNumber('messages')
     if (numRecords === undefined) throw new UsageError('Missing required argument "[num-records]"')
     const topics = await topicsOf(bootstrapServers, options)

@@ -89,7 +89,11 @@ function loadOf(options: ScriptOptions, context: ScriptContext): ProduceOptions 
     lines: ['producer-props', 'command-property'],
   })
   // `--producer-props acks=1 linger.ms=5` has several values, and the parser takes only the first one for the option.
-  for (const text of options.rest) {
+  for (const text of [
+    ...options.all('producer-props'),
+    ...options.all('command-property'),
+    ...options.rest,
+  ]) {
     const at = text.indexOf('=')
     if (at <= 0) throw new UsageError(`unrecognized arguments: '${text}'`)
     settings.set(text.slice(0, at), text.slice(at + 1))
@@ -101,7 +105,10 @@ function loadOf(options: ScriptOptions, context: ScriptContext): ProduceOptions 
   const ignored = [...settings.keys()].filter(key => !isProducerProperty(key))
   if (ignored.length > 0) logLine('WARN', `Without effect here: ${ignored.join(', ')}.`)
   const known = [...settings].filter(([key]) => isProducerProperty(key))
-  const throughput = Number(options.one('throughput') ?? -1)
+  const rate = options.one('throughput') ?? '-1'
+  const throughput = Number(rate)
+  if (rate.trim() === '' || Number.isNaN(throughput))
+    throw new UsageError(`--throughput must be a number, not "${rate}".`)
   return {
     ...producerProperties(known.map(([key, value]) => `${key}=${value}`)),
     ...transactions,

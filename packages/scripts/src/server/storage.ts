@@ -7,7 +7,7 @@ import { parseProperties } from '@trimaran/server/config/properties-file'
 import { CliError } from '@trimaran/common/tool'
 import { atMostOneOf, commandOf } from '../actions.ts'
 import { readText } from '../cluster.ts'
-import { flag, many, noEffect, one, type ScriptOptions } from '../options.ts'
+import { flag, many, noEffect, one, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { dataDirectoryOf, keepFormatArguments } from './format-arguments.ts'
 
@@ -64,6 +64,9 @@ function format(options: ScriptOptions): void {
       throw new CliError(
         `Log directory ${directory} is already formatted. Use --ignore-formatted to ignore this directory and format the others.`,
       )
+    const stored = parseProperties(readText(join(directory, 'meta.properties'))).get('cluster.id')
+    if (stored !== clusterId)
+      printNotice(`--cluster-id has no effect. ${directory} belongs to the cluster ${stored}.`)
     process.stdout.write('All of the log directories are already formatted.\n')
     return
   }

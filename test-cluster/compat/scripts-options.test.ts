@@ -1,0 +1,3 @@
+import { compareWithApache } from '../../packages/cli/test/apache-answers/comparison.ts'
+
+await compareWithApache({ isSlow: true })
