@@ -60,6 +60,7 @@ const containers = 'test-cluster/chaos/containers'
 const kafkajs = compat('kafkajs')
 const apacheTools = compat('{apache-*,scripts-*,consoles,transactions/apache-*}')
 const images = compat('{images/*,testcontainers}')
+const zookeeper = compat('zookeeper/*')
 const streams = compat('transactions/streams')
 const wire = compat('wire-differences')
 const recipes = 'test-cluster/recipes/*'
@@ -155,7 +156,7 @@ export const stages: readonly Stage[] = [
     name: 'clients',
     about: 'the newest clients in JavaScript, C, Go, Python and Java',
     files: [compat('**/*')],
-    except: [kafkajs, apacheTools, images, streams, wire],
+    except: [kafkajs, apacheTools, images, zookeeper, streams, wire],
     triesTwice: true,
   },
   { tier: 'ci', name: 'chaos', about: 'processes under every fault', files: [everyFault] },
@@ -259,6 +260,13 @@ export const stages: readonly Stage[] = [
     files: [images],
     workers: 1,
     triesTwice: true,
+  },
+  {
+    tier: 'campaign',
+    name: 'zookeeper',
+    about: "brokers that meet at a real ZooKeeper, and the tutorials' compose files",
+    files: [zookeeper],
+    workers: 1,
   },
   {
     tier: 'campaign',

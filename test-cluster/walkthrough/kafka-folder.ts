@@ -74,6 +74,8 @@ export class KafkaFolder {
       const own = sample
         .replace('broker.id=0', `broker.id=${id}`)
         .replace('#listeners=PLAINTEXT://:9092', `listeners=PLAINTEXT://${folder.broker(at)}`)
+        // A real ZooKeeper of this machine would be used.
+        .replace('localhost:2181', `localhost:${port + 9}`)
         // People often copy a tab along with the path.
         .replace('/tmp/kafka-logs', `${folder.data(at)}\t`)
       for (const file of ['config/server.properties', 'server.properties'])

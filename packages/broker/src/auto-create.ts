@@ -1,4 +1,5 @@
 import { type Clock, type LogEvent, within } from '@trimaran/common'
+import type { Image } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { ControllerChannel } from './channels.ts'
 import type { BrokerConfig, TopicToCreate } from './config.ts'
@@ -31,6 +32,7 @@ export class TopicAutoCreator {
   readonly #propagation: Propagation
   readonly #config: BrokerConfig
   readonly #logEvent: LogEvent
+  readonly #image: () => Image
   readonly #inFlight = new Map<string, Promise<number>>()
 
   constructor(options: {
@@ -39,12 +41,14 @@ export class TopicAutoCreator {
     readonly propagation: Propagation
     readonly config: BrokerConfig
     readonly logEvent: LogEvent
+    readonly image: () => Image
   }) {
     this.#clock = options.clock
     this.#controller = options.controller
     this.#propagation = options.propagation
     this.#config = options.config
     this.#logEvent = options.logEvent
+    this.#image = options.image
   }
 
   /**
@@ -63,7 +67,7 @@ export class TopicAutoCreator {
   }
 
   async #create(name: string): Promise<number> {
-    const errorCode = await this.#send(this.#definition(name))
+    const errorCode = await this.#send(this.#fitted(this.#definition(name)))
     if (errorCode !== errorCodes.NONE) {
       this.#deleteLater(name)
       return passingErrors.has(errorCode) ? LEADER_NOT_AVAILABLE : UNKNOWN_TOPIC_OR_PARTITION
@@ -77,6 +81,13 @@ export class TopicAutoCreator {
     if (name === consumerOffsetsTopic) return this.#config.consumerOffsetsTopic
     if (name === transactionStateTopic) return this.#config.transactionStateTopic
     return { name, ...this.#config.autoCreated, configs: [] }
+  }
+
+  #fitted(topic: TopicToCreate): TopicToCreate {
+    const least = this.#config.fewestReplicas.get(topic.name)
+    if (least === undefined) return topic
+    const possible = Math.max(least, this.#image().brokers.size)
+    return { ...topic, replicationFactor: Math.min(topic.replicationFactor, possible) }
   }
 
   #deleteLater(name: string): void {

@@ -47,6 +47,8 @@ export interface BrokerConfig extends BrokerIdentity {
   readonly producerIdExpirationMs: number
   readonly consumerOffsetsTopic: TopicToCreate
   readonly transactionStateTopic: TopicToCreate
+  /** The internal topics that get fewer replicas while there are fewer brokers, and the least that each gets. */
+  readonly fewestReplicas: ReadonlyMap<string, number>
   readonly replication: Omit<ReplicaConfig, 'topic'>
   readonly groups: Omit<GroupConfig, 'offsetsPartitionCount' | 'topicIdOf'>
   readonly transactions: Omit<TransactionConfig, 'statePartitionCount'>
@@ -88,10 +90,20 @@ export function brokerConfig(
     producerIdExpirationMs: settings.number('producer.id.expiration.ms'),
     consumerOffsetsTopic: offsetsTopic(settings),
     transactionStateTopic: stateTopic(settings),
+    fewestReplicas: fewestReplicas(given, settings.number('internal.topics.replicas.min')),
     replication: { ...replicationConfig(settings), ...budgets },
     groups: groupConfig(settings),
     transactions: transactionConfig(settings),
   }
+}
+
+function fewestReplicas(given: ReadonlyMap<string, string>, least: number): Map<string, number> {
+  const keys = [
+    [consumerOffsetsTopic, 'offsets.topic.replication.factor'],
+    [transactionStateTopic, 'transaction.state.log.replication.factor'],
+  ] as const
+  const open = keys.filter(([, key]) => least > 0 && !given.has(key))
+  return new Map(open.map(([name]) => [name, least]))
 }
 
 function offsetsTopic(settings: Settings): TopicToCreate {

@@ -3,14 +3,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { LogEvent } from '@trimaran/common'
-import { loadConfig } from '@trimaran/server/config/server-config'
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
-import {
-  growQuorum,
-  nodePortOf,
-  noticeOfOtherMachines,
-} from '@trimaran/scripts/server/zookeeper-era'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { nodePortOf, noticeOfOtherMachines } from '@trimaran/scripts/server/zookeeper-era'
 import { trimaran, type Outcome } from './support/local-cli.ts'
 
 /** Kafka's own folder, as a tutorial finds it after unpacking: bin and config. */
@@ -36,6 +30,8 @@ beforeAll(async () => {
     const own = sample
       .replace('broker.id=0', `broker.id=${id}`)
       .replace('#listeners=PLAINTEXT://:9092', `listeners=PLAINTEXT://:${portOf(id)}`)
+      // A real ZooKeeper of this machine would be used.
+      .replace('localhost:2181', `localhost:${portOf(9)}`)
       .replace('/tmp/kafka-logs', join(home, `data-${id}`))
     writeFileSync(join(home, settingsFile(id)), own)
   }
@@ -150,16 +146,6 @@ describe('scripts for nodes', () => {
     expect(unknown.stderr).toContain('com.example.Main is Java')
   })
 
-  test('a node goes on if it cannot give the quorum more voters', async () => {
-    // In an empty directory no node is announced, so there is nobody to ask.
-    vi.stubEnv('TMPDIR', join(home, 'config'))
-    const log: string[] = []
-    const config = loadConfig({ environment: {}, overrides: { 'node.id': '1' } })
-    const logEvent: LogEvent = (_level, phrase) => log.push(phrase)
-    await growQuorum({ config, logEvent }).finally(() => vi.unstubAllEnvs())
-    expect(log).toEqual(['quorum not grown'])
-  })
-
   test('settings for several machines get a notice on how to join them', () => {
     const of = (zookeeper: string, voters = ''): string | null =>
       noticeOfOtherMachines(
@@ -169,7 +155,7 @@ describe('scripts for nodes', () => {
         ]),
       )
     expect(of('localhost:2181/kafka')).toBeNull()
-    expect(of('127.0.0.1:2181,192.0.2.7:2181')).toContain('192.0.2.7 will not be asked')
+    expect(of('127.0.0.1:2181,192.0.2.7:2181')).toContain('does not use the ZooKeeper on 192.0.2.7')
     expect(of('192.0.2.7:2181', '1@192.0.2.7:9193')).toBeNull()
   })
 

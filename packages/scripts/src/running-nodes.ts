@@ -27,6 +27,8 @@ export interface RunningNode {
   readonly nodeAddress: string
   /** The zookeeper.connect of the node's settings, if they come from the time of ZooKeeper. */
   readonly zookeeper: string | null
+  /** The node has met the others at that ZooKeeper. Earlier releases do not say. */
+  readonly hasMet?: boolean
 }
 
 /** Identifies a process. Its id alone does not, since the system uses ids again. */

@@ -163,6 +163,22 @@ export class GrpcLinks implements PeerLinks {
     if (peer.cancelRedial !== null) this.#dial(peer)
   }
 
+  /** Dials the peers without a link at these addresses, which may be newer than those in the metadata. */
+  suggest(peers: readonly PeerAddress[]): void {
+    for (const { nodeId, host, port } of peers) {
+      if (nodeId === this.#options.nodeId) continue
+      const peer = this.#peer(nodeId)
+      if (peer.links.length > 0) continue
+      this.learn({ nodeId, host, port })
+      if (peer.cancelRedial === null && !peer.dialer.isDialing) this.#dial(peer)
+    }
+  }
+
+  /** Takes the connection of a node that has come to a listener for clients. */
+  inject(socket: Socket): void {
+    this.#transport.inject(socket)
+  }
+
   seek(servers: readonly HostPort[]): void {
     const { host, port } = this.#options.advertised
     for (const { dialer } of this.#sought) dialer.stop()

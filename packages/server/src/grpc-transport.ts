@@ -50,6 +50,7 @@ export class GrpcTransport {
   readonly #clients = new Set<Grpc.Client>()
   #server: Grpc.Server | null = null
   #nodePort: NodePort | null = null
+  #injector: Grpc.ConnectionInjector | null = null
   #port = 0
   #closed = false
 
@@ -89,14 +90,20 @@ export class GrpcTransport {
       { link: serve('incoming'), linkBack: serve('outgoing') },
     )
     this.#server = server
-    const injector = server.createConnectionInjector(grpc.ServerCredentials.createInsecure())
+    this.#injector = server.createConnectionInjector(grpc.ServerCredentials.createInsecure())
     this.#nodePort = new NodePort({
       logEvent,
-      grpc: socket => injector.injectConnection(socket),
+      grpc: socket => this.inject(socket),
       clients,
     })
     this.#port = await this.#nodePort.listen(address)
     return this.#port
+  }
+
+  /** Serves a connection that has begun with HTTP/2's first bytes, on whichever port. */
+  inject(socket: Socket): void {
+    if (this.#closed || this.#injector === null) socket.destroy()
+    else this.#injector.injectConnection(socket)
   }
 
   /** Makes one attempt on connections of its own, so that gRPC's back-off cannot delay it. `host` is an IP address. */

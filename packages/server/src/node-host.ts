@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net'
 import type { ConnectionContext } from '@trimaran/broker'
 import { randomUuid } from '@trimaran/common'
 import type { Clock, Disk, HostPort, LogEvent, Random } from '@trimaran/common'
@@ -84,7 +85,14 @@ export class NodeHost {
       started.promise.then(built => built.handle(connection, frame))
     const requests = { handle }
     const { faults } = options
-    const listener = new KafkaListener({
+    const listenerName = config.sharedListenerName
+    const grpc = (socket: Socket): void =>
+      void opening[0].then(
+        links => links.inject(socket),
+        () => socket.destroy(),
+      )
+    const listener: KafkaListener = new KafkaListener({
+      ...(listenerName !== null && { nodes: { listenerName, grpc } }),
       listeners: config.listeners,
       limits: config.limits,
       logEvent,
@@ -177,6 +185,11 @@ export class NodeHost {
 
   get boundPorts(): { readonly clients: readonly number[]; readonly nodes: number } {
     return { clients: this.#bound.map(({ port }) => port), nodes: this.#links.port }
+  }
+
+  /** Tells the links where peers are now. It does nothing before the node has started. */
+  suggestPeers(peers: readonly VoterAddress[]): void {
+    if (this.#node !== null) this.#links.suggest(peers)
   }
 
   start(voters: readonly VoterAddress[]): ClusterNode {

@@ -8,6 +8,9 @@ import type { Environment } from './config/environment.ts'
 import { ClusterError } from '@trimaran/common'
 import type { HostPort, LogEvent, Random } from '@trimaran/common'
 import type { FaultSwitches } from './faults/switches.ts'
+import type { StoredMeeting } from './config/zookeeper.ts'
+import type { MeetingPorts } from './meeting/meeting.ts'
+import type { StartRoom } from './start-room.ts'
 import type { ClusterNode } from './node.ts'
 import type { HttpServer } from './http/http-server.ts'
 import type { NodeHost } from './node-host.ts'
@@ -36,6 +39,8 @@ export interface StartedNode {
   readonly logEvent: LogEvent
   /** Resolves when the controller has let the broker serve clients. */
   whenServing(): Promise<void>
+  /** Makes the node a voter as soon as the cluster has three brokers, unless it has three voters. */
+  becomeVoter(): Promise<void>
 }
 
 /** A stop that takes longer is cut short, and the next start recovers the logs. */
@@ -73,7 +78,13 @@ export async function runConfiguredNode(
   widenThreadPool()
   const { joinLoggers, openLogger } = await import('./ports/logger.ts')
   const roles = [config.roles.broker ? 'broker' : '', config.roles.controller ? 'controller' : '']
-  const base = { nodeId: config.nodeId, roles: roles.filter(role => role !== '').join(',') }
+  const stored = await meetingInDirectory(config)
+  // A broker without an id in its settings gets one at its first meeting.
+  const nodeId = stored === null || config.meeting?.isIdGiven ? config.nodeId : stored.nodeId
+  const base = {
+    ...(nodeId !== null && { nodeId }),
+    roles: roles.filter(role => role !== '').join(','),
+  }
   const loggerOn = (descriptor: number, path: string | undefined): Logger =>
     openLogger({ level: config.logLevel, format: config.logFormat, base, descriptor, path })
   const loggers = [loggerOn(1, options.outputFile)]
@@ -86,12 +97,14 @@ export async function runConfiguredNode(
   }
   const die = dieOnUnhandledErrors(logger)
   const asked = stopSignal(logger)
-  const opening = open(config, logger, { die, ...options }).catch((error: unknown): never => {
-    // No file operation hangs here, so the process can exit in the normal way. The log says what is wrong.
-    logger.logEvent('fatal', fatalPhrase, { err: error })
-    logger.flush()
-    process.exit(1)
-  })
+  const opening = open(config, logger, { die, stored, ...options }).catch(
+    (error: unknown): never => {
+      // No file operation hangs here, so the process can exit in the normal way. The log says what is wrong.
+      logger.logEvent('fatal', fatalPhrase, { err: error })
+      logger.flush()
+      process.exit(1)
+    },
+  )
   const host = await Promise.race([opening, asked.then(() => sleep(openingGraceMs, null))])
   if (host === null) {
     // The node still recovers its logs, which the next start does from the beginning.
@@ -106,6 +119,19 @@ export async function runConfiguredNode(
   if (!(await logger.drained())) endAtOnce(0)
   // What is left, such as idle timers and a monitor's connection, must not keep the process alive.
   setImmediate(() => process.exit(0))
+}
+
+/** Returns null unless the node meets others at a ZooKeeper, or has done so: its settings may no longer name one. */
+async function meetingInDirectory(config: ServerConfig): Promise<StoredMeeting | null> {
+  if (config.meeting === null) return null
+  const { storedMeeting } = await import('./config/zookeeper.ts')
+  try {
+    const stored = storedMeeting(config)
+    return stored.role === null && config.meeting.ensemble === null ? null : stored
+  } catch {
+    // The claim of the directory meets the same error, when the log is open.
+    return null
+  }
 }
 
 /** Threads wait for the disk most of the time, and cost little memory. */
@@ -144,41 +170,41 @@ function dieOnUnhandledErrors(logger: Logger): (error: unknown) => never {
 
 interface OpenOptions extends Pick<RunNodeOptions, 'onHttp' | 'onStarted'> {
   readonly die: (error: unknown) => never
+  readonly stored: StoredMeeting | null
 }
 
-async function open(config: ServerConfig, logger: Logger, options: OpenOptions): Promise<NodeHost> {
-  const { die, onHttp, onStarted } = options
+async function open(given: ServerConfig, logger: Logger, options: OpenOptions): Promise<NodeHost> {
+  const { die, stored, onHttp, onStarted } = options
   const startMs = performance.now()
   const { logEvent } = logger
-  for (const { level, phrase, fields } of config.notices) logEvent(level, phrase, fields)
+  for (const { level, phrase, fields } of given.notices) logEvent(level, phrase, fields)
   // Most of a start is loading gRPC and the database. So both are loaded at once, before they are needed.
   const [
     { NodeHost: Host },
     { openDiskStorage },
     { systemClock },
     { systemRandom },
-    { claimDirectory, storedClusterId },
-    { StartRoom },
+    { StartRoom: Room },
   ] = await Promise.all([
     import('./node-host.ts'),
     import('./node-storage.ts'),
     import('./ports/clock.ts'),
     import('./ports/random.ts'),
-    import('./config/data-directory.ts'),
     import('./start-room.ts'),
     import('@grpc/grpc-js'),
     import('./quorum-store/load-level.ts').then(({ loadLevel }) => loadLevel()),
   ])
   const random = systemRandom()
-  const wanted = clusterIdToClaim(config, storedClusterId(config.dataDirectory))
-  const room = new StartRoom(config, logEvent)
-  const { clusterId } = await room.with(() =>
-    claimDirectory(config.dataDirectory, { ...config, clusterId: wanted }, random),
-  )
-  const faults = config.testFaults ? await openFaults(logger, random) : null
+  const room = new Room(given, logEvent)
+  const faults = given.testFaults ? await openFaults(logger, random) : null
   let host: NodeHost | null = null
-  // This comes first: a supervisor that restarts what hangs must hear from a node that recovers its logs for minutes.
-  await answerHttp(config, { faults, node: () => host?.node ?? null, logEvent, onHttp })
+  // This comes first: a supervisor that restarts what hangs must hear from a node that waits, or recovers its logs.
+  await answerHttp(given, { faults, node: () => host?.node ?? null, logEvent, onHttp })
+  const { config, clusterId } = await claim(given, stored, room, {
+    random,
+    logEvent,
+    host: () => host,
+  })
   host = await Host.open({
     config,
     clusterId,
@@ -193,7 +219,7 @@ async function open(config: ServerConfig, logger: Logger, options: OpenOptions):
     },
     onFatal: die,
     // A cluster id that is drawn now cannot be that of other nodes.
-    foundingDelayMs: config.clusterId === null ? 0 : foundingDelayMs,
+    foundingDelayMs: given.clusterId === null && stored?.isNew !== false ? 0 : foundingDelayMs,
   })
   const node = host.start(config.voters)
   if (config.tunesV8) await tuneV8(random, config.memory)
@@ -209,9 +235,33 @@ async function open(config: ServerConfig, logger: Logger, options: OpenOptions):
   })
   const { endpoints } = host
   const whenServing = (): Promise<void> => unfenced(node)
-  onStarted?.({ config, clusterId, endpoints, logEvent, whenServing })
+  const becomeVoter = async (): Promise<void> =>
+    (await import('./meeting/voters.ts')).becomeVoter(node, config.nodeId)
+  if (stored !== null) void becomeVoter()
+  onStarted?.({ config, clusterId, endpoints, logEvent, whenServing, becomeVoter })
   if (config.initialTopics.length > 0) void createInitialTopics(config, node, logEvent)
   return host
+}
+
+/** Settles which node of which cluster this is, and writes it into the data directory. */
+async function claim(
+  given: ServerConfig,
+  stored: StoredMeeting | null,
+  room: StartRoom,
+  ports: MeetingPorts,
+): Promise<{ readonly config: ServerConfig; readonly clusterId: string }> {
+  const { claimDirectory, storedClusterId } = await import('./config/data-directory.ts')
+  const met =
+    stored === null || given.meeting === null
+      ? null
+      : await (await import('./meeting/meeting.ts')).meet(given, given.meeting, stored, ports)
+  const config = met?.config ?? given
+  const wanted = clusterIdToClaim(config, storedClusterId(config.dataDirectory))
+  const { clusterId } = await room.with(() =>
+    claimDirectory(config.dataDirectory, { ...config, clusterId: wanted }, ports.random, met?.role),
+  )
+  met?.attend()
+  return { config, clusterId }
 }
 
 /** Resolves when the controller lets clients come to this broker; at once where there is none. */

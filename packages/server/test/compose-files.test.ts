@@ -205,18 +205,33 @@ describe('files for ZooKeeper', () => {
     })
     expect(config.voters.map(({ nodeId }) => nodeId)).toEqual([1])
     expect(config.nodeListener.port).toBe(10_093)
-    expect(config.notices).toHaveLength(1)
-    expect(config.notices[0]?.level).toBe('warn')
+    expect(config.notices).toEqual([])
   })
 
   test.each([
     { KAFKA_BROKER_ID: '2' },
     { KAFKA_BROKER_ID: '1', KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '3' },
     { KAFKA_CFG_MIN_INSYNC_REPLICAS: '2' },
-  ])('of several brokers are refused with the line that is missing: %j', environment => {
-    expect(() => started({ ...zookeeper, ...environment })).toThrow(
-      /the same KAFKA_CONTROLLER_QUORUM_VOTERS=1@[^,]+:9193,2@[^,]+:9193,3@[^,]+:9193 /,
+  ])('of several brokers name the line that does without ZooKeeper: %j', environment => {
+    expect(started({ ...zookeeper, ...environment }).meeting?.votersLine).toMatch(
+      /^KAFKA_CONTROLLER_QUORUM_VOTERS=1@[^,]+:9193,2@[^,]+:9193,3@[^,]+:9193$/,
     )
+  })
+
+  const two = {
+    KAFKA_ADVERTISED_LISTENERS: 'OUTSIDE://localhost:9092,INSIDE://kafka:19092',
+    KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'OUTSIDE:PLAINTEXT,INSIDE:PLAINTEXT',
+    KAFKA_INTER_BROKER_LISTENER_NAME: 'INSIDE',
+  }
+  test.each([
+    [two, 'INSIDE', 'kafka:19092'],
+    [{ KAFKA_ADVERTISED_HOST_NAME: 'kafka' }, 'PLAINTEXT', 'kafka:9092'],
+    [{}, 'PLAINTEXT', `${own}:9092`],
+    [{ ...two, KAFKA_NODE_LISTENER: 'kafka:9193' }, undefined, 'kafka:9193'],
+  ])('with %j have nodes connect to the listener %s, at %s', (environment, name, address) => {
+    const { sharedListener, nodeAdvertised } = started({ ...zookeeper, ...environment }).meeting!
+    expect(sharedListener?.name).toBe(name)
+    expect(`${nodeAdvertised.host}:${nodeAdvertised.port}`).toBe(address)
   })
 
   test('that have the line form one cluster', () => {

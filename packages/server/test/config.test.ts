@@ -220,17 +220,31 @@ describe('a node', () => {
     expect(load({ 'node.id': '1', [three]: '1@node1:9093' }).clusterId).not.toBe(one)
   })
 
-  test('of a file for ZooKeeper starts, with one notice that names the way to a quorum', () => {
-    const config = loadConfig({
-      file: 'broker.id=0\nzookeeper.connect=localhost:2181\nzookeeper.connection.timeout.ms=18000\nlog.dirs=/tmp/kafka-logs',
+  test('of a file for ZooKeeper names its servers, their path, and the keys without effect', () => {
+    const { meeting, notices } = loadConfig({
+      file: 'zookeeper.connect=a:2182, b,[::1]:2183/apps/kafka/\nzookeeper.connection.timeout.ms=6000\nzookeeper.set.acl=false',
     })
-    expect(config.nodeId).toBe(0)
-    expect(config.notices).toHaveLength(1)
-    expect(config.notices[0]?.fields).toMatchObject({
-      ignored: ['zookeeper.connect', 'zookeeper.connection.timeout.ms'],
+    expect(meeting?.ensemble).toEqual({
+      servers: [
+        { host: 'a', port: 2182 },
+        { host: 'b', port: 2181 },
+        { host: '::1', port: 2183 },
+      ],
+      chroot: '/apps/kafka',
     })
-    expect(String(config.notices[0]?.fields['hint'])).toContain('controller.quorum.voters')
+    expect(notices).toMatchObject([{ level: 'info', fields: { ignored: ['zookeeper.set.acl'] } }])
   })
+
+  test.each(['a:port', 'a:70000', '/kafka'])(
+    'with zookeeper.connect=%s starts with a warning',
+    text => {
+      const { meeting, notices } = load({ 'zookeeper.connect': text })
+      expect(meeting?.ensemble).toBeNull()
+      expect(notices).toMatchObject([
+        { level: 'warn', fields: { hint: expect.stringContaining(text) } },
+      ])
+    },
+  )
 
   test.each([
     'zookeeper.connect=localhost:2181\ncontroller.quorum.bootstrap.servers=node1:9193',

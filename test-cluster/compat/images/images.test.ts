@@ -50,15 +50,15 @@ describe.skipIf(!dockerIsThere)('published compose files with another image', ()
   )
 
   test(
-    'brokers that share only ZooKeeper say what to add, and are one cluster with it',
+    'brokers whose ZooKeeper is missing say what to add, and are one cluster with it',
     { timeout },
     async () => {
       project = new ComposeProject('trimaran-image', severalWithZookeeper, firstPort)
       await project.compose('up', '-d')
       let logs = ''
-      await until('two of them have ended with the line', async () => {
+      await until('two of them wait, and name the line', async () => {
         logs = await project.logs()
-        return logs.split(/give each of them the same/).length > 2
+        return logs.split(/an empty data directory and the same/).length > 2
       })
       const [line, ...others] = new Set(logs.match(/(?<=KAFKA_CONTROLLER_QUORUM_VOTERS=)[\w@:,]+/g))
       expect(others).toEqual([])

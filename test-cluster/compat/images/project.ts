@@ -30,7 +30,7 @@ export class ComposeProject {
     this.#file = file
     const services = Object.entries(file.services).map(([service, settings]) => [
       service,
-      { ...settings, image: 'trimaran:latest', ports: this.#mapped(settings, firstPort) },
+      { image: 'trimaran:latest', ...settings, ports: this.#mapped(settings, firstPort) },
     ])
     const volumes = Object.fromEntries((file.volumes ?? []).map(volume => [volume, {}]))
     const compose = { version: '3.7', services: Object.fromEntries(services), volumes }

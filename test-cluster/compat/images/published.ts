@@ -7,6 +7,9 @@ type Environment = Readonly<Record<string, string | number>>
 
 export interface Service {
   readonly environment: Environment
+  readonly image?: string
+  readonly restart?: string
+  readonly user?: string
   readonly hostname?: string
   readonly container_name?: string
   readonly ports?: readonly string[]

@@ -7,7 +7,7 @@ import type { Chapter } from '../row.ts'
 
 const main = join(import.meta.dirname, '../../../packages/cli/src/main.ts')
 const bootstrap = '--bootstrap-server localhost:9092'
-const configTests = 'packages/server/test/config.test.ts'
+const withZookeeper = 'test-cluster/compat/zookeeper/compose.test.ts'
 /** The time that `docker-compose down` leaves a container before it kills it. */
 const graceMs = 10_000
 const largeBytes = 9_000_000
@@ -69,9 +69,6 @@ async function sendLarge(kafka: KafkaFolder): Promise<void> {
   expect(described).toContain('PartitionCount: 10')
 }
 
-const needsVoters =
-  'brokers that have only ZooKeeper in common print the line that they need, `KAFKA_CONTROLLER_QUORUM_VOTERS=…`, and end; with it they are one cluster'
-
 export const compose: Chapter = {
   title: 'Compose files',
   brokerIds: [1, 2, 3],
@@ -99,14 +96,12 @@ export const compose: Chapter = {
     {
       id: 'compose-1',
       what: 'three brokers on one host, with `KAFKA_ZOOKEEPER_CONNECT`',
-      lacks: needsVoters,
-      proof: ['test-cluster/compat/images/images.test.ts', 'brokers that share only ZooKeeper say'],
+      proof: [withZookeeper, 'three brokers on one host are one cluster'],
     },
     {
       id: 'compose-4',
       what: 'three hosts, with `KAFKA_CFG_ZOOKEEPER_CONNECT`',
-      lacks: needsVoters,
-      proof: ['packages/server/test/compose-files.test.ts', 'that have the line form one cluster'],
+      proof: [withZookeeper, 'three hosts that publish one port each are one cluster'],
     },
     {
       id: 'compose-3',
@@ -127,8 +122,8 @@ export const compose: Chapter = {
     {
       id: 'compose-9',
       what: 'a service for ZooKeeper',
-      differs: 'it is not needed, and nothing asks it',
-      proof: [configTests, 'of a file for ZooKeeper starts, with one notice that names the way'],
+      differs: 'new brokers meet there, and a formed cluster starts without it',
+      proof: [withZookeeper, 'three hosts that publish one port each are one cluster'],
     },
   ],
 }

@@ -22,7 +22,7 @@ export const tools: Chapter = {
       id: 'programs-1',
       what: 'Kafka copied to two more machines, with another `broker.id` there',
       differs:
-        'brokers on one machine find each other by `zookeeper.connect`; on several machines they need the same `controller.quorum.voters`, as the start script says',
+        'brokers on one machine find each other by `zookeeper.connect`; on several machines that has to name a real ZooKeeper, since `zookeeper-server-start.sh` starts none',
       check: async kafka => {
         const ids = await kafka.ok('zookeeper-shell.sh localhost:2181 ls /brokers/ids')
         expect(ids).toBe('[0, 1, 2]\n')

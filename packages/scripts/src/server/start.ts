@@ -15,7 +15,7 @@ import { announceNode, runningNodes, type RunningNode } from '../running-nodes.t
 import type { Script, ScriptContext } from '../script.ts'
 import { logDirectory } from './folders.ts'
 import { formatArgumentsOf } from './format-arguments.ts'
-import { growQuorum, noticeOfOtherMachines, settingsBeside } from './zookeeper-era.ts'
+import { meetsAtZookeeper, noticeOfOtherMachines, settingsBeside } from './zookeeper-era.ts'
 import { withClient } from '@trimaran/terminal/with-client'
 
 /** How long the command waits for a daemon. A node with a large log needs longer, and goes on starting without it. */
@@ -45,11 +45,12 @@ export const serverStart: Script = {
     const inFile = parseProperties(readText(file))
     const overrides = Object.fromEntries(parseOverrides(options.all('override')))
     const given = new Map([...inFile, ...Object.entries(overrides)])
-    const notice = noticeOfOtherMachines(given)
+    const hasMet = await meetsAtZookeeper(given)
+    const notice = hasMet ? null : noticeOfOtherMachines(given)
     if (notice !== null) process.stderr.write(`${notice}\n`)
     const logs = logDirectory(context)
     if (options.has('daemon')) return startDaemon(context, logs)
-    await runInForeground({ file, overrides, given, logs })
+    await runInForeground({ file, overrides, given, logs, hasMet })
     return 0
   },
 }
@@ -110,22 +111,30 @@ interface Foreground {
   /** The settings of the file, with the overrides applied. */
   readonly given: ReadonlyMap<string, string>
   readonly logs: string
+  /** The node meets the others at a real ZooKeeper. */
+  readonly hasMet: boolean
 }
 
-async function runInForeground({ file, overrides, given, logs }: Foreground): Promise<void> {
-  const beside = await settingsBeside(given)
+async function runInForeground({
+  file,
+  overrides,
+  given,
+  logs,
+  hasMet,
+}: Foreground): Promise<void> {
+  const beside = hasMet ? {} : await settingsBeside(given)
   const { runNode } = await import('@trimaran/server/run-node')
   await runNode({
     configFile: file,
-    // `settingsBeside` has used zookeeper.connect, so the node need not report that it has no effect.
-    overrides: { ...beside, ...overrides, 'zookeeper.connect': '' },
+    // `settingsBeside` has used zookeeper.connect, so the node must not look for that ZooKeeper.
+    overrides: { ...beside, ...overrides, ...(!hasMet && { 'zookeeper.connect': '' }) },
     // Kafka itself does not take settings from the environment; only its images do.
     environment: { ...shellEnvironment(), STORAGE_FORMAT_ARGS: formatArgumentsOf(given) },
     logFile: join(logs, 'server.log'),
     outputFile: join(logs, outFileName),
     onStarted: node => {
       void printIfWaiting(announce(node, given.get('zookeeper.connect') ?? null))
-      if (beside['controller.quorum.bootstrap.servers'] !== undefined) void growQuorum(node)
+      if (beside['controller.quorum.bootstrap.servers'] !== undefined) void node.becomeVoter()
     },
   })
 }
@@ -147,6 +156,7 @@ export function announce(
     bootstrapServer: `${host}:${first?.port ?? endpoints[0]?.port ?? 0}`,
     nodeAddress: `${config.nodeAdvertised.host}:${config.nodeAdvertised.port}`,
     zookeeper,
+    hasMet: config.meeting?.ensemble != null,
   }
   announceNode(node)
   return node

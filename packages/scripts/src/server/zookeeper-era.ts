@@ -1,14 +1,12 @@
 import { hostname, networkInterfaces } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { StartedNode } from '@trimaran/server/run-node'
 import { CliError } from '@trimaran/common/tool'
 import { isFirst, runningNodes, type RunningNode } from '../running-nodes.ts'
-import { withClient } from '@trimaran/terminal/with-client'
-import { describedQuorum, addVoter } from '@trimaran/admin/quorum'
 
 /**
- * Settings files from the time of ZooKeeper name a broker's cluster by zookeeper.connect alone. Brokers on one machine
- * that name the same one become one cluster here: the first begins a quorum, and each later one joins those that run.
+ * Settings files from the time of ZooKeeper name a broker's cluster by zookeeper.connect alone. If that ZooKeeper runs,
+ * the brokers meet there. But `zookeeper-server-start` starts none, so without one the brokers on this machine that name
+ * the same one become one cluster here: the first begins a quorum, and each later one joins those that run.
  */
 
 /** Keeps ports for nodes clear of those for clients, which are 9092, 9093, … or 19092, 29092, … in tutorials. */
@@ -16,9 +14,31 @@ const nodePortDistance = 3300
 /** From here on Linux uses ports for outgoing connections, and any of them may be taken. */
 const firstPassingPort = 32_768
 const firstNodeWithinMs = 30_000
+const tryEveryMs = 100
 const defaultPort = 9092
 
 const quorumKeys = ['controller.quorum.voters', 'controller.quorum.bootstrap.servers']
+
+/** Says whether the node meets the others at a real ZooKeeper. A cluster keeps the way in which it has begun. */
+export async function meetsAtZookeeper(given: ReadonlyMap<string, string>): Promise<boolean> {
+  const zookeeper = given.get('zookeeper.connect') ?? ''
+  if (zookeeper === '' || quorumKeys.some(key => (given.get(key) ?? '') !== '')) return false
+  const { directoriesOf } = await import('@trimaran/server/config/server-config')
+  const { parseEnsemble, storedMeeting } = await import('@trimaran/server/config/zookeeper')
+  const { isNew, role } = storedMeeting(directoriesOf(given))
+  if (!isNew) return role !== null
+  const [peer] = nodesOf(zookeeper)
+  if (peer !== undefined) return peer.hasMet === true
+  const address = parseEnsemble(zookeeper)
+  if (address === null) return false
+  const { Ensemble } = await import('@trimaran/server/meeting/ensemble')
+  return new Ensemble(address).isThere()
+}
+
+const nodesOf = (zookeeper: string): readonly RunningNode[] =>
+  runningNodes().filter(
+    node => node.zookeeper !== null && isSameEnsemble(node.zookeeper, zookeeper),
+  )
 
 /** Returns the settings that such a file leaves out, taken from the nodes beside this one. Other files get none. */
 export async function settingsBeside(
@@ -39,8 +59,8 @@ export async function settingsBeside(
 }
 
 /**
- * Returns a notice about other machines that zookeeper.connect names; null if there are none. ZooKeeper joined their
- * brokers, and without it each machine has a cluster of its own.
+ * Returns a notice about other machines that zookeeper.connect names; null if there are none. It is for a node that
+ * meets nobody there, so that each machine has a cluster of its own.
  */
 export function noticeOfOtherMachines(given: ReadonlyMap<string, string>): string | null {
   if (quorumKeys.some(key => (given.get(key) ?? '') !== '')) return null
@@ -53,8 +73,9 @@ export function noticeOfOtherMachines(given: ReadonlyMap<string, string>): strin
     .filter(host => host !== '' && !own.has(host))
   if (others.length === 0) return null
   return (
-    `notice: ${others.join(', ')} will not be asked, as there is no ZooKeeper. Brokers on this machine find each other; if there are ` +
-    'others, give all of them the same controller.quorum.voters=ID@HOST:9193,ID@HOST:9193,ID@HOST:9193.'
+    `notice: this node does not use the ZooKeeper on ${others.join(', ')}, which had not answered when its cluster began. Brokers on this ` +
+    'machine find each other. If there are others, start all with empty data directories, and with ZooKeeper running ' +
+    'or the same controller.quorum.voters=ID@HOST:9193,ID@HOST:9193,ID@HOST:9193.'
   )
 }
 
@@ -62,12 +83,7 @@ export function noticeOfOtherMachines(given: ReadonlyMap<string, string>): strin
 async function peersOf(zookeeper: string, ownId: string): Promise<readonly RunningNode[]> {
   const deadlineMs = performance.now() + firstNodeWithinMs
   for (;;) {
-    const peers = runningNodes().filter(
-      node =>
-        node.zookeeper !== null &&
-        isSameEnsemble(node.zookeeper, zookeeper) &&
-        String(node.nodeId) !== ownId,
-    )
+    const peers = nodesOf(zookeeper).filter(({ nodeId }) => String(nodeId) !== ownId)
     if (peers.length > 0 || isFirst(zookeeper)) return peers
     if (performance.now() > deadlineMs)
       throw new CliError(
@@ -99,46 +115,4 @@ function isSameEnsemble(one: string, other: string): boolean {
     a.path === b.path &&
     [...a.hosts].some(host => b.hosts.has(host))
   )
-}
-
-/** Two voters are worse than one, since both are needed. From three on the cluster survives the loss of any one. */
-const votersWanted = 3
-const triesMax = 100
-const tryEveryMs = 100
-const requestTimeoutMs = 10_000
-
-/**
- * Gives the quorum three voters as soon as there are three nodes. Each node that has joined calls it. A failure is only
- * logged: the node serves without being a voter, and `trimaran quorum add` makes it one.
- */
-export async function growQuorum({
-  config,
-  logEvent,
-}: Pick<StartedNode, 'config' | 'logEvent'>): Promise<void> {
-  await addMissingVoters(config.nodeId).catch((err: unknown) =>
-    logEvent('warn', 'quorum not grown', { err }),
-  )
-}
-
-async function addMissingVoters(ownId: number): Promise<void> {
-  const bootstrapServer = runningNodes()
-    .map(node => node.bootstrapServer)
-    .join(',')
-  await withClient({ bootstrapServer }, async client => {
-    for (let tries = 0; tries < triesMax; tries++) {
-      const quorum = await describedQuorum(client)
-      const missing = votersWanted - quorum.voters.length
-      const ready = quorum.observers.filter(each => each.logEndOffset >= quorum.highWatermark)
-      const members = [...quorum.voters, ...quorum.observers]
-      const isSeen = members.some(({ id }) => id === ownId)
-      if (missing <= 0 || (isSeen && members.length < votersWanted)) return
-      const [next] = ready
-      const address = next?.address ?? null
-      if (next !== undefined && address !== null) {
-        // Another node may have added the voter at the same moment. The next round sees that.
-        await addVoter(client, { ...next, address }, requestTimeoutMs).catch(() => {})
-      }
-      await sleep(tryEveryMs)
-    }
-  })
 }

@@ -12,6 +12,14 @@ export interface DirectoryIdentity {
   readonly directoryId: Uuid
 }
 
+/**
+ * How a broker with `zookeeper.connect` came into its cluster: it founded it alone or with others waiting, or joined it.
+ * A joiner never founds a quorum, even if its log is still empty.
+ */
+const roles = ['alone', 'founder', 'joiner'] as const
+export type MeetingRole = (typeof roles)[number]
+const roleKey = 'zookeeper.role'
+
 /** The file has the format of Kafka's meta.properties, version 1. */
 const identityFile = 'meta.properties'
 
@@ -23,6 +31,7 @@ export function claimDirectory(
   directory: string,
   own: { readonly clusterId: string | null; readonly nodeId: NodeId },
   random: Random,
+  role: MeetingRole | null = null,
 ): DirectoryIdentity {
   refuseKafkasData(directory)
   const path = join(directory, identityFile)
@@ -34,7 +43,8 @@ export function claimDirectory(
     nodeId: own.nodeId,
     directoryId: stored?.get('directory.id') ?? newUuid(),
   }
-  if (stored === null || !stored.has('directory.id')) writeIdentity(directory, identity)
+  const isWhole = stored?.has('directory.id') === true && (role === null || stored.has(roleKey))
+  if (!isWhole) writeIdentity(directory, identity, role)
   return identity
 }
 
@@ -61,6 +71,11 @@ export function refuseKafkasData(directory: string): void {
 /** Returns null where there is no data yet. */
 export const storedClusterId = (directory: string): string | null =>
   readIdentity(join(directory, identityFile))?.get('cluster.id') ?? null
+
+export function storedRole(directory: string): MeetingRole | null {
+  const role = readIdentity(join(directory, identityFile))?.get(roleKey)
+  return roles.find(known => known === role) ?? null
+}
 
 /** Returns null unless a node has claimed the directory. */
 export function storedIdentity(directory: string): DirectoryIdentity | null {
@@ -107,6 +122,7 @@ function checkOwner(
 function writeIdentity(
   directory: string,
   { clusterId, nodeId, directoryId }: DirectoryIdentity,
+  role: MeetingRole | null,
 ): void {
   fs.mkdirSync(directory, { recursive: true })
   const lines = [
@@ -115,6 +131,7 @@ function writeIdentity(
     `cluster.id=${clusterId}`,
     `node.id=${nodeId}`,
     `directory.id=${directoryId}`,
+    ...(role === null ? [] : [`${roleKey}=${role}`]),
     '',
   ]
   new NodeDisk(directory).writeFileAtomic(identityFile, Buffer.from(lines.join('\n')))

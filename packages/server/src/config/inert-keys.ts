@@ -92,11 +92,8 @@ const tuning: readonly string[] = [
   'telemetry.max.bytes',
 ]
 
-/** These keys are in the file of every cluster and need no notice, because nodes always speak gRPC to each other. */
-const usual: readonly string[] = ['inter.broker.listener.name', 'security.inter.broker.protocol']
-
 /** Returns null if the key has an effect or is not Kafka's. For a few keys this depends on the value. */
-export function inertKind(key: string, value = ''): 'promised' | 'tuning' | 'usual' | null {
+export function inertKind(key: string, value = ''): 'promised' | 'tuning' | null {
   // All other replica selectors are Java classes, which cannot run here.
   if (key === 'replica.selector.class' && value !== '' && value !== rackAwareSelector) {
     return 'promised'
@@ -104,6 +101,5 @@ export function inertKind(key: string, value = ''): 'promised' | 'tuning' | 'usu
   const names = (entry: string): boolean =>
     entry.endsWith('.') ? key.startsWith(entry) : key === entry
   if (promised.some(names)) return 'promised'
-  if (usual.includes(key)) return 'usual'
   return tuning.some(names) ? 'tuning' : null
 }

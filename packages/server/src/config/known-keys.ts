@@ -44,7 +44,7 @@ const isQuoted = (text: string): boolean => /^(["']).*\1$/s.test(text) && text.l
 /** Throws BAD_CONFIG for an invalid value, and returns notices about keys that are unknown or have no effect. */
 export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNotice[] {
   const notices: ConfigNotice[] = []
-  const inert = { promised: [] as string[], tuning: [] as string[], usual: [] as string[] }
+  const inert = { promised: [] as string[], tuning: [] as string[] }
   const ofOthers: string[] = []
   for (const [key, text] of given) {
     if (refusedKeys.includes(key) && text !== '') {

@@ -14,7 +14,7 @@ import { addressesOf, type NodeAddresses, withReleasedPort } from './node-addres
 import { badConfig, type ConfigNotice } from './notices.ts'
 import { dropPlaceholders } from './placeholders.ts'
 import { parseProperties } from './properties-file.ts'
-import { zookeeperNotices } from './zookeeper.ts'
+import { type MeetingConfig, meetingOf, zookeeperNotices } from './zookeeper.ts'
 import { type QuorumConfig, quorumOf } from './quorum-config.ts'
 
 export interface ServerConfig extends NodeAddresses {
@@ -26,6 +26,10 @@ export interface ServerConfig extends NodeAddresses {
   readonly voters: readonly VoterAddress[]
   /** Where a node that joins finds the quorum; empty for all others. */
   readonly bootstrapServers: readonly HostPort[]
+  /** This is null if the settings name a quorum. */
+  readonly meeting: MeetingConfig | null
+  /** Nodes connect to the port of this listener for clients, too. Only a meeting sets it. */
+  readonly sharedListenerName: string | null
   readonly httpListener: HttpAddress | null
   /** If false, `clusterId` is only for a new directory: the list of voters that it follows from may change. */
   readonly isClusterIdGiven: boolean
@@ -88,7 +92,8 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
   if (isDerived) given.set('listeners', fromEnvironment.listeners)
   setDefaults(given, defaults)
   const notices = [...fromEnvironment.notices, ...placeholders, ...ofEmpty, ...checkKeys(given)]
-  const nodeId = nodeIdOf(given)
+  const givenId = nodeIdOf(given)
+  const nodeId = givenId ?? 1
   const { voters, joins } = quorumOf(given, nodeId, fromEnvironment.formatArguments)
   const roles = rolesOf(given, nodeId, { voters, joins })
   const isAlone = voters === null && joins.length === 0
@@ -101,8 +106,9 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
   const settings = new Settings(properties)
   const memory = memoryBudgets(settings)
   const isContainer = fromEnvironment.properties.has('zookeeper.connect')
-  const zookeeper = zookeeperNotices(given, { nodeId, isAlone, isContainer, ...addresses })
-  const dataDirectory = dataDirectoryOf(given)
+  const place = { nodeId, isIdGiven: givenId !== null, isContainer, ...addresses }
+  const meeting = isAlone ? meetingOf(given, place, withoutLoneDefaults(properties, given)) : null
+  const zookeeper = zookeeperNotices(given, meeting)
   const httpListener = optionalAddress(given, 'http.listener')
   const givenClusterId = fromEnvironment.clusterId ?? given.get('cluster.id') ?? null
   return {
@@ -112,11 +118,12 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
     isClusterIdGiven: givenClusterId !== null,
     voters: ownVoters,
     bootstrapServers: joins,
+    meeting,
+    sharedListenerName: null,
     ...addresses,
     listeners: isDerived ? withReleasedPort(addresses.listeners) : addresses.listeners,
     httpListener,
-    dataDirectory,
-    metadataDirectory: given.get('metadata.log.dir') ?? `${dataDirectory}/quorum`,
+    ...directoriesOf(given),
     limits: limitsOf(settings, memory),
     memory,
     ...testSettingsOf(settings),
@@ -140,7 +147,7 @@ function setDefaults(given: Map<string, string>, defaults: Readonly<Record<strin
   }
 }
 
-function nodeIdOf(given: ReadonlyMap<string, string>): NodeId {
+function nodeIdOf(given: ReadonlyMap<string, string>): NodeId | null {
   const idOf = (key: string): number | null => {
     const text = given.get(key)
     if (text === undefined || text === '' || text === '-1') return null
@@ -155,7 +162,7 @@ function nodeIdOf(given: ReadonlyMap<string, string>): NodeId {
       `node.id is ${nodeId} and broker.id is ${brokerId}: they are two names of one thing; keep one of them`,
     )
   }
-  return nodeId ?? brokerId ?? 1
+  return nodeId ?? brokerId
 }
 
 function rolesOf(
@@ -189,19 +196,37 @@ function rolesOf(
   return roles
 }
 
+/** One node cannot hold several replicas of internal topics. Kafka's own file for one node sets these to 1, too. */
+const loneKeys = [
+  'offsets.topic.replication.factor',
+  'transaction.state.log.replication.factor',
+  'transaction.state.log.min.isr',
+]
+
 function withOwnDefaults(given: ReadonlyMap<string, string>, isOnly: boolean): Map<string, string> {
   const properties = new Map([...given].filter(([key]) => settingDef(key) !== undefined))
   const setUnlessGiven = (key: string, value: number): void => {
     if (!properties.has(key)) properties.set(key, String(value))
   }
   setUnlessGiven('broker.heartbeat.interval.ms', defaultHeartbeatIntervalMs)
-  if (isOnly) {
-    // One node cannot hold several replicas of internal topics. Kafka's own file for one node has these values, too.
-    setUnlessGiven('offsets.topic.replication.factor', 1)
-    setUnlessGiven('transaction.state.log.replication.factor', 1)
-    setUnlessGiven('transaction.state.log.min.isr', 1)
-  }
+  if (isOnly) for (const key of loneKeys) setUnlessGiven(key, 1)
   return properties
+}
+
+const withoutLoneDefaults = (
+  properties: ReadonlyMap<string, string>,
+  given: ReadonlyMap<string, string>,
+): ReadonlyMap<string, string> =>
+  new Map(
+    [...properties].filter(([key]) => !loneKeys.includes(key) || (given.get(key) ?? '') !== ''),
+  )
+
+export function directoriesOf(
+  given: ReadonlyMap<string, string>,
+): Pick<ServerConfig, 'dataDirectory' | 'metadataDirectory'> {
+  const dataDirectory = dataDirectoryOf(given)
+  const metadataDirectory = given.get('metadata.log.dir') ?? `${dataDirectory}/quorum`
+  return { dataDirectory, metadataDirectory }
 }
 
 function dataDirectoryOf(given: ReadonlyMap<string, string>): string {

@@ -1,14 +1,48 @@
-import { hostname } from 'node:os'
+import { existsSync } from 'node:fs'
 import { isIP } from 'node:net'
-import type { NodeId } from '@trimaran/common'
-import type { NamedAddress } from './listeners.ts'
-import { badConfig, type ConfigNotice } from './notices.ts'
+import { hostname } from 'node:os'
+import { join } from 'node:path'
+import type { HostPort, NodeId } from '@trimaran/common'
+import { isGeneratedHost } from '../meeting/roll.ts'
+import { type MeetingRole, storedIdentity, storedRole } from './data-directory.ts'
+import { itemsOf, type NamedAddress } from './listeners.ts'
+import type { NodeAddresses } from './node-addresses.ts'
+import type { ConfigNotice } from './notices.ts'
+import { controllerListener } from './quorum-config.ts'
 
-interface Place {
-  readonly nodeId: NodeId
-  /** No quorum is configured: the node begins one of its own. */
-  readonly isAlone: boolean
+export interface EnsembleAddress {
+  readonly servers: readonly HostPort[]
+  /** The path after the servers, without a slash at its end; empty for the root. */
+  readonly chroot: string
+}
+
+/** What a broker needs whose settings name no quorum, in case it meets others at a ZooKeeper (meeting/). */
+export interface MeetingConfig {
+  /** The value of `zookeeper.connect`. */
+  readonly connect: string
+  readonly ensemble: EnsembleAddress | null
+  /** How long a new broker waits for a ZooKeeper that it has reason to expect. */
+  readonly timeoutMs: number
+  readonly isIdGiven: boolean
+  readonly isContainer: boolean
+  /** The setting that says that there are several brokers; null if none does. */
+  readonly signOfOthers: string | null
+  /** Only its id tells this broker of others, so the one with id 1 knows of none. */
+  readonly mayHaveLoneNeighbour: boolean
+  /** The setting with which several brokers do without ZooKeeper. */
+  readonly votersLine: string
+  /** The listener for clients where nodes connect too; null if the settings give nodes a port of their own. */
+  readonly sharedListener: NamedAddress | null
+  readonly nodeAdvertised: HostPort
+  /** What clients are told if there are several brokers. */
   readonly advertised: readonly NamedAddress[]
+  /** The properties without the defaults of a node that stays alone. */
+  readonly properties: ReadonlyMap<string, string>
+}
+
+interface Place extends NodeAddresses {
+  readonly nodeId: NodeId
+  readonly isIdGiven: boolean
   /** The settings come from the environment of a container. */
   readonly isContainer: boolean
 }
@@ -26,40 +60,114 @@ const chosenIdMax = 1000
 /** This port is proposed for nodes because published files give clients 9092 to 9094, also after a 1, 2 or 3. */
 const proposedPort = 9193
 const fewestNodes = 3
+const defaultZookeeperPort = 2181
+/** Kafka's default of both timeouts. */
+const defaultTimeoutMs = 18_000
+const timeoutKeys = ['zookeeper.connection.timeout.ms', 'zookeeper.session.timeout.ms']
 
-/**
- * Returns notices for a configuration that was written for ZooKeeper. Brokers found each other through ZooKeeper. Here
- * each node is given the voters, because it cannot know the names of the others. Several brokers without voters would
- * each be a cluster of their own, and clients would not find in one what they wrote to another. So a container does not
- * start if its settings suggest that there are several brokers.
- */
-export function zookeeperNotices(
+export function meetingOf(
   given: ReadonlyMap<string, string>,
   place: Place,
-): readonly ConfigNotice[] {
-  const isGiven = (key: string): boolean => (given.get(key) ?? '') !== ''
-  const ignored = [...given.keys()].filter(key => key.startsWith('zookeeper.') && isGiven(key))
-  if (ignored.length === 0) return []
-  const phrase = 'no zookeeper is used: metadata lives in the quorum'
-  if (!place.isAlone || !isGiven('zookeeper.connect')) {
-    return [{ level: 'info', phrase, fields: { ignored, hint: 'these keys can be removed' } }]
+  properties: ReadonlyMap<string, string>,
+): MeetingConfig {
+  const { nodeId, isIdGiven, isContainer } = place
+  const connect = given.get('zookeeper.connect') ?? ''
+  const countKey = countKeys.find(each => Number(given.get(each)) > 1)
+  const signOfId = nodeId > 1 && nodeId <= chosenIdMax ? `the id ${nodeId}` : null
+  return {
+    connect,
+    ensemble: parseEnsemble(connect),
+    timeoutMs:
+      timeoutKeys.map(key => Number(given.get(key))).find(ms => ms > 0) ?? defaultTimeoutMs,
+    isIdGiven,
+    isContainer,
+    signOfOthers: countKey === undefined ? signOfId : `${countKey}=${given.get(countKey)}`,
+    mayHaveLoneNeighbour: countKey === undefined && signOfId !== null,
+    votersLine: votersLine(given, place),
+    ...betweenBrokers(given, place),
+    properties,
   }
-  const line = votersLine(given, place)
-  const sign = signOfNeighbours(given, place.nodeId)
-  if (sign !== null && place.isContainer) {
-    throw badConfig(
-      `brokers do not find each other through ZooKeeper here, and ${sign} says that there are several; ` +
-        `give each of them the same ${line} (a broker that is alone names only itself)`,
-    )
-  }
-  const hint = `this node is a cluster of its own; if there are more brokers, give each the same ${line}`
-  return [{ level: 'warn', phrase, fields: { ignored, hint } }]
 }
 
-function signOfNeighbours(given: ReadonlyMap<string, string>, nodeId: NodeId): string | null {
-  const key = countKeys.find(each => Number(given.get(each)) > 1)
-  if (key !== undefined) return `${key}=${given.get(key)}`
-  return nodeId > 1 && nodeId <= chosenIdMax ? `the id ${nodeId}` : null
+/** Parses `host:port,…/chroot`. Returns null unless it names a server, and nothing that is none. */
+export function parseEnsemble(connect: string): EnsembleAddress | null {
+  const [hosts = '', ...path] = connect.split('/')
+  const servers = itemsOf(hosts).map(item => {
+    const [, v6, name, port] = /^(?:\[([^\]]+)\]|([\w.-]+))(?::(\d+))?$/.exec(item) ?? []
+    return { host: v6 ?? name ?? '', port: Number(port ?? defaultZookeeperPort) }
+  })
+  const isValid = ({ host, port }: HostPort): boolean => host !== '' && port > 0 && port <= 65_535
+  if (servers.length === 0 || !servers.every(isValid)) return null
+  const names = path.map(name => name.trim()).filter(name => name !== '')
+  return { servers, chroot: names.map(name => `/${name}`).join('') }
+}
+
+/**
+ * Kafka's brokers reach each other at the advertised address of one listener, and files for them publish no other port.
+ * So nodes connect there too, unless the settings give them a port.
+ */
+function betweenBrokers(
+  given: ReadonlyMap<string, string>,
+  { listeners, advertised: alone, nodeAdvertised }: NodeAddresses,
+): Pick<MeetingConfig, 'sharedListener' | 'nodeAdvertised' | 'advertised'> {
+  const isGiven = (key: string): boolean => (given.get(key) ?? '') !== ''
+  const keys = ['inter.broker.listener.name', 'security.inter.broker.protocol'].filter(isGiven)
+  const wanted = (given.get(keys[0] ?? '') ?? 'PLAINTEXT').toUpperCase()
+  // Without any of these keys a single broker tells clients localhost, which leads no other machine here.
+  const isNamed = ['listeners', 'advertised.listeners', 'advertised.host.name', 'host.name'].some(
+    isGiven,
+  )
+  const advertised = isNamed ? alone : alone.map(each => ({ ...each, host: hostname() }))
+  const served = advertised.filter(({ name }) => listeners.some(each => each.name === name))
+  const told = served.find(({ name }) => name === wanted) ?? served[0]
+  const sharedListener = listeners.find(({ name }) => name === told?.name)
+  const hasOwnPort =
+    ['node.listener', 'node.advertised.listener'].some(isGiven) ||
+    controllerListener(given, 'listeners') !== null
+  if (hasOwnPort || told === undefined || sharedListener === undefined || told.port === 0)
+    return { sharedListener: null, nodeAdvertised, advertised }
+  return { sharedListener, nodeAdvertised: { host: told.host, port: told.port }, advertised }
+}
+
+/** What the data directory of such a broker says. */
+export interface StoredMeeting {
+  /** The directory has never been in a cluster. It may have been formatted. */
+  readonly isNew: boolean
+  /** This is null for a new directory, and for one that was begun without a meeting. */
+  readonly role: MeetingRole | null
+  readonly nodeId: NodeId | null
+  readonly clusterId: string | null
+}
+
+export function storedMeeting(place: {
+  readonly dataDirectory: string
+  readonly metadataDirectory: string
+}): StoredMeeting {
+  const role = storedRole(place.dataDirectory)
+  const { nodeId = null, clusterId = null } = storedIdentity(place.dataDirectory) ?? {}
+  // Every database of LevelDB has this file.
+  const hasStore = existsSync(join(place.metadataDirectory, 'CURRENT'))
+  return { isNew: role === null && (!hasStore || nodeId === null), role, nodeId, clusterId }
+}
+
+/** Returns a notice of the keys for ZooKeeper that have no effect. */
+export function zookeeperNotices(
+  given: ReadonlyMap<string, string>,
+  meeting: MeetingConfig | null,
+): readonly ConfigNotice[] {
+  const used = meeting?.ensemble == null ? [] : ['zookeeper.connect', ...timeoutKeys]
+  const ignored = [...given]
+    .filter(([key, text]) => key.startsWith('zookeeper.') && text !== '' && !used.includes(key))
+    .map(([key]) => key)
+  if (ignored.length === 0) return []
+  const removable = { ignored, hint: 'these keys can be removed' }
+  if (used.length > 0)
+    return [{ level: 'info', phrase: 'zookeeper is only where brokers meet', fields: removable }]
+  const phrase = 'no zookeeper is used: metadata lives in the quorum'
+  if (meeting === null || meeting.connect === '')
+    return [{ level: 'info', phrase, fields: removable }]
+  const hint = `'${meeting.connect}' is not host:port,…/path, so this node meets no other brokers`
+  return [{ level: 'warn', phrase, fields: { ignored, hint } }]
 }
 
 function votersLine(given: ReadonlyMap<string, string>, place: Place): string {
@@ -82,7 +190,7 @@ function votersLine(given: ReadonlyMap<string, string>, place: Place): string {
 /** Returns the name under which other brokers reach this one. A container's generated hostname is of no use. */
 function ownName({ advertised }: Place): string {
   const machine = hostname()
-  if (!/^[0-9a-f]{12}$/.test(machine)) return machine
+  if (!isGeneratedHost(machine)) return machine
   const named = advertised.find(
     ({ host }) => host !== 'localhost' && host !== machine && isIP(host) === 0,
   )

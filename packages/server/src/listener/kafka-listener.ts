@@ -10,6 +10,7 @@ import { ClosableContext, KafkaConnection } from './kafka-connection.ts'
 import type { ConnectionHost, ConnectionLimits } from './kafka-connection.ts'
 import { systemClock } from '../ports/clock.ts'
 import { eventLoopBusyShare } from '../ports/event-loop.ts'
+import { NodePort } from './node-port.ts'
 import { TcpPorts } from './tcp-ports.ts'
 
 export interface ListenerLimits extends ConnectionLimits {
@@ -29,6 +30,8 @@ export interface KafkaListenerOptions {
   readonly clock?: Pick<Clock, 'monotonicMs'>
   /** For which share of the time since the last call the event loop was busy; measured by default. */
   readonly busyShare?: () => number
+  /** Nodes connect to the port of this listener, too. `grpc` gets their connections. */
+  readonly nodes?: { readonly listenerName: string; readonly grpc: (socket: Socket) => void }
   handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null>
   failed(error: unknown): void
 }
@@ -43,6 +46,7 @@ export class KafkaListener {
   readonly #options: KafkaListenerOptions
   readonly #host: ConnectionHost
   readonly #ports: TcpPorts
+  readonly #nodePort: NodePort | null
   readonly #connections = new Set<KafkaConnection>()
   readonly #countByIp = new Map<string, number>()
   #nextId = 1
@@ -57,6 +61,15 @@ export class KafkaListener {
   constructor(options: KafkaListenerOptions) {
     this.#options = options
     this.#ports = new TcpPorts(options.logEvent)
+    const { nodes, logEvent } = options
+    this.#nodePort =
+      nodes === undefined
+        ? null
+        : new NodePort({
+            logEvent,
+            grpc: nodes.grpc,
+            clients: socket => this.accept(socket, nodes.listenerName),
+          })
     const { limits, clock = systemClock, busyShare = eventLoopBusyShare() } = options
     const nowMs = (): number => clock.monotonicMs()
     this.#host = {
@@ -135,12 +148,16 @@ export class KafkaListener {
     this.#isClosed = true
     clearInterval(this.#sweep)
     this.#ports.close()
+    this.#nodePort?.close()
   }
 
   async #listenOn(address: NamedAddress): Promise<NamedAddress> {
     const { name, host, port } = address
     const where = `on ${name}://${host}:${port}`
-    const bound = await this.#ports.listen(address, where, socket => this.accept(socket, name))
+    const nodePort = name === this.#options.nodes?.listenerName ? this.#nodePort : null
+    const bound = await this.#ports.listen(address, where, socket =>
+      nodePort === null ? this.accept(socket, name) : nodePort.accept(socket),
+    )
     return { ...address, port: bound }
   }
 

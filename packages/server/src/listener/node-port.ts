@@ -40,7 +40,7 @@ export class NodePort {
   listen({ host, port }: HostPort): Promise<number> {
     const name = host.includes(':') ? `[${host}]` : host
     return this.#ports.listen({ host, port }, `for nodes on ${name}:${port}`, socket =>
-      this.#accept(socket),
+      this.accept(socket),
     )
   }
 
@@ -54,7 +54,8 @@ export class NodePort {
     if (this.#ofGrpc.size > 0) setTimeout(destroyAll, lastFramesMs, this.#ofGrpc).unref()
   }
 
-  #accept(socket: Socket): void {
+  /** Takes a connection to this port, or to a listener for clients that nodes share. */
+  accept(socket: Socket): void {
     const settled = (): void => {
       this.#silent.delete(socket)
       socket.off('readable', look).off('timeout', isClient).off('end', leave).off('close', settled)

@@ -1,0 +1,40 @@
+import { readFile, rename, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { decodeRoll, emptyRoll, encodeRoll, type Member } from './roll.ts'
+
+/**
+ * Where the brokers were when this one last knew the metadata. After a start it knows only the addresses that the voters
+ * had when they became voters, and without ZooKeeper nothing else would tell it of a move since then. The file is a
+ * hint, so it is not synced, and a failure to read or write it is no error.
+ */
+export class KnownPeers {
+  readonly #path: string
+  readonly #clusterId: string
+  #stored = ''
+
+  constructor(dataDirectory: string, clusterId: string) {
+    this.#path = join(dataDirectory, '.trimaran_peers')
+    this.#clusterId = clusterId
+  }
+
+  async read(): Promise<readonly Member[]> {
+    this.#stored = await readFile(this.#path, 'utf8').catch(() => '')
+    const roll = decodeRoll(this.#stored)
+    return roll?.clusterId === this.#clusterId ? roll.members : []
+  }
+
+  async keep(brokers: readonly Member[]): Promise<void> {
+    const members = brokers
+      .map(({ nodeId, host, port }) => ({ nodeId, host, port }))
+      .toSorted((a, b) => a.nodeId - b.nodeId)
+    const text = encodeRoll({ ...emptyRoll, clusterId: this.#clusterId, members })
+    if (members.length < 2 || text === this.#stored) return
+    try {
+      await writeFile(`${this.#path}.tmp`, text)
+      await rename(`${this.#path}.tmp`, this.#path)
+      this.#stored = text
+    } catch {
+      // The next call tries again.
+    }
+  }
+}

@@ -1,0 +1,177 @@
+import { createConnection, type Socket } from 'node:net'
+import type { HostPort } from '@trimaran/common'
+
+/** A server that is silent for this long, in the handshake or after a request, is given up. */
+const answerWithinMs = 2_000
+/** The caller asks every second, which keeps the session alive without pings. */
+const sessionTimeoutMs = 10_000
+/** ZooKeeper's own limit for a node's data is 1 MiB (`jute.maxbuffer`). */
+const replyBytesMax = 2 * 1024 * 1024
+
+const operations = { create: 1, getData: 4, setData: 5, getChildren: 8, close: -11 } as const
+const codes = { none: 0, noNode: -101, noAuth: -102, badVersion: -103, nodeExists: -110 } as const
+const allPermissions = 31
+/** A reply begins with the request's number, a transaction id and an error code. */
+const replyHeaderBytes = 16
+/** Two transaction ids and two times stand before the version of a node. */
+const versionInStat = 32
+
+/**
+ * `unreachable`: no connection. `closed`: the other side hung up, as a ZooKeeper without a quorum does. `silent`: it
+ * does not answer. `refused`: it answers with an error, or in another protocol.
+ */
+export type FailureKind = 'unreachable' | 'closed' | 'silent' | 'refused'
+
+export class ZookeeperFailure extends Error {
+  readonly kind: FailureKind
+
+  constructor(kind: FailureKind, message: string) {
+    super(message)
+    this.kind = kind
+  }
+}
+
+function int(value: number): Buffer {
+  const bytes = Buffer.alloc(4)
+  bytes.writeInt32BE(value)
+  return bytes
+}
+
+const sized = (...parts: readonly Buffer[]): Buffer => {
+  const bytes = Buffer.concat(parts)
+  return Buffer.concat([int(bytes.length), bytes])
+}
+const text = (value: string): Buffer => sized(Buffer.from(value))
+const noWatch = Buffer.alloc(1)
+const openToAll = Buffer.concat([int(1), int(allPermissions), text('world'), text('anyone')])
+
+/**
+ * One connection to one ZooKeeper server, for one request at a time. It has no watches and never reconnects
+ * (docs/decisions.md, 29). Every method throws ZookeeperFailure, after which the session is of no further use.
+ */
+export class ZookeeperSession {
+  readonly #socket: Socket
+  #received = Buffer.alloc(0)
+  #waiting: PromiseWithResolvers<Buffer> | null = null
+  #failure: ZookeeperFailure | null = null
+  #isConnected = false
+  #lastId = 0
+
+  static async open(server: HostPort): Promise<ZookeeperSession> {
+    const session = new ZookeeperSession(server)
+    const [lastSeen, sessionId, password] = [Buffer.alloc(8), Buffer.alloc(8), Buffer.alloc(16)]
+    const hello = [int(0), lastSeen, int(sessionTimeoutMs), sessionId, sized(password)]
+    const reply = await session.#exchange(sized(...hello, Buffer.alloc(1)))
+    if (reply.readInt32BE(0) !== 0 || reply.readInt32BE(4) <= 0) throw session.#notZookeeper()
+    return session
+  }
+
+  private constructor({ host, port }: HostPort) {
+    this.#socket = createConnection({ host, port, noDelay: true })
+      .on('connect', () => (this.#isConnected = true))
+      .on('data', (chunk: Buffer) => this.#receive(chunk))
+      .on('error', ({ code, message }: NodeJS.ErrnoException) =>
+        this.#fail(this.#isConnected ? 'closed' : 'unreachable', code ?? message),
+      )
+      .on('close', () => this.#fail('closed', 'it has closed the connection'))
+  }
+
+  /** Returns null if there is no such node. */
+  async read(path: string): Promise<{ readonly data: string; readonly version: number } | null> {
+    const body = await this.#request(operations.getData, path, [noWatch], [codes.noNode])
+    if (body === null) return null
+    const end = 4 + Math.max(0, this.#intAt(body, 0))
+    return { data: body.toString('utf8', 4, end), version: this.#intAt(body, end + versionInStat) }
+  }
+
+  async countChildren(path: string): Promise<number> {
+    const absent = [codes.noNode, codes.noAuth]
+    const body = await this.#request(operations.getChildren, path, [noWatch], absent)
+    return body === null ? 0 : this.#intAt(body, 0)
+  }
+
+  /** Creates a node and the missing ones above it. Returns false if the node exists. */
+  async create(path: string, data: string): Promise<boolean> {
+    const parent = path.slice(0, path.lastIndexOf('/'))
+    if (parent !== '' && (await this.read(parent)) === null) await this.create(parent, '')
+    const fields = [text(data), openToAll, int(0)]
+    return (await this.#request(operations.create, path, fields, [codes.nodeExists])) !== null
+  }
+
+  /** Returns false if the node is no longer at this version. */
+  async replace(path: string, data: string, version: number): Promise<boolean> {
+    const [fields, changed] = [
+      [text(data), int(version)],
+      [codes.badVersion, codes.noNode],
+    ]
+    return (await this.#request(operations.setData, path, fields, changed)) !== null
+  }
+
+  close(): void {
+    if (this.#failure !== null) return
+    this.#failure = new ZookeeperFailure('closed', 'the session is closed')
+    this.#socket.end(sized(int(++this.#lastId), int(operations.close)))
+    this.#socket.setTimeout(answerWithinMs, () => this.#socket.destroy()).unref()
+  }
+
+  /** Returns the body of the reply, or null for one of the `expected` errors. */
+  async #request(
+    operation: number,
+    path: string,
+    fields: readonly Buffer[],
+    expected: readonly number[],
+  ): Promise<Buffer | null> {
+    const id = ++this.#lastId
+    const reply = await this.#exchange(sized(int(id), int(operation), text(path), ...fields))
+    if (reply.readInt32BE(0) !== id) throw this.#notZookeeper()
+    const code = reply.readInt32BE(replyHeaderBytes - 4)
+    if (code === codes.none) return reply.subarray(replyHeaderBytes)
+    if (expected.includes(code)) return null
+    const why = code === codes.noAuth ? 'its ACLs ask for a login' : `error ${code}`
+    throw this.#fail('refused', `it refuses ${path}: ${why}`)
+  }
+
+  async #exchange(request: Buffer): Promise<Buffer> {
+    if (this.#failure !== null) throw this.#failure
+    this.#waiting = Promise.withResolvers()
+    this.#socket.write(request)
+    const giveUp = (): void =>
+      void this.#fail(
+        this.#isConnected ? 'silent' : 'unreachable',
+        `no answer within ${answerWithinMs} ms`,
+      )
+    const timer = setTimeout(giveUp, answerWithinMs)
+    return this.#waiting.promise.finally(() => clearTimeout(timer))
+  }
+
+  #receive(chunk: Buffer): void {
+    if (this.#failure !== null) return
+    this.#received = Buffer.concat([this.#received, chunk])
+    if (this.#received.length < 4) return
+    const size = this.#received.readInt32BE(0)
+    if (size < replyHeaderBytes || size > replyBytesMax || this.#waiting === null) {
+      this.#notZookeeper()
+    } else if (this.#received.length >= 4 + size) {
+      this.#waiting.resolve(this.#received.subarray(4, 4 + size))
+      this.#waiting = null
+      this.#received = Buffer.alloc(0)
+    }
+  }
+
+  #intAt(body: Buffer, at: number): number {
+    if (at + 4 > body.length) throw this.#notZookeeper()
+    return body.readInt32BE(at)
+  }
+
+  #notZookeeper(): ZookeeperFailure {
+    return this.#fail('refused', 'its answer is not that of a ZooKeeper')
+  }
+
+  #fail(kind: FailureKind, message: string): ZookeeperFailure {
+    this.#failure ??= new ZookeeperFailure(kind, message)
+    this.#waiting?.reject(this.#failure)
+    this.#waiting = null
+    this.#socket.destroy()
+    return this.#failure
+  }
+}

@@ -1,0 +1,78 @@
+import { once } from 'node:events'
+import { type AddressInfo, createServer, type Socket } from 'node:net'
+import { join } from 'node:path'
+import { apis } from '@trimaran/protocol'
+import { afterEach, expect, onTestFinished, test } from 'vitest'
+import { Ensemble } from '../src/meeting/ensemble.ts'
+import { KafkaClient } from './support/kafka-client.ts'
+import { anyPorts, killNodes, NodeProcess } from './support/node-process.ts'
+import { scratchDirectory } from './support/scratch.ts'
+
+/** A real ZooKeeper is in test-cluster/compat/zookeeper. */
+
+const scratch = scratchDirectory()
+const host = '127.0.0.1'
+afterEach(killNodes)
+
+async function serve(answer: (socket: Socket) => void): Promise<number> {
+  const server = createServer(socket => answer(socket.on('error', () => {}))).listen(0, host)
+  onTestFinished(() => void server.close())
+  await once(server, 'listening')
+  return (server.address() as AddressInfo).port
+}
+
+const frame = (bytes: Buffer): Buffer => Buffer.concat([Buffer.of(0, 0, 0, bytes.length), bytes])
+const welcome = frame(Buffer.alloc(37).fill(1, 6, 7))
+const replying = (reply: Buffer) => (socket: Socket) =>
+  socket.once('data', () => socket.once('data', () => socket.write(reply)).write(welcome))
+const header = (code: number): Buffer => {
+  const bytes = Buffer.alloc(16).fill(1, 3, 4)
+  bytes.writeInt32BE(code, 12)
+  return bytes
+}
+
+test.each([
+  ['speaks HTTP', (socket: Socket) => socket.write('HTTP/1.1 400\r\n\r\n'), 'gone', 'not that of'],
+  [
+    'names a negative size',
+    (socket: Socket) => socket.write(Buffer.alloc(9, 255)),
+    'gone',
+    'not that of',
+  ],
+  ['cuts its reply short', replying(frame(header(0))), 'gone', 'not that of'],
+  ['wants a login', replying(frame(header(-102))), 'gone', 'ask for a login'],
+  ['hangs up', (socket: Socket) => socket.resume().end(), 'expected', 'closed'],
+])('a server that %s is reported, and nothing is thrown', async (_, answer, zookeeper, words) => {
+  const ensemble = new Ensemble({ servers: [{ host, port: await serve(answer) }], chroot: '' })
+  expect(await ensemble.visit(() => ({}))).toEqual({
+    absence: { zookeeper, reason: expect.stringContaining(words) },
+  })
+})
+
+test('a single broker starts beside a port that is only open, and nodes join it where clients connect', async () => {
+  const port = 15_010
+  const first = new NodeProcess({
+    'zookeeper.connect': `${host}:${await serve(socket => socket.resume())}`,
+    listeners: `PLAINTEXT://${host}:${port}`,
+    'offsets.topic.num.partitions': '1',
+    'log.dirs': join(scratch, 'first'),
+  })
+  await first.logged('no zookeeper answers: this node is a cluster of its own')
+  const { clusterId } = await first.logged('node started')
+  const client = new KafkaClient(port)
+  onTestFinished(() => client.close())
+  const coordinator = () => client.request(apis.findCoordinator, 3, { key: 'group', keyType: 0 })
+  await expect.poll(coordinator, { timeout: 20_000 }).toMatchObject({ errorCode: 0, nodeId: 1 })
+
+  const second = new NodeProcess({
+    ...anyPorts,
+    'node.id': '2',
+    'cluster.id': String(clusterId),
+    'controller.quorum.bootstrap.servers': `${host}:${port}`,
+    'log.dirs': join(scratch, 'second'),
+  })
+  await second.logged('node started')
+  await expect
+    .poll(async () => (await client.metadata()).brokers, { timeout: 20_000 })
+    .toHaveLength(2)
+}, 60_000)
