@@ -132,7 +132,7 @@ export class Broker implements MetadataPublisher {
       controller,
       earlyBatches: new EarlyBatches(clock),
       propagation,
-      topicCreator: new TopicAutoCreator({ clock, controller, propagation, config, logEvent, image }),
+      topicCreator: new TopicAutoCreator({ ...shared, controller, propagation }),
       metrics: this.metrics,
     }
     this.#dispatcher = new Dispatcher(services, handlers)

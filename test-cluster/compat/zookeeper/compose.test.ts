@@ -87,7 +87,8 @@ const project = (
 ): ComposeProject =>
   new ComposeProject(`trimaran-zookeeper-${name}`, { image, source: name, services }, port)
 
-async function keepsRecords(afterDown: () => unknown): Promise<void> {
+/** Writes a record, and returns what is read after `down` and `up`. */
+async function recordAfterRestart(afterDown: () => unknown): Promise<string | undefined> {
   const server = `${machine}:${firstPort}`
   const kafka = kafkaJs([server])
   zookeeper.start()
@@ -99,8 +100,9 @@ async function keepsRecords(afterDown: () => unknown): Promise<void> {
   await afterDown()
   await all('up', '-d')
   expect(await whenFormed(kafka, server, ids)).toBe(clusterId)
-  expect(await read(kafka, 'orders')).toBe('kept')
+  const value = await read(kafka, 'orders')
   for (const topic of ['orders', '__consumer_offsets']) await whenInSync(kafka, topic)
+  return value
 }
 
 describe.skipIf(!dockerIsThere || !javaIsThere())('compose files beside a real ZooKeeper', () => {
@@ -136,7 +138,7 @@ describe.skipIf(!dockerIsThere || !javaIsThere())('compose files beside a real Z
       projects = [
         project('one-host', Object.fromEntries(ids.map(id => [`kafka${id}`, wurstmeister(id)]))),
       ]
-      await keepsRecords(() => {})
+      expect(await recordAfterRestart(() => {})).toBe('kept')
     },
   )
 
@@ -148,7 +150,7 @@ describe.skipIf(!dockerIsThere || !javaIsThere())('compose files beside a real Z
       projects = ids.map(id =>
         project(`host-${id}`, { 'kafka-cluster': bitnami(id) }, firstPort + id - 1),
       )
-      await keepsRecords(() => zookeeper.stop())
+      expect(await recordAfterRestart(() => zookeeper.stop())).toBe('kept')
     },
   )
 
@@ -189,6 +191,6 @@ describe.skipIf(!dockerIsThere || !javaIsThere())('compose files beside a real Z
     await published.compose('up', '-d')
     await published.exec('cub', 'kafka-ready', '-b', 'localhost:9092', '3', '90')
     await createReplicated(await published.client(), 'orders')
-    await whenInSync(await published.client(), 'orders')
+    expect(await whenInSync(await published.client(), 'orders')).toEqual(ids)
   })
 })

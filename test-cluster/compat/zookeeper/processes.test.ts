@@ -159,6 +159,22 @@ describe.skipIf(!javaIsThere())('brokers that share a real ZooKeeper', () => {
     },
   )
 
+  test('join a broker that has been a cluster of its own without it', { timeout }, async () => {
+    chroot = '/grown'
+    zookeeper.start()
+    // Its directory says nothing of a meeting, like those of earlier releases.
+    const ownPort = { 'node.listener': addressOf(5) }
+    start([1], { ...ownPort, 'zookeeper.connect': '' })
+    await logged(1, 'node started')
+    await write(client(), 'orders', 'kept')
+    await kill(1)
+    start([1], ownPort)
+    await logged(1, 'node started')
+    start([2, 3])
+    await formed()
+    expect(await read(client(3), 'orders')).toBe('kept')
+  })
+
   test('meet there when kafka-server-start runs them on three machines', { timeout }, async () => {
     chroot = '/scripts'
     zookeeper.start()
@@ -181,6 +197,6 @@ describe.skipIf(!javaIsThere())('brokers that share a real ZooKeeper', () => {
     }
     await formed()
     await createReplicated(client(), 'orders')
-    await whenInSync(client(), 'orders')
+    expect(await whenInSync(client(), 'orders')).toEqual([1, 2, 3])
   })
 })

@@ -108,17 +108,14 @@ export async function createReplicated(kafka: Kafka, topic: string): Promise<voi
   await admin.disconnect()
 }
 
-/** Waits until the first partition of the topic has three replicas in sync. */
-export async function whenInSync(kafka: Kafka, topic: string): Promise<void> {
+/** Waits until the first partition of the topic has three replicas in sync, and returns them. */
+export function whenInSync(kafka: Kafka, topic: string): Promise<readonly number[]> {
   const admin = kafka.admin()
-  const isInSync = async (): Promise<boolean> => {
-    const { topics } = await admin.fetchTopicMetadata({ topics: [topic] })
-    return topics[0]?.partitions[0]?.isr.length === 3
+  const inSync = async (): Promise<number[] | false> => {
+    const found = await admin.fetchTopicMetadata({ topics: [topic] }).catch(() => null)
+    const isr = found?.topics[0]?.partitions[0]?.isr ?? []
+    return isr.length === 3 && isr.toSorted((a, b) => a - b)
   }
-  await until(
-    `${topic} has three replicas in sync`,
-    () => isInSync().catch(() => false),
-    patienceMs,
-    300,
-  ).finally(() => admin.disconnect())
+  const waited = until(`${topic} has three replicas in sync`, inSync, patienceMs, 300)
+  return waited.finally(() => admin.disconnect())
 }

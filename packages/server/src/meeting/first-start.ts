@@ -5,7 +5,14 @@ import type { MeetingConfig } from '../config/zookeeper.ts'
 import { GrpcTransport } from '../grpc-transport.ts'
 import { decodeEnvelope, type Hello } from '../rpc/envelope.ts'
 import type { Absence, Ensemble } from './ensemble.ts'
-import { type Admission, attendance, type Member, type Newcomer, newcomerStep } from './roll.ts'
+import {
+  type Admission,
+  attendance,
+  isClusterId,
+  type Member,
+  type Newcomer,
+  newcomerStep,
+} from './roll.ts'
 
 const askEveryMs = 200
 /** Members visit ZooKeeper every second. This leaves them two visits, and one to connect. */
@@ -106,7 +113,12 @@ async function hearCallers(
   const callers = { admission: null as Admission | null, close: () => transport.close() }
   const hear = ({ clusterId, nodeId: caller, toNodeId: nodeId }: Hello): void => {
     const isMeant = self.nodeId === null ? nodeId >= 0 : nodeId === self.nodeId
-    if (!isMeant || (start.isClusterIdGiven && clusterId !== start.clusterId)) return
+    if (
+      !isMeant ||
+      !isClusterId(clusterId) ||
+      (start.isClusterIdGiven && clusterId !== start.clusterId)
+    )
+      return
     if (callers.admission === null)
       logEvent('info', 'cluster joined', { clusterId, brokerId: nodeId, dialledBy: caller })
     callers.admission ??= { role: 'joiner', nodeId, clusterId, brokerCount: 2 }

@@ -43,6 +43,10 @@ const newcomersMax = 1000
 export const encodeRoll = (roll: Roll): string =>
   JSON.stringify({ version: formatVersion, ...roll })
 
+/** An id that comes from elsewhere is written into meta.properties, so it must be one word. */
+export const isClusterId = (text: unknown): boolean =>
+  typeof text === 'string' && /^[\w+/=-]{1,64}$/.test(text)
+
 /** Returns null for what is no roll, or one of a later version. */
 export function decodeRoll(text: string): Roll | null {
   if (text === '') return emptyRoll
@@ -55,9 +59,7 @@ export function decodeRoll(text: string): Roll | null {
     const isId = (nodeId: NodeId): boolean => Number.isSafeInteger(nodeId) && nodeId >= 0
     const isWhole =
       version === formatVersion &&
-      (clusterId === null
-        ? members.length === 0
-        : /^[\w+/=-]{1,64}$/.exec(clusterId)?.[0] === clusterId) &&
+      (clusterId === null ? members.length === 0 : isClusterId(clusterId)) &&
       members.every(each => hasAddress(each) && isId(each.nodeId)) &&
       newcomers.every(each => hasAddress(each) && (each.nodeId === null || isId(each.nodeId)))
     return isWhole ? { clusterId, founder, members, newcomers } : null

@@ -46,8 +46,8 @@ const noWatch = Buffer.alloc(1)
 const openToAll = Buffer.concat([int(1), int(allPermissions), text('world'), text('anyone')])
 
 /**
- * One connection to one ZooKeeper server, for one request at a time. It has no watches and never reconnects
- * (docs/decisions.md, 29). Every method throws ZookeeperFailure, after which the session is of no further use.
+ * One connection to one ZooKeeper server, for one request at a time. It has no watches and never reconnects.
+ * Every method throws ZookeeperFailure, after which the session is of no further use.
  */
 export class ZookeeperSession {
   readonly #socket: Socket
