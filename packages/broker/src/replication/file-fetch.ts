@@ -32,6 +32,11 @@ export class FileFetch {
     )
   }
 
+  /** What the log has got since the read began lies above this offset. */
+  get endOffset(): number {
+    return this.#limits.endOffset
+  }
+
   get isLoaded(): boolean {
     return this.#outcome !== null
   }

@@ -199,20 +199,23 @@ export class ConsumerReads {
     }
     // An empty request has nothing to wait for.
     if (isUrgent || newsBytes >= request.minBytes || request.partitions.length === 0) return results
-    return newsBytes > 0 && attempt.hasRoom && this.#hasBacklog(request, results) ? results : null
+    return newsBytes > 0 && attempt.hasRoom && this.#hasBacklog(attempt, results) ? results : null
   }
 
   /**
    * Whole batches seldom fill a limit. So a partition that has more than it gave counts with its whole limit, as in
    * Kafka. If all have more, no wait can add to the answer.
    */
-  #hasBacklog(request: FetchRequest, results: readonly FetchResult[]): boolean {
+  #hasBacklog({ request, files }: Attempt, results: readonly FetchResult[]): boolean {
     let availableBytes = 0
     let haveAllMore = true
-    for (const [at, { fetchOffset, maxBytes }] of request.partitions.entries()) {
+    for (const [at, part] of request.partitions.entries()) {
       const result = results[at] as FetchResult
-      const hasMore = offsetAfter(result.records, fetchOffset) < visibleEnd(result, request)
-      availableBytes += Math.max(result.records.length, hasMore ? maxBytes : 0)
+      // Records that came during a read are no backlog: they wake the fetch, which then reads them.
+      const loaded = files === 'wait' ? undefined : files.get(part)
+      const endOffset = loaded?.endOffset ?? visibleEnd(result, request)
+      const hasMore = offsetAfter(result.records, part.fetchOffset) < endOffset
+      availableBytes += Math.max(result.records.length, hasMore ? part.maxBytes : 0)
       haveAllMore &&= hasMore
     }
     return haveAllMore || availableBytes >= request.minBytes
