@@ -127,7 +127,7 @@ test('a partition without a leader is LEADER_NOT_AVAILABLE', async () => {
 test('an unknown topic is created once however many clients ask, and is in their answers', async () => {
   const ask = { topics: [{ name: 'fresh', topicId: zeroUuid }], allowAutoTopicCreation: true }
   const first = await Promise.all(
-    [1, 2, 3].map(() => cluster.client(1).call(apis.metadata, 12, ask)),
+    [1, 2, 3].map(() => cluster.client(1).call(apis.metadata, 8, ask)),
   )
   expect(first.map(response => response.topics[0]?.errorCode)).toEqual(
     Array.from({ length: 3 }, () => errorCodes.NONE),
@@ -135,6 +135,14 @@ test('an unknown topic is created once however many clients ask, and is in their
   expect(cluster.controller.count('createTopics')).toBe(1)
   const second = await cluster.client(2).call(apis.metadata, 12, ask)
   expect(second.topics[0]).toMatchObject({ errorCode: errorCodes.NONE, name: 'fresh' })
+})
+
+test('from version 9 a topic is unknown to the request that creates it', async () => {
+  const ask = { topics: [{ name: 'fresh', topicId: zeroUuid }], allowAutoTopicCreation: true }
+  const { topics } = await cluster.client().call(apis.metadata, 9, ask)
+  expect(topics[0]?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+  await cluster.clock.run(10)
+  expect(cluster.topic('fresh').partitions).toHaveLength(1)
 })
 
 test.each([

@@ -3,8 +3,8 @@
  *
  * - v0 knows no null: the empty array asks for all topics; from v1 null does, and the empty array asks for none.
  * - v0–3 always allow automatic creation, v4+ say whether they do. `auto.create.topics.enable` must be on as well.
- *   The answer waits a moment for such a topic. If it is still being created then, the error is LEADER_NOT_AVAILABLE, as
- *   with Kafka on ZooKeeper. KRaft says UNKNOWN_TOPIC_OR_PARTITION at once, which kafkajs does not retry.
+ *   From v9 such a topic is UNKNOWN_TOPIC_OR_PARTITION at once, as with KRaft. Clients of older versions, like kafkajs,
+ *   do not retry that. Their answer waits a moment for the topic, and is LEADER_NOT_AVAILABLE after that.
  * - v0 leaves brokers that are down out of replicas and ISR (REPLICA_NOT_AVAILABLE); v5+ lists them as offline.
  * - A live leader without the client's listener is LISTENER_NOT_FOUND from v6, LEADER_NOT_AVAILABLE before.
  * - When asked, v8–10 tell the operations allowed on the cluster, v8+ those on topics (KIP-430). v10+ tells topic ids,
@@ -31,16 +31,19 @@ type TopicResponse = Response['topics'][number]
 type CreationErrors = ReadonlyMap<string, number>
 
 const noErrors: CreationErrors = new Map()
+/** Programs with newer clients ask for a topic to see whether it exists, and expect an error if it did not. */
+const lastVersionThatWaits = 8
 
 export const metadata = handler({
   api: apis.metadata,
   versions: { min: 0, max: 13 },
   handle: (request, context) => {
     const names = namesToCreate(request, context)
-    if (names.length === 0) return answer(request, noErrors, context)
     const creations = names.map(
       async name => [name, await context.topicCreator.create(name)] as const,
     )
+    if (names.length === 0 || context.header.apiVersion > lastVersionThatWaits)
+      return answer(request, noErrors, context)
     return Promise.all(creations).then(errors => answer(request, new Map(errors), context))
   },
   errorResponse: ({ topics }, errorCode, image) => ({
