@@ -5,7 +5,7 @@ import { apache, apacheIsThere } from '../support/apache.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
 import { cliMain, ownEnvironment, runOk } from '../support/run.ts'
 
-const dumpModule = join(import.meta.dirname, '../../packages/cli/src/dump/index.ts')
+const dumpModule = join(import.meta.dirname, '../../packages/dump/src/index.ts')
 const timeoutMs = 180_000
 
 describe('trimaran dump-log on a running node', { timeout: timeoutMs }, () => {

@@ -230,7 +230,8 @@ export class Workload {
     if (this.#transactions !== null) topics.push(stateTopic, stateTopic)
     const nodeIds = [...this.#shared.nodes.keys()]
     while (!this.#shared.isDraining) {
-      await client.sleep(random.between(50, 800))
+      // On narrow links a move takes seconds, so a recovery would never see all replicas in sync.
+      await client.sleep(random.between(50, 800) * this.#shared.pauseFactor)
       const [topic, partition] = [random.pick(topics), random.between(0, 2)]
       // Most reassignments run to their end. Some get another target on the way, or are cancelled.
       const steps = random.pick([1, 1, 2, 3])

@@ -29,6 +29,8 @@ export class ToldProducers {
   readonly #holders = new Map<string, string>()
   /** For each id, the number of InitProducerId requests of new instances that may have taken effect unseen. */
   readonly #newcomers = new Map<string, number>()
+  /** Identities with the names of their partitions. Under version 1 sequences run on in a topic that is made again. */
+  readonly #writers = new Set<string>()
 
   constructor(coordinators: CoordinatorLogs) {
     this.#coordinators = coordinators
@@ -49,8 +51,10 @@ export class ToldProducers {
     if (!isOwn) violated('T5', `${where} is in ${transaction.name}, and was sent in another`)
     this.#intents.set(transaction, intent)
     this.#transactions.set(intent, transaction)
-    const mustBegin =
-      intent.version === 2 ? log.spans.of(batch)?.data[0] === batch : batch.baseOffset === 0
+    const writer = `${identityText(batch)} in ${log.name}`
+    const isFirstOfAll = batch.baseOffset === 0 && !this.#writers.has(writer)
+    this.#writers.add(writer)
+    const mustBegin = intent.version === 2 ? log.spans.of(batch)?.data[0] === batch : isFirstOfAll
     if (mustBegin && batch.baseSequence !== 0) {
       violated(
         'I1',
