@@ -239,6 +239,9 @@ importers:
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@trimaran/security':
+        specifier: workspace:*
+        version: link:../security
 
   packages/cluster:
     dependencies:
@@ -263,6 +266,9 @@ importers:
       '@trimaran/raft':
         specifier: workspace:*
         version: link:../raft
+      '@trimaran/security':
+        specifier: workspace:*
+        version: link:../security
       '@trimaran/server':
         specifier: workspace:*
         version: link:../server
@@ -406,6 +412,12 @@ importers:
         specifier: workspace:*
         version: link:../terminal
 
+  packages/security:
+    dependencies:
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+
   packages/server:
     dependencies:
       '@grpc/grpc-js':
@@ -435,6 +447,9 @@ importers:
       '@trimaran/raft':
         specifier: workspace:*
         version: link:../raft
+      '@trimaran/security':
+        specifier: workspace:*
+        version: link:../security
       level:
         specifier: 'catalog:'
         version: 10.0.0
@@ -531,6 +546,9 @@ importers:
       '@trimaran/raft':
         specifier: workspace:*
         version: link:../packages/raft
+      '@trimaran/security':
+        specifier: workspace:*
+        version: link:../packages/security
       '@trimaran/server':
         specifier: workspace:*
         version: link:../packages/server

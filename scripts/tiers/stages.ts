@@ -49,7 +49,7 @@ const sim = (...args: string[]) => ['node', 'test-cluster/sim/main.ts', ...args]
 const compat = (names: string): string => `test-cluster/compat/${names}`
 
 const purePackages =
-  'packages/{common,protocol,raft,log,metadata,controller,coordinator,broker}/test/**/*'
+  'packages/{common,protocol,raft,security,log,metadata,controller,coordinator,broker}/test/**/*'
 const cli = 'packages/{cli,dump,scripts}/test/**/*'
 const measuring = 'packages/{cluster,server}/test/{leaks,idle-replicas,heap-memory,slow-disk}'
 const leaderKill = 'test-cluster/chaos/leader-kill'

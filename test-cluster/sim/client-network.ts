@@ -1,3 +1,4 @@
+import { anonymous } from '@trimaran/common'
 import { CloseConnection, type ConnectionContext } from '@trimaran/broker'
 import { apis } from '@trimaran/protocol'
 import type { Reservation } from '@trimaran/server/listener/response-budget'
@@ -15,6 +16,8 @@ interface Slot {
 class ServerContext implements ConnectionContext {
   readonly id: number
   readonly listenerName = 'PLAINTEXT'
+  readonly securityProtocol = 'PLAINTEXT'
+  principal = anonymous
   readonly remoteAddress: string
   closed = false
   recordRoom: Reservation | undefined

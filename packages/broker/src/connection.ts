@@ -1,3 +1,5 @@
+import type { Principal, SecurityProtocol } from '@trimaran/common'
+
 /** The memory that the records of a connection's fetch may take. All connections of a node share one budget. */
 export interface RecordRoom {
   /**
@@ -15,6 +17,9 @@ export interface ConnectionContext {
   readonly id: number
   /** The listener that accepted the connection. Metadata answers with the endpoints of the same one. */
   readonly listenerName: string
+  readonly securityProtocol: SecurityProtocol
+  /** On a listener with SASL it is null until the client has logged in. Once set, it never changes. */
+  principal: Principal | null
   readonly remoteAddress: string
   readonly closed: boolean
   /** When the request that is being handled arrived, on the node's monotonic clock. */

@@ -20,6 +20,8 @@ const reserveBytes = capacityBytes / 8
 const connection = {
   id: 1,
   listenerName: 'PLAINTEXT',
+  securityProtocol: 'PLAINTEXT',
+  principal: 'User:ANONYMOUS',
   remoteAddress: 'here',
   closed: false,
   onClose: () => () => {},

@@ -104,6 +104,8 @@ test('long polls that wake together are answered as far as there is room, and al
     const from = {
       id,
       listenerName: 'PLAINTEXT',
+      securityProtocol: 'PLAINTEXT',
+      principal: 'User:ANONYMOUS',
       closed: false,
       onClose: () => () => {},
       recordRoom,

@@ -1,4 +1,4 @@
-import { concatBytes } from '@trimaran/common'
+import { anonymous, concatBytes, type Principal, type SecurityProtocol } from '@trimaran/common'
 import {
   apis,
   decodeResponse,
@@ -17,6 +17,8 @@ interface Serving {
 export class TestConnection implements ConnectionContext {
   readonly id: number
   readonly listenerName: string
+  securityProtocol: SecurityProtocol = 'PLAINTEXT'
+  principal: Principal | null = anonymous
   readonly remoteAddress = '127.0.0.1'
   closed = false
   clientSoftware?: { readonly name: string; readonly version: string }

@@ -1,6 +1,14 @@
 import type { Socket } from 'node:net'
 import { CloseConnection, type ConnectionContext, type RecordRoom } from '@trimaran/broker'
-import { free, isOwned, type LogEvent } from '@trimaran/common'
+import {
+  anonymous,
+  free,
+  isOwned,
+  type LogEvent,
+  type Principal,
+  type SecurityProtocol,
+  usesSasl,
+} from '@trimaran/common'
 import { FrameReader, FramingError } from '@trimaran/protocol'
 import { Admission, type RequestInFlight, type SharedLimits } from './admission.ts'
 
@@ -325,14 +333,23 @@ const apiKeyOf = (frame: Uint8Array): number =>
 export class ClosableContext implements ConnectionContext {
   readonly id: number
   readonly listenerName: string
+  readonly securityProtocol: SecurityProtocol
+  principal: Principal | null
   readonly remoteAddress: string
   closed = false
   requestSinceMs = 0
   recordRoom: RecordRoom | undefined = undefined
   readonly #listeners = new Set<() => void>()
 
-  constructor(id: number, listenerName: string, remoteAddress: string) {
+  constructor(
+    id: number,
+    listenerName: string,
+    remoteAddress: string,
+    securityProtocol: SecurityProtocol = 'PLAINTEXT',
+  ) {
     this.id = id
+    this.securityProtocol = securityProtocol
+    this.principal = usesSasl(securityProtocol) ? null : anonymous
     this.listenerName = listenerName
     this.remoteAddress = remoteAddress
   }

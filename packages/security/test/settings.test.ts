@@ -1,0 +1,15 @@
+import { expect, test } from 'vitest'
+import { settingsOf } from '../src/settings.ts'
+
+test('the key of a listener wins, also if its value is empty', () => {
+  const properties = new Map([
+    ['ssl.client.auth', 'required'],
+    ['listener.name.sasl_ssl.ssl.client.auth', ''],
+  ])
+  expect(settingsOf(properties, 'OTHER', 'SASL_SSL')('ssl.client.auth')).toEqual({
+    key: 'listener.name.sasl_ssl.ssl.client.auth',
+    value: '',
+  })
+  expect(settingsOf(properties, 'OTHER')('ssl.client.auth')?.value).toBe('required')
+  expect(settingsOf(properties)('ssl.protocol')).toBeUndefined()
+})
