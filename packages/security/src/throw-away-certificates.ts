@@ -1,0 +1,224 @@
+// Certificates for clusters that live for a test or on a laptop (RFC 5280, ECDSA P-256). Node makes the keys and the signatures, but cannot
+// write a certificate. @peculiar/x509 can, and takes longer to load than a cluster takes to start: hence the few lines of DER below.
+import {
+  createHash,
+  createPrivateKey,
+  createPublicKey,
+  generateKeyPairSync,
+  type KeyObject,
+  randomBytes,
+  sign,
+  X509Certificate,
+} from 'node:crypto'
+import { isIPv4, isIPv6 } from 'node:net'
+import { domainToASCII } from 'node:url'
+
+/** A private key (PKCS#8) and its certificate, both as PEM. */
+export interface CertifiedKey {
+  readonly key: string
+  readonly certificate: string
+}
+
+/** An attribute of a name: `CN`, `OU`, `O`, `L`, `ST`, `C`, `DC`, `UID`, `emailAddress` or an OID, and its text, which is not parsed. */
+export type NameAttribute = readonly [type: string, value: string]
+
+export interface AuthorityOptions {
+  /** A common name, or the attributes in the order of RFC 2253: the most specific first. */
+  readonly subject?: string | readonly NameAttribute[]
+  /** By default an hour ago, for the clock of a container or a virtual machine that lags. */
+  readonly notBefore?: Date
+  /** By default in 825 days, the longest time that macOS takes for a server. */
+  readonly notAfter?: Date
+  /** Makes an intermediate authority. Without it, the authority signs its own certificate. */
+  readonly issuer?: CertifiedKey
+}
+
+export interface CertificateOptions extends Omit<AuthorityOptions, 'issuer'> {
+  readonly subject: string | readonly NameAttribute[]
+  /** The subject's alternative names: host names and IP addresses. */
+  readonly hosts?: readonly string[]
+  /** The extended key usages, by default both. An empty list leaves the extension out. */
+  readonly usages?: readonly ('server' | 'client')[]
+}
+
+const HOUR_MS = 3_600_000
+const VALIDITY_MS = 825 * 24 * HOUR_MS
+
+export function createAuthority(options: AuthorityOptions = {}): CertifiedKey {
+  // Two authorities of one name in a trust store would make a verifier try the wrong key.
+  const subject = options.subject ?? `Trimaran throw-away CA ${randomBytes(4).toString('hex')}`
+  return certify(options.issuer, { ...options, subject }, [
+    extension(oids.basicConstraints, sequence(TRUE), 'critical'),
+    extension(oids.keyUsage, SIGNS_CERTIFICATES_AND_CRLS, 'critical'),
+  ])
+}
+
+/** Makes a key and its certificate. Without an authority the certificate is self-signed. */
+export function issueCertificate(
+  authority: CertifiedKey | undefined,
+  options: CertificateOptions,
+): CertifiedKey {
+  const { hosts = [], usages = ['server', 'client'] } = options
+  const extensions = [
+    extension(oids.basicConstraints, sequence(), 'critical'),
+    extension(oids.keyUsage, SIGNS_DATA, 'critical'),
+  ]
+  if (usages.length > 0)
+    extensions.push(extension(oids.extendedKeyUsage, sequence(...usages.map(u => oid(oids[u])))))
+  if (hosts.length > 0)
+    extensions.push(extension(oids.subjectAltName, sequence(...hosts.map(generalName))))
+  return certify(authority, options, extensions)
+}
+
+function certify(
+  issuer: CertifiedKey | undefined,
+  options: CertificateOptions,
+  extensions: readonly Buffer[],
+): CertifiedKey {
+  const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
+  const issuerKey = issuer ? createPrivateKey(issuer.key) : privateKey
+  const subject = name(options.subject)
+  const notBefore = options.notBefore ?? new Date(Date.now() - HOUR_MS)
+  const notAfter = options.notAfter ?? new Date(Date.now() - HOUR_MS + VALIDITY_MS)
+  const algorithm = sequence(oid(oids.ecdsaWithSha256))
+  // The strict verification of OpenSSL, which Python 3.13 turns on, wants both identifiers.
+  const identifiers = [
+    extension(oids.subjectKeyId, der(OCTET_STRING, keyId(publicKey))),
+    extension(oids.authorityKeyId, sequence(der(0x80, keyId(createPublicKey(issuerKey))))),
+  ]
+  const toBeSigned = sequence(
+    der(0xa0, der(INTEGER, Buffer.of(2))),
+    // A first byte of 1 keeps the serial number positive and in its shortest form.
+    der(INTEGER, Buffer.of(1), randomBytes(15)),
+    algorithm,
+    issuer ? subjectOf(issuer.certificate) : subject,
+    sequence(time(notBefore), time(notAfter)),
+    subject,
+    publicKey.export({ type: 'spki', format: 'der' }),
+    der(0xa3, sequence(...extensions, ...identifiers)),
+  )
+  const signature = der(BIT_STRING, Buffer.of(0), sign('sha256', toBeSigned, issuerKey))
+  return {
+    key: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
+    certificate: new X509Certificate(sequence(toBeSigned, algorithm, signature)).toString(),
+  }
+}
+
+const oids = {
+  ecdsaWithSha256: '1.2.840.10045.4.3.2',
+  subjectKeyId: '2.5.29.14',
+  keyUsage: '2.5.29.15',
+  subjectAltName: '2.5.29.17',
+  basicConstraints: '2.5.29.19',
+  authorityKeyId: '2.5.29.35',
+  extendedKeyUsage: '2.5.29.37',
+  server: '1.3.6.1.5.5.7.3.1',
+  client: '1.3.6.1.5.5.7.3.2',
+}
+
+const INTEGER = 0x02
+const BIT_STRING = 0x03
+const OCTET_STRING = 0x04
+const UTF8_STRING = 0x0c
+const PRINTABLE_STRING = 0x13
+const IA5_STRING = 0x16
+const TRUE = der(0x01, Buffer.of(0xff))
+// The first byte of a bit string counts the unused bits of its last.
+const SIGNS_DATA = der(BIT_STRING, Buffer.of(7, 0x80))
+const SIGNS_CERTIFICATES_AND_CRLS = der(BIT_STRING, Buffer.of(1, 0x06))
+
+const attributeTypes = new Map<string, readonly [oid: string, tag: number]>([
+  ['CN', ['2.5.4.3', UTF8_STRING]],
+  ['C', ['2.5.4.6', PRINTABLE_STRING]],
+  ['L', ['2.5.4.7', UTF8_STRING]],
+  ['ST', ['2.5.4.8', UTF8_STRING]],
+  ['O', ['2.5.4.10', UTF8_STRING]],
+  ['OU', ['2.5.4.11', UTF8_STRING]],
+  ['UID', ['0.9.2342.19200300.100.1.1', UTF8_STRING]],
+  ['DC', ['0.9.2342.19200300.100.1.25', IA5_STRING]],
+  ['emailAddress', ['1.2.840.113549.1.9.1', IA5_STRING]],
+])
+
+function name(subject: string | readonly NameAttribute[]): Buffer {
+  const attributes = typeof subject === 'string' ? [['CN', subject] as const] : subject
+  return sequence(
+    ...attributes.toReversed().map(([type, value]) => {
+      const [id, tag] = attributeTypes.get(type) ?? [type, UTF8_STRING]
+      return der(0x31, sequence(oid(id), der(tag, Buffer.from(value))))
+    }),
+  )
+}
+
+function generalName(host: string): Buffer {
+  if (isIPv4(host)) return der(0x87, Buffer.from(host.split('.').map(Number)))
+  if (isIPv6(host)) return der(0x87, ipv6Bytes(host))
+  const ascii = domainToASCII(host)
+  if (ascii === '') throw new RangeError(`${JSON.stringify(host)} is no host name or IP address`)
+  return der(0x82, Buffer.from(ascii))
+}
+
+function ipv6Bytes(address: string): Buffer {
+  // The URL parser turns an IPv4 tail into groups; a zone is no part of the address.
+  const canonical = new URL(`http://[${address.replace(/%.*/, '')}]`).hostname.slice(1, -1)
+  const [head = '', tail = ''] = canonical
+    .split('::')
+    .map(half => half.replaceAll(/(\w+):?/g, (_, group: string) => group.padStart(4, '0')))
+  return Buffer.from(head + tail.padStart(32 - head.length, '0'), 'hex')
+}
+
+function keyId(publicKey: KeyObject): Buffer {
+  const info = publicKey.export({ type: 'spki', format: 'der' })
+  return createHash('sha256').update(info).digest().subarray(0, 20)
+}
+
+function extension(id: string, value: Buffer, critical?: 'critical'): Buffer {
+  return sequence(oid(id), ...(critical ? [TRUE] : []), der(OCTET_STRING, value))
+}
+
+/** RFC 5280 wants two digits of the year from 1950 to 2049, and four otherwise. */
+function time(date: Date): Buffer {
+  const text = date.toISOString().replaceAll(/[-:T]|\.\d+/g, '')
+  const year = date.getUTCFullYear()
+  return year >= 1950 && year < 2050
+    ? der(0x17, Buffer.from(text.slice(2)))
+    : der(0x18, Buffer.from(text))
+}
+
+function oid(text: string): Buffer {
+  if (!/^[0-2](\.\d+)+$/.test(text))
+    throw new RangeError(`${JSON.stringify(text)} is no attribute of a name and no OID`)
+  const [first = 0n, second = 0n, ...rest] = text.split('.').map(BigInt)
+  const bytes = [first * 40n + second, ...rest].flatMap(arc => {
+    const digits = [Number(arc & 0x7fn)]
+    for (let left = arc >> 7n; left > 0n; left >>= 7n) digits.unshift(Number(left & 0x7fn) | 0x80)
+    return digits
+  })
+  return der(0x06, Buffer.from(bytes))
+}
+
+function sequence(...elements: readonly Buffer[]): Buffer {
+  return der(0x30, ...elements)
+}
+
+function der(tag: number, ...parts: readonly Buffer[]): Buffer {
+  const content = Buffer.concat(parts)
+  const digits: number[] = []
+  for (let left = content.length; left > 0; left >>>= 8) digits.unshift(left & 0xff)
+  const length = content.length < 0x80 ? [content.length] : [0x80 | digits.length, ...digits]
+  return Buffer.concat([Buffer.of(tag, ...length), content])
+}
+
+/** Verifiers compare an issuer's name byte by byte, so it is copied out of the certificate, which OpenSSL has parsed before. */
+function subjectOf(certificate: string): Buffer {
+  const { raw } = new X509Certificate(certificate)
+  const elementAt = (at: number) => {
+    const first = raw.readUInt8(at + 1)
+    const digits = first < 0x80 ? 0 : first & 0x7f
+    const content = at + 2 + digits
+    return { content, end: content + (digits === 0 ? first : raw.readUIntBE(at + 2, digits)) }
+  }
+  let at = elementAt(elementAt(0).content).content
+  // The version, the serial number, the algorithm, the issuer and the validity come first.
+  for (let skipped = 0; skipped < 5; skipped++) at = elementAt(at).end
+  return raw.subarray(at, elementAt(at).end)
+}
