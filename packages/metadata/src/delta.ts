@@ -1,4 +1,4 @@
-import { assert, must, unreachable } from '@trimaran/common'
+import { assert, must } from '@trimaran/common'
 import type { BrokerId, Offset, TopicId } from '@trimaran/common'
 import { localChangesOf } from './local-changes.ts'
 import { configKey, editorOf, noConfigs } from './image.ts'
@@ -15,11 +15,12 @@ import { changedPartition, checkPartition, newPartition } from './partition-rule
 import type { MapEditor } from './persistent-map.ts'
 import type { MetadataRecord, PartitionChangeRecord, ReplicaDeletionRecord } from './records.ts'
 import { deletionKey, replicaStateOfDeletion } from './replica-states.ts'
+import { LiveSecurity } from './security-image.ts'
 import { sharedOverrides } from './shared.ts'
 import { StateChangeLog, type TransitionListener } from './state-change-log.ts'
 
 /** The image in the making: the base and everything replayed so far. Reads are as cheap as on an image. */
-class LiveView implements Image {
+class LiveView extends LiveSecurity implements Image {
   endOffset: Offset
   formatVersion: number
   readonly brokers: MapEditor<BrokerId, BrokerImage>
@@ -30,6 +31,7 @@ class LiveView implements Image {
   readonly deletions: MapEditor<string, ReplicaDeletionImage>
 
   constructor(base: Image) {
+    super(base)
     this.endOffset = base.endOffset
     this.formatVersion = base.formatVersion
     this.brokers = editorOf(base.brokers)
@@ -50,6 +52,7 @@ class LiveView implements Image {
       configs: this.configs.freeze(),
       nextProducerId: this.nextProducerId,
       deletions: this.deletions.freeze(),
+      ...this.freezeSecurity(),
     })
   }
 }
@@ -146,7 +149,7 @@ export class Delta {
       case 'noOp':
         return
       default:
-        unreachable(record)
+        return this.#live.replaySecurity(record)
     }
   }
 

@@ -20,6 +20,14 @@ const formatVersions: Readonly<Record<MetadataRecord['kind'], number>> = {
   replicaDeletion: 1,
   noOp: 1,
   formatVersion: 2,
+  acl: 2,
+  removeAcl: 2,
+  scramCredential: 2,
+  removeScramCredential: 2,
+  clientQuota: 2,
+  delegationToken: 2,
+  removeDelegationToken: 2,
+  initialized: 2,
 }
 
 export const formatVersionOf = (record: MetadataRecord): number => formatVersions[record.kind]

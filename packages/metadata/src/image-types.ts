@@ -8,6 +8,14 @@ import type {
   Uuid,
 } from '@trimaran/common'
 import type { Endpoint } from './records.ts'
+import type {
+  Acl,
+  ClientQuota,
+  DelegationToken,
+  InitialSubject,
+  ScramCredential,
+  ScramMechanism,
+} from './security-records.ts'
 
 /** The read side of a map whose versions share structure. Its order of iteration depends only on its content. */
 export interface ImageMap<K, V> {
@@ -77,8 +85,21 @@ export interface ReplicaDeletionImage {
   readonly state: 'started' | 'ineligible' | 'successful'
 }
 
+/** Each map is the same object from image to image until it changes or a snapshot is loaded. */
+export interface SecurityImage {
+  readonly acls: ImageMap<Uuid, Acl>
+  /** The key is the name of the user, without `User:`. */
+  readonly scramCredentials: ImageMap<string, ReadonlyMap<ScramMechanism, ScramCredential>>
+  /** The key is `quotaEntityKey(entity)`. */
+  readonly clientQuotas: ImageMap<string, ClientQuota>
+  /** The key is the id. A token stays until the next sweep after its expiry. */
+  readonly delegationTokens: ImageMap<string, DelegationToken>
+  /** What the cluster has ever had, so that the configuration does not bring it back. */
+  readonly initialized: readonly InitialSubject[]
+}
+
 /** The metadata of the cluster after all entries below `endOffset`. Immutable. */
-export interface Image {
+export interface Image extends SecurityImage {
   readonly endOffset: Offset
   /** All nodes read records of this format. */
   readonly formatVersion: number

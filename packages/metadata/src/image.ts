@@ -18,6 +18,11 @@ export const emptyImage: Image = Object.freeze({
   configs: PersistentMap.empty<string, ReadonlyMap<string, string>>(),
   nextProducerId: 0,
   deletions: PersistentMap.empty<string, ReplicaDeletionImage>(),
+  acls: PersistentMap.empty<string, never>(),
+  scramCredentials: PersistentMap.empty<string, never>(),
+  clientQuotas: PersistentMap.empty<string, never>(),
+  delegationTokens: PersistentMap.empty<string, never>(),
+  initialized: [],
 })
 
 export const noConfigs: ReadonlyMap<string, string> = new Map()

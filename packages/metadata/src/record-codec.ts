@@ -1,9 +1,17 @@
 import { AssertionError, ClusterError } from '@trimaran/common'
-import { codecsOf, ProtocolError, Reader, Writer } from '@trimaran/protocol'
+import {
+  codecsOf,
+  ProtocolError,
+  Reader,
+  scramMechanismOf,
+  scramMechanisms,
+  Writer,
+} from '@trimaran/protocol'
 import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
 import { newestFormatVersion } from './format-version.ts'
 import * as schemas from './record-schemas.ts'
 import type { Endpoint, MetadataRecord, ReplicaDeletionRecord } from './records.ts'
+import { initialSubjects, quotaComponentsOf, quotaEntityOf } from './security-records.ts'
 
 /** The frame around the records has its version and their count, then key, version and body of each record. */
 const frameVersion = 0
@@ -177,6 +185,75 @@ const codecs: Readonly<Record<Kind, Codec>> = {
     record => record,
     value => ({ kind: 'formatVersion', ...value }),
   ),
+  acl: codec<'acl', (typeof schemas.acl)['request']>(
+    schemas.acl,
+    record => record,
+    value => ({ kind: 'acl', ...value }),
+  ),
+  removeAcl: codec<'removeAcl', (typeof schemas.removeAcl)['request']>(
+    schemas.removeAcl,
+    record => record,
+    value => ({ kind: 'removeAcl', ...value }),
+  ),
+  scramCredential: codec<'scramCredential', (typeof schemas.scramCredential)['request']>(
+    schemas.scramCredential,
+    record => ({ ...record, mechanism: scramMechanisms[record.mechanism] }),
+    value => ({
+      kind: 'scramCredential',
+      user: value.user,
+      mechanism: scramMechanismOf(value.mechanism) ?? unknown('SCRAM mechanism'),
+      // A view would keep the whole entry or snapshot in memory.
+      salt: Uint8Array.from(value.salt),
+      storedKey: Uint8Array.from(value.storedKey),
+      serverKey: Uint8Array.from(value.serverKey),
+      iterations: value.iterations,
+    }),
+  ),
+  removeScramCredential: codec<
+    'removeScramCredential',
+    (typeof schemas.removeScramCredential)['request']
+  >(
+    schemas.removeScramCredential,
+    record => ({ ...record, mechanism: scramMechanisms[record.mechanism] }),
+    value => ({
+      kind: 'removeScramCredential',
+      user: value.user,
+      mechanism: scramMechanismOf(value.mechanism) ?? unknown('SCRAM mechanism'),
+    }),
+  ),
+  clientQuota: codec<'clientQuota', (typeof schemas.clientQuota)['request']>(
+    schemas.clientQuota,
+    ({ entity, key, value }) => ({
+      entity: quotaComponentsOf(entity),
+      key,
+      value: value ?? 0,
+      remove: value === null,
+    }),
+    ({ entity, key, value, remove }) => ({
+      kind: 'clientQuota',
+      entity: quotaEntityOf(entity) ?? unknown('type of entity'),
+      key,
+      value: remove ? null : value,
+    }),
+  ),
+  delegationToken: codec<'delegationToken', (typeof schemas.delegationToken)['request']>(
+    schemas.delegationToken,
+    record => record,
+    value => ({ kind: 'delegationToken', ...value }),
+  ),
+  removeDelegationToken: codec<
+    'removeDelegationToken',
+    (typeof schemas.removeDelegationToken)['request']
+  >(
+    schemas.removeDelegationToken,
+    record => record,
+    value => ({ kind: 'removeDelegationToken', ...value }),
+  ),
+  initialized: codec<'initialized', (typeof schemas.initialized)['request']>(
+    schemas.initialized,
+    record => ({ subject: initialSubjects.indexOf(record.subject) }),
+    value => ({ kind: 'initialized', subject: known(initialSubjects, value.subject, 'subject') }),
+  ),
   noOp: codec<'noOp', (typeof schemas.noOp)['request']>(
     schemas.noOp,
     () => ({}),
@@ -189,9 +266,11 @@ const codecByKey: ReadonlyMap<number, Codec> = new Map(
 )
 
 function known<T>(values: readonly T[], at: number, what: string): T {
-  const value = values[at]
-  if (value === undefined) throw new ProtocolError(`unknown ${what} ${at}`)
-  return value
+  return values[at] ?? unknown(`${what} ${at}`)
+}
+
+function unknown(what: string): never {
+  throw new ProtocolError(`unknown ${what}`)
 }
 
 /** Returns the payload of one committed entry of the quorum's log: applied whole or not at all. */

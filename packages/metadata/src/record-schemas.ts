@@ -1,6 +1,9 @@
 import {
   api,
   array,
+  boolean,
+  bytes,
+  float64,
   int32,
   int64,
   int8,
@@ -113,3 +116,55 @@ export const noOp = record(20, 'NoOp', {})
 
 /** The key is that of Kafka's FeatureLevelRecord. */
 export const formatVersion = record(12, 'FormatVersion', { version: int32 })
+
+export const acl = record(18, 'Acl', {
+  id: uuid,
+  resourceType: int8,
+  resourceName: string,
+  patternType: int8,
+  principal: string,
+  host: string,
+  operation: int8,
+  permissionType: int8,
+})
+
+export const removeAcl = record(19, 'RemoveAcl', { id: uuid })
+
+export const scramCredential = record(11, 'ScramCredential', {
+  user: string,
+  mechanism: int8,
+  salt: bytes,
+  storedKey: bytes,
+  serverKey: bytes,
+  iterations: int32,
+})
+
+export const removeScramCredential = record(22, 'RemoveScramCredential', {
+  user: string,
+  mechanism: int8,
+})
+
+export const clientQuota = record(14, 'ClientQuota', {
+  entity: array(struct({ entityType: string, entityName: nullable(string) })),
+  key: string,
+  value: float64,
+  remove: boolean,
+})
+
+export const delegationToken = record(10, 'DelegationToken', {
+  tokenId: string,
+  owner: string,
+  requester: string,
+  renewers: array(string),
+  issueTimestampMs: int64,
+  expiryTimestampMs: int64,
+  maxTimestampMs: int64,
+})
+
+export const removeDelegationToken = record(26, 'RemoveDelegationToken', { tokenId: string })
+
+/** Kafka has no such record, because it takes the first users from the formatted directory of the first leader. */
+export const initialized = record(101, 'Initialized', {
+  /** Index in `initialSubjects`. */
+  subject: int8,
+})

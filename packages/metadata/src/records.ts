@@ -6,6 +6,7 @@ import type {
   TopicId,
   Uuid,
 } from '@trimaran/common'
+import type { SecurityRecord } from './security-records.ts'
 
 /**
  * The facts that the cluster agrees on; everything else follows from them. One committed entry of the quorum's log is a
@@ -26,6 +27,7 @@ export type MetadataRecord =
   | ConfigRecord
   | { readonly kind: 'producerIds'; readonly brokerId: BrokerId; readonly nextProducerId: number }
   | ReplicaDeletionRecord
+  | SecurityRecord
   /** All nodes have said that they read this format, and records of it may follow. */
   | { readonly kind: 'formatVersion'; readonly version: number }
   | { readonly kind: 'noOp' }

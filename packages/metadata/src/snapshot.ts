@@ -6,6 +6,7 @@ import { PersistentMap } from './persistent-map.ts'
 import { decodeRecords, encodeRecords } from './record-codec.ts'
 import type { MetadataRecord, ReplicaDeletionRecord } from './records.ts'
 import { deletionKey } from './replica-states.ts'
+import { securityRecords } from './security-image.ts'
 
 const byText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 
@@ -49,6 +50,7 @@ export function* snapshotRecords(image: Image): Iterable<MetadataRecord> {
   }
   const deletions = [...image.deletions].toSorted(([a], [b]) => byText(a, b))
   for (const [, deletion] of deletions) yield { kind: 'replicaDeletion', ...deletion }
+  yield* securityRecords(image)
 }
 
 /** Equal images give equal bytes. */

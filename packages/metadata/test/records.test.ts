@@ -2,6 +2,7 @@ import { ClusterError, Prng } from '@trimaran/common'
 import { decodeRecords, encodeRecords, type MetadataRecord } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import { orders, partition, registration, unfenced } from './cluster-records.ts'
+import { securityRecords, securityRemovals } from './security-records.ts'
 
 const change = { kind: 'partitionChange', topicId: orders, partition: 3 } as const
 
@@ -61,6 +62,8 @@ const everyRecord: readonly MetadataRecord[] = [
   },
   { kind: 'noOp' },
   { kind: 'formatVersion', version: 2 },
+  ...securityRecords,
+  ...securityRemovals,
 ]
 
 test.each(everyRecord.map(record => [JSON.stringify(record).slice(0, 90), record] as const))(

@@ -1,0 +1,120 @@
+/** The part of the image that security records make: how they are replayed, and how they follow from an image. */
+import { assert, unreachable, type Uuid } from '@trimaran/common'
+import { editorOf } from './image.ts'
+import type { SecurityImage } from './image-types.ts'
+import type { MapEditor } from './persistent-map.ts'
+import { quotaEntityKey } from './security-records.ts'
+import type {
+  Acl,
+  ClientQuota,
+  DelegationToken,
+  InitialSubject,
+  ScramCredential,
+  ScramMechanism,
+  SecurityRecord,
+} from './security-records.ts'
+
+const sorted = <K extends string, V>(entries: Iterable<[K, V]>): [K, V][] =>
+  [...entries].toSorted(([a], [b]) => (a < b ? -1 : 1))
+
+/** Returns a sorted copy of the map in which the key has the value, or is missing if the value is null. */
+function withEntry<K extends string, V>(
+  map: ReadonlyMap<K, V> | undefined,
+  key: K,
+  value: V | null,
+): ReadonlyMap<K, V> {
+  const copy = new Map(map)
+  if (value === null) copy.delete(key)
+  else copy.set(key, value)
+  return new Map(sorted(copy))
+}
+
+/** The security part of an image in the making. */
+export class LiveSecurity implements SecurityImage {
+  readonly acls: MapEditor<Uuid, Acl>
+  readonly scramCredentials: MapEditor<string, ReadonlyMap<ScramMechanism, ScramCredential>>
+  readonly clientQuotas: MapEditor<string, ClientQuota>
+  readonly delegationTokens: MapEditor<string, DelegationToken>
+  initialized: readonly InitialSubject[]
+
+  constructor(base: SecurityImage) {
+    this.acls = editorOf(base.acls)
+    this.scramCredentials = editorOf(base.scramCredentials)
+    this.clientQuotas = editorOf(base.clientQuotas)
+    this.delegationTokens = editorOf(base.delegationTokens)
+    this.initialized = base.initialized
+  }
+
+  protected freezeSecurity(): SecurityImage {
+    return {
+      acls: this.acls.freeze(),
+      scramCredentials: this.scramCredentials.freeze(),
+      clientQuotas: this.clientQuotas.freeze(),
+      delegationTokens: this.delegationTokens.freeze(),
+      initialized: this.initialized,
+    }
+  }
+
+  replaySecurity(record: SecurityRecord): void {
+    switch (record.kind) {
+      case 'acl': {
+        const { kind: _kind, id, ...acl } = record
+        assert(!this.acls.has(id), `ACL id ${id} is used once`)
+        return void this.acls.set(id, acl)
+      }
+      case 'removeAcl':
+        return assert(this.acls.delete(record.id), `ACL ${record.id} exists`)
+      case 'scramCredential': {
+        const { kind: _kind, user, mechanism, ...credential } = record
+        return this.#setCredential(user, mechanism, credential)
+      }
+      case 'removeScramCredential':
+        assert(
+          this.scramCredentials.get(record.user)?.has(record.mechanism) === true,
+          'a credential that is removed exists',
+        )
+        return this.#setCredential(record.user, record.mechanism, null)
+      case 'clientQuota': {
+        const key = quotaEntityKey(record.entity)
+        const values = withEntry(this.clientQuotas.get(key)?.values, record.key, record.value)
+        if (values.size === 0) return void this.clientQuotas.delete(key)
+        return void this.clientQuotas.set(key, { entity: record.entity, values })
+      }
+      case 'delegationToken': {
+        const { kind: _kind, ...token } = record
+        return void this.delegationTokens.set(token.tokenId, token)
+      }
+      case 'removeDelegationToken':
+        return assert(this.delegationTokens.delete(record.tokenId), 'a removed token exists')
+      case 'initialized':
+        assert(!this.initialized.includes(record.subject), `${record.subject} begin once`)
+        this.initialized = [...this.initialized, record.subject].toSorted()
+        return
+      default:
+        unreachable(record)
+    }
+  }
+
+  #setCredential(user: string, mechanism: ScramMechanism, value: ScramCredential | null): void {
+    const credentials = withEntry(this.scramCredentials.get(user), mechanism, value)
+    if (credentials.size === 0) this.scramCredentials.delete(user)
+    else this.scramCredentials.set(user, credentials)
+  }
+}
+
+/** Returns the records that build this part of the image, in an order that depends on the image alone. */
+export function* securityRecords(image: SecurityImage): Iterable<SecurityRecord> {
+  for (const subject of image.initialized) yield { kind: 'initialized', subject }
+  for (const [id, acl] of sorted(image.acls)) yield { kind: 'acl', id, ...acl }
+  for (const [user, credentials] of sorted(image.scramCredentials)) {
+    for (const [mechanism, credential] of credentials) {
+      yield { kind: 'scramCredential', user, mechanism, ...credential }
+    }
+  }
+  for (const [, { entity, values }] of sorted(image.clientQuotas)) {
+    for (const [key, value] of values) yield { kind: 'clientQuota', entity, key, value }
+  }
+  for (const [, token] of sorted(image.delegationTokens)) {
+    yield { kind: 'delegationToken', ...token }
+  }
+}

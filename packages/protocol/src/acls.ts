@@ -1,0 +1,52 @@
+/** The codes of an ACL, as they are in requests and in the metadata. `any` and `match` occur only in filters. */
+export const aclOperations = {
+  any: 1,
+  all: 2,
+  read: 3,
+  write: 4,
+  create: 5,
+  delete: 6,
+  alter: 7,
+  describe: 8,
+  clusterAction: 9,
+  describeConfigs: 10,
+  alterConfigs: 11,
+  idempotentWrite: 12,
+  createTokens: 13,
+  describeTokens: 14,
+  twoPhaseCommit: 15,
+} as const
+
+export const resourceTypes = {
+  any: 1,
+  topic: 2,
+  group: 3,
+  cluster: 4,
+  transactionalId: 5,
+  delegationToken: 6,
+  user: 7,
+} as const
+
+export const patternTypes = { any: 1, match: 2, literal: 3, prefixed: 4 } as const
+
+export const aclPermissions = { any: 1, deny: 2, allow: 3 } as const
+
+/** The name of the one resource of type `cluster`. */
+export const clusterResourceName = 'kafka-cluster'
+
+/** Allows or denies one operation on the resources of a pattern to a principal at a host. */
+export interface Acl {
+  readonly resourceType: number
+  readonly resourceName: string
+  readonly patternType: number
+  readonly principal: string
+  readonly host: string
+  readonly operation: number
+  readonly permissionType: number
+}
+
+/** Returns Kafka's name for a code of one of the tables above, e.g. `CLUSTER_ACTION`; `UNKNOWN` if it has none. */
+export function aclCodeName(codes: Readonly<Record<string, number>>, code: number): string {
+  const name = Object.keys(codes).find(each => codes[each] === code) ?? 'unknown'
+  return name.replaceAll(/[A-Z]/g, '_$&').toUpperCase()
+}

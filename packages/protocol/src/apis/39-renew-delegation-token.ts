@@ -1,0 +1,19 @@
+import { api, bytes, int16, int32, saturatedInt64 } from '../schema.ts'
+
+/** RenewDelegationToken moves the expiry of a token, at most to the end of its lifetime. v2 flexible */
+export const renewDelegationToken = api({
+  key: 39,
+  name: 'RenewDelegationToken',
+  versions: '1-2',
+  flexible: '2+',
+  request: {
+    hmac: bytes,
+    /** A value below 1 stands for `delegation.token.expiry.time.ms`. */
+    renewPeriodMs: saturatedInt64,
+  },
+  response: {
+    errorCode: int16,
+    expiryTimestampMs: saturatedInt64,
+    throttleTimeMs: int32,
+  },
+})

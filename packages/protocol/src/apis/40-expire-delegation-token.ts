@@ -1,0 +1,19 @@
+import { api, bytes, int16, int32, saturatedInt64 } from '../schema.ts'
+
+/** ExpireDelegationToken ends a token, at once or after a period. v2 flexible */
+export const expireDelegationToken = api({
+  key: 40,
+  name: 'ExpireDelegationToken',
+  versions: '1-2',
+  flexible: '2+',
+  request: {
+    hmac: bytes,
+    /** A negative value removes the token at once. */
+    expiryTimePeriodMs: saturatedInt64,
+  },
+  response: {
+    errorCode: int16,
+    expiryTimestampMs: saturatedInt64,
+    throttleTimeMs: int32,
+  },
+})
