@@ -153,6 +153,10 @@ importers:
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
 
   packages/chaos:
     dependencies:
@@ -417,6 +421,10 @@ importers:
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
 
   packages/server:
     dependencies:

@@ -5,6 +5,7 @@ import {
   type BrokerId,
   type Clock,
   type ClusterError,
+  type Hashing,
   type LogEvent,
   type Offset,
   type Random,
@@ -44,7 +45,12 @@ export interface BrokerOptions {
   readonly nodeId: BrokerId
   readonly clusterId: string
   readonly config: BrokerConfig
-  readonly ports: { readonly clock: Clock; readonly random: Random; readonly logEvent: LogEvent }
+  readonly ports: {
+    readonly clock: Clock
+    readonly random: Random
+    readonly hashing: Hashing
+    readonly logEvent: LogEvent
+  }
   readonly logs: LogDirectory
   readonly controller: ControllerChannel
   readonly peers: BrokerChannel
@@ -125,6 +131,7 @@ export class Broker implements MetadataPublisher {
     const services: BrokerServices = {
       ...shared,
       clusterId,
+      hashing: ports.hashing,
       groups,
       transactions: this.transactions,
       verification: this.transactions.verification,

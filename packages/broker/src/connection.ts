@@ -20,6 +20,8 @@ export interface ConnectionContext {
   readonly securityProtocol: SecurityProtocol
   /** On a listener with SASL it is null until the client has logged in. Once set, it never changes. */
   principal: Principal | null
+  /** True if the client has logged in with a delegation token. The principal is then the owner of the token. */
+  isTokenSession?: boolean
   readonly remoteAddress: string
   readonly closed: boolean
   /** When the request that is being handled arrived, on the node's monotonic clock. */

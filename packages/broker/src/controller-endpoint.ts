@@ -1,4 +1,4 @@
-import type { BrokerId, Clock, LogEvent } from '@trimaran/common'
+import type { BrokerId, Clock, Hashing, LogEvent } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import { apis } from '@trimaran/protocol'
 import type { ControllerServices, QuorumView } from './api/60-describe-cluster.ts'
@@ -16,6 +16,7 @@ export interface ControllerEndpointOptions {
   readonly clusterId: string
   readonly config: Pick<BrokerConfig, 'properties' | 'requestTimeoutMs'>
   readonly clock: Clock
+  readonly hashing: Hashing
   readonly logEvent: LogEvent
   readonly controller: ControllerChannel
   readonly peers: MetadataChannel

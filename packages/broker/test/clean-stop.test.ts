@@ -5,6 +5,7 @@ import { defaultLogConfig, SimDisk } from '@trimaran/log/testing'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { Broker, brokerConfig, type ControllerChannel } from '../src/index.ts'
+import { hashingWith } from '../../server/src/ports/hashing.ts'
 
 const disk = new SimDisk({ random: new Prng(1) })
 const clock = new SimClock()
@@ -31,7 +32,7 @@ const brokerOn = (logs: LogDirectory, controller: ControllerChannel): Broker =>
       nodePort: 9093,
       directoryId: 'directoryAAAAAAAAAAAAA',
     }),
-    ports: { clock, random: new Prng(2), logEvent: () => {} },
+    ports: { clock, random: new Prng(2), hashing: hashingWith(new Prng(2)), logEvent: () => {} },
     logs,
     controller,
     peers: { fetch: silence, addOrVerify: silence, writeMarkers: silence },

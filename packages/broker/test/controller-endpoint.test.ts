@@ -1,3 +1,4 @@
+import { Prng } from '@trimaran/common'
 import { afterAll, expect, test } from 'vitest'
 import { apiByKey, apis, errorCodes, type Api } from '@trimaran/protocol'
 import { BrokerMetrics, ControllerEndpoint } from '../src/index.ts'
@@ -5,6 +6,7 @@ import { readResponse, requestFrame, TestClient } from './support/client.ts'
 import { minimalRequest } from './support/minimal-request.ts'
 import { settled } from '@trimaran/common/testing/sim-clock'
 import { TestCluster } from './support/test-cluster.ts'
+import { hashingWith } from '../../server/src/ports/hashing.ts'
 
 const cluster = await TestCluster.start()
 afterAll(() => cluster.stop())
@@ -19,6 +21,7 @@ const endpoint = new ControllerEndpoint({
   clusterId: 'cluster-of-the-test',
   config: { properties: new Map([['process.roles', 'controller']]), requestTimeoutMs: 30_000 },
   clock: cluster.clock,
+  hashing: hashingWith(new Prng(7)),
   logEvent: () => {},
   controller: cluster.controller,
   peers: { awaitMetadata: (id, request) => cluster.broker(id).awaitMetadata(request) },

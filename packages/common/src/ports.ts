@@ -18,6 +18,18 @@ export interface Random {
   bytes(count: number): Uint8Array
 }
 
+export type HashAlgorithm = 'sha256' | 'sha512'
+
+/** Each call takes microseconds, so it may run on the event loop. */
+export interface Hashing {
+  hash(algorithm: HashAlgorithm, data: Uint8Array): Uint8Array
+  hmac(algorithm: HashAlgorithm, key: Uint8Array, data: Uint8Array): Uint8Array
+  /** The time that it takes depends only on the lengths. Secrets are compared with nothing else. */
+  equal(a: Uint8Array, b: Uint8Array): boolean
+  /** Returns bytes that are fit for nonces and salts. */
+  randomBytes(count: number): Uint8Array
+}
+
 /*
  * Files. A change goes through three states:
  *

@@ -1,4 +1,4 @@
-import { ClusterError, type NodeId } from '@trimaran/common'
+import { ClusterError, type Hashing, type NodeId } from '@trimaran/common'
 import {
   Broker,
   brokerConfig,
@@ -31,6 +31,7 @@ import { QuorumCheckpointWriter, recordedBeside } from './node/quorum-checkpoint
 import { QuorumWatch } from './node/quorum-watch.ts'
 import { raftConfigOf } from './node/raft-config.ts'
 import { StartGate } from './node/start-gate.ts'
+import { hashingWith } from './ports/hashing.ts'
 import { brokerServers, PeerBrokerChannel } from './rpc/broker-channel.ts'
 import { checkSender } from './rpc/check-sender.ts'
 import { PeerControllerChannel } from './rpc/controller-channel.ts'
@@ -61,7 +62,9 @@ export class ClusterNode {
   readonly #options: ClusterNodeOptions
   readonly #failStop: FailStop
   /** The ports that the parts get. They fall silent when the node halts. */
-  readonly #ports: Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEvent'>
+  readonly #ports: Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEvent'> & {
+    readonly hashing: Hashing
+  }
   readonly #disk: GuardedDisk
   readonly #writeBehindDisk: WriteBehindDisk | null
   readonly #space: DiskSpace
@@ -87,7 +90,7 @@ export class ClusterNode {
     this.metrics = options.metrics ?? new MetricsRegistry()
     this.#failStop = new FailStop(options, () => this.#haltParts())
     const { clock, logEvent } = this.#failStop
-    this.#ports = { clock, random, logEvent }
+    this.#ports = { clock, random, hashing: hashingWith(random), logEvent }
     const settings = new Settings(config.properties)
     const { guarded, writeBehind, space } = this.#stackDisk(settings)
     this.#disk = guarded
@@ -354,8 +357,7 @@ export class ClusterNode {
       nodeId,
       clusterId,
       config: { properties: given, requestTimeoutMs: settings.number('request.timeout.ms') },
-      clock: this.#ports.clock,
-      logEvent: this.#ports.logEvent,
+      ...this.#ports,
       controller: this.#channel,
       peers: new PeerBrokerChannel(this.#rpc),
       metrics,

@@ -1,4 +1,4 @@
-import type { BrokerEpoch, BrokerId, Clock, LogEvent, Random } from '@trimaran/common'
+import type { BrokerEpoch, BrokerId, Clock, Hashing, LogEvent, Random } from '@trimaran/common'
 import type { GroupCoordinator } from '@trimaran/coordinator'
 import type { Image } from '@trimaran/metadata'
 import type { Api, RequestOf, ResponseOf } from '@trimaran/protocol'
@@ -22,6 +22,7 @@ export interface AdminServices {
   readonly clusterId: string
   readonly config: Pick<BrokerConfig, 'properties' | 'requestTimeoutMs'>
   readonly clock: Clock
+  readonly hashing: Hashing
   readonly logEvent: LogEvent
   /** The newest metadata that this node has applied. */
   image(): Image

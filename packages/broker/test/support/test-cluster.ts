@@ -15,6 +15,7 @@ import { Broker, type BrokerChannel, brokerConfig } from '../../src/index.ts'
 import { topicReplicaConfig } from '../../src/topic-configs.ts'
 import { TestClient, TestConnection } from './client.ts'
 import { StandInController } from './stand-in-controller.ts'
+import { hashingWith } from '../../../server/src/ports/hashing.ts'
 
 const directoryIdOf = (id: BrokerId): string => `directory${String(id).padStart(12, '0')}A`
 
@@ -149,7 +150,7 @@ export class TestCluster {
       nodeId,
       clusterId,
       config,
-      ports: { clock, random: new Prng(nodeId), logEvent },
+      ports: { clock, random: new Prng(nodeId), hashing: hashingWith(new Prng(nodeId)), logEvent },
       logs,
       controller,
       peers: this.#peersOf(nodeId),
