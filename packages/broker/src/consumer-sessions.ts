@@ -3,7 +3,7 @@
  * that, and an answer only the partitions with news. A consumer of five hundred partitions with traffic on three sends and
  * gets three.
  */
-import type { Clock, Random, TopicId } from '@trimaran/common'
+import type { Clock, Principal, Random, TopicId } from '@trimaran/common'
 import { errorCodes, type apis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 
 type Request = RequestOf<typeof apis.fetch>
@@ -38,13 +38,16 @@ export class ConsumerSession {
   readonly sessionId: number
   /** True from request version 13 on, where topics are named by id. A session never changes over. */
   readonly usesTopicIds: boolean
+  /** For every other principal the session does not exist: its answers would name the topics. */
+  readonly owner: Principal | null
   /** The next request must have this epoch. */
   nextEpoch = 1
   lastUsedMs: number
   /** The partitions are served in this order. A partition that has delivered records goes to the end. */
   readonly #partitions = new Map<string, SessionPartition>()
 
-  constructor(sessionId: number, usesTopicIds: boolean, nowMs: number) {
+  constructor(sessionId: number, usesTopicIds: boolean, owner: Principal | null, nowMs: number) {
+    this.owner = owner
     this.sessionId = sessionId
     this.usesTopicIds = usesTopicIds
     this.lastUsedMs = nowMs
@@ -131,6 +134,10 @@ export class ConsumerSession {
   }
 }
 
+interface Requester {
+  readonly principal: Principal | null
+}
+
 export interface ConsumerSessionsOptions {
   readonly clock: Clock
   readonly random: Random
@@ -158,15 +165,15 @@ export class ConsumerSessions {
     return this.#partitionCount
   }
 
-  fetch(request: Request, usesTopicIds: boolean, connection: object): SessionFetch {
+  fetch(request: Request, usesTopicIds: boolean, connection: Requester): SessionFetch {
     const { sessionId, sessionEpoch } = request
+    const named = this.#sessions.get(sessionId)
+    const session = named?.owner === connection.principal ? named : undefined
     if (sessionEpoch <= 0) {
-      const before = this.#sessions.get(sessionId)
-      if (before !== undefined) this.#end(before)
-      const session = sessionEpoch === 0 ? this.#begin(request, usesTopicIds, connection) : null
-      return { kind: 'full', session }
+      if (session !== undefined) this.#end(session)
+      const begun = sessionEpoch === 0 ? this.#begin(request, usesTopicIds, connection) : null
+      return { kind: 'full', session: begun }
     }
-    const session = this.#sessions.get(sessionId)
     if (session === undefined)
       return { kind: 'refused', errorCode: errorCodes.FETCH_SESSION_ID_NOT_FOUND }
     if (session.nextEpoch !== sessionEpoch)
@@ -186,14 +193,14 @@ export class ConsumerSessions {
       : { kind: 'refused', errorCode: errorCodes.FETCH_SESSION_ID_NOT_FOUND }
   }
 
-  #begin(request: Request, usesTopicIds: boolean, connection: object): ConsumerSession | null {
+  #begin(request: Request, usesTopicIds: boolean, connection: Requester): ConsumerSession | null {
     const last = this.#begun.get(connection)
     if (last?.nextEpoch === 1) this.#end(last)
     let count = 0
     for (const { partitions } of request.topics) count += partitions.length
     if (count === 0 || !this.#hasRoomFor(count)) return null
     const nowMs = this.#options.clock.monotonicMs()
-    const session = new ConsumerSession(this.#newId(), usesTopicIds, nowMs)
+    const session = new ConsumerSession(this.#newId(), usesTopicIds, connection.principal, nowMs)
     this.#sessions.set(session.sessionId, session)
     this.#begun.set(connection, session)
     this.#update(session, request)

@@ -47,7 +47,7 @@ export class ControllerEndpoint {
     this.#knowsMetadata = knowsMetadata
     const shared = { ...options, imageWaiters: this.#imageWaiters }
     const services: ControllerServices = { ...shared, propagation: new Propagation(shared) }
-    this.#dispatcher = new Dispatcher(services, controllerHandlers)
+    this.#dispatcher = new Dispatcher(services, controllerHandlers, knowsMetadata)
   }
 
   get advertised(): Dispatcher<ControllerServices>['advertised'] {

@@ -1,5 +1,5 @@
 /**
- * Turns the bytes of a request into the bytes of its answer: header, version, body, handler, answer. A request that
+ * Turns the bytes of a request into the bytes of its answer: header, version, body, gate, handler, answer. A request that
  * cannot be parsed closes its connection, and only that one. Any other mistake is answered with an error code by the
  * handler.
  *
@@ -18,6 +18,8 @@ import {
   errorInfo,
   type Api,
 } from '@trimaran/protocol'
+import type { Caller } from './access/caller.ts'
+import { Gate, handleAllowed } from './access/gate.ts'
 import { advertised, apiVersions, type AdvertisedApi } from './api/18-api-versions.ts'
 import type { AdminServices, Handler, RequestHeader, RequestOrigin } from './api/handler.ts'
 import { CloseConnection, type ConnectionContext } from './connection.ts'
@@ -34,11 +36,18 @@ interface Entry<S> {
 
 export class Dispatcher<S extends AdminServices> {
   readonly #services: S
+  readonly #gate: Gate
   readonly #entries = new Map<number, Entry<S>>()
   readonly #advertised: readonly AdvertisedApi[]
 
-  constructor(services: S, handlers: readonly Handler<S & RequestOrigin>[]) {
+  /** `knowsAcls` is false while the image may be from long before the node's start. */
+  constructor(
+    services: S,
+    handlers: readonly Handler<S & RequestOrigin>[],
+    knowsAcls = (): boolean => true,
+  ) {
     this.#services = services
+    this.#gate = new Gate(services, knowsAcls)
     for (const handler of [...handlers, apiVersions(() => this.#advertised)]) {
       const codecs = codecsOf(handler.api)
       this.#entries.set(handler.api.key, {
@@ -66,8 +75,9 @@ export class Dispatcher<S extends AdminServices> {
       if (parsed.kind === 'answered') return Promise.resolve(parsed.response)
       const { entry, header, request } = parsed
       entry.metrics.queueTime.record(startMs - (connection.requestSinceMs ?? startMs))
-      const context = contextOf(this.#services, connection, header)
-      const outcome = entry.handler.handle(request, context)
+      const caller = this.#gate.callerOf(connection, entry.handler.api.name, header)
+      const context = contextOf(this.#services, connection, header, caller)
+      const outcome = handleAllowed(entry.handler, request, context)
       // Only the size is kept, so that the request's bytes can be freed while the answer waits.
       const requestBytes = frame.length
       const finish = (body: unknown): readonly Uint8Array[] | null => {
@@ -157,17 +167,19 @@ type Parsed<S> =
       readonly request: unknown
     }
 
-/** Adds a request's connection and header to the services. The services are its prototype, so nothing is copied. */
+/** Adds a request's connection, header and caller to the services. They are its prototype, so nothing is copied. */
 function contextOf<S extends AdminServices>(
   services: S,
   connection: ConnectionContext,
   header: RequestHeader,
+  caller: Caller,
 ): S & RequestOrigin {
   const context = Object.create(services) as S & {
     -readonly [K in keyof RequestOrigin]: RequestOrigin[K]
   }
   context.connection = connection
   context.header = header
+  context.caller = caller
   return context
 }
 

@@ -1,7 +1,7 @@
 import type { BrokerId, TopicId } from '@trimaran/common'
 import type { Image, PartitionImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import { notAsked } from './authorized-operations.ts'
+import { notAsked } from './access/caller.ts'
 import { internalTopics, isAlive, nodeOf } from './topics.ts'
 
 /** Metadata and DescribeTopicPartitions both report these fields of a partition. */

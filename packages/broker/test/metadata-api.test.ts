@@ -1,7 +1,7 @@
 import { zeroUuid } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { clusterOperations, notAsked, topicOperations } from '../src/authorized-operations.ts'
+import { notAsked } from '../src/access/caller.ts'
 import { TestCluster } from './support/test-cluster.ts'
 
 let cluster: TestCluster
@@ -220,6 +220,10 @@ test('the offsets topic is created with its own settings', async () => {
     .call(apis.metadata, 12, { topics, allowAutoTopicCreation: true })
   expect(response.topics[0]?.isInternal).toBe(true)
 })
+
+/** Without an authorizer Kafka tells these bits. */
+const clusterOperations = 8096
+const topicOperations = 3576
 
 test('authorized operations are reported on request', async () => {
   await cluster.addTopic('orders')

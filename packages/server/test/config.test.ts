@@ -372,10 +372,7 @@ test.each<[Record<string, string>, RegExp]>([
   [{ 'advertised.port': 'kafka' }, /advertised\.port: 'kafka' is not a port/],
   [{ 'log.dirs': '' }, /log\.dirs is empty/],
   [{ 'log.dirs': '/a,/b' }, /2 directories/],
-  [
-    { 'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer' },
-    /Java class/,
-  ],
+  [{ 'authorizer.class.name': 'org.example.Authorizer' }, /Java class/],
   [{ 'log.level': 'loud' }, /none of/],
   [{ 'log.format': 'xml' }, /none of json, text/],
   [{ 'controller.quorum.bootstrap.servers': 'a:1,b' }, /is not an address/],

@@ -25,6 +25,7 @@ import {
   type ResponseOf,
   validateProduceBatch,
 } from '@trimaran/protocol'
+import { checkTopicId, each, type Verdict } from '../access/rules.ts'
 import { CloseConnection } from '../connection.ts'
 import { recompress } from '../recompress.ts'
 import type { Acks, AppendPartition, AppendResult } from '../replication/types.ts'
@@ -32,7 +33,7 @@ import { topicConfig } from '../topic-configs.ts'
 import { internalTopics, LeaderHints, partitionOf } from '../topics.ts'
 import { type Appended, inConnectionOrder } from '../transactions/connection-order.ts'
 import { withVerifiedBatches } from '../transactions/verified-batches.ts'
-import { handler, type HandlerContext } from './handler.ts'
+import { handler, type AdminContext, type HandlerContext } from './handler.ts'
 
 type Request = RequestOf<typeof apis.produce>
 type TopicRequest = Request['topicData'][number]
@@ -73,6 +74,7 @@ interface Unpacking {
 export const produce = handler({
   api: apis.produce,
   versions: { min: 3, max: 13 },
+  access,
   handle: (request, context) => {
     if (request.transactionalId !== null || context.connection.pendingProduce !== undefined) {
       return inConnectionOrder(context.connection, () => verifyAndAppend(request, context))
@@ -89,6 +91,31 @@ export const produce = handler({
     })),
   }),
 })
+
+function access(request: Request, context: AdminContext): Verdict<Request, Response> {
+  const { transactionalId } = request
+  const verdict: Verdict<Request, Response> =
+    (transactionalId !== null &&
+      context.caller.check('write', 'transactionalId', transactionalId)) ||
+    each(request, 'topicData', 'responses', topic => checkTopic(topic, context))
+  if (request.acks !== 0 || verdict === errorCodes.NONE) return verdict
+  return fail => {
+    const allowed = typeof verdict === 'number' ? closeDenied() : verdict(fail)
+    return 'rest' in allowed ? { rest: allowed.rest, joined: closeDenied } : closeDenied()
+  }
+}
+
+function checkTopic({ name, topicId }: TopicRequest, context: AdminContext): number {
+  if (context.header.apiVersion < 13) return context.caller.check('write', 'topic', name)
+  const errorCode = checkTopicId('write', topicId, context)
+  // The handler notes the batches of an unknown topic as early. If it ran later, it might know the topic by then.
+  const isHandledAtOnce = context.connection.pendingProduce === undefined
+  return errorCode === errorCodes.UNKNOWN_TOPIC_ID && isHandledAtOnce ? errorCodes.NONE : errorCode
+}
+
+function closeDenied(): never {
+  throw new CloseConnection('produce with acks 0 was denied')
+}
 
 function verifyAndAppend(
   request: Request,

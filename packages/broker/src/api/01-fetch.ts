@@ -8,7 +8,8 @@
  * - v9+ checks leader epochs (KIP-320). v12+ tells divergence (KIP-595) and the present leader, v16+ its endpoint as
  *   well (KIP-951). v13+ names topics by id (KIP-516). Consumers of v11+ may read from followers (KIP-392), as with
  *   Kafka.
- * - Sessions (KIP-227): `consumer-sessions.ts`. In one, an answer has only the partitions with news.
+ * - Sessions (KIP-227): `consumer-sessions.ts`. In one, an answer has only the partitions with news. Each fetch needs
+ *   READ on all topics of its session anew.
  * - With the rack-aware `replica.selector.class` a consumer that says its rack is sent to a replica there (KIP-392).
  * - Followers of this cluster fetch on the nodes' own channel: a replica id ≥ 0 here moves nothing and gets
  *   TOPIC_AUTHORIZATION_FAILED. −2 (kafka-replica-verification) may read from any replica.
@@ -21,7 +22,7 @@ import { nearReplica } from '../near-replica.ts'
 import type { FetchPartition, FetchResult, HostedPartition } from '../replication/types.ts'
 import { topicConfig } from '../topic-configs.ts'
 import { LeaderHints, partitionOf } from '../topics.ts'
-import { handler, type HandlerContext } from './handler.ts'
+import { handler, type AdminContext, type HandlerContext } from './handler.ts'
 
 type Request = RequestOf<typeof apis.fetch>
 type TopicRequest = Request['topics'][number]
@@ -60,6 +61,23 @@ interface Plan {
 export const fetch = handler({
   api: apis.fetch,
   versions: { min: 4, max: 18 },
+  access: (request, context) => {
+    if (replicaIdOf(request, context) >= 0) {
+      return (
+        context.caller.check('clusterAction', 'cluster') && errorCodes.TOPIC_AUTHORIZATION_FAILED
+      )
+    }
+    // `planReads` checks each topic, since a session has topics that the request does not name, and keeps denied ones.
+    // A consumer that may read nothing of what it asks for is served without a session.
+    const readsNothing =
+      request.sessionEpoch === 0 &&
+      request.topics.every(asked => {
+        const name = nameOf(asked, context)
+        return name === undefined || !context.caller.may('read', 'topic', name)
+      })
+    if (!readsNothing) return errorCodes.NONE
+    return () => ({ rest: { ...request, sessionEpoch: -1 }, joined: response => response })
+  },
   handle: async (request, context) => {
     const { consumerSessions, connection, header } = context
     const about = consumerSessions.fetch(request, header.apiVersion >= 13, connection)
@@ -107,10 +125,17 @@ export const fetch = handler({
         },
 })
 
+const replicaIdOf = (request: Request, { header }: AdminContext): number =>
+  header.apiVersion >= 15 ? request.replicaState.replicaId : request.replicaId
+
+/** Returns undefined for an id that is not known. */
+const nameOf = ({ topic, topicId }: TopicRequest, context: AdminContext): string | undefined =>
+  context.header.apiVersion >= 13 ? context.image().topicsById.get(topicId)?.name : topic
+
 function planReads(request: Request, context: HandlerContext): Plan {
   const image = context.image()
   const { apiVersion } = context.header
-  const replicaId = apiVersion >= 15 ? request.replicaState.replicaId : request.replicaId
+  const replicaId = replicaIdOf(request, context)
   const reads: FetchPartition[] = []
   const rack = context.config.readsByRack && apiVersion >= 11 ? request.rackId : ''
   let isUrgent = false
@@ -120,6 +145,10 @@ function planReads(request: Request, context: HandlerContext): Plan {
     const topic = byId
       ? image.topicsById.get(topicRequest.topicId)
       : image.topicsByName.get(topicRequest.topic)
+    const name = byId ? topic?.name : topicRequest.topic
+    const isDenied =
+      replicaId >= 0 ||
+      (name !== undefined && context.caller.check('read', 'topic', name) !== errorCodes.NONE)
     if (topic !== undefined) {
       const { maxMessageBytes } = topicConfig(image, context.config, context.nodeId, topic.name)
       batchBytesMax = Math.max(batchBytesMax, maxMessageBytes)
@@ -131,7 +160,7 @@ function planReads(request: Request, context: HandlerContext): Plan {
         ...slot,
         outcome: { kind: 'refused', errorCode },
       })
-      if (replicaId >= 0) return refused(errorCodes.TOPIC_AUTHORIZATION_FAILED)
+      if (isDenied) return refused(errorCodes.TOPIC_AUTHORIZATION_FAILED)
       if (topic === undefined) return refused(unknown)
       if (partitionOf(topic, asked.partition) === undefined)
         return refused(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)

@@ -12,6 +12,7 @@
  * Not done: tiered storage, so −5 and −6 find nothing (offset −1), as in a Kafka without it.
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import { eachTopic } from '../access/rules.ts'
 import { partitionOf } from '../topics.ts'
 import { duplicatesOf } from './duplicates.ts'
 import { handler, type HandlerContext } from './handler.ts'
@@ -35,6 +36,7 @@ const latestTiered = -5
 export const listOffsets = handler({
   api: apis.listOffsets,
   versions: { min: 1, max: 11 },
+  access: (request, context) => eachTopic('describe', request, context),
   handle: async (request, context) => {
     const duplicates = duplicatesOf(
       request.topics.flatMap(({ name, partitions }) =>

@@ -12,6 +12,8 @@
  * - The endpoints are those of the listener the connection came in on. Fenced brokers are not shown. The controller id
  *   is a live broker, which forwards: clients send admin requests there.
  * - A topic named twice is answered once.
+ * - A topic needs DESCRIBE. Without it, it is left out of the list of all, and refused by name whether it exists or not.
+ *   Automatic creation needs CREATE on the cluster or on the topic.
  *
  * Not done: REBOOTSTRAP_REQUIRED (v13, KIP-1102) is never answered, because a node does not know that clients should
  * leave it.
@@ -19,7 +21,8 @@
 import { zeroUuid } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { clusterOperations, notAsked, topicOperations } from '../authorized-operations.ts'
+import { checkedByHandler } from '../access/rules.ts'
+import { authorizedOperations, notAsked } from '../access/caller.ts'
 import { failedTopic, PartitionViews, type PartitionView } from '../partition-views.ts'
 import { clusterMetadataTopic, clusterView, internalTopics, topicNameProblem } from '../topics.ts'
 import { handler, type HandlerContext } from './handler.ts'
@@ -37,6 +40,7 @@ const lastVersionThatWaits = 8
 export const metadata = handler({
   api: apis.metadata,
   versions: { min: 0, max: 13 },
+  access: checkedByHandler,
   handle: (request, context) => {
     const names = namesToCreate(request, context)
     const creations = names.map(
@@ -67,7 +71,12 @@ function namesToCreate(request: Request, context: HandlerContext): string[] {
     if (name === null || topicsByName.has(name) || isTooNew(name, topicId, context)) continue
     if (topicNameProblem(name) === null && name !== clusterMetadataTopic) names.add(name)
   }
-  return [...names]
+  const { caller } = context
+  return [...names].filter(
+    name =>
+      caller.may('describe', 'topic', name) &&
+      (caller.may('create', 'cluster') || caller.may('create', 'topic', name)),
+  )
 }
 
 /** Returns null for a topic that is asked for by id. The admin client of Java sends the empty name beside the id. */
@@ -87,7 +96,9 @@ function answer(request: Request, errors: CreationErrors, context: HandlerContex
     clusterId: context.clusterId,
     controllerId,
     topics: topicResponses(request, errors, context),
-    clusterAuthorizedOperations: withClusterOperations ? clusterOperations : notAsked,
+    clusterAuthorizedOperations: withClusterOperations
+      ? authorizedOperations(context.caller, 'cluster')
+      : notAsked,
     errorCode: errorCodes.NONE,
   }
 }
@@ -98,13 +109,19 @@ function topicResponses(
   context: HandlerContext,
 ): TopicResponse[] {
   const image = context.image()
-  const operations = request.includeTopicAuthorizedOperations ? topicOperations : notAsked
+  const { caller } = context
+  const operationsOn = ({ name }: TopicImage): number =>
+    request.includeTopicAuthorizedOperations
+      ? authorizedOperations(caller, 'topic', name)
+      : notAsked
   const views = new PartitionViews(image, context.connection.listenerName)
   const describe = (topic: TopicImage): TopicResponse =>
-    describeTopic(topic, views, operations, context.header.apiVersion)
+    describeTopic(topic, views, operationsOn(topic), context.header.apiVersion)
   const { topics } = request
   if (topics === null || (context.header.apiVersion === 0 && topics.length === 0)) {
-    return [...image.topicsByName.values()].map(describe)
+    return [...image.topicsByName.values()]
+      .filter(({ name }) => caller.may('describe', 'topic', name))
+      .map(describe)
   }
   const responses: TopicResponse[] = []
   const seen = new Set<string>()
@@ -118,7 +135,12 @@ function topicResponses(
       continue
     }
     const topic = name === null ? image.topicsById.get(topicId) : image.topicsByName.get(name)
-    if (topic !== undefined) responses.push(describe(topic))
+    const checked = name ?? topic?.name
+    const denial =
+      checked === undefined ? errorCodes.NONE : caller.check('describe', 'topic', checked)
+    if (denial !== errorCodes.NONE)
+      responses.push(failedTopic(denial, name, name === null ? topicId : zeroUuid))
+    else if (topic !== undefined) responses.push(describe(topic))
     else if (name === null) responses.push(failedTopic(errorCodes.UNKNOWN_TOPIC_ID, null, topicId))
     else
       responses.push(
@@ -129,6 +151,11 @@ function topicResponses(
 }
 
 function missing(name: string, request: Request, context: HandlerContext): number {
+  const { caller } = context
+  if (mayCreate(request, context) && !caller.may('create', 'cluster')) {
+    const denial = caller.check('create', 'topic', name)
+    if (denial !== errorCodes.NONE) return denial
+  }
   const isReserved = name === clusterMetadataTopic && mayCreate(request, context)
   return isReserved || topicNameProblem(name) !== null
     ? errorCodes.INVALID_TOPIC_EXCEPTION

@@ -9,6 +9,7 @@
  * Commits of one connection reach the log in the order of the requests.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
+import { checkTopicId, each } from '../access/rules.ts'
 import { handler, type HandlerContext } from './handler.ts'
 import { existingOffsets, partitionErrors } from './offset-commits.ts'
 
@@ -18,6 +19,13 @@ const firstVersionWithTopicIds = 10
 export const offsetCommit = handler({
   api: apis.offsetCommit,
   versions: { min: 2, max: 10 },
+  access: (request, context) =>
+    context.caller.check('read', 'group', request.groupId) ||
+    each(request, 'topics', 'topics', ({ name, topicId }) =>
+      context.header.apiVersion >= firstVersionWithTopicIds
+        ? checkTopicId('read', topicId, context)
+        : context.caller.check('read', 'topic', name),
+    ),
   handle: async (request, context) => {
     const { apiVersion } = context.header
     const image = context.image()

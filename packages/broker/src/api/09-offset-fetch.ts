@@ -8,10 +8,12 @@
  */
 import type { FetchOffsetsResponse } from '@trimaran/coordinator'
 import type { Image } from '@trimaran/metadata'
-import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
-import { handler, type HandlerContext } from './handler.ts'
+import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import { each, showing, type Verdict } from '../access/rules.ts'
+import { handler, type AdminContext, type HandlerContext } from './handler.ts'
 
 type Request = RequestOf<typeof apis.offsetFetch>
+type Response = ResponseOf<typeof apis.offsetFetch>
 type RequestTopics = NonNullable<Request['topics']>
 type RequestGroup = Request['groups'][number]
 
@@ -22,6 +24,11 @@ const firstVersionWithTopicIds = 10
 export const offsetFetch = handler({
   api: apis.offsetFetch,
   versions: { min: 1, max: 10 },
+  access: (request, context) =>
+    context.header.apiVersion >= firstVersionWithGroups
+      ? accessToGroups(request, context)
+      : context.caller.check('describe', 'group', request.groupId) ||
+        accessToTopics(request, context),
   handle: (request, context) => {
     const { apiVersion } = context.header
     if (apiVersion >= firstVersionWithGroups) {
@@ -57,36 +64,56 @@ export const offsetFetch = handler({
   }),
 })
 
+function accessToTopics(request: Request, { caller }: AdminContext): Verdict<Request, Response> {
+  if (request.topics !== null) {
+    return each(request, 'topics', 'topics', ({ name }) => caller.check('describe', 'topic', name))
+  }
+  return showing(request, response => ({
+    ...response,
+    topics: (response.topics ?? []).filter(({ name }) =>
+      caller.may('describe', 'topic', name ?? ''),
+    ),
+  }))
+}
+
+/** The handler gets the allowed groups, and `fetchGroup` checks their topics. */
+const accessToGroups = (request: Request, { caller }: AdminContext): Verdict<Request, Response> =>
+  each(request, 'groups', 'groups', ({ groupId }) => caller.check('describe', 'group', groupId))
+
 function fetchGroup(group: RequestGroup, requireStable: boolean, context: HandlerContext) {
   const byId = context.header.apiVersion >= firstVersionWithTopicIds
   const image = context.image()
-  const named = group.topics?.map(topic => ({
-    ...topic,
-    name: byId ? image.topicsById.get(topic.topicId)?.name : topic.name,
-  }))
+  const { caller } = context
+  const named = group.topics?.map(topic => {
+    const name = byId ? image.topicsById.get(topic.topicId)?.name : topic.name
+    const refusal =
+      name === undefined ? errorCodes.UNKNOWN_TOPIC_ID : caller.check('describe', 'topic', name)
+    return { ...topic, name: name ?? '', refusal }
+  })
   const { errorCode, topics } = context.groups.fetchOffsets({
     groupId: group.groupId,
     requireStable,
     topics:
-      named?.flatMap(({ name, partitionIndexes }) =>
-        name === undefined ? [] : [{ name, partitions: partitionIndexes }],
+      named?.flatMap(({ name, partitionIndexes, refusal }) =>
+        refusal === errorCodes.NONE ? [{ name, partitions: partitionIndexes }] : [],
       ) ?? null,
   })
   const { groupId } = group
   if (errorCode !== errorCodes.NONE) return { groupId, errorCode, topics: [] }
-  const unknown = (named ?? []).filter(topic => topic.name === undefined)
+  const refused = (named ?? []).filter(topic => topic.refusal !== errorCodes.NONE)
+  const visible = topics.filter(({ name }) => caller.may('describe', 'topic', name))
   return {
     groupId,
     errorCode,
     topics: [
-      ...(byId ? withTopicIds(topics, image) : topics).map(topic => ({
+      ...(byId ? withTopicIds(visible, image) : visible).map(topic => ({
         ...topic,
         partitions: topic.partitions.map(partitionResponse),
       })),
-      ...unknown.map(({ topicId, partitionIndexes }) => ({
-        name: '',
+      ...refused.map(({ name, topicId, partitionIndexes, refusal }) => ({
+        name,
         topicId,
-        partitions: partitionIndexes.map(each => noOffset(each, errorCodes.UNKNOWN_TOPIC_ID)),
+        partitions: partitionIndexes.map(partition => noOffset(partition, refusal)),
       })),
     ],
   }

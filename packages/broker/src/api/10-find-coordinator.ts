@@ -12,6 +12,7 @@
  * Not done: coordinators of share groups (INVALID_REQUEST).
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import { answered, each } from '../access/rules.ts'
 import type { TopicToCreate } from '../config.ts'
 import { isAlive, nodeOf } from '../topics.ts'
 import { handler, type HandlerContext } from './handler.ts'
@@ -30,6 +31,18 @@ interface Coordinator {
 export const findCoordinator = handler({
   api: apis.findCoordinator,
   versions: { min: 0, max: 6 },
+  access: (request, { caller, header }) => {
+    const check = (key: string): number => {
+      if (request.keyType === keyTypes.group) return caller.check('describe', 'group', key)
+      if (request.keyType === keyTypes.transaction)
+        return caller.check('describe', 'transactionalId', key)
+      return caller.check('clusterAction', 'cluster')
+    }
+    if (header.apiVersion < firstVersionWithKeys) return check(request.key)
+    // A request without a key has shown no right, so it must not have the topic created.
+    if (request.coordinatorKeys.length === 0) return answered({ coordinators: [] })
+    return each(request, 'coordinatorKeys', 'coordinators', check)
+  },
   handle: (request, context) => {
     const topic = placementOf(request.keyType, context)?.topic
     if (!topic || context.image().topicsByName.has(topic.name)) return answer(request, context)

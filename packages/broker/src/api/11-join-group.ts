@@ -8,6 +8,7 @@
  * Not done: groups of the new protocol (KIP-848); their apis are not advertised, so clients use this one.
  */
 import { apis } from '@trimaran/protocol'
+import { needsGroup } from '../access/rules.ts'
 import { handler } from './handler.ts'
 
 const firstVersionWithRequiredId = 4
@@ -16,6 +17,7 @@ const firstVersionWithSkip = 9
 export const joinGroup = handler({
   api: apis.joinGroup,
   versions: { min: 0, max: 9 },
+  access: needsGroup('read'),
   handle: async (request, context) => {
     const { apiVersion, clientId } = context.header
     const response = await context.groups.joinGroup({

@@ -3,6 +3,7 @@
  * v5 reason (KIP-800). Before v3 the outcome of the one member is that of the request.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
+import { needsGroup } from '../access/rules.ts'
 import { handler } from './handler.ts'
 
 const firstVersionWithMembers = 3
@@ -10,6 +11,7 @@ const firstVersionWithMembers = 3
 export const leaveGroup = handler({
   api: apis.leaveGroup,
   versions: { min: 0, max: 5 },
+  access: needsGroup('read'),
   handle: async (request, context) => {
     const isBatched = context.header.apiVersion >= firstVersionWithMembers
     const { errorCode, members } = await context.groups.leaveGroup({

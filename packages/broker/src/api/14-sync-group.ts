@@ -6,6 +6,7 @@
  */
 import { emptyBytes } from '@trimaran/common'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
+import { needsGroup } from '../access/rules.ts'
 import { handler } from './handler.ts'
 
 const firstVersionWithProtocol = 5
@@ -13,6 +14,7 @@ const firstVersionWithProtocol = 5
 export const syncGroup = handler({
   api: apis.syncGroup,
   versions: { min: 0, max: 5 },
+  access: needsGroup('read'),
   handle: async (request, context) => {
     const { protocolType, protocolName } = request
     const mustName = context.header.apiVersion >= firstVersionWithProtocol

@@ -5,7 +5,8 @@
  * a group that does not exist is shown in state Dead.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
-import { groupOperations, notAsked } from '../authorized-operations.ts'
+import { each } from '../access/rules.ts'
+import { authorizedOperations, notAsked } from '../access/caller.ts'
 import { handler } from './handler.ts'
 
 const firstVersionWithNotFound = 6
@@ -13,6 +14,8 @@ const firstVersionWithNotFound = 6
 export const describeGroups = handler({
   api: apis.describeGroups,
   versions: { min: 0, max: 6 },
+  access: (request, { caller }) =>
+    each(request, 'groups', 'groups', groupId => caller.check('describe', 'group', groupId)),
   handle: (request, context) => {
     const hidesNotFound = context.header.apiVersion < firstVersionWithNotFound
     return {
@@ -25,7 +28,9 @@ export const describeGroups = handler({
           ...described,
           errorCode: isMissing && hidesNotFound ? errorCodes.NONE : described.errorCode,
           authorizedOperations:
-            request.includeAuthorizedOperations && isServed ? groupOperations : notAsked,
+            request.includeAuthorizedOperations && isServed
+              ? authorizedOperations(context.caller, 'group', groupId)
+              : notAsked,
         }
       }),
     }

@@ -3,12 +3,20 @@
  * type (KIP-848): all groups here are classic. COORDINATOR_LOAD_IN_PROGRESS while any partition is being loaded: a list
  * that lacks groups would look complete.
  */
-import { apis } from '@trimaran/protocol'
+import { apis, errorCodes } from '@trimaran/protocol'
+import { showing } from '../access/rules.ts'
 import { handler } from './handler.ts'
 
 export const listGroups = handler({
   api: apis.listGroups,
   versions: { min: 0, max: 5 },
+  access: (request, { caller }) =>
+    caller.may('describe', 'cluster')
+      ? errorCodes.NONE
+      : showing(request, response => ({
+          ...response,
+          groups: response.groups.filter(({ groupId }) => caller.may('describe', 'group', groupId)),
+        })),
   handle: (request, context) => ({
     throttleTimeMs: 0,
     ...context.groups.listGroups(request),

@@ -5,11 +5,13 @@
  * Not done: SASL mechanisms.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
+import { needsNothing } from '../access/rules.ts'
 import { handler, type AdminContext } from './handler.ts'
 
 export const saslHandshake = handler({
   api: apis.saslHandshake,
   versions: { min: 0, max: 1 },
+  access: needsNothing,
   handle: (_request, _context: AdminContext) => ({
     errorCode: errorCodes.ILLEGAL_SASL_STATE,
     mechanisms: [],

@@ -12,6 +12,7 @@
  */
 import { Settings } from '@trimaran/metadata'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
+import { needsNothing } from '../access/rules.ts'
 import { featuresOf } from '../features.ts'
 import { handler, type AdminContext, type Handler, type VersionRange } from './handler.ts'
 
@@ -48,6 +49,7 @@ export const apiVersions = (table: () => readonly AdvertisedApi[]): Handler<Admi
   handler({
     api: apis.apiVersions,
     versions: { min: 0, max: 4 },
+    access: needsNothing,
     handle: (request, context: AdminContext) => {
       const { apiVersion } = context.header
       if (apiVersion >= 3) {

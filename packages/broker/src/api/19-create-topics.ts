@@ -3,13 +3,14 @@
  *
  * - −1 for partitions and replication factor: the cluster's defaults (KIP-464). validateOnly creates nothing.
  * - The same name twice: INVALID_REQUEST for it, the rest is created. The quorum's own topic cannot be created.
- * - v5+ tells the topic's configuration (KIP-525), v7+ its id (KIP-516).
+ * - v5+ tells the topic's configuration (KIP-525) to those who may describe that, v7+ its id (KIP-516).
  * - The answer waits a moment until every live broker knows the topics, also those that existed already.
  *
  * Not done: throttling of mutations (v6, KIP-599); the throttle time is always 0.
  */
 import { configSources, describeTopicConfigs } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import { each } from '../access/rules.ts'
 import { forward, type Forwarded, inParts } from '../forward.ts'
 import { clusterMetadataTopic } from '../topics.ts'
 import { duplicatesOf } from './duplicates.ts'
@@ -25,6 +26,13 @@ type TopicResponse = ResponseOf<typeof apis.createTopics>['topics'][number]
 export const createTopics = handler({
   api: apis.createTopics,
   versions: { min: 2, max: 7 },
+  access: (request, { caller }) =>
+    caller.may('create', 'cluster')
+      ? errorCodes.NONE
+      : each(request, 'topics', 'topics', ({ name }) => {
+          const errorCode = caller.check('create', 'topic', name)
+          return errorCode && failed(name, errorCode, 'Authorization failed.')
+        }),
   handle: async (request, context: AdminContext) => {
     const duplicates = duplicatesOf(request.topics.map(topic => topic.name))
     const responses = new Map<string, TopicResponse>()
@@ -114,11 +122,16 @@ function take(
       continue
     }
     created.push(topic.name)
+    const made = { ...failed(topic.name, errorCodes.NONE, null), topicId: topic.topicId }
+    if (!context.caller.may('describeConfigs', 'topic', topic.name)) {
+      responses.set(topic.name, {
+        ...made,
+        topicConfigErrorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED,
+      })
+      continue
+    }
     responses.set(topic.name, {
-      name: topic.name,
-      topicId: topic.topicId,
-      errorCode: errorCodes.NONE,
-      errorMessage: null,
+      ...made,
       numPartitions: topic.partitionCount,
       replicationFactor: topic.replicationFactor,
       configs: configsOfNew(configsByName.get(topic.name) ?? [], context),

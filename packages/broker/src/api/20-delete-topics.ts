@@ -9,6 +9,7 @@
  */
 import { zeroUuid } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import { each } from '../access/rules.ts'
 import { forward, type Forwarded, inParts } from '../forward.ts'
 import { duplicatesOf } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
@@ -25,6 +26,13 @@ interface Asked {
 export const deleteTopics = handler({
   api: apis.deleteTopics,
   versions: { min: 1, max: 6 },
+  access: (request, context) => {
+    // As in Kafka, this allows the deletion of every topic.
+    if (context.caller.may('delete', 'cluster')) return errorCodes.NONE
+    return context.header.apiVersion >= 6
+      ? each(request, 'topics', 'responses', topic => denialOf(topic, context))
+      : each(request, 'topicNames', 'responses', name => denialOf(byName(name), context))
+  },
   handle: async (request, context: AdminContext) => {
     const asked = context.header.apiVersion >= 6 ? request.topics : request.topicNames.map(byName)
     const duplicates = duplicatesOf(asked.map(topic => resolvedId(topic, context)))
@@ -50,6 +58,20 @@ export const deleteTopics = handler({
 })
 
 const byName = (name: string): Asked => ({ name, topicId: zeroUuid })
+
+/** An id that this node does not know is answered here, since the controller may know it and would delete the topic. */
+function denialOf(asked: Asked, context: AdminContext): TopicResponse | number {
+  const { caller } = context
+  const problem = problemOf(asked)
+  if (problem !== null) return failed(asked, errorCodes.INVALID_REQUEST, problem)
+  const { topicsById, topicsByName } = context.image()
+  const name = asked.name ?? topicsById.get(asked.topicId)?.name
+  if (name === undefined) return errorCodes.UNKNOWN_TOPIC_ID
+  const errorCode = caller.check('describe', 'topic', name) || caller.check('delete', 'topic', name)
+  if (errorCode === errorCodes.NONE || !caller.may('describe', 'topic', name)) return errorCode
+  if (!topicsByName.has(name)) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+  return failed({ ...asked, name }, errorCode, null)
+}
 
 /** Returns the same key for a topic, whether the request has its name or its id. */
 function resolvedId({ name, topicId }: Asked, context: AdminContext): string {

@@ -6,6 +6,7 @@
  * compact refuse it with POLICY_VIOLATION: each of their records is the one value of its key.
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import { eachTopic } from '../access/rules.ts'
 import { topicConfig } from '../topic-configs.ts'
 import { internalTopics, partitionOf } from '../topics.ts'
 import { duplicatesOf } from './duplicates.ts'
@@ -22,6 +23,7 @@ const timeoutMaxMs = 5 * 60_000
 export const deleteRecords = handler({
   api: apis.deleteRecords,
   versions: { min: 0, max: 2 },
+  access: (request, context) => eachTopic('delete', request, context),
   handle: async (request, context) => {
     const timeoutMs = Math.min(Math.max(request.timeoutMs, 0), timeoutMaxMs)
     const duplicates = duplicatesOf(

@@ -20,6 +20,11 @@ const firstVersionWithFenced = 4
 export const initProducerId = handler({
   api: apis.initProducerId,
   versions: { min: 0, max: 5 },
+  access: ({ transactionalId }, { caller }) => {
+    if (transactionalId !== null) return caller.check('write', 'transactionalId', transactionalId)
+    const isAllowed = caller.may('idempotentWrite', 'cluster') || caller.mayOnAny('write', 'topic')
+    return isAllowed ? errorCodes.NONE : caller.check('idempotentWrite', 'cluster')
+  },
   handle: async (request, { transactions, producerIds, connection, header }) => {
     const { transactionalId, producerId, producerEpoch } = request
     if ((producerId === -1) !== (producerEpoch === -1)) return failed(errorCodes.INVALID_REQUEST)

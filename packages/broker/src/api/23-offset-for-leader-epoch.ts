@@ -5,6 +5,7 @@
  * Not done: a replica id has no effect. Followers of this cluster learn of divergence in their fetches.
  */
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
+import { each } from '../access/rules.ts'
 import { partitionOf } from '../topics.ts'
 import { handler } from './handler.ts'
 
@@ -15,6 +16,10 @@ type PartitionResponse = ResponseOf<
 export const offsetForLeaderEpoch = handler({
   api: apis.offsetForLeaderEpoch,
   versions: { min: 2, max: 4 },
+  access: (request, { caller }) =>
+    caller.may('clusterAction', 'cluster')
+      ? errorCodes.NONE
+      : each(request, 'topics', 'topics', ({ topic }) => caller.check('describe', 'topic', topic)),
   handle: (request, context) => {
     const image = context.image()
     const topics = request.topics.map(({ topic: name, partitions }) => {

@@ -8,19 +8,27 @@
  */
 import { must } from '@trimaran/common'
 import type { TransactionPartition } from '@trimaran/coordinator'
-import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
+import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import { answered, type Verdict } from '../access/rules.ts'
 import { consumerOffsetsTopic, internalTopics, partitionOf } from '../topics.ts'
 import { fencedCodeFor } from './fenced-code.ts'
-import { handler, type HandlerContext } from './handler.ts'
+import { handler, type AdminContext, type HandlerContext } from './handler.ts'
 
 const firstVersionWithFenced = 2
 const firstVersionOfBrokers = 4
 
-type Transaction = RequestOf<typeof apis.addPartitionsToTxn>['transactions'][number]
+type Request = RequestOf<typeof apis.addPartitionsToTxn>
+type Response = ResponseOf<typeof apis.addPartitionsToTxn>
+type Transaction = Request['transactions'][number]
 
 export const addPartitionsToTxn = handler({
   api: apis.addPartitionsToTxn,
   versions: { min: 0, max: 5 },
+  access: (request, context) =>
+    context.header.apiVersion >= firstVersionOfBrokers
+      ? context.caller.check('clusterAction', 'cluster')
+      : context.caller.check('write', 'transactionalId', request.v3AndBelowTransactionalId) ||
+        accessToTopics(request.v3AndBelowTopics, context),
   handle: async (request, context) => {
     if (context.header.apiVersion >= firstVersionOfBrokers) {
       const results = request.transactions.map(async transaction => ({
@@ -49,6 +57,19 @@ export const addPartitionsToTxn = handler({
   }),
 })
 
+function accessToTopics(
+  topics: Transaction['topics'],
+  context: AdminContext,
+): Verdict<Request, Response> {
+  const denials = topics.map(({ name }) => context.caller.check('write', 'topic', name))
+  if (denials.every(denial => denial === errorCodes.NONE)) return errorCodes.NONE
+  const codes = topics.flatMap(({ name: topic, partitions }, at) =>
+    partitions.map(partition => denials[at] || problemOf({ topic, partition }, context)),
+  )
+  const results = topicResults(topics, at => codes[at] ?? errorCodes.OPERATION_NOT_ATTEMPTED)
+  return answered({ throttleTimeMs: 0, resultsByTopicV3AndBelow: results })
+}
+
 async function add({ topics, ...transaction }: Transaction, context: HandlerContext) {
   const { header, connection } = context
   const partitions = topics.flatMap(each =>
@@ -76,7 +97,7 @@ async function add({ topics, ...transaction }: Transaction, context: HandlerCont
 
 function problemOf(
   { topic, partition }: TransactionPartition,
-  context: HandlerContext,
+  context: AdminContext,
 ): number | undefined {
   const isForOffsets =
     topic === consumerOffsetsTopic && context.header.apiVersion >= firstVersionOfBrokers

@@ -16,6 +16,9 @@ const firstVersionWithFenced = 2
 export const addOffsetsToTxn = handler({
   api: apis.addOffsetsToTxn,
   versions: { min: 0, max: 4 },
+  access: ({ transactionalId, groupId }, { caller }) =>
+    caller.check('write', 'transactionalId', transactionalId) ||
+    caller.check('read', 'group', groupId),
   handle: async ({ groupId, ...transaction }, context) => {
     const isThere = () => context.image().topicsByName.has(consumerOffsetsTopic)
     if (!isThere()) await context.topicCreator.create(consumerOffsetsTopic)

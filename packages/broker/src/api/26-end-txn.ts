@@ -17,6 +17,8 @@ const firstVersionWithNewIdentity = 5
 export const endTxn = handler({
   api: apis.endTxn,
   versions: { min: 0, max: 5 },
+  access: ({ transactionalId }, { caller }) =>
+    caller.check('write', 'transactionalId', transactionalId),
   handle: async ({ committed, ...transaction }, { transactions, header, connection }) => {
     const response = await transactions.coordinator.endTransaction({
       ...transaction,

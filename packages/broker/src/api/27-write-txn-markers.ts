@@ -8,8 +8,6 @@
  * - A partition is answered when its marker is below the high watermark, or with REQUEST_TIMED_OUT after
  *   `request.timeout.ms`.
  * - A negative producer id is INVALID_REQUEST. `__transaction_state` takes no markers: INVALID_TOPIC_EXCEPTION.
- *
- * Not done: there is no authorizer that would keep the request from ordinary clients.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { RequestOf, ResponseOf, TransactionMarker } from '@trimaran/protocol'
@@ -25,6 +23,8 @@ const markersPerRequestMax = 1000
 export const writeTxnMarkers = handler({
   api: apis.writeTxnMarkers,
   versions: { min: 1, max: 2 },
+  access: (_request, { caller }) =>
+    caller.may('clusterAction', 'cluster') ? errorCodes.NONE : caller.check('alter', 'cluster'),
   handle: async (request, context) => {
     if (markerCountOf(request) > markersPerRequestMax) {
       return responseTo(request, () => errorCodes.INVALID_REQUEST)

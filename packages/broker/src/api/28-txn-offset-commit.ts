@@ -10,6 +10,7 @@
  */
 import { coordinatorError } from '@trimaran/coordinator'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
+import { eachTopic } from '../access/rules.ts'
 import { consumerOffsetsTopic } from '../topics.ts'
 import { inConnectionOrder } from '../transactions/connection-order.ts'
 import type { Verdict } from '../transactions/verification.ts'
@@ -25,6 +26,10 @@ const firstVersionThatAdds = 5
 export const txnOffsetCommit = handler({
   api: apis.txnOffsetCommit,
   versions: { min: 0, max: 5 },
+  access: (request, context) =>
+    context.caller.check('write', 'transactionalId', request.transactionalId) ||
+    context.caller.check('read', 'group', request.groupId) ||
+    eachTopic('read', request, context),
   handle: (request, context) =>
     inConnectionOrder(context.connection, () => verifyAndCommit(request, context)),
   errorResponse: ({ topics }, errorCode) => ({

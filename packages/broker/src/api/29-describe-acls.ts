@@ -5,11 +5,13 @@
  * Not done: ACLs.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
+import { needsCluster } from '../access/rules.ts'
 import { handler, type AdminContext } from './handler.ts'
 
 export const describeAcls = handler({
   api: apis.describeAcls,
   versions: { min: 1, max: 3 },
+  access: needsCluster('describe'),
   handle: (_request, _context: AdminContext) => ({
     throttleTimeMs: 0,
     errorCode: errorCodes.SECURITY_DISABLED,

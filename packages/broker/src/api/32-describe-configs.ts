@@ -14,8 +14,9 @@ import {
   type DescribedConfig,
 } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import { each } from '../access/rules.ts'
 import { topicNameProblem } from '../topics.ts'
-import { resourceTypes } from './alter-configs.ts'
+import { denialOf, resourceTypes } from './alter-configs.ts'
 import { handler, type AdminContext } from './handler.ts'
 
 type Request = RequestOf<typeof apis.describeConfigs>
@@ -26,6 +27,11 @@ type ConfigResponse = ResourceResponse['configs'][number]
 export const describeConfigs = handler({
   api: apis.describeConfigs,
   versions: { min: 1, max: 4 },
+  access: (request, context) =>
+    each(request, 'resources', 'results', resource => {
+      const denial = denialOf('describeConfigs', resource, context)
+      return denial && { ...denial, configs: [] }
+    }),
   handle: (request, context: AdminContext) => {
     const resources = new Map(
       request.resources.map(resource => [

@@ -6,8 +6,10 @@
  * A null value is INVALID_REQUEST, and so is a resource or key named twice (a Kafka broker does not answer that).
  */
 import { apis, type RequestOf } from '@trimaran/protocol'
+import { each } from '../access/rules.ts'
 import {
   alterResources,
+  denialOf,
   failedResources,
   refusedPlan,
   resourceTypes,
@@ -22,6 +24,10 @@ type Resource = RequestOf<typeof apis.alterConfigs>['resources'][number]
 export const alterConfigs = handler({
   api: apis.alterConfigs,
   versions: { min: 0, max: 2 },
+  access: (request, context) =>
+    each(request, 'resources', 'responses', resource =>
+      denialOf('alterConfigs', resource, context),
+    ),
   handle: async (request, context: AdminContext) => {
     const asked = request.resources.map(resource => ({
       ...resource,

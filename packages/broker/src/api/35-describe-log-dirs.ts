@@ -5,6 +5,7 @@
  * v4+ tells the size of the volume (KIP-827). No directory is ever cordoned (v5).
  */
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
+import { answered } from '../access/rules.ts'
 import { partitionsByTopic } from './duplicates.ts'
 import { handler } from './handler.ts'
 
@@ -13,6 +14,11 @@ type Request = RequestOf<typeof apis.describeLogDirs>
 export const describeLogDirs = handler({
   api: apis.describeLogDirs,
   versions: { min: 1, max: 5 },
+  access: (_request, { caller }) => {
+    const errorCode = caller.check('describe', 'cluster')
+    // Before v3 the empty list is how a client learns of the denial.
+    return errorCode && answered({ throttleTimeMs: 0, errorCode, results: [] })
+  },
   handle: async (request, context) => {
     const directory = await context.replicas.describeLogDirs()
     const isAsked = filterOf(request)

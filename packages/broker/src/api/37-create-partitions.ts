@@ -7,6 +7,7 @@
  * Not done: throttling of mutations (v3, KIP-599).
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import { each } from '../access/rules.ts'
 import { forward } from '../forward.ts'
 import { duplicatesOf } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
@@ -19,6 +20,8 @@ type TopicResponse = ResponseOf<typeof apis.createPartitions>['results'][number]
 export const createPartitions = handler({
   api: apis.createPartitions,
   versions: { min: 0, max: 3 },
+  access: (request, { caller }) =>
+    each(request, 'topics', 'results', ({ name }) => caller.check('alter', 'topic', name)),
   handle: async (request, context: AdminContext) => {
     const duplicates = duplicatesOf(request.topics.map(topic => topic.name))
     const wanted = request.topics.filter(topic => !duplicates.has(topic.name))

@@ -3,12 +3,15 @@
  * GROUP_ID_NOT_FOUND. A name that is given twice is taken once.
  */
 import { apis } from '@trimaran/protocol'
+import { each } from '../access/rules.ts'
 import { handler } from './handler.ts'
 import { doneOf, logChange } from './audit-log.ts'
 
 export const deleteGroups = handler({
   api: apis.deleteGroups,
   versions: { min: 0, max: 2 },
+  access: (request, { caller }) =>
+    each(request, 'groupsNames', 'results', groupId => caller.check('delete', 'group', groupId)),
   handle: async (request, context) => {
     const groupIds = [...new Set(request.groupsNames)]
     const results = await Promise.all(

@@ -5,6 +5,7 @@
  * An unknown election type is INVALID_REQUEST. v0 has no error for the whole, so every partition carries it there.
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import { needsCluster } from '../access/rules.ts'
 import { forward } from '../forward.ts'
 import { handler, type AdminContext } from './handler.ts'
 import { doneOf, logChange } from './audit-log.ts'
@@ -23,6 +24,7 @@ const electionKinds = ['preferred', 'unclean'] as const
 export const electLeaders = handler({
   api: apis.electLeaders,
   versions: { min: 0, max: 2 },
+  access: needsCluster('alter'),
   handle: async (request, context: AdminContext) => {
     const kind = electionKinds[request.electionType]
     const partitions = partitionsOf(request)

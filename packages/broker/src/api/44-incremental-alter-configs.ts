@@ -8,8 +8,10 @@
  * Not done: broker loggers, client metrics and groups have no configuration here (INVALID_REQUEST).
  */
 import { apis, type RequestOf } from '@trimaran/protocol'
+import { each } from '../access/rules.ts'
 import {
   alterResources,
+  denialOf,
   failedResources,
   refusedPlan,
   type AskedResource,
@@ -25,6 +27,10 @@ const operations = ['set', 'delete', 'append', 'subtract'] as const
 export const incrementalAlterConfigs = handler({
   api: apis.incrementalAlterConfigs,
   versions: { min: 0, max: 1 },
+  access: (request, context) =>
+    each(request, 'resources', 'responses', resource =>
+      denialOf('alterConfigs', resource, context),
+    ),
   handle: async (request, context: AdminContext) => {
     const asked = request.resources.map(resource => ({ ...resource, plan: planOf(resource) }))
     const responses = await alterResources(asked, request.validateOnly, context)

@@ -10,6 +10,7 @@
  * Not done: throttled replication. `leader.` and `follower.replication.throttled.rate` and `.replicas` limit nothing.
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import { needsCluster } from '../access/rules.ts'
 import { forward, type Forwarded, inParts } from '../forward.ts'
 import { duplicatesOf } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
@@ -34,6 +35,7 @@ interface PartitionResponse {
 export const alterPartitionReassignments = handler({
   api: apis.alterPartitionReassignments,
   versions: { min: 0, max: 1 },
+  access: needsCluster('alter'),
   handle: async (request, context: AdminContext) => {
     const { allowReplicationFactorChange } = request
     const asked = askedOf(request)

@@ -7,6 +7,7 @@
  */
 import type { TopicImage } from '@trimaran/metadata'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
+import { needsCluster } from '../access/rules.ts'
 import { partitionsByTopic } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
 
@@ -15,6 +16,7 @@ type TopicResponse = ResponseOf<typeof apis.listPartitionReassignments>['topics'
 export const listPartitionReassignments = handler({
   api: apis.listPartitionReassignments,
   versions: { min: 0, max: 0 },
+  access: needsCluster('describe'),
   handle: (request, context: AdminContext) => {
     const image = context.image()
     const topics: TopicResponse[] = []

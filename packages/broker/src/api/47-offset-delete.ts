@@ -4,11 +4,23 @@
  * do not exist: UNKNOWN_TOPIC_OR_PARTITION. Offsets that do not exist count as deleted.
  */
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
+import { each } from '../access/rules.ts'
 import { handler } from './handler.ts'
 
 export const offsetDelete = handler({
   api: apis.offsetDelete,
   versions: { min: 0, max: 0 },
+  access: (request, { caller }) =>
+    caller.check('delete', 'group', request.groupId) ||
+    each(request, 'topics', 'topics', ({ name, partitions }) => {
+      const errorCode = caller.check('read', 'topic', name)
+      return (
+        errorCode && {
+          name,
+          partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
+        }
+      )
+    }),
   handle: async (request, context) => {
     const image = context.image()
     const requested = request.topics.map(({ name, partitions }) => {

@@ -6,6 +6,7 @@
  */
 import type { QuorumReplica } from '@trimaran/metadata'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
+import { needsCluster } from '../access/rules.ts'
 import { forward } from '../forward.ts'
 import { clusterMetadataTopic } from '../topics.ts'
 import { partitionsByTopic } from './duplicates.ts'
@@ -21,6 +22,7 @@ export const controllerListener = 'CONTROLLER'
 export const describeQuorum = handler({
   api: apis.describeQuorum,
   versions: { min: 0, max: 2 },
+  access: needsCluster('describe'),
   handle: async (request, context: AdminContext) => {
     const forwarded = await forward(
       context.controller,

@@ -8,7 +8,8 @@
 import type { HostPort, NodeId } from '@trimaran/common'
 import type { BrokerImage } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { clusterOperations, notAsked } from '../authorized-operations.ts'
+import { needsCluster, needsNothing } from '../access/rules.ts'
+import { authorizedOperations, notAsked } from '../access/caller.ts'
 import { clusterView, nodeOf } from '../topics.ts'
 import { handler } from './handler.ts'
 import type { AdminContext, AdminServices, HandlerContext, RequestOrigin } from './handler.ts'
@@ -31,6 +32,7 @@ export interface ControllerServices extends AdminServices {
 export const describeCluster = handler({
   api: apis.describeCluster,
   versions: { min: 0, max: 2 },
+  access: needsNothing,
   handle: (request, context) => {
     const refusal = refusalOf(request, 'broker', context)
     if (refusal !== null) return refusal
@@ -45,6 +47,8 @@ export const describeCluster = handler({
 export const describeControllers = handler({
   api: apis.describeCluster,
   versions: { min: 0, max: 2 },
+  // Kafka asks this much on the controller listener, too.
+  access: needsCluster('alter'),
   handle: (request, context: ControllerServices & RequestOrigin) => {
     const refusal = refusalOf(request, 'controller', context)
     if (refusal !== null) return refusal
@@ -63,7 +67,7 @@ export const describeControllers = handler({
 
 const described = (
   { endpointType, includeClusterAuthorizedOperations }: Request,
-  { clusterId }: AdminContext,
+  { clusterId, caller }: AdminContext,
   nodes: Pick<Response, 'controllerId' | 'brokers'>,
 ): Response => ({
   throttleTimeMs: 0,
@@ -72,7 +76,9 @@ const described = (
   endpointType,
   clusterId,
   ...nodes,
-  clusterAuthorizedOperations: includeClusterAuthorizedOperations ? clusterOperations : notAsked,
+  clusterAuthorizedOperations: includeClusterAuthorizedOperations
+    ? authorizedOperations(caller, 'cluster')
+    : notAsked,
 })
 
 /** Returns null if the client has come to the right kind of endpoint. */

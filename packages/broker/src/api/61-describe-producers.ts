@@ -3,6 +3,7 @@
  * answers. A partition that is named more than once is answered once, since each may have tens of thousands.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
+import { eachTopic } from '../access/rules.ts'
 import { partitionOf, topicNameProblem } from '../topics.ts'
 import { partitionsByTopic } from './duplicates.ts'
 import { handler } from './handler.ts'
@@ -10,6 +11,7 @@ import { handler } from './handler.ts'
 export const describeProducers = handler({
   api: apis.describeProducers,
   versions: { min: 0, max: 0 },
+  access: (request, context) => eachTopic('read', request, context),
   handle: (request, context) => {
     const asked = partitionsByTopic(
       request.topics.map(({ name, partitionIndexes }) => [name, partitionIndexes]),

@@ -2,6 +2,7 @@
  * UnregisterBroker v0: takes a broker that is gone for good out of the metadata (KIP-631). Forwarded to the controller.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
+import { needsCluster } from '../access/rules.ts'
 import { forward } from '../forward.ts'
 import { handler, type AdminContext } from './handler.ts'
 import { logChange } from './audit-log.ts'
@@ -9,6 +10,7 @@ import { logChange } from './audit-log.ts'
 export const unregisterBroker = handler({
   api: apis.unregisterBroker,
   versions: { min: 0, max: 0 },
+  access: needsCluster('alter'),
   handle: async (request, context: AdminContext) => {
     const { brokerId } = request
     const forwarded = await forward(

@@ -2,20 +2,28 @@
  * DescribeTransactions v0: the committed state of transactional ids that this broker coordinates (KIP-664).
  *
  * - A partition is listed until it has its marker, which `kafka-transactions find-hanging` relies on.
+ * - Topics that the client may not describe are left out.
  * - An id that is named twice is described once, so that a small request cannot ask for a huge response.
  */
 import { describeTransactionError } from '@trimaran/coordinator'
 import { apis } from '@trimaran/protocol'
+import { each } from '../access/rules.ts'
 import { handler } from './handler.ts'
 
 export const describeTransactions = handler({
   api: apis.describeTransactions,
   versions: { min: 0, max: 0 },
-  handle: ({ transactionalIds }, { transactions }) => ({
-    throttleTimeMs: 0,
-    transactionStates: Array.from(new Set(transactionalIds), id =>
-      transactions.coordinator.describe(id),
+  access: (request, { caller }) =>
+    each(request, 'transactionalIds', 'transactionStates', id =>
+      caller.check('describe', 'transactionalId', id),
     ),
+  handle: ({ transactionalIds }, { transactions, caller }) => ({
+    throttleTimeMs: 0,
+    transactionStates: Array.from(new Set(transactionalIds), id => {
+      const described = transactions.coordinator.describe(id)
+      const topics = described.topics.filter(({ topic }) => caller.may('describe', 'topic', topic))
+      return { ...described, topics }
+    }),
   }),
   errorResponse: ({ transactionalIds }, errorCode) => ({
     throttleTimeMs: 0,

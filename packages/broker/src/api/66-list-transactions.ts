@@ -7,11 +7,19 @@
  */
 import { listTransactionsError } from '@trimaran/coordinator'
 import { apis } from '@trimaran/protocol'
+import { showing } from '../access/rules.ts'
 import { handler } from './handler.ts'
 
 export const listTransactions = handler({
   api: apis.listTransactions,
   versions: { min: 0, max: 2 },
+  access: (request, { caller }) =>
+    showing(request, response => ({
+      ...response,
+      transactionStates: response.transactionStates.filter(({ transactionalId }) =>
+        caller.may('describe', 'transactionalId', transactionalId),
+      ),
+    })),
   handle: async (request, context) => ({
     throttleTimeMs: 0,
     ...(await context.transactions.coordinator.list(request)),

@@ -6,6 +6,7 @@
  * version 0, which knows client metrics alone.
  */
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
+import { needsCluster } from '../access/rules.ts'
 import { resourceTypes } from './alter-configs.ts'
 import { handler } from './handler.ts'
 
@@ -16,6 +17,7 @@ const known: readonly number[] = Object.values(resourceTypes)
 export const listConfigResources = handler({
   api: apis.listConfigResources,
   versions: { min: 0, max: 1 },
+  access: needsCluster('describeConfigs'),
   handle: (request, context) => {
     if (context.header.apiVersion === 0) return empty(request, errorCodes.NONE)
     const asked = new Set(request.resourceTypes.length === 0 ? known : request.resourceTypes)

@@ -4,13 +4,15 @@
  * - No topic named: all of them. Topics come sorted by name; the cursor is where the next page begins. At most
  *   `max.request.partition.size.limit` partitions a page.
  * - A cursor at a topic that is not among the named ones, or at a negative partition, is INVALID_REQUEST.
+ * - A topic needs DESCRIBE. Without it, it is left out of the list of all, and refused by name whether it exists or not.
  *
  * The last member of an ISR stays in it, unless it gives way to one that is eligible: then it is in the last known ELR.
  */
 import { zeroUuid } from '@trimaran/common'
 import type { Image, PartitionImage, TopicImage } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { topicOperations } from '../authorized-operations.ts'
+import { checkedByHandler } from '../access/rules.ts'
+import { authorizedOperations } from '../access/caller.ts'
 import { failedTopic, PartitionViews } from '../partition-views.ts'
 import { internalTopics, topicNameProblem } from '../topics.ts'
 import { handler, type HandlerContext } from './handler.ts'
@@ -22,6 +24,7 @@ type TopicResponse = Response['topics'][number]
 export const describeTopicPartitions = handler({
   api: apis.describeTopicPartitions,
   versions: { min: 0, max: 0 },
+  access: checkedByHandler,
   handle: (request, context) => {
     const image = context.image()
     const { cursor } = request
@@ -32,10 +35,19 @@ export const describeTopicPartitions = handler({
       return { throttleTimeMs: 0, topics, nextCursor: null }
     }
     const from = cursor?.topicName ?? ''
+    const { caller } = context
+    const denied: TopicResponse[] = []
+    const isAllowed = (name: string): boolean => {
+      if (named.size === 0) return caller.may('describe', 'topic', name)
+      const denial = caller.check('describe', 'topic', name)
+      if (denial !== errorCodes.NONE) denied.push(failedTopic(denial, name, zeroUuid))
+      return denial === errorCodes.NONE
+    }
     const names = [...(named.size === 0 ? image.topicsByName.keys() : named)]
-      .filter(name => name >= from)
+      .filter(name => name >= from && isAllowed(name))
       .sort()
-    return page(names, request, image, context)
+    const response = page(names, request, image, context)
+    return { ...response, topics: [...response.topics, ...denied] }
   },
   errorResponse: ({ topics }, errorCode) => ({
     throttleTimeMs: 0,
@@ -74,7 +86,7 @@ function page(
     }
     const first = name === cursor?.topicName ? cursor.partitionIndex : 0
     const end = Math.min(topic.partitions.length, first + left)
-    topics.push(describe(topic, topic.partitions.slice(first, end), views))
+    topics.push(describe(topic, topic.partitions.slice(first, end), views, context))
     left -= Math.max(0, end - first)
     if (end < topic.partitions.length) return upTo({ topicName: name, partitionIndex: end })
   }
@@ -85,6 +97,7 @@ function describe(
   topic: TopicImage,
   partitions: readonly PartitionImage[],
   views: PartitionViews,
+  { caller }: HandlerContext,
 ): TopicResponse {
   return {
     errorCode: errorCodes.NONE,
@@ -96,6 +109,6 @@ function describe(
       eligibleLeaderReplicas: partition.elr ?? [],
       lastKnownElr: partition.lastKnownElr ?? [],
     })),
-    topicAuthorizedOperations: topicOperations,
+    topicAuthorizedOperations: authorizedOperations(caller, 'topic', topic.name),
   }
 }

@@ -8,6 +8,7 @@
 import { pause } from '@trimaran/common'
 import type { ControllerRequests } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
+import { needsCluster } from '../access/rules.ts'
 import { forward, type Forwarded } from '../forward.ts'
 import { controllerListener } from './55-describe-quorum.ts'
 import { handler, type AdminContext } from './handler.ts'
@@ -23,6 +24,7 @@ const readyWaitMaxMs = 5_000
 export const addRaftVoter = handler({
   api: apis.addRaftVoter,
   versions: { min: 0, max: 1 },
+  access: needsCluster('alter'),
   handle: async (request, context: AdminContext) => {
     const { clusterId, voterId, voterDirectoryId, listeners, timeoutMs, ackWhenCommitted } = request
     const place = listeners.find(({ name }) => name === controllerListener) ?? listeners[0]

@@ -3,6 +3,7 @@
  * Forwarded to the quorum's leader; answered when the smaller set is committed. The leader may remove itself.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
+import { needsCluster } from '../access/rules.ts'
 import { forward } from '../forward.ts'
 import { handler, type AdminContext } from './handler.ts'
 import { logChange } from './audit-log.ts'
@@ -10,6 +11,7 @@ import { logChange } from './audit-log.ts'
 export const removeRaftVoter = handler({
   api: apis.removeRaftVoter,
   versions: { min: 0, max: 0 },
+  access: needsCluster('alter'),
   handle: async (request, context: AdminContext) => {
     const { clusterId, voterId, voterDirectoryId } = request
     const forwarded = await forward(

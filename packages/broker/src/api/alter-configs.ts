@@ -40,6 +40,22 @@ export const refusedPlan = (
   errorMessage,
 })
 
+/** Returns NONE, or the answer that refuses the resource. Brokers, their loggers and client metrics are the cluster's. */
+export function denialOf(
+  operation: 'describeConfigs' | 'alterConfigs',
+  { resourceType, resourceName }: Omit<AskedResource, 'plan'>,
+  { caller }: AdminContext,
+): ResourceResponse | typeof errorCodes.NONE {
+  const [kind, errorCode] =
+    resourceType === resourceTypes.topic
+      ? ['Topic', caller.check(operation, 'topic', resourceName)]
+      : resourceType === resourceTypes.group
+        ? ['Group', caller.check(operation, 'group', resourceName)]
+        : ['Cluster', caller.check(operation, 'cluster')]
+  if (errorCode === errorCodes.NONE) return errorCodes.NONE
+  return { errorCode, errorMessage: `${kind} authorization failed.`, resourceType, resourceName }
+}
+
 const keyOf = (resource: {
   readonly resourceType: number
   readonly resourceName: string

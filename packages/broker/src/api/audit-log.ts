@@ -1,3 +1,4 @@
+import { anonymous } from '@trimaran/common'
 import {
   brokerConfigDef,
   configKey,
@@ -26,6 +27,7 @@ export function logChange(
     names: names.slice(0, namesMax),
     ...(names.length > namesMax ? { count: names.length } : {}),
     ...fields,
+    ...(connection.principal === anonymous ? {} : { principal: connection.principal }),
     clientId: header.clientId,
     client: connection.remoteAddress,
   })

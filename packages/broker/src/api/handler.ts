@@ -2,6 +2,8 @@ import type { BrokerEpoch, BrokerId, Clock, Hashing, LogEvent, Random } from '@t
 import type { GroupCoordinator } from '@trimaran/coordinator'
 import type { Image } from '@trimaran/metadata'
 import type { Api, RequestOf, ResponseOf } from '@trimaran/protocol'
+import type { Caller } from '../access/caller.ts'
+import type { Access, Verdict } from '../access/rules.ts'
 import type { TopicAutoCreator } from '../auto-create.ts'
 import type { ControllerChannel } from '../channels.ts'
 import type { BrokerConfig } from '../config.ts'
@@ -58,6 +60,7 @@ export interface RequestHeader {
 export interface RequestOrigin {
   readonly connection: ConnectionContext
   readonly header: RequestHeader
+  readonly caller: Caller
 }
 
 export type AdminContext = AdminServices & RequestOrigin
@@ -73,6 +76,7 @@ export interface VersionRange {
 export interface Handler<C = HandlerContext> {
   readonly api: Api
   readonly versions: VersionRange
+  readonly access: (request: never, context: AdminContext) => Verdict<unknown, unknown>
   /** Returns null for no answer (acks 0). May throw CloseConnection. */
   readonly handle: (request: unknown, context: C) => unknown
   readonly errorResponse: (request: never, errorCode: number, image: Image) => unknown
@@ -86,13 +90,15 @@ export interface Handler<C = HandlerContext> {
 export function handler<A extends Api, C = HandlerContext>(definition: {
   readonly api: A
   readonly versions: VersionRange
+  /** What the client needs for this request, in the words of `access/rules.ts`. The dispatcher enforces it. */
+  readonly access: Access<RequestOf<A>, ResponseOf<A>>
   readonly handle: (
     request: RequestOf<A>,
     context: C,
   ) => ResponseOf<A> | null | Promise<ResponseOf<A> | null>
   /**
-   * The response to a request that fails as a whole, for all versions, like Kafka's `getErrorResponse`. Tests have
-   * requests fail with it (`failNext`).
+   * The response to a request that fails as a whole, for all versions, like Kafka's `getErrorResponse`. A denial is
+   * answered with it, and tests have requests fail with it (`failNext`).
    */
   readonly errorResponse: (request: RequestOf<A>, errorCode: number, image: Image) => ResponseOf<A>
 }): Handler<C> {

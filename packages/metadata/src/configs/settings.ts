@@ -5,6 +5,7 @@ import { brokerConfigDef } from './config-tables.ts'
 /** Keys that Kafka does not have, or keeps internal. Clients can neither describe nor alter them. */
 export const ownConfigs: ReadonlyMap<string, ConfigDef> = parseTable(
   `
+allow.everyone.if.no.acl.found | string | false | R |  | If true, the authorizer allows everything on a resource that no ACL matches.
 compressed.batches.inspect | boolean | true | R |  | Whether compressed batches are unpacked and checked even if their topic does not need their content.
 disk.reserve.bytes | long | -1 | R | >=-1 | Producers are refused while the volume of the logs has fewer bytes free; -1 lets it follow from the volume's size.
 http.listener | string | null | R |  | The host:port of /healthz, /metrics and /status, which are not served without it.
@@ -15,6 +16,7 @@ memory.limit.bytes | long | -1 | R | >=-1 | The memory that the process may have
 node.advertised.listener | string | null | R |  | The host:port that other nodes are told; by default it follows from the voters or node.listener.
 node.listener | string | null | R |  | The host:port where other nodes connect; by default that of the controller listener.
 producer.id.expiration.check.interval.ms | int | 600000 | R | >=1 | How often a broker looks for producers that have been silent for producer.id.expiration.ms.
+super.users | string | null | R |  | The principals to which the authorizer allows everything, separated by semicolons: User:a;User:b.
 test.faults | boolean | false | R |  | Lets any process on this machine fail the node through its http.listener. For chaos tests only.
 test.peer.addresses | string | null | R |  | Where other nodes are dialled (id@host:port,…), so that a proxy can cut links. Needs test.faults.
 test.transaction.first.epoch | int | 0 | R | 0..32766 | The epoch with which a new transactional id begins, so that tests reach the last one soon.

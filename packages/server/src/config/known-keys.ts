@@ -18,7 +18,6 @@ const olderKeys: ReadonlySet<string> = new Set([
 
 /** Keys that name Java classes, which cannot run here. Ignoring one would promise a check that never happens. */
 const refusedKeys: readonly string[] = [
-  'authorizer.class.name',
   'create.topic.policy.class.name',
   'alter.config.policy.class.name',
   'client.quota.callback.class',

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { uuidFromBytes } from '@trimaran/common'
 import type { HostPort, LogLevel, NodeId, Uuid } from '@trimaran/common'
 import { settingDef, Settings } from '@trimaran/metadata'
+import { authorizerNotices } from './authorizer-notices.ts'
 import type { ListenerLimits } from '../listener/kafka-listener.ts'
 import { settleEmptyValues } from './empty-values.ts'
 import { type Environment, readEnvironment } from './environment.ts'
@@ -135,7 +136,12 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
       fromEnvironment.createTopics,
       fromEnvironment.createTopicsSeparator,
     ),
-    notices: [...notices, ...zookeeper, ...jmxNotices(environment ?? {}, httpListener)],
+    notices: [
+      ...notices,
+      ...zookeeper,
+      ...authorizerNotices(given),
+      ...jmxNotices(environment ?? {}, httpListener),
+    ],
   }
 }
 

@@ -1,0 +1,113 @@
+import type { Clock, LogEvent, Principal } from '@trimaran/common'
+import {
+  aclCodeName,
+  aclOperations,
+  aclPermissions,
+  patternTypes,
+  resourceTypes,
+  type AccessDecision,
+  type AccessQuestion,
+  type Acl,
+} from '@trimaran/protocol'
+
+export type Decision = AccessDecision | { readonly isAllowed: false; readonly rule: 'ceiling' }
+
+export interface AuditedRequest {
+  readonly api: string
+  readonly clientId: string | null
+}
+
+const windowMs = 1000
+/** A window has no more denials than this, at some 400 bytes each: 40 kB/s, however many requests are denied. */
+const linesMax = 100
+/** One principal cannot crowd out the denials of the others. */
+const linesPerPrincipalMax = 20
+/** Clients choose names, of up to 32,767 characters. A topic's has 249 at most. */
+const textLengthMax = 256
+
+/** Logs denials at info, and what is allowed at debug. */
+export class Audit {
+  readonly #clock: Clock
+  readonly #logEvent: LogEvent
+  /** The denials that this window has logged, by principal. A client that retries gets one line a window. */
+  readonly #logged = new Map<Principal, Set<string>>()
+  #lineCount = 0
+  #windowEndMs = Number.NEGATIVE_INFINITY
+  #omittedCount = 0
+
+  constructor(clock: Clock, logEvent: LogEvent) {
+    this.#clock = clock
+    this.#logEvent = logEvent
+  }
+
+  record(question: AccessQuestion, decision: Decision, request: AuditedRequest): void {
+    if (decision.isAllowed) {
+      this.#logEvent('debug', 'operation allowed', fieldsOf(question, decision, request))
+    } else if (this.#takeLine(question)) {
+      this.#logEvent('info', 'operation denied', fieldsOf(question, decision, request))
+    }
+  }
+
+  #takeLine({ principal, operation, resourceType, resourceName }: AccessQuestion): boolean {
+    const nowMs = this.#clock.monotonicMs()
+    if (nowMs >= this.#windowEndMs) {
+      this.#windowEndMs = nowMs + windowMs
+      this.#logged.clear()
+      this.#lineCount = 0
+    }
+    const own = this.#logged.get(principal) ?? new Set()
+    const key = `${operation} ${resourceType} ${cut(resourceName)}`
+    if (own.has(key)) return false
+    if (this.#lineCount >= linesMax || own.size >= linesPerPrincipalMax) {
+      if (this.#omittedCount++ === 0) this.#clock.wakeAt(this.#windowEndMs, this.#logOmitted)
+      return false
+    }
+    this.#logged.set(principal, own.add(key))
+    this.#lineCount++
+    return true
+  }
+
+  readonly #logOmitted = (): void => {
+    this.#logEvent('info', 'more operations denied than are logged', { count: this.#omittedCount })
+    this.#omittedCount = 0
+  }
+}
+
+const cut = (text: string): string =>
+  text.length > textLengthMax ? `${text.slice(0, textLengthMax)}…` : text
+
+const namesOf = (codes: Readonly<Record<string, number>>): ReadonlyMap<number, string> =>
+  new Map(Object.values(codes).map(code => [code, aclCodeName(codes, code)]))
+const operationNames = namesOf(aclOperations)
+const typeNames = namesOf(resourceTypes)
+const patternNames = namesOf(patternTypes)
+const permissionNames = namesOf(aclPermissions)
+
+const aclText = (acl: Acl): string =>
+  `${permissionNames.get(acl.permissionType)} ${cut(acl.principal)} from ${cut(acl.host)} ${operationNames.get(acl.operation)} on ${typeNames.get(acl.resourceType)}:${patternNames.get(acl.patternType)}:${cut(acl.resourceName)}`
+
+function ruleText(decision: Decision): string {
+  switch (decision.rule) {
+    case 'acl':
+      return aclText(decision.acl)
+    case 'superUser':
+      return 'super.users'
+    case 'noAclFound':
+      return decision.isAllowed ? 'allow.everyone.if.no.acl.found' : 'the resource has no ACL'
+    case 'noAclMatches':
+      return 'no ACL of the resource allows it'
+    case 'ceiling':
+      return 'the ceiling of the connection'
+  }
+}
+
+const fieldsOf = (question: AccessQuestion, decision: Decision, request: AuditedRequest) => ({
+  principal: cut(question.principal),
+  operation: operationNames.get(question.operation),
+  resourceType: typeNames.get(question.resourceType),
+  resourceName: cut(question.resourceName),
+  rule: ruleText(decision),
+  api: request.api,
+  clientId: request.clientId === null ? null : cut(request.clientId),
+  client: question.host,
+})

@@ -1,0 +1,35 @@
+import { ClusterError } from '@trimaran/common'
+import { Settings } from '@trimaran/metadata'
+import type { AuthorizerSettings } from '@trimaran/protocol'
+
+export const standardAuthorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+/** The authorizers of the time of ZooKeeper decide by the same rules. */
+const olderAuthorizers: ReadonlySet<string> = new Set([
+  'kafka.security.authorizer.AclAuthorizer',
+  'kafka.security.auth.SimpleAclAuthorizer',
+])
+
+/**
+ * Returns null for a node without an authorizer.
+ *
+ * @throws ClusterError BAD_CONFIG for an authorizer that is not Kafka's own
+ */
+export function authorizerSettingsOf(
+  properties: ReadonlyMap<string, string>,
+): AuthorizerSettings | null {
+  const settings = new Settings(properties)
+  const className = settings.text('authorizer.class.name') ?? ''
+  if (className === '') return null
+  if (className !== standardAuthorizer && !olderAuthorizers.has(className)) {
+    throw new ClusterError(
+      'BAD_CONFIG',
+      `authorizer.class.name: ${className} is a Java class and cannot run here; use ${standardAuthorizer}, or remove the key to allow everything`,
+    )
+  }
+  const superUsers = (settings.text('super.users') ?? '').split(';').map(each => each.trim())
+  return {
+    superUsers: new Set(superUsers.filter(each => each !== '')),
+    // Kafka takes every other text as false.
+    allowsIfNoAclFound: settings.text('allow.everyone.if.no.acl.found')?.toLowerCase() === 'true',
+  }
+}

@@ -1,0 +1,155 @@
+/** Decides as Kafka's StandardAuthorizer does (KIP-801). Brokers enforce its decisions, and tools explain them. */
+import { aclOperations, aclPermissions, patternTypes, type Acl } from './acls.ts'
+
+/** Each node reads these from its own configuration. */
+export interface AuthorizerSettings {
+  /** The principals of `super.users`. */
+  readonly superUsers: ReadonlySet<string>
+  /** The value of `allow.everyone.if.no.acl.found`. */
+  readonly allowsIfNoAclFound: boolean
+}
+
+/** Asks whether a principal at a host may do an operation on a resource. The numbers are the codes of `acls.ts`. */
+export interface AccessQuestion {
+  readonly principal: string
+  /** The address of the client. IPv4 within IPv6 counts as IPv4. */
+  readonly host: string
+  readonly operation: number
+  readonly resourceType: number
+  readonly resourceName: string
+}
+
+export type AccessDecision =
+  | { readonly isAllowed: true; readonly rule: 'superUser' }
+  /** `acl` is a DENY that matches, or else an ALLOW that matches. */
+  | { readonly isAllowed: boolean; readonly rule: 'acl'; readonly acl: Acl }
+  /** The resource has no ACL at all, so `allow.everyone.if.no.acl.found` decides. */
+  | { readonly isAllowed: boolean; readonly rule: 'noAclFound' }
+  /** The resource has ACLs, but none for this principal, host and operation. */
+  | { readonly isAllowed: false; readonly rule: 'noAclMatches' }
+
+const wildcard = '*'
+const wildcardPrincipal = 'User:*'
+
+const { all, read, write, alter, describe, describeConfigs, alterConfigs } = aclOperations
+/** An ALLOW of one of the listed operations also allows the operation of the key. A DENY implies nothing. */
+const impliedBy: ReadonlyMap<number, readonly number[]> = new Map([
+  [describe, [read, write, aclOperations.delete, alter]],
+  [describeConfigs, [alterConfigs]],
+])
+
+/** The ACLs of one resource type, by the name of their pattern. */
+interface Patterns {
+  readonly literals: Map<string, Acl[]>
+  readonly prefixes: Map<string, Acl[]>
+  readonly prefixLengths: Set<number>
+}
+
+/**
+ * Answers questions about one list of ACLs. A name is looked up once for each length of prefix that exists: a walk
+ * through sorted names that stops early misses prefixes (KAFKA-14265).
+ */
+export class Authorizer {
+  readonly #settings: AuthorizerSettings
+  readonly #byType = new Map<number, Patterns>()
+
+  constructor(acls: Iterable<Acl>, settings: AuthorizerSettings) {
+    this.#settings = settings
+    for (const acl of acls) this.#add(acl)
+  }
+
+  decide(question: AccessQuestion): AccessDecision {
+    const { superUsers, allowsIfNoAclFound } = this.#settings
+    if (superUsers.has(question.principal)) return { isAllowed: true, rule: 'superUser' }
+    const patterns = this.#aclsOn(question.resourceType, question.resourceName)
+    if (patterns.length === 0) return { isAllowed: allowsIfNoAclFound, rule: 'noAclFound' }
+    const host = canonicalHost(question.host)
+    let allowing: Acl | undefined
+    for (const acls of patterns) {
+      for (const acl of acls) {
+        if (!isFor(acl, question.principal, host) || !covers(acl, question.operation)) continue
+        if (isDeny(acl)) return { isAllowed: false, rule: 'acl', acl }
+        allowing ??= acl
+      }
+    }
+    return allowing === undefined
+      ? { isAllowed: false, rule: 'noAclMatches' }
+      : { isAllowed: true, rule: 'acl', acl: allowing }
+  }
+
+  /** True if the operation is allowed on at least one resource of the type, whether that exists or not. */
+  allowsOnAny(question: Omit<AccessQuestion, 'resourceName'>): boolean {
+    const { principal, operation, resourceType } = question
+    // Only the ACLs on `*` match the empty name, so it stands for all names that no other ACL has.
+    if (this.decide({ ...question, resourceName: '' }).isAllowed) return true
+    const patterns = this.#byType.get(resourceType)
+    if (patterns === undefined) return false
+    const host = canonicalHost(question.host)
+    const applies = (acl: Acl): boolean => isFor(acl, principal, host) && covers(acl, operation)
+    const isCancelled = (allow: Acl): boolean =>
+      this.#aclsOn(resourceType, allow.resourceName).some(acls =>
+        acls.some(acl => isDeny(acl) && applies(acl) && !isNarrower(acl, allow)),
+      )
+    return [patterns.literals, patterns.prefixes].some(byName =>
+      [...byName.values()].some(acls => acls.some(acl => applies(acl) && !isCancelled(acl))),
+    )
+  }
+
+  #add(acl: Acl): void {
+    let patterns = this.#byType.get(acl.resourceType)
+    if (patterns === undefined) {
+      patterns = { literals: new Map(), prefixes: new Map(), prefixLengths: new Set() }
+      this.#byType.set(acl.resourceType, patterns)
+    }
+    const byName = isPrefixed(acl) ? patterns.prefixes : patterns.literals
+    if (isPrefixed(acl)) patterns.prefixLengths.add(acl.resourceName.length)
+    const others = byName.get(acl.resourceName)
+    if (others === undefined) byName.set(acl.resourceName, [acl])
+    else others.push(acl)
+  }
+
+  /** Returns the ACLs of each pattern that matches the resource, whichever principals they name. */
+  #aclsOn(resourceType: number, name: string): (readonly Acl[])[] {
+    const patterns = this.#byType.get(resourceType)
+    if (patterns === undefined) return []
+    const found = [patterns.literals.get(name)]
+    for (const length of patterns.prefixLengths) {
+      if (length <= name.length) found.push(patterns.prefixes.get(name.slice(0, length)))
+    }
+    found.push(patterns.literals.get(wildcard))
+    return found.filter(acls => acls !== undefined)
+  }
+}
+
+const isDeny = (acl: Acl): boolean => acl.permissionType === aclPermissions.deny
+const isPrefixed = (acl: Acl): boolean => acl.patternType === patternTypes.prefixed
+
+/** A DENY on one name leaves the other names of a prefix allowed. */
+const isNarrower = (deny: Acl, allow: Acl): boolean =>
+  isPrefixed(allow) && !isPrefixed(deny) && deny.resourceName !== wildcard
+
+const isFor = (acl: Acl, principal: string, host: string): boolean =>
+  (acl.principal === principal || acl.principal === wildcardPrincipal) &&
+  (acl.host === wildcard || canonicalHost(acl.host) === host)
+
+const covers = (acl: Acl, operation: number): boolean =>
+  acl.operation === operation ||
+  acl.operation === all ||
+  (!isDeny(acl) && (impliedBy.get(operation)?.includes(acl.operation) ?? false))
+
+/**
+ * Writes an address as Java does, which is how Kafka's ACLs have it: IPv4 within IPv6 as IPv4, and IPv6 with all eight
+ * groups. Node writes `::1` for what Java calls `0:0:0:0:0:0:0:1`, and a DENY must hold in either spelling.
+ */
+function canonicalHost(host: string): string {
+  if (!host.includes(':')) return host
+  if (host.includes('.')) return host.replace(/^::ffff:/i, '')
+  const [head = [], tail = []] = host
+    .replace(/%.*/, '')
+    .split('::')
+    .map(part => (part === '' ? [] : part.split(':')))
+  const zeros = Array.from({ length: Math.max(0, 8 - head.length - tail.length) }, () => '0')
+  return [...head, ...zeros, ...tail]
+    .map(group => group.replace(/^0+(?=.)/, '').toLowerCase())
+    .join(':')
+}
