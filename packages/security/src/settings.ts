@@ -1,3 +1,5 @@
+import { ClusterError } from '@trimaran/common'
+
 export interface Setting {
   /** The key as the user wrote it, for messages. */
   readonly key: string
@@ -21,3 +23,10 @@ export function settingsOf(
     return undefined
   }
 }
+
+/** Returns undefined for a setting whose value is empty, as compose files write `${NAME:-}`. */
+export const filled = (setting: Setting | undefined): Setting | undefined =>
+  setting?.value.trim() === '' ? undefined : setting
+
+export const badSetting = ({ key }: Pick<Setting, 'key'>, text: string): ClusterError =>
+  new ClusterError('BAD_CONFIG', `${key}: ${text}`)

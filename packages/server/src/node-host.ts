@@ -8,9 +8,9 @@ import type { DurableState, QuorumStore } from '@trimaran/raft'
 import type { DirectoryIdentity } from './config/data-directory.ts'
 import type { ServerConfig } from './config/server-config.ts'
 import type { NamedAddress, VoterAddress } from './config/listeners.ts'
-import { controllerNames } from './config/quorum-config.ts'
 import { GrpcLinks } from './grpc-links.ts'
 import { KafkaListener } from './listener/kafka-listener.ts'
+import { openTlsListeners } from './listener/open-tls-listeners.ts'
 import { keepRates, registerProcessGauges, watchNode } from './metrics.ts'
 import { ClusterNode } from './node.ts'
 import type { Ballast } from './node/disk-space.ts'
@@ -78,7 +78,7 @@ export class NodeHost {
     void started.promise.then(built => {
       node = built
     })
-    const [controllerName = ''] = controllerNames(config.properties)
+    const tls = await openTlsListeners(config, logEvent)
     // Requests that come before the node is built wait for it, and keep their order.
     const handle: HandlesRequests['handle'] = (connection, frame) =>
       node?.handle(connection, frame) ??
@@ -94,6 +94,8 @@ export class NodeHost {
     const listener: KafkaListener = new KafkaListener({
       ...(listenerName !== null && { nodes: { listenerName, grpc } }),
       listeners: config.listeners,
+      securityProtocols: config.securityProtocols,
+      tls,
       limits: config.limits,
       logEvent,
       clock: faults?.clock ?? clock,
@@ -107,7 +109,7 @@ export class NodeHost {
         nodeId: config.nodeId,
         incarnationId: randomUuid(random),
         listen: config.nodeListener,
-        clients: socket => listener.accept(socket, controllerName),
+        clients: socket => listener.accept(socket, config.nodePortListenerName),
         advertised: config.nodeAdvertised,
         detours: config.testPeerAddresses,
         logEvent,
@@ -174,7 +176,8 @@ export class NodeHost {
     return this.#options.config.advertised.flatMap(({ name, host, port }) => {
       const bound = this.#bound.find(listener => listener.name === name)
       if (bound === undefined) return []
-      return [{ listener: name, host, port: port || bound.port, securityProtocol: 'PLAINTEXT' }]
+      const securityProtocol = this.#options.config.securityProtocols.get(name) ?? 'PLAINTEXT'
+      return [{ listener: name, host, port: port || bound.port, securityProtocol }]
     })
   }
 
@@ -206,7 +209,7 @@ export class NodeHost {
         bootstrapServers: config.bootstrapServers,
         foundingDelayMs: this.#options.foundingDelayMs ?? 0,
         endpoints: this.endpoints,
-        controllerListenerName: controllerNames(config.properties)[0] ?? '',
+        controllerListenerName: config.nodePortListenerName ?? '',
         nodeHost: host,
         nodePort: port,
         logDirectory,

@@ -349,11 +349,6 @@ test.each<[Record<string, string>, RegExp]>([
   [{ listeners: 'PLAINTEXT:9092' }, /NAME:\/\/host:port/],
   [{ listeners: 'PLAINTEXT://:9092,PLAINTEXT://:9093' }, /twice/],
   [{ listeners: 'CONTROLLER://:9093' }, /none for clients/],
-  [{ listeners: 'SSL://:9092' }, /does not speak/],
-  [
-    { listeners: 'OUT://:9092', 'listener.security.protocol.map': 'OUT:SASL_SSL' },
-    /OUT wants SASL_SSL/,
-  ],
   [{ 'advertised.listeners': 'PLAINTEXT://0.0.0.0:9092' }, /cannot connect to '0\.0\.0\.0'/],
   [{ listeners: 'A://:1', 'advertised.listeners': 'B://host:1' }, /names none.*add A:\/\/host/],
   [

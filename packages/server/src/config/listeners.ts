@@ -81,29 +81,3 @@ export function parseVoters(
   }
   return voters.toSorted((a, b) => a.nodeId - b.nodeId)
 }
-
-const plaintext = 'PLAINTEXT'
-const protocols: readonly string[] = [plaintext, 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL']
-
-/**
- * Throws unless the listener is PLAINTEXT. A name that is neither mapped nor that of a protocol counts as plaintext.
- */
-export function requirePlaintext(name: string, mapText: string | undefined): void {
-  const map = new Map(
-    itemsOf(mapText?.toUpperCase() ?? '').map(item => {
-      const at = item.indexOf(':')
-      return [item.slice(0, at).trim(), item.slice(at + 1).trim()]
-    }),
-  )
-  const protocol = map.get(name) ?? (protocols.includes(name) ? name : plaintext)
-  if (!protocols.includes(protocol)) {
-    throw badConfig(
-      `listener.security.protocol.map: ${protocol} is none of ${protocols.join(', ')}`,
-    )
-  }
-  if (protocol === plaintext) return
-  throw badConfig(
-    `listener ${name} wants ${protocol}, which this broker does not speak; map it to PLAINTEXT in ` +
-      'listener.security.protocol.map and let a proxy end TLS, or keep the port inside a private network',
-  )
-}

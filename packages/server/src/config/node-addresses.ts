@@ -4,15 +4,15 @@ import {
   type NamedAddress,
   optionalAddress,
   parseListeners,
-  requirePlaintext,
   type VoterAddress,
 } from './listeners.ts'
-import { badConfig } from './notices.ts'
+import { type ListenerProtocols, protocolsOf } from './listener-protocols.ts'
+import { badConfig, type ConfigNotice } from './notices.ts'
 import { controllerListener, controllerNames, defaultNodePort } from './quorum-config.ts'
 
 const defaultBrokerPort = 9092
 
-export interface NodeAddresses {
+export interface NodeAddresses extends ListenerProtocols {
   /** Where clients connect; empty without the broker role. */
   readonly listeners: readonly NamedAddress[]
   /** The addresses that clients are told. Port 0 stands for the one that was bound. */
@@ -30,12 +30,14 @@ interface Place {
   readonly isAlone: boolean
 }
 
-export function addressesOf(given: ReadonlyMap<string, string>, place: Place): NodeAddresses {
+export function addressesOf(
+  given: ReadonlyMap<string, string>,
+  place: Place,
+  notices: ConfigNotice[],
+): NodeAddresses {
   const isBare = !given.has('listeners') && !given.has('advertised.listeners')
   const all = parseListeners('listeners', given.get('listeners') ?? olderListener(given))
   const names = controllerNames(given)
-  const protocolMap = given.get('listener.security.protocol.map')
-  for (const { name } of all) requirePlaintext(name, protocolMap)
   const isClients = ({ name }: NamedAddress): boolean => !names.includes(name)
   const listeners = place.roles.broker ? all.filter(isClients) : []
   if (place.roles.broker && listeners.length === 0) {
@@ -60,6 +62,7 @@ export function addressesOf(given: ReadonlyMap<string, string>, place: Place): N
       port: nodeListener.port,
     }
   return {
+    ...protocolsOf(given, all, listeners, notices),
     listeners,
     advertised,
     nodeListener: { host: nodeListener.host, port: nodeListener.port },

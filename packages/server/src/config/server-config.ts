@@ -98,7 +98,7 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
   const { voters, joins } = quorumOf(given, nodeId, fromEnvironment.formatArguments)
   const roles = rolesOf(given, nodeId, { voters, joins })
   const isAlone = voters === null && joins.length === 0
-  const addresses = addressesOf(given, { nodeId, roles, voters, isAlone })
+  const addresses = addressesOf(given, { nodeId, roles, voters, isAlone }, notices)
   const ownVoters = voters ?? (isAlone ? [{ nodeId, ...addresses.nodeAdvertised }] : [])
   const isOnly = roles.broker && ownVoters.length === 1 && ownVoters[0]?.nodeId === nodeId
   const properties = withOwnDefaults(given, isOnly)
@@ -122,7 +122,10 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
     meeting,
     sharedListenerName: null,
     ...addresses,
-    listeners: isDerived ? withReleasedPort(addresses.listeners) : addresses.listeners,
+    listeners:
+      isDerived && !addresses.isSecured
+        ? withReleasedPort(addresses.listeners)
+        : addresses.listeners,
     httpListener,
     ...directoriesOf(given),
     limits: limitsOf(settings, memory),

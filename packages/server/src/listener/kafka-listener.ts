@@ -1,5 +1,12 @@
 import type { Socket } from 'node:net'
-import type { Clock, LogEvent } from '@trimaran/common'
+import {
+  assert,
+  type Clock,
+  type LogEvent,
+  type SecurityProtocol,
+  usesSasl,
+  usesTls,
+} from '@trimaran/common'
 import type { ConnectionContext } from '@trimaran/broker'
 import type { NamedAddress } from '../config/listeners.ts'
 import { BacklogPace } from './backlog-pace.ts'
@@ -11,6 +18,8 @@ import type { ConnectionHost, ConnectionLimits } from './kafka-connection.ts'
 import { systemClock } from '../ports/clock.ts'
 import { eventLoopBusyShare } from '../ports/event-loop.ts'
 import { NodePort } from './node-port.ts'
+import { RareLines } from './rare-lines.ts'
+import type { TlsListeners } from './tls-listeners.ts'
 import { TcpPorts } from './tcp-ports.ts'
 
 export interface ListenerLimits extends ConnectionLimits {
@@ -24,6 +33,10 @@ export interface ListenerLimits extends ConnectionLimits {
 
 export interface KafkaListenerOptions {
   readonly listeners: readonly NamedAddress[]
+  /** By the listener's name. Without it all are PLAINTEXT. */
+  readonly securityProtocols?: ReadonlyMap<string, SecurityProtocol>
+  /** It has each listener whose protocol is SSL or SASL_SSL, and is closed with this one. */
+  readonly tls?: TlsListeners | null
   readonly limits: ListenerLimits
   readonly logEvent: LogEvent
   /** The default is the machine's clock. */
@@ -48,6 +61,8 @@ export class KafkaListener {
   readonly #ports: TcpPorts
   readonly #nodePort: NodePort | null
   readonly #connections = new Set<KafkaConnection>()
+  readonly #handshakes = new Set<Socket>()
+  readonly #rareLines: RareLines
   readonly #countByIp = new Map<string, number>()
   #nextId = 1
   #refusedTotal = 0
@@ -72,6 +87,7 @@ export class KafkaListener {
           })
     const { limits, clock = systemClock, busyShare = eventLoopBusyShare() } = options
     const nowMs = (): number => clock.monotonicMs()
+    this.#rareLines = new RareLines(logEvent, nowMs)
     this.#host = {
       ...options,
       shared: {
@@ -87,7 +103,7 @@ export class KafkaListener {
   }
 
   get connectionCount(): number {
-    return this.#connections.size
+    return this.#connections.size + this.#handshakes.size
   }
 
   get accepted(): number {
@@ -149,6 +165,8 @@ export class KafkaListener {
     clearInterval(this.#sweep)
     this.#ports.close()
     this.#nodePort?.close()
+    this.#options.tls?.close()
+    for (const socket of this.#handshakes) socket.destroy()
   }
 
   async #listenOn(address: NamedAddress): Promise<NamedAddress> {
@@ -161,13 +179,21 @@ export class KafkaListener {
     return { ...address, port: bound }
   }
 
-  /** Takes a connection to one of the ports, or to the port that is shared with gRPC. */
-  accept(socket: Socket, listenerName: string): void {
+  /** Takes a connection to one of the ports, or to the port that is shared with gRPC. That one may have no listener. */
+  accept(socket: Socket, listenerName: string | null): void {
+    if (listenerName === null) {
+      const hint =
+        'use a listener for clients, or give a controller a controller listener in listeners'
+      const fields = { remoteAddress: socket.remoteAddress, hint }
+      this.#rareLines.warn('a client at the port of nodes, which is no listener', '', fields)
+      socket.destroy()
+      return
+    }
     this.#host.shared.firstFetches.accepted()
     const ip = socket.remoteAddress ?? ''
     const fromIp = this.#countByIp.get(ip) ?? 0
     const { maxConnections, maxConnectionsPerIp } = this.#options.limits
-    const isFull = this.#connections.size >= maxConnections || fromIp >= maxConnectionsPerIp
+    const isFull = this.connectionCount >= maxConnections || fromIp >= maxConnectionsPerIp
     if (isFull) this.#noteRefusal(ip)
     if (isFull || this.#isClosed) {
       socket.on('error', () => {})
@@ -175,14 +201,36 @@ export class KafkaListener {
       return
     }
     this.#countByIp.set(ip, fromIp + 1)
-    const context = new ClosableContext(this.#nextId++, listenerName, ip)
+    const protocol = this.#options.securityProtocols?.get(listenerName)
+    const context = new ClosableContext(this.#nextId++, listenerName, ip, protocol)
+    if (usesTls(context.securityProtocol)) this.#shakeHands(socket, context)
+    else this.#serve(socket, context)
+  }
+
+  #serve(socket: Socket, context: ClosableContext): void {
     this.#connections.add(new KafkaConnection(socket, context, this.#host))
+  }
+
+  /** The connection counts against the limits from the moment that TCP has accepted it. */
+  #shakeHands(socket: Socket, context: ClosableContext): void {
+    const { tls } = this.#options
+    assert(tls !== undefined && tls !== null, 'a TLS listener has no certificate')
+    this.#handshakes.add(socket)
+    tls.accept(socket, context.listenerName, secured => {
+      this.#handshakes.delete(socket)
+      if (secured === null) return this.#uncount(context)
+      if (!usesSasl(context.securityProtocol)) context.principal = secured.principal
+      return this.#serve(secured.socket, context)
+    })
   }
 
   #forget(connection: KafkaConnection): void {
     if (!this.#connections.delete(connection)) return
     if (this.#isClosed && this.#connections.size === 0) this.#emptied.resolve()
-    const ip = connection.context.remoteAddress
+    this.#uncount(connection.context)
+  }
+
+  #uncount({ remoteAddress: ip }: ClosableContext): void {
     const left = (this.#countByIp.get(ip) ?? 1) - 1
     if (left === 0) this.#countByIp.delete(ip)
     else this.#countByIp.set(ip, left)
@@ -194,11 +242,10 @@ export class KafkaListener {
     const nowMs = this.#host.nowMs()
     if (nowMs - this.#refusedLoggedMs < refusalLogIntervalMs) return
     this.#refusedLoggedMs = nowMs
-    const { size } = this.#connections
     this.#options.logEvent('warn', 'too many connections', {
       ip,
       refused: this.#refused,
-      open: size,
+      open: this.connectionCount,
     })
     this.#refused = 0
   }

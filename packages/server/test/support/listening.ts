@@ -34,7 +34,7 @@ const defaults: ListenerLimits = {
 export async function listening(
   handle: Handle,
   limits: Partial<ListenerLimits> = {},
-  machine: Partial<Pick<KafkaListenerOptions, 'clock' | 'busyShare' | 'listeners'>> = {},
+  machine: Partial<KafkaListenerOptions> = {},
 ): Promise<Listening> {
   const log: Listening['log'] = []
   const failures: unknown[] = []
@@ -59,8 +59,8 @@ export class Client {
   #count = 0
   #wake: () => void = () => {}
 
-  constructor(port: number) {
-    this.socket = connect(port, '127.0.0.1')
+  constructor(to: number | Socket) {
+    this.socket = typeof to === 'number' ? connect(to, '127.0.0.1') : to
     clients.add(this.socket)
     this.socket.on('data', chunk => {
       this.#chunks.push(chunk)

@@ -1,0 +1,106 @@
+import type { KeyObject, X509Certificate } from 'node:crypto'
+import { subjectOf } from './distinguished-name.ts'
+import type { Store, StoreReader } from './key-stores.ts'
+import { badSetting } from './settings.ts'
+
+const dayMs = 24 * 60 * 60 * 1000
+const expiryNoticeMs = 30 * dayMs
+
+export interface Identity {
+  readonly key: KeyObject
+  readonly certificate: X509Certificate
+  /** The certificate and then its issuers, as far as the store has them. */
+  readonly chain: readonly X509Certificate[]
+}
+
+const nameOf = (certificate: X509Certificate): string => `'${subjectOf(certificate.raw)}'`
+const dateOf = (text: string): string => new Date(text).toISOString()
+
+/** Returns what a key store shows to the other side. Throws BAD_CONFIG if no peer could take it. */
+export function identityOf({ source, name, keys, certificates }: Store, nowMs: number): Identity {
+  const [key] = keys
+  if (key === undefined) {
+    throw badSetting(source, `${name} holds no private key; it needs the key and its certificate`)
+  }
+  if (keys.length > 1) {
+    throw badSetting(
+      source,
+      `${name} holds ${keys.length} private keys; keep the one that is to be shown`,
+    )
+  }
+  if (key.asymmetricKeyType === 'dsa') {
+    throw badSetting(
+      source,
+      `${name} holds a DSA key, which TLS no longer uses; make one of type EC or RSA`,
+    )
+  }
+  if (certificates.length === 0) {
+    throw badSetting(source, `${name} holds no certificate; add that of the key, and its issuers`)
+  }
+  const [certificate] = latestFirst(certificates.filter(each => each.checkPrivateKey(key)))
+  if (certificate === undefined) {
+    throw badSetting(
+      source,
+      `the private key in ${name} fits none of the certificates; use the pair that was made together`,
+    )
+  }
+  const about = `the certificate ${nameOf(certificate)}`
+  if (Date.parse(certificate.validTo) < nowMs) {
+    throw badSetting(source, `${about} expired at ${dateOf(certificate.validTo)}; renew it`)
+  }
+  if (Date.parse(certificate.validFrom) > nowMs + dayMs) {
+    throw badSetting(
+      source,
+      `${about} is not valid before ${dateOf(certificate.validFrom)}; check the clock`,
+    )
+  }
+  return { key, certificate, chain: chainOf(certificate, latestFirst(certificates)) }
+}
+
+/** A store may still hold the certificate that was renewed. */
+const latestFirst = (certificates: readonly X509Certificate[]): readonly X509Certificate[] =>
+  certificates.toSorted((a, b) => Date.parse(b.validTo) - Date.parse(a.validTo))
+
+const isIssuer = (issuer: X509Certificate, certificate: X509Certificate): boolean =>
+  issuer.subject === certificate.issuer && certificate.verify(issuer.publicKey)
+
+function chainOf(
+  leaf: X509Certificate,
+  all: readonly X509Certificate[],
+): readonly X509Certificate[] {
+  const chain = [leaf]
+  for (const last of chain) {
+    if (isIssuer(last, last)) break
+    const issuer = all.find(each => !chain.includes(each) && isIssuer(each, last))
+    if (issuer !== undefined) chain.push(issuer)
+  }
+  return chain
+}
+
+/** Returns a text if the certificate ends within 30 days. */
+export function expiryWarningOf(certificate: X509Certificate, nowMs: number): string | null {
+  const leftMs = Date.parse(certificate.validTo) - nowMs
+  if (leftMs > expiryNoticeMs) return null
+  const verb = leftMs < 0 ? 'expired' : 'expires'
+  return `the certificate ${nameOf(certificate)} ${verb} at ${dateOf(certificate.validTo)}; renew it`
+}
+
+/** Warns of what only some clients refuse. Kafka starts with all of it. */
+export function warnOfServerIdentity(
+  { warn }: StoreReader,
+  { source }: Store,
+  { certificate, chain }: Identity,
+  trusted: readonly X509Certificate[] | undefined,
+): void {
+  if (certificate.subjectAltName === undefined) {
+    const effect = 'clients that verify host names may refuse it; add the advertised hosts'
+    warn(
+      source,
+      `the certificate ${nameOf(certificate)} has no subject alternative name, so ${effect}`,
+    )
+  }
+  const last = chain.at(-1) ?? certificate
+  if (trusted === undefined || [last, ...trusted].some(each => isIssuer(each, last))) return
+  const effect = 'clients that do not know that issuer refuse it; add the issuer to the chain'
+  warn(source, `neither store has the issuer of ${nameOf(last)}, so ${effect}`)
+}

@@ -1,0 +1,125 @@
+import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
+import { pemBlocksOf } from './pem.ts'
+import { badSetting, filled, type Setting, type Settings } from './settings.ts'
+
+export interface Store {
+  /** The setting that names the file or holds the text. */
+  readonly source: Setting
+  /** The file's path, or words that stand for a text. */
+  readonly name: string
+  readonly keys: readonly KeyObject[]
+  readonly certificates: readonly X509Certificate[]
+}
+
+export interface StorePasswords {
+  /** The key of the store's password, whether it is set or not. */
+  readonly storeKey: string
+  readonly store: Setting | undefined
+  /** This is null for a trust store, whose private keys are not opened. */
+  readonly key: Setting | undefined | null
+}
+
+export interface StoreReader {
+  readonly settings: Settings
+  read(location: Setting): Promise<Buffer>
+  warn(setting: Setting, text: string): void
+}
+
+/** Returns null if no key store is set. Throws BAD_CONFIG. */
+export async function loadKeyStore(reader: StoreReader): Promise<Store | null> {
+  const { settings } = reader
+  const passwords = passwordsOf(settings, 'keystore', filled(settings('ssl.key.password')))
+  const location = filled(settings('ssl.keystore.location'))
+  const key = filled(settings('ssl.keystore.key'))
+  const chain = filled(settings('ssl.keystore.certificate.chain'))
+  const text = key ?? chain
+  if (location !== undefined && isFileChosen(location, text))
+    return loadFile(reader, location, passwords)
+  if (text === undefined) return null
+  if (key === undefined) throw badSetting(text, 'its private key is missing; set ssl.keystore.key')
+  if (chain === undefined) {
+    throw badSetting(key, 'its certificate is missing; set ssl.keystore.certificate.chain')
+  }
+  const { certificates } = storeOfText(chain, { ...passwords, key: null })
+  if (certificates.length === 0)
+    throw badSetting(chain, 'the text holds no certificate in PEM form')
+  return { ...storeOfText(key, passwords), certificates }
+}
+
+/** Returns null if no trust store is set. Throws BAD_CONFIG. */
+export async function loadTrustStore(reader: StoreReader): Promise<Store | null> {
+  const { settings } = reader
+  const passwords = passwordsOf(settings, 'truststore', null)
+  const location = filled(settings('ssl.truststore.location'))
+  const text = filled(settings('ssl.truststore.certificates'))
+  if (location !== undefined && isFileChosen(location, text))
+    return loadFile(reader, location, passwords)
+  return text === undefined ? null : storeOfText(text, passwords)
+}
+
+function passwordsOf(settings: Settings, kind: string, key: StorePasswords['key']): StorePasswords {
+  const storeKey = `ssl.${kind}.password`
+  return { storeKey, store: filled(settings(storeKey)), key }
+}
+
+/** The setting with a listener's prefix wins, whether it is the file or the text. */
+function isFileChosen(location: Setting, text: Setting | undefined): boolean {
+  if (text === undefined) return true
+  const isOwn = ({ key }: Setting): boolean => key.startsWith('listener.name.')
+  if (isOwn(location) !== isOwn(text)) return isOwn(location)
+  throw badSetting(location, `${text.key} is set as well; keep one of the two`)
+}
+
+const storeOfText = (source: Setting, passwords: StorePasswords): Store =>
+  storeOfPem({ source, name: 'the text' }, source.value, passwords)
+
+/** The content decides, not `ssl.keystore.type`: keytool has long written PKCS12 into files that are called .jks. */
+async function loadFile(
+  reader: StoreReader,
+  source: Setting,
+  passwords: StorePasswords,
+): Promise<Store> {
+  const bytes = await reader.read(source)
+  const place = { source, name: source.value }
+  if (bytes.includes('-----BEGIN ')) {
+    const { store, key } = passwords
+    if (store !== undefined && key !== undefined) {
+      reader.warn(store, `it has no effect, since ${place.name} is a PEM file`)
+    }
+    return storeOfPem(place, bytes.toString('latin1'), passwords)
+  }
+  throw badSetting(source, `${place.name} is not a PEM file`)
+}
+
+function storeOfPem(
+  place: Pick<Store, 'source' | 'name'>,
+  text: string,
+  passwords: StorePasswords,
+): Store {
+  const { source, name } = place
+  const damaged = (what: string): Error =>
+    badSetting(source, `${name} has ${what} that is cut short or damaged; copy it again`)
+  const blocks = pemBlocksOf(text)
+  if (blocks === null) throw damaged('a PEM block')
+  const password = passwords.key ?? passwords.store
+  const keys: KeyObject[] = []
+  const certificates: X509Certificate[] = []
+  for (const block of blocks) {
+    const isKey = block.label.endsWith('PRIVATE KEY')
+    const isEncrypted = block.label.startsWith('ENCRYPTED') || block.text.includes('DEK-Info:')
+    try {
+      if (block.label.endsWith('CERTIFICATE')) certificates.push(new X509Certificate(block.text))
+      else if (isKey && passwords.key !== null) {
+        keys.push(createPrivateKey({ key: block.text, passphrase: password?.value ?? '' }))
+      }
+    } catch {
+      if (!isEncrypted) throw damaged(isKey ? 'a private key' : 'a certificate')
+      if (password === undefined) {
+        throw badSetting(source, `the private key in ${name} is encrypted; set ssl.key.password`)
+      }
+      const way = "correct it, or write a key with an old cipher anew with 'openssl pkcs8 -topk8'"
+      throw badSetting(password, `it does not open the private key of ${source.key}; ${way}`)
+    }
+  }
+  return { ...place, keys, certificates }
+}

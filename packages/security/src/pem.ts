@@ -1,0 +1,33 @@
+export interface PemBlock {
+  /** What follows BEGIN, such as `CERTIFICATE`. */
+  readonly label: string
+  /** The block with the line breaks that OpenSSL needs. */
+  readonly text: string
+}
+
+/**
+ * Returns the blocks of a text, or null if one is cut short. Kafka also takes a block on one line, with spaces in
+ * place of the line breaks, and the images' scripts turn `\n` and a backslash at a line's end into such blanks.
+ */
+export function pemBlocksOf(text: string): readonly PemBlock[] | null {
+  const blocks: PemBlock[] = []
+  const [, ...pieces] = text.replaceAll(/\\[nr]?/g, ' ').split('-----BEGIN ')
+  for (const piece of pieces) {
+    const label = /^[A-Z0-9 ]+(?=-----)/.exec(piece)?.[0]
+    const end = piece.indexOf(`-----END ${label}-----`)
+    if (label === undefined || end < 0) return null
+    const inner = piece.slice(label.length + '-----'.length, end)
+    // Keys that OpenSSL has encrypted in its old form have two headers.
+    const [old = '', cipher] = /^\s*Proc-Type: 4,ENCRYPTED\s+DEK-Info: (\S+)/.exec(inner) ?? []
+    const headers = cipher === undefined ? '' : `Proc-Type: 4,ENCRYPTED\nDEK-Info: ${cipher}\n\n`
+    const lines = inner
+      .slice(old.length)
+      .replaceAll(/\s/g, '')
+      .replaceAll(/.{1,64}/g, '$&\n')
+    blocks.push({
+      label,
+      text: `-----BEGIN ${label}-----\n${headers}${lines}-----END ${label}-----\n`,
+    })
+  }
+  return blocks
+}

@@ -1,0 +1,83 @@
+import { type Principal, userPrincipal } from '@trimaran/common'
+import { subjectOf } from './distinguished-name.ts'
+import { sourceOfJavaPattern } from './java-pattern.ts'
+import { badSetting, type Setting, type Settings } from './settings.ts'
+
+/** Returns the user's name, or null if the rule does not match. */
+type MappingRule = (distinguishedName: string) => string | null
+export type MappingRules = readonly MappingRule[]
+
+const keepName: MappingRule = name => name
+const rulePattern =
+  /\s*(?:(?<isDefault>DEFAULT)|RULE:(?<pattern>(?:\\.|[^\\/])*)\/(?<replacement>(?:\\.|[^\\/])*)\/(?<letterCase>[LU]?))?\s*(?:,|$)/y
+
+/** Reads `ssl.principal.mapping.rules`. Throws BAD_CONFIG. */
+export function mappingRulesOf(settings: Settings): MappingRules {
+  const setting = settings('ssl.principal.mapping.rules')
+  if (setting === undefined) return [keepName]
+  const rules: MappingRule[] = []
+  for (let at = 0; at < setting.value.length; at = rulePattern.lastIndex) {
+    rulePattern.lastIndex = at
+    const parts = rulePattern.exec(setting.value)?.groups
+    if (parts === undefined) {
+      const form =
+        'write DEFAULT or RULE:pattern/replacement/ with an optional L or U, and commas between'
+      throw badSetting(setting, `'${setting.value.slice(at).trim()}' is not a rule; ${form}`)
+    }
+    if (parts['isDefault'] !== undefined) rules.push(keepName)
+    else if (parts['pattern'] !== undefined) rules.push(ruleOf(setting, parts))
+  }
+  if (rules.length > 0) return rules
+  throw badSetting(setting, 'there is no rule, so no certificate would be taken; write DEFAULT')
+}
+
+/** Takes a certificate in DER. Returns null if no rule matches its subject. */
+export function principalOfCertificate(der: Uint8Array, rules: MappingRules): Principal | null {
+  const subject = subjectOf(der)
+  for (const rule of rules) {
+    const name = rule(subject)
+    if (name !== null) return userPrincipal(name)
+  }
+  return null
+}
+
+function ruleOf(
+  setting: Setting,
+  parts: Readonly<Record<string, string | undefined>>,
+): MappingRule {
+  const { pattern = '', replacement = '', letterCase } = parts
+  try {
+    const source = sourceOfJavaPattern(pattern)
+    const everywhere = new RegExp(source, 'gu')
+    const whole = new RegExp(`^(?:${source})$`, 'u')
+    const template = templateOf(replacement, new RegExp(`${source}|`, 'u').exec(''))
+    return subject => {
+      if (!whole.test(subject)) return null
+      // Kafka, too, searches anew for the replacement, so a lazy pattern may replace less than the whole name.
+      const name = subject.replace(everywhere, template)
+      if (letterCase === '') return name
+      return letterCase === 'L' ? name.toLowerCase() : name.toUpperCase()
+    }
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error
+    const why = error.message.replace(/^Invalid regular expression: .*: /s, '')
+    throw badSetting(setting, `in RULE:${pattern}/${replacement}/: ${why}`)
+  }
+}
+
+/** Turns Java's replacement into JavaScript's. `empty` is a match of the pattern, and tells its groups. */
+function templateOf(replacement: string, empty: RegExpExecArray | null): string {
+  const groupCount = (empty?.length ?? 1) - 1
+  return replacement.replaceAll(/\\.|\$(?:\d+|\{\w+\})?/gsu, token => {
+    if (token.startsWith('\\')) return token === '\\$' ? '$$' : token.slice(1)
+    const name = token.slice(2, -1)
+    if (token[1] === '{' && name in (empty?.groups ?? {})) return `$<${name}>`
+    if (!/^\$\d/.test(token)) throw new SyntaxError(`${token} names no group; a dollar sign is \\$`)
+    // As in Java, digits belong to the number as long as there is such a group. Kafka keeps `$9` as text if there is none.
+    let end = token.length
+    while (end > 2 && Number(token.slice(1, end)) > groupCount) end--
+    const group = Number(token.slice(1, end))
+    if (group > groupCount) return `$${token}`
+    return (group === 0 ? '$&' : `$${String(group).padStart(2, '0')}`) + token.slice(end)
+  })
+}

@@ -1,0 +1,38 @@
+import { createHash } from 'node:crypto'
+import { readFile, stat } from 'node:fs/promises'
+import { badSetting, type Setting } from './settings.ts'
+
+/** A bundle of all public authorities has a quarter of a megabyte. */
+const storeBytesMax = 8 * 1024 * 1024
+
+const advice: Readonly<Record<string, string>> = {
+  ENOENT: 'does not exist; check the path, and in a container the mount',
+  EACCES: 'may not be read by the user of this process; change its owner or its mode',
+}
+
+/** Reads the file that the setting names. Throws BAD_CONFIG. */
+export async function readStoreFile(location: Setting): Promise<Buffer> {
+  const path = location.value
+  const fail = ({ code = 'unknown error' }: NodeJS.ErrnoException): never => {
+    throw badSetting(location, `${path} ${advice[code] ?? `cannot be read (${code})`}`)
+  }
+  const status = await stat(path).catch(fail)
+  if (!status.isFile()) {
+    const hint = status.isDirectory() ? '; Docker mounts a directory where a file is missing' : ''
+    throw badSetting(location, `${path} is not a file${hint}`)
+  }
+  if (status.size > storeBytesMax) {
+    throw badSetting(
+      location,
+      `${path} has ${status.size} bytes, too many for keys or certificates`,
+    )
+  }
+  return readFile(path).catch(fail)
+}
+
+export const digestOf = (bytes: Uint8Array): string =>
+  createHash('sha256').update(bytes).digest('hex')
+
+/** Returns the digest of what the file holds now, or the empty text if it cannot be read. */
+export const presentDigestOf = (path: string): Promise<string> =>
+  readStoreFile({ key: '', value: path }).then(digestOf, () => '')

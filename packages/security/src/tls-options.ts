@@ -1,0 +1,122 @@
+import { constants, type X509Certificate } from 'node:crypto'
+import { createSecureContext, type SecureContextOptions } from 'node:tls'
+import { expiryWarningOf, identityOf, warnOfServerIdentity } from './certificate-checks.ts'
+import { loadKeyStore, loadTrustStore, type StoreReader } from './key-stores.ts'
+import { badSetting, filled, type Settings } from './settings.ts'
+import { digestOf, presentDigestOf, readStoreFile } from './store-files.ts'
+import { versionsAndSuitesOf } from './tls-versions.ts'
+
+const clientAuthModes = ['none', 'requested', 'required'] as const
+export type ClientAuth = (typeof clientAuthModes)[number]
+
+export interface TlsMaterial {
+  /** For `tls.createSecureContext`. `key`, `cert` and `ca` are PEM texts; without `ca` the public authorities count. */
+  readonly options: SecureContextOptions & {
+    readonly key?: string
+    readonly cert?: string
+    readonly ca?: string[]
+  }
+  readonly clientAuth: ClientAuth
+  /** The side that dials compares the host's name with the certificate. */
+  readonly verifiesHostNames: boolean
+  /** The own certificate; null for a client without one. */
+  readonly certificate: X509Certificate | null
+  /** The paths of the files that were read, each with the digest of what it held. */
+  readonly files: ReadonlyMap<string, string>
+  /** What the user should hear. Each text begins with its key. */
+  readonly warnings: readonly string[]
+}
+
+/** What Kafka and Java use anyway. */
+const ownClasses: Readonly<Record<string, string | null>> = {
+  'ssl.engine.factory.class': 'org.apache.kafka.common.security.ssl.DefaultSslEngineFactory',
+  'ssl.provider': 'SunJSSE',
+  'security.providers': null,
+}
+
+/** Reads and checks Kafka's `ssl.*` keys. A server needs a key store. Throws BAD_CONFIG with the key that is wrong. */
+export async function loadTls(settings: Settings, side: 'server' | 'client'): Promise<TlsMaterial> {
+  const files = new Map<string, string>()
+  const warnings: string[] = []
+  const reader: StoreReader = {
+    settings,
+    warn: ({ key }, text) => void warnings.push(`${key}: ${text}`),
+    read: async location => {
+      const bytes = await readStoreFile(location)
+      files.set(location.value, digestOf(bytes))
+      return bytes
+    },
+  }
+  refuseJavaClasses(settings)
+  const clientAuth = clientAuthOf(settings)
+  const verifiesHostNames = verifiesHostNamesOf(settings)
+  const trust = await loadTrustStore(reader)
+  if (trust?.certificates.length === 0) {
+    throw badSetting(
+      trust.source,
+      `${trust.name} holds no certificate; add those of the authorities to trust`,
+    )
+  }
+  const options = {
+    ...versionsAndSuitesOf(reader),
+    // As in Java, each certificate of a trust store is trusted, not only a root.
+    ...(trust && { ca: trust.certificates.map(String), allowPartialTrustChain: true }),
+    secureOptions: constants.SSL_OP_NO_RENEGOTIATION,
+  }
+  const common = { clientAuth, verifiesHostNames, files, warnings }
+  const store = await loadKeyStore(reader)
+  if (store === null) {
+    if (side === 'client') return { ...common, options, certificate: null }
+    const way = 'name a PEM, PKCS12 or JKS file with the private key and the certificate'
+    throw badSetting({ key: 'ssl.keystore.location' }, `it is not set, and TLS needs it; ${way}`)
+  }
+  const identity = identityOf(store, Date.now())
+  const expiry = expiryWarningOf(identity.certificate, Date.now())
+  if (expiry !== null) reader.warn(store.source, expiry)
+  if (side === 'server') warnOfServerIdentity(reader, store, identity, trust?.certificates)
+  const key = identity.key.export({ type: 'pkcs8', format: 'pem' }).toString()
+  const whole = { ...options, key, cert: identity.chain.join('') }
+  try {
+    createSecureContext(whole)
+  } catch (error) {
+    const { reason = 'no reason given' } = error as { reason?: string }
+    const way = 'use a P-256 key or an RSA key of 2048 bits, signed with SHA-256'
+    throw badSetting(store.source, `OpenSSL does not take ${store.name} (${reason}); ${way}`)
+  }
+  return { ...common, options: whole, certificate: identity.certificate }
+}
+
+/** Returns whether one of the files holds something else than when it was read. */
+export async function haveFilesChanged({ files }: Pick<TlsMaterial, 'files'>): Promise<boolean> {
+  for (const [path, digest] of files) if ((await presentDigestOf(path)) !== digest) return true
+  return false
+}
+
+function refuseJavaClasses(settings: Settings): void {
+  for (const [key, own] of Object.entries(ownClasses)) {
+    const setting = filled(settings(key))
+    if (setting === undefined || setting.value === own) continue
+    throw badSetting(setting, `${setting.value} is Java code and cannot run here; remove the key`)
+  }
+}
+
+function clientAuthOf(settings: Settings): ClientAuth {
+  const setting = filled(settings('ssl.client.auth'))
+  if (setting === undefined) return 'none'
+  const mode = clientAuthModes.find(known => known === setting.value.toLowerCase())
+  if (mode !== undefined) return mode
+  throw badSetting(setting, `'${setting.value}' is none of ${clientAuthModes.join(', ')}`)
+}
+
+function verifiesHostNamesOf(settings: Settings): boolean {
+  const setting = settings('ssl.endpoint.identification.algorithm')
+  if (setting === undefined) return true
+  const algorithm = setting.value.trim().toLowerCase()
+  if (algorithm === 'https') return true
+  // `none` is librdkafka's word.
+  if (algorithm === '' || algorithm === 'none') return false
+  throw badSetting(
+    setting,
+    `'${setting.value}' is not known; use https, or the empty value for no check`,
+  )
+}

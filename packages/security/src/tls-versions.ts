@@ -1,0 +1,107 @@
+import type { SecureContextOptions } from 'node:tls'
+import type { StoreReader } from './key-stores.ts'
+import { badSetting, filled, type Setting } from './settings.ts'
+
+const versions = ['TLSv1.2', 'TLSv1.3'] as const
+type Version = (typeof versions)[number]
+type VersionsAndSuites = Pick<
+  SecureContextOptions,
+  'minVersion' | 'maxVersion' | 'ciphers' | 'dhparam'
+>
+/** Many files still list these. Java takes the names, and does not speak them either. */
+const retiredVersions: readonly string[] = ['SSLv2Hello', 'SSLv3', 'TLSv1', 'TLSv1.1']
+
+/** These names are the same in Java and in OpenSSL. */
+const suitesOf13: readonly string[] = [
+  'TLS_AES_128_GCM_SHA256',
+  'TLS_AES_256_GCM_SHA384',
+  'TLS_CHACHA20_POLY1305_SHA256',
+]
+const exchanges = {
+  ECDHE_ECDSA: 'ECDHE-ECDSA-',
+  ECDHE_RSA: 'ECDHE-RSA-',
+  DHE_RSA: 'DHE-RSA-',
+  RSA: '',
+}
+const ciphers = {
+  AES_128_GCM_SHA256: 'AES128-GCM-SHA256',
+  AES_256_GCM_SHA384: 'AES256-GCM-SHA384',
+  CHACHA20_POLY1305_SHA256: 'CHACHA20-POLY1305',
+  AES_128_CBC_SHA: 'AES128-SHA',
+  AES_256_CBC_SHA: 'AES256-SHA',
+  AES_128_CBC_SHA256: 'AES128-SHA256',
+  AES_256_CBC_SHA256: 'AES256-SHA256',
+  AES_256_CBC_SHA384: 'AES256-SHA384',
+}
+const absentPairs = /^TLS_(?:ECDHE.*256_CBC_SHA256|(?:DHE_)?RSA.*CBC_SHA384|RSA.*CHACHA20.*)$/
+/** OpenSSL's names of the suites of TLS 1.2, by Java's. */
+export const suitesOf12: ReadonlyMap<string, string> = new Map(
+  Object.entries(exchanges)
+    .flatMap(([exchange, prefix]) =>
+      Object.entries(ciphers).map(
+        ([cipher, name]) => [`TLS_${exchange}_WITH_${cipher}`, prefix + name] as const,
+      ),
+    )
+    .filter(([name]) => !absentPairs.test(name)),
+)
+const retiredSuite =
+  /^(?:TLS|SSL)_(?:ECDH_|DHE_DSS_|EMPTY_RENEGOTIATION_INFO_SCSV$|\w+_WITH_(?:3DES|RC4)_)/
+
+const itemsOf = ({ value }: Setting): readonly string[] => value.split(/[\s,]+/).filter(Boolean)
+
+/** Reads `ssl.enabled.protocols` and `ssl.cipher.suites`. Throws BAD_CONFIG. */
+export function versionsAndSuitesOf(reader: StoreReader): VersionsAndSuites {
+  const enabled = enabledVersionsOf(reader)
+  const setting = filled(reader.settings('ssl.cipher.suites'))
+  if (setting === undefined) return rangeOf(enabled)
+  const isKnown = (name: string): boolean => suitesOf13.includes(name) || suitesOf12.has(name)
+  const names = withoutRetired(reader, setting, name => retiredSuite.test(name))
+  const unknown = names.find(name => !isKnown(name))
+  if (unknown !== undefined) {
+    const examples = 'TLS_AES_128_GCM_SHA256 or TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256'
+    throw badSetting(
+      setting,
+      `${unknown} is not a cipher suite; use Java's names, such as ${examples}`,
+    )
+  }
+  // OpenSSL would offer all suites of a version of which none is named.
+  const usable = enabled.filter(version =>
+    names.some(name => suitesOf12.has(name) === (version === 'TLSv1.2')),
+  )
+  if (usable.length === 0) {
+    throw badSetting(
+      setting,
+      `none of these is a suite of ${enabled.join(' or ')}; add one, or remove the key`,
+    )
+  }
+  const list = names.map(name => suitesOf12.get(name) ?? name).join(':')
+  return { ...rangeOf(usable), ciphers: list, dhparam: 'auto' }
+}
+
+const rangeOf = (enabled: readonly Version[]): VersionsAndSuites => ({
+  minVersion: enabled.includes('TLSv1.2') ? 'TLSv1.2' : 'TLSv1.3',
+  maxVersion: enabled.includes('TLSv1.3') ? 'TLSv1.3' : 'TLSv1.2',
+})
+
+function enabledVersionsOf(reader: StoreReader): readonly Version[] {
+  const setting = filled(reader.settings('ssl.enabled.protocols'))
+  if (setting === undefined) return versions
+  const names = withoutRetired(reader, setting, name => retiredVersions.includes(name))
+  const unknown = names.find(name => !versions.some(version => version === name))
+  if (unknown === undefined && names.length > 0)
+    return versions.filter(each => names.includes(each))
+  throw badSetting(
+    setting,
+    `'${unknown ?? setting.value}' is not spoken; use ${versions.join(', ')} or both`,
+  )
+}
+
+function withoutRetired(
+  { warn }: StoreReader,
+  setting: Setting,
+  isRetired: (name: string) => boolean,
+): readonly string[] {
+  const retired = itemsOf(setting).filter(isRetired)
+  if (retired.length > 0) warn(setting, `left out as no longer safe: ${retired.join(', ')}`)
+  return itemsOf(setting).filter(name => !isRetired(name))
+}

@@ -1,0 +1,86 @@
+import { type SecurityProtocol, securityProtocols } from '@trimaran/common'
+import { itemsOf, type NamedAddress } from './listeners.ts'
+import { badConfig, type ConfigNotice } from './notices.ts'
+import { controllerNames } from './quorum-config.ts'
+
+const mapKey = 'listener.security.protocol.map'
+
+export interface ListenerProtocols {
+  /** By name: each of `listeners`, and the controller listeners, which a broker only dials. */
+  readonly securityProtocols: ReadonlyMap<string, SecurityProtocol>
+  /** One of them is not PLAINTEXT. */
+  readonly isSecured: boolean
+  /** The controller listener that serves Kafka's clients at the port of nodes; null if none are served there. */
+  readonly nodePortListenerName: string | null
+}
+
+const protocolNamed = (name: string): SecurityProtocol | undefined =>
+  securityProtocols.find(protocol => protocol === name)
+
+/** `all` are those of the key `listeners`, and `ofClients` those of them that a broker serves. */
+export function protocolsOf(
+  given: ReadonlyMap<string, string>,
+  all: readonly NamedAddress[],
+  ofClients: readonly NamedAddress[],
+  notices: ConfigNotice[],
+): ListenerProtocols {
+  const map = parseMap(given.get(mapKey) ?? '')
+  const controllers = controllerNames(given).filter(name => name !== '')
+  const ownNames = all.map(({ name }) => name)
+  const protocols = new Map<string, SecurityProtocol>()
+  const unmapped: string[] = []
+  for (const name of new Set([...ownNames, ...controllers])) {
+    const text = map.get(name) ?? protocolNamed(name)
+    const protocol = protocolNamed(text ?? 'PLAINTEXT')
+    if (protocol === undefined) {
+      throw badConfig(`${mapKey}: ${text} is none of ${securityProtocols.join(', ')}`)
+    }
+    protocols.set(name, protocol)
+    const isWritten = ownNames.includes(name) || given.has('controller.listener.names')
+    if (text === undefined && isWritten) unmapped.push(name)
+  }
+  const isSecured = [...protocols.values()].some(protocol => protocol !== 'PLAINTEXT')
+  const guessed = unmapped.filter(name => isSecured || !controllers.includes(name))
+  // An entry that secures a name which no listener has may be the missing one, misspelled.
+  const isMeantSecure = [...map].some(([name, text]) => text !== name && /SSL|SASL/.test(text))
+  if (guessed.length > 0 && (isSecured || isMeantSecure)) {
+    const [name] = guessed
+    throw badConfig(
+      `${mapKey} has no entry for listener ${name}; add ${name}:PROTOCOL with one of ${securityProtocols.join(', ')}`,
+    )
+  }
+  if (guessed.length > 0) {
+    const phrase = `listeners without an entry in ${mapKey} are PLAINTEXT`
+    notices.push({ level: 'warn', phrase, fields: { listeners: guessed } })
+  }
+  if (isSecured) checkInterBrokerListener(given, ofClients)
+  // A secured node opens no way in for clients that its settings do not name.
+  const nodePortListenerName =
+    ownNames.find(name => controllers.includes(name)) ?? (isSecured ? null : (controllers[0] ?? ''))
+  return { securityProtocols: protocols, isSecured, nodePortListenerName }
+}
+
+const parseMap = (text: string): ReadonlyMap<string, string> =>
+  new Map(
+    itemsOf(text.toUpperCase()).map(item => {
+      const at = item.indexOf(':')
+      return [item.slice(0, at).trim(), item.slice(at + 1).trim()]
+    }),
+  )
+
+/** This listener says how nodes protect their links, so a name that is misspelled must not pass. */
+function checkInterBrokerListener(
+  given: ReadonlyMap<string, string>,
+  ofClients: readonly NamedAddress[],
+): void {
+  const [nameKey, protocolKey] = ['inter.broker.listener.name', 'security.inter.broker.protocol']
+  const name = given.get(nameKey)?.toUpperCase() ?? ''
+  if (name === '') return
+  if (given.has(protocolKey))
+    throw badConfig(`${nameKey} and ${protocolKey} are both set; keep one of them`)
+  const names = ofClients.map(listener => listener.name)
+  if (names.length === 0 || names.includes(name)) return
+  throw badConfig(
+    `${nameKey}: ${name} is none of the listeners for clients; use one of ${names.join(', ')}`,
+  )
+}

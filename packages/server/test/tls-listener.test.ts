@@ -1,0 +1,175 @@
+import { createHash, randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { markOwned } from '@trimaran/common'
+import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { expect, test } from 'vitest'
+import { framed, text } from './support/listening.ts'
+import { authority, showing, tlsListening } from './support/tls-listening.ts'
+
+const required = { 'ssl.client.auth': 'required' }
+const requested = { 'ssl.client.auth': 'requested' }
+const certificateOf = (subject, more = {}) =>
+  showing(issueCertificate(authority, { subject, ...more }))
+const alice = certificateOf([
+  ['CN', 'alice'],
+  ['O', 'Shop'],
+])
+const bad = {
+  'self-signed': showing(issueCertificate(undefined, { subject: 'admin' })),
+  foreign: showing(issueCertificate(createAuthority(), { subject: 'admin' })),
+  expired: certificateOf('admin', { notBefore: new Date(0), notAfter: new Date(1000) }),
+  'only for servers': certificateOf('admin', { usages: ['server'] }),
+}
+
+test('the principal is the subject of the certificate, and anonymous where none is asked for or shown', async () => {
+  expect(await (await tlsListening()).whoIs(alice)).toBe('User:ANONYMOUS')
+  const { whoIs } = await tlsListening(requested)
+  expect([await whoIs(alice), await whoIs()]).toEqual(['User:CN=alice,O=Shop', 'User:ANONYMOUS'])
+})
+
+test.each(['TLSv1.2', 'TLSv1.3'])(
+  'with %s a bad certificate is refused, also where none is needed',
+  async maxVersion => {
+    for (const settings of [required, requested]) {
+      const { whoIs, lines, listener } = await tlsListening(settings)
+      for (const [kind, own] of Object.entries(bad))
+        expect([kind, await whoIs({ ...own, maxVersion })]).toEqual([kind, 'refused'])
+      await expect.poll(() => listener.connectionCount).toBe(0)
+      expect(lines).toMatchObject([
+        {
+          phrase: 'client certificate refused',
+          listener: 'OUT',
+          reason: 'DEPTH_ZERO_SELF_SIGNED_CERT',
+        },
+      ])
+    }
+  },
+)
+
+test('a client without a certificate is refused where one is required, and the log says so', async () => {
+  const { whoIs, lines } = await tlsListening(required)
+  expect([await whoIs(), await whoIs(alice)]).toEqual(['refused', 'User:CN=alice,O=Shop'])
+  expect(lines).toMatchObject([
+    { hint: 'ssl.client.auth is required: give the client a key store' },
+  ])
+})
+
+test('a resumed session has the principal of the first one', async () => {
+  const { dialTls, ask } = await tlsListening(requested)
+  for (const [own, principal] of [
+    [{}, 'User:ANONYMOUS'],
+    [alice, 'User:CN=alice,O=Shop'],
+  ]) {
+    const [session] = await once(dialTls(own).socket, 'session')
+    const again = dialTls({ session })
+    expect([await ask(again), again.socket.isSessionReused()]).toEqual([principal, true])
+  }
+})
+
+test('a name that only looks like that of the administrator does not map to it', async () => {
+  const rules = { 'ssl.principal.mapping.rules': 'RULE:^CN=([a-z]+),O=Shop$/$1/' }
+  const { whoIs, lines } = await tlsListening({ ...required, ...rules })
+  expect(await whoIs(alice)).toBe('User:alice')
+  expect(await whoIs(certificateOf('admin,O=Shop'))).toBe('refused')
+  expect(
+    await whoIs(
+      certificateOf([
+        ['CN', 'a'],
+        ['CN', 'admin'],
+        ['O', 'Shop'],
+      ]),
+    ),
+  ).toBe('refused')
+  expect(lines).toMatchObject([{ subject: String.raw`CN=admin\,O\=Shop` }])
+})
+
+test('on SASL_SSL a certificate is asked for only by a key of the listener, and is no login', async () => {
+  const protocol = 'SASL_SSL'
+  expect(await (await tlsListening(required, { protocol })).whoIs()).toBe('null')
+  const { whoIs } = await tlsListening(
+    { 'listener.name.out.ssl.client.auth': 'required' },
+    { protocol },
+  )
+  expect([await whoIs(), await whoIs(alice)]).toEqual(['refused', 'null'])
+})
+
+test('only the versions and suites that are enabled are spoken', async () => {
+  const old = { minVersion: 'TLSv1', maxVersion: 'TLSv1.1', ciphers: 'DEFAULT@SECLEVEL=0' }
+  const listed = await tlsListening({ 'ssl.enabled.protocols': 'TLSv1.2,TLSv1.1,TLSv1' })
+  expect([await listed.whoIs(old), await listed.whoIs({ minVersion: 'TLSv1.3' })]).toEqual([
+    'refused',
+    'refused',
+  ])
+  expect(await listed.whoIs()).toBe('User:ANONYMOUS')
+  const one = await tlsListening({ 'ssl.cipher.suites': 'TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384' })
+  const { socket } = one.dialTls()
+  await once(socket, 'secureConnect')
+  expect(socket.getCipher().standardName).toBe('TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384')
+})
+
+test('a renegotiation is refused', async () => {
+  const { dialTls, ask } = await tlsListening()
+  const client = dialTls({ maxVersion: 'TLSv1.2' })
+  await ask(client)
+  client.socket.renegotiate({}, () => {})
+  expect((await once(client.socket, 'error'))[0].message).toMatch(/no renegotiation/)
+})
+
+test('plain clients get one line, and a probe of the port none', async () => {
+  const { dial, ask, lines } = await tlsListening()
+  const probe = dial()
+  probe.socket.end()
+  await probe.ended
+  for (let count = 0; count < 3; count++) expect(await ask(dial())).toBe('refused')
+  expect(lines).toMatchObject([{ phrase: 'a plaintext client on a TLS listener', listener: 'OUT' }])
+})
+
+test('a handshake holds a place from the accept on, and only until its deadline, however it trickles', async () => {
+  const limits = { maxConnections: 2, maxConnectionsPerIp: 2 }
+  const { dial, whoIs, listener, lines } = await tlsListening({}, { limits, handshakeMaxMs: 400 })
+  const [silent, slow] = [dial(), dial()]
+  slow.send(Buffer.from([0x16, 3, 1, 0x10, 0]))
+  const trickle = setInterval(() => slow.send(Buffer.from([1])), 20)
+  expect(await whoIs()).toBe('refused')
+  await Promise.all([silent.ended, slow.ended]).finally(() => clearInterval(trickle))
+  await expect.poll(() => listener.connectionCount).toBe(0)
+  expect(await whoIs()).toBe('User:ANONYMOUS')
+  expect(lines).toMatchObject([{ phrase: 'TLS handshake not finished in time' }])
+})
+
+test('a listener that stops ends the handshakes under way', async () => {
+  const { dial, listener } = await tlsListening()
+  const silent = dial()
+  await expect.poll(() => listener.connectionCount).toBe(1)
+  await listener.close()
+  await silent.ended
+})
+
+test('what a client sent before its FIN is still answered', async () => {
+  const handle = async (_connection, frame) => {
+    await new Promise(resolve => setTimeout(resolve, 30))
+    return [framed(frame)]
+  }
+  const client = (await tlsListening({}, { handle })).dialTls()
+  client.socket.end(text('last'))
+  await client.ended
+  expect(client.received).toEqual(text('last'))
+})
+
+test('large requests and responses arrive whole although their buffers are freed, also at a slow reader', async () => {
+  const parts = []
+  const handle = (_connection, frame) => {
+    parts.push(markOwned(Buffer.from(new Uint8Array(frame).buffer)))
+    return Promise.resolve([framed(frame).subarray(0, 4), parts.at(-1)])
+  }
+  const client = (await tlsListening({}, { handle })).dialTls()
+  const sent = Buffer.concat(
+    Array.from({ length: 12 }, (_, at) => framed(randomBytes(900_000 + at))),
+  )
+  client.socket.pause().write(sent)
+  await expect.poll(() => parts.length, { timeout: 10_000 }).toBeGreaterThan(3)
+  client.socket.resume()
+  const digest = bytes => createHash('sha1').update(bytes).digest('hex')
+  expect(digest(await client.receive(sent.length))).toBe(digest(sent))
+  await expect.poll(() => parts.filter(part => part.length > 0).length).toBe(0)
+})
