@@ -119,7 +119,8 @@ export function repeatTo(q: Quorum, nodeId: NodeId): void {
       if (isPeer && !role.granted.has(nodeId)) askForVote(q, nodeId)
       break
     case 'leader':
-      if (isPeer) q.send(nodeId, { kind: 'beginQuorumEpoch', epoch: q.epoch })
+      if (isPeer || q.lostPeers.includes(nodeId))
+        q.send(nodeId, { kind: 'beginQuorumEpoch', epoch: q.epoch })
       break
     case 'follower':
       if (role.leaderId === nodeId) role.fetchesAtMs = q.nowMs

@@ -178,6 +178,11 @@ export class Quorum {
     return this.voters.current.map(voter => voter.nodeId).filter(id => id !== this.nodeId)
   }
 
+  /** Voters that have lost their disks, and get their places back. */
+  get lostPeers(): readonly NodeId[] {
+    return this.voters.currentSet.lost.map(voter => voter.nodeId).filter(id => id !== this.nodeId)
+  }
+
   get majority(): number {
     return majorityOf(this.voters.current.length)
   }

@@ -238,11 +238,14 @@ function respond(
   })
 }
 
-/** A BeginQuorumEpoch may be lost, so the leader repeats it to voters that do not fetch (KIP-595). */
+/**
+ * A BeginQuorumEpoch may be lost, so the leader repeats it to voters that do not fetch (KIP-595). Voters that have lost
+ * their disks get it too: the settings of a quorum that has grown may not name the survivor, so they would never ask it.
+ */
 function remindVoters(q: Quorum, role: Leader): void {
   const silentMs = q.config.fetchTimeoutMs / 2
   role.remindsVotersAtMs = q.nowMs + silentMs
-  for (const peer of q.peers) {
+  for (const peer of [...q.peers, ...q.lostPeers]) {
     const replica = role.replicas.get(peer)
     if (replica?.hasFetched && q.nowMs - replica.lastFetchMs < silentMs) continue
     q.send(peer, { kind: 'beginQuorumEpoch', epoch: q.epoch })

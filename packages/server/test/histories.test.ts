@@ -402,6 +402,17 @@ describe('recovery', () => {
     expect(nodes.status(1).partitions[0].leaderEpoch).toBeGreaterThan(leaderEpoch + 1000)
   })
 
+  test('a survivor calls the emptied voters, whose settings name only the founder', async () => {
+    await grownWithOrders()
+    nodes.kill(1, 2, 3)
+    for (const id of [1, 3]) nodes.wipe(id)
+    nodes.start(3, [1])
+    recoverFrom(2)
+    nodes.start(2, [1])
+    await nodes.run(12_000)
+    expect(views()).toEqual(oneClusterWith('orders'))
+  })
+
   test('a majority that was given up returns, and follows instead of electing its own leader', async () => {
     await threeWithOrders()
     nodes.kill(1, 2, 3)
