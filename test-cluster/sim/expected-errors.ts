@@ -4,8 +4,15 @@ import type { SimNode } from './node-host.ts'
 import type { Oracle } from './oracle.ts'
 import { fieldsText } from './trace.ts'
 
-/** Nodes may log these after a power loss: writes that reached the disk out of order look like damage. */
-const afterPowerLoss: ReadonlySet<string> = new Set(['log damaged', 'partition offline'])
+/**
+ * Nodes may log these after a power loss: writes that reached the disk out of order look like damage, and a directory
+ * may be deleted while the note of that is not on the disk.
+ */
+const afterPowerLoss: ReadonlySet<string> = new Set([
+  'log damaged',
+  'partition offline',
+  'directory of a replica is missing',
+])
 
 const ofFailingDisk: ReadonlySet<string> = new Set([
   'log directory failed',
