@@ -467,6 +467,10 @@ importers:
       protobufjs:
         specifier: 'catalog:'
         version: 8.8.1
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
 
   packages/terminal:
     dependencies:

@@ -30,7 +30,16 @@ export interface ControllerEndpointOptions {
 
 /** These are answered from the node's own image. The others go to the active controller, or are about the quorum. */
 const keysThatReadTheImage: ReadonlySet<number> = new Set(
-  [apis.describeConfigs, apis.alterConfigs, apis.listPartitionReassignments].map(({ key }) => key),
+  [
+    apis.describeConfigs,
+    apis.alterConfigs,
+    apis.listPartitionReassignments,
+    apis.describeAcls,
+    apis.describeUserScramCredentials,
+    apis.renewDelegationToken,
+    apis.expireDelegationToken,
+    apis.describeDelegationToken,
+  ].map(({ key }) => key),
 )
 
 /**

@@ -12,6 +12,7 @@ import {
   type ControllerRequests,
   effectiveTopicConfig,
   type Image,
+  type InitialSecurity,
   isBrokerActive,
   type MetadataRecord,
   type Outcome,
@@ -32,6 +33,8 @@ export interface ControllerConfig {
   readonly autoLeaderRebalanceEnable: boolean
   readonly leaderImbalanceCheckIntervalMs: number
   readonly deleteTopicEnable: boolean
+  /** The users and ACLs that a new cluster begins with. */
+  readonly initialSecurity?: InitialSecurity | undefined
   readonly describeQuorum: () => ControllerRequests['describeQuorum']['response']
   /** The newest format that each voter and observer of the quorum reads; 0 for one that has not said it. */
   readonly formatVersions: () => ReadonlyMap<NodeId, number>
@@ -46,6 +49,7 @@ export interface Cluster {
   readonly index: ClusterIndex
   readonly config: ControllerConfig
   readonly random: Random
+  readonly wallMs: () => number
   /** Offset of the decision's entry, which is the broker epoch of a registration. */
   readonly nextOffset: Offset
   readonly copies: ReportedCopies

@@ -19,6 +19,7 @@ import {
   type Image,
   isBrokerActive,
   type MetadataRecord,
+  Settings,
 } from '@trimaran/metadata'
 import { alterPartition } from './alter-partition.ts'
 import {
@@ -41,9 +42,11 @@ import {
 } from './cluster.ts'
 import { ClusterIndex } from './cluster-index.ts'
 import { alterConfigs } from './configs.ts'
+import { sweepDelegationTokens } from './delegation-tokens.ts'
 import { replicasDeleted } from './deletion.ts'
 import { electLeaders, rebalanceLeaders, reportReplicas } from './elections.ts'
 import { assertReadable, raiseFormatVersion } from './format-version.ts'
+import { foundingSecurity } from './initial-security.ts'
 import { BrokerSessions } from './broker-sessions.ts'
 import { ReportedCopies } from './reported-copies.ts'
 import { type ControllerMetrics, metricsOf, metricsWhenInactive } from './metrics.ts'
@@ -51,6 +54,7 @@ import { electLeaderless, withBroker } from './partition-changes.ts'
 import { allocateProducerIds } from './producer-ids.ts'
 import { addRaftVoter, removeRaftVoter } from './raft-voters.ts'
 import { alterPartitionReassignments } from './reassignments.ts'
+import { decideSecurity, securityOperations } from './security.ts'
 import { createPartitions, createTopics, deleteTopics } from './topics.ts'
 
 /** Each of these operations of users is written in one entry, all or nothing. */
@@ -60,6 +64,7 @@ const userOperations: ReadonlySet<Kind> = new Set([
   'createPartitions',
   'alterConfigs',
   'alterPartitionReassignments',
+  ...securityOperations,
 ])
 
 /** The quorum's log, seen from its leader. */
@@ -105,6 +110,8 @@ interface Term {
   /** The end of the last entry that this controller has appended. `view` includes all entries below it. */
   pendingEnd: Offset
   nextRebalanceMs: number
+  /** The first heartbeat after this time removes the delegation tokens that have expired. */
+  nextSweepMs: number
   /** Unfinished large changes, each at most once. A turn writes one part of the first, which then goes to the back. */
   readonly unfinishedChanges: UnfinishedChange[]
 }
@@ -217,10 +224,12 @@ export class Controller {
       nextRebalanceMs: this.#config.autoLeaderRebalanceEnable
         ? nowMs + this.#config.leaderImbalanceCheckIntervalMs
         : Infinity,
+      nextSweepMs: nowMs,
       unfinishedChanges: [],
     }
     this.#term = term
     this.#logEvent('info', 'controller active', { quorumEpoch: epoch })
+    this.#write(term, foundingSecurity(this.#cluster(term)), recordsPerOperationMax + 1)
     this.#write(term, this.#firstRecords(term))
     this.#takeOver(term)
     this.#schedule()
@@ -300,6 +309,7 @@ export class Controller {
       index: term.index,
       config: this.#config,
       random: this.#random,
+      wallMs: () => this.#clock.wallMs(),
       nextOffset: this.#log.nextOffset,
       copies: term.copies,
       isGone: id => this.#gone.has(id) || term.expired.has(id),
@@ -343,6 +353,8 @@ export class Controller {
         return removeRaftVoter(cluster, command.request)
       case 'describeQuorum':
         return { records: [], response: this.#config.describeQuorum() }
+      default:
+        return decideSecurity(cluster, command.kind, command.request)
     }
   }
 
@@ -381,6 +393,7 @@ export class Controller {
       }
     }
     this.#write(term, raiseFormatVersion(this.#cluster(term)))
+    this.#sweepTokens(term)
     const decision = heartbeat(this.#cluster(term), term.sessions, request)
     const { isFenced, shouldShutDown } = decision.response
     if (before !== undefined && before.fenced !== isFenced) {
@@ -388,6 +401,14 @@ export class Controller {
       this.#logEvent('info', isFenced ? 'broker fenced' : 'broker unfenced', { brokerId, why })
     }
     return decision
+  }
+
+  #sweepTokens(term: Term): void {
+    const nowMs = this.#clock.monotonicMs()
+    if (nowMs < term.nextSweepMs) return
+    const settings = new Settings(this.#config.staticBrokerConfig)
+    term.nextSweepMs = nowMs + settings.number('delegation.token.expiry.check.interval.ms')
+    this.#write(term, sweepDelegationTokens(this.#cluster(term)))
   }
 
   #renewSession(term: Term, brokerId: BrokerId, epoch: number, metadataOffset?: Offset): void {
@@ -475,7 +496,7 @@ export class Controller {
     if (records.length === 0) return true
     const delta = new Delta(term.view)
     for (const record of records) {
-      assertReadable(term.view.formatVersion, record)
+      assertReadable(delta.view.formatVersion, record)
       delta.replay(record)
     }
     let endOffset = term.pendingEnd

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { ClusterError } from '@trimaran/common'
-import { decodeRecords, type MetadataRecord } from '@trimaran/metadata'
+import { brokerConfigDef, decodeRecords, type MetadataRecord } from '@trimaran/metadata'
 import { readQuorum, type QuorumItem } from '@trimaran/server/quorum-store/quorum-reader'
 import { CliError } from '@trimaran/common/tool'
 import type { DumpRun } from './dump-run.ts'
@@ -60,9 +60,27 @@ async function putRecords(
     return run.problem(directory, null, `${where}: ${error.message}`)
   }
   for (const record of records) {
-    run.put({ kind: 'metadata', ...place, record })
+    run.put({ kind: 'metadata', ...place, record: withoutSecrets(record) })
     if (run.isAhead) await run.catchUp()
   }
+}
+
+const hidden = '[hidden]'
+
+/** With the keys of a credential one can guess its password at leisure, and pose as the broker. */
+function withoutSecrets(record: MetadataRecord): { readonly kind: string } {
+  const isSecret =
+    record.kind === 'config' &&
+    record.resourceType === 'broker' &&
+    record.value !== null &&
+    brokerConfigDef(record.key)?.sensitive !== false
+  const secrets =
+    record.kind === 'scramCredential'
+      ? { salt: hidden, storedKey: hidden, serverKey: hidden }
+      : isSecret
+        ? { value: hidden }
+        : {}
+  return { ...record, ...secrets }
 }
 
 /** The quorum writes its own entries as JSON, so that they can be shown as they are. */

@@ -81,6 +81,9 @@ export const clusterMetadataDecoder: RecordDecoder = (cursor, offset) => {
   }
 }
 
+/** Apache's tool prints these. A dump ends up in bug reports, so this one does not. */
+const scramKeys = /(,"(?:salt|storedKey|serverKey)":)"[^"]*"/g
+
 function metadataText({ bytes, valueAt, valueLength }: RecordCursor): string {
   const reader = new Reader(part(bytes, valueAt, Math.max(0, valueLength)))
   const frameVersion = reader.uvarint()
@@ -90,5 +93,6 @@ function metadataText({ bytes, valueAt, valueLength }: RecordCursor): string {
   const definition = metadataMessages.get(type)
   if (definition === undefined) throw new ProtocolError(`there is no metadata record ${type}`)
   const name = definition.name.replaceAll(/(?<=.)(?=[A-Z])/g, '_').toUpperCase()
-  return `{"type":"${name}","version":${version},"data":${messageText(definition, version, reader)}}`
+  const data = messageText(definition, version, reader).replaceAll(scramKeys, '$1"[hidden]"')
+  return `{"type":"${name}","version":${version},"data":${data}}`
 }

@@ -22,10 +22,12 @@ import {
 } from '@trimaran/common/message-fields'
 import type { Fields, MessageOf } from '@trimaran/common/message-fields'
 import { errorCodes } from '@trimaran/protocol'
+import { outcome } from './call-outcome.ts'
+import { securityCalls } from './security-requests.ts'
 
-/** Kafka error code and text of one outcome. 0 is success. */
-const outcome = { errorCode: int(1), errorMessage: nullable(text(2)) }
-export type Outcome = MessageOf<typeof outcome>
+export type { Outcome } from './call-outcome.ts'
+export type SecurityCall = keyof typeof securityCalls
+export type InitialSecurity = ControllerRequests['recordInitialSecurity']['request']
 
 const partitionOutcome = { ...outcome, topic: text(3), partition: int(4) }
 const resourceTypes = ['topic', 'broker'] as const
@@ -335,6 +337,7 @@ export const controllerCalls = {
     },
     response: outcome,
   },
+  ...securityCalls,
 } satisfies Record<string, ControllerCall>
 
 type Calls = typeof controllerCalls

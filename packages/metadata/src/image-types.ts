@@ -94,7 +94,7 @@ export interface SecurityImage {
   readonly clientQuotas: ImageMap<string, ClientQuota>
   /** The key is the id. A token stays until the next sweep after its expiry. */
   readonly delegationTokens: ImageMap<string, DelegationToken>
-  /** What the cluster has ever had, so that the configuration does not bring it back. */
+  /** What was recorded from a node's configuration, and must not come back after it was changed or removed. */
   readonly initialized: readonly InitialSubject[]
 }
 

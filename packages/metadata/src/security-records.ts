@@ -59,7 +59,7 @@ export type SecurityRecord =
   /** A record with a known id replaces the token. */
   | ({ readonly kind: 'delegationToken' } & DelegationToken)
   | { readonly kind: 'removeDelegationToken'; readonly tokenId: string }
-  /** The cluster has had users or ACLs, so those of the configuration are not recorded (again). */
+  /** The users or ACLs of a node's configuration were recorded, which happens once. */
   | { readonly kind: 'initialized'; readonly subject: InitialSubject }
 
 export const initialSubjects = ['scramCredentials', 'acls'] as const

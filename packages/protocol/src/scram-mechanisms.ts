@@ -1,3 +1,5 @@
+import type { Hashing } from '@trimaran/common'
+
 /** The codes of the SCRAM mechanisms, as they are in requests and in the metadata. */
 export const scramMechanisms = { 'SCRAM-SHA-256': 1, 'SCRAM-SHA-512': 2 } as const
 
@@ -5,3 +7,25 @@ export type ScramMechanism = keyof typeof scramMechanisms
 
 export const scramMechanismOf = (code: number): ScramMechanism | undefined =>
   code === 1 ? 'SCRAM-SHA-256' : code === 2 ? 'SCRAM-SHA-512' : undefined
+
+const encoder = new TextEncoder()
+
+export const scramAlgorithms = { 'SCRAM-SHA-256': 'sha256', 'SCRAM-SHA-512': 'sha512' } as const
+
+/** Derives the two keys that a server keeps of a salted password (RFC 5802, section 3). */
+export function scramKeysOf(
+  hashing: Hashing,
+  mechanism: ScramMechanism,
+  saltedPassword: Uint8Array,
+): { readonly storedKey: Uint8Array; readonly serverKey: Uint8Array } {
+  const algorithm = scramAlgorithms[mechanism]
+  const keyOf = (name: string) => hashing.hmac(algorithm, saltedPassword, encoder.encode(name))
+  return { storedKey: hashing.hash(algorithm, keyOf('Client Key')), serverKey: keyOf('Server Key') }
+}
+
+/** A delegation token logs in by SCRAM, with this in base64 as its password. */
+export const delegationTokenHmac = (
+  hashing: Hashing,
+  secretKey: string,
+  tokenId: string,
+): Uint8Array => hashing.hmac('sha512', encoder.encode(secretKey), encoder.encode(tokenId))

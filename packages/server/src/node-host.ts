@@ -12,6 +12,7 @@ import { GrpcLinks } from './grpc-links.ts'
 import { KafkaListener } from './listener/kafka-listener.ts'
 import { openTlsListeners } from './listener/open-tls-listeners.ts'
 import { keepRates, registerProcessGauges, watchNode } from './metrics.ts'
+import { offerInitialSecurity } from './node/initial-security.ts'
 import { ClusterNode } from './node.ts'
 import type { Ballast } from './node/disk-space.ts'
 import { openFileLimit, openSegmentFiles } from './ports/open-file-limit.ts'
@@ -199,6 +200,7 @@ export class NodeHost {
     const { config, clusterId, clock, random, logEvent, onFatal, faults } = this.#options
     const { identity, disk, ballast, durable, store, logDirectory } = this.#storage
     const { host, port } = this.nodeAddress
+    const initial = config.initialSecurity
     const node = new ClusterNode({
       config: {
         nodeId: config.nodeId,
@@ -214,6 +216,7 @@ export class NodeHost {
         nodePort: port,
         logDirectory,
         properties: config.properties,
+        initialSecurity: initial,
       },
       clock: faults?.clock ?? clock,
       random,
@@ -229,6 +232,7 @@ export class NodeHost {
     })
     this.#node = node
     node.start()
+    void offerInitialSecurity(node, initial, logEvent)
     this.#started.resolve(node)
     return node
   }

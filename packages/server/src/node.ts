@@ -340,6 +340,7 @@ export class ClusterNode {
         leaderImbalanceCheckIntervalMs:
           settings.number('leader.imbalance.check.interval.seconds') * 1000,
         deleteTopicEnable: settings.boolean('delete.topic.enable'),
+        initialSecurity: config.initialSecurity,
         describeQuorum: () =>
           describeQuorum(this.raft.status, this.#ports.clock, nodeId =>
             this.#addresses.addressOf(nodeId),

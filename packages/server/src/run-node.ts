@@ -22,6 +22,8 @@ export interface RunNodeOptions {
   readonly configFile: string | null
   readonly overrides: Readonly<Record<string, string>>
   readonly environment: Environment
+  /** The values of `--add-scram`. */
+  readonly addScram?: readonly string[] | undefined
   /** A file that gets every line of the log as well. */
   readonly logFile?: string
   /** The file that standard output may be. If it is, it is rotated like `logFile`. */
@@ -65,6 +67,7 @@ export async function runNode(options: RunNodeOptions): Promise<void> {
     ...(options.configFile === null ? {} : { file: readConfigFile(options.configFile) }),
     environment: options.environment,
     overrides: options.overrides,
+    addScram: options.addScram,
     constrainedBytes: process.constrainedMemory(),
   })
   await runConfiguredNode(config, options)
@@ -255,7 +258,8 @@ async function claim(
     stored === null || given.meeting === null
       ? null
       : await (await import('./meeting/meeting.ts')).meet(given, given.meeting, stored, ports)
-  const config = met?.config ?? given
+  const { withKeptCredentials } = await import('./config/initial-security.ts')
+  const config = withKeptCredentials(met?.config ?? given)
   const wanted = clusterIdToClaim(config, storedClusterId(config.dataDirectory))
   const { clusterId } = await room.with(() =>
     claimDirectory(config.dataDirectory, { ...config, clusterId: wanted }, ports.random, met?.role),

@@ -1,27 +1,41 @@
 /**
- * DescribeAcls v1–3: SECURITY_DISABLED, as measured on a Kafka without an authorizer. Consoles take it for an empty
- * list, but would fail if the request were not served.
- *
- * Not done: ACLs.
+ * DescribeAcls v1–3: the ACLs of this node's image that match a filter, grouped by resource pattern. Without an
+ * authorizer the answer is SECURITY_DISABLED, which consoles take for an empty list.
  */
-import { apis, errorCodes } from '@trimaran/protocol'
+import { aclFilterProblem, matchesAcl } from '@trimaran/metadata'
+import { apis, errorCodes, type Acl } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'
+import { hasAuthorizer, requireFilterCodes } from './acl-requests.ts'
 import { handler, type AdminContext } from './handler.ts'
+
+const failed = (errorCode: number, errorMessage: string | null) => ({
+  throttleTimeMs: 0,
+  errorCode,
+  errorMessage,
+  resources: [],
+})
 
 export const describeAcls = handler({
   api: apis.describeAcls,
   versions: { min: 1, max: 3 },
   access: needsCluster('describe'),
-  handle: (_request, _context: AdminContext) => ({
-    throttleTimeMs: 0,
-    errorCode: errorCodes.SECURITY_DISABLED,
-    errorMessage: 'No Authorizer is configured on the broker',
-    resources: [],
-  }),
-  errorResponse: (_request, errorCode) => ({
-    throttleTimeMs: 0,
-    errorCode,
-    errorMessage: null,
-    resources: [],
-  }),
+  handle: (filter, context: AdminContext) => {
+    requireFilterCodes(filter)
+    if (!hasAuthorizer(context)) {
+      return failed(errorCodes.SECURITY_DISABLED, 'No Authorizer is configured on the broker')
+    }
+    const problem = aclFilterProblem(filter)
+    if (problem !== null) return failed(errorCodes.INVALID_REQUEST, problem)
+    const matching = [...context.image().acls.values()].filter(acl => matchesAcl(filter, acl))
+    const byPattern = Map.groupBy(
+      matching,
+      acl => `${acl.resourceType}:${acl.patternType}:${acl.resourceName}`,
+    )
+    const resources = [...byPattern.values()].map(acls => {
+      const { resourceType, resourceName, patternType } = acls[0] as Acl
+      return { resourceType, resourceName, patternType, acls }
+    })
+    return { throttleTimeMs: 0, errorCode: errorCodes.NONE, errorMessage: '', resources }
+  },
+  errorResponse: (_request, errorCode) => failed(errorCode, null),
 })

@@ -1,4 +1,4 @@
-import { inVersions, type Api, type Field, type Struct } from '@trimaran/protocol'
+import { apis, inVersions, type Api, type Field, type Struct } from '@trimaran/protocol'
 
 /**
  * The smallest request of a version: zeroes, empty texts and nulls. With `elements` 1 every array has one such element,
@@ -9,7 +9,10 @@ export function minimalRequest(
   version: number,
   elements: 0 | 1,
 ): Record<string, unknown> {
-  return structOf(api.request, version, elements)
+  const request = structOf(api.request, version, elements)
+  const isAboutAcls = [apis.describeAcls, apis.createAcls, apis.deleteAcls].includes(api as never)
+  // The code 0 in an ACL or a filter closes the connection.
+  return isAboutAcls ? JSON.parse(JSON.stringify(request).replaceAll(':0', ':3')) : request
 }
 
 function structOf(fields: Struct, version: number, elements: 0 | 1): Record<string, unknown> {

@@ -3,11 +3,17 @@ import { parseOverrides } from '@trimaran/common/tool'
 interface StartOptions {
   readonly config?: string
   readonly override: readonly string[]
+  readonly addScram?: readonly string[]
 }
 
 /** Runs one node in this process until it is told to stop. */
 export async function start(options: StartOptions): Promise<void> {
   const overrides = Object.fromEntries(parseOverrides(options.override))
   const { runNode } = await import('@trimaran/server/run-node')
-  await runNode({ configFile: options.config ?? null, overrides, environment: process.env })
+  await runNode({
+    configFile: options.config ?? null,
+    overrides,
+    addScram: options.addScram,
+    environment: process.env,
+  })
 }

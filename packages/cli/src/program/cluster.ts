@@ -19,6 +19,9 @@ export const start = verb('start', {
   options: {
     '-c, --config <file>': 'server.properties; without it a single combined node',
     '-o, --override <key=value>': repeatable('a setting that wins over the file'),
+    '--add-scram <credential>': repeatable(
+      'a user that the cluster begins with: SCRAM-SHA-512=[name=admin,password=…]',
+    ),
   },
   examples: [
     'trimaran start',

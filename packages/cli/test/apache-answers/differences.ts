@@ -18,7 +18,6 @@ export const differences: readonly [line: RegExp, why: string][] = [
     /^kafka-storage .* \| cluster-id[=?]$/,
     'Older compose files format with a new id at each start.',
   ],
-  [/^kafka-storage .* \| add-scram\+?$/, 'Clients do not log in.'],
   [/^kafka-storage .* \| standalone!$/, 'The settings of the node say how its quorum begins.'],
   [
     /^kafka-console-producer .* \| (timeout|message-send-max-retries|(retry-backoff|request-timeout|metadata-expiry)-ms|max-memory-bytes|socket-buffer-size)[=?]$/,

@@ -9,6 +9,8 @@ allow.everyone.if.no.acl.found | string | false | R |  | If true, the authorizer
 compressed.batches.inspect | boolean | true | R |  | Whether compressed batches are unpacked and checked even if their topic does not need their content.
 disk.reserve.bytes | long | -1 | R | >=-1 | Producers are refused while the volume of the logs has fewer bytes free; -1 lets it follow from the volume's size.
 http.listener | string | null | R |  | The host:port of /healthz, /metrics and /status, which are not served without it.
+initial.acls | string | null | R |  | The ACLs that the cluster begins with; they are recorded once.
+initial.scram.credentials | password | null | R |  | The SCRAM users that the cluster begins with, as --add-scram takes them; they are recorded once.
 internal.topics.replicas.min | int | -1 | R | >=-1 | If positive, an internal topic whose replication factor is not given gets a replica on each registered broker, up to 3, and at least this many.
 log.format | string | json | R |  | How the node's own log is written: json, a line per event, or text for people.
 log.level | string | info | R |  | The least severe level that is logged, or silent.

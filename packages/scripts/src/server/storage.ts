@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { systemRandom } from '@trimaran/server/ports/random'
 import { randomUuid } from '@trimaran/common'
 import { claimDirectory } from '@trimaran/server/config/data-directory'
+import { keepCredentials, parseCredential } from '@trimaran/server/config/initial-users'
 import { parseProperties } from '@trimaran/server/config/properties-file'
 import { CliError } from '@trimaran/common/tool'
 import { atMostOneOf, commandOf } from '../actions.ts'
@@ -37,7 +38,7 @@ export const storage: Script = {
     'initial-controllers': { ...one('The first voters: id@host:port:directory,…'), letter: 'I' },
     'release-version': { ...noEffect(one('There is one version.')), letter: 'r' },
     feature: { ...noEffect(many('Features are finalized when the cluster starts.')), letter: 'f' },
-    'add-scram': { ...many('Not supported: clients do not log in.'), letter: 'S' },
+    'add-scram': { ...many('A first user: SCRAM-SHA-512=[name=admin,password=…].'), letter: 'S' },
   },
   run: async options => {
     const command = commandOf(options, commands)
@@ -56,8 +57,7 @@ function format(options: ScriptOptions): void {
   atMostOneOf(options, ofQuorum)
   const settings = settingsOf(options)
   const clusterId = options.need('cluster-id')
-  if (options.has('add-scram'))
-    throw new CliError('--add-scram is not supported: clients do not log in to this cluster.')
+  const credentials = options.all('add-scram').map(text => parseCredential('--add-scram', text))
   const directory = dataDirectoryOf(settings)
   if (existsSync(join(directory, 'meta.properties'))) {
     if (!options.has('ignore-formatted'))
@@ -67,11 +67,16 @@ function format(options: ScriptOptions): void {
     const stored = parseProperties(readText(join(directory, 'meta.properties'))).get('cluster.id')
     if (stored !== clusterId)
       printNotice(`--cluster-id has no effect. ${directory} belongs to the cluster ${stored}.`)
+    if (credentials.length > 0)
+      printNotice(
+        `--add-scram has no effect. ${directory} keeps the users that it was formatted with.`,
+      )
     process.stdout.write('All of the log directories are already formatted.\n')
     return
   }
   const nodeId = Number(settings.get('node.id') ?? settings.get('broker.id') ?? 1)
   mkdirSync(directory, { recursive: true })
+  if (credentials.length > 0) keepCredentials(directory, credentials)
   claimDirectory(directory, { clusterId, nodeId }, systemRandom())
   const controllers = options.one('initial-controllers')
   if (controllers !== undefined)

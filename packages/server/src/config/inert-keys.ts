@@ -9,7 +9,6 @@ const promised: readonly string[] = [
   // These keys are for security. A listener that needs it is refused.
   'connection.failed.authentication.delay.ms',
   'connections.max.reauth.ms',
-  'delegation.token.',
   'early.start.listeners',
   'principal.builder.class',
   'sasl.',

@@ -1,11 +1,12 @@
 import { createHash } from 'node:crypto'
 import { uuidFromBytes } from '@trimaran/common'
 import type { HostPort, LogLevel, NodeId, Uuid } from '@trimaran/common'
-import { settingDef, Settings } from '@trimaran/metadata'
+import { type InitialSecurity, settingDef, Settings } from '@trimaran/metadata'
 import { authorizerNotices } from './authorizer-notices.ts'
 import type { ListenerLimits } from '../listener/kafka-listener.ts'
 import { settleEmptyValues } from './empty-values.ts'
 import { type Environment, readEnvironment } from './environment.ts'
+import { initialSecurityOf } from './initial-security.ts'
 import { type InitialTopic, parseInitialTopics } from './initial-topics.ts'
 import { jmxNotices } from './jmx-notice.ts'
 import { checkKeys } from './known-keys.ts'
@@ -49,6 +50,7 @@ export interface ServerConfig extends NodeAddresses {
   /** Where peers are dialled, whatever they advertise: proxies that make links fail on command. */
   readonly testPeerAddresses: readonly VoterAddress[]
   readonly initialTopics: readonly InitialTopic[]
+  readonly initialSecurity: InitialSecurity
   /** Notices to log as soon as the log is open. */
   readonly notices: readonly ConfigNotice[]
 }
@@ -64,6 +66,8 @@ export interface ConfigSources {
   readonly file?: string
   readonly environment?: Environment
   readonly overrides?: Readonly<Record<string, string>>
+  /** The values of `--add-scram`. */
+  readonly addScram?: readonly string[] | undefined
   /** The value of `process.constrainedMemory()`, for a node that has its process to itself. */
   readonly constrainedBytes?: number
 }
@@ -139,6 +143,7 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
       fromEnvironment.createTopics,
       fromEnvironment.createTopicsSeparator,
     ),
+    initialSecurity: initialSecurityOf(given, fromEnvironment.formatArguments, sources.addScram),
     notices: [
       ...notices,
       ...zookeeper,

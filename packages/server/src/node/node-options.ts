@@ -1,6 +1,6 @@
 import type { Clock, Disk, HostPort, LogEvent, NodeId, Random, Uuid } from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
-import type { Endpoint } from '@trimaran/metadata'
+import type { Endpoint, InitialSecurity } from '@trimaran/metadata'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
 import type { MemoryBudgets } from '../config/memory-budgets.ts'
 import type { PeerAddress, PeerLinks } from '../rpc/peer-links.ts'
@@ -26,6 +26,8 @@ export interface NodeConfig {
   readonly logDirectory: string
   /** The settings as given. A key that is missing here has its default. */
   readonly properties: ReadonlyMap<string, string>
+  /** The users and ACLs that this node records if it is the first controller of its cluster. */
+  readonly initialSecurity?: InitialSecurity
 }
 
 /** The configuration and ports of a node. */

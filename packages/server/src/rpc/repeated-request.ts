@@ -15,6 +15,8 @@ export function responseOfRepeated<K extends Kind>(kind: K, response: Response<K
   const { doneIf = [] }: ControllerCall = controllerCalls[kind]
   const correct = <O extends Outcome>(outcome: O): O =>
     doneIf.includes(outcome.errorCode) ? { ...outcome, ...done } : outcome
+  if ('results' in response)
+    return { ...response, results: (response.results as Outcome[]).map(correct) }
   return 'topics' in response
     ? { ...response, topics: (response.topics as Outcome[]).map(correct) }
     : correct(response as Response<K> & Outcome)

@@ -1,0 +1,38 @@
+/**
+ * CreateAcls v1–3: forwarded to the controller, which writes the valid ACLs in one entry, so that no request is decided
+ * by only some of them (KAFKA-14214). Without an authorizer: SECURITY_DISABLED.
+ */
+import type { Outcome } from '@trimaran/metadata'
+import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
+import { needsCluster } from '../access/rules.ts'
+import { aclText, hasAuthorizer, requireCodes, securityDisabled } from './acl-requests.ts'
+import { logChange } from './audit-log.ts'
+import { changeSecurity } from './change-security.ts'
+import { handler, type AdminContext } from './handler.ts'
+
+const failed = ({ creations }: RequestOf<typeof apis.createAcls>, outcome: Outcome) => ({
+  throttleTimeMs: 0,
+  results: creations.map(() => outcome),
+})
+
+export const createAcls = handler({
+  api: apis.createAcls,
+  versions: { min: 1, max: 3 },
+  access: needsCluster('alter'),
+  handle: async (request, context: AdminContext) => {
+    const acls = request.creations.map(({ resourcePatternType: patternType, ...rest }) => ({
+      ...rest,
+      patternType,
+    }))
+    for (const acl of acls)
+      requireCodes(acl.resourceType, acl.patternType, acl.operation, acl.permissionType)
+    if (!hasAuthorizer(context)) return failed(request, securityDisabled)
+    const changed = await changeSecurity(context, 'createAcls', { acls })
+    if ('failure' in changed) return failed(request, changed.failure)
+    const { results } = changed.response
+    const created = acls.filter((_acl, at) => results[at]?.errorCode === errorCodes.NONE)
+    logChange(context, 'ACLs created', created.map(aclText))
+    return { throttleTimeMs: 0, results }
+  },
+  errorResponse: (request, errorCode) => failed(request, { errorCode, errorMessage: null }),
+})

@@ -1,0 +1,40 @@
+/**
+ * DeleteAcls v1–3: forwarded to the controller, which removes what the filters match in one entry. Without an
+ * authorizer: SECURITY_DISABLED.
+ */
+import type { Outcome } from '@trimaran/metadata'
+import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
+import { needsCluster } from '../access/rules.ts'
+import { aclText, hasAuthorizer, requireFilterCodes, securityDisabled } from './acl-requests.ts'
+import { logChange } from './audit-log.ts'
+import { changeSecurity } from './change-security.ts'
+import { handler, type AdminContext } from './handler.ts'
+
+const failed = ({ filters }: RequestOf<typeof apis.deleteAcls>, outcome: Outcome) => ({
+  throttleTimeMs: 0,
+  filterResults: filters.map(() => ({ ...outcome, matchingAcls: [] })),
+})
+
+export const deleteAcls = handler({
+  api: apis.deleteAcls,
+  versions: { min: 1, max: 3 },
+  access: needsCluster('alter'),
+  handle: async (request, context: AdminContext) => {
+    for (const filter of request.filters) requireFilterCodes(filter)
+    if (!hasAuthorizer(context)) return failed(request, securityDisabled)
+    const changed = await changeSecurity(context, 'deleteAcls', request)
+    if ('failure' in changed) return failed(request, changed.failure)
+    const { results } = changed.response
+    logChange(
+      context,
+      'ACLs deleted',
+      results.flatMap(({ acls }) => acls.map(aclText)),
+    )
+    const filterResults = results.map(({ acls, ...outcome }) => ({
+      ...outcome,
+      matchingAcls: acls.map(acl => ({ errorCode: errorCodes.NONE, errorMessage: null, ...acl })),
+    }))
+    return { throttleTimeMs: 0, filterResults }
+  },
+  errorResponse: (request, errorCode) => failed(request, { errorCode, errorMessage: null }),
+})

@@ -1,0 +1,83 @@
+/**
+ * CreateDelegationToken v1–3: forwarded to the controller. The lifetimes and the key are those of this node, and the
+ * key never leaves it. A token for another owner needs CREATE_TOKENS on that user (KIP-373).
+ */
+import { anonymous, emptyBytes, type Principal, randomUuid } from '@trimaran/common'
+import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
+import { answered } from '../access/rules.ts'
+import { logChange } from './audit-log.ts'
+import { changeSecurity } from './change-security.ts'
+import { handler, type AdminContext } from './handler.ts'
+import {
+  boundedMs,
+  hmacOf,
+  mayAskForTokens,
+  noTimestamp,
+  ownerFields,
+  principalFrom,
+  requesterOf,
+  tokenRefusal,
+} from './token-requests.ts'
+
+type Request = RequestOf<typeof apis.createDelegationToken>
+
+const ownerOf = (
+  { ownerPrincipalType: type, ownerPrincipalName: name }: Request,
+  requester: Principal,
+): Principal => (name === null || name === '' ? requester : `${type ?? ''}:${name}`)
+
+const withoutToken = (request: Request, requester: Principal, errorCode: number) => ({
+  errorCode,
+  ...ownerFields(ownerOf(request, requester), requester),
+  issueTimestampMs: noTimestamp,
+  expiryTimestampMs: noTimestamp,
+  maxTimestampMs: noTimestamp,
+  tokenId: '',
+  hmac: emptyBytes,
+  throttleTimeMs: 0,
+})
+
+export const createDelegationToken = handler({
+  api: apis.createDelegationToken,
+  versions: { min: 1, max: 3 },
+  access: (request, context) => {
+    const requester = requesterOf(context)
+    const owner = ownerOf(request, requester)
+    if (owner === requester || !mayAskForTokens(context)) return errorCodes.NONE
+    const errorCode = context.caller.check('createTokens', 'user', owner)
+    return errorCode === errorCodes.NONE
+      ? errorCode
+      : answered(withoutToken(request, requester, errorCode))
+  },
+  handle: async (request, context: AdminContext) => {
+    const requester = requesterOf(context)
+    const owner = ownerOf(request, requester)
+    const refusal = tokenRefusal(context)
+    if (refusal !== errorCodes.NONE) return withoutToken(request, requester, refusal)
+    if (
+      !owner.startsWith('User:') ||
+      request.renewers.some(each => each.principalType !== 'User')
+    ) {
+      return withoutToken(request, requester, errorCodes.INVALID_PRINCIPAL_TYPE)
+    }
+    const tokenId = randomUuid({ bytes: count => context.hashing.randomBytes(count) })
+    const changed = await changeSecurity(context, 'createDelegationToken', {
+      tokenId,
+      owner,
+      requester,
+      renewers: request.renewers.map(principalFrom),
+      lifetimeMs: boundedMs(context, 'delegation.token.max.lifetime.ms', request.maxLifetimeMs),
+      periodMs: boundedMs(context, 'delegation.token.expiry.time.ms', -1),
+    })
+    if ('failure' in changed) return withoutToken(request, requester, changed.failure.errorCode)
+    logChange(context, 'delegation token created', [tokenId], { owner })
+    const hmac = hmacOf(context, tokenId)
+    return {
+      ...withoutToken(request, requester, errorCodes.NONE),
+      ...changed.response.times,
+      tokenId,
+      hmac,
+    }
+  },
+  errorResponse: (request, errorCode) => withoutToken(request, anonymous, errorCode),
+})

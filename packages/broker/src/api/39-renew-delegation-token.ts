@@ -1,0 +1,16 @@
+/** RenewDelegationToken v1–2: the owner or a renewer moves the expiry, at most to the end of the token's lifetime. */
+import { apis } from '@trimaran/protocol'
+import { needsNothing } from '../access/rules.ts'
+import { handler, type AdminContext } from './handler.ts'
+import { boundedMs, changeExpiry, expiryResponse } from './token-requests.ts'
+
+export const renewDelegationToken = handler({
+  api: apis.renewDelegationToken,
+  versions: { min: 1, max: 2 },
+  access: needsNothing,
+  handle: ({ hmac, renewPeriodMs }, context: AdminContext) => {
+    const periodMs = boundedMs(context, 'delegation.token.expiry.time.ms', renewPeriodMs)
+    return changeExpiry(context, 'renewDelegationToken', hmac, periodMs)
+  },
+  errorResponse: (_request, errorCode) => expiryResponse(errorCode),
+})

@@ -1,0 +1,14 @@
+/** ExpireDelegationToken v1–2: the owner or a renewer ends a token after a period, or removes it with a negative one. */
+import { apis } from '@trimaran/protocol'
+import { needsNothing } from '../access/rules.ts'
+import { handler, type AdminContext } from './handler.ts'
+import { changeExpiry, expiryResponse } from './token-requests.ts'
+
+export const expireDelegationToken = handler({
+  api: apis.expireDelegationToken,
+  versions: { min: 1, max: 2 },
+  access: needsNothing,
+  handle: ({ hmac, expiryTimePeriodMs }, context: AdminContext) =>
+    changeExpiry(context, 'expireDelegationToken', hmac, expiryTimePeriodMs),
+  errorResponse: (_request, errorCode) => expiryResponse(errorCode),
+})

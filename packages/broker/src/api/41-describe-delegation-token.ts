@@ -1,0 +1,56 @@
+/**
+ * DescribeDelegationToken v1–3: tokens with their HMACs, from this node's image. A client sees those that it owns, has
+ * requested or may renew, and others with DESCRIBE on the token or DESCRIBE_TOKENS on its owner.
+ */
+import type { Principal } from '@trimaran/common'
+import type { DelegationToken } from '@trimaran/metadata'
+import { apis, errorCodes } from '@trimaran/protocol'
+import { checkedByHandler } from '../access/rules.ts'
+import { handler, type AdminContext } from './handler.ts'
+import {
+  cachedHmacOf,
+  ownerFields,
+  partsOf,
+  principalFrom,
+  requesterOf,
+  tokenRefusal,
+} from './token-requests.ts'
+
+const partiesOf = (token: DelegationToken): Principal[] => [
+  token.owner,
+  token.requester,
+  ...token.renewers,
+]
+
+const failed = (errorCode: number) => ({ errorCode, tokens: [], throttleTimeMs: 0 })
+
+export const describeDelegationToken = handler({
+  api: apis.describeDelegationToken,
+  versions: { min: 1, max: 3 },
+  access: checkedByHandler,
+  handle: ({ owners }, context: AdminContext) => {
+    const refusal = tokenRefusal(context)
+    if (refusal !== errorCodes.NONE) return failed(refusal)
+    const asked = owners && new Set(owners.map(principalFrom))
+    const isVisible = (token: DelegationToken): boolean =>
+      partiesOf(token).includes(requesterOf(context)) ||
+      context.caller.may('describe', 'delegationToken', token.tokenId) ||
+      context.caller.may('describeTokens', 'user', token.owner)
+    const tokens = [...context.image().delegationTokens.values()]
+      .filter(
+        token =>
+          (asked === null || partiesOf(token).some(each => asked.has(each))) && isVisible(token),
+      )
+      .map(token => ({
+        ...ownerFields(token.owner, token.requester),
+        issueTimestamp: token.issueTimestampMs,
+        expiryTimestamp: token.expiryTimestampMs,
+        maxTimestamp: token.maxTimestampMs,
+        tokenId: token.tokenId,
+        hmac: cachedHmacOf(context, token),
+        renewers: token.renewers.map(partsOf),
+      }))
+    return { errorCode: errorCodes.NONE, tokens, throttleTimeMs: 0 }
+  },
+  errorResponse: (_request, errorCode) => failed(errorCode),
+})

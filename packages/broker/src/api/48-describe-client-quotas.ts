@@ -1,0 +1,64 @@
+/** DescribeClientQuotas v0–1: the quotas of this node's image whose entities match a filter (KIP-546). */
+import { quotaComponentsOf, quotaEntityFields, type Outcome } from '@trimaran/metadata'
+import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
+import { needsCluster } from '../access/rules.ts'
+import { duplicatesOf } from './duplicates.ts'
+import { handler, type AdminContext } from './handler.ts'
+
+type Component = RequestOf<typeof apis.describeClientQuotas>['components'][number]
+
+const matchTypes = ['EXACT', 'DEFAULT', 'SPECIFIED'] as const
+
+const failed = (outcome: Outcome) => ({ throttleTimeMs: 0, ...outcome, entries: null })
+
+export const describeClientQuotas = handler({
+  api: apis.describeClientQuotas,
+  versions: { min: 0, max: 1 },
+  access: needsCluster('describeConfigs'),
+  handle: ({ components, strict }, context: AdminContext) => {
+    const problem = problemOf(components)
+    if (problem !== null) return failed(problem)
+    const entries = [...context.image().clientQuotas.values()].flatMap(quota => {
+      const entity = quotaComponentsOf(quota.entity)
+      const isMatched = ({ entityType, matchType, match }: Component): boolean =>
+        entity.some(
+          own =>
+            own.entityType === entityType &&
+            (matchTypes[matchType] === 'SPECIFIED' || own.entityName === match),
+        )
+      if (!components.every(isMatched) || (strict && entity.length > components.length)) return []
+      return [{ entity, values: [...quota.values].map(([key, value]) => ({ key, value })) }]
+    })
+    return { throttleTimeMs: 0, errorCode: errorCodes.NONE, errorMessage: '', entries }
+  },
+  errorResponse: (_request, errorCode) => failed({ errorCode, errorMessage: null }),
+})
+
+const invalid = (errorMessage: string): Outcome => ({
+  errorCode: errorCodes.INVALID_REQUEST,
+  errorMessage,
+})
+
+function problemOf(components: readonly Component[]): Outcome | null {
+  for (const { entityType, matchType, match } of components) {
+    if (entityType === '') return invalid('Invalid empty entity type.')
+    if (!quotaEntityFields.has(entityType)) {
+      const errorMessage = `Unsupported entity type ${entityType.slice(0, 200)}`
+      return { errorCode: errorCodes.UNSUPPORTED_VERSION, errorMessage }
+    }
+    const type = matchTypes[matchType]
+    if (type === undefined) return invalid(`Unknown match type ${matchType}`)
+    if ((type === 'EXACT') === (match === null)) {
+      const but = match === null ? 'set match string to null' : 'also specified a match string'
+      return invalid(`Request specified MATCH_TYPE_${type}, but ${but}.`)
+    }
+  }
+  const types = components.map(({ entityType }) => entityType)
+  const [twice] = duplicatesOf(types)
+  if (twice !== undefined)
+    return invalid(`Entity type ${twice} cannot appear more than once in the filter.`)
+  if (types.length === 1 || !types.includes('ip')) return null
+  return invalid(
+    'Invalid entity filter component combination. IP filter component should not be used with user or clientId filter component.',
+  )
+}

@@ -1,0 +1,38 @@
+/**
+ * AlterClientQuotas v0–1: forwarded to the controller, which validates entities and values (KIP-546).
+ *
+ * Not done: host names as `ip` entities, which Kafka resolves once.
+ */
+import type { Outcome } from '@trimaran/metadata'
+import { apis, type RequestOf } from '@trimaran/protocol'
+import { needsCluster } from '../access/rules.ts'
+import { doneOf, logChange } from './audit-log.ts'
+import { changeSecurity } from './change-security.ts'
+import { handler, type AdminContext } from './handler.ts'
+
+const failed = ({ entries }: RequestOf<typeof apis.alterClientQuotas>, outcome: Outcome) => ({
+  throttleTimeMs: 0,
+  entries: entries.map(({ entity }) => ({ ...outcome, entity })),
+})
+
+export const alterClientQuotas = handler({
+  api: apis.alterClientQuotas,
+  versions: { min: 0, max: 1 },
+  access: needsCluster('alterConfigs'),
+  handle: async (request, context: AdminContext) => {
+    const { validateOnly } = request
+    const entries = request.entries.map(({ entity, ops }) => ({
+      entity,
+      changes: ops.map(({ key, value, remove }) => ({ key, value: remove ? null : String(value) })),
+    }))
+    const changed = await changeSecurity(context, 'alterClientQuotas', { validateOnly, entries })
+    if ('failure' in changed) return failed(request, changed.failure)
+    const { results } = changed.response
+    const names = doneOf(results).map(({ entity }) =>
+      entity.map(each => `${each.entityType}=${each.entityName ?? '<default>'}`).join(),
+    )
+    if (!validateOnly) logChange(context, 'quotas changed', names)
+    return { throttleTimeMs: 0, entries: results }
+  },
+  errorResponse: (request, errorCode) => failed(request, { errorCode, errorMessage: null }),
+})

@@ -1,0 +1,59 @@
+/** DescribeUserScramCredentials v0: the mechanisms and iterations of users, from this node's image, and never their keys. */
+import { securityNameLengthMax } from '@trimaran/metadata'
+import { apis, errorCodes, scramMechanisms } from '@trimaran/protocol'
+import { needsCluster } from '../access/rules.ts'
+import { duplicatesOf } from './duplicates.ts'
+import { handler, type AdminContext } from './handler.ts'
+
+const refused = (user: string, errorCode: number, why: string) => ({
+  user,
+  errorCode,
+  errorMessage: `${why}: ${user.slice(0, securityNameLengthMax)}`,
+  credentialInfos: [],
+})
+
+export const describeUserScramCredentials = handler({
+  api: apis.describeUserScramCredentials,
+  versions: { min: 0, max: 0 },
+  access: needsCluster('describe'),
+  handle: ({ users }, context: AdminContext) => {
+    const { scramCredentials } = context.image()
+    const asked = users?.map(({ name }) => name) ?? []
+    const twice = duplicatesOf(asked)
+    const names = asked.length === 0 ? [...scramCredentials.keys()].toSorted() : [...new Set(asked)]
+    const results = names.map(user => {
+      if (twice.has(user)) {
+        return refused(
+          user,
+          errorCodes.DUPLICATE_RESOURCE,
+          'Cannot describe SCRAM credentials for the same user twice in a single request',
+        )
+      }
+      const credentials = scramCredentials.get(user)
+      if (credentials === undefined) {
+        return refused(
+          user,
+          errorCodes.RESOURCE_NOT_FOUND,
+          'Attempt to describe a user credential that does not exist',
+        )
+      }
+      const credentialInfos = [...credentials].map(([mechanism, { iterations }]) => ({
+        mechanism: scramMechanisms[mechanism],
+        iterations,
+      }))
+      return { user, errorCode: errorCodes.NONE, errorMessage: '', credentialInfos }
+    })
+    return { throttleTimeMs: 0, errorCode: errorCodes.NONE, errorMessage: '', results }
+  },
+  errorResponse: ({ users }, errorCode) => ({
+    throttleTimeMs: 0,
+    errorCode,
+    errorMessage: null,
+    results: (users ?? []).map(({ name }) => ({
+      user: name,
+      errorCode,
+      errorMessage: null,
+      credentialInfos: [],
+    })),
+  }),
+})

@@ -1,0 +1,69 @@
+/**
+ * AlterUserScramCredentials v0: forwarded to the controller (KIP-554). A salted password is enough to log in, so it
+ * does not leave this node: only the keys that follow from it do. Sessions that are open stay open, as in Kafka.
+ */
+import { emptyBytes, type Hashing } from '@trimaran/common'
+import type { Outcome } from '@trimaran/metadata'
+import { apis, errorCodes, scramKeysOf, scramMechanismOf, type RequestOf } from '@trimaran/protocol'
+import { needsCluster } from '../access/rules.ts'
+import { doneOf, logChange } from './audit-log.ts'
+import { changeSecurity } from './change-security.ts'
+import { handler, type AdminContext } from './handler.ts'
+
+type Request = RequestOf<typeof apis.alterUserScramCredentials>
+
+/** The keys of one credential take some 10 µs, so a request holds the event loop for 100 ms at most. */
+const upsertionsMax = 10_000
+const tooMany: Outcome = {
+  errorCode: errorCodes.POLICY_VIOLATION,
+  errorMessage: `A request may set ${upsertionsMax} credentials at most.`,
+}
+
+function failed({ deletions, upsertions }: Request, outcome: Outcome) {
+  const users = new Set([...deletions, ...upsertions].map(({ name }) => name))
+  return { throttleTimeMs: 0, results: [...users].map(user => ({ ...outcome, user })) }
+}
+
+function withKeys(
+  hashing: Hashing,
+  { saltedPassword, salt, ...rest }: Request['upsertions'][number],
+) {
+  const mechanism = scramMechanismOf(rest.mechanism)
+  const keys =
+    mechanism === undefined || saltedPassword.length === 0
+      ? { storedKey: emptyBytes, serverKey: emptyBytes }
+      : scramKeysOf(hashing, mechanism, saltedPassword)
+  // The salt is a view on the request, whose buffer is used again.
+  return { ...rest, salt: new Uint8Array(salt), ...keys }
+}
+
+export const alterUserScramCredentials = handler({
+  api: apis.alterUserScramCredentials,
+  versions: { min: 0, max: 0 },
+  access: needsCluster('alter'),
+  handle: async (request, context: AdminContext) => {
+    if (request.upsertions.length > upsertionsMax) return failed(request, tooMany)
+    const { deletions } = request
+    const upsertions = request.upsertions.map(each => withKeys(context.hashing, each))
+    const changed = await changeSecurity(context, 'alterScramCredentials', {
+      deletions,
+      upsertions,
+    })
+    if ('failure' in changed) return failed(request, changed.failure)
+    const { results } = changed.response
+    const done = doneOf(results).map(({ user }) => user)
+    const deleted = new Set(deletions.map(({ name }) => name))
+    logChange(
+      context,
+      'SCRAM credentials deleted',
+      done.filter(user => deleted.has(user)),
+    )
+    logChange(
+      context,
+      'SCRAM credentials set',
+      done.filter(user => !deleted.has(user)),
+    )
+    return { throttleTimeMs: 0, results }
+  },
+  errorResponse: (request, errorCode) => failed(request, { errorCode, errorMessage: null }),
+})

@@ -1,0 +1,45 @@
+/** What DescribeAcls, CreateAcls and DeleteAcls share. */
+import type { AclFilter, Outcome } from '@trimaran/metadata'
+import {
+  aclCodeName,
+  aclOperations,
+  aclPermissions,
+  errorCodes,
+  patternTypes,
+  resourceTypes,
+  type Acl,
+} from '@trimaran/protocol'
+import { authorizerSettingsOf } from '../access/settings.ts'
+import { CloseConnection } from '../connection.ts'
+import type { AdminContext } from './handler.ts'
+
+export const hasAuthorizer = ({ config }: AdminContext): boolean =>
+  authorizerSettingsOf(config.properties) !== null
+
+export const securityDisabled: Outcome = {
+  errorCode: errorCodes.SECURITY_DISABLED,
+  errorMessage: 'No Authorizer is configured.',
+}
+
+/** Kafka takes a request with the code 0, UNKNOWN, for malformed. */
+export function requireCodes(...codes: readonly number[]): void {
+  if (codes.includes(0)) throw new CloseConnection('an ACL or a filter has the code UNKNOWN')
+}
+
+export const requireFilterCodes = (filter: AclFilter): void =>
+  requireCodes(
+    filter.resourceTypeFilter,
+    filter.patternTypeFilter,
+    filter.operation,
+    filter.permissionType,
+  )
+
+/** Returns an ACL for the log, in the order of `initial.acls`. */
+export const aclText = (acl: Acl): string =>
+  [
+    aclCodeName(aclPermissions, acl.permissionType),
+    acl.principal,
+    aclCodeName(aclOperations, acl.operation),
+    `${aclCodeName(resourceTypes, acl.resourceType)}:${aclCodeName(patternTypes, acl.patternType)}:${acl.resourceName}`,
+    acl.host,
+  ].join(' ')

@@ -1,0 +1,105 @@
+/** What the four requests about delegation tokens share (KIP-48). */
+import { anonymous, type Principal } from '@trimaran/common'
+import { type DelegationToken, Settings } from '@trimaran/metadata'
+import { delegationTokenHmac, errorCodes } from '@trimaran/protocol'
+import { logChange } from './audit-log.ts'
+import { changeSecurity } from './change-security.ts'
+import type { AdminContext } from './handler.ts'
+
+export const noTimestamp = -1
+
+export interface PrincipalParts {
+  readonly principalType: string
+  readonly principalName: string
+}
+
+export const principalFrom = (parts: PrincipalParts): Principal =>
+  `${parts.principalType}:${parts.principalName}`
+
+export function partsOf(principal: Principal): PrincipalParts {
+  const colon = principal.indexOf(':')
+  return { principalType: principal.slice(0, colon), principalName: principal.slice(colon + 1) }
+}
+
+/** Returns the fields that name the owner and the requester of a token in responses. */
+export function ownerFields(owner: Principal, requester: Principal) {
+  const { principalType, principalName } = partsOf(requester)
+  return {
+    ...partsOf(owner),
+    tokenRequesterPrincipalType: principalType,
+    tokenRequesterPrincipalName: principalName,
+  }
+}
+
+export const requesterOf = ({ connection }: AdminContext): Principal =>
+  connection.principal ?? anonymous
+
+/**
+ * Only a client that has proved who it is may deal with tokens. A token could otherwise prolong itself, and a
+ * connection with a ceiling could get a login without one.
+ */
+export const mayAskForTokens = ({ connection }: AdminContext): boolean =>
+  connection.securityProtocol !== 'PLAINTEXT' &&
+  (connection.principal ?? anonymous) !== anonymous &&
+  connection.isTokenSession !== true &&
+  connection.ceiling === undefined
+
+const secretOf = ({ config }: AdminContext): string =>
+  new Settings(config.properties).text('delegation.token.secret.key') ?? ''
+
+/** Returns why no request about tokens is served here; NONE if they are. */
+export function tokenRefusal(context: AdminContext): number {
+  if (!mayAskForTokens(context)) return errorCodes.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
+  return secretOf(context) === '' ? errorCodes.DELEGATION_TOKEN_AUTH_DISABLED : errorCodes.NONE
+}
+
+export const hmacOf = (context: AdminContext, tokenId: string): Uint8Array =>
+  delegationTokenHmac(context.hashing, secretOf(context), tokenId)
+
+/** A request names its token by the HMAC, so each request looks at all. The images of a node share their tokens. */
+const hmacs = new WeakMap<object, WeakMap<DelegationToken, Uint8Array>>()
+
+export function cachedHmacOf(context: AdminContext, token: DelegationToken): Uint8Array {
+  const { properties } = context.config
+  const known = hmacs.get(properties) ?? new WeakMap<DelegationToken, Uint8Array>()
+  const hmac = known.get(token) ?? hmacOf(context, token.tokenId)
+  hmacs.set(properties, known.set(token, hmac))
+  return hmac
+}
+
+/** Returns the period that was asked for, but at most the setting, which a value below 1 also stands for. */
+export function boundedMs({ config }: AdminContext, key: string, askedMs: number): number {
+  const maxMs = new Settings(config.properties).number(key)
+  return askedMs > 0 ? Math.min(askedMs, maxMs) : maxMs
+}
+
+export const expiryResponse = (errorCode: number, expiryTimestampMs = noTimestamp) => ({
+  errorCode,
+  expiryTimestampMs,
+  throttleTimeMs: 0,
+})
+
+/** Renews or expires the token with this HMAC. The controller knows whether the requester may. */
+export async function changeExpiry(
+  context: AdminContext,
+  kind: 'renewDelegationToken' | 'expireDelegationToken',
+  hmac: Uint8Array,
+  periodMs: number,
+): Promise<ReturnType<typeof expiryResponse>> {
+  const refusal = tokenRefusal(context)
+  if (refusal !== errorCodes.NONE) return expiryResponse(refusal)
+  const tokens = [...context.image().delegationTokens.values()]
+  const tokenId = tokens.find(token =>
+    context.hashing.equal(cachedHmacOf(context, token), hmac),
+  )?.tokenId
+  if (tokenId === undefined) return expiryResponse(errorCodes.DELEGATION_TOKEN_NOT_FOUND)
+  const changed = await changeSecurity(context, kind, {
+    tokenId,
+    principal: requesterOf(context),
+    periodMs,
+  })
+  if ('failure' in changed) return expiryResponse(changed.failure.errorCode)
+  const expiryTimestampMs = changed.response.times?.expiryTimestampMs ?? context.clock.wallMs()
+  logChange(context, 'expiry of a delegation token changed', [tokenId], { expiryTimestampMs })
+  return expiryResponse(errorCodes.NONE, expiryTimestampMs)
+}

@@ -1,0 +1,93 @@
+import { randomUuid, type Uuid } from '@trimaran/common'
+import { aclFilterProblem, aclProblem, matchesAcl, soleNameOf } from '@trimaran/metadata'
+import type { Acl, ControllerRequests, MetadataRecord } from '@trimaran/metadata'
+import {
+  type Cluster,
+  type Decision,
+  failure,
+  recordsPerOperationMax,
+  success,
+  tooManyRecords,
+} from './cluster.ts'
+import { refused, securityItemsMax, tooManyItems } from './security-limits.ts'
+
+type Creation = ControllerRequests['createAcls']
+type Deletion = ControllerRequests['deleteAcls']
+
+/** One deletion compares filters with ACLs at most this often. At some 20 ns each that holds the loop for 40 ms. */
+const comparisonsMax = 2_000_000
+
+const keyOf = (acl: Acl): string =>
+  JSON.stringify([
+    acl.resourceType,
+    acl.resourceName,
+    acl.patternType,
+    acl.principal,
+    acl.host,
+    acl.operation,
+    acl.permissionType,
+  ])
+
+/** An ACL that exists already is a success without a record. */
+export function createAcls(
+  { image, random }: Cluster,
+  { acls }: Creation['request'],
+): Decision<Creation['response']> {
+  if (acls.length > recordsPerOperationMax) return refused(tooManyRecords)
+  const names = new Set(acls.map(acl => acl.resourceName))
+  const known = new Set<string>()
+  for (const acl of image.acls.values()) if (names.has(acl.resourceName)) known.add(keyOf(acl))
+  const records: MetadataRecord[] = []
+  const results = acls.map(acl => {
+    const problem = aclProblem(acl)
+    if (problem !== null) return failure('INVALID_REQUEST', problem)
+    const key = keyOf(acl)
+    if (!known.has(key)) records.push({ kind: 'acl', id: randomUuid(random), ...acl })
+    known.add(key)
+    return success
+  })
+  if (image.acls.size + records.length > securityItemsMax) return refused(tooManyItems('ACLs'))
+  return { records, response: { ...success, results } }
+}
+
+/** An ACL that matches several filters is in the result of each, and is removed once. */
+export function deleteAcls(
+  { image }: Cluster,
+  { filters }: Deletion['request'],
+): Decision<Deletion['response']> {
+  if (filters.length > recordsPerOperationMax) return refused(tooManyRecords)
+  const all = [...image.acls]
+  const byName = Map.groupBy(all, ([, acl]) => acl.resourceName)
+  const removed = new Set<Uuid>()
+  const results: Deletion['response']['results'][number][] = []
+  let comparisonCount = 0
+  let matchCount = 0
+  for (const filter of filters) {
+    const problem = aclFilterProblem(filter)
+    if (problem !== null) {
+      results.push({ ...failure('INVALID_REQUEST', problem), acls: [] })
+      continue
+    }
+    const name = soleNameOf(filter)
+    const candidates = name === null ? all : (byName.get(name) ?? [])
+    comparisonCount += candidates.length
+    if (comparisonCount > comparisonsMax) return refused(tooManyFilters)
+    const matching = candidates.filter(([, acl]) => matchesAcl(filter, acl))
+    matchCount += matching.length
+    if (matchCount > recordsPerOperationMax) return refused(tooManyMatches)
+    for (const [id] of matching) removed.add(id)
+    results.push({ ...success, acls: matching.map(([, acl]) => acl) })
+  }
+  const records = [...removed].map((id): MetadataRecord => ({ kind: 'removeAcl', id }))
+  return { records, response: { ...success, results } }
+}
+
+const tooManyMatches = failure(
+  'INVALID_REQUEST',
+  `Cannot remove more than ${recordsPerOperationMax} acls in a single delete operation.`,
+)
+
+const tooManyFilters = failure(
+  'POLICY_VIOLATION',
+  'Too many filters for the number of ACLs. Send fewer at a time, or name their resources.',
+)

@@ -1,0 +1,142 @@
+import {
+  isTooLong,
+  nameTooLong,
+  quotaEntityFields,
+  quotaEntityKey,
+  quotaEntityOf,
+} from '@trimaran/metadata'
+import type {
+  ControllerRequests,
+  Image,
+  QuotaComponent,
+  QuotaEntity,
+  SecurityRecord,
+} from '@trimaran/metadata'
+import {
+  type Cluster,
+  type Decision,
+  failure,
+  recordsPerOperationMax,
+  repeated,
+  success,
+  tooManyRecords,
+} from './cluster.ts'
+import { refused, securityItemsMax, tooManyItems } from './security-limits.ts'
+
+type Alteration = ControllerRequests['alterClientQuotas']
+type Entry = Alteration['request']['entries'][number]
+type QuotaRecord = Extract<SecurityRecord, { kind: 'clientQuota' }>
+
+/** Kafka's types of the values. Those with a `max` are whole numbers. */
+interface ValueType {
+  readonly name: string
+  readonly max?: number
+}
+const long = { name: 'a LONG', max: 2 ** 63 }
+const double = { name: 'a DOUBLE' }
+const clientKeys: ReadonlyMap<string, ValueType> = new Map([
+  ['producer_byte_rate', long],
+  ['consumer_byte_rate', long],
+  ['request_percentage', double],
+  ['controller_mutation_rate', double],
+])
+const ipKeys: ReadonlyMap<string, ValueType> = new Map([
+  ['connection_creation_rate', { name: 'an INT', max: 2 ** 31 - 1 }],
+])
+
+/** The changes of an entity are made all or not at all. */
+export function alterClientQuotas(
+  { image }: Cluster,
+  { entries, validateOnly }: Alteration['request'],
+): Decision<Alteration['response']> {
+  if (entries.length > recordsPerOperationMax) return refused(tooManyRecords)
+  const records: QuotaRecord[] = []
+  const results: Alteration['response']['results'][number][] = []
+  for (const same of Map.groupBy(entries, ({ entity }) => identityOf(entity)).values()) {
+    const entry = same[0] as Entry
+    const decided = same.length > 1 ? duplicate(entry.entity) : recordsOf(image, entry)
+    if (typeof decided !== 'string') records.push(...decided)
+    const outcome =
+      typeof decided === 'string' ? failure('INVALID_REQUEST', clipped(decided)) : success
+    results.push({ ...outcome, entity: entry.entity })
+  }
+  if (records.length > recordsPerOperationMax) return refused(tooManyRecords)
+  const keys = new Set(records.map(({ entity }) => quotaEntityKey(entity)))
+  const added = [...keys].filter(key => !image.clientQuotas.has(key))
+  if (image.clientQuotas.size + added.length > securityItemsMax) {
+    return refused(tooManyItems('entities with quotas'))
+  }
+  return { records: validateOnly ? [] : records, response: { ...success, results } }
+}
+
+/** A message quotes the request, and must fit into a string of the protocol. */
+const clipped = (message: string): string => message.slice(0, 2048)
+
+const identityOf = (entity: readonly QuotaComponent[]): string =>
+  entity
+    .map(each => JSON.stringify([each.entityType, each.entityName]))
+    .toSorted()
+    .join()
+
+const duplicate = (entity: readonly QuotaComponent[]): string =>
+  `Ignoring duplicate entity ClientQuotaEntity(entries={${entity.map(each => `${each.entityType}=${each.entityName}`).join(', ')}})`
+
+/** Returns the records of what changes, or the reason for a refusal. */
+function recordsOf(image: Image, entry: Entry): QuotaRecord[] | string {
+  const entity = validEntity(entry.entity)
+  if (typeof entity === 'string') return entity
+  const [twice] = repeated(entry.changes.map(({ key }) => key))
+  if (twice !== undefined) return `Duplicate quota key ${twice}`
+  const before = image.clientQuotas.get(quotaEntityKey(entity))?.values
+  const records: QuotaRecord[] = []
+  for (const { key, value: text } of entry.changes) {
+    const value = text === null ? null : Number(text)
+    const problem = value === null ? null : valueProblem(entity, key, value)
+    if (problem !== null) return problem
+    if (value !== (before?.get(key) ?? null))
+      records.push({ kind: 'clientQuota', entity, key, value })
+  }
+  return records
+}
+
+function validEntity(components: readonly QuotaComponent[]): QuotaEntity | string {
+  for (const { entityType, entityName } of components) {
+    if (!quotaEntityFields.has(entityType))
+      return `Unhandled client quota entity type: ${entityType}`
+    if (entityName === '') return `Empty ${entityType} not supported`
+    if (isTooLong(entityName)) return nameTooLong
+  }
+  const [twice] = repeated(components.map(({ entityType }) => entityType))
+  if (twice !== undefined) return `Invalid client quota entity, duplicate entity entry ${twice}`
+  const entity = quotaEntityOf(components)
+  if (entity === undefined || components.length === 0) return 'Invalid empty client quota entity'
+  if (entity.ip === undefined) return entity
+  if (components.length > 1) {
+    return 'Invalid quota entity combination, IP entity should not be combined with User or ClientId'
+  }
+  if (entity.ip === null || isIpAddress(entity.ip)) return entity
+  return `${entity.ip} is not a valid IP. Host names are not resolved: give the address.`
+}
+
+const ipv4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/
+
+function isIpAddress(text: string): boolean {
+  if (!text.includes(':')) return ipv4.test(text)
+  const last = text.slice(text.lastIndexOf(':') + 1)
+  // An IPv4 address at the end stands for two groups.
+  const halves = (ipv4.test(last) ? `${text.slice(0, -last.length)}0:0` : text).split('::')
+  const groups = halves.flatMap(half => (half === '' ? [] : half.split(':')))
+  if (halves.length > 2 || !groups.every(group => /^[\da-f]{1,4}$/i.test(group))) return false
+  return halves.length === 2 ? groups.length < 8 : groups.length === 8
+}
+
+function valueProblem(entity: QuotaEntity, key: string, value: number): string | null {
+  const type = (entity.ip === undefined ? clientKeys : ipKeys).get(key)
+  if (type === undefined) return `Invalid configuration key ${key}`
+  if (Number.isNaN(value) || value <= 0) return `Quota ${key} must be greater than 0`
+  if (value > (type.max ?? Number.MAX_VALUE))
+    return `Proposed value for ${key} is too large for ${type.name}.`
+  return type.max === undefined || Number.isInteger(value)
+    ? null
+    : `${key} cannot be a fractional value.`
+}

@@ -1,0 +1,114 @@
+import { isTooLong, nameTooLong } from '@trimaran/metadata'
+import type {
+  ControllerRequests,
+  DelegationToken,
+  MetadataRecord,
+  Outcome,
+} from '@trimaran/metadata'
+import { type Cluster, type Decision, failure, success } from './cluster.ts'
+
+type Creation = ControllerRequests['createDelegationToken']
+type Change = ControllerRequests['renewDelegationToken']
+type TokenDecision = Decision<Creation['response']>
+
+/** Everybody who can log in may make tokens. With the longest names, 10,000 of them take 60 MB. */
+export const tokensMax = 10_000
+/** One requester cannot use up the tokens of all. */
+export const tokensPerRequesterMax = 1_000
+const renewersLengthMax = 4_096
+
+const notFound = failure('DELEGATION_TOKEN_NOT_FOUND', 'There is no such token.')
+const expired = failure('DELEGATION_TOKEN_EXPIRED', 'The token has expired.')
+const mismatch = failure(
+  'DELEGATION_TOKEN_OWNER_MISMATCH',
+  'Only the owner and the renewers may change a token.',
+)
+
+const later = (nowMs: number, durationMs: number): number =>
+  Math.min(nowMs + durationMs, Number.MAX_SAFE_INTEGER)
+
+const refusal = (outcome: Outcome): TokenDecision => ({
+  records: [],
+  response: { ...outcome, times: null },
+})
+
+function answer(token: DelegationToken, records: readonly MetadataRecord[]): TokenDecision {
+  const { issueTimestampMs, expiryTimestampMs, maxTimestampMs } = token
+  return {
+    records,
+    response: { ...success, times: { issueTimestampMs, expiryTimestampMs, maxTimestampMs } },
+  }
+}
+
+const recorded = (token: DelegationToken): TokenDecision =>
+  answer(token, [{ kind: 'delegationToken', ...token }])
+
+export function createDelegationToken(
+  { image, wallMs }: Cluster,
+  { lifetimeMs, periodMs, ...names }: Creation['request'],
+): TokenDecision {
+  const known = image.delegationTokens.get(names.tokenId)
+  if (known !== undefined) return answer(known, [])
+  if (isTooLong(names.owner) || isTooLong(names.requester))
+    return refusal(failure('INVALID_REQUEST', nameTooLong))
+  if (names.renewers.join('').length > renewersLengthMax) {
+    return refusal(
+      failure('INVALID_REQUEST', `The renewers may have ${renewersLengthMax} characters together.`),
+    )
+  }
+  const own = [...image.delegationTokens.values()].filter(
+    token => token.requester === names.requester,
+  )
+  if (image.delegationTokens.size >= tokensMax || own.length >= tokensPerRequesterMax) {
+    const limits = `A cluster has ${tokensMax} tokens at most, and a requester ${tokensPerRequesterMax}. Expire some first.`
+    return refusal(failure('POLICY_VIOLATION', limits))
+  }
+  const nowMs = wallMs()
+  return recorded({
+    ...names,
+    issueTimestampMs: nowMs,
+    expiryTimestampMs: later(nowMs, Math.min(lifetimeMs, periodMs)),
+    maxTimestampMs: later(nowMs, lifetimeMs),
+  })
+}
+
+const mayChange = ({ owner, renewers }: DelegationToken, principal: string): boolean =>
+  owner === principal || renewers.includes(principal)
+
+const withExpiry = (token: DelegationToken, nowMs: number, periodMs: number): TokenDecision =>
+  recorded({ ...token, expiryTimestampMs: Math.min(token.maxTimestampMs, later(nowMs, periodMs)) })
+
+export function renewDelegationToken(
+  { image, wallMs }: Cluster,
+  { tokenId, principal, periodMs }: Change['request'],
+): TokenDecision {
+  const token = image.delegationTokens.get(tokenId)
+  const nowMs = wallMs()
+  if (token === undefined) return refusal(notFound)
+  if (token.expiryTimestampMs < nowMs) return refusal(expired)
+  return mayChange(token, principal) ? withExpiry(token, nowMs, periodMs) : refusal(mismatch)
+}
+
+export function expireDelegationToken(
+  { image, wallMs }: Cluster,
+  { tokenId, principal, periodMs }: Change['request'],
+): TokenDecision {
+  const token = image.delegationTokens.get(tokenId)
+  const nowMs = wallMs()
+  if (token === undefined) return refusal(notFound)
+  if (!mayChange(token, principal)) return refusal(mismatch)
+  if (periodMs < 0) {
+    return answer({ ...token, expiryTimestampMs: nowMs }, [
+      { kind: 'removeDelegationToken', tokenId },
+    ])
+  }
+  return token.expiryTimestampMs < nowMs ? refusal(expired) : withExpiry(token, nowMs, periodMs)
+}
+
+/** Returns the records that remove expired tokens. */
+export function sweepDelegationTokens({ image, wallMs }: Cluster): MetadataRecord[] {
+  const nowMs = wallMs()
+  return [...image.delegationTokens.values()]
+    .filter(token => token.expiryTimestampMs < nowMs)
+    .map(({ tokenId }) => ({ kind: 'removeDelegationToken', tokenId }))
+}

@@ -1,0 +1,76 @@
+import { credentialProblem, scramMechanismOf } from '@trimaran/metadata'
+import type { ControllerRequests, Image, Outcome, SecurityRecord } from '@trimaran/metadata'
+import {
+  type Cluster,
+  type Decision,
+  failure,
+  recordsPerOperationMax,
+  success,
+  tooManyRecords,
+} from './cluster.ts'
+import { refused, securityItemsMax, tooManyItems } from './security-limits.ts'
+
+type Alteration = ControllerRequests['alterScramCredentials']
+type Deletion = Alteration['request']['deletions'][number]
+type Upsertion = Alteration['request']['upsertions'][number]
+
+const noName = failure('UNACCEPTABLE_CREDENTIAL', 'Username must not be empty')
+const unknownMechanism = failure('UNSUPPORTED_SASL_MECHANISM', 'Unknown SCRAM mechanism')
+const twice = failure(
+  'DUPLICATE_RESOURCE',
+  'A user credential cannot be altered twice in the same request',
+)
+const missing = failure(
+  'RESOURCE_NOT_FOUND',
+  'Attempt to delete a user credential that does not exist',
+)
+
+/** As in Kafka, a request changes one credential of a user at most, and the first error of a user is its result. */
+export function alterScramCredentials(
+  { image }: Cluster,
+  { deletions, upsertions }: Alteration['request'],
+): Decision<Alteration['response']> {
+  if (deletions.length + upsertions.length > recordsPerOperationMax) return refused(tooManyRecords)
+  const byUser = new Map<string, SecurityRecord | Outcome>()
+  const note = (user: string, change: SecurityRecord | Outcome): void => {
+    const before = byUser.get(user)
+    if (before === undefined) byUser.set(user, change)
+    else if ('kind' in before) byUser.set(user, twice)
+  }
+  for (const deletion of deletions) note(deletion.name, removalOf(image, deletion))
+  for (const upsertion of upsertions) note(upsertion.name, credentialRecordOf(upsertion))
+  const records = [...byUser.values()].filter(change => 'kind' in change)
+  const added = records.filter(
+    record => record.kind === 'scramCredential' && !image.scramCredentials.has(record.user),
+  )
+  if (image.scramCredentials.size + added.length > securityItemsMax)
+    return refused(tooManyItems('users'))
+  const results = [...byUser].map(([user, change]) => ({
+    ...('kind' in change ? success : change),
+    user,
+  }))
+  return { records, response: { ...success, results } }
+}
+
+function removalOf(
+  image: Image,
+  { name: user, mechanism: code }: Deletion,
+): SecurityRecord | Outcome {
+  const mechanism = scramMechanismOf(code)
+  if (user === '') return noName
+  if (mechanism === undefined) return unknownMechanism
+  if (image.scramCredentials.get(user)?.has(mechanism) !== true) return missing
+  return { kind: 'removeScramCredential', user, mechanism }
+}
+
+export function credentialRecordOf(
+  upsertion: Upsertion,
+): Extract<SecurityRecord, { kind: 'scramCredential' }> | Outcome {
+  const { name: user, mechanism: code, ...credential } = upsertion
+  const mechanism = scramMechanismOf(code)
+  if (user === '') return noName
+  if (mechanism === undefined) return unknownMechanism
+  const problem = credentialProblem(upsertion)
+  if (problem !== null) return failure('UNACCEPTABLE_CREDENTIAL', problem)
+  return { kind: 'scramCredential', user, mechanism, ...credential }
+}

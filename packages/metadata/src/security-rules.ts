@@ -1,0 +1,118 @@
+/** What makes an ACL or a credential valid, and which ACLs a filter matches. The texts are Kafka's where it has one. */
+import {
+  aclCodeName,
+  aclOperations,
+  aclPermissions,
+  clusterResourceName,
+  patternTypes,
+  resourceTypes,
+} from '@trimaran/protocol'
+import type { Acl, apis, RequestOf } from '@trimaran/protocol'
+
+export { scramMechanismOf } from '@trimaran/protocol'
+
+/** The format that security records came with. */
+export const securityFormatVersion = 2
+
+export const securityNotInFormat =
+  'The metadata format of the cluster has no ACLs, users, quotas and tokens yet. It rises when all voters and registered brokers are up and run this release.'
+
+/** The longest name in a security record, in characters. The subject of a certificate has some 100. */
+export const securityNameLengthMax = 1024
+
+export const scramIterationsMin = 4096
+export const scramIterationsMax = 16_384
+/** Clients draw salts of 16 to 64 bytes. */
+const saltBytesMax = 1024
+
+export const nameTooLong = `A name may have ${securityNameLengthMax} characters at most.`
+
+export const isTooLong = (name: string | null): boolean =>
+  name !== null && name.length > securityNameLengthMax
+
+type Codes = Readonly<Record<string, number>>
+
+const isKnown = (codes: Codes, code: number): boolean => Object.values(codes).includes(code)
+
+function invalidCode(what: string, codes: Codes, code: number): string | null {
+  const isValid = isKnown(codes, code) && code !== codes['any'] && code !== codes['match']
+  return isValid ? null : `Invalid ${what} ${aclCodeName(codes, code)}`
+}
+
+/** Returns why the ACL cannot be recorded; null if it can. */
+export function aclProblem(acl: Acl): string | null {
+  const { resourceType, resourceName, principal, host } = acl
+  if (resourceType === resourceTypes.cluster && resourceName !== clusterResourceName) {
+    return `The only valid name for the CLUSTER resource is ${clusterResourceName}`
+  }
+  if (resourceName === '') return 'Invalid empty resource name'
+  if ([resourceName, principal, host].some(isTooLong)) return nameTooLong
+  if (!principal.includes(':')) {
+    return `Could not parse principal from \`${principal}\` (no colon is present separating the principal type from the principal name)`
+  }
+  return (
+    invalidCode('resourceType', resourceTypes, resourceType) ??
+    invalidCode('patternType', patternTypes, acl.patternType) ??
+    invalidCode('operation', aclOperations, acl.operation) ??
+    invalidCode('permissionType', aclPermissions, acl.permissionType)
+  )
+}
+
+export type AclFilter = Readonly<RequestOf<typeof apis.describeAcls>>
+
+/** Returns what is unknown in the filter; null if nothing is. */
+export function aclFilterProblem(filter: AclFilter): string | null {
+  if (
+    !isKnown(resourceTypes, filter.resourceTypeFilter) ||
+    !isKnown(patternTypes, filter.patternTypeFilter)
+  ) {
+    return 'Unknown patternFilter.'
+  }
+  const isEntryKnown =
+    isKnown(aclOperations, filter.operation) && isKnown(aclPermissions, filter.permissionType)
+  return isEntryKnown ? null : 'Unknown entryFilter.'
+}
+
+/** Returns the one resource name that matching ACLs have; null if they can have several. */
+export const soleNameOf = (filter: AclFilter): string | null =>
+  filter.patternTypeFilter === patternTypes.match ? null : filter.resourceNameFilter
+
+/** A filter compares what is written: `User:*` and the operation ALL match only themselves. */
+export const matchesAcl = (filter: AclFilter, acl: Acl): boolean =>
+  (filter.resourceTypeFilter === resourceTypes.any ||
+    filter.resourceTypeFilter === acl.resourceType) &&
+  (filter.operation === aclOperations.any || filter.operation === acl.operation) &&
+  (filter.permissionType === aclPermissions.any || filter.permissionType === acl.permissionType) &&
+  (filter.principalFilter ?? acl.principal) === acl.principal &&
+  (filter.hostFilter ?? acl.host) === acl.host &&
+  matchesPattern(filter, acl)
+
+function matchesPattern(
+  { patternTypeFilter: type, resourceNameFilter: name }: AclFilter,
+  { patternType, resourceName }: Acl,
+): boolean {
+  if (type !== patternTypes.match) {
+    return (
+      (type === patternTypes.any || type === patternType) && (name ?? resourceName) === resourceName
+    )
+  }
+  if (name === null) return true
+  if (patternType === patternTypes.prefixed) return name.startsWith(resourceName)
+  return resourceName === name || resourceName === '*'
+}
+
+/** Returns why the credential cannot be recorded; null if it can. */
+export function credentialProblem(credential: {
+  readonly name: string
+  readonly iterations: number
+  readonly salt: Uint8Array
+  readonly storedKey: Uint8Array
+}): string | null {
+  const { name, iterations, salt, storedKey } = credential
+  if (name === '') return 'Username must not be empty'
+  if (isTooLong(name)) return nameTooLong
+  if (iterations < scramIterationsMin) return 'Too few iterations'
+  if (iterations > scramIterationsMax) return 'Too many iterations'
+  if (salt.length > saltBytesMax) return `A salt may have ${saltBytesMax} bytes at most.`
+  return storedKey.length === 0 ? 'The salted password must not be empty' : null
+}

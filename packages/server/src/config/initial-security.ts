@@ -1,0 +1,39 @@
+import type { InitialSecurity } from '@trimaran/metadata'
+import { parseInitialAcls } from './initial-acls.ts'
+import { addScramOf, keptCredentials, parseCredential, parseCredentials } from './initial-users.ts'
+import { badConfig } from './notices.ts'
+
+/** Returns the users and ACLs that the cluster begins with. `addScram` has the values of `start --add-scram`. */
+export function initialSecurityOf(
+  given: ReadonlyMap<string, string>,
+  formatArguments: string,
+  addScram: readonly string[] = [],
+): InitialSecurity {
+  const key = 'initial.scram.credentials'
+  const acls = parseInitialAcls(given.get('initial.acls') ?? '')
+  if (acls.length > 0 && (given.get('authorizer.class.name') ?? '') === '' && isBroker(given)) {
+    throw badConfig(
+      'initial.acls would not be enforced; set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    )
+  }
+  const credentials = [
+    ...parseCredentials(key, given.get(key) ?? ''),
+    ...addScramOf(formatArguments).map(text =>
+      parseCredential('--add-scram in STORAGE_FORMAT_ARGS', text),
+    ),
+    ...addScram.map(text => parseCredential('--add-scram', text)),
+  ]
+  return { credentials, acls }
+}
+
+/** Adds the users with which `kafka-storage format` has formatted the data directory. */
+export function withKeptCredentials<
+  C extends { readonly dataDirectory: string; readonly initialSecurity: InitialSecurity },
+>(config: C): C {
+  const { credentials, acls } = config.initialSecurity
+  const kept = keptCredentials(config.dataDirectory)
+  return { ...config, initialSecurity: { credentials: [...kept, ...credentials], acls } }
+}
+
+const isBroker = (given: ReadonlyMap<string, string>): boolean =>
+  given.get('process.roles')?.trim() !== 'controller'
