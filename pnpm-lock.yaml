@@ -246,6 +246,10 @@ importers:
       '@trimaran/security':
         specifier: workspace:*
         version: link:../security
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
 
   packages/cluster:
     dependencies:

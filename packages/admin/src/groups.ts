@@ -127,7 +127,6 @@ export async function removeMembers(
     memberId,
     groupInstanceId: instanceId,
   }))
-  requireSuccess(
-    await coordinator.request(apis.leaveGroup, { groupId, memberId: '', members: leaving }),
-  )
+  const request = { groupId, memberId: '', members: leaving }
+  requireSuccess({ ...(await coordinator.request(apis.leaveGroup, request)), groupId })
 }

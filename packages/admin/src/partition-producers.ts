@@ -73,7 +73,7 @@ export function describeProducers(
         partitions.map(each => ({ ...each, topic: name })),
       )
       for (const { topic, partitionIndex: partition, activeProducers, ...status } of outcomes) {
-        retryUnlessSuccess(status)
+        retryUnlessSuccess({ ...status, topic })
         for (const {
           lastTimestamp,
           currentTxnStartOffset: start,

@@ -1,9 +1,11 @@
 /** Finds the cluster that a command means if none is named: that of `cluster up`, or that of `docker-compose up`. */
 import { basename, relative, resolve } from 'node:path'
+import type { ClientSecurity } from '@trimaran/client'
 import { ComposeCluster } from '@trimaran/cluster/containers/compose-cluster'
 import { composeDirectory } from '@trimaran/cluster/containers/compose-file'
 import { findNodeContainers } from '@trimaran/cluster/containers/compose-project'
 import { DockerError } from '@trimaran/cluster/containers/docker'
+import { clientPropertiesIn } from '@trimaran/cluster/processes/local-bootstrap'
 import { LocalNodes } from '@trimaran/cluster/processes/local-nodes'
 import {
   defaultDirectory,
@@ -12,6 +14,7 @@ import {
   requireState,
 } from '@trimaran/cluster/processes/state'
 import { UsageError } from '@trimaran/common/tool'
+import type { PropertyOptions } from './program/typed-properties.ts'
 
 export type FoundCluster = LocalNodes | ComposeCluster
 
@@ -55,6 +58,18 @@ export async function searchContainers(): Promise<Search & { cluster: ComposeClu
     const doubt = `Containers could not be looked for: ${error.message}`
     return { cluster: null, doubt: error.reason === 'absent' ? null : doubt }
   }
+}
+
+/** Returns how the cluster's administrator gets in. Properties that the user has typed count before those of its file. */
+export async function securityFor(
+  cluster: FoundCluster | null,
+  options: PropertyOptions = {},
+): Promise<ClientSecurity> {
+  const { readFoundProperties, securityOf } = await import('@trimaran/terminal/client-properties')
+  const { typedProperties } = await import('./program/typed-properties.ts')
+  const file = cluster instanceof LocalNodes ? clientPropertiesIn(cluster.directory) : null
+  const base = readFoundProperties(options.commandConfig === undefined ? file : null)
+  return securityOf(new Map([...base, ...typedProperties(options)]))
 }
 
 export async function requireCluster(directory: string | undefined): Promise<FoundCluster> {

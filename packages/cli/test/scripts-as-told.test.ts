@@ -75,9 +75,9 @@ describe('options', () => {
     const list = (text: string) =>
       script('kafka-topics', `--list --command-config ${saved('client.properties', text)}`)
     expect((await list('security.protocol=plaintext \n')).code).toBe(0)
-    expect((await list('security.protocol=ssl\n')).stderr).toContain('=ssl is not supported')
+    expect((await list('security.protocol=ssl\n')).stderr).toContain('does not speak TLS')
     const typed = '--topic orders --consumer-property security.protocol=SASL_PLAINTEXT'
-    expect((await script('kafka-console-consumer', typed)).stderr).toContain('is not supported')
+    expect((await script('kafka-console-consumer', typed)).stderr).toContain('sasl.mechanism')
   })
 })
 

@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { apis, encodeBatch, errorCodes, errorInfo } from '@trimaran/protocol'
 import type { BatchHeader, Compression, RecordHeader } from '@trimaran/protocol'
-import { outcomeText, type ClusterClient, type TopicMetadata } from './cluster-client.ts'
-import { ConnectionError } from './connection.ts'
+import type { ClusterClient, TopicMetadata } from './cluster-client.ts'
+import { ConnectionError, isSecurityError } from './errors.ts'
+import { outcomeText } from './outcome.ts'
 
 /** Says how a producer compresses its batches, and how long it tries to deliver them. */
 export interface DeliveryOptions {
@@ -104,9 +105,13 @@ export class BatchSender {
       try {
         const { errorCode, errorMessage, baseOffset } = await this.#attempt(partition, batch)
         if (errorCode === errorCodes.NONE) return { baseOffset, error: null }
-        error = outcomeText(errorCode, errorMessage)
+        error = outcomeText(errorCode, errorMessage, {
+          topic: this.#options.topic,
+          transactionalId: this.#options.transactional?.id,
+        })
         if (!errorInfo(errorCode).retriable) break
       } catch (caught) {
+        if (isSecurityError(caught)) return { baseOffset: -1, error: caught.message }
         if (!(caught instanceof ConnectionError)) throw caught
         error = caught.message
       }

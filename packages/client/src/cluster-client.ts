@@ -10,8 +10,16 @@ import {
   type IncomingResponseOf,
   type Struct,
 } from '@trimaran/protocol'
-import { CliError, exitCodes, type ExitCode } from '@trimaran/common/tool'
-import { ConnectionError, KafkaConnection, NotServingError } from './connection.ts'
+import { KafkaConnection, type ConnectOptions } from './connection.ts'
+import {
+  ClientError,
+  ConnectionError,
+  NotServingError,
+  RetriableError,
+  TurnedAwayError,
+} from './errors.ts'
+import { outcomeText } from './outcome.ts'
+import type { ClientSecurity } from './security.ts'
 
 /** What a broker knows of the cluster: its brokers, topics, partitions and leaders. */
 export type Metadata = IncomingResponseOf<typeof apis.metadata>
@@ -22,6 +30,8 @@ export type TopicMetadata = Metadata['topics'][number]
 export interface ClientOptions {
   readonly bootstrapServers: string
   readonly clientId?: string
+  /** TLS and a login, as `clientSecurityOf` makes them. Without it the client speaks PLAINTEXT. */
+  readonly security?: ClientSecurity | undefined
   /** How long an operation is tried again while leaders move. */
   readonly retryTimeoutMs?: number
   /** How long a broker may take to accept a connection or to answer a question about the cluster. */
@@ -56,14 +66,6 @@ export function parseBootstrap(text: string): HostPort[] {
   })
 }
 
-/** Returns what went wrong with one item of a request, in words. */
-export function outcomeText(errorCode: number, errorMessage?: string | null): string {
-  const info = errorInfo(errorCode)
-  return errorMessage === null || errorMessage === undefined || errorMessage === ''
-    ? `${info.name}: ${info.text}`
-    : `${errorMessage} (${info.name})`
-}
-
 /**
  * A broker answers the requests of a connection in their order, and a produce with acks=all may wait for a replica that
  * hangs. Questions about the leader must not wait behind it, so questions have a connection of their own.
@@ -80,6 +82,8 @@ export class ClusterClient {
   #isClosed = false
   #isLeaving = false
   #hasToldSilence = false
+  /** Until a broker has answered, a closed connection may mean that the client's security protocol is wrong. */
+  #isAnswered = false
 
   constructor(options: ClientOptions) {
     this.#options = options
@@ -87,6 +91,10 @@ export class ClusterClient {
 
   get clientId(): string {
     return this.#options.clientId ?? 'trimaran-cli'
+  }
+
+  get security(): ClientSecurity | undefined {
+    return this.#options.security
   }
 
   get isClosed(): boolean {
@@ -112,24 +120,30 @@ export class ClusterClient {
       // Another request may have replaced the connection meanwhile. `close` would not know of a second replacement.
       if (this.#connections.get(key) !== known) return this.#open(use, host, port)
     }
-    const opening = KafkaConnection.connect({
+    const opening = KafkaConnection.connect(this.#connectOptions({ host, port }))
+    this.#connections.set(key, opening)
+    opening.catch(() => this.#connections.delete(key))
+    return opening
+  }
+
+  #connectOptions({ host, port }: HostPort): ConnectOptions {
+    return {
       host,
       port,
       clientId: this.clientId,
+      security: this.security,
       connectTimeoutMs: this.#queryTimeoutMs,
       ...(this.#options.requestTimeoutMs === undefined
         ? {}
         : { requestTimeoutMs: this.#options.requestTimeoutMs }),
-    })
-    this.#connections.set(key, opening)
-    opening.catch(() => this.#connections.delete(key))
-    return opening
+    }
   }
 
   /** Connects to any broker that answers. It tries the known ones first, then the bootstrap list. */
   async anyBroker(): Promise<KafkaConnection> {
     const bootstrap = parseBootstrap(this.#options.bootstrapServers)
     const failures: ConnectionError[] = []
+    let turnedAway: readonly [ConnectOptions, TurnedAwayError] | null = null
     const candidates = [...this.#addresses.values(), ...bootstrap]
     const suspects = [...this.#suspects]
     const rank = ({ host, port }: HostPort): number => suspects.indexOf(`${host}:${port}`)
@@ -140,10 +154,16 @@ export class ClusterClient {
         if (!(error instanceof ConnectionError)) throw error
         this.#suspect(`${host}:${port}`)
         failures.push(error)
+        if (error instanceof TurnedAwayError)
+          turnedAway = [this.#connectOptions({ host, port }), error]
       }
     }
     if (failures.some(error => error instanceof NotServingError))
       throw new RetriableError(noBrokerServes, true)
+    if (turnedAway !== null && !this.#isAnswered) {
+      const mismatch = await (await import('./mismatch.ts')).explainTurnedAway(...turnedAway)
+      if (mismatch !== null) throw mismatch
+    }
     const reasons = new Set(failures.map(error => error.message))
     throw new ClientError(`No broker can be reached (${[...reasons].join('; ')}).`, {
       kind: 'unreachable',
@@ -226,12 +246,21 @@ export class ClusterClient {
       try {
         const response = await broker.request(definition, body, timeoutMs)
         this.#suspects.delete(address)
+        this.#isAnswered = true
         return response
       } catch (error) {
         if (error instanceof ConnectionError) this.#suspect(address)
+        if (!broker.isOpen) await this.#requireNoLoginWanted(broker)
         throw error
       }
     })
+  }
+
+  async #requireNoLoginWanted(broker: KafkaConnection): Promise<void> {
+    if (this.#isAnswered || this.#isClosed || this.security?.sasl !== undefined) return
+    const { explainClosed } = await import('./mismatch.ts')
+    const mismatch = await explainClosed(this.#connectOptions(broker))
+    if (mismatch !== null) throw mismatch
   }
 
   get #queryTimeoutMs(): number {
@@ -290,7 +319,10 @@ export class ClusterClient {
         const missing = errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
         if (missing && !allowAutoTopicCreation)
           throw new ClientError(`There is no topic "${name}".`, { kind: 'noTopic', topic: name })
-        throw new RetriableError(outcomeText(errorCode), errorInfo(errorCode).retriable)
+        throw new RetriableError(
+          outcomeText(errorCode, null, { topic: name }),
+          errorInfo(errorCode).retriable,
+        )
       }
       return topic
     })
@@ -310,7 +342,7 @@ export class ClusterClient {
     const found = response.coordinators[0] ?? response
     if (found.errorCode !== errorCodes.NONE) {
       throw new RetriableError(
-        outcomeText(found.errorCode, found.errorMessage),
+        outcomeText(found.errorCode, found.errorMessage, { group: key, transactionalId: key }),
         errorInfo(found.errorCode).retriable,
       )
     }
@@ -354,48 +386,18 @@ export class ClusterClient {
   }
 }
 
-/** Says why an operation has failed, so that the caller can add advice of its own. */
-export type ClientProblem =
-  | { readonly kind: 'refused' | 'badOption' | 'unreachable' | 'notABroker' | 'offsetOutOfRange' }
-  | { readonly kind: 'noTopic'; readonly topic: string }
-
-const exitCodeByKind: Partial<Record<ClientProblem['kind'], ExitCode>> = {
-  badOption: exitCodes.usage,
-  unreachable: exitCodes.unreachable,
-}
-
-/** An operation of a client or of a load has failed. */
-export class ClientError extends CliError {
-  readonly problem: ClientProblem
-
-  constructor(message: string, problem: ClientProblem = { kind: 'refused' }) {
-    super(message, exitCodeByKind[problem.kind])
-    this.problem = problem
-  }
-}
-
-/** An error code of the cluster; `retriable` says whether asking again may help. */
-export class RetriableError extends Error {
-  override readonly name = 'RetriableError'
-  readonly retriable: boolean
-
-  constructor(message: string, retriable: boolean) {
-    super(message)
-    this.retriable = retriable
-  }
-}
-
 /** Runs `work` with a client that is closed afterwards. */
 export async function withClient<T>(
   options: { readonly bootstrapServer: string } & Pick<
     ClientOptions,
-    'retryTimeoutMs' | 'onSilence'
+    'security' | 'retryTimeoutMs' | 'onSilence'
   >,
   work: (client: ClusterClient) => Promise<T>,
 ): Promise<T> {
-  const { bootstrapServer, retryTimeoutMs: timeoutMs, onSilence } = options
+  const { bootstrapServer, security, retryTimeoutMs: timeoutMs, onSilence } = options
   const client = new ClusterClient({
     bootstrapServers: bootstrapServer,
+    security,
     ...(onSilence === undefined ? {} : { onSilence }),
     ...(timeoutMs === undefined ? {} : { retryTimeoutMs: timeoutMs }),
   })

@@ -1,5 +1,7 @@
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
-import { ClientError, outcomeText, RetriableError, type ClusterClient } from './cluster-client.ts'
+import type { ClusterClient } from './cluster-client.ts'
+import { ClientError, RetriableError } from './errors.ts'
+import { outcomeText } from './outcome.ts'
 import type { KafkaConnection } from './connection.ts'
 
 export interface Identity {

@@ -9,8 +9,10 @@ import {
   errorInfo,
 } from '@trimaran/protocol'
 import { assign, type AssignorName, isAssignor } from './assignors.ts'
-import { ConnectionError, type KafkaConnection } from './connection.ts'
-import { RetriableError, outcomeText, ClientError, type ClusterClient } from './cluster-client.ts'
+import type { KafkaConnection } from './connection.ts'
+import type { ClusterClient } from './cluster-client.ts'
+import { ClientError, ConnectionError, RetriableError } from './errors.ts'
+import { isDenial, outcomeText } from './outcome.ts'
 import { type AssignedPartition, partitionName } from './partition-name.ts'
 
 export { type AssignedPartition, partitionName }
@@ -276,7 +278,10 @@ export async function fetchCommittedOffsets(
     })
     const group = response.groups[0] ?? response
     if (group.errorCode !== errorCodes.NONE)
-      throw new RetriableError(outcomeText(group.errorCode), errorInfo(group.errorCode).retriable)
+      throw new RetriableError(
+        outcomeText(group.errorCode, null, { group: groupId }),
+        errorInfo(group.errorCode).retriable,
+      )
     return group.topics.flatMap(topic => {
       const name =
         topic.name === '' && 'topicId' in topic ? (names.get(topic.topicId) ?? '') : topic.name
@@ -317,12 +322,15 @@ export async function commitOffsets(
         })),
       })),
     })
-    for (const partition of response.topics.flatMap(topic => topic.partitions)) {
-      if (partition.errorCode === errorCodes.NONE) continue
+    for (const { name, topicId, partitions } of response.topics) {
+      const { errorCode } = partitions.find(each => each.errorCode !== errorCodes.NONE) ?? {}
+      if (errorCode === undefined) continue
+      const topic = name || metadata.topics.find(each => each.topicId === topicId)?.name
+      const text = outcomeText(errorCode, null, { topic, group: groupId })
+      if (isDenial(errorCode)) throw new ClientError(text)
       const retriable =
-        errorInfo(partition.errorCode).retriable &&
-        partition.errorCode !== errorCodes.REBALANCE_IN_PROGRESS
-      throw new RetriableError(outcomeText(partition.errorCode), retriable)
+        errorInfo(errorCode).retriable && errorCode !== errorCodes.REBALANCE_IN_PROGRESS
+      throw new RetriableError(text, retriable)
     }
   })
 }

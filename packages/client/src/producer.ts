@@ -1,8 +1,8 @@
-import { apis, errorCodes, sequenceAfter } from '@trimaran/protocol'
+import { sequenceAfter } from '@trimaran/protocol'
 import { BatchSender, type DeliveryOptions, type OutgoingRecord } from './batch-sender.ts'
-import { ConnectionError } from './connection.ts'
-import { outcomeText, type ClusterClient } from './cluster-client.ts'
+import type { ClusterClient } from './cluster-client.ts'
 import { partitionForKey } from './partitioner.ts'
+import { newProducerId } from './producer-id.ts'
 
 /** Says what a producer writes to, and what counts as written. */
 export interface ProducerOptions extends DeliveryOptions {
@@ -83,16 +83,9 @@ export class Producer {
   async open(): Promise<void> {
     await this.#sender.open()
     if (this.#options.acks !== -1) return
-    await this.#client.retry(async () => {
-      const response = await this.#client.request(apis.initProducerId, {
-        transactionalId: null,
-        transactionTimeoutMs: 60_000,
-      })
-      if (response.errorCode !== errorCodes.NONE)
-        throw new ConnectionError(outcomeText(response.errorCode))
-      this.#producerId = response.producerId
-      this.#producerEpoch = response.producerEpoch
-    })
+    const identity = await newProducerId(this.#client, this.#options.topic)
+    this.#producerId = identity.producerId
+    this.#producerEpoch = identity.producerEpoch
   }
 
   /** Resolves when there is room for more; the delivery itself is told to `onDelivery`. */

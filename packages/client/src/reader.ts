@@ -1,13 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
-import { ConnectionError } from './connection.ts'
 import { fetchedRecords, type AbortedTransaction, type FetchedRecord } from './fetched-records.ts'
-import {
-  outcomeText,
-  ClientError,
-  type ClusterClient,
-  type TopicMetadata,
-} from './cluster-client.ts'
+import type { ClusterClient, TopicMetadata } from './cluster-client.ts'
+import { ClientError, ConnectionError } from './errors.ts'
+import { outcomeText } from './outcome.ts'
 
 /** A record with the topic and partition that it was read from. */
 export interface ConsumedRecord extends FetchedRecord {
@@ -63,7 +59,7 @@ export async function listOffsets(
           found.set(partition.partitionIndex, partition.offset)
         else if (!errorInfo(partition.errorCode).retriable)
           throw new ClientError(
-            `${topic}-${partition.partitionIndex}: ${outcomeText(partition.errorCode)}`,
+            `${topic}-${partition.partitionIndex}: ${outcomeText(partition.errorCode, null, { topic })}`,
           )
       }
     }
@@ -282,7 +278,9 @@ export class PartitionReader {
       )
     }
     if (!errorInfo(errorCode).retriable && errorCode !== errorCodes.UNKNOWN_TOPIC_ID) {
-      throw new ClientError(`${position.topic}-${position.partition}: ${outcomeText(errorCode)}`)
+      throw new ClientError(
+        `${position.topic}-${position.partition}: ${outcomeText(errorCode, null, position)}`,
+      )
     }
     this.#stale.add(position.topic)
   }

@@ -15,7 +15,8 @@ import {
   type Position,
   type ReaderOptions,
 } from './reader.ts'
-import { ClientError, type ClusterClient, type TopicMetadata } from './cluster-client.ts'
+import type { ClusterClient, TopicMetadata } from './cluster-client.ts'
+import { ClientError } from './errors.ts'
 
 /** Kafka's `auto.offset.reset`. With `none`, a partition without a usable offset is an error. */
 export type StartAt = typeof earliest | typeof latest | { readonly agoMs: number } | 'none'

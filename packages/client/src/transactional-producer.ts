@@ -1,8 +1,10 @@
 import { apis, errorCodes, sequenceAfter } from '@trimaran/protocol'
 import { BatchSender, type DeliveryOptions, type OutgoingRecord } from './batch-sender.ts'
-import { ClientError, type ClusterClient } from './cluster-client.ts'
-import { softwareOf } from './connection.ts'
+import type { ClusterClient } from './cluster-client.ts'
+import { ClientError } from './errors.ts'
 import { CoordinatorLink, noIdentity, type Identity } from './coordinator-link.ts'
+import { softwareOf } from './greeting.ts'
+import { outcomeText } from './outcome.ts'
 import { partitionName } from './group-member.ts'
 
 /** Says under which id a producer writes its transactions, and how long they may take. */
@@ -134,7 +136,9 @@ export class TransactionalProducer {
         request,
       )
       const result = response.resultsByTopicV3AndBelow[0]?.resultsByPartition[0]
-      return { errorCode: result?.partitionErrorCode ?? errorCodes.UNKNOWN_SERVER_ERROR }
+      const errorCode = result?.partitionErrorCode ?? errorCodes.UNKNOWN_SERVER_ERROR
+      if (errorCode !== errorCodes.TOPIC_AUTHORIZATION_FAILED) return { errorCode }
+      throw new ClientError(outcomeText(errorCode, null, { topic }))
     })
   }
 

@@ -46,6 +46,7 @@ export class ConsumeWork implements Work {
     this.#settings = {
       version: await this.#cluster.version(apis.fetch, fetchVersionMin),
       clientId: this.#options.clientId,
+      security: this.#options.security,
       maxWaitMs: this.#options.fetchMaxWaitMs,
       minBytes: this.#options.fetchMinBytes,
       maxBytes: this.#options.fetchMaxBytes,
@@ -104,10 +105,11 @@ export class ConsumeWork implements Work {
 
   #member(group: string, index: number, starts: ReadonlyMap<string, number>): GroupReader {
     const settings = this.#settings as FetchSettings
-    const { bootstrapServers, clientId, topics } = this.#options
+    const { bootstrapServers, clientId, security, topics } = this.#options
     return new GroupReader({
       bootstrapServers,
       clientId: `${clientId}-${index}`,
+      security,
       group,
       topics,
       onJoined: (generationId, partitions) =>

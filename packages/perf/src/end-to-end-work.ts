@@ -51,7 +51,7 @@ export class EndToEndWork implements Work {
   async open(): Promise<void> {
     await this.#produce.open()
     const { cluster } = this.#produce
-    const { topic, clientId } = this.#options
+    const { topic, clientId, security } = this.#options
     const version = await cluster.version(apis.fetch, fetchVersionMin)
     const partitions = this.#options.partitions ?? cluster.partitions(topic)
     const ends = await listOffsets(cluster.client, topic, partitions, latest)
@@ -59,6 +59,7 @@ export class EndToEndWork implements Work {
       {
         version,
         clientId,
+        security,
         maxWaitMs: this.#options.fetchMaxWaitMs,
         minBytes: 1,
         maxBytes: 50 * 1024 * 1024,

@@ -11,6 +11,7 @@ import {
   errorCodes,
 } from '@trimaran/protocol'
 import { ConnectionError } from '@trimaran/client'
+import type { Caller } from './raw-socket.ts'
 
 /** Kafka serves this version since 2.7; earlier brokers have other headers. */
 export const fetchVersionMin = 12
@@ -33,9 +34,8 @@ export interface FetchPosition {
   highWatermark: number
 }
 
-export interface FetchSettings {
+export interface FetchSettings extends Caller {
   readonly version: number
-  readonly clientId: string
   readonly maxWaitMs: number
   readonly minBytes: number
   readonly maxBytes: number

@@ -1,10 +1,10 @@
 import { ClusterClient, GroupMember, partitionName } from '@trimaran/client'
 import type { FetchPosition } from './fetch-format.ts'
 import type { LoadConsumer } from './load-consumer.ts'
+import type { Caller } from './raw-socket.ts'
 
-export interface GroupReaderOptions {
+export interface GroupReaderOptions extends Caller {
   readonly bootstrapServers: string
-  readonly clientId: string
   readonly group: string
   readonly topics: readonly string[]
   readonly onJoined: (generationId: number, partitions: number) => void
@@ -34,9 +34,9 @@ export class GroupReader {
   #working: Promise<void> | null = null
 
   constructor(options: GroupReaderOptions) {
-    const { bootstrapServers, clientId, group, topics } = options
+    const { bootstrapServers, clientId, security, group, topics } = options
     this.#options = options
-    this.#client = new ClusterClient({ bootstrapServers, clientId })
+    this.#client = new ClusterClient({ bootstrapServers, clientId, security })
     this.#member = new GroupMember(this.#client, group, topics)
   }
 

@@ -1,8 +1,10 @@
-import { apis, errorCodes, type Api } from '@trimaran/protocol'
-import { ClusterClient, outcomeText, ConnectionError, ClientError } from '@trimaran/client'
+import { errorCodes, type Api } from '@trimaran/protocol'
+import { ClusterClient, ClientError } from '@trimaran/client'
+import { newProducerId } from '@trimaran/client/producer-id'
 import type { FetchTopic } from './fetch-format.ts'
 import type { Layout } from './load-producer.ts'
 import { notIdempotent, type ProducerIdentity } from './prepared-batch.ts'
+import type { Caller } from './raw-socket.ts'
 
 const nowhere: Layout = { leaders: new Map(), addresses: new Map() }
 
@@ -13,8 +15,12 @@ export class LoadCluster {
   readonly #topics = new Map<string, FetchTopic>()
   #refreshing: Promise<void> | null = null
 
-  constructor(options: { readonly bootstrapServers: string; readonly clientId: string }) {
-    this.client = new ClusterClient(options)
+  constructor({
+    bootstrapServers,
+    clientId,
+    security,
+  }: Caller & { readonly bootstrapServers: string }) {
+    this.client = new ClusterClient({ bootstrapServers, clientId, security })
   }
 
   /** @throws ClientError if a topic does not exist */
@@ -86,16 +92,7 @@ export class LoadCluster {
     return version
   }
 
-  async identity(isIdempotent: boolean): Promise<ProducerIdentity> {
-    if (!isIdempotent) return notIdempotent
-    return this.client.retry(async () => {
-      const response = await this.client.request(apis.initProducerId, {
-        transactionalId: null,
-        transactionTimeoutMs: 60_000,
-      })
-      if (response.errorCode !== errorCodes.NONE)
-        throw new ConnectionError(outcomeText(response.errorCode))
-      return { producerId: response.producerId, producerEpoch: response.producerEpoch }
-    })
+  async identity(isIdempotent: boolean, topic: string): Promise<ProducerIdentity> {
+    return isIdempotent ? newProducerId(this.client, topic) : notIdempotent
   }
 }

@@ -1,5 +1,6 @@
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import { ConnectionError, outcomeText, ClientError } from '@trimaran/client'
+import type { Channel } from '@trimaran/client/channel'
 import {
   FetchRequest,
   topicKey,
@@ -10,7 +11,7 @@ import {
 } from './fetch-format.ts'
 import { LeaderSearch } from './leader-search.ts'
 import type { Layout } from './load-producer.ts'
-import { RawSocket } from './raw-socket.ts'
+import { openChannel } from './raw-socket.ts'
 
 export interface ConsumerHost {
   readonly layout: (topic: string) => Layout
@@ -30,7 +31,7 @@ interface Link {
   readonly nodeId: number
   positions: FetchPosition[]
   request: FetchRequest | null
-  socket: RawSocket | null
+  socket: Channel | null
   isOpening: boolean
   /** When the fetch under way was sent, or null if there is none. */
   sentMs: number | null
@@ -147,8 +148,9 @@ export class LoadConsumer {
       const address = this.#host.layout(first.topic.topic).addresses.get(link.nodeId)
       if (address === undefined) throw new ConnectionError(`broker ${link.nodeId} is not alive`)
       const reader = this.#host.reader(this.#events(link))
-      const socket = await RawSocket.connect(address, {
+      const socket = await openChannel(address, this.#settings, {
         onBytes: (bytes, end) => reader.push(bytes, end),
+        onWritable: () => this.#fetch(link),
         onBroken: () => this.#broken(link),
       })
       if (this.#search.isClosed) socket.close()
@@ -166,6 +168,7 @@ export class LoadConsumer {
     const { socket, positions } = link
     if (this.#search.isClosed || socket === null || link.sentMs !== null || positions.length === 0)
       return
+    if (!socket.mayWrite(true)) return
     const isCrowded = positions.length * this.#settings.partitionMaxBytes > this.#settings.maxBytes
     // Partitions that do not fit into this answer come first in the next one.
     if (isCrowded) positions.push(...positions.splice(0, Math.ceil(positions.length / 2)))
@@ -200,6 +203,7 @@ export class LoadConsumer {
       onEnd: (_correlationId, errorCode, throttleMs) => {
         link.sentMs = null
         if (throttleMs > 0) this.#host.onThrottled(throttleMs)
+        link.socket?.throttle(throttleMs)
         if (errorCode !== errorCodes.NONE) this.#onError(undefined, errorCode)
         this.#notify(link)
         if (errorCode === errorCodes.NONE && !this.#search.isPausing) this.#fetch(link)

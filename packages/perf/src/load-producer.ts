@@ -1,10 +1,11 @@
 import type { HostPort } from '@trimaran/common'
 import { errorCodes, errorInfo, sequenceAfter, BATCH_OVERHEAD } from '@trimaran/protocol'
 import { ConnectionError, outcomeText, ClientError } from '@trimaran/client'
+import type { Channel } from '@trimaran/client/channel'
 import type { BatchSource, LoadBatch } from './batch-source.ts'
 import { LeaderSearch } from './leader-search.ts'
 import { ProduceFormat } from './produce-format.ts'
-import { FrameAssembler, RawSocket } from './raw-socket.ts'
+import { FrameAssembler, openChannel, type Caller } from './raw-socket.ts'
 import type { Tally } from './tally.ts'
 
 export interface Layout {
@@ -12,7 +13,8 @@ export interface Layout {
   readonly addresses: ReadonlyMap<number, HostPort>
 }
 
-export interface LoadProducerOptions {
+export interface LoadProducerOptions extends Caller {
+  readonly topic: string
   readonly format: ProduceFormat
   readonly acks: -1 | 0 | 1
   readonly maxInFlight: number
@@ -65,7 +67,7 @@ interface Link {
   lanes: Lane[]
   /** Where the next request begins to look for batches. */
   cursor: number
-  socket: RawSocket | null
+  socket: Channel | null
   isOpening: boolean
   free: Slot[]
   readonly underWay: Slot[]
@@ -172,11 +174,12 @@ export class LoadProducer {
       const address = this.#host.layout().addresses.get(link.nodeId)
       if (address === undefined) throw new ConnectionError(`broker ${link.nodeId} is not alive`)
       const frames = new FrameAssembler((bytes, at, end) => this.#answered(link, bytes, at, end))
-      const socket = await RawSocket.connect(address, {
+      const socket = await openChannel(address, this.#options, {
         onBytes: (bytes, end) => {
           frames.push(bytes, end)
           this.fillAll()
         },
+        onWritable: () => this.fillAll(),
         onBroken: error => this.#broken(link, error),
       })
       if (this.#search.isClosed) {
@@ -208,7 +211,7 @@ export class LoadProducer {
   }
 
   #fill(link: Link): void {
-    while (link.socket !== null && link.free.length > 0) {
+    while (link.free.length > 0 && link.socket?.mayWrite(link.underWay.length === 0) === true) {
       const nowMs = performance.now()
       const sendings = this.#collect(link, nowMs)
       if (sendings.length === 0) return
@@ -245,7 +248,7 @@ export class LoadProducer {
     return { lane, batch, sequence, sinceMs: nowMs }
   }
 
-  #send(link: Link, socket: RawSocket, sendings: readonly Sending[], nowMs: number): void {
+  #send(link: Link, socket: Channel, sendings: readonly Sending[], nowMs: number): void {
     const slot = link.free.pop() as Slot
     const { format, acks } = this.#options
     const { head } = slot
@@ -271,7 +274,7 @@ export class LoadProducer {
     parts.push(head.subarray(from, at))
     this.#host.tally.requests++
     link.underWay.push(slot)
-    if (acks === 0) socket.write(parts, () => this.#written(link, slot))
+    if (acks === 0) socket.write(parts, error => void (error ?? this.#written(link, slot)))
     else socket.write(parts)
   }
 
@@ -316,6 +319,7 @@ export class LoadProducer {
       )
     }
     this.#host.tally.throttledMs += throttleMs
+    link.socket?.throttle(throttleMs)
     this.#release(link, slot)
   }
 
@@ -343,7 +347,7 @@ export class LoadProducer {
       code === errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER &&
       lane.again.some(other => isBefore(other.sequence, sending.sequence))
     if (!errorInfo(code).retriable && !followsAnother) {
-      const text = outcomeText(code, message)
+      const text = outcomeText(code, message, { topic: this.#options.topic })
       this.#host.onFatal(new ClientError(`Partition ${lane.partition}: ${text}`))
       return
     }
@@ -385,7 +389,9 @@ export class LoadProducer {
   checkTimeouts(nowMs: number): void {
     for (const link of this.#links.values()) {
       const oldest = link.underWay[0]
-      if (oldest === undefined || nowMs - oldest.sentMs < this.#options.requestTimeoutMs) continue
+      if (oldest === undefined) continue
+      const sinceMs = Math.max(oldest.sentMs, link.socket?.throttledUntilMs ?? 0)
+      if (nowMs - sinceMs < this.#options.requestTimeoutMs) continue
       this.#broken(link, new ConnectionError('no answer in time'))
     }
     for (const { again } of this.#lanes) {

@@ -1,11 +1,13 @@
 import { existsSync } from 'node:fs'
 import { compressions, type Compression } from '@trimaran/protocol'
-import { parseBootstrap, ClientError } from '@trimaran/client'
+import { parseBootstrap, ClientError, type ClientSecurity } from '@trimaran/client'
 
 /** Says what every load needs: the cluster, the threads, the duration. */
 export interface LoadOptions {
   readonly bootstrapServers: string
   readonly clientId?: string
+  /** TLS and a login, as `clientSecurityOf` of `trimaran/client` makes them. */
+  readonly security?: ClientSecurity | undefined
   /** Threads that carry the load. The calling thread only adds up. */
   readonly workers?: number
   /** Ends the load early; the report then says `aborted`. */
@@ -121,6 +123,7 @@ function checkLoad(options: LoadOptions): void {
 }
 
 type WithoutDefault =
+  | 'security'
   | 'partitions'
   | 'recordSizeBytes'
   | 'payloadFile'
@@ -212,9 +215,9 @@ function checkEnd(what: string, ...ends: readonly (number | boolean | undefined)
 }
 
 export type CheckedConsume = Required<
-  Omit<ConsumeOptions, 'signal' | 'onProgress' | 'group' | 'numRecords' | 'durationMs'>
+  Omit<ConsumeOptions, 'signal' | 'onProgress' | 'security' | 'group' | 'numRecords' | 'durationMs'>
 > &
-  Pick<ConsumeOptions, 'group' | 'numRecords' | 'durationMs'>
+  Pick<ConsumeOptions, 'security' | 'group' | 'numRecords' | 'durationMs'>
 
 /** @throws ClientError that says which option is wrong, and why */
 export function checkConsume(options: ConsumeOptions): CheckedConsume {

@@ -66,7 +66,7 @@ export class ProduceWork implements Work {
       ? []
       : prepareBatches(values, this.#options.batchBytes, this.#options.compression)
     for (const producer of sharesOf(this.#options.producers, this.#share)) {
-      const identity = await this.cluster.identity(this.#options.idempotence)
+      const identity = await this.cluster.identity(this.#options.idempotence, topic)
       const source = isThrottled
         ? this.#schedule(producer, identity, values, partitions.length)
         : this.#preparedSource(producer, identity, values, batches)
@@ -127,7 +127,7 @@ export class ProduceWork implements Work {
     const { topic, idempotence, ...options } = this.#options
     this.#busy++
     return new LoadProducer(
-      { ...options, format, isIdempotent: idempotence },
+      { ...options, topic, format, isIdempotent: idempotence },
       {
         tally: this.tally,
         layout: () => this.cluster.layout(topic),

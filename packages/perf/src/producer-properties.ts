@@ -1,4 +1,5 @@
 import { compressions, type Compression } from '@trimaran/protocol'
+import { isSecurityProperty } from '@trimaran/client/security'
 import type { ProduceOptions } from '@trimaran/perf'
 import { CliError, UsageError } from '@trimaran/common/tool'
 
@@ -56,22 +57,27 @@ const properties: Readonly<Record<string, (key: string, value: string) => Proper
 
 export const isProducerProperty = (key: string): boolean => Object.hasOwn(properties, key)
 
-/** Reads lines of `key=value`. An unknown key is an error: a benchmark with a setting that does nothing misleads. */
+/**
+ * Reads lines of `key=value`, except those for `clientSecurityOf`. An unknown key is an error: a benchmark with a
+ * setting that does nothing misleads.
+ */
 export function producerProperties(lines: readonly string[]): Properties {
   return Object.assign(
     {},
-    ...lines.map(line => {
-      const at = line.indexOf('=')
-      if (at < 1) throw new UsageError(`"${line}" is not a property; it is written key=value.`)
-      const key = line.slice(0, at)
-      const read = Object.hasOwn(properties, key) ? properties[key] : undefined
-      if (read === undefined) {
-        throw new UsageError(
-          `The load generator has no producer property "${key}". Did you mean ${nearest(key)}? It knows ${Object.keys(properties).join(', ')}.`,
-        )
-      }
-      return read(key, line.slice(at + 1))
-    }),
+    ...lines
+      .filter(line => !isSecurityProperty(line))
+      .map(line => {
+        const at = line.indexOf('=')
+        if (at < 1) throw new UsageError(`"${line}" is not a property; it is written key=value.`)
+        const key = line.slice(0, at)
+        const read = Object.hasOwn(properties, key) ? properties[key] : undefined
+        if (read === undefined) {
+          throw new UsageError(
+            `The load generator has no producer property "${key}". Did you mean ${nearest(key)}? It knows ${Object.keys(properties).join(', ')}.`,
+          )
+        }
+        return read(key, line.slice(at + 1))
+      }),
   ) as Properties
 }
 

@@ -1,11 +1,21 @@
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { parseProperties } from '@trimaran/server/config/properties-file'
 import { textOfFile } from '@trimaran/common/text-file'
-import type { ClusterClient } from '@trimaran/client'
+import type { ClientSecurity, ClusterClient } from '@trimaran/client'
+import { isSecurityError } from '@trimaran/client/errors'
 import { CliError } from '@trimaran/common/tool'
+import {
+  readClientProperties,
+  readFoundProperties,
+  securityOf,
+  type ClientProperties,
+} from '@trimaran/terminal/client-properties'
 import { messageOf } from '@trimaran/terminal/output'
-import { bootstrapOf } from '@trimaran/cluster/processes/local-bootstrap'
+import {
+  clientPropertiesIn,
+  kafkaDefault,
+  runningBootstrapOf,
+} from '@trimaran/cluster/processes/local-bootstrap'
 import { atMostOneOf } from './actions.ts'
 import { hosts, one, type OptionTable, type ScriptOptions } from './options.ts'
 import { runningNodes } from './running-nodes.ts'
@@ -36,55 +46,64 @@ export const tidyHosts = (text: string): string =>
     .filter(each => each !== '')
     .join(',')
 
+/** Says where a script's clients connect, and as whom. */
+export interface ScriptCluster {
+  readonly bootstrapServers: string
+  readonly security: ClientSecurity
+}
+
 /**
- * Returns the brokers that a script asks. With --zookeeper these are the nodes that run on this machine, since there is
- * no ZooKeeper that knows others.
+ * Returns the cluster that a script asks. With --zookeeper that is the nodes that run on this machine, since there is
+ * no ZooKeeper that knows others. `settings` are all client properties that the script was given.
  */
-export function bootstrapServersFor(options: ScriptOptions, context: ScriptContext): string {
-  // The file is read even if it is not needed for the address: it may be missing, or ask for TLS.
-  const settings = clientSettings(options.one('command-config'))
-  if (options.knows('bootstrap-controller'))
-    atMostOneOf(options, ['bootstrap-server', 'bootstrap-controller'])
-  const old = options.one('broker-list')
-  // For some scripts, --broker-list is a list of broker ids.
-  const named =
-    options.one('bootstrap-server') ??
-    (old?.includes(':') === true ? old : undefined) ??
-    (options.knows('bootstrap-controller') ? options.one('bootstrap-controller') : undefined)
-  if (named !== undefined) return tidyHosts(named)
-  const fromFile = settings.get('bootstrap.servers')
-  if (fromFile !== undefined) return tidyHosts(fromFile)
+export async function clusterFor(
+  options: ScriptOptions,
+  context: ScriptContext,
+  settings = clientSettings(options.one('command-config')),
+): Promise<ScriptCluster> {
+  const named = namedBrokers(options) ?? settings.get('bootstrap.servers')
+  if (named !== undefined) return clusterAt(named, settings)
+  const directory = context.environment['TRIMARAN_CLUSTER_DIR']
   const found =
     context.environment['TRIMARAN_BOOTSTRAP_SERVER'] ??
     runningNodes()
       .map(({ bootstrapServer }) => bootstrapServer)
       .join(',')
-  const bootstrapServers =
-    found === '' ? bootstrapOf(context.environment['TRIMARAN_CLUSTER_DIR']) : found
+  const local = found === '' ? runningBootstrapOf(directory) : null
+  const bootstrapServers = local ?? (found || kafkaDefault)
   if (options.has('zookeeper')) {
     process.stderr.write(
       `notice: there is no ZooKeeper; asking ${bootstrapServers}. --bootstrap-server names other brokers.\n`,
     )
   }
-  return bootstrapServers
+  const isOwn = local === null || settings.has('security.protocol')
+  const inherited = readFoundProperties(isOwn ? null : clientPropertiesIn(directory))
+  return clusterAt(bootstrapServers, new Map([...inherited, ...settings]))
 }
 
-/** Refuses a request for TLS or a login: the tools would connect in plain text all the same. */
-export function checkSecurityProtocol(settings: ReadonlyMap<string, string>, source: string): void {
-  const wanted = settings.get('security.protocol')
-  if (wanted !== undefined && wanted.trim().toUpperCase() !== 'PLAINTEXT')
-    throw new CliError(
-      `${source}: security.protocol=${wanted} is not supported; this tool speaks PLAINTEXT.`,
-    )
+export const clusterAt = async (
+  servers: string,
+  settings: ClientProperties,
+): Promise<ScriptCluster> => ({
+  bootstrapServers: tidyHosts(servers),
+  security: await securityOf(settings),
+})
+
+function namedBrokers(options: ScriptOptions): string | undefined {
+  if (options.knows('bootstrap-controller'))
+    atMostOneOf(options, ['bootstrap-server', 'bootstrap-controller'])
+  const old = options.one('broker-list')
+  // For some scripts, --broker-list is a list of broker ids.
+  return (
+    options.one('bootstrap-server') ??
+    (old?.includes(':') === true ? old : undefined) ??
+    (options.knows('bootstrap-controller') ? options.one('bootstrap-controller') : undefined)
+  )
 }
 
 /** Reads a properties file, as given to --command-config and its older names. */
-export function clientSettings(path: string | undefined): ReadonlyMap<string, string> {
-  if (path === undefined) return new Map()
-  const settings = parseProperties(readText(path))
-  checkSecurityProtocol(settings, path)
-  return settings
-}
+export const clientSettings = (path: string | undefined): ClientProperties =>
+  path === undefined ? new Map() : readClientProperties(path)
 
 export function readText(path: string): string {
   try {
@@ -104,15 +123,17 @@ const notYet = /refused|answer|closed|reset/
  * Runs `work` with a client of the cluster that the options name, as soon as one of its brokers answers. `waitMs` is
  * how long that may take; a health check has 0.
  */
-export const withCluster = <T>(
+export async function withCluster<T>(
   options: ScriptOptions,
   context: ScriptContext,
   work: (client: ClusterClient) => Promise<T>,
-  { waitMs }: { readonly waitMs?: number } = {},
-): Promise<T> =>
-  withClient(
+  { waitMs, cluster }: { readonly waitMs?: number; readonly cluster?: ScriptCluster } = {},
+): Promise<T> {
+  const { bootstrapServers, security } = cluster ?? (await clusterFor(options, context))
+  return withClient(
     {
-      bootstrapServer: bootstrapServersFor(options, context),
+      bootstrapServer: bootstrapServers,
+      security,
       ...(waitMs === undefined ? {} : { retryTimeoutMs: waitMs }),
     },
     async client => {
@@ -120,9 +141,11 @@ export const withCluster = <T>(
       return work(client)
     },
   )
+}
 
 /**
- * Resolves when a broker takes connections. Fails after `waitMs`, and at once for an unknown host or a closed client.
+ * Resolves when a broker takes connections. Fails after `waitMs`, and at once for an unknown host, a refused login or
+ * a closed client.
  */
 export async function untilReached(
   client: ClusterClient,
@@ -136,7 +159,7 @@ export async function untilReached(
       return
     } catch (error) {
       const message = messageOf(error)
-      const mayCome = notYet.test(message) && !client.isClosed
+      const mayCome = notYet.test(message) && !client.isClosed && !isSecurityError(error)
       if (!mayCome || performance.now() >= deadlineMs) throw error
       if (!isTold) process.stderr.write(`WARN ${message} Waiting for it.\n`)
       isTold = true

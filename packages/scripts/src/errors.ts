@@ -1,7 +1,7 @@
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import { printable } from '@trimaran/common/printable'
 import { messageOf } from '@trimaran/terminal/output'
-import { ResponseError, type ResponseStatus } from '@trimaran/admin/client'
+import { reasonOf, ResponseError, type ItemStatus } from '@trimaran/admin/client'
 
 /** Exceptions of Kafka's clients whose names do not follow from those of the error codes. */
 const exceptions: Readonly<Record<number, string>> = {
@@ -10,6 +10,10 @@ const exceptions: Readonly<Record<number, string>> = {
   [errorCodes.TOPIC_ALREADY_EXISTS]: 'TopicExistsException',
   [errorCodes.INVALID_CONFIG]: 'InvalidConfigurationException',
   [errorCodes.NON_EMPTY_GROUP]: 'GroupNotEmptyException',
+  [errorCodes.TOPIC_AUTHORIZATION_FAILED]: 'TopicAuthorizationException',
+  [errorCodes.GROUP_AUTHORIZATION_FAILED]: 'GroupAuthorizationException',
+  [errorCodes.CLUSTER_AUTHORIZATION_FAILED]: 'ClusterAuthorizationException',
+  [errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED]: 'TransactionalIdAuthorizationException',
 }
 
 /** The messages of Kafka's clients for error codes that come without one, as far as scripts look for them. */
@@ -42,10 +46,10 @@ export class Refusal extends Error {
   }
 }
 
-export const refusalOf = ({ errorCode, errorMessage }: ResponseStatus): Refusal =>
-  new Refusal(errorCode, errorMessage)
+export const refusalOf = (status: ItemStatus): Refusal =>
+  new Refusal(status.errorCode, reasonOf(status))
 
-export function throwIfRefused(outcome: ResponseStatus): void {
+export function throwIfRefused(outcome: ItemStatus): void {
   if (outcome.errorCode !== errorCodes.NONE) throw refusalOf(outcome)
 }
 

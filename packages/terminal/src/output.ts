@@ -112,6 +112,9 @@ function adviceFor(problem: ClientProblem): string | null {
       return `Create it with: trimaran topics create ${problem.topic}`
     case 'offsetOutOfRange':
       return 'Use --from-beginning or another --offset.'
+    case 'securityProtocol':
+      return 'Client properties are given with --command-config FILE.'
+    case 'authentication':
     case 'refused':
     case 'badOption':
       return null

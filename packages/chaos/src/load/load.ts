@@ -1,4 +1,4 @@
-import { ClusterClient } from '@trimaran/client'
+import { ClusterClient, type ClientSecurity } from '@trimaran/client'
 import { Prng } from '@trimaran/common'
 import type { HistoryFile } from '../history-file.ts'
 import { LoadCounters } from './counters.ts'
@@ -9,6 +9,7 @@ import { TransactionWriter } from './transaction-writer.ts'
 
 export interface LoadOptions {
   readonly bootstrapServers: string
+  readonly security?: ClientSecurity | undefined
   readonly topics: readonly LoadTopic[]
   readonly producers: number
   readonly consumers: number
@@ -151,8 +152,8 @@ export class Load {
   }
 
   #client(clientId: string): ClusterClient {
-    const { bootstrapServers } = this.#options
-    const client = new ClusterClient({ bootstrapServers, clientId, ...clientTimeouts })
+    const { bootstrapServers, security } = this.#options
+    const client = new ClusterClient({ bootstrapServers, security, clientId, ...clientTimeouts })
     this.#clients.push(client)
     return client
   }

@@ -1,5 +1,5 @@
 import { apis } from '@trimaran/protocol'
-import { ClusterClient } from '@trimaran/client'
+import { ClusterClient, type ClientSecurity } from '@trimaran/client'
 import { untilHealed, type Obstacle } from '@trimaran/cluster/processes/wait-until'
 import type { Action, Fault } from '../faults.ts'
 import type { Leaders, Target } from './target.ts'
@@ -43,9 +43,14 @@ export class RemoteTarget implements Target {
   }
 
   /** `view` is about the first topic. A cluster is healed when the partitions of all topics are. */
-  static async open(injector: Injector, topics: readonly string[]): Promise<RemoteTarget> {
+  static async open(
+    injector: Injector,
+    topics: readonly string[],
+    security?: ClientSecurity,
+  ): Promise<RemoteTarget> {
     const client = new ClusterClient({
       bootstrapServers: injector.bootstrapServers,
+      security,
       clientId: 'chaos-torture',
       retryTimeoutMs: askTimeoutMs,
       queryTimeoutMs: askTimeoutMs,

@@ -80,10 +80,8 @@ export async function runVerb(options: ChaosRunOptions): Promise<void> {
       say(`          ${dim(scenario.words)}`)
       say('')
       await stage.prepare?.()
-      const { bootstrapServers, target } = stage
-      await progress.waitFor("the run's topics", () =>
-        createLoadTopics(bootstrapServers, topics, target.nodes.length),
-      )
+      const cluster = stage
+      await progress.waitFor("the run's topics", () => createLoadTopics(cluster, topics))
       outcome = 'evidence'
       verdict = await perform(options, {
         scenario,
@@ -170,7 +168,7 @@ async function perform(
   { scenario, seconds, seed, topics, stage, path, interrupt, progress }: Performance,
 ): Promise<Verdict> {
   const { acks, rate, partitions, producers, consumers, transactions = false } = options
-  const { bootstrapServers, target } = stage
+  const { bootstrapServers, security, target } = stage
   await progress.watch(target).healed()
   const file = new HistoryFile(path)
   const names = topics.map(({ name }) => name)
@@ -187,6 +185,7 @@ async function perform(
       signal: interrupt.signal,
       progress,
       bootstrapServers,
+      security,
       topics,
       partitions,
       producers,
@@ -252,10 +251,10 @@ function onSignals(interrupt: AbortController, say: (line: string) => void): () 
 }
 
 async function createLoadTopics(
-  bootstrapServer: string,
+  { bootstrapServers: bootstrapServer, security, target }: Stage,
   topics: readonly LoadTopic[],
-  nodes: number,
 ): Promise<void> {
+  const nodes = target.nodes.length
   const always = { 'min.insync.replicas': nodes >= 3 ? '2' : '1' }
   const wanted = topics.map(({ name, partitions, configs }) => ({
     name,
@@ -263,7 +262,9 @@ async function createLoadTopics(
     replicationFactor: Math.min(3, nodes),
     configs: Object.entries({ ...always, ...configs }),
   }))
-  const created = await withClient({ bootstrapServer }, client => createTopics(client, wanted))
+  const created = await withClient({ bootstrapServer, security }, client =>
+    createTopics(client, wanted),
+  )
   for (const { name, errorCode, errorMessage } of created) {
     if (errorCode === errorCodes.NONE) continue
     throw new CliError(

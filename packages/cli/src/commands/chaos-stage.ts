@@ -2,7 +2,7 @@
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { withClient } from '@trimaran/client'
+import { withClient, type ClientSecurity } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
 import type { ComposeCluster } from '@trimaran/cluster/containers/compose-cluster'
 import { LocalNodes } from '@trimaran/cluster/processes/local-nodes'
@@ -29,12 +29,14 @@ import {
   howToStart,
   isRunning,
   searchCluster,
+  securityFor,
   type FoundCluster,
 } from '../find-cluster.ts'
 import { bold, dim } from '@trimaran/terminal/output'
+import type { PropertyOptions } from '../program/typed-properties.ts'
 import { clusterVariable } from '../program/which-cluster.ts'
 
-export interface StageOptions {
+export interface StageOptions extends PropertyOptions {
   readonly scenario?: string
   readonly here?: boolean
   readonly nodes?: number
@@ -52,6 +54,7 @@ export interface StageOptions {
 export interface Stage {
   readonly kind: 'temporary' | 'local' | 'compose' | 'hooks'
   readonly bootstrapServers: string
+  readonly security?: ClientSecurity
   readonly target: Target
   /** Says how the cluster can be given faults of its disks, if a setting is all that it lacks. */
   readonly diskAdvice?: string
@@ -97,10 +100,12 @@ export async function stageOf(options: StageOptions, context: StageContext): Pro
   }
   const { cluster, doubt } = await searchCluster(dir ?? process.env[clusterVariable])
   if (doubt !== null) context.say(doubt)
-  if (cluster !== null && isRunning(cluster))
+  if (cluster !== null && isRunning(cluster)) {
+    const security = await securityFor(cluster, options)
     return cluster instanceof LocalNodes
-      ? localStage(cluster, context)
-      : composeStage(cluster, context)
+      ? localStage(cluster, security, context)
+      : composeStage(cluster, security, context)
+  }
   if (dir !== undefined)
     throw new UsageError(
       `No node of the cluster in ${dir} runs. Start it with: trimaran cluster up --dir ${dir}`,
@@ -146,9 +151,10 @@ function announce({ say }: StageContext, what: string, bootstrapServers: string)
 
 async function hookStage(
   bootstrapServers: string,
-  { hooks, killCommand, healCommand }: StageOptions,
+  options: StageOptions,
   context: StageContext,
 ): Promise<Stage> {
+  const { hooks, killCommand, healCommand } = options
   if ((killCommand === undefined) !== (healCommand === undefined)) {
     throw new UsageError('--kill-command and --heal-command are given together.')
   }
@@ -165,15 +171,22 @@ async function hookStage(
   }
   const injector = hookInjector({ bootstrapServers, commands })
   announce(context, `yours, struck by ${hooks ?? 'your commands'}`, bootstrapServers)
-  return { kind: 'hooks', ...(await remoteStage(injector, context)) }
+  return {
+    kind: 'hooks',
+    ...(await remoteStage(injector, await securityFor(null, options), context)),
+  }
 }
 
-async function composeStage(cluster: ComposeCluster, context: StageContext): Promise<Stage> {
+async function composeStage(
+  cluster: ComposeCluster,
+  security: ClientSecurity,
+  context: StageContext,
+): Promise<Stage> {
   const what = `${count(cluster.nodes.length, 'container')} of the compose project "${cluster.project}"`
   announce(context, what, cluster.bootstrapServers)
   return {
     kind: 'compose',
-    ...(await remoteStage(composeInjector(cluster), context)),
+    ...(await remoteStage(composeInjector(cluster), security, context)),
     diskAdvice: `TRIMARAN_TEST_FAULTS=true ${composeCommand(cluster)} up`,
     // This also waits for containers that have only just started.
     prepare: () => startAll(cluster, context, id => cluster.start(id)),
@@ -184,21 +197,23 @@ async function composeStage(cluster: ComposeCluster, context: StageContext): Pro
 
 async function remoteStage(
   injector: Injector,
+  security: ClientSecurity,
   context: StageContext,
 ): Promise<Omit<Stage, 'kind'>> {
   const { bootstrapServers } = injector
-  const target = await RemoteTarget.open(injector, context.topics)
+  const target = await RemoteTarget.open(injector, context.topics, security)
   return {
     bootstrapServers,
+    security,
     target,
     leave: async outcome => {
       await target.close()
-      return leaveTopics(bootstrapServers, outcome, context)
+      return leaveTopics(bootstrapServers, security, outcome, context)
     },
   }
 }
 
-function localStage(nodes: LocalNodes, context: StageContext): Stage {
+function localStage(nodes: LocalNodes, security: ClientSecurity, context: StageContext): Stage {
   const { directory, state, bootstrapServers } = nodes
   const cluster = new ProcessCluster(directory, state)
   const target = new LocalTarget(cluster, context.topics, null)
@@ -210,6 +225,7 @@ function localStage(nodes: LocalNodes, context: StageContext): Stage {
   return {
     kind: 'local',
     bootstrapServers,
+    security,
     target,
     diskAdvice: 'trimaran cluster up --override test.faults=true',
     prepare: () => {
@@ -220,7 +236,7 @@ function localStage(nodes: LocalNodes, context: StageContext): Stage {
       cluster.signalAll('SIGCONT')
       if (isStruckDown) respawnSync(directory, state, node)
     },
-    leave: outcome => leaveTopics(bootstrapServers, outcome, context),
+    leave: outcome => leaveTopics(bootstrapServers, security, outcome, context),
   }
 }
 
@@ -247,6 +263,8 @@ async function temporaryStage(
 ): Promise<Stage> {
   const { scenario, seed, topics, progress, say } = context
   const { nodes = temporaryDefaults.nodes, port = temporaryDefaults.port } = options
+  if (options.commandConfig !== undefined || (options.commandProperty?.length ?? 0) > 0)
+    say('--command-config and -X have no effect on a temporary cluster, which is not secured.')
   const means = [...scenario.needs, ...(scenario.wants ?? [])].filter(isFault).map(meansOf)
   const settings = [
     ...Object.entries(means.includes('route') ? { 'test.faults': 'true' } : {}),
@@ -304,6 +322,7 @@ async function temporaryStage(
 
 async function leaveTopics(
   bootstrapServer: string,
+  security: ClientSecurity,
   outcome: Outcome,
   { topics, progress }: StageContext,
 ): Promise<readonly string[]> {
@@ -313,7 +332,7 @@ async function leaveTopics(
   }
   if (outcome === 'kept') {
     await progress.waitFor("the run's topics to be deleted", () =>
-      withClient({ bootstrapServer }, client => deleteTopics(client, topics)),
+      withClient({ bootstrapServer, security }, client => deleteTopics(client, topics)),
     )
   }
   return []

@@ -10,7 +10,7 @@ import {
   writeState,
 } from '@trimaran/cluster/processes/state'
 import { count, CliError } from '@trimaran/common/tool'
-import { requireLocalNodes } from '../find-cluster.ts'
+import { requireLocalNodes, securityFor } from '../find-cluster.ts'
 import { bold, printJson, printLine } from '@trimaran/terminal/output'
 import { currentMoves, evacuate } from '@trimaran/admin/reassign-plan'
 import { moveAll } from './reassign.ts'
@@ -27,11 +27,12 @@ interface RemoveOptions extends ClusterVerbOptions {
  * step that is already done changes nothing, so an interrupted command can be given again.
  */
 export async function removeNode(id: number, options: RemoveOptions): Promise<void> {
-  const { directory: dir, state } = await requireLocalNodes(
+  const local = await requireLocalNodes(
     options.dir,
     () =>
       'Move its partitions with `trimaran reassign`, take its vote with `trimaran quorum remove`, then remove its service from the compose file.',
   )
+  const { directory: dir, state } = local
   requireNode(state, id)
   const others = state.nodes.filter(node => node.id !== id)
   if (others.every(node => readPid(dir, node.id) === null)) {
@@ -43,7 +44,8 @@ export async function removeNode(id: number, options: RemoveOptions): Promise<vo
     if (options.json !== true) printLine(text)
   }
   let moved = 0
-  await withClient({ bootstrapServer: bootstrapServersOf(others) }, async client => {
+  const security = await securityFor(local)
+  await withClient({ bootstrapServer: bootstrapServersOf(others), security }, async client => {
     moved = await moveAway(client, id, options)
     say(`${count(moved, 'partition')} moved to the other nodes.`)
     if (await takeVote(client, id)) say('It is removed from the voters.')

@@ -3,6 +3,7 @@ import { dirname } from 'node:path'
 import { parseBootstrap } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
 import { CliError, UsageError } from '@trimaran/common/tool'
+import { securityOf } from '@trimaran/terminal/client-properties'
 import { printJson, printLine, printWarning, table } from '@trimaran/terminal/output'
 import {
   contextFilePath,
@@ -11,9 +12,17 @@ import {
   type Context,
   type ContextFile,
 } from '../program/context-file.ts'
+import { typedProperties, type PropertyOptions } from '../program/typed-properties.ts'
 import { bootstrapVariable, clusterVariable, contextVariable } from '../program/which-cluster.ts'
 
-export function create(name: string, options: Context & { readonly use?: boolean }): void {
+interface ContextOptions extends PropertyOptions {
+  readonly bootstrapServer?: string
+}
+
+export async function create(
+  name: string,
+  options: ContextOptions & { readonly use?: boolean },
+): Promise<void> {
   if (!/^[\p{L}\p{N}][\p{L}\p{N}._-]*$/u.test(name)) {
     throw new UsageError(
       `The name of a context has letters, digits, ".", "_" and "-", and begins with a letter or digit; "${printable(name)}" does not.`,
@@ -22,24 +31,51 @@ export function create(name: string, options: Context & { readonly use?: boolean
   const file = readContexts()
   if (Object.hasOwn(file.contexts, name))
     throw new CliError(`The context ${name} exists. To change it: trimaran contexts alter ${name}`)
-  write({ ...file, contexts: { ...file.contexts, [name]: contextOf(options) } })
+  write({ ...file, contexts: { ...file.contexts, [name]: await contextOf(options) } })
   printLine(`Created context ${name} in ${contextFilePath()}.`)
   if (options.use === true) use(name, {})
   else printLine(`Give --context ${name} to a command, or to all: trimaran contexts use ${name}`)
 }
 
-export function alter(name: string, options: Context): void {
+export async function alter(name: string, options: ContextOptions): Promise<void> {
+  const { bootstrapServer, commandConfig, commandProperty = [] } = options
+  const hasProperties = commandConfig !== undefined || commandProperty.length > 0
+  if (bootstrapServer === undefined && !hasProperties)
+    throw new UsageError('Say what changes: --bootstrap-server, --command-config or -X.')
   const file = readContexts()
   const before = requireContext(file, name)
-  write({ ...file, contexts: { ...file.contexts, [name]: { ...before, ...contextOf(options) } } })
-  printLine(
-    printable(`Altered context ${name}: ${before.bootstrapServer} → ${options.bootstrapServer}`),
-  )
+  const { clientProperties: _, ...others } = before
+  const after = { ...others, ...(await contextOf(options, before)) }
+  write({ ...file, contexts: { ...file.contexts, [name]: after } })
+  const textOf = (each: Context): string =>
+    hasProperties ? `${each.bootstrapServer} (${securityText(each)})` : each.bootstrapServer
+  printLine(printable(`Altered context ${name}: ${textOf(before)} → ${textOf(after)}`))
 }
 
-function contextOf({ bootstrapServer }: Context): Context {
+/** The properties are copied, so their file may go. The key stores that they name must stay. */
+async function contextOf(options: ContextOptions, before?: Context): Promise<Context> {
+  const typed = typedProperties(options)
+  const kept = options.commandConfig === undefined ? (before?.clientProperties ?? {}) : {}
+  const properties = new Map([...Object.entries(kept), ...typed])
+  const bootstrapServer =
+    options.bootstrapServer ?? typed.get('bootstrap.servers') ?? before?.bootstrapServer
+  if (bootstrapServer === undefined)
+    throw new UsageError(
+      'A context needs --bootstrap-server, or properties with bootstrap.servers.',
+    )
   parseBootstrap(bootstrapServer)
-  return { bootstrapServer }
+  properties.delete('bootstrap.servers')
+  if (typed.size > 0) await securityOf(properties)
+  return {
+    bootstrapServer,
+    ...(properties.size > 0 && { clientProperties: Object.fromEntries(properties) }),
+  }
+}
+
+function securityText({ clientProperties = {} }: Context): string {
+  const protocol = (clientProperties['security.protocol'] ?? 'PLAINTEXT').toUpperCase()
+  const mechanism = clientProperties['sasl.mechanism'] ?? clientProperties['sasl.mechanisms']
+  return protocol.startsWith('SASL') ? `${protocol}, ${mechanism}` : protocol
 }
 
 export function use(name: string | undefined, { none }: { readonly none?: boolean }): void {
@@ -66,13 +102,21 @@ function printOverruling(): void {
 export function list({ json }: { readonly json?: boolean }): void {
   const { contexts, current } = readContexts()
   const all = Object.entries(contexts)
-    .map(([name, { bootstrapServer }]) => ({ name, bootstrapServer, isCurrent: name === current }))
+    .map(([name, context]) => ({
+      name,
+      bootstrapServer: context.bootstrapServer,
+      isCurrent: name === current,
+      ...(context.clientProperties && { security: securityText(context) }),
+    }))
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
   if (json === true) return printJson(all)
   if (all.length === 0)
     return printLine('There is no context. Make one: trimaran contexts create NAME -b HOST:PORT')
-  const rows = all.map(each => [each.isCurrent ? '*' : ' ', each.name, each.bootstrapServer])
-  printLine(table(['', 'CONTEXT', 'BROKERS'], rows))
+  const head = ['', 'CONTEXT', 'BROKERS', ...(all.some(each => each.security) ? ['SECURITY'] : [])]
+  const rows = all.map(({ isCurrent, name, bootstrapServer, security = 'PLAINTEXT' }) =>
+    [isCurrent ? '*' : ' ', name, bootstrapServer, security].slice(0, head.length),
+  )
+  printLine(table(head, rows))
   printOverruling()
 }
 

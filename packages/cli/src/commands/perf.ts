@@ -1,3 +1,4 @@
+import type { ClientSecurity } from '@trimaran/client'
 import {
   runConsume,
   runEndToEnd,
@@ -12,6 +13,7 @@ import { producerProperties } from '@trimaran/perf/producer-properties'
 import { withProfiles, type ProfileOptions } from './perf-profile.ts'
 
 interface CommonOptions extends ProfileOptions {
+  readonly security?: ClientSecurity
   readonly workers: number
   readonly json?: boolean
 }
@@ -84,6 +86,7 @@ export async function perfProduce(topic: string, options: PerfProduceOptions): P
     throw new UsageError('Say when it ends: --num-records or --duration.')
   const load = {
     bootstrapServers: options.bootstrapServer,
+    security: options.security,
     topic,
     throughput: options.throughput,
     workers: options.workers,
@@ -132,6 +135,7 @@ export async function perfConsume(
     withProfiles(options, () =>
       runConsume({
         bootstrapServers: options.bootstrapServer,
+        security: options.security,
         topics,
         signal,
         fromBeginning,
@@ -173,6 +177,7 @@ export async function perfEndToEnd(topic: string, options: PerfEndToEndOptions):
   const isOpen = numRecords === undefined && duration === undefined
   const load = {
     bootstrapServers: options.bootstrapServer,
+    security: options.security,
     topic,
     throughput,
     recordSizeBytes: options.recordSize,

@@ -1,5 +1,7 @@
 import { join } from 'node:path'
-import { KafkaConnection } from '@trimaran/client'
+import { ClusterClient, type ClientSecurity } from '@trimaran/client'
+import { isSecurityError } from '@trimaran/client/errors'
+import { isDenial, outcomeText } from '@trimaran/client/outcome'
 import type { LocalNodes } from '@trimaran/cluster/processes/local-nodes'
 import { stopNodes } from '@trimaran/cluster/processes/processes'
 import { nodeDirectory } from '@trimaran/cluster/processes/state'
@@ -15,11 +17,12 @@ import {
 } from '@trimaran/server/recovery-plan'
 import { readConfigFile } from '@trimaran/server/run-node'
 import { confirmed } from '@trimaran/terminal/confirm'
-import { requireLocalNodes } from '../find-cluster.ts'
+import { requireLocalNodes, securityFor } from '../find-cluster.ts'
 import { bold, printJson, printLine } from '@trimaran/terminal/output'
 import type { ClusterVerbOptions } from '../program/options.ts'
+import type { PropertyOptions } from '../program/typed-properties.ts'
 
-interface RecoverOptions extends ClusterVerbOptions {
+interface RecoverOptions extends ClusterVerbOptions, PropertyOptions {
   readonly config?: string
   readonly override: readonly string[]
   readonly id?: number
@@ -51,7 +54,7 @@ export async function recover(
   const { nodeId } = plan.identity
   const say = options.json === true ? () => {} : printLine
   say(planText(plan))
-  if (options.force !== true) await requireNoLeader(plan.otherVoters)
+  if (options.force !== true) await requireNoLeader(plan.otherVoters, options)
   if (options.dryRun === true) {
     if (options.json === true) printJson({ ...jsonOf(plan), isDone: false })
     return
@@ -114,8 +117,9 @@ async function bestOf(local: LocalNodes, options: RecoverOptions): Promise<Recov
 }
 
 /** Nodes follow a recovery, or stand aside for it. So it would end a quorum that works. */
-async function requireNoLeader(voters: readonly Voter[]): Promise<void> {
-  const leaders = await Promise.all(voters.map(leaderKnownTo))
+async function requireNoLeader(voters: readonly Voter[], options: PropertyOptions): Promise<void> {
+  const security = await securityFor(null, options)
+  const leaders = await Promise.all(voters.map(voter => leaderKnownTo(voter, security)))
   const at = leaders.findIndex(leaderId => leaderId !== null)
   if (at < 0) return
   throw new CliError(
@@ -125,20 +129,33 @@ async function requireNoLeader(voters: readonly Voter[]): Promise<void> {
   )
 }
 
-async function leaderKnownTo({ host, port }: Voter): Promise<number | null> {
-  const limits = { connectTimeoutMs: probeTimeoutMs, requestTimeoutMs: probeTimeoutMs }
-  const connection = await KafkaConnection.connect({
-    host,
-    port,
+async function leaderKnownTo(
+  { nodeId, host, port }: Voter,
+  security: ClientSecurity,
+): Promise<number | null> {
+  const client = new ClusterClient({
+    bootstrapServers: `${host.includes(':') ? `[${host}]` : host}:${port}`,
     clientId: 'trimaran',
-    ...limits,
-  }).catch(() => null)
-  const response = await connection
-    ?.request(apis.describeQuorum, {
+    security,
+    retryTimeoutMs: 0,
+    queryTimeoutMs: probeTimeoutMs,
+    requestTimeoutMs: probeTimeoutMs,
+  })
+  const unknown = (why: string): CliError =>
+    new CliError(
+      `Nothing was changed, because node ${nodeId} runs and may be in a quorum that works. ${why} Give its client properties with --command-config, or add --force.`,
+    )
+  const response = await client
+    .request(apis.describeQuorum, {
       topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
     })
-    .catch(() => null)
-  connection?.close()
+    .catch((error: unknown) => {
+      if (isSecurityError(error)) throw unknown(error.message)
+      return null
+    })
+    .finally(() => client.close())
+  if (response !== null && isDenial(response.errorCode))
+    throw unknown(outcomeText(response.errorCode))
   const quorum = response?.topics[0]?.partitions[0]
   return quorum?.errorCode === 0 && quorum.leaderId >= 0 ? quorum.leaderId : null
 }

@@ -17,12 +17,15 @@ import {
   untilNoticed,
 } from '../strays/folders.ts'
 import { type Plan, planFor, type PlanOptions, type Progress, tallyOf } from '../strays/plan.ts'
+import { securityFor } from '../find-cluster.ts'
+import type { PropertyOptions } from '../program/typed-properties.ts'
 import { planJson, planLines } from '../strays/plan-text.ts'
 import { targetOf, TargetReader } from '../strays/target.ts'
 import { TargetWriter } from '../strays/target-writer.ts'
 import { type ConfirmOptions, nothingAside } from './strays.ts'
 
-interface RestoreOptions extends ClientVerbOptions, FindOptions, ConfirmOptions, PlanOptions {
+interface RestoreOptions
+  extends ClientVerbOptions, PropertyOptions, FindOptions, ConfirmOptions, PlanOptions {
   readonly all?: boolean
   readonly to?: string
 }
@@ -37,8 +40,8 @@ export async function restore(
 ): Promise<void> {
   const found = await findFolders(paths, options)
   const isBrokerNamed = command.getOptionValueSource('bootstrapServer') !== 'default'
-  const bootstrapServer =
-    (isBrokerNamed ? null : found.cluster?.bootstrapServers) ?? options.bootstrapServer
+  const own = isBrokerNamed ? null : found.cluster
+  const bootstrapServer = own?.bootstrapServers ?? options.bootstrapServer
   const say = (line: string): void => void (options.json !== true && printLine(line))
   const chosen = copiesOf(found.folders).filter(({ folders }) =>
     folders.some(each => isChosen(each, options)),
@@ -51,7 +54,8 @@ export async function restore(
   const done: Folder[] = []
   if (copies.length === 0 && options.json === true) printJson([])
   if (copies.length > 0) {
-    await withClient({ bootstrapServer }, async client => {
+    const security = own === null ? options.security : await securityFor(own, options)
+    await withClient({ bootstrapServer, security }, async client => {
       if (!isBrokerNamed) await requireSameCluster(client, copies, bootstrapServer)
       const plans = await plansFor(client, copies, options)
       if (options.json === true) printJson(plans.map(planJson))

@@ -18,6 +18,7 @@ import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientVerbOptions } from '../program/options.ts'
 import { createTopics, createPartitions, parseAssignment } from '@trimaran/admin/topics'
 import { reportOutcomes } from './outcomes.ts'
+import { permittedTopics } from '@trimaran/admin/client'
 
 interface CreateOptions extends ClientVerbOptions {
   readonly partitions?: number
@@ -172,14 +173,14 @@ async function describedTopics(
   client: ClusterClient,
   names: readonly string[],
 ): Promise<readonly TopicMetadata[]> {
-  const metadata = await client.metadata(names.length === 0 ? null : names)
-  for (const topic of metadata.topics) {
+  const topics = await permittedTopics(client, names.length === 0 ? null : names)
+  for (const topic of topics) {
     const isGone = topic.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
     if (isGone) throw new CliError(`There is no topic "${topic.name}".`)
     if (topic.errorCode === errorCodes.INVALID_TOPIC_EXCEPTION)
       throw new CliError(`"${topic.name}" is not a legal topic name.`)
   }
-  return metadata.topics.toSorted((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : 1))
+  return topics.toSorted((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : 1))
 }
 
 export async function alter(

@@ -50,18 +50,22 @@ const optionNamed = (options: readonly Option[], flag: string): Option | undefin
 
 /** Commander's own parser would stop at the first mistake of a line that is not finished. */
 function read(options: readonly Option[], words: readonly string[]) {
-  const typed: Record<string, string> = {}
+  const typed: Record<string, string | readonly string[]> = {}
+  const set = (option: Option, value: string): void => {
+    const name = option.attributeName()
+    typed[name] = Array.isArray(option.defaultValue) ? [typed[name] ?? [], value].flat() : value
+  }
   const operands: string[] = []
   let pending: Option | undefined
   for (const word of words) {
     const [, flag = word, value] = /^(--[\w-]+(?==)|-\w(?=.))=?(.*)$/s.exec(word) ?? []
     const option = optionNamed(options, flag)
     if (pending !== undefined) {
-      typed[pending.attributeName()] = word
+      set(pending, word)
       pending = undefined
     } else if (!word.startsWith('-')) operands.push(word)
     else if (option?.required === true && value === undefined) pending = option
-    else if (option?.required === true) typed[option.attributeName()] = value ?? ''
+    else if (option?.required === true) set(option, value ?? '')
   }
   return { typed, operands, pending }
 }

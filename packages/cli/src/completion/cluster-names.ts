@@ -9,13 +9,14 @@ export async function clusterNames(
   kind: 'topic' | 'group',
   typed: TypedOptions,
 ): Promise<readonly string[]> {
+  const { value, security } = await chooseBrokers(typed)
   const bootstrapServer = String(
-    (await chooseBrokers(typed))?.value ??
+    value ??
       typed['bootstrapServer'] ??
       process.env[bootstrapVariable] ??
       bootstrapOf(process.env[clusterVariable]),
   )
-  return withClient({ bootstrapServer, retryTimeoutMs: 0 }, async client => {
+  return withClient({ bootstrapServer, security, retryTimeoutMs: 0 }, async client => {
     const { brokers, topics } = await client.metadata(kind === 'topic' ? null : [])
     if (kind === 'topic') return topics.map(({ name }) => name ?? '')
     const responses = await Promise.all(

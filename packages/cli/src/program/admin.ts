@@ -1,4 +1,4 @@
-import { clientOptions, clusterOptions } from './options.ts'
+import { clientOptions, clusterOptions, propertyOptions } from './options.ts'
 import { family, oneOf, repeatable, required, verb, wholeNumber, withDefault } from './verb.ts'
 
 export const brokers = family('brokers|broker', 'the brokers of any cluster, and what they hold', [
@@ -108,6 +108,7 @@ export const quorum = family('quorum', 'show the metadata quorum, change its vot
       '--force': 'also if other voters have a leader; their quorum ends',
       '--dry-run': 'only say what is kept and lost',
       '-y, --yes': 'do not ask',
+      ...propertyOptions,
       ...clusterOptions,
     },
     noEffect: ({ config, override }, operands) => ({

@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module'
-import { jsonOption } from './options.ts'
+import { jsonOption, propertyOptions } from './options.ts'
 import { family, oneOf, repeatable, verb, wholeNumber, withDefault } from './verb.ts'
 
 /** Loads the scenarios for the help only: other commands need none. In the package they are in `trimaran/chaos`. */
@@ -42,6 +42,7 @@ export const chaos = family('chaos', 'inject faults into a cluster, and check it
       '--override <key=value>': repeatable('a setting of its nodes'),
       '--dir <directory>': 'test this cluster of `cluster up` instead',
       '-b, --bootstrap-server <host:port,…>': 'test this Kafka cluster instead, by your commands',
+      ...propertyOptions,
       '--hooks <file>':
         'a program of yours: "can" prints the faults it knows, "<fault> <node>" and "<remedy> <node>" do it (see deploy/chaos-hooks.sh)',
       '--kill-command <command>':

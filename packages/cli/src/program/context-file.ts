@@ -1,15 +1,20 @@
 /** The user's names for clusters. Every client reads this file, so it imports next to nothing. */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { textOfFile } from '@trimaran/common/text-file'
 import { UsageError } from '@trimaran/common/tool'
 
-/** Says how to connect to a cluster. Each key has the name of the option that it stands for. */
+/** Says how to connect to a cluster. */
 export interface Context {
   readonly bootstrapServer: string
+  /** Kafka's client properties for TLS and a login. They may hold secrets, so nothing prints them. */
+  readonly clientProperties?: Readonly<Record<string, string>>
 }
-const contextKeys: readonly string[] = ['bootstrapServer'] satisfies (keyof Context)[]
+const contextKeys: readonly string[] = [
+  'bootstrapServer',
+  'clientProperties',
+] satisfies (keyof Context)[]
 
 /** Keys of later releases stay in these objects, so that a change of the file keeps them. */
 export interface ContextFile {
@@ -34,7 +39,11 @@ export function readContexts(): ContextFile {
   try {
     file = JSON.parse(textOfFile(readFileSync(path)).trim() || '{"contexts":{}}')
   } catch (error) {
-    throw new UsageError(`${path} cannot be read: ${(error as Error).message}`)
+    // The parser's message may quote the text around the mistake.
+    const { message } = error as Error
+    const place = /\(line \d+ column \d+\)$/.exec(message)?.[0] ?? ''
+    const why = error instanceof SyntaxError ? `it is not valid JSON ${place}`.trim() : message
+    throw new UsageError(`${path} cannot be read: ${why}`)
   }
   if (isContextFile(file)) return file
   throw new UsageError(
@@ -47,8 +56,21 @@ const isContextFile = (file: unknown): file is ContextFile =>
   typeof (file['current'] ?? '') === 'string' &&
   isObject(file['contexts']) &&
   Object.values(file['contexts']).every(
-    each => isObject(each) && typeof each['bootstrapServer'] === 'string',
+    each =>
+      isObject(each) &&
+      typeof each['bootstrapServer'] === 'string' &&
+      isTexts(each['clientProperties'] ?? {}),
   )
+
+const isTexts = (value: unknown): boolean =>
+  isObject(value) && Object.values(value).every(each => typeof each === 'string')
+
+/** Returns null if only its owner can read the file. A command leaves it so; a copy or an editor may not. */
+export function exposureWarning(): string | null {
+  const path = contextFilePath()
+  const isOpen = process.platform !== 'win32' && (statSync(path).mode & 0o077) !== 0
+  return isOpen ? `Other users can read the logins in ${path}. Run: chmod 600 ${path}` : null
+}
 
 export function requireContext({ contexts }: ContextFile, name: string): Context {
   const context = Object.hasOwn(contexts, name) ? contexts[name] : undefined

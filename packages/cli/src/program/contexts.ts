@@ -1,8 +1,10 @@
-import { jsonOption } from './options.ts'
-import { family, required, verb } from './verb.ts'
+import { jsonOption, propertyOptions } from './options.ts'
+import { family, verb } from './verb.ts'
 
 const connectionOptions = {
-  '-b, --bootstrap-server <host:port,…>': required('brokers to ask first'),
+  '-b, --bootstrap-server <host:port,…>':
+    'brokers to ask first; by default bootstrap.servers of the properties',
+  ...propertyOptions,
 }
 
 export const contexts = family(
@@ -15,12 +17,13 @@ export const contexts = family(
       options: { ...connectionOptions, '--use': 'also make it the current context' },
       examples: [
         'trimaran contexts create staging -b kafka-1:9092,kafka-2:9092',
+        'trimaran contexts create production -b kafka-1:9093 --command-config client.properties',
         'trimaran topics list --context staging',
       ],
       load: async () => (await import('../commands/contexts.ts')).create,
     }),
     verb('alter|set', {
-      description: 'change a context',
+      description: 'change a context; --command-config replaces its properties, -X sets one',
       arguments: ['<context>'],
       options: connectionOptions,
       load: async () => (await import('../commands/contexts.ts')).alter,

@@ -1,6 +1,7 @@
+import type { ClientSecurity } from '@trimaran/client'
 import { bootstrapOf } from '@trimaran/cluster/processes/local-bootstrap'
 import { defaultDirectory } from '@trimaran/cluster/processes/state'
-import { orVariable, withVariable, type TypedOptions } from './verb.ts'
+import { orVariable, repeatable, withVariable, type TypedOptions } from './verb.ts'
 import {
   bootstrapVariable,
   chooseBrokers,
@@ -9,6 +10,11 @@ import {
 } from './which-cluster.ts'
 
 export const jsonOption = { '--json': 'print one JSON document' }
+
+export const propertyOptions = {
+  '--command-config <file>': "Kafka's client properties for TLS and a login",
+  '-X, --command-property <key=value>': repeatable('one such property, as security.protocol=SSL'),
+}
 
 const brokerOptions = (hasFiles: boolean) => ({
   '-b, --bootstrap-server <host:port,…>': {
@@ -20,6 +26,7 @@ const brokerOptions = (hasFiles: boolean) => ({
     discover: (typed: TypedOptions) => chooseBrokers(typed, hasFiles),
   },
   '--context <context>': orVariable(contextVariable, 'ask the cluster that has this name'),
+  ...propertyOptions,
 })
 
 export const bootstrapOption = {
@@ -33,6 +40,7 @@ export const bootstrapBesideDirOption = brokerOptions(true)
 export const clientOptions = { ...bootstrapOption, ...jsonOption }
 export interface ClientVerbOptions {
   readonly bootstrapServer: string
+  readonly security?: ClientSecurity
   readonly json?: boolean
 }
 

@@ -1,5 +1,6 @@
 /** Describes verbs as data, so that the compiler can hold what is parsed against what a command reads. */
 import { Argument, Option, type Command } from 'commander'
+import type { ClientSecurity } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 
 export interface OptionSpec<T> {
@@ -19,6 +20,8 @@ export interface Discovery<T> {
   /** The source is `cli` if the value follows from what was typed. */
   readonly source: 'cli' | 'default'
   readonly warning?: string
+  /** How to get into the cluster that was found. The command gets this among its options. */
+  readonly security?: ClientSecurity
 }
 
 /** The command always gets a value for such an option. */
@@ -54,7 +57,7 @@ type OptionValues<O> = {
   >
     ? T
     : never
-}
+} & (O extends { readonly '--context <context>': unknown } ? { security?: ClientSecurity } : {})
 type ArgumentValue<A, T = string> = A extends readonly [infer Name, string, ...infer Parse]
   ? ArgumentValue<Name, Parse extends [(text: string) => infer Parsed] ? Parsed : string>
   : A extends `${string}...${string}`
@@ -137,6 +140,7 @@ export function verb(
         const found = await discover(typed)
         if (found?.value !== undefined)
           command.setOptionValueWithSource(key, found.value, found.source)
+        if (found?.security !== undefined) command.setOptionValue('security', found.security)
         if (found?.warning !== undefined) warnings.push(found.warning)
       }
       for (const text of warnings) (await import('@trimaran/terminal/output')).printWarning(text)

@@ -1,8 +1,14 @@
 /** Decides which cluster a client asks: that of an option, of a variable, of the current context, or the one that runs here. */
 import { composeDirectory } from '@trimaran/cluster/containers/compose-file'
-import { runningBootstrapOf } from '@trimaran/cluster/processes/local-bootstrap'
+import { clientPropertiesIn, runningBootstrapOf } from '@trimaran/cluster/processes/local-bootstrap'
 import { UsageError } from '@trimaran/common/tool'
-import { readContexts, usableContext } from './context-file.ts'
+import {
+  exposureWarning,
+  readContexts,
+  usableContext,
+  type Context,
+  type ContextFile,
+} from './context-file.ts'
 import type { Discovery, TypedOptions } from './verb.ts'
 
 export const bootstrapVariable = 'TRIMARAN_BOOTSTRAP_SERVER'
@@ -12,50 +18,99 @@ export const clusterVariable = 'TRIMARAN_CLUSTER_DIR'
 /** A client can do without Docker's answer, so it does not wait long for it. */
 const dockerTimeoutMs = 3000
 
+/** A cluster, with the client properties of its context or the file that has them. */
+interface Found extends Discovery<string> {
+  readonly properties?: Context['clientProperties'] | string | null
+}
+
 /**
- * Returns null if `--bootstrap-server` has the right value already, which may be that of its variable or its default.
+ * Returns no value if `--bootstrap-server` has the right one already, which may be that of its variable or its default.
  * With `hasFiles`, the verb needs `--dir` for the files of a cluster too, so that option may stand beside another.
  */
 export async function chooseBrokers(
   typed: TypedOptions,
   hasFiles = false,
-): Promise<Discovery<string> | null> {
+): Promise<Discovery<string>> {
   const { bootstrapServer, context, dir } = typed as Readonly<Record<string, string | undefined>>
   const named = [bootstrapServer, context, hasFiles ? undefined : dir]
   if (named.filter(each => each !== undefined).length > 1)
     throw new UsageError('--bootstrap-server, --context and --dir each name a cluster; give one.')
-  if (bootstrapServer !== undefined) return null
-  if (context !== undefined)
-    return { value: usableContext(readContexts(), context).bootstrapServer, source: 'cli' }
+  const own = await propertiesOf(typed)
+  const listed = own.get('bootstrap.servers')
+  // The login of a context or a local cluster never goes to brokers that were named in another way.
+  const { properties, ...found }: Found =
+    listed !== undefined && (bootstrapServer ?? context ?? dir) === undefined
+      ? { value: listed, source: 'cli' }
+      : await findBrokers(typed, hasFiles)
+  const inherited = typed['commandConfig'] === undefined ? (properties ?? null) : null
+  if (inherited === null && own.size === 0) return found
+  const { readFoundProperties, securityOf } = await import('@trimaran/terminal/client-properties')
+  const base =
+    typeof inherited === 'string' ? readFoundProperties(inherited) : Object.entries(inherited ?? {})
+  return { ...found, security: await securityOf(new Map([...base, ...own])) }
+}
+
+async function propertiesOf(typed: TypedOptions): Promise<ReadonlyMap<string, string>> {
+  if (
+    (typed['commandConfig'] ?? typed['commandProperty'] ?? typed['producerProperty']) === undefined
+  )
+    return new Map()
+  const { typedProperties } = await import('./typed-properties.ts')
+  const { isConnectionProperty } = await import('@trimaran/terminal/client-properties')
+  const { commandProperty = [], producerProperty = [] } = typed as Readonly<
+    Record<string, readonly string[] | undefined>
+  >
+  const ofProducer = producerProperty.filter(line => isConnectionProperty(line.split('=')[0] ?? ''))
+  return typedProperties({ ...typed, commandProperty: [commandProperty, ofProducer].flat() })
+}
+
+async function findBrokers(typed: TypedOptions, hasFiles: boolean): Promise<Found> {
+  const { bootstrapServer, context, dir } = typed as Readonly<Record<string, string | undefined>>
+  if (bootstrapServer !== undefined) return { source: 'cli' }
+  if (context !== undefined) return { ...ofContext(readContexts(), context), source: 'cli' }
   if (dir === undefined) return unnamedBrokers()
   // These verbs were released with the variable counting before `--dir`.
   if (hasFiles && process.env[bootstrapVariable] !== undefined)
     return { source: 'default', warning: `${bootstrapVariable} names the brokers, not --dir.` }
   const value = runningBootstrapOf(dir)
-  if (value !== null) return { value, source: hasFiles ? 'default' : 'cli' }
+  if (value !== null)
+    return { value, source: hasFiles ? 'default' : 'cli', properties: clientPropertiesIn(dir) }
   const problem = `No node of a cluster in ${dir} runs`
   if (!hasFiles) throw new UsageError(`${problem}. Start it with: trimaran cluster up --dir ${dir}`)
-  return { source: 'default', ...(await unnamedBrokers()), warning: `${problem}.` }
+  return { ...(await unnamedBrokers()), warning: `${problem}.` }
 }
 
-async function unnamedBrokers(): Promise<Discovery<string> | null> {
+function ofContext(file: ContextFile, name: string): Found {
+  const { bootstrapServer, clientProperties } = usableContext(file, name)
+  const warning = clientProperties === undefined ? null : exposureWarning()
+  return {
+    value: bootstrapServer,
+    source: 'default',
+    properties: clientProperties,
+    ...(warning !== null && { warning }),
+  }
+}
+
+async function unnamedBrokers(): Promise<Found> {
   const { env } = process
-  if (env[bootstrapVariable] !== undefined) return null
+  const source = 'default'
+  if (env[bootstrapVariable] !== undefined) return { source }
   const ofShell = env[contextVariable] ?? ''
-  if (ofShell !== '')
-    return { value: usableContext(readContexts(), ofShell).bootstrapServer, source: 'default' }
-  if (env[clusterVariable] !== undefined) return null
+  if (ofShell !== '') return ofContext(readContexts(), ofShell)
+  const directory = env[clusterVariable]
+  const runsHere = runningBootstrapOf(directory) !== null
+  const local: Found = { source, properties: runsHere ? clientPropertiesIn(directory) : null }
+  if (directory !== undefined) return local
   const file = readContexts()
-  const runsHere = runningBootstrapOf() !== null
   const compose = runsHere ? null : composeDirectory()
   if (typeof file.current === 'string') {
-    const value = usableContext(file, file.current).bootstrapServer
-    if (!runsHere && compose === null) return { value, source: 'default' }
+    const current = ofContext(file, file.current)
+    if (!runsHere && compose === null) return current
     const warning = `This asks the context "${file.current}", not the cluster of this directory. To end that: trimaran contexts use --none`
-    return { value, source: 'default', warning }
+    return { ...current, warning: [current.warning ?? [], warning].flat().join(' ') }
   }
-  if (compose === null) return null
+  if (compose === null) return local
   const { findBootstrapServers } = await import('@trimaran/cluster/containers/compose-project')
   const value = await findBootstrapServers(compose, dockerTimeoutMs)
-  return value === null ? null : { value, source: 'default' }
+  return value === null ? { source } : { value, source }
 }

@@ -2,7 +2,15 @@ import type { Command } from 'commander'
 
 /** These options may stand before the verb, as in `trimaran -b host:9092 topics list`. */
 export const leadingOptions = {
-  withValue: ['-b', '--bootstrap-server', '--context', '--dir'],
+  withValue: [
+    '-b',
+    '--bootstrap-server',
+    '--context',
+    '--dir',
+    '--command-config',
+    '-X',
+    '--command-property',
+  ],
   switches: ['--json'],
 }
 

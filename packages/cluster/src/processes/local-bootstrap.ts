@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { bootstrapServersOf, defaultDirectory, readPid, readState } from './state.ts'
 
 export const kafkaDefault = 'localhost:9092'
@@ -12,6 +14,12 @@ export function runningBootstrapOf(directory = defaultDirectory): string | null 
     // The `cluster` commands say what is wrong with the state file; the others do without it.
     return null
   }
+}
+
+/** Returns the file with the administrator's client properties; null if the cluster is not secured. */
+export function clientPropertiesIn(directory = defaultDirectory): string | null {
+  const file = join(directory, 'client.properties')
+  return existsSync(file) ? file : null
 }
 
 /** Works like `runningBootstrapOf`, with Kafka's default address if no node runs. */

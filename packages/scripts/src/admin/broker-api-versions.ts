@@ -1,8 +1,9 @@
 import { apis } from '@trimaran/protocol'
 import { parseBootstrap, KafkaConnection, softwareOf, type Metadata } from '@trimaran/client'
+import { isSecurityError } from '@trimaran/client/errors'
 import { CliError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
-import { bootstrapServersFor, clusterOptions, withCluster } from '../cluster.ts'
+import { clusterFor, clusterOptions, withCluster, type ScriptCluster } from '../cluster.ts'
 import type { Script } from '../script.ts'
 import { kafkaApis } from './kafka-apis.ts'
 
@@ -14,6 +15,7 @@ export const brokerApiVersions: Script = {
   purpose: 'Shows which requests the brokers serve, in which versions.',
   options: clusterOptions,
   run: async (options, context) => {
+    const cluster = await clusterFor(options, context)
     try {
       await withCluster(
         options,
@@ -21,16 +23,16 @@ export const brokerApiVersions: Script = {
         async client => {
           const { brokers } = await client.metadata([])
           const blocks = await Promise.all(
-            brokers.toSorted((a, b) => a.nodeId - b.nodeId).map(blockOf),
+            brokers.toSorted((a, b) => a.nodeId - b.nodeId).map(broker => blockOf(broker, cluster)),
           )
           printLine(blocks.join('\n'))
         },
-        { waitMs: 0 },
+        { waitMs: 0, cluster },
       )
       return 0
     } catch (error) {
-      if (!(error instanceof CliError)) throw error
-      const asked = parseBootstrap(bootstrapServersFor(options, context)).map(
+      if (!(error instanceof CliError) || isSecurityError(error)) throw error
+      const asked = parseBootstrap(cluster.bootstrapServers).map(
         ({ host, port }, at) => `${host}:${port} (id: ${-1 - at} rack: null isFenced: false)`,
       )
       process.stderr.write(`Request METADATA failed on brokers [${asked.join(', ')}]\n`)
@@ -43,7 +45,10 @@ type Broker = Metadata['brokers'][number]
 
 const timeoutMs = 5000
 
-async function blockOf({ host, port, nodeId, rack }: Broker): Promise<string> {
+async function blockOf(
+  { host, port, nodeId, rack }: Broker,
+  { security }: ScriptCluster,
+): Promise<string> {
   const title = `${host}:${port} (id: ${nodeId} rack: ${rack ?? 'null'} isFenced: false) -> `
   try {
     const clientId = 'kafka-broker-api-versions'
@@ -51,6 +56,7 @@ async function blockOf({ host, port, nodeId, rack }: Broker): Promise<string> {
       host,
       port,
       clientId,
+      security,
       connectTimeoutMs: timeoutMs,
     })
     try {

@@ -21,6 +21,7 @@ import { knownTopic } from './groups.ts'
 import { byPartition, type PartitionOutcome } from '@trimaran/admin/partitions'
 import { topicResource, brokerResource, alterConfigs, toDefault } from '@trimaran/admin/configs'
 import { listReassignments, alterReassignments } from '@trimaran/admin/reassignments'
+import { permittedTopics } from '@trimaran/admin/client'
 
 const planOption = 'reassignment-json-file'
 const numbers = ['throttle', 'replica-alter-log-dirs-throttle', 'timeout']
@@ -140,7 +141,7 @@ async function replicasNow(
   client: ClusterClient,
   plan: readonly Move[],
 ): Promise<ReadonlyMap<string, Move>> {
-  const { topics } = await client.metadata([...new Set(plan.map(({ topic }) => topic))])
+  const topics = await permittedTopics(client, [...new Set(plan.map(({ topic }) => topic))])
   return new Map(currentMoves(topics).map(move => [nameOf(move), move]))
 }
 

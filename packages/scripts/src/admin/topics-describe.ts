@@ -1,5 +1,5 @@
 import { zeroUuid } from '@trimaran/common'
-import { apis } from '@trimaran/protocol'
+import { errorCodes, apis } from '@trimaran/protocol'
 import { partitionName, type ClusterClient, type TopicMetadata } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
 import type { ScriptOptions } from '../options.ts'
@@ -8,6 +8,7 @@ import { describePartitions } from '@trimaran/admin/partitions'
 import { configSources, topicResource, describeConfigs } from '@trimaran/admin/configs'
 import { listReassignments, type Moving } from '@trimaran/admin/reassignments'
 import { throwIfRefused } from '../errors.ts'
+import { type ResponseStatus } from '@trimaran/admin/client'
 
 export const filters = [
   'under-replicated-partitions',
@@ -35,7 +36,7 @@ async function configsOf(
   const results = await describeConfigs(client, names.map(topicResource))
   return new Map(
     results.map(({ resourceName, configs, ...outcome }) => {
-      throwIfRefused(outcome)
+      throwIfRefused({ ...outcome, resourceName })
       const known = configs.map(({ name, value, configSource }) => ({
         name,
         value,
@@ -78,6 +79,11 @@ export async function describeTopics(
   if (lines.length > 0) process.stdout.write(`${lines.join('\n')}\n`)
 }
 
+/** As with Kafka's tool, a user who may not describe the cluster sees a topic without its reassignments. */
+function throwUnlessDenied(status: ResponseStatus): void {
+  if (status.errorCode !== errorCodes.CLUSTER_AUTHORIZATION_FAILED) throwIfRefused(status)
+}
+
 /** Looks up what a Metadata response does not tell, as far as the brokers serve the requests. */
 async function partitionDetails(client: ClusterClient, names: readonly string[]) {
   const broker = await client.anyBroker()
@@ -85,7 +91,7 @@ async function partitionDetails(client: ClusterClient, names: readonly string[])
   const canList = broker.versionOf(apis.listPartitionReassignments) !== null
   const [described, moves] = await Promise.all([
     canDescribe ? describePartitions(client, names) : null,
-    canList ? listReassignments(client, null, throwIfRefused) : null,
+    canList ? listReassignments(client, null, throwUnlessDenied) : null,
   ])
   return { described, moves }
 }

@@ -1,5 +1,5 @@
 import { ClusterClient } from '@trimaran/client'
-import { bootstrapServersFor, clusterOptions, untilReached } from '../cluster.ts'
+import { clusterFor, clusterOptions, untilReached } from '../cluster.ts'
 import { flag, many, noEffect, one, type ScriptOptions } from '../options.ts'
 import type { Script, ScriptContext } from '../script.ts'
 import { recordSource, type RecordSource } from './consumer-source.ts'
@@ -85,7 +85,7 @@ interface Work {
 async function consume({ options, context, settings, printer, stop }: Work): Promise<void> {
   const timeoutMs = options.limit('timeout-ms')
   const clientOptions = {
-    bootstrapServers: bootstrapServersFor(options, context),
+    ...(await clusterFor(options, context, settings)),
     clientId: settings.get('client.id') ?? 'console-consumer',
   }
   const client = new ClusterClient(clientOptions)

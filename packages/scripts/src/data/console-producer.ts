@@ -1,7 +1,7 @@
 import { ClusterClient, type Delivery } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 import { linesOf } from '@trimaran/terminal/lines'
-import { bootstrapServersFor, clusterOptions } from '../cluster.ts'
+import { clusterFor, clusterOptions } from '../cluster.ts'
 import { flag, many, noEffect, one, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { lineReader } from './line-reader.ts'
@@ -55,7 +55,7 @@ export const consoleProducer: Script = {
     const settings = producerSettings(options)
     const read = lineReader(readerSettings(options))
     const client = new ClusterClient({
-      bootstrapServers: bootstrapServersFor(options, context),
+      ...(await clusterFor(options, context, settings)),
       clientId: settings.get('client.id') ?? 'console-producer',
       retryTimeoutMs: maxBlockMsOf(settings),
     })

@@ -2,7 +2,7 @@ import { ClusterClient } from '@trimaran/client'
 import { runConsume, type ConsumeReport, type Progress } from '@trimaran/perf'
 import { UsageError } from '@trimaran/common/tool'
 import { atMostOneOf } from '../actions.ts'
-import { bootstrapServersFor, clusterOptions, untilReached } from '../cluster.ts'
+import { clusterFor, clusterOptions, untilReached, type ScriptCluster } from '../cluster.ts'
 import { flag, many, noEffect, one, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { everyInterval, printMetrics, untilSignal } from './load.ts'
@@ -38,13 +38,17 @@ export const consumerPerfTest: Script = {
     'new-consumer': noEffect(flag('It is one of the tools of 1.x and earlier.')),
   },
   run: async (options, context) => {
-    const bootstrapServers = bootstrapServersFor(options, context)
+    const settings = settingsOf(options, {
+      files: ['consumer.config', 'command-config'],
+      lines: ['command-property'],
+    })
+    const cluster = await clusterFor(options, context, settings)
     atMostOneOf(options, ['topic', 'include'])
     atMostOneOf(options, ['num-records', 'messages'])
     options.wholeNumber('reporting-interval')
     const numRecords = options.wholeNumber('num-records') ?? options.wholeNumber('messages')
     if (numRecords === undefined) throw new UsageError('Missing required argument "[num-records]"')
-    const topics = await topicsOf(bootstrapServers, options)
+    const topics = await topicsOf(cluster, options)
     if (!options.has('hide-header')) printHeader(options)
     const stop = stopSignal()
     const limitMs = options.wholeNumber('timeout') ?? timeoutMs
@@ -53,11 +57,11 @@ export const consumerPerfTest: Script = {
       const printDetails = detailsPrinter(options)
       let lastMs = 0
       return runConsume({
-        bootstrapServers,
+        ...cluster,
         topics,
         numRecords,
         signal: controller.signal,
-        ...consumerSettings(options),
+        ...consumerSettings(options, settings),
         fromBeginning: !options.has('from-latest'),
         onProgress: progress => {
           if (progress.records > 0) lastMs = progress.elapsedMs
@@ -85,11 +89,11 @@ export const consumerPerfTest: Script = {
 }
 
 async function topicsOf(
-  bootstrapServers: string,
+  cluster: ScriptCluster,
   options: ScriptOptions,
 ): Promise<readonly string[]> {
   const expression = options.one('include')
-  const client = new ClusterClient({ bootstrapServers })
+  const client = new ClusterClient(cluster)
   try {
     await untilReached(client)
     const find =
@@ -103,14 +107,13 @@ async function topicsOf(
   }
 }
 
-function consumerSettings(options: ScriptOptions): {
+function consumerSettings(
+  options: ScriptOptions,
+  settings: ReadonlyMap<string, string>,
+): {
   readonly group?: string
   readonly partitionMaxBytes?: number
 } {
-  const settings = settingsOf(options, {
-    files: ['consumer.config', 'command-config'],
-    lines: ['command-property'],
-  })
   warnOfOthers(settings, ['group.id', 'max.partition.fetch.bytes'])
   const group = options.one('group') ?? settings.get('group.id')
   const partitionMaxBytes =

@@ -1,7 +1,7 @@
 import { errorCodes } from '@trimaran/protocol'
 import { ClusterClient, Producer, latest, listOffsets, PartitionReader } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
-import { clientSettings, clusterOptions, tidyHosts, untilReached } from '../cluster.ts'
+import { clientSettings, clusterAt, clusterOptions, untilReached } from '../cluster.ts'
 import { noEffect, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { producerOptionsOf } from './producer-settings.ts'
@@ -30,7 +30,7 @@ export const e2eLatency: Script = {
   },
   run: async options => {
     const wanted = argumentsOf(options)
-    const client = new ClusterClient({ bootstrapServers: tidyHosts(wanted['bootstrap-server']) })
+    const client = new ClusterClient(await clusterAt(wanted['bootstrap-server'], wanted.settings))
     try {
       await untilReached(client)
       const { topic } = wanted

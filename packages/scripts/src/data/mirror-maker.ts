@@ -1,7 +1,7 @@
 import { ClusterClient, earliest, latest, type ConsumedRecord } from '@trimaran/client'
 import { Subscription } from '@trimaran/client/subscription'
 import { UsageError } from '@trimaran/common/tool'
-import { tidyHosts, untilReached } from '../cluster.ts'
+import { clusterAt, untilReached } from '../cluster.ts'
 import { flag, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { printGone } from './consumer-source.ts'
@@ -40,8 +40,8 @@ export const mirrorMaker: Script = {
     }
     const from = settingsOf(options, { files: ['consumer.config'], lines: [] })
     const to = settingsOf(options, { files: ['producer.config'], lines: [] })
-    const source = clientOf(from, 'consumer.config')
-    const target = clientOf(to, 'producer.config')
+    const source = await clientOf(from, 'consumer.config')
+    const target = await clientOf(to, 'producer.config')
     const stop = stopSignal()
     const subscription = new Subscription(source, {
       findTopics: matchingTopics(source, includedBy(options), false),
@@ -84,12 +84,15 @@ function includedBy(options: ScriptOptions): string {
   return expression
 }
 
-function clientOf(settings: ReadonlyMap<string, string>, option: string): ClusterClient {
+async function clientOf(
+  settings: ReadonlyMap<string, string>,
+  option: string,
+): Promise<ClusterClient> {
   const servers = settings.get('bootstrap.servers')
   if (servers === undefined)
     throw new UsageError(`--${option} is a file that has to say bootstrap.servers.`)
   return new ClusterClient({
-    bootstrapServers: tidyHosts(servers),
+    ...(await clusterAt(servers, settings)),
     clientId: settings.get('client.id') ?? 'mirror-maker',
     retryTimeoutMs: maxBlockMsOf(settings),
   })

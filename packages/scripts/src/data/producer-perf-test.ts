@@ -6,19 +6,11 @@ import { ClusterClient } from '@trimaran/client'
 import { runProduce, type ProduceOptions, type ProduceReport } from '@trimaran/perf'
 import { UsageError } from '@trimaran/common/tool'
 import { isProducerProperty, producerProperties } from '@trimaran/perf/producer-properties'
-import {
-  checkSecurityProtocol,
-  bootstrapServersFor,
-  clusterOptions,
-  readText,
-  tidyHosts,
-  untilReached,
-} from '../cluster.ts'
+import { clusterFor, clusterOptions, readText, untilReached } from '../cluster.ts'
 import { flag, many, one, type ScriptOptions } from '../options.ts'
 import type { Script, ScriptContext } from '../script.ts'
 import { everyInterval, printMetrics, untilSignal } from './load.ts'
-import { logLine } from './log.ts'
-import { settingsOf, wholeSetting } from './settings.ts'
+import { settingsOf, warnOfOthers, wholeSetting } from './settings.ts'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 
 /** --payload-monotonic starts again after so many numbers. They fit into what the load generator keeps of a file. */
@@ -51,8 +43,8 @@ export const producerPerfTest: Script = {
     ),
   },
   run: async (options, context) => {
-    const load = loadOf(options, context)
-    await ensureTopic(load.bootstrapServers, load.topic)
+    const load = await loadOf(options, context)
+    await ensureTopic(load)
     const stop = stopSignal()
     const payload = payloadOf(options)
     const warmUp = options.wholeNumber('warmup-records') ?? 0
@@ -83,7 +75,7 @@ export const producerPerfTest: Script = {
   },
 }
 
-function loadOf(options: ScriptOptions, context: ScriptContext): ProduceOptions {
+async function loadOf(options: ScriptOptions, context: ScriptContext): Promise<ProduceOptions> {
   const settings = settingsOf(options, {
     files: ['producer.config', 'command-config'],
     lines: ['producer-props', 'command-property'],
@@ -98,13 +90,12 @@ function loadOf(options: ScriptOptions, context: ScriptContext): ProduceOptions 
     if (at <= 0) throw new UsageError(`unrecognized arguments: '${text}'`)
     settings.set(text.slice(0, at), text.slice(at + 1))
   }
-  checkSecurityProtocol(settings, 'The command line')
   const transactions = takeTransactions(options, settings)
-  const bootstrap = settings.get('bootstrap.servers')
-  const isNamed = options.has('bootstrap-server') || options.has('broker-list')
-  const ignored = [...settings.keys()].filter(key => !isProducerProperty(key))
-  if (ignored.length > 0) logLine('WARN', `Without effect here: ${ignored.join(', ')}.`)
   const known = [...settings].filter(([key]) => isProducerProperty(key))
+  warnOfOthers(
+    settings,
+    known.map(([key]) => key),
+  )
   const rate = options.one('throughput') ?? '-1'
   const throughput = Number(rate)
   if (rate.trim() === '' || Number.isNaN(throughput))
@@ -112,10 +103,7 @@ function loadOf(options: ScriptOptions, context: ScriptContext): ProduceOptions 
   return {
     ...producerProperties(known.map(([key, value]) => `${key}=${value}`)),
     ...transactions,
-    bootstrapServers:
-      !isNamed && bootstrap !== undefined
-        ? tidyHosts(bootstrap)
-        : bootstrapServersFor(options, context),
+    ...(await clusterFor(options, context, settings)),
     topic: options.need('topic'),
     numRecords: Number(options.need('num-records')),
     throughput: throughput <= 0 ? -1 : throughput,
@@ -145,8 +133,8 @@ function takeTransactions(
 }
 
 /** Waits for the topic. Brokers create it if they may, as for every producer of Kafka's. */
-async function ensureTopic(bootstrapServers: string, topic: string): Promise<void> {
-  const client = new ClusterClient({ bootstrapServers })
+async function ensureTopic({ bootstrapServers, security, topic }: ProduceOptions): Promise<void> {
+  const client = new ClusterClient({ bootstrapServers, security })
   try {
     await untilReached(client)
     await client.topic(topic, true)

@@ -1,5 +1,6 @@
 import { UsageError } from '@trimaran/common/tool'
-import { checkSecurityProtocol, clientSettings } from '../cluster.ts'
+import { isConnectionProperty, keysText } from '@trimaran/terminal/client-properties'
+import { clientSettings } from '../cluster.ts'
 import type { ScriptOptions } from '../options.ts'
 import { logLine } from './log.ts'
 
@@ -17,19 +18,15 @@ export function settingsOf(
 ): Map<string, string> {
   const fromFiles = names.files.flatMap(name => [...clientSettings(options.one(name))])
   const typed = names.lines.flatMap(name => options.all(name).map(settingOf))
-  checkSecurityProtocol(new Map(typed), 'The command line')
   return new Map([...fromFiles, ...typed])
 }
-
-/** Every script reads these where it looks for its cluster. */
-const connectionSettings = ['bootstrap.servers', 'security.protocol']
 
 /** Names the settings that the script does not carry out. Most of them only tune the Java client. */
 export function warnOfOthers(settings: ReadonlyMap<string, string>, read: readonly string[]): void {
   const others = [...settings.keys()].filter(
-    name => !read.includes(name) && !connectionSettings.includes(name),
+    name => !read.includes(name) && !isConnectionProperty(name),
   )
-  if (others.length > 0) logLine('WARN', `Without effect here: ${others.join(', ')}.`)
+  if (others.length > 0) logLine('WARN', `Without effect here: ${keysText(others)}.`)
 }
 
 /** A switch of a formatter or a reader. Kafka takes every other word than true for false. */

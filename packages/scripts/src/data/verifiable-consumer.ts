@@ -5,7 +5,7 @@ import {
   type ConsumedRecord,
 } from '@trimaran/client'
 import { Subscription } from '@trimaran/client/subscription'
-import { bootstrapServersFor, clusterOptions, untilReached } from '../cluster.ts'
+import { clusterFor, clusterOptions, untilReached } from '../cluster.ts'
 import { flag, noEffect, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { groupSettings, memberTermsOf, startAtOf } from './consumer-settings.ts'
@@ -58,7 +58,7 @@ export const verifiableConsumer: Script = {
       if (value !== undefined) settings.set(name, value)
     }
     warnOfOthers(settings, groupSettings)
-    const client = new ClusterClient({ bootstrapServers: bootstrapServersFor(options, context) })
+    const client = new ClusterClient(await clusterFor(options, context, settings))
     const stop = stopSignal()
     const printPartitions = (name: string) => (partitions: readonly AssignedPartition[]) =>
       printEvent(name, {

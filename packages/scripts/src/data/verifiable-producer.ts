@@ -1,6 +1,6 @@
 import { setImmediate as yieldToOthers, setTimeout as sleep } from 'node:timers/promises'
 import { ClusterClient, type Delivery } from '@trimaran/client'
-import { bootstrapServersFor, clusterOptions } from '../cluster.ts'
+import { clusterFor, clusterOptions } from '../cluster.ts'
 import { one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { printEvent } from './events.ts'
@@ -35,7 +35,7 @@ export const verifiableProducer: Script = {
     const acks = options.one('acks')
     if (acks !== undefined) settings.set('acks', acks)
     const client = new ClusterClient({
-      bootstrapServers: bootstrapServersFor(options, context),
+      ...(await clusterFor(options, context, settings)),
       clientId: settings.get('client.id') ?? 'verifiable-producer',
       retryTimeoutMs: maxBlockMsOf(settings),
     })

@@ -1,0 +1,29 @@
+import {
+  isConnectionProperty,
+  keysText,
+  parseClientProperties,
+  readClientProperties,
+  withAbsolutePaths,
+  type ClientProperties,
+} from '@trimaran/terminal/client-properties'
+import { printWarning } from '@trimaran/terminal/output'
+
+export interface PropertyOptions {
+  readonly commandConfig?: string
+  readonly commandProperty?: readonly string[]
+}
+
+/** Returns the client properties of `--command-config` and `-X`, and warns of those that no verb reads. */
+export function typedProperties({
+  commandConfig,
+  commandProperty = [],
+}: PropertyOptions): ClientProperties {
+  const all = [
+    ...(commandConfig === undefined ? [] : readClientProperties(commandConfig)),
+    ...withAbsolutePaths(parseClientProperties(commandProperty), ['.']),
+  ]
+  const others = all.map(([key]) => key).filter(key => !isConnectionProperty(key))
+  if (others.length > 0)
+    printWarning(`Only client properties of the connection count here, not ${keysText(others)}.`)
+  return new Map(all.filter(([key]) => isConnectionProperty(key)))
+}

@@ -1,0 +1,139 @@
+import { productVersion } from '@trimaran/common/tool'
+import {
+  apis,
+  decodeResponse,
+  encodeRequest,
+  errorCodes,
+  FrameReader,
+  FramingError,
+  responseReader,
+  versionRange,
+  type Api,
+  type Decoded,
+  type Encodable,
+  type Struct,
+} from '@trimaran/protocol'
+import { ConnectionError, protocolMismatch, type ClientError } from './errors.ts'
+
+/** The versions that a broker serves, by api key. */
+export type Versions = ReadonlyMap<number, { readonly min: number; readonly max: number }>
+
+/** Returns the fields with which a client introduces itself (KIP-511). */
+export const softwareOf = (name: string) => ({
+  clientSoftwareName: name,
+  clientSoftwareVersion: productVersion,
+})
+
+/** Returns the highest version that both sides speak; null if there is none. */
+export function commonVersion(versions: Versions, definition: Api): number | null {
+  const theirs = versions.get(definition.key)
+  const ours = versionRange(definition.versions)
+  if (theirs === undefined) return null
+  const version = Math.min(theirs.max, ours.max)
+  return version >= Math.max(theirs.min, ours.min) ? version : null
+}
+
+export function decodeAnswer<Q extends Struct, R extends Struct>(
+  definition: Api<Q, R>,
+  version: number,
+  frame: Buffer,
+): Decoded<R> {
+  // A broker that does not know the version of ApiVersions answers in version 0 (KIP-511).
+  const isVersion0 =
+    definition.key === apis.apiVersions.key &&
+    frame.readInt16BE(4) === errorCodes.UNSUPPORTED_VERSION
+  return decodeResponse(definition, isVersion0 ? 0 : version, responseReader(frame)).body
+}
+
+export const tlsAt = (name: string): ClientError =>
+  protocolMismatch(`${name} speaks TLS. Set security.protocol to SSL or SASL_SSL.`)
+
+/** Returns the next whole answer, or null. @throws ConnectionError or ClientError if the bytes are no answer of a broker */
+export function nextAnswer(frames: FrameReader, name: string): Buffer | null {
+  try {
+    const frame = frames.next()
+    if (frame === null || frame.length >= 4) return frame
+    throw new FramingError('a response without a correlation id', frame.length)
+  } catch (error) {
+    if (!(error instanceof FramingError)) throw error
+    // These are the first bytes of a TLS alert.
+    if (error.frameBytes >>> 16 === 0x1503) throw tlsAt(name)
+    throw new ConnectionError(
+      `${name} sent a frame of ${error.frameBytes} bytes: this is not a Kafka listener`,
+    )
+  }
+}
+
+/** The requests that a channel makes for itself, one at a time: ApiVersions, and those of a login. */
+export class Greeting {
+  /** The broker's `host:port`. */
+  readonly name: string
+  readonly #clientId: string
+  readonly #timeoutMs: number
+  readonly #write: (parts: readonly Uint8Array[]) => void
+  readonly #frames = new FrameReader()
+  #answer: PromiseWithResolvers<Buffer> | null = null
+  #failure: Error | null = null
+  /** Kafka's clients keep the highest ids for a login. */
+  #correlationId = 0x7fffff00
+
+  constructor(
+    name: string,
+    clientId: string,
+    timeoutMs: number,
+    write: (parts: readonly Uint8Array[]) => void,
+  ) {
+    this.name = name
+    this.#clientId = clientId
+    this.#timeoutMs = timeoutMs
+    this.#write = write
+  }
+
+  async askVersions(): Promise<Versions> {
+    const software = softwareOf('trimaran')
+    let response = await this.ask(apis.apiVersions, 3, software)
+    if (response.errorCode === errorCodes.UNSUPPORTED_VERSION)
+      response = await this.ask(apis.apiVersions, 0, software)
+    return new Map(
+      response.apiKeys.map(api => [api.apiKey, { min: api.minVersion, max: api.maxVersion }]),
+    )
+  }
+
+  async ask<Q extends Struct, R extends Struct>(
+    definition: Api<Q, R>,
+    version: number,
+    body: Encodable<Q>,
+  ): Promise<Decoded<R>> {
+    if (this.#failure !== null) throw this.#failure
+    const header = { correlationId: ++this.#correlationId, clientId: this.#clientId }
+    const silence = `${this.name} did not answer ${definition.name} in ${this.#timeoutMs} ms`
+    this.#answer = Promise.withResolvers()
+    this.#write(encodeRequest(definition, version, header, body))
+    const timer = setTimeout(() => this.fail(new ConnectionError(silence)), this.#timeoutMs)
+    try {
+      return decodeAnswer(definition, version, await this.#answer.promise)
+    } finally {
+      clearTimeout(timer)
+    }
+  }
+
+  add(bytes: Buffer): void {
+    this.#frames.add(bytes)
+    try {
+      for (let frame; (frame = nextAnswer(this.#frames, this.name)) !== null;)
+        if (frame.readInt32BE(0) === this.#correlationId) this.#answer?.resolve(frame)
+    } catch (error) {
+      this.fail(error as Error)
+    }
+  }
+
+  fail(error: Error): void {
+    this.#failure ??= error
+    this.#answer?.reject(this.#failure)
+  }
+
+  /** @throws the error with which the connection has ended after the last answer */
+  end(): void {
+    if (this.#failure !== null) throw this.#failure
+  }
+}

@@ -1,0 +1,115 @@
+import { connect as connectTcp, isIP, type OnReadOpts, type Socket } from 'node:net'
+import type { ConnectionOptions, SecureContext, TLSSocket } from 'node:tls'
+import type { HostPort } from '@trimaran/common'
+import { printable } from '@trimaran/common/printable'
+import {
+  authenticationError,
+  ConnectionError,
+  protocolMismatch,
+  TurnedAwayError,
+  type ClientError,
+} from './errors.ts'
+import type { ClientTls } from './security.ts'
+
+/** A context takes milliseconds to make, since it parses keys and authorities. */
+const contexts = new WeakMap<ClientTls, SecureContext>()
+
+export function tlsOptionsOf(tls: ClientTls): ConnectionOptions {
+  const secureContext =
+    contexts.get(tls) ?? process.getBuiltinModule('node:tls').createSecureContext(tls.context)
+  contexts.set(tls, secureContext)
+  return {
+    secureContext,
+    rejectUnauthorized: tls.verifies !== 'nothing',
+    ...(tls.verifies === 'authority' && { checkServerIdentity: () => undefined }),
+  }
+}
+
+/** Resolves when the socket is connected, and the broker's certificate is verified if there is `tls`. */
+export function openSocket(
+  { host, port }: HostPort,
+  tls: ClientTls | undefined,
+  timeoutMs: number,
+  onread?: OnReadOpts,
+): Promise<Socket> {
+  const name = `${host}:${port}`
+  const options = { host, port, ...(onread !== undefined && { onread }) }
+  const socket =
+    tls === undefined
+      ? connectTcp(options)
+      : process.getBuiltinModule('node:tls').connect({
+          ...options,
+          ...tlsOptionsOf(tls),
+          // Proxies before a cluster choose the broker by this name (SNI), which must not be an address.
+          ...(isIP(host) === 0 && { servername: host }),
+        })
+  socket.setNoDelay(true)
+  return new Promise((settle, fail) => {
+    const give = (error: Error): void => {
+      clearTimeout(timer)
+      socket.destroy()
+      fail(error)
+    }
+    const timer = setTimeout(() => give(new ConnectionError(`${name}: no answer`)), timeoutMs)
+    socket.on('error', give)
+    socket.once(tls === undefined ? 'connect' : 'secureConnect', () => {
+      clearTimeout(timer)
+      socket.off('error', give)
+      settle(socket)
+    })
+  }).then(
+    () => socket,
+    (error: NodeJS.ErrnoException) => {
+      throw error instanceof ConnectionError ? error : failureOf(name, socket, error)
+    },
+  )
+}
+
+function failureOf(name: string, socket: Socket, error: NodeJS.ErrnoException): Error {
+  if (error.code === 'ECONNREFUSED') return new ConnectionError(`${name}: connection refused`)
+  if (error.code === 'ECONNRESET' || error.code === 'EPIPE')
+    return new TurnedAwayError(`${name} closed the connection`)
+  if ((socket as Partial<TLSSocket>).authorizationError) return distrustOf(name, error)
+  if (/WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG/.test(error.code ?? '')) return noTlsAt(name)
+  return tlsRefusalOf(name, error) ?? new ConnectionError(`${name}: ${error.message}`)
+}
+
+export const noTlsAt = (name: string): ClientError =>
+  protocolMismatch(
+    `${name} does not speak TLS. Use the port of a listener that does, or set security.protocol to PLAINTEXT or SASL_PLAINTEXT.`,
+  )
+
+function distrustOf(name: string, { code, message }: NodeJS.ErrnoException): ClientError {
+  const certificate = `The certificate of ${name}`
+  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
+    const why = printable(message.replace(/^[^:]*: /, '').trim())
+    return authenticationError(
+      `${certificate} is for another host (${why}). Use a name that it has, or set ssl.endpoint.identification.algorithm to nothing.`,
+    )
+  }
+  if (code === 'CERT_HAS_EXPIRED' || code === 'CERT_NOT_YET_VALID') {
+    return authenticationError(
+      `${certificate} is not valid now (${message}). Renew it on the broker, or correct this machine's clock.`,
+    )
+  }
+  return authenticationError(
+    `${certificate} is not trusted (${message.split(';')[0]}). Name its authority's certificate in ssl.truststore.location or ssl.ca.location.`,
+  )
+}
+
+export const certificateAdvice =
+  'Name a certificate of an authority that the broker trusts in ssl.keystore.location, or in ssl.certificate.location with ssl.key.location.'
+
+/** Explains a TLS alert of the broker, or returns null. With TLS 1.3 it comes after the client's part of the handshake. */
+export function tlsRefusalOf(name: string, { code }: NodeJS.ErrnoException): ClientError | null {
+  const alert = /^ERR_SSL_.*?(?:ALERT_(\w+)|(UNSUPPORTED_PROTOCOL|NO_\w+_AVAILABLE))$/.exec(
+    code ?? '',
+  )
+  const words = (alert?.[1] ?? alert?.[2])?.toLowerCase().replaceAll('_', ' ')
+  if (words === undefined || words === 'internal error' || words === 'user cancelled') return null
+  return authenticationError(
+    /certificate|unknown ca|access denied/.test(words)
+      ? `${name} wants another client certificate than it got (TLS: ${words}). ${certificateAdvice}`
+      : `The TLS handshake with ${name} has failed (${words}). It may want a client certificate (ssl.keystore.location), or other ssl.enabled.protocols or ssl.cipher.suites.`,
+  )
+}

@@ -1,0 +1,150 @@
+import { fileURLToPath } from 'node:url'
+import { filled, settingsOf, type Settings } from '@trimaran/security/settings'
+import type { BearerLogin, ClientTls, TokenEndpoint, UnsecuredToken } from '../security.ts'
+import {
+  firstOf,
+  isTrue,
+  pemOf,
+  tlsOf,
+  wrongProperty,
+  type PropertyReader,
+} from '../tls-properties.ts'
+
+type Options = ReadonlyMap<string, string>
+
+const prefix = 'sasl.oauthbearer.'
+const urlKey = `${prefix}token.endpoint.url`
+const unsecuredLifetimeSeconds = 3600
+
+/** Reads the properties of OAUTHBEARER. `jaas` has the options of the login module. */
+export async function bearerLoginOf(reader: PropertyReader, jaas: Options): Promise<BearerLogin> {
+  const { settings } = reader
+  refuseAssertions(settings)
+  const config = pairsOf(settings(`${prefix}config`)?.value, /\s+/)
+  const extensions = new Map([
+    ...pairsOf(settings(`${prefix}extensions`)?.value, /,/),
+    ...withPrefix(config, 'extension_'),
+    ...withPrefix(jaas, 'extension_'),
+    ...withPrefix(jaas, 'unsecuredLoginExtension_'),
+  ])
+  for (const [name, value] of extensions) {
+    if (/^[A-Za-z]+$/.test(name) && name !== 'auth' && /^[\x21-\x7e \t\r\n]+$/.test(value)) continue
+    throw wrongProperty(
+      `The SASL extension "${name}"`,
+      'a name has only letters and is not "auth", and a value is printable ASCII.',
+    )
+  }
+  const url = filled(settings(urlKey))?.value.trim()
+  const token =
+    url === undefined
+      ? unsecuredTokenOf(jaas, config)
+      : url.startsWith('file:')
+        ? { file: fileURLToPath(url) }
+        : await endpointOf(url, reader, jaas)
+  return { mechanism: 'OAUTHBEARER', token, extensions: Object.fromEntries(extensions) }
+}
+
+function refuseAssertions(settings: Settings): void {
+  const retriever = filled(settings(`${prefix}jwt.retriever.class`))
+  const isKnown = /^org\.apache\.kafka\..*\.(Default|ClientCredentials|File)JwtRetriever$/
+  const other =
+    firstOf(settings, `${prefix}assertion.file`, `${prefix}assertion.private.key.file`) ??
+    (retriever === undefined || isKnown.test(retriever.value.trim()) ? undefined : retriever)
+  if (other === undefined) return
+  throw wrongProperty(
+    other.key,
+    `this is not supported. A token comes from a client's id and secret, or from a file: URL in ${urlKey}.`,
+  )
+}
+
+const pairsOf = (text: string | undefined, separator: RegExp): Options =>
+  new Map(
+    (text?.split(separator) ?? [])
+      .map(pair => pair.trim().split(/=(.*)/s))
+      .filter(([name]) => name !== '')
+      .map(([name = '', value = '']) => [name, value]),
+  )
+
+const withPrefix = (options: Options, start: string): (readonly [string, string])[] =>
+  [...options]
+    .filter(([key]) => key.startsWith(start))
+    .map(([key, value]) => [key.slice(start.length), value])
+
+async function endpointOf(
+  url: string,
+  reader: PropertyReader,
+  jaas: Options,
+): Promise<TokenEndpoint> {
+  const { settings } = reader
+  const protocol = URL.parse(url)?.protocol
+  if (protocol !== 'http:' && protocol !== 'https:')
+    throw wrongProperty(urlKey, 'it must be a URL that begins with https:, http: or file:.')
+  const credential = (name: string, option: string): string => {
+    const key = `${prefix}client.credentials.client.${name}`
+    const value =
+      firstOf(settings, key, `${prefix}client.${name}`)?.value.trim() ?? jaas.get(option)
+    if (value === undefined || value === '')
+      throw wrongProperty(
+        key,
+        `it is not set, nor is ${option} in sasl.jaas.config; ${urlKey} needs it.`,
+      )
+    return isTrue(filled(settings(`${prefix}header.urlencode`)))
+      ? new URLSearchParams({ v: value }).toString().slice(2)
+      : value
+  }
+  const scope = filled(settings(`${prefix}scope`))?.value.trim() ?? jaas.get('scope')
+  const timeout = firstOf(settings, 'sasl.login.read.timeout.ms', 'sasl.login.connect.timeout.ms')
+  return {
+    url,
+    clientId: credential('id', 'clientId'),
+    clientSecret: credential('secret', 'clientSecret'),
+    ...(scope !== undefined && { scope }),
+    ...(timeout !== undefined && { timeoutMs: positive(timeout.key, timeout.value) }),
+    ...(protocol === 'https:' && { tls: await providerTlsOf(reader, jaas) }),
+  }
+}
+
+/** The provider has authorities of its own: Java takes `ssl.*` from the login module, librdkafka has `https.ca.*`. */
+async function providerTlsOf(reader: PropertyReader, jaas: Options): Promise<ClientTls> {
+  const { settings } = reader
+  const ca = filled(settings('https.ca.pem')) ?? (await pemOf(settings('https.ca.location')))
+  const ofModule = settingsOf(jaas)
+  return tlsOf({
+    ...reader,
+    settings: key => ofModule(key) ?? (key === 'ssl.truststore.certificates' ? ca : undefined),
+  })
+}
+
+function positive(key: string, text: string): number {
+  if (/^\s*[1-9]\d{0,8}\s*$/.test(text)) return Number(text)
+  throw wrongProperty(key, `it must be a whole number above 0, not "${text}".`)
+}
+
+/** `config` has the pairs of librdkafka's `sasl.oauthbearer.config`. */
+function unsecuredTokenOf(jaas: Options, config: Options): UnsecuredToken {
+  const principalClaim =
+    jaas.get('unsecuredLoginPrincipalClaimName') ?? config.get('principalClaimName') ?? 'sub'
+  const claims: Record<string, unknown> = Object.fromEntries([
+    [principalClaim, config.get('principal')],
+    [config.get('scopeClaimName') ?? 'scope', config.get('scope')?.split(',')],
+    ...withPrefix(jaas, 'unsecuredLoginStringClaim_'),
+    ...withPrefix(jaas, 'unsecuredLoginNumberClaim_').map(([name, text]) => [name, Number(text)]),
+    // The first character of a list is its separator.
+    ...withPrefix(jaas, 'unsecuredLoginListClaim_').map(([name, text]) => [
+      name,
+      text.split(text.charAt(0)).slice(1),
+    ]),
+  ])
+  if (claims[principalClaim] === undefined) {
+    throw wrongProperty(
+      urlKey,
+      `it is not set, and OAUTHBEARER needs it. An unsigned token for tests is made with unsecuredLoginStringClaim_${principalClaim}="NAME" in sasl.jaas.config.`,
+    )
+  }
+  const lifetime = jaas.get('unsecuredLoginLifetimeSeconds') ?? config.get('lifeSeconds')
+  const key = config.has('lifeSeconds') ? 'lifeSeconds' : 'unsecuredLoginLifetimeSeconds'
+  return {
+    claims,
+    lifetimeSeconds: lifetime === undefined ? unsecuredLifetimeSeconds : positive(key, lifetime),
+  }
+}

@@ -1,0 +1,99 @@
+import { readFile } from 'node:fs/promises'
+import { textOfFile } from '@trimaran/common/text-file'
+import { parseJaasConfig, parseJaasFile, type JaasModule } from '@trimaran/security/jaas'
+import { filled } from '@trimaran/security/settings'
+import type { BearerLogin, PasswordLogin } from '../security.ts'
+import { firstOf, wrongProperty, type PropertyReader } from '../tls-properties.ts'
+import { bearerLoginOf } from './bearer-properties.ts'
+
+const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] as const
+const jaasFileKey = 'java.security.auth.login.config'
+
+/** Kafka's own modules and handlers do what this client does. Those of the time of Kafka 3 were in `secured`. */
+const ownClass = /^org\.apache\.kafka\.common\.security\.(plain|scram|oauthbearer|authenticator)\./
+const classKeys = [
+  'sasl.login.class',
+  'sasl.login.callback.handler.class',
+  'sasl.client.callback.handler.class',
+]
+
+/** Reads the `sasl.*` properties. */
+export async function loginOf(reader: PropertyReader): Promise<PasswordLogin | BearerLogin> {
+  const { settings } = reader
+  const named = firstOf(settings, 'sasl.mechanism', 'sasl.mechanisms')
+  const mechanism = mechanisms.find(each => each === named?.value.trim().toUpperCase())
+  if (mechanism === undefined) {
+    const problem =
+      named === undefined
+        ? 'it is not set, and its default GSSAPI is not supported'
+        : `"${named.value}" is not supported`
+    throw wrongProperty(
+      named?.key ?? 'sasl.mechanism',
+      `${problem}; use one of ${mechanisms.join(', ')}.`,
+    )
+  }
+  for (const key of classKeys) requireOwn(key, filled(settings(key))?.value.trim())
+  const username = filled(settings('sasl.username'))?.value
+  const hasOwn = username !== undefined && mechanism !== 'OAUTHBEARER'
+  const { key, options } = await jaasOf(reader, hasOwn)
+  if (mechanism === 'OAUTHBEARER') return bearerLoginOf(reader, options)
+  const login = {
+    mechanism,
+    username: username ?? options.get('username') ?? '',
+    password: filled(settings('sasl.password'))?.value ?? options.get('password') ?? '',
+  }
+  if (login.username === '' || login.password === '') {
+    const module = mechanism === 'PLAIN' ? 'plain.Plain' : 'scram.Scram'
+    throw wrongProperty(
+      key,
+      `${mechanism} needs a name and a password. Set it to org.apache.kafka.common.security.${module}LoginModule required username="…" password="…"; or set sasl.username and sasl.password.`,
+    )
+  }
+  if (options.get('tokenauth')?.toLowerCase() !== 'true') return login
+  if (mechanism === 'PLAIN')
+    throw wrongProperty(
+      key,
+      'a delegation token needs sasl.mechanism=SCRAM-SHA-256 or SCRAM-SHA-512.',
+    )
+  return { ...login, isDelegationToken: true }
+}
+
+function requireOwn(key: string, className: string | undefined): void {
+  if (className === undefined || ownClass.test(className)) return
+  // A password stands where the class belongs if a quote is missing.
+  const name = /^(\w+\.){2,}\w+$/.test(className) ? className : 'what it names'
+  throw wrongProperty(key, `${name} is Java code that cannot run here; use Kafka's own classes.`)
+}
+
+/** Returns the options of the login module, and where they stand. Properties count before the file of KAFKA_OPTS. */
+async function jaasOf(
+  { settings, systemProperties }: PropertyReader,
+  hasOwnName: boolean,
+): Promise<{ readonly key: string; readonly options: JaasModule['options'] }> {
+  const text = filled(settings('sasl.jaas.config'))
+  const path = hasOwnName
+    ? undefined
+    : systemProperties.get(jaasFileKey)?.replace(/^file:(\/\/)?/, '')
+  if (text === undefined && path === undefined)
+    return { key: 'sasl.jaas.config', options: new Map() }
+  const key = text?.key ?? `KafkaClient in ${path}`
+  const module =
+    text === undefined
+      ? await moduleOfFile(path ?? '', systemProperties)
+      : parseJaasConfig(key, text.value)
+  requireOwn(key, module?.className)
+  return module === undefined
+    ? { key: 'sasl.jaas.config', options: new Map() }
+    : { key, options: module.options }
+}
+
+/** In a broker's container KAFKA_OPTS names a file that may have only the broker's section. */
+async function moduleOfFile(
+  path: string,
+  systemProperties: ReadonlyMap<string, string>,
+): Promise<JaasModule | undefined> {
+  const bytes = await readFile(path).catch((error: Error) => {
+    throw wrongProperty(`${jaasFileKey} of KAFKA_OPTS`, `the file cannot be read: ${error.message}`)
+  })
+  return parseJaasFile(path, textOfFile(bytes), systemProperties).get('KafkaClient')?.[0]
+}

@@ -1,0 +1,43 @@
+import { readFile } from 'node:fs/promises'
+import { textOfFile } from '@trimaran/common/text-file'
+import { authenticationError } from '../errors.ts'
+import type { BearerLogin, UnsecuredToken } from '../security.ts'
+import { LoginFailure, type Mechanism } from './mechanism.ts'
+import { grantedToken } from './token-endpoint.ts'
+
+const separator = '\u0001'
+
+/** OAUTHBEARER of RFC 7628, with the extensions of KIP-342. @throws ClientError if there is no token to be had */
+export async function oauthBearer({ token, extensions = {} }: BearerLogin): Promise<Mechanism> {
+  const text =
+    'url' in token
+      ? await grantedToken(token)
+      : 'file' in token
+        ? await tokenOfFile(token.file)
+        : unsecuredToken(token)
+  const pairs = [`auth=Bearer ${text}`, ...Object.entries(extensions).map(pair => pair.join('='))]
+  return async send => {
+    const reply = await send(['n,,', ...pairs, '', ''].join(separator))
+    // A broker that refuses the token says why in this reply, and then closes the connection in any case.
+    if (reply === '') return
+    await send(separator).catch(() => {})
+    throw new LoginFailure(reply)
+  }
+}
+
+async function tokenOfFile(file: string): Promise<string> {
+  const bytes = await readFile(file).catch((error: Error) => {
+    throw authenticationError(
+      `The token file of sasl.oauthbearer.token.endpoint.url cannot be read: ${error.message}`,
+    )
+  })
+  const text = textOfFile(bytes).trim()
+  if (/^[\w.~+/-]+=*$/.test(text)) return text
+  throw authenticationError(`${file} must hold an access token and nothing else.`)
+}
+
+function unsecuredToken({ claims, lifetimeSeconds }: UnsecuredToken): string {
+  const iat = Math.floor(Date.now() / 1000)
+  const parts = [{ alg: 'none' }, { ...claims, iat, exp: iat + lifetimeSeconds }]
+  return `${parts.map(part => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.')}.`
+}

@@ -1,0 +1,84 @@
+/** SCRAM of RFC 5802 as Kafka speaks it: without channel binding, and with names and passwords as they are. */
+import { createHash, createHmac, pbkdf2, randomBytes, timingSafeEqual } from 'node:crypto'
+import { promisify } from 'node:util'
+import type { PasswordLogin } from '../security.ts'
+import { LoginFailure, type Mechanism } from './mechanism.ts'
+
+/** With fewer, a false broker would get a proof from which the password is cheap to guess. */
+const iterationsMin = 4096
+/** Kafka takes 16,384 at most. This many keep a thread busy for about a second. */
+const iterationsMax = 1_000_000
+/** The brokers of a cluster name one salt for a user, and another for a moment when its password is set again. */
+const saltsKeptMax = 4
+
+const saltedPasswords = new WeakMap<PasswordLogin, Map<string, Promise<Buffer>>>()
+
+export interface Challenge {
+  readonly nonce: string
+  readonly salt: string
+  readonly iterations: number
+}
+
+export const scram =
+  (login: PasswordLogin, clientNonce = randomBytes(24).toString('hex')): Mechanism =>
+  async send => {
+    const hash = hashOf(login)
+    const hmac = (key: Buffer, text: string): Buffer => createHmac(hash, key).update(text).digest()
+    const name = login.username.replaceAll('=', '=3D').replaceAll(',', '=2C')
+    const first = `n=${name},r=${clientNonce}${login.isDelegationToken === true ? ',tokenauth=true' : ''}`
+    const serverFirst = await send(`n,,${first}`)
+    const challenge = parseChallenge(serverFirst, clientNonce)
+    const salted = await saltedPassword(login, challenge)
+    const final = `c=biws,r=${challenge.nonce}`
+    const signed = `${first},${serverFirst},${final}`
+    const clientKey = hmac(salted, 'Client Key')
+    const signature = hmac(createHash(hash).update(clientKey).digest(), signed)
+    const proof = Buffer.from(clientKey.map((byte, at) => byte ^ (signature[at] as number)))
+    const serverFinal = await send(`${final},p=${proof.toString('base64')}`)
+    if (serverFinal.startsWith('e=')) throw new LoginFailure(serverFinal.slice(2))
+    const told = Buffer.from(/^v=([^,]*)/.exec(serverFinal)?.[1] ?? '', 'base64')
+    const expected = hmac(hmac(salted, 'Server Key'), signed)
+    if (told.length !== expected.length || !timingSafeEqual(told, expected))
+      throw new LoginFailure(
+        'its signature is wrong, so it does not know the password and may be an impostor',
+      )
+  }
+
+const hashOf = ({ mechanism }: PasswordLogin): string =>
+  mechanism === 'SCRAM-SHA-256' ? 'sha256' : 'sha512'
+
+/** @throws LoginFailure if the text is no server-first-message for this nonce */
+export function parseChallenge(text: string, clientNonce: string): Challenge {
+  const [, nonce, salt, digits] = /^r=([^,]+),s=([A-Za-z0-9+/]+=*),i=(\d+)(?:,|$)/.exec(text) ?? []
+  if (nonce === undefined || salt === undefined) throw new LoginFailure('its reply is not SCRAM')
+  if (!nonce.startsWith(clientNonce) || nonce.length === clientNonce.length)
+    throw new LoginFailure("its nonce does not continue the client's")
+  const iterations = Number(digits)
+  if (iterations < iterationsMin || iterations > iterationsMax)
+    throw new LoginFailure(
+      `it asks for ${iterations} iterations, not ${iterationsMin} to ${iterationsMax}`,
+    )
+  return { nonce, salt, iterations }
+}
+
+/** PBKDF2 takes milliseconds, so it runs in the thread pool, and once for all connections. */
+function saltedPassword(login: PasswordLogin, { salt, iterations }: Challenge): Promise<Buffer> {
+  const known = saltedPasswords.get(login) ?? new Map<string, Promise<Buffer>>()
+  saltedPasswords.set(login, known)
+  const key = `${iterations} ${salt}`
+  let salted = known.get(key)
+  if (salted === undefined) {
+    if (known.size >= saltsKeptMax) known.clear()
+    const hash = hashOf(login)
+    const keyBytes = hash === 'sha256' ? 32 : 64
+    salted = promisify(pbkdf2)(
+      login.password,
+      Buffer.from(salt, 'base64'),
+      iterations,
+      keyBytes,
+      hash,
+    )
+    known.set(key, salted)
+  }
+  return salted
+}

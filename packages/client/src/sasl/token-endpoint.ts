@@ -1,0 +1,128 @@
+import type { IncomingMessage } from 'node:http'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { printable } from '@trimaran/common/printable'
+import { authenticationError, ClientError } from '../errors.ts'
+import { tlsOptionsOf } from '../open-socket.ts'
+import type { TokenEndpoint } from '../security.ts'
+
+interface Grant {
+  readonly token: string
+  /** These are times of `Date.now`, which goes on while a machine sleeps. */
+  readonly renewMs: number
+  readonly expiryMs: number
+}
+
+const timeoutMs = 10_000
+const responseBytesMax = 1024 * 1024
+/** A provider that fails is asked again after these pauses. */
+const pausesMs = [100, 400]
+/** This is less than the share of a session that a channel uses, so a renewed login has a new token. */
+const lifetimeShareUsed = 0.7
+/** A token that does not tell its end is taken to last this long. */
+const unknownLifetimeMs = 60_000
+
+const grants = new WeakMap<TokenEndpoint, Grant>()
+const asking = new WeakMap<TokenEndpoint, Promise<Grant>>()
+
+/** Returns the token that all connections share. While the provider fails, the last one serves until its end. */
+export async function grantedToken(endpoint: TokenEndpoint): Promise<string> {
+  const last = grants.get(endpoint)
+  if (last !== undefined && Date.now() < last.renewMs) return last.token
+  const asked = asking.get(endpoint) ?? ask(endpoint).finally(() => asking.delete(endpoint))
+  asking.set(endpoint, asked)
+  try {
+    const grant = await asked
+    grants.set(endpoint, grant)
+    return grant.token
+  } catch (error) {
+    if (last !== undefined && Date.now() < last.expiryMs) return last.token
+    throw error
+  }
+}
+
+async function ask(endpoint: TokenEndpoint): Promise<Grant> {
+  // The rest of a URL may hold a secret.
+  const { origin, pathname } = new URL(endpoint.url)
+  const name = `${origin}${pathname}`
+  for (let attempt = 0; ; attempt++) {
+    try {
+      return grantOf(name, await post(endpoint))
+    } catch (error) {
+      if (error instanceof ClientError) throw error
+      const pauseMs = pausesMs[attempt]
+      const { message, code, name: kind } = error as NodeJS.ErrnoException
+      if (pauseMs === undefined || kind === 'AbortError') {
+        throw authenticationError(
+          `${name} gives no token (${kind === 'AbortError' ? 'no answer in time' : message || code}). Check sasl.oauthbearer.token.endpoint.url and, for https, the authorities that are trusted.`,
+        )
+      }
+      await sleep(pauseMs)
+    }
+  }
+}
+
+interface Reply {
+  readonly status: number
+  readonly text: string
+}
+
+/** Follows no redirect, since the request carries the client's secret. */
+async function post(endpoint: TokenEndpoint): Promise<Reply> {
+  const { url, clientId, clientSecret, scope, tls } = endpoint
+  const { request } =
+    new URL(url).protocol === 'https:' ? await import('node:https') : await import('node:http')
+  const options = {
+    method: 'POST',
+    agent: false,
+    signal: AbortSignal.timeout(endpoint.timeoutMs ?? timeoutMs),
+    headers: {
+      accept: 'application/json',
+      authorization: `Basic ${Buffer.from(`${clientId}:${clientSecret}`).toString('base64')}`,
+      'content-type': 'application/x-www-form-urlencoded',
+    },
+    ...(tls && tlsOptionsOf(tls)),
+  }
+  const form = new URLSearchParams({ grant_type: 'client_credentials', ...(scope && { scope }) })
+  const response = await new Promise<IncomingMessage>((settle, fail) => {
+    request(url, options, settle).on('error', fail).end(form.toString())
+  })
+  let text = ''
+  for await (const part of response.setEncoding('utf8')) {
+    text += part as string
+    if (text.length > responseBytesMax) throw new Error('its answer is longer than 1 MiB')
+  }
+  return { status: response.statusCode ?? 0, text }
+}
+
+function grantOf(name: string, { status, text }: Reply): Grant {
+  if (status >= 500 || status === 429) throw new Error(`HTTP ${status}`)
+  const fields = fieldsOf(text)
+  if (status >= 300) {
+    // The description is left out: it may quote what was sent.
+    const code = typeof fields['error'] === 'string' ? `, ${fields['error'].slice(0, 60)}` : ''
+    throw authenticationError(
+      `${name} refuses a token (HTTP ${status}${printable(code)}). Check that address, and the client's id, secret and scope.`,
+    )
+  }
+  const token = fields['access_token']
+  if (typeof token !== 'string' || token === '') {
+    throw authenticationError(
+      `The answer of ${name} has no access_token. Check sasl.oauthbearer.token.endpoint.url.`,
+    )
+  }
+  const nowMs = Date.now()
+  const { exp } = fieldsOf(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString())
+  const lifetimeMs =
+    typeof exp === 'number'
+      ? exp * 1000 - nowMs
+      : Number(fields['expires_in']) * 1000 || unknownLifetimeMs
+  return { token, renewMs: nowMs + lifetimeMs * lifetimeShareUsed, expiryMs: nowMs + lifetimeMs }
+}
+
+function fieldsOf(json: string): Readonly<Record<string, unknown>> {
+  try {
+    return { ...(JSON.parse(json) as object) }
+  } catch {
+    return {}
+  }
+}

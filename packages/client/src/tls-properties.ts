@@ -1,0 +1,84 @@
+import { readdir, readFile, stat } from 'node:fs/promises'
+import { join } from 'node:path'
+import { filled, type Setting, type Settings } from '@trimaran/security/settings'
+import { ClientError } from './errors.ts'
+import type { ClientTls } from './security.ts'
+
+export interface PropertyReader {
+  readonly settings: Settings
+  /** What `-D` sets in KAFKA_OPTS. */
+  readonly systemProperties: ReadonlyMap<string, string>
+  readonly warnings: string[]
+}
+
+export const wrongProperty = (key: string, text: string): ClientError =>
+  new ClientError(`${key}: ${text}`, { kind: 'badOption' })
+
+/** Returns the setting of the first key that has one. */
+export const firstOf = (settings: Settings, ...keys: readonly string[]): Setting | undefined =>
+  keys.map(key => filled(settings(key))).find(setting => setting !== undefined)
+
+export function isTrue(setting: Setting | undefined, unset = false): boolean {
+  const word = setting?.value.trim().toLowerCase() ?? String(unset)
+  if (word === 'true' || word === 'false') return word === 'true'
+  throw wrongProperty(setting?.key ?? '', `it is true or false, not "${word}".`)
+}
+
+/** Java's key for a PEM text, with librdkafka's keys for the same text and for a file that holds it. */
+const pemKeys = [
+  ['ssl.truststore.certificates', 'ssl.ca.pem', 'ssl.ca.location'],
+  ['ssl.keystore.certificate.chain', 'ssl.certificate.pem', 'ssl.certificate.location'],
+  ['ssl.keystore.key', 'ssl.key.pem', 'ssl.key.location'],
+] as const
+
+/** Reads the `ssl.*` properties. */
+export async function tlsOf(reader: PropertyReader): Promise<ClientTls> {
+  const { settings, systemProperties } = reader
+  if (filled(settings('ssl.crl.location')) !== undefined)
+    throw wrongProperty('ssl.crl.location', 'revoked certificates are not looked for; remove it.')
+  const translated = new Map<string, Setting | undefined>()
+  for (const [key, ofText, ofFile] of pemKeys)
+    translated.set(key, firstOf(settings, key, ofText) ?? (await pemOf(settings(ofFile))))
+  const ofJava = systemProperties.get('javax.net.ssl.trustStore')
+  const trust = firstOf(settings, 'ssl.truststore.location') ?? translated.get(pemKeys[0][0])
+  if (ofJava !== undefined && trust === undefined) {
+    const key = 'javax.net.ssl.trustStore'
+    const password = systemProperties.get(`${key}Password`) ?? ''
+    translated.set('ssl.truststore.location', { key, value: ofJava })
+    translated.set('ssl.truststore.password', { key: `${key}Password`, value: password })
+  }
+  const { loadTls } = await import('@trimaran/security/tls-options')
+  const material = await loadTls(key => translated.get(key) ?? trimmed(settings(key)), 'client')
+  reader.warnings.push(...material.warnings)
+  const isVerified = isTrue(filled(settings('enable.ssl.certificate.verification')), true)
+  const verifies = material.verifiesHostNames ? 'hostName' : 'authority'
+  return { context: material.options, verifies: isVerified ? verifies : 'nothing' }
+}
+
+/** Kafka trims every value, and files have blanks at the ends of lines. */
+const trimmed = (setting: Setting | undefined): Setting | undefined =>
+  setting && { ...setting, value: setting.value.trim() }
+
+/** Reads a PEM file, or the certificates of a directory. librdkafka's `probe` stands for the public authorities. */
+export async function pemOf(location: Setting | undefined): Promise<Setting | undefined> {
+  const path = location?.value.trim() ?? ''
+  if (location === undefined || path === '' || path === 'probe') return undefined
+  try {
+    const files = (await stat(path)).isDirectory()
+      ? (await readdir(path))
+          .filter(name => /\.(pem|crt|\d)$/.test(name))
+          .map(name => join(path, name))
+      : [path]
+    const texts = await Promise.all(files.map(file => readFile(file, 'latin1')))
+    const value = texts.join('\n')
+    if (value.includes('-----BEGIN ')) return { key: location.key, value }
+  } catch (error) {
+    // A key that was pasted in place of a path must not be shown.
+    const name = path.includes('-----') ? 'it names a file, not a PEM text; that' : path
+    throw wrongProperty(
+      location.key,
+      `${name} cannot be read (${(error as NodeJS.ErrnoException).code}).`,
+    )
+  }
+  throw wrongProperty(location.key, `${path} holds nothing in PEM form.`)
+}

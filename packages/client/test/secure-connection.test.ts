@@ -1,0 +1,187 @@
+import { createServer, type AddressInfo } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { apis, errorCodes } from '@trimaran/protocol'
+import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { KafkaConnection, withClient, type ClientSecurity } from '../src/index.ts'
+import { says, standInBroker, textOf } from './support/stand-in-broker.ts'
+
+const authority = createAuthority()
+const stranger = createAuthority()
+const certified = (options = {}, issuer = authority) => {
+  const hosts = ['127.0.0.1']
+  const { key, certificate } = issueCertificate(issuer, { subject: 'a', hosts, ...options })
+  return { key, cert: certificate }
+}
+const trust = { ca: authority.certificate }
+const tls = { context: trust }
+const plain = { mechanism: 'PLAIN', username: 'alice', password: 'marked-word' } as const
+const question = { topics: [], allowAutoTopicCreation: false }
+
+const ask = ({ bootstrapServers }: { bootstrapServers: string }, security?: ClientSecurity) =>
+  withClient({ bootstrapServer: bootstrapServers, security }, client => client.metadata([]))
+
+/** A client that tried again would do so for 30 s, and the test would run out of time. */
+async function failureOf(...args: Parameters<typeof ask>): Promise<string> {
+  const { message } = await ask(...args).then(
+    () => new Error('served'),
+    error => error,
+  )
+  expect(message).not.toMatch(/\n|marked-word/)
+  return message
+}
+
+async function connect(broker: { host: string; port: number }, security?: ClientSecurity) {
+  const connection = await KafkaConnection.connect({ ...broker, clientId: 'test', security })
+  onTestFinished(() => connection.close())
+  return connection
+}
+
+describe('TLS', () => {
+  test('a certificate of another authority, of another host or of the past is refused before a password is sent', async () => {
+    const past = { notBefore: new Date(1e12), notAfter: new Date(1.1e12) }
+    for (const [identity, line] of [
+      [certified({}, stranger), /is not trusted \(.+\)\. Name .* ssl\.truststore\.location/],
+      [certified({ hosts: ['kafka-1'] }), /is for another host .*ssl\.endpoint\.identification/],
+      [certified(past), /is not valid now \(certificate has expired\)/],
+    ] as const) {
+      const broker = await standInBroker({}, identity)
+      expect(await failureOf(broker, { tls, sasl: plain })).toMatch(line)
+      expect([broker.heard, broker.sockets.length]).toEqual([[], 1])
+    }
+  })
+
+  test('without the check of the host name, the authority is still checked', async () => {
+    const security = { tls: { context: trust, verifies: 'authority' } } as const
+    await ask(await standInBroker({}, certified({ hosts: ['kafka-1'] })), security)
+    const foreign = await standInBroker({}, certified({}, stranger))
+    expect(await failureOf(foreign, security)).toMatch('is not trusted')
+  })
+
+  test.each(['TLSv1.2', 'TLSv1.3'] as const)(
+    'a broker that wants a client certificate gets one, and a missing or foreign one is named (%s)',
+    async maxVersion => {
+      const options = { ...certified(), ...trust, requestCert: true, maxVersion }
+      const broker = await standInBroker({}, options)
+      await ask(broker, { tls: { context: { ...trust, ...certified() } } })
+      for (const own of [{}, certified({}, stranger)]) {
+        const security = { tls: { context: { ...trust, ...own } } }
+        expect(await failureOf(broker, security)).toMatch(/certificate.*ssl\.keystore\.location/)
+      }
+    },
+  )
+})
+
+describe('a client of another protocol than the listener', () => {
+  async function listener(onData: (socket) => void) {
+    const server = createServer(socket =>
+      socket.on('error', () => {}).on('data', () => onData(socket)),
+    )
+    await new Promise<void>(settle => server.listen(0, '127.0.0.1', settle))
+    onTestFinished(() => void server.close())
+    return { bootstrapServers: `127.0.0.1:${(server.address() as AddressInfo).port}` }
+  }
+
+  test('is told that the listener speaks TLS, whether that closes in silence or with an alert', async () => {
+    const alert = Buffer.from('15030300020250', 'hex')
+    for (const broker of [
+      await standInBroker({}, certified()),
+      await listener(each => each.end(alert)),
+    ]) {
+      for (const security of [{}, { sasl: plain }])
+        expect(await failureOf(broker, security)).toMatch(/speaks TLS\. Set security\.protocol/)
+    }
+  })
+
+  test('is told that it speaks none, and sends it no password', async () => {
+    const broker = await standInBroker()
+    expect(await failureOf(broker, { tls, sasl: plain })).toMatch('does not speak TLS')
+    expect(broker.heard.map(({ name }) => name)).toEqual(['ApiVersions'])
+  })
+
+  test('is told that it wants a login, and by which mechanisms', async () => {
+    const broker = await standInBroker({
+      Metadata: (_, socket) => (socket.destroy(), {}),
+      SaslHandshake: () => ({ errorCode: 33, mechanisms: ['SCRAM-SHA-512'] }),
+    })
+    expect(await failureOf(broker)).toMatch(/wants a login.*SASL_PLAINTEXT.*takes SCRAM-SHA-512/)
+    expect(await failureOf(broker, { sasl: plain })).toMatch(/does not take PLAIN.*SCRAM-SHA-512/)
+  })
+
+  test('is told that it takes no login, and a connection that merely broke is made again', async () => {
+    let asked = 0
+    const broker = await standInBroker({
+      Metadata: (_, socket) => (asked++ === 0 && socket.destroy(), {}),
+      SaslHandshake: () => ({ errorCode: errorCodes.ILLEGAL_SASL_STATE, mechanisms: [] }),
+    })
+    expect((await ask(broker)).brokers).toHaveLength(1)
+    expect(await failureOf(broker, { sasl: plain })).toMatch('takes no login')
+  })
+
+  test('is not what a proxy with nothing behind it is taken for', async () => {
+    const proxy = await listener(socket => socket.destroy())
+    for (const security of [{}, { tls }])
+      expect(await failureOf(proxy, security)).toMatch('No broker can be reached')
+  })
+})
+
+describe('a login', () => {
+  test('that is refused is tried once', async () => {
+    const errorMessage = 'Authentication failed: Invalid username or password'
+    const broker = await standInBroker({
+      SaslAuthenticate: () => ({ ...says(''), errorCode: 58, errorMessage }),
+    })
+    expect(await failureOf(broker, { sasl: plain })).toMatch(
+      `has failed: ${errorMessage}. Check the password of "alice"`,
+    )
+    expect(broker.heard.slice(2).map(({ body }) => textOf(body))).toEqual(['\0alice\0marked-word'])
+  })
+
+  test('is renewed on its connection before the session ends, with nothing under way and in the order of the requests', async () => {
+    const broker = await standInBroker({
+      SaslAuthenticate: () => ({ ...says(''), sessionLifetimeMs: 1400 }),
+      Metadata: ({ topics }) => sleep(topics[0].name === 'slow' ? 1200 : 0, {}),
+    })
+    const connection = await connect(broker, { sasl: plain })
+    const about = (name: string) =>
+      connection.request(apis.metadata, { ...question, topics: [{ name }] })
+    const slow = about('slow')
+    await sleep(1130)
+    await Promise.all([slow, about('a'), about('b')])
+    const [, , login, first, handshake] = broker.heard
+    expect(broker.heard.slice(3).map(({ name, body }) => body.topics?.[0].name ?? name)).toEqual([
+      'slow',
+      'SaslHandshake',
+      'SaslAuthenticate',
+      'a',
+      'b',
+    ])
+    expect(handshake.atMs - first.atMs).toBeGreaterThan(1195)
+    expect(handshake.atMs - login.atMs).toBeGreaterThan(1000)
+    expect(broker.sockets).toHaveLength(1)
+  })
+})
+
+describe('a throttle time', () => {
+  test('holds the next request back, but not the answer, and is no time-out (KIP-219)', async () => {
+    const broker = await standInBroker({ Metadata: () => ({ throttleTimeMs: 600 }) })
+    const connection = await connect(broker)
+    await connection.request(apis.metadata, question)
+    await connection.request(apis.metadata, question, 400)
+    const [, first, second] = broker.heard
+    expect(second.atMs - first.atMs).toBeGreaterThan(595)
+  })
+
+  test('does not hold up the end of a connection', async () => {
+    const broker = await standInBroker({ Metadata: () => ({ throttleTimeMs: 600_000 }) })
+    const connection = await connect(broker)
+    await connection.request(apis.metadata, question)
+    const held = [
+      connection.request(apis.metadata, question),
+      connection.sendUnanswered(apis.metadata, question),
+    ]
+    connection.close()
+    await Promise.all(held.map(each => expect(each).rejects.toThrow('closed here')))
+    expect(broker.heard).toHaveLength(2)
+  })
+})

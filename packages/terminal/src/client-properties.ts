@@ -1,0 +1,73 @@
+/** Kafka's client properties, as commands and scripts take them from files and from the command line. */
+import { existsSync } from 'node:fs'
+import { dirname, resolve } from 'node:path'
+import {
+  clientSecurityOf,
+  isSecurityProperty,
+  type ClientSecurity,
+} from '@trimaran/client/security'
+import { UsageError } from '@trimaran/common/tool'
+import { parseProperties } from '@trimaran/server/config/properties-file'
+import { printWarning } from './output.ts'
+import { readText } from './read-text.ts'
+
+export type ClientProperties = ReadonlyMap<string, string>
+
+/** Returns true for the properties that say where and as whom a client connects. */
+export const isConnectionProperty = (key: string): boolean =>
+  key === 'bootstrap.servers' || isSecurityProperty(key)
+
+/** Makes the paths of key stores absolute, by the first of the directories in which they exist. */
+export const withAbsolutePaths = (
+  properties: ClientProperties,
+  directories: readonly string[],
+): ClientProperties =>
+  new Map(
+    [...properties].map(([key, value]) => {
+      const isPath = isSecurityProperty(key) && key.endsWith('.location') && value !== ''
+      const paths = isPath ? directories.map(directory => resolve(directory, value)) : []
+      return [key, paths.find(path => existsSync(path)) ?? value]
+    }),
+  )
+
+/** Reads a file that the user has named. Its paths begin at the current directory, as in Kafka, or else beside it. */
+export const readClientProperties = (file: string): ClientProperties =>
+  withAbsolutePaths(parseProperties(readText(file)), ['.', dirname(file)])
+
+/** Reads the file of a cluster that a command has found; null stands for a cluster without one. */
+export const readFoundProperties = (file: string | null): ClientProperties =>
+  file === null
+    ? new Map()
+    : withAbsolutePaths(parseProperties(readText(file)), [dirname(file), '.'])
+
+/** Parses the values of `--command-property`. An error does not quote one, since it may be a password. */
+export const parseClientProperties = (lines: readonly string[]): ClientProperties =>
+  new Map(
+    lines.map(line => {
+      const at = line.indexOf('=')
+      if (at < 1) throw new UsageError('A client property is written key=value.')
+      return [line.slice(0, at).trim(), line.slice(at + 1)]
+    }),
+  )
+
+/** Lists keys for a message. A line of a private key or a password that has lost its `\` looks like a key, too. */
+export function keysText(keys: readonly string[]): string {
+  const shown = keys.map(key => (/^[a-z]+$|^[a-z][\w-]*(\.[\w-]+)+$/.test(key) ? key : '(no key)'))
+  return [...new Set(shown)].join(', ')
+}
+
+/** Works like `clientSecurityOf`, with this process's KAFKA_OPTS, and prints the warnings. */
+export async function securityOf(properties: ClientProperties): Promise<ClientSecurity> {
+  const security = await clientSecurityOf(properties, process.env)
+  for (const text of security.warnings ?? []) printWarning(text)
+  const unused = [...properties.keys()].filter(
+    key =>
+      (key.startsWith('ssl.') && security.tls === undefined) ||
+      (key.startsWith('sasl.') && security.sasl === undefined),
+  )
+  if (unused.length > 0) {
+    const protocol = properties.get('security.protocol') ?? 'PLAINTEXT'
+    printWarning(`Without effect while security.protocol is ${protocol}: ${keysText(unused)}.`)
+  }
+  return security
+}
