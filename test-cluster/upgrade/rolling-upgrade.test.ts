@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { judge } from '@trimaran/chaos/history'
@@ -6,6 +6,8 @@ import { HistoryFile, readHistory } from '@trimaran/chaos/history-file'
 import { Load } from '@trimaran/chaos/load/load'
 import { cleaningSettings, topicsWithCompaction } from '@trimaran/chaos/load/topics'
 import { transactionSettings } from '@trimaran/chaos/load/transaction-writer'
+import { nodeDirectory } from '@trimaran/cluster/processes/state'
+import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
 import { ClusterClient } from 'trimaran/client'
 import { expect, onTestFinished, test } from 'vitest'
 import { startGroupWorkload } from '../chaos/group-workload.ts'
@@ -107,5 +109,63 @@ test.skipIf(!hasRelease(release))(
     )
     // This fails if a node does not stop in order, or has ever logged an error.
     await cluster.down()
+  },
+)
+
+test.skipIf(!hasRelease(release))(
+  `the links of a cluster of ${release} go from plaintext through accept to require under load`,
+  { timeout: 600_000 },
+  async () => {
+    const scratch = mkdtempSync(join(tmpdir(), 'trimaran-upgrade-'))
+    onTestFinished(() => rmSync(scratch, { recursive: true, force: true }))
+    const oldMain = await unpackRelease(release, scratch)
+    const cluster = new CliCluster({
+      port: 21_560,
+      settings: { ...cleaningSettings, ...transactionSettings },
+    })
+    onTestFinished(() => cluster.destroy())
+    await cluster.launch(oldMain)
+    const mixed = new MixedCluster(cluster, oldMain)
+    const load = await startLoad(cluster, join(scratch, 'history.jsonl'))
+    const fileOf = (node: number): string =>
+      join(nodeDirectory(cluster.directory, node), 'server.properties')
+    const restartWith = async (node: number, ...lines: string[]): Promise<void> => {
+      appendFileSync(fileOf(node), `${lines.join('\n')}\n`)
+      await mixed.restartAs('new', node)
+      await load.goesOn()
+    }
+    const authority = createAuthority()
+    writeFileSync(join(scratch, 'ca.pem'), authority.certificate)
+    for (const node of cluster.nodeIds) {
+      const { key, certificate } = issueCertificate(authority, { subject: `node-${node}` })
+      writeFileSync(join(scratch, `${node}.pem`), key + certificate)
+      await restartWith(
+        node,
+        'node.link.security=accept',
+        'ssl.keystore.type=PEM',
+        `ssl.keystore.location=${join(scratch, `${node}.pem`)}`,
+        'ssl.truststore.type=PEM',
+        `ssl.truststore.location=${join(scratch, 'ca.pem')}`,
+      )
+      const status = await cluster.command('status')
+      expect(status).toContain('node.link.security=accept lets anybody act as a node')
+      expect(status.includes('The link to node 3 is in plaintext')).toBe(node < 3)
+    }
+    for (const node of cluster.nodeIds) await restartWith(node, 'node.link.security=require')
+    for (const { warnings } of await cluster.statuses()) expect(warnings).toEqual([])
+    expect(await load.finish()).toMatchObject({ kept: true, lost: 0, evidence: [], doubts: [] })
+    mixed.expectNoneDied()
+
+    // A node that has lost its settings stays out, and the others name it.
+    await cluster.one('stop', 3)
+    appendFileSync(fileOf(3), 'node.link.security=none\n')
+    const restarted = cluster.one('restart', 3).catch(() => {})
+    await until('cluster status names the refusal', async () =>
+      /node 3 at .* is unreachable from node 1: .*links are not secured/.test(
+        await cluster.command('status').catch(String),
+      ),
+    )
+    await cluster.one('kill', 3)
+    await restarted
   },
 )

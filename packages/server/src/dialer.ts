@@ -1,19 +1,17 @@
 import type { Clock, HostPort } from '@trimaran/common'
-import type { GrpcTransport } from './grpc-transport.ts'
 import type { HostNames } from './host-names.ts'
 import type { LinkStream } from './link-stream.ts'
+import { refusalPrefix } from './rpc/objections.ts'
 
 /** A dial without an answer has failed after this, so that the next one finds at once a peer that has come back. */
 const dialTimeoutMs = 1_000
 /** One such dial stays open for this long beside the later ones: a far or crowded link needs more for three round trips. */
 const slowDialTimeoutMs = 10_000
 
-/** Begins the gRPC status text of a refusal by name, so that the dialling node can tell it from a dead peer. */
-export const refusalPrefix = 'refused: '
-
 export interface DialerPorts {
   readonly clock: Clock
-  readonly transport: Pick<GrpcTransport, 'dial'>
+  /** Opens a stream to one of the addresses of the target's host. */
+  readonly open: (address: string, target: HostPort) => LinkStream
   readonly names: HostNames
 }
 
@@ -70,9 +68,9 @@ export class Dialer {
   }
 
   #try(target: HostPort, addresses: readonly string[], triesLeft: number): void {
-    const { clock, transport, names } = this.#ports
+    const { clock, open, names } = this.#ports
     const address = addresses[this.#turn % addresses.length] as string
-    const stream = transport.dial(address, target.port)
+    const stream = open(address, target)
     const fail = (reason: string, refusal: string | null, goesOn: boolean): void => {
       this.#turn++
       if (goesOn && triesLeft > 1 && refusal === null)

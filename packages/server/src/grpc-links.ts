@@ -1,14 +1,22 @@
 import type { Socket } from 'node:net'
-import { ClusterError } from '@trimaran/common'
 import type { Clock, HostPort, LogEvent, NodeId, Uuid } from '@trimaran/common'
-import { Dialer, type DialEvents, refusalPrefix } from './dialer.ts'
+import { Dialer, type DialEvents } from './dialer.ts'
 import { authority, GrpcTransport } from './grpc-transport.ts'
 import { HostNames, type LookUp } from './host-names.ts'
+import type { LinkGuard } from './link-security/link-guard.ts'
 import type { LinkStream } from './link-stream.ts'
 import { LinkTroubles } from './link-troubles.ts'
 import { ChunkFraming } from './rpc/chunk-framing.ts'
-import { decodeEnvelope, encodeEnvelope, type Hello } from './rpc/envelope.ts'
+import { encodeEnvelope, type Hello, helloIn } from './rpc/envelope.ts'
 import { type Framing, LaneFraming, latestTransfer, waitingBytesMax } from './rpc/lane-framing.ts'
+import {
+  anyNodeId,
+  type Claim,
+  objectionTo,
+  otherClusterText,
+  refusalPrefix,
+  unauthenticatedPrefix,
+} from './rpc/objections.ts'
 import type {
   Direction,
   Lane,
@@ -38,8 +46,6 @@ const lookingUpIntervalMs = 100
 const helloTimeoutMs = 2_000
 /** Interval at which the configured addresses are dialled until any node is linked. */
 const seekIntervalMs = 500
-/** Stands for the peer's node id in the hello of a dial that knows only an address. */
-const anyNodeId = -1
 
 export interface GrpcLinksOptions {
   readonly clock: Clock
@@ -56,6 +62,8 @@ export interface GrpcLinksOptions {
   readonly detours?: readonly PeerAddress[]
   /** Finds the addresses of a name. The default is the system's resolver. */
   readonly lookUp?: LookUp
+  /** Authenticates peers. Without it the links are in plaintext. */
+  readonly guard?: LinkGuard | null
   readonly logEvent: LogEvent
 }
 
@@ -105,16 +113,22 @@ export class GrpcLinks implements PeerLinks {
 
   /** Loads gRPC and listens. Frames are accepted after `start`. */
   static async open(options: GrpcLinksOptions): Promise<GrpcLinks> {
-    const transport = await GrpcTransport.load()
+    const transport = await GrpcTransport.load(options.guard)
     const waiting: LinkStream[] = []
     let links: GrpcLinks | undefined
     const accept = (stream: LinkStream): void => {
       if (links === undefined) waiting.push(stream)
       else links.#accept(stream)
     }
+    const vet = (claim: Claim): string | null => {
+      const objection = objectionTo(claim, options)
+      if (objection !== null && links !== undefined)
+        links.#refused(links.#peer(claim.nodeId), objection)
+      return objection
+    }
     const { clients, logEvent } = options
     const bound = await transport
-      .listen(options.listen, { accept, clients, logEvent })
+      .listen(options.listen, { accept, clients, objectionTo: vet, logEvent })
       .catch((error: unknown) => {
         transport.close()
         throw error
@@ -219,6 +233,13 @@ export class GrpcLinks implements PeerLinks {
     return this.#troubles.unreachable()
   }
 
+  warnings(): readonly string[] {
+    const isPlain = ({ links: [link] }: Peer): boolean =>
+      link !== undefined && !this.#transport.isSecured(link.stream)
+    const plainPeers = [...this.#peers.values()].filter(isPlain).map(({ nodeId }) => nodeId)
+    return this.#options.guard?.warnings(plainPeers) ?? []
+  }
+
   /** Breaks every link at once and stops listening. To the peers it looks like a killed process. */
   close(): void {
     if (this.#closed) return
@@ -279,14 +300,25 @@ export class GrpcLinks implements PeerLinks {
     greeted: (stream: LinkStream, hello: Hello) => string | null,
     failed: DialEvents['failed'],
   ): Dialer {
-    const ports = { clock: this.#options.clock, transport: this.#transport, names: this.#names }
-    return new Dialer(ports, {
-      opened: (stream, answered) => {
-        this.#firstFrame(stream, hello => answered(() => greeted(stream, hello)))
-        stream.write(this.#hello(toNodeId))
+    const { clock, clusterId, nodeId } = this.#options
+    const open = (address: string, { host, port }: HostPort): LinkStream =>
+      this.#transport.dial(address, port, {
+        claim: { clusterId, nodeId, toNodeId },
+        host,
+        mayBeController: this.#receiver?.isBroker?.(toNodeId) === false,
+        // The 200 ms are for this answer, and not for the handshake. If the dial fails after all, the peer is judged then.
+        answered: () => this.#peers.get(toNodeId)?.cancelJudgement(),
+      })
+    return new Dialer(
+      { clock, open, names: this.#names },
+      {
+        opened: (stream, answered) => {
+          this.#firstFrame(stream, hello => answered(() => greeted(stream, hello)))
+          stream.write(this.#hello(toNodeId))
+        },
+        failed,
       },
-      failed,
-    })
+    )
   }
 
   #peerDialer(nodeId: NodeId): Dialer {
@@ -344,6 +376,7 @@ export class GrpcLinks implements PeerLinks {
     const { nodeId, address } = peer
     logEvent('debug', 'dial failed', { peer: nodeId, reason })
     if (refusal !== null) this.#refused(peer, refusal)
+    if (refusal?.startsWith(unauthenticatedPrefix) === true) peer.suspect = false
     this.#judge(peer)
     if (peer.links.length > 0 || address === null) return
     const nowMs = clock.monotonicMs()
@@ -371,7 +404,9 @@ export class GrpcLinks implements PeerLinks {
   }
 
   #refused(peer: Peer, reason: string): void {
-    if (reason.includes(otherClusterText)) this.#receiver?.ofOtherCluster?.(peer.nodeId)
+    const isCredible = !reason.startsWith(unauthenticatedPrefix)
+    if (isCredible && reason.includes(otherClusterText))
+      this.#receiver?.ofOtherCluster?.(peer.nodeId)
     if (peer.refusal === reason) return
     peer.refusal = reason
     this.#options.logEvent('warn', 'link refused', { peer: peer.nodeId, reason })
@@ -440,15 +475,8 @@ export class GrpcLinks implements PeerLinks {
 
   #firstFrame(stream: LinkStream, greeted: (hello: Hello) => void): void {
     stream.onMessage(message => {
-      try {
-        const envelope = decodeEnvelope(message)
-        if (envelope.kind === 'hello') {
-          greeted(envelope.hello)
-          return
-        }
-      } catch (error) {
-        if (!(error instanceof ClusterError)) throw error
-      }
+      const hello = helloIn(message)
+      if (hello !== null) return greeted(hello)
       this.#options.logEvent('warn', 'link without a hello closed')
       stream.destroy()
     })
@@ -459,16 +487,8 @@ export class GrpcLinks implements PeerLinks {
    * knows.
    */
   #objection(hello: Hello, expected: NodeId | null): string | null {
-    const { clusterId, nodeId } = this.#options
-    if (hello.clusterId !== clusterId) {
-      return `${otherClusterText}${hello.clusterId} of node ${hello.nodeId} is not ${clusterId} of node ${nodeId}`
-    }
-    if (hello.nodeId === nodeId) return `node id ${nodeId} is used by another process, too`
-    if (expected !== null && hello.nodeId !== expected) {
-      return `node ${hello.nodeId} answers where node ${expected} should`
-    }
-    if (hello.toNodeId !== nodeId && hello.toNodeId !== anyNodeId)
-      return `node ${nodeId} is not node ${hello.toNodeId}`
+    const objection = objectionTo(hello, this.#options, expected)
+    if (objection !== null) return objection
     const linked = this.#peers.get(hello.nodeId)?.links[0]
     if (linked !== undefined && linked.incarnationId !== hello.incarnationId) {
       // The links of a dead process break within milliseconds, those of a vanished machine within the keepalive time.
@@ -535,6 +555,3 @@ export class GrpcLinks implements PeerLinks {
     }
   }
 }
-
-/** Begins the reason of a refusal for the cluster id, in every release. */
-const otherClusterText = 'cluster id '

@@ -3,17 +3,24 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import type { Http2Session, ServerHttp2Stream } from 'node:http2'
 import type { Socket } from 'node:net'
 import type * as Grpc from '@grpc/grpc-js'
-import { assert, emptyBytes, free, markOwned } from '@trimaran/common'
+import { assert, emptyBytes, free, markOwned, must } from '@trimaran/common'
 import type { HostPort, LogEvent } from '@trimaran/common'
 import { noteDeadBuffers } from './heap-memory.ts'
+import { type Secure, securedCredentials } from './link-security/credentials.ts'
+import type { Dial, LinkGuard } from './link-security/link-guard.ts'
+import { declineOffer } from './link-security/messages.ts'
 import { joinStreams, type LinkStream, StreamPairs } from './link-stream.ts'
-import { NodePort } from './listener/node-port.ts'
+import { NodePort, securedPreface } from './listener/node-port.ts'
+import { helloIn } from './rpc/envelope.ts'
+import type { Claim } from './rpc/objections.ts'
 import { sizeOf } from './rpc/wire.ts'
 
 /** The HTTP/2 window of each stream and connection. With Node's 64 KiB, a message of that size is 3 times slower. */
 const windowBytes = 4 * 1024 * 1024
 /** Parts and chunks have 1 MiB at most (rpc/frame-assembler.ts); nothing larger is ever sent, so nothing larger is taken. */
 const messageBytesMax = 2 * 1024 * 1024
+/** A node that is refused for dialling in plaintext is heard only for its hello. */
+const helloBytesMax = 4_096
 /** A half-open connection (a pulled cable) is found within the sum of these two. Session timeouts are near 9 s. */
 const keepaliveTimeMs = 5_000
 const keepaliveTimeoutMs = 4_000
@@ -41,6 +48,8 @@ const commonOptions: Grpc.ChannelOptions = {
 export interface Visitors {
   readonly accept: (stream: LinkStream) => void
   readonly clients: (socket: Socket) => void
+  /** Returns why an authenticated node is not the one to link with, or null. */
+  readonly objectionTo: (claim: Claim) => string | null
   readonly logEvent: LogEvent
 }
 
@@ -48,18 +57,22 @@ export interface Visitors {
 export class GrpcTransport {
   readonly #grpc: typeof Grpc
   readonly #clients = new Set<Grpc.Client>()
-  #server: Grpc.Server | null = null
+  readonly #guard: LinkGuard | null
+  readonly #servers: Grpc.Server[] = []
+  readonly #secured = new WeakSet<LinkStream>()
   #nodePort: NodePort | null = null
-  #injector: Grpc.ConnectionInjector | null = null
+  #serve: ((socket: Socket) => void) | null = null
   #port = 0
   #closed = false
 
-  static async load(): Promise<GrpcTransport> {
-    return new GrpcTransport(await import('@grpc/grpc-js'))
+  /** Without a guard the links are in plaintext. The transport closes the guard. */
+  static async load(guard: LinkGuard | null = null): Promise<GrpcTransport> {
+    return new GrpcTransport(await import('@grpc/grpc-js'), guard)
   }
 
-  private constructor(grpc: typeof Grpc) {
+  private constructor(grpc: typeof Grpc, guard: LinkGuard | null) {
     this.#grpc = grpc
+    this.#guard = guard
     raiseServerWindows()
   }
 
@@ -68,10 +81,62 @@ export class GrpcTransport {
   }
 
   /** Listens, on every interface if the host is empty; resolves with the port. Throws CANNOT_LISTEN. */
-  async listen(address: HostPort, { accept, clients, logEvent }: Visitors): Promise<number> {
+  async listen(address: HostPort, visitors: Visitors): Promise<number> {
+    const { accept, clients, logEvent } = visitors
+    this.#serve =
+      this.#guard === null ? this.#unguarded(accept) : this.#guarded(this.#guard, visitors)
+    this.#nodePort = new NodePort({ logEvent, grpc: socket => this.inject(socket), clients })
+    this.#port = await this.#nodePort.listen(address)
+    return this.#port
+  }
+
+  /** Returns whether the peer of this link is authenticated. */
+  isSecured(link: LinkStream): boolean {
+    return this.#secured.has(link)
+  }
+
+  #unguarded(accept: Visitors['accept']): (socket: Socket) => void {
+    const serve = this.#server(accept)
+    return socket => (isSecuredOffer(socket) ? declineOffer(socket) : serve(socket))
+  }
+
+  /** Authenticated connections have a server of their own, so no stream of a stranger can become half of their link. */
+  #guarded(guard: LinkGuard, { accept, objectionTo }: Visitors): (socket: Socket) => void {
+    const serveSecured = this.#server(link => {
+      this.#secured.add(link)
+      accept(link)
+    })
+    const refuse = (link: LinkStream, remoteAddress: string): void =>
+      link.onMessage(message => {
+        const hello = helloIn(message)
+        link.destroy(
+          hello === null ? undefined : guard.refusePlaintext(hello.nodeId, remoteAddress),
+        )
+      })
+    const servePlain = guard.acceptsPlaintext
+      ? this.#server(accept)
+      : this.#server(refuse, helloBytesMax)
+    return socket => {
+      if (!isSecuredOffer(socket)) {
+        if (!guard.acceptsPlaintext) guard.watchStranger(socket)
+        return servePlain(socket)
+      }
+      void guard.accept(socket, objectionTo).then(secured => {
+        if (this.#closed) secured?.destroy()
+        else if (secured?.destroyed === false) serveSecured(secured)
+      })
+    }
+  }
+
+  /** Returns the function that gives this server a connection. */
+  #server(
+    accept: (link: LinkStream, remoteAddress: string) => void,
+    receivedBytesMax = messageBytesMax,
+  ): (socket: Socket) => void {
     const grpc = this.#grpc
     const server = new grpc.Server({
       ...commonOptions,
+      'grpc.max_receive_message_length': receivedBytesMax,
       'grpc.max_concurrent_streams': streamsPerConnectionMax,
       'grpc-node.max_session_memory': sessionMemoryMbMax,
     })
@@ -83,41 +148,50 @@ export class GrpcTransport {
       const stream = serverStream(call)
       // The first build of 0.1.0 sends no id, and uses one stream for both directions.
       const link = typeof linkId === 'string' ? pairs.add(linkId, stream, direction) : stream
-      if (link !== null) accept(link)
+      if (link !== null) accept(link, call.getPeer().replace(/:\d+$/, ''))
     }
     server.addService(
       { link: methodAt(linkPath), linkBack: methodAt(linkBackPath) },
       { link: serve('incoming'), linkBack: serve('outgoing') },
     )
-    this.#server = server
-    this.#injector = server.createConnectionInjector(grpc.ServerCredentials.createInsecure())
-    this.#nodePort = new NodePort({
-      logEvent,
-      grpc: socket => this.inject(socket),
-      clients,
-    })
-    this.#port = await this.#nodePort.listen(address)
-    return this.#port
+    this.#servers.push(server)
+    const injector = server.createConnectionInjector(grpc.ServerCredentials.createInsecure())
+    return socket => injector.injectConnection(socket)
   }
 
-  /** Serves a connection that has begun with HTTP/2's first bytes, on whichever port. */
+  /** Serves a connection that has begun with the first bytes of a link, on whichever port. */
   inject(socket: Socket): void {
-    if (this.#closed || this.#injector === null) socket.destroy()
-    else this.#injector.injectConnection(socket)
+    if (this.#closed || this.#serve === null) socket.destroy()
+    else this.#serve(socket)
   }
 
-  /** Makes one attempt on connections of its own, so that gRPC's back-off cannot delay it. `host` is an IP address. */
-  dial(host: string, port: number): LinkStream {
+  /**
+   * Makes one attempt on connections of its own, so that gRPC's back-off cannot delay it. `host` is an IP address. A
+   * transport with a guard needs `dial`.
+   */
+  dial(host: string, port: number, dial?: Dial): LinkStream {
     const linkId = randomUUID()
     const address = authority(host, port)
-    return joinStreams(
-      this.#call(address, linkPath, linkId),
-      this.#call(address, linkBackPath, linkId),
+    const guard = this.#guard
+    let securedCount = 0
+    const secure: Secure | null =
+      guard &&
+      (async (socket, signal) => {
+        const connected = await guard.connect(socket, must(dial, 'the claim of a dial'), signal)
+        if (connected.isSecured && ++securedCount === 2) this.#secured.add(link)
+        return connected
+      })
+    const link = joinStreams(
+      this.#call(address, linkPath, linkId, secure),
+      this.#call(address, linkBackPath, linkId, secure),
     )
+    return link
   }
 
-  #call(address: string, path: string, linkId: string): LinkStream {
-    const client = new this.#grpc.Client(address, this.#grpc.credentials.createInsecure(), {
+  #call(address: string, path: string, linkId: string, secure: Secure | null): LinkStream {
+    const securing = secure && securedCredentials(this.#grpc, secure)
+    const credentials = securing?.credentials ?? this.#grpc.credentials.createInsecure()
+    const client = new this.#grpc.Client(address, credentials, {
       ...commonOptions,
       'grpc.keepalive_permit_without_calls': 1,
       'grpc.enable_http_proxy': 0,
@@ -136,11 +210,12 @@ export class GrpcTransport {
     call.on('error', () => {})
     call.on('status', ({ code, details }) => {
       client.close()
+      securing?.abort()
       this.#clients.delete(client)
       const { OK, UNIMPLEMENTED } = this.#grpc.status
       // The first build of 0.1.0 does not know the second stream, and answers on the first.
       if (path !== linkBackPath || code !== UNIMPLEMENTED)
-        stream.finish(code === OK ? null : details)
+        stream.finish(code === OK ? null : (securing?.refusal ?? details))
     })
     return stream
   }
@@ -151,10 +226,17 @@ export class GrpcTransport {
     this.#closed = true
     stopRaisingServerWindows()
     this.#nodePort?.close()
-    this.#server?.forceShutdown()
+    this.#guard?.close()
+    for (const server of this.#servers) server.forceShutdown()
     for (const client of this.#clients) client.close()
     this.#clients.clear()
   }
+}
+
+function isSecuredOffer(socket: Socket): boolean {
+  const beginning = socket.read(securedPreface.length) as Buffer | null
+  if (beginning !== null) socket.unshift(beginning)
+  return beginning?.toString('latin1') === securedPreface
 }
 
 const asIs = (message: Buffer): Buffer => message

@@ -9,6 +9,7 @@ import type { DirectoryIdentity } from './config/data-directory.ts'
 import type { ServerConfig } from './config/server-config.ts'
 import type { NamedAddress, VoterAddress } from './config/listeners.ts'
 import { GrpcLinks } from './grpc-links.ts'
+import { openLinkGuard } from './link-security/open-guard.ts'
 import { KafkaListener } from './listener/kafka-listener.ts'
 import { openTlsListeners } from './listener/open-tls-listeners.ts'
 import { keepRates, registerProcessGauges, watchNode } from './metrics.ts'
@@ -80,6 +81,7 @@ export class NodeHost {
       node = built
     })
     const tls = await openTlsListeners(config, logEvent)
+    const guard = await openLinkGuard(config, logEvent)
     // Requests that come before the node is built wait for it, and keep their order.
     const handle: HandlesRequests['handle'] = (connection, frame) =>
       node?.handle(connection, frame) ??
@@ -113,6 +115,7 @@ export class NodeHost {
         clients: socket => listener.accept(socket, config.nodePortListenerName),
         advertised: config.nodeAdvertised,
         detours: config.testPeerAddresses,
+        guard,
         logEvent,
       }),
       listener.listen(),

@@ -175,6 +175,7 @@ export class ClusterNode {
       quorumFrameMoved: (nodeId, way) => failStop.guard(() => this.raft.messageMoved(nodeId, way)),
       lookingUp: nodeId => failStop.guard(() => this.raft.lookingUp(nodeId)),
       isMember: nodeId => this.#addresses.isMember(nodeId),
+      isBroker: nodeId => this.#addresses.isBroker(nodeId),
     })
     failStop.guard(() => this.raft.start())
     failStop.guard(() => this.broker?.start())
@@ -225,7 +226,11 @@ export class ClusterNode {
       raft,
       image,
       broker,
-      warnings: [...this.#space.warnings, ...this.#watch.warnings],
+      warnings: [
+        ...this.#space.warnings,
+        ...this.#watch.warnings,
+        ...(this.#options.links.warnings?.() ?? []),
+      ],
       unreachable: this.unreachable,
       diskWaitMs: this.#writeBehindDisk?.waitMs ?? 0,
     })

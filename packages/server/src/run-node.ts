@@ -280,17 +280,28 @@ interface HttpOptions {
   readonly logEvent: LogEvent
 }
 
-async function answerHttp({ httpListener }: ServerConfig, options: HttpOptions): Promise<void> {
+async function answerHttp(config: ServerConfig, options: HttpOptions): Promise<void> {
+  const { httpListener } = config
   if (httpListener === null) return
   const { faults, node, logEvent, onHttp } = options
   const { serveHttp } = await import('./http/http-server.ts')
+  const { httpAccessOf } = await import('./config/http-access.ts')
+  const access = httpAccessOf(config)
   const serve = (address: HostPort): Promise<HttpServer> =>
-    serveHttp(address, node, faults?.answer.bind(faults))
+    serveHttp(address, node, faults?.answer.bind(faults), access)
   const { port } = await serve(httpListener).catch((error: unknown) => {
     if (httpListener.isSpare !== true) throw error
     return serve({ ...httpListener, port: 0 })
   })
-  logEvent('info', 'http served', { host: httpListener.host, port })
+  const readers =
+    access.token === null
+      ? 'this machine; others need http.token'
+      : 'this machine, and others with the token'
+  logEvent('info', 'http served', {
+    host: httpListener.host,
+    port,
+    ...(access.isSecured && { readers }),
+  })
   onHttp?.({ host: httpListener.host, port })
 }
 

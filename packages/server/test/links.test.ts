@@ -1,6 +1,6 @@
 import { channel } from 'node:diagnostics_channel'
 import { connect } from 'node:http2'
-import { type AddressInfo, connect as connectTcp, createServer, type Socket } from 'node:net'
+import { type AddressInfo, connect as connectTcp, createServer } from 'node:net'
 import {
   Client,
   credentials,
@@ -9,95 +9,14 @@ import {
   type ServerDuplexStream,
 } from '@grpc/grpc-js'
 import { afterEach, expect, test } from 'vitest'
-import { free, isOwned, type NodeId, markOwned, uuidFromBytes } from '@trimaran/common'
-import { GrpcLinks } from '../src/grpc-links.ts'
+import { free, isOwned, markOwned } from '@trimaran/common'
 import { GrpcTransport } from '../src/grpc-transport.ts'
 import { systemClock } from '../src/ports/clock.ts'
 import { systemRandom } from '../src/ports/random.ts'
-import { decodeEnvelope, encodeEnvelope } from '../src/rpc/envelope.ts'
-import type { PeerAddress } from '../src/rpc/peer-links.ts'
+import { decodeEnvelope } from '../src/rpc/envelope.ts'
+import { closePeers, frame, peer, type Peer } from './support/peers.ts'
 
-interface Peer {
-  readonly links: GrpcLinks
-  readonly port: number
-  readonly seen: string[]
-  readonly frames: Uint8Array[]
-  readonly clients: Socket[]
-  readonly log: { phrase: string; fields: Readonly<Record<string, unknown>> | undefined }[]
-  /** Resolves when `event` has been seen (again) after the call. */
-  next(event: string): Promise<void>
-}
-
-const open = new Set<GrpcLinks>()
-afterEach(() => {
-  for (const links of open) links.close()
-  open.clear()
-})
-
-async function peer(
-  nodeId: NodeId,
-  options: {
-    port?: number
-    clusterId?: string
-    detours?: readonly PeerAddress[]
-    lookUp?
-    clock?
-    host?
-  } = {},
-): Promise<Peer> {
-  const seen: string[] = []
-  const frames: Uint8Array[] = []
-  const clients: Socket[] = []
-  const log: Peer['log'] = []
-  let waiters: { event: string; wake: () => void }[] = []
-  const note = (event: string): void => {
-    seen.push(event)
-    const due = waiters.filter(waiter => waiter.event === event)
-    waiters = waiters.filter(waiter => waiter.event !== event)
-    for (const { wake } of due) wake()
-  }
-  const links = await GrpcLinks.open({
-    clock: options.clock ?? systemClock,
-    lookUp: options.lookUp,
-    clusterId: options.clusterId ?? 'cluster-a',
-    nodeId,
-    incarnationId: uuidFromBytes(systemRandom().bytes(16)),
-    listen: { host: options.host ?? '127.0.0.1', port: options.port ?? 0 },
-    clients: socket => {
-      clients.push(socket)
-      note('client')
-    },
-    advertised: { host: '127.0.0.1', port: 0 },
-    ...(options.detours === undefined ? {} : { detours: options.detours }),
-    logEvent: (_level, phrase, fields) => {
-      log.push({ phrase, fields })
-      note(phrase)
-    },
-  })
-  open.add(links)
-  links.start({
-    frame: (from, frame) => {
-      frames.push(frame)
-      note(`frame ${from}`)
-    },
-    gone: from => note(`gone ${from}`),
-    reachable: from => note(`reachable ${from}`),
-    ofOtherCluster: from => note(`other cluster ${from}`),
-    isMember: id => id !== 9,
-  })
-  return {
-    links,
-    port: links.port,
-    seen,
-    frames,
-    clients,
-    log,
-    next: event => new Promise(wake => waiters.push({ event, wake })),
-  }
-}
-
-const frame = (epoch: number): readonly Uint8Array[] =>
-  encodeEnvelope({ kind: 'quorum', message: { kind: 'beginQuorumEpoch', epoch, history: '' } })
+afterEach(closePeers)
 
 async function linkedPair(): Promise<[Peer, Peer]> {
   const [a, b] = [await peer(1), await peer(2)]

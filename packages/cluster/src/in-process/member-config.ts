@@ -43,7 +43,8 @@ export function memberConfig(
     },
   })
   for (const { level, phrase, fields } of loaded.notices) logEvent(level, phrase, fields)
-  return loaded
+  // The voters are not in the settings, since their ports are known only when all nodes listen.
+  return { ...loaded, links: { ...loaded.links, peers: options.nodes > 1 ? 'some' : 'unknown' } }
 }
 
 /** Returns the configuration for a restart, with the ports that the node got at its first start. */

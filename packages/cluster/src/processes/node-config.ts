@@ -79,6 +79,7 @@ export async function withEdits(
       nodes.push(node)
       continue
     }
+    const { isPublic } = await import('@trimaran/server/config/known-keys')
     const own = new Map(Object.entries(node.settings ?? {}))
     const before = settingsOf(state, node)
     for (const [key, value] of edited) {
@@ -86,9 +87,8 @@ export async function withEdits(
       if (value !== undefined) own.set(key, value)
       // Only --override takes back a setting that all nodes have.
       else if (!own.delete(key)) continue
-      edits.push(
-        value === undefined ? `node ${node.id}: no ${key}` : `node ${node.id}: ${key}=${value}`,
-      )
+      const shown = isPublic(key) ? `${key}=${value}` : key
+      edits.push(`node ${node.id}: ${value === undefined ? `no ${key}` : shown}`)
     }
     nodes.push({ ...node, settings: Object.fromEntries(own) })
   }

@@ -8,7 +8,10 @@ export const ownConfigs: ReadonlyMap<string, ConfigDef> = parseTable(
 allow.everyone.if.no.acl.found | string | false | R |  | If true, the authorizer allows everything on a resource that no ACL matches.
 compressed.batches.inspect | boolean | true | R |  | Whether compressed batches are unpacked and checked even if their topic does not need their content.
 disk.reserve.bytes | long | -1 | R | >=-1 | Producers are refused while the volume of the logs has fewer bytes free; -1 lets it follow from the volume's size.
+http.allowed.hosts | list |  | R |  | Further names under which http.listener is asked, and sites whose pages may ask it.
 http.listener | string | null | R |  | The host:port of /healthz, /metrics and /status, which are not served without it.
+http.token | password | null | R |  | With this token other machines may read /status, /metrics, /jolokia and /profile of a secured node.
+http.token.file | string | null | R |  | A file that holds http.token.
 initial.acls | string | null | R |  | The ACLs that the cluster begins with; they are recorded once.
 initial.scram.credentials | password | null | R |  | The SCRAM users that the cluster begins with, as --add-scram takes them; they are recorded once.
 internal.topics.replicas.min | int | -1 | R | >=-1 | If positive, an internal topic whose replication factor is not given gets a replica on each registered broker, up to 3, and at least this many.
@@ -16,6 +19,10 @@ log.format | string | json | R |  | How the node's own log is written: json, a l
 log.level | string | info | R |  | The least severe level that is logged, or silent.
 memory.limit.bytes | long | -1 | R | >=-1 | The memory that the process may have, from which the sizes of its buffers follow; -1 is the limit of its container, 0 is none.
 node.advertised.listener | string | null | R |  | The host:port that other nodes are told; by default it follows from the voters or node.listener.
+node.link.principals | string | null | R |  | The principals that count as nodes beside this node's own, as User:a;User:b; by default those of super.users.
+node.link.secret | password | null | R |  | The secret that nodes prove to each other; by default the password with which Kafka's brokers log in.
+node.link.secret.file | string | null | R |  | A file that holds node.link.secret. Further lines are secrets that are accepted, too.
+node.link.security | string | auto | R |  | Whether nodes authenticate each other: auto, none, accept or require.
 node.listener | string | null | R |  | The host:port where other nodes connect; by default that of the controller listener.
 producer.id.expiration.check.interval.ms | int | 600000 | R | >=1 | How often a broker looks for producers that have been silent for producer.id.expiration.ms.
 super.users | string | null | R |  | The principals to which the authorizer allows everything, separated by semicolons: User:a;User:b.

@@ -97,6 +97,7 @@ export function inertKind(key: string, value = ''): 'promised' | 'tuning' | null
   if (key === 'replica.selector.class' && value !== '' && value !== rackAwareSelector) {
     return 'promised'
   }
+  if (key.startsWith('sasl.mechanism.') || key === 'sasl.enabled.mechanisms') return null
   const names = (entry: string): boolean =>
     entry.endsWith('.') ? key.startsWith(entry) : key === entry
   if (promised.some(names)) return 'promised'

@@ -60,6 +60,13 @@ export function protocolsOf(
   return { securityProtocols: protocols, isSecured, nodePortListenerName }
 }
 
+/** Returns the protocol of a listener that this node need not have. */
+export const mappedProtocol = (
+  given: ReadonlyMap<string, string>,
+  name: string,
+): SecurityProtocol | undefined =>
+  protocolNamed(parseMap(given.get(mapKey) ?? '').get(name) ?? name)
+
 const parseMap = (text: string): ReadonlyMap<string, string> =>
   new Map(
     itemsOf(text.toUpperCase()).map(item => {

@@ -50,7 +50,7 @@ export function addressesOf(
   const voter = place.voters?.find(({ nodeId }) => nodeId === place.nodeId)
   const nodeListener = optionalAddress(given, 'node.listener') ??
     all.find(listener => !isClients(listener)) ?? {
-      // Nodes do not authenticate each other. If clients can connect from this machine only, the same holds for nodes.
+      // Links may be in plaintext. If clients can connect from this machine only, the same holds for nodes.
       host: place.isAlone ? commonHost(listeners) : '',
       port: voter?.port ?? freeNodePort(all),
     }

@@ -10,6 +10,7 @@ import { initialSecurityOf } from './initial-security.ts'
 import { type InitialTopic, parseInitialTopics } from './initial-topics.ts'
 import { jmxNotices } from './jmx-notice.ts'
 import { checkKeys } from './known-keys.ts'
+import { type LinkPlan, linkPlanOf } from './link-plan.ts'
 import { itemsOf, nodeIdMax, optionalAddress, parseVoters, type VoterAddress } from './listeners.ts'
 import { fitToMemory, type MemoryBudgets, memoryBudgets } from './memory-budgets.ts'
 import { addressesOf, type NodeAddresses, withReleasedPort } from './node-addresses.ts'
@@ -32,6 +33,7 @@ export interface ServerConfig extends NodeAddresses {
   readonly meeting: MeetingConfig | null
   /** Nodes connect to the port of this listener for clients, too. Only a meeting sets it. */
   readonly sharedListenerName: string | null
+  readonly links: LinkPlan
   readonly httpListener: HttpAddress | null
   /** If false, `clusterId` is only for a new directory: the list of voters that it follows from may change. */
   readonly isClusterIdGiven: boolean
@@ -84,19 +86,7 @@ const defaultHeartbeatIntervalMs = 500
 
 /** Later sources win: defaults, file, environment, overrides. Throws BAD_CONFIG with the key and its valid values. */
 export function loadConfig(sources: ConfigSources): ServerConfig {
-  const { defaults = {}, file, environment, overrides } = sources
-  const fromEnvironment = readEnvironment(environment ?? {})
-  const given = new Map([
-    ...parseProperties(file ?? ''),
-    ...fromEnvironment.properties,
-    ...Object.entries(overrides ?? {}),
-  ])
-  const placeholders = dropPlaceholders(given)
-  const ofEmpty = settleEmptyValues(given, defaults)
-  const isDerived = fromEnvironment.listeners !== null && !given.has('listeners')
-  if (isDerived) given.set('listeners', fromEnvironment.listeners)
-  setDefaults(given, defaults)
-  const notices = [...fromEnvironment.notices, ...placeholders, ...ofEmpty, ...checkKeys(given)]
+  const { given, fromEnvironment, isDerived, notices } = readSources(sources)
   const givenId = nodeIdOf(given)
   const nodeId = givenId ?? 1
   const { voters, joins } = quorumOf(given, nodeId, fromEnvironment.formatArguments)
@@ -130,6 +120,12 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
       isDerived && !addresses.isSecured
         ? withReleasedPort(addresses.listeners)
         : addresses.listeners,
+    links: linkPlanOf(given, {
+      ...addresses,
+      meeting,
+      isSoleVoter: isOnly,
+      controllers: [...ownVoters, ...joins],
+    }),
     httpListener,
     ...directoriesOf(given),
     limits: limitsOf(settings, memory),
@@ -148,9 +144,26 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
       ...notices,
       ...zookeeper,
       ...authorizerNotices(given),
-      ...jmxNotices(environment ?? {}, httpListener),
+      ...jmxNotices(sources.environment ?? {}, httpListener),
     ],
   }
+}
+
+function readSources(sources: ConfigSources) {
+  const { defaults = {}, file, environment, overrides } = sources
+  const fromEnvironment = readEnvironment(environment ?? {})
+  const given = new Map([
+    ...parseProperties(file ?? ''),
+    ...fromEnvironment.properties,
+    ...Object.entries(overrides ?? {}),
+  ])
+  const placeholders = dropPlaceholders(given)
+  const ofEmpty = settleEmptyValues(given, defaults)
+  const isDerived = fromEnvironment.listeners !== null && !given.has('listeners')
+  if (isDerived) given.set('listeners', fromEnvironment.listeners)
+  setDefaults(given, defaults)
+  const notices = [...fromEnvironment.notices, ...placeholders, ...ofEmpty, ...checkKeys(given)]
+  return { given, fromEnvironment, isDerived, notices }
 }
 
 function setDefaults(given: Map<string, string>, defaults: Readonly<Record<string, string>>): void {

@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { LogEvent, Random } from '@trimaran/common'
 import type { NodeStorage } from '../node-host.ts'
 import type { StorageOnDisk } from '../node-storage.ts'
-import { isLoopback } from '../http/profile.ts'
+import { isLoopback } from '../ports/addresses.ts'
 import { DiskTrouble, FaultyDisk } from './faulty-disk.ts'
 import { FaultyQuorumStore } from './faulty-quorum-store.ts'
 

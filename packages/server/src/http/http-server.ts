@@ -3,6 +3,8 @@ import type { AddressInfo } from 'node:net'
 import { itemMetricsText } from '@trimaran/broker'
 import { ClusterError, type HostPort } from '@trimaran/common'
 import { clusterText } from './cluster-series.ts'
+import { ConnectionTable } from './connection-table.ts'
+import { admit, type HttpAccess, isJolokiaPath, openAccess, type Visit } from './gate.ts'
 import { answerJolokia } from './jolokia/answer.ts'
 import type { ClusterNode } from '../node.ts'
 import { processMetricsText } from '../metrics.ts'
@@ -12,8 +14,6 @@ import { answerProfile } from './profile.ts'
 
 /** An `import` of this module reads every export, and so loads WebSockets: 45 ms and 14 MB for nothing. */
 const { createServer } = process.getBuiltinModule('node:http')
-/** Monitoring asks every few seconds and needs fewer connections than this. */
-const connectionsMax = 64
 const requestTimeoutMs = 5_000
 
 export interface HttpServer {
@@ -33,12 +33,23 @@ export async function serveHttp(
   address: HostPort,
   node: () => ClusterNode | null,
   faults: Answerer | null = null,
+  access: HttpAccess = openAccess,
 ): Promise<HttpServer> {
+  const connections = new ConnectionTable()
   // By default Node looks for late requests only every 30 s. By then they could hold all connections.
   const server = createServer({ connectionsCheckingInterval: 1_000 }, (request, response) => {
-    if (faults?.(request, response) !== true) answer(request, response, node())
+    const visit = admit(request, access, (server.address() as AddressInfo | null)?.address ?? '')
+    connections.used(request.socket, visit.isTrusted && visit.path === '/profile' ? response : null)
+    if (visit.refusal !== null) {
+      const { status, text } = visit.refusal
+      // A browser that was asked for Basic would send the password with the requests of foreign pages, too.
+      if (status === 401) response.setHeader('www-authenticate', 'Bearer')
+      respond(response, status, textType, `${text}\n`)
+    } else if (!visit.isTrusted && visit.path.startsWith('/faults/') && faults !== null)
+      respond(response, 403, textType, 'faults are for this machine only\n')
+    else if (faults?.(request, response) !== true) answer(request, response, node(), visit)
   })
-  server.maxConnections = connectionsMax
+  server.on('connection', socket => connections.add(socket))
   server.requestTimeout = requestTimeoutMs
   server.headersTimeout = requestTimeoutMs
   await listen(server, address)
@@ -66,24 +77,28 @@ const textType = 'text/plain; charset=utf-8'
 const jsonType = 'application/json'
 const prometheusType = 'text/plain; version=0.0.4; charset=utf-8'
 
+function respond(response: ServerResponse, code: number, type: string, body: string): void {
+  const headers = { 'cache-control': 'no-store', 'x-content-type-options': 'nosniff' }
+  response.writeHead(code, { 'content-type': type, ...headers }).end(body)
+}
+
 function answer(
   request: IncomingMessage,
   response: ServerResponse,
   node: ClusterNode | null,
+  { path, isTrusted, maySeeNames }: Visit,
 ): void {
-  const send = (code: number, type: string, body: string): void => {
-    response.writeHead(code, { 'content-type': type, 'cache-control': 'no-store' }).end(body)
-  }
-  const path = (request.url ?? '/').split('?', 1)[0] ?? ''
-  const isJolokia = /^\/jolokia(?:\/|$)/.test(path)
+  const send = (code: number, type: string, body: string): void =>
+    respond(response, code, type, body)
+  const isJolokia = isJolokiaPath(path)
   const isRead = request.method === 'GET' || request.method === 'HEAD'
   if (!isRead && !(isJolokia && request.method === 'POST')) {
     send(405, textType, isJolokia ? 'only GET and POST\n' : 'only GET\n')
     return
   }
   if (path === '/healthz') {
-    const ill = node === null ? 'starting' : unhealthyReason(node)
-    const peers = (node?.unreachable ?? []).map(unreachableText)
+    const ill = node === null ? 'starting' : unhealthyReason(node, maySeeNames)
+    const peers = maySeeNames ? (node?.unreachable ?? []).map(unreachableText) : []
     if (peers.length > 0) response.setHeader('trimaran-unreachable', asHeader(peers))
     // Scripts compare the body with `ok`. They must not take all nodes for ill because one is down.
     const isVerbose = ill !== null || /[?&]verbose\b/.test(request.url ?? '')
@@ -92,7 +107,7 @@ function answer(
   }
   // A restart would not bring a missing quorum back, and would lose the node's memory. So /livez does not look at it.
   else if (path === '/livez') send(200, textType, 'ok\n')
-  else if (path === '/profile') answerProfile(request, response)
+  else if (path === '/profile') answerProfile(request, response, isTrusted)
   else if (node === null) send(503, textType, 'starting\n')
   else if (path === '/metrics') send(200, prometheusType, metricsText(node))
   else if (isJolokia) answerJolokia(request, response, node)
@@ -108,9 +123,10 @@ const asHeader = (texts: readonly string[]): string =>
     .slice(0, 2_000)
 
 /** Returns why the node does not serve clients; null if it does. */
-function unhealthyReason(node: ClusterNode): string | null {
+function unhealthyReason(node: ClusterNode, maySeeNames: boolean): string | null {
   const { leaderId, role, asideBecause } = node.raft.status
-  if (asideBecause !== null) return node.status().warnings.join(' ')
+  if (asideBecause !== null)
+    return maySeeNames ? node.status().warnings.join(' ') : 'this node takes no part in the quorum'
   // A node that stands for election still remembers the leader that it has lost, so its role is checked first.
   if (role === 'prospective' || role === 'candidate') {
     return 'no quorum: this node stands for election'

@@ -13,8 +13,12 @@ const textType = 'text/plain; charset=utf-8'
 /** The inspector profiles the whole thread, so all nodes of a process together take one profile at a time. */
 let isProfiling = false
 
-/** Answers with a CPU profile of this process over the next seconds, as a `.cpuprofile` file, to this machine only. */
-export function answerProfile(request: IncomingMessage, response: ServerResponse): void {
+/** Answers with a CPU profile of this process over the next seconds, as a `.cpuprofile` file. */
+export function answerProfile(
+  request: IncomingMessage,
+  response: ServerResponse,
+  isTrusted: boolean,
+): void {
   const refuse = (code: number, text: string): void => {
     response
       .writeHead(code, { 'content-type': textType, 'cache-control': 'no-store' })
@@ -24,7 +28,7 @@ export function answerProfile(request: IncomingMessage, response: ServerResponse
     refuse(405, 'only GET')
     return
   }
-  if (!isLoopback(request.socket.remoteAddress)) {
+  if (!isTrusted) {
     refuse(403, 'profiles are given to this machine only: ask at 127.0.0.1 or ::1')
     return
   }
@@ -45,9 +49,6 @@ export function answerProfile(request: IncomingMessage, response: ServerResponse
     })
     .finally(() => (isProfiling = false))
 }
-
-export const isLoopback = (address: string | undefined): boolean =>
-  address !== undefined && /^(::ffff:)?127\.|^::1$/.test(address)
 
 function secondsOf(url: string): number | null {
   const text = new URLSearchParams(url.split('?', 2)[1] ?? '').get('seconds')

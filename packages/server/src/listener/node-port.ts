@@ -4,6 +4,8 @@ import { TcpPorts } from './tcp-ports.ts'
 
 /** The first bytes of HTTP/2, and so of gRPC. As the size of a Kafka request they would be 1.25 GiB. */
 const http2Preface = 'PRI '
+/** The first bytes of a secured link (link-security/handshake.ts). As a size they would be 1.3 GiB. */
+export const securedPreface = 'TRMN'
 /**
  * Nodes and tools send their first bytes at once. A connection that is silent for longer, or the oldest of more silent
  * ones than this, counts as a client's.
@@ -65,7 +67,7 @@ export class NodePort {
       const beginning = socket.read(http2Preface.length) as Buffer | null
       if (beginning === null) return
       socket.unshift(beginning)
-      if (beginning.toString('latin1') !== http2Preface) isClient()
+      if (![http2Preface, securedPreface].includes(beginning.toString('latin1'))) isClient()
       else {
         settled()
         this.#giveToGrpc(socket)

@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ClusterError, type HostPort, type LogEvent, type NodeId } from '@trimaran/common'
+import type { ClusterError, HostPort, LogEvent, NodeId } from '@trimaran/common'
 import { badConfig } from '../config/notices.ts'
 import type { MeetingConfig } from '../config/zookeeper.ts'
 import { GrpcTransport } from '../grpc-transport.ts'
-import { decodeEnvelope, type Hello } from '../rpc/envelope.ts'
+import type { LinkGuard } from '../link-security/link-guard.ts'
+import { type Hello, helloIn } from '../rpc/envelope.ts'
 import type { Absence, Ensemble } from './ensemble.ts'
 import {
   type Admission,
@@ -28,6 +29,8 @@ export interface FirstStart {
   readonly self: Newcomer
   /** Where this broker will listen for nodes. */
   readonly listen: HostPort
+  /** Authenticates the nodes that dial meanwhile. */
+  readonly guard?: LinkGuard | null
   /** The id that the broker has if it starts alone. */
   readonly loneId: NodeId
   /** The id of a cluster that this broker founds. If `isClusterIdGiven`, it joins no other. */
@@ -109,7 +112,7 @@ async function hearCallers(
   start: FirstStart,
 ): Promise<{ admission: Admission | null; close(): void }> {
   const { self, listen, logEvent } = start
-  const transport = await GrpcTransport.load()
+  const transport = await GrpcTransport.load(start.guard)
   const callers = { admission: null as Admission | null, close: () => transport.close() }
   const hear = ({ clusterId, nodeId: caller, toNodeId: nodeId }: Hello): void => {
     const isMeant = self.nodeId === null ? nodeId >= 0 : nodeId === self.nodeId
@@ -126,14 +129,11 @@ async function hearCallers(
   await transport.listen(listen, {
     logEvent,
     clients: socket => socket.destroy(),
+    objectionTo: () => null,
     accept: stream =>
       stream.onMessage(message => {
-        try {
-          const envelope = decodeEnvelope(message)
-          if (envelope.kind === 'hello') hear(envelope.hello)
-        } catch (error) {
-          if (!(error instanceof ClusterError)) throw error
-        }
+        const hello = helloIn(message)
+        if (hello !== null) hear(hello)
         stream.destroy()
       }),
   })

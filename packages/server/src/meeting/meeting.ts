@@ -3,6 +3,7 @@ import { type LogEvent, type Random, randomUuid } from '@trimaran/common'
 import { type MeetingRole, refuseKafkasData } from '../config/data-directory.ts'
 import type { ServerConfig } from '../config/server-config.ts'
 import type { MeetingConfig, StoredMeeting } from '../config/zookeeper.ts'
+import { openLinkGuard } from '../link-security/open-guard.ts'
 import type { NodeHost } from '../node-host.ts'
 import { Ensemble } from './ensemble.ts'
 import { findCluster } from './first-start.ts'
@@ -52,6 +53,7 @@ export async function meet(
           ensemble,
           self: { ticket, nodeId: knownId, ...nodeAdvertised },
           listen: sharedListener ?? config.nodeListener,
+          guard: await openLinkGuard(config, logEvent, () => {}),
           loneId: knownId ?? config.nodeId,
           clusterId,
           isClusterIdGiven: knownClusterId !== null,

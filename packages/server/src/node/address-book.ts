@@ -62,6 +62,10 @@ export class AddressBook {
     return this.#brokers.has(nodeId) || voters.some(voter => voter.nodeId === nodeId)
   }
 
+  isBroker(nodeId: NodeId): boolean {
+    return this.#brokers.has(nodeId)
+  }
+
   #learnFromQuorum(peer: PeerAddress): void {
     const isKnown = this.#isConfigured(peer.nodeId) || this.#brokers.has(peer.nodeId)
     if (!isKnown && peer.nodeId !== this.#config.nodeId) this.#links.learn(peer)

@@ -14,3 +14,6 @@ export async function addressesOf(host: string): Promise<readonly string[]> {
   const addresses = found.toSorted((a, b) => a.family - b.family).map(({ address }) => address)
   return addresses.length === 0 ? [host] : [...new Set(addresses)]
 }
+
+export const isLoopback = (address: string | undefined): boolean =>
+  address !== undefined && /^(::ffff:)?127\.|^::1$/.test(address)

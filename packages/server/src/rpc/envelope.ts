@@ -1,4 +1,4 @@
-import { assert, type NodeId, type Uuid } from '@trimaran/common'
+import { assert, ClusterError, type NodeId, type Uuid } from '@trimaran/common'
 import { bool, bytes, int, text, type MessageOf } from '@trimaran/common/message-fields'
 import type {
   AddOrVerifyRequest,
@@ -274,4 +274,15 @@ function decodeCall(
   }
   if (call === undefined) throw new RangeError('a call of no known kind')
   return history === undefined ? { id, call, body } : { id, call, body, history }
+}
+
+/** Returns null if the message is anything else, or invalid. */
+export function helloIn(message: Uint8Array): Hello | null {
+  try {
+    const envelope = decodeEnvelope(message)
+    return envelope.kind === 'hello' ? envelope.hello : null
+  } catch (error) {
+    if (error instanceof ClusterError) return null
+    throw error
+  }
 }

@@ -44,6 +44,8 @@ export interface PeerReceiver {
   lookingUp?(nodeId: NodeId): void
   /** Returns true if the node belongs to the cluster. It is then dialled for as long as it is out of reach. */
   isMember?(nodeId: NodeId): boolean
+  /** Returns true if the node is registered as a broker. */
+  isBroker?(nodeId: NodeId): boolean
 }
 
 /** Ordered, at-most-once byte frames between nodes; over gRPC streams in production, simulated in the simulator. */
@@ -56,6 +58,8 @@ export interface PeerLinks {
   /** Returns null if no frame of the lane has travelled in parts on the present link. */
   transfer?(peer: NodeId, lane: Lane, direction: Direction): Transfer | null
   unreachable?(): readonly UnreachablePeer[]
+  /** What an operator must hear of the links' security. */
+  warnings?(): readonly string[]
   learn(peer: PeerAddress): void
   /** Addresses of nodes that are not known yet. They are dialled as long as there is no link at all. */
   seek?(servers: readonly HostPort[]): void

@@ -1,0 +1,29 @@
+import { hostname } from 'node:os'
+import type { HttpAccess } from '../http/gate.ts'
+import { itemsOf } from './listeners.ts'
+import { badConfig } from './notices.ts'
+import { readSecrets } from './secrets.ts'
+import type { ServerConfig } from './server-config.ts'
+
+/** Reads `http.token.file`. Throws BAD_CONFIG. */
+export function httpAccessOf(config: ServerConfig): HttpAccess {
+  const { properties, advertised, listeners, nodeAdvertised, httpListener } = config
+  const [token = null, ...others] = readSecrets(properties, 'http.token')
+  if (others.length > 0) throw badConfig('http.token.file has several lines; keep only the token')
+  const allowedHosts = itemsOf(properties.get('http.allowed.hosts')?.toLowerCase() ?? '')
+  const invalid = allowedHosts.find(name => !/^[\w.-]+$/.test(name))
+  if (invalid !== undefined) {
+    throw badConfig(
+      `http.allowed.hosts: '${invalid}' is not a host name; write names without scheme and port, or .example.com for a domain`,
+    )
+  }
+  const addresses = [...advertised, ...listeners, nodeAdvertised, httpListener]
+  return {
+    isSecured: token !== null || config.links.isAnythingSecured,
+    token,
+    ownHosts: [hostname(), ...addresses.map(each => each?.host ?? '')].map(name =>
+      name.toLowerCase(),
+    ),
+    allowedHosts,
+  }
+}

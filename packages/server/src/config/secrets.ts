@@ -1,0 +1,38 @@
+import { readFileSync } from 'node:fs'
+import { textOfFile } from '@trimaran/common/text-file'
+import { itemsOf } from './listeners.ts'
+import { badConfig } from './notices.ts'
+
+/** Nothing slows down a stranger who guesses these secrets. */
+const lengthMin = 16
+
+const fileKeys = { 'http.token': 'http.token.file', 'node.link.secret': 'node.link.secret.file' }
+type SecretKey = keyof typeof fileKeys
+
+export const hasSecret = (properties: ReadonlyMap<string, string>, key: SecretKey): boolean =>
+  [key, fileKeys[key]].some(each => (properties.get(each) ?? '') !== '')
+
+/** Returns the value of `key`, or the lines of the file that `key.file` names; nothing if neither is set. Throws BAD_CONFIG. */
+export function readSecrets(
+  properties: ReadonlyMap<string, string>,
+  key: SecretKey,
+): readonly string[] {
+  if (!hasSecret(properties, key)) return []
+  const [value = '', path = ''] = [properties.get(key), properties.get(fileKeys[key])]
+  if (value !== '' && path !== '')
+    throw badConfig(`${key} and ${key}.file are both set; keep one of them`)
+  const secrets = path === '' ? [value.trim()] : itemsOf(read(fileKeys[key], path), '\n')
+  if (secrets.length > 0 && secrets.every(({ length }) => length >= lengthMin)) return secrets
+  const where = path === '' ? key : `${key}.file: ${path}`
+  throw badConfig(
+    `${where} needs a secret of ${lengthMin} characters or more; 'openssl rand -base64 32' makes one`,
+  )
+}
+
+function read(key: string, path: string): string {
+  try {
+    return textOfFile(readFileSync(path))
+  } catch (error) {
+    throw badConfig(`${key}: cannot read ${path} (${(error as NodeJS.ErrnoException).code})`)
+  }
+}

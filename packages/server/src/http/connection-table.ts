@@ -1,0 +1,32 @@
+import type { ServerResponse } from 'node:http'
+import type { Socket } from 'node:net'
+
+/** Monitoring asks every few seconds, and a browser opens six connections. */
+const connectionsMax = 256
+
+/**
+ * Bounds the connections of the HTTP port. A new one is never refused, since it may be the probe that decides whether the
+ * node is restarted. It takes the place of the one whose last request is the oldest.
+ */
+export class ConnectionTable {
+  /** The least recently used connection comes first. */
+  readonly #sockets = new Set<Socket>()
+  readonly #spared = new WeakSet<Socket>()
+
+  add(socket: Socket): void {
+    this.#sockets.add(socket)
+    socket.once('close', () => this.#sockets.delete(socket))
+    if (this.#sockets.size <= connectionsMax) return
+    const oldest = [...this.#sockets].find(each => !this.#spared.has(each)) ?? socket
+    this.#sockets.delete(oldest)
+    oldest.destroy()
+  }
+
+  /** Notes a request. The connection stays until the end of `longResponse`. */
+  used(socket: Socket, longResponse: ServerResponse | null): void {
+    if (this.#sockets.delete(socket)) this.#sockets.add(socket)
+    if (longResponse === null) return
+    this.#spared.add(socket)
+    longResponse.once('close', () => this.#spared.delete(socket))
+  }
+}

@@ -1,0 +1,51 @@
+import type { Socket } from 'node:net'
+import type * as Grpc from '@grpc/grpc-js'
+import { refusalPrefix } from '../rpc/objections.ts'
+import type { Connected } from './link-guard.ts'
+
+export type Secure = (socket: Socket, signal: AbortSignal) => Promise<Connected>
+
+export interface Securing {
+  readonly credentials: Grpc.ChannelCredentials
+  /** gRPC would wrap this reason in sentences of its own. */
+  refusal: string | null
+  /** Ends a handshake that is under way. gRPC would leave its connection open. */
+  abort(): void
+}
+
+/** Lets one client of gRPC secure its connection with our handshake, where it would make that of TLS. */
+export function securedCredentials(grpc: typeof Grpc, secure: Secure): Securing {
+  const underWay = new Set<AbortController>()
+  let isAborted = false
+  const connect = async (socket: Socket): Promise<Grpc.experimental.SecureConnectResult> => {
+    if (isAborted) throw new Error('the dial was given up')
+    const handshake = new AbortController()
+    underWay.add(handshake)
+    try {
+      // The server behind the handshake takes HTTP/2 as if it came in plaintext.
+      return { socket: (await secure(socket, handshake.signal)).socket, secure: false }
+    } catch (error) {
+      const { message } = error as Error
+      if (message.startsWith(refusalPrefix)) securing.refusal = message
+      throw error
+    } finally {
+      underWay.delete(handshake)
+    }
+  }
+  const securing: Securing = {
+    credentials: Object.assign(grpc.credentials.createInsecure(), {
+      _createSecureConnector: (): Grpc.experimental.SecureConnector => ({
+        connect,
+        waitForReady: () => Promise.resolve(),
+        getCallCredentials: () => grpc.CallCredentials.createEmpty(),
+        destroy: () => {},
+      }),
+    }),
+    refusal: null,
+    abort() {
+      isAborted = true
+      for (const handshake of underWay) handshake.abort()
+    },
+  }
+  return securing
+}

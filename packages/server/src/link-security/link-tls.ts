@@ -1,0 +1,92 @@
+import type { X509Certificate } from 'node:crypto'
+import type { Socket } from 'node:net'
+import { checkServerIdentity, connect, createSecureContext, createServer } from 'node:tls'
+import type { SecureContext, Server, TLSSocket } from 'node:tls'
+import { type Principal, userPrincipal } from '@trimaran/common'
+import { subjectOf } from '@trimaran/security/distinguished-name'
+import {
+  type MappingRules,
+  mappingRulesOf,
+  principalOfCertificate,
+} from '@trimaran/security/principal-mapping'
+import type { Settings } from '@trimaran/security/settings'
+import { haveFilesChanged, loadTls, type TlsMaterial } from '@trimaran/security/tls-options'
+import { trustedCertificateOf } from './peer-certificate.ts'
+
+/** Both sides judge the certificate after the handshake, so that they can say why they refuse it. Node's HTTP/2 needs `h2`. */
+const common = { rejectUnauthorized: false, ALPNProtocols: ['h2'] }
+
+const pairOf = (socket: Socket): string =>
+  `${socket.remoteAddress} ${socket.remotePort} ${socket.localAddress} ${socket.localPort}`
+
+/** TLS on the connections of links, with one key store and one trust store. */
+export class LinkTls {
+  readonly material: TlsMaterial
+  readonly ownPrincipal: Principal
+  readonly #rules: MappingRules
+  readonly #context: SecureContext
+  /** It does not listen. Unlike a bare TLSSocket it gives the verdict on a client's certificate. */
+  readonly #server: Server
+  readonly #accepting = new Map<string, (secured: TLSSocket) => void>()
+
+  /** Throws BAD_CONFIG. */
+  static async load(settings: Settings): Promise<LinkTls> {
+    return new LinkTls(await loadTls(settings, 'server'), mappingRulesOf(settings))
+  }
+
+  private constructor(material: TlsMaterial, rules: MappingRules) {
+    this.material = material
+    this.#rules = rules
+    this.ownPrincipal = this.principalOf(material.certificate as X509Certificate)
+    this.#context = createSecureContext(material.options)
+    this.#server = createServer({ ...material.options, ...common, requestCert: true }, socket => {
+      socket.on('error', () => {})
+      const resolve = this.#accepting.get(pairOf(socket))
+      if (resolve === undefined) socket.destroy()
+      else resolve(socket)
+    })
+    this.#server.on('tlsClientError', (_error, socket) => socket.destroy())
+  }
+
+  haveFilesChanged(): Promise<boolean> {
+    return haveFilesChanged(this.material)
+  }
+
+  accept(socket: Socket): Promise<TLSSocket> {
+    const pair = pairOf(socket)
+    return new Promise<TLSSocket>((resolve, reject) => {
+      this.#accepting.set(pair, resolve)
+      socket.once('close', () => reject(new Error('the TLS handshake has failed')))
+      this.#server.emit('connection', socket)
+    }).finally(() => this.#accepting.delete(pair))
+  }
+
+  connect(socket: Socket): Promise<TLSSocket> {
+    return new Promise((resolve, reject) => {
+      const options = {
+        ...common,
+        socket,
+        secureContext: this.#context,
+        checkServerIdentity: () => undefined,
+      }
+      const secured: TLSSocket = connect(options, () => resolve(secured))
+      secured
+        .on('error', reject)
+        .once('close', () => reject(new Error('the connection was closed')))
+    })
+  }
+
+  /** Returns the peer's certificate, or why it is not taken. */
+  certificateOf(socket: TLSSocket): X509Certificate | string {
+    return trustedCertificateOf(socket, this.material.options.ca)
+  }
+
+  isForHost(certificate: X509Certificate, host: string): boolean {
+    return checkServerIdentity(host, certificate.toLegacyObject()) === undefined
+  }
+
+  /** Mapping rules may be written for clients alone. A certificate that none of them matches keeps its subject. */
+  principalOf({ raw }: X509Certificate): Principal {
+    return principalOfCertificate(raw, this.#rules) ?? userPrincipal(subjectOf(raw))
+  }
+}

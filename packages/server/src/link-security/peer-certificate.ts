@@ -1,0 +1,73 @@
+import { X509Certificate } from 'node:crypto'
+import { type DetailedPeerCertificate, rootCertificates, type TLSSocket } from 'node:tls'
+
+const serverAuth = '1.3.6.1.5.5.7.3.1'
+const chainLengthMax = 10
+
+/**
+ * Returns the peer's certificate, or why it is not taken. TLS has shown by then that the peer has its key. Every node is
+ * a server, so a certificate that is only for clients is no node's.
+ */
+export function trustedCertificateOf(
+  socket: TLSSocket,
+  ca: readonly string[] | undefined,
+): X509Certificate | string {
+  const chain = chainOf(socket.getPeerCertificate(true))
+  const [certificate] = chain
+  if (certificate === undefined) return 'it has shown no certificate'
+  if (!isForServers(certificate)) return 'its certificate is only for clients'
+  if (socket.authorized) return certificate
+  const code = String(socket.authorizationError)
+  // OpenSSL reports only its last objection, so this one may hide an unknown issuer.
+  const isOnlyForServers = code === 'INVALID_PURPOSE'
+  if (isOnlyForServers && leadsToTrust(chain, ca ?? rootCertificates)) return certificate
+  if (/EXPIRED|NOT_YET_VALID/.test(code)) return `its certificate is not valid now (${code})`
+  return `its certificate is not from an issuer in the trust store (${code})`
+}
+
+function chainOf(first: DetailedPeerCertificate): readonly X509Certificate[] {
+  const chain: X509Certificate[] = []
+  let link: DetailedPeerCertificate | undefined = first
+  while (link?.raw !== undefined && chain.length < chainLengthMax) {
+    chain.push(new X509Certificate(link.raw))
+    link = link.issuerCertificate === link ? undefined : link.issuerCertificate
+  }
+  return chain
+}
+
+/** Node calls the extended key usages `keyUsage`. Without them a certificate serves every purpose. */
+const isForServers = ({ keyUsage }: X509Certificate): boolean =>
+  (keyUsage as readonly string[] | undefined)?.includes(serverAuth) ?? true
+
+const isValidNow = ({ validFromDate, validToDate }: X509Certificate): boolean =>
+  validFromDate.getTime() <= Date.now() && Date.now() <= validToDate.getTime()
+
+const hasIssued = (issuer: X509Certificate, certificate: X509Certificate): boolean =>
+  issuer.ca &&
+  isForServers(issuer) &&
+  certificate.checkIssued(issuer) &&
+  certificate.verify(issuer.publicKey)
+
+/**
+ * Many brokers have a certificate that is only for servers, since Kafka asks for none of a broker that dials. OpenSSL
+ * refuses it from the dialling side, and Node has no call that verifies a chain for another purpose.
+ */
+function leadsToTrust(chain: readonly X509Certificate[], trustedPems: readonly string[]): boolean {
+  const trusted = parsed(trustedPems)
+  for (const [at, certificate] of chain.entries()) {
+    if (!isValidNow(certificate)) return false
+    if (trusted.some(each => each.raw.equals(certificate.raw) || hasIssued(each, certificate)))
+      return true
+    const issuer = chain[at + 1]
+    if (issuer === undefined || !hasIssued(issuer, certificate)) return false
+  }
+  return false
+}
+
+const parsedStores = new WeakMap<readonly string[], readonly X509Certificate[]>()
+
+function parsed(pems: readonly string[]): readonly X509Certificate[] {
+  const certificates = parsedStores.get(pems) ?? pems.map(pem => new X509Certificate(pem))
+  parsedStores.set(pems, certificates)
+  return certificates
+}

@@ -1,0 +1,188 @@
+import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
+import { request } from 'node:http'
+import { connect } from 'node:net'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { httpAccessOf } from '../src/config/http-access.ts'
+import { loadConfig } from '../src/config/server-config.ts'
+import { admit } from '../src/http/gate.ts'
+import { serveHttp } from '../src/http/http-server.ts'
+import { scratchDirectory } from './support/scratch.ts'
+
+const directory = scratchDirectory()
+const token = 'a token: of the monitors'
+const bearer = { authorization: `Bearer ${token}` }
+const authorizer = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+}
+const accessOf = overrides => httpAccessOf(loadConfig({ overrides }))
+const open = accessOf({
+  'advertised.listeners': 'PLAINTEXT://Kafka.example.org:9092',
+  'http.allowed.hosts': 'board.example.org, .corp.example.org',
+})
+const secured = accessOf({ 'http.token': token })
+
+/** Returns the status of the refusal, or 200. */
+function statusOf(
+  access,
+  url,
+  headers = {},
+  { from = '127.0.0.1', bound = '127.0.0.1', method = 'GET' } = {},
+) {
+  const asked = {
+    url,
+    method,
+    headers: { host: 'localhost:8080', ...headers },
+    socket: { remoteAddress: from },
+  }
+  return admit(asked, access, bound).refusal?.status ?? 200
+}
+const stranger = { from: '::ffff:192.0.2.7', bound: '::' }
+
+test.for([
+  '192.0.2.1:8080',
+  '[::1]:8080',
+  'localhost',
+  'trimaran_kafka_1:8080',
+  'a.localhost',
+  'host.docker.internal:8080',
+  'kafka-0.kafka.shop.svc.cluster.local.:8080',
+  'kafka.shop.svc',
+  'KAFKA.example.org:8080',
+  'board.example.org',
+  'a.corp.example.org',
+  undefined,
+])('the host %s is served', host => {
+  expect(statusOf(open, '/status', { host })).toBe(200)
+})
+
+test.for([
+  'other.example.org',
+  'localhost.example.org',
+  '127.0.0.1.example.org',
+  'xcorp.example.org',
+  'a b.c',
+])(
+  'the host %s gets only the health, and the metrics of a port that is not bound to loopback',
+  host => {
+    const paths = [
+      '/livez',
+      '/healthz?verbose',
+      '/metrics',
+      '/jolokia/list',
+      '/status',
+      '/profile',
+      '/faults/full-disk',
+    ]
+    expect(paths.map(path => statusOf(open, path, { host }))).toEqual([
+      200, 200, 421, 421, 421, 421, 421,
+    ])
+    expect(paths.map(path => statusOf(open, path, { host }, { bound: '0.0.0.0' }))).toEqual([
+      200, 200, 200, 200, 421, 421, 421,
+    ])
+    expect(statusOf(secured, '/metrics', { host }, { bound: '0.0.0.0' })).toBe(401)
+  },
+)
+
+test.for([
+  ['/status', { origin: 'http://localhost:8080' }, 200],
+  ['/status', { origin: 'https://board.example.org', 'sec-fetch-site': 'cross-site' }, 200],
+  ['/status', { 'sec-fetch-site': 'none' }, 200],
+  ['/metrics', { 'sec-fetch-site': 'cross-site', 'sec-fetch-dest': 'document' }, 200],
+  ['/livez', { origin: 'null' }, 200],
+  ['/status', { origin: 'http://localhost:3000' }, 403],
+  ['/jolokia', { origin: 'null' }, 403],
+  ['/metrics', { 'sec-fetch-site': 'same-site', 'sec-fetch-dest': 'script' }, 403],
+  ['/profile', { 'sec-fetch-site': 'cross-site', 'sec-fetch-dest': 'document' }, 403],
+])('%s with %o gets %i', ([path, headers, status]) => {
+  expect(statusOf(open, path, headers)).toBe(status)
+})
+
+test.for(['/status', '/metrics', '/jolokia/list', '/profile'])(
+  'a secured node gives %s to its own machine and for the token',
+  path => {
+    const basic = { authorization: `Basic ${Buffer.from(`monitor:${token}`).toString('base64')}` }
+    expect([
+      statusOf(secured, path),
+      statusOf(secured, path, bearer, stranger),
+      statusOf(secured, path, basic, stranger),
+    ]).toEqual([200, 200, 200])
+    for (const authorization of [undefined, '', 'Bearer ', `Bearer ${token}x`, 'Basic Og==', token])
+      expect(statusOf(secured, path, { authorization }, stranger)).toBe(401)
+    expect(statusOf(secured, path, { forwarded: 'for=192.0.2.7' })).toBe(401)
+    expect(statusOf(accessOf(authorizer), path, { authorization: 'Bearer ' }, stranger)).toBe(401)
+  },
+)
+
+test('a node counts as secured by a listener, its links, an authorizer or a token, and by nothing else', () => {
+  const file = join(directory, 'token')
+  writeFileSync(file, `${token}\n`)
+  const tls = { listeners: 'PLAINTEXT://:0,SSL://:0', 'ssl.keystore.location': 'keys.pem' }
+  for (const settings of [tls, { 'node.link.secret': token }, authorizer])
+    expect(accessOf(settings).isSecured).toBe(true)
+  expect(accessOf({ 'http.token.file': file })).toMatchObject({ isSecured: true, token })
+  expect(statusOf(open, '/status', {}, stranger)).toBe(200)
+  expect(() => accessOf({ 'http.token': 'short' })).toThrow(/^http.token needs a secret of 16/)
+  expect(() => accessOf({ 'http.allowed.hosts': 'http://a.b' })).toThrow(
+    /^http.allowed.hosts: 'http:\/\/a.b' is not a host name/,
+  )
+})
+
+async function serve(access, faults = null) {
+  const status = { leaderId: 2, role: 'follower', asideBecause: 'lost' }
+  const unreachable = [{ nodeId: 3, address: 'hidden-host:9093', reason: 'connection refused' }]
+  const node = {
+    raft: { status },
+    unreachable,
+    status: () => ({ warnings: ['hidden-topic-0 is damaged'] }),
+  }
+  const server = await serveHttp({ host: '127.0.0.1', port: 0 }, () => node, faults, access)
+  onTestFinished(() => server.close())
+  const ask = async (path, headers = {}, method = 'GET') => {
+    const [response] = await once(
+      request({ host: '127.0.0.1', port: server.port, path, headers, method, agent: false }).end(),
+      'response',
+    )
+    return `${response.statusCode} ${JSON.stringify(response.headers)} ${(await response.toArray()).join('')}`
+  }
+  return { ask, port: server.port }
+}
+
+test('the health of a secured node names no topic and no host to a stranger', async () => {
+  const { ask } = await serve(secured)
+  const proxied = { 'x-forwarded-for': '192.0.2.7' }
+  expect(await ask('/healthz?verbose', proxied)).toMatch(
+    /^503 (?!.*hidden).* this node takes no part in the quorum\n$/s,
+  )
+  expect(await ask('/status', proxied)).toMatch(/^401 .*"www-authenticate":"Bearer".*http.token/)
+  expect(await ask('/healthz', { ...proxied, ...bearer })).toMatch(/hidden-topic.*hidden-host/s)
+})
+
+test('neither a foreign page nor a proxy makes a node fail', async () => {
+  let count = 0
+  const { ask } = await serve(open, (_request, response) => Boolean(response.end(String(++count))))
+  for (const headers of [
+    { origin: 'https://other.example.org' },
+    { host: 'other.example.org' },
+    { forwarded: 'for=192.0.2.7' },
+  ])
+    expect(await ask('/faults/slow-disk', headers, 'POST')).toMatch(/^4(03|21) /)
+  expect(await ask('/faults/slow-disk', {}, 'POST')).toMatch(/^200 .* 1$/)
+})
+
+test('/livez answers however many connections idle (bound: connections to the HTTP port)', async () => {
+  const { ask, port } = await serve(open)
+  let closedCount = 0
+  for (let count = 0; count < 300; count++) {
+    const socket = connect(port, '127.0.0.1')
+      .on('error', () => {})
+      .on('close', () => closedCount++)
+      .resume()
+    onTestFinished(() => void socket.destroy())
+    if (count % 2 === 0) socket.write('GET /livez HTTP/1.1\r\n')
+    await once(socket, 'connect')
+  }
+  expect(await ask('/livez')).toMatch(/^200 /)
+  await expect.poll(() => closedCount).toBeGreaterThanOrEqual(301 - 256)
+})
