@@ -13,7 +13,15 @@ import { findCluster } from '../src/meeting/first-start.ts'
 import { systemRandom } from '../src/ports/random.ts'
 import { closePeers, frame } from './support/peers.ts'
 import { scratchDirectory } from './support/scratch.ts'
-import { authorizer, configOf, dial, node, protocols, refusalsOf, stores } from './support/secured-peers.ts'
+import {
+  authorizer,
+  configOf,
+  dial,
+  node,
+  protocols,
+  refusalsOf,
+  stores,
+} from './support/secured-peers.ts'
 
 afterEach(closePeers)
 
@@ -357,7 +365,9 @@ test('a broker with a new disk takes its cluster only from a caller that is auth
     logEvent: () => {},
   })
   const [theirs, ours] = ['AAAAAAAAAAAAAAAAAAAAAQ', '4L6g3nShT-eMCtK--X86sw']
-  expect(await dial(await node(1, {}, { clusterId: theirs }), { nodeId: 2, ...address })).toMatch(/dials in plaintext/)
+  expect(await dial(await node(1, {}, { clusterId: theirs }), { nodeId: 2, ...address })).toMatch(
+    /dials in plaintext/,
+  )
   const member = await node(1, secret, { clusterId: ours })
   member.links.suggest([{ nodeId: 2, ...address }])
   expect(await found).toMatchObject({ role: 'joiner', clusterId: ours })

@@ -1,4 +1,10 @@
-import { type HostPort, type Principal, type SecurityProtocol, usesSasl, usesTls } from '@trimaran/common'
+import {
+  type HostPort,
+  type Principal,
+  type SecurityProtocol,
+  usesSasl,
+  usesTls,
+} from '@trimaran/common'
 import { filled, type Setting, settingsOf } from '@trimaran/security/settings'
 import { mappedProtocol } from './listener-protocols.ts'
 import { itemsOf } from './listeners.ts'
@@ -56,8 +62,11 @@ export function linkPlanOf(given: ReadonlyMap<string, string>, place: Place): Li
     const protocol = place.securityProtocols.get(name) ?? mappedProtocol(given, name) ?? 'PLAINTEXT'
     const listener = { name, protocol, mechanismKey }
     // Anybody can write an unsigned token, so such a login asks for no protection.
-    const isUnsigned = usesSasl(protocol) && jaasOf(given, listener)?.value.includes('unsecuredLogin') === true
-    return isUnsigned ? { ...listener, protocol: usesTls(protocol) ? 'SSL' : 'PLAINTEXT' } : listener
+    const isUnsigned =
+      usesSasl(protocol) && jaasOf(given, listener)?.value.includes('unsecuredLogin') === true
+    return isUnsigned
+      ? { ...listener, protocol: usesTls(protocol) ? 'SSL' : 'PLAINTEXT' }
+      : listener
   }
   const names = place.listeners.map(({ name }) => name)
   const usualName = names.includes('PLAINTEXT') ? 'PLAINTEXT' : (names[0] ?? 'PLAINTEXT')
@@ -91,7 +100,10 @@ export function linkPlanOf(given: ReadonlyMap<string, string>, place: Place): Li
 }
 
 /** Returns the JAAS text with which Kafka's nodes log in at the listener. */
-export function jaasOf(properties: ReadonlyMap<string, string>, { name, mechanismKey }: NodeListener): Setting | undefined {
+export function jaasOf(
+  properties: ReadonlyMap<string, string>,
+  { name, mechanismKey }: NodeListener,
+): Setting | undefined {
   const settings = settingsOf(properties, name)
   const named = filled(settings(mechanismKey)) ?? settings('sasl.enabled.mechanisms')
   const [mechanism = ''] = itemsOf(named?.value.toLowerCase() ?? '')

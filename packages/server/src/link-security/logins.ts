@@ -14,10 +14,7 @@ export interface Logins {
 }
 
 /** Throws BAD_CONFIG. */
-export function loginsOf(
-  properties: ReadonlyMap<string, string>,
-  listener: NodeListener,
-): Logins {
+export function loginsOf(properties: ReadonlyMap<string, string>, listener: NodeListener): Logins {
   const jaas = jaasOf(properties, listener)
   const options =
     jaas === undefined ? new Map<string, string>() : parseJaasConfig(jaas.key, jaas.value).options
