@@ -32,7 +32,6 @@ describe.skipIf(!javaIsThere())('consoles', () => {
         'alterReplicaLogDirs: UnsupportedVersionException',
         // A Kafka without an authorizer gives the same error.
         'describeAcls: SecurityDisabledException',
-        'describeClientQuotas: UnsupportedVersionException',
         '26 calls',
       ])
     },

@@ -132,7 +132,7 @@ test('the admin client describes the cluster, and reads and changes the settings
   expect(broker.resources[0]?.configEntries[0]?.configValue).toBe('2')
 })
 
-test('an unknown request of a newer Kafka is refused in words, and the connection stays', async () => {
+test('a new ACL is refused as by a Kafka without an authorizer, and the connection stays', async () => {
   await expect(
     admin.createAcls({
       acl: [
@@ -147,7 +147,7 @@ test('an unknown request of a newer Kafka is refused in words, and the connectio
         },
       ],
     }),
-  ).rejects.toThrow(/not support/i)
+  ).rejects.toMatchObject({ type: 'SECURITY_DISABLED' })
   expect(await admin.listTopics()).toBeDefined()
 })
 

@@ -1,4 +1,5 @@
 import {
+  isIpAddress,
   isTooLong,
   nameTooLong,
   quotaEntityFields,
@@ -116,18 +117,6 @@ function validEntity(components: readonly QuotaComponent[]): QuotaEntity | strin
   }
   if (entity.ip === null || isIpAddress(entity.ip)) return entity
   return `${entity.ip} is not a valid IP. Host names are not resolved: give the address.`
-}
-
-const ipv4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/
-
-function isIpAddress(text: string): boolean {
-  if (!text.includes(':')) return ipv4.test(text)
-  const last = text.slice(text.lastIndexOf(':') + 1)
-  // An IPv4 address at the end stands for two groups.
-  const halves = (ipv4.test(last) ? `${text.slice(0, -last.length)}0:0` : text).split('::')
-  const groups = halves.flatMap(half => (half === '' ? [] : half.split(':')))
-  if (halves.length > 2 || !groups.every(group => /^[\da-f]{1,4}$/i.test(group))) return false
-  return halves.length === 2 ? groups.length < 8 : groups.length === 8
 }
 
 function valueProblem(entity: QuotaEntity, key: string, value: number): string | null {

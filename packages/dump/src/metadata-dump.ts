@@ -67,8 +67,8 @@ async function putRecords(
 
 const hidden = '[hidden]'
 
-/** With the keys of a credential one can guess its password at leisure, and pose as the broker. */
-function withoutSecrets(record: MetadataRecord): { readonly kind: string } {
+/** Hides passwords, and the keys of credentials: with those one can guess at a password, and pose as the broker. */
+export function withoutSecrets(record: MetadataRecord): { readonly kind: string } {
   const isSecret =
     record.kind === 'config' &&
     record.resourceType === 'broker' &&

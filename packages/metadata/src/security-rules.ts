@@ -116,3 +116,18 @@ export function credentialProblem(credential: {
   if (salt.length > saltBytesMax) return `A salt may have ${saltBytesMax} bytes at most.`
   return storedKey.length === 0 ? 'The salted password must not be empty' : null
 }
+
+const ipv4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/
+
+export function isIpAddress(text: string): boolean {
+  if (!text.includes(':')) return ipv4.test(text)
+  const last = text.slice(text.lastIndexOf(':') + 1)
+  // An IPv4 address at the end stands for two groups.
+  const halves = (ipv4.test(last) ? `${text.slice(0, -last.length)}0:0` : text).split('::')
+  const groups = halves.flatMap(half => (half === '' ? [] : half.split(':')))
+  if (halves.length > 2 || !groups.every(group => /^[\da-f]{1,4}$/i.test(group))) return false
+  return halves.length === 2 ? groups.length < 8 : groups.length === 8
+}
+
+/** Kafka takes any text as the host of an ACL, but compares it with the client's address. */
+export const canMatchHost = ({ host }: Acl): boolean => host === '*' || isIpAddress(host)

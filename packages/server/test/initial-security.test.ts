@@ -10,6 +10,7 @@ import {
   parseCredential,
   parseCredentials,
 } from '../src/config/initial-users.ts'
+import { isPublic } from '../src/config/known-keys.ts'
 import { loadConfig } from '../src/config/server-config.ts'
 
 const seeded = { seed: 37, numRuns: 300 }
@@ -54,6 +55,10 @@ test('users come from the key, from the arguments of format, and from --add-scra
   const passwords = ['x,y];z', 'p=\\"q', 'ü ]c', 'd', 'e']
   expect(passwords.filter((password, at) => !isPasswordOf(credentials[at], password))).toEqual([])
   expect(acls).toHaveLength(1)
+})
+
+test('bundles and status pages do not show the key with the users', () => {
+  expect(['initial.scram.credentials', 'initial.acls'].map(isPublic)).toEqual([false, true])
 })
 
 test('a salted password gives the keys of its password', () => {
@@ -113,6 +118,7 @@ test.each([
   ['ALLOW alice READ Topic:t', 'Could not parse principal'],
   ['ALLOW User:a READ Topic', 'empty resource name'],
   ['ALLOW User:a READ Topic:orders*', 'Topic:PREFIXED:NAME'],
+  ['DENY User:a READ Topic:t 10.0.0.0/8', 'must be an IP address'],
   ['ALLOW "User:a READ Topic:t', 'close the quotes'],
 ])('initial.acls=%s stops the start', (text, why) => {
   expect(refusalOf(() => parseInitialAcls(text))).toContain(why)

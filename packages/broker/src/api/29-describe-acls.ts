@@ -2,7 +2,7 @@
  * DescribeAcls v1–3: the ACLs of this node's image that match a filter, grouped by resource pattern. Without an
  * authorizer the answer is SECURITY_DISABLED, which consoles take for an empty list.
  */
-import { aclFilterProblem, matchesAcl } from '@trimaran/metadata'
+import { matchesAcl } from '@trimaran/metadata'
 import { apis, errorCodes, type Acl } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'
 import { hasAuthorizer, requireFilterCodes } from './acl-requests.ts'
@@ -24,8 +24,6 @@ export const describeAcls = handler({
     if (!hasAuthorizer(context)) {
       return failed(errorCodes.SECURITY_DISABLED, 'No Authorizer is configured on the broker')
     }
-    const problem = aclFilterProblem(filter)
-    if (problem !== null) return failed(errorCodes.INVALID_REQUEST, problem)
     const matching = [...context.image().acls.values()].filter(acl => matchesAcl(filter, acl))
     const byPattern = Map.groupBy(
       matching,

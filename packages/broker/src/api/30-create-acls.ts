@@ -2,7 +2,7 @@
  * CreateAcls v1–3: forwarded to the controller, which writes the valid ACLs in one entry, so that no request is decided
  * by only some of them (KAFKA-14214). Without an authorizer: SECURITY_DISABLED.
  */
-import type { Outcome } from '@trimaran/metadata'
+import { canMatchHost, type Outcome } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'
 import { aclText, hasAuthorizer, requireCodes, securityDisabled } from './acl-requests.ts'
@@ -32,6 +32,10 @@ export const createAcls = handler({
     const { results } = changed.response
     const created = acls.filter((_acl, at) => results[at]?.errorCode === errorCodes.NONE)
     logChange(context, 'ACLs created', created.map(aclText))
+    const idle = created.find(acl => !canMatchHost(acl))
+    if (idle !== undefined) {
+      context.logEvent('warn', 'ACL matches no client: its host is not an IP address', { acl: aclText(idle) })
+    }
     return { throttleTimeMs: 0, results }
   },
   errorResponse: (request, errorCode) => failed(request, { errorCode, errorMessage: null }),

@@ -1,5 +1,5 @@
 /** Reads `initial.acls`: rules such as `ALLOW User:alice READ,WRITE Topic:PREFIXED:orders- 10.0.0.7`. */
-import { type Acl, aclProblem } from '@trimaran/metadata'
+import { type Acl, aclProblem, canMatchHost } from '@trimaran/metadata'
 import {
   aclCodeName,
   aclOperations,
@@ -68,6 +68,7 @@ function aclsOf(words: readonly string[]): Acl[] {
   }
   return operations.split(',').map(operation => {
     const acl = { ...common, operation: codeOf(aclOperations, operation) }
+    if (!canMatchHost(acl)) refuse('the host must be an IP address or *; names and subnets match no client')
     const problem = aclProblem(acl)
     return problem === null ? acl : refuse(problem)
   })
