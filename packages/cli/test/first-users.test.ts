@@ -27,10 +27,14 @@ test('users from format, from start and from the settings are recorded, and no p
   const dump = await trimaran('dump-log', data, '--metadata')
   const hidden = '"salt":"[hidden]","storedKey":"[hidden]","serverKey":"[hidden]"'
   for (const name of ['ann', 'bob', 'eve']) {
-    expect(dump.stdout).toContain(`{"user":"${name}","mechanism":"SCRAM-SHA-512",${hidden},"iterations":4096}`)
+    expect(dump.stdout).toContain(
+      `{"user":"${name}","mechanism":"SCRAM-SHA-512",${hidden},"iterations":4096}`,
+    )
   }
   const stored = readdirSync(data, { recursive: true, withFileTypes: true })
     .filter(entry => entry.isFile() && statSync(join(entry.parentPath, entry.name)).size < 1e6)
     .map(entry => readFileSync(join(entry.parentPath, entry.name), 'latin1'))
-  expect([refused.stderr, stdout, stderr, ...stored].filter(text => text.includes('MARK'))).toEqual([])
+  expect([refused.stderr, stdout, stderr, ...stored].filter(text => text.includes('MARK'))).toEqual(
+    [],
+  )
 }, 90_000)

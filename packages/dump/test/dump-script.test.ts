@@ -29,7 +29,10 @@ test.each(readAnswers())(
   'the output equals that of Kafka: $command',
   async ({ command, ...response }) => {
     // Apache's tool prints what SCRAM keeps of a password.
-    const stdout = response.stdout.replaceAll(/"(salt|storedKey|serverKey)":"[^"]+"/g, '"$1":"[hidden]"')
+    const stdout = response.stdout.replaceAll(
+      /"(salt|storedKey|serverKey)":"[^"]+"/g,
+      '"$1":"[hidden]"',
+    )
     expect(await dump(optionsOf(command))).toEqual({ ...response, stdout })
   },
 )

@@ -129,6 +129,14 @@ test('initial ACLs without an authorizer stop the start', () => {
   expect(refusalOf(() => loadConfig({ overrides }))).toContain('set authorizer.class.name')
 })
 
+test('more initial ACLs than the controller records at once stop the start', () => {
+  const environment = {
+    ...authorizer,
+    KAFKA_INITIAL_ACLS: `DENY User:* ${'READ,'.repeat(5000)}READ Cluster`,
+  }
+  expect(refusalOf(() => loadConfig({ environment }))).toContain('more than 5000 items')
+})
+
 test('principals and names of any characters survive a rule', () => {
   const anyText = fc.string({ unit: fc.constantFrom(...'aü \n\t;:,"*\\'.split('')), minLength: 1 })
   const survives = fc.property(anyText, anyText, (user, name) => {

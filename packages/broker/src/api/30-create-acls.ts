@@ -34,7 +34,9 @@ export const createAcls = handler({
     logChange(context, 'ACLs created', created.map(aclText))
     const idle = created.find(acl => !canMatchHost(acl))
     if (idle !== undefined) {
-      context.logEvent('warn', 'ACL matches no client: its host is not an IP address', { acl: aclText(idle) })
+      context.logEvent('warn', 'ACL matches no client: its host is not an IP address', {
+        acl: aclText(idle),
+      })
     }
     return { throttleTimeMs: 0, results }
   },

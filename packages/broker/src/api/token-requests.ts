@@ -74,7 +74,12 @@ export function boundedMs({ config }: AdminContext, key: string, askedMs: number
 }
 
 /** After an error Kafka's time is 0, unless the request was not allowed on its connection. */
-export const expiryResponse = (errorCode: number, expiryTimestampMs = errorCode === errorCodes.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED ? noTimestamp : 0) => ({
+export const expiryResponse = (
+  errorCode: number,
+  expiryTimestampMs = errorCode === errorCodes.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
+    ? noTimestamp
+    : 0,
+) => ({
   errorCode,
   expiryTimestampMs,
   throttleTimeMs: 0,

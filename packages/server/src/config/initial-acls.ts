@@ -68,7 +68,8 @@ function aclsOf(words: readonly string[]): Acl[] {
   }
   return operations.split(',').map(operation => {
     const acl = { ...common, operation: codeOf(aclOperations, operation) }
-    if (!canMatchHost(acl)) refuse('the host must be an IP address or *; names and subnets match no client')
+    if (!canMatchHost(acl))
+      refuse('the host must be an IP address or *; names and subnets match no client')
     const problem = aclProblem(acl)
     return problem === null ? acl : refuse(problem)
   })

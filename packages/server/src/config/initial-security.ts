@@ -3,6 +3,9 @@ import { parseInitialAcls } from './initial-acls.ts'
 import { addScramOf, keptCredentials, parseCredential, parseCredentials } from './initial-users.ts'
 import { badConfig } from './notices.ts'
 
+/** They are one entry of the metadata log, which has 10,000 records at most. */
+const initialItemsMax = 5000
+
 /** Returns the users and ACLs that the cluster begins with. `addScram` has the values of `start --add-scram`. */
 export function initialSecurityOf(
   given: ReadonlyMap<string, string>,
@@ -23,6 +26,11 @@ export function initialSecurityOf(
     ),
     ...addScram.map(text => parseCredential('--add-scram', text)),
   ]
+  if (credentials.length + acls.length > initialItemsMax) {
+    throw badConfig(
+      `initial.acls and ${key} have more than ${initialItemsMax} items; add the others with kafka-acls and kafka-configs`,
+    )
+  }
   return { credentials, acls }
 }
 

@@ -6,25 +6,68 @@ import { createHmac } from 'node:crypto'
 import { apis, versionRange } from '@trimaran/protocol'
 
 const acl = (resourceName, more = {}) => ({
-  resourceType: 2, resourceName, resourcePatternType: 3, principal: 'User:x', host: '*', operation: 3, permissionType: 3, ...more,
+  resourceType: 2,
+  resourceName,
+  resourcePatternType: 3,
+  principal: 'User:x',
+  host: '*',
+  operation: 3,
+  permissionType: 3,
+  ...more,
 })
 const filter = (more = {}) => ({
-  resourceTypeFilter: 1, resourceNameFilter: null, patternTypeFilter: 1, principalFilter: null, hostFilter: null, operation: 1, permissionType: 1, ...more,
+  resourceTypeFilter: 1,
+  resourceNameFilter: null,
+  patternTypeFilter: 1,
+  principalFilter: null,
+  hostFilter: null,
+  operation: 1,
+  permissionType: 1,
+  ...more,
 })
 const user = (principalName, principalType = 'User') => ({ principalType, principalName })
-const ofOwner = (ownerPrincipalName, ownerPrincipalType = 'User') => ({ ownerPrincipalType, ownerPrincipalName })
+const ofOwner = (ownerPrincipalName, ownerPrincipalType = 'User') => ({
+  ownerPrincipalType,
+  ownerPrincipalName,
+})
 
 async function acls(ask) {
-  const create = (label, ...creations) => ask(`create ${label}`, 'admin', 'createAcls', { creations })
-  const describe = (label, fields) => ask(`describe ${label}`, 'admin', 'describeAcls', filter(fields))
-  const remove = (label, ...filters) => ask(`delete ${label}`, 'admin', 'deleteAcls', { filters: filters.map(filter) })
-  await create('several', acl('foobar'), acl('foobar'), acl('foobar', { operation: 4 }), acl('*'), acl('f', { resourcePatternType: 4 }))
-  await create('invalid and valid', acl(''), acl('c', { resourceType: 4 }), acl('g', { resourceType: 3 }))
+  const create = (label, ...creations) =>
+    ask(`create ${label}`, 'admin', 'createAcls', { creations })
+  const describe = (label, fields) =>
+    ask(`describe ${label}`, 'admin', 'describeAcls', filter(fields))
+  const remove = (label, ...filters) =>
+    ask(`delete ${label}`, 'admin', 'deleteAcls', { filters: filters.map(filter) })
+  await create(
+    'several',
+    acl('foobar'),
+    acl('foobar'),
+    acl('foobar', { operation: 4 }),
+    acl('*'),
+    acl('f', { resourcePatternType: 4 }),
+  )
+  await create(
+    'invalid and valid',
+    acl(''),
+    acl('c', { resourceType: 4 }),
+    acl('g', { resourceType: 3 }),
+  )
   const odd = {
-    'no colon': { principal: 'x' }, 'no principal': { principal: '' }, 'other type': { principal: 'Group:x' }, 'no user': { principal: 'User:' },
-    'host name': { host: 'example.org' }, 'no host': { host: '' }, subnet: { host: '10.0.0.0/8' },
-    'any type': { resourceType: 1 }, 'type 99': { resourceType: 99 }, 'pattern match': { resourcePatternType: 2 }, 'pattern 99': { resourcePatternType: 99 },
-    'any operation': { operation: 1 }, 'operation 15': { operation: 15 }, 'operation 99': { operation: 99 }, 'permission 99': { permissionType: 99 },
+    'no colon': { principal: 'x' },
+    'no principal': { principal: '' },
+    'other type': { principal: 'Group:x' },
+    'no user': { principal: 'User:' },
+    'host name': { host: 'example.org' },
+    'no host': { host: '' },
+    subnet: { host: '10.0.0.0/8' },
+    'any type': { resourceType: 1 },
+    'type 99': { resourceType: 99 },
+    'pattern match': { resourcePatternType: 2 },
+    'pattern 99': { resourcePatternType: 99 },
+    'any operation': { operation: 1 },
+    'operation 15': { operation: 15 },
+    'operation 99': { operation: 99 },
+    'permission 99': { permissionType: 99 },
   }
   for (const [label, fields] of Object.entries(odd)) await create(label, acl('odd', fields))
   await remove('the odd ones', { resourceNameFilter: 'odd' })
@@ -35,7 +78,12 @@ async function acls(ask) {
   await describe('by operation all', { operation: 2 })
   await describe('type 99', { resourceTypeFilter: 99 })
   await remove('unknown codes', { resourceTypeFilter: 99 }, { operation: 99 })
-  await remove('overlapping', { resourceNameFilter: 'foobar' }, { resourceTypeFilter: 2 }, { hostFilter: 'none' })
+  await remove(
+    'overlapping',
+    { resourceNameFilter: 'foobar' },
+    { resourceTypeFilter: 2 },
+    { hostFilter: 'none' },
+  )
   await remove('the rest', {})
 }
 
@@ -50,18 +98,38 @@ async function denials(ask) {
     describeUserScramCredentials: { users: [{ name: 'a' }] },
     alterUserScramCredentials: { deletions: [{ name: 'a', mechanism: 1 }], upsertions: [] },
   }
-  for (const [name, request] of Object.entries(requests)) await ask(`denied ${name}`, 'eve', name, request)
+  for (const [name, request] of Object.entries(requests))
+    await ask(`denied ${name}`, 'eve', name, request)
 }
 
 async function quotasAndUsers(ask) {
   const ops = [{ key: 'producer_byte_rate', value: 1e9, remove: false }]
-  const entries = [null, 'u'].map(entityName => ({ entity: [{ entityType: 'user', entityName }], ops }))
+  const entries = [null, 'u'].map(entityName => ({
+    entity: [{ entityType: 'user', entityName }],
+    ops,
+  }))
   await ask('set quotas', 'admin', 'alterClientQuotas', { entries, validateOnly: false })
-  for (const [matchType, match] of [[0, 'u'], [1, null], [2, null], [1, 'u']]) {
+  for (const [matchType, match] of [
+    [0, 'u'],
+    [1, null],
+    [2, null],
+    [1, 'u'],
+  ]) {
     const components = [{ entityType: 'user', matchType, match }]
-    await ask(`quotas by ${matchType} ${match}`, 'admin', 'describeClientQuotas', { components, strict: true })
+    await ask(`quotas by ${matchType} ${match}`, 'admin', 'describeClientQuotas', {
+      components,
+      strict: true,
+    })
   }
-  const upsertions = [{ name: 'u', mechanism: 2, iterations: 8192, salt: Buffer.from('s'), saltedPassword: Buffer.alloc(64, 1) }]
+  const upsertions = [
+    {
+      name: 'u',
+      mechanism: 2,
+      iterations: 8192,
+      salt: Buffer.from('s'),
+      saltedPassword: Buffer.alloc(64, 1),
+    },
+  ]
   await ask('set user', 'admin', 'alterUserScramCredentials', { deletions: [], upsertions })
   await ask('all users', 'admin', 'describeUserScramCredentials', { users: [] })
 }
@@ -69,16 +137,24 @@ async function quotasAndUsers(ask) {
 async function tokens(ask) {
   const create = (label, as, more = {}) =>
     ask(`token ${label}`, as, 'createDelegationToken', { renewers: [], maxLifetimeMs: -1, ...more })
-  const list = (label, as, owners = null) => ask(`tokens ${label}`, as, 'describeDelegationToken', { owners })
-  const { hmac } = await create('own', 'alice', { renewers: [user('bob')], maxLifetimeMs: 48 * hourMs })
-  const renew = (label, as, renewPeriodMs, of = hmac) => ask(`renew ${label}`, as, 'renewDelegationToken', { hmac: of, renewPeriodMs })
-  const expire = (label, as, expiryTimePeriodMs) => ask(`expire ${label}`, as, 'expireDelegationToken', { hmac, expiryTimePeriodMs })
+  const list = (label, as, owners = null) =>
+    ask(`tokens ${label}`, as, 'describeDelegationToken', { owners })
+  const { hmac } = await create('own', 'alice', {
+    renewers: [user('bob')],
+    maxLifetimeMs: 48 * hourMs,
+  })
+  const renew = (label, as, renewPeriodMs, of = hmac) =>
+    ask(`renew ${label}`, as, 'renewDelegationToken', { hmac: of, renewPeriodMs })
+  const expire = (label, as, expiryTimePeriodMs) =>
+    ask(`expire ${label}`, as, 'expireDelegationToken', { hmac, expiryTimePeriodMs })
   await create('for another, denied', 'eve', ofOwner('alice'))
   await create('with a group as renewer', 'alice', { renewers: [user('g', 'Group')] })
   for (const as of ['alice', 'bob', 'eve', 'admin']) await list(`as ${as}`, as)
   await list('of a renewer', 'admin', [user('bob')])
   await list('of nobody', 'admin', [])
-  const creations = [13, 14].map(operation => acl('User:carol', { resourceType: 7, principal: 'User:eve', operation }))
+  const creations = [13, 14].map(operation =>
+    acl('User:carol', { resourceType: 7, principal: 'User:eve', operation }),
+  )
   await ask('allow tokens of carol', 'admin', 'createAcls', { creations })
   await create('for another, by admin', 'admin', { ...ofOwner('carol'), maxLifetimeMs: hourMs })
   await create('for another, allowed', 'eve', { ...ofOwner('carol'), maxLifetimeMs: 1000 * hourMs })
@@ -101,17 +177,27 @@ const hourMs = 3_600_000
 
 /** Leaves out what differs from run to run: texts of errors, ids and the order in lists. Times become hours from now. */
 function comparable(value, nowMs, key = '', parent = {}) {
-  if (key === 'hmac') return value.length === 0 ? '' : createHmac('sha512', 'key').update(parent.tokenId).digest().equals(value)
+  if (key === 'hmac')
+    return value.length === 0
+      ? ''
+      : createHmac('sha512', 'key').update(parent.tokenId).digest().equals(value)
   if (key === 'tokenId') return value.length
-  if (key.includes('Timestamp')) return value > 0 ? `${Math.round((value - nowMs) / hourMs) + 0}h` : value
+  if (key.includes('Timestamp'))
+    return value > 0 ? `${Math.round((value - nowMs) / hourMs) + 0}h` : value
   if (value === null || typeof value !== 'object') return value
   if (Array.isArray(value)) {
     const items = value.map(item => comparable(item, nowMs))
     const isOrdered = key === 'results' || key === 'filterResults'
-    return isOrdered ? items : items.toSorted((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1))
+    return isOrdered
+      ? items
+      : items.toSorted((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1))
   }
-  const fields = Object.entries(value).filter(([name]) => name !== 'errorMessage' && name !== 'throttleTimeMs')
-  return Object.fromEntries(fields.map(([name, item]) => [name, comparable(item, nowMs, name, value)]))
+  const fields = Object.entries(value).filter(
+    ([name]) => name !== 'errorMessage' && name !== 'throttleTimeMs',
+  )
+  return Object.fromEntries(
+    fields.map(([name, item]) => [name, comparable(item, nowMs, name, value)]),
+  )
 }
 
 /** `call` sends a request as a user. Returns a line for each answer. */
