@@ -24,6 +24,9 @@ catalogs:
     fast-check:
       specifier: 4.10.2
       version: 4.10.2
+    jose:
+      specifier: 6.3.1
+      version: 6.3.1
     kafkajs:
       specifier: 2.2.4
       version: 2.2.4
@@ -87,6 +90,9 @@ importers:
       commander:
         specifier: 15.1.0
         version: 15.1.0
+      jose:
+        specifier: 6.3.1
+        version: 6.3.1
       level:
         specifier: 10.0.0
         version: 10.0.0
@@ -462,6 +468,9 @@ importers:
       '@trimaran/security':
         specifier: workspace:*
         version: link:../security
+      jose:
+        specifier: 'catalog:'
+        version: 6.3.1
       level:
         specifier: 'catalog:'
         version: 10.0.0
@@ -2109,6 +2118,9 @@ packages:
 
   jackspeak@3.4.3:
     resolution: {integrity: sha512-OGlZQpz2yfahA/Rd1Y8Cd9SIEsqvXkLVoSw/cgwhnhFMDbsQFeZYoJJ7bIZBS9BcamUW96asq/npPWugM+RQBw==}
+
+  jose@6.3.1:
+    resolution: {integrity: sha512-mk93iX+xGxYGLrE4ClUZQ7ejfBIr6BO8ZZJ0/sFHlMAA1lJJRkVTN1eOOf+OWHvX6d0yEAixxyPOE7P6oZhOEg==}
 
   json-schema-traverse@1.0.0:
     resolution: {integrity: sha512-NM8/P9n3XjXhIZn1lLhkFaACTOURQXjWhV4BA/RnOv8xvgqtqpAX9IO4mRQxSx1Rlo4tqzeqb0sOlruaOy3dug==}
@@ -3813,6 +3825,8 @@ snapshots:
       '@isaacs/cliui': 8.0.2
     optionalDependencies:
       '@pkgjs/parseargs': 0.11.0
+
+  jose@6.3.1: {}
 
   json-schema-traverse@1.0.0: {}
 

@@ -14,6 +14,7 @@ catalog:
   '@types/node': 24.10.1
   commander: 15.1.0
   fast-check: 4.10.2
+  jose: 6.3.1
   kafkajs: 2.2.4
   level: 10.0.0
   lz4-napi: 2.10.0

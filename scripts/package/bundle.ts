@@ -23,6 +23,7 @@ const smallChunks: readonly (readonly [RegExp, string])[] = [
 const libraryChunks: readonly (readonly [RegExp, string])[] = [
   [/commander$/, 'commander'],
   [/@grpc|@js-sdsl/, 'grpc'],
+  [/jose$/, 'jose'],
   [/protobufjs/, 'protobuf'],
   [
     /pino|sonic-boom|thread-stream|atomic-sleep|safe-stable|quick-format|on-exit|real-require|process-warning/,
@@ -38,6 +39,8 @@ function chunkOf(id: string): string | null {
   if (entryFiles.has(id)) return null
   const own = smallChunks.find(([paths]) => paths.test(id))
   if (own !== undefined) return own[1]
+  // Only OAUTHBEARER needs these, and they import its library.
+  if (/packages\/server\/src\/ports\/(token-verifier|jwks)\.ts$/.test(id)) return 'token-verifier'
   const library = libraryOf(id)
   if (library !== null) return libraryChunks.find(([names]) => names.test(library))?.[1] ?? 'level'
   const [, name, part] = /packages\/([a-z]+)\/src\/(?:([a-z-]+)\/)?/.exec(id) ?? []

@@ -1,4 +1,5 @@
 import type { Principal, SecurityProtocol } from '@trimaran/common'
+import type { SaslSession } from './sasl/session.ts'
 import type { Ceiling } from './access/caller.ts'
 
 /** The memory that the records of a connection's fetch may take. All connections of a node share one budget. */
@@ -23,6 +24,8 @@ export interface ConnectionContext {
   principal: Principal | null
   /** True if the client has logged in with a delegation token. The principal is then the owner of the token. */
   isTokenSession?: boolean
+  /** Each connection of a listener with SASL has this. */
+  sasl?: SaslSession | undefined
   /** Without a ceiling only the ACLs restrict the connection. It never changes. */
   readonly ceiling?: Ceiling | undefined
   readonly remoteAddress: string

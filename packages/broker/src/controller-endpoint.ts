@@ -66,7 +66,8 @@ export class ControllerEndpoint {
   /** Answers a request under the same contract as `Broker.handle`. */
   handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
     const apiKey = ((frame[0] ?? 0) << 8) | (frame[1] ?? 0)
-    if (keysThatReadTheImage.has(apiKey) && !this.#knowsMetadata()) {
+    const readsImage = keysThatReadTheImage.has(apiKey) || connection.sasl?.readsImage === true
+    if (readsImage && !this.#knowsMetadata()) {
       return Promise.reject(new CloseConnection('the node does not know the metadata yet'))
     }
     return this.#dispatcher.handle(connection, frame)

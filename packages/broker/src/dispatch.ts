@@ -71,7 +71,11 @@ export class Dispatcher<S extends AdminServices> {
   handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
     const startMs = this.#services.clock.monotonicMs()
     try {
-      const parsed = this.#parse(frame)
+      if (connection.sasl?.awaitsRawMessage === true) {
+        const response = connection.sasl.authenticateRaw(frame, this.#services)
+        return response.catch((error: unknown) => this.#reject(error))
+      }
+      const parsed = this.#parse(connection, frame, startMs)
       if (parsed.kind === 'answered') return Promise.resolve(parsed.response)
       const { entry, header, request } = parsed
       entry.metrics.queueTime.record(startMs - (connection.requestSinceMs ?? startMs))
@@ -98,12 +102,15 @@ export class Dispatcher<S extends AdminServices> {
     }
   }
 
-  #parse(frame: Uint8Array): Parsed<S> {
+  #parse(connection: ConnectionContext, frame: Uint8Array, nowMs: number): Parsed<S> {
     if (frame.length < headerStartBytes)
       throw new CloseConnection(`a header of ${frame.length} bytes`)
     const reader = new Reader(frame)
     const apiKey = reader.int16()
     const apiVersion = reader.int16()
+    if (connection.sasl !== undefined) connection.sasl.admit(apiKey, nowMs)
+    else if (connection.principal === null)
+      throw new CloseConnection('the client has not logged in')
     const entry = this.#entries.get(apiKey)
     if (entry === undefined) throw new CloseConnection(`unknown api key ${apiKey}`)
     const { min, max } = entry.handler.versions

@@ -44,6 +44,7 @@ const kafka: ReadonlyMap<number, readonly [number, number]> = new Map([
   [32, [1, 4]],
   [33, [0, 2]],
   [35, [1, 5]],
+  [36, [0, 2]],
   [37, [0, 3]],
   [38, [1, 3]],
   [39, [1, 2]],

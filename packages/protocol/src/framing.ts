@@ -21,12 +21,15 @@ export class FramingError extends Error {
  */
 export class FrameReader {
   readonly #frameBytesMax: number
+  readonly #limitKey: string
   #chunks: Buffer[] = []
   #bufferedBytes = 0
   /** Size of the frame that is being received; −1 while the size itself is not complete. */
   #frameBytes = -1
 
-  constructor(frameBytesMax = responseBytesMax) {
+  /** `limitKey` is the setting behind the limit, for messages. */
+  constructor(frameBytesMax = responseBytesMax, limitKey = 'socket.request.max.bytes') {
+    this.#limitKey = limitKey
     this.#frameBytesMax = frameBytesMax
   }
 
@@ -55,6 +58,12 @@ export class FrameReader {
     const frame = this.#take(this.#frameBytes)
     this.#frameBytes = -1
     return frame
+  }
+
+  /** Hands over the chunks behind the last frame, and ends the use of this reader. */
+  takeRest(): readonly Buffer[] {
+    this.#bufferedBytes = 0
+    return this.#chunks.splice(0)
   }
 
   #take(count: number): Buffer {
@@ -93,7 +102,7 @@ export class FrameReader {
     if (head[0] === 0x16 && head[1] === 3) return 'a TLS handshake on a plaintext listener'
     if (httpMethods.has(head.toString('latin1'))) return 'an HTTP request on a Kafka listener'
     if (size <= 0) return `a request of ${size} bytes`
-    return `a request of ${size} bytes; socket.request.max.bytes is ${this.#frameBytesMax}`
+    return `a request of ${size} bytes; ${this.#limitKey} is ${this.#frameBytesMax}`
   }
 }
 

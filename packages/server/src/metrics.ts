@@ -113,6 +113,7 @@ export function watchNode(registry: MetricsRegistry, listener: KafkaListener): (
     server('RefusedConnectionsPerSec', 'Connections over max.connections'),
     () => listener.refused,
   )
+  listener.sasl?.registerMetrics(registry)
   const inFlight = server('BytesInFlight', 'Bytes held for clients, looked at every 100 ms')
   const requests = registry.histogram(inFlight, sizeBounds, { of: 'requests' })
   const responses = registry.histogram(inFlight, sizeBounds, { of: 'unreadResponses' })

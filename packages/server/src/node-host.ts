@@ -12,6 +12,7 @@ import { GrpcLinks } from './grpc-links.ts'
 import { openLinkGuard } from './link-security/open-guard.ts'
 import { KafkaListener } from './listener/kafka-listener.ts'
 import { openTlsListeners } from './listener/open-tls-listeners.ts'
+import { SaslListeners } from './listener/sasl-listeners.ts'
 import { keepRates, registerProcessGauges, watchNode } from './metrics.ts'
 import { offerInitialSecurity } from './node/initial-security.ts'
 import { ClusterNode } from './node.ts'
@@ -82,6 +83,7 @@ export class NodeHost {
     })
     const tls = await openTlsListeners(config, logEvent)
     const guard = await openLinkGuard(config, logEvent)
+    const sasl = await SaslListeners.open({ config, clock, logEvent })
     // Requests that come before the node is built wait for it, and keep their order.
     const handle: HandlesRequests['handle'] = (connection, frame) =>
       node?.handle(connection, frame) ??
@@ -99,6 +101,7 @@ export class NodeHost {
       listeners: config.listeners,
       securityProtocols: config.securityProtocols,
       tls,
+      sasl,
       limits: config.limits,
       logEvent,
       clock: faults?.clock ?? clock,

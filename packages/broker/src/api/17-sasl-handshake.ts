@@ -1,8 +1,8 @@
 /**
- * SaslHandshake v0–1: the beginning of an authentication that no listener here asks for, so ILLEGAL_SASL_STATE, and the
- * connection stays open, as measured on a plaintext listener of Kafka.
+ * SaslHandshake v0–1: names the mechanism of a login, or of a re-authentication (KIP-368). After v0 the mechanism's
+ * messages are frames without a header, after v1 they are SaslAuthenticate requests. `sasl/session.ts` has the states.
  *
- * Not done: SASL mechanisms.
+ * A listener without SASL answers ILLEGAL_SASL_STATE, and the connection stays open, as measured on Kafka.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import { needsNothing } from '../access/rules.ts'
@@ -12,9 +12,10 @@ export const saslHandshake = handler({
   api: apis.saslHandshake,
   versions: { min: 0, max: 1 },
   access: needsNothing,
-  handle: (_request, _context: AdminContext) => ({
-    errorCode: errorCodes.ILLEGAL_SASL_STATE,
-    mechanisms: [],
-  }),
+  handle: ({ mechanism }, context: AdminContext) =>
+    context.connection.sasl?.handshake(mechanism, context.header.apiVersion, context) ?? {
+      errorCode: errorCodes.ILLEGAL_SASL_STATE,
+      mechanisms: [],
+    },
   errorResponse: (_request, errorCode) => ({ errorCode, mechanisms: [] }),
 })

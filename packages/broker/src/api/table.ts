@@ -30,6 +30,7 @@ import { deleteAcls } from './31-delete-acls.ts'
 import { describeConfigs } from './32-describe-configs.ts'
 import { alterConfigs } from './33-alter-configs.ts'
 import { describeLogDirs } from './35-describe-log-dirs.ts'
+import { saslAuthenticate } from './36-sasl-authenticate.ts'
 import { createPartitions } from './37-create-partitions.ts'
 import { createDelegationToken } from './38-create-delegation-token.ts'
 import { renewDelegationToken } from './39-renew-delegation-token.ts'
@@ -67,6 +68,7 @@ import type { AdminContext, Handler, RequestOrigin } from './handler.ts'
  */
 const adminHandlers: readonly Handler<AdminContext>[] = [
   saslHandshake,
+  saslAuthenticate,
   createTopics,
   deleteTopics,
   describeConfigs,

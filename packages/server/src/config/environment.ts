@@ -3,6 +3,7 @@ import type { ConfigNotice } from './notices.ts'
 /** These KAFKA_ variables are for the JVM, the image's scripts or the orchestrator, not for the broker. */
 const notSettings = new Set(
   `BASE_DIR CERTIFICATE_PASSWORD CLIENT_PASSWORDS CLIENT_USERS CONF_DIR CONF_FILE CREATE_TOPICS
+   CLIENT_LISTENER_NAME CLIENT_SASL_MECHANISM CONTROLLER_PASSWORD CONTROLLER_USER
    CREATE_TOPICS_SEPARATOR DATA_DIR DEBUG ENABLE_KRAFT EXTRA_FLAGS GC_LOG_OPTS HEAP_OPTS HOME INITIAL_CONTROLLERS INITSCRIPTS_DIR INTER_BROKER_PASSWORD INTER_BROKER_USER JMX_HOSTNAME JMX_OPTS
    JMX_PORT JVM_PERFORMANCE_OPTS KRAFT_CLUSTER_ID LOG MOUNTED_CONF_DIR OPTS SCRAM_IMAGE SKIP_KRAFT_STORAGE_INIT
    VERSION VOLUME_DIR`.split(/\s+/),
@@ -14,6 +15,8 @@ export type Environment = Readonly<Record<string, string | undefined>>
 
 export interface FromEnvironment {
   readonly properties: ReadonlyMap<string, string>
+  /** All variables, without quotes around their values. */
+  readonly variables: Environment
   readonly clusterId: string | null
   /** KAFKA_CREATE_TOPICS of the wurstmeister image, as written: `name:partitions:replicas[:policy],…` */
   readonly createTopics: string
@@ -38,7 +41,7 @@ export function readEnvironment(given: Environment): FromEnvironment {
   for (const [name, value] of Object.entries(environment)) {
     if (value === undefined || !name.startsWith('KAFKA_')) continue
     const rest = name.slice('KAFKA_'.length)
-    if (rest.startsWith('CFG_')) prefixed.set(keyOf(rest.slice('CFG_'.length)), value.trim())
+    if (rest.startsWith('CFG_')) prefixed.set(bitnamiKeyOf(rest.slice('CFG_'.length)), value.trim())
     else if (isSetting(rest, value)) plain.set(keyOf(rest), value.trim())
   }
   const clusterId =
@@ -48,6 +51,7 @@ export function readEnvironment(given: Environment): FromEnvironment {
   plain.delete('cluster.id')
   return {
     properties: new Map([...plain, ...prefixed]),
+    variables: environment,
     createTopics: environment['KAFKA_CREATE_TOPICS']?.trim() ?? '',
     listeners: asAdvertised(plain),
     createTopicsSeparator: environment['KAFKA_CREATE_TOPICS_SEPARATOR'] ?? '',
@@ -116,3 +120,7 @@ const keyOf = (name: string): string =>
     .replaceAll('\u0000', '_')
     // As in Bitnami's image, the names of these two protocols keep their underscore.
     .replaceAll(/sasl\.(?=ssl$|plaintext$)/g, 'sasl_')
+
+/** Bitnami's image also keeps the underscore in the name of a listener that is called after one of these protocols. */
+const bitnamiKeyOf = (name: string): string =>
+  keyOf(name).replace(/^listener\.name\.sasl\.(?=(?:ssl|plaintext)\.)/, 'listener.name.sasl_')

@@ -1,5 +1,9 @@
 import { rackAwareSelector } from '@trimaran/metadata'
 
+/** A key of SASL, which may have the prefix of a listener, and behind that the one of a mechanism. */
+export const saslKey =
+  /^(?:listener\.name\.(?<listener>[^.]+)\.(?:(?<mechanism>[^.]+)\.)?)?(?<name>sasl\..*|connections\.max\.reauth\.ms|connection\.failed\.authentication\.delay\.ms)$/
+
 /**
  * Keys of Kafka that are accepted and shown but change nothing here, which the node logs when it starts (`checkKeys`).
  * An entry is a whole key, or a beginning that ends in a dot. A key that promises a missing feature is a warning. A key
@@ -7,11 +11,9 @@ import { rackAwareSelector } from '@trimaran/metadata'
  */
 const promised: readonly string[] = [
   // These keys are for security. A listener that needs it is refused.
-  'connection.failed.authentication.delay.ms',
-  'connections.max.reauth.ms',
   'early.start.listeners',
   'principal.builder.class',
-  'sasl.',
+  'sasl.kerberos.',
   'security.providers',
   'ssl.',
   // These keys are for tiered storage and several log directories.
@@ -82,6 +84,15 @@ const tuning: readonly string[] = [
   'producer.purgatory.purge.interval.requests',
   'queued.max.requests',
   'replica.socket.receive.buffer.bytes',
+  // Nodes do not log in at each other, and scopes decide nothing.
+  'sasl.client.callback.handler.class',
+  'sasl.login.',
+  'sasl.oauthbearer.assertion.',
+  'sasl.oauthbearer.client.credentials.',
+  'sasl.oauthbearer.jwt.retriever.class',
+  'sasl.oauthbearer.scope',
+  'sasl.oauthbearer.scope.claim.name',
+  'sasl.oauthbearer.token.endpoint.url',
   'share.',
   'socket.connection.setup.timeout.max.ms',
   'socket.connection.setup.timeout.ms',
@@ -100,6 +111,8 @@ export function inertKind(key: string, value = ''): 'promised' | 'tuning' | null
   if (key.startsWith('sasl.mechanism.') || key === 'sasl.enabled.mechanisms') return null
   const names = (entry: string): boolean =>
     entry.endsWith('.') ? key.startsWith(entry) : key === entry
+  const ofSasl = saslKey.exec(key)?.groups
+  if (ofSasl?.['listener'] !== undefined) return inertKind(ofSasl['name'] ?? '', value)
   if (promised.some(names)) return 'promised'
   return tuning.some(names) ? 'tuning' : null
 }

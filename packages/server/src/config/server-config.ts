@@ -19,6 +19,7 @@ import { dropPlaceholders } from './placeholders.ts'
 import { parseProperties } from './properties-file.ts'
 import { type MeetingConfig, meetingOf, zookeeperNotices } from './zookeeper.ts'
 import { type QuorumConfig, quorumOf } from './quorum-config.ts'
+import { type SaslListenerConfig, saslListenersOf } from './sasl.ts'
 
 export interface ServerConfig extends NodeAddresses {
   readonly nodeId: NodeId
@@ -39,6 +40,8 @@ export interface ServerConfig extends NodeAddresses {
   readonly isClusterIdGiven: boolean
   readonly dataDirectory: string
   readonly metadataDirectory: string
+  /** The listeners with SASL that this node serves, by name. */
+  readonly sasl: ReadonlyMap<string, SaslListenerConfig>
   readonly limits: ListenerLimits
   readonly memory: MemoryBudgets
   readonly logLevel: LogLevel | 'silent'
@@ -93,6 +96,7 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
   const roles = rolesOf(given, nodeId, { voters, joins })
   const isAlone = voters === null && joins.length === 0
   const addresses = addressesOf(given, { nodeId, roles, voters, isAlone }, notices)
+  const sasl = saslListenersOf(given, fromEnvironment.variables, addresses, notices)
   const ownVoters = voters ?? (isAlone ? [{ nodeId, ...addresses.nodeAdvertised }] : [])
   const isOnly = roles.broker && ownVoters.length === 1 && ownVoters[0]?.nodeId === nodeId
   const properties = withOwnDefaults(given, isOnly)
@@ -127,6 +131,7 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
       controllers: [...ownVoters, ...joins],
     }),
     httpListener,
+    sasl,
     ...directoriesOf(given),
     limits: limitsOf(settings, memory),
     memory,

@@ -1,5 +1,10 @@
 import type { Socket } from 'node:net'
-import { CloseConnection, type ConnectionContext, type RecordRoom } from '@trimaran/broker'
+import {
+  CloseConnection,
+  type ConnectionContext,
+  type RecordRoom,
+  type SaslSession,
+} from '@trimaran/broker'
 import {
   anonymous,
   free,
@@ -11,6 +16,7 @@ import {
 } from '@trimaran/common'
 import { FrameReader, FramingError } from '@trimaran/protocol'
 import { Admission, type RequestInFlight, type SharedLimits } from './admission.ts'
+import { Login, type LoginRules, waitsForSasl } from './login.ts'
 
 /** Frames of one connection per turn of the event loop, so that a thousand small requests do not block it. */
 const framesPerTurn = 64
@@ -62,6 +68,8 @@ export class KafkaConnection {
   readonly #host: ConnectionHost
   readonly #frames: FrameReader
   readonly #admission: Admission
+  /** It gets all that arrives until the client has logged in; null from then on, and without SASL. */
+  #login: Login | null = null
   readonly #slots: Slot[] = []
   /** Buffers whose write has failed. */
   readonly #unsent: Uint8Array[] = []
@@ -78,7 +86,7 @@ export class KafkaConnection {
   #closing = false
   #ended = false
 
-  constructor(socket: Socket, context: ClosableContext, host: ConnectionHost) {
+  constructor(socket: Socket, context: ClosableContext, host: ConnectionHost, login?: LoginRules) {
     this.#socket = socket
     this.context = context
     this.#host = host
@@ -86,6 +94,12 @@ export class KafkaConnection {
     this.#lastActiveMs = host.nowMs()
     this.#admission = new Admission(socket, host.shared, host.nowMs, () => this.#work())
     context.recordRoom = this.#admission.recordRoom
+    if (login !== undefined) {
+      this.#login = new Login(socket, context, host, login, {
+        succeeded: rest => this.#loggedIn(rest),
+        failed: () => this.finish(),
+      })
+    }
     socket.setNoDelay(true)
     socket.on('data', chunk => this.#received(chunk))
     socket.on('drain', () => {
@@ -101,6 +115,7 @@ export class KafkaConnection {
 
   /** Returns whether the client has made no progress for longer than it may. */
   isStalled(): boolean {
+    if (this.#login?.isOverdue() === true) return true
     const { connectionsMaxIdleMs, halfClosedMaxMs = defaultHalfClosedMaxMs } = this.#host.limits
     const nowMs = this.#host.nowMs()
     const isBusy = this.#slots.length > 0
@@ -134,14 +149,24 @@ export class KafkaConnection {
   #received(chunk: Buffer): void {
     if (this.#closing) return
     this.#lastActiveMs = this.#host.nowMs()
+    if (this.#login !== null) {
+      this.#login.received(chunk)
+      return
+    }
     this.#frames.add(chunk)
     this.#admission.received(chunk.length)
     this.#work()
   }
 
+  #loggedIn(rest: readonly Buffer[]): void {
+    this.#login = null
+    if (rest.length > 0) this.#received(Buffer.concat(rest))
+    else this.#work()
+  }
+
   /** Handles the complete frames as far as the limits allow, and decides whether to read on. */
   #work(): void {
-    if (this.#turnPending || this.#closing) return
+    if (this.#turnPending || this.#closing || this.#login !== null) return
     let isFull = false
     for (let handled = 0; !isFull; handled++) {
       if (handled === framesPerTurn) {
@@ -153,7 +178,10 @@ export class KafkaConnection {
         this.#admission.caughtUp()
         break
       }
-      isFull = !this.#admission.mayHandle(apiKeyOf(frame), this.#slots)
+      const apiKey = apiKeyOf(frame)
+      isFull =
+        waitsForSasl(this.context, apiKey, this.#slots) ||
+        !this.#admission.mayHandle(apiKey, this.#slots)
       if (isFull) this.#waitsSinceMs ??= this.#lastActiveMs
       else this.#handle(frame)
     }
@@ -196,6 +224,8 @@ export class KafkaConnection {
     this.#host.handle(this.context, frame).then(
       response => {
         slot.response = response
+        if (this.context.sasl?.hasFailed === true)
+          slot.closeReason = 'its re-authentication has failed'
         this.#settled(slot)
       },
       (error: unknown) => {
@@ -282,6 +312,7 @@ export class KafkaConnection {
   /** The client has sent FIN. As in Kafka, what it sent before is still answered. */
   #halfClosed(): void {
     this.#inputEndedMs = this.#host.nowMs()
+    this.#login?.inputEnded()
     this.#work()
   }
 
@@ -339,6 +370,7 @@ export class ClosableContext implements ConnectionContext {
   closed = false
   requestSinceMs = 0
   recordRoom: RecordRoom | undefined = undefined
+  sasl: SaslSession | undefined = undefined
   readonly #listeners = new Set<() => void>()
 
   constructor(

@@ -19,6 +19,7 @@ import { systemClock } from '../ports/clock.ts'
 import { eventLoopBusyShare } from '../ports/event-loop.ts'
 import { NodePort } from './node-port.ts'
 import { RareLines } from './rare-lines.ts'
+import type { SaslListeners } from './sasl-listeners.ts'
 import type { TlsListeners } from './tls-listeners.ts'
 import { TcpPorts } from './tcp-ports.ts'
 
@@ -37,6 +38,8 @@ export interface KafkaListenerOptions {
   readonly securityProtocols?: ReadonlyMap<string, SecurityProtocol>
   /** It has each listener whose protocol is SSL or SASL_SSL, and is closed with this one. */
   readonly tls?: TlsListeners | null
+  /** The same for SASL_PLAINTEXT and SASL_SSL. */
+  readonly sasl?: SaslListeners | null
   readonly limits: ListenerLimits
   readonly logEvent: LogEvent
   /** The default is the machine's clock. */
@@ -114,6 +117,10 @@ export class KafkaListener {
     return this.#refusedTotal
   }
 
+  get sasl(): SaslListeners | null {
+    return this.#options.sasl ?? null
+  }
+
   get requestBytes(): number {
     return this.#host.shared.requests.heldBytes
   }
@@ -166,6 +173,7 @@ export class KafkaListener {
     this.#ports.close()
     this.#nodePort?.close()
     this.#options.tls?.close()
+    this.#options.sasl?.close()
     for (const socket of this.#handshakes) socket.destroy()
   }
 
@@ -208,7 +216,10 @@ export class KafkaListener {
   }
 
   #serve(socket: Socket, context: ClosableContext): void {
-    this.#connections.add(new KafkaConnection(socket, context, this.#host))
+    const login = usesSasl(context.securityProtocol)
+      ? this.#options.sasl?.begin(context)
+      : undefined
+    this.#connections.add(new KafkaConnection(socket, context, this.#host, login))
   }
 
   /** The connection counts against the limits from the moment that TCP has accepted it. */

@@ -1,0 +1,41 @@
+/** Every runtime has these, but this package is compiled without the types of any. */
+declare const TextEncoder: new () => { encode(text: string): Uint8Array }
+declare const TextDecoder: new (
+  encoding: string,
+  options: { readonly fatal: boolean; readonly ignoreBOM: boolean },
+) => { decode(bytes: Uint8Array): string }
+declare const btoa: (latin1: string) => string
+declare const atob: (base64: string) => string
+
+const encoder = new TextEncoder()
+const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
+
+export const utf8 = (text: string): Uint8Array => encoder.encode(text)
+
+/** Returns null unless the bytes are UTF-8, so that the text stands for exactly these bytes. */
+export function textOf(bytes: Uint8Array): string | null {
+  try {
+    return decoder.decode(bytes)
+  } catch {
+    return null
+  }
+}
+
+export const hex = (bytes: Uint8Array): string =>
+  Array.from(bytes, byte => byte.toString(16).padStart(2, '0')).join('')
+
+export const base64 = (bytes: Uint8Array): string =>
+  btoa(Array.from(bytes, byte => String.fromCharCode(byte)).join(''))
+
+/** Returns null unless the text is base64. */
+export function bytesOfBase64(text: string): Uint8Array | null {
+  try {
+    return Uint8Array.from(atob(text), letter => letter.charCodeAt(0))
+  } catch {
+    return null
+  }
+}
+
+/** Reads a name of RFC 5801, in which `,` and `=` are escaped. Returns null for any other `=`. */
+export const unescapedName = (name: string): string | null =>
+  /=(?!2C|3D)/.test(name) ? null : name.replace(/=2C|=3D/g, code => (code === '=2C' ? ',' : '='))

@@ -1,0 +1,25 @@
+import { userPrincipal } from '@trimaran/common'
+import { textOf, utf8 } from './encodings.ts'
+import { type Exchange, type Refused, refused } from './mechanism.ts'
+
+const invalid = (reason: string): Refused => ({
+  ...refused(reason),
+  message: 'Authentication failed: Invalid username or password',
+})
+
+/** PLAIN (RFC 4616) has one message: `[authzid] NUL user NUL password`. */
+export const plainExchange =
+  (passwords: ReadonlyMap<string, string>): Exchange =>
+  (message, { hashing }) => {
+    const [authzid, user, password, surplus] = textOf(message)?.split('\0', 4) ?? []
+    if (!user || !password || surplus !== undefined)
+      return invalid('the message is not a user and a password')
+    const expected = passwords.get(user)
+    // The hashes have one length, and an unknown user costs the same work.
+    const hashOf = (text: string): Uint8Array => hashing.hash('sha256', utf8(text))
+    const isRight = hashing.equal(hashOf(password), hashOf(expected ?? ''))
+    if (expected === undefined) return invalid('the user is not in the JAAS text of the listener')
+    if (!isRight) return invalid(`the password of ${user} is wrong`)
+    if (authzid !== '' && authzid !== user) return invalid(`${user} asks to act as another user`)
+    return { kind: 'accepted', principal: userPrincipal(user), bytes: new Uint8Array() }
+  }

@@ -1,0 +1,131 @@
+/**
+ * What SCRAM checks a proof against: a user, a delegation token, or a decoy for a name that is neither. Kafka refuses an
+ * unknown name at once, which tells strangers who exists. A decoy goes through both steps, with the same work.
+ */
+import { userPrincipal } from '@trimaran/common'
+import type { DelegationToken, Image, ScramCredential, ScramMechanism } from '@trimaran/metadata'
+import { delegationTokenHmac, scramAlgorithms, scramKeysOf } from '@trimaran/protocol'
+import { base64, hex, textOf, utf8 } from './encodings.ts'
+import type { Accepted, SaltPassword, SaslServices } from './mechanism.ts'
+
+export type ScramKeys = Pick<ScramCredential, 'storedKey' | 'serverKey'>
+
+export interface ScramAccount {
+  readonly salt: Uint8Array
+  readonly iterations: number
+  /** Called with the client's last message, since the credential may have gone meanwhile. */
+  open(): Opened | Promise<Opened>
+}
+
+interface Opened {
+  readonly keys: ScramKeys
+  /** Null for a decoy. */
+  readonly login: Omit<Accepted, 'kind' | 'bytes'> | null
+  /** The reason for the log if the proof does not fit. */
+  readonly wrongProof: string
+}
+
+const defaultIterations = 4096
+
+const decoy = (wrongProof: string): Opened => ({
+  keys: { storedKey: new Uint8Array(32), serverKey: new Uint8Array(32) },
+  login: null,
+  wrongProof,
+})
+
+export function userAccount(
+  user: string,
+  mechanism: ScramMechanism,
+  services: SaslServices,
+): ScramAccount {
+  const credential = (): ScramCredential | undefined =>
+    services.image().scramCredentials.get(user)?.get(mechanism)
+  const invented = inventedSalt(user, mechanism, services)
+  const { salt, iterations } = credential() ?? invented
+  const open = (): Opened => {
+    const keys = credential()
+    if (keys === undefined) return decoy(`the user has no credential for ${mechanism}`)
+    const login = { principal: userPrincipal(user) }
+    return { keys, login, wrongProof: `the password of ${user} is wrong` }
+  }
+  return { salt, iterations, open }
+}
+
+/** The salt is the same on every node and at every attempt, and it has the form and the iterations of a real one. */
+function inventedSalt(
+  user: string,
+  mechanism: ScramMechanism,
+  { hashing, image, clusterId }: SaslServices,
+): Pick<ScramAccount, 'salt' | 'iterations'> {
+  const model = modelOf(image().scramCredentials, mechanism)
+  const key = model?.serverKey ?? utf8(clusterId)
+  const bytes = hashing.hmac('sha512', key, utf8(`${mechanism},${user}`))
+  const iterations = model?.iterations ?? defaultIterations
+  if (model !== undefined && !javaSalt.test(textOf(model.salt) ?? ''))
+    return { salt: bytes.subarray(0, model.salt.length), iterations }
+  const number = BigInt.asUintN(130, BigInt(`0x${hex(bytes)}`))
+  return { salt: utf8(number.toString(36)), iterations }
+}
+
+/** Kafka's tools write 130 random bits in base 36. */
+const javaSalt = /^[0-9a-z]{20,26}$/
+
+const models = new WeakMap<object, Map<ScramMechanism, ScramCredential>>()
+
+function modelOf(
+  users: Image['scramCredentials'],
+  mechanism: ScramMechanism,
+): ScramCredential | undefined {
+  let first = models.get(users)
+  if (first === undefined) {
+    first = new Map()
+    for (const credentials of users.values())
+      for (const [name, credential] of credentials)
+        if (!first.has(name)) first.set(name, credential)
+    models.set(users, first)
+  }
+  return first.get(mechanism)
+}
+
+/** A token logs in with its id as the name, and its HMAC as the password. The principal is its owner. */
+export class DelegationTokens {
+  readonly #secretKey: string
+  readonly #saltPassword: SaltPassword
+  /** PBKDF2 runs once for each token that exists, however often clients name it. */
+  readonly #keys = new WeakMap<DelegationToken, { [M in ScramMechanism]?: Promise<ScramKeys> }>()
+
+  constructor(secretKey: string, saltPassword: SaltPassword) {
+    this.#secretKey = secretKey
+    this.#saltPassword = saltPassword
+  }
+
+  account(tokenId: string, mechanism: ScramMechanism, services: SaslServices): ScramAccount {
+    const { hashing, clock } = services
+    // The password is an HMAC with SHA-512, so that no name makes the salt a password.
+    const salt = hashing.hmac('sha256', utf8(this.#secretKey), utf8(`salt,${tokenId}`))
+    const derive = async (): Promise<ScramKeys> => {
+      const password = base64(delegationTokenHmac(hashing, this.#secretKey, tokenId))
+      const salted = await this.#saltPassword(
+        scramAlgorithms[mechanism],
+        password,
+        salt,
+        defaultIterations,
+      )
+      return scramKeysOf(hashing, mechanism, salted)
+    }
+    const open = async (): Promise<Opened> => {
+      const token = services.image().delegationTokens.get(tokenId)
+      if (token === undefined) return decoy('the delegation token does not exist')
+      const expiresAtMs = Math.min(token.expiryTimestampMs, token.maxTimestampMs)
+      if (expiresAtMs <= clock.wallMs()) return decoy('the delegation token has expired')
+      const known = this.#keys.get(token) ?? {}
+      this.#keys.set(token, known)
+      return {
+        keys: await (known[mechanism] ??= derive()),
+        login: { principal: token.owner, expiresAtMs, isToken: true },
+        wrongProof: `the HMAC of delegation token ${tokenId} is wrong`,
+      }
+    }
+    return { salt, iterations: defaultIterations, open }
+  }
+}

@@ -1,0 +1,71 @@
+/** SCRAM (RFC 5802) without channel binding. The client runs PBKDF2; the broker needs two HMACs and a hash. */
+import type { HashAlgorithm, Hashing } from '@trimaran/common'
+import { scramAlgorithms, type ScramMechanism } from '@trimaran/protocol'
+import { base64, bytesOfBase64, hex, textOf, unescapedName, utf8 } from './encodings.ts'
+import { type Exchange, refused } from './mechanism.ts'
+import { type DelegationTokens, type ScramKeys, userAccount } from './scram-accounts.ts'
+
+/** The first message is kept until the second comes, so this bounds what a stranger makes the node hold. */
+const messageBytesMax = 4096
+const nonceBytes = 24
+
+const clientFirst =
+  /^(?<header>n,(?:a=(?<authzid>[^,\0]*))?,)n=(?<name>[^,\0]+),r=(?<nonce>[\x21-\x2b\x2d-\x7e]+)(?<extensions>,.*)?$/s
+const clientFinal =
+  /^(?<signed>c=(?<binding>[^,]*),r=(?<nonce>[^,]*)(?:,.*)?),p=(?<proof>[A-Za-z0-9+/]+={0,2})$/s
+
+const textWithin = (message: Uint8Array): string =>
+  (message.length > messageBytesMax ? null : textOf(message)) ?? ''
+
+/** `tokens` is null if the node has no key for delegation tokens. */
+export function scramExchange(
+  mechanism: ScramMechanism,
+  tokens: DelegationTokens | null,
+): Exchange {
+  const algorithm = scramAlgorithms[mechanism]
+  return (message, services) => {
+    const { hashing } = services
+    const text = textWithin(message)
+    const fields = clientFirst.exec(text)?.groups ?? {}
+    const { header = '', authzid = '', name = '', nonce = '', extensions = '' } = fields
+    const user = unescapedName(name)
+    if (!user) return refused("the first message is not SCRAM's")
+    if (authzid !== '' && authzid !== name) return refused('the client asks to act as another user')
+    const account = /,tokenauth=true(?:,|$)/i.test(extensions)
+      ? tokens?.account(user, mechanism, services)
+      : userAccount(user, mechanism, services)
+    if (account === undefined) return refused('a token needs delegation.token.secret.key')
+    const wholeNonce = nonce + hex(hashing.randomBytes(nonceBytes))
+    const serverFirst = `r=${wholeNonce},s=${base64(account.salt)},i=${account.iterations}`
+
+    const next: Exchange = async final => {
+      const last = clientFinal.exec(textWithin(final))?.groups
+      if (last === undefined) return refused("the last message is not SCRAM's")
+      if (last['binding'] !== base64(utf8(header))) return refused('the header has changed')
+      // librdkafka before 2.6.1 puts its own nonce before the whole one.
+      if (last['nonce'] !== wholeNonce && last['nonce'] !== nonce + wholeNonce)
+        return refused('the nonce is not that of this exchange')
+      const { keys, login, wrongProof } = await account.open()
+      const signed = utf8(`${text.slice(header.length)},${serverFirst},${last['signed']}`)
+      const proof = bytesOfBase64(last['proof'] ?? '') ?? new Uint8Array()
+      if (!isProved(hashing, algorithm, keys, signed, proof) || login === null)
+        return refused(wrongProof)
+      const signature = hashing.hmac(algorithm, keys.serverKey, signed)
+      return { kind: 'accepted', ...login, bytes: utf8(`v=${base64(signature)}`) }
+    }
+    return { kind: 'challenge', bytes: utf8(serverFirst), next }
+  }
+}
+
+function isProved(
+  hashing: Hashing,
+  algorithm: HashAlgorithm,
+  { storedKey }: ScramKeys,
+  signed: Uint8Array,
+  proof: Uint8Array,
+): boolean {
+  const signature = hashing.hmac(algorithm, storedKey, signed)
+  if (proof.length !== signature.length) return false
+  const clientKey = signature.map((byte, at) => byte ^ (proof[at] as number))
+  return hashing.equal(hashing.hash(algorithm, clientKey), storedKey)
+}

@@ -1,0 +1,233 @@
+/**
+ * The SASL state of one connection, from its first request to the end of its last session.
+ *
+ *   idle ──SaslHandshake──▶ exchange ──accepted──▶ idle, with a principal
+ *                            └──refused, after the delay──▶ failed: the listener writes the answer and closes
+ */
+import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
+import { CloseConnection, type ConnectionContext } from '../connection.ts'
+import {
+  type Accepted,
+  type Exchange,
+  type Refused,
+  refused,
+  type SaslMechanism,
+  type SaslServices,
+} from './mechanism.ts'
+
+export type SaslEvent =
+  | 'authenticated'
+  | 'reauthenticated'
+  | 'authenticationFailed'
+  | 'reauthenticationFailed'
+  | 'sessionEnded'
+
+export interface SaslListener {
+  readonly mechanisms: ReadonlyMap<string, SaslMechanism>
+  /** The value of `connection.failed.authentication.delay.ms`. */
+  readonly failureDelayMs: number
+  /** The value of `sasl.server.max.receive.size`. */
+  readonly receiveBytesMax: number
+  /** A failure comes with its reason, for the log. */
+  report(event: SaslEvent, connection: ConnectionContext, reason?: string): void
+}
+
+type HandshakeResponse = ResponseOf<typeof apis.saslHandshake>
+type AuthenticateResponse = ResponseOf<typeof apis.saslAuthenticate>
+
+const reauthenticationIntervalMinMs = 1_000
+/** A client asks twice if its first version is too new. The limit bounds what is written to a stranger. */
+const apiVersionsMax = 4
+const noBytes = new Uint8Array()
+
+export const illegalSaslState = (): AuthenticateResponse => ({
+  errorCode: errorCodes.ILLEGAL_SASL_STATE,
+  errorMessage: 'SaslAuthenticate request received after successful authentication',
+  authBytes: noBytes,
+  sessionLifetimeMs: 0,
+})
+
+export class SaslSession {
+  readonly #listener: SaslListener
+  readonly #connection: ConnectionContext
+  #state: 'idle' | 'exchange' | 'judging' | 'failed' = 'idle'
+  #next: Exchange = () => refused('no exchange has begun')
+  /** The mechanism of the first handshake. */
+  #mechanism = ''
+  /** After SaslHandshake v0 the messages come as frames without a header. */
+  #isRaw = false
+  #hasReportedFailure = false
+  #apiVersionsCount = 0
+  #endsMs = Number.POSITIVE_INFINITY
+  #reauthenticationBeganMs = Number.NEGATIVE_INFINITY
+
+  constructor(listener: SaslListener, connection: ConnectionContext) {
+    this.#listener = listener
+    this.#connection = connection
+  }
+
+  /** While this is true, the listener hands over a frame only when all earlier ones are answered. */
+  get isExchanging(): boolean {
+    return this.#state !== 'idle'
+  }
+
+  /** The listener closes the connection after the response. The failure has been reported. */
+  get hasFailed(): boolean {
+    return this.#state === 'failed'
+  }
+
+  get awaitsRawMessage(): boolean {
+    return this.#isRaw && this.#state === 'exchange'
+  }
+
+  /** SCRAM's credentials are metadata, and an old image would refuse a right password. */
+  get readsImage(): boolean {
+    return this.isExchanging && this.#mechanism.startsWith('SCRAM')
+  }
+
+  /** Throws CloseConnection unless the connection may make this request now. Call it before the request is decoded. */
+  admit(apiKey: number, nowMs: number): void {
+    if (this.#state !== 'idle') {
+      if (this.#state === 'exchange' && apiKey === apis.saslAuthenticate.key) return
+      this.#state = 'failed'
+      this.#reportFailure(`a request with api key ${apiKey} came where SaslAuthenticate was due`)
+      throw new CloseConnection('another request during the SASL exchange')
+    }
+    if (apiKey === apis.saslHandshake.key) return
+    if (this.#connection.principal === null) {
+      if (apiKey === apis.apiVersions.key && ++this.#apiVersionsCount <= apiVersionsMax) return
+      throw new CloseConnection(
+        `a request with api key ${apiKey} came before the login; the client needs security.protocol=${this.#connection.securityProtocol}`,
+      )
+    }
+    if (nowMs >= this.#endsMs && apiKey !== apis.saslAuthenticate.key) {
+      this.#listener.report('sessionEnded', this.#connection)
+      throw new CloseConnection('its SASL session has ended, and it has not logged in again')
+    }
+  }
+
+  handshake(
+    name: string,
+    version: number,
+    services: SaslServices,
+  ): HandshakeResponse | Promise<HandshakeResponse> {
+    if (this.#connection.principal !== null) {
+      const nowMs = services.clock.monotonicMs()
+      const isEarly = nowMs - this.#reauthenticationBeganMs < reauthenticationIntervalMinMs
+      if (isEarly || this.#endsMs === Number.POSITIVE_INFINITY)
+        return { errorCode: errorCodes.ILLEGAL_SASL_STATE, mechanisms: [] }
+      this.#reauthenticationBeganMs = nowMs
+    }
+    const mechanisms = [...this.#listener.mechanisms.keys()]
+    const mechanism = this.#listener.mechanisms.get(name)
+    if (mechanism === undefined) {
+      this.#state = 'judging'
+      this.#reportFailure(`the client's mechanism is not one of [${mechanisms.join(', ')}]`)
+      return this.#delay(services).then(() => {
+        this.#state = 'failed'
+        return { errorCode: errorCodes.UNSUPPORTED_SASL_MECHANISM, mechanisms }
+      })
+    }
+    this.#mechanism ||= name
+    this.#next =
+      name === this.#mechanism ? mechanism.first : () => refused('the mechanism has changed')
+    this.#isRaw = version === 0
+    this.#state = 'exchange'
+    return { errorCode: errorCodes.NONE, mechanisms }
+  }
+
+  async authenticate(message: Uint8Array, services: SaslServices): Promise<AuthenticateResponse> {
+    if (this.#state !== 'exchange') return illegalSaslState()
+    this.#state = 'judging'
+    const step =
+      message.length > this.#listener.receiveBytesMax
+        ? refused('the message is larger than sasl.server.max.receive.size')
+        : await this.#next(message, services)
+    // Another request has come meanwhile.
+    if (this.hasFailed) throw new CloseConnection('another request during the SASL exchange')
+    if (step.kind === 'refused') return this.#refuse(step, services)
+    if (step.kind === 'accepted') return this.#accept(step, services)
+    return this.#challenge(step.bytes, step.next)
+  }
+
+  /** Answers a frame without a header with one, size included. A failure has no answer in this form. */
+  async authenticateRaw(frame: Uint8Array, services: SaslServices): Promise<readonly Uint8Array[]> {
+    const { errorCode, authBytes } = await this.authenticate(frame, services)
+    if (errorCode !== errorCodes.NONE) throw new CloseConnection('the login has failed')
+    const size = new Uint8Array(4)
+    new DataView(size.buffer).setInt32(0, authBytes.length)
+    return [size, authBytes]
+  }
+
+  #challenge(authBytes: Uint8Array, next: Exchange): AuthenticateResponse {
+    this.#next = next
+    if (!this.hasFailed) this.#state = 'exchange'
+    return { errorCode: errorCodes.NONE, errorMessage: null, authBytes, sessionLifetimeMs: 0 }
+  }
+
+  #accept(
+    { principal, bytes, expiresAtMs = Number.POSITIVE_INFINITY, isToken = false }: Accepted,
+    services: SaslServices,
+  ): AuthenticateResponse | Promise<AuthenticateResponse> {
+    const connection = this.#connection
+    const former = connection.principal
+    if (former !== null && former !== principal) {
+      const message = `Cannot change principals during re-authentication from ${former} to ${principal}`
+      return this.#refuse(
+        { ...refused(`${former} logs in again as ${principal}`), message },
+        services,
+      )
+    }
+    const { clock } = services
+    const sessionMaxMs = this.#listener.mechanisms.get(this.#mechanism)?.sessionMaxMs ?? 0
+    // A token may be past its expiry by the tolerated skew, and 0 would tell the client of a session without an end.
+    const restMs = Math.max(1, Math.floor(expiresAtMs - clock.wallMs()))
+    const lifetimeMs = sessionMaxMs > 0 ? Math.min(restMs, sessionMaxMs) : restMs
+    this.#endsMs = clock.monotonicMs() + lifetimeMs
+    this.#state = 'idle'
+    connection.principal = principal
+    connection.isTokenSession = isToken
+    this.#listener.report(former === null ? 'authenticated' : 'reauthenticated', connection)
+    return {
+      errorCode: errorCodes.NONE,
+      errorMessage: null,
+      authBytes: bytes,
+      sessionLifetimeMs: Number.isFinite(lifetimeMs)
+        ? Math.min(lifetimeMs, Number.MAX_SAFE_INTEGER)
+        : 0,
+    }
+  }
+
+  async #refuse(
+    { challenge, ...refusal }: Refused,
+    services: SaslServices,
+  ): Promise<AuthenticateResponse> {
+    this.#reportFailure(`${this.#mechanism}: ${refusal.reason}`)
+    await this.#delay(services)
+    if (challenge !== undefined) return this.#challenge(challenge, () => refusal)
+    this.#state = 'failed'
+    const during = this.#connection.principal === null ? 'authentication' : 're-authentication'
+    return {
+      errorCode: errorCodes.SASL_AUTHENTICATION_FAILED,
+      errorMessage:
+        refusal.message ??
+        `Authentication failed during ${during} due to invalid credentials with SASL mechanism ${this.#mechanism}`,
+      authBytes: noBytes,
+      sessionLifetimeMs: 0,
+    }
+  }
+
+  #reportFailure(reason: string): void {
+    if (this.#hasReportedFailure) return
+    this.#hasReportedFailure = true
+    const isFirst = this.#connection.principal === null
+    const event = isFirst ? 'authenticationFailed' : 'reauthenticationFailed'
+    this.#listener.report(event, this.#connection, reason)
+  }
+
+  #delay({ clock }: SaslServices): Promise<void> {
+    return new Promise(resolve => {
+      clock.wakeAt(clock.monotonicMs() + this.#listener.failureDelayMs, resolve)
+    })
+  }
+}

@@ -1,0 +1,121 @@
+import { badSetting } from '@trimaran/security/settings'
+import { itemsOf } from './listeners.ts'
+import { badConfig } from './notices.ts'
+import type { MechanismSettings } from './sasl.ts'
+
+interface Claims {
+  readonly userClaim: string
+  readonly skewMs: number
+}
+
+export interface SignedTokens extends Claims {
+  readonly kind: 'signed'
+  readonly keys: KeySource
+  readonly audiences: readonly string[]
+  readonly issuer: string | null
+}
+
+export interface KeySource {
+  /** The setting that names the URL, for messages. The URL itself may hold a password. */
+  readonly key: string
+  readonly url: string
+  readonly refreshMs: number
+  readonly backoffMs: number
+  readonly backoffMaxMs: number
+  /** The `ssl.*` options of the login module, as in Kafka. */
+  readonly tls: ReadonlyMap<string, string>
+}
+
+export interface UnsignedTokens extends Claims {
+  readonly kind: 'unsigned'
+  readonly scopeClaim: string
+  readonly requiredScopes: readonly string[]
+}
+
+export type BearerConfig = SignedTokens | UnsignedTokens
+
+const oauth = 'org.apache.kafka.common.security.oauthbearer'
+export const bearerHandlers = {
+  signed: [
+    `${oauth}.OAuthBearerValidatorCallbackHandler`,
+    `${oauth}.secured.OAuthBearerValidatorCallbackHandler`,
+  ],
+  unsigned: `${oauth}.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler`,
+}
+const ownValidators = [`${oauth}.DefaultJwtValidator`, `${oauth}.BrokerJwtValidator`]
+const urlKey = 'sasl.oauthbearer.jwks.endpoint.url'
+const allowedUrlsProperty = 'org.apache.kafka.sasl.oauthbearer.allowed.urls'
+
+/** Kafka takes unsigned tokens unless it is told otherwise. Here the settings have to ask for that. */
+export function bearerConfigOf(settings: MechanismSettings): BearerConfig {
+  const { setting, options, number } = settings
+  const handler = setting('sasl.server.callback.handler.class')?.value
+  const url = setting(urlKey)
+  const hasUnsecuredOptions = [...options.keys()].some(name => name.startsWith('unsecured'))
+  if (handler === bearerHandlers.unsigned || (hasUnsecuredOptions && !handler && !url))
+    return unsignedOf(settings)
+  if (url === undefined) {
+    throw badConfig(
+      `${urlKey} is not set, so OAUTHBEARER cannot check tokens; name the provider's keys, or, for tests with unsigned tokens, give ${settings.jaasKey} the option unsecuredLoginStringClaim_sub="NAME"`,
+    )
+  }
+  const validator = setting('sasl.oauthbearer.jwt.validator.class')
+  if (validator !== undefined && !ownValidators.includes(validator.value))
+    throw badSetting(
+      validator,
+      `${validator.value} is Java code and cannot run here; remove the key`,
+    )
+  checkUrl(url, settings)
+  return {
+    kind: 'signed',
+    userClaim: setting('sasl.oauthbearer.sub.claim.name')?.value ?? 'sub',
+    skewMs: number('sasl.oauthbearer.clock.skew.seconds') * 1000,
+    audiences: itemsOf(setting('sasl.oauthbearer.expected.audience')?.value ?? ''),
+    issuer: setting('sasl.oauthbearer.expected.issuer')?.value ?? null,
+    keys: {
+      key: url.key,
+      url: url.value,
+      refreshMs: number('sasl.oauthbearer.jwks.endpoint.refresh.ms'),
+      backoffMs: number('sasl.oauthbearer.jwks.endpoint.retry.backoff.ms'),
+      backoffMaxMs: number('sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms'),
+      tls: new Map([...options].filter(([name]) => name.startsWith('ssl.'))),
+    },
+  }
+}
+
+/** Keys that are changed on their way let an attacker log in as anybody. So HTTP needs the permission that Kafka 4 asks for. */
+function checkUrl(
+  url: { readonly key: string; readonly value: string },
+  { systemProperties, warn }: MechanismSettings,
+): void {
+  const protocol = URL.parse(url.value)?.protocol
+  if (protocol === 'https:' || protocol === 'file:') return
+  if (protocol !== 'http:')
+    throw badSetting(url, 'it is no URL that begins with https:// or file:/')
+  if (!itemsOf(systemProperties.get(allowedUrlsProperty) ?? '').includes(url.value)) {
+    throw badSetting(
+      url,
+      `keys that come over HTTP can be forged; use https, or on a network that you trust allow the URL with KAFKA_OPTS=-D${allowedUrlsProperty}=URL`,
+    )
+  }
+  warn('the keys for OAUTHBEARER come over HTTP, where they can be forged', { key: url.key })
+}
+
+function unsignedOf({ options, jaasKey, warn }: MechanismSettings): UnsignedTokens {
+  const option = (name: string): string => options.get(`unsecuredValidator${name}`)?.trim() ?? ''
+  const skewMs = Number(option('AllowableClockSkewMs'))
+  if (!Number.isInteger(skewMs) || skewMs < 0)
+    throw badConfig(
+      `${jaasKey}: unsecuredValidatorAllowableClockSkewMs must be a whole number from 0 on`,
+    )
+  warn('OAUTHBEARER takes unsigned tokens, so anybody can log in as any user', {
+    hint: `set ${urlKey}`,
+  })
+  return {
+    kind: 'unsigned',
+    userClaim: option('PrincipalClaimName') || 'sub',
+    skewMs,
+    scopeClaim: option('ScopeClaimName') || 'scope',
+    requiredScopes: itemsOf(option('RequiredScope'), /\s+/),
+  }
+}

@@ -1,0 +1,154 @@
+/**
+ * Users come from a listener's key, from a JAAS file and from the variables of Bitnami's image. This turns the latter two
+ * into the keys, so that listeners and links read only properties.
+ */
+import { readFileSync } from 'node:fs'
+import { type SecurityProtocol, usesSasl } from '@trimaran/common'
+import { textOfFile } from '@trimaran/common/text-file'
+import { formatJaasConfig, type JaasFile, parseJaasFile } from '@trimaran/security/jaas'
+import { settingsOf } from '@trimaran/security/settings'
+import type { Environment } from './environment.ts'
+import { credentialTextOf } from './initial-users.ts'
+import { itemsOf } from './listeners.ts'
+import { badConfig } from './notices.ts'
+import { controllerNames } from './quorum-config.ts'
+
+const kafkaSecurity = 'org.apache.kafka.common.security'
+/** The mechanisms that are served, each with its login module. */
+export const loginModules: ReadonlyMap<string, string> = new Map([
+  ['PLAIN', `${kafkaSecurity}.plain.PlainLoginModule`],
+  ['SCRAM-SHA-256', `${kafkaSecurity}.scram.ScramLoginModule`],
+  ['SCRAM-SHA-512', `${kafkaSecurity}.scram.ScramLoginModule`],
+  ['OAUTHBEARER', `${kafkaSecurity}.oauthbearer.OAuthBearerLoginModule`],
+])
+
+export const jaasKeyOf = (listener: string, mechanism: string): string =>
+  `listener.name.${listener}.${mechanism}.sasl.jaas.config`.toLowerCase()
+
+export const mechanismsKey = 'sasl.enabled.mechanisms'
+export const jaasFileProperty = 'java.security.auth.login.config'
+
+export const mechanismsOf = (
+  given: ReadonlyMap<string, string>,
+  listener: string,
+): readonly string[] => [
+  ...new Set(itemsOf(settingsOf(given, listener)(mechanismsKey)?.value ?? '')),
+]
+
+/** Returns what `-Dname=value` sets among the options that the images give to Java. */
+export function systemPropertiesOf(environment: Environment): ReadonlyMap<string, string> {
+  const words = ['JAVA_TOOL_OPTIONS', 'EXTRA_ARGS', 'KAFKA_OPTS'].flatMap(name =>
+    itemsOf((environment[name] ?? '').replaceAll(/["']/g, ''), /\s+/),
+  )
+  const pairs = words.map(word => /^-D([^=]+)=(.*)$/.exec(word)).filter(pair => pair !== null)
+  return new Map(pairs.map(([, name = '', value = '']) => [name, value]))
+}
+
+/** Adds to `given` the JAAS key of each listener with SASL and each of its mechanisms, unless it has that key. */
+export function addJaasKeys(
+  given: Map<string, string>,
+  environment: Environment,
+  protocols: ReadonlyMap<string, SecurityProtocol>,
+): void {
+  const listeners = [...protocols].filter(([, protocol]) => usesSasl(protocol))
+  if (listeners.length === 0) return
+  const users = bitnamiUsers(environment)
+  if (Object.values(users).flat().length > 0 && !given.get(mechanismsKey))
+    given.set(mechanismsKey, 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512')
+  addScramUsers(
+    given,
+    users,
+    listeners.flatMap(([listener]) => mechanismsOf(given, listener)),
+  )
+  let file: JaasFile | undefined
+  for (const [listener] of listeners) {
+    const isController = controllerNames(given).includes(listener)
+    const nodes = isController
+      ? users.controller
+      : isInterBroker(given, listener)
+        ? users.broker
+        : []
+    const logins = isController ? nodes : [...users.clients, ...nodes]
+    for (const mechanism of mechanismsOf(given, listener)) {
+      const className = loginModules.get(mechanism)
+      const key = jaasKeyOf(listener, mechanism)
+      if (className === undefined || given.get(key)) continue
+      file ??= readJaasFile(environment)
+      const section = file.get(`${listener.toLowerCase()}.KafkaServer`) ?? file.get('KafkaServer')
+      const modules = (section ?? []).filter(module => module.className === className)
+      // As in Kafka, the first module that has an option counts.
+      const options = new Map(modules.toReversed().flatMap(module => [...module.options]))
+      if (mechanism !== 'OAUTHBEARER')
+        for (const [name, password] of nodes)
+          options.set('username', name).set('password', password)
+      if (mechanism === 'PLAIN')
+        for (const [name, password] of logins) options.set(`user_${name}`, password)
+      if (modules.length + options.size > 0)
+        given.set(key, formatJaasConfig({ className, options }))
+    }
+  }
+}
+
+/** Bitnami's users are the first users of SCRAM, too. */
+function addScramUsers(
+  given: Map<string, string>,
+  users: BitnamiUsers,
+  enabled: readonly string[],
+): void {
+  const texts = (['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const).flatMap(mechanism => {
+    const logins = new Map([
+      ...(enabled.includes(mechanism) ? users.clients : []),
+      ...(given.get('sasl.mechanism.inter.broker.protocol') === mechanism ? users.broker : []),
+      ...(given.get('sasl.mechanism.controller.protocol') === mechanism ? users.controller : []),
+    ])
+    return [...logins].map(([name, password]) => credentialTextOf(mechanism, name, password))
+  })
+  const key = 'initial.scram.credentials'
+  if (texts.length > 0) given.set(key, [...texts, given.get(key) ?? ''].join(' '))
+}
+
+const isInterBroker = (given: ReadonlyMap<string, string>, listener: string): boolean =>
+  (
+    given.get('inter.broker.listener.name') || given.get('security.inter.broker.protocol')
+  )?.toUpperCase() === listener
+
+function readJaasFile(environment: Environment): JaasFile {
+  const systemProperties = systemPropertiesOf(environment)
+  // A second `=` tells Java to read no other file, and the value may be a URL.
+  const path = systemProperties.get(jaasFileProperty)?.replace(/^=?(?:file:(?:\/\/)?)?/, '')
+  if (path === undefined) return new Map()
+  let bytes: Uint8Array
+  try {
+    bytes = readFileSync(path)
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException
+    throw badConfig(
+      `-D${jaasFileProperty}: cannot read ${path} (${code}); mount the file, and let this user read it`,
+    )
+  }
+  return parseJaasFile(path, textOfFile(bytes), systemProperties)
+}
+
+type Login = readonly [name: string, password: string]
+type BitnamiUsers = Readonly<Record<'clients' | 'broker' | 'controller', readonly Login[]>>
+
+/** The image has a default password too, which everybody knows. Here a user without a password is refused. */
+function bitnamiUsers(environment: Environment): BitnamiUsers {
+  const logins = (usersName: string, passwordsName: string, defaultUser: string): Login[] => {
+    const valuesOf = (name: string): readonly string[] =>
+      itemsOf(environment[name] ?? '', name.endsWith('S') ? /[,;\s]/ : /\n/)
+    const [named, passwords] = [valuesOf(usersName), valuesOf(passwordsName)]
+    const users = named.length === 0 && passwords.length > 0 ? [defaultUser] : named
+    if (users.length !== passwords.length) {
+      throw badConfig(
+        `${usersName} names ${users.length} and ${passwordsName} has ${passwords.length}; give each user a password`,
+      )
+    }
+    return users.map((user, at) => [user, passwords[at] as string])
+  }
+  return {
+    clients: logins('KAFKA_CLIENT_USERS', 'KAFKA_CLIENT_PASSWORDS', 'user'),
+    broker: logins('KAFKA_INTER_BROKER_USER', 'KAFKA_INTER_BROKER_PASSWORD', 'user'),
+    controller: logins('KAFKA_CONTROLLER_USER', 'KAFKA_CONTROLLER_PASSWORD', 'controller_user'),
+  }
+}

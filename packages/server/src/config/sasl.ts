@@ -1,0 +1,201 @@
+import { usesSasl } from '@trimaran/common'
+import { Settings } from '@trimaran/metadata'
+import type { ScramMechanism } from '@trimaran/protocol'
+import { parseJaasConfig } from '@trimaran/security/jaas'
+import {
+  badSetting,
+  filled,
+  type Settings as Lookup,
+  settingsOf,
+} from '@trimaran/security/settings'
+import type { Environment } from './environment.ts'
+import { inertKind, saslKey } from './inert-keys.ts'
+import type { NodeAddresses } from './node-addresses.ts'
+import { badConfig, type ConfigNotice } from './notices.ts'
+import { type BearerConfig, bearerConfigOf, bearerHandlers } from './sasl-oauth.ts'
+import {
+  addJaasKeys,
+  jaasFileProperty,
+  jaasKeyOf,
+  loginModules,
+  mechanismsKey,
+  mechanismsOf,
+  systemPropertiesOf,
+} from './sasl-sources.ts'
+
+export type MechanismConfig = { readonly sessionMaxMs: number } & (
+  | { readonly name: 'PLAIN'; readonly passwords: ReadonlyMap<string, string> }
+  | { readonly name: ScramMechanism }
+  | { readonly name: 'OAUTHBEARER'; readonly bearer: BearerConfig }
+)
+
+export interface SaslListenerConfig {
+  readonly mechanisms: readonly MechanismConfig[]
+  readonly failureDelayMs: number
+  readonly receiveBytesMax: number
+}
+
+/** The settings of one mechanism on one listener. */
+export interface MechanismSettings {
+  readonly jaasKey: string
+  /** The options of its login module. */
+  readonly options: ReadonlyMap<string, string>
+  readonly systemProperties: ReadonlyMap<string, string>
+  readonly setting: Lookup
+  number(key: string): number
+  warn(phrase: string, fields: ConfigNotice['fields']): void
+}
+
+const kafkaSecurity = 'org.apache.kafka.common.security'
+const ownHandlers: readonly string[] = [
+  `${kafkaSecurity}.plain.internals.PlainServerCallbackHandler`,
+  `${kafkaSecurity}.scram.internals.ScramServerCallbackHandler`,
+  ...Object.values(bearerHandlers).flat(),
+]
+/** Clients log in again some seconds before the end; kafkajs does so 10 s before it. */
+const shortSessionMs = 60_000
+
+/**
+ * Returns the settings of each listener with SASL that this node serves, and completes the JAAS keys of `given`. Throws
+ * BAD_CONFIG.
+ */
+export function saslListenersOf(
+  given: Map<string, string>,
+  environment: Environment,
+  { securityProtocols, listeners, nodePortListenerName }: NodeAddresses,
+  notices: ConfigNotice[],
+): ReadonlyMap<string, SaslListenerConfig> {
+  addJaasKeys(given, environment, securityProtocols)
+  const configs = new Map<string, SaslListenerConfig>()
+  for (const [listener, protocol] of securityProtocols) {
+    const isServed =
+      listener === nodePortListenerName || listeners.some(({ name }) => name === listener)
+    if (!isServed || !usesSasl(protocol)) continue
+    const warn: MechanismSettings['warn'] = (phrase, fields) =>
+      void notices.push({ level: 'warn', phrase, fields: { listener, ...fields } })
+    const config = listenerOf(listener, given, environment, warn)
+    configs.set(listener, config)
+    const inClear = config.mechanisms
+      .map(({ name }) => name)
+      .filter(name => !name.startsWith('SCRAM'))
+    if (protocol === 'SASL_PLAINTEXT' && inClear.length > 0)
+      warn('passwords or tokens cross the network in clear', {
+        mechanisms: inClear,
+        hint: 'use SASL_SSL',
+      })
+  }
+  notices.push(...unusedKeyNotices(given, securityProtocols))
+  return configs
+}
+
+function unusedKeyNotices(
+  given: ReadonlyMap<string, string>,
+  protocols: NodeAddresses['securityProtocols'],
+): ConfigNotice[] {
+  const isUnused = (key: string): boolean => {
+    const { listener, mechanism, name } = saslKey.exec(key)?.groups ?? {}
+    if (name === undefined || given.get(key) === '' || inertKind(key) !== null) return false
+    if (name === 'sasl.jaas.config' && mechanism === undefined) return true
+    const reached = [...protocols].filter(
+      ([own, protocol]) => usesSasl(protocol) && (listener?.toUpperCase() ?? own) === own,
+    )
+    return !reached.some(
+      ([own]) =>
+        mechanism === undefined || mechanismsOf(given, own).includes(mechanism.toUpperCase()),
+    )
+  }
+  const keys = [...given.keys()].filter(isUnused)
+  if (keys.length === 0) return []
+  const phrase =
+    'configuration keys without effect: they reach no mechanism of a listener with SASL'
+  const hint = `check listener.security.protocol.map and ${mechanismsKey}; JAAS text needs a key like ${jaasKeyOf('out', 'plain')}`
+  return [{ level: 'warn', phrase, fields: { keys, hint } }]
+}
+
+const numberOf = (setting: Lookup, key: string): number => {
+  const value = setting(key)?.value
+  return new Settings(new Map(value === undefined ? [] : [[key, value]])).number(key)
+}
+
+function listenerOf(
+  listener: string,
+  given: ReadonlyMap<string, string>,
+  environment: Environment,
+  warn: MechanismSettings['warn'],
+): SaslListenerConfig {
+  const ofListener = settingsOf(given, listener)
+  const enabled = ofListener(mechanismsKey) ?? { key: mechanismsKey }
+  const names = mechanismsOf(given, listener)
+  const foreign = names.find(name => !loginModules.has(name))
+  if (names.length === 0 || foreign !== undefined) {
+    const wrong = foreign === undefined ? 'has no mechanism' : `cannot offer ${foreign}`
+    throw badSetting(
+      enabled,
+      `listener ${listener} ${wrong}; name some of ${[...loginModules.keys()].join(', ')}`,
+    )
+  }
+  const mechanisms = names.map(name => {
+    const ofMechanism = settingsOf(given, `${listener}.${name}`, listener)
+    const jaasKey = jaasKeyOf(listener, name)
+    return mechanismOf(name, {
+      jaasKey,
+      options: optionsOf(name, jaasKey, given.get(jaasKey) ?? ''),
+      systemProperties: systemPropertiesOf(environment),
+      setting: key => filled(ofMechanism(key)),
+      number: key => numberOf(ofMechanism, key),
+      warn,
+    })
+  })
+  const shortMs = mechanisms
+    .map(({ sessionMaxMs }) => sessionMaxMs)
+    .find(ms => ms > 0 && ms < shortSessionMs)
+  if (shortMs !== undefined)
+    warn('sessions shorter than a minute make some clients fail', {
+      key: 'connections.max.reauth.ms',
+      sessionMs: shortMs,
+    })
+  const delayKey = 'connection.failed.authentication.delay.ms'
+  const failureDelayMs = numberOf(ofListener, delayKey)
+  const idleMs = new Settings(given).number('connections.max.idle.ms')
+  if (idleMs >= 0 && failureDelayMs >= idleMs)
+    throw badConfig(`${delayKey}: it must be less than connections.max.idle.ms, which is ${idleMs}`)
+  const receiveBytesMax = numberOf(ofListener, 'sasl.server.max.receive.size')
+  if (receiveBytesMax <= 0)
+    throw badConfig('sasl.server.max.receive.size: no login fits; remove the key to have 524288')
+  return { mechanisms, failureDelayMs, receiveBytesMax }
+}
+
+function optionsOf(mechanism: string, jaasKey: string, text: string): ReadonlyMap<string, string> {
+  if (text === '') {
+    if (mechanism !== 'PLAIN') return new Map()
+    throw badConfig(
+      `${jaasKey} is not set, so PLAIN has no users; set it to '${loginModules.get(mechanism)} required user_NAME="…";', or give the module in the section KafkaServer of a file that KAFKA_OPTS=-D${jaasFileProperty}=FILE names, or set KAFKA_CLIENT_USERS and KAFKA_CLIENT_PASSWORDS`,
+    )
+  }
+  const { className, options } = parseJaasConfig(jaasKey, text)
+  // Kafka does not mind the module of another mechanism, and finds no users in it.
+  if ([...loginModules.values()].includes(className)) return options
+  const named = /^[\w.]+LoginModule$/.test(className) ? className : 'its login module'
+  throw badConfig(
+    `${jaasKey}: ${named} is Java code and cannot run here; use ${loginModules.get(mechanism)}`,
+  )
+}
+
+function mechanismOf(name: string, settings: MechanismSettings): MechanismConfig {
+  const handler = settings.setting('sasl.server.callback.handler.class')
+  if (handler !== undefined && !ownHandlers.includes(handler.value))
+    throw badSetting(handler, `${handler.value} is Java code and cannot run here; remove the key`)
+  const sessionMaxMs = settings.number('connections.max.reauth.ms')
+  if (name === 'OAUTHBEARER') return { name, sessionMaxMs, bearer: bearerConfigOf(settings) }
+  if (name !== 'PLAIN') return { name: name as ScramMechanism, sessionMaxMs }
+  const users = [...settings.options].filter(([option]) => option.startsWith('user_'))
+  if (users.length === 0)
+    settings.warn('nobody can log in with PLAIN', {
+      key: settings.jaasKey,
+      hint: 'add user_NAME="…" for each user',
+    })
+  const passwords = new Map(
+    users.map(([option, password]) => [option.slice('user_'.length), password]),
+  )
+  return { name, sessionMaxMs, passwords }
+}

@@ -1,0 +1,152 @@
+import type { Socket } from 'node:net'
+import { CloseConnection, type ConnectionContext } from '@trimaran/broker'
+import { apis, FrameReader, FramingError } from '@trimaran/protocol'
+import type { RequestInFlight } from './admission.ts'
+import type { ConnectionHost } from './kafka-connection.ts'
+import type { LoginPool } from './login-pool.ts'
+
+/** A chunk costs about this much beside its bytes, which counts if a stranger sends byte by byte. */
+const chunkOverheadBytes = 256
+
+export interface LoginRules {
+  readonly pool: LoginPool
+  /** The value of `sasl.server.max.receive.size`. */
+  readonly frameBytesMax: number
+  readonly loginMaxMs: number
+  /** Logs why a connection was closed. */
+  closed(reason: string): void
+}
+
+export interface LoginOutcomes {
+  /** `rest` is what the client has sent behind its last SASL message. */
+  succeeded(rest: readonly Buffer[]): void
+  /** The connection is to be ended after what has been written. */
+  failed(): void
+}
+
+/**
+ * A connection until its client has logged in. It handles one frame at a time, and takes nothing of the budgets that
+ * the others share.
+ */
+export class Login {
+  readonly #socket: Socket
+  readonly #context: ConnectionContext
+  readonly #host: ConnectionHost
+  readonly #rules: LoginRules
+  readonly #outcomes: LoginOutcomes
+  readonly #frames: FrameReader
+  readonly #sinceMs: number
+  #state: 'reading' | 'handling' | 'over' = 'reading'
+  #hasInputEnded = false
+
+  constructor(
+    socket: Socket,
+    context: ConnectionContext,
+    host: ConnectionHost,
+    rules: LoginRules,
+    outcomes: LoginOutcomes,
+  ) {
+    this.#socket = socket
+    this.#context = context
+    this.#host = host
+    this.#rules = rules
+    this.#outcomes = outcomes
+    this.#frames = new FrameReader(rules.frameBytesMax, 'sasl.server.max.receive.size')
+    this.#sinceMs = host.nowMs()
+    context.onClose(() => this.#end())
+  }
+
+  isOverdue(): boolean {
+    const { loginMaxMs, closed } = this.#rules
+    if (this.#host.nowMs() - this.#sinceMs <= loginMaxMs) return false
+    // Probes and pools open connections and say nothing.
+    if (this.#state !== 'over' && this.#socket.bytesRead > 0)
+      closed(`it has not logged in within ${loginMaxMs} ms`)
+    return true
+  }
+
+  received(chunk: Buffer): void {
+    if (this.#state === 'over') return
+    this.#frames.add(chunk)
+    this.#rules.pool.hold(this, chunk.length + chunkOverheadBytes)
+    this.#work()
+  }
+
+  inputEnded(): void {
+    this.#hasInputEnded = true
+    this.#work()
+  }
+
+  evicted(): void {
+    this.#rules.closed('connections without a login hold too many bytes')
+    this.#end()
+    this.#socket.destroy()
+  }
+
+  #work(): void {
+    if (this.#state !== 'reading') return
+    let frame
+    try {
+      frame = this.#frames.next()
+    } catch (error) {
+      if (!(error instanceof FramingError)) throw error
+      this.#fail(error.message)
+      return
+    }
+    if (frame !== null) this.#handle(frame)
+    else if (this.#hasInputEnded) this.#fail(null)
+    else if (this.#frames.bufferedBytes === 0) this.#rules.pool.release(this)
+  }
+
+  #handle(frame: Uint8Array): void {
+    this.#state = 'handling'
+    this.#host.handle(this.#context, frame).then(
+      response => this.#answer(response ?? []),
+      (error: unknown) => {
+        if (error instanceof CloseConnection) return this.#fail(error.message)
+        this.#host.failed(error)
+        return this.#fail('internal error')
+      },
+    )
+  }
+
+  #answer(response: readonly Uint8Array[]): void {
+    if (this.#state === 'over') return
+    this.#socket.write(Buffer.concat(response))
+    if (this.#context.sasl?.hasFailed === true) this.#fail(null)
+    else if (this.#context.principal !== null) this.#outcomes.succeeded(this.#end())
+    else {
+      this.#state = 'reading'
+      this.#work()
+    }
+  }
+
+  #fail(reason: string | null): void {
+    if (this.#state === 'over') return
+    if (reason !== null && this.#context.sasl?.hasFailed !== true) this.#rules.closed(reason)
+    this.#end()
+    this.#outcomes.failed()
+  }
+
+  #end(): readonly Buffer[] {
+    this.#state = 'over'
+    this.#rules.pool.release(this)
+    return this.#frames.takeRest()
+  }
+}
+
+const isSaslKey = (apiKey: number | undefined): boolean =>
+  apiKey === apis.saslHandshake.key || apiKey === apis.saslAuthenticate.key
+
+/**
+ * The frames of a re-authentication are handled alone. Otherwise a Produce behind one that fails would still run, and
+ * one before it would be taken for a part of it.
+ */
+export const waitsForSasl = (
+  { sasl }: ConnectionContext,
+  apiKey: number,
+  inFlight: readonly RequestInFlight[],
+): boolean =>
+  sasl !== undefined &&
+  inFlight.length > 0 &&
+  (sasl.isExchanging || isSaslKey(apiKey) || isSaslKey(inFlight[0]?.apiKey))

@@ -1,0 +1,16 @@
+import { pbkdf2 } from 'node:crypto'
+import { promisify } from 'node:util'
+import type { SaltPassword } from '@trimaran/broker'
+
+const keyBytes = { sha256: 32, sha512: 64 }
+
+/** Runs one PBKDF2 at a time, because the thread pool also carries the calls to the disk. */
+export function saltPasswordsInTurn(): SaltPassword {
+  let last: Promise<unknown> = Promise.resolve()
+  return (algorithm, password, salt, iterations) => {
+    const run = () => promisify(pbkdf2)(password, salt, iterations, keyBytes[algorithm], algorithm)
+    const salted = last.then(run, run)
+    last = salted
+    return salted
+  }
+}
