@@ -43,7 +43,7 @@ describe('options', () => {
     ['kafka-consumer-groups', '--delete --group kept --topic orders', `"[topic]" can't be used`],
     ['kafka-configs', '--alter --entity-type brokers --entity-name= --add-config a=1', 'is empty'],
     ['kafka-streams-application-reset', '--application-id a --internal-topics=', 'names no topic'],
-    ['kafka-acls', '--list --add', 'ACLs are not supported'],
+    ['kafka-acls', '--list --add', 'exactly one action'],
     ['kafka-topics', '--describe --topic missing --under-replicated-partitions', 'does not exist'],
   ])('%s %s is refused', async (name, line, words) => {
     await commit('kept')

@@ -192,8 +192,15 @@ test('groups of every kind are listed', async () => {
 })
 
 test.each([
-  ['kafka-acls.sh --list', '--add --allow-principal User:a --operation All --topic a'],
-  ['kafka-delegation-tokens.sh --describe', '--create --max-life-time-period -1'],
+  ['kafka-acls.sh --list', '--add --allow-principal User:a --topic a', /no authorizer/i],
+  ['kafka-delegation-tokens.sh --describe', '--create --max-life-time-period -1', /secret\.key/],
+])('%s ends with 0 without security, and a change fails', async (list, change, why) => {
+  expect(await run(list)).toMatchObject({ code: 0, stderr: expect.stringMatching(why) })
+  const { code, stdout, stderr } = await run(`${list.split(' ')[0]} ${change}`)
+  expect([code, stdout + stderr]).toEqual([1, expect.stringMatching(why)])
+})
+
+test.each([
   ['kafka-client-metrics.sh --list', '--alter --generate-name'],
   ['kafka-share-groups.sh --list', '--describe --group a'],
   ['kafka-streams-groups.sh --list', '--describe --group a'],

@@ -77,7 +77,11 @@ test.each([
   ['--alter --topic orders --add-config x=1', 'Unknown topic config name: x'],
   ['--describe', 'At least one entity type must be specified'],
   ['--describe --entity-type odd', 'Invalid entity type odd'],
-  ['--alter --user eve --add-config consumer_byte_rate=1', 'Settings of users are not supported'],
+  ['--alter --user eve --add-config retention.ms=1', 'Invalid config names: retention.ms'],
+  ['--alter --user eve --add-config consumer_byte_rate=much', 'Cannot parse quota'],
+  ['--alter --user-defaults --add-config SCRAM-SHA-256=[password=x]', 'belong to one user'],
+  ['--alter --user eve --add-config SCRAM-SHA-256=[iterations=9,password=x]', '4096 to 16384'],
+  ['--alter --user eve --add-config SCRAM-SHA-256=[password=x],request_percentage=1', 'both'],
   ['--alter --group g --add-config x=1', 'Settings of groups are not supported'],
   ['--describe --broker-logger 1', 'Settings of broker-loggers are not supported'],
 ])('kafka-configs %s is refused', async (line, message) => {
@@ -86,12 +90,33 @@ test.each([
   expect(stderr).toContain(message)
 })
 
-test('the list of quotas is empty', async () => {
-  expect(await configs('--describe --entity-type users')).toEqual({
-    code: 0,
-    stdout: '',
-    stderr: '',
-  })
+test('quotas and credentials are set, shown and deleted', async () => {
+  const said = async (line: string) => (await configs(line)).stdout
+  const pair = '--entity-type users --entity-default --entity-type clients --entity-name app'
+  expect(await said('--describe --entity-type users')).toBe('')
+  expect(await said('--alter --user eve --add-config producer_byte_rate=20000000')).toBe(
+    'Completed updating config for user eve.\n',
+  )
+  await said('--alter --user eve --add-config SCRAM-SHA-256=[iterations=8192,password=a,b=c]')
+  await said(`--alter ${pair} --add-config request_percentage=50`)
+  expect(await said('--describe --entity-type users')).toBe(
+    `Quota configs for user-principal 'eve' are producer_byte_rate=2.0E7
+SCRAM credential configs for user-principal 'eve' are SCRAM-SHA-256=iterations=8192
+`,
+  )
+  expect(await said('--describe --entity-type users --entity-type clients')).toBe(
+    "Quota configs for the default user-principal, client-id 'app' are request_percentage=50.0\n",
+  )
+  await said('--alter --user eve --delete-config SCRAM-SHA-256')
+  await said('--alter --user eve --delete-config producer_byte_rate')
+  expect(await said('--describe --user eve')).toBe('')
+})
+
+test('an error does not repeat a password of the command line', async () => {
+  const line = '--alter --broker 1 --add-config log.dirs=other,ssl.key.password=marked'
+  const { code, stderr } = await configs(line)
+  expect([code, stderr]).toEqual([1, expect.stringContaining('ssl.key.password=[hidden]')])
+  expect(stderr).not.toContain('marked')
 })
 
 test.each([

@@ -32,8 +32,8 @@ export const entityOptions = [
   ...withDefaults.map(type => `${shortForms[type]}-defaults`),
 ]
 
-/** Returns the entities that the options name. A change is for exactly one. */
-export function entitiesOf(options: ScriptOptions, isChange: boolean): Entity[] {
+/** Returns the entities that the options name. A change is for exactly one, or for a user with a client id. */
+export function entitiesOf(options: ScriptOptions, args: readonly string[]): Entity[] {
   const short = shortEntities(options)
   const asked = [...options.all('entity-type').map(typeOf), ...short.map(({ type }) => type)]
   const [type] = asked
@@ -50,9 +50,14 @@ export function entitiesOf(options: ScriptOptions, isChange: boolean): Entity[] 
   if (options.has('entity-default') && !withDefaults.some(each => each === type))
     throw new UsageError(`--entity-default must not be specified with ${type}`)
   const names = options.all('entity-name').map(name => checkedName('entity-name', name))
-  if (options.has('entity-default')) names.push('')
-  if (isChange && names.length !== asked.length)
+  // A name belongs to the type at its place, so the order and the number of --entity-default count.
+  const defaults = args.filter(arg => /^--?entity-d/.test(arg)).map(() => '')
+  const isDefaultFirst = options.names.find(name => /^entity-[nd]/.test(name)) === 'entity-default'
+  if (options.has('entity-default')) names.splice(isDefaultFirst ? 0 : Infinity, 0, ...defaults)
+  const isAllNamed = names.length === asked.length
+  if (options.has('alter') ? !isAllNamed : asked.length > 1 && names.length > asked.length)
     throw new UsageError('An entity name must be specified for every entity type, and only one')
+  if (asked.length > 1) return asked.map((each, at) => ({ type: each, name: names[at] }))
   return names.length === 0 ? [{ type, name: undefined }] : names.map(name => ({ type, name }))
 }
 

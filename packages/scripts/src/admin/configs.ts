@@ -2,6 +2,7 @@ import { errorCodes } from '@trimaran/protocol'
 import { parseProperties } from '@trimaran/server/config/properties-file'
 import type { ClusterClient, KafkaConnection } from '@trimaran/client'
 import { CliError, UsageError } from '@trimaran/common/tool'
+import { ResponseError } from '@trimaran/admin/client'
 import { printLine } from '@trimaran/terminal/output'
 import { printable } from '@trimaran/common/printable'
 import { atMostOneOf } from '../actions.ts'
@@ -9,6 +10,7 @@ import { clusterOptions, controllerOption, readText, withCluster } from '../clus
 import { exceptionText, Refusal, refusalOf, throwIfRefused } from '../errors.ts'
 import { flag, many, noEffect, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
+import { alterClient, describeClient, isClientPart } from './client-configs.ts'
 import { entitiesOf, entityOptions, singular, type Entity } from './config-entity.ts'
 import {
   topicResource,
@@ -21,9 +23,8 @@ import {
   type ConfigChange,
 } from '@trimaran/admin/configs'
 
-/** kafka-configs.sh shows and changes the settings of topics and brokers. */
 export const configs: Script = {
-  purpose: 'Shows and changes the settings of topics and brokers.',
+  purpose: 'Shows and changes the settings of topics and brokers, quotas, and the users of SCRAM.',
   actions: {
     describe: { takes: [...entityOptions, 'all'], ignores: ['add-config-file'] },
     alter: {
@@ -59,25 +60,35 @@ export const configs: Script = {
     'zk-tls-config-file': noEffect(one('ZooKeeper is not asked.')),
   },
   run: async (options, context) => {
-    const entities = entitiesOf(options, options.has('alter'))
+    const entities = entitiesOf(options, context.args)
     const changes = options.has('alter') ? changesOf(options) : null
     try {
       await withCluster(options, context, async client => {
-        for (const entity of entities)
+        const parts = entities.filter(isClientPart)
+        const isPair = parts[0]?.type !== parts.at(-1)?.type
+        for (const each of isPair ? [parts] : parts.map(part => [part]))
+          await (changes === null
+            ? describeClient(client, each)
+            : alterClient(client, each, changes))
+        for (const entity of parts.length === 0 ? entities : [])
           await (changes === null
             ? describe(client, entity, options)
             : alter(client, entity, changes))
       })
       return 0
     } catch (error) {
-      if (!(error instanceof Refusal)) throw error
+      if (!(error instanceof Refusal || error instanceof ResponseError)) throw error
       process.stderr.write(
-        `Error while executing config command with args '${context.args.join(' ')}'\n${exceptionText(error)}\n`,
+        `Error while executing config command with args '${context.args.map(withoutSecrets).join(' ')}'\n${exceptionText(error)}\n`,
       )
       return 1
     }
   },
 }
+
+/** Hides the rest of an argument from the first value that may be a secret. */
+const withoutSecrets = (arg: string): string =>
+  arg.replace(/(password|secret|jaas\.config|keystore\.key)([\w.]*\s*=).*/is, '$1$2[hidden]')
 
 const resourceOf = (type: Entity['type'], name: string): Resource =>
   type === 'topics' ? topicResource(name) : brokerResource(name)
@@ -85,9 +96,6 @@ const resourceOf = (type: Entity['type'], name: string): Resource =>
 /** These texts say what to do instead where a type of entity has no settings. */
 const unsupported: Partial<Record<Entity['type'], string>> = {
   'broker-loggers': 'log levels are set when a node starts: log.level in its properties',
-  users: 'there are no users and no quotas',
-  clients: 'there are no quotas',
-  ips: 'there are no quotas; max.connections.per.ip of the brokers limits connections',
   groups: 'groups have the settings of the brokers, group.*',
   'client-metrics': 'clients are not asked for metrics',
 }

@@ -4,14 +4,14 @@ const notSupported = () => import('./not-supported.ts')
 const elections = () => import('./leader-election.ts')
 
 export const adminScripts: ScriptLoaders = {
-  'kafka-acls': async () => (await notSupported()).acls,
+  'kafka-acls': async () => (await import('./acls.ts')).acls,
   'kafka-broker-api-versions': async () =>
     (await import('./broker-api-versions.ts')).brokerApiVersions,
   'kafka-client-metrics': async () => (await notSupported()).clientMetrics,
   'kafka-cluster': async () => (await import('./cluster-tool.ts')).clusterTool,
   'kafka-configs': async () => (await import('./configs.ts')).configs,
   'kafka-consumer-groups': async () => (await import('./consumer-groups.ts')).consumerGroups,
-  'kafka-delegation-tokens': async () => (await notSupported()).delegationTokens,
+  'kafka-delegation-tokens': async () => (await import('./delegation-tokens.ts')).delegationTokens,
   'kafka-delete-records': async () => (await import('./delete-records.ts')).deleteRecords,
   'kafka-features': async () => (await import('./features.ts')).features,
   'kafka-get-offsets': async () => (await import('./get-offsets.ts')).getOffsets,

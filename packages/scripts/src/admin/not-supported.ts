@@ -52,21 +52,6 @@ function placeIn(args: readonly string[]): ReturnType<typeof parseOptions> {
   return parseOptions(clusterOptions, known)
 }
 
-export const acls = absent({
-  purpose: 'Shows and changes access rules.',
-  lists: ['--list'],
-  // The key is that of CreateAcls, since Trimaran also serves DescribeAcls: it answers as a Kafka without ACLs.
-  apiKey: 30,
-  why: 'ACLs are not supported: every client that reaches a broker may do everything. Restrict access to its port.',
-})
-
-export const delegationTokens = absent({
-  purpose: 'Makes and shows delegation tokens.',
-  lists: ['--describe'],
-  apiKey: 41,
-  why: 'Delegation tokens are not supported: clients connect without one.',
-})
-
 export const clientMetrics = absent({
   purpose: 'Shows and changes which metrics clients send.',
   lists: ['--list', '--describe'],

@@ -1,0 +1,133 @@
+import type { ClusterClient } from '@trimaran/client'
+import {
+  type Acl,
+  aclOperations,
+  aclPermissions,
+  apis,
+  type AuthorizerSettings,
+  errorCodes,
+  patternTypes,
+  resourceTypes,
+} from '@trimaran/protocol'
+import { requireSuccess } from './client.ts'
+import { brokerResource, describeConfigs as describeConfigsOf } from './configs.ts'
+
+/** A field that is left out matches everything. */
+export type AclFilter = Partial<Acl>
+export type AclResource = Pick<Acl, 'resourceType' | 'resourceName' | 'patternType'>
+
+const { read, write, create, alter, describe, describeConfigs, alterConfigs } = aclOperations
+const configs = [describeConfigs, alterConfigs]
+
+/** An ACL with another operation than these, or ALL, would never be asked. */
+export const operationsByResourceType: Readonly<Record<number, readonly number[]>> = {
+  [resourceTypes.topic]: [read, write, create, aclOperations.delete, alter, describe, ...configs],
+  [resourceTypes.group]: [read, aclOperations.delete, describe, ...configs],
+  [resourceTypes.cluster]: [
+    create,
+    alter,
+    describe,
+    aclOperations.clusterAction,
+    ...configs,
+    aclOperations.idempotentWrite,
+  ],
+  [resourceTypes.transactionalId]: [write, describe, aclOperations.twoPhaseCommit],
+  [resourceTypes.delegationToken]: [describe],
+  [resourceTypes.user]: [aclOperations.createTokens, aclOperations.describeTokens],
+}
+
+export const isOperationOf = (resourceType: number, operation: number): boolean =>
+  operation === aclOperations.all ||
+  operationsByResourceType[resourceType]?.includes(operation) === true
+
+const plain = (name: string): string => name.replaceAll(/[-_\s]/g, '').toLowerCase()
+
+/** Reads `DescribeConfigs`, `describe-configs` and `DESCRIBE_CONFIGS` alike. */
+export function operationNamed(name: string): number | undefined {
+  const found = Object.entries(aclOperations).find(([key]) => plain(key) === plain(name))
+  return found?.[1] === aclOperations.any ? undefined : found?.[1]
+}
+
+const wireFilter = (filter: AclFilter) => ({
+  resourceTypeFilter: filter.resourceType ?? resourceTypes.any,
+  resourceNameFilter: filter.resourceName ?? null,
+  patternTypeFilter: filter.patternType ?? patternTypes.any,
+  principalFilter: filter.principal ?? null,
+  hostFilter: filter.host ?? null,
+  operation: filter.operation ?? aclOperations.any,
+  permissionType: filter.permissionType ?? aclPermissions.any,
+})
+
+/** Equal ACLs have equal keys, which sort by resource. */
+export const aclKey = (acl: Acl): string =>
+  [
+    acl.resourceType,
+    acl.resourceName,
+    acl.patternType,
+    acl.principal,
+    acl.host,
+    acl.permissionType,
+    String(acl.operation).padStart(2),
+  ].join('\0')
+
+const sortedOnce = (acls: readonly Acl[]): Acl[] =>
+  [...new Map(acls.map(acl => [aclKey(acl), acl]))]
+    .toSorted(([a], [b]) => (a < b ? -1 : 1))
+    .map(([, acl]) => acl)
+
+/** Returns the ACLs that match any of the filters. */
+export async function describeAcls(
+  client: ClusterClient,
+  filters: readonly AclFilter[] = [{}],
+): Promise<Acl[]> {
+  const found: Acl[][] = []
+  for (const filter of filters) {
+    const response = await client.request(apis.describeAcls, wireFilter(filter))
+    requireSuccess(response)
+    for (const { acls, ...resource } of response.resources)
+      found.push(acls.map(entry => ({ ...resource, ...entry })))
+  }
+  return sortedOnce(found.flat())
+}
+
+export async function createAcls(client: ClusterClient, acls: readonly Acl[]): Promise<void> {
+  const creations = acls.map(acl => ({ ...acl, resourcePatternType: acl.patternType }))
+  const { results } = await client.request(apis.createAcls, { creations })
+  for (const result of results) requireSuccess(result)
+}
+
+/** Returns the ACLs that were deleted. */
+export async function deleteAcls(
+  client: ClusterClient,
+  filters: readonly AclFilter[],
+): Promise<Acl[]> {
+  const request = { filters: filters.map(wireFilter) }
+  const { filterResults } = await client.request(apis.deleteAcls, request)
+  for (const result of filterResults) requireSuccess(result)
+  const deleted = filterResults.flatMap(({ matchingAcls }) => matchingAcls)
+  return sortedOnce(
+    deleted.map(({ errorCode, errorMessage, ...acl }) => {
+      requireSuccess({ errorCode, errorMessage })
+      return acl
+    }),
+  )
+}
+
+/** Asks one broker for its settings. Apache Kafka hides them, and so does a broker from a user without rights. */
+export async function describeAuthorizer(
+  client: ClusterClient,
+): Promise<AuthorizerSettings & { readonly isHidden: boolean }> {
+  const keys = ['super.users', 'allow.everyone.if.no.acl.found']
+  const nodeId = (await client.metadata([])).brokers[0]?.nodeId ?? 0
+  const broker = await client.broker(nodeId)
+  const [result] = await describeConfigsOf(broker, [brokerResource(String(nodeId))], { keys })
+  const configs = result?.configs ?? []
+  const [superUsers = '', allows = ''] = keys.map(
+    key => configs.find(({ name }) => name === key)?.value ?? '',
+  )
+  return {
+    superUsers: new Set(superUsers.split(';').map(each => each.trim())),
+    allowsIfNoAclFound: allows.trim().toLowerCase() === 'true',
+    isHidden: result?.errorCode !== errorCodes.NONE || configs.some(each => each.isSensitive),
+  }
+}

@@ -1,0 +1,155 @@
+/** Reads which ACLs the options of kafka-acls.sh mean. */
+import {
+  type AclResource,
+  isOperationOf,
+  operationNamed,
+  operationsByResourceType,
+} from '@trimaran/admin/acls'
+import { UsageError } from '@trimaran/common/tool'
+import {
+  type Acl,
+  aclCodeName,
+  aclOperations,
+  aclPermissions,
+  clusterResourceName,
+  patternTypes,
+  resourceTypes,
+} from '@trimaran/protocol'
+import { atMostOneOf } from '../actions.ts'
+import { printNotice, type ScriptOptions } from '../options.ts'
+import { principalsOf } from './principals.ts'
+
+export type AclEntry = Omit<Acl, keyof AclResource>
+
+export interface ResourceAcls {
+  readonly resource: AclResource
+  /** There are none if no principal is named. */
+  readonly entries: readonly AclEntry[]
+}
+
+const typesByOption = {
+  topic: resourceTypes.topic,
+  group: resourceTypes.group,
+  'transactional-id': resourceTypes.transactionalId,
+  'delegation-token': resourceTypes.delegationToken,
+  'user-principal': resourceTypes.user,
+}
+
+export const resourceOptions = [...Object.keys(typesByOption), 'cluster', 'resource-pattern-type']
+
+export const patternTypeOf = (options: ScriptOptions): number =>
+  patternTypes[
+    options.choice('resource-pattern-type', ['any', 'match', 'literal', 'prefixed']) ?? 'literal'
+  ]
+
+export function resourcesOf(options: ScriptOptions): AclResource[] {
+  const patternType = patternTypeOf(options)
+  const named = Object.entries(typesByOption).flatMap(([option, resourceType]) =>
+    [...new Set(options.all(option))].map(name => ({
+      resourceType,
+      resourceName: option === 'transactional-id' ? name : name.trim(),
+      patternType,
+    })),
+  )
+  const option = ['cluster', 'idempotent'].find(name => options.has(name))
+  if (option === undefined) return named
+  const isForProducer = options.has('producer') && options.has('idempotent')
+  if (patternType !== patternTypes.literal && !isForProducer) {
+    printNotice(`--${option} has no effect with a pattern type other than literal.`)
+    return named
+  }
+  const cluster = { resourceType: resourceTypes.cluster, resourceName: clusterResourceName }
+  return [...named, { ...cluster, patternType: patternTypes.literal }]
+}
+
+/** Reads the options of --add and --remove. */
+export function resourceAclsOf(options: ScriptOptions): ResourceAcls[] {
+  checkRoles(options)
+  const resources = resourcesOf(options)
+  if (resources.length === 0)
+    throw new UsageError(
+      'You must provide at least one resource: --topic <topic> or --cluster or --group <group> or --delegation-token <Delegation Token ID>',
+    )
+  for (const side of ['allow', 'deny'])
+    if (options.has(`${side}-host`) && !options.has(`${side}-principal`))
+      printNotice(`--${side}-host has no effect without --${side}-principal.`)
+  const hasRole = options.has('producer') || options.has('consumer')
+  return resources.flatMap(resource => {
+    const { resourceType } = resource
+    const operations = hasRole ? roleOperations(options, resourceType) : namedOperations(options)
+    if (operations.length > 0)
+      return [{ resource, entries: checked(entriesOf(options, operations), resourceType) }]
+    printNotice(`This role needs no ACL on a ${aclCodeName(resourceTypes, resourceType)}.`)
+    return []
+  })
+}
+
+function checkRoles(options: ScriptOptions): void {
+  for (const role of ['producer', 'consumer']) {
+    for (const other of ['operation', 'deny-principal', 'deny-host'])
+      atMostOneOf(options, [role, other])
+  }
+  if (options.has('producer') && !options.has('topic'))
+    throw new UsageError('With --producer you must specify a --topic')
+  if (options.has('idempotent') && !options.has('producer'))
+    throw new UsageError('The --idempotent option is only available if --producer is set')
+  const isOnlyConsumer = options.has('consumer') && !options.has('producer')
+  const lacksResource = options.has('consumer') && !(options.has('topic') && options.has('group'))
+  if (
+    lacksResource ||
+    (isOnlyConsumer && (options.has('cluster') || options.has('transactional-id')))
+  )
+    throw new UsageError(
+      'With --consumer you must specify a --topic and a --group and no --cluster or --transactional-id option should be specified.',
+    )
+}
+
+function roleOperations(options: ScriptOptions, resourceType: number): number[] {
+  const { read, write, create, describe, idempotentWrite } = aclOperations
+  const ofProducer: Record<number, number[]> = {
+    [resourceTypes.topic]: [write, describe, create],
+    [resourceTypes.transactionalId]: [write, describe],
+    [resourceTypes.cluster]: options.has('idempotent') ? [idempotentWrite] : [],
+  }
+  const ofConsumer: Record<number, number[]> = {
+    [resourceTypes.topic]: [read, describe],
+    [resourceTypes.group]: [read],
+  }
+  const of = (role: string, table: Record<number, number[]>): number[] =>
+    options.has(role) ? (table[resourceType] ?? []) : []
+  return [...new Set([...of('producer', ofProducer), ...of('consumer', ofConsumer)])]
+}
+
+function namedOperations(options: ScriptOptions): number[] {
+  if (!options.has('operation')) return [aclOperations.all]
+  const operations = options.all('operation').map(name => {
+    const operation = operationNamed(name)
+    if (operation !== undefined) return operation
+    throw new UsageError(
+      `--operation is one of Read, Write, Create, Describe, All, …, not "${name}".`,
+    )
+  })
+  return [...new Set(operations)]
+}
+
+const entriesOf = (options: ScriptOptions, operations: readonly number[]): AclEntry[] =>
+  (['allow', 'deny'] as const).flatMap(side => {
+    const hosts = new Set(options.all(`${side}-host`).map(host => host.trim()))
+    if (hosts.size === 0) hosts.add('*')
+    const permissionType = aclPermissions[side]
+    return principalsOf(options, `${side}-principal`).flatMap(principal =>
+      operations.flatMap(operation =>
+        [...hosts].map(host => ({ principal, host, operation, permissionType })),
+      ),
+    )
+  })
+
+function checked(entries: AclEntry[], resourceType: number): AclEntry[] {
+  if (entries.every(({ operation }) => isOperationOf(resourceType, operation))) return entries
+  const names = [...(operationsByResourceType[resourceType] ?? []), aclOperations.all].map(code =>
+    aclCodeName(aclOperations, code),
+  )
+  throw new UsageError(
+    `ResourceType ${aclCodeName(resourceTypes, resourceType)} only supports operations [${names.join(', ')}]`,
+  )
+}

@@ -1,0 +1,125 @@
+/** The part of kafka-configs.sh for users, client ids and addresses: their quotas, and the credentials of SCRAM. */
+import type { ConfigChange } from '@trimaran/admin/configs'
+import {
+  alterQuotas,
+  clientQuotaKeys,
+  describeQuotas,
+  ipQuotaKey,
+  type QuotaEntity,
+  quotaEntityTypes,
+  type QuotaFilter,
+} from '@trimaran/admin/quotas'
+import {
+  checkCredential,
+  deleteCredential,
+  describeUsers,
+  isScramMechanism,
+  type NewCredential,
+  scramIterations,
+  setCredential,
+} from '@trimaran/admin/users'
+import type { ClusterClient } from '@trimaran/client'
+import { javaDecimal } from '@trimaran/dump/java-decimal'
+import { must } from '@trimaran/common'
+import { printable } from '@trimaran/common/printable'
+import { UsageError } from '@trimaran/common/tool'
+import type { ScramMechanism } from '@trimaran/protocol'
+import { printLine } from '@trimaran/terminal/output'
+import { type Entity, singular } from './config-entity.ts'
+
+const quotaTypes = { users: 'user', clients: 'client-id', ips: 'ip' } as const
+
+/** A user, a client id or an address. A user and a client id together are one entity of two parts. */
+export type ClientPart = Entity & { readonly type: keyof typeof quotaTypes }
+
+export const isClientPart = (entity: Entity): entity is ClientPart => entity.type in quotaTypes
+
+const filterOf = (parts: readonly ClientPart[]): QuotaFilter =>
+  parts.map(({ type, name }) => [quotaTypes[type], name === '' ? null : name])
+
+function entityText(entity: QuotaEntity): string {
+  const texts = quotaEntityTypes.flatMap(type => {
+    const name = entity[type]
+    const title = type === 'user' ? 'user-principal' : type
+    if (name === undefined) return []
+    return [name === null ? `the default ${title}` : `${title} '${name}'`]
+  })
+  return texts.join(', ')
+}
+
+export async function describeClient(
+  client: ClusterClient,
+  parts: readonly ClientPart[],
+): Promise<void> {
+  for (const { entity, values } of await describeQuotas(client, filterOf(parts), true)) {
+    const texts = Object.entries(values).map(([key, value]) => `${key}=${javaDecimal(value)}`)
+    printLine(printable(`Quota configs for ${entityText(entity)} are ${texts.join(', ')}`))
+  }
+  const [user, other] = parts
+  if (user?.type !== 'users' || user.name === '' || other !== undefined) return
+  const names = user.name === undefined ? [] : [user.name]
+  for (const { name, credentials } of await describeUsers(client, names)) {
+    const texts = credentials.map(each => `${each.mechanism}=iterations=${each.iterations}`)
+    printLine(
+      printable(`SCRAM credential configs for user-principal '${name}' are ${texts.join(', ')}`),
+    )
+  }
+}
+
+export async function alterClient(
+  client: ClusterClient,
+  parts: readonly ClientPart[],
+  changes: readonly ConfigChange[],
+): Promise<void> {
+  const { type, name = '' } = must(parts[0], 'an entity has a part')
+  if (changes.some(([key]) => isScramMechanism(key))) await alterScram(client, parts, changes)
+  else await alterQuotas(client, Object.fromEntries(filterOf(parts)), quotasOf(type, changes))
+  printLine(
+    name === ''
+      ? `Completed updating default config for ${type} in the cluster.`
+      : `Completed updating config for ${singular(type)} ${printable(name)}.`,
+  )
+}
+
+function quotasOf(type: ClientPart['type'], changes: readonly ConfigChange[]) {
+  const keys: readonly string[] = type === 'ips' ? [ipQuotaKey] : clientQuotaKeys
+  return changes.map(([key, text]) => {
+    if (!keys.includes(key))
+      throw new UsageError(
+        `Invalid config names: ${key}. The quotas of ${type} are ${keys.join(', ')}.`,
+      )
+    if (text === null) return [key, null] as const
+    if (text !== '' && Number.isFinite(Number(text))) return [key, Number(text)] as const
+    throw new UsageError(`Cannot parse quota configuration value for ${key}: ${text}`)
+  })
+}
+
+async function alterScram(
+  client: ClusterClient,
+  [user, other]: readonly ClientPart[],
+  changes: readonly ConfigChange[],
+): Promise<void> {
+  if (user?.type !== 'users' || !user.name || other !== undefined)
+    throw new UsageError('SCRAM credentials belong to one user: --entity-type users --entity-name.')
+  const steps = changes.map(([key, text]) => {
+    if (isScramMechanism(key)) return text === null ? key : credentialOf(key, text)
+    throw new UsageError(
+      "Cannot alter both quota and SCRAM credential configs simultaneously for 'users'.",
+    )
+  })
+  for (const step of steps) {
+    if (typeof step === 'string') await deleteCredential(client, user.name, step)
+    else await setCredential(client, user.name, step)
+  }
+}
+
+function credentialOf(mechanism: ScramMechanism, text: string): NewCredential {
+  const [, count, password] = /^(?:iterations=(-?\d+),)?password=(.*)$/s.exec(text) ?? []
+  if (password === undefined)
+    throw new UsageError(
+      `Invalid credential property ${mechanism}. It is written ${mechanism}=[iterations=8192,password=…].`,
+    )
+  const iterations = count === undefined || count === '-1' ? scramIterations.min : Number(count)
+  checkCredential({ mechanism, password, iterations })
+  return { mechanism, password, iterations }
+}

@@ -1,0 +1,150 @@
+import { requireSuccess, ResponseError } from '@trimaran/admin/client'
+import type { ClusterClient } from '@trimaran/client'
+import { printable } from '@trimaran/common/printable'
+import { CliError, UsageError } from '@trimaran/common/tool'
+import { apis, errorCodes, type IncomingResponseOf } from '@trimaran/protocol'
+import { printLine } from '@trimaran/terminal/output'
+import { clusterOptions, withCluster } from '../cluster.ts'
+import { exceptionText } from '../errors.ts'
+import { flag, many, one, printNotice, type ScriptOptions } from '../options.ts'
+import type { Script } from '../script.ts'
+import { columns } from './columns.ts'
+import { principalsOf } from './principals.ts'
+
+export const delegationTokens: Script = {
+  purpose: 'Makes, renews, ends and shows delegation tokens.',
+  actions: {
+    create: { needs: ['max-life-time-period'], takes: ['owner-principal', 'renewer-principal'] },
+    renew: { needs: ['hmac', 'renew-time-period'] },
+    expire: { needs: ['hmac', 'expiry-time-period'], ignores: ['renewer-principal'] },
+    describe: { takes: ['owner-principal'], ignores: ['renewer-principal'] },
+  },
+  options: {
+    ...clusterOptions,
+    create: flag('Make a token.'),
+    renew: flag('Let a token live longer.'),
+    expire: flag('End a token.'),
+    describe: flag('Show the tokens that this user may see.'),
+    'owner-principal': many('Whose token it is, as User:alice; by default this user.'),
+    'renewer-principal': many('Who else may renew the token.'),
+    'max-life-time-period': one("Milliseconds; -1 for the brokers' setting."),
+    'renew-time-period': one("Milliseconds from now; -1 for the brokers' setting."),
+    'expiry-time-period': one('Milliseconds from now; -1 for at once.'),
+    hmac: one('The secret of the token, in base64.'),
+  },
+  run: async (options, context) => {
+    const [, action = describe] =
+      Object.entries({ create, renew, expire }).find(([name]) => options.has(name)) ?? []
+    try {
+      await withCluster(options, context, client => action(client, options))
+    } catch (error) {
+      if (!(error instanceof ResponseError)) throw error
+      const { errorCode } = error.status
+      const hasNone =
+        errorCode === errorCodes.DELEGATION_TOKEN_AUTH_DISABLED ||
+        (errorCode === errorCodes.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED &&
+          !options.has('command-config'))
+      if (!hasNone) throw new CliError(exceptionText(error))
+      const text = `${exceptionText(error)} Tokens need delegation.token.secret.key on the brokers, and a login in --command-config.`
+      if (action !== describe) throw new CliError(text)
+      printNotice(text)
+    }
+  },
+}
+
+type Token = IncomingResponseOf<typeof apis.describeDelegationToken>['tokens'][number]
+
+function principalOnWire(principal: string): Token['renewers'][number] {
+  const at = principal.indexOf(':')
+  return { principalType: principal.slice(0, at), principalName: principal.slice(at + 1) }
+}
+
+const listText = (items: readonly string[]): string => printable(`[${items.join(', ')}]`)
+
+/** Returns `2026-01-31T10:00` in local time, as Kafka's tool does. */
+function minuteText(timestampMs: number): string {
+  const offsetMs = new Date(timestampMs).getTimezoneOffset() * 60_000
+  return new Date(timestampMs - offsetMs).toJSON()?.slice(0, -8) ?? 'never'
+}
+
+function printTokens(tokens: readonly Token[]): void {
+  const head = 'TOKENID HMAC OWNER REQUESTER RENEWERS ISSUEDATE EXPIRYDATE MAXDATE'.split(' ')
+  const rows = tokens.map(token => [
+    token.tokenId,
+    Buffer.from(token.hmac).toString('base64'),
+    `${token.principalType}:${token.principalName}`,
+    `${token.tokenRequesterPrincipalType}:${token.tokenRequesterPrincipalName}`,
+    listText(token.renewers.map(each => `${each.principalType}:${each.principalName}`)),
+    ...[token.issueTimestamp, token.expiryTimestamp, token.maxTimestamp].map(minuteText),
+  ])
+  for (const row of [head, ...rows])
+    printLine(`\n${columns([15, 30, 15, 15, 25, 15, 15, 15], row)}`)
+}
+
+async function create(client: ClusterClient, options: ScriptOptions): Promise<void> {
+  const renewers = principalsOf(options, 'renewer-principal')
+  const [owner, other] = principalsOf(options, 'owner-principal').map(principalOnWire)
+  if (other !== undefined) printNotice('A token has one owner: the first that is named.')
+  const maxLifetimeMs = options.wholeNumber('max-life-time-period') ?? -1
+  printLine(
+    `Calling create token operation with renewers :${listText(renewers)} , max-life-time-period :${maxLifetimeMs}`,
+  )
+  const request = {
+    ownerPrincipalType: owner?.principalType ?? '',
+    ownerPrincipalName: owner?.principalName ?? '',
+    renewers: renewers.map(principalOnWire),
+    maxLifetimeMs,
+  }
+  const made = await client.request(apis.createDelegationToken, request)
+  requireSuccess(made)
+  printLine(`Created delegation token with tokenId : ${printable(made.tokenId)}`)
+  const times = {
+    issueTimestamp: made.issueTimestampMs,
+    expiryTimestamp: made.expiryTimestampMs,
+    maxTimestamp: made.maxTimestampMs,
+  }
+  printTokens([{ ...made, ...times, renewers: request.renewers }])
+}
+
+function hmacOf(options: ScriptOptions): Uint8Array {
+  const text = options.need('hmac')
+  if (/^[A-Za-z0-9+/]+={0,2}$/.test(text)) return Buffer.from(text, 'base64')
+  throw new UsageError('--hmac is not base64. It takes the column HMAC of --describe.')
+}
+
+async function renew(client: ClusterClient, options: ScriptOptions): Promise<void> {
+  const renewPeriodMs = options.wholeNumber('renew-time-period') ?? -1
+  const request = { hmac: hmacOf(options), renewPeriodMs }
+  printLine(
+    `Calling renew token operation with hmac :${options.need('hmac')} , renew-time-period :${renewPeriodMs}`,
+  )
+  const response = await client.request(apis.renewDelegationToken, request)
+  requireSuccess(response)
+  printLine(
+    `Completed renew operation. New expiry date : ${minuteText(response.expiryTimestampMs)}`,
+  )
+}
+
+async function expire(client: ClusterClient, options: ScriptOptions): Promise<void> {
+  const expiryTimePeriodMs = options.wholeNumber('expiry-time-period') ?? -1
+  const request = { hmac: hmacOf(options), expiryTimePeriodMs }
+  printLine(
+    `Calling expire token operation with hmac :${options.need('hmac')} , expire-time-period :${expiryTimePeriodMs}`,
+  )
+  const response = await client.request(apis.expireDelegationToken, request)
+  requireSuccess(response)
+  printLine(
+    `Completed expire operation. New expiry date : ${minuteText(response.expiryTimestampMs)}`,
+  )
+}
+
+async function describe(client: ClusterClient, options: ScriptOptions): Promise<void> {
+  const owners = principalsOf(options, 'owner-principal')
+  const whose = owners.length === 0 ? 'current user.' : `owners: ${listText(owners)}`
+  printLine(`Calling describe token operation for ${whose}`)
+  const request = { owners: owners.length === 0 ? null : owners.map(principalOnWire) }
+  const response = await client.request(apis.describeDelegationToken, request)
+  requireSuccess(response)
+  process.stdout.write(`Total number of tokens : ${response.tokens.length}`)
+  printTokens(response.tokens)
+}
