@@ -11,6 +11,7 @@ import { groups } from './program/groups.ts'
 import { perf } from './program/perf.ts'
 import { reassign } from './program/reassign.ts'
 import { completion, script, scripts } from './program/scripts.ts'
+import { acls, quotas, users } from './program/security.ts'
 import { strays } from './program/strays.ts'
 import { topics } from './program/topics.ts'
 import { transactions } from './program/transactions.ts'
@@ -33,6 +34,9 @@ const verbs: readonly Verb[] = [
   chaos,
   scripts,
   script,
+  acls,
+  users,
+  quotas,
   quorum,
   elect,
   reassign,

@@ -22,13 +22,15 @@ export function firstHelp({ commands }: Command): string {
     .filter(each => explained.has(each.name()))
     .map(each => `  ${each.name().padEnd(14)}${each.summary() || each.description()}`)
   const others = commands.map(each => each.name()).filter(name => !explained.has(name))
+  const half = Math.ceil(others.length / 2)
   return `Usage: trimaran [-b host:port | --context name] <command> [options]
 
 A Kafka-compatible, Raft-replicated cluster, and tools for any Kafka cluster.
 
 ${lines.join('\n')}
 
-Also:   ${others.join(', ')}
+Also:   ${others.slice(0, half).join(', ')},
+        ${others.slice(half).join(', ')}
 Begin:  trimaran cluster up
 More:   trimaran <command> --help, trimaran --version
 `

@@ -11,6 +11,7 @@ import {
   synonymsOf,
 } from './config-sources.ts'
 import { brokerConfigDef, brokerConfigs } from './config-tables.ts'
+import { settingDef } from './settings.ts'
 import { topicDefaultText } from './topic-config.ts'
 import { topicConfigs } from './topic-config-table.ts'
 
@@ -98,6 +99,9 @@ const brokerSynonymGroups: readonly (readonly string[])[] = [
   ['log.flush.interval.ms', 'log.flush.scheduler.interval.ms'],
 ]
 
+/** Kafka lists these where they are set, and hides their values. With them a tool can say who may do what. */
+const authorizerKeys = ['allow.everyone.if.no.acl.found', 'super.users']
+
 function describeBrokerKey(
   name: string,
   layers: readonly BrokerConfigLayer[],
@@ -105,7 +109,7 @@ function describeBrokerKey(
 ): DescribedConfig {
   const group = brokerSynonymGroups.find(([first]) => first === name) ?? [name]
   const synonyms = synonymsFrom(group, layers)
-  const def = brokerConfigDef(name)
+  const def = authorizerKeys.includes(name) ? settingDef(name) : brokerConfigDef(name)
   const text = synonyms.find(synonym => synonym.name === name)?.value ?? null
   const value = text === null || def === undefined ? text : configText(def, text)
   return described(name, def, value, synonyms)
@@ -122,7 +126,8 @@ export function describeBrokerConfigs(
 ): readonly DescribedConfig[] {
   const layers = brokerConfigLayers(image, staticConfig, brokerId)
   const dynamic = layers.slice(0, 2).flatMap(layer => [...layer.values.keys()])
-  const names = new Set(brokerId === null ? dynamic : [...brokerConfigs.keys(), ...dynamic])
+  const given = [...brokerConfigs.keys(), ...authorizerKeys.filter(key => staticConfig.has(key))]
+  const names = new Set(brokerId === null ? dynamic : [...given, ...dynamic])
   return [...names]
     .toSorted()
     .map(name =>

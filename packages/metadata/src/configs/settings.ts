@@ -2,7 +2,7 @@ import { must } from '@trimaran/common'
 import { checkedConfigValue, type ConfigDef, type ConfigValue, parseTable } from './config-def.ts'
 import { brokerConfigDef } from './config-tables.ts'
 
-/** Keys that Kafka does not have, or keeps internal. Clients can neither describe nor alter them. */
+/** Keys that Kafka does not have, or keeps internal. Clients cannot alter them, and see only those of the authorizer. */
 export const ownConfigs: ReadonlyMap<string, ConfigDef> = parseTable(
   `
 allow.everyone.if.no.acl.found | string | false | R |  | If true, the authorizer allows everything on a resource that no ACL matches.

@@ -1,0 +1,103 @@
+/** ACLs as people type and read them: `alice`, `describe-configs`, `topic orders-*`. */
+import {
+  type AclResource,
+  isOperationOf,
+  operationNamed,
+  operationsByResourceType,
+} from '@trimaran/admin/acls'
+import { userPrincipal } from '@trimaran/common'
+import { UsageError } from '@trimaran/common/tool'
+import {
+  type Acl,
+  aclCodeName,
+  aclOperations,
+  aclPermissions,
+  clusterResourceName,
+  patternTypes,
+  resourceTypes,
+} from '@trimaran/protocol'
+
+export interface ResourceOptions {
+  readonly topic: readonly string[]
+  readonly group: readonly string[]
+  readonly transactionalId: readonly string[]
+  readonly cluster?: boolean
+}
+
+const wordOf = (codes: Readonly<Record<string, number>>, code: number): string =>
+  aclCodeName(codes, code).toLowerCase().replaceAll('_', '-')
+
+export const operationWord = (code: number): string => wordOf(aclOperations, code)
+
+/** Names may have colons, as those of OAuth have, and brokers know no other type than `User`. */
+export function principalOf(user: string): string {
+  if (user === '') throw new UsageError('The name of the user is empty.')
+  return user.startsWith('User:') ? user : userPrincipal(user)
+}
+
+export function operationOf(word: string): number {
+  const operation = operationNamed(word)
+  if (operation !== undefined) return operation
+  const known = Object.values(aclOperations).filter(code => code !== aclOperations.any)
+  throw new UsageError(
+    `"${word}" is no operation. There are ${known.map(operationWord).join(', ')}.`,
+  )
+}
+
+/** If `hasPrefixes`, a name with `*` at its end is a prefix. `*` alone always means every name. */
+export function resourcesOf(options: ResourceOptions, hasPrefixes: boolean): AclResource[] {
+  const names = { ...options, cluster: options.cluster === true ? [clusterResourceName] : [] }
+  return (['topic', 'group', 'transactionalId', 'cluster'] as const).flatMap(type =>
+    names[type].map(name => {
+      const resourceType = resourceTypes[type]
+      if (name === '') throw new UsageError(`--${wordOf(resourceTypes, resourceType)} is empty.`)
+      return hasPrefixes && name.length > 1 && name.endsWith('*')
+        ? { resourceType, resourceName: name.slice(0, -1), patternType: patternTypes.prefixed }
+        : { resourceType, resourceName: name, patternType: patternTypes.literal }
+    }),
+  )
+}
+
+/** Pairs each operation with the resources that have it. Each of either must find a partner. */
+export function operationsOn(
+  resources: readonly AclResource[],
+  words: string,
+): (AclResource & { readonly operation: number })[] {
+  if (resources.length === 0)
+    throw new UsageError('Name a resource: --topic, --group, --transactional-id or --cluster.')
+  const operations = [...new Set(words.split(',').map(operationOf))]
+  const pairs = resources.flatMap(resource => {
+    const own = operations.filter(operation => isOperationOf(resource.resourceType, operation))
+    if (own.length > 0) return own.map(operation => ({ ...resource, operation }))
+    const known = operationsByResourceType[resource.resourceType]?.map(operationWord) ?? []
+    throw new UsageError(
+      `A ${wordOf(resourceTypes, resource.resourceType)} has the operations ${known.join(', ')}; not ${words}.`,
+    )
+  })
+  const unused = operations.find(operation => !pairs.some(pair => pair.operation === operation))
+  if (unused === undefined) return pairs
+  throw new UsageError(`None of these resources has the operation ${operationWord(unused)}.`)
+}
+
+export function resourceText({ resourceType, resourceName, patternType }: AclResource): string {
+  if (resourceType === resourceTypes.cluster) return 'cluster'
+  const text = `${wordOf(resourceTypes, resourceType)} ${resourceName}`
+  if (patternType === patternTypes.prefixed) return `${text}*`
+  return resourceName.length > 1 && resourceName.endsWith('*') ? `${text} (literal)` : text
+}
+
+export const aclJson = (acl: Acl) => ({
+  permission: wordOf(aclPermissions, acl.permissionType),
+  principal: acl.principal,
+  operation: operationWord(acl.operation),
+  resourceType: wordOf(resourceTypes, acl.resourceType),
+  resourceName: acl.resourceName,
+  patternType: wordOf(patternTypes, acl.patternType),
+  host: acl.host,
+})
+
+export function aclText(acl: Acl): string {
+  const { permission, principal, operation, host } = aclJson(acl)
+  const from = host === '*' ? '' : ` from ${host}`
+  return `${permission} ${principal} ${operation} on ${resourceText(acl)}${from}`
+}

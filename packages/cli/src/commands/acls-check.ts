@@ -1,0 +1,68 @@
+import { describeAcls, describeAuthorizer } from '@trimaran/admin/acls'
+import { printable } from '@trimaran/common/printable'
+import { exitCodes } from '@trimaran/common/tool'
+import { type AccessDecision, Authorizer, patternTypes } from '@trimaran/protocol'
+import { green, printJson, printLine, printWarning, red } from '@trimaran/terminal/output'
+import { withClient } from '@trimaran/terminal/with-client'
+import type { ClientVerbOptions } from '../program/options.ts'
+import {
+  aclJson,
+  aclText,
+  operationsOn,
+  operationWord,
+  principalOf,
+  type ResourceOptions,
+  resourcesOf,
+  resourceText,
+} from './acl-words.ts'
+
+function reasonOf(decision: AccessDecision): string {
+  if (decision.rule === 'acl') return `by the ACL "${aclText(decision.acl)}"`
+  if (decision.rule === 'superUser') return 'the user is in super.users'
+  if (decision.rule === 'noAclMatches') return 'none of its ACLs allows that'
+  return `it has no ACL, and allow.everyone.if.no.acl.found is ${decision.isAllowed}`
+}
+
+/** Decides here, with the code of the brokers and the ACLs and settings that one of them tells. */
+export async function check(
+  user: string,
+  operations: string,
+  options: ClientVerbOptions & ResourceOptions & { readonly host?: string },
+): Promise<void> {
+  const principal = principalOf(user)
+  const resources = resourcesOf(options, false)
+  const questions = operationsOn(resources, operations)
+  const filters = resources.map(each => ({ ...each, patternType: patternTypes.match }))
+  const [acls, settings] = await withClient(
+    options,
+    async client =>
+      [await describeAcls(client, filters), await describeAuthorizer(client)] as const,
+  )
+  const { host = '' } = options
+  if (settings.isHidden)
+    printWarning('The broker does not show its super.users and its default; only ACLs count here.')
+  if (host === '' && acls.some(acl => acl.host !== '*'))
+    printWarning('Some ACLs hold only for one address. They count if --host names it.')
+  const authorizer = new Authorizer(acls, settings)
+  const answers = questions.map(question => ({
+    operation: operationWord(question.operation),
+    resource: resourceText(question),
+    decision: authorizer.decide({ ...question, principal, host }),
+  }))
+  if (answers.some(({ decision }) => !decision.isAllowed)) process.exitCode = exitCodes.failed
+  if (options.json === true) {
+    return printJson(
+      answers.map(({ decision, ...asked }) => ({
+        principal,
+        ...asked,
+        ...decision,
+        acl: decision.rule === 'acl' ? aclJson(decision.acl) : null,
+      })),
+    )
+  }
+  for (const { operation, resource, decision } of answers) {
+    const verdict = decision.isAllowed ? green('allowed') : red('denied ')
+    const text = `${principal} ${operation} on ${resource}: ${reasonOf(decision)}`
+    printLine(`${verdict}  ${printable(text)}`)
+  }
+}

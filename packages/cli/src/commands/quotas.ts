@@ -1,0 +1,93 @@
+import {
+  alterQuotas,
+  describeQuotas,
+  filterOf,
+  type QuotaEntity,
+  quotaEntityTypes,
+  type Quotas,
+} from '@trimaran/admin/quotas'
+import type { ClusterClient } from '@trimaran/client'
+import { CliError, parseSetting, UsageError } from '@trimaran/common/tool'
+import { printJson, printLine, table } from '@trimaran/terminal/output'
+import { withClient } from '@trimaran/terminal/with-client'
+import type { ClientVerbOptions } from '../program/options.ts'
+
+interface EntityOptions extends ClientVerbOptions {
+  readonly user?: string
+  readonly clientId?: string
+  readonly ip?: string
+}
+
+function entityOf({ user, clientId, ip }: EntityOptions): QuotaEntity {
+  const names = { user: user?.replace(/^User:/, ''), 'client-id': clientId, ip }
+  return Object.fromEntries(
+    Object.entries(names)
+      .filter(([, name]) => name !== undefined)
+      .map(([type, name]) => [type, name === '*' ? null : name]),
+  )
+}
+
+function namedEntity(options: EntityOptions): QuotaEntity {
+  const entity = entityOf(options)
+  if (Object.keys(entity).length > 0) return entity
+  throw new UsageError('Say whose quotas: --user, --client-id or --ip.')
+}
+
+function print(all: readonly Quotas[], { json }: ClientVerbOptions): void {
+  if (json === true) return printJson(all)
+  const rows = all.flatMap(({ entity, values }) => {
+    const names = quotaEntityTypes.map(type =>
+      entity[type] === null ? '*' : (entity[type] ?? '-'),
+    )
+    return Object.entries(values).map(each => [...names, ...each])
+  })
+  const head = ['USER', 'CLIENT ID', 'IP', 'QUOTA', 'VALUE']
+  printLine(rows.length === 0 ? 'There is no such quota.' : table(head, rows))
+}
+
+const quotasOf = (client: ClusterClient, entity: QuotaEntity): Promise<Quotas[]> =>
+  describeQuotas(client, filterOf(entity), true)
+
+export async function list(options: EntityOptions): Promise<void> {
+  const filter = filterOf(entityOf(options))
+  print(await withClient(options, client => describeQuotas(client, filter, false)), options)
+}
+
+function amountOf(key: string, text: string): number {
+  const [, digits, prefix, binary] = /^(\d+(?:\.\d+)?)\s*(?:([kmg])(i)?b?)?$/i.exec(text) ?? []
+  if (digits === undefined)
+    throw new UsageError(`${key} takes a number such as 50 or 10MiB, not "${text}".`)
+  if (prefix === undefined) return Number(digits)
+  const exponent = 'kmg'.indexOf(prefix.toLowerCase()) + 1
+  return Math.round(Number(digits) * (binary === undefined ? 1000 : 1024) ** exponent)
+}
+
+export async function set(settings: readonly string[], options: EntityOptions): Promise<void> {
+  const entity = namedEntity(options)
+  const changes = settings
+    .map(text => parseSetting('A quota', text))
+    .map(([key, text]) => [key, amountOf(key, text)] as const)
+  await withClient(options, async client => {
+    await alterQuotas(client, entity, changes)
+    print(await quotasOf(client, entity), options)
+  })
+}
+
+export async function remove(named: readonly string[], options: EntityOptions): Promise<void> {
+  const entity = namedEntity(options)
+  const keys = await withClient(options, async client => {
+    const present = (await quotasOf(client, entity)).flatMap(({ values }) => Object.keys(values))
+    const missing = present.length === 0 ? 'such quota' : named.find(key => !present.includes(key))
+    if (missing !== undefined)
+      throw new CliError(`There is no ${missing}; trimaran quotas list shows all.`)
+    const unwanted = named.length === 0 ? present : named
+    await alterQuotas(
+      client,
+      entity,
+      unwanted.map(key => [key, null]),
+    )
+    return unwanted
+  })
+  if (options.json === true) printJson({ entity, deleted: keys })
+  else printLine(`Deleted ${keys.join(', ')}.`)
+}

@@ -1,0 +1,80 @@
+import { randomBytes } from 'node:crypto'
+import { buffer } from 'node:stream/consumers'
+import {
+  checkCredential,
+  deleteCredential,
+  describeUsers,
+  isScramMechanism,
+  setCredential,
+} from '@trimaran/admin/users'
+import { printable, printableWord } from '@trimaran/common/printable'
+import { textOfFile } from '@trimaran/common/text-file'
+import { CliError } from '@trimaran/common/tool'
+import { type ScramMechanism, scramMechanisms } from '@trimaran/protocol'
+import { printJson, printLine, printNotice, table } from '@trimaran/terminal/output'
+import { readText } from '@trimaran/terminal/read-text'
+import { withClient } from '@trimaran/terminal/with-client'
+import type { ClientVerbOptions } from '../program/options.ts'
+
+export async function list(options: ClientVerbOptions): Promise<void> {
+  const users = await withClient(options, client => describeUsers(client))
+  if (options.json === true) return printJson(users)
+  if (users.length === 0) return printLine('There is no user of SCRAM.')
+  const rows = users.flatMap(({ name, credentials }) =>
+    credentials.map(({ mechanism, iterations }) => [name, mechanism, iterations]),
+  )
+  printLine(table(['USER', 'MECHANISM', 'ITERATIONS'], rows))
+}
+
+interface SetOptions extends ClientVerbOptions {
+  readonly passwordFile?: string
+  readonly mechanism: 'both' | ScramMechanism
+  readonly iterations: number
+  readonly replace?: boolean
+}
+
+async function passwordIn(file: string): Promise<string> {
+  const text = file === '-' ? textOfFile(await buffer(process.stdin)) : readText(file)
+  return text.replace(/[\r\n]+$/, '')
+}
+
+export async function set(name: string, options: SetOptions): Promise<void> {
+  const { passwordFile, iterations } = options
+  const isDrawn = passwordFile === undefined
+  const password = isDrawn ? randomBytes(16).toString('hex') : await passwordIn(passwordFile)
+  const all = Object.keys(scramMechanisms).filter(isScramMechanism)
+  const mechanisms = options.mechanism === 'both' ? all : [options.mechanism]
+  const credentials = mechanisms.map(mechanism => ({ mechanism, password, iterations }))
+  for (const each of credentials) checkCredential(each)
+  const before = await withClient(options, async client => {
+    const [user] = await describeUsers(client, [name])
+    if (user !== undefined && isDrawn && options.replace !== true)
+      throw new CliError(`User ${printable(name)} exists. --replace gives it a new password.`)
+    for (const each of credentials) await setCredential(client, name, each)
+    return user
+  })
+  for (const { mechanism } of before?.credentials ?? [])
+    if (!mechanisms.some(each => each === mechanism))
+      printNotice(`The password for ${mechanism} stays as it was.`)
+  if (options.json === true) return printJson({ name, mechanisms, ...(isDrawn && { password }) })
+  const done = before === undefined ? 'Created user' : 'Changed the password of'
+  const text = `${done} ${printable(name)} (${mechanisms.join(', ')}).`
+  if (!isDrawn) return printLine(text)
+  printNotice(`${text} The password is shown only now:`)
+  printLine(password)
+}
+
+export async function remove(name: string, options: ClientVerbOptions): Promise<void> {
+  await withClient(options, async client => {
+    const [user] = await describeUsers(client, [name])
+    if (user === undefined)
+      throw new CliError(`There is no user ${printable(name)}; trimaran users list shows all.`)
+    for (const { mechanism } of user.credentials)
+      if (isScramMechanism(mechanism)) await deleteCredential(client, name, mechanism)
+  })
+  if (options.json === true) return printJson({ name })
+  printLine(`Deleted user ${printable(name)}.`)
+  printNotice(
+    `Open connections keep their rights until: trimaran acls delete --user ${printableWord(name)}`,
+  )
+}
