@@ -42,6 +42,8 @@ export async function startSetting(directory: string, run = runScript) {
     'offsets.topic.num.partitions': 1,
     'transaction.state.log.num.partitions': 1,
     'group.initial.rebalance.delay.ms': 0,
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:ANONYMOUS',
   }
   const cluster = await startCluster({ nodes: 1, config })
   const things: Record<string, string> = { brokers: cluster.bootstrapServers }

@@ -29,6 +29,20 @@ const newGroup =
   'kafka-consumer-groups --reset-offsets --group old% --topic orders --to-earliest --execute'
 
 export const tools: Readonly<Record<string, Tool>> = {
+  'kafka-acls': {
+    mainClass: `${java}.AclCommand`,
+    options: `${cluster} ${controller} --list --add --remove --topic orders --group billing --transactional-id till --cluster
+      --delegation-token any --user-principal User:ann --resource-pattern-type prefixed --allow-principal User:ann
+      --allow-host 10.0.0.1 --deny-principal User:eve --deny-host 10.0.0.2 --operation Describe --producer --consumer
+      --idempotent --principal User:ann --force`,
+    others: '--authorizer any --authorizer-properties a=b --zk-tls-config-file @client',
+    actions: [
+      '--list',
+      '--add --topic new% --allow-principal User:ann',
+      '--add --topic new% --group billing --allow-principal User:ann --consumer',
+      '--remove --topic new% --force',
+    ],
+  },
   'kafka-broker-api-versions': {
     mainClass: `${java}.BrokerApiVersionsCommand`,
     options: cluster,
