@@ -5,7 +5,7 @@ import { requireSuccess } from './client.ts'
 export const quotaEntityTypes = ['user', 'client-id', 'ip'] as const
 export type QuotaEntityType = (typeof quotaEntityTypes)[number]
 
-/** Whom a quota is for. The name null stands for the default of a type. */
+/** The clients that a quota is for. The name null stands for the default of a type. */
 export type QuotaEntity = { readonly [Type in QuotaEntityType]?: string | null }
 
 /** The keys of users and client ids. An address has only `connection_creation_rate`. */

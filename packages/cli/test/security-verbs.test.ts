@@ -112,7 +112,7 @@ test('kafka-acls gives a role its operations, and removes nothing unasked', asyn
     code: 1,
     stderr: expect.stringContaining('--force'),
   })
-  await acls('--remove --force --allow-principal User:dan --operation Create')
+  await acls('--remove --force --operation Create')
   expect((await acls('--list')).stdout).toBe(
     `Current ACLs for resource \`ResourcePattern(resourceType=TOPIC, name=role, patternType=LITERAL)\`:
 \t(principal=User:dan, host=*, operation=WRITE, permissionType=ALLOW)

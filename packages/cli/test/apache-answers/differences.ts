@@ -3,6 +3,10 @@ const unread = 'The value of an option without effect is not looked at.'
 /** Where a script differs on purpose, with the reason. */
 export const differences: readonly [line: RegExp, why: string][] = [
   [
+    /^kafka-acls \| --remove .* \| operation[=?]$/,
+    'Kafka drops the option, and removes every ACL.',
+  ],
+  [
     /^kafka-consumer-groups \| --(list|describe|delete).* \| (to-offset[=?]|shift-by[+=?]|by-duration\+)$/,
     unread,
   ],

@@ -25,7 +25,10 @@ export interface ResourceAcls {
   readonly resource: AclResource
   /** There are none if no principal is named. */
   readonly entries: readonly AclEntry[]
+  readonly operations: readonly number[]
 }
+
+const sides = ['allow', 'deny'] as const
 
 const typesByOption = {
   topic: resourceTypes.topic,
@@ -70,18 +73,39 @@ export function resourceAclsOf(options: ScriptOptions): ResourceAcls[] {
     throw new UsageError(
       'You must provide at least one resource: --topic <topic> or --cluster or --group <group> or --delegation-token <Delegation Token ID>',
     )
-  for (const side of ['allow', 'deny'])
+  const namesPrincipal = sides.some(side => options.has(`${side}-principal`))
+  for (const side of namesPrincipal ? sides : [])
     if (options.has(`${side}-host`) && !options.has(`${side}-principal`))
       printNotice(`--${side}-host has no effect without --${side}-principal.`)
   const hasRole = options.has('producer') || options.has('consumer')
   return resources.flatMap(resource => {
     const { resourceType } = resource
     const operations = hasRole ? roleOperations(options, resourceType) : namedOperations(options)
-    if (operations.length > 0)
-      return [{ resource, entries: checked(entriesOf(options, operations), resourceType) }]
+    const entries = checked(entriesOf(options, operations), resourceType)
+    if (operations.length > 0) return [{ resource, entries, operations }]
     printNotice(`This role needs no ACL on a ${aclCodeName(resourceTypes, resourceType)}.`)
     return []
   })
+}
+
+/**
+ * Returns what --remove takes of a resource. Without a principal Kafka's tool takes all its ACLs, whichever operations and
+ * hosts are named. Here those count.
+ */
+export function removalsOf(
+  options: ScriptOptions,
+  { entries, operations }: ResourceAcls,
+): readonly Partial<AclEntry>[] {
+  if (entries.length > 0) return entries
+  const namesOperations = ['operation', 'producer', 'consumer'].some(name => options.has(name))
+  const hosts = sides.flatMap(side =>
+    options
+      .all(`${side}-host`)
+      .map(host => ({ host: host.trim(), permissionType: aclPermissions[side] })),
+  )
+  return (namesOperations ? operations.map(operation => ({ operation })) : [{}]).flatMap(each =>
+    hosts.length === 0 ? [each] : hosts.map(host => ({ ...each, ...host })),
+  )
 }
 
 function checkRoles(options: ScriptOptions): void {
@@ -133,7 +157,7 @@ function namedOperations(options: ScriptOptions): number[] {
 }
 
 const entriesOf = (options: ScriptOptions, operations: readonly number[]): AclEntry[] =>
-  (['allow', 'deny'] as const).flatMap(side => {
+  sides.flatMap(side => {
     const hosts = new Set(options.all(`${side}-host`).map(host => host.trim()))
     if (hosts.size === 0) hosts.add('*')
     const permissionType = aclPermissions[side]

@@ -27,7 +27,7 @@ import type { Script } from '../script.ts'
 import {
   type AclEntry,
   patternTypeOf,
-  type ResourceAcls,
+  removalsOf,
   resourceAclsOf,
   resourceOptions,
   resourcesOf,
@@ -98,12 +98,17 @@ const resourceText = ({ resourceType, resourceName, patternType }: AclResource):
   `ResourcePattern(resourceType=${aclCodeName(resourceTypes, resourceType)}, ` +
   `name=${printable(resourceName)}, patternType=${aclCodeName(patternTypes, patternType)})`
 
-const entryText = ({ principal, host, operation, permissionType }: AclEntry): string =>
+const entryText = ({
+  principal = '<any>',
+  host = '<any>',
+  operation = aclOperations.any,
+  permissionType = aclPermissions.any,
+}: Partial<AclEntry>): string =>
   `(principal=${printable(principal)}, host=${printable(host)}, ` +
   `operation=${aclCodeName(aclOperations, operation)}, ` +
   `permissionType=${aclCodeName(aclPermissions, permissionType)})`
 
-const entryLines = (entries: readonly AclEntry[]): string =>
+const entryLines = (entries: readonly Partial<AclEntry>[]): string =>
   entries.map(entry => `\t${entryText(entry)}\n`).join('')
 
 function printAcls(all: readonly Acl[]): void {
@@ -158,21 +163,24 @@ const remove: Action = options => {
     throw new CliError('There is no terminal to ask at. --force removes without asking.')
   return async client => {
     for (const each of unwanted) {
-      if (!options.has('force') && !(await isConfirmed(each))) continue
-      const { resource, entries } = each
+      const { resource } = each
+      const entries = removalsOf(options, each)
+      if (!options.has('force') && !(await isConfirmed(resource, entries))) continue
       const filters = entries.map(entry => ({ ...resource, ...entry }))
-      const removed = await deleteAcls(client, filters.length === 0 ? [resource] : filters)
+      const removed = await deleteAcls(client, filters)
       if (removed.length === 0) printNotice(`No ACL of ${resourceText(resource)} matched.`)
     }
   }
 }
 
-async function isConfirmed({ resource, entries }: ResourceAcls): Promise<boolean> {
+async function isConfirmed(
+  resource: AclResource,
+  entries: readonly Partial<AclEntry>[],
+): Promise<boolean> {
   const filter = `resource filter \`${resourceText(resource)}\`? (y/n)\n`
-  const question =
-    entries.length === 0
-      ? `Are you sure you want to delete all ACLs for ${filter}`
-      : `Are you sure you want to remove ACLs: \n ${entryLines(entries)} from ${filter}`
+  const question = entries.every(entry => Object.keys(entry).length === 0)
+    ? `Are you sure you want to delete all ACLs for ${filter}`
+    : `Are you sure you want to remove ACLs: \n ${entryLines(entries)} from ${filter}`
   const terminal = createInterface({ input: process.stdin, output: process.stdout })
   try {
     return (await terminal.question(question)).trim().toLowerCase() === 'y'
