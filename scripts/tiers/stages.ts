@@ -188,6 +188,12 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'campaign',
+    name: 'acls',
+    about: 'random ACLs against a slow oracle',
+    command: sim('--seeds', '1000', '--focus', 'access'),
+  },
+  {
+    tier: 'campaign',
     name: 'more-chaos',
     about: 'groups, reassignments, voters and kcat under faults',
     files: ['test-cluster/chaos/*'],

@@ -2,7 +2,13 @@
  * A focus bends the cluster of any seed towards one kind of trouble, which the swarm alone meets only once in hundreds of
  * seeds. It changes the load, the settings and the pace of faults. The checks and the fault budget stay as they are.
  */
-import { type FaultKind, type FaultSeries, type Swarm, withNarrowLinks } from './swarm.ts'
+import {
+  calmNetwork,
+  type FaultKind,
+  type FaultSeries,
+  type Swarm,
+  withNarrowLinks,
+} from './swarm.ts'
 
 const series = (kinds: readonly FaultKind[], gapMinMs: number, gapMaxMs: number): FaultSeries => ({
   stream: 'commonFaults',
@@ -117,6 +123,20 @@ const focuses = {
     consumers: 1,
     hasAdmin: swarm.hasAdmin,
     faults: [series(['kill', 'cut'], 1_500, 3_000)],
+  }),
+
+  /** ACLs change while clients call every api. `access/` has the clients, the faults and the checks of this focus. */
+  access: swarm => ({
+    ...hurried(swarm, {
+      'metadata.log.max.record.bytes.between.snapshots': 1_000,
+      'offsets.topic.num.partitions': 1,
+      'transaction.state.log.num.partitions': 1,
+      'num.partitions': 2,
+      'group.initial.rebalance.delay.ms': 0,
+      'request.timeout.ms': 500,
+    }),
+    network: calmNetwork,
+    disk: { ...swarm.disk, stallOneIn: 0 },
   }),
 
   /** Batches need seconds on links with a bandwidth. The seed keeps its time-outs, clients and faults. */

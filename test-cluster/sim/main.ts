@@ -7,8 +7,9 @@ import { type BugName, operatorsOf, transactionsOf } from './bank/mutations.ts'
 import { Campaign } from './campaign.ts'
 import { parseOptions, type RunOptions } from './options.ts'
 import { exitCodes, failureText, summaryText, Tally } from './report.ts'
+import { runSeed } from './run-seed.ts'
 import { parseScenario, shrink } from './shrink.ts'
-import { type Failure, type Outcome, Simulation, type SimulationOptions } from './simulation.ts'
+import type { Failure, Outcome, SimulationOptions } from './simulation.ts'
 import { SimulatorProcess } from './simulator-process.ts'
 
 const regressionsUrl = new URL('regressions/', import.meta.url)
@@ -16,7 +17,7 @@ const progressEveryMs = 5_000
 
 /** A run without a bug stays in this process, where a debugger or a profiler can reach it. */
 async function simulate(bug: BugName | null, options: SimulationOptions): Promise<Outcome> {
-  if (bug === null) return new Simulation(options).run()
+  if (bug === null) return runSeed(options)
   using simulator = new SimulatorProcess(bug)
   return await simulator.run(options)
 }
@@ -92,7 +93,7 @@ async function lastMoments(
   if (failure === null || simulatedMs === 0) return ''
   const { nodes, seconds, transactions, operators, focus } = options
   const settings = { nodes, seconds, transactions, operators, focus }
-  const outcome = await new Simulation({ seed, ...settings, trace: 'keep' }).run()
+  const outcome = await runSeed({ seed, ...settings, trace: 'keep' })
   return failureText(outcome, options)
 }
 

@@ -47,6 +47,7 @@ export interface NodeWatch {
 }
 
 export const clusterId = 'simulatedClusterAAAAAA'
+export const controllerListenerName = 'CONTROLLER'
 
 const host = (id: NodeId): string => `node-${id}`
 
@@ -167,6 +168,7 @@ export class SimNode {
           ],
           nodeHost: host(nodeId),
           nodePort: 9093,
+          controllerListenerName,
           logDirectory: 'logs',
           foundingDelayMs: this.spec.foundingDelayMs,
           properties,

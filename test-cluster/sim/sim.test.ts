@@ -39,9 +39,13 @@ test('clusters keep every promise under faults and are well again afterwards', s
   expect(await unmet({}, { ackedRecords: 500, faults: 10 })).toEqual([])
 })
 
-test.for(focusNames)('clusters keep every promise in the focus %s', slow, async focus => {
-  expect(await unmet({ focus }, { ackedRecords: 50, faults: 3 })).toEqual([])
-})
+test.for(focusNames.filter(name => name !== 'access'))(
+  'clusters keep every promise in the focus %s',
+  slow,
+  async focus => {
+    expect(await unmet({ focus }, { ackedRecords: 50, faults: 3 })).toEqual([])
+  },
+)
 
 test('partitions move between five brokers under faults, and every move ends', slow, async () => {
   const wanted = { reassignmentsBegun: 6, reassignmentsDone: 6, reassignmentsCancelled: 1 }

@@ -1,3 +1,4 @@
+import { accessMutations } from './access-mutations.ts'
 import { compactionMutations } from './compaction-mutations.ts'
 import { controlMutations } from './control-mutations.ts'
 import { groupMutations } from './group-mutations.ts'
@@ -17,6 +18,7 @@ const all = {
   ...groupMutations,
   ...transactionMutations,
   ...operatorMutations,
+  ...accessMutations,
 } as const satisfies Record<string, Mutation>
 
 export type BugName = keyof typeof all

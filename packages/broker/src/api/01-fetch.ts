@@ -254,14 +254,16 @@ const failed = (partitionIndex: number, errorCode: number): PartitionResponse =>
   highWatermark: -1,
   lastStableOffset: -1,
   logStartOffset: -1,
-  abortedTransactions: isUnknown(errorCode) ? [] : null,
+  abortedTransactions: isUnread(errorCode) ? [] : null,
   preferredReadReplica: -1,
   records: emptyBytes,
 })
 
-/** For an unknown partition Kafka answers an empty list of aborted transactions, and null for other errors. */
-const isUnknown = (errorCode: number): boolean =>
-  errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION || errorCode === errorCodes.UNKNOWN_TOPIC_ID
+/** For an unknown or denied partition Kafka answers an empty list of aborted transactions, and null for other errors. */
+const isUnread = (errorCode: number): boolean =>
+  errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION ||
+  errorCode === errorCodes.UNKNOWN_TOPIC_ID ||
+  errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED
 
 function describe(
   read: FetchPartition,
@@ -274,7 +276,7 @@ function describe(
     highWatermark: result.highWatermark,
     lastStableOffset: result.lastStableOffset,
     logStartOffset: result.logStartOffset,
-    abortedTransactions: isUnknown(result.errorCode) ? [] : result.abortedTransactions,
+    abortedTransactions: isUnread(result.errorCode) ? [] : result.abortedTransactions,
     preferredReadReplica: -1,
     records: result.records,
   }

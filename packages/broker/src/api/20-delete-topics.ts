@@ -68,9 +68,11 @@ function denialOf(asked: Asked, context: AdminContext): TopicResponse | number {
   const name = asked.name ?? topicsById.get(asked.topicId)?.name
   if (name === undefined) return errorCodes.UNKNOWN_TOPIC_ID
   const errorCode = caller.check('describe', 'topic', name) || caller.check('delete', 'topic', name)
-  if (errorCode === errorCodes.NONE || !caller.may('describe', 'topic', name)) return errorCode
+  if (errorCode === errorCodes.NONE) return errorCode
+  const denied = (told: Asked) => failed(told, errorCode, 'Topic authorization failed.')
+  if (!caller.may('describe', 'topic', name)) return denied(asked)
   if (!topicsByName.has(name)) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION
-  return failed({ ...asked, name }, errorCode, null)
+  return denied({ ...asked, name })
 }
 
 /** Returns the same key for a topic, whether the request has its name or its id. */

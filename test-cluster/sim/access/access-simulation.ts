@@ -1,0 +1,396 @@
+/**
+ * The focus `access`: an administrator changes random ACLs while clients of several principals call every api, and nodes
+ * are killed, stopped and sent snapshots. Every response is judged by the slow oracle.
+ */
+import { AssertionError, must, uuidFromBytes, type Prng } from '@trimaran/common'
+import type { Image } from '@trimaran/metadata'
+import {
+  aclOperations,
+  aclPermissions,
+  apis,
+  errorCodes,
+  patternTypes,
+  resourceTypes,
+} from '@trimaran/protocol'
+import type { Acl, AuthorizerSettings, IncomingResponseOf } from '@trimaran/protocol'
+import { violated, Violation } from '../../checkers/violation.ts'
+import { focused } from '../focus.ts'
+import { controllerListenerName, type SimNode } from '../node-host.ts'
+import type { FailureKind, Outcome, SimulationOptions } from '../simulation.ts'
+import { drawSwarm, streamsOf } from '../swarm.ts'
+import { fieldsText, Trace } from '../trace.ts'
+import { AccessCluster, admin, TookTooLong, versionsOf, type Connection } from './access-cluster.ts'
+import { adminCalls, creationOf, filterOf, idleResource } from './admin-calls.ts'
+import { nameOf, type Asked, type Call, type Scene } from './call.ts'
+import { dataCalls, fetchInSession } from './data-calls.ts'
+import { judge } from './judge.ts'
+import { SlowOracle, type Visitor } from './slow-oracle.ts'
+
+/** Many of these names are prefixes of others. */
+const topicNames = ['a', 'ab', 'aba', 'abc', 'b', 'ba']
+const known = { groups: ['g', 'gh', 'ghi', 'h'], transactionalIds: ['x', 'xy', 'y'] }
+const users = ['User:alice', 'User:bob', 'User:ANONYMOUS']
+const hosts = ['10.0.0.1', '10.0.0.2']
+const ceilings = [
+  new Set(['describe'] as const),
+  new Set(['describe', 'describeConfigs', 'read topic'] as const),
+]
+
+const { all, read, write, create, alter, describe, describeConfigs, alterConfigs } = aclOperations
+const { clusterAction, idempotentWrite, createTokens, describeTokens } = aclOperations
+const onTopics = [
+  all,
+  read,
+  read,
+  write,
+  write,
+  create,
+  aclOperations.delete,
+  alter,
+  describe,
+  describeConfigs,
+  alterConfigs,
+]
+const resources = [
+  { type: resourceTypes.topic, names: topicNames, operations: onTopics },
+  { type: resourceTypes.topic, names: topicNames, operations: onTopics },
+  { type: resourceTypes.topic, names: topicNames, operations: onTopics },
+  { type: resourceTypes.group, names: known.groups, operations: onTopics },
+  {
+    type: resourceTypes.transactionalId,
+    names: known.transactionalIds,
+    operations: [all, write, describe],
+  },
+  {
+    type: resourceTypes.cluster,
+    names: ['kafka-cluster'],
+    operations: [...onTopics, clusterAction, idempotentWrite],
+  },
+  { type: resourceTypes.user, names: ['User:idle'], operations: [createTokens, describeTokens] },
+]
+
+const calls = [...dataCalls, ...adminCalls]
+const clientCount = 4
+/** Nothing is to be done to this broker or voter, so that the cluster stays whole. */
+const absentNodeId = 99
+/** A request whose answer was lost is no longer under way after this time. */
+const lostForGoodMs = 1000
+const runMaxMs = 120_000
+
+const keyOf = (acl: Acl): string =>
+  `${acl.resourceType} ${acl.patternType} ${acl.resourceName} ${acl.principal} ${acl.host} ${acl.operation} ${acl.permissionType}`
+const textOf = (acls: readonly Acl[]): string =>
+  acls
+    .filter(acl => acl.resourceName !== idleResource)
+    .map(keyOf)
+    .toSorted()
+    .join('\n')
+
+interface State {
+  readonly acls: readonly Acl[]
+  readonly text: string
+}
+
+export class AccessSimulation {
+  readonly #options: SimulationOptions
+  readonly #random: Prng
+  readonly #settings: AuthorizerSettings
+  readonly #cluster: AccessCluster
+  readonly #trace: Trace | null
+  /** The ACLs after each request of the administrator. The last one may be under way. */
+  readonly #states: State[] = [{ acls: [], text: '' }]
+  /** The oldest of these states by which each node may decide. */
+  readonly #oldest = new Map<SimNode, number>()
+  readonly #texts = new WeakMap<Image['acls'], string>()
+  #acknowledged = 0
+  readonly #counts = {
+    aclChanges: 0,
+    allowed: 0,
+    denied: 0,
+    fetchesInSessions: 0,
+  }
+  readonly #faults = { kill: 0, stop: 0 }
+  #isOver = false
+
+  constructor(options: SimulationOptions) {
+    this.#options = options
+    const streams = streamsOf(options.seed)
+    this.#random = streams.clients
+    this.#trace = options.trace
+      ? new Trace(200, options.trace === 'print' ? console.log : null)
+      : null
+    this.#settings = {
+      superUsers: new Set([admin.principal]),
+      allowsIfNoAclFound: this.#random.chance(1, 3),
+    }
+    this.#cluster = new AccessCluster({
+      streams,
+      swarm: focused(drawSwarm(streams, options.nodes, false), 'access'),
+      settings: this.#settings,
+      log: (nodeId, level, phrase, fields) => {
+        if (this.#trace !== null)
+          this.#note(nodeId, `${level.padEnd(5)} ${phrase} ${fieldsText(fields)}`)
+      },
+    })
+  }
+
+  /** Never rejects. */
+  async run(): Promise<Outcome> {
+    const before = process.cpuUsage()
+    using cluster = this.#cluster
+    const { stackTraceLimit } = Error
+    if (this.#trace === null) Error.stackTraceLimit = 0
+    const failure = await cluster.run(runMaxMs, () => this.#phases()).then(() => null, failureOf)
+    Error.stackTraceLimit = stackTraceLimit
+    const { user, system } = process.cpuUsage(before)
+    const { nowMs, events, hash } = cluster.world
+    return {
+      seed: this.#options.seed,
+      failure,
+      simulatedMs: nowMs,
+      cpuMs: (user + system) / 1000,
+      events,
+      hash,
+      faults: this.#faults as Outcome['faults'],
+      counts: { ...this.#counts, snapshotPartsSent: cluster.snapshotPartsSent },
+      marks: {},
+      states: [],
+      plan: [],
+      trace: this.#trace?.last ?? [],
+    }
+  }
+
+  async #phases(): Promise<void> {
+    const cluster = this.#cluster
+    await cluster.start()
+    const topics = topicNames.slice(0, 4).map(name => ({
+      name,
+      numPartitions: 2,
+      replicationFactor: -1,
+      assignments: [],
+      configs: [],
+    }))
+    await cluster.ask(this.#connect(admin), apis.createTopics, 7, {
+      topics,
+      timeoutMs: 1000,
+      validateOnly: false,
+    })
+    await this.#change(
+      Array.from({ length: this.#random.between(1, 30) }, () => this.#drawAcl()),
+      [],
+    )
+    const tasks = [
+      this.#administer(),
+      this.#restart(),
+      this.#consume(),
+      ...Array.from({ length: clientCount }, () => this.#visit()),
+    ]
+    // Requests are cheap here, so an eighth of the time has hundreds of them.
+    const end = cluster.pause(this.#options.seconds * 125).then(() => (this.#isOver = true))
+    await Promise.all([...tasks, end])
+    const last = this.#state()
+    await cluster.until(() =>
+      cluster.nodes.every(
+        ({ node }) => node && textOf([...node.image.acls.values()]) === last.text,
+      ),
+    )
+  }
+
+  #drawAcl(): Acl {
+    const random = this.#random
+    const { type, names, operations } = random.pick(resources)
+    const isCluster = type === resourceTypes.cluster
+    const isPrefixed = !isCluster && random.chance(2, 5)
+    return {
+      resourceType: type,
+      resourceName: !isCluster && !isPrefixed && random.chance(1, 6) ? '*' : random.pick(names),
+      patternType: isPrefixed ? patternTypes.prefixed : patternTypes.literal,
+      principal: random.chance(1, 3) ? 'User:*' : random.pick(users),
+      host: random.chance(3, 4) ? '*' : random.pick(hosts),
+      operation: random.pick(operations),
+      permissionType: random.chance(1, 4) ? aclPermissions.deny : aclPermissions.allow,
+    }
+  }
+
+  async #administer(): Promise<void> {
+    const random = this.#random
+    while (!this.#isOver) {
+      await this.#cluster.pause(random.between(1, 100))
+      const { acls } = this.#state()
+      const removed = random.chance(1, 2) ? acls.filter(() => random.chance(1, 6)) : []
+      const addedCount = removed.length > 0 ? 0 : random.between(1, 6)
+      await this.#change(
+        Array.from({ length: addedCount }, () => this.#drawAcl()),
+        removed,
+      )
+    }
+  }
+
+  /** Sends one request, to any node, until it is acknowledged. */
+  async #change(added: readonly Acl[], removed: readonly Acl[]): Promise<void> {
+    const before = this.#state().acls
+    const kept = [...before, ...added].filter(acl => !removed.includes(acl))
+    const acls = [...new Map(kept.map(acl => [keyOf(acl), acl])).values()]
+    this.#states.push({ acls, text: textOf(acls) })
+    this.#note(0, `ACLs: +[${added.map(keyOf).join(', ')}] −[${removed.map(keyOf).join(', ')}]`)
+    for (;;) {
+      const connection = this.#connect(admin, this.#random.chance(1, 4))
+      const results =
+        added.length > 0
+          ? (
+              await this.#cluster.ask(connection, apis.createAcls, 3, {
+                creations: added.map(creationOf),
+              })
+            )?.response.results
+          : (
+              await this.#cluster.ask(connection, apis.deleteAcls, 3, {
+                filters: removed.map(filterOf),
+              })
+            )?.response.filterResults
+      if (results?.every(({ errorCode }) => errorCode === errorCodes.NONE)) break
+      await this.#cluster.pause(connection.dispatchedAt === undefined ? 10 : lostForGoodMs)
+    }
+    this.#acknowledged = this.#states.length - 1
+    this.#counts.aclChanges++
+  }
+
+  async #restart(): Promise<void> {
+    const [cluster, random] = [this.#cluster, this.#random]
+    for (;;) {
+      await cluster.pause(random.between(50, 600))
+      if (this.#isOver) return
+      const node = random.pick(cluster.nodes)
+      const fault = random.pick(['kill', 'stop'] as const)
+      this.#faults[fault]++
+      this.#note(0, `! ${fault} ${node.id}`)
+      if (fault === 'kill') node.crash('process')
+      else await new Promise<void>(resolve => node.stop(resolve))
+      await cluster.pause(random.between(1, 700))
+      this.#oldest.set(node, this.#acknowledged)
+      node.start()
+      await cluster.until(() => node.node?.broker?.isAdmitted === true)
+    }
+  }
+
+  /** A connection lives through many changes of the ACLs, so that what it has cached has to be renewed. */
+  async #visit(): Promise<void> {
+    const random = this.#random
+    while (!this.#isOver) {
+      const connection = this.#connect(this.#drawVisitor(), random.chance(1, 8))
+      const served = await this.#cluster.served(connection)
+      for (
+        let left = random.between(1, 40);
+        left > 0 && !connection.closed && !this.#isOver;
+        left--
+      ) {
+        const call = random.pick(random.chance(1, 4) ? dataCalls.slice(0, 3) : calls)
+        const versions = versionsOf(served, call)
+        if (versions.length === 0) continue
+        await this.#call(connection, call, this.#drawAsked(connection, random.pick(versions)))
+        await this.#cluster.pause(random.between(1, 30))
+      }
+      await this.#cluster.pause(10)
+    }
+  }
+
+  async #consume(): Promise<void> {
+    while (!this.#isOver) {
+      const connection = this.#connect(this.#drawVisitor())
+      let asked = this.#drawAsked(connection, this.#random.between(7, 18))
+      for (let sessionEpoch = 1; sessionEpoch < 30 && !this.#isOver; sessionEpoch++) {
+        const response = await this.#call(connection, fetchInSession, asked)
+        await this.#cluster.pause(30)
+        const sessionId =
+          (response as IncomingResponseOf<typeof apis.fetch> | undefined)?.sessionId ?? 0
+        if (sessionId === 0) break
+        asked = { ...asked, session: { sessionId, sessionEpoch } }
+        this.#counts.fetchesInSessions++
+      }
+    }
+  }
+
+  async #call(connection: Connection, call: Call, asked: Asked): Promise<unknown> {
+    const oldest = this.#oldest.get(connection.server) ?? 0
+    const exchange = await this.#cluster.ask(
+      connection,
+      call.api,
+      asked.version,
+      call.request(asked),
+    )
+    if (exchange === null) return undefined
+    const { principal, remoteAddress: host, ceiling, listenerName, server } = connection
+    this.#note(server.id, `${principal} at ${host} has asked ${nameOf(call)} v${asked.version}`)
+    const isAtController = listenerName === controllerListenerName
+    const scene = (acls: readonly Acl[]): Scene => {
+      const oracle = new SlowOracle(acls, this.#settings, { principal, host, ceiling })
+      return { ...asked, oracle, image: exchange.image, isAtController }
+    }
+    const at = this.#stateOf(exchange.image)
+    const isDenied = judge(call, scene(this.#state(at).acls), known, exchange)
+    // A controller's listener answers before the node knows today's ACLs, but only where they do not matter.
+    if (at < oldest && isAtController) judge(call, scene(this.#state(oldest).acls), known, exchange)
+    else if (at < oldest)
+      violated(
+        'A5',
+        `node ${server.id} serves by the ACLs of change ${at}, but started after change ${oldest}`,
+      )
+    this.#counts[isDenied ? 'denied' : 'allowed']++
+    return exchange.response
+  }
+
+  #stateOf(image: Image): number {
+    const text = this.#texts.get(image.acls) ?? textOf([...image.acls.values()])
+    this.#texts.set(image.acls, text)
+    const at = this.#states.findLastIndex(state => state.text === text)
+    if (at < 0) violated('A4', `a node decides by ACLs that the administrator never had:\n${text}`)
+    return at
+  }
+
+  #state(at = -1): State {
+    return must(this.#states.at(at), 'there is such a state')
+  }
+
+  #connect(visitor: Visitor, isAtController = false): Connection {
+    return this.#cluster.connect(this.#random.pick(this.#cluster.nodes), visitor, isAtController)
+  }
+
+  #drawVisitor(): Visitor {
+    const random = this.#random
+    return {
+      principal: random.chance(1, 8) ? admin.principal : random.pick(users),
+      host: random.pick([...hosts, `::ffff:${hosts[0]}`]),
+      ceiling: random.chance(1, 8) ? random.pick(ceilings) : undefined,
+    }
+  }
+
+  #drawAsked({ server }: Connection, version: number): Asked {
+    const random = this.#random
+    const some = (names: readonly string[]): [string, ...string[]] => {
+      const first = random.pick(names)
+      return [first, ...names.filter(name => name !== first && random.chance(1, 4))]
+    }
+    const idOf = (name: string): string =>
+      server.node?.image.topicsByName.get(name)?.id ?? uuidFromBytes(random.bytes(16))
+    return {
+      version,
+      topics: some(topicNames).map(name => ({ name, id: idOf(name) })),
+      groups: some(known.groups),
+      transactionalIds: some(known.transactionalIds),
+      nodeId: absentNodeId,
+    }
+  }
+
+  #note(nodeId: number, what: string): void {
+    this.#trace?.add(this.#cluster.world.nowMs, this.#cluster.world.events, nodeId, what)
+  }
+}
+
+function failureOf(error: Error): Outcome['failure'] {
+  const isCheck = error instanceof Violation || error instanceof AssertionError
+  const kind: FailureKind = isCheck
+    ? 'correctness'
+    : error instanceof TookTooLong
+      ? 'liveness'
+      : 'crash'
+  return { kind, message: error.message, stack: error.stack ?? '' }
+}

@@ -1,0 +1,132 @@
+/** The words of the tables `data-calls.ts` and `admin-calls.ts`, which say what each api needs in Kafka. */
+import type { Image } from '@trimaran/metadata'
+import { aclOperations, errorCodes } from '@trimaran/protocol'
+import type { Api, IncomingResponseOf, OutgoingRequestOf } from '@trimaran/protocol'
+import type { Operation, ResourceType, SlowOracle } from './slow-oracle.ts'
+
+export interface Topic {
+  readonly name: string
+  readonly id: string
+}
+
+/** What a request is about. A request for one group or transactional id takes the first. */
+export interface Asked {
+  readonly version: number
+  readonly topics: readonly Topic[]
+  readonly groups: readonly [string, ...string[]]
+  readonly transactionalIds: readonly [string, ...string[]]
+  /** The broker or voter that the request would remove. */
+  readonly nodeId: number
+  readonly session?: { readonly sessionId: number; readonly sessionEpoch: number } | undefined
+}
+
+/** A request as the node met it. */
+export interface Scene extends Asked {
+  readonly oracle: SlowOracle
+  readonly image: Pick<Image, 'topicsById' | 'topicsByName'>
+  readonly isAtController: boolean
+}
+
+/** The code that refuses the whole request, or its denied items as `path code`. NONE and the empty list deny nothing. */
+export type Denials = number | readonly string[]
+
+export interface Call<A extends Api = Api> {
+  readonly api: A
+  /** Tells apart the calls of one api. */
+  readonly variant?: string
+  readonly since?: number
+  request(asked: Asked): OutgoingRequestOf<A>
+  denials(scene: Scene): Denials
+  /** True if a right on the cluster lets the response name anything. */
+  seesAll?(scene: Scene): boolean
+  /** Returns something that the response tells, and what it should be. */
+  also?(scene: Scene, response: IncomingResponseOf<A>): readonly [unknown, unknown]
+}
+
+export const call = <A extends Api>(api: A, row: Omit<Call<A>, 'api'>): Call =>
+  ({ api, ...row }) as unknown as Call
+
+export const nameOf = ({ api, variant }: Call): string =>
+  variant === undefined ? api.name : `${api.name} ${variant}`
+
+export const denialCodes = {
+  topic: errorCodes.TOPIC_AUTHORIZATION_FAILED,
+  group: errorCodes.GROUP_AUTHORIZATION_FAILED,
+  cluster: errorCodes.CLUSTER_AUTHORIZATION_FAILED,
+  transactionalId: errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+  user: errorCodes.DELEGATION_TOKEN_AUTHORIZATION_FAILED,
+} as const satisfies Partial<Record<ResourceType, number>>
+
+/** Returns NONE, or the code of the denial. */
+export const need = (
+  { oracle }: Scene,
+  operation: Operation,
+  type: keyof typeof denialCodes,
+  name?: string,
+): number => (oracle.may(operation, type, name) ? errorCodes.NONE : denialCodes[type])
+
+export const needsCluster =
+  (operation: Operation) =>
+  (scene: Scene): number =>
+    need(scene, operation, 'cluster')
+
+export const needsGroup =
+  (operation: Operation) =>
+  (scene: Scene): number =>
+    need(scene, operation, 'group', scene.groups[0])
+
+export const needsTransaction = (scene: Scene): number =>
+  need(scene, 'write', 'transactionalId', scene.transactionalIds[0])
+
+export const needsNothing = (): number => errorCodes.NONE
+
+export const eachNamed = (names: readonly string[], codeOf: (name: string) => number): string[] =>
+  names.flatMap(name => (codeOf(name) === errorCodes.NONE ? [] : [`${name} ${codeOf(name)}`]))
+
+export const namesOf = ({ topics }: Asked): string[] => topics.map(({ name }) => name)
+
+/** Every request names these partitions of each topic. */
+export const partitions = [0, 1]
+
+/** An id that the node does not know needs no right. */
+export const eachPartition = (scene: Scene, operation: Operation, isById = false): string[] =>
+  scene.topics
+    .filter(({ id }) => !isById || scene.image.topicsById.has(id))
+    .filter(({ name }) => !scene.oracle.may(operation, 'topic', name))
+    .flatMap(({ name, id }) =>
+      partitions.map(at => `${isById ? id : name}/${at} ${denialCodes.topic}`),
+    )
+
+const operationsOn = {
+  topic: [
+    'read',
+    'write',
+    'create',
+    'delete',
+    'alter',
+    'describe',
+    'describeConfigs',
+    'alterConfigs',
+  ],
+  group: ['read', 'delete', 'describe', 'describeConfigs', 'alterConfigs'],
+  cluster: [
+    'create',
+    'alter',
+    'describe',
+    'clusterAction',
+    'describeConfigs',
+    'alterConfigs',
+    'idempotentWrite',
+  ],
+} as const
+
+export function operationBits(
+  { oracle }: Scene,
+  type: keyof typeof operationsOn,
+  name?: string,
+): number {
+  if (type === 'cluster' && !oracle.may('describe', type)) return 0
+  return operationsOn[type]
+    .filter(operation => oracle.may(operation, type, name))
+    .reduce((bits, operation) => bits + 2 ** aclOperations[operation], 0)
+}

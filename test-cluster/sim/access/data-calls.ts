@@ -1,0 +1,415 @@
+/** What producers, consumers and their coordinators' requests need. */
+import { emptyBytes, zeroUuid } from '@trimaran/common'
+import { apis, encodeBatch, errorCodes } from '@trimaran/protocol'
+import {
+  call,
+  denialCodes,
+  eachNamed,
+  eachPartition,
+  namesOf,
+  need,
+  needsCluster,
+  needsGroup,
+  needsTransaction,
+  operationBits,
+  partitions,
+  type Asked,
+  type Call,
+  type Scene,
+} from './call.ts'
+
+const record = { key: null, value: Uint8Array.of(1), headers: [], timestampMs: 1_700_000_000_000 }
+const producer = { producerId: 0, producerEpoch: 0 }
+const member = { generationId: 1, memberId: 'member' }
+
+const produceRequest = ({ topics }: Asked, transactionalId: string | null) => ({
+  transactionalId,
+  acks: 1,
+  timeoutMs: 200,
+  topicData: topics.map(({ name, id }) => ({
+    name,
+    topicId: id,
+    partitionData: partitions.map(index => ({
+      index,
+      records: encodeBatch({ records: [record] }),
+    })),
+  })),
+})
+
+const fetchRequest = ({ topics }: Asked) => ({
+  maxWaitMs: 0,
+  minBytes: 0,
+  maxBytes: 1000,
+  isolationLevel: 0,
+  topics: topics.map(({ name, id }) => ({
+    topic: name,
+    topicId: id,
+    partitions: partitions.map(partition => ({
+      partition,
+      fetchOffset: 0,
+      partitionMaxBytes: 200,
+    })),
+  })),
+})
+
+const offsetsOf = ({ topics }: Asked) =>
+  topics.map(({ name, id }) => ({
+    name,
+    topicId: id,
+    partitions: partitions.map(partitionIndex => ({
+      partitionIndex,
+      committedOffset: 1,
+      committedMetadata: '',
+    })),
+  }))
+
+export const indexesOf = ({ topics }: Asked) =>
+  topics.map(({ name, id }) => ({ name, topicId: id, partitionIndexes: partitions }))
+
+const offsetFetchRequest = ({ groups }: Asked, topics: ReturnType<typeof indexesOf> | null) => ({
+  groupId: groups[0],
+  topics,
+  groups: groups.map(groupId => ({ groupId, topics })),
+})
+
+function offsetFetchDenials(scene: Scene, ofTopics: readonly string[]) {
+  if (scene.version < 8) return needsGroup('describe')(scene) || ofTopics
+  return scene.groups.flatMap(groupId => {
+    const errorCode = need(scene, 'describe', 'group', groupId)
+    return errorCode ? [`${groupId} ${errorCode}`] : ofTopics.map(path => `${groupId}/${path}`)
+  })
+}
+
+const findCoordinator = (type: 'group' | 'transactionalId'): Call => {
+  const keysOf = (asked: Asked) => (type === 'group' ? asked.groups : asked.transactionalIds)
+  return call(apis.findCoordinator, {
+    variant: `of a ${type}`,
+    since: type === 'group' ? 0 : 1,
+    request: asked => ({
+      key: keysOf(asked)[0],
+      coordinatorKeys: keysOf(asked),
+      keyType: type === 'group' ? 0 : 1,
+    }),
+    denials: scene => {
+      const codeOf = (key: string): number => need(scene, 'describe', type, key)
+      return scene.version < 4 ? codeOf(keysOf(scene)[0]) : eachNamed(keysOf(scene), codeOf)
+    },
+  })
+}
+
+/** The first of these fetches begins a session, and the later ones name no topic. */
+export const fetchInSession: Call = call(apis.fetch, {
+  variant: 'in a session',
+  since: 7,
+  request: asked => ({
+    ...fetchRequest(asked.session ? { ...asked, topics: [] } : asked),
+    ...(asked.session ?? { sessionId: 0, sessionEpoch: 0 }),
+  }),
+  denials: scene => eachPartition(scene, 'read', scene.version >= 13),
+})
+
+const records: readonly Call[] = [
+  call(apis.produce, {
+    request: asked => produceRequest(asked, null),
+    denials: scene => eachPartition(scene, 'write', scene.version >= 13),
+  }),
+  call(apis.produce, {
+    variant: 'with a transactional id',
+    request: asked => produceRequest(asked, asked.transactionalIds[0]),
+    denials: scene => needsTransaction(scene) || eachPartition(scene, 'write', scene.version >= 13),
+  }),
+  call(apis.fetch, {
+    request: fetchRequest,
+    denials: scene => eachPartition(scene, 'read', scene.version >= 13),
+  }),
+  fetchInSession,
+  call(apis.fetch, {
+    variant: 'with a replica id',
+    request: asked => ({
+      ...fetchRequest(asked),
+      replicaId: 2,
+      replicaState: { replicaId: 2, replicaEpoch: -1 },
+    }),
+    // Followers have links of their own, so this is refused even with CLUSTER_ACTION.
+    denials: () => denialCodes.topic,
+  }),
+  call(apis.listOffsets, {
+    request: asked => ({
+      replicaId: -1,
+      topics: namesOf(asked).map(name => ({
+        name,
+        partitions: partitions.map(partitionIndex => ({ partitionIndex, timestamp: -1 })),
+      })),
+    }),
+    denials: scene => eachPartition(scene, 'describe'),
+  }),
+  call(apis.offsetForLeaderEpoch, {
+    request: asked => ({
+      topics: namesOf(asked).map(topic => ({
+        topic,
+        partitions: partitions.map(partition => ({
+          partition,
+          currentLeaderEpoch: -1,
+          leaderEpoch: 0,
+        })),
+      })),
+    }),
+    denials: scene => needsCluster('clusterAction')(scene) && eachPartition(scene, 'describe'),
+  }),
+  call(apis.describeProducers, {
+    request: asked => ({ topics: indexesOf(asked) }),
+    denials: scene => eachPartition(scene, 'read'),
+  }),
+]
+
+const metadata: readonly Call[] = [
+  call(apis.metadata, {
+    variant: 'by name',
+    since: 4,
+    request: asked => ({
+      topics: namesOf(asked).map(name => ({ name, topicId: zeroUuid })),
+      allowAutoTopicCreation: false,
+      includeClusterAuthorizedOperations: true,
+    }),
+    denials: scene => eachNamed(namesOf(scene), name => need(scene, 'describe', 'topic', name)),
+    also: (scene, { clusterAuthorizedOperations }) => [
+      clusterAuthorizedOperations,
+      scene.version >= 8 && scene.version <= 10 ? operationBits(scene, 'cluster') : -(2 ** 31),
+    ],
+  }),
+  call(apis.metadata, {
+    variant: 'by id',
+    since: 12,
+    request: ({ topics }) => ({
+      topics: topics.map(({ id }) => ({ name: null, topicId: id })),
+      allowAutoTopicCreation: false,
+    }),
+    denials: scene =>
+      eachNamed(
+        scene.topics.map(({ id }) => id),
+        id => {
+          const topic = scene.image.topicsById.get(id)
+          return topic ? need(scene, 'describe', 'topic', topic.name) : errorCodes.NONE
+        },
+      ),
+  }),
+  call(apis.metadata, {
+    variant: 'that creates',
+    request: asked => ({
+      topics: namesOf(asked)
+        .slice(0, 1)
+        .map(name => ({ name, topicId: zeroUuid })),
+      allowAutoTopicCreation: true,
+    }),
+    denials: scene =>
+      eachNamed(namesOf(scene).slice(0, 1), name => {
+        const needsNoMore =
+          scene.image.topicsByName.has(name) || scene.oracle.may('create', 'cluster')
+        return (
+          need(scene, 'describe', 'topic', name) ||
+          (needsNoMore ? errorCodes.NONE : need(scene, 'create', 'topic', name))
+        )
+      }),
+  }),
+  call(apis.metadata, {
+    variant: 'of all',
+    request: ({ version }) => ({
+      topics: version === 0 ? [] : null,
+      includeTopicAuthorizedOperations: true,
+    }),
+    denials: () => [],
+    also: (scene, { topics }) => [
+      topics.map(topic => `${topic.name} ${topic.topicAuthorizedOperations}`).toSorted(),
+      describable(scene, scene.version >= 8),
+    ],
+  }),
+  call(apis.describeTopicPartitions, {
+    request: asked => ({
+      topics: namesOf(asked).map(name => ({ name })),
+      responsePartitionLimit: 100,
+      cursor: null,
+    }),
+    denials: scene => eachNamed(namesOf(scene), name => need(scene, 'describe', 'topic', name)),
+  }),
+  call(apis.describeTopicPartitions, {
+    variant: 'of all',
+    request: () => ({ topics: [], responsePartitionLimit: 1000, cursor: null }),
+    denials: () => [],
+    also: (scene, { topics }) => [
+      topics.map(topic => `${topic.name} ${topic.topicAuthorizedOperations}`).toSorted(),
+      describable(scene, true),
+    ],
+  }),
+  call(apis.describeTopicPartitions, {
+    variant: 'with a cursor in the response',
+    request: () => ({ topics: [], responsePartitionLimit: 2, cursor: null }),
+    denials: () => [],
+  }),
+]
+
+const describable = (scene: Scene, hasBits: boolean): string[] =>
+  [...scene.image.topicsByName.keys()]
+    .filter(name => scene.oracle.may('describe', 'topic', name))
+    .map(name => `${name} ${hasBits ? operationBits(scene, 'topic', name) : -(2 ** 31)}`)
+    .toSorted()
+
+const groups: readonly Call[] = [
+  findCoordinator('group'),
+  call(apis.offsetCommit, {
+    request: asked => ({
+      groupId: asked.groups[0],
+      generationIdOrMemberEpoch: -1,
+      memberId: '',
+      topics: offsetsOf(asked),
+    }),
+    denials: scene =>
+      needsGroup('read')(scene) || eachPartition(scene, 'read', scene.version >= 10),
+  }),
+  call(apis.offsetFetch, {
+    request: asked => offsetFetchRequest(asked, indexesOf(asked)),
+    denials: scene =>
+      offsetFetchDenials(scene, eachPartition(scene, 'describe', scene.version >= 10)),
+  }),
+  call(apis.offsetFetch, {
+    variant: 'of all',
+    since: 2,
+    request: asked => offsetFetchRequest(asked, null),
+    denials: scene => offsetFetchDenials(scene, []),
+  }),
+  call(apis.joinGroup, {
+    request: asked => ({
+      groupId: asked.groups[0],
+      sessionTimeoutMs: 500,
+      rebalanceTimeoutMs: 50,
+      memberId: '',
+      protocolType: 'test',
+      protocols: [{ name: 'test', metadata: emptyBytes }],
+    }),
+    denials: needsGroup('read'),
+  }),
+  call(apis.heartbeat, {
+    request: asked => ({ groupId: asked.groups[0], ...member }),
+    denials: needsGroup('read'),
+  }),
+  call(apis.leaveGroup, {
+    request: asked => ({
+      groupId: asked.groups[0],
+      ...member,
+      members: [{ ...member, groupInstanceId: null }],
+    }),
+    denials: needsGroup('read'),
+  }),
+  call(apis.syncGroup, {
+    request: asked => ({
+      groupId: asked.groups[0],
+      ...member,
+      protocolType: 'test',
+      protocolName: 'test',
+      assignments: [],
+    }),
+    denials: needsGroup('read'),
+  }),
+  call(apis.describeGroups, {
+    request: asked => ({ groups: asked.groups, includeAuthorizedOperations: true }),
+    denials: scene => eachNamed(scene.groups, id => need(scene, 'describe', 'group', id)),
+    also: (scene, response) => {
+      const served = response.groups.filter(
+        group => scene.version >= 3 && group.errorCode === errorCodes.NONE,
+      )
+      return [
+        served.map(group => group.authorizedOperations),
+        served.map(group => operationBits(scene, 'group', group.groupId)),
+      ]
+    },
+  }),
+  call(apis.listGroups, {
+    request: () => ({}),
+    denials: () => [],
+    seesAll: ({ oracle }) => oracle.may('describe', 'cluster'),
+  }),
+  call(apis.deleteGroups, {
+    request: asked => ({ groupsNames: asked.groups }),
+    denials: scene => eachNamed(scene.groups, id => need(scene, 'delete', 'group', id)),
+  }),
+  call(apis.offsetDelete, {
+    request: asked => ({ groupId: asked.groups[0], topics: offsetsOf(asked) }),
+    denials: scene => needsGroup('delete')(scene) || eachPartition(scene, 'read'),
+  }),
+]
+
+const transactions: readonly Call[] = [
+  findCoordinator('transactionalId'),
+  call(apis.initProducerId, {
+    request: () => ({ transactionalId: null, transactionTimeoutMs: 1000 }),
+    denials: scene =>
+      scene.oracle.mayWriteAnyTopic() ? [] : needsCluster('idempotentWrite')(scene),
+  }),
+  call(apis.initProducerId, {
+    variant: 'with a transactional id',
+    request: asked => ({
+      transactionalId: asked.transactionalIds[0],
+      transactionTimeoutMs: 600_000,
+    }),
+    denials: needsTransaction,
+  }),
+  call(apis.addPartitionsToTxn, {
+    request: asked => {
+      const [transactionalId] = asked.transactionalIds
+      const topics = namesOf(asked).map(name => ({ name, partitions }))
+      return {
+        transactions: [{ transactionalId, ...producer, verifyOnly: false, topics }],
+        v3AndBelowTransactionalId: transactionalId,
+        v3AndBelowTopics: topics,
+      }
+    },
+    denials: scene =>
+      scene.version >= 4
+        ? needsCluster('clusterAction')(scene)
+        : needsTransaction(scene) || eachPartition(scene, 'write'),
+  }),
+  call(apis.addOffsetsToTxn, {
+    request: asked => ({
+      transactionalId: asked.transactionalIds[0],
+      ...producer,
+      groupId: asked.groups[0],
+    }),
+    denials: scene => needsTransaction(scene) || needsGroup('read')(scene),
+  }),
+  call(apis.txnOffsetCommit, {
+    request: asked => ({
+      transactionalId: asked.transactionalIds[0],
+      ...producer,
+      groupId: asked.groups[0],
+      topics: offsetsOf(asked),
+    }),
+    denials: scene =>
+      needsTransaction(scene) || needsGroup('read')(scene) || eachPartition(scene, 'read'),
+  }),
+  call(apis.endTxn, {
+    request: asked => ({
+      transactionalId: asked.transactionalIds[0],
+      ...producer,
+      committed: false,
+    }),
+    denials: needsTransaction,
+  }),
+  call(apis.writeTxnMarkers, {
+    request: asked => ({
+      markers: [
+        { ...producer, transactionResult: false, coordinatorEpoch: 0, topics: indexesOf(asked) },
+      ],
+    }),
+    denials: scene => needsCluster('alter')(scene) && needsCluster('clusterAction')(scene),
+  }),
+  call(apis.describeTransactions, {
+    request: ({ transactionalIds }) => ({ transactionalIds }),
+    denials: scene =>
+      eachNamed(scene.transactionalIds, id => need(scene, 'describe', 'transactionalId', id)),
+  }),
+  call(apis.listTransactions, {
+    request: () => ({ stateFilters: [], producerIdFilters: [] }),
+    denials: () => [],
+  }),
+]
+
+export const dataCalls: readonly Call[] = [...records, ...metadata, ...groups, ...transactions]

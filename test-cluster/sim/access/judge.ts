@@ -1,0 +1,107 @@
+/** Compares a response with what the tables and the oracle expect of it: the invariants A1 to A3. */
+import { zeroUuid } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import { violated } from '../../checkers/violation.ts'
+import { denialCodes, nameOf, type Call, type Denials, type Scene } from './call.ts'
+
+/** The groups and transactional ids that there may be. Topics are those of the image. */
+export interface KnownNames {
+  readonly groups: readonly string[]
+  readonly transactionalIds: readonly string[]
+}
+
+type Fields = Readonly<Record<string, unknown>>
+
+const denials: ReadonlySet<number> = new Set(Object.values(denialCodes))
+const nameFields = ['topicId', 'name', 'topic', 'groupId', 'key', 'transactionalId', 'resourceName']
+const partitionFields = ['partitionIndex', 'partition', 'index']
+
+interface ErrorAt {
+  /** The names and the partition of the item, like `group/topic/0`. It is empty for the whole response. */
+  readonly path: string
+  readonly errorCode: number
+}
+
+function errorsIn(value: unknown, above: readonly unknown[] = []): ErrorAt[] {
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return []
+  if (Array.isArray(value)) return value.flatMap(item => errorsIn(item, above))
+  const fields = value as Fields
+  const label = [...nameFields, ...partitionFields]
+    .map(field => fields[field])
+    .find(each => each !== undefined && each !== null && each !== '' && each !== zeroUuid)
+  const path = label === undefined ? above : [...above, label]
+  const errorCode = fields['errorCode'] ?? fields['partitionErrorCode']
+  const own = typeof errorCode === 'number' ? [{ path: path.join('/'), errorCode }] : []
+  return [...own, ...Object.values(fields).flatMap(field => errorsIn(field, path))]
+}
+
+function textsIn(value: unknown, texts = new Set<string>()): Set<string> {
+  if (typeof value === 'string') texts.add(value)
+  else if (typeof value === 'object' && value !== null && !(value instanceof Uint8Array)) {
+    for (const field of Object.values(value)) textsIn(field, texts)
+  }
+  return texts
+}
+
+function fits(expected: Denials, errors: readonly ErrorAt[]): boolean {
+  const denied = errors.filter(({ errorCode }) => denials.has(errorCode))
+  if (typeof expected === 'number') {
+    if (expected === errorCodes.NONE) return denied.length === 0
+    const isRefused = ({ path, errorCode }: ErrorAt): boolean =>
+      errorCode === expected || (path === '' && errorCode === errorCodes.NONE)
+    return denied.length > 0 && errors.every(isRefused)
+  }
+  // An error of the whole response or of a group, like NOT_COORDINATOR, stands for all that is below it.
+  const failed = errors.filter(
+    ({ errorCode }) => errorCode !== errorCodes.NONE && !denials.has(errorCode),
+  )
+  const isCovered = (item: string): boolean =>
+    failed.some(({ path }) => path === '' || item.startsWith(`${path}/`))
+  const told = denied.map(({ path, errorCode }) => `${path} ${errorCode}`)
+  const wanted = expected.filter(item => told.includes(item) || !isCovered(item))
+  return told.toSorted().join() === wanted.toSorted().join()
+}
+
+function hiddenNames({ oracle, image }: Scene, known: KnownNames): string[] {
+  const topics = [...image.topicsByName.values()].filter(
+    ({ name }) => !oracle.may('describe', 'topic', name),
+  )
+  return [
+    ...topics.flatMap(({ name, id }) => [name, id]),
+    ...known.groups.filter(id => !oracle.may('describe', 'group', id)),
+    ...known.transactionalIds.filter(id => !oracle.may('describe', 'transactionalId', id)),
+  ]
+}
+
+/** `request` and `response` are as their receivers have decoded them. Returns whether anything was denied. */
+export function judge(
+  call: Call,
+  scene: Scene,
+  known: KnownNames,
+  { request, response }: { readonly request: unknown; readonly response: unknown },
+): boolean {
+  const fail = (id: string, what: string): never =>
+    violated(
+      id,
+      `${nameOf(call)} v${scene.version} of ${scene.oracle.visitor.principal} ${what}: ${JSON.stringify({ request, response }, withoutBytes)}`,
+    )
+  const expected = call.denials(scene)
+  if (!fits(expected, errorsIn(response))) fail('A1', `should deny ${JSON.stringify(expected)}`)
+  const isRefused = typeof expected === 'number' && expected !== errorCodes.NONE
+  if (isRefused || call.seesAll?.(scene) !== true) {
+    // A fetch in a session is about the topics that its first request has named.
+    const inSession =
+      scene.session && scene.topics.map(({ name, id }) => (scene.version >= 13 ? id : name))
+    const [asked, told] = [textsIn([request, inSession]), textsIn(response)]
+    const revealed = hiddenNames(scene, known).filter(name => told.has(name) && !asked.has(name))
+    if (revealed.length > 0) fail('A2', `reveals ${revealed.join()}`)
+  }
+  const [told, wanted] = (call.also?.(scene, response as never) ?? []).map(each =>
+    JSON.stringify(each),
+  )
+  if (told !== wanted) fail('A3', `tells ${told} in the place of ${wanted}`)
+  return typeof expected === 'number' ? isRefused : expected.length > 0
+}
+
+const withoutBytes = (_key: string, value: unknown): unknown =>
+  value instanceof Uint8Array ? `${value.length} bytes` : value

@@ -1,0 +1,47 @@
+import { at, type Mutation } from './mutation.ts'
+
+const authorizer = at('protocol/src/authorizer.ts')
+const gate = at('broker/src/access/gate.ts')
+const rules = at('broker/src/access/rules.ts')
+
+export const accessMutations = {
+  denyBehindPrefix: {
+    row: null,
+    rule: 'a DENY is ignored if a prefix allows the operation',
+    edits: [
+      authorizer(
+        'allowing ??= acl',
+        "allowing ??= acl\nif (isPrefixed(acl)) return { isAllowed: true, rule: 'acl', acl }",
+      ),
+    ],
+    focus: 'access',
+  },
+  removedAclCounts: {
+    row: null,
+    rule: 'the index of the ACLs is not renewed after a removal',
+    edits: [gate('this.#current.acls !== acls', 'this.#current.acls.size < acls.size')],
+    focus: 'access',
+  },
+  cachedRightsStay: {
+    row: null,
+    rule: 'a connection keeps the topics that it was allowed when the ACLs change',
+    edits: [
+      gate(
+        'topics: { read: new Set(), write: new Set() }',
+        'topics: rights?.topics ?? { read: new Set(), write: new Set() }',
+      ),
+    ],
+    focus: 'access',
+  },
+  deniedPartitionForgotten: {
+    row: null,
+    rule: 'the response to a request that is denied in part lacks one denied partition',
+    edits: [
+      rules(
+        '?? []), ...denied]',
+        '?? []), ...denied.map((item, at) => at === 0 && item.partitions ? { ...item, partitions: item.partitions.slice(1) } : item)]',
+      ),
+    ],
+    focus: 'access',
+  },
+} as const satisfies Record<string, Mutation>
