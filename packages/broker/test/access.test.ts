@@ -121,27 +121,36 @@ test('a connection remembers a limited number of topics (bound: topics that a co
 })
 
 test.for([
-  [1, [['orders', NONE], ['secret', TOPIC_AUTHORIZATION_FAILED]]],
+  [
+    1,
+    [
+      ['orders', NONE],
+      ['secret', TOPIC_AUTHORIZATION_FAILED],
+    ],
+  ],
   [0, new CloseConnection('produce with acks 0 was denied')],
-] as const)('a produce with acks %i appends to the allowed topic only', async ([acks, expected]) => {
-  acl('allow', 'write', 'orders')
-  const topicData = ['secret', 'orders'].map(name => ({
-    name,
-    partitionData: [{ index: 0, records: batchOf(['a']) }],
-  }))
-  const asked = as('alice').ask(apis.produce, 9, {
-    transactionalId: null,
-    acks,
-    timeoutMs: 1000,
-    topicData,
-  })
-  const outcome = await asked.then(
-    ({ responses }) => responses.map(each => [each.name, each.partitionResponses[0].errorCode]),
-    (error: unknown) => error,
-  )
-  expect(outcome).toEqual(expected)
-  expect(logEnds()).toEqual([1, 0])
-})
+] as const)(
+  'a produce with acks %i appends to the allowed topic only',
+  async ([acks, expected]) => {
+    acl('allow', 'write', 'orders')
+    const topicData = ['secret', 'orders'].map(name => ({
+      name,
+      partitionData: [{ index: 0, records: batchOf(['a']) }],
+    }))
+    const asked = as('alice').ask(apis.produce, 9, {
+      transactionalId: null,
+      acks,
+      timeoutMs: 1000,
+      topicData,
+    })
+    const outcome = await asked.then(
+      ({ responses }) => responses.map(each => [each.name, each.partitionResponses[0].errorCode]),
+      (error: unknown) => error,
+    )
+    expect(outcome).toEqual(expected)
+    expect(logEnds()).toEqual([1, 0])
+  },
+)
 
 test('a produce that waits behind another does not reach a topic whose id was unknown at the gate', async () => {
   const pending = Promise.withResolvers<void>()
