@@ -12,13 +12,16 @@ catalog:
   '@platformatic/kafka': 2.12.1
   '@testcontainers/kafka': 12.2.0
   '@types/node': 24.10.1
+  '@types/node-forge': 1.3.14
   commander: 15.1.0
   fast-check: 4.10.2
+  jks-js: 1.1.7
   jose: 6.3.1
   kafkajs: 2.2.4
   level: 10.0.0
   lz4-napi: 2.10.0
   node: 24.21.0
+  node-forge: 1.4.5
   oxfmt: 0.78.0
   oxlint: 1.94.0
   pino: 10.4.0

@@ -8,7 +8,7 @@ case "$1" in
   *) echo "cub: only kafka-ready does something here; '$1' is skipped" >&2; exit 0 ;;
 esac
 
-servers= config= numbers=()
+servers= config= secured= numbers=()
 while [ $# -gt 0 ]; do
   option="$1"; shift
   case "$option" in
@@ -21,12 +21,14 @@ while [ $# -gt 0 ]; do
   case "${option//_/-}" in
     -b | --bootstrap-broker-list | --bootstrap-server | --bootstrap-servers) servers="$value" ;;
     -c | --config) config="$value" ;;
-    -s | --security-protocol) [ "${value^^}" = PLAINTEXT ] || refuse "$option $value: give such settings in a file, with --config" ;;
+    -s | --security-protocol) [ "${value^^}" = PLAINTEXT ] || secured="$option $value" ;;
     -z | --zookeeper-connect) echo "cub: ZooKeeper does not list the brokers; -b says which one to ask" >&2 ;;
     *) refuse "kafka-ready has no option $option" ;;
   esac
 done
 
+# As with Confluent's, the client's protocol, stores and login are in the file.
+[ -z "$secured" ] || [ -n "$config" ] || refuse "$secured: give such settings in a file, with --config"
 if [ -z "$servers" ] && [ -n "$config" ]; then
   servers="$(sed -n 's/\r$//; s/^\s*bootstrap\.servers\s*[=:]\s*//p' "$config" | tail -n 1)"
 fi

@@ -24,6 +24,7 @@ const libraryChunks: readonly (readonly [RegExp, string])[] = [
   [/commander$/, 'commander'],
   [/@grpc|@js-sdsl/, 'grpc'],
   [/jose$/, 'jose'],
+  [/jks-js|node-forge|node-int64/, 'key-store-libraries'],
   [/protobufjs/, 'protobuf'],
   [
     /pino|sonic-boom|thread-stream|atomic-sleep|safe-stable|quick-format|on-exit|real-require|process-warning/,

@@ -13,8 +13,8 @@ export const dependencies: readonly string[] = ['@node-rs/crc32', 'lz4-napi', 's
 /** The test kit takes the runner that its user has. */
 const runners = ['vitest', '@jest/globals']
 
-/** gRPC loads this only for services that no node has. */
-const neverLoaded = ['@grpc/proto-loader']
+/** gRPC loads the first only for services that no node has, and jks-js the second only on Node 10. */
+const neverLoaded = ['@grpc/proto-loader', 'node-rsa']
 
 const isLibrary = (id: string, names: readonly string[]): boolean =>
   names.some(name => id === name || id.startsWith(`${name}/`))

@@ -13,6 +13,7 @@ import {
 import type { GroupCoordinator } from '@trimaran/coordinator'
 import type { LogDirectory } from '@trimaran/log'
 import { emptyImage, type Delta, type Image, type MetadataPublisher } from '@trimaran/metadata'
+import type { CheckStores } from './api/store-changes.ts'
 import type { BrokerServices } from './api/handler.ts'
 import { handlers } from './api/table.ts'
 import { TopicAutoCreator } from './auto-create.ts'
@@ -49,6 +50,7 @@ export interface BrokerOptions {
     readonly clock: Clock
     readonly random: Random
     readonly hashing: Hashing
+    readonly checkStores?: CheckStores | undefined
     readonly logEvent: LogEvent
   }
   readonly logs: LogDirectory
@@ -132,6 +134,7 @@ export class Broker implements MetadataPublisher {
       ...shared,
       clusterId,
       hashing: ports.hashing,
+      checkStores: ports.checkStores,
       groups,
       transactions: this.transactions,
       verification: this.transactions.verification,

@@ -7,6 +7,7 @@ import type { ControllerChannel, MetadataChannel } from './channels.ts'
 import type { BrokerConfig } from './config.ts'
 import { CloseConnection, type ConnectionContext } from './connection.ts'
 import { Dispatcher } from './dispatch.ts'
+import type { CheckStores } from './api/store-changes.ts'
 import { ImageWaiters } from './image-waiters.ts'
 import type { BrokerMetrics } from './metrics.ts'
 import { Propagation } from './propagation.ts'
@@ -17,6 +18,7 @@ export interface ControllerEndpointOptions {
   readonly config: Pick<BrokerConfig, 'properties' | 'requestTimeoutMs'>
   readonly clock: Clock
   readonly hashing: Hashing
+  readonly checkStores?: CheckStores | undefined
   readonly logEvent: LogEvent
   readonly controller: ControllerChannel
   readonly peers: MetadataChannel

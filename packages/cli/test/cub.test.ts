@@ -23,6 +23,7 @@ test.each([
   '2 --bootstrap_broker_list=kafka:29092 5',
   '-bkafka:29092 2 5',
   '-c client.properties 2 5',
+  '-s SASL_SSL -c client.properties 2 5',
 ])('cub kafka-ready %s asks that broker', line => {
   expect(cub(`kafka-ready ${line}`).status).toBe(0)
   expect(readFileSync(join(scratch, 'asked'), 'utf8')).toBe('kafka:29092\n')
@@ -31,6 +32,7 @@ test.each([
 test.each([
   ['3 0 -b kafka:29092', 1, 'not 3 brokers within 0 s'],
   ['1 5 --broker x', 2, 'no option --broker'],
+  ['-s SSL 1 5', 2, 'in a file, with --config'],
   ['kafka:29092 5', 2, 'is not a number'],
 ])('cub kafka-ready %s fails and says why', (line, status, why) => {
   expect(cub(`kafka-ready ${line}`)).toMatchObject({ status, stderr: expect.stringContaining(why) })

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import {
   chownSync,
   existsSync,
@@ -11,11 +12,13 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
+import { findBitnamiStores } from '../src/image/certificates.ts'
 import { fillIn } from '../src/image/environment.ts'
 import { findProgram } from '../src/image/other-program.ts'
 import { runCustomScript, runFirstScripts } from '../src/image/init-scripts.ts'
 import { imageOwner, requireRights, takeOver } from '../src/image/owner.ts'
 import { dataDirectory, mountedSettings, readMountPoints } from '../src/image/places.ts'
+import { readEnvironment } from '@trimaran/server/config/environment'
 import { sampleFiles } from '@trimaran/scripts/samples'
 
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-image-'))
@@ -173,4 +176,71 @@ test.each([
     throw Object.assign(new Error(code), { code })
   }
   expect(() => requireRights([join(scratch, 'data')], refuse)).toThrow(says)
+})
+
+describe('stores for TLS', () => {
+  function keysOf(directory, variables) {
+    findBitnamiStores(variables, (_name, path) => readFileSync(path, 'utf8'), [
+      join(scratch, directory),
+    ])
+    return Object.fromEntries(readEnvironment(variables).properties)
+  }
+
+  test("are found where Bitnami's image has them, and then clients need certificates", () => {
+    const [keys, trusted] = ['key', 'trust'].map(kind =>
+      file(`jks/certs/kafka.${kind}store.jks`, ''),
+    )
+    expect(
+      keysOf('jks', { KAFKA_CERTIFICATE_PASSWORD: 'a;b', KAFKA_TLS_OUT_CLIENT_AUTH: 'none' }),
+    ).toEqual({
+      'ssl.keystore.location': keys,
+      'ssl.truststore.location': trusted,
+      'ssl.client.auth': 'required',
+      'listener.name.out.ssl.client.auth': 'none',
+      'ssl.key.password': 'a;b',
+      'ssl.keystore.password': 'a;b',
+      'ssl.truststore.password': 'a;b',
+    })
+    file('jks/server.properties', '')
+    expect([keysOf('jks', {}), keysOf('nowhere', {})]).toEqual([{}, {}])
+  })
+
+  test("may be Bitnami's three PEM files", () => {
+    file('pem/certs/kafka.keystore.key', 'key')
+    file('pem/certs/kafka.keystore.pem', 'chain')
+    const trusted = file('pem/certs/ca.crt', '')
+    const variables = {
+      KAFKA_TLS_TYPE: 'pem',
+      KAFKA_TLS_CLIENT_AUTH: 'none',
+      KAFKA_TLS_TRUSTSTORE_FILE: 'ca.crt',
+      KAFKA_CERTIFICATE_PASSWORD: 'x',
+    }
+    expect(keysOf('pem', variables)).toEqual({
+      'ssl.keystore.location': '',
+      'ssl.keystore.key': 'key',
+      'ssl.keystore.certificate.chain': 'chain',
+      'ssl.truststore.location': trusted,
+      'ssl.client.auth': 'none',
+      'ssl.key.password': 'x',
+    })
+  })
+
+  test('keep their location if the name beside it is not among the secrets', () => {
+    const located = { KAFKA_SSL_KEYSTORE_LOCATION: '/certs/store.jks' }
+    expect(fillIn({ ...located, KAFKA_SSL_KEYSTORE_FILENAME: 'store.jks' }, scratch)).toEqual(
+      located,
+    )
+  })
+
+  test.runIf(isRoot)('that only root may read still serve a node that is no longer root', () => {
+    const path = file('own/store.pem', 'bytes')
+    const program = `
+      import { keepingStores } from '${new URL('../src/image/certificates.ts', import.meta.url)}'
+      import { readStoreFile } from '${new URL('../../security/src/store-files.ts', import.meta.url)}'
+      const [notice] = await keepingStores(new Map([['ssl.keystore.location', '${path}']]), () => process.setuid(1001))
+      console.log(notice.fields.files.length, String(await readStoreFile({ key: '', value: '${path}' })))`
+    expect(
+      execFileSync(process.execPath, ['--input-type=module', '-e', program], { encoding: 'utf8' }),
+    ).toMatch(/1.* bytes/)
+  })
 })

@@ -6,6 +6,7 @@ import {
   configKey,
   type ControllerRequests,
   Delta,
+  dynamicSecurityProblem,
   type MetadataRecord,
   noConfigs,
   type Outcome,
@@ -165,6 +166,8 @@ function checkBrokerKey(
     return refuse(`Cannot update these per-broker configs at default level: Set(${name})`)
   }
   if (value === null) return success
+  const unsafe = dynamicSecurityProblem(name, isDefault)
+  if (unsafe !== null) return refuse(unsafe)
   if (name === advertisedListenersKey) {
     const problem = checkAdvertised(value, image.brokers.get(Number(resource.resourceName)))
     return problem === null ? success : refuse(`${name}: ${problem}`)

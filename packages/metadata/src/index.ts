@@ -23,3 +23,8 @@ export * from './configs/settings.ts'
 export * from './configs/topic-config.ts'
 export { topicConfigs } from './configs/topic-config-table.ts'
 export * from './format-version.ts'
+export {
+  dynamicSecurityProblem,
+  isDynamicTlsKey,
+  listenerOfStoreKey,
+} from './configs/dynamic-security.ts'

@@ -4,6 +4,8 @@ const sizeBytes = 4
 /** No response is larger: a fetch asks for 50 MiB at most, and may get one batch more. */
 export const responseBytesMax = 256 * 1024 * 1024
 
+export const tlsOnPlaintext = 'a TLS handshake on a plaintext listener'
+
 /** The bytes are no Kafka frame, so the connection must be closed. `message` tells the operator of a server why. */
 export class FramingError extends Error {
   override readonly name = 'FramingError'
@@ -99,7 +101,7 @@ export class FrameReader {
   }
 
   #describe(head: Buffer, size: number): string {
-    if (head[0] === 0x16 && head[1] === 3) return 'a TLS handshake on a plaintext listener'
+    if (head[0] === 0x16 && head[1] === 3) return tlsOnPlaintext
     if (httpMethods.has(head.toString('latin1'))) return 'an HTTP request on a Kafka listener'
     if (size <= 0) return `a request of ${size} bytes`
     return `a request of ${size} bytes; ${this.#limitKey} is ${this.#frameBytesMax}`

@@ -1,7 +1,7 @@
 import type { KeyObject, X509Certificate } from 'node:crypto'
 import { subjectOf } from './distinguished-name.ts'
 import type { Store, StoreReader } from './key-stores.ts'
-import { badSetting } from './settings.ts'
+import { badSetting, type Settings } from './settings.ts'
 
 const dayMs = 24 * 60 * 60 * 1000
 const expiryNoticeMs = 30 * dayMs
@@ -103,4 +103,30 @@ export function warnOfServerIdentity(
   if (trusted === undefined || [last, ...trusted].some(each => isIssuer(each, last))) return
   const effect = 'clients that do not know that issuer refuse it; add the issuer to the chain'
   warn(source, `neither store has the issuer of ${nameOf(last)}, so ${effect}`)
+}
+
+/** Throws BAD_CONFIG if clients that took the old certificate might refuse the new one, unless the settings allow it. */
+export function requireSameNames(
+  old: X509Certificate,
+  next: X509Certificate,
+  settings: Settings,
+): void {
+  const requireAllowance = (key: string, change: string): void => {
+    if (settings(key)?.value.trim().toLowerCase() === 'true') return
+    throw badSetting(
+      { key },
+      `the new certificate ${change}; set this key to true if that is meant`,
+    )
+  }
+  if (nameOf(old) !== nameOf(next)) {
+    requireAllowance(
+      'ssl.allow.dn.changes',
+      `has the name ${nameOf(next)} instead of ${nameOf(old)}`,
+    )
+  }
+  // Node escapes a comma within a name.
+  const hostsOf = ({ subjectAltName }: X509Certificate): readonly string[] =>
+    subjectAltName?.split(', ') ?? []
+  const lost = hostsOf(old).filter(host => !hostsOf(next).includes(host))
+  if (lost.length > 0) requireAllowance('ssl.allow.san.changes', `lacks ${lost.join(', ')}`)
 }

@@ -1,4 +1,5 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
+import { openJavaStore } from './java-key-stores.ts'
 import { pemBlocksOf } from './pem.ts'
 import { badSetting, filled, type Setting, type Settings } from './settings.ts'
 
@@ -28,7 +29,12 @@ export interface StoreReader {
 /** Returns null if no key store is set. Throws BAD_CONFIG. */
 export async function loadKeyStore(reader: StoreReader): Promise<Store | null> {
   const { settings } = reader
-  const passwords = passwordsOf(settings, 'keystore', filled(settings('ssl.key.password')))
+  checkType(settings('ssl.keystore.type'))
+  const passwords = passwordsOf(
+    settings,
+    'ssl.keystore.password',
+    filled(settings('ssl.key.password')),
+  )
   const location = filled(settings('ssl.keystore.location'))
   const key = filled(settings('ssl.keystore.key'))
   const chain = filled(settings('ssl.keystore.certificate.chain'))
@@ -49,7 +55,8 @@ export async function loadKeyStore(reader: StoreReader): Promise<Store | null> {
 /** Returns null if no trust store is set. Throws BAD_CONFIG. */
 export async function loadTrustStore(reader: StoreReader): Promise<Store | null> {
   const { settings } = reader
-  const passwords = passwordsOf(settings, 'truststore', null)
+  checkType(settings('ssl.truststore.type'))
+  const passwords = passwordsOf(settings, 'ssl.truststore.password', null)
   const location = filled(settings('ssl.truststore.location'))
   const text = filled(settings('ssl.truststore.certificates'))
   if (location !== undefined && isFileChosen(location, text))
@@ -57,8 +64,20 @@ export async function loadTrustStore(reader: StoreReader): Promise<Store | null>
   return text === undefined ? null : storeOfText(text, passwords)
 }
 
-function passwordsOf(settings: Settings, kind: string, key: StorePasswords['key']): StorePasswords {
-  const storeKey = `ssl.${kind}.password`
+/** Other types, such as PKCS11, stand for a provider in Java. */
+function checkType(setting: Setting | undefined): void {
+  if (setting === undefined || /^(?:|JKS|JCEKS|PKCS12|PEM)$/i.test(setting.value.trim())) return
+  throw badSetting(
+    setting,
+    `stores of type ${setting.value} cannot be read; use PEM, PKCS12 or JKS`,
+  )
+}
+
+function passwordsOf(
+  settings: Settings,
+  storeKey: string,
+  key: StorePasswords['key'],
+): StorePasswords {
   return { storeKey, store: filled(settings(storeKey)), key }
 }
 
@@ -83,12 +102,13 @@ async function loadFile(
   const place = { source, name: source.value }
   if (bytes.includes('-----BEGIN ')) {
     const { store, key } = passwords
-    if (store !== undefined && key !== undefined) {
+    const opensKey = key === undefined && bytes.includes('ENCRYPTED')
+    if (store !== undefined && !opensKey) {
       reader.warn(store, `it has no effect, since ${place.name} is a PEM file`)
     }
     return storeOfPem(place, bytes.toString('latin1'), passwords)
   }
-  throw badSetting(source, `${place.name} is not a PEM file`)
+  return openJavaStore(place, bytes, passwords)
 }
 
 function storeOfPem(

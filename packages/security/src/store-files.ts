@@ -10,9 +10,16 @@ const advice: Readonly<Record<string, string>> = {
   EACCES: 'may not be read by the user of this process; change its owner or its mode',
 }
 
+const kept = new Map<string, Buffer>()
+
+/** Lets these bytes stand for a file that the process has lost the right to read. */
+export const keepStoreFile = (path: string, bytes: Buffer): void => void kept.set(path, bytes)
+
 /** Reads the file that the setting names. Throws BAD_CONFIG. */
 export async function readStoreFile(location: Setting): Promise<Buffer> {
   const path = location.value
+  const bytes = kept.get(path)
+  if (bytes !== undefined) return bytes
   const fail = ({ code = 'unknown error' }: NodeJS.ErrnoException): never => {
     throw badSetting(location, `${path} ${advice[code] ?? `cannot be read (${code})`}`)
   }

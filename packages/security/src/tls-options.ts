@@ -57,6 +57,10 @@ export async function loadTls(settings: Settings, side: 'server' | 'client'): Pr
       `${trust.name} holds no certificate; add those of the authorities to trust`,
     )
   }
+  if (trust === null && side === 'server' && clientAuth !== 'none') {
+    const effect = 'so a certificate of any public authority is taken; name a trust store'
+    warnings.push(`ssl.truststore.location: it is not set, ${effect}`)
+  }
   const options = {
     ...versionsAndSuitesOf(reader),
     // As in Java, each certificate of a trust store is trusted, not only a root.

@@ -4,10 +4,7 @@ import { badSetting, filled, type Setting } from './settings.ts'
 
 const versions = ['TLSv1.2', 'TLSv1.3'] as const
 type Version = (typeof versions)[number]
-type VersionsAndSuites = Pick<
-  SecureContextOptions,
-  'minVersion' | 'maxVersion' | 'ciphers' | 'dhparam'
->
+type VersionsAndSuites = Pick<SecureContextOptions, 'minVersion' | 'maxVersion' | 'ciphers'>
 /** Many files still list these. Java takes the names, and does not speak them either. */
 const retiredVersions: readonly string[] = ['SSLv2Hello', 'SSLv3', 'TLSv1', 'TLSv1.1']
 
@@ -20,7 +17,6 @@ const suitesOf13: readonly string[] = [
 const exchanges = {
   ECDHE_ECDSA: 'ECDHE-ECDSA-',
   ECDHE_RSA: 'ECDHE-RSA-',
-  DHE_RSA: 'DHE-RSA-',
   RSA: '',
 }
 const ciphers = {
@@ -33,7 +29,7 @@ const ciphers = {
   AES_256_CBC_SHA256: 'AES256-SHA256',
   AES_256_CBC_SHA384: 'AES256-SHA384',
 }
-const absentPairs = /^TLS_(?:ECDHE.*256_CBC_SHA256|(?:DHE_)?RSA.*CBC_SHA384|RSA.*CHACHA20.*)$/
+const absentPairs = /^TLS_(?:ECDHE.*256_CBC_SHA256|RSA.*CBC_SHA384|RSA.*CHACHA20.*)$/
 /** OpenSSL's names of the suites of TLS 1.2, by Java's. */
 export const suitesOf12: ReadonlyMap<string, string> = new Map(
   Object.entries(exchanges)
@@ -45,7 +41,7 @@ export const suitesOf12: ReadonlyMap<string, string> = new Map(
     .filter(([name]) => !absentPairs.test(name)),
 )
 const retiredSuite =
-  /^(?:TLS|SSL)_(?:ECDH_|DHE_DSS_|EMPTY_RENEGOTIATION_INFO_SCSV$|\w+_WITH_(?:3DES|RC4)_)/
+  /^(?:TLS|SSL)_(?:ECDH_|DHE_|EMPTY_RENEGOTIATION_INFO_SCSV$|\w+_WITH_(?:3DES|RC4)_)/
 
 const itemsOf = ({ value }: Setting): readonly string[] => value.split(/[\s,]+/).filter(Boolean)
 
@@ -75,7 +71,7 @@ export function versionsAndSuitesOf(reader: StoreReader): VersionsAndSuites {
     )
   }
   const list = names.map(name => suitesOf12.get(name) ?? name).join(':')
-  return { ...rangeOf(usable), ciphers: list, dhparam: 'auto' }
+  return { ...rangeOf(usable), ciphers: list }
 }
 
 const rangeOf = (enabled: readonly Version[]): VersionsAndSuites => ({
@@ -102,6 +98,6 @@ function withoutRetired(
   isRetired: (name: string) => boolean,
 ): readonly string[] {
   const retired = itemsOf(setting).filter(isRetired)
-  if (retired.length > 0) warn(setting, `left out as no longer safe: ${retired.join(', ')}`)
+  if (retired.length > 0) warn(setting, `left out as obsolete: ${retired.join(', ')}`)
   return itemsOf(setting).filter(name => !isRetired(name))
 }

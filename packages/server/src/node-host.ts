@@ -11,7 +11,7 @@ import type { NamedAddress, VoterAddress } from './config/listeners.ts'
 import { GrpcLinks } from './grpc-links.ts'
 import { openLinkGuard } from './link-security/open-guard.ts'
 import { KafkaListener } from './listener/kafka-listener.ts'
-import { openTlsListeners } from './listener/open-tls-listeners.ts'
+import { followDynamicStores, openTlsListeners } from './listener/open-tls-listeners.ts'
 import { SaslListeners } from './listener/sasl-listeners.ts'
 import { keepRates, registerProcessGauges, watchNode } from './metrics.ts'
 import { offerInitialSecurity } from './node/initial-security.ts'
@@ -207,6 +207,7 @@ export class NodeHost {
     const { identity, disk, ballast, durable, store, logDirectory } = this.#storage
     const { host, port } = this.nodeAddress
     const initial = config.initialSecurity
+    const { tls } = this.#listener
     const node = new ClusterNode({
       config: {
         nodeId: config.nodeId,
@@ -234,11 +235,13 @@ export class NodeHost {
       logEvent,
       onFatal,
       metrics: this.#metrics,
+      checkStores: tls?.check.bind(tls),
       openFileCountMax: openSegmentFiles(openFileLimit()),
     })
     this.#node = node
     node.start()
     void offerInitialSecurity(node, initial, logEvent)
+    if (tls !== null) void followDynamicStores(tls, node, config.nodeId)
     this.#started.resolve(node)
     return node
   }

@@ -62,7 +62,7 @@ export class ClusterNode {
   readonly #options: ClusterNodeOptions
   readonly #failStop: FailStop
   /** The ports that the parts get. They fall silent when the node halts. */
-  readonly #ports: Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEvent'> & {
+  readonly #ports: Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEvent' | 'checkStores'> & {
     readonly hashing: Hashing
   }
   readonly #disk: GuardedDisk
@@ -90,7 +90,13 @@ export class ClusterNode {
     this.metrics = options.metrics ?? new MetricsRegistry()
     this.#failStop = new FailStop(options, () => this.#haltParts())
     const { clock, logEvent } = this.#failStop
-    this.#ports = { clock, random, hashing: hashingWith(random), logEvent }
+    this.#ports = {
+      clock,
+      random,
+      hashing: hashingWith(random),
+      logEvent,
+      checkStores: options.checkStores,
+    }
     const settings = new Settings(config.properties)
     const { guarded, writeBehind, space } = this.#stackDisk(settings)
     this.#disk = guarded

@@ -18,7 +18,7 @@ const keys = [...brokerConfigs.keys(), ...ownConfigs.keys()]
 test('every key is read by a part of the node, or is on the list of those without effect', () => {
   const packages = join(import.meta.dirname, '../..')
   // Tools and samples write keys, and tables list them. Neither gives a key an effect.
-  const sources = globSync('{broker,controller,coordinator,metadata,server}/src/**/*.ts', {
+  const sources = globSync('{broker,controller,coordinator,metadata,security,server}/src/**/*.ts', {
     cwd: packages,
   })
     .filter(path => !/(?:-table|inert-keys|topic-config|empty-values)\.ts$/.test(path))

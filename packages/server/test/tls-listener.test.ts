@@ -1,9 +1,10 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
+import { connect } from 'node:tls'
 import { markOwned } from '@trimaran/common'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
 import { expect, test } from 'vitest'
-import { framed, text } from './support/listening.ts'
+import { echo, framed, listening, text } from './support/listening.ts'
 import { authority, showing, tlsListening } from './support/tls-listening.ts'
 
 const required = { 'ssl.client.auth': 'required' }
@@ -124,7 +125,15 @@ test('plain clients get one line, and a probe of the port none', async () => {
   expect(lines).toMatchObject([{ phrase: 'a plaintext client on a TLS listener', listener: 'OUT' }])
 })
 
-test('a handshake holds a place from the accept on, and only until its deadline, however it trickles', async () => {
+test('TLS clients on a plaintext listener get one line', async () => {
+  const { port, log } = await listening(echo)
+  for (let count = 0; count < 3; count++) await once(connect({ host: '127.0.0.1', port }), 'error')
+  expect(log).toMatchObject([
+    { fields: { listener: 'PLAINTEXT', hint: expect.stringContaining('security.protocol') } },
+  ])
+})
+
+test('a handshake holds a place from the accept on, and only until its deadline, however it trickles (bound: TLS handshake)', async () => {
   const limits = { maxConnections: 2, maxConnectionsPerIp: 2 }
   const { dial, whoIs, listener, lines } = await tlsListening({}, { limits, handshakeMaxMs: 400 })
   const [silent, slow] = [dial(), dial()]

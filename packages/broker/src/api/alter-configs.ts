@@ -5,6 +5,7 @@ import { forward } from '../forward.ts'
 import { duplicatesOf } from './duplicates.ts'
 import type { AdminContext } from './handler.ts'
 import { logConfigChange } from './audit-log.ts'
+import { changesStores, storeProblemOf } from './store-changes.ts'
 
 export const resourceTypes = {
   topic: 2,
@@ -86,7 +87,13 @@ export async function alterResources(
         resourceType,
         resourceName,
       })
-    } else resources.push({ resourceType: kind, resourceName, changes: plan.changes })
+    } else {
+      const change = { resourceType: kind, resourceName, changes: plan.changes }
+      const errorMessage = changesStores(change) ? await storeProblemOf(change, context) : null
+      const errorCode = errorCodes.INVALID_REQUEST
+      if (errorMessage === null) resources.push(change)
+      else responses.set(keyOf(resource), { errorCode, errorMessage, resourceType, resourceName })
+    }
   }
   if (resources.length > 0) {
     for (const response of await send(resources, validateOnly, context))

@@ -17,6 +17,7 @@ import type { Propagation } from '../propagation.ts'
 import type { ReplicaManager } from '../replication/replica-manager.ts'
 import type { Transactions } from '../transactions/transactions.ts'
 import type { Verification } from '../transactions/verification.ts'
+import type { CheckStores } from './store-changes.ts'
 
 /** The handlers of admin requests need these services. Every node has them, with and without the broker role. */
 export interface AdminServices {
@@ -25,6 +26,8 @@ export interface AdminServices {
   readonly config: Pick<BrokerConfig, 'properties' | 'requestTimeoutMs'>
   readonly clock: Clock
   readonly hashing: Hashing
+  /** A node has this if one of its listeners has TLS. */
+  readonly checkStores?: CheckStores | undefined
   readonly logEvent: LogEvent
   /** The newest metadata that this node has applied. */
   image(): Image

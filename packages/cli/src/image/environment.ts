@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { CliError } from '@trimaran/common/tool'
+import { findBitnamiStores } from './certificates.ts'
 
 /** A command that prints a value may take this long. The slowest ones ask a cloud for the name of the machine. */
 const commandTimeoutMs = 30_000
@@ -21,6 +22,7 @@ export function fillIn(given: Variables, secretsDirectory = '/etc/kafka/secrets'
   const variables: Record<string, string | undefined> = { ...given }
   readFiles(variables)
   readCredentials(variables, secretsDirectory)
+  findBitnamiStores(variables, textOf)
   runCommands(variables)
   return variables
 }
@@ -56,6 +58,8 @@ function readCredentials(
     delete variables[name]
     if (file === '') continue
     const path = join(secretsDirectory, file)
+    // Those images look at these names only if a listener is called SSL, so files often have both forms.
+    if (variables[`KAFKA_SSL_${to}`] && !existsSync(path)) continue
     variables[`KAFKA_SSL_${to}`] = to.endsWith('_LOCATION') ? path : textOf(name, path)
   }
 }

@@ -4,6 +4,7 @@ import { parseArgs } from 'node:util'
 import type { ServerConfig } from '@trimaran/server/config/server-config'
 import { UsageError, parseOverrides } from '@trimaran/common/tool'
 import { announce } from '@trimaran/scripts/server/start'
+import { keepingStores } from './certificates.ts'
 import { fillIn, type Variables } from './environment.ts'
 import { writeHealthAddress, announceServing } from './health.ts'
 import { runCustomScript, runFirstScripts } from './init-scripts.ts'
@@ -25,7 +26,9 @@ export async function startContainer(args: readonly string[], given: Variables):
   refuseKafkasData(config.dataDirectory)
   const directories = [config.dataDirectory, config.metadataDirectory]
   const isRoot = process.getuid?.() === 0
-  if (isRoot) stopBeingRoot(directories)
+  const ofStores = isRoot
+    ? await keepingStores(config.properties, () => stopBeingRoot(directories))
+    : []
   requireRights(directories)
   runFirstScripts(environment, config.dataDirectory)
   if (args.some(arg => daemon.test(arg))) {
@@ -40,7 +43,7 @@ export async function startContainer(args: readonly string[], given: Variables):
   } as const
   const { runConfiguredNode } = await import('@trimaran/server/run-node')
   await runConfiguredNode(
-    { ...config, notices: [notice, ...config.notices] },
+    { ...config, notices: [notice, ...ofStores, ...config.notices] },
     {
       onHttp: writeHealthAddress,
       onStarted(node) {

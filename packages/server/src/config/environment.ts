@@ -1,8 +1,9 @@
 import type { ConfigNotice } from './notices.ts'
+import { bitnamiTlsKeysOf } from './tls-keys.ts'
 
 /** These KAFKA_ variables are for the JVM, the image's scripts or the orchestrator, not for the broker. */
 const notSettings = new Set(
-  `BASE_DIR CERTIFICATE_PASSWORD CLIENT_PASSWORDS CLIENT_USERS CONF_DIR CONF_FILE CREATE_TOPICS
+  `BASE_DIR CERTIFICATE_PASSWORD CERTS_DIR CLIENT_PASSWORDS CLIENT_USERS CONF_DIR CONF_FILE CREATE_TOPICS
    CLIENT_LISTENER_NAME CLIENT_SASL_MECHANISM CONTROLLER_PASSWORD CONTROLLER_USER
    CREATE_TOPICS_SEPARATOR DATA_DIR DEBUG ENABLE_KRAFT EXTRA_FLAGS GC_LOG_OPTS HEAP_OPTS HOME INITIAL_CONTROLLERS INITSCRIPTS_DIR INTER_BROKER_PASSWORD INTER_BROKER_USER JMX_HOSTNAME JMX_OPTS
    JMX_PORT JVM_PERFORMANCE_OPTS KRAFT_CLUSTER_ID LOG MOUNTED_CONF_DIR OPTS SCRAM_IMAGE SKIP_KRAFT_STORAGE_INIT
@@ -50,7 +51,7 @@ export function readEnvironment(given: Environment): FromEnvironment {
     environment['KAFKA_KRAFT_CLUSTER_ID']
   plain.delete('cluster.id')
   return {
-    properties: new Map([...plain, ...prefixed]),
+    properties: new Map([...plain, ...prefixed, ...bitnamiTlsKeysOf(environment)]),
     variables: environment,
     createTopics: environment['KAFKA_CREATE_TOPICS']?.trim() ?? '',
     listeners: asAdvertised(plain),

@@ -12,10 +12,7 @@ export const saslKey =
 const promised: readonly string[] = [
   // These keys are for security. A listener that needs it is refused.
   'early.start.listeners',
-  'principal.builder.class',
   'sasl.kerberos.',
-  'security.providers',
-  'ssl.',
   // These keys are for tiered storage and several log directories.
   'cordoned.log.dirs',
   'follower.fetch.last.tiered.offset.enable',
@@ -99,6 +96,10 @@ const tuning: readonly string[] = [
   'socket.listen.backlog.size',
   'socket.receive.buffer.bytes',
   'socket.send.buffer.bytes',
+  'ssl.keymanager.algorithm',
+  'ssl.protocol',
+  'ssl.secure.random.implementation',
+  'ssl.trustmanager.algorithm',
   'telemetry.max.bytes',
 ]
 
@@ -109,6 +110,8 @@ export function inertKind(key: string, value = ''): 'promised' | 'tuning' | null
     return 'promised'
   }
   if (key.startsWith('sasl.mechanism.') || key === 'sasl.enabled.mechanisms') return null
+  const [, ofTls] = /^listener\.name\.[^.]+\.(ssl\..*|principal\.builder\.class)$/.exec(key) ?? []
+  if (ofTls !== undefined) return inertKind(ofTls, value)
   const names = (entry: string): boolean =>
     entry.endsWith('.') ? key.startsWith(entry) : key === entry
   const ofSasl = saslKey.exec(key)?.groups

@@ -9,6 +9,7 @@ import {
 import { type ListenerProtocols, protocolsOf } from './listener-protocols.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 import { controllerListener, controllerNames, defaultNodePort } from './quorum-config.ts'
+import { checkTlsKeys } from './tls-keys.ts'
 
 const defaultBrokerPort = 9092
 
@@ -61,8 +62,10 @@ export function addressesOf(
       host: reachable(nodeListener.host) ?? advertised[0]?.host ?? ownHost,
       port: nodeListener.port,
     }
+  const protocols = protocolsOf(given, all, listeners, notices)
+  notices.push(...checkTlsKeys(given, protocols))
   return {
-    ...protocolsOf(given, all, listeners, notices),
+    ...protocols,
     listeners,
     advertised,
     nodeListener: { host: nodeListener.host, port: nodeListener.port },

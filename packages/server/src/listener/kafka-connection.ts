@@ -14,9 +14,10 @@ import {
   type SecurityProtocol,
   usesSasl,
 } from '@trimaran/common'
-import { FrameReader, FramingError } from '@trimaran/protocol'
+import { FrameReader, FramingError, tlsOnPlaintext } from '@trimaran/protocol'
 import { Admission, type RequestInFlight, type SharedLimits } from './admission.ts'
 import { Login, type LoginRules, waitsForSasl } from './login.ts'
+import type { RareLines } from './rare-lines.ts'
 
 /** Frames of one connection per turn of the event loop, so that a thousand small requests do not block it. */
 const framesPerTurn = 64
@@ -43,6 +44,7 @@ export interface ConnectionHost {
   readonly limits: ConnectionLimits
   readonly shared: SharedLimits
   readonly logEvent: LogEvent
+  readonly rareLines: RareLines
   /** Resolves with null if there is no response. A rejection closes the connection after the responses before it. */
   handle(context: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null>
   nowMs(): number
@@ -317,7 +319,11 @@ export class KafkaConnection {
   }
 
   #logClose(reason: string): void {
-    this.#host.logEvent('info', 'connection closed by this broker', { ...this.#names(), reason })
+    const [phrase, fields] = ['connection closed by this broker', { ...this.#names(), reason }]
+    if (reason === tlsOnPlaintext) {
+      const hint = 'give the client a security.protocol without SSL, or the port of a TLS listener'
+      this.#host.rareLines.warn(phrase, this.context.listenerName, { ...fields, hint })
+    } else this.#host.logEvent('info', phrase, fields)
   }
 
   #close(reason: string): void {

@@ -93,6 +93,7 @@ export class KafkaListener {
     this.#rareLines = new RareLines(logEvent, nowMs)
     this.#host = {
       ...options,
+      rareLines: this.#rareLines,
       shared: {
         requests: new ByteBudget(limits.queuedMaxBytes),
         responses: new ResponseBudget(limits.unreadMaxBytes),
@@ -107,6 +108,10 @@ export class KafkaListener {
 
   get connectionCount(): number {
     return this.#connections.size + this.#handshakes.size
+  }
+
+  get tls(): TlsListeners | null {
+    return this.#options.tls ?? null
   }
 
   get accepted(): number {
@@ -224,8 +229,8 @@ export class KafkaListener {
 
   /** The connection counts against the limits from the moment that TCP has accepted it. */
   #shakeHands(socket: Socket, context: ClosableContext): void {
-    const { tls } = this.#options
-    assert(tls !== undefined && tls !== null, 'a TLS listener has no certificate')
+    const { tls } = this
+    assert(tls !== null, 'a TLS listener has no certificate')
     this.#handshakes.add(socket)
     tls.accept(socket, context.listenerName, secured => {
       this.#handshakes.delete(socket)

@@ -1,5 +1,7 @@
-import { type LogEvent, usesTls } from '@trimaran/common'
+import { type LogEvent, type NodeId, usesTls } from '@trimaran/common'
+import { configKey, noConfigs } from '@trimaran/metadata'
 import type { ServerConfig } from '../config/server-config.ts'
+import type { ClusterNode } from '../node.ts'
 import type { TlsListeners } from './tls-listeners.ts'
 
 /** Returns null, and loads nothing of TLS, if no listener has it. Throws BAD_CONFIG. */
@@ -15,4 +17,18 @@ export async function openTlsListeners(
   if (protocols.size === 0) return null
   const { TlsListeners } = await import('./tls-listeners.ts')
   return TlsListeners.open({ protocols, properties, logEvent })
+}
+
+/** Hands this node's dynamic settings to its listeners whenever they change. It never resolves. */
+export async function followDynamicStores(
+  tls: TlsListeners,
+  node: Pick<ClusterNode, 'image' | 'whenImage'>,
+  nodeId: NodeId,
+): Promise<never> {
+  const key = configKey('broker', String(nodeId))
+  for (;;) {
+    const dynamic = node.image.configs.get(key)
+    tls.follow(dynamic ?? noConfigs)
+    await node.whenImage(image => image.configs.get(key) !== dynamic)
+  }
 }

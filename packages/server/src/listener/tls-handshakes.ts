@@ -76,7 +76,6 @@ export class TlsHandshakes {
     )
     const end = (secured: Secured | null): void => {
       clearTimeout(deadline)
-      this.#open.delete(socket)
       socket.off('close', closed)
       done(secured)
     }
@@ -100,6 +99,8 @@ export class TlsHandshakes {
       .on('error', () => {})
       .on('close', closed)
       .on('readable', look)
+    // The port of nodes has seen the first bytes already, and no event tells of them again.
+    look()
   }
 
   #judge(socket: TLSSocket): void {

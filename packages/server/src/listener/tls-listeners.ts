@@ -1,3 +1,4 @@
+import type { X509Certificate } from 'node:crypto'
 import type { Socket } from 'node:net'
 import {
   assert,
@@ -6,35 +7,71 @@ import {
   type SecurityProtocol,
   usesSasl,
 } from '@trimaran/common'
+import { isDynamicTlsKey, listenerOfStoreKey } from '@trimaran/metadata'
+import { expiryWarningOf, requireSameNames } from '@trimaran/security/certificate-checks'
+import { subjectOf } from '@trimaran/security/distinguished-name'
 import { mappingRulesOf } from '@trimaran/security/principal-mapping'
 import { type Settings, settingsOf } from '@trimaran/security/settings'
-import { loadTls } from '@trimaran/security/tls-options'
+import { haveFilesChanged, loadTls, type TlsMaterial } from '@trimaran/security/tls-options'
 import { systemClock } from '../ports/clock.ts'
 import { RareLines } from './rare-lines.ts'
 import { type HandshakeDone, TlsHandshakes } from './tls-handshakes.ts'
 
 const defaultHandshakeMaxMs = 10_000
+/** Contents are compared, since a watcher misses the link that Kubernetes swaps. */
+const defaultLookIntervalMs = 10_000
+const expiryLineIntervalMs = 24 * 60 * 60 * 1000
+
+type Properties = ReadonlyMap<string, string>
 
 export interface TlsListenersOptions {
   /** The listeners with TLS, by name. */
   readonly protocols: ReadonlyMap<string, SecurityProtocol>
-  readonly properties: ReadonlyMap<string, string>
+  readonly properties: Properties
   readonly logEvent: LogEvent
   readonly handshakeMaxMs?: number
+  readonly lookIntervalMs?: number
 }
 
-/** The certificates of a node's listeners. */
+interface Served {
+  readonly handshakes: TlsHandshakes
+  /** The dynamic settings of its stores with which it was loaded, as a text to compare. */
+  readonly stores: string
+  /** Why the last change was not taken. */
+  problem: string | null
+}
+
+/**
+ * The certificates of a node's listeners. New connections get the newest that passed the checks, and old connections
+ * live on.
+ */
 export class TlsListeners {
   readonly #options: TlsListenersOptions
   readonly #lines: RareLines
-  readonly #current = new Map<string, TlsHandshakes>()
+  readonly #served = new Map<string, Served>()
+  readonly #timers: NodeJS.Timeout[] = []
+  #dynamic: Properties = new Map()
+  /** Loads run one after the other, so that an older one never replaces a newer one. */
+  #last: Promise<unknown> = Promise.resolve()
+  #isRefreshDue = false
 
   /** Throws BAD_CONFIG. */
   static async open(options: TlsListenersOptions): Promise<TlsListeners> {
     const listeners = new TlsListeners(options)
     for (const name of options.protocols.keys()) {
-      listeners.#current.set(name, await listeners.#load(name, options.properties))
+      const material = await listeners.#load(name, listeners.#dynamic).catch((error: unknown) => {
+        if (!(error instanceof ClusterError)) throw error
+        throw new ClusterError(error.code, `listener ${name}: ${error.message}`)
+      })
+      listeners.#serve(name, material, '')
     }
+    listeners.#timers.push(
+      setInterval(
+        () => listeners.#refreshSoon(),
+        options.lookIntervalMs ?? defaultLookIntervalMs,
+      ).unref(),
+      setInterval(() => listeners.#warnOfExpiry(), expiryLineIntervalMs).unref(),
+    )
     return listeners
   }
 
@@ -44,40 +81,139 @@ export class TlsListeners {
   }
 
   accept(socket: Socket, listenerName: string, done: HandshakeDone): void {
-    const handshakes = this.#current.get(listenerName)
-    assert(handshakes !== undefined, 'a TLS listener has no certificate')
-    handshakes.accept(socket, done)
+    const served = this.#served.get(listenerName)
+    assert(served !== undefined, 'a TLS listener has no certificate')
+    served.handshakes.accept(socket, done)
+  }
+
+  /** Takes this broker's dynamic settings from the metadata. */
+  follow(dynamic: Properties): void {
+    this.#dynamic = dynamic
+    this.#refreshSoon()
+  }
+
+  /** See CheckStores. As in Kafka, naming the same file again reads it again. */
+  check(dynamic: Properties, listenerNames: ReadonlySet<string>): Promise<string | null> {
+    return this.#inTurn(async () => {
+      try {
+        for (const name of listenerNames) {
+          const served = this.#served.get(name)
+          if (served !== undefined) await this.#load(name, dynamic, served.handshakes.material)
+          else if (storesOf(name, dynamic) !== '')
+            return `listener ${name} is not a listener with TLS`
+        }
+      } catch (error) {
+        return textOf(error)
+      }
+      await this.#refresh()
+      return null
+    })
   }
 
   close(): void {
-    this.#current.clear()
+    for (const timer of this.#timers) clearInterval(timer)
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#last.then(work)
+    this.#last = result
+    return result
+  }
+
+  #refreshSoon(): void {
+    if (this.#isRefreshDue) return
+    this.#isRefreshDue = true
+    void this.#inTurn(() => {
+      this.#isRefreshDue = false
+      return this.#refresh()
+    })
+  }
+
+  async #refresh(): Promise<void> {
+    const { logEvent } = this.#options
+    const dynamic = this.#dynamic
+    for (const [listener, served] of this.#served) {
+      const stores = storesOf(listener, dynamic)
+      const old = served.handshakes.material
+      try {
+        if (stores === served.stores && !(await haveFilesChanged(old))) continue
+        // New settings have passed `check`. After a restart they replace those of the file, whatever their names.
+        const material = await this.#load(listener, dynamic, stores === served.stores ? old : null)
+        this.#serve(listener, material, stores)
+        logEvent('info', 'TLS stores reloaded', { listener, ...fieldsOf(material.certificate) })
+      } catch (error) {
+        const problem = textOf(error)
+        if (problem !== served.problem)
+          logEvent('error', 'new TLS stores not taken, the old ones stay', { listener, problem })
+        served.problem = problem
+      }
+    }
+  }
+
+  #settingsOf(listenerName: string, dynamic: Properties): Settings {
+    const changed = [...dynamic].filter(([key]) => isDynamicTlsKey(key))
+    const all = settingsOf(new Map([...this.#options.properties, ...changed]), listenerName)
+    if (!this.#isSasl(listenerName)) return all
+    // As in Kafka, a SASL_SSL listener asks for certificates only by a key with its own prefix.
+    return key => (all(key)?.key === 'ssl.client.auth' ? undefined : all(key))
+  }
+
+  #isSasl(listenerName: string): boolean {
+    return usesSasl(this.#options.protocols.get(listenerName) ?? 'SSL')
   }
 
   async #load(
     listenerName: string,
-    properties: ReadonlyMap<string, string>,
-  ): Promise<TlsHandshakes> {
-    const { protocols, logEvent, handshakeMaxMs = defaultHandshakeMaxMs } = this.#options
-    const isSasl = usesSasl(protocols.get(listenerName) ?? 'SSL')
-    const all = settingsOf(properties, listenerName)
-    // As in Kafka, a SASL_SSL listener asks for certificates only by a key with its own prefix.
-    const settings: Settings = key =>
-      isSasl && all(key)?.key === 'ssl.client.auth' ? undefined : all(key)
-    try {
-      const material = await loadTls(settings, 'server')
-      for (const warning of material.warnings)
-        logEvent('warn', 'TLS settings', { listener: listenerName, warning })
-      const rules = isSasl ? null : mappingRulesOf(settings)
-      return new TlsHandshakes({
-        listenerName,
-        material,
-        rules,
-        deadlineMs: handshakeMaxMs,
-        lines: this.#lines,
-      })
-    } catch (error) {
-      if (!(error instanceof ClusterError)) throw error
-      throw new ClusterError(error.code, `listener ${listenerName}: ${error.message}`)
+    dynamic: Properties,
+    old: TlsMaterial | null = null,
+  ): Promise<TlsMaterial> {
+    const settings = this.#settingsOf(listenerName, dynamic)
+    const material = await loadTls(settings, 'server')
+    if (old?.certificate && material.certificate)
+      requireSameNames(old.certificate, material.certificate, settings)
+    return material
+  }
+
+  #serve(listenerName: string, material: TlsMaterial, stores: string): void {
+    const {
+      properties,
+      logEvent,
+      handshakeMaxMs: deadlineMs = defaultHandshakeMaxMs,
+    } = this.#options
+    for (const warning of material.warnings)
+      logEvent('warn', 'TLS settings', { listener: listenerName, warning })
+    const rules = this.#isSasl(listenerName)
+      ? null
+      : mappingRulesOf(settingsOf(properties, listenerName))
+    const handshakes = new TlsHandshakes({
+      listenerName,
+      material,
+      rules,
+      deadlineMs,
+      lines: this.#lines,
+    })
+    this.#served.set(listenerName, { handshakes, stores, problem: null })
+  }
+
+  #warnOfExpiry(): void {
+    for (const [listener, { handshakes }] of this.#served) {
+      const { certificate } = handshakes.material
+      const warning = certificate && expiryWarningOf(certificate, Date.now())
+      if (warning !== null) this.#options.logEvent('warn', 'TLS settings', { listener, warning })
     }
   }
 }
+
+const storesOf = (listenerName: string, dynamic: Properties): string =>
+  [...dynamic]
+    .filter(([key]) => listenerOfStoreKey(key) === listenerName)
+    .map(entry => JSON.stringify(entry))
+    .toSorted()
+    .join('')
+
+const textOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
+
+const fieldsOf = (certificate: X509Certificate | null): Record<string, string> =>
+  certificate === null
+    ? {}
+    : { subject: subjectOf(certificate.raw), validTo: new Date(certificate.validTo).toISOString() }

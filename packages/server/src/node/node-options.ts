@@ -1,3 +1,4 @@
+import type { CheckStores } from '@trimaran/broker'
 import type { Clock, Disk, HostPort, LogEvent, NodeId, Random, Uuid } from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
 import type { Endpoint, InitialSecurity } from '@trimaran/metadata'
@@ -44,6 +45,8 @@ export interface ClusterNodeOptions {
   readonly store: QuorumStore
   readonly links: PeerLinks
   readonly logEvent: LogEvent
+  /** A node has this if one of its listeners has TLS. */
+  readonly checkStores?: CheckStores | undefined
   /** Reports that the node has halted for a broken invariant or a refused membership. The process should end. */
   readonly onFatal?: (error: unknown) => void
   /** Receives the node's metrics, beside those of its host. */

@@ -18,8 +18,9 @@ export class KafkaClient {
   readonly #waiting: { resolve: (frame: Uint8Array) => void; reject: (error: Error) => void }[] = []
   #correlationId = 0
 
-  constructor(port: number) {
-    this.#socket = connect({ port, host: '127.0.0.1', noDelay: true })
+  constructor(to: number | Socket) {
+    this.#socket =
+      typeof to === 'number' ? connect({ port: to, host: '127.0.0.1', noDelay: true }) : to
     this.#socket.on('data', chunk => {
       this.#frames.add(chunk)
       for (let frame = this.#frames.next(); frame !== null; frame = this.#frames.next()) {

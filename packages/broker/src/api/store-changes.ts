@@ -1,0 +1,44 @@
+/** As in Kafka, a broker opens a new key store or trust store before the change goes to the controller. */
+import { configKey, type ControllerRequests, listenerOfStoreKey } from '@trimaran/metadata'
+import type { AdminContext } from './handler.ts'
+
+type ResourceChange = ControllerRequests['alterConfigs']['request']['resources'][number]
+
+/** Resolves with what is wrong if the node had these dynamic settings for these listeners, or with null. */
+export type CheckStores = (
+  dynamic: ReadonlyMap<string, string>,
+  listenerNames: ReadonlySet<string>,
+) => Promise<string | null>
+
+export const changesStores = ({ resourceType, resourceName, changes }: ResourceChange): boolean =>
+  resourceType === 'broker' &&
+  resourceName !== '' &&
+  changes.some(({ name }) => listenerOfStoreKey(name) !== null)
+
+/** Resolves with the reason to refuse the change, or with null. */
+export function storeProblemOf(
+  { resourceName, changes }: ResourceChange,
+  context: AdminContext,
+): Promise<string | null> {
+  const { nodeId, checkStores } = context
+  const isSetting = changes.some(
+    ({ name, value }) => value !== null && listenerOfStoreKey(name) !== null,
+  )
+  // A wrong value must be removable also while its broker is down.
+  if (resourceName !== String(nodeId) || checkStores === undefined) {
+    const problem =
+      resourceName === String(nodeId)
+        ? `Broker ${nodeId} has no listener with TLS.`
+        : `Unexpected broker id, expected ${nodeId}, but received ${resourceName}: only that broker can open its stores.`
+    return Promise.resolve(isSetting ? problem : null)
+  }
+  const dynamic = new Map(context.image().configs.get(configKey('broker', resourceName)))
+  for (const { name, value } of changes) {
+    if (value === null) dynamic.delete(name)
+    else dynamic.set(name, value)
+  }
+  return checkStores(
+    dynamic,
+    new Set(changes.flatMap(({ name }) => listenerOfStoreKey(name) ?? [])),
+  )
+}

@@ -1,0 +1,112 @@
+import { createPrivateKey, X509Certificate } from 'node:crypto'
+import { once } from 'node:events'
+import { Worker } from 'node:worker_threads'
+import { beside } from '@trimaran/common'
+import type { Store, StorePasswords } from './key-stores.ts'
+import { badSetting } from './settings.ts'
+import { digestOf } from './store-files.ts'
+
+export interface JavaStoreOrder {
+  readonly format: 'JKS' | 'PKCS12'
+  readonly bytes: Uint8Array
+  readonly storePassword: string
+  /** This is null for a trust store. */
+  readonly keyPassword: string | null
+}
+
+type Problem = 'store password' | 'key password' | 'algorithm' | 'damage'
+
+export type JavaStoreResult =
+  /** The keys are PEM, and the certificates DER. */
+  | { readonly keys: readonly string[]; readonly certificates: readonly Uint8Array[] }
+  | { readonly problem: Problem }
+
+/** The listeners and the links of a node mostly name the same two files. */
+const opened = new Map<string, JavaStoreResult>()
+const openedMax = 8
+
+const conversion = "convert it with 'keytool -importkeystore -deststoretype PKCS12'"
+
+/** Opens a file that is not PEM. Throws BAD_CONFIG. */
+export async function openJavaStore(
+  place: Pick<Store, 'source' | 'name'>,
+  bytes: Buffer,
+  passwords: StorePasswords,
+): Promise<Store> {
+  const { store, key } = passwords
+  const storePassword = store?.value ?? ''
+  const keyPassword = key === null ? null : (key?.value ?? storePassword)
+  const result = await inThread({
+    format: formatOf(place, bytes),
+    bytes,
+    storePassword,
+    keyPassword,
+  })
+  if ('problem' in result) throw errorOf(result.problem, place, passwords)
+  try {
+    const certificates = result.certificates.map(der => new X509Certificate(der))
+    return { ...place, keys: result.keys.map(pem => createPrivateKey(pem)), certificates }
+  } catch {
+    throw errorOf('damage', place, passwords)
+  }
+}
+
+function formatOf(
+  { source, name }: Pick<Store, 'source' | 'name'>,
+  bytes: Buffer,
+): JavaStoreOrder['format'] {
+  const beginning = bytes.toString('hex', 0, 12)
+  if (beginning.startsWith('feedfeed')) return 'JKS'
+  // PKCS12 is a sequence that begins with its version, 3.
+  if (/^30(?:..){1,5}020103/.test(beginning)) return 'PKCS12'
+  if (beginning.startsWith('cececece'))
+    throw badSetting(source, `${name} is a JCEKS file; ${conversion}`)
+  if (bytes.length === 0) throw badSetting(source, `${name} is empty; copy it again`)
+  const way = "'openssl x509 -inform DER' turns a lone certificate into PEM"
+  throw badSetting(source, `${name} is none of PEM, PKCS12 and JKS; ${way}`)
+}
+
+async function inThread(order: JavaStoreOrder): Promise<JavaStoreResult> {
+  const id = digestOf(Buffer.from(JSON.stringify({ ...order, bytes: digestOf(order.bytes) })))
+  const known = opened.get(id)
+  if (known !== undefined) return known
+  // Options of the process, such as `--input-type`, may not suit a thread.
+  const thread = new Worker(new URL(beside(import.meta, 'key-store-thread')), {
+    workerData: order,
+    execArgv: [],
+  })
+  const [result] = (await once(thread, 'message')) as [JavaStoreResult]
+  const [oldest = ''] = opened.keys()
+  if (opened.size >= openedMax) opened.delete(oldest)
+  opened.set(id, result)
+  return result
+}
+
+function errorOf(
+  problem: Problem,
+  { source, name }: Pick<Store, 'source' | 'name'>,
+  { storeKey, store, key }: StorePasswords,
+): Error {
+  if (problem === 'damage')
+    return badSetting(source, `${name} is cut short or damaged; copy it again`)
+  if (problem === 'algorithm') {
+    return badSetting(
+      source,
+      `${name} has a kind of entry or cipher that cannot be read; ${conversion}, or use PEM`,
+    )
+  }
+  if (problem === 'key password') {
+    return key
+      ? badSetting(key, `it does not open the private key in ${name}; correct it`)
+      : badSetting(
+          source,
+          `the private key in ${name} has a password of its own; set ssl.key.password`,
+        )
+  }
+  return store === undefined
+    ? badSetting(source, `${name} needs a password; set ${storeKey}`)
+    : badSetting(
+        store,
+        `it does not open ${name}; correct it, or copy the file again if it is damaged`,
+      )
+}

@@ -1,0 +1,191 @@
+import { createHash, createPrivateKey, X509Certificate } from 'node:crypto'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { getCiphers } from 'node:tls'
+import fc from 'fast-check'
+import { afterAll, expect, test } from 'vitest'
+import { pemBlocksOf } from '../src/pem.ts'
+import { settingsOf } from '../src/settings.ts'
+import { createAuthority, issueCertificate } from '../src/throw-away-certificates.ts'
+import { loadTls } from '../src/tls-options.ts'
+import { suitesOf12 } from '../src/tls-versions.ts'
+
+const directory = mkdtempSync(join(tmpdir(), 'trimaran-stores-'))
+afterAll(() => rmSync(directory, { recursive: true }))
+function file(content) {
+  const path = join(directory, createHash('sha1').update(content).digest('hex'))
+  writeFileSync(path, content)
+  return path
+}
+
+const root = createAuthority()
+const middle = createAuthority({ issuer: root })
+const issue = (more = {}) => issueCertificate(middle, { subject: 'node', hosts: ['node'], ...more })
+const own = issue()
+const password = 'marked; =,"ü\''
+const encrypted = type =>
+  createPrivateKey(own.key).export({
+    type,
+    format: 'pem',
+    cipher: 'aes-256-cbc',
+    passphrase: password,
+  })
+const inDays = days => new Date(Date.now() + days * 86_400_000)
+const storeOf = (...texts) => ({ 'ssl.keystore.location': file(texts.join('')) })
+const pairOf = ({ key, certificate }) => storeOf(key, certificate)
+const load = (settings, side = 'server') =>
+  loadTls(settingsOf(new Map(Object.entries(settings)), 'OUT'), side)
+
+/** A JKS file with one trusted certificate. The test with Apache's tools has those of keytool. */
+function trustedInJks(certificate) {
+  const int = number => Buffer.from(number.toString(16).padStart(8, '0'), 'hex')
+  const text = word => Buffer.from(`\0${String.fromCharCode(word.length)}${word}`)
+  const { raw } = new X509Certificate(certificate)
+  const body = Buffer.concat([
+    ...[0xfeedfeed, 2, 1, 2].map(int),
+    text('ca'),
+    Buffer.alloc(8),
+    text('X.509'),
+    int(raw.length),
+    raw,
+  ])
+  const digest = createHash('sha1')
+    .update(Buffer.from(password, 'utf16le').swap16())
+    .update('Mighty Aphrodite')
+  return Buffer.concat([body, digest.update(body).digest()])
+}
+const jks = trustedInJks(root.certificate)
+const trusting = content => ({ ...pairOf(own), 'ssl.truststore.location': file(content) })
+
+test('a PEM file gives its key and the chain in order, whatever else it holds', async () => {
+  const { options, warnings } = await load({
+    ...storeOf(
+      'Bag Attributes\n',
+      middle.certificate,
+      createAuthority().certificate,
+      own.key,
+      own.certificate,
+    ),
+    'ssl.truststore.certificates': root.certificate,
+  })
+  expect(options).toMatchObject({
+    key: own.key,
+    cert: own.certificate + middle.certificate,
+    ca: [root.certificate],
+  })
+  expect(warnings).toEqual([])
+})
+
+test.each([' ', '\\n', ' \\\r\n  ', ''])(
+  'PEM text may have %j for its line breaks',
+  async blank => {
+    const { options } = await load({
+      'ssl.keystore.location': '/not/for/this/listener',
+      'listener.name.out.ssl.keystore.key': encrypted('pkcs8').replaceAll('\n', blank),
+      'listener.name.out.ssl.keystore.certificate.chain': (
+        own.certificate + middle.certificate
+      ).replaceAll('\n', blank),
+      'ssl.key.password': password,
+    })
+    expect(options).toMatchObject({ key: own.key, cert: own.certificate + middle.certificate })
+  },
+)
+
+test("a key in OpenSSL's old encrypted form opens, too", async () => {
+  const { options } = await load({
+    ...storeOf(encrypted('sec1'), own.certificate),
+    'ssl.key.password': password,
+  })
+  expect(options.key).toBe(own.key)
+})
+
+test('a PEM text that is cut within a block is never taken for whole', () => {
+  const property = fc.property(
+    fc.integer({ min: 11, max: own.certificate.length - 2 }),
+    length => pemBlocksOf(own.key + own.certificate.slice(0, length)) === null,
+  )
+  expect(fc.check(property, { seed: 37 }).counterexample).toBeNull()
+})
+
+test('a JKS file is known by its content', async () => {
+  const { options } = await load({
+    ...trusting(jks),
+    'ssl.truststore.type': 'PEM',
+    'ssl.truststore.password': password,
+  })
+  expect(options.ca).toEqual([root.certificate])
+})
+
+test('a client needs no store, and verifies names unless the algorithm is empty', async () => {
+  expect(await load({}, 'client')).toMatchObject({ certificate: null, verifiesHostNames: true })
+  expect(await load({ 'ssl.endpoint.identification.algorithm': '' }, 'client')).toMatchObject({
+    verifiesHostNames: false,
+  })
+})
+
+test.each([
+  [{}, /^ssl.keystore.location: it is not set/],
+  [
+    { 'listener.name.out.ssl.keystore.location': '/none' },
+    /^listener.name.out.ssl.keystore.location: \/none does not exist/,
+  ],
+  [{ 'ssl.keystore.location': directory }, /is not a file; Docker/],
+  [storeOf(''), /is empty/],
+  [storeOf(password), /is none of PEM, PKCS12 and JKS/],
+  [storeOf(own.certificate), /holds no private key/],
+  [storeOf(own.key), /holds no certificate/],
+  [storeOf(own.key, root.key, own.certificate), /holds 2 private keys/],
+  [storeOf(root.key, own.certificate), /fits none of the certificates/],
+  [storeOf(own.certificate, own.key.slice(0, 100)), /cut short/],
+  [storeOf(own.key, own.certificate.replace(/\n.*\n/, '\n')), /a certificate that is cut short/],
+  [pairOf(issue({ notBefore: inDays(-9), notAfter: inDays(-1) })), /'CN=node' expired at 20/],
+  [pairOf(issue({ notBefore: inDays(2) })), /is not valid before/],
+  [storeOf(encrypted('pkcs8'), own.certificate), /is encrypted; set ssl.key.password/],
+  [
+    { ...storeOf(encrypted('pkcs8'), own.certificate), 'ssl.key.password': 'marked' },
+    /^ssl.key.password: it does not open/,
+  ],
+  [{ 'ssl.keystore.key': own.key }, /set ssl.keystore.certificate.chain/],
+  [{ ...pairOf(own), 'ssl.keystore.key': own.key }, /ssl.keystore.key is set as well/],
+  [trusting(own.key), /^ssl.truststore.location: .* holds no certificate/],
+  [
+    { ...trusting(jks), 'ssl.truststore.password': 'marked' },
+    /^ssl.truststore.password: it does not open/,
+  ],
+  [trusting(jks.subarray(0, 100)), /^ssl.truststore.location: .* cut short/],
+  [trusting(Buffer.from('cececece00', 'hex')), /JCEKS.*keytool/],
+  [{ 'ssl.enabled.protocols': 'TLSv1.1' }, /^ssl.enabled.protocols: 'TLSv1.1' is not spoken/],
+  [{ 'ssl.enabled.protocols': 'TLSv1.2,TLS1.3' }, /'TLS1.3' is not spoken/],
+  [{ 'ssl.cipher.suites': 'ALL' }, /^ssl.cipher.suites: ALL is not a cipher suite/],
+  [{ 'ssl.cipher.suites': ',' }, /none of these/],
+  [
+    { 'ssl.cipher.suites': 'TLS_AES_128_GCM_SHA256', 'ssl.enabled.protocols': 'TLSv1.2' },
+    /none of these is a suite of TLSv1.2/,
+  ],
+  [{ 'ssl.client.auth': 'true' }, /^ssl.client.auth: 'true' is none of/],
+  [{ 'ssl.engine.factory.class': 'a.B' }, /^ssl.engine.factory.class: a.B is Java code/],
+  [{ 'ssl.keystore.type': 'PKCS11' }, /^ssl.keystore.type: /],
+  [{ 'security.providers': 'a.B' }, /^security.providers: /],
+])('bad settings %# are refused in one line without a secret', async (settings, why) => {
+  const error = await load(settings).catch(thrown => thrown)
+  expect(error).toMatchObject({ code: 'BAD_CONFIG', message: expect.stringMatching(why) })
+  expect(error.message).not.toMatch(/marked|\n|BEGIN/)
+})
+
+test.each([
+  [/expires at/, pairOf(issue({ notAfter: inDays(29) }))],
+  [/no subject alternative name/, pairOf(issue({ hosts: [] }))],
+  [/neither store has the issuer/, trusting(root.certificate)],
+  [/any public authority/, { ...pairOf(own), 'ssl.client.auth': 'required' }],
+  [/^ssl.keystore.password: it has no effect/, { ...pairOf(own), 'ssl.keystore.password': 'x' }],
+  [/obsolete: TLSv1$/, { ...pairOf(own), 'ssl.enabled.protocols': 'TLSv1,TLSv1.2' }],
+])('what Kafka starts with is a warning: %s', async (warning, settings) => {
+  expect((await load(settings)).warnings).toEqual([expect.stringMatching(warning)])
+})
+
+test('OpenSSL knows each suite of the table', async () => {
+  const { options } = await load({ 'ssl.cipher.suites': [...suitesOf12.keys()].join() }, 'client')
+  expect(options.maxVersion).toBe('TLSv1.2')
+  expect(getCiphers()).toEqual(expect.arrayContaining(options.ciphers.toLowerCase().split(':')))
+})

@@ -1,0 +1,68 @@
+import { usesTls } from '@trimaran/common'
+import type { Environment } from './environment.ts'
+import type { ListenerProtocols } from './listener-protocols.ts'
+import { badConfig, type ConfigNotice } from './notices.ts'
+
+const ownPrincipalBuilder =
+  'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder'
+const listenerKey = /^(?:listener\.name\.(?<listener>[^.]+)\.)?(?<name>.*)$/s
+
+/** Returns the keys that the variables of Bitnami's image for TLS stand for. As there, they win over KAFKA_CFG_SSL_…. */
+export function bitnamiTlsKeysOf(environment: Environment): ReadonlyMap<string, string> {
+  const keys = new Map<string, string>()
+  for (const [name, value = ''] of Object.entries(environment)) {
+    const found = /^KAFKA_TLS_(?:(\w+)_)?CLIENT_AUTH$/.exec(name)
+    if (found === null || value === '') continue
+    const prefix = found[1] === undefined ? '' : `listener.name.${found[1].toLowerCase()}.`
+    keys.set(`${prefix}ssl.client.auth`, value.toLowerCase())
+  }
+  const password = environment['KAFKA_CERTIFICATE_PASSWORD'] ?? ''
+  const kinds =
+    environment['KAFKA_TLS_TYPE']?.toUpperCase() === 'PEM'
+      ? ['key']
+      : ['key', 'keystore', 'truststore']
+  if (password !== '') for (const kind of kinds) keys.set(`ssl.${kind}.password`, password)
+  return keys
+}
+
+/** Returns a notice of the keys for TLS that reach no listener. Throws BAD_CONFIG for a foreign source of principals. */
+export function checkTlsKeys(
+  given: ReadonlyMap<string, string>,
+  { securityProtocols, isSecured }: ListenerProtocols,
+): readonly ConfigNotice[] {
+  const protocols = [...securityProtocols.values()]
+  const hasLinkTls = ['accept', 'require'].includes(given.get('node.link.security') ?? '')
+  const unused: string[] = []
+  for (const [key, text] of given) {
+    const { listener, name = '' } = listenerKey.exec(key)?.groups ?? {}
+    if (text === '') continue
+    if (name === 'principal.builder.class' && text !== ownPrincipalBuilder) {
+      if (isSecured || given.get('authorizer.class.name')) {
+        throw badConfig(
+          `${key}: ${text} is a Java class and cannot run here; remove the key, and name users by ssl.principal.mapping.rules`,
+        )
+      }
+      unused.push(key)
+    }
+    if (!name.startsWith('ssl.') && name !== 'security.providers') continue
+    const reached =
+      listener === undefined
+        ? protocols
+        : [securityProtocols.get(listener.toUpperCase()) ?? []].flat()
+    const isUsed =
+      key === 'ssl.client.auth'
+        ? text === 'none' || reached.includes('SSL')
+        : reached.some(protocol => hasLinkTls || usesTls(protocol))
+    if (!isUsed) unused.push(key)
+  }
+  if (unused.length === 0) return []
+  const hint =
+    'check the names and protocols in listener.security.protocol.map; on SASL_SSL, ssl.client.auth needs the prefix listener.name.NAME.'
+  return [
+    {
+      level: 'warn',
+      phrase: 'configuration keys without effect: they reach no listener with TLS',
+      fields: { keys: unused, hint },
+    },
+  ]
+}

@@ -1,0 +1,183 @@
+import { once } from 'node:events'
+import { mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { connect } from 'node:tls'
+import { Prng } from '@trimaran/common'
+import { apis, errorCodes } from '@trimaran/protocol'
+import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { afterAll, expect, onTestFinished, test } from 'vitest'
+import { loadConfig } from '../src/config/server-config.ts'
+import { NodeHost } from '../src/node-host.ts'
+import { openDiskStorage } from '../src/node-storage.ts'
+import { systemClock } from '../src/ports/clock.ts'
+import { KafkaClient } from './support/kafka-client.ts'
+import { authority, showing, tlsListening } from './support/tls-listening.ts'
+
+const directory = mkdtempSync(join(tmpdir(), 'trimaran-reload-'))
+afterAll(() => rmSync(directory, { recursive: true }))
+const patiently = { timeout: 10_000, interval: 20 }
+
+/** Swaps a link, as Kubernetes does. */
+function place(name, text) {
+  const [path, target] = [join(directory, name), mkdtempSync(join(directory, 'data-'))]
+  writeFileSync(join(target, 'store'), text)
+  symlinkSync(join(target, 'store'), join(target, 'link'))
+  renameSync(join(target, 'link'), path)
+  return path
+}
+
+function storeOf(more = {}) {
+  const { key, certificate } = issueCertificate(authority, {
+    subject: 'node',
+    hosts: ['127.0.0.1'],
+    ...more,
+  })
+  return { text: key + certificate, certificate }
+}
+
+async function shownAt(port) {
+  const socket = connect({ host: '127.0.0.1', port, ca: authority.certificate })
+  await once(socket, 'secureConnect')
+  const shown = String(socket.getPeerX509Certificate())
+  socket.destroy()
+  return shown
+}
+
+test('new connections get a changed file, old ones live on, and a bad file leaves the old certificate', async () => {
+  const [first, second] = [storeOf(), storeOf({ hosts: ['127.0.0.1', 'more'] })]
+  const settings = { 'listener.name.out.ssl.keystore.location': place('watched', first.text) }
+  const { port, lines, dialTls, ask } = await tlsListening(settings, { lookIntervalMs: 10 })
+  const old = dialTls()
+  await ask(old)
+  const bad = [
+    [second.text.slice(0, -40), /cut short/],
+    [storeOf({ subject: 'other' }).text, /^ssl.allow.dn.changes: /],
+    [storeOf({ hosts: ['other'] }).text, /^ssl.allow.san.changes: .* lacks IP Address:127.0.0.1/],
+  ]
+  for (const [text, problem] of bad) {
+    place('watched', text)
+    await expect.poll(() => lines.at(-1)?.problem, patiently).toMatch(problem)
+    expect(await shownAt(port)).toBe(first.certificate)
+  }
+  place('watched', second.text)
+  await expect.poll(() => shownAt(port), patiently).toBe(second.certificate)
+  expect(await ask(old)).toBe('User:ANONYMOUS')
+  expect(lines.filter(({ problem }) => problem)).toHaveLength(bad.length)
+})
+
+test('an authority that leaves the trust store gets in no more, not even by an old session', async () => {
+  const former = createAuthority()
+  const location = place('trusted', authority.certificate + former.certificate)
+  const settings = {
+    'listener.name.out.ssl.truststore.location': location,
+    'ssl.client.auth': 'required',
+  }
+  const { whoIs, dialTls, lines } = await tlsListening(settings, { lookIntervalMs: 10 })
+  const own = showing(issueCertificate(former, { subject: 'old' }))
+  const [session] = await once(dialTls(own).socket, 'session')
+  expect(await whoIs({ ...own, session })).toBe('User:CN=old')
+  place('trusted', authority.certificate)
+  await expect.poll(() => lines.at(-1)?.phrase, patiently).toBe('TLS stores reloaded')
+  expect(await whoIs({ ...own, session })).toBe('refused')
+})
+
+async function startNode(overrides) {
+  const [clusterId, random, log] = ['c', new Prng(1), []]
+  const config = loadConfig({
+    overrides: { 'log.dirs': mkdtempSync(join(directory, 'node-')), ...overrides },
+  })
+  const onFailure = error => log.push(error)
+  const host = await NodeHost.open({
+    config,
+    clusterId,
+    clock: systemClock,
+    random,
+    logEvent: (...line) => log.push(line),
+    openStorage: () => openDiskStorage({ ...config, clusterId, random, onFailure }),
+    onFatal: onFailure,
+  })
+  onTestFinished(() => host.kill())
+  const node = host.start(config.voters)
+  await node.whenImage(({ brokers }) => brokers.get(1)?.fenced === false)
+  const clientAt = port =>
+    new KafkaClient(connect({ host: '127.0.0.1', port, ca: authority.certificate }))
+  return { ...host.boundPorts, node, log, clientAt }
+}
+
+test('a client changes the stores of one broker, which checks them first and tells no secret', async () => {
+  const [first, second, third] = [storeOf(), storeOf(), storeOf()]
+  const {
+    clients: [port],
+    node,
+    log,
+    clientAt,
+  } = await startNode({
+    listeners: 'SSL://127.0.0.1:0',
+    'node.listener': '127.0.0.1:0',
+    'ssl.keystore.location': place('static', first.text),
+  })
+  expect(node.image.brokers.get(1).endpoints).toMatchObject([{ securityProtocol: 'SSL' }])
+  const client = clientAt(port)
+  const alter = async (changes, resourceName = '1') => {
+    const configs = Object.entries(changes).map(([key, value]) => ({
+      name: `listener.name.ssl.ssl.${key}`,
+      configOperation: value === null ? 1 : 0,
+      value,
+    }))
+    const resources = [{ resourceType: 4, resourceName, configs }]
+    const { responses } = await client.request(apis.incrementalAlterConfigs, 1, {
+      resources,
+      validateOnly: false,
+    })
+    return responses[0].errorCode === errorCodes.NONE ? 'done' : responses[0].errorMessage
+  }
+  const location = place('dynamic', second.text)
+  expect(await alter({ 'keystore.location': '/none' })).toMatch(
+    /ssl.keystore.location: \/none does not exist/,
+  )
+  expect(
+    await alter({ 'keystore.location': place('other', storeOf({ subject: 'x' }).text) }),
+  ).toMatch(/ssl.allow.dn.changes/)
+  expect(await alter({ 'keystore.location': location }, '2')).toMatch(/Unexpected broker id/)
+  expect(await alter({ 'keystore.location': location, 'key.password': 'marked' })).toBe('done')
+  await expect.poll(() => shownAt(port), patiently).toBe(second.certificate)
+  place('dynamic', third.text)
+  expect(await alter({ 'keystore.location': location })).toBe('done')
+  expect(await shownAt(port)).toBe(third.certificate)
+  const described = await client.request(apis.describeConfigs, 4, {
+    resources: [{ resourceType: 4, resourceName: '1', configurationKeys: null }],
+    includeSynonyms: true,
+    includeDocumentation: false,
+  })
+  expect(JSON.stringify(described)).toContain('listener.name.ssl.ssl.key.password')
+  expect(JSON.stringify([described, log, node.status()])).not.toContain('marked')
+  expect(await alter({ 'keystore.location': null })).toBe('done')
+  await expect.poll(() => shownAt(port), patiently).toBe(first.certificate)
+})
+
+test('the port of nodes serves clients with the protocol of the controller listener, and none without one', async () => {
+  const keys = {
+    'ssl.keystore.location': place('of-controller', storeOf().text),
+    'ssl.truststore.certificates': authority.certificate,
+  }
+  const ask = client =>
+    client.request(apis.apiVersions, 0, {}).then(
+      ({ errorCode }) => errorCode,
+      () => 'closed',
+    )
+  const named = await startNode({
+    ...keys,
+    listeners: 'SSL://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
+    'listener.security.protocol.map': 'CONTROLLER:SSL',
+  })
+  expect([await ask(named.clientAt(named.nodes)), await ask(new KafkaClient(named.nodes))]).toEqual(
+    [0, 'closed'],
+  )
+  const unnamed = await startNode({
+    ...keys,
+    listeners: 'SSL://127.0.0.1:0',
+    'node.listener': '127.0.0.1:0',
+  })
+  expect(await ask(new KafkaClient(unnamed.nodes))).toBe('closed')
+})
