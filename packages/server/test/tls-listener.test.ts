@@ -55,6 +55,22 @@ test('a client without a certificate is refused where one is required, and the l
   ])
 })
 
+test('as in Java, a trust store may hold an intermediate authority alone, or the certificate of one client', async () => {
+  const issuer = createAuthority({ issuer: authority })
+  const [bob, eve] = ['bob', 'eve'].map(subject => issueCertificate(issuer, { subject }))
+  const trusting = ({ certificate }) =>
+    tlsListening({ ...required, 'ssl.truststore.certificates': certificate })
+  const [ofIssuer, ofBob] = [await trusting(issuer), await trusting(bob)]
+  expect([await ofIssuer.whoIs(showing(bob)), await ofIssuer.whoIs(alice)]).toEqual([
+    'User:CN=bob',
+    'refused',
+  ])
+  expect([await ofBob.whoIs(showing(bob)), await ofBob.whoIs(showing(eve))]).toEqual([
+    'User:CN=bob',
+    'refused',
+  ])
+})
+
 test('a resumed session has the principal of the first one', async () => {
   const { dialTls, ask } = await tlsListening(requested)
   for (const [own, principal] of [

@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto'
 import type { Socket } from 'node:net'
-import { checkServerIdentity, connect, createSecureContext, createServer } from 'node:tls'
+import { checkServerIdentity, connect, createSecureContext } from 'node:tls'
 import type { SecureContext, Server, TLSSocket } from 'node:tls'
 import { type Principal, userPrincipal } from '@trimaran/common'
 import { subjectOf } from '@trimaran/security/distinguished-name'
@@ -11,6 +11,7 @@ import {
 } from '@trimaran/security/principal-mapping'
 import type { Settings } from '@trimaran/security/settings'
 import { haveFilesChanged, loadTls, type TlsMaterial } from '@trimaran/security/tls-options'
+import { tlsServerOf } from '../ports/tls-server.ts'
 import { trustedCertificateOf } from './peer-certificate.ts'
 
 /** Both sides judge the certificate after the handshake, so that they can say why they refuse it. Node's HTTP/2 needs `h2`. */
@@ -25,7 +26,6 @@ export class LinkTls {
   readonly ownPrincipal: Principal
   readonly #rules: MappingRules
   readonly #context: SecureContext
-  /** It does not listen. Unlike a bare TLSSocket it gives the verdict on a client's certificate. */
   readonly #server: Server
   readonly #accepting = new Map<string, (secured: TLSSocket) => void>()
 
@@ -39,7 +39,8 @@ export class LinkTls {
     this.#rules = rules
     this.ownPrincipal = this.principalOf(material.certificate as X509Certificate)
     this.#context = createSecureContext(material.options)
-    this.#server = createServer({ ...material.options, ...common, requestCert: true }, socket => {
+    this.#server = tlsServerOf({ ...material.options, ...common, requestCert: true })
+    this.#server.on('secureConnection', socket => {
       socket.on('error', () => {})
       const resolve = this.#accepting.get(pairOf(socket))
       if (resolve === undefined) socket.destroy()

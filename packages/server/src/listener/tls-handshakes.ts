@@ -1,9 +1,10 @@
 import type { Socket } from 'node:net'
-import { createServer, type Server, type TLSSocket } from 'node:tls'
+import type { Server, TLSSocket } from 'node:tls'
 import { anonymous, type Principal } from '@trimaran/common'
 import { subjectOf } from '@trimaran/security/distinguished-name'
 import { type MappingRules, principalOfCertificate } from '@trimaran/security/principal-mapping'
 import type { TlsMaterial } from '@trimaran/security/tls-options'
+import { tlsServerOf } from '../ports/tls-server.ts'
 import type { RareLines } from './rare-lines.ts'
 
 /** The first byte of a TLS connection. As the first of a Kafka request it would announce 352 MiB. */
@@ -36,14 +37,13 @@ interface Handshake {
 /** The handshakes of one listener with one certificate. Sessions are not resumed across a change of the stores. */
 export class TlsHandshakes {
   readonly #options: TlsHandshakesOptions
-  /** It does not listen. Unlike a bare TLSSocket it gives the verdict on a client's certificate. */
   readonly #server: Server
   readonly #open = new WeakMap<Socket, Handshake>()
 
   constructor(options: TlsHandshakesOptions) {
     this.#options = options
     const { clientAuth } = options.material
-    this.#server = createServer({
+    this.#server = tlsServerOf({
       ...options.material.options,
       requestCert: clientAuth !== 'none',
       rejectUnauthorized: clientAuth === 'required',
