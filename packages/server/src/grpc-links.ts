@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net'
 import type { Clock, HostPort, LogEvent, NodeId, Uuid } from '@trimaran/common'
+import { authorizerDifference } from './authorizer-digest.ts'
 import { Dialer, type DialEvents } from './dialer.ts'
 import { authority, GrpcTransport } from './grpc-transport.ts'
 import { HostNames, type LookUp } from './host-names.ts'
@@ -64,6 +65,8 @@ export interface GrpcLinksOptions {
   readonly lookUp?: LookUp
   /** Authenticates peers. Without it the links are in plaintext. */
   readonly guard?: LinkGuard | null
+  /** A peer with another digest is linked all the same, with a warning. */
+  readonly authorizerDigest?: string
   readonly logEvent: LogEvent
 }
 
@@ -291,6 +294,7 @@ export class GrpcLinks implements PeerLinks {
         port,
         toNodeId,
         hasLanes: true,
+        authorizerDigest: this.#options.authorizerDigest ?? '',
       },
     })
   }
@@ -497,7 +501,8 @@ export class GrpcLinks implements PeerLinks {
     return null
   }
 
-  #established(peer: Peer, stream: LinkStream, { incarnationId, hasLanes }: Hello): void {
+  #established(peer: Peer, stream: LinkStream, hello: Hello): void {
+    const { incarnationId, hasLanes } = hello
     const isFirst = peer.links.length === 0
     const ports = {
       clock: this.#options.clock,
@@ -516,7 +521,12 @@ export class GrpcLinks implements PeerLinks {
     stream.onClose(reason => this.#linkClosed(peer, stream, reason))
     if (!isFirst) return
     this.#troubles.linked(peer.nodeId)
-    this.#options.logEvent('debug', 'link is up', { peer: peer.nodeId })
+    const { logEvent, authorizerDigest = '' } = this.#options
+    logEvent('debug', 'link is up', { peer: peer.nodeId })
+    if (hello.authorizerDigest !== authorizerDigest) {
+      const reason = authorizerDifference(authorizerDigest, hello.authorizerDigest)
+      logEvent('warn', 'nodes differ in their authorizers', { peer: peer.nodeId, reason })
+    }
     this.#receiver?.reachable(peer.nodeId)
   }
 

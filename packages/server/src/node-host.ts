@@ -5,6 +5,7 @@ import type { Clock, Disk, HostPort, LogEvent, Random } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import type { Endpoint } from '@trimaran/metadata'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
+import { authorizerDigest } from './authorizer-digest.ts'
 import type { DirectoryIdentity } from './config/data-directory.ts'
 import type { ServerConfig } from './config/server-config.ts'
 import type { NamedAddress, VoterAddress } from './config/listeners.ts'
@@ -119,6 +120,7 @@ export class NodeHost {
         advertised: config.nodeAdvertised,
         detours: config.testPeerAddresses,
         guard,
+        authorizerDigest: authorizerDigest(config.properties),
         logEvent,
       }),
       listener.listen(),

@@ -1,6 +1,8 @@
 import { authorizerSettingsOf, standardAuthorizer } from '@trimaran/broker'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
+import { authorizerDigest } from '../src/authorizer-digest.ts'
 import { loadConfig } from '../src/config/server-config.ts'
+import { closePeers, frame, peer } from './support/peers.ts'
 
 const secured = { 'authorizer.class.name': standardAuthorizer, 'super.users': 'User:admin' }
 const everyone = 'allow.everyone.if.no.acl.found'
@@ -38,3 +40,28 @@ test.for([
   const notices = loadConfig({ overrides }).notices.map(notice => JSON.stringify(notice))
   expect(notices).toEqual([expect.stringMatching(text)])
 })
+
+const both = { ...secured, 'super.users': 'User:a;User:b' }
+
+test.for([
+  ['the same super users in another order', { ...both, 'super.users': 'User:b; User:a' }, []],
+  ['other super users', secured, [/super.users or/, /super.users or/]],
+  ['another default', { ...both, [everyone]: 'true' }, [/found differ/, /found differ/]],
+  ['no authorizer', {}, [/the peer has no/, /this node has no/]],
+] as const)(
+  'a node meets a peer with %s, and both warn if they differ',
+  async ([, other, reasons]) => {
+    onTestFinished(closePeers)
+    const digestOf = settings => authorizerDigest(new Map(Object.entries(settings)))
+    const a = await peer(1, { authorizerDigest: digestOf(both) })
+    const b = await peer(2, { authorizerDigest: digestOf(other) })
+    const up = [a.next('reachable 2'), b.next('reachable 1')]
+    a.links.learn({ nodeId: 2, host: '127.0.0.1', port: b.port })
+    a.links.send(2, frame(0))
+    await Promise.all(up)
+    const warnings = [...a.log, ...b.log].filter(({ phrase }) => phrase.includes('authorizers'))
+    expect(warnings.map(({ fields }) => fields.reason)).toEqual(
+      reasons.map(reason => expect.stringMatching(reason)),
+    )
+  },
+)

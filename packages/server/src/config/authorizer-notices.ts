@@ -46,7 +46,9 @@ function superUserNotices(principal: string): ConfigNotice[] {
   const fields = { key: 'super.users', principal }
   if (principal === anonymous) {
     const phrase = 'a client that neither logs in nor shows a certificate may do everything'
-    return [warning(phrase, { ...fields, advice: 'take it out: nodes do not need it here' })]
+    return [
+      warning(phrase, { ...fields, advice: 'name the administrators and the nodes in its place' }),
+    ]
   }
   const advice =
     principal === 'User:*'

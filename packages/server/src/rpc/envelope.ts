@@ -50,6 +50,8 @@ const hello = {
   toNodeId: int<NodeId>(6),
   /** The sender reads parts and receipts. Two such nodes use them in place of chunks. */
   hasLanes: bool(7),
+  /** A digest of the settings of the sender's authorizer; empty without one. */
+  authorizerDigest: text(8),
 }
 export type Hello = MessageOf<typeof hello>
 

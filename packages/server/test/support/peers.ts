@@ -34,6 +34,7 @@ export async function peer(
     clock?
     host?
     guard?
+    authorizerDigest?: string
     brokers?: readonly NodeId[]
   } = {},
 ): Promise<Peer> {
@@ -56,6 +57,7 @@ export async function peer(
     clock: options.clock ?? systemClock,
     lookUp: options.lookUp,
     guard: await options.guard?.(logEvent),
+    authorizerDigest: options.authorizerDigest,
     clusterId: options.clusterId ?? 'cluster-a',
     nodeId,
     incarnationId: uuidFromBytes(systemRandom().bytes(16)),
