@@ -240,29 +240,28 @@ function codesIn(fields: Struct, value: Record<string, unknown>, version: number
   })
 }
 
-test.for(
-  Object.values(apis)
-    .filter(failingApi)
-    .map(api => [api.name, api] as const),
-)('a failed %s is a valid answer with the error in it, in every version', ([, api]) => {
-  const failing = failingApi(api)
-  expect(failing).toBeDefined()
-  const { min, max } = versionRange(api.versions)
-  for (let version = min; version <= max; version++) {
-    const writer = new Writer()
-    const codec = codecsOf(api as never).request(version)
-    codec.encode(writer, sample(api.request, { next: 1 }) as never)
-    const frame = writer.finishOne()
-    const request = codec.decode(new Reader(frame))
-    const body = failing?.errorResponse(request as never, UNKNOWN_TOPIC_OR_PARTITION, emptyImage)
-    const response = Buffer.concat(encodeResponse(api as never, version, 7, body as never))
-    const decoded = decodeResponse(api as never, version, responseReader(response.subarray(4)))
-    expect(decoded.correlationId).toBe(7)
-    const codes = codesIn(api.response, decoded.body as Record<string, unknown>, version)
-    const failed = codes.filter(code => code === UNKNOWN_TOPIC_OR_PARTITION)
-    // The request has two topics with two partitions each, so an error per partition occurs four times.
-    const { topics } = failing ?? {}
-    const isPerPartition = [0, 1, 2, 8, 21, 23, 27, 28].includes(api.key)
-    expect(failed.length).toBeGreaterThanOrEqual(isPerPartition ? 4 : topics === null ? 1 : 2)
-  }
-})
+test.for(Object.values(apis).map(api => [api.name, api] as const))(
+  'a failed %s is a valid answer with the error in it, in every version',
+  ([, api]) => {
+    const failing = failingApi(api)
+    expect(failing).toBeDefined()
+    const { min, max } = versionRange(api.versions)
+    for (let version = min; version <= max; version++) {
+      const writer = new Writer()
+      const codec = codecsOf(api as never).request(version)
+      codec.encode(writer, sample(api.request, { next: 1 }) as never)
+      const frame = writer.finishOne()
+      const request = codec.decode(new Reader(frame))
+      const body = failing?.errorResponse(request as never, UNKNOWN_TOPIC_OR_PARTITION, emptyImage)
+      const response = Buffer.concat(encodeResponse(api as never, version, 7, body as never))
+      const decoded = decodeResponse(api as never, version, responseReader(response.subarray(4)))
+      expect(decoded.correlationId).toBe(7)
+      const codes = codesIn(api.response, decoded.body as Record<string, unknown>, version)
+      const failed = codes.filter(code => code === UNKNOWN_TOPIC_OR_PARTITION)
+      // The request has two topics with two partitions each, so an error per partition occurs four times.
+      const { topics } = failing ?? {}
+      const isPerPartition = [0, 1, 2, 8, 21, 23, 27, 28].includes(api.key)
+      expect(failed.length).toBeGreaterThanOrEqual(isPerPartition ? 4 : topics === null ? 1 : 2)
+    }
+  },
+)
