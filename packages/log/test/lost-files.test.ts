@@ -33,6 +33,16 @@ const harms: [string, (bench: Bench) => unknown, object][] = [
   ['a shortened last segment', bench => shorten(bench, 15, 300), short('18 of 20')],
   ['a removed first segment', bench => remove(bench, /^0{20}\./), holed('5 from 0')],
   ['an emptied first segment', bench => shorten(bench, 0, 0), holed('5 from 0')],
+  [
+    'an emptied first segment that is looked into for the epochs',
+    bench => {
+      const path = `${bench.logDirectory}/leader-epoch-checkpoint`
+      bench.disk.damage(path, () => Buffer.from('0\n1\n1 7\n'))
+      remove(bench, /recovery-point/, 'data')
+      shorten(bench, 0, 0)
+    },
+    holed('5 from 0'),
+  ],
   ['a removed middle segment', bench => remove(bench, /05\./), holed('5 from 5')],
   ['an emptied middle segment', bench => shorten(bench, 5, 0), holed('5 from 5')],
   ['a shortened middle segment', bench => shorten(bench, 10, 250), holed('3 from 12')],

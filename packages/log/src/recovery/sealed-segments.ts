@@ -66,6 +66,7 @@ export function checkSealed(segments: Segments, count: number, checkpoints: LogC
       )
     }
     segments.indexesOf(segment)
+    if (nextOffset < endOffset) segments.vouchFor(segment, readNow(segments.keptAt(endOffset)))
     segment.file.rest()
   }
 }

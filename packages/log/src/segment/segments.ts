@@ -250,9 +250,11 @@ export class Segments implements SegmentOwner {
       segment.indexes = this.#used(segment, loaded)
       return
     }
-    const { scanned, states } = yield* this.#scanAnew(segment)
+    const { scanned, states, endOffset } = yield* this.#scanAnew(segment)
     const next = this.#after(segment)
-    const kept = next && (yield* this.keptAt(next.baseOffset, states))
+    // The snapshot of a segment that ends too early is the evidence of its loss. Recovery judges that.
+    const isWhole = isVouchedFor || endOffset === next?.baseOffset
+    const kept = isWhole && next && (yield* this.keptAt(next.baseOffset, states))
     if (!isNeeded()) return
     segment.adoptNotes(scanned)
     const indexes = this.indexesOf(segment)
@@ -284,18 +286,22 @@ export class Segments implements SegmentOwner {
    * Reads the headers in the log file into a segment of its own, so that nobody sees half an index. Aborted transactions
    * also need the producer state at the segment's start.
    */
-  *#scanAnew(segment: Segment): Reading<{ scanned: Segment; states: ProducerStates }> {
+  *#scanAnew(
+    segment: Segment,
+  ): Reading<{ scanned: Segment; states: ProducerStates; endOffset: Offset }> {
     const states = yield* this.producersAt(segment.baseOffset)
     const intervalBytes = segment.summary?.indexIntervalBytes ?? this.log.config.indexIntervalBytes
     const scanned = new Segment(segment.baseOffset, segment.file, this, segment.openedAtWallMs)
     scanned.isDetached = true
     const indexes = this.reset(scanned)
+    let endOffset = segment.baseOffset
     yield* segment.scan({ from: 0 }, batch => {
       scanned.note(batch.header, intervalBytes)
       applyScanned(states, batch, indexes)
+      endOffset = batch.header.lastOffset + 1
       return true
     })
-    return { scanned, states }
+    return { scanned, states, endOffset }
   }
 
   /** Reads the snapshot at the end of a sealed segment. Without a good one, `states` or the batches tell its producers. */
