@@ -60,7 +60,7 @@ export function found(stage: Stage): void {
   startInTurn(others, [founder])
 }
 
-/** Does what the log of a node that stands aside asks for: the node is emptied, and joins the cluster. */
+/** Does what the log of a node that stands aside asks for: the nodes of its quorum are emptied, and join the cluster. */
 export function emptyNodesAside({ nodes, oracle, survivor, trace, mark }: Stage): void {
   for (const node of nodes) {
     const why = node.asideBecause
@@ -70,9 +70,15 @@ export function emptyNodesAside({ nodes, oracle, survivor, trace, mark }: Stage)
     if (node === survivor) continue
     trace(`${node.id} stands aside and is emptied: ${why}`)
     mark(`stands aside: ${why}`)
-    node.crash('process')
-    if (isOfDisaster) node.loseStore()
-    else node.loseDisk()
-    node.start()
+    const history = node.node?.raft.history
+    const isOfIt = (other: SimNode): boolean =>
+      why === 'otherHistory' && other.isForeign && other.node?.raft.history === history
+    const emptied = nodes.filter(other => other === node || isOfIt(other))
+    for (const each of emptied) each.crash('process')
+    for (const each of emptied) {
+      if (isOfDisaster) each.loseStore()
+      else each.loseDisk()
+      each.start()
+    }
   }
 }

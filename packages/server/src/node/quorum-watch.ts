@@ -131,7 +131,7 @@ function asideText({ cause, peer, history }: StandingAside, own: string | null):
     case 'otherHistory':
       return (
         `Its quorum (history ${own}) was founded apart from that of node ${peer} (history ${history}), which goes on. ` +
-        `To join that one, move this node's data directory away, and start it with controller.quorum.bootstrap.servers.`
+        `To join that one, stop all nodes of this quorum, move their data directories away, and start them with controller.quorum.bootstrap.servers.`
       )
     case 'aheadOfRecovery':
       return `Node ${peer} is in a quorum that was recovered from a node with less metadata than this one has. ${choice}`
