@@ -1,5 +1,5 @@
 /** Bundles the code into one module per workspace package, and one per part of the command line. */
-import { type OutputChunk, rolldown } from 'rolldown'
+import { type OutputChunk, type Plugin, rolldown } from 'rolldown'
 import { isExternal, libraryOf } from './libraries.ts'
 import { fileOf, processEntries, publicEntries, root } from './entries.ts'
 
@@ -51,6 +51,15 @@ function chunkOf(id: string): string | null {
   return part !== undefined && folders.includes(part) ? `${name}-${part}` : null
 }
 
+/** The sources of node-forge would add more than a megabyte to the maps, and no stack of it is ever shown. */
+const withoutForgeMap: Plugin = {
+  name: 'without-forge-map',
+  transform: {
+    filter: { id: /node_modules[\\/]node-forge[\\/]/ },
+    handler: code => ({ code, map: { mappings: '' } }),
+  },
+}
+
 const entryFiles = new Set([...publicEntries().values(), ...processEntries.values()])
 
 export const isOwn = (id: string): boolean => /^[./]|^@trimaran\/|^[A-Z]:\\/.test(id)
@@ -63,6 +72,7 @@ export async function bundleCode(directory: string): Promise<readonly OutputChun
     input: Object.fromEntries([...entries, ...processEntries]),
     platform: 'node',
     external: isExternal,
+    plugins: [withoutForgeMap],
     transform: {
       // `using` is not known to every Node that the package runs on.
       target: 'node22.15',
