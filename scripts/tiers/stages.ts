@@ -282,6 +282,13 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'campaign',
+    name: 'security',
+    about: 'secured clusters of processes and containers',
+    files: ['test-cluster/security/*'],
+    workers: 1,
+  },
+  {
+    tier: 'campaign',
     name: 'installs',
     about: 'everything after every way to install',
     files: [install],

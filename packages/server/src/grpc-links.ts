@@ -153,6 +153,10 @@ export class GrpcLinks implements PeerLinks {
     return this.#port
   }
 
+  get guard(): LinkGuard | null {
+    return this.#options.guard ?? null
+  }
+
   /** Dials the known peers, which are the voters, so that the quorum's first message need not wait for a connection. */
   start(receiver: PeerReceiver): void {
     this.#receiver = receiver
@@ -240,7 +244,7 @@ export class GrpcLinks implements PeerLinks {
     const isPlain = ({ links: [link] }: Peer): boolean =>
       link !== undefined && !this.#transport.isSecured(link.stream)
     const plainPeers = [...this.#peers.values()].filter(isPlain).map(({ nodeId }) => nodeId)
-    return this.#options.guard?.warnings(plainPeers) ?? []
+    return this.guard?.warnings(plainPeers) ?? []
   }
 
   /** Breaks every link at once and stops listening. To the peers it looks like a killed process. */

@@ -243,7 +243,8 @@ export class NodeHost {
     this.#node = node
     node.start()
     void offerInitialSecurity(node, initial, logEvent)
-    if (tls !== null) void followDynamicStores(tls, node, config.nodeId)
+    for (const stores of [tls, this.#links.guard])
+      if (stores !== null) void followDynamicStores(stores, node, config.nodeId)
     this.#started.resolve(node)
     return node
   }

@@ -286,7 +286,7 @@ async function answerHttp(config: ServerConfig, options: HttpOptions): Promise<v
   const { faults, node, logEvent, onHttp } = options
   const { serveHttp } = await import('./http/http-server.ts')
   const { httpAccessOf } = await import('./config/http-access.ts')
-  const access = httpAccessOf(config)
+  const access = await httpAccessOf(config)
   const serve = (address: HostPort): Promise<HttpServer> =>
     serveHttp(address, node, faults?.answer.bind(faults), access)
   const { port } = await serve(httpListener).catch((error: unknown) => {

@@ -17,11 +17,12 @@ const authorizer = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
 }
 const accessOf = overrides => httpAccessOf(loadConfig({ overrides }))
-const open = accessOf({
+const open = await accessOf({
   'advertised.listeners': 'PLAINTEXT://Kafka.example.org:9092',
   'http.allowed.hosts': 'board.example.org, .corp.example.org',
 })
-const secured = accessOf({ 'http.token': token })
+const withoutToken = await accessOf(authorizer)
+const secured = await accessOf({ 'http.token': token })
 
 /** Returns the status of the refusal, or 200. */
 function statusOf(
@@ -111,20 +112,22 @@ test.for(['/status', '/metrics', '/jolokia/list', '/profile'])(
     for (const authorization of [undefined, '', 'Bearer ', `Bearer ${token}x`, 'Basic Og==', token])
       expect(statusOf(secured, path, { authorization }, stranger)).toBe(401)
     expect(statusOf(secured, path, { forwarded: 'for=192.0.2.7' })).toBe(401)
-    expect(statusOf(accessOf(authorizer), path, { authorization: 'Bearer ' }, stranger)).toBe(401)
+    expect(statusOf(withoutToken, path, { authorization: 'Bearer ' }, stranger)).toBe(401)
   },
 )
 
-test('a node counts as secured by a listener, its links, an authorizer or a token, and by nothing else', () => {
+test('a node counts as secured by a listener, its links, an authorizer or a token, and by nothing else', async () => {
   const file = join(directory, 'token')
   writeFileSync(file, `${token}\n`)
   const tls = { listeners: 'PLAINTEXT://:0,SSL://:0', 'ssl.keystore.location': 'keys.pem' }
   for (const settings of [tls, { 'node.link.secret': token }, authorizer])
-    expect(accessOf(settings).isSecured).toBe(true)
-  expect(accessOf({ 'http.token.file': file })).toMatchObject({ isSecured: true, token })
+    expect((await accessOf(settings)).isSecured).toBe(true)
+  expect(await accessOf({ 'http.token.file': file })).toMatchObject({ isSecured: true, token })
   expect(statusOf(open, '/status', {}, stranger)).toBe(200)
-  expect(() => accessOf({ 'http.token': 'short' })).toThrow(/^http.token needs a secret of 16/)
-  expect(() => accessOf({ 'http.allowed.hosts': 'http://a.b' })).toThrow(
+  await expect(accessOf({ 'http.token': 'short' })).rejects.toThrow(
+    /^http.token needs a secret of 16/,
+  )
+  await expect(accessOf({ 'http.allowed.hosts': 'http://a.b' })).rejects.toThrow(
     /^http.allowed.hosts: 'http:\/\/a.b' is not a host name/,
   )
 })

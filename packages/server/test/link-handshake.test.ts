@@ -324,13 +324,13 @@ test('a new key store counts for new links, one that is cut short does not, and 
   const first = await node(2, naming('old'))
   expect(await dial(a, first)).toBe('linked')
   writeFileSync(file, pemOf(stores('new')).slice(0, 400))
-  await a.guard.reloadChangedFiles()
+  await a.guard.reload()
   expect(a.links.warnings()).toEqual([
     expect.stringMatching(/^New links get the former keys: ssl.keystore.location/),
   ])
   expect(await dial(a, await node(3, naming('old')))).toBe('linked')
   writeFileSync(file, pemOf(stores('new')))
-  await a.guard.reloadChangedFiles()
+  await a.guard.reload()
   expect(await dial(a, await node(4, naming('new')))).toBe('linked')
   expect(await dial(await node(5, naming('new')), a)).toBe('linked')
   expect(a.links.warnings()).toEqual([])
@@ -339,12 +339,21 @@ test('a new key store counts for new links, one that is cut short does not, and 
   await arrived
 })
 
+test('a key store that is set for the listener while the node runs counts for new links', async () => {
+  const a = await node(1, tls)
+  const renewed = Object.entries(stores('renewed')).filter(([key]) => key.includes('keystore'))
+  a.guard.follow(new Map(renewed.map(([key, value]) => [`listener.name.inner.${key}`, value])))
+  await a.guard.reload()
+  const b = await node(2, { ...tls, ...stores('other'), 'node.link.principals': 'User:CN=renewed' })
+  expect(await dial(a, b)).toBe('linked')
+})
+
 test('every line of the file of secrets is accepted, also one that was added while the node ran', async () => {
   const file = join(directory, 'secrets')
   writeFileSync(file, `${secret['node.link.secret']}\n`)
   const a = await node(1, { 'node.link.secret.file': file })
   writeFileSync(file, `${secret['node.link.secret']}\r\nthe secret of next year\r\n`)
-  await a.guard.reloadChangedFiles()
+  await a.guard.reload()
   expect(await dial(await node(2, { 'node.link.secret': 'the secret of next year' }), a)).toBe(
     'linked',
   )

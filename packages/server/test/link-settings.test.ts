@@ -1,8 +1,11 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { createAuthority } from '@trimaran/security/throw-away-certificates'
 import { afterEach, expect, test } from 'vitest'
 import { loadConfig } from '../src/config/server-config.ts'
 import { openLinkGuard } from '../src/link-security/open-guard.ts'
 import { closePeers, peer } from './support/peers.ts'
+import { scratchDirectory } from './support/scratch.ts'
 import {
   authority,
   authorizer,
@@ -18,6 +21,7 @@ import {
 
 afterEach(closePeers)
 
+const scratch = scratchDirectory()
 const ssl = protocols('SSL')
 const sasl = protocols('SASL_PLAINTEXT')
 const secret = { 'node.link.secret': 'a secret of all nodes' }
@@ -135,6 +139,41 @@ test.for([
   expect(await dial(a, b)).toBe('linked')
   expect([a.guard, b.guard]).not.toContain(null)
   expect([...a.links.warnings(), ...b.links.warnings()]).toEqual([])
+})
+
+test('a broker logs in to a controller by a JAAS file, with a mechanism that it does not serve', async () => {
+  const file = join(scratch, 'jaas.conf')
+  const modules = 'org.apache.kafka.common.security'
+  writeFileSync(
+    file,
+    `KafkaServer {
+      ${modules}.scram.ScramLoginModule required username="one" password="word-1";
+      ${modules}.plain.PlainLoginModule required username="c" password="word-c" user_c="word-c";
+    };`,
+  )
+  const both = {
+    ...protocols('SASL_PLAINTEXT', 'SASL_PLAINTEXT'),
+    'sasl.mechanism.controller.protocol': 'PLAIN',
+    'sasl.mechanism.inter.broker.protocol': 'SCRAM-SHA-256',
+    environment: { KAFKA_OPTS: `-Djava.security.auth.login.config=${file}` },
+  }
+  const controller = await node(1, {
+    ...both,
+    ...controllerOnly,
+    'sasl.enabled.mechanisms': 'PLAIN',
+  })
+  const broker = await node(brokerOnly, { ...both, 'sasl.enabled.mechanisms': 'SCRAM-SHA-256' })
+  expect(await dial(broker, controller)).toBe('linked')
+})
+
+test("nodes prove the passwords of Bitnami's variables", async () => {
+  const withPassword = password => ({
+    ...sasl,
+    environment: { KAFKA_INTER_BROKER_USER: 'inner', KAFKA_INTER_BROKER_PASSWORD: password },
+  })
+  const b = await node(2, withPassword('word-1'))
+  expect(await dial(await node(1, withPassword('word-1')), b)).toBe('linked')
+  expect(await dial(await node(3, withPassword('word-3')), b)).toMatch(/user inner is not known/)
 })
 
 const other = createAuthority()

@@ -6,9 +6,9 @@ import { readSecrets } from './secrets.ts'
 import type { ServerConfig } from './server-config.ts'
 
 /** Reads `http.token.file`. Throws BAD_CONFIG. */
-export function httpAccessOf(config: ServerConfig): HttpAccess {
+export async function httpAccessOf(config: ServerConfig): Promise<HttpAccess> {
   const { properties, advertised, listeners, nodeAdvertised, httpListener } = config
-  const [token = null, ...others] = readSecrets(properties, 'http.token')
+  const [token = null, ...others] = await readSecrets(properties, 'http.token')
   if (others.length > 0) throw badConfig('http.token.file has several lines; keep only the token')
   const allowedHosts = itemsOf(properties.get('http.allowed.hosts')?.toLowerCase() ?? '')
   const invalid = allowedHosts.find(name => !/^[\w.-]+$/.test(name))

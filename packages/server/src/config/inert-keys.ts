@@ -109,7 +109,6 @@ export function inertKind(key: string, value = ''): 'promised' | 'tuning' | null
   if (key === 'replica.selector.class' && value !== '' && value !== rackAwareSelector) {
     return 'promised'
   }
-  if (key.startsWith('sasl.mechanism.') || key === 'sasl.enabled.mechanisms') return null
   const [, ofTls] = /^listener\.name\.[^.]+\.(ssl\..*|principal\.builder\.class)$/.exec(key) ?? []
   if (ofTls !== undefined) return inertKind(ofTls, value)
   const names = (entry: string): boolean =>

@@ -69,7 +69,11 @@ export function addJaasKeys(
         ? users.broker
         : []
     const logins = isController ? nodes : [...users.clients, ...nodes]
-    for (const mechanism of mechanismsOf(given, listener)) {
+    // A broker dials the controller listener with a mechanism that it need not serve.
+    const dialled = isController
+      ? itemsOf(given.get('sasl.mechanism.controller.protocol') ?? '')
+      : []
+    for (const mechanism of [...mechanismsOf(given, listener), ...dialled]) {
       const className = loginModules.get(mechanism)
       const key = jaasKeyOf(listener, mechanism)
       if (className === undefined || given.get(key)) continue

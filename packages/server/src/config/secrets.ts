@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
 import { textOfFile } from '@trimaran/common/text-file'
 import { itemsOf } from './listeners.ts'
 import { badConfig } from './notices.ts'
@@ -13,15 +13,15 @@ export const hasSecret = (properties: ReadonlyMap<string, string>, key: SecretKe
   [key, fileKeys[key]].some(each => (properties.get(each) ?? '') !== '')
 
 /** Returns the value of `key`, or the lines of the file that `key.file` names; nothing if neither is set. Throws BAD_CONFIG. */
-export function readSecrets(
+export async function readSecrets(
   properties: ReadonlyMap<string, string>,
   key: SecretKey,
-): readonly string[] {
+): Promise<readonly string[]> {
   if (!hasSecret(properties, key)) return []
   const [value = '', path = ''] = [properties.get(key), properties.get(fileKeys[key])]
   if (value !== '' && path !== '')
     throw badConfig(`${key} and ${key}.file are both set; keep one of them`)
-  const secrets = path === '' ? [value.trim()] : itemsOf(read(fileKeys[key], path), '\n')
+  const secrets = path === '' ? [value.trim()] : itemsOf(await read(fileKeys[key], path), '\n')
   if (secrets.length > 0 && secrets.every(({ length }) => length >= lengthMin)) return secrets
   const where = path === '' ? key : `${key}.file: ${path}`
   throw badConfig(
@@ -29,9 +29,9 @@ export function readSecrets(
   )
 }
 
-function read(key: string, path: string): string {
+async function read(key: string, path: string): Promise<string> {
   try {
-    return textOfFile(readFileSync(path))
+    return textOfFile(await readFile(path))
   } catch (error) {
     throw badConfig(`${key}: cannot read ${path} (${(error as NodeJS.ErrnoException).code})`)
   }

@@ -1,6 +1,9 @@
 import { connect, type Socket } from 'node:net'
+import { isDeepStrictEqual } from 'node:util'
 import { ClusterError, type LogEvent, type NodeId } from '@trimaran/common'
-import { readSecrets } from '../config/secrets.ts'
+import { isDynamicTlsKey } from '@trimaran/metadata'
+import { badConfig } from '../config/notices.ts'
+import { hasSecret, readSecrets } from '../config/secrets.ts'
 import { securedPreface } from '../listener/node-port.ts'
 import { type Claim, refusalPrefix, unauthenticatedPrefix } from '../rpc/objections.ts'
 import {
@@ -21,7 +24,9 @@ const strangersMax = 256
 /** Refused nodes dial twice a second, and strangers as often as they like. */
 const refusalLinesMax = 10
 const refusalLinesIntervalMs = 60_000
-const filesIntervalMs = 60_000
+const filesIntervalMs = 10_000
+
+type Entries = readonly (readonly [key: string, value: string])[]
 
 export interface Dial extends Greeting {
   /** The peer is not known to be a broker. */
@@ -35,12 +40,16 @@ export interface Connected {
 
 /** Stands between the sockets of a node's links and gRPC, which gets a connection only when the peer is authenticated. */
 export class LinkGuard {
-  #config: LinkConfig
+  readonly #config: LinkConfig
   readonly #logEvent: LogEvent
   #ways: readonly Way[]
   /** Why a node without ways takes no links. */
   readonly #lack: string
-  #secrets: string
+  /** The settings of stores that were changed for this broker while it ran, and those that `#ways` were loaded with. */
+  #dynamic: Entries = []
+  #loadedDynamic: Entries = []
+  /** Loads run one after the other, so that an older one never replaces a newer one. */
+  #lastLoad: Promise<void> = Promise.resolve()
   #reloadFailure: string | null = null
   /** The connections that have proved nothing yet, the oldest first. The function ends their watch. */
   readonly #strangers = new Map<Socket, () => void>()
@@ -55,8 +64,7 @@ export class LinkGuard {
     this.#logEvent = logEvent
     this.#ways = typeof waysOrLack === 'string' ? [] : waysOrLack
     this.#lack = typeof waysOrLack === 'string' ? waysOrLack : ''
-    this.#secrets = this.#ways.length > 0 ? secretsOf(config) : ''
-    this.#timer = setInterval(() => void this.reloadChangedFiles(), filesIntervalMs).unref()
+    this.#timer = setInterval(() => void this.reload(), filesIntervalMs).unref()
   }
 
   get acceptsPlaintext(): boolean {
@@ -167,15 +175,16 @@ export class LinkGuard {
     return lines
   }
 
-  async reloadChangedFiles(): Promise<void> {
-    if (this.#ways.length === 0) return
-    const changes = await Promise.all(this.#ways.map(async ({ tls }) => tls?.haveFilesChanged()))
-    await this.#reloadIf(
-      () =>
-        changes.includes(true) ||
-        this.#reloadFailure !== null ||
-        secretsOf(this.#config) !== this.#secrets,
-    )
+  /** Takes this broker's dynamic settings from the metadata. */
+  follow(dynamic: ReadonlyMap<string, string>): void {
+    this.#dynamic = [...dynamic].filter(([key]) => isDynamicTlsKey(key))
+    void this.reload()
+  }
+
+  /** Reads the keys again if their files or settings have changed. Links that exist go on. */
+  reload(): Promise<void> {
+    this.#lastLoad = this.#lastLoad.then(() => this.#reload())
+    return this.#lastLoad
   }
 
   close(): void {
@@ -183,16 +192,28 @@ export class LinkGuard {
     for (const socket of this.#strangers.keys()) socket.destroy()
   }
 
-  /** Links that exist go on. If the new files are of no use, new links get the former keys. */
-  async #reloadIf(isDue: () => boolean): Promise<void> {
+  async #hasChanged(): Promise<boolean> {
+    const [first] = this.#ways
+    if (first === undefined) return false
+    if (this.#reloadFailure !== null || !isDeepStrictEqual(this.#dynamic, this.#loadedDynamic))
+      return true
+    for (const { tls } of this.#ways) if ((await tls?.haveFilesChanged()) === true) return true
+    return !isDeepStrictEqual(
+      first.secrets,
+      await readSecrets(this.#config.properties, 'node.link.secret'),
+    )
+  }
+
+  /** If the new files are of no use, new links get the former keys. */
+  async #reload(): Promise<void> {
     try {
-      if (!isDue()) return
-      const secrets = secretsOf(this.#config)
-      const ways = await loadWays(this.#config)
-      if (ways.length < this.#ways.length)
-        throw new ClusterError('BAD_CONFIG', 'the key store cannot be read')
+      if (!(await this.#hasChanged())) return
+      const dynamic = this.#dynamic
+      const properties = new Map([...this.#config.properties, ...dynamic])
+      const ways = await loadWays({ ...this.#config, properties })
+      if (ways.length < this.#ways.length) throw badConfig('the key store cannot be read')
       this.#ways = ways
-      this.#secrets = secrets
+      this.#loadedDynamic = dynamic
       this.#reloadFailure = null
       this.#logEvent('info', 'keys of the links reloaded')
     } catch (error) {
@@ -207,12 +228,12 @@ export class LinkGuard {
 
   /** Kafka's files often give separate controllers `CONTROLLER:PLAINTEXT` and no key at all. That is what they ask for. */
   #dialsPlainControllers(): boolean {
-    const { links, roles } = this.#config
+    const { links, roles, properties } = this.#config
     return (
       links.mode === 'auto' &&
       links.controller.protocol === 'PLAINTEXT' &&
       !roles.controller &&
-      this.#secrets === ''
+      !hasSecret(properties, 'node.link.secret')
     )
   }
 
@@ -228,6 +249,3 @@ export class LinkGuard {
     this.#logEvent('warn', 'link refused', { peer, remoteAddress, reason })
   }
 }
-
-const secretsOf = ({ properties }: LinkConfig): string =>
-  readSecrets(properties, 'node.link.secret').join('\n')

@@ -41,6 +41,8 @@ export interface Way {
   /** The keys that this node proves, and those that it accepts. Both are empty if certificates are the only proof. */
   readonly ownKeys: readonly Key[]
   readonly keys: readonly Key[]
+  /** The lines of `node.link.secret` from which the keys come. */
+  readonly secrets: readonly string[]
   /** The peers that count as nodes although they may be clients; null if there are none. */
   readonly openTo: string | null
 }
@@ -60,7 +62,7 @@ const keyOf = async ({ user, password }: Login): Promise<Key> => ({
 export async function loadWays(config: LinkConfig): Promise<readonly Way[]> {
   const { links: plan, properties, roles } = config
   const { interBroker, controller } = plan
-  const secrets = readSecrets(properties, 'node.link.secret')
+  const secrets = await readSecrets(properties, 'node.link.secret')
   const isControllerSecured = controller.protocol !== 'PLAINTEXT'
   const forControllers =
     isControllerSecured || secrets.length > 0
@@ -142,6 +144,7 @@ async function wayOf(
     keys: await Promise.all(
       (secrets.length > 0 ? secrets.map(asLogin) : [...own, ...others]).map(keyOf),
     ),
+    secrets,
     openTo: openToOf(certificates?.isOpen ?? null, own.length > 0, strangers.length > 0),
   }
 }

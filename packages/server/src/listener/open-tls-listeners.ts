@@ -19,9 +19,9 @@ export async function openTlsListeners(
   return TlsListeners.open({ protocols, properties, logEvent })
 }
 
-/** Hands this node's dynamic settings to its listeners whenever they change. It never resolves. */
+/** Hands this node's dynamic settings to its listeners or its links whenever they change. It never resolves. */
 export async function followDynamicStores(
-  tls: TlsListeners,
+  tls: Pick<TlsListeners, 'follow'>,
   node: Pick<ClusterNode, 'image' | 'whenImage'>,
   nodeId: NodeId,
 ): Promise<never> {

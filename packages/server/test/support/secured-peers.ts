@@ -41,8 +41,9 @@ export function login(user, users, listener = 'inner') {
 }
 
 /** Returns the configuration of a node of three voters, or with the id 4 or more of a node that is only a broker. */
-export const configOf = (nodeId, settings) =>
+export const configOf = (nodeId, { environment, ...settings }) =>
   loadConfig({
+    environment,
     overrides: {
       'node.id': String(nodeId),
       'controller.quorum.voters': '1@127.0.0.1:1,2@127.0.0.1:2,3@127.0.0.1:3',
