@@ -84,7 +84,11 @@ export class NodeHost {
     })
     const tls = await openTlsListeners(config, logEvent)
     const guard = await openLinkGuard(config, logEvent)
-    const sasl = await SaslListeners.open({ config, clock, logEvent })
+    const sasl = await SaslListeners.open({
+      config,
+      clock: options.faults?.clock ?? clock,
+      logEvent,
+    })
     // Requests that come before the node is built wait for it, and keep their order.
     const handle: HandlesRequests['handle'] = (connection, frame) =>
       node?.handle(connection, frame) ??

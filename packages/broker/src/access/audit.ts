@@ -45,6 +45,9 @@ export class Audit {
       this.#logEvent('debug', 'operation allowed', fieldsOf(question, decision, request))
     } else if (this.#takeLine(question)) {
       this.#logEvent('info', 'operation denied', fieldsOf(question, decision, request))
+    } else {
+      const fields = { line: 'operation denied', ...fieldsOf(question, decision, request) }
+      this.#logEvent('trace', 'line left out', fields)
     }
   }
 

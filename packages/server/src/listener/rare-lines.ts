@@ -19,7 +19,8 @@ export class RareLines {
     const last = this.#last.get(key) ?? { loggedMs: Number.NEGATIVE_INFINITY, count: 0 }
     const nowMs = this.#nowMs()
     last.count++
-    if (nowMs - last.loggedMs < intervalMs) return
+    if (nowMs - last.loggedMs < intervalMs)
+      return this.#logEvent('trace', 'line left out', { line: phrase, listener, ...fields })
     this.#last.set(key, { loggedMs: nowMs, count: 0 })
     this.#logEvent('warn', phrase, {
       ...(listener !== '' && { listener }),

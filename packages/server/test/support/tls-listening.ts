@@ -34,7 +34,7 @@ export async function tlsListening(settings: Record<string, string> = {}, option
   const tls = await TlsListeners.open({
     protocols,
     properties: new Map(Object.entries({ ...pemSettings, ...settings })),
-    logEvent: (_level, phrase, fields) => lines.push({ phrase, ...fields }),
+    logEvent: (level, phrase, fields) => level === 'trace' || lines.push({ phrase, ...fields }),
     ...options,
   })
   const listeners = [{ name: 'OUT', host: '127.0.0.1', port: 0 }]
