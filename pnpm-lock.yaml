@@ -308,6 +308,9 @@ importers:
       '@platformatic/kafka':
         specifier: 'catalog:'
         version: 2.12.1
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
       kafkajs:
         specifier: 'catalog:'
         version: 2.2.4

@@ -13,6 +13,7 @@ import { simulator } from './simulator.ts'
 import { singleNode } from './single-node.ts'
 import { startInProcess } from './start-in-process.ts'
 import { startProcesses } from './start-processes.ts'
+import { startSecured } from './start-secured.ts'
 import { sustained } from './sustained.ts'
 import { throughput } from './throughput.ts'
 import { topics } from './topics.ts'
@@ -26,6 +27,7 @@ import { trickle } from './trickle.ts'
 export const measurements: readonly Measurement[] = [
   startProcesses,
   startInProcess,
+  startSecured,
   failover,
   memory,
   sustained,

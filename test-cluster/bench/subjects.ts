@@ -33,7 +33,7 @@ export interface Subject {
 }
 
 export const subjects: readonly Subject[] = [
-  { title: 'Start', measurements: ['start', 'in-process'] },
+  { title: 'Start', measurements: ['start', 'in-process', 'secured-start'] },
   { title: 'Fail-over', measurements: ['failover', 'silent-partition'] },
   { title: 'Memory', measurements: ['memory', 'idle'] },
   { title: 'Load without a rest', measurements: ['sustained'] },

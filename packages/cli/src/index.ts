@@ -1,8 +1,11 @@
 /** The package `trimaran` exports a real cluster that runs in the caller's process, and its types. */
 export { Cluster } from '@trimaran/cluster'
 export type {
+  AclOperation,
+  AclOptions,
   ClusterReport,
   ConfigValues,
+  Credentials,
   FailingReport,
   FailNextOptions,
   Failure,
@@ -11,8 +14,12 @@ export type {
   OneWayCut,
   OpenTransactionReport,
   PartitionReport,
+  QuotaOptions,
+  Refusal,
+  SecurityOptions,
   StartClusterOptions,
   TransactionReport,
+  UserOptions,
 } from '@trimaran/cluster'
 export type { Connect } from '@trimaran/cluster/testkit/clients'
 export { LocalCluster, startCluster } from '@trimaran/cluster/testkit/local-cluster'

@@ -11,7 +11,11 @@ export type {
   ConfigValues,
   NewTopicOptions,
   OneWayCut,
+  SecurityOptions,
   StartClusterOptions,
 } from './in-process/options.ts'
 export type { Failure } from './in-process/request-faults.ts'
 export type { OpenTransactionReport, TransactionReport } from './in-process/transactions.ts'
+export type { Refusal } from './in-process/refusals.ts'
+export type { Credentials, Login, Mechanism } from './secure/credentials.ts'
+export type { AclOperation, AclOptions, QuotaOptions, UserOptions } from './secure/users.ts'

@@ -171,3 +171,13 @@ test('one cluster for all: tests wait for each other; it ends with a runner that
   await expect.poll(() => existsSync(address.split('@')[1] ?? '')).toBe(false)
   await expect(next.cluster.records('orders')).rejects.toThrow('has ended')
 })
+
+test('a secured cluster in another process lends its logins, and tells its denials', async () => {
+  const lease = await one.acquire({ nodes: 1, security: { mechanism: 'OAUTHBEARER' } })
+  await using cluster = lease.begin(10_000)
+  await cluster.createTopic({ name: 'orders' })
+  const admin = cluster.connect(Kafka, { as: 'bob' }).admin()
+  await expect(admin.deleteTopics({ topics: ['orders'] })).rejects.toThrow(/authorized/)
+  const wait = cluster.until.members('billing', 1, { timeoutMs: 0 })
+  await expect(wait).rejects.toThrow('Denied: User:bob may not DELETE TOPIC orders')
+})

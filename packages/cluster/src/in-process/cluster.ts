@@ -6,7 +6,10 @@ import type { ClusterNode } from '@trimaran/server/node'
 import { systemClock } from '@trimaran/server/ports/clock'
 import { openLogger } from '@trimaran/server/ports/logger'
 import { systemRandom } from '@trimaran/server/ports/random'
+import { type Credentials, credentialsOf } from '../secure/credentials.ts'
+import { administrator } from '../secure/users.ts'
 import { warn, warnOfExtraArguments } from '../warnings.ts'
+import { Access } from './access.ts'
 import { Admin } from './admin.ts'
 import { ClusterClock } from './cluster-clock.ts'
 import { type ClusterReport, explain } from './explain.ts'
@@ -29,7 +32,9 @@ import {
   checkStart,
 } from './option-rules.ts'
 import type { NewTopicOptions, OneWayCut, StartClusterOptions } from './options.ts'
+import { Refusals } from './refusals.ts'
 import { type Failure, RequestFaults, testkitClientId } from './request-faults.ts'
+import { ClusterSecurity, type User } from './security.ts'
 import { Settings } from './settings.ts'
 import { Topics } from './topics.ts'
 import { endTransactions, isTransactionalId, transactionCoordinatorOf } from './transactions.ts'
@@ -50,6 +55,7 @@ const argumentCounts = {
   explain: 0,
   topicNames: 0,
   groupIds: 0,
+  credentials: 1,
   node: 1,
   kill: 1,
   restart: 1,
@@ -102,6 +108,9 @@ export class Cluster implements AsyncDisposable {
   readonly #topics = new Topics(this.#admin)
   readonly #groups = new Groups(this.#members, this.#waits)
   readonly #settings = new Settings(this.#admin)
+  readonly #security: ClusterSecurity | null
+  readonly #access = new Access(this.#admin)
+  readonly #refusals = new Refusals()
   readonly #maintenance = new Maintenance(this.#admin, this.#topics)
   /** The voters that the quorum began with. */
   readonly #founderIds: readonly NodeId[]
@@ -114,8 +123,11 @@ export class Cluster implements AsyncDisposable {
   constructor(options: StartClusterOptions) {
     warnOfExtraArguments(this.clock, { advance: 1, jump: 1, nowMs: 0 }, 'clock.')
     checkStart(options)
-    const { directory, inMemory = true, nodes: count = 3 } = options
+    const { directory, inMemory = true, nodes: count = 3, security = false } = options
     this.#options = options
+    const secured =
+      security === false ? null : new ClusterSecurity(security === true ? {} : security)
+    this.#security = secured
     const random = systemRandom()
     const stored = directory === undefined ? null : storedClusterId(dataDirectoryOf(directory, 1))
     this.#clusterId = stored ?? randomUuid(random)
@@ -125,13 +137,13 @@ export class Cluster implements AsyncDisposable {
       clusterId: this.#clusterId,
       clock: this.#clock,
       random,
-      logEvent: this.#logEvent,
+      logEvent: this.#refusals.watching(this.#logEvent),
       links: this.#links,
       requests: this.#requests,
       failed: (nodeId: NodeId, error: unknown) => this.#failed(nodeId, error),
     }
     for (let nodeId = 1; nodeId <= count; nodeId++) {
-      const config = memberConfig(nodeId, { ...options, nodes: count }, this.#logEvent)
+      const config = memberConfig(nodeId, { ...options, nodes: count, secured }, this.#logEvent)
       this.#members.add(new Member(nodeId, config, inMemory, this.#context))
     }
     this.#founderIds = this.nodeIds
@@ -160,8 +172,21 @@ export class Cluster implements AsyncDisposable {
     return this.brokers.join(',')
   }
 
+  /**
+   * Returns what a client needs to log in as a user, by default as `admin`, and the same as settings of the usual
+   * clients. They are empty for a cluster without `security`.
+   */
+  credentials(user?: User): Credentials {
+    if (this.#security !== null)
+      return credentialsOf(this.#security.loginOf(user ?? administrator, this.#clock.wallMs()))
+    if (user !== undefined) warn('nobody logs in to this cluster; start it with { security: true }')
+    return credentialsOf({ protocol: 'PLAINTEXT' })
+  }
+
   /** Opens the ports of all nodes before it starts them, since each node must know all ports. */
   async start(): Promise<void> {
+    // Other threads salt the passwords while the nodes start.
+    const grants = this.#security?.grants()
     await timersMove()
     const members = this.#members.all
     const opened = await Promise.allSettled(members.map(member => member.open()))
@@ -179,6 +204,7 @@ export class Cluster implements AsyncDisposable {
       'the cluster did not come up',
     )
     this.#settings.remember()
+    await this.#access.begin(this.#security?.userNames ?? [], await grants)
     this.#endWatch = watchForgotten(this.brokers)
   }
 
@@ -223,7 +249,7 @@ export class Cluster implements AsyncDisposable {
     const others = contacts
       .map(id => `${loopbackHost}:${this.#members.get(id).ports.node}`)
       .join(',')
-    const options = { ...this.#options, nodes: this.#founderIds.length }
+    const options = { ...this.#options, nodes: this.#founderIds.length, secured: this.#security }
     const config = memberConfig(nodeId, options, this.#logEvent, others)
     const isInMemory = this.#options.inMemory ?? true
     this.#members.add(new Member(nodeId, config, isInMemory, this.#context))
@@ -274,8 +300,8 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Makes the cluster as new for the next test. It heals links, resumes paused nodes, starts those that are down,
-   * undoes `failNext`, `clock.jump` and changed settings, aborts open transactions, and removes all topics and groups.
-   * If nothing was broken it takes a few milliseconds.
+   * undoes `failNext`, `clock.jump` and changes of settings, ACLs, users and quotas, aborts open transactions, and
+   * removes all topics and groups. If nothing was broken it takes a few milliseconds.
    */
   async reset(): Promise<void> {
     this.#requests.cancelAll()
@@ -294,9 +320,11 @@ export class Cluster implements AsyncDisposable {
       'not every node took its place again',
     )
     await this.#settings.restore()
+    await this.#access.restore()
     await endTransactions(this.#members, this.#waits)
     await this.#groups.deleteAll()
     await this.#topics.deleteAll()
+    this.#refusals.clear()
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -403,6 +431,7 @@ export class Cluster implements AsyncDisposable {
       members: this.#members,
       cuts: this.#links.cuts,
       requests: this.#requests,
+      refusals: this.#refusals.all,
       clockAheadMs: this.#clock.aheadMs,
     })
   }

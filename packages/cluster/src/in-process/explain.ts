@@ -10,6 +10,7 @@ import { effectOf } from './failing-rule.ts'
 import type { Cut } from './link-faults.ts'
 import type { MemberState } from './member.ts'
 import type { Members } from './members.ts'
+import { type Refusal, refusalText } from './refusals.ts'
 import type { RequestFaults } from './request-faults.ts'
 import { openTransactionsIn, transactionsOf } from './transactions.ts'
 import type { OpenTransactionReport, TransactionReport } from './transactions.ts'
@@ -26,6 +27,8 @@ export interface ClusterReport {
   readonly cuts: readonly Cut[]
   /** Requests that `failNext` will still fail. */
   readonly failing: readonly FailingReport[]
+  /** The latest operations that ACLs have denied and logins that have failed, since the start or the last `reset`. */
+  readonly refusals: readonly Refusal[]
   /** The wall clock is this far ahead of the machine's. A negative value means that it is behind. */
   readonly clockAheadMs: number
   toString(): string
@@ -80,9 +83,10 @@ export function explain(sources: {
   readonly members: Members
   readonly cuts: readonly Cut[]
   readonly requests: RequestFaults
+  readonly refusals: readonly Refusal[]
   readonly clockAheadMs: number
 }): ClusterReport {
-  const { clusterId, controller, members, cuts, requests, clockAheadMs } = sources
+  const { clusterId, controller, members, cuts, requests, refusals, clockAheadMs } = sources
   const nodes = members.all.map(({ nodeId, state, address, connectionCount, node }) => ({
     nodeId,
     state,
@@ -107,6 +111,7 @@ export function explain(sources: {
       nodeId: rule.nodeId ?? null,
       topic: rule.topic ?? null,
     })),
+    refusals,
     clockAheadMs,
   }
   return { ...report, toString: () => textOf(report) }
@@ -179,6 +184,8 @@ function textOf(report: Omit<ClusterReport, 'toString'>): string {
     bootstrapServersOf(nodes),
   )
   return [
+    ...report.refusals.map(refusalText),
+    ...(report.refusals.length === 0 ? [] : ['']),
     `Cluster ${clusterId}: ${led}.`,
     ...warningLines(
       nodes.map(({ nodeId, status }) => ({ id: nodeId, warnings: status?.warnings ?? [] })),

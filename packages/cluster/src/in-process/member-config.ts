@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import type { LogEvent, NodeId } from '@trimaran/common'
 import { loadConfig, type ServerConfig } from '@trimaran/server/config/server-config'
 import { asText, type StartClusterOptions } from './options.ts'
+import type { ClusterSecurity } from './security.ts'
 
 export const loopbackHost = '127.0.0.1'
 
@@ -16,12 +17,17 @@ export const dataDirectoryOf = (directory: string, nodeId: NodeId): string =>
 
 export function memberConfig(
   nodeId: NodeId,
-  options: StartClusterOptions & { readonly nodes: number },
+  options: StartClusterOptions & {
+    readonly nodes: number
+    readonly secured: ClusterSecurity | null
+  },
   logEvent: LogEvent,
   /** Addresses of other nodes, `host:port,…`, for a node that joins a running cluster. */
   joins: string | null = null,
 ): ServerConfig {
-  const { directory, config, ports, inMemory = true } = options
+  const { directory, config, ports, inMemory = true, secured } = options
+  const given = asText(config)
+  const superUsers = [secured?.settings['super.users'] ?? [], given['super.users'] ?? []].flat()
   const replicas = String(Math.min(3, options.nodes))
   const loaded = loadConfig({
     overrides: {
@@ -33,10 +39,13 @@ export function memberConfig(
       // Kafka's default of 50 is for clusters with thousands of groups. The first consumer waits until all are created.
       'offsets.topic.num.partitions': '3',
       'transaction.state.log.num.partitions': '3',
-      ...asText(config),
+      ...secured?.settings,
+      ...given,
+      // The cluster's own client stays a super user.
+      ...(superUsers.length > 1 && { 'super.users': superUsers.join(';') }),
       'node.id': String(nodeId),
       'process.roles': 'broker,controller',
-      listeners: `PLAINTEXT://${loopbackHost}:${ports?.[nodeId - 1] ?? 0},CONTROLLER://${loopbackHost}:0`,
+      listeners: `${secured?.protocol ?? 'PLAINTEXT'}://${loopbackHost}:${ports?.[nodeId - 1] ?? 0},CONTROLLER://${loopbackHost}:0`,
       'controller.listener.names': 'CONTROLLER',
       ...(joins !== null && { 'controller.quorum.bootstrap.servers': joins }),
       ...(inMemory ? {} : { 'log.dirs': dataDirectoryOf(directory ?? '', nodeId) }),

@@ -19,6 +19,7 @@ import {
 } from './arguments.ts'
 import type { Rule } from './arguments.ts'
 import type { NewTopicOptions, OneWayCut, StartClusterOptions } from './options.ts'
+import { security } from './security-rules.ts'
 
 const logLevels: Readonly<Record<LogLevel | 'silent', true>> = {
   trace: true,
@@ -97,6 +98,7 @@ export function checkStart(options: StartClusterOptions): void {
         ),
       ),
       config: may(brokerConfig),
+      security: may(security),
       logLevel: may(
         tolerating(
           value => value === null || isLogLevel(String(value as string).toLowerCase()),
@@ -105,7 +107,15 @@ export function checkStart(options: StartClusterOptions): void {
       ),
     },
     options,
-    { configs: 'config', brokers: 'nodes', port: 'ports', dir: 'directory' },
+    {
+      configs: 'config',
+      brokers: 'nodes',
+      port: 'ports',
+      dir: 'directory',
+      secure: 'security',
+      sasl: 'security',
+      ssl: 'security',
+    },
   )
   const { nodes = 3, inMemory = true, directory, ports } = options
   if (!inMemory && directory === undefined) {

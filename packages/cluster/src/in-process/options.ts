@@ -1,4 +1,6 @@
 import type { LogLevel, NodeId } from '@trimaran/common'
+import type { Mechanism } from '../secure/credentials.ts'
+import type { UserOptions } from '../secure/users.ts'
 
 /** Kafka's keys with their values, which may be strings, numbers or booleans. */
 export type ConfigValues = Readonly<Record<string, string | number | boolean>>
@@ -24,6 +26,21 @@ export interface StartClusterOptions {
   /** Kafka's broker keys, for every node. */
   readonly config?: ConfigValues
   readonly logLevel?: LogLevel | 'silent'
+  /** Makes clients log in, and checks their rights. `true` takes the defaults of all `SecurityOptions`. */
+  readonly security?: boolean | SecurityOptions
+}
+
+/** How clients log in to a cluster for tests, and as whom. Its certificates are made at its start. */
+export interface SecurityOptions {
+  /** The default is SASL_SSL. With SSL, each user has a certificate. */
+  readonly protocol?: 'SASL_SSL' | 'SASL_PLAINTEXT' | 'SSL'
+  /** The default is SCRAM-SHA-512. */
+  readonly mechanism?: Mechanism
+  /**
+   * The users by name, beside the super user `admin`. By default they are `alice`, who may use every topic, and `bob`,
+   * who may only read.
+   */
+  readonly users?: Readonly<Record<string, UserOptions>>
 }
 
 /** The options of `createTopic`. */

@@ -1,7 +1,7 @@
 import type { ConnectionContext } from '@trimaran/broker'
 import { type Clock, ClusterError, type NodeId, pause } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
-import { Reader } from '@trimaran/protocol'
+import { apis, Reader } from '@trimaran/protocol'
 import type { PendingResponse, HandlesRequests } from '@trimaran/server/node-host'
 import { answerOnCommand, decode, splitOf } from './answer-on-command.ts'
 import type { FailingRule } from './failing-rule.ts'
@@ -11,6 +11,10 @@ import type { PauseGate } from './pause-gate.ts'
  * Client id of the test kit, which fills and reads topics. `failNext` lets its requests pass: they are not under test.
  */
 export const testkitClientId = 'trimaran-testkit'
+
+const loginKeys = [apis.apiVersions, apis.saslHandshake, apis.saslAuthenticate].map(
+  ({ key }) => key,
+)
 
 /** A `failNext` that is under way. */
 export interface Failure {
@@ -94,6 +98,8 @@ export class RequestFaults {
   #failed({ nodeId, connection, frame, node, image }: Passing): PendingResponse | null {
     if (this.#rules.length === 0 || frame.length < 2) return null
     const apiKey = new Reader(frame).int16()
+    // Before its login a client gets no other answer, not even a made-up one.
+    if (connection.principal === null && !loginKeys.includes(apiKey)) return null
     const rules = this.#rules.filter(
       rule => rule.failing.api.key === apiKey && (rule.nodeId ?? nodeId) === nodeId,
     )

@@ -1,4 +1,5 @@
 import { ClusterError } from '@trimaran/common'
+import { type Credentials, forConfluent, forPlatformatic } from '../secure/credentials.ts'
 import { warnOfExtraArguments } from '../warnings.ts'
 import { ConsumerErrors } from './consumer-errors.ts'
 import { silentLog } from './kafkajs-log.ts'
@@ -12,17 +13,23 @@ interface Given {
   readonly bootstrapBrokers: string[]
 }
 
+/** On a secured cluster, a client logs in as this user, by default as `admin`. */
+interface As {
+  /** The name of one of the cluster's users, or a name with a password of your own. */
+  readonly as?: string | { readonly username: string; readonly password: string }
+}
+
 /** Makes a client of any of the usual packages from its class and, if need be, more of its options. */
 export interface Connect {
   /** This form takes `Producer`, `Consumer` and `Admin` of `@platformatic/kafka`. */
   <Client, Options extends object>(
     Class: new (options: Options & Given) => Client,
-    more?: Options,
+    more?: Options & As,
   ): Client
   /** This form takes `Kafka` of kafkajs, or of Confluent's client. */
   <Client, Options extends object>(
     Class: new (options: Options) => Client,
-    more?: Partial<Options>,
+    more?: Partial<Options> & As,
   ): Client
 }
 
@@ -64,37 +71,48 @@ const platformatic = {
   maxWaitTime: 50,
 }
 
+interface Reachable {
+  readonly brokers: string[]
+  credentials(user?: As['as']): Credentials
+}
+
 /** Clients of a cluster, each made with settings for tests, and closed together. */
 export class Clients {
   readonly errors = new ConsumerErrors()
-  readonly #brokers: () => string[]
+  readonly #cluster: Reachable
   #closings: Closing[] = []
 
-  constructor(brokers: () => string[]) {
-    this.#brokers = brokers
+  constructor(cluster: Reachable) {
+    this.#cluster = cluster
     warnOfExtraArguments<Clients>(this, { connect: 2 })
   }
 
   readonly connect: Connect = <Client>(
     Class: new (options: never) => Client,
-    more: object = {},
+    given: object = {},
   ): Client => {
     if (typeof Class !== 'function')
       throw new ClusterError('BAD_CONFIG', `connect: ${String(Class)} is no class; ${examples}`)
     const methods = Class.prototype as Fields
-    const brokers = this.#brokers()
+    const { as: user, ...more }: As = given ?? {}
+    const { brokers } = this.#cluster
+    const login = this.#cluster.credentials(user)
     const clientId = 'test'
     if (hasAll(methods, ['producer', 'consumer', 'admin'])) {
       // Only the class of kafkajs has a `logger`. Confluent's takes the same options one level lower.
       const isKafkajs = typeof methods['logger'] === 'function'
       const common = { clientId, brokers, retry }
       const options = isKafkajs
-        ? merged({ ...common, ...('logLevel' in more ? {} : silent()) }, more)
-        : merged({ kafkaJS: { ...common, logLevel: logNothing } }, more)
+        ? merged({ ...common, ...login.kafkajs, ...('logLevel' in more ? {} : silent()) }, more)
+        : merged(
+            merged({ kafkaJS: { ...common, logLevel: logNothing } }, forConfluent(login)),
+            more,
+          )
       return this.#watch(new Class(options as never), isKafkajs)
     }
     if (hasAll(methods, ['close', 'listApis', 'metadata'])) {
-      const options = { clientId, bootstrapBrokers: brokers, ...platformatic, ...more }
+      const secured = merged(forPlatformatic(login), more)
+      const options = { clientId, bootstrapBrokers: brokers, ...platformatic, ...secured }
       const client = new Class(options as never)
       // Clients with streams close them only by force. The others take no such argument.
       const isForced = (methods['close'] as Closing).length > 1

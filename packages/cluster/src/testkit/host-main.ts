@@ -5,7 +5,7 @@
 import { type Host, openHost } from './host.ts'
 import { packError } from './messages.ts'
 import { ClusterPool } from './pool.ts'
-import type { HostOptions } from './host-process.ts'
+import { type HostOptions, optionsVariable } from './host-process.ts'
 
 let host: Host | null = null
 
@@ -21,7 +21,7 @@ async function main(): Promise<void> {
   // Ctrl-C reaches the whole process group, but the runner may still have tests to end.
   process.on('SIGINT', () => {})
   process.on('SIGTERM', end)
-  const { clusters, ...options } = JSON.parse(process.argv[2] ?? '{}') as HostOptions
+  const { clusters, ...options } = JSON.parse(process.env[optionsVariable] ?? '{}') as HostOptions
   const pool = new ClusterPool(clusters)
   // Start a cluster now, so that the first test need not wait for it.
   pool.release(await pool.acquire(options))

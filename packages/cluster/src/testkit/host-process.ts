@@ -7,6 +7,7 @@ import { type PackedError, unpackError } from './messages.ts'
 
 /** Tells the workers of a test runner where the clusters are, and the secret that lets them in. */
 export const hostVariable = 'TRIMARAN_TEST_HOST'
+export const optionsVariable = 'TRIMARAN_TEST_HOST_OPTIONS'
 
 /** The clusters of a test run: those that are ready when it begins, and how many there may be. */
 export interface HostOptions extends StartClusterOptions {
@@ -19,8 +20,10 @@ export interface HostOptions extends StartClusterOptions {
  * variable. Resolves with a function that ends it; it also ends with this process.
  */
 export async function startHost(options: HostOptions = {}): Promise<() => Promise<void>> {
-  const host = fork(fileURLToPath(beside(import.meta, 'host-main')), [JSON.stringify(options)], {
+  const host = fork(fileURLToPath(beside(import.meta, 'host-main')), {
     execArgv: [],
+    // The options may hold passwords, and every user of the machine can read a command line.
+    env: { ...process.env, [optionsVariable]: JSON.stringify(options) },
   })
   const exited = once(host, 'exit')
   const calledAt = new Error()

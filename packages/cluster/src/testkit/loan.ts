@@ -8,6 +8,7 @@ const immediateVerbs: ReadonlySet<string> = new Set([
   'connect',
   'controller',
   'coordinatorOf',
+  'credentials',
   'explain',
   'failNext',
   'groupIds',

@@ -63,7 +63,7 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<L
 
 /** A cluster in this process, with everything that tests want of it. */
 export class LocalCluster extends Cluster implements TestCluster {
-  readonly #clients = new Clients(() => this.brokers)
+  readonly #clients: Clients = new Clients(this)
   #topics: TopicAccess | null = null
   readonly #nodeCount = this.nodeIds.length
   #waitMs = defaultWaitMs
@@ -199,6 +199,7 @@ export class LocalCluster extends Cluster implements TestCluster {
       bootstrapServers: this.bootstrapServers,
       clientId: this.ownClientId,
       timeoutMs: this.waitMs,
+      login: this.credentials(),
     })
     return this.#topics
   }

@@ -1,4 +1,5 @@
 import type { ClusterReport, FailNextOptions, Failure, StartClusterOptions } from '../index.ts'
+import { type Credentials, credentialsOf, type Login } from '../secure/credentials.ts'
 import { warnOfExtraArguments } from '../warnings.ts'
 import { Clients, type Connect } from './clients.ts'
 import type { Caller, HostLink } from './host-link.ts'
@@ -23,7 +24,7 @@ export class RemoteCluster implements TestCluster {
   readonly clusterId: string
   readonly #link: HostLink
   readonly #id: number
-  readonly #clients = new Clients(() => this.brokers)
+  readonly #clients: Clients = new Clients(this)
   #isOver = false
 
   private constructor(link: HostLink, { id, clusterId }: Taken) {
@@ -33,7 +34,7 @@ export class RemoteCluster implements TestCluster {
   }
 
   static {
-    const counts = { explain: 0, failNext: 1, createTopic: 1, reset: 0, records: 2 }
+    const counts = { explain: 0, failNext: 1, createTopic: 1, reset: 0, records: 2, credentials: 1 }
     warnOfExtraArguments(RemoteCluster.prototype, counts)
   }
 
@@ -96,6 +97,10 @@ export class RemoteCluster implements TestCluster {
   readonly groupIds = this.#now('groupIds')
   readonly membersOf = this.#now('membersOf')
   readonly lagOf = this.#now('lagOf')
+
+  credentials(user?: Parameters<TestCluster['credentials']>[0]): Credentials {
+    return credentialsOf(this.#askNow('credentials', user) as Login)
+  }
 
   explain(): ClusterReport {
     const { report, text } = this.#askNow('explain') as {

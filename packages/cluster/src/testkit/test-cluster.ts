@@ -9,6 +9,7 @@ type Shared = Pick<
   | 'brokers'
   | 'bootstrapServers'
   | 'clusterId'
+  | 'credentials'
   | 'nodeIds'
   | 'kill'
   | 'restart'
@@ -56,7 +57,7 @@ export interface TestCluster extends Shared, AsyncDisposable {
   /**
    * Returns a client of this cluster with settings for tests, closed with the cluster or at the end of the test:
    * `connect(Kafka)` with the class of kafkajs or of Confluent's client, `connect(Consumer, { groupId: 'billing' })`
-   * with those of `@platformatic/kafka`.
+   * with those of `@platformatic/kafka`. On a secured cluster, `connect(Kafka, { as: 'alice' })` logs in as that user.
    */
   readonly connect: Connect
   /** Waits that end with what was waited for, or with an error that says what was there instead. */

@@ -8,14 +8,19 @@ import {
   latest,
   listOffsets,
   PartitionReader,
+  type ClientSecurity,
   type ConsumedRecord,
   type Position,
 } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
+import type { Login } from '../secure/credentials.ts'
 import { inOrder, type EncodedSeed, type RawRecord } from './record.ts'
 
 /** Pause between two looks for new records. */
 const lookAgainMs = 5
+
+/** A test may move the cluster's date by years, and the token is to outlast that. */
+const tokenSeconds = 100 * 365 * 24 * 3600
 
 interface Reading {
   /** Returns true while a partition may still have wanted records. */
@@ -32,9 +37,14 @@ export class TopicAccess {
     readonly bootstrapServers: string
     readonly clientId: string
     readonly timeoutMs: number
+    readonly login: Login
   }) {
-    const { bootstrapServers, clientId, timeoutMs } = options
-    this.#client = new ClusterClient({ bootstrapServers, clientId, retryTimeoutMs: timeoutMs })
+    const { timeoutMs, login, ...rest } = options
+    this.#client = new ClusterClient({
+      ...rest,
+      security: securityOf(login),
+      retryTimeoutMs: timeoutMs,
+    })
   }
 
   /** Resolves with where each record is stored; throws what the cluster said if one is not. */
@@ -179,6 +189,15 @@ export class TopicAccess {
       }
     }
   }
+}
+
+function securityOf(login: Login): ClientSecurity {
+  const { mechanism, username = '', password = '', ca, certificate: cert, key } = login
+  const tls = ca === undefined ? {} : { tls: { context: { ca, cert, key } } }
+  if (mechanism === undefined) return tls
+  if (mechanism !== 'OAUTHBEARER') return { ...tls, sasl: { mechanism, username, password } }
+  const token = { claims: { sub: username }, lifetimeSeconds: tokenSeconds }
+  return { ...tls, sasl: { mechanism, token } }
 }
 
 const toRaw = (record: ConsumedRecord): RawRecord => ({

@@ -64,6 +64,11 @@ export class Verbs {
         const { toString: _, ...report } = this.#cluster.explain()
         return { report, text: String(this.#cluster.explain()) }
       }
+      case 'credentials': {
+        // The settings of kafkajs may hold a function, so the caller derives them again.
+        const { kafkajs: _, ...login } = this.#cluster.credentials(args[0] as never)
+        return login
+      }
       case 'setWaitMs':
         this.#cluster.waitMs = args[0] as number
         return undefined

@@ -1,0 +1,135 @@
+import { isDeepStrictEqual } from 'node:util'
+import {
+  type Acl,
+  type ClientQuota,
+  type Outcome,
+  quotaComponentsOf,
+  quotaEntityKey,
+  type ScramCredential,
+} from '@trimaran/metadata'
+import type { Image } from '@trimaran/metadata'
+import { type ScramMechanism, scramMechanisms } from '@trimaran/protocol'
+import { type Admin, mustSucceed } from './admin.ts'
+
+export interface UserCredential extends ScramCredential {
+  readonly name: string
+  readonly mechanism: ScramMechanism
+}
+
+/** Who may log in to a cluster, and do what, and how fast. */
+export interface Grants {
+  readonly acls: readonly Acl[]
+  readonly credentials: readonly UserCredential[]
+  readonly quotas: readonly ClientQuota[]
+}
+
+/** Gives a cluster its users, ACLs and quotas, and undoes what tests have changed of them. */
+export class Access {
+  readonly #admin: Admin
+  #atStart: Grants = { acls: [], credentials: [], quotas: [] }
+
+  constructor(admin: Admin) {
+    this.#admin = admin
+  }
+
+  /** A cluster on disk may have grants of earlier starts. Those of other users than these stay. */
+  async begin(users: readonly string[], own: Grants = this.#atStart): Promise<void> {
+    const { acls, credentials, quotas } = grantsOf(this.#admin.members.image)
+    const isOther = (user: unknown): boolean => !users.includes(user as string)
+    this.#atStart = {
+      acls: [...acls.filter(each => isOther(each.principal.replace(/^User:/, ''))), ...own.acls],
+      credentials: [...credentials.filter(({ name }) => isOther(name)), ...own.credentials],
+      quotas: [...quotas.filter(({ entity }) => isOther(entity.user)), ...own.quotas],
+    }
+    await this.restore()
+  }
+
+  async restore(): Promise<void> {
+    const admin = this.#admin
+    const wanted = this.#atStart
+    const changes = changesTo(wanted, admin.members.image)
+    if (isNone(changes)) return
+    const { creations, filters, upsertions, deletions, entries } = changes
+    const check = (response: Outcome & { readonly results: readonly Outcome[] }): void => {
+      for (const outcome of [response, ...response.results]) mustSucceed('security', outcome)
+    }
+    await Promise.all([
+      filters.length > 0 && admin.ask('deleteAcls', { filters }).then(check),
+      creations.length > 0 && admin.ask('createAcls', { acls: creations }).then(check),
+      entries.length > 0 &&
+        admin.ask('alterClientQuotas', { validateOnly: false, entries }).then(check),
+      // One request may name a user only once.
+      ...Object.values(scramMechanisms).map(code => {
+        const request = {
+          upsertions: upsertions.filter(({ mechanism }) => mechanism === code),
+          deletions: deletions.filter(({ mechanism }) => mechanism === code),
+        }
+        const isNeeded = request.upsertions.length + request.deletions.length > 0
+        return isNeeded && admin.ask('alterScramCredentials', request).then(check)
+      }),
+    ])
+    await admin.known(
+      image => isNone(changesTo(wanted, image)),
+      'not every node heard of the users, ACLs and quotas',
+    )
+  }
+}
+
+const grantsOf = (image: Image | undefined): Grants => ({
+  acls: [...(image?.acls.values() ?? [])],
+  credentials: [...(image?.scramCredentials ?? [])].flatMap(([name, own]) =>
+    [...own].map(([mechanism, credential]) => ({ name, mechanism, ...credential })),
+  ),
+  quotas: [...(image?.clientQuotas.values() ?? [])],
+})
+
+const isNone = (changes: ReturnType<typeof changesTo>): boolean =>
+  Object.values(changes).every(list => list.length === 0)
+
+function changesTo(wanted: Grants, image: Image | undefined) {
+  const now = grantsOf(image)
+  const withCode = (each: UserCredential) => ({
+    ...each,
+    mechanism: scramMechanisms[each.mechanism],
+  })
+  return {
+    creations: lacking(wanted.acls, now.acls, aclKey),
+    filters: lacking(now.acls, wanted.acls, aclKey).map(filterOf),
+    upsertions: lacking(wanted.credentials, now.credentials, credentialKey).map(withCode),
+    deletions: lacking(now.credentials, wanted.credentials, userKey).map(withCode),
+    entries: quotaChanges(wanted.quotas, now.quotas),
+  }
+}
+
+/** Returns the items that are not among the others. */
+function lacking<T>(items: readonly T[], others: readonly T[], keyOf: (item: T) => string): T[] {
+  const known = new Set(others.map(keyOf))
+  return items.filter(item => !known.has(keyOf(item)))
+}
+
+const filterOf = (acl: Acl) => ({
+  resourceTypeFilter: acl.resourceType,
+  resourceNameFilter: acl.resourceName,
+  patternTypeFilter: acl.patternType,
+  principalFilter: acl.principal,
+  hostFilter: acl.host,
+  operation: acl.operation,
+  permissionType: acl.permissionType,
+})
+
+const aclKey = (acl: Acl): string => JSON.stringify(filterOf(acl))
+const userKey = ({ mechanism, name }: UserCredential): string => `${mechanism} ${name}`
+const credentialKey = (each: UserCredential): string => `${each.storedKey.join()} ${userKey(each)}`
+
+function quotaChanges(wanted: readonly ClientQuota[], now: readonly ClientQuota[]) {
+  const byEntity = (quotas: readonly ClientQuota[]) =>
+    new Map(quotas.map(quota => [quotaEntityKey(quota.entity), quota]))
+  const [after, before] = [byEntity(wanted), byEntity(now)]
+  return [...new Map([...before, ...after])].flatMap(([id, { entity }]) => {
+    const [values, old] = [after.get(id)?.values, before.get(id)?.values]
+    if (isDeepStrictEqual(values, old)) return []
+    const keys = new Set([...(values?.keys() ?? []), ...(old?.keys() ?? [])])
+    const changes = [...keys].map(key => ({ key, value: values?.get(key)?.toString() ?? null }))
+    return [{ entity: quotaComponentsOf(entity), changes }]
+  })
+}

@@ -1,0 +1,137 @@
+/** Says one login in the words of each kind of client. It loads no broker, since the workers of a test run use it. */
+import { formatJaasConfig } from '@trimaran/security/jaas'
+
+/** A SASL mechanism of a secured cluster. */
+export type Mechanism = 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512' | 'OAUTHBEARER'
+
+/** What a client needs to get in. A field is absent if the cluster's protocol has no use for it. */
+export interface Login {
+  readonly protocol: 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL'
+  readonly mechanism?: Mechanism
+  readonly username?: string
+  /** With OAUTHBEARER, this is the token. */
+  readonly password?: string
+  /** The certificate of the authority that has signed those of the nodes, as PEM. */
+  readonly ca?: string
+  /** With the protocol SSL, a user logs in with this certificate and `key`, both as PEM. */
+  readonly certificate?: string
+  readonly key?: string
+}
+
+type WithPassword<Name> = Name extends string
+  ? { mechanism: Name; username: string; password: string }
+  : never
+
+/** A login, and the same as settings of the usual clients. The addresses of the brokers are not among them. */
+export interface Credentials extends Login {
+  /** For `new Kafka({ brokers, ...kafkajs })`. */
+  readonly kafkajs: {
+    ssl?: { ca: string; cert?: string; key?: string }
+    sasl?:
+      | WithPassword<'plain' | 'scram-sha-256' | 'scram-sha-512'>
+      | { mechanism: 'oauthbearer'; oauthBearerProvider: () => Promise<{ value: string }> }
+  }
+  /** For kcat's `-X`, and for the clients that are built on librdkafka. */
+  readonly librdkafka: Readonly<Record<string, string>>
+  /** The text of a `client.properties`, for Java's clients and for `--command-config`. */
+  readonly properties: string
+}
+
+export const credentialsOf = (login: Login): Credentials => ({
+  ...login,
+  kafkajs: forKafkajs(login),
+  librdkafka: forLibrdkafka(login),
+  properties: propertiesOf(forJava(login)),
+})
+
+function forKafkajs(login: Login): Credentials['kafkajs'] {
+  const { mechanism, username = '', password = '', ca, certificate: cert, key } = login
+  const tls = ca === undefined ? {} : { ssl: { ca, ...present({ cert, key }) } }
+  if (mechanism === undefined) return tls
+  if (mechanism !== 'OAUTHBEARER') {
+    const name = mechanism.toLowerCase() as Lowercase<typeof mechanism>
+    return { ...tls, sasl: { mechanism: name, username, password } }
+  }
+  const oauthBearerProvider = async () => ({ value: password })
+  return { ...tls, sasl: { mechanism: 'oauthbearer', oauthBearerProvider } }
+}
+
+export function forPlatformatic(login: Login): object {
+  const { mechanism, username, password } = login
+  const secret = mechanism === 'OAUTHBEARER' ? { token: password } : { username, password }
+  return present({ tls: forKafkajs(login).ssl, sasl: mechanism && { mechanism, ...secret } })
+}
+
+/** Confluent's client takes certificates only by librdkafka's keys, and those would win over a caller's `kafkaJS`. */
+export function forConfluent(login: Login): object {
+  const { ssl, sasl } = forKafkajs(login)
+  if (sasl?.mechanism === 'oauthbearer') return forLibrdkafka(login)
+  return { ...certificatesOf(login), kafkaJS: present({ ssl: ssl && true, sasl }) }
+}
+
+const certificatesOf = ({ ca, certificate, key }: Login): Record<string, string> =>
+  present({ 'ssl.ca.pem': ca, 'ssl.certificate.pem': certificate, 'ssl.key.pem': key })
+
+export function forLibrdkafka(login: Login): Record<string, string> {
+  const { protocol, mechanism, username, password } = login
+  return present({
+    'security.protocol': protocol,
+    'sasl.mechanism': mechanism,
+    ...(mechanism === 'OAUTHBEARER'
+      ? {
+          'enable.sasl.oauthbearer.unsecure.jwt': 'true',
+          'sasl.oauthbearer.config': `principal=${username}`,
+        }
+      : { 'sasl.username': mechanism && username, 'sasl.password': password }),
+    ...certificatesOf(login),
+  })
+}
+
+/** The certificates are in the settings themselves, which therefore work from any directory, and in a container. */
+export function forJava(login: Login): Record<string, string> {
+  const { protocol, mechanism, username = '', password = '', ca, certificate, key } = login
+  const options =
+    mechanism === 'OAUTHBEARER'
+      ? { unsecuredLoginStringClaim_sub: username }
+      : { username, password }
+  return present({
+    'security.protocol': protocol,
+    'sasl.mechanism': mechanism,
+    'sasl.jaas.config': mechanism && jaasConfig(mechanism, options),
+    'ssl.truststore.type': ca && 'PEM',
+    'ssl.truststore.certificates': ca,
+    'ssl.keystore.type': key && 'PEM',
+    'ssl.keystore.certificate.chain': certificate,
+    'ssl.keystore.key': key,
+  })
+}
+
+const loginModules: Readonly<Record<Mechanism, string>> = {
+  PLAIN: 'plain.PlainLoginModule',
+  'SCRAM-SHA-256': 'scram.ScramLoginModule',
+  'SCRAM-SHA-512': 'scram.ScramLoginModule',
+  OAUTHBEARER: 'oauthbearer.OAuthBearerLoginModule',
+}
+
+export function jaasConfig(
+  mechanism: Mechanism,
+  options: Readonly<Record<string, string>> = {},
+): string {
+  const className = `org.apache.kafka.common.security.${loginModules[mechanism]}`
+  return formatJaasConfig({ className, options: new Map(Object.entries(options)) })
+}
+
+const onOneLine = (text: string): string =>
+  text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('\r', '\\r')
+
+/** Java reads such a file as Latin-1, so other letters are escaped. */
+export const propertiesOf = (settings: Readonly<Record<string, string>>): string =>
+  Object.entries(settings)
+    .map(([key, value]) => `${key}=${onOneLine(value.trim())}\n`)
+    .join('')
+    .replaceAll(/[^\n -~]/g, unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
+
+function present<Value>(fields: Record<string, Value | undefined>): Record<string, Value> {
+  const entries = Object.entries(fields).filter(([, value]) => value !== undefined)
+  return Object.fromEntries(entries) as Record<string, Value>
+}
