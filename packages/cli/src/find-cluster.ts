@@ -67,7 +67,10 @@ export async function securityFor(
 ): Promise<ClientSecurity> {
   const { readFoundProperties, securityOf } = await import('@trimaran/terminal/client-properties')
   const { typedProperties } = await import('./program/typed-properties.ts')
-  const file = cluster instanceof LocalNodes ? clientPropertiesIn(cluster.directory) : null
+  const file =
+    cluster instanceof LocalNodes
+      ? clientPropertiesIn(cluster.directory)
+      : (cluster?.nodes[0]?.clientProperties ?? null)
   const base = readFoundProperties(options.commandConfig === undefined ? file : null)
   return securityOf(new Map([...base, ...typedProperties(options)]))
 }

@@ -1,6 +1,7 @@
 /** Which containers the commands take for their cluster, and what they do where Docker does not help. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { startCluster } from '@trimaran/cluster'
 import { newCluster } from '@trimaran/cluster/processes/startup'
 import { writeState } from '@trimaran/cluster/processes/state'
 import { expect, test } from 'vitest'
@@ -136,5 +137,24 @@ test('an engine that hangs is given up, and a client then takes the ports of the
     code: 0,
     stdout: 'orders\n',
     stderr: expect.stringContaining('Trying'),
+  })
+})
+
+test('a client logs in to secured containers with the file that their label names', async () => {
+  await using secured = await startCluster({ nodes: 1, security: true })
+  await secured.createTopic({ name: 'invoices' })
+  const docker = dockerWith({
+    name: 'own',
+    directory: 'deploy/secure',
+    port: Number(secured.bootstrapServers.split(':')[1]),
+    labels: { 'trimaran.client.properties': 'a.properties' },
+  })
+  const directory = join(docker.directory, 'deploy/secure')
+  mkdirSync(directory)
+  writeFileSync(join(directory, 'a.properties'), secured.credentials().properties)
+  expect(await docker.trimaran('topics list')).toEqual({
+    code: 0,
+    stdout: 'invoices\n',
+    stderr: '',
   })
 })

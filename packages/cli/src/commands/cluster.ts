@@ -1,5 +1,5 @@
 import { rm } from 'node:fs/promises'
-import { count, CliError, parseOverrides } from '@trimaran/common/tool'
+import { count, CliError, parseOverrides, UsageError } from '@trimaran/common/tool'
 import { printable } from '@trimaran/common/printable'
 import { withEdits } from '@trimaran/cluster/processes/node-config'
 import { fetchStatus, isInternal } from '@trimaran/cluster/processes/node-status'
@@ -14,18 +14,26 @@ import { printIgnored } from '@trimaran/cluster/processes/shell-environment'
 import { joinNode, newCluster, startNodes } from '@trimaran/cluster/processes/startup'
 import {
   bootstrapServersOf,
+  clientPropertiesFile,
   defaultDirectory,
   nodeDirectory,
   readPid,
   readState,
   requireNode,
   requireState,
+  secretsIn,
   writeState,
   type LocalCluster,
   type LocalNode,
 } from '@trimaran/cluster/processes/state'
 import { isInCharge, leaveAlone, takeOver } from '@trimaran/cluster/processes/terminal'
-import { composeCommand, isRunning, requireLocalNodes, searchContainers } from '../find-cluster.ts'
+import {
+  composeCommand,
+  dirOption,
+  isRunning,
+  requireLocalNodes,
+  searchContainers,
+} from '../find-cluster.ts'
 import {
   bold,
   dim,
@@ -41,15 +49,21 @@ interface UpOptions extends LocalVerbOptions {
   readonly nodes: number
   readonly port: number
   readonly detach?: boolean
+  readonly secure?: boolean
   readonly override: readonly string[]
 }
 
 export async function up(options: UpOptions, command: Command): Promise<void> {
   const known = readState(options.dir)
+  if (known !== null && options.secure === true && known.isSecured !== true) {
+    throw new UsageError(
+      `The cluster in ${options.dir} exists, and was made without --secure. Another --dir makes a new one; so does this one after: trimaran cluster down --wipe${dirOption(options.dir)}`,
+    )
+  }
   if (known !== null) printOtherShape(known, options, command)
   const { state: before, edits } =
     known === null
-      ? { state: newCluster(options.nodes, options.port), edits: [] }
+      ? { state: await newClusterOf(options), edits: [] }
       : await withEdits(options.dir, known)
   const state = withOverrides(before, options.override)
   const toStart = state.nodes.filter(node => readPid(options.dir, node.id) === null)
@@ -80,6 +94,17 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
   })
   if (options.detach !== true) await stopOnSignal(options.dir)
 }
+
+async function newClusterOf({ nodes, port, secure, dir }: UpOptions): Promise<LocalCluster> {
+  if (secure !== true) return newCluster(nodes, port)
+  const { requireRoomForSecrets } = await import('@trimaran/cluster/processes/secured')
+  requireRoomForSecrets(dir)
+  return { ...newCluster(nodes, port), isSecured: true }
+}
+
+/** Returns the option by which a suggested command reaches the cluster. With `-b` it would not log in. */
+const reachOption = (state: LocalCluster, directory: string, port: number | undefined): string =>
+  state.isSecured === true ? dirOption(directory) : ` -b 127.0.0.1:${port}`
 
 /** `--nodes` and `--port` shape a new cluster. One that exists keeps its shape. */
 function printOtherShape({ nodes }: LocalCluster, options: UpOptions, command: Command): void {
@@ -132,13 +157,14 @@ export async function add(
   await printIgnored()
   const settings = Object.fromEntries(parseOverrides(options.override))
   const { id, port } = await joinNode(dir, state, settings)
+  const reach = reachOption(state, dir, port)
   if (options.json === true) printJson({ id, bootstrapServer: `127.0.0.1:${port}` })
   else {
     printLine(`${bold(`Node ${id} is running`)} on 127.0.0.1:${port}, a broker like the others.`)
-    printLine(dim(`It votes once it is added: trimaran quorum add --id ${id} -b 127.0.0.1:${port}`))
+    printLine(dim(`It votes once it is added: trimaran quorum add --id ${id}${reach}`))
     printLine(
       dim(
-        `It takes its share of the partitions with: trimaran reassign --generate -b 127.0.0.1:${port} > plan.json, and reassign --file plan.json`,
+        `It takes its share of the partitions with: trimaran reassign --generate${reach} > plan.json, and reassign --file plan.json`,
       ),
     )
   }
@@ -166,11 +192,14 @@ function announce(
       directory: options.dir,
       readyAfterMs: Math.round(tookMs),
       settings,
+      ...(state.isSecured === true && { clientProperties: clientPropertiesFile(options.dir) }),
     })
     return
   }
   const dir = options.dir === '.trimaran/cluster' ? '' : ` --dir ${options.dir}`
-  const server = state.nodes[0]?.port === 9092 ? '' : ` -b 127.0.0.1:${state.nodes[0]?.port}`
+  const port = state.nodes[0]?.port
+  const server =
+    port === 9092 && state.isSecured !== true ? '' : reachOption(state, options.dir, port)
   printLine(
     `${bold(`${count(state.nodes.length, 'node')} up`)} after ${(tookMs / 1000).toFixed(2)} s ${dim(`(cluster ${state.clusterId}, data in ${options.dir})`)}`,
   )
@@ -184,6 +213,7 @@ function announce(
   for (const [key, value] of Object.entries(settings)) {
     printLine(`  ${printable(`${key}=${value}`)}  ${dim(`(up -o ${key} takes it back)`)}`)
   }
+  if (state.isSecured === true) printLogins(options.dir, `127.0.0.1:${port}`)
   printLine()
   printLine(`  npx trimaran topics create orders --partitions 6 --replication-factor 3${server}`)
   printLine(`  npx trimaran cluster status --watch${dir}`)
@@ -194,6 +224,23 @@ function announce(
     options.detach === true
       ? dim(`trimaran cluster down${dir} stops it.`)
       : dim('Ctrl-C stops it; the data stays.'),
+  )
+}
+
+function printLogins(directory: string, server: string): void {
+  const secrets = secretsIn(directory)
+  printLine(`  security.protocol  ${bold('SASL_SSL')}, with SCRAM-SHA-512`)
+  printLine(`  users              admin, alice ${dim('(all topics)')}, bob ${dim('(only reads)')}`)
+  printLine(`  their passwords    ${secrets}/USER.properties`)
+  printLine()
+  printLine('trimaran logs in as admin by itself. Other tools and users:')
+  printLine()
+  printLine(
+    `  kafka-topics.sh --list --bootstrap-server ${server} --command-config ${clientPropertiesFile(directory)}`,
+  )
+  printLine(`  kcat -L -b ${server} -F ${secrets}/alice.kcat -X ssl.ca.location=${secrets}/ca.pem`)
+  printLine(
+    `  npx trimaran topics list --command-config ${secrets}/bob.properties${dirOption(directory)}`,
   )
 }
 
@@ -258,6 +305,8 @@ export async function down(
   if (options.wipe === true) {
     for (const node of state.nodes)
       await rm(nodeDirectory(dir, node.id), { recursive: true, force: true })
+    if (state.isSecured === true)
+      (await import('@trimaran/cluster/processes/secured')).removeSecrets(dir)
     await rm(`${dir}/cluster.json`, { force: true })
   }
   if (options.json === true) printJson({ stopped: running, killed, wiped: options.wipe === true })

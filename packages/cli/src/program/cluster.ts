@@ -1,5 +1,5 @@
 import type { NodeAction } from '@trimaran/cluster/processes/managed-cluster'
-import { clusterOptions, localOptions } from './options.ts'
+import { clusterOptions, jsonOption, localOptions } from './options.ts'
 import { family, parseWholeNumber, repeatable, verb, wholeNumber, withDefault } from './verb.ts'
 
 const nodeId = (text: string): number => parseWholeNumber('the node id', text, 0)
@@ -40,6 +40,7 @@ export const cluster = family('cluster', 'a local cluster: processes, or contain
         9092,
         wholeNumber('node i listens on port + i − 1, for nodes on + 1000, for HTTP on + 2000', 1),
       ),
+      '--secure': 'a new cluster gets TLS, ACLs, and the users admin, alice and bob',
       '-d, --detach': 'leave the nodes running and return',
       '-o, --override <key=value>': repeatable(
         'a setting for every node, kept for later starts; a key alone restores its default',
@@ -48,6 +49,7 @@ export const cluster = family('cluster', 'a local cluster: processes, or contain
     },
     examples: [
       'trimaran cluster up',
+      'trimaran cluster up --secure',
       'trimaran cluster up --nodes 5 --port 19092 --dir /tmp/five --detach',
       'trimaran cluster up --override num.io.threads=4    # kept for the next starts',
       'trimaran cluster up --override num.io.threads      # back to its default',
@@ -137,6 +139,17 @@ export const cluster = family('cluster', 'a local cluster: processes, or contain
     options: { '--wipe': 'remove the data as well', ...clusterOptions },
     examples: ['trimaran cluster down', 'trimaran cluster down --dir /tmp/five --wipe'],
     load: async () => (await import('../commands/cluster.ts')).down,
+  }),
+  verb('secrets', {
+    description: 'make throw-away certificates and SCRAM users for nodes that you start yourself',
+    arguments: [['<directory>', 'where they go; those that are there already stay']],
+    options: {
+      '--host <name>': repeatable("a name or address in the nodes' certificate, beside localhost"),
+      '--user <name>': repeatable('a user, in the place of admin, alice and bob'),
+      ...jsonOption,
+    },
+    examples: ['trimaran cluster secrets ./secrets --host kafka-1 --user admin --user shop'],
+    load: async () => (await import('../commands/cluster-secrets.ts')).secrets,
   }),
   verb('bundle', {
     description: 'pack logs, status, metrics and settings of all nodes for a bug report',

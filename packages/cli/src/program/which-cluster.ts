@@ -110,7 +110,8 @@ async function unnamedBrokers(): Promise<Found> {
     return { ...current, warning: [current.warning ?? [], warning].flat().join(' ') }
   }
   if (compose === null) return local
-  const { findBootstrapServers } = await import('@trimaran/cluster/containers/compose-project')
-  const value = await findBootstrapServers(compose, dockerTimeoutMs)
-  return value === null ? { source } : { value, source }
+  const { findComposeBrokers } = await import('@trimaran/cluster/containers/compose-project')
+  const found = await findComposeBrokers(compose, dockerTimeoutMs)
+  if (found === null) return { source }
+  return { value: found.addresses, source, properties: found.clientProperties }
 }

@@ -10,6 +10,7 @@ export interface FakeContainer {
   /** Compose ran in this directory, named from that of the compose file; null if compose did not start it. */
   readonly directory?: string | null
   readonly isOneOff?: boolean
+  readonly labels?: Readonly<Record<string, string>>
 }
 
 /** Answers `ps` and `inspect` from a file of containers, marks those that are killed, and notes every call. */
@@ -82,7 +83,10 @@ export class FakeDocker {
       Id: `id-of-${name}`,
       Name: `/${name}`,
       State: { Running: true, Paused: false, Pid: 4711 },
-      Config: { Labels: { 'trimaran.node.id': String(nodeId), ...ofCompose }, Env: [] },
+      Config: {
+        Labels: { 'trimaran.node.id': String(nodeId), ...ofCompose, ...container.labels },
+        Env: [],
+      },
       HostConfig: {
         NetworkMode: 'net',
         PortBindings: { '9092/tcp': [{ HostPort: String(port) }] },

@@ -1,6 +1,6 @@
 /** Finds the containers of a directory's compose project. No container is touched that has not been found here. */
 import { realpathSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { CliError } from '@trimaran/common/tool'
 import type { NodeProcessState } from '../processes/managed-cluster.ts'
@@ -8,6 +8,8 @@ import { docker, DockerError } from './docker.ts'
 
 /** The compose file gives each node this label, with the node's id as its value. */
 export const nodeLabel = 'trimaran.node.id'
+/** The nodes of a secured cluster name the administrator's client properties here, from the compose file's directory. */
+const propertiesLabel = 'trimaran.client.properties'
 const composeLabels = {
   project: 'com.docker.compose.project',
   directory: 'com.docker.compose.project.working_dir',
@@ -53,6 +55,8 @@ export interface NodeContainer extends NodeProcessState {
   readonly directory: string | null
   /** The port for clients, on the host. */
   readonly port: number
+  /** The file on the host with which commands log in; null if they need none. */
+  readonly clientProperties: string | null
   readonly network: string
   readonly isConnected: boolean
   /** The container runs, and has not passed its first health check yet. */
@@ -61,8 +65,8 @@ export interface NodeContainer extends NodeProcessState {
 }
 
 /**
- * Returns the nodes that compose has made from the file in `directory` or in its `deploy/`, ordered by id, whether they
- * run or not. Each of the two questions to Docker may take `timeoutMs`.
+ * Returns the nodes that compose has made from the file in `directory` or in its `deploy/` or `deploy/secure/`, ordered
+ * by id, whether they run or not. Each of the two questions to Docker may take `timeoutMs`.
  */
 export async function findNodeContainers(
   directory: string,
@@ -74,7 +78,7 @@ export async function findNodeContainers(
   )
   const ids = listed.split('\n').filter(id => id !== '')
   if (ids.length === 0) return []
-  const ownDirectories = [directory, join(directory, 'deploy')].map(realPath)
+  const ownDirectories = ['.', 'deploy', 'deploy/secure'].map(own => realPath(join(directory, own)))
   const own = (await inspect(ids, timeoutMs)).filter(
     each =>
       each.directory !== null &&
@@ -94,18 +98,18 @@ export async function findNodeContainers(
 }
 
 /**
- * Returns the addresses of the directory's nodes, or null if none of them runs. If Docker does not tell, as for a user
- * who runs it with sudo, they are those that the compose file would choose in this environment.
+ * Returns how to reach the directory's nodes, or null if none of them runs. If Docker does not tell, as for a user who
+ * runs it with sudo, the addresses are those that the compose file would choose in this environment.
  */
-export async function findBootstrapServers(
+export async function findComposeBrokers(
   directory: string,
   timeoutMs: number,
-): Promise<string | null> {
+): Promise<{ readonly addresses: string; readonly clientProperties: string | null } | null> {
   try {
     const nodes = await findNodeContainers(directory, timeoutMs)
     if (nodes.every(({ state }) => state === 'down')) return null
     await waitWhileStarting(nodes, timeoutMs)
-    return addressesOf(nodes)
+    return { addresses: addressesOf(nodes), clientProperties: nodes[0]?.clientProperties ?? null }
   } catch (error) {
     if (!(error instanceof DockerError)) throw error
     if (error.reason === 'absent') return null
@@ -114,7 +118,7 @@ export async function findBootstrapServers(
     )
     const guess = addressesOf(ports.map(port => ({ port })))
     if (error.reason === 'timeout') process.stderr.write(`${error.message} Trying ${guess}.\n`)
-    return guess
+    return { addresses: guess, clientProperties: null }
   }
 }
 
@@ -156,6 +160,7 @@ function containerOf(inspection: Inspection): NodeContainer {
   const labels = Config.Labels ?? {}
   // `docker compose run` makes containers with a service's labels, which are no nodes of the cluster.
   const isService = labels[composeLabels.oneOff] === 'False'
+  const [directory = '', properties] = [labels[composeLabels.directory], labels[propertiesLabel]]
   return {
     id: Number.parseInt(labels[nodeLabel] ?? '', 10),
     containerId: Id,
@@ -166,6 +171,7 @@ function containerOf(inspection: Inspection): NodeContainer {
     state: State.Paused ? 'paused' : State.Running ? 'running' : 'down',
     pid: State.Running ? State.Pid : null,
     port: Number(HostConfig.PortBindings?.[clientPort]?.[0]?.HostPort ?? 0),
+    clientProperties: properties === undefined ? null : resolve(directory, properties),
     network: HostConfig.NetworkMode,
     isStarting: State.Running && State.Health?.Status === 'starting',
     isConnected: Object.keys(NetworkSettings.Networks ?? {}).length > 0,

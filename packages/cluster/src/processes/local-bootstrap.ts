@@ -1,6 +1,11 @@
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
-import { bootstrapServersOf, defaultDirectory, readPid, readState } from './state.ts'
+import {
+  bootstrapServersOf,
+  clientPropertiesFile,
+  defaultDirectory,
+  readPid,
+  readState,
+} from './state.ts'
 
 export const kafkaDefault = 'localhost:9092'
 
@@ -18,7 +23,7 @@ export function runningBootstrapOf(directory = defaultDirectory): string | null 
 
 /** Returns the file with the administrator's client properties; null if the cluster is not secured. */
 export function clientPropertiesIn(directory = defaultDirectory): string | null {
-  const file = join(directory, 'client.properties')
+  const file = clientPropertiesFile(directory)
   return existsSync(file) ? file : null
 }
 

@@ -21,6 +21,7 @@ export function nodeSettings(state: LocalCluster, node: LocalNode): Map<string, 
     .join(',')
   const replicas = String(Math.min(3, state.nodes.length))
   const inSyncMin = state.nodes.length >= 3 ? '2' : '1'
+  const listener = `${state.isSecured === true ? 'SASL_SSL' : 'PLAINTEXT'}://127.0.0.1:${node.port}`
   return new Map([
     ['process.roles', 'broker,controller'],
     ['node.id', String(node.id)],
@@ -28,8 +29,8 @@ export function nodeSettings(state: LocalCluster, node: LocalNode): Map<string, 
       ? ['controller.quorum.bootstrap.servers', servers]
       : ['controller.quorum.voters', voters],
     ['controller.listener.names', 'CONTROLLER'],
-    ['listeners', `PLAINTEXT://127.0.0.1:${node.port},CONTROLLER://127.0.0.1:${node.nodePort}`],
-    ['advertised.listeners', `PLAINTEXT://127.0.0.1:${node.port}`],
+    ['listeners', `${listener},CONTROLLER://127.0.0.1:${node.nodePort}`],
+    ['advertised.listeners', listener],
     ['http.listener', `127.0.0.1:${node.httpPort}`],
     ['default.replication.factor', replicas],
     ['offsets.topic.replication.factor', replicas],
@@ -55,7 +56,9 @@ export function writeNodeConfig(
   node: LocalNode,
   overrides: ReadonlyMap<string, string>,
 ): void {
-  mkdirSync(nodeDirectory(directory, node.id), { recursive: true })
+  // Other users of the machine must not read in the files what the ACLs deny them.
+  const mode = state.isSecured === true ? 0o700 : 0o777
+  mkdirSync(nodeDirectory(directory, node.id), { recursive: true, mode })
   const data = `log.dirs=${resolve(nodeDirectory(directory, node.id), 'data')}\n`
   const text = `${preface}${serverProperties(state, node, overrides)}${data}`
   writeFileSync(configFile(directory, node.id), text)

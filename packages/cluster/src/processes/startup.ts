@@ -42,8 +42,9 @@ export async function startNodes(
 ): Promise<void> {
   await Promise.all(nodes.map(requirePorts))
   writeState(directory, state)
+  const security = await securityOf(directory, state)
   for (const node of nodes) {
-    writeNodeConfig(directory, state, node, overridesOf(node))
+    writeNodeConfig(directory, state, node, new Map([...security, ...overridesOf(node)]))
     spawnNode(directory, state, node.id)
   }
   await waitUntilReady(directory, state)
@@ -66,11 +67,17 @@ export async function joinNode(
   }
   await requirePorts(node)
   const grown = { ...state, nodes: [...state.nodes, node] }
+  const security = await securityOf(directory, state)
   writeState(directory, grown)
-  writeNodeConfig(directory, grown, node, settingsOf(grown, node))
+  writeNodeConfig(directory, grown, node, new Map([...security, ...settingsOf(grown, node)]))
   spawnNode(directory, grown, node.id)
   await waitUntilReady(directory, { ...grown, nodes: [node] })
   return node
+}
+
+async function securityOf(directory: string, state: LocalCluster): Promise<Map<string, string>> {
+  if (state.isSecured !== true) return new Map()
+  return (await import('./secured.ts')).prepareSecurity(directory, state)
 }
 
 async function requirePorts(node: LocalNode): Promise<void> {

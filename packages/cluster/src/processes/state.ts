@@ -7,6 +7,8 @@ import { textOfFile } from '@trimaran/common/text-file'
 export interface LocalCluster {
   readonly clusterId: string
   readonly nodes: readonly LocalNode[]
+  /** `cluster up --secure` has made the cluster. */
+  readonly isSecured?: boolean
   /** `cluster up --override` gave these to every node. The first build of 0.1.0 did not save them. */
   readonly settings?: Readonly<Record<string, string>>
 }
@@ -31,6 +33,9 @@ export const httpPortOffset = 2000
 
 export const defaultDirectory = '.trimaran/cluster'
 const stateFile = (directory: string): string => join(directory, 'cluster.json')
+export const secretsIn = (directory: string): string => join(directory, 'secrets')
+export const clientPropertiesFile = (directory: string): string =>
+  join(directory, 'client.properties')
 export const nodeDirectory = (directory: string, id: number): string =>
   join(directory, `node-${id}`)
 export const logFile = (directory: string, id: number): string =>
@@ -70,7 +75,10 @@ function makeDirectory(directory: string): void {
 export function writeState(directory: string, state: LocalCluster): void {
   makeDirectory(directory)
   const temporary = `${stateFile(directory)}.tmp`
-  writeFileSync(temporary, `${JSON.stringify(state, null, 2)}\n`)
+  writeFileSync(temporary, `${JSON.stringify(state, null, 2)}\n`, {
+    // The settings may hold passwords.
+    mode: state.isSecured === true ? 0o600 : 0o666,
+  })
   renameSync(temporary, stateFile(directory))
 }
 

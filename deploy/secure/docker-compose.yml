@@ -1,0 +1,139 @@
+# Three nodes with SASL_SSL for clients, TLS between nodes, and ACLs, at localhost:9092, 9093 and 9094 (other ports: TRIMARAN_PORT_1 … _3).
+# From other containers on this network: trimaran-1:29092,trimaran-2:29092,trimaran-3:29092, with the same logins.
+#
+#   docker-compose -f deploy/secure/docker-compose.yml up -d    # or: docker compose; it needs 1.29 or newer
+#   npx trimaran topics create orders --partitions 6 --replication-factor 3                # as admin
+#   npx trimaran produce orders --command-config deploy/secure/secrets/alice.properties
+#   docker-compose -f deploy/secure/docker-compose.yml down     # data, certificates and passwords stay; -v removes them
+#
+# The first start makes the certificates and the passwords. Clients find theirs in secrets/, beside this file.
+
+x-image: &image
+  image: trimaran:latest
+  # The image is built here, and is in no registry.
+  pull_policy: never
+  restart: 'no'
+
+x-node: &node
+  <<: *image
+  # This file has the first users, with keys in the place of their passwords.
+  command: start --config /etc/trimaran/secrets/server.properties
+  depends_on:
+    secrets:
+      condition: service_completed_successfully
+  stop_grace_period: 20s
+  healthcheck:
+    test: ['CMD', '/opt/trimaran/health.sh', '/healthz']
+    interval: 1s
+    timeout: 2s
+    start_period: 20s
+    retries: 5
+
+# `trimaran` on the host logs in with this file.
+x-labels: &labels
+  trimaran.client.properties: secrets/admin.properties
+
+x-environment: &environment
+  CLUSTER_ID: TNwgLQHNrAImM-P4uZzViA
+  KAFKA_PROCESS_ROLES: broker,controller
+  KAFKA_CONTROLLER_QUORUM_VOTERS: 1@trimaran-1:19093,2@trimaran-2:19093,3@trimaran-3:19093
+  KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
+  KAFKA_LISTENERS: EXTERNAL://:9092,INTERNAL://:29092,CONTROLLER://:19093
+  KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: EXTERNAL:SASL_SSL,INTERNAL:SASL_SSL,CONTROLLER:SSL
+  KAFKA_INTER_BROKER_LISTENER_NAME: INTERNAL
+  # Nodes know each other by this certificate, which they share.
+  KAFKA_SSL_KEYSTORE_TYPE: PEM
+  KAFKA_SSL_KEYSTORE_LOCATION: /etc/trimaran/secrets/node.pem
+  KAFKA_SSL_TRUSTSTORE_TYPE: PEM
+  KAFKA_SSL_TRUSTSTORE_LOCATION: /etc/trimaran/secrets/ca.pem
+  KAFKA_LISTENER_NAME_CONTROLLER_SSL_CLIENT_AUTH: required
+  KAFKA_SASL_ENABLED_MECHANISMS: SCRAM-SHA-512
+  KAFKA_AUTHORIZER_CLASS_NAME: org.apache.kafka.metadata.authorizer.StandardAuthorizer
+  KAFKA_SUPER_USERS: User:admin
+  # These are recorded at the first start. Later, change them with kafka-acls.sh or trimaran.
+  KAFKA_INITIAL_ACLS: |
+    ALLOW User:alice ALL Topic:*
+    ALLOW User:alice ALL Group:*
+    ALLOW User:alice ALL TransactionalId:*
+    ALLOW User:bob READ Topic:*
+    ALLOW User:bob READ Group:*
+  KAFKA_DEFAULT_REPLICATION_FACTOR: 3
+  KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3
+  KAFKA_MIN_INSYNC_REPLICAS: 2
+  KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
+  # true: nodes can be made to lose data on command, from inside their container (docs/chaos.md). For tests only.
+  KAFKA_TEST_FAULTS: ${TRIMARAN_TEST_FAULTS:-false}
+  # For `docker exec trimaran-secure-1 trimaran … --command-config /etc/trimaran/secrets/admin.properties`.
+  TRIMARAN_BOOTSTRAP_SERVER: trimaran-1:29092,trimaran-2:29092,trimaran-3:29092
+
+services:
+  secrets:
+    <<: *image
+    build:
+      context: ../..
+      dockerfile: deploy/Dockerfile
+    entrypoint: sh /host/make-secrets.sh
+    command: --host trimaran-1 --host trimaran-2 --host trimaran-3 --user admin --user alice --user bob
+    network_mode: none
+    healthcheck:
+      disable: true
+    volumes:
+      - secrets:/etc/trimaran
+      - .:/host:z
+
+  trimaran-1:
+    <<: *node
+    container_name: trimaran-secure-1
+    hostname: trimaran-1
+    labels:
+      <<: *labels
+      trimaran.node.id: '1'
+    environment:
+      <<: *environment
+      KAFKA_NODE_ID: 1
+      KAFKA_ADVERTISED_LISTENERS: EXTERNAL://localhost:${TRIMARAN_PORT_1:-9092},INTERNAL://trimaran-1:29092
+    ports:
+      - '${TRIMARAN_PORT_1:-9092}:9092'
+    volumes:
+      - trimaran-1:/var/lib/trimaran
+      - secrets:/etc/trimaran:ro
+
+  trimaran-2:
+    <<: *node
+    container_name: trimaran-secure-2
+    hostname: trimaran-2
+    labels:
+      <<: *labels
+      trimaran.node.id: '2'
+    environment:
+      <<: *environment
+      KAFKA_NODE_ID: 2
+      KAFKA_ADVERTISED_LISTENERS: EXTERNAL://localhost:${TRIMARAN_PORT_2:-9093},INTERNAL://trimaran-2:29092
+    ports:
+      - '${TRIMARAN_PORT_2:-9093}:9092'
+    volumes:
+      - trimaran-2:/var/lib/trimaran
+      - secrets:/etc/trimaran:ro
+
+  trimaran-3:
+    <<: *node
+    container_name: trimaran-secure-3
+    hostname: trimaran-3
+    labels:
+      <<: *labels
+      trimaran.node.id: '3'
+    environment:
+      <<: *environment
+      KAFKA_NODE_ID: 3
+      KAFKA_ADVERTISED_LISTENERS: EXTERNAL://localhost:${TRIMARAN_PORT_3:-9094},INTERNAL://trimaran-3:29092
+    ports:
+      - '${TRIMARAN_PORT_3:-9094}:9092'
+    volumes:
+      - trimaran-3:/var/lib/trimaran
+      - secrets:/etc/trimaran:ro
+
+volumes:
+  secrets:
+  trimaran-1:
+  trimaran-2:
+  trimaran-3:
