@@ -83,7 +83,7 @@ test('a chaos run logs in by itself, and loses nothing', async () => {
 
 test('no secret is open to other users, or in the output, a log or a bundle', async () => {
   for (const name of ['secrets', 'node-1', 'cluster.json', 'client.properties'])
-    expect(statSync(join(directory, name)).mode & 0o077, name).toBe(0)
+    expect(statSync(join(directory, name)).mode & 0o077, `the mode of ${name}`).toBe(0)
   const read = (name: string): string => readFileSync(join(directory, 'secrets', name), 'utf8')
   const secrets = [
     /password=(\w+)/.exec(read('admin.kcat'))[1],

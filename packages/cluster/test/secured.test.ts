@@ -48,7 +48,9 @@ test('a user may do what its ACLs say, and the helpers of the kit may do everyth
 test('a wait that fails names the denial and the failed login, also right after a reset', async () => {
   for (let round = 0; round < 2; round++) {
     expect(await failedWait()).not.toMatch(/Denied|login/)
-    await expect(send(cluster.connect(Kafka, { as: 'nobody', ...once }))).rejects.toThrow()
+    await expect(send(cluster.connect(Kafka, { as: 'nobody', ...once }))).rejects.toThrow(
+      /authorized/,
+    )
     const as = { username: 'shop', password: 'MARKED too' }
     await expect(send(cluster.connect(Kafka, { as, ...once }))).rejects.toThrow(/authentication/i)
     const text = await failedWait()
@@ -63,7 +65,7 @@ test.each([
   [{ ssl: false }, 'a plaintext client on a TLS listener'],
   [{ sasl: undefined }, 'the client needs security.protocol=SASL_SSL'],
 ])('a wait that fails names a client that lacks a setting: %o', async (lack, words) => {
-  await expect(send(cluster.connect(Kafka, { ...lack, ...once }))).rejects.toThrow()
+  await expect(send(cluster.connect(Kafka, { ...lack, ...once }))).rejects.toThrow(/connection/i)
   expect(await failedWait()).toContain(words)
 })
 
@@ -105,7 +107,9 @@ test('failNext fails requests and logins, and answers no client that has not log
   await expect(send(shop)).rejects.toThrow(/larger than/)
   await send(shop)
   const failure = cluster.failNext({ api: 'metadata', error: 'LEADER_NOT_AVAILABLE' })
-  await expect(send(cluster.connect(Kafka, { sasl: undefined, ...once }))).rejects.toThrow()
+  await expect(send(cluster.connect(Kafka, { sasl: undefined, ...once }))).rejects.toThrow(
+    /connection/i,
+  )
   expect(failure.left).toBe(1)
 })
 
@@ -116,7 +120,7 @@ test('a node that is restarted or added is secured like the others', async () =>
     const brokers = [broker]
     await cluster.connect(Kafka, { as: 'shop', brokers }).admin().connect()
     const plain = cluster.connect(Kafka, { brokers, ssl: false, ...once })
-    await expect(plain.admin().connect()).rejects.toThrow()
+    await expect(plain.admin().connect()).rejects.toThrow(/connection/i)
   }
 })
 

@@ -16,7 +16,7 @@ export interface UserCredential extends ScramCredential {
   readonly mechanism: ScramMechanism
 }
 
-/** Who may log in to a cluster, and do what, and how fast. */
+/** The ACLs, SCRAM credentials and quotas of a cluster. */
 export interface Grants {
   readonly acls: readonly Acl[]
   readonly credentials: readonly UserCredential[]
