@@ -16,7 +16,7 @@ async function shared(limits: Partial<ListenerLimits> = {}) {
   const { listener, log } = await listening(echo, limits)
   const http2 = createServer()
   const ports = new NodePort({
-    logEvent: (_level, phrase, fields) => log.push({ phrase, fields }),
+    logEvent: (level, phrase, fields) => level === 'trace' || log.push({ phrase, fields }),
     grpc: socket => http2.emit('connection', socket),
     clients: socket => listener.accept(socket, 'CONTROLLER'),
   })

@@ -41,7 +41,7 @@ export async function listening(
   const listener = new KafkaListener({
     listeners: [{ name: 'PLAINTEXT', host: '127.0.0.1', port: 0 }],
     limits: { ...defaults, ...limits },
-    logEvent: (_level, phrase, fields) => log.push({ phrase, fields }),
+    logEvent: (level, phrase, fields) => level === 'trace' || log.push({ phrase, fields }),
     handle,
     failed: error => failures.push(error),
     ...machine,
