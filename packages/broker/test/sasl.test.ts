@@ -1,4 +1,5 @@
 import { createHmac, pbkdf2Sync } from 'node:crypto'
+import { globSync, readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { afterAll, expect, test } from 'vitest'
 import { concatBytes } from '@trimaran/common'
@@ -35,6 +36,7 @@ const addUser = (
       ...scramCredential(mechanism, password, salt, iterations),
     },
   ])
+cluster.controller.commit([{ kind: 'scramDecoyKey', key: Uint8Array.of(1) }])
 addUser('a,b=ü', sha256, 'x,y=z')
 addUser('alice', sha256, 'word')
 addUser('alice', sha512, 'word', Buffer.alloc(24, 200), 5000)
@@ -265,7 +267,16 @@ test('an unknown user gets a salt of its own that is the same on every broker, a
   const unknown = await saltOf(sha256, 'mallory')
   expect(unknown).toEqual({ salt: expect.stringMatching(/^[0-9a-z]{24,26}$/), iterations: '4096' })
   expect(await saltOf(sha256, 'mallory', 2)).toEqual(unknown)
-  expect(await saltOf(sha256, 'trudy')).not.toEqual(unknown)
+  // Otherwise a stranger could try out passwords against the salt.
+  addUser('a,b=ü', sha256, 'changed')
+  addUser('alice', sha256, 'changed')
+  await clock.run(10)
+  expect(await saltOf(sha256, 'mallory')).toEqual(unknown)
+  addUser('alice', sha256, 'word')
+  cluster.controller.commit([{ kind: 'scramDecoyKey', key: Uint8Array.of(2) }])
+  await clock.run(10)
+  expect(await saltOf(sha256, 'mallory')).not.toEqual(unknown)
+  expect(await saltOf(sha256, 'trudy')).not.toEqual(await saltOf(sha256, 'mallory'))
   expect(await saltOf(sha512, 'mallory')).toMatchObject({
     salt: expect.stringMatching(/^[^]{24}$/),
     iterations: '5000',
@@ -440,4 +451,13 @@ test('no message of pieces and noise logs in, or causes anything but an answer',
     seed: Number(process.env.SEED ?? 37),
     numRuns: Number(process.env.RUNS ?? 300),
   })
+})
+
+test('secrets are compared by the port alone, in constant time (CVE-2021-38153)', () => {
+  const secret = String.raw`\b(?:password|expected|proof|signature|hmac|clientKey|storedKey|serverKey)\b`
+  const comparison = new RegExp(String.raw`${secret} [!=]== (?!undefined|null)|[!=]== (?:\w+\.)*${secret}(?!\.length)|equalBytes`)
+  const files = globSync(`${import.meta.dirname}/../src/{sasl/*,api/token-requests}.ts`)
+  expect(files.length).toBeGreaterThan(5)
+  expect(files.filter(file => comparison.test(readFileSync(file, 'utf8')))).toEqual([])
+  expect(['password === expected', 'own !== keys.storedKey'].every(line => comparison.test(line))).toBe(true)
 })

@@ -10,7 +10,7 @@ import {
   success,
   tooManyRecords,
 } from './cluster.ts'
-import { credentialRecordOf } from './scram-credentials.ts'
+import { credentialRecordOf, missingDecoyKey } from './scram-credentials.ts'
 
 /** A credential that the cluster has already stays as it is. */
 export function recordInitialSecurity(
@@ -20,7 +20,7 @@ export function recordInitialSecurity(
   const { initialized, scramCredentials } = cluster.image
   const records: MetadataRecord[] = []
   if (credentials.length > 0 && !initialized.includes('scramCredentials')) {
-    records.push({ kind: 'initialized', subject: 'scramCredentials' })
+    records.push({ kind: 'initialized', subject: 'scramCredentials' }, ...missingDecoyKey(cluster))
     for (const record of credentials.map(credentialRecordOf)) {
       if (!('kind' in record)) return { records: [], response: record }
       if (scramCredentials.get(record.user)?.has(record.mechanism) !== true) records.push(record)

@@ -27,9 +27,10 @@ const missing = failure(
 
 /** As in Kafka, a request changes one credential of a user at most, and the first error of a user is its result. */
 export function alterScramCredentials(
-  { image }: Cluster,
+  cluster: Cluster,
   { deletions, upsertions }: Alteration['request'],
 ): Decision<Alteration['response']> {
+  const { image } = cluster
   if (deletions.length + upsertions.length > recordsPerOperationMax) return refused(tooManyRecords)
   const byUser = new Map<string, SecurityRecord | Outcome>()
   const note = (user: string, change: SecurityRecord | Outcome): void => {
@@ -45,12 +46,18 @@ export function alterScramCredentials(
   )
   if (image.scramCredentials.size + added.length > securityItemsMax)
     return refused(tooManyItems('users'))
+  if (added.length > 0) records.push(...missingDecoyKey(cluster))
+  if (records.length > recordsPerOperationMax) return refused(tooManyRecords)
   const results = [...byUser].map(([user, change]) => ({
     ...('kind' in change ? success : change),
     user,
   }))
   return { records, response: { ...success, results } }
 }
+
+/** The key is random. With one that follows from a credential, strangers could guess that password at leisure. */
+export const missingDecoyKey = ({ image, random }: Cluster): SecurityRecord[] =>
+  image.scramDecoyKey === null ? [{ kind: 'scramDecoyKey', key: random.bytes(32) }] : []
 
 function removalOf(
   image: Image,

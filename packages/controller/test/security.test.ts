@@ -375,6 +375,18 @@ describe('initial users and ACLs', () => {
     expect([next.image.scramCredentials.size, next.image.acls.size]).toEqual([0, 0])
   })
 
+  test('bring the key for decoys, as does a first user that is added later, and the key stays', async () => {
+    expect((await start({ initialSecurity })).image.scramDecoyKey).toHaveLength(32)
+    const cluster = await start()
+    const add = async (name: string) => {
+      await cluster.ask('alterScramCredentials', { deletions: [], upsertions: [credential(name)] })
+      return cluster.image.scramDecoyKey
+    }
+    const first = await add('a')
+    expect(first).toHaveLength(32)
+    expect(await add('b')).toEqual(first)
+  })
+
   test('leave a credential alone that the cluster has already', async () => {
     const cluster = await start()
     await cluster.ask('alterScramCredentials', {

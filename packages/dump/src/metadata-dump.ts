@@ -69,6 +69,7 @@ const hidden = '[hidden]'
 
 /** Hides passwords, and the keys of credentials: with those one can guess at a password, and pose as the broker. */
 export function withoutSecrets(record: MetadataRecord): { readonly kind: string } {
+  if (record.kind === 'scramDecoyKey') return { kind: record.kind }
   const isSecret =
     record.kind === 'config' &&
     record.resourceType === 'broker' &&

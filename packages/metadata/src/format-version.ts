@@ -28,6 +28,7 @@ const formatVersions: Readonly<Record<MetadataRecord['kind'], number>> = {
   delegationToken: 2,
   removeDelegationToken: 2,
   initialized: 2,
+  scramDecoyKey: 2,
 }
 
 export const formatVersionOf = (record: MetadataRecord): number => formatVersions[record.kind]

@@ -90,6 +90,8 @@ export interface SecurityImage {
   readonly acls: ImageMap<Uuid, Acl>
   /** The key is the name of the user, without `User:`. */
   readonly scramCredentials: ImageMap<string, ReadonlyMap<ScramMechanism, ScramCredential>>
+  /** The secret from which all nodes invent the same salt for an unknown user; null until there has been a user. */
+  readonly scramDecoyKey: Uint8Array | null
   /** The key is `quotaEntityKey(entity)`. */
   readonly clientQuotas: ImageMap<string, ClientQuota>
   /** The key is the id. A token stays until the next sweep after its expiry. */

@@ -22,6 +22,7 @@ export const emptyImage: Image = Object.freeze({
   scramCredentials: PersistentMap.empty<string, never>(),
   clientQuotas: PersistentMap.empty<string, never>(),
   delegationTokens: PersistentMap.empty<string, never>(),
+  scramDecoyKey: null,
   initialized: [],
 })
 

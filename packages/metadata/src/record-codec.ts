@@ -249,6 +249,11 @@ const codecs: Readonly<Record<Kind, Codec>> = {
     record => record,
     value => ({ kind: 'removeDelegationToken', ...value }),
   ),
+  scramDecoyKey: codec<'scramDecoyKey', (typeof schemas.scramDecoyKey)['request']>(
+    schemas.scramDecoyKey,
+    ({ key }) => ({ key }),
+    ({ key }) => ({ kind: 'scramDecoyKey', key: new Uint8Array(key) }),
+  ),
   initialized: codec<'initialized', (typeof schemas.initialized)['request']>(
     schemas.initialized,
     record => ({ subject: initialSubjects.indexOf(record.subject) }),

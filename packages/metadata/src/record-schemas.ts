@@ -163,6 +163,9 @@ export const delegationToken = record(10, 'DelegationToken', {
 
 export const removeDelegationToken = record(26, 'RemoveDelegationToken', { tokenId: string })
 
+/** Kafka has no such record, because it refuses an unknown user at once. */
+export const scramDecoyKey = record(102, 'ScramDecoyKey', { key: bytes })
+
 /** Kafka has no such record, because it takes the first users from the formatted directory of the first leader. */
 export const initialized = record(101, 'Initialized', {
   /** Index in `initialSubjects`. */

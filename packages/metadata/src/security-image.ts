@@ -35,6 +35,7 @@ export class LiveSecurity implements SecurityImage {
   readonly scramCredentials: MapEditor<string, ReadonlyMap<ScramMechanism, ScramCredential>>
   readonly clientQuotas: MapEditor<string, ClientQuota>
   readonly delegationTokens: MapEditor<string, DelegationToken>
+  scramDecoyKey: Uint8Array | null
   initialized: readonly InitialSubject[]
 
   constructor(base: SecurityImage) {
@@ -42,6 +43,7 @@ export class LiveSecurity implements SecurityImage {
     this.scramCredentials = editorOf(base.scramCredentials)
     this.clientQuotas = editorOf(base.clientQuotas)
     this.delegationTokens = editorOf(base.delegationTokens)
+    this.scramDecoyKey = base.scramDecoyKey
     this.initialized = base.initialized
   }
 
@@ -51,6 +53,7 @@ export class LiveSecurity implements SecurityImage {
       scramCredentials: this.scramCredentials.freeze(),
       clientQuotas: this.clientQuotas.freeze(),
       delegationTokens: this.delegationTokens.freeze(),
+      scramDecoyKey: this.scramDecoyKey,
       initialized: this.initialized,
     }
   }
@@ -74,6 +77,9 @@ export class LiveSecurity implements SecurityImage {
           'a credential that is removed exists',
         )
         return this.#setCredential(record.user, record.mechanism, null)
+      case 'scramDecoyKey':
+        this.scramDecoyKey = record.key
+        return
       case 'clientQuota': {
         const key = quotaEntityKey(record.entity)
         const values = withEntry(this.clientQuotas.get(key)?.values, record.key, record.value)
@@ -106,6 +112,7 @@ export class LiveSecurity implements SecurityImage {
 export function* securityRecords(image: SecurityImage): Iterable<SecurityRecord> {
   for (const subject of image.initialized) yield { kind: 'initialized', subject }
   for (const [id, acl] of sorted(image.acls)) yield { kind: 'acl', id, ...acl }
+  if (image.scramDecoyKey !== null) yield { kind: 'scramDecoyKey', key: image.scramDecoyKey }
   for (const [user, credentials] of sorted(image.scramCredentials)) {
     for (const [mechanism, credential] of credentials) {
       yield { kind: 'scramCredential', user, mechanism, ...credential }

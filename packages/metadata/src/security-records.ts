@@ -49,6 +49,8 @@ export type SecurityRecord =
       readonly user: string
       readonly mechanism: ScramMechanism
     }
+  /** It comes with the first credential. */
+  | { readonly kind: 'scramDecoyKey'; readonly key: Uint8Array }
   | {
       readonly kind: 'clientQuota'
       readonly entity: QuotaEntity

@@ -22,6 +22,7 @@ export const securityRecords: readonly MetadataRecord[] = [
     operation: 3,
     permissionType: 3,
   },
+  { kind: 'scramDecoyKey', key: Uint8Array.of(7, 8) },
   { kind: 'scramCredential', user: 'alice', mechanism: 'SCRAM-SHA-512', ...credential },
   { kind: 'scramCredential', user: 'alice', mechanism: 'SCRAM-SHA-256', ...credential },
   { kind: 'clientQuota', entity: pair, key: 'request_percentage', value: 0.5 },

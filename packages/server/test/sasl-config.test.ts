@@ -186,3 +186,20 @@ test.each<[object, string, object?]>([
 test('a node without SASL does not read the JAAS file, which may be for ZooKeeper', () => {
   expect(loadConfig({ environment: withFile('no JAAS') }).sasl.size).toBe(0)
 })
+
+test('a broker finds its login for the controllers in the JAAS file, with a mechanism that its clients do not have', () => {
+  const config = load(
+    {
+      'process.roles': 'broker',
+      'controller.quorum.voters': '2@localhost:9093',
+      'controller.listener.names': 'CONTROLLER',
+      listeners: 'OUT://:9092',
+      'listener.security.protocol.map': 'OUT:SASL_SSL,CONTROLLER:SASL_SSL',
+      'sasl.enabled.mechanisms': 'SCRAM-SHA-512',
+      'sasl.mechanism.controller.protocol': 'PLAIN',
+    },
+    withFile(`KafkaServer { ${plain} username="a" password="b"; };`),
+  )
+  expect(config.properties.get('listener.name.controller.plain.sasl.jaas.config')).toContain('password="b"')
+  expect([[...config.sasl.keys()], warningsOf(config)]).toEqual([['OUT'], ''])
+})

@@ -58,7 +58,8 @@ function inventedSalt(
   { hashing, image, clusterId }: SaslServices,
 ): Pick<ScramAccount, 'salt' | 'iterations'> {
   const model = modelOf(image().scramCredentials, mechanism)
-  const key = model?.serverKey ?? utf8(clusterId)
+  // Without a key there is no user to hide.
+  const key = image().scramDecoyKey ?? utf8(clusterId)
   const bytes = hashing.hmac('sha512', key, utf8(`${mechanism},${user}`))
   const iterations = model?.iterations ?? defaultIterations
   if (model !== undefined && !javaSalt.test(textOf(model.salt) ?? ''))

@@ -35,6 +35,14 @@ export const mechanismsOf = (
   ...new Set(itemsOf(settingsOf(given, listener)(mechanismsKey)?.value ?? '')),
 ]
 
+/** A broker that only dials a listener need not enable the mechanism with which Kafka's nodes log in there. */
+export function jaasMechanismsOf(given: ReadonlyMap<string, string>, listener: string): readonly string[] {
+  const ofNodes = controllerNames(given).includes(listener)
+    ? given.get('sasl.mechanism.controller.protocol')
+    : undefined
+  return [...mechanismsOf(given, listener), ...itemsOf(ofNodes ?? '')]
+}
+
 /** Returns what `-Dname=value` sets among the options that the images give to Java. */
 export function systemPropertiesOf(environment: Environment): ReadonlyMap<string, string> {
   const words = ['JAVA_TOOL_OPTIONS', 'EXTRA_ARGS', 'KAFKA_OPTS'].flatMap(name =>
@@ -69,11 +77,7 @@ export function addJaasKeys(
         ? users.broker
         : []
     const logins = isController ? nodes : [...users.clients, ...nodes]
-    // A broker dials the controller listener with a mechanism that it need not serve.
-    const dialled = isController
-      ? itemsOf(given.get('sasl.mechanism.controller.protocol') ?? '')
-      : []
-    for (const mechanism of [...mechanismsOf(given, listener), ...dialled]) {
+    for (const mechanism of jaasMechanismsOf(given, listener)) {
       const className = loginModules.get(mechanism)
       const key = jaasKeyOf(listener, mechanism)
       if (className === undefined || given.get(key)) continue

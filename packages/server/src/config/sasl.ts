@@ -17,6 +17,7 @@ import {
   addJaasKeys,
   jaasFileProperty,
   jaasKeyOf,
+  jaasMechanismsOf,
   loginModules,
   mechanismsKey,
   mechanismsOf,
@@ -101,7 +102,7 @@ function unusedKeyNotices(
     )
     return !reached.some(
       ([own]) =>
-        mechanism === undefined || mechanismsOf(given, own).includes(mechanism.toUpperCase()),
+        mechanism === undefined || jaasMechanismsOf(given, own).includes(mechanism.toUpperCase()),
     )
   }
   const keys = [...given.keys()].filter(isUnused)
