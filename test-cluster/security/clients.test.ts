@@ -28,11 +28,16 @@ const clientFile = written('client.pem', ofClient.key + ofClient.certificate)
 const [user, password] = ['shop', 'a,b=c;d']
 const provider = generateKeyPairSync('rsa', { modulusLength: 2048 })
 const nowSeconds = Math.floor(Date.now() / 1000)
-const claims = [{ alg: 'RS256', kid: 'one' }, { sub: user, aud: 'kafka', scope: 'all', iat: nowSeconds, exp: nowSeconds + 3600 }]
+const claims = [
+  { alg: 'RS256', kid: 'one' },
+  { sub: user, aud: 'kafka', scope: 'all', iat: nowSeconds, exp: nowSeconds + 3600 },
+]
   .map(part => Buffer.from(JSON.stringify(part)).toString('base64url'))
   .join('.')
 const token = `${claims}.${sign('sha256', Buffer.from(claims), provider.privateKey).toString('base64url')}`
-const keySet = JSON.stringify({ keys: [{ ...provider.publicKey.export({ format: 'jwk' }), kid: 'one' }] })
+const keySet = JSON.stringify({
+  keys: [{ ...provider.publicKey.export({ format: 'jwk' }), kid: 'one' }],
+})
 const modules = 'org.apache.kafka.common.security'
 
 interface Way {
@@ -71,7 +76,10 @@ async function withKafkajs(way: Way): Promise<string> {
     ssl: tlsOf(way),
     sasl: mechanism === '' ? undefined : { mechanism: mechanism.toLowerCase(), ...login },
   })
-  const [producer, consumer] = [kafka.producer(), kafka.consumer({ groupId: topic, maxWaitTimeInMs: 100 })]
+  const [producer, consumer] = [
+    kafka.producer(),
+    kafka.consumer({ groupId: topic, maxWaitTimeInMs: 100 }),
+  ]
   const read = Promise.withResolvers<string>()
   await producer.connect()
   await producer.send({ topic, messages: [{ value: topic }] })
@@ -82,8 +90,17 @@ async function withKafkajs(way: Way): Promise<string> {
 
 async function withPlatformatic(way: Way): Promise<string> {
   const { mechanism, broker, topic } = way
-  const [tls, login] = [tlsOf(way), mechanism === 'OAUTHBEARER' ? { token } : { username: user, password }]
-  const options = { clientId: topic, bootstrapBrokers: [broker], retries: 10, ...(tls && { tls }), ...(mechanism && { sasl: { mechanism, ...login } }) }
+  const [tls, login] = [
+    tlsOf(way),
+    mechanism === 'OAUTHBEARER' ? { token } : { username: user, password },
+  ]
+  const options = {
+    clientId: topic,
+    bootstrapBrokers: [broker],
+    retries: 10,
+    ...(tls && { tls }),
+    ...(mechanism && { sasl: { mechanism, ...login } }),
+  }
   const producer = new Producer({ ...options, serializers: stringSerializers })
   const consumer = new Consumer({ ...options, groupId: topic, deserializers: stringDeserializers })
   try {
@@ -99,7 +116,10 @@ let goProgram: Promise<string> | undefined
 
 async function withFranzGo({ protocol, mechanism, broker, topic }: Way): Promise<string> {
   const cwd = join(import.meta.dirname, '../compat/clients/go')
-  goProgram ??= runOk('go', ['build', '-o', directory, './secured'], { cwd, timeoutMs: 600_000 }).then(() => join(directory, 'secured'))
+  goProgram ??= runOk('go', ['build', '-o', directory, './secured'], {
+    cwd,
+    timeoutMs: 600_000,
+  }).then(() => join(directory, 'secured'))
   const files = [protocol.endsWith('SSL') ? caFile : '', mechanism === '' ? clientFile : '']
   const login = [mechanism, user, mechanism === 'OAUTHBEARER' ? token : password]
   return (await runOk(await goProgram, [broker, topic, ...files, ...login])).stdout.trim()
@@ -110,11 +130,34 @@ async function withApache({ protocol, mechanism, broker, topic }: Way): Promise<
   const own =
     mechanism === ''
       ? ['ssl.keystore.type=PEM', `ssl.keystore.location=${clientFile}`]
-      : [`sasl.mechanism=${mechanism}`, `sasl.jaas.config=${modules}.${module} required username="${user}" password="${password}";`]
-  const lines = [`security.protocol=${protocol}`, 'ssl.truststore.type=PEM', `ssl.truststore.location=${caFile}`, ...own]
-  const common = ['--bootstrap-server', broker, '--topic', topic, '--command-config', written(topic, lines.join('\n'))]
+      : [
+          `sasl.mechanism=${mechanism}`,
+          `sasl.jaas.config=${modules}.${module} required username="${user}" password="${password}";`,
+        ]
+  const lines = [
+    `security.protocol=${protocol}`,
+    'ssl.truststore.type=PEM',
+    `ssl.truststore.location=${caFile}`,
+    ...own,
+  ]
+  const common = [
+    '--bootstrap-server',
+    broker,
+    '--topic',
+    topic,
+    '--command-config',
+    written(topic, lines.join('\n')),
+  ]
   await apache('kafka-console-producer', common, `${topic}\n`)
-  const first = ['--group', topic, '--from-beginning', '--max-messages', '1', '--timeout-ms', '60000']
+  const first = [
+    '--group',
+    topic,
+    '--from-beginning',
+    '--max-messages',
+    '1',
+    '--timeout-ms',
+    '60000',
+  ]
   return (await apache('kafka-console-consumer', [...common, ...first])).stdout.trim()
 }
 
@@ -133,7 +176,9 @@ let node: Running
 beforeAll(async () => {
   const jaas = `KafkaServer { ${modules}.plain.PlainLoginModule required user_${user}="${password}"; };`
   const env = ownEnvironment({
-    KAFKA_LISTENERS: Object.entries(ports).map(([name, port]) => `${name}://localhost:${port}`).join(),
+    KAFKA_LISTENERS: Object.entries(ports)
+      .map(([name, port]) => `${name}://localhost:${port}`)
+      .join(),
     KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'CONTROLLER:SSL',
     KAFKA_INTER_BROKER_LISTENER_NAME: 'SSL',
     KAFKA_LOG_DIRS: join(directory, 'data'),
@@ -143,7 +188,9 @@ beforeAll(async () => {
     KAFKA_SSL_PRINCIPAL_MAPPING_RULES: 'RULE:^CN=(.*)$/$1/',
     KAFKA_SASL_ENABLED_MECHANISMS: 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER',
     KAFKA_OPTS: `-Djava.security.auth.login.config=${written('jaas.conf', jaas)}`,
-    KAFKA_INITIAL_SCRAM_CREDENTIALS: [256, 512].map(bits => `SCRAM-SHA-${bits}=[name=${user},password="${password}"]`).join(';'),
+    KAFKA_INITIAL_SCRAM_CREDENTIALS: [256, 512]
+      .map(bits => `SCRAM-SHA-${bits}=[name=${user},password="${password}"]`)
+      .join(';'),
     KAFKA_SASL_OAUTHBEARER_JWKS_ENDPOINT_URL: pathToFileURL(written('keys.json', keySet)).href,
     KAFKA_SASL_OAUTHBEARER_EXPECTED_AUDIENCE: 'kafka',
     // Only the right principal gets anything done.
@@ -167,12 +214,20 @@ afterAll(async () => {
 
 describe.each(clients)('%s', (name, isThere, writeAndRead, ...mechanisms) => {
   const ways = ['', ...mechanisms].map((mechanism, at) => [protocols[at], mechanism])
-  test.skipIf(!isThere).each(ways)('writes and reads on %s %s', { timeout: 600_000 }, async (protocol, mechanism) => {
-    const topic = `${name}-${protocol}`
-    expect(await writeAndRead({ protocol, mechanism, topic, broker: `localhost:${ports[protocol]}` })).toBe(topic)
-  })
+  test.skipIf(!isThere).each(ways)(
+    'writes and reads on %s %s',
+    { timeout: 600_000 },
+    async (protocol, mechanism) => {
+      const topic = `${name}-${protocol}`
+      expect(
+        await writeAndRead({ protocol, mechanism, topic, broker: `localhost:${ports[protocol]}` }),
+      ).toBe(topic)
+    },
+  )
 })
 
 test('the node has refused no login, and has logged no error', () => {
-  expect(logEntries(node.stdout).filter(({ level, msg }) => level >= 50 || /login/.test(msg))).toEqual([])
+  expect(
+    logEntries(node.stdout).filter(({ level, msg }) => level >= 50 || /login/.test(msg)),
+  ).toEqual([])
 })

@@ -1,7 +1,13 @@
 import { Prng } from '@trimaran/common'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { apiByKey, apis, errorCodes, type Api } from '@trimaran/protocol'
-import { BrokerMetrics, ControllerEndpoint } from '../src/index.ts'
+import {
+  BrokerMetrics,
+  ControllerEndpoint,
+  plainExchange,
+  SaslSession,
+  scramExchange,
+} from '../src/index.ts'
 import { readResponse, requestFrame, TestClient } from './support/client.ts'
 import { minimalRequest } from './support/minimal-request.ts'
 import { settled } from '@trimaran/common/testing/sim-clock'
@@ -15,8 +21,9 @@ const voters = [
   { nodeId: 1, host: 'host1', port: 9093 },
   { nodeId: 7, host: 'host7', port: 9093 },
 ]
+let knowsMetadata = true
 const endpoint = new ControllerEndpoint({
-  knowsMetadata: () => true,
+  knowsMetadata: () => knowsMetadata,
   nodeId: 7,
   clusterId: 'cluster-of-the-test',
   config: { properties: new Map([['process.roles', 'controller']]), requestTimeoutMs: 30_000 },
@@ -111,4 +118,26 @@ test('a node without the broker role describes its own configuration', async () 
     includeDocumentation: false,
   })
   expect(results).toMatchObject([{ configs: [{ name: 'process.roles', value: 'controller' }] }])
+})
+
+test('while the metadata are unknown PLAIN logs in, and SCRAM is closed instead of refused', async () => {
+  knowsMetadata = false
+  onTestFinished(() => void (knowsMetadata = true))
+  const logIn = async (mechanism: string, first, message: string) => {
+    const client = new TestClient(endpoint)
+    const listener = {
+      mechanisms: new Map([[mechanism, { first, sessionMaxMs: 0 }]]),
+      report: () => {},
+    }
+    Object.assign(client.connection, {
+      principal: null,
+      sasl: new SaslSession(listener, client.connection),
+    })
+    await client.call(apis.saslHandshake, 1, { mechanism })
+    return client.call(apis.saslAuthenticate, 1, { authBytes: Buffer.from(message) })
+  }
+  expect((await logIn('PLAIN', plainExchange(new Map([['a', 'b']])), '\0a\0b')).errorCode).toBe(0)
+  await expect(
+    logIn('SCRAM-SHA-256', scramExchange('SCRAM-SHA-256', null), 'n,,n=a,r=x'),
+  ).rejects.toThrow('does not know the metadata')
 })

@@ -357,14 +357,14 @@ test('OAUTHBEARER tells of a bad token in JSON, and fails whatever the client sa
 })
 
 test.each([0, 2])(
-  'after the end of its session a client of SaslAuthenticate v%i is closed (KAFKA-9241)',
+  'after the end of its session a client of SaslAuthenticate v%s is closed (KAFKA-9241)',
   async version => {
     const { logIn, metadata, reports } = connect({ sessionMaxMs: 3000 })
     await logIn('PLAIN', '\0alice\0word', version)
     await clock.run(2999)
     await metadata()
     await clock.run(1)
-    await expect(metadata()).rejects.toThrow('session has ended')
+    expect(await metadata().then(() => 'served', String)).toContain('session has ended')
     expect(reports).toEqual(['authenticated', 'sessionEnded'])
   },
 )
@@ -455,9 +455,13 @@ test('no message of pieces and noise logs in, or causes anything but an answer',
 
 test('secrets are compared by the port alone, in constant time (CVE-2021-38153)', () => {
   const secret = String.raw`\b(?:password|expected|proof|signature|hmac|clientKey|storedKey|serverKey)\b`
-  const comparison = new RegExp(String.raw`${secret} [!=]== (?!undefined|null)|[!=]== (?:\w+\.)*${secret}(?!\.length)|equalBytes`)
+  const comparison = new RegExp(
+    String.raw`${secret} [!=]== (?!undefined|null)|[!=]== (?:\w+\.)*${secret}(?!\.length)|equalBytes`,
+  )
   const files = globSync(`${import.meta.dirname}/../src/{sasl/*,api/token-requests}.ts`)
   expect(files.length).toBeGreaterThan(5)
   expect(files.filter(file => comparison.test(readFileSync(file, 'utf8')))).toEqual([])
-  expect(['password === expected', 'own !== keys.storedKey'].every(line => comparison.test(line))).toBe(true)
+  expect(
+    ['password === expected', 'own !== keys.storedKey'].every(line => comparison.test(line)),
+  ).toBe(true)
 })

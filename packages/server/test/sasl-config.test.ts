@@ -200,6 +200,8 @@ test('a broker finds its login for the controllers in the JAAS file, with a mech
     },
     withFile(`KafkaServer { ${plain} username="a" password="b"; };`),
   )
-  expect(config.properties.get('listener.name.controller.plain.sasl.jaas.config')).toContain('password="b"')
+  expect(config.properties.get('listener.name.controller.plain.sasl.jaas.config')).toContain(
+    'password="b"',
+  )
   expect([[...config.sasl.keys()], warningsOf(config)]).toEqual([['OUT'], ''])
 })

@@ -12,31 +12,64 @@ import { scratchDirectory } from './support/scratch.ts'
 
 const directory = scratchDirectory()
 const authority = createAuthority()
-const { key, certificate: cert } = issueCertificate(authority, { subject: 'provider', hosts: ['127.0.0.1'] })
+const { key, certificate: cert } = issueCertificate(authority, {
+  subject: 'provider',
+  hosts: ['127.0.0.1'],
+})
 const pairs = {
   ec: generateKeyPairSync('ec', { namedCurve: 'P-256' }),
   newer: generateKeyPairSync('ec', { namedCurve: 'P-256' }),
   rsa: generateKeyPairSync('rsa', { modulusLength: 2048 }),
 }
 const keySet = (...kids: string[]) =>
-  JSON.stringify({ keys: kids.map(kid => ({ ...pairs[kid].publicKey.export({ format: 'jwk' }), kid })) })
+  JSON.stringify({
+    keys: kids.map(kid => ({ ...pairs[kid].publicKey.export({ format: 'jwk' }), kid })),
+  })
 const nowSeconds = Math.floor(new SimClock().wallMs() / 1000)
-const claims = { sub: 'alice', iss: 'provider', aud: 'kafka', iat: nowSeconds, exp: nowSeconds + 9000 }
+const claims = {
+  sub: 'alice',
+  iss: 'provider',
+  aud: 'kafka',
+  iat: nowSeconds,
+  exp: nowSeconds + 9000,
+}
 const unsigned = (header: object, own: object = {}) =>
-  [header, { ...claims, ...own }].map(part => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.')
+  [header, { ...claims, ...own }]
+    .map(part => Buffer.from(JSON.stringify(part)).toString('base64url'))
+    .join('.')
 
 function signed(own: object = {}, kid = 'ec', by = kid) {
   const start = unsigned({ alg: by === 'rsa' ? 'RS256' : 'ES256', kid }, own)
-  const signature = sign('sha256', Buffer.from(start), { key: pairs[by].privateKey, dsaEncoding: 'ieee-p1363' })
+  const signature = sign('sha256', Buffer.from(start), {
+    key: pairs[by].privateKey,
+    dsaEncoding: 'ieee-p1363',
+  })
   return `${start}.${signature.toString('base64url')}`
 }
 
 async function open(url: string, own: object = {}, tls = new Map()) {
   const clock = new SimClock()
   const log: unknown[] = []
-  const keys = { key: 'the.url', url, refreshMs: 3_600_000, backoffMs: 100, backoffMaxMs: 10_000, tls }
-  const config = { kind: 'signed', userClaim: 'sub', skewMs: 30_000, audiences: ['other', 'kafka'], issuer: 'provider', keys, ...own }
-  const { verify, close } = await openTokenVerifier(config, clock, (_level, _phrase, fields) => log.push(fields))
+  const keys = {
+    key: 'the.url',
+    url,
+    refreshMs: 3_600_000,
+    backoffMs: 100,
+    backoffMaxMs: 10_000,
+    tls,
+  }
+  const config = {
+    kind: 'signed',
+    userClaim: 'sub',
+    skewMs: 30_000,
+    audiences: ['other', 'kafka'],
+    issuer: 'provider',
+    keys,
+    ...own,
+  }
+  const { verify, close } = await openTokenVerifier(config, clock, (_level, _phrase, fields) =>
+    log.push(fields),
+  )
   onTestFinished(close)
   return { verify, clock, log }
 }
@@ -74,7 +107,11 @@ const publicPem = pairs.rsa.publicKey.export({ type: 'spki', format: 'pem' })
 
 test.each([
   ['alg none', `${unsigned({ alg: 'none' })}.`, 'ALG_NOT_ALLOWED'],
-  ['HS256 with the public key', `${symmetric}.${createHmac('sha256', publicPem).update(symmetric).digest('base64url')}`, 'ALG_NOT_ALLOWED'],
+  [
+    'HS256 with the public key',
+    `${symmetric}.${createHmac('sha256', publicPem).update(symmetric).digest('base64url')}`,
+    'ALG_NOT_ALLOWED',
+  ],
   ["another key's signature", signed({}, 'ec', 'newer'), 'SIGNATURE_VERIFICATION_FAILED'],
   ['another audience', signed({ aud: 'shop' }), 'aud of the token is not as expected'],
   ['another issuer', signed({ iss: 'provider/' }), 'iss of the token is not as expected'],
@@ -95,7 +132,9 @@ test('without an expected audience a token for any application is refused', asyn
 })
 
 test('a file that is no key set stops the start, and is not quoted', async () => {
-  await expect(open(fileWith('root:secret:0'))).rejects.toThrow(/^the.url: the key set is not JSON; name a readable/)
+  await expect(open(fileWith('root:secret:0'))).rejects.toThrow(
+    /^the.url: the key set is not JSON; name a readable/,
+  )
 })
 
 test('unknown keys cause one request in 30 s, and that finds a new key', async () => {
@@ -119,7 +158,9 @@ test('while the provider is down known keys work, and other tokens get no verdic
   await verify(signed())
   provider.status = 503
   await clock.run(3_600_000)
-  await expect.poll(() => log).toEqual([{ key: 'the.url', reason: expect.stringContaining('503'), hasKeys: true }])
+  await expect
+    .poll(() => log)
+    .toEqual([{ key: 'the.url', reason: expect.stringContaining('503'), hasKeys: true }])
   expect((await verify(signed())).user).toBe('alice')
   await expect(verify(signed({}, 'newer'))).rejects.toThrow('cannot be read')
   Object.assign(provider, { status: 200, body: keySet('newer') })
@@ -131,18 +172,30 @@ test.each([
   [{ status: 302 }, trusting, 'redirects are not followed'],
   [{ body: keySet('ec').padEnd(2 ** 20 + 1) }, trusting, 'larger than 1 MiB'],
   [{}, new Map(), 'certificate'],
-])('keys are not taken from a redirect, a large answer or an unknown server (%#)', async (own, tls, reason) => {
-  const provider = Object.assign(await startProvider(), own)
-  const { verify, log } = await open(provider.url, {}, tls)
-  await expect(verify(signed())).rejects.toThrow('cannot be read')
-  expect(log).toMatchObject([{ reason: expect.stringContaining(reason) }])
-  expect(provider.requestCount).toBeLessThan(2)
-})
+])(
+  'keys are not taken from a redirect, a large answer or an unknown server (%#)',
+  async (own, tls, reason) => {
+    const provider = Object.assign(await startProvider(), own)
+    const { verify, log } = await open(provider.url, {}, tls)
+    await expect(verify(signed())).rejects.toThrow('cannot be read')
+    expect(log).toMatchObject([{ reason: expect.stringContaining(reason) }])
+    expect(provider.requestCount).toBeLessThan(2)
+  },
+)
 
 test('an unsigned token needs its end and its scopes, where such tokens are taken', async () => {
-  const { verify } = await open('', { kind: 'unsigned', skewMs: 0, scopeClaim: 'scope', requiredScopes: ['a'] })
-  const verdictOf = (own: object) => verify(`${unsigned({ alg: 'none' }, { scope: ['a', 'b'], ...own })}.`)
-  expect(await verdictOf({ exp: claims.exp + 0.5 })).toEqual({ user: 'alice', expiresAtMs: claims.exp * 1000 + 500 })
+  const { verify } = await open('', {
+    kind: 'unsigned',
+    skewMs: 0,
+    scopeClaim: 'scope',
+    requiredScopes: ['a'],
+  })
+  const verdictOf = (own: object) =>
+    verify(`${unsigned({ alg: 'none' }, { scope: ['a', 'b'], ...own })}.`)
+  expect(await verdictOf({ exp: claims.exp + 0.5 })).toEqual({
+    user: 'alice',
+    expiresAtMs: claims.exp * 1000 + 500,
+  })
   expect((await verdictOf({ scope: 'b' })).reason).toContain('lacks a scope')
   expect((await verdictOf({ exp: nowSeconds - 1 })).reason).toContain('expired')
   expect((await verify(signed({ scope: 'a' }))).reason).toContain('not valid')

@@ -21,7 +21,12 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }))
 const marked = (what: string) => `MARKED-${what}-of-some-length`
 const authority = createAuthority()
 const own = issueCertificate(authority, { subject: 'node', hosts: ['127.0.0.1'] })
-const key = createPrivateKey(own.key).export({ type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: marked('key') })
+const key = createPrivateKey(own.key).export({
+  type: 'pkcs8',
+  format: 'pem',
+  cipher: 'aes-256-cbc',
+  passphrase: marked('key'),
+})
 const oneLine = (pem: string) => pem.replaceAll('\n', ' ').trim()
 const modules = 'org.apache.kafka.common.security'
 const plain = `${modules}.plain.PlainLoginModule required`
@@ -56,11 +61,18 @@ function leaksIn(texts: Record<string, string>, secretBytes: readonly Uint8Array
     ...[key, own.key].map(pem => pem.split('\n')[2]),
     ...[Buffer.from('MARKED'), ...secretBytes].flatMap(bytes => {
       const start = Buffer.from(bytes.subarray(0, 9))
-      return [start.toString('base64'), start.toString('hex'), start.join(','), start.toString('hex').replace(/..(?!$)/g, '$& ')]
+      return [
+        start.toString('base64'),
+        start.toString('hex'),
+        start.join(','),
+        start.toString('hex').replace(/..(?!$)/g, '$& '),
+      ]
     }),
   ]
   return Object.entries(texts).flatMap(([where, text]) =>
-    marks.filter(mark => text.includes(mark)).map(mark => `${where}: ${text.slice(Math.max(0, text.indexOf(mark) - 100)).slice(0, 200)}`),
+    marks
+      .filter(mark => text.includes(mark))
+      .map(mark => `${where}: ${text.slice(Math.max(0, text.indexOf(mark) - 100)).slice(0, 200)}`),
   )
 }
 
@@ -75,70 +87,149 @@ async function logIn(port: number, mechanism: string, user: string, password: st
     'sasl.mechanism': mechanism,
     'sasl.jaas.config': `${module} username="${user}" password="${password}" ${more};`,
   })
-  return KafkaConnection.connect({ host: '127.0.0.1', port, clientId: 'test', security, connectTimeoutMs: 20_000 })
+  return KafkaConnection.connect({
+    host: '127.0.0.1',
+    port,
+    clientId: 'test',
+    security,
+    connectTimeoutMs: 20_000,
+  })
 }
 
 /** Logs in rightly and wrongly, and asks for the settings. Returns the answers, and the HMAC of a token. */
 async function use(port: number) {
   const admin = await logIn(port, 'SCRAM-SHA-256', 'admin', marked('scram'))
-  const { tokenId, hmac } = await admin.request(apis.createDelegationToken, { ownerPrincipalType: null, ownerPrincipalName: null, renewers: [], maxLifetimeMs: -1 })
+  const { tokenId, hmac } = await admin.request(apis.createDelegationToken, {
+    ownerPrincipalType: null,
+    ownerPrincipalName: null,
+    renewers: [],
+    maxLifetimeMs: -1,
+  })
   const password = Buffer.from(hmac).toString('base64')
-  const others = [await logIn(port, 'SCRAM-SHA-256', tokenId, password, 'tokenauth="true"'), await logIn(port, 'PLAIN', 'shop', marked('plain'))]
+  const others = [
+    await logIn(port, 'SCRAM-SHA-256', tokenId, password, 'tokenauth="true"'),
+    await logIn(port, 'PLAIN', 'shop', marked('plain')),
+  ]
   const refusals = await Promise.all(
-    [['PLAIN', marked('as-name'), 'shop'], ['PLAIN', 'shop', marked('wrong')], ['SCRAM-SHA-256', marked('as-name'), 'x']].map(([mechanism, user, word]) =>
-      logIn(port, mechanism, user, word).then(() => 'served', (error: Error) => error.message.replace(user, '')),
+    [
+      ['PLAIN', marked('as-name'), 'shop'],
+      ['PLAIN', 'shop', marked('wrong')],
+      ['SCRAM-SHA-256', marked('as-name'), 'x'],
+    ].map(([mechanism, user, word]) =>
+      logIn(port, mechanism, user, word).then(
+        () => 'served',
+        (error: Error) => error.message.replace(user, ''),
+      ),
     ),
   )
   expect(refusals).toEqual(refusals.map(() => expect.stringContaining('Authentication failed')))
   const resource = { resourceType: 4, resourceName: '1' }
   const changes = []
-  for (const name of [jaasKey, 'ssl.key.password', 'listener.name.controller.ssl.key.password', 'listener.name.controller.ssl.keystore.key']) {
+  for (const name of [
+    jaasKey,
+    'ssl.key.password',
+    'listener.name.controller.ssl.key.password',
+    'listener.name.controller.ssl.keystore.key',
+  ]) {
     const configs = [{ name, configOperation: 0, value: `${plain} user_a="${marked('dynamic')}";` }]
-    changes.push(await admin.request(apis.incrementalAlterConfigs, { resources: [{ ...resource, configs }], validateOnly: false }))
+    changes.push(
+      await admin.request(apis.incrementalAlterConfigs, {
+        resources: [{ ...resource, configs }],
+        validateOnly: false,
+      }),
+    )
   }
-  const described = await admin.request(apis.describeConfigs, { resources: [{ ...resource, configurationKeys: null }], includeSynonyms: true, includeDocumentation: true })
-  expect(described.results[0].configs.find(({ name }) => name === 'ssl.key.password')).toMatchObject({ value: null, isSensitive: true })
+  const described = await admin.request(apis.describeConfigs, {
+    resources: [{ ...resource, configurationKeys: null }],
+    includeSynonyms: true,
+    includeDocumentation: true,
+  })
+  expect(
+    described.results[0].configs.find(({ name }) => name === 'ssl.key.password'),
+  ).toMatchObject({ value: null, isSensitive: true })
   for (const connection of [admin, ...others]) connection.close()
-  return { hmac, answers: { refusals: printed(refusals), changes: printed(changes), described: printed(described) } }
+  return {
+    hmac,
+    answers: {
+      refusals: printed(refusals),
+      changes: printed(changes),
+      described: printed(described),
+    },
+  }
 }
 
 const filesIn = (path: string): Record<string, string> =>
   Object.fromEntries(
-    globSync(`${path}/**/*`).filter(file => statSync(file).isFile()).map(file => [file, readFileSync(file, 'latin1')]),
+    globSync(`${path}/**/*`)
+      .filter(file => statSync(file).isFile())
+      .map(file => [file, readFileSync(file, 'latin1')]),
   )
 
-test('no log, page, answer, bundle or dump of a node has one of its secrets', { timeout: 120_000 }, async () => {
-  const cluster = await CliCluster.up({ port: 21_960, nodes: 1, settings })
-  try {
-    const [{ nodePort, httpPort }] = cluster.state.nodes
-    const { hmac, answers } = await use(nodePort)
-    const pages: Record<string, string> = {}
-    for (const path of ['/status', '/metrics', '/healthz?verbose', '/jolokia/list', '/jolokia/read/*:*', '/profile?seconds=1']) {
-      const response = await fetch(`http://127.0.0.1:${httpPort}${path}`, { headers: { authorization: `Bearer ${marked('http')}` } })
-      expect(response.status).toBe(200)
-      pages[path] = await response.text()
+test(
+  'no log, page, answer, bundle or dump of a node has one of its secrets',
+  { timeout: 120_000 },
+  async () => {
+    const cluster = await CliCluster.up({ port: 21_960, nodes: 1, settings })
+    try {
+      const [{ nodePort, httpPort }] = cluster.state.nodes
+      const { hmac, answers } = await use(nodePort)
+      const pages: Record<string, string> = {}
+      for (const path of [
+        '/status',
+        '/metrics',
+        '/healthz?verbose',
+        '/jolokia/list',
+        '/jolokia/read/*:*',
+        '/profile?seconds=1',
+      ]) {
+        const response = await fetch(`http://127.0.0.1:${httpPort}${path}`, {
+          headers: { authorization: `Bearer ${marked('http')}` },
+        })
+        expect(response.status).toBe(200)
+        pages[path] = await response.text()
+      }
+      const [bundle, data] = [join(directory, 'bundle.tar.gz'), cluster.dataDirectory(1)]
+      const [bundled, status, shown, dump] = await Promise.all([
+        cluster.command('bundle', bundle),
+        cluster.command('status', '--json'),
+        cluster.trimaran(
+          'script',
+          'kafka-configs.sh',
+          '--describe',
+          '--all',
+          '--entity-type',
+          'brokers',
+          '--entity-name',
+          '1',
+        ),
+        runOk(process.execPath, [cliMain, 'dump-log', data, '--metadata', '--json']).then(
+          ({ stdout }) => stdout,
+        ),
+      ])
+      await runOk('tar', ['-xzf', bundle, '-C', directory])
+      const log = cluster.complaints(0).join('\n')
+      expect(log).toContain('login failed')
+      expect(dump).toContain('scramDecoyKey')
+      expect(shown).toContain('delegation.token.secret.key=null')
+      const salted = pbkdf2Sync(marked('scram'), salt, 4096, 32, 'sha256')
+      const keys = Object.values(scramKeysOf(hashingWith(systemRandom()), 'SCRAM-SHA-256', salted))
+      const outputs = {
+        ...answers,
+        ...pages,
+        ...filesIn(directory),
+        log,
+        bundled,
+        status,
+        shown,
+        dump,
+      }
+      expect(leaksIn(outputs, [hmac, salted, ...keys])).toEqual([])
+      expect(leaksIn(filesIn(data))).toEqual([])
+    } finally {
+      cluster.destroy()
     }
-    const [bundle, data] = [join(directory, 'bundle.tar.gz'), cluster.dataDirectory(1)]
-    const [bundled, status, shown, dump] = await Promise.all([
-      cluster.command('bundle', bundle),
-      cluster.command('status', '--json'),
-      cluster.trimaran('script', 'kafka-configs.sh', '--describe', '--all', '--entity-type', 'brokers', '--entity-name', '1'),
-      runOk(process.execPath, [cliMain, 'dump-log', data, '--metadata', '--json']).then(({ stdout }) => stdout),
-    ])
-    await runOk('tar', ['-xzf', bundle, '-C', directory])
-    const log = cluster.complaints(0).join('\n')
-    expect(log).toContain('login failed')
-    expect(dump).toContain('scramDecoyKey')
-    expect(shown).toContain(jaasKey)
-    const salted = pbkdf2Sync(marked('scram'), salt, 4096, 32, 'sha256')
-    const keys = Object.values(scramKeysOf(hashingWith(systemRandom()), 'SCRAM-SHA-256', salted))
-    const outputs = { ...answers, ...pages, ...filesIn(directory), log, bundled, status, shown, dump }
-    expect(leaksIn(outputs, [hmac, salted, ...keys])).toEqual([])
-    expect(leaksIn(filesIn(data))).toEqual([])
-  } finally {
-    cluster.destroy()
-  }
-})
+  },
+)
 
 const jaasFile = join(directory, 'jaas.conf')
 
@@ -159,7 +250,8 @@ test.each<[Record<string, string>, string?]>([
   const start = async () => {
     const config = loadConfig({
       overrides: { listeners: 'PLAINTEXT://:0,CONTROLLER://:0', ...settings, ...wrong },
-      environment: file === undefined ? {} : { KAFKA_OPTS: `-Djava.security.auth.login.config=${jaasFile}` },
+      environment:
+        file === undefined ? {} : { KAFKA_OPTS: `-Djava.security.auth.login.config=${jaasFile}` },
     })
     lines.push(config.notices)
     ;(await openTlsListeners(config, (...line) => lines.push(line))).close()

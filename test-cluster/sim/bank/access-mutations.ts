@@ -1,4 +1,4 @@
-import { at, type Mutation } from './mutation.ts'
+import { at, type Mutation, testIn } from './mutation.ts'
 
 const authorizer = at('protocol/src/authorizer.ts')
 const gate = at('broker/src/access/gate.ts')
@@ -43,5 +43,14 @@ export const accessMutations = {
       ),
     ],
     focus: 'access',
+  },
+  sessionEndNotChecked: {
+    row: null,
+    rule: 'a connection is served after the end of its SASL session (KAFKA-9241)',
+    edits: [at('broker/src/sasl/session.ts')('nowMs >= this.#endsMs', 'false')],
+    isBeyondSeeds: true,
+    test: testIn('broker/test/sasl.test.ts')(
+      'after the end of its session a client of SaslAuthenticate v%s is closed (KAFKA-9241)',
+    ),
   },
 } as const satisfies Record<string, Mutation>

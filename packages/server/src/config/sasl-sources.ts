@@ -36,7 +36,10 @@ export const mechanismsOf = (
 ]
 
 /** A broker that only dials a listener need not enable the mechanism with which Kafka's nodes log in there. */
-export function jaasMechanismsOf(given: ReadonlyMap<string, string>, listener: string): readonly string[] {
+export function jaasMechanismsOf(
+  given: ReadonlyMap<string, string>,
+  listener: string,
+): readonly string[] {
   const ofNodes = controllerNames(given).includes(listener)
     ? given.get('sasl.mechanism.controller.protocol')
     : undefined
