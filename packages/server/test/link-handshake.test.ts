@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
-import { connect as connectTls } from 'node:tls'
+import { connect as connectTls, TLSSocket } from 'node:tls'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import fc from 'fast-check'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
@@ -114,6 +114,23 @@ test('an offer from which TLS was struck on the way is refused', async () => {
       Buffer.concat([preface, frameOf(messages.offer, { ...offer, ways: offer.ways.slice(1) })]),
     )
     socket.pipe(onward).pipe(socket)
+  })
+  expect(await dial(await node(1, both), b, port)).toMatch(/another node.link.secret/)
+})
+
+test('a proof is of no use to a proxy that ends TLS', async () => {
+  const both = { ...secret, ...stores('node') }
+  const b = await node(2, both)
+  const { 'ssl.keystore.key': key, 'ssl.keystore.certificate.chain': cert } = stores('proxy')
+  const port = await listen(async socket => {
+    const offer = await offerOf(socket)
+    const onward = open(b.port)
+    onward.write(Buffer.concat([preface, frameOf(messages.offer, offer)]))
+    socket.write((await readMessage(onward, messages.choice)).frame)
+    const front = new TLSSocket(socket, { isServer: true, key, cert })
+    const back = connectTls({ socket: onward, rejectUnauthorized: false })
+    for (const end of [front, back]) end.on('error', () => {})
+    front.pipe(back).pipe(front)
   })
   expect(await dial(await node(1, both), b, port)).toMatch(/another node.link.secret/)
 })
