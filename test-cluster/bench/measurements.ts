@@ -8,6 +8,7 @@ import { latency } from './latency.ts'
 import type { Measurement } from './measurement.ts'
 import { memory } from './memory.ts'
 import { mixed } from './mixed.ts'
+import { quotas } from './quotas.ts'
 import { silentPartition } from './silent-partition.ts'
 import { simulator } from './simulator.ts'
 import { singleNode } from './single-node.ts'
@@ -36,6 +37,7 @@ export const measurements: readonly Measurement[] = [
   mixed,
   latency,
   fsync,
+  quotas,
   singleNode,
   transactions,
   topics,

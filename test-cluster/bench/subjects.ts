@@ -43,5 +43,6 @@ export const subjects: readonly Subject[] = [
   { title: 'Transactions', measurements: ['transactions'] },
   { title: 'Many partitions', measurements: ['topics', 'trickle'] },
   { title: 'Clients that misbehave', measurements: ['hostile'] },
+  { title: 'Quotas', measurements: ['quotas'] },
   { title: 'Simulator', measurements: ['simulator'] },
 ]

@@ -62,7 +62,6 @@ describe.skipIf(!apacheIsThere)(
         [4, 2, 3],
         [4, 1],
       ])
-      // A throttle is accepted without effect.
       const executed = await reassign('--execute', '--throttle', '1000000', ...file)
       expect(executed).toContain('Successfully started partition reassignments for moved-0,moved-1')
       await until('both are where they are to be', async () =>

@@ -16,7 +16,7 @@ if (tool === '') {
 /** Cases of requests that are not served, and one that ends early because it begins with such a request. */
 const notServed = [
   '^(share|consumer)/',
-  '^admin/(quota-throttles|move-dirs|telemetry)',
+  '^admin/(move-dirs|telemetry)',
   '^cluster/update-features',
   '^configs/list',
   '^frames/cut/GetTelemetrySubscriptions',

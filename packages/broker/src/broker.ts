@@ -39,7 +39,7 @@ import { ProducerIds } from './producer-ids.ts'
 import { Propagation } from './propagation.ts'
 import { ReplicaManager } from './replication/replica-manager.ts'
 import type { HostedPartition, ReplicationStatus } from './replication/types.ts'
-import { topicReplicaConfig } from './topic-configs.ts'
+import { ioRates, topicReplicaConfig } from './topic-configs.ts'
 import { Transactions } from './transactions/transactions.ts'
 
 export interface BrokerOptions {
@@ -107,6 +107,7 @@ export class Broker implements MetadataPublisher {
       config: {
         ...config.replication,
         topic: (at, name) => topicReplicaConfig(at, config, nodeId, name),
+        rates: at => ioRates(at, config, nodeId),
       },
       logEvent,
       metrics: this.metrics.replication,
@@ -184,6 +185,10 @@ export class Broker implements MetadataPublisher {
 
   get advertised(): Dispatcher<BrokerServices>['advertised'] {
     return this.#dispatcher.advertised
+  }
+
+  get quotas(): Dispatcher<BrokerServices>['quotas'] {
+    return this.#dispatcher.quotas
   }
 
   /** Registers the broker and begins to send heartbeats. Metadata may come before and after. */

@@ -32,6 +32,8 @@ export interface ConnectionContext {
   readonly closed: boolean
   /** When the request that is being handled arrived, on the node's monotonic clock. */
   readonly requestSinceMs?: number
+  /** Set when the client is over a quota. While it returns more than 0, the listener hands over no further request. */
+  mutedForMs?: (() => number) | undefined
   readonly recordRoom?: RecordRoom | undefined
   /** Calls `gone` once when the connection is gone. Returns a function that removes the callback. */
   onClose(gone: () => void): () => void

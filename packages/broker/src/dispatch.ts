@@ -24,6 +24,7 @@ import { advertised, apiVersions, type AdvertisedApi } from './api/18-api-versio
 import type { AdminServices, Handler, RequestHeader, RequestOrigin } from './api/handler.ts'
 import { CloseConnection, type ConnectionContext } from './connection.ts'
 import type { RequestMetrics } from './metrics.ts'
+import { ClientQuotas, type RequestQuota } from './quotas/client-quotas.ts'
 
 /** The size of key, version and correlation id, with which the header of every version begins. */
 const headerStartBytes = 8
@@ -35,6 +36,7 @@ interface Entry<S> {
 }
 
 export class Dispatcher<S extends AdminServices> {
+  readonly quotas: ClientQuotas
   readonly #services: S
   readonly #gate: Gate
   readonly #entries = new Map<number, Entry<S>>()
@@ -47,6 +49,7 @@ export class Dispatcher<S extends AdminServices> {
     knowsAcls = (): boolean => true,
   ) {
     this.#services = services
+    this.quotas = new ClientQuotas(services)
     this.#gate = new Gate(services, knowsAcls)
     for (const handler of [...handlers, apiVersions(() => this.#advertised)]) {
       const codecs = codecsOf(handler.api)
@@ -80,12 +83,14 @@ export class Dispatcher<S extends AdminServices> {
       const { entry, header, request } = parsed
       entry.metrics.queueTime.record(startMs - (connection.requestSinceMs ?? startMs))
       const caller = this.#gate.callerOf(connection, entry.handler.api.name, header)
-      const context = contextOf(this.#services, connection, header, caller)
+      const quota = this.quotas.of(connection, header)
+      const context = contextOf(this.#services, connection, header, caller, quota)
       const outcome = handleAllowed(entry.handler, request, context)
       // Only the size is kept, so that the request's bytes can be freed while the answer waits.
       const requestBytes = frame.length
+      quota?.handled(requestBytes, startMs)
       const finish = (body: unknown): readonly Uint8Array[] | null => {
-        const response = body === null ? null : encode(entry.handler.api, header, body)
+        const response = body === null ? null : encode(entry.handler.api, header, body, quota)
         this.#count(
           entry,
           requestBytes,
@@ -174,12 +179,13 @@ type Parsed<S> =
       readonly request: unknown
     }
 
-/** Adds a request's connection, header and caller to the services. They are its prototype, so nothing is copied. */
+/** Adds a request's origin to the services. They are its prototype, so nothing is copied. */
 function contextOf<S extends AdminServices>(
   services: S,
   connection: ConnectionContext,
   header: RequestHeader,
   caller: Caller,
+  quota: RequestQuota | null,
 ): S & RequestOrigin {
   const context = Object.create(services) as S & {
     -readonly [K in keyof RequestOrigin]: RequestOrigin[K]
@@ -187,11 +193,15 @@ function contextOf<S extends AdminServices>(
   context.connection = connection
   context.header = header
   context.caller = caller
+  context.quota = quota
   return context
 }
 
-const encode = (api: Api, header: RequestHeader, body: unknown): readonly Uint8Array[] =>
-  encodeResponse(api, header.apiVersion, header.correlationId, body as Record<string, never>)
+/** Handlers leave the throttle time out, so it is 0 unless a quota sets it. */
+const encode = (api: Api, header: RequestHeader, body: unknown, quota: RequestQuota | null): readonly Uint8Array[] =>
+  quota === null
+    ? encodeResponse(api, header.apiVersion, header.correlationId, body as Record<string, never>)
+    : quota.respond(body, throttled => encode(api, header, throttled, null))
 
 /** The error code of the whole answer. Handlers count the errors of single items. */
 function errorCodeIn(body: unknown): number {

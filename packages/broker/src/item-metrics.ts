@@ -2,8 +2,9 @@ import type { TopicId } from '@trimaran/common'
 import type { Broker } from './broker.ts'
 import { groupsText } from './group-series.ts'
 import { partitionsText } from './partition-series.ts'
+import { quotasText } from './quotas/quota-series.ts'
 
-/** Returns the Prometheus text of what a broker knows of each partition and each group, made at each scrape. */
+/** Returns the Prometheus text of what a broker knows of each partition, group and client with a quota, made at each scrape. */
 export function itemMetricsText(broker: Broker): string {
   const endOf = (topic: string, partition: number, committedFor?: TopicId): number | undefined => {
     const topicId = broker.image.topicsByName.get(topic)?.id
@@ -12,5 +13,5 @@ export function itemMetricsText(broker: Broker): string {
     const hosted = broker.replicas.partition(topicId, partition)
     return hosted === undefined || hosted.role === 'offline' ? undefined : hosted.highWatermark
   }
-  return partitionsText(broker.partitions()) + groupsText(broker.groups.committed(), endOf)
+  return partitionsText(broker.partitions()) + groupsText(broker.groups.committed(), endOf) + quotasText(broker.quotas)
 }

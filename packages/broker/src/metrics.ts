@@ -42,6 +42,9 @@ export interface ReplicationMetrics {
   readonly replicationTime: Histogram
   readonly followerFetchBytes: Histogram
   readonly bytesOut: Counter
+  /** These count against the rates of replication throttles. */
+  readonly throttledBytesOut: Counter
+  readonly throttledBytesIn: Counter
 }
 
 export class BrokerMetrics {
@@ -54,6 +57,7 @@ export class BrokerMetrics {
   /** Counts requests that closed their connection by an unknown key or version, or bytes that do not decode. */
   readonly rejectedRequests: Counter
   readonly #byApi = new Map<number, RequestMetrics>()
+  readonly #apiNames = new Map<number, string>()
   readonly #byTopic = new Map<string, TopicMetrics>()
 
   constructor(registry: MetricsRegistry = new MetricsRegistry()) {
@@ -86,8 +90,15 @@ export class BrokerMetrics {
         totalTime: time('TotalTimeMs', 'From handling to the answer, waits included, ms'),
       }
       this.#byApi.set(apiKey, metrics)
+      this.#apiNames.set(apiKey, apiName)
     }
     return metrics
+  }
+
+  /** An api has this series from its first throttled request on. */
+  throttleTime(apiKey: number): Histogram {
+    const name = requestBean('ThrottleTimeMs', 'Waits that quotas have imposed, ms')
+    return this.registry.histogram(name, timeBounds, { request: this.#apiNames.get(apiKey) ?? '' })
   }
 
   countError(apiName: string, error: string): void {
@@ -146,6 +157,12 @@ function replicationMetrics(registry: MetricsRegistry): ReplicationMetrics {
       requestBean('RemoteTimeMs', 'From append until every in-sync replica has it, ms'),
       timeBounds,
       { request: 'Produce' },
+    ),
+    throttledBytesOut: registry.counter(
+      bean('kafka.server', 'LeaderReplication', 'BytesPerSec', 'Bytes sent under a throttle'),
+    ),
+    throttledBytesIn: registry.counter(
+      bean('kafka.server', 'FollowerReplication', 'BytesPerSec', 'Bytes fetched under a throttle'),
     ),
     followerFetchBytes: registry.histogram(fetchedBytes, sizeBounds, { from: 'follower' }),
     bytesOut: registry.counter(

@@ -1,8 +1,9 @@
 import { type BrokerId, WeakPairs } from '@trimaran/common'
 import type { LogConfig } from '@trimaran/log'
-import { effectiveTopicConfig, type Image, type TopicConfig } from '@trimaran/metadata'
+import { effectiveBrokerConfig, effectiveTopicConfig, type Image, type TopicConfig } from '@trimaran/metadata'
 import type { BrokerConfig } from './config.ts'
-import type { TopicReplicaConfig } from './replication/types.ts'
+import { spanSeconds } from './quotas/byte-rates.ts'
+import type { IoRates, TopicReplicaConfig } from './replication/types.ts'
 
 /** The configuration in force for a topic on this broker. It is cheap: the metadata keeps what it has resolved. */
 export const topicConfig = (
@@ -47,9 +48,30 @@ function replicaConfig(topic: TopicConfig, config: BrokerConfig): TopicReplicaCo
     minCompactionLagMs: topic.minCompactionLagMs,
     maxCompactionLagMs: topic.maxCompactionLagMs,
   }
+  const leader = new Set(topic.leaderReplicationThrottledReplicas)
+  const follower = new Set(topic.followerReplicationThrottledReplicas)
   return {
     log,
     minInsyncReplicas: topic.minInsyncReplicas,
     allowsUncleanElection: topic.uncleanLeaderElectionEnable,
+    ...(leader.size + follower.size > 0 && { throttledReplicas: { leader, follower } }),
+  }
+}
+
+/** Returns the limits on copying and compacting that are in force on this broker. */
+export function ioRates(image: Image, { properties }: BrokerConfig, brokerId: BrokerId): IoRates {
+  const rate = (key: string): number => {
+    const value = Number(effectiveBrokerConfig(image, properties, brokerId, key))
+    return value >= Number.MAX_SAFE_INTEGER ? Infinity : value
+  }
+  const cleaner = rate('log.cleaner.io.max.bytes.per.second')
+  return {
+    leader: rate('leader.replication.throttled.rate'),
+    follower: rate('follower.replication.throttled.rate'),
+    spanSeconds: spanSeconds(
+      rate('replication.quota.window.num'),
+      rate('replication.quota.window.size.seconds'),
+    ),
+    cleaner: cleaner > 0 ? cleaner : Infinity,
   }
 }

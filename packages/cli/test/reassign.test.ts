@@ -47,6 +47,21 @@ test('a partition moves with its records, and the command waits until it is ther
   expect((await trimaran('reassign', '--list')).stdout).toBe('Nothing is being reassigned.\n')
 })
 
+test('a throttled move waits for its rate, and ends with a higher one, which removes the throttle', async () => {
+  await trimaran('topics', 'create', 'slow', '--replica-assignment', '1')
+  for (const _batch of [1, 2]) await trimaran('produce', 'slow')
+  const move = ['reassign', 'slow', '--partition', '0', '--replicas', '2']
+  await trimaran(...move, '--throttle', '1', '--no-wait')
+  expect(await trimaran(...move, '--verify')).toMatchObject({
+    code: 4,
+    stderr: expect.stringContaining('The throttle stays'),
+  })
+  const moved = await trimaran(...move, '--throttle', '1000000')
+  expect(moved).toMatchObject({ code: 0, stderr: 'The throttle is removed.\n' })
+  expect((await trimaran('configs', 'describe', 'topic', 'slow')).stdout).not.toContain('throttled')
+  await trimaran('topics', 'delete', 'slow')
+})
+
 test('a plan is generated, executed and verified; one that waits for a dead broker is listed and cancelled', async () => {
   await trimaran('topics', 'create', 'wide', '--partitions', '3', '--replication-factor', '2')
   const plan = join(directory, 'plan.json')

@@ -49,10 +49,18 @@ test('a plan is carried out, and throttles are cleared at the end', async () => 
 {"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2],"log_dirs":["any","any"]},{"topic":"orders","partition":1,"replicas":[2,3],"log_dirs":["any","any"]}]}
 
 Save this to use as the --reassignment-json-file option during rollback
+Warning: You must run --verify periodically, until the reassignment completes, to ensure the throttle is removed.
+The inter-broker throttle limit was set to 1000000 B/s
 Successfully started partition reassignments for orders-0,orders-1
 `,
   )
-  expect(stderr).toContain('--throttle has no effect')
+  expect(stderr).toBe('')
+  const described = async (entity: string): Promise<string> =>
+    (await run('kafka-configs.sh', `--describe ${entity}`)).stdout
+  const lists = await described('--topic orders')
+  expect(lists).toContain(' leader.replication.throttled.replicas=0:1,0:2,1:2,1:3 ')
+  expect(lists).toContain(' follower.replication.throttled.replicas=0:3,1:1 ')
+  expect(await described('--broker 3')).toContain(' follower.replication.throttled.rate=1000000 ')
   await expect.poll(async () => (await reassign('--list')).stdout).toMatch(/^No partition/)
   expect((await reassign(`--verify ${plan}`)).stdout).toBe(
     `Status of partition reassignment:
@@ -63,6 +71,7 @@ Clearing broker-level throttles on brokers 1,2,3
 Clearing topic-level throttles on topic orders
 `,
   )
+  expect((await described('--topic orders')) + (await described('--broker 3'))).not.toContain('throttled')
   const other = planFor('orders', [1, 2])
   expect((await reassign(`--verify ${other} --preserve-throttles`)).stdout).toContain(
     'There is no active reassignment of partition orders-0, but replica set is 3,2 rather than 1,2.\n',

@@ -4,6 +4,7 @@ import {
   checkAdvertised,
   type ConfigDef,
   configKey,
+  connectionLimitProblem,
   type ControllerRequests,
   Delta,
   dynamicSecurityProblem,
@@ -207,7 +208,10 @@ function alterResource(cluster: Cluster, resource: Resource): ResourceDecision {
       records.push({ kind: 'config', resourceType, resourceName, key: name, value })
     }
   }
-  if (resourceType === 'broker') return { records, outcome: success }
+  if (resourceType === 'broker') {
+    const [problem] = resource.changes.flatMap(({ name }) => connectionLimitProblem(name, after) ?? [])
+    return problem === undefined ? { records, outcome: success } : refused(failure('INVALID_REQUEST', problem))
+  }
   const outcome = checkTopicConfigs(
     cluster,
     [...after].map(([name, value]) => ({ name, value })),

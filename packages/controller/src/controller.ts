@@ -40,6 +40,7 @@ import {
   recordsPerEntryMax,
   recordsPerOperationMax,
 } from './cluster.ts'
+import { MutationQuotas } from './mutation-quotas.ts'
 import { ClusterIndex } from './cluster-index.ts'
 import { alterConfigs } from './configs.ts'
 import { sweepDelegationTokens } from './delegation-tokens.ts'
@@ -166,6 +167,7 @@ export class Controller {
    * at once.
    */
   readonly #gone = new Set<NodeId>()
+  readonly #mutations: MutationQuotas
   #term: Term | null = null
   /** The timer for the next end of a session or the next rebalance of leaders. */
   #wake: { readonly atMs: number; readonly cancel: () => void } | null = null
@@ -180,6 +182,7 @@ export class Controller {
     readonly logEvent: LogEvent
   }) {
     this.#clock = options.clock
+    this.#mutations = new MutationQuotas(options.clock)
     this.#random = options.random
     this.#log = options.log
     this.#config = options.config
@@ -333,11 +336,11 @@ export class Controller {
       case 'allocateProducerIds':
         return allocateProducerIds(cluster, command.request)
       case 'createTopics':
-        return createTopics(cluster, command.request)
+        return this.#mutations.decide(cluster, command.request, createTopics)
       case 'deleteTopics':
-        return deleteTopics(cluster, command.request)
+        return this.#mutations.decide(cluster, command.request, deleteTopics)
       case 'createPartitions':
-        return createPartitions(cluster, command.request)
+        return this.#mutations.decide(cluster, command.request, createPartitions)
       case 'alterConfigs':
         return alterConfigs(cluster, command.request)
       case 'electLeaders':

@@ -13,6 +13,7 @@ import {
 import { collisionKey } from './cluster-index.ts'
 import { checkTopicConfigs } from './configs.ts'
 import { removalRecordCount, removeTopic } from './deletion.ts'
+import type { CountMutations } from './mutation-quotas.ts'
 import { place, type PlacementRequest } from './placement.ts'
 import { checkAssignment, newPartitionRecord } from './topic-assignments.ts'
 import { topicNameError } from './topic-names.ts'
@@ -22,6 +23,9 @@ type NewTopic = CreateTopics['request']['topics'][number]
 type CreatePartitions = ControllerRequests['createPartitions']
 type DeleteTopics = ControllerRequests['deleteTopics']
 
+type Topics<Call extends { response: { topics: unknown } }> = Pick<Call['response'], 'topics'>
+
+const uncounted: CountMutations = () => success
 const metadataTopic = '__cluster_metadata'
 
 type Planned =
@@ -135,7 +139,8 @@ function createTopic(
 export function createTopics(
   cluster: Cluster,
   { topics, validateOnly }: CreateTopics['request'],
-): Decision<CreateTopics['response']> {
+  count = uncounted,
+): Decision<Topics<CreateTopics>> {
   const records: MetadataRecord[] = []
   const responses: CreateTopics['response']['topics'][number][] = []
   const twice = repeated(topics.map(topic => topic.name))
@@ -156,8 +161,10 @@ export function createTopics(
     }
     const decided = createTopic(cluster, topic, recordsPerOperationMax - records.length, created)
     const [first] = decided.records
-    if (first?.kind !== 'topic') {
-      responses.push({ ...decided.outcome, ...failed })
+    const partitionCount = decided.planned?.assignments?.length ?? -1
+    const outcome = first === undefined ? decided.outcome : count(partitionCount)
+    if (first?.kind !== 'topic' || isFailure(outcome)) {
+      responses.push({ ...outcome, ...failed })
       continue
     }
     created.set(collisionKey(topic.name), topic.name)
@@ -166,7 +173,7 @@ export function createTopics(
       ...success,
       name: topic.name,
       topicId: validateOnly ? zeroUuid : first.topicId,
-      partitionCount: decided.planned?.assignments?.length ?? -1,
+      partitionCount,
       replicationFactor: decided.planned?.assignments?.[0]?.length ?? -1,
     })
   }
@@ -208,7 +215,8 @@ function planMore(cluster: Cluster, topic: TopicImage, request: MorePartitions):
 export function createPartitions(
   cluster: Cluster,
   { topics, validateOnly }: CreatePartitions['request'],
-): Decision<CreatePartitions['response']> {
+  count = uncounted,
+): Decision<Topics<CreatePartitions>> {
   const records: MetadataRecord[] = []
   const outcomes = new Map<string, Outcome>()
   const twice = repeated(topics.map(topic => topic.name))
@@ -223,8 +231,10 @@ export function createPartitions(
     } else {
       const { outcome, assignments = [] } = planMore(cluster, topic, request)
       const isTooMuch = records.length + assignments.length > recordsPerOperationMax
-      outcomes.set(name, isTooMuch ? tooManyRecords : outcome)
-      if (isTooMuch) continue
+      const planned = isTooMuch ? tooManyRecords : outcome
+      const counted = isFailure(planned) ? planned : count(assignments.length)
+      outcomes.set(name, counted)
+      if (isFailure(counted)) continue
       for (const [at, replicas] of assignments.entries()) {
         const number = topic.partitions.length + at
         records.push(newPartitionRecord(cluster.image, topic.id, number, replicas))
@@ -256,7 +266,8 @@ function findTopic(
 export function deleteTopics(
   cluster: Cluster,
   { topics }: DeleteTopics['request'],
-): Decision<DeleteTopics['response']> {
+  count = uncounted,
+): Decision<Topics<DeleteTopics>> {
   const records: MetadataRecord[] = []
   const disabled = failure('TOPIC_DELETION_DISABLED', 'Topic deletion is disabled.')
   const found = topics.map(request => ({ request, topic: findTopic(cluster, request) }))
@@ -271,8 +282,9 @@ export function deleteTopics(
     if (records.length + removalRecordCount(topic) > recordsPerOperationMax) {
       return answer(tooManyRecords)
     }
-    records.push(...removeTopic(cluster, topic))
-    return answer(success)
+    const counted = count(topic.partitions.length)
+    if (!isFailure(counted)) records.push(...removeTopic(cluster, topic))
+    return answer(counted)
   })
   return { records, response: { topics: responses } }
 }

@@ -67,7 +67,14 @@ test.each<[string, string, string]>([
 test.each<[string, Resource]>([
   ['UNKNOWN_TOPIC_OR_PARTITION', resource('topic:none', 'retention.ms set 7')],
   // A running broker would not notice these changes, so they are refused.
-  ['INVALID_REQUEST', resource('broker:1', 'max.connections set 7')],
+  ['NONE', resource('broker:1', 'max.connections set 7')],
+  ['NONE', resource('broker:', 'listener.name.outside.max.connection.creation.rate set 0')],
+  ['NONE', resource('broker:', 'max.connections.per.ip set 0', 'max.connections.per.ip.overrides set ::1:5')],
+  ['INVALID_REQUEST', resource('broker:', 'max.connections set 0')],
+  ['INVALID_REQUEST', resource('broker:', 'max.connections.per.ip set 0')],
+  ['INVALID_REQUEST', resource('broker:', 'max.connections.per.ip.overrides set gateway')],
+  ['INVALID_REQUEST', resource('broker:1', 'listener.name.outside.max.connections.per.ip set 7')],
+  ['INVALID_REQUEST', resource('broker:1', 'listener.name.OUTSIDE.max.connections set 7')],
   ['INVALID_REQUEST', resource('broker:1', 'producer.id.expiration.ms set 7')],
   ['INVALID_REQUEST', resource('broker:1', 'listeners set PLAINTEXT://h:1')],
   ['NONE', resource('broker:1', 'advertised.listeners set plaintext://h:1')],

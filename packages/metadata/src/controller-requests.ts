@@ -38,6 +38,17 @@ const voter = {
   directoryId: text<Uuid>(3),
 }
 
+const mutatingClient = {
+  user: text(1),
+  clientId: text(2),
+  /** What is over the quota is refused, and not only answered with a throttle time. */
+  isStrict: bool(3),
+}
+export type MutatingClient = MessageOf<typeof mutatingClient>
+/** The client whose `controller_mutation_rate` a request counts against; null if it has none. */
+const client = nullable(message(20, mutatingClient))
+const throttleTimeMs = int(20)
+
 const replicaReport = {
   topicId: text<TopicId>(1),
   partition: int(2),
@@ -205,6 +216,7 @@ export const controllerCalls = {
         assignments: list(4, { partition: int(1), brokerIds: ints<BrokerId>(2) }),
         configs: list(5, { name: text(1), value: nullable(text(2)) }),
       }),
+      client,
     },
     response: {
       topics: list(1, {
@@ -214,6 +226,7 @@ export const controllerCalls = {
         partitionCount: int(5),
         replicationFactor: int(6),
       }),
+      throttleTimeMs,
     },
   },
   deleteTopics: {
@@ -221,9 +234,11 @@ export const controllerCalls = {
     /** Each topic has its name or its id, never both. */
     request: {
       topics: list(1, { name: nullable(text(1)), topicId: nullable(text<TopicId>(2)) }),
+      client,
     },
     response: {
       topics: list(1, { ...outcome, name: nullable(text(3)), topicId: text<TopicId>(4) }),
+      throttleTimeMs,
     },
     doneIf: [errorCodes.UNKNOWN_TOPIC_OR_PARTITION, errorCodes.UNKNOWN_TOPIC_ID],
   },
@@ -238,8 +253,9 @@ export const controllerCalls = {
         /** Replicas of the new partitions; null if the controller is to place them. */
         assignments: nullable(intLists<BrokerId>(3)),
       }),
+      client,
     },
-    response: { topics: list(1, { ...outcome, name: text(3) }) },
+    response: { topics: list(1, { ...outcome, name: text(3) }), throttleTimeMs },
   },
   alterConfigs: {
     number: 10,

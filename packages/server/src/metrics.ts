@@ -110,10 +110,14 @@ export function watchNode(registry: MetricsRegistry, listener: KafkaListener): (
     () => registry.meterOf(closed)?.oneMinuteRate ?? 0,
   )
   registry.counted(
-    server('RefusedConnectionsPerSec', 'Connections over max.connections'),
+    server('RefusedConnectionsPerSec', 'Connections over a limit, which were closed'),
     () => listener.refused,
   )
   listener.sasl?.registerMetrics(registry)
+  registry.counted(
+    server('DelayedConnectionsPerSec', 'Connections that waited for max.connection.creation.rate'),
+    () => listener.delayed,
+  )
   const inFlight = server('BytesInFlight', 'Bytes held for clients, looked at every 100 ms')
   const requests = registry.histogram(inFlight, sizeBounds, { of: 'requests' })
   const responses = registry.histogram(inFlight, sizeBounds, { of: 'unreadResponses' })

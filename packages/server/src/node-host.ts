@@ -3,9 +3,10 @@ import type { ConnectionContext } from '@trimaran/broker'
 import { randomUuid } from '@trimaran/common'
 import type { Clock, Disk, HostPort, LogEvent, Random } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
-import type { Endpoint } from '@trimaran/metadata'
+import { emptyImage, type Endpoint } from '@trimaran/metadata'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
 import { authorizerDigest } from './authorizer-digest.ts'
+import { connectionRules } from './config/connection-rules.ts'
 import type { DirectoryIdentity } from './config/data-directory.ts'
 import type { ServerConfig } from './config/server-config.ts'
 import type { NamedAddress, VoterAddress } from './config/listeners.ts'
@@ -108,6 +109,7 @@ export class NodeHost {
       tls,
       sasl,
       limits: config.limits,
+      connectionRules: connectionRules(config, () => node?.image ?? emptyImage, logEvent),
       logEvent,
       clock: faults?.clock ?? clock,
       handle: faults ? (connection, frame) => faults.handle(connection, frame, requests) : handle,

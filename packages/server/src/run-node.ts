@@ -358,6 +358,7 @@ async function createInitialTopics(
     .request('createTopics', {
       validateOnly: false,
       topics: initialTopics.map(topic => ({ ...topic, assignments: [] })),
+      client: null,
     })
     .catch((err: unknown) => logEvent('error', 'initial topics not created', { err }))
   for (const { name, errorCode, errorMessage } of response?.topics ?? []) {

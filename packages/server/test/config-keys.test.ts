@@ -37,8 +37,8 @@ test('every key is read by a part of the node, or is on the list of those withou
 test.each([
   'producer.acks',
   'confluent.support.metrics.enable',
-  'listener.name.outside.max.connections',
-  'leader.replication.throttled.rate',
+  'listener.name.outside.max.connections.per.ip',
+  'replica.alter.log.dirs.io.max.bytes.per.second',
   'log.initial.task.delay.ms',
 ])('%s is in no list of the test above, and is named at the start', key => {
   expect(JSON.stringify(load({ [key]: '1' }).notices)).toContain(`"${key}"`)

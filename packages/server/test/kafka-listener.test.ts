@@ -5,7 +5,7 @@ import { MetricsRegistry } from '@trimaran/common/metrics'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
 import { CloseConnection } from '@trimaran/broker'
 import { processMetricsText, watchNode } from '../src/metrics.ts'
-import { echo, framed, listening, text } from './support/listening.ts'
+import { echo, framed, limitedBy, listening, text } from './support/listening.ts'
 
 test('a size that is negative, zero or above the limit closes the connection, and no other (K1, K2, K4) (bound: size of a request)', async () => {
   const { dial, log } = await listening(echo)
@@ -374,7 +374,7 @@ test('records that an answer alone holds are given back when the socket has take
 })
 
 test('connections above the limits are refused (K27) (bound: connections)', async () => {
-  const { dial, log, listener } = await listening(echo, { maxConnectionsPerIp: 2 })
+  const { dial, log, listener } = await listening(echo, {}, limitedBy({ 'max.connections.per.ip': '2' }))
   const [first, second] = [dial(), dial()]
   first.send(text('a'))
   second.send(text('b'))

@@ -2,8 +2,7 @@ import { type ClientHttp2Session, connect, createServer } from 'node:http2'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { afterEach, expect, test } from 'vitest'
 import { NodePort } from '../src/listener/node-port.ts'
-import type { ListenerLimits } from '../src/listener/kafka-listener.ts'
-import { Client, echo, listening, text } from './support/listening.ts'
+import { Client, echo, limitedBy, listening, text } from './support/listening.ts'
 
 const open = new Set<() => void>()
 afterEach(() => {
@@ -12,8 +11,8 @@ afterEach(() => {
 })
 
 /** A port as a node has it, with a bare HTTP/2 server in the place of gRPC. */
-async function shared(limits: Partial<ListenerLimits> = {}) {
-  const { listener, log } = await listening(echo, limits)
+async function shared(properties = {}) {
+  const { listener, log } = await listening(echo, {}, limitedBy(properties))
   const http2 = createServer()
   const ports = new NodePort({
     logEvent: (level, phrase, fields) => level === 'trace' || log.push({ phrase, fields }),
@@ -99,7 +98,7 @@ test('a preface with noise behind it ends that connection alone', async () => {
 })
 
 test('max.connections holds for clients on this port, and never for nodes (bound: connections)', async () => {
-  const { client, node, listener } = await shared({ maxConnections: 1 })
+  const { client, node, listener } = await shared({ 'max.connections': '1' })
   const first = client()
   first.send(text('first'))
   await first.receive(9)

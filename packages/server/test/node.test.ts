@@ -154,6 +154,7 @@ test('the metadata log is cut by a snapshot once it has grown by as much as is c
       configs: [],
     }
     void world.node.controllerChannel.request('createTopics', {
+    client: null,
       validateOnly: false,
       topics: [topic],
     })
@@ -225,6 +226,7 @@ test('a node stores records on a disk that was written against 0.1.0', async () 
   const world = await new World({}, undefined, undefined, disk).started()
   const topic = { name: 'a', partitionCount: 1, replicationFactor: 1, assignments: [], configs: [] }
   void world.node.controllerChannel.request('createTopics', {
+    client: null,
     validateOnly: false,
     topics: [topic],
   })

@@ -5,6 +5,7 @@ import { groupMutations } from './group-mutations.ts'
 import { logMutations } from './log-mutations.ts'
 import type { Mutation } from './mutation.ts'
 import { operatorMutations } from './operator-mutations.ts'
+import { quotaMutations } from './quota-mutations.ts'
 import { raftMutations } from './raft-mutations.ts'
 import { replicationMutations } from './replication-mutations.ts'
 import { transactionMutations } from './transaction-mutations.ts'
@@ -19,6 +20,7 @@ const all = {
   ...transactionMutations,
   ...operatorMutations,
   ...accessMutations,
+  ...quotaMutations,
 } as const satisfies Record<string, Mutation>
 
 export type BugName = keyof typeof all

@@ -5,6 +5,7 @@
  *   is read in one go, and held until its client takes it. The first batch of the first partition with data is always
  *   whole (KIP-74). The order of the request is the order of service: clients rotate it for fairness.
  * - While the node's memory for responses is short, an answer has fewer records or none: see `fetch-room.ts`.
+ * - Under `consumer_byte_rate` an answer has a tenth of a second of it, or one batch.
  * - v9+ checks leader epochs (KIP-320). v12+ tells divergence (KIP-595) and the present leader, v16+ its endpoint as
  *   well (KIP-951). v13+ names topics by id (KIP-516). Consumers of v11+ may read from followers (KIP-392), as with
  *   Kafka.
@@ -80,6 +81,9 @@ export const fetch = handler({
   },
   handle: async (request, context) => {
     const { consumerSessions, connection, header } = context
+    const quotaBytes = context.quota?.fetchBytes() ?? Infinity
+    // As from Kafka, a throttled answer has no partitions and no session.
+    if (quotaBytes === 0) return failedSession(errorCodes.NONE)
     const about = consumerSessions.fetch(request, header.apiVersion >= 13, connection)
     if (about.kind === 'refused') {
       return failedSession(about.errorCode)
@@ -90,6 +94,7 @@ export const fetch = handler({
       Math.max(request.maxBytes, 0),
       context.config.fetchMaxBytes,
       responseMaxBytes,
+      quotaBytes,
     )
     const results = await context.replicas.reads.fetch(
       {

@@ -44,7 +44,7 @@ export const metadata = handler({
   handle: (request, context) => {
     const names = namesToCreate(request, context)
     const creations = names.map(
-      async name => [name, await context.topicCreator.create(name)] as const,
+      async name => [name, await context.topicCreator.create(name, context.quota?.mutatingClient(0))] as const,
     )
     if (names.length === 0 || context.header.apiVersion > lastVersionThatWaits)
       return answer(request, noErrors, context)

@@ -5,8 +5,7 @@
  * - The same name twice: INVALID_REQUEST for it, the rest is created. The quorum's own topic cannot be created.
  * - v5+ tells the topic's configuration (KIP-525) to those who may describe that, v7+ its id (KIP-516).
  * - The answer waits a moment until every live broker knows the topics, also those that existed already.
- *
- * Not done: throttling of mutations (v6, KIP-599); the throttle time is always 0.
+ * - Over `controller_mutation_rate` v6+ refuses topics, and older versions are only throttled (KIP-599).
  */
 import { configSources, describeTopicConfigs } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
@@ -71,6 +70,7 @@ async function create(
     const forwarded: Forwarded<'createTopics'> =
       failure ?? (await forwardPart(part, request, deadlineMs, context))
     if (forwarded.kind === 'answered') {
+      context.quota?.throttle(forwarded.response.throttleTimeMs)
       take(forwarded.response.topics, part, created, responses, context)
       continue
     }
@@ -105,7 +105,8 @@ function forwardPart(
     configs: topic.configs,
   }))
   const leftMs = deadlineMs - context.clock.monotonicMs()
-  return forward(context.controller, 'createTopics', { validateOnly, topics }, leftMs)
+  const client = context.quota?.mutatingClient(6) ?? null
+  return forward(context.controller, 'createTopics', { validateOnly, topics, client }, leftMs)
 }
 
 function take(

@@ -4,8 +4,7 @@
  *
  * - v6 names topics by name or by id (KIP-516): both or neither is INVALID_REQUEST, and so is a topic named twice.
  * - The answer waits a moment until every live broker has forgotten the topics.
- *
- * Not done: throttling of mutations (v5, KIP-599).
+ * - Over `controller_mutation_rate` v5+ refuses topics, and older versions are only throttled (KIP-599).
  */
 import { zeroUuid } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
@@ -95,6 +94,7 @@ async function remove(
   const { clock, controller } = context
   const deadlineMs = clock.monotonicMs() + timeoutMs
   const responses: TopicResponse[] = []
+  const client = context.quota?.mutatingClient(5) ?? null
   let failure: Failure | null = null
   for (const part of inParts(wanted, topic => partitionCountOf(topic, context))) {
     const topics = part.map(({ name, topicId }) => ({
@@ -103,8 +103,9 @@ async function remove(
     }))
     const forwarded: Forwarded<'deleteTopics'> =
       failure ??
-      (await forward(controller, 'deleteTopics', { topics }, deadlineMs - clock.monotonicMs()))
+      (await forward(controller, 'deleteTopics', { topics, client }, deadlineMs - clock.monotonicMs()))
     if (forwarded.kind === 'answered') {
+      context.quota?.throttle(forwarded.response.throttleTimeMs)
       for (const { name, topicId, errorCode, errorMessage } of forwarded.response.topics)
         responses.push({ name, topicId, errorCode: codeFor(errorCode, context), errorMessage })
       continue

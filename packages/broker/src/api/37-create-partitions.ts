@@ -3,8 +3,7 @@
  *
  * - A topic named twice is INVALID_REQUEST. validateOnly changes nothing.
  * - The answer waits a moment until every live broker knows the partitions.
- *
- * Not done: throttling of mutations (v3, KIP-599).
+ * - Over `controller_mutation_rate` v3 refuses topics, and older versions are only throttled (KIP-599).
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { each } from '../access/rules.ts'
@@ -52,13 +51,14 @@ async function grow(
   const forwarded = await forward(
     context.controller,
     'createPartitions',
-    { validateOnly, topics },
+    { validateOnly, topics, client: context.quota?.mutatingClient(3) ?? null },
     timeoutMs,
   )
   if (forwarded.kind === 'failed') {
     const { errorCode, errorMessage } = forwarded
     return wanted.map(({ name }) => ({ name, errorCode, errorMessage }))
   }
+  context.quota?.throttle(forwarded.response.throttleTimeMs)
   const results = forwarded.response.topics
   if (!validateOnly) {
     const done = new Set(doneOf(results).map(({ name }) => name))

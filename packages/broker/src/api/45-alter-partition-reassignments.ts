@@ -6,8 +6,6 @@
  * - Answered when the move has begun, or is over already. The answer waits a moment until every live broker knows of it,
  *   so that ListPartitionReassignments shows the move anywhere.
  * - A controller that does not answer is the error of the partitions asked of it, and of the whole if nothing was done.
- *
- * Not done: throttled replication. `leader.` and `follower.replication.throttled.rate` and `.replicas` limit nothing.
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'

@@ -14,6 +14,7 @@ import type { ImageWaiters } from '../image-waiters.ts'
 import type { BrokerMetrics } from '../metrics.ts'
 import type { ProducerIds } from '../producer-ids.ts'
 import type { Propagation } from '../propagation.ts'
+import type { RequestQuota } from '../quotas/client-quotas.ts'
 import type { ReplicaManager } from '../replication/replica-manager.ts'
 import type { Transactions } from '../transactions/transactions.ts'
 import type { Verification } from '../transactions/verification.ts'
@@ -63,6 +64,8 @@ export interface RequestHeader {
 export interface RequestOrigin {
   readonly connection: ConnectionContext
   readonly header: RequestHeader
+  /** Null if no quota holds for the client. */
+  readonly quota: RequestQuota | null
   readonly caller: Caller
 }
 

@@ -9,6 +9,7 @@ import type {
 } from '@trimaran/common'
 import type { ControllerChannel } from '../channels.ts'
 import type { ReplicationMetrics } from '../metrics.ts'
+import type { ReplicationThrottle, ThrottleSide } from '../quotas/replication-throttle.ts'
 import type { FullDisks } from './full-disks.ts'
 import type { PartitionEvents } from './partition-events.ts'
 import type { PartitionTable } from './partition-table.ts'
@@ -23,6 +24,7 @@ export interface ReplicationContext {
   readonly timers: TimerQueue
   readonly table: PartitionTable
   readonly disks: FullDisks
+  readonly throttles: Readonly<Record<ThrottleSide, ReplicationThrottle>>
   readonly config: ReplicaConfig
   readonly logEvent: LogEvent
   readonly metrics: ReplicationMetrics

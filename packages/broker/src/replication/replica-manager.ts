@@ -20,6 +20,7 @@ import {
 } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { BrokerMetrics } from '../metrics.ts'
+import { ReplicationThrottle } from '../quotas/replication-throttle.ts'
 import { ConsumerReads } from './consumer/consumer-reads.ts'
 import type { ReplicationContext } from './context.ts'
 import { DamagedReplicas } from './damage/damaged-replicas.ts'
@@ -101,16 +102,19 @@ export class ReplicaManager {
   constructor(options: ReplicaManagerOptions) {
     this.#options = options
     const { brokerId, clock, random, config, logEvent, logs } = options
+    const metrics = options.metrics ?? new BrokerMetrics().replication
+    const base = { brokerId, clock, timers: new TimerQueue(clock), logEvent }
     const context: ReplicationContext = {
-      brokerId,
-      clock,
+      ...base,
       random,
-      timers: new TimerQueue(clock),
       table: this.#table,
       disks: new FullDisks(brokerId, logs.room),
+      throttles: {
+        leader: new ReplicationThrottle(base, 'leader', metrics.throttledBytesOut),
+        follower: new ReplicationThrottle(base, 'follower', metrics.throttledBytesIn),
+      },
       config,
-      logEvent,
-      metrics: options.metrics ?? new BrokerMetrics().replication,
+      metrics,
       events: new PartitionEvents(clock, logEvent),
       controller: options.controller,
       brokerEpoch: options.brokerEpoch,
@@ -213,6 +217,7 @@ export class ReplicaManager {
       if (!hosted.has(partitionKey(topicId, partition))) yield this.#delete(topicId, partition)
     }
     this.#housekeeping.start()
+    this.#configureThrottles()
     yield* this.#apply(changes, new Set(), false)
   }
 
@@ -430,6 +435,15 @@ export class ReplicaManager {
       this.#followerSide.renew(partition)
       yield this.#leaderSide.onConfigChange(partition)
     }
+    this.#configureThrottles()
+  }
+
+  #configureThrottles(): void {
+    const { config, throttles } = this.#context
+    const rates = config.rates?.(this.#table.image)
+    if (rates === undefined) return
+    throttles.leader.configure(rates.leader, rates.spanSeconds)
+    throttles.follower.configure(rates.follower, rates.spanSeconds)
   }
 
   /** Takes this partition offline; the others go on. A failure of the whole directory shows in `logs.failed`. */

@@ -36,6 +36,8 @@ export interface ReplicaManagerOptions {
 export interface ReplicaConfig {
   /** The topic's configuration with its overrides applied. It is read again when a configuration changes. */
   topic(image: Image, topicName: string): TopicReplicaConfig
+  /** It is read again when a configuration changes. Without it nothing is throttled. */
+  rates?(image: Image): IoRates
   /** replica.lag.time.max.ms (30000) */
   readonly replicaLagTimeMaxMs: number
   /** replica.fetch.wait.max.ms (500) */
@@ -65,6 +67,20 @@ export interface TopicReplicaConfig {
   /** The configured min.insync.replicas. The replication factor caps the value that is in force. */
   readonly minInsyncReplicas: number
   readonly allowsUncleanElection?: boolean
+  /** The items of `leader.` and `follower.replication.throttled.replicas`, unless both are empty. */
+  readonly throttledReplicas?: Readonly<Record<'leader' | 'follower', ReadonlySet<string>>>
+}
+
+/** The rates are bytes per second, or Infinity. */
+export interface IoRates {
+  /** leader.replication.throttled.rate */
+  readonly leader: number
+  /** follower.replication.throttled.rate */
+  readonly follower: number
+  /** What replication.quota.window.num and .size.seconds span (10) */
+  readonly spanSeconds: number
+  /** log.cleaner.io.max.bytes.per.second */
+  readonly cleaner: number
 }
 
 export interface PartitionName {

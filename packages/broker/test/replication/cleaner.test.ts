@@ -9,6 +9,7 @@ test('the cleaner takes its next step, and begins its next pass, only when the d
   let stepCount = 0
   let endWrite = (): void => {}
   const pass = {
+    movedBytes: 0,
     stepAsync: () => {
       const hasMore = ++stepCount % 2 === 1
       return new Promise<boolean>(resolve => (endWrite = () => resolve(hasMore)))
@@ -34,4 +35,24 @@ test('the cleaner takes its next step, and begins its next pass, only when the d
     expect(stepCount).toBe(expected)
     endWrite()
   }
+})
+
+test('the cleaner keeps to log.cleaner.io.max.bytes.per.second, and notices when that is raised', async () => {
+  const clock = new SimClock()
+  const pass = { movedBytes: 0, stepAsync: async () => (pass.movedBytes += 1000) < 100_000 }
+  const log = { prepareCompaction: () => null, startCompaction: () => pass }
+  const rates = { cleaner: 500 }
+  const context = {
+    clock,
+    disks: { own: { spareBytes: () => Infinity } },
+    timers: new TimerQueue(clock),
+    table: [{ image: { isr: [1], replicas: [1] }, log }],
+    config: { cleanerBackoffMs: 5000, rates: () => rates },
+  }
+  new Cleaner(context as unknown as ReplicationContext).start()
+  await clock.run(5000 + 8500)
+  expect(pass.movedBytes).toBe(5000)
+  rates.cleaner = Infinity
+  await clock.run(1000)
+  expect(pass.movedBytes).toBe(100_000)
 })

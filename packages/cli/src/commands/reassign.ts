@@ -17,6 +17,7 @@ import { readText } from '@trimaran/terminal/read-text'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientVerbOptions } from '../program/options.ts'
 import { listReassignments, alterReassignments, type Moving } from '@trimaran/admin/reassignments'
+import { clearThrottles, setThrottles, throttledTopics, topicsOf } from '@trimaran/admin/replication-throttles'
 import { reportOutcomes } from './outcomes.ts'
 
 interface ReassignOptions extends ClientVerbOptions {
@@ -26,6 +27,8 @@ interface ReassignOptions extends ClientVerbOptions {
   readonly brokers?: string
   readonly replicationFactor?: number
   readonly disallowReplicationFactorChange?: boolean
+  readonly throttle?: number
+  readonly preserveThrottles?: boolean
   /** `--no-wait` makes it false. */
   readonly wait?: boolean
   readonly generate?: boolean
@@ -158,6 +161,7 @@ async function execute(
     printLine(planJson(before))
     printLine()
   }
+  if (options.throttle !== undefined) await setThrottles(client, moves, options.throttle)
   const outcomes = await alterReassignments(client, moves, options)
   const errors = new Map(
     outcomes
@@ -182,6 +186,22 @@ async function execute(
       error: errors.get(nameOf(move)) ?? null,
     }))
   printResult([...ended, ...failed], options, options.wait ? [] : ended)
+  if (options.throttle !== undefined) await endThrottle(client, moves, options)
+}
+
+/** Removes the throttle of these moves. Its rates hold for all moves of a broker, so it stays while any is under way. */
+async function endThrottle(
+  client: ClusterClient,
+  moves: readonly { readonly topic: string }[],
+  { preserveThrottles = false }: ReassignOptions,
+): Promise<void> {
+  if (preserveThrottles || moves.length === 0) return
+  const topics = await throttledTopics(client, topicsOf(moves))
+  if (topics.length === 0) return
+  if ((await listReassignments(client, null)).size > 0)
+    return printNotice('The throttle stays until --verify finds that nothing moves any more.')
+  await clearThrottles(client, topics)
+  printNotice('The throttle is removed.')
 }
 
 /** Moves partitions for other commands, and waits until all have arrived. Throws the first error. */
@@ -308,6 +328,7 @@ async function verify(
   const done = progress.filter(({ state }) => state === 'done').length
   const isAnyOnItsWay = progress.some(({ state }) => state !== 'failed' && state !== 'elsewhere')
   if (done < progress.length) process.exitCode = isAnyOnItsWay ? exitCodes.partly : exitCodes.failed
+  await endThrottle(client, moves, options)
 }
 
 async function list(
@@ -356,6 +377,7 @@ async function cancel(
     .map(each => ({ ...each, name: nameOf(each) }))
   if (items.length === 0 && options.json !== true) printLine('Nothing is being reassigned.')
   else reportOutcomes(options.json, 'Cancelled the reassignment of', items)
+  await endThrottle(client, moving, options)
 }
 
 async function generate(

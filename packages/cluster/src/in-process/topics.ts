@@ -32,6 +32,7 @@ export class Topics {
   async create({ name, partitions, replicationFactor, configs }: NewTopicOptions): Promise<void> {
     const { topics } = await this.#admin.ask('createTopics', {
       validateOnly: false,
+      client: null,
       topics: [
         {
           name,
@@ -53,7 +54,7 @@ export class Topics {
 
   async delete(name: string): Promise<void> {
     this.named('deleteTopic', name)
-    const { topics } = await this.#admin.ask('deleteTopics', { topics: [{ name, topicId: null }] })
+    const { topics } = await this.#admin.ask('deleteTopics', { topics: [{ name, topicId: null }], client: null })
     mustSucceed(`topic ${name}`, topics[0])
     await this.#forgotten(topics.map(({ topicId }) => topicId))
   }
@@ -64,6 +65,7 @@ export class Topics {
     if (names.length === 0) return
     const { topics } = await this.#admin.ask('deleteTopics', {
       topics: names.map(name => ({ name, topicId: null })),
+      client: null,
     })
     for (const topic of topics) {
       if (topic.errorCode !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION)

@@ -37,6 +37,8 @@ import { NewestByKey } from './newest-by-key.ts'
 const stepBytesMax = 1024 * 1024
 
 export interface CompactionPass {
+  /** The bytes that the pass has read and written so far. */
+  readonly movedBytes: number
   /** Reads about a megabyte; true while there is more to do. @throws ClusterError as the log's own operations */
   step(): boolean
   /** Works like `step`, off the event loop. It resolves when the disk has also written what the step has copied. */
@@ -126,6 +128,7 @@ function* isTooOld(segment: Segment, { config, nowWallMs }: CompactionLimits): R
  * A full table of keys ends the pass at that record, and the next pass goes on from there.
  */
 export class Compaction implements CompactionPass {
+  movedBytes = 0
   readonly #state: LogState
   readonly #limits: CompactionLimits
   readonly #number: number
@@ -221,6 +224,12 @@ export class Compaction implements CompactionPass {
     })
   }
 
+  *#read(segment: Segment, position: number): ReturnType<typeof readStep> {
+    const step = yield* readStep(segment, position)
+    this.movedBytes += step.endPosition - position
+    return step
+  }
+
   /** Puts a segment that is ready and durable in the place of its sources. */
   #replace(sources: readonly Segment[], cleaned: Segment, atEnd: KeptSnapshot): void {
     const state = this.#state
@@ -290,7 +299,7 @@ export class Compaction implements CompactionPass {
     for (const [number, segment] of sources.entries()) {
       if ((ends[number] as Offset) <= readFrom) continue
       for (let position = 0; hasRoom && position < segment.sizeBytes; yield) {
-        const step = yield* readStep(segment, position)
+        const step = yield* this.#read(segment, position)
         hasRoom = step.batches.every(fits)
         position = step.endPosition
         const readEnd = (step.batches.at(-1)?.header.lastOffset ?? -1) + 1
@@ -311,7 +320,7 @@ export class Compaction implements CompactionPass {
     let knowsOpen = false
     let nextOffset = segment.baseOffset
     for (let position = 0; position < segment.sizeBytes; yield) {
-      const step = yield* readStep(segment, position)
+      const step = yield* this.#read(segment, position)
       knowsOpen ||= yield* this.#learnOpen(segment.baseOffset, step.batches, rules)
       for (const { bytes, header } of step.batches) {
         const losesEntry =
@@ -362,13 +371,15 @@ export class Compaction implements CompactionPass {
         cleaned.note(header, config.indexIntervalBytes)
         nextOffset = header.lastOffset + 1
       }
-      cleaned.file.append(parts, sizeOf(parts))
+      const sizeBytes = sizeOf(parts)
+      cleaned.file.append(parts, sizeBytes)
+      this.movedBytes += sizeBytes
     }
     try {
       const { aborted } = segments.indexesOf(cleaned)
       for (const segment of group) {
         for (let position = 0; position < segment.sizeBytes; yield) {
-          const step = yield* readStep(segment, position)
+          const step = yield* this.#read(segment, position)
           knowsOpen ||= yield* this.#learnOpen(cleaned.baseOffset, step.batches, rules)
           append(this.#filter(step.batches, rules, aborted))
           last = step.batches.at(-1)?.header ?? last

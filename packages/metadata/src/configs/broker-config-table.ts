@@ -2,7 +2,7 @@ import { parseTable } from './config-def.ts'
 
 /**
  * The broker keys of Kafka 4.3.1 for storage, replication, requests, transactions and the quorum. R: only a restart
- * changes the key. Kafka can change listeners, connection limits and a few others while it runs. Here such a change is
+ * changes the key. Kafka can change listeners and a few others while it runs. Here such a change is
  * refused, because the running broker would not notice it.
  */
 export const coreConfigs = parseTable(
@@ -101,10 +101,10 @@ log.roll.jitter.ms | long | null | C |  | Random time subtracted from the age at
 log.roll.ms | long | null | C |  | Age at which a segment is closed.
 log.segment.bytes | int | 1073741824 | C | >=1048576 | Size at which a segment is closed.
 log.segment.delete.delay.ms | long | 60000 | C | >=0 | Time between marking a file as deleted and removing it.
-max.connection.creation.rate | int | 2147483647 | R | >=0 | New connections per second.
-max.connections | int | 2147483647 | R | >=0 | Connections of the broker.
-max.connections.per.ip | int | 2147483647 | R | >=0 | Connections from one address.
-max.connections.per.ip.overrides | string |  | R |  | Exceptions for single addresses, as host:count.
+max.connection.creation.rate | int | 2147483647 | C | >=0 | New connections per second.
+max.connections | int | 2147483647 | C | >=0 | Connections of the broker.
+max.connections.per.ip | int | 2147483647 | C | >=0 | Connections from one address.
+max.connections.per.ip.overrides | string |  | C | host:count | Exceptions for single addresses, as host:count.
 max.incremental.fetch.session.cache.slots | int | 1000 | R | >=0 | Fetch sessions kept at a time.
 max.request.partition.size.limit | int | 2000 | R | >=1 | Partitions in one answer of DescribeTopicPartitions.
 message.max.bytes | int | 1048588 | C | >=0 | Largest batch, as compressed by the producer.

@@ -1,4 +1,5 @@
 import { ClusterError } from '@trimaran/common'
+import { parseHostCounts } from './connection-limits.ts'
 
 /** The types of values, with their numbers in the DescribeConfigs response (KIP-569). */
 export const configTypeIds = {
@@ -92,6 +93,7 @@ function parseValidator(text: string): (value: ConfigValue) => string | null {
     }
   }
   if (text === 'replicas') return throttledReplicasProblem
+  if (text === 'host:count') return hostCountsProblem
   const words = text.slice(1, -1).split(',')
   if (text.startsWith('{')) {
     return value =>
@@ -105,6 +107,11 @@ function parseValidator(text: string): (value: ConfigValue) => string | null {
     return unknown === undefined ? null : `Value "${unknown}" must be one of: ${words.join(', ')}`
   }
 }
+
+const hostCountsProblem = (value: ConfigValue): string | null =>
+  parseHostCounts(String(value ?? '')) === null
+    ? 'It must be a list of hosts and counts, as in 10.0.0.1:200,gateway:50'
+    : null
 
 function throttledReplicasProblem(value: ConfigValue): string | null {
   if (!Array.isArray(value) || (value.length === 1 && value[0] === '*')) return null

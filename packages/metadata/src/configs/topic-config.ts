@@ -19,7 +19,10 @@ export interface TopicConfig {
   readonly fileDeleteDelayMs: number
   readonly flushMessages: number
   readonly flushMs: number
+  /** Items are `partition:broker`, or `*`. */
+  readonly followerReplicationThrottledReplicas: readonly string[]
   readonly indexIntervalBytes: number
+  readonly leaderReplicationThrottledReplicas: readonly string[]
   readonly maxCompactionLagMs: number
   readonly maxMessageBytes: number
   readonly messageTimestampAfterMaxMs: number
@@ -42,10 +45,10 @@ export interface TopicConfig {
 const propertyOf = (name: string): string =>
   name.replace(/\.(?<letter>.)/g, (_dot, letter: string) => letter.toUpperCase())
 
-/** Keys that no TopicConfig property stands for: tiered storage and replication throttles. */
+/** Keys that no TopicConfig property stands for: those of tiered storage. */
 const notInTopicConfig: ReadonlySet<string> = new Set(
   [...topicConfigs.keys()].filter(
-    name => /^(?:remote|local)\./.test(name) || name.endsWith('.throttled.replicas'),
+    name => /^(?:remote|local)\./.test(name),
   ),
 )
 

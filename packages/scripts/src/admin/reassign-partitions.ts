@@ -19,7 +19,7 @@ import { flag, noEffect, one, printNotice, type ScriptOptions } from '../options
 import type { Script } from '../script.ts'
 import { knownTopic } from './groups.ts'
 import { byPartition, type PartitionOutcome } from '@trimaran/admin/partitions'
-import { topicResource, brokerResource, alterConfigs, toDefault } from '@trimaran/admin/configs'
+import { clearThrottles, setThrottles, topicsOf } from '@trimaran/admin/replication-throttles'
 import { listReassignments, alterReassignments } from '@trimaran/admin/reassignments'
 import { permittedTopics } from '@trimaran/admin/client'
 
@@ -57,7 +57,7 @@ export const reassignPartitions: Script = {
       'Refuse a plan that changes how many copies there are.',
     ),
     additional: flag('Although something else is being moved.'),
-    throttle: noEffect(one('Moves are not slowed down.')),
+    throttle: one('With --execute: bytes per second that each broker sends, and fetches, for the moves.'),
     'replica-alter-log-dirs-throttle': noEffect(one('A broker has one directory.')),
     'preserve-throttles': flag('Leave the settings of throttles as they are.'),
     timeout: noEffect(one('It is for moves between directories, and a broker has one.')),
@@ -141,7 +141,7 @@ async function replicasNow(
   client: ClusterClient,
   plan: readonly Move[],
 ): Promise<ReadonlyMap<string, Move>> {
-  const topics = await permittedTopics(client, [...new Set(plan.map(({ topic }) => topic))])
+  const topics = await permittedTopics(client, topicsOf(plan))
   return new Map(currentMoves(topics).map(move => [nameOf(move), move]))
 }
 
@@ -165,6 +165,14 @@ async function execute(
   printLine(
     `Current partition replica assignment\n\n${planText(before)}\n\nSave this to use as the --reassignment-json-file option during rollback`,
   )
+  const throttle = options.wholeNumber('throttle') ?? -1
+  if (throttle >= 0) {
+    printLine(
+      'Warning: You must run --verify periodically, until the reassignment completes, to ensure the throttle is removed.',
+    )
+    await setThrottles(client, plan, throttle)
+    printLine(`The inter-broker throttle limit was set to ${throttle} B/s`)
+  }
   const outcomes = await alterReassignments(client, plan, {
     disallowReplicationFactorChange: options.has('disallow-replication-factor-change'),
   })
@@ -199,7 +207,7 @@ async function verify(
       )
   }
   printLine('')
-  if (moving.size === 0 && !options.has('preserve-throttles')) await clearThrottles(client, plan)
+  if (moving.size === 0 && !options.has('preserve-throttles')) await clear(client, plan)
 }
 
 async function cancel(
@@ -221,7 +229,7 @@ async function cancel(
     )
   }
   printLine('None of the specified partition moves are active.')
-  if (!options.has('preserve-throttles')) await clearThrottles(client, plan)
+  if (!options.has('preserve-throttles')) await clear(client, plan)
 }
 
 async function list(client: ClusterClient): Promise<void> {
@@ -237,23 +245,9 @@ async function list(client: ClusterClient): Promise<void> {
   }
 }
 
-const brokerThrottles = [
-  'leader.replication.throttled.rate',
-  'follower.replication.throttled.rate',
-  'replica.alter.log.dirs.io.max.bytes.per.second',
-]
-const topicThrottles = [
-  'leader.replication.throttled.replicas',
-  'follower.replication.throttled.replicas',
-]
-
-/** Throttles have no effect in Trimaran, but Kafka's own tool may have set them, and they would be in the way later. */
-async function clearThrottles(client: ClusterClient, plan: readonly Move[]): Promise<void> {
-  const { brokers } = await client.metadata([])
-  const ids = brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
-  const topics = [...new Set(plan.map(({ topic }) => topic))]
+async function clear(client: ClusterClient, plan: readonly Move[]): Promise<void> {
+  const topics = topicsOf(plan)
+  const ids = await clearThrottles(client, topics)
   printLine(`Clearing broker-level throttles on broker${plural(ids)} ${ids.join(',')}`)
   printLine(`Clearing topic-level throttles on topic${plural(topics)} ${topics.join(',')}`)
-  await alterConfigs(client, ids.map(String).map(brokerResource), brokerThrottles.map(toDefault))
-  await alterConfigs(client, topics.map(topicResource), topicThrottles.map(toDefault))
 }

@@ -1,4 +1,4 @@
-import { rackAwareSelector } from '@trimaran/metadata'
+import { isListenerConnectionLimit, rackAwareSelector } from '@trimaran/metadata'
 
 /** A key of SASL, which may have the prefix of a listener, and behind that the one of a mechanism. */
 export const saslKey =
@@ -14,26 +14,18 @@ const promised: readonly string[] = [
   'early.start.listeners',
   'sasl.kerberos.',
   // These keys are for tiered storage and several log directories.
+  'alter.log.dirs.replication.quota.',
   'cordoned.log.dirs',
   'follower.fetch.last.tiered.offset.enable',
   'log.local.retention.bytes',
   'log.local.retention.ms',
   'remote.',
+  'replica.alter.log.dirs.io.max.bytes.per.second',
   // These keys are for the newer group protocols.
   'group.consumer.',
   'group.coordinator.rebalance.protocols',
   'group.share.',
   'group.streams.',
-  // These keys set quotas and limits.
-  'alter.log.dirs.replication.quota.',
-  'controller.quota.',
-  'follower.replication.throttled.rate',
-  'leader.replication.throttled.rate',
-  'log.cleaner.io.max.bytes.per.second',
-  'max.connection.creation.rate',
-  'quota.',
-  'replica.alter.log.dirs.io.max.bytes.per.second',
-  'replication.quota.',
   // These keys are for other features.
   'compression.lz4.level',
   'config.providers',
@@ -111,6 +103,7 @@ export function inertKind(key: string, value = ''): 'promised' | 'tuning' | null
   }
   const [, ofTls] = /^listener\.name\.[^.]+\.(ssl\..*|principal\.builder\.class)$/.exec(key) ?? []
   if (ofTls !== undefined) return inertKind(ofTls, value)
+  if (isListenerConnectionLimit(key)) return null
   const names = (entry: string): boolean =>
     entry.endsWith('.') ? key.startsWith(entry) : key === entry
   const ofSasl = saslKey.exec(key)?.groups

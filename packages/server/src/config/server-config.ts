@@ -289,16 +289,11 @@ function clusterIdOf(given: string | null, voters: readonly VoterAddress[] | nul
 
 function limitsOf(settings: Settings, memory: MemoryBudgets): ListenerLimits {
   const queued = settings.number('queued.max.request.bytes')
-  if (settings.text('max.connections.per.ip.overrides') !== '') {
-    throw badConfig('max.connections.per.ip.overrides is not supported; use max.connections.per.ip')
-  }
   return {
     requestMaxBytes: settings.number('socket.request.max.bytes'),
     queuedMaxBytes: queued <= 0 ? memory.requestBytes : Math.max(queued, queuedBytesMin),
     unreadMaxBytes: memory.responseBytes,
     connectionsMaxIdleMs: settings.number('connections.max.idle.ms'),
-    maxConnections: settings.number('max.connections'),
-    maxConnectionsPerIp: settings.number('max.connections.per.ip'),
   }
 }
 

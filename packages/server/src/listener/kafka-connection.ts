@@ -18,6 +18,7 @@ import { FrameReader, FramingError, tlsOnPlaintext } from '@trimaran/protocol'
 import { Admission, type RequestInFlight, type SharedLimits } from './admission.ts'
 import { Login, type LoginRules, waitsForSasl } from './login.ts'
 import type { RareLines } from './rare-lines.ts'
+import { Mute } from './mute.ts'
 
 /** Frames of one connection per turn of the event loop, so that a thousand small requests do not block it. */
 const framesPerTurn = 64
@@ -72,6 +73,7 @@ export class KafkaConnection {
   readonly #admission: Admission
   /** It gets all that arrives until the client has logged in; null from then on, and without SASL. */
   #login: Login | null = null
+  readonly #mute: Mute
   readonly #slots: Slot[] = []
   /** Buffers whose write has failed. */
   readonly #unsent: Uint8Array[] = []
@@ -95,6 +97,7 @@ export class KafkaConnection {
     this.#frames = new FrameReader(host.limits.requestMaxBytes)
     this.#lastActiveMs = host.nowMs()
     this.#admission = new Admission(socket, host.shared, host.nowMs, () => this.#work())
+    this.#mute = new Mute(context, () => this.#afterMute())
     context.recordRoom = this.#admission.recordRoom
     if (login !== undefined) {
       this.#login = new Login(socket, context, host, login, {
@@ -133,7 +136,7 @@ export class KafkaConnection {
       this.#logClose(reason)
       return true
     }
-    if (isBusy) return false
+    if (isBusy || this.context.mutedForMs !== undefined) return false
     const idleMs = nowMs - this.#lastActiveMs
     return connectionsMaxIdleMs >= 0 && idleMs > connectionsMaxIdleMs
   }
@@ -175,6 +178,11 @@ export class KafkaConnection {
         this.#nextTurn()
         return
       }
+      // No frame is completed meanwhile, so a muted client holds little of the memory that all clients share.
+      if (this.#mute.holds()) {
+        isFull = this.#next !== null || this.#frames.bufferedBytes > 0
+        break
+      }
       const frame = this.#peek()
       if (frame === null) {
         this.#admission.caughtUp()
@@ -191,6 +199,13 @@ export class KafkaConnection {
     if (!isFull && this.#inputEndedMs !== null) this.finish()
     else if (isFull && this.#frames.bufferedBytes >= readAheadBytes) this.#admission.holdBack()
     else this.#admission.readOn(isFull)
+  }
+
+  /** The time of a mute does not count against the client, whose last requests may wait behind its FIN. */
+  #afterMute(): void {
+    this.#lastActiveMs = this.#host.nowMs()
+    if (this.#inputEndedMs !== null) this.#inputEndedMs = this.#lastActiveMs
+    this.#work()
   }
 
   #peek(): Uint8Array | null {
@@ -350,6 +365,7 @@ export class KafkaConnection {
   #gone(): void {
     this.#closing = true
     this.#admission.leave()
+    this.#mute.stop()
     this.#slots.length = 0
     for (const part of this.#unsent.splice(0)) free(part)
     this.context.close()
@@ -375,6 +391,7 @@ export class ClosableContext implements ConnectionContext {
   readonly remoteAddress: string
   closed = false
   requestSinceMs = 0
+  mutedForMs: (() => number) | undefined = undefined
   recordRoom: RecordRoom | undefined = undefined
   sasl: SaslSession | undefined = undefined
   readonly #listeners = new Set<() => void>()

@@ -11,6 +11,7 @@ import type { ConnectionContext } from '@trimaran/broker'
 import type { NamedAddress } from '../config/listeners.ts'
 import { BacklogPace } from './backlog-pace.ts'
 import { ByteBudget } from './byte-budget.ts'
+import { ConnectionGate, type ConnectionRules, noRules } from './connection-gate.ts'
 import { FirstFetches } from './first-fetches.ts'
 import { ResponseBudget } from './response-budget.ts'
 import { ClosableContext, KafkaConnection } from './kafka-connection.ts'
@@ -28,8 +29,6 @@ export interface ListenerLimits extends ConnectionLimits {
   readonly queuedMaxBytes: number
   /** The limit on all clients' unread response bytes. */
   readonly unreadMaxBytes: number
-  readonly maxConnections: number
-  readonly maxConnectionsPerIp: number
 }
 
 export interface KafkaListenerOptions {
@@ -41,6 +40,8 @@ export interface KafkaListenerOptions {
   /** The same for SASL_PLAINTEXT and SASL_SSL. */
   readonly sasl?: SaslListeners | null
   readonly limits: ListenerLimits
+  /** The present limits on the number of connections. Without it there are none. */
+  readonly connectionRules?: () => ConnectionRules
   readonly logEvent: LogEvent
   /** The default is the machine's clock. */
   readonly clock?: Pick<Clock, 'monotonicMs'>
@@ -53,8 +54,6 @@ export interface KafkaListenerOptions {
 }
 
 const sweepIntervalMs = 1_000
-/** Refused connections are counted, not logged one by one. */
-const refusalLogIntervalMs = 10_000
 
 const isNeeded = ({ isSpare }: NamedAddress): boolean => isSpare !== true
 
@@ -66,15 +65,12 @@ export class KafkaListener {
   readonly #connections = new Set<KafkaConnection>()
   readonly #handshakes = new Set<Socket>()
   readonly #rareLines: RareLines
-  readonly #countByIp = new Map<string, number>()
+  readonly #gate: ConnectionGate
   #nextId = 1
-  #refusedTotal = 0
   #sweep: NodeJS.Timeout | undefined
   #isClosed = false
   /** Resolves when the last connection is closed after `close`. */
   readonly #emptied = Promise.withResolvers<void>()
-  #refused = 0
-  #refusedLoggedMs = Number.NEGATIVE_INFINITY
 
   constructor(options: KafkaListenerOptions) {
     this.#options = options
@@ -91,6 +87,7 @@ export class KafkaListener {
     const { limits, clock = systemClock, busyShare = eventLoopBusyShare() } = options
     const nowMs = (): number => clock.monotonicMs()
     this.#rareLines = new RareLines(logEvent, nowMs)
+    this.#gate = new ConnectionGate(options.connectionRules ?? (() => noRules), nowMs, logEvent)
     this.#host = {
       ...options,
       rareLines: this.#rareLines,
@@ -119,7 +116,11 @@ export class KafkaListener {
   }
 
   get refused(): number {
-    return this.#refusedTotal
+    return this.#gate.refusedCount
+  }
+
+  get delayed(): number {
+    return this.#gate.delayedCount
   }
 
   get sasl(): SaslListeners | null {
@@ -176,6 +177,7 @@ export class KafkaListener {
     this.#isClosed = true
     clearInterval(this.#sweep)
     this.#ports.close()
+    this.#gate.close()
     this.#nodePort?.close()
     this.#options.tls?.close()
     this.#options.sasl?.close()
@@ -203,17 +205,12 @@ export class KafkaListener {
       return
     }
     this.#host.shared.firstFetches.accepted()
+    if (this.#isClosed) socket.on('error', () => {}).destroy()
+    else this.#gate.admit(socket, listenerName, () => this.#admitted(socket, listenerName))
+  }
+
+  #admitted(socket: Socket, listenerName: string): void {
     const ip = socket.remoteAddress ?? ''
-    const fromIp = this.#countByIp.get(ip) ?? 0
-    const { maxConnections, maxConnectionsPerIp } = this.#options.limits
-    const isFull = this.connectionCount >= maxConnections || fromIp >= maxConnectionsPerIp
-    if (isFull) this.#noteRefusal(ip)
-    if (isFull || this.#isClosed) {
-      socket.on('error', () => {})
-      socket.destroy()
-      return
-    }
-    this.#countByIp.set(ip, fromIp + 1)
     const protocol = this.#options.securityProtocols?.get(listenerName)
     const context = new ClosableContext(this.#nextId++, listenerName, ip, protocol)
     if (usesTls(context.securityProtocol)) this.#shakeHands(socket, context)
@@ -227,43 +224,21 @@ export class KafkaListener {
     this.#connections.add(new KafkaConnection(socket, context, this.#host, login))
   }
 
-  /** The connection counts against the limits from the moment that TCP has accepted it. */
   #shakeHands(socket: Socket, context: ClosableContext): void {
     const { tls } = this
     assert(tls !== null, 'a TLS listener has no certificate')
     this.#handshakes.add(socket)
     tls.accept(socket, context.listenerName, secured => {
       this.#handshakes.delete(socket)
-      if (secured === null) return this.#uncount(context)
+      if (secured === null) return
       if (!usesSasl(context.securityProtocol)) context.principal = secured.principal
-      return this.#serve(secured.socket, context)
+      this.#serve(secured.socket, context)
     })
   }
 
   #forget(connection: KafkaConnection): void {
     if (!this.#connections.delete(connection)) return
     if (this.#isClosed && this.#connections.size === 0) this.#emptied.resolve()
-    this.#uncount(connection.context)
-  }
-
-  #uncount({ remoteAddress: ip }: ClosableContext): void {
-    const left = (this.#countByIp.get(ip) ?? 1) - 1
-    if (left === 0) this.#countByIp.delete(ip)
-    else this.#countByIp.set(ip, left)
-  }
-
-  #noteRefusal(ip: string): void {
-    this.#refused++
-    this.#refusedTotal++
-    const nowMs = this.#host.nowMs()
-    if (nowMs - this.#refusedLoggedMs < refusalLogIntervalMs) return
-    this.#refusedLoggedMs = nowMs
-    this.#options.logEvent('warn', 'too many connections', {
-      ip,
-      refused: this.#refused,
-      open: this.connectionCount,
-    })
-    this.#refused = 0
   }
 
   #closeStalled(): void {

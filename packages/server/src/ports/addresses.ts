@@ -1,5 +1,5 @@
 import { lookup } from 'node:dns/promises'
-import { isIP } from 'node:net'
+import { isIP, SocketAddress } from 'node:net'
 
 /**
  * Returns the addresses on which to listen for a host: all that its name has. On most machines `localhost` is ::1 and
@@ -17,3 +17,10 @@ export async function addressesOf(host: string): Promise<readonly string[]> {
 
 export const isLoopback = (address: string | undefined): boolean =>
   address !== undefined && /^(::ffff:)?127\.|^::1$/.test(address)
+
+/** One spelling for each address. A socket that listens on `::` names a client of IPv4 `::ffff:10.0.0.1`. */
+export function plainAddress(address: string): string {
+  if (isIP(address) !== 6) return address
+  const short = new SocketAddress({ address: address.replace(/%.*/, ''), family: 'ipv6' }).address
+  return short.replace(/^::ffff:(?=\d+\.)/, '')
+}

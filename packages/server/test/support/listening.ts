@@ -1,5 +1,7 @@
 import { connect, type Socket } from 'node:net'
 import { afterEach } from 'vitest'
+import { emptyImage } from '@trimaran/metadata'
+import { connectionRules } from '../../src/config/connection-rules.ts'
 import { KafkaListener } from '../../src/listener/kafka-listener.ts'
 import type { KafkaListenerOptions, ListenerLimits } from '../../src/listener/kafka-listener.ts'
 
@@ -27,8 +29,6 @@ const defaults: ListenerLimits = {
   queuedMaxBytes: 10_000_000,
   unreadMaxBytes: 275 * 1024 * 1024,
   connectionsMaxIdleMs: 600_000,
-  maxConnections: 1000,
-  maxConnectionsPerIp: 1000,
 }
 
 export async function listening(
@@ -50,6 +50,13 @@ export async function listening(
   const [bound] = await listener.listen()
   const port = bound?.port ?? 0
   return { listener, log, failures, port, dial: () => new Client(port) }
+}
+
+/** The limits on connections of a node with these properties, whose metadata are `image()`. */
+export function limitedBy(properties: Record<string, string>, image = () => emptyImage) {
+  const listeners = ['PLAINTEXT', 'INSIDE'].map(name => ({ name, host: '127.0.0.1', port: 0 }))
+  const config = { nodeId: 1, properties: new Map(Object.entries(properties)), listeners }
+  return { connectionRules: connectionRules(config, image, () => {}) }
 }
 
 export class Client {

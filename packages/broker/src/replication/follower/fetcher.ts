@@ -60,6 +60,8 @@ interface Followed {
   backOff: Timer | null
   /** Bytes of the last answer that may not be written yet. */
   unwrittenBytes: number
+  /** The last fetch told the leader that this replica of a throttled partition has caught up. */
+  hasCaughtUp: boolean
 }
 
 /** The first pause is short, so that a moved leader is found soon. It doubles up to replica.fetch.backoff.ms. */
@@ -119,6 +121,7 @@ export class ReplicaFetcher {
       failures: 0,
       backOff: null,
       unwrittenBytes: 0,
+      hasCaughtUp: false,
     }
     this.#followed.set(partition.topicId, partition.partition, followed)
     this.#changed.add(followed)
@@ -238,6 +241,8 @@ export class ReplicaFetcher {
         this.#options.flusher.request(partition)
         continue
       }
+      const maxBytes = this.#maxBytesOf(followed)
+      if (maxBytes === null) continue
       const asked = follower.nextFetch(partition.log)
       followed.asked = asked
       followed.askedIn = sessionEpoch
@@ -248,12 +253,33 @@ export class ReplicaFetcher {
         partitionEpoch: partition.image.partitionEpoch,
         logStartOffset: partition.log.logStartOffset,
         // A replica that would drop the records asks for few. It still has to learn where its leader's log starts.
-        maxBytes: follower.lacksRoom ? 1 : this.#context.config.replicaFetchMaxBytes,
+        maxBytes: follower.lacksRoom ? 1 : maxBytes,
       })
     }
     this.#changed.clear()
     for (const followed of held) this.#changed.add(followed)
     return named
+  }
+
+  /** Returns null while the partition waits for the throttle. The leader sends nothing more until it is named again. */
+  #maxBytesOf(followed: Followed): number | null {
+    const { brokerId, config, throttles } = this.#context
+    const { partition, follower } = followed
+    const maxBytes = config.replicaFetchMaxBytes
+    if (!throttles.follower.appliesTo(partition)) return maxBytes
+    const hadCaughtUp = followed.hasCaughtUp
+    followed.hasCaughtUp = follower.agreesWithLeader === true && follower.lag === 0
+    if (followed.hasCaughtUp || partition.image.isr.includes(brokerId)) return maxBytes
+    // The high watermark waits for this replica until the leader hears that it has fallen behind again.
+    if (hadCaughtUp) return 1
+    const wake = (): boolean => {
+      if (this.#isStopped || this.#find(partition) !== followed) return false
+      if (!followed.backOff) this.#changed.add(followed)
+      this.send()
+      return true
+    }
+    const copy = { partition, lag: follower.lag, maxBytes, wake }
+    return throttles.follower.ask(followed, copy) || null
   }
 
   #onResponse(response: ReplicaFetchResponse, sessionEpoch: number): void {
@@ -279,6 +305,8 @@ export class ReplicaFetcher {
       this.#options.applyLate(partition, follower, result)
       return
     }
+    if (partition.config.throttledReplicas !== undefined)
+      this.#context.throttles.follower.used(followed, result.records.length)
     const applied = this.#options.apply(partition, follower, asked, result)
     switch (applied) {
       case 'again':

@@ -31,6 +31,8 @@ export interface ReplicaProgress {
    */
   targetOffset: Offset
   targetMs: number
+  /** By its last fetch the replica catches up under a throttle. Producers would feel that if they waited for it. */
+  isThrottled: boolean
 }
 
 /** An ISR change for the controller, which grants it only if the partition is still at these epochs. */
@@ -181,6 +183,11 @@ export class LeaderState {
     return this.#progressOf(brokerId)?.brokerEpoch === brokerEpoch
   }
 
+  /** True if the high watermark cannot pass this replica. */
+  isInMaximalIsr(brokerId: BrokerId): boolean {
+    return this.#maximal.has(brokerId)
+  }
+
   /** Returns the ISR change that was proposed since the last call, if any. At most one is pending at a time. */
   takeProposal(): IsrProposal | null {
     const proposal = this.#proposal
@@ -216,6 +223,7 @@ export class LeaderState {
       readonly partitionEpoch: PartitionEpoch
       readonly fetchOffset: Offset
       readonly logStartOffset: Offset
+      readonly isThrottled?: boolean
     },
     nowMs: number,
   ): boolean {
@@ -237,6 +245,7 @@ export class LeaderState {
     replica.partitionEpoch = fetch.partitionEpoch
     replica.logEndOffset = fetch.fetchOffset
     replica.logStartOffset = fetch.logStartOffset
+    replica.isThrottled = fetch.isThrottled === true
     if (isLost && this.#state.kind === 'committed') this.#removeLost()
     this.#expand(replica)
     this.#advanceHighWatermark(nowMs)
@@ -442,6 +451,7 @@ export class LeaderState {
   /** The high watermark waits for a caught-up replica, which could otherwise chase it for ever under load. */
   #isAboutToJoin(replica: ReplicaProgress, nowMs: number): boolean {
     return (
+      !replica.isThrottled &&
       replica.logEndOffset >= this.epochStartOffset &&
       this.#isCaughtUp(replica, nowMs) &&
       this.#isEligible(replica.brokerId, replica.brokerEpoch)
@@ -464,4 +474,5 @@ const newProgress = (
   lastCaughtUpMs: isr.includes(brokerId) ? nowMs : -Infinity,
   targetOffset: Infinity,
   targetMs: nowMs,
+  isThrottled: false,
 })

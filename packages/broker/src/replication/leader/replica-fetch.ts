@@ -6,6 +6,7 @@ import type {
   ReplicaFetchResponse,
   ReplicaFetchResult,
 } from '../../channels.ts'
+import { isListed } from '../../quotas/replication-throttle.ts'
 import type { ReplicationContext } from '../context.ts'
 import { divergenceOf } from '../epoch-ends.ts'
 import { FileFetch } from '../file-fetch.ts'
@@ -50,9 +51,13 @@ export class ReplicaFetches {
     const leader = partition.leading
     if (!leader || position.currentLeaderEpoch !== leader.leaderEpoch) return
     if (findDivergence(partition, position)) return
-    const { clock, table } = this.#context
+    const { clock, table, throttles } = this.#context
     const { session, partitionEpoch, fetchOffset, logStartOffset } = position
-    const fetch = { brokerEpoch: session.brokerEpoch, partitionEpoch, fetchOffset, logStartOffset }
+    const isThrottled =
+      partition.config.throttledReplicas !== undefined &&
+      isBehind(partition, position) &&
+      (throttles.leader.appliesTo(partition) || isListed(partition, 'follower', session.replicaId))
+    const fetch = { brokerEpoch: session.brokerEpoch, partitionEpoch, fetchOffset, logStartOffset, isThrottled }
     position.isCounted = leader.onFollowerFetch(session.replicaId, fetch, clock.monotonicMs())
     this.#leaderSide.applyDecisions(partition)
     settleDeletions(partition, table.image)
@@ -82,11 +87,15 @@ export class ReplicaFetches {
     const { log } = partition
     let records = emptyBytes
     if (position.fetchOffset < log.logEndOffset) {
+      const throttle = this.#context.throttles.leader
+      const isThrottled = throttle.appliesTo(partition) && isBehind(partition, position)
+      const maxBytes = isThrottled ? this.#askThrottle(partition, position) : position.maxBytes
+      if (isThrottled && maxBytes === 0) return 'nothingNew'
       const isInMemory = log.isInMemory(position.fetchOffset, 'replica')
-      const fromFile = isInMemory ? null : this.#fromFile(log, position)
+      const fromFile = isInMemory ? null : this.#fromFile(log, position, maxBytes)
       if (typeof fromFile === 'string') return fromFile
       const limits = {
-        maxBytes: Math.min(position.maxBytes, room.maxBytes),
+        maxBytes: Math.min(maxBytes, room.maxBytes),
         endOffset: log.logEndOffset,
         minOneBatch: room.minOneBatch,
       }
@@ -99,6 +108,7 @@ export class ReplicaFetches {
       // A read that found nothing must not stand for the records that come later.
       if (fromFile?.sizeBytes === 0) position.dropFromFile()
       if (records.length === 0) return 'noRoom'
+      if (isThrottled) throttle.used(position, records.length)
     }
     const isNews =
       records.length > 0 ||
@@ -107,10 +117,24 @@ export class ReplicaFetches {
     return isNews ? resultOf(position, partition, { records }) : 'nothingNew'
   }
 
+  #askThrottle(partition: Partition, position: FollowerPosition): number {
+    return this.#context.throttles.leader.ask(position, {
+      partition,
+      lag: partition.logEndOffset - position.fetchOffset,
+      maxBytes: Math.min(position.maxBytes, responseBytesMax),
+      wake: () => {
+        const isWanted = position.session.positions.has(position) && partition.leading !== null
+        if (isWanted) this.#sessions.wake([position])
+        return isWanted
+      },
+    })
+  }
+
   /** Returns the records once they are read. Until then it says why the follower gets none. */
   #fromFile(
     log: PartitionLog,
     position: FollowerPosition,
+    maxBytes: number,
   ): FileFetch | 'nothingNew' | 'awaitsRead' {
     const { fromFile: known, session } = position
     if (known !== null && !known.isLoaded) return 'nothingNew'
@@ -118,7 +142,7 @@ export class ReplicaFetches {
     position.dropFromFile()
     if (session.readingFiles.size >= readingFilesMax) return 'awaitsRead'
     const fromFile = new FileFetch(log, position.fetchOffset, {
-      maxBytes: Math.min(position.maxBytes, responseBytesMax),
+      maxBytes: Math.min(maxBytes, responseBytesMax),
       endOffset: log.logEndOffset,
       minOneBatch: true,
       reader: 'replica',
@@ -130,6 +154,16 @@ export class ReplicaFetches {
     })
     return 'nothingNew'
   }
+}
+
+/**
+ * Only such a replica is throttled. One that has reached the last high watermark that it was told is about to join the
+ * ISR, and producers wait for it. The follower judges itself in the same way.
+ */
+function isBehind(partition: Partition, position: FollowerPosition): boolean {
+  const { fetchOffset, sentHighWatermark, session } = position
+  const told = sentHighWatermark < 0 ? partition.highWatermark : sentHighWatermark
+  return fetchOffset < told && partition.leading?.isInMaximalIsr(session.replicaId) === false
 }
 
 function errorOf(partition: Partition, position: FollowerPosition): number {

@@ -5,6 +5,7 @@ import type { Partition } from '../partition.ts'
 
 /** A pass that ran out of room is tried again when there is a quarter more, or after this time. */
 const starvedPauseMs = 10 * 60_000
+const rateCheckMs = 1_000
 
 /**
  * Compacts the logs of topics with `cleanup.policy=compact`: one log at a time, so that there is one table of keys, and
@@ -87,9 +88,21 @@ export class Cleaner {
       this.#starve(pass, partition)
       return this.#after(0, next)
     }
+    const { movedBytes } = pass
     void this.#guardedAsync(partition, () => pass.stepAsync()).then(hasMore =>
-      this.#after(0, hasMore === true ? () => this.#step(pass, partition, next) : next),
+      this.#afterMoving(
+        pass.movedBytes - movedBytes,
+        hasMore === true ? () => this.#step(pass, partition, next) : next,
+      ),
     )
+  }
+
+  /** Pauses for as long as these bytes take at the cleaner's rate, which may change meanwhile. */
+  #afterMoving(bytes: number, run: () => void): void {
+    const { config, table } = this.#context
+    const perMs = (config.rates?.(table.image).cleaner ?? Infinity) / 1000
+    if (bytes / perMs <= rateCheckMs) this.#after(bytes / perMs, run)
+    else this.#after(rateCheckMs, () => this.#afterMoving(bytes - perMs * rateCheckMs, run))
   }
 
   #guarded<T>(partition: Partition, work: () => T): T | null {

@@ -1,0 +1,97 @@
+import { errorCodes } from '@trimaran/protocol'
+import { type ClusterClient, outcomeText } from '@trimaran/client'
+import { nameOf } from '@trimaran/client/partition-name'
+import { CliError } from '@trimaran/common/tool'
+import type { ResponseStatus } from './client.ts'
+import { alterConfigs, brokerResource, describeConfigs, toDefault, topicResource } from './configs.ts'
+import { currentMoves, type Move } from './reassign-plan.ts'
+import { listReassignments } from './reassignments.ts'
+
+const rateKeys = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate']
+const leadersKey = 'leader.replication.throttled.replicas'
+const followersKey = 'follower.replication.throttled.replicas'
+
+/** The brokers that have a partition, and those that are to get it. */
+interface Copying {
+  readonly topic: string
+  readonly partition: number
+  readonly from: readonly number[]
+  readonly to: readonly number[]
+}
+
+/** Throttles the moves of a plan, and those under way, to so many bytes per second on each broker, as Kafka's tool does. */
+export async function setThrottles(
+  client: ClusterClient,
+  plan: readonly Move[],
+  bytesPerSecond: number,
+): Promise<void> {
+  const { brokers, topics } = await client.metadata(topicsOf(plan))
+  const copyings = new Map<string, Copying>()
+  for (const [name, { replicas, adding, ...place }] of await listReassignments(client, null))
+    copyings.set(name, { ...place, from: without(replicas, adding), to: adding })
+  const now = new Map(currentMoves(topics).map(move => [nameOf(move), move.replicas]))
+  for (const move of plan) {
+    const from = copyings.get(nameOf(move))?.from ?? now.get(nameOf(move))
+    if (from !== undefined)
+      copyings.set(nameOf(move), { ...move, from, to: without(move.replicas, from) })
+  }
+  for (const [topic, ofTopic] of Map.groupBy(copyings.values(), each => each.topic)) {
+    const list = (side: 'from' | 'to'): string =>
+      ofTopic
+        .flatMap(each => each[side].map(id => `${each.partition}:${id}`))
+        .toSorted()
+        .join(',')
+    const changes = [[leadersKey, list('from')], [followersKey, list('to')]] as const
+    check('set', await alterConfigs(client, [topicResource(topic)], changes))
+  }
+  // A target that is no broker is refused with the move itself.
+  const live = brokers.map(({ nodeId }) => nodeId)
+  const ids = [...copyings.values()].flatMap(({ from, to }) => [
+    ...from,
+    ...to.filter(id => live.includes(id)),
+  ])
+  const rates = rateKeys.map(key => [key, String(bytesPerSecond)] as const)
+  check('set', await alterConfigs(client, [...new Set(ids)].map(String).map(brokerResource), rates))
+}
+
+/** Removes the rates of all live brokers and the lists of these topics. Returns the brokers. */
+export async function clearThrottles(
+  client: ClusterClient,
+  topics: readonly string[],
+): Promise<readonly number[]> {
+  const { brokers } = await client.metadata([])
+  const ids = brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
+  const keys = [...rateKeys, 'replica.alter.log.dirs.io.max.bytes.per.second']
+  const ofBrokers = await alterConfigs(client, ids.map(String).map(brokerResource), keys.map(toDefault))
+  const ofTopics = await alterConfigs(client, topics.map(topicResource), [leadersKey, followersKey].map(toDefault))
+  const isThere = ({ errorCode }: ResponseStatus): boolean =>
+    errorCode !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+  check('removed', [...ofBrokers, ...ofTopics.filter(isThere)])
+  return ids
+}
+
+/** Returns those of the topics whose lists name single replicas, as those of a move do. `*` is somebody's own choice. */
+export async function throttledTopics(
+  client: ClusterClient,
+  topics: readonly string[],
+): Promise<readonly string[]> {
+  const keys = [leadersKey, followersKey]
+  const results = await describeConfigs(client, topics.map(topicResource), { keys })
+  return results
+    .filter(({ configs }) => configs.some(({ value }) => value?.includes(':') === true))
+    .map(({ resourceName }) => resourceName)
+}
+
+export const topicsOf = (moves: readonly { readonly topic: string }[]): string[] => [
+  ...new Set(moves.map(({ topic }) => topic)),
+]
+
+const without = (ids: readonly number[], others: readonly number[]): number[] =>
+  ids.filter(id => !others.includes(id))
+
+function check(verb: string, responses: readonly ResponseStatus[]): void {
+  const failed = responses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
+  if (failed === undefined) return
+  const why = outcomeText(failed.errorCode, failed.errorMessage ?? null)
+  throw new CliError(`The throttle cannot be ${verb}: ${why}`)
+}

@@ -1,0 +1,203 @@
+import { anonymous, TokenBuckets } from '@trimaran/common'
+import {
+  type Image,
+  type MutatingClient,
+  quotaInForce,
+  type QuotaInForce,
+  Settings,
+} from '@trimaran/metadata'
+import { apis, type ResponseOf } from '@trimaran/protocol'
+import type { AdminServices, RequestHeader } from '../api/handler.ts'
+import type { ConnectionContext } from '../connection.ts'
+import { burstOf, fetchBytesOf, spanSeconds } from './byte-rates.ts'
+import { ClientBucket } from './client-bucket.ts'
+
+export type QuotaKind = 'produce' | 'fetch' | 'request'
+
+/** What holds for the requests of a connection, until the quotas, its user or its client id change. */
+interface Client extends Readonly<Record<QuotaKind, QuotaInForce | null>> {
+  readonly quotas: Image['clientQuotas']
+  readonly principal: ConnectionContext['principal']
+  readonly user: string
+  readonly clientId: string
+  readonly hasMutationQuota: boolean
+  hasFetched: boolean
+  mutedUntilMs: number
+}
+
+type Services = Pick<AdminServices, 'clock' | 'image' | 'config' | 'metrics'>
+
+/** A client must get through these before it is known who it is. */
+const exemptKeys: ReadonlySet<number> = new Set(
+  [apis.apiVersions, apis.saslHandshake, apis.saslAuthenticate].map(({ key }) => key),
+)
+/** Reading a request from its socket and writing the response take about this long, outside of what is measured. */
+const unmeasuredMs = 0.02
+/** One percent of a second, in milliseconds. */
+const percentMs = 10
+const int32Max = 2 ** 31 - 1
+
+/** The byte rates and request times of clients on one broker. They count in buckets, and have no timer. */
+export class ClientQuotas {
+  readonly services: Services
+  readonly spanSeconds: number
+  /** A pause for request time is no longer than this, so that heartbeats still get through. */
+  readonly requestWaitMaxMs: number
+  readonly buckets: Readonly<Record<QuotaKind, TokenBuckets<ClientBucket>>> = {
+    produce: new TokenBuckets(),
+    fetch: new TokenBuckets(),
+    request: new TokenBuckets(),
+  }
+  readonly #clients = new WeakMap<ConnectionContext, Client>()
+
+  constructor(services: Services) {
+    this.services = services
+    const settings = new Settings(services.config.properties)
+    const windowSeconds = settings.number('quota.window.size.seconds')
+    this.spanSeconds = spanSeconds(settings.number('quota.window.num'), windowSeconds)
+    this.requestWaitMaxMs = windowSeconds * 1000
+  }
+
+  /** Returns null if no quota holds for the request. */
+  of(connection: ConnectionContext, header: RequestHeader): RequestQuota | null {
+    const image = this.services.image()
+    if (image.clientQuotas.size === 0 || exemptKeys.has(header.apiKey)) return null
+    const client = this.#clientOf(connection, header.clientId ?? '', image)
+    const isFree = (client.produce ?? client.fetch ?? client.request) === null
+    return isFree && !client.hasMutationQuota ? null : new RequestQuota(this, connection, client, header)
+  }
+
+  /** The bucket is looked up for each use, because one that is full may be dropped at any time. */
+  bucket(kind: QuotaKind, quota: QuotaInForce, nowMs: number): ClientBucket {
+    const perSecond = kind === 'request' ? quota.value * percentMs : quota.value
+    // A few slow requests, or a pause of the garbage collector, must not throttle a client that is mostly idle.
+    const burst = kind === 'request' ? perSecond : burstOf(perSecond, this.spanSeconds)
+    const make = (isShared: boolean): ClientBucket =>
+      new ClientBucket(isShared ? null : quota.bucketKey, perSecond, burst, nowMs)
+    const bucket = this.buckets[kind].get(quota.bucketKey, quota.entityKey, nowMs, make)
+    if (bucket.perSecond !== perSecond) bucket.setRate(perSecond, burst, nowMs)
+    return bucket
+  }
+
+  #clientOf(connection: ConnectionContext, clientId: string, image: Image): Client {
+    const { principal } = connection
+    const known = this.#clients.get(connection)
+    const quotas = image.clientQuotas
+    if (known?.quotas === quotas && known.clientId === clientId && known.principal === principal)
+      return known
+    const names = { user: (principal ?? anonymous).replace(/^User:/, ''), clientId }
+    const client: Client = {
+      quotas,
+      principal,
+      ...names,
+      produce: quotaInForce(image, 'producer_byte_rate', names),
+      fetch: quotaInForce(image, 'consumer_byte_rate', names),
+      request: quotaInForce(image, 'request_percentage', names),
+      hasMutationQuota: quotaInForce(image, 'controller_mutation_rate', names) !== null,
+      hasFetched: false,
+      mutedUntilMs: -Infinity,
+    }
+    this.#clients.set(connection, client)
+    return client
+  }
+}
+
+/**
+ * Counts one request against the quotas of its client (KIP-219). The response never waits. The connection is muted from
+ * the moment at which a bucket is in debt, and the response tells what is left of that time. So a client that stays
+ * away by itself loses nothing by the mute, and of several waits only the longest counts.
+ */
+export class RequestQuota {
+  readonly #quotas: ClientQuotas
+  readonly #connection: ConnectionContext
+  readonly #client: Client
+  readonly #header: RequestHeader
+
+  constructor(
+    quotas: ClientQuotas,
+    connection: ConnectionContext,
+    client: Client,
+    header: RequestHeader,
+  ) {
+    this.#quotas = quotas
+    this.#connection = connection
+    this.#client = client
+    this.#header = header
+  }
+
+  get #nowMs(): number {
+    return this.#quotas.services.clock.monotonicMs()
+  }
+
+  /**
+   * Returns the most bytes of records that this fetch may ask for. The first fetch of a connection gets 0 while its
+   * bucket is in debt, or a client could escape the mute by connecting again.
+   */
+  fetchBytes(): number {
+    const client = this.#client
+    if (client.fetch === null) return Infinity
+    const isFirst = !client.hasFetched
+    client.hasFetched = true
+    const nowMs = this.#nowMs
+    if (isFirst && this.#quotas.bucket('fetch', client.fetch, nowMs).waitMs(nowMs) > 0) return 0
+    return fetchBytesOf(client.fetch.value, this.#quotas.spanSeconds)
+  }
+
+  /** Names the client to the controller, which counts mutations. Older versions cannot be told of a refusal. */
+  mutatingClient(strictFromVersion: number): MutatingClient | null {
+    const { user, clientId, hasMutationQuota } = this.#client
+    const isStrict = this.#header.apiVersion >= strictFromVersion
+    return hasMutationQuota ? { user, clientId, isStrict } : null
+  }
+
+  /** The handler has begun at `startMs`, and has returned or waits. */
+  handled(requestBytes: number, startMs: number): void {
+    if (this.#header.apiKey === apis.produce.key) this.#count('produce', requestBytes)
+    this.#count('request', this.#nowMs - startMs + unmeasuredMs)
+  }
+
+  /** Encodes the response with its throttle time. */
+  respond<T>(body: unknown, encode: (body: unknown) => T): T {
+    if (this.#header.apiKey === apis.fetch.key)
+      this.#count('fetch', recordBytesOf(body as ResponseOf<typeof apis.fetch>))
+    const startMs = this.#nowMs
+    const throttleTimeMs = Math.min(Math.ceil(this.#client.mutedUntilMs - startMs), int32Max)
+    const response = encode(throttleTimeMs > 0 ? { ...(body as object), throttleTimeMs } : body)
+    const { request } = this.#client
+    const nowMs = this.#nowMs
+    if (request !== null) this.#quotas.bucket('request', request, nowMs).take(nowMs - startMs, nowMs)
+    return response
+  }
+
+  /** Mutes the connection for at least this long from now. A change of the quotas ends that; debts stay. */
+  throttle(waitMs: number): void {
+    if (waitMs <= 0) return
+    const client = this.#client
+    const { image, clock, metrics } = this.#quotas.services
+    client.mutedUntilMs = Math.max(client.mutedUntilMs, this.#nowMs + waitMs)
+    metrics.throttleTime(this.#header.apiKey).record(waitMs)
+    this.#connection.mutedForMs = () =>
+      image().clientQuotas === client.quotas ? client.mutedUntilMs - clock.monotonicMs() : 0
+  }
+
+  #count(kind: QuotaKind, amount: number): void {
+    const quota = this.#client[kind]
+    if (quota === null) return
+    const { spanSeconds: span, requestWaitMaxMs } = this.#quotas
+    const nowMs = this.#nowMs
+    const bucket = this.#quotas.bucket(kind, quota, nowMs)
+    const isTime = kind === 'request'
+    // Short pauses may never pay a debt of time, so it is forgotten as Kafka's windows would.
+    bucket.take(amount, nowMs, isTime ? bucket.perSecond * span : Infinity)
+    const waitMs = Math.min(bucket.waitMs(nowMs), isTime ? requestWaitMaxMs : int32Max)
+    bucket.note(amount, waitMs, nowMs)
+    this.throttle(waitMs)
+  }
+}
+
+function recordBytesOf({ responses }: ResponseOf<typeof apis.fetch>): number {
+  let bytes = 0
+  for (const { partitions } of responses)
+    for (const { records } of partitions) bytes += records?.length ?? 0
+  return bytes
+}

@@ -1,0 +1,58 @@
+import { type Clock, TokenBucket, TokenBuckets } from '@trimaran/common'
+import { type MutatingClient, type Outcome, quotaInForce, Settings } from '@trimaran/metadata'
+import { type Cluster, type Decision, failure, success } from './cluster.ts'
+
+/** Counts the partitions of one topic that is about to be made, grown or deleted, or refuses them. */
+export type CountMutations = (partitionCount: number) => Outcome
+
+/**
+ * `controller_mutation_rate` (KIP-599). The active controller counts, so the rate holds for the whole cluster.
+ * As in Kafka a client may use all windows at once, and a topic of any size passes
+ * while the client has no debt.
+ */
+export class MutationQuotas {
+  readonly #clock: Clock
+  readonly #buckets = new TokenBuckets()
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+  }
+
+  /** Decides on a request within the quota of its client, and adds the throttle time to the response. */
+  decide<Q extends { readonly client: MutatingClient | null; readonly validateOnly?: boolean }, R>(
+    cluster: Cluster,
+    request: Q,
+    decide: (cluster: Cluster, request: Q, count?: CountMutations) => Decision<R>,
+  ): Decision<R & { readonly throttleTimeMs: number }> {
+    const { client, validateOnly = false } = request
+    const nowMs = this.#clock.monotonicMs()
+    const bucket = client && !validateOnly ? this.#bucketOf(cluster, client, nowMs) : null
+    let throttleTimeMs = 0
+    const count: CountMutations = partitionCount => {
+      if (bucket === null) return success
+      const isRefused = client?.isStrict === true && bucket.waitMs(nowMs) > 0
+      if (!isRefused) bucket.take(partitionCount, nowMs)
+      if (isRefused || client?.isStrict === false)
+        throttleTimeMs = Math.min(bucket.waitMs(nowMs), Number.MAX_SAFE_INTEGER)
+      return isRefused
+        ? failure('THROTTLING_QUOTA_EXCEEDED', 'The throttling quota has been exceeded.')
+        : success
+    }
+    const decision = decide(cluster, request, count)
+    return { ...decision, response: { ...decision.response, throttleTimeMs } }
+  }
+
+  #bucketOf({ image, config }: Cluster, client: MutatingClient, nowMs: number): TokenBucket | null {
+    const quota = quotaInForce(image, 'controller_mutation_rate', client)
+    if (quota === null) return null
+    const settings = new Settings(config.staticBrokerConfig)
+    const burst =
+      quota.value *
+      settings.number('controller.quota.window.num') *
+      settings.number('controller.quota.window.size.seconds')
+    const make = (): TokenBucket => new TokenBucket(quota.value, burst, nowMs)
+    const bucket = this.#buckets.get(quota.bucketKey, quota.entityKey, nowMs, make)
+    bucket.setRate(quota.value, burst, nowMs)
+    return bucket
+  }
+}

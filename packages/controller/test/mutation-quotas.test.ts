@@ -1,0 +1,54 @@
+import { errorCodes } from '@trimaran/protocol'
+import { expect, test } from 'vitest'
+import { TestCluster } from './harness.ts'
+
+const { NONE, THROTTLING_QUOTA_EXCEEDED, TOPIC_ALREADY_EXISTS } = errorCodes
+const client = { user: 'alice', clientId: 'app', isStrict: true }
+
+/** Each user may change one partition a second, and 11 at once. */
+async function limited() {
+  const cluster = await TestCluster.of([1], { config: { formatVersions: () => new Map([[1, 2]]) } })
+  const entity = [{ entityType: 'user', entityName: null }]
+  const changes = [{ key: 'controller_mutation_rate', value: '1' }]
+  await cluster.ask('alterClientQuotas', { validateOnly: false, entries: [{ entity, changes }] })
+  const create = (counts: Record<string, number>, rest: object = {}) =>
+    cluster.ask('createTopics', {
+      validateOnly: false,
+      client,
+      topics: Object.entries(counts).map(([name, partitionCount]) => {
+        return { name, partitionCount, replicationFactor: 1, assignments: [], configs: [] }
+      }),
+      ...rest,
+    })
+  return { cluster, create }
+}
+
+const told = ({ topics, throttleTimeMs }) => [topics.map(each => each.errorCode), throttleTimeMs]
+
+test('a topic of any size passes while there is no debt, and the next is refused until that is paid', async () => {
+  const { cluster, create } = await limited()
+  expect(told(await create({ a: 13, b: 1 }))).toEqual([[NONE, THROTTLING_QUOTA_EXCEEDED], 2000])
+  expect(cluster.image.topicsByName.has('b')).toBe(false)
+  const topics = [{ name: 'a', topicId: null, count: 14, assignments: null }]
+  for (const kind of ['createPartitions', 'deleteTopics']) {
+    const response = await cluster.ask(kind, { topics, client, validateOnly: false })
+    expect(told(response)).toEqual([[THROTTLING_QUOTA_EXCEEDED], 2000])
+  }
+  expect(cluster.image.topicsByName.get('a')?.partitions).toHaveLength(13)
+  expect(told(await create({ c: 1 }, { client: { ...client, user: 'bob' } }))).toEqual([[NONE], 0])
+  await cluster.clock.run(2000)
+  expect(told(await create({ b: 1 }))).toEqual([[NONE], 0])
+})
+
+test('a client of an older version is served and throttled', async () => {
+  const { create } = await limited()
+  const response = await create({ a: 13, b: 1 }, { client: { ...client, isStrict: false } })
+  expect(told(response)).toEqual([[NONE, NONE], 3000])
+})
+
+test('what fails or is only validated does not count', async () => {
+  const { create } = await limited()
+  await create({ a: 1 })
+  await create({ b: 100 }, { validateOnly: true })
+  expect(told(await create({ a: 100, b: 1 }))).toEqual([[TOPIC_ALREADY_EXISTS, NONE], 0])
+})

@@ -1,0 +1,27 @@
+import { at, type Mutation, testIn } from './mutation.ts'
+
+export const quotaMutations = {
+  throttledTwice: {
+    row: null,
+    rule: 'a throttle is applied twice: the mute begins when the throttle time of the response is over',
+    edits: [
+      at('broker/src/quotas/client-quotas.ts')(
+        '    const { request } = this.#client\n',
+        'if (throttleTimeMs > 0) this.#client.mutedUntilMs += throttleTimeMs; const { request } = this.#client\n',
+      ),
+    ],
+    test: testIn('broker/test/client-quotas.test.ts')(
+      'a throttled request is answered at once, and the mute ends with the throttle time',
+    ),
+    isBeyondSeeds: true,
+  },
+  producersWaitForThrottled: {
+    row: null,
+    rule: 'the high watermark waits for a throttled replica that is not in sync',
+    edits: [at('broker/src/replication/leader/leader-state.ts')('!replica.isThrottled &&', '')],
+    test: testIn('broker/test/replication/throttles.test.ts')(
+      'never makes a producer with acks=all wait, until the move has ended and beyond',
+    ),
+    isBeyondSeeds: true,
+  },
+} as const satisfies Record<string, Mutation>
