@@ -72,7 +72,11 @@ async function throttled(brokers: readonly Address[], name: string): Promise<Sha
   }
 }
 
-async function alterQuotas(brokers: readonly Address[], id: string, remove: boolean): Promise<void> {
+async function alterQuotas(
+  brokers: readonly Address[],
+  id: string,
+  remove: boolean,
+): Promise<void> {
   const entity = [{ entityType: 'client-id', entityName: id }]
   const ops = [
     { key: 'producer_byte_rate', value: producerRate, remove },

@@ -3,7 +3,13 @@ import { type ClusterClient, outcomeText } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
 import type { ResponseStatus } from './client.ts'
-import { alterConfigs, brokerResource, describeConfigs, toDefault, topicResource } from './configs.ts'
+import {
+  alterConfigs,
+  brokerResource,
+  describeConfigs,
+  toDefault,
+  topicResource,
+} from './configs.ts'
 import { currentMoves, type Move } from './reassign-plan.ts'
 import { listReassignments } from './reassignments.ts'
 
@@ -41,7 +47,10 @@ export async function setThrottles(
         .flatMap(each => each[side].map(id => `${each.partition}:${id}`))
         .toSorted()
         .join(',')
-    const changes = [[leadersKey, list('from')], [followersKey, list('to')]] as const
+    const changes = [
+      [leadersKey, list('from')],
+      [followersKey, list('to')],
+    ] as const
     check('set', await alterConfigs(client, [topicResource(topic)], changes))
   }
   // A target that is no broker is refused with the move itself.
@@ -62,8 +71,16 @@ export async function clearThrottles(
   const { brokers } = await client.metadata([])
   const ids = brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
   const keys = [...rateKeys, 'replica.alter.log.dirs.io.max.bytes.per.second']
-  const ofBrokers = await alterConfigs(client, ids.map(String).map(brokerResource), keys.map(toDefault))
-  const ofTopics = await alterConfigs(client, topics.map(topicResource), [leadersKey, followersKey].map(toDefault))
+  const ofBrokers = await alterConfigs(
+    client,
+    ids.map(String).map(brokerResource),
+    keys.map(toDefault),
+  )
+  const ofTopics = await alterConfigs(
+    client,
+    topics.map(topicResource),
+    [leadersKey, followersKey].map(toDefault),
+  )
   const isThere = ({ errorCode }: ResponseStatus): boolean =>
     errorCode !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION
   check('removed', [...ofBrokers, ...ofTopics.filter(isThere)])

@@ -198,7 +198,12 @@ function contextOf<S extends AdminServices>(
 }
 
 /** Handlers leave the throttle time out, so it is 0 unless a quota sets it. */
-const encode = (api: Api, header: RequestHeader, body: unknown, quota: RequestQuota | null): readonly Uint8Array[] =>
+const encode = (
+  api: Api,
+  header: RequestHeader,
+  body: unknown,
+  quota: RequestQuota | null,
+): readonly Uint8Array[] =>
   quota === null
     ? encodeResponse(api, header.apiVersion, header.correlationId, body as Record<string, never>)
     : quota.respond(body, throttled => encode(api, header, throttled, null))

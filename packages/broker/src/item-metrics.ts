@@ -13,5 +13,9 @@ export function itemMetricsText(broker: Broker): string {
     const hosted = broker.replicas.partition(topicId, partition)
     return hosted === undefined || hosted.role === 'offline' ? undefined : hosted.highWatermark
   }
-  return partitionsText(broker.partitions()) + groupsText(broker.groups.committed(), endOf) + quotasText(broker.quotas)
+  return (
+    partitionsText(broker.partitions()) +
+    groupsText(broker.groups.committed(), endOf) +
+    quotasText(broker.quotas)
+  )
 }

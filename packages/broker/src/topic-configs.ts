@@ -1,6 +1,11 @@
 import { type BrokerId, WeakPairs } from '@trimaran/common'
 import type { LogConfig } from '@trimaran/log'
-import { effectiveBrokerConfig, effectiveTopicConfig, type Image, type TopicConfig } from '@trimaran/metadata'
+import {
+  effectiveBrokerConfig,
+  effectiveTopicConfig,
+  type Image,
+  type TopicConfig,
+} from '@trimaran/metadata'
 import type { BrokerConfig } from './config.ts'
 import { spanSeconds } from './quotas/byte-rates.ts'
 import type { IoRates, TopicReplicaConfig } from './replication/types.ts'

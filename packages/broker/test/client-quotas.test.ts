@@ -158,7 +158,11 @@ test('the quota of a user is shared by its connections, and a default gives each
 
 test('the most specific entity that has the key wins', () => {
   const entities = [
-    ...['alice', null].flatMap(user => [{ user, clientId: 'app' }, { user, clientId: null }, { user }]),
+    ...['alice', null].flatMap(user => [
+      { user, clientId: 'app' },
+      { user, clientId: null },
+      { user },
+    ]),
     { clientId: 'app' },
     { clientId: null },
   ]
@@ -168,9 +172,14 @@ test('the most specific entity that has the key wins', () => {
       return [quotaEntityKey(entity), { entity, values }] as const
     })
     const find = (clientId: string) =>
-      quotaInForce({ clientQuotas: new Map(quotas) }, 'producer_byte_rate', { user: 'alice', clientId })
+      quotaInForce({ clientQuotas: new Map(quotas) }, 'producer_byte_rate', {
+        user: 'alice',
+        clientId,
+      })
     expect(find('app')?.value).toBe(first + 1)
-    expect(find('app')?.bucketKey === find('other')?.bucketKey).toBe(!('clientId' in entities[first]))
+    expect(find('app')?.bucketKey === find('other')?.bucketKey).toBe(
+      !('clientId' in entities[first]),
+    )
   }
 })
 
@@ -191,17 +200,22 @@ test('invented client ids fill a limited number of buckets (bound: buckets of qu
 test.each([
   [5, false],
   [6, true],
-])('CreateTopics v%i names its client to the controller, and passes the throttle time on', async (version, isStrict) => {
-  await using cluster = await clusterWith({ clientId: 'test' }, { controller_mutation_rate: 1 })
-  let named: unknown
-  cluster.controller.overrides.createTopics = request => {
-    named = request.client
-    return { topics: [], throttleTimeMs: 60_000 }
-  }
-  const client = cluster.client()
-  const topics = [{ name: 'a', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }]
-  const request = { topics, timeoutMs: 1000, validateOnly: false }
-  const response = await answered(cluster, client.call(apis.createTopics, version, request))
-  expect(named).toEqual({ user: 'ANONYMOUS', clientId: 'test', isStrict })
-  expect(response.throttleTimeMs).toBeGreaterThan(58_000)
-})
+])(
+  'CreateTopics v%i names its client to the controller, and passes the throttle time on',
+  async (version, isStrict) => {
+    await using cluster = await clusterWith({ clientId: 'test' }, { controller_mutation_rate: 1 })
+    let named: unknown
+    cluster.controller.overrides.createTopics = request => {
+      named = request.client
+      return { topics: [], throttleTimeMs: 60_000 }
+    }
+    const client = cluster.client()
+    const topics = [
+      { name: 'a', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] },
+    ]
+    const request = { topics, timeoutMs: 1000, validateOnly: false }
+    const response = await answered(cluster, client.call(apis.createTopics, version, request))
+    expect(named).toEqual({ user: 'ANONYMOUS', clientId: 'test', isStrict })
+    expect(response.throttleTimeMs).toBeGreaterThan(58_000)
+  },
+)

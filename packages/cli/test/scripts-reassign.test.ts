@@ -71,7 +71,9 @@ Clearing broker-level throttles on brokers 1,2,3
 Clearing topic-level throttles on topic orders
 `,
   )
-  expect((await described('--topic orders')) + (await described('--broker 3'))).not.toContain('throttled')
+  expect((await described('--topic orders')) + (await described('--broker 3'))).not.toContain(
+    'throttled',
+  )
   const other = planFor('orders', [1, 2])
   expect((await reassign(`--verify ${other} --preserve-throttles`)).stdout).toContain(
     'There is no active reassignment of partition orders-0, but replica set is 3,2 rather than 1,2.\n',

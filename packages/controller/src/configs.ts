@@ -209,8 +209,12 @@ function alterResource(cluster: Cluster, resource: Resource): ResourceDecision {
     }
   }
   if (resourceType === 'broker') {
-    const [problem] = resource.changes.flatMap(({ name }) => connectionLimitProblem(name, after) ?? [])
-    return problem === undefined ? { records, outcome: success } : refused(failure('INVALID_REQUEST', problem))
+    const [problem] = resource.changes.flatMap(
+      ({ name }) => connectionLimitProblem(name, after) ?? [],
+    )
+    return problem === undefined
+      ? { records, outcome: success }
+      : refused(failure('INVALID_REQUEST', problem))
   }
   const outcome = checkTopicConfigs(
     cluster,

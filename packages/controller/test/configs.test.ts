@@ -69,7 +69,14 @@ test.each<[string, Resource]>([
   // A running broker would not notice these changes, so they are refused.
   ['NONE', resource('broker:1', 'max.connections set 7')],
   ['NONE', resource('broker:', 'listener.name.outside.max.connection.creation.rate set 0')],
-  ['NONE', resource('broker:', 'max.connections.per.ip set 0', 'max.connections.per.ip.overrides set ::1:5')],
+  [
+    'NONE',
+    resource(
+      'broker:',
+      'max.connections.per.ip set 0',
+      'max.connections.per.ip.overrides set ::1:5',
+    ),
+  ],
   ['INVALID_REQUEST', resource('broker:', 'max.connections set 0')],
   ['INVALID_REQUEST', resource('broker:', 'max.connections.per.ip set 0')],
   ['INVALID_REQUEST', resource('broker:', 'max.connections.per.ip.overrides set gateway')],

@@ -135,6 +135,9 @@ export const since = <In, Out>(
   facts: { ...field.facts, since: versions, ...(fallback === undefined ? {} : { fallback }) },
 })
 
+/** The wait that a quota imposes. A response may leave it out, which means none. */
+export const throttleTimeMs = since('0+', int32)
+
 /** A tagged field (KIP-482) is written only if it differs from the fallback. */
 export const tagged = <In, Out>(
   tag: number,

@@ -222,7 +222,11 @@ test('finding its work done is success for a repeated request, and an error for 
   const topic = { name: 'a', topicId: zeroUuid, errorMessage: null }
   const missing = { ...topic, errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION }
   const refused = { ...topic, errorCode: errorCodes.TOPIC_DELETION_DISABLED }
-  const deleted = channel.request('deleteTopics', { topics: [{ name: 'a', topicId: null }], client: null }, 1000)
+  const deleted = channel.request(
+    'deleteTopics',
+    { topics: [{ name: 'a', topicId: null }], client: null },
+    1000,
+  )
   channel.leaderChanged(2)
   side.answer(4, { topics: [missing, refused], throttleTimeMs: 0 })
   expect((await deleted).topics).toEqual([{ ...topic, errorCode: errorCodes.NONE }, refused])

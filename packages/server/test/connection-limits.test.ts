@@ -12,7 +12,11 @@ function gateWith(properties: Record<string, string>, image = () => emptyImage) 
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] })
   const lines: unknown[] = []
   const { connectionRules } = limitedBy(properties, image)
-  const gate = new ConnectionGate(connectionRules, () => Date.now(), (_level, _phrase, fields) => lines.push(fields))
+  const gate = new ConnectionGate(
+    connectionRules,
+    () => Date.now(),
+    (_level, _phrase, fields) => lines.push(fields),
+  )
   const dial = (count: number, { ip = '10.0.0.1', listener = 'PLAINTEXT' } = {}) =>
     Array.from({ length: count }, () => {
       const socket = Object.assign(new PassThrough(), { remoteAddress: ip, isServed: false })
@@ -39,9 +43,9 @@ test('an override holds for its address however that is spelled, and for the add
 })
 
 test('overrides that are no list of hosts and counts stop the start, and the limits of a listener are not called inert', () => {
-  expect(() => loadConfig({ overrides: { 'max.connections.per.ip.overrides': 'gateway' } })).toThrow(
-    /max\.connections\.per\.ip\.overrides.*10\.0\.0\.1:200/,
-  )
+  expect(() =>
+    loadConfig({ overrides: { 'max.connections.per.ip.overrides': 'gateway' } }),
+  ).toThrow(/max\.connections\.per\.ip\.overrides.*10\.0\.0\.1:200/)
   const overrides = { 'listener.name.plaintext.max.connections': '5' }
   expect(loadConfig({ overrides }).notices).toEqual(loadConfig({}).notices)
 })
@@ -83,7 +87,10 @@ test.each(['max.connection.creation.rate', 'listener.name.plaintext.max.connecti
 )
 
 test('over the rate of its address a connection is closed a moment later, and other addresses are served', () => {
-  const quotas = [[null, 1], ['10.0.0.2', 2]].map(([ip, rate]) => {
+  const quotas = [
+    [null, 1],
+    ['10.0.0.2', 2],
+  ].map(([ip, rate]) => {
     const values = new Map([['connection_creation_rate', rate]])
     return [quotaEntityKey({ ip }), { entity: { ip }, values }]
   })

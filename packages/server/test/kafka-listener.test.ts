@@ -374,7 +374,11 @@ test('records that an answer alone holds are given back when the socket has take
 })
 
 test('connections above the limits are refused (K27) (bound: connections)', async () => {
-  const { dial, log, listener } = await listening(echo, {}, limitedBy({ 'max.connections.per.ip': '2' }))
+  const { dial, log, listener } = await listening(
+    echo,
+    {},
+    limitedBy({ 'max.connections.per.ip': '2' }),
+  )
   const [first, second] = [dial(), dial()]
   first.send(text('a'))
   second.send(text('b'))

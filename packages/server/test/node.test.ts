@@ -154,7 +154,7 @@ test('the metadata log is cut by a snapshot once it has grown by as much as is c
       configs: [],
     }
     void world.node.controllerChannel.request('createTopics', {
-    client: null,
+      client: null,
       validateOnly: false,
       topics: [topic],
     })

@@ -83,7 +83,6 @@ export const produce = handler({
     return append(request, topics, batches, context)
   },
   errorResponse: ({ topicData }, errorCode) => ({
-    throttleTimeMs: 0,
     responses: topicData.map(({ name, topicId, partitionData }) => ({
       name,
       topicId,
@@ -273,7 +272,7 @@ function responseOf(
       partitionResponseOf(checked, results, hints, context),
     ),
   }))
-  return { responses, throttleTimeMs: 0, nodeEndpoints: hints.nodes }
+  return { responses, nodeEndpoints: hints.nodes }
 }
 
 function partitionResponseOf(

@@ -121,7 +121,6 @@ export const fetch = handler({
     sessionErrors.has(errorCode)
       ? failedSession(errorCode)
       : {
-          throttleTimeMs: 0,
           responses: topics.map(({ topic, topicId, partitions }) => ({
             topic,
             topicId,
@@ -207,7 +206,6 @@ function answer(plan: Plan, results: readonly FetchResult[], context: HandlerCon
     }),
   }))
   return {
-    throttleTimeMs: 0,
     errorCode: errorCodes.NONE,
     sessionId: 0,
     responses,
@@ -247,7 +245,6 @@ const sessionErrors: ReadonlySet<number> = new Set([
 ])
 
 const failedSession = (errorCode: number): Response => ({
-  throttleTimeMs: 0,
   errorCode,
   sessionId: 0,
   responses: [],

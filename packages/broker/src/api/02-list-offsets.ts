@@ -56,7 +56,7 @@ export const listOffsets = handler({
       }
       topics.push({ name, partitions: responses })
     }
-    return { throttleTimeMs: 0, topics }
+    return { topics }
   },
   errorResponse: ({ topics }, errorCode) => ({
     topics: topics.map(({ name, partitions }) => ({

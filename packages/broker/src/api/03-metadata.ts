@@ -44,7 +44,8 @@ export const metadata = handler({
   handle: (request, context) => {
     const names = namesToCreate(request, context)
     const creations = names.map(
-      async name => [name, await context.topicCreator.create(name, context.quota?.mutatingClient(0))] as const,
+      async name =>
+        [name, await context.topicCreator.create(name, context.quota?.mutatingClient(0))] as const,
     )
     if (names.length === 0 || context.header.apiVersion > lastVersionThatWaits)
       return answer(request, noErrors, context)
@@ -91,7 +92,6 @@ function answer(request: Request, errors: CreationErrors, context: HandlerContex
   const { brokers, controllerId } = clusterView(context)
   const withClusterOperations = request.includeClusterAuthorizedOperations
   return {
-    throttleTimeMs: 0,
     brokers,
     clusterId: context.clusterId,
     controllerId,

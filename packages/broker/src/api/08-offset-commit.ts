@@ -44,7 +44,6 @@ export const offsetCommit = handler({
       topics: request.topics.map((topic, at) => existingOffsets(topic, found[at])),
     })
     return {
-      throttleTimeMs: 0,
       topics: request.topics.map((topic, at) => ({
         name: topic.name,
         topicId: topic.topicId,

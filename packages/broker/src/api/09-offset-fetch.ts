@@ -33,7 +33,7 @@ export const offsetFetch = handler({
     const { apiVersion } = context.header
     if (apiVersion >= firstVersionWithGroups) {
       const groups = request.groups.map(group => fetchGroup(group, request.requireStable, context))
-      return { throttleTimeMs: 0, groups }
+      return { groups }
     }
     const { groupId, requireStable } = request
     const wanted = request.topics?.map(({ name, partitionIndexes }) => ({
@@ -47,7 +47,6 @@ export const offsetFetch = handler({
     })
     const isSpread = apiVersion < firstVersionWithGroupErrors && errorCode !== errorCodes.NONE
     return {
-      throttleTimeMs: 0,
       errorCode,
       topics: isSpread
         ? spread(request.topics ?? [], errorCode)

@@ -73,10 +73,9 @@ function answer(
   context: HandlerContext,
 ): ResponseOf<typeof apis.findCoordinator> {
   if (context.header.apiVersion < firstVersionWithKeys) {
-    return { throttleTimeMs: 0, ...find(request.key, request.keyType, context) }
+    return { ...find(request.key, request.keyType, context) }
   }
   return {
-    throttleTimeMs: 0,
     coordinators: request.coordinatorKeys.map(key => ({
       key,
       ...find(key, request.keyType, context),

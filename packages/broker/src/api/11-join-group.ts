@@ -34,7 +34,7 @@ export const joinGroup = handler({
       requireKnownMemberId: apiVersion >= firstVersionWithRequiredId,
       supportsSkippingAssignment: apiVersion >= firstVersionWithSkip,
     })
-    return { throttleTimeMs: 0, ...response }
+    return { ...response }
   },
   errorResponse: ({ memberId }, errorCode) => ({
     errorCode,

@@ -13,7 +13,7 @@ export const heartbeat = handler({
   access: needsGroup('read'),
   handle: async (request, context) => {
     const { errorCode } = await context.groups.heartbeat(request)
-    return { throttleTimeMs: 0, errorCode }
+    return { errorCode }
   },
   errorResponse: (_request, errorCode) => ({ errorCode }),
 })

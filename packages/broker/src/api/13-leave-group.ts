@@ -20,8 +20,8 @@ export const leaveGroup = handler({
         ? request.members
         : [{ memberId: request.memberId, groupInstanceId: null, reason: null }],
     })
-    if (isBatched) return { throttleTimeMs: 0, errorCode, members }
-    return { throttleTimeMs: 0, errorCode: errorCode || (members[0]?.errorCode ?? errorCodes.NONE) }
+    if (isBatched) return { errorCode, members }
+    return { errorCode: errorCode || (members[0]?.errorCode ?? errorCodes.NONE) }
   },
   errorResponse: ({ members }, errorCode) => ({
     errorCode,

@@ -21,11 +21,11 @@ export const syncGroup = handler({
     if (mustName && (protocolType === null || protocolName === null)) {
       return failed(request, errorCodes.INCONSISTENT_GROUP_PROTOCOL)
     }
-    return { throttleTimeMs: 0, ...(await context.groups.syncGroup(request)) }
+    return { ...(await context.groups.syncGroup(request)) }
   },
   errorResponse: failed,
 })
 
 function failed(_request: unknown, errorCode: number): ResponseOf<typeof apis.syncGroup> {
-  return { throttleTimeMs: 0, errorCode, assignment: emptyBytes }
+  return { errorCode, assignment: emptyBytes }
 }

@@ -19,7 +19,6 @@ export const describeGroups = handler({
   handle: (request, context) => {
     const hidesNotFound = context.header.apiVersion < firstVersionWithNotFound
     return {
-      throttleTimeMs: 0,
       groups: request.groups.map(groupId => {
         const described = context.groups.describeGroup(groupId)
         const isMissing = described.errorCode === errorCodes.GROUP_ID_NOT_FOUND

@@ -17,9 +17,6 @@ export const listGroups = handler({
           ...response,
           groups: response.groups.filter(({ groupId }) => caller.may('describe', 'group', groupId)),
         })),
-  handle: (request, context) => ({
-    throttleTimeMs: 0,
-    ...context.groups.listGroups(request),
-  }),
+  handle: (request, context) => ({ ...context.groups.listGroups(request) }),
   errorResponse: (_request, errorCode) => ({ errorCode, groups: [] }),
 })

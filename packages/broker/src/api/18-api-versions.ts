@@ -65,7 +65,6 @@ export const apiVersions = (table: () => readonly AdvertisedApi[]): Handler<Admi
       return {
         errorCode: errorCodes.NONE,
         apiKeys: [...table()],
-        throttleTimeMs: 0,
         supportedFeatures: supported.map(({ name, minVersion, maxVersion }) => ({
           name,
           minVersion,
@@ -83,5 +82,5 @@ export const apiVersions = (table: () => readonly AdvertisedApi[]): Handler<Admi
   })
 
 function failed(_request: unknown, errorCode: number): ResponseOf<typeof apis.apiVersions> {
-  return { errorCode, apiKeys: [], throttleTimeMs: 0 }
+  return { errorCode, apiKeys: [] }
 }

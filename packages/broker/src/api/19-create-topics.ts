@@ -48,10 +48,9 @@ export const createTopics = handler({
       } else wanted.push(topic)
     }
     if (wanted.length > 0) await create(wanted, request, responses, context)
-    return { throttleTimeMs: 0, topics: [...responses.values()] }
+    return { topics: [...responses.values()] }
   },
   errorResponse: ({ topics }, errorCode) => ({
-    throttleTimeMs: 0,
     topics: topics.map(({ name }) => failed(name, errorCode, null)),
   }),
 })

@@ -48,10 +48,9 @@ export const deleteTopics = handler({
       }
     }
     const removed = wanted.length === 0 ? [] : await remove(wanted, request, context)
-    return { throttleTimeMs: 0, responses: [...responses, ...removed] }
+    return { responses: [...responses, ...removed] }
   },
   errorResponse: ({ topics, topicNames }, errorCode) => ({
-    throttleTimeMs: 0,
     responses: [...topics, ...topicNames.map(byName)].map(topic => failed(topic, errorCode, null)),
   }),
 })
@@ -103,7 +102,12 @@ async function remove(
     }))
     const forwarded: Forwarded<'deleteTopics'> =
       failure ??
-      (await forward(controller, 'deleteTopics', { topics, client }, deadlineMs - clock.monotonicMs()))
+      (await forward(
+        controller,
+        'deleteTopics',
+        { topics, client },
+        deadlineMs - clock.monotonicMs(),
+      ))
     if (forwarded.kind === 'answered') {
       context.quota?.throttle(forwarded.response.throttleTimeMs)
       for (const { name, topicId, errorCode, errorMessage } of forwarded.response.topics)

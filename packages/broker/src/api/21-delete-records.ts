@@ -52,10 +52,9 @@ export const deleteRecords = handler({
         ),
       ),
     )
-    return { throttleTimeMs: 0, topics }
+    return { topics }
   },
   errorResponse: ({ topics }, errorCode) => ({
-    throttleTimeMs: 0,
     topics: topics.map(({ name, partitions }) => ({
       name,
       partitions: partitions.map(partition => failed(partition, errorCode)),

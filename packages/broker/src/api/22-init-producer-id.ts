@@ -35,7 +35,6 @@ export const initProducerId = handler({
         connection,
       })
       return {
-        throttleTimeMs: 0,
         ...response,
         errorCode: fencedCodeFor(header, firstVersionWithFenced, response.errorCode),
       }
@@ -43,7 +42,6 @@ export const initProducerId = handler({
     const next = await producerIds.next()
     return next.kind === 'assigned'
       ? {
-          throttleTimeMs: 0,
           errorCode: errorCodes.NONE,
           producerId: next.producerId,
           producerEpoch: 0,
@@ -53,4 +51,4 @@ export const initProducerId = handler({
   errorResponse: (_request, errorCode) => failed(errorCode),
 })
 
-const failed = (errorCode: number) => ({ throttleTimeMs: 0, ...identityError(errorCode) })
+const failed = (errorCode: number) => ({ ...identityError(errorCode) })

@@ -37,10 +37,9 @@ export const offsetForLeaderEpoch = handler({
         ),
       }
     })
-    return { throttleTimeMs: 0, topics }
+    return { topics }
   },
   errorResponse: ({ topics }, errorCode) => ({
-    throttleTimeMs: 0,
     topics: topics.map(({ topic, partitions }) => ({
       topic,
       partitions: partitions.map(({ partition }) => failed(partition, errorCode)),

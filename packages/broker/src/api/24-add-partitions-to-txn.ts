@@ -36,7 +36,6 @@ export const addPartitionsToTxn = handler({
         topicResults: await add(transaction, context),
       }))
       return {
-        throttleTimeMs: 0,
         errorCode: errorCodes.NONE,
         resultsByTransaction: await Promise.all(results),
       }
@@ -48,10 +47,9 @@ export const addPartitionsToTxn = handler({
       verifyOnly: false,
       topics: request.v3AndBelowTopics,
     }
-    return { throttleTimeMs: 0, resultsByTopicV3AndBelow: await add(transaction, context) }
+    return { resultsByTopicV3AndBelow: await add(transaction, context) }
   },
   errorResponse: (request, errorCode) => ({
-    throttleTimeMs: 0,
     errorCode,
     resultsByTopicV3AndBelow: topicResults(request.v3AndBelowTopics, () => errorCode),
   }),
@@ -67,7 +65,7 @@ function accessToTopics(
     partitions.map(partition => denials[at] || problemOf({ topic, partition }, context)),
   )
   const results = topicResults(topics, at => codes[at] ?? errorCodes.OPERATION_NOT_ATTEMPTED)
-  return answered({ throttleTimeMs: 0, resultsByTopicV3AndBelow: results })
+  return answered({ resultsByTopicV3AndBelow: results })
 }
 
 async function add({ topics, ...transaction }: Transaction, context: HandlerContext) {

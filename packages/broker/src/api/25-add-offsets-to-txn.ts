@@ -22,7 +22,7 @@ export const addOffsetsToTxn = handler({
   handle: async ({ groupId, ...transaction }, context) => {
     const isThere = () => context.image().topicsByName.has(consumerOffsetsTopic)
     if (!isThere()) await context.topicCreator.create(consumerOffsetsTopic)
-    if (!isThere()) return { throttleTimeMs: 0, errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE }
+    if (!isThere()) return { errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE }
     const codes = await context.transactions.coordinator.addPartitions({
       ...transaction,
       partitions: [
@@ -34,9 +34,8 @@ export const addOffsetsToTxn = handler({
     })
     const errorCode = must(codes[0], 'the partition has an answer')
     return {
-      throttleTimeMs: 0,
       errorCode: fencedCodeFor(context.header, firstVersionWithFenced, errorCode),
     }
   },
-  errorResponse: (_request, errorCode) => ({ throttleTimeMs: 0, errorCode }),
+  errorResponse: (_request, errorCode) => ({ errorCode }),
 })

@@ -27,10 +27,9 @@ export const endTxn = handler({
       connection,
     })
     return {
-      throttleTimeMs: 0,
       ...response,
       errorCode: fencedCodeFor(header, firstVersionWithFenced, response.errorCode),
     }
   },
-  errorResponse: (_request, errorCode) => ({ throttleTimeMs: 0, ...identityError(errorCode) }),
+  errorResponse: (_request, errorCode) => ({ ...identityError(errorCode) }),
 })

@@ -33,7 +33,6 @@ export const txnOffsetCommit = handler({
   handle: (request, context) =>
     inConnectionOrder(context.connection, () => verifyAndCommit(request, context)),
   errorResponse: ({ topics }, errorCode) => ({
-    throttleTimeMs: 0,
     topics: topics.map(({ name, partitions }) => ({
       name,
       partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
@@ -75,7 +74,6 @@ async function commit(request: Request, verdict: Verdict, context: HandlerContex
     topics: request.topics.map(topic => existingOffsets(topic, topicsByName.get(topic.name))),
   })
   return {
-    throttleTimeMs: 0,
     topics: request.topics.map((topic, at) => ({
       name: topic.name,
       partitions: partitionErrors(topic, topicsByName.get(topic.name), index =>
@@ -86,7 +84,6 @@ async function commit(request: Request, verdict: Verdict, context: HandlerContex
 }
 
 const refused = (request: Request, errorCode: number, context: HandlerContext) => ({
-  throttleTimeMs: 0,
   topics: request.topics.map(topic => ({
     name: topic.name,
     partitions: partitionErrors(topic, context.image().topicsByName.get(topic.name), () =>

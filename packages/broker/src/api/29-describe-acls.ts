@@ -9,7 +9,6 @@ import { hasAuthorizer, requireFilterCodes } from './acl-requests.ts'
 import { handler, type AdminContext } from './handler.ts'
 
 const failed = (errorCode: number, errorMessage: string | null) => ({
-  throttleTimeMs: 0,
   errorCode,
   errorMessage,
   resources: [],
@@ -33,7 +32,7 @@ export const describeAcls = handler({
       const { resourceType, resourceName, patternType } = acls[0] as Acl
       return { resourceType, resourceName, patternType, acls }
     })
-    return { throttleTimeMs: 0, errorCode: errorCodes.NONE, errorMessage: '', resources }
+    return { errorCode: errorCodes.NONE, errorMessage: '', resources }
   },
   errorResponse: (_request, errorCode) => failed(errorCode, null),
 })

@@ -11,7 +11,6 @@ import { changeSecurity } from './change-security.ts'
 import { handler, type AdminContext } from './handler.ts'
 
 const failed = ({ creations }: RequestOf<typeof apis.createAcls>, outcome: Outcome) => ({
-  throttleTimeMs: 0,
   results: creations.map(() => outcome),
 })
 
@@ -38,7 +37,7 @@ export const createAcls = handler({
         acl: aclText(idle),
       })
     }
-    return { throttleTimeMs: 0, results }
+    return { results }
   },
   errorResponse: (request, errorCode) => failed(request, { errorCode, errorMessage: null }),
 })

@@ -11,7 +11,6 @@ import { changeSecurity } from './change-security.ts'
 import { handler, type AdminContext } from './handler.ts'
 
 const failed = ({ filters }: RequestOf<typeof apis.deleteAcls>, outcome: Outcome) => ({
-  throttleTimeMs: 0,
   filterResults: filters.map(() => ({ ...outcome, matchingAcls: [] })),
 })
 
@@ -34,7 +33,7 @@ export const deleteAcls = handler({
       ...outcome,
       matchingAcls: acls.map(acl => ({ errorCode: errorCodes.NONE, errorMessage: null, ...acl })),
     }))
-    return { throttleTimeMs: 0, filterResults }
+    return { filterResults }
   },
   errorResponse: (request, errorCode) => failed(request, { errorCode, errorMessage: null }),
 })

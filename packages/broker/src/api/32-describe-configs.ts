@@ -40,10 +40,9 @@ export const describeConfigs = handler({
       ]),
     )
     const results = [...resources.values()].map(resource => describe(resource, request, context))
-    return { throttleTimeMs: 0, results }
+    return { results }
   },
   errorResponse: ({ resources }, errorCode) => ({
-    throttleTimeMs: 0,
     results: resources.map(resource => failed(resource, errorCode, null)),
   }),
 })

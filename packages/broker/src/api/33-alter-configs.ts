@@ -34,7 +34,7 @@ export const alterConfigs = handler({
       plan: planOf(resource, context),
     }))
     const responses = await alterResources(asked, request.validateOnly, context)
-    return { throttleTimeMs: 0, responses }
+    return { responses }
   },
   errorResponse: failedResources,
 })

@@ -17,7 +17,7 @@ export const describeLogDirs = handler({
   access: (_request, { caller }) => {
     const errorCode = caller.check('describe', 'cluster')
     // Before v3 the empty list is how a client learns of the denial.
-    return errorCode && answered({ throttleTimeMs: 0, errorCode, results: [] })
+    return errorCode && answered({ errorCode, results: [] })
   },
   handle: async (request, context) => {
     const directory = await context.replicas.describeLogDirs()
@@ -36,7 +36,6 @@ export const describeLogDirs = handler({
       }),
     )
     return {
-      throttleTimeMs: 0,
       errorCode: errorCodes.NONE,
       results: [
         {
@@ -50,7 +49,6 @@ export const describeLogDirs = handler({
     }
   },
   errorResponse: (_request, errorCode) => ({
-    throttleTimeMs: 0,
     errorCode,
     results: [{ errorCode, logDir: '', topics: [] }],
   }),

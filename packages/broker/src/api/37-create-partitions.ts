@@ -30,10 +30,9 @@ export const createPartitions = handler({
       errorMessage: 'Duplicate topic in request.',
     }))
     const results = wanted.length === 0 ? [] : await grow(wanted, request, context)
-    return { throttleTimeMs: 0, results: [...refused, ...results] }
+    return { results: [...refused, ...results] }
   },
   errorResponse: ({ topics }, errorCode) => ({
-    throttleTimeMs: 0,
     results: topics.map(({ name }) => ({ name, errorCode, errorMessage: null })),
   }),
 })

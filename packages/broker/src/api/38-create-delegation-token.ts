@@ -34,7 +34,6 @@ const withoutToken = (request: Request, requester: Principal, errorCode: number)
   maxTimestampMs: noTimestamp,
   tokenId: '',
   hmac: emptyBytes,
-  throttleTimeMs: 0,
 })
 
 export const createDelegationToken = handler({

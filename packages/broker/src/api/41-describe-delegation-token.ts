@@ -22,7 +22,7 @@ const partiesOf = (token: DelegationToken): Principal[] => [
   ...token.renewers,
 ]
 
-const failed = (errorCode: number) => ({ errorCode, tokens: [], throttleTimeMs: 0 })
+const failed = (errorCode: number) => ({ errorCode, tokens: [] })
 
 export const describeDelegationToken = handler({
   api: apis.describeDelegationToken,
@@ -50,7 +50,7 @@ export const describeDelegationToken = handler({
         hmac: cachedHmacOf(context, token),
         renewers: token.renewers.map(partsOf),
       }))
-    return { errorCode: errorCodes.NONE, tokens, throttleTimeMs: 0 }
+    return { errorCode: errorCodes.NONE, tokens }
   },
   errorResponse: (_request, errorCode) => failed(errorCode),
 })

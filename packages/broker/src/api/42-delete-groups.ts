@@ -22,10 +22,9 @@ export const deleteGroups = handler({
       'groups deleted',
       doneOf(results).map(({ groupId }) => groupId),
     )
-    return { throttleTimeMs: 0, results }
+    return { results }
   },
   errorResponse: ({ groupsNames }, errorCode) => ({
-    throttleTimeMs: 0,
     results: groupsNames.map(groupId => ({ groupId, errorCode })),
   }),
 })

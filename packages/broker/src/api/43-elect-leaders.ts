@@ -56,7 +56,7 @@ export const electLeaders = handler({
       partitions === null
         ? results.filter(result => result.errorCode !== errorCodes.ELECTION_NOT_NEEDED)
         : results
-    return { throttleTimeMs: 0, errorCode, replicaElectionResults: byTopic(listed) }
+    return { errorCode, replicaElectionResults: byTopic(listed) }
   },
   errorResponse: (request, errorCode) => failed(partitionsOf(request), errorCode, null),
 })
@@ -73,7 +73,6 @@ const failed = (
   errorCode: number,
   errorMessage: string | null,
 ): Response => ({
-  throttleTimeMs: 0,
   errorCode,
   replicaElectionResults: byTopic(
     (partitions ?? []).map(asked => ({ ...asked, errorCode, errorMessage })),

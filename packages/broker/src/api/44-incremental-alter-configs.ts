@@ -34,7 +34,7 @@ export const incrementalAlterConfigs = handler({
   handle: async (request, context: AdminContext) => {
     const asked = request.resources.map(resource => ({ ...resource, plan: planOf(resource) }))
     const responses = await alterResources(asked, request.validateOnly, context)
-    return { throttleTimeMs: 0, responses }
+    return { responses }
   },
   errorResponse: failedResources,
 })

@@ -46,7 +46,6 @@ export const alterPartitionReassignments = handler({
         responses.push({ ...each, errorCode: errorCodes.INVALID_REQUEST, errorMessage })
     }
     return {
-      throttleTimeMs: 0,
       allowReplicationFactorChange,
       errorCode: failure?.errorCode ?? errorCodes.NONE,
       errorMessage: failure?.errorMessage ?? null,
@@ -54,7 +53,6 @@ export const alterPartitionReassignments = handler({
     }
   },
   errorResponse: (request, errorCode) => ({
-    throttleTimeMs: 0,
     allowReplicationFactorChange: request.allowReplicationFactorChange,
     errorCode,
     errorMessage: null,

@@ -29,10 +29,9 @@ export const listPartitionReassignments = handler({
       for (const [name, partitions] of asked)
         push(topics, image.topicsByName.get(name), p => partitions.has(p))
     }
-    return { throttleTimeMs: 0, errorCode: errorCodes.NONE, errorMessage: null, topics }
+    return { errorCode: errorCodes.NONE, errorMessage: null, topics }
   },
   errorResponse: (_request, errorCode) => ({
-    throttleTimeMs: 0,
     errorCode,
     errorMessage: null,
     topics: [],

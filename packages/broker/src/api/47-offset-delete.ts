@@ -39,7 +39,6 @@ export const offsetDelete = handler({
     if (errorCode !== errorCodes.NONE) return failed(request, errorCode)
     return {
       errorCode,
-      throttleTimeMs: 0,
       topics: requested.map(({ name, indexes, isThere }, at) => {
         const results = deleted.topics[at]?.partitions.values()
         return {
@@ -58,5 +57,5 @@ export const offsetDelete = handler({
 })
 
 function failed(_request: unknown, errorCode: number): ResponseOf<typeof apis.offsetDelete> {
-  return { errorCode, throttleTimeMs: 0, topics: [] }
+  return { errorCode, topics: [] }
 }

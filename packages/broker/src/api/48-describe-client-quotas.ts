@@ -9,7 +9,7 @@ type Component = RequestOf<typeof apis.describeClientQuotas>['components'][numbe
 
 const matchTypes = ['EXACT', 'DEFAULT', 'SPECIFIED'] as const
 
-const failed = (outcome: Outcome) => ({ throttleTimeMs: 0, ...outcome, entries: null })
+const failed = (outcome: Outcome) => ({ ...outcome, entries: null })
 
 export const describeClientQuotas = handler({
   api: apis.describeClientQuotas,
@@ -29,7 +29,7 @@ export const describeClientQuotas = handler({
       if (!components.every(isMatched) || (strict && entity.length > components.length)) return []
       return [{ entity, values: [...quota.values].map(([key, value]) => ({ key, value })) }]
     })
-    return { throttleTimeMs: 0, errorCode: errorCodes.NONE, errorMessage: '', entries }
+    return { errorCode: errorCodes.NONE, errorMessage: '', entries }
   },
   errorResponse: (_request, errorCode) => failed({ errorCode, errorMessage: null }),
 })

@@ -11,7 +11,6 @@ import { changeSecurity } from './change-security.ts'
 import { handler, type AdminContext } from './handler.ts'
 
 const failed = ({ entries }: RequestOf<typeof apis.alterClientQuotas>, outcome: Outcome) => ({
-  throttleTimeMs: 0,
   entries: entries.map(({ entity }) => ({ ...outcome, entity })),
 })
 
@@ -32,7 +31,7 @@ export const alterClientQuotas = handler({
       entity.map(each => `${each.entityType}=${each.entityName ?? '<default>'}`).join(),
     )
     if (!validateOnly) logChange(context, 'quotas changed', names)
-    return { throttleTimeMs: 0, entries: results }
+    return { entries: results }
   },
   errorResponse: (request, errorCode) => failed(request, { errorCode, errorMessage: null }),
 })

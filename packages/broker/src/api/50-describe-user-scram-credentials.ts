@@ -43,10 +43,9 @@ export const describeUserScramCredentials = handler({
       }))
       return { user, errorCode: errorCodes.NONE, errorMessage: '', credentialInfos }
     })
-    return { throttleTimeMs: 0, errorCode: errorCodes.NONE, errorMessage: '', results }
+    return { errorCode: errorCodes.NONE, errorMessage: '', results }
   },
   errorResponse: ({ users }, errorCode) => ({
-    throttleTimeMs: 0,
     errorCode,
     errorMessage: null,
     results: (users ?? []).map(({ name }) => ({

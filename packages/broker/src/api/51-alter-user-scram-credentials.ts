@@ -21,7 +21,7 @@ const tooMany: Outcome = {
 
 function failed({ deletions, upsertions }: Request, outcome: Outcome) {
   const users = new Set([...deletions, ...upsertions].map(({ name }) => name))
-  return { throttleTimeMs: 0, results: [...users].map(user => ({ ...outcome, user })) }
+  return { results: [...users].map(user => ({ ...outcome, user })) }
 }
 
 function withKeys(
@@ -63,7 +63,7 @@ export const alterUserScramCredentials = handler({
       'SCRAM credentials set',
       done.filter(user => !deleted.has(user)),
     )
-    return { throttleTimeMs: 0, results }
+    return { results }
   },
   errorResponse: (request, errorCode) => failed(request, { errorCode, errorMessage: null }),
 })

@@ -70,7 +70,6 @@ const described = (
   { clusterId, caller }: AdminContext,
   nodes: Pick<Response, 'controllerId' | 'brokers'>,
 ): Response => ({
-  throttleTimeMs: 0,
   errorCode: errorCodes.NONE,
   errorMessage: null,
   endpointType,
@@ -105,7 +104,6 @@ function refusalOf(
 
 function failed({ endpointType }: Request, errorCode: number): Response {
   return {
-    throttleTimeMs: 0,
     errorCode,
     errorMessage: null,
     endpointType,

@@ -43,10 +43,9 @@ export const describeProducers = handler({
         }),
       }
     })
-    return { throttleTimeMs: 0, topics }
+    return { topics }
   },
   errorResponse: ({ topics }, errorCode) => ({
-    throttleTimeMs: 0,
     topics: topics.map(({ name, partitionIndexes }) => ({
       name,
       partitions: partitionIndexes.map(partitionIndex => ({

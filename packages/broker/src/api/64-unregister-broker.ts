@@ -24,7 +24,7 @@ export const unregisterBroker = handler({
       logChange(context, 'broker unregistered', [`${brokerId}`])
       await context.propagation.wait()
     }
-    return { throttleTimeMs: 0, errorCode, errorMessage }
+    return { errorCode, errorMessage }
   },
-  errorResponse: (_request, errorCode) => ({ throttleTimeMs: 0, errorCode, errorMessage: null }),
+  errorResponse: (_request, errorCode) => ({ errorCode, errorMessage: null }),
 })

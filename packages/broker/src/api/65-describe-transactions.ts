@@ -18,7 +18,6 @@ export const describeTransactions = handler({
       caller.check('describe', 'transactionalId', id),
     ),
   handle: ({ transactionalIds }, { transactions, caller }) => ({
-    throttleTimeMs: 0,
     transactionStates: Array.from(new Set(transactionalIds), id => {
       const described = transactions.coordinator.describe(id)
       const topics = described.topics.filter(({ topic }) => caller.may('describe', 'topic', topic))
@@ -26,7 +25,6 @@ export const describeTransactions = handler({
     }),
   }),
   errorResponse: ({ transactionalIds }, errorCode) => ({
-    throttleTimeMs: 0,
     transactionStates: transactionalIds.map(id => describeTransactionError(id, errorCode)),
   }),
 })

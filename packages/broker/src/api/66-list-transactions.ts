@@ -21,11 +21,7 @@ export const listTransactions = handler({
       ),
     })),
   handle: async (request, context) => ({
-    throttleTimeMs: 0,
     ...(await context.transactions.coordinator.list(request)),
   }),
-  errorResponse: (_request, errorCode) => ({
-    throttleTimeMs: 0,
-    ...listTransactionsError(errorCode),
-  }),
+  errorResponse: (_request, errorCode) => ({ ...listTransactionsError(errorCode) }),
 })

@@ -31,11 +31,11 @@ export const listConfigResources = handler({
     }
     list(resourceTypes.topic, topicsByName.keys())
     list(resourceTypes.broker, brokers.keys())
-    return { throttleTimeMs: 0, errorCode: errorCodes.NONE, configResources }
+    return { errorCode: errorCodes.NONE, configResources }
   },
   errorResponse: empty,
 })
 
 function empty(_request: unknown, errorCode: number): Response {
-  return { throttleTimeMs: 0, errorCode, configResources: [] }
+  return { errorCode, configResources: [] }
 }

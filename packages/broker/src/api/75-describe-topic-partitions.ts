@@ -32,7 +32,7 @@ export const describeTopicPartitions = handler({
     const cursorFits = cursor === null || named.size === 0 || named.has(cursor.topicName)
     if (!cursorFits || (cursor !== null && cursor.partitionIndex < 0)) {
       const topics = [...named].map(name => failedTopic(errorCodes.INVALID_REQUEST, name, zeroUuid))
-      return { throttleTimeMs: 0, topics, nextCursor: null }
+      return { topics, nextCursor: null }
     }
     const from = cursor?.topicName ?? ''
     const { caller } = context
@@ -50,7 +50,6 @@ export const describeTopicPartitions = handler({
     return { ...response, topics: [...response.topics, ...denied] }
   },
   errorResponse: ({ topics }, errorCode) => ({
-    throttleTimeMs: 0,
     topics: topics.map(({ name }) => failedTopic(errorCode, name, zeroUuid)),
     nextCursor: null,
   }),
@@ -69,7 +68,6 @@ function page(
   const views = new PartitionViews(image, context.connection.listenerName)
   const topics: TopicResponse[] = []
   const upTo = (nextCursor: Response['nextCursor']): Response => ({
-    throttleTimeMs: 0,
     topics,
     nextCursor,
   })

@@ -31,7 +31,7 @@ export const addRaftVoter = handler({
     const objection = objectionTo(place)
     if (objection !== null || place === undefined) {
       const errorMessage = `Add voter request: ${objection}`
-      return { throttleTimeMs: 0, errorCode: errorCodes.INVALID_REQUEST, errorMessage }
+      return { errorCode: errorCodes.INVALID_REQUEST, errorMessage }
     }
     const { host, port } = place
     const voter = { nodeId: voterId, directoryId: voterDirectoryId, host, port }
@@ -42,9 +42,9 @@ export const addRaftVoter = handler({
     )
     const { errorCode, errorMessage } = forwarded.kind === 'failed' ? forwarded : forwarded.response
     if (errorCode === errorCodes.NONE) logChange(context, 'voter added', [`${voterId}`])
-    return { throttleTimeMs: 0, errorCode, errorMessage }
+    return { errorCode, errorMessage }
   },
-  errorResponse: (_request, errorCode) => ({ throttleTimeMs: 0, errorCode, errorMessage: null }),
+  errorResponse: (_request, errorCode) => ({ errorCode, errorMessage: null }),
 })
 
 /**

@@ -22,7 +22,7 @@ export const removeRaftVoter = handler({
     )
     const { errorCode, errorMessage } = forwarded.kind === 'failed' ? forwarded : forwarded.response
     if (errorCode === errorCodes.NONE) logChange(context, 'voter removed', [`${voterId}`])
-    return { throttleTimeMs: 0, errorCode, errorMessage }
+    return { errorCode, errorMessage }
   },
-  errorResponse: (_request, errorCode) => ({ throttleTimeMs: 0, errorCode, errorMessage: null }),
+  errorResponse: (_request, errorCode) => ({ errorCode, errorMessage: null }),
 })

@@ -145,8 +145,7 @@ function kindOf(resourceType: number): 'topic' | 'broker' | null {
 export const failedResources = (
   { resources }: { readonly resources: readonly Omit<AskedResource, 'plan'>[] },
   errorCode: number,
-): { readonly throttleTimeMs: number; readonly responses: readonly ResourceResponse[] } => ({
-  throttleTimeMs: 0,
+): { readonly responses: readonly ResourceResponse[] } => ({
   responses: resources.map(({ resourceType, resourceName }) => ({
     errorCode,
     errorMessage: null,

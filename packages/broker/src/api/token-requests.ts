@@ -82,7 +82,6 @@ export const expiryResponse = (
 ) => ({
   errorCode,
   expiryTimestampMs,
-  throttleTimeMs: 0,
 })
 
 /** Renews or expires the token with this HMAC. The controller knows whether the requester may. */

@@ -64,7 +64,9 @@ export class ClientQuotas {
     if (image.clientQuotas.size === 0 || exemptKeys.has(header.apiKey)) return null
     const client = this.#clientOf(connection, header.clientId ?? '', image)
     const isFree = (client.produce ?? client.fetch ?? client.request) === null
-    return isFree && !client.hasMutationQuota ? null : new RequestQuota(this, connection, client, header)
+    return isFree && !client.hasMutationQuota
+      ? null
+      : new RequestQuota(this, connection, client, header)
   }
 
   /** The bucket is looked up for each use, because one that is full may be dropped at any time. */
@@ -165,7 +167,8 @@ export class RequestQuota {
     const response = encode(throttleTimeMs > 0 ? { ...(body as object), throttleTimeMs } : body)
     const { request } = this.#client
     const nowMs = this.#nowMs
-    if (request !== null) this.#quotas.bucket('request', request, nowMs).take(nowMs - startMs, nowMs)
+    if (request !== null)
+      this.#quotas.bucket('request', request, nowMs).take(nowMs - startMs, nowMs)
     return response
   }
 

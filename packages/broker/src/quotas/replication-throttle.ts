@@ -23,7 +23,9 @@ const lagCheckMs = 30_000
 /** True if the topic's `leader.` or `follower.replication.throttled.replicas` has the replica on this broker. */
 export function isListed(partition: Partition, side: ThrottleSide, brokerId: BrokerId): boolean {
   const listed = partition.config.throttledReplicas?.[side]
-  return listed !== undefined && (listed.has('*') || listed.has(`${partition.partition}:${brokerId}`))
+  return (
+    listed !== undefined && (listed.has('*') || listed.has(`${partition.partition}:${brokerId}`))
+  )
 }
 
 /**
@@ -59,7 +61,8 @@ export class ReplicationThrottle {
     if (bytesPerSecond !== (this.#bucket?.perSecond ?? Infinity)) {
       const burst = burstOf(bytesPerSecond, spanSeconds)
       const nowMs = this.#context.clock.monotonicMs()
-      this.#bucket = bytesPerSecond === Infinity ? null : new TokenBucket(bytesPerSecond, burst, nowMs)
+      this.#bucket =
+        bytesPerSecond === Infinity ? null : new TokenBucket(bytesPerSecond, burst, nowMs)
       this.#fetchBytes = fetchBytesOf(bytesPerSecond, spanSeconds)
       this.#granted = new WeakMap()
       this.#lags = new WeakMap()

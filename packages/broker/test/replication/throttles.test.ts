@@ -21,61 +21,77 @@ async function moving(sides: readonly string[], listed = '*') {
     const value = String(bytesPerSecond)
     cluster.commit({ kind: 'config', resourceType: 'broker', resourceName: '', key: 'rate', value })
   }
-  await cluster.start([[1, 2], [1, 2]])
+  await cluster.start([
+    [1, 2],
+    [1, 2],
+  ])
   setRate(rate)
-  for (let at = 0; at < 2 * backlog; at++) void cluster.append(1, { records: 20, partition: at % 2 })
+  for (let at = 0; at < 2 * backlog; at++)
+    void cluster.append(1, { records: 20, partition: at % 2 })
   await cluster.clock.run(10)
   expect(cluster.replica(1)?.highWatermark).toBe(20 * backlog)
   for (const partition of [0, 1])
-    cluster.commit({ kind: 'partitionChange', topicId, partition, replicas: [1, 2, 3], addingReplicas: [3] })
+    cluster.commit({
+      kind: 'partitionChange',
+      topicId,
+      partition,
+      replicas: [1, 2, 3],
+      addingReplicas: [3],
+    })
   const copied = (partition: number): number => cluster.replica(3, partition)?.sizeBytes ?? 0
   return { cluster, setRate, copied }
 }
 
-describe.each([[['leader']], [['follower']], [['leader', 'follower']]])('a throttle of %j', sides => {
-  test('holds a move within 3 % of the rate, which its partitions share', async () => {
-    const { cluster, copied } = await moving(sides)
-    await cluster.clock.run(10_000)
-    expect(Math.abs((copied(0) + copied(1)) / (10 * rate) - 1)).toBeLessThanOrEqual(0.0301)
-    expect(copied(0) / copied(1)).toBeCloseTo(1, 0)
-    await cluster.clock.run(7000)
-    expect([0, 1].map(partition => cluster.replica(1, partition)?.isr)).toEqual([[1, 2, 3], [1, 2, 3]])
-  })
+describe.each([[['leader']], [['follower']], [['leader', 'follower']]])(
+  'a throttle of %j',
+  sides => {
+    test('holds a move within 3 % of the rate, which its partitions share', async () => {
+      const { cluster, copied } = await moving(sides)
+      await cluster.clock.run(10_000)
+      expect(Math.abs((copied(0) + copied(1)) / (10 * rate) - 1)).toBeLessThanOrEqual(0.0301)
+      expect(copied(0) / copied(1)).toBeCloseTo(1, 0)
+      await cluster.clock.run(7000)
+      expect([0, 1].map(partition => cluster.replica(1, partition)?.isr)).toEqual([
+        [1, 2, 3],
+        [1, 2, 3],
+      ])
+    })
 
-  test('never makes a producer with acks=all wait, until the move has ended and beyond', async () => {
-    const { cluster } = await moving(sides)
-    for (let at = 0; at < 300; at++) {
-      expect(await cluster.appendWithin(5, 1, { records: 40 })).toBe(errorCodes.NONE)
-      await cluster.clock.run(95)
-    }
-    expect(cluster.replica(1)?.isr).toEqual([1, 2, 3])
-    expect(await cluster.appendWithin(5, 1, { records: 5000 })).toBe(errorCodes.NONE)
-    expect(await cluster.appendWithin(5, 1, { records: 5000 })).toBe(errorCodes.NONE)
-    expect(cluster.nodes.flatMap(({ phrases }) => phrases).join()).not.toContain('catch up')
-  })
+    test('never makes a producer with acks=all wait, until the move has ended and beyond', async () => {
+      const { cluster } = await moving(sides)
+      for (let at = 0; at < 300; at++) {
+        expect(await cluster.appendWithin(5, 1, { records: 40 })).toBe(errorCodes.NONE)
+        await cluster.clock.run(95)
+      }
+      expect(cluster.replica(1)?.isr).toEqual([1, 2, 3])
+      expect(await cluster.appendWithin(5, 1, { records: 5000 })).toBe(errorCodes.NONE)
+      expect(await cluster.appendWithin(5, 1, { records: 5000 })).toBe(errorCodes.NONE)
+      expect(cluster.nodes.flatMap(({ phrases }) => phrases).join()).not.toContain('catch up')
+    })
 
-  test('below the inflow is warned of, and its removal ends the move at once', async () => {
-    const { cluster, setRate } = await moving(sides)
-    for (let second = 0; second < 35; second++) {
-      for (let at = 0; at < 10; at++) void cluster.append(1, { records: 150 })
-      await cluster.clock.run(1000)
-    }
-    const { phrases } = cluster.node(sides[0] === 'leader' ? 1 : 3)
-    expect(phrases.filter(each => each === 'throttled replica does not catch up')).toHaveLength(1)
-    setRate(Infinity)
-    await cluster.clock.run(50)
-    expect(cluster.replica(1)?.isr).toEqual([1, 2, 3])
-  })
+    test('below the inflow is warned of, and its removal ends the move at once', async () => {
+      const { cluster, setRate } = await moving(sides)
+      for (let second = 0; second < 35; second++) {
+        for (let at = 0; at < 10; at++) void cluster.append(1, { records: 150 })
+        await cluster.clock.run(1000)
+      }
+      const { phrases } = cluster.node(sides[0] === 'leader' ? 1 : 3)
+      expect(phrases.filter(each => each === 'throttled replica does not catch up')).toHaveLength(1)
+      setRate(Infinity)
+      await cluster.clock.run(50)
+      expect(cluster.replica(1)?.isr).toEqual([1, 2, 3])
+    })
 
-  test('of 0 stops the move', async () => {
-    const { cluster, setRate, copied } = await moving(sides)
-    setRate(0)
-    await cluster.clock.run(100)
-    const before = copied(0) + copied(1)
-    await cluster.clock.run(5000)
-    expect(copied(0) + copied(1)).toBe(before)
-  })
-})
+    test('of 0 stops the move', async () => {
+      const { cluster, setRate, copied } = await moving(sides)
+      setRate(0)
+      await cluster.clock.run(100)
+      const before = copied(0) + copied(1)
+      await cluster.clock.run(5000)
+      expect(copied(0) + copied(1)).toBe(before)
+    })
+  },
+)
 
 test.each([
   ['leader', '0:1'],

@@ -17,7 +17,12 @@ import { readText } from '@trimaran/terminal/read-text'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientVerbOptions } from '../program/options.ts'
 import { listReassignments, alterReassignments, type Moving } from '@trimaran/admin/reassignments'
-import { clearThrottles, setThrottles, throttledTopics, topicsOf } from '@trimaran/admin/replication-throttles'
+import {
+  clearThrottles,
+  setThrottles,
+  throttledTopics,
+  topicsOf,
+} from '@trimaran/admin/replication-throttles'
 import { reportOutcomes } from './outcomes.ts'
 
 interface ReassignOptions extends ClientVerbOptions {

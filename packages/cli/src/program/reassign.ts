@@ -11,8 +11,12 @@ export const reassign = verb('reassign', {
     '-f, --file <file>': 'many at once: {"version":1,"partitions":[{topic,partition,replicas}]}',
     '--execute': 'move the partitions (the default)',
     '--no-wait': 'start the moves and return',
-    '--throttle <bytes>': wholeNumber('bytes per second that each broker may send, and fetch, for the moves', 1),
-    '--preserve-throttles': 'keep the throttle; otherwise waiting, --verify and --cancel remove it once nothing moves',
+    '--throttle <bytes>': wholeNumber(
+      'bytes per second that each broker may send, and fetch, for the moves',
+      1,
+    ),
+    '--preserve-throttles':
+      'keep the throttle; otherwise waiting, --verify and --cancel remove it once nothing moves',
     '--disallow-replication-factor-change': 'refuse a move that changes the number of replicas',
     '--verify': 'show the progress of --file or the partition; exit code 4 until all have moved',
     '--list': 'show all moves in progress',

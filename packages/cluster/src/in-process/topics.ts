@@ -54,7 +54,10 @@ export class Topics {
 
   async delete(name: string): Promise<void> {
     this.named('deleteTopic', name)
-    const { topics } = await this.#admin.ask('deleteTopics', { topics: [{ name, topicId: null }], client: null })
+    const { topics } = await this.#admin.ask('deleteTopics', {
+      topics: [{ name, topicId: null }],
+      client: null,
+    })
     mustSucceed(`topic ${name}`, topics[0])
     await this.#forgotten(topics.map(({ topicId }) => topicId))
   }

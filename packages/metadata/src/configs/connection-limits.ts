@@ -6,7 +6,10 @@ export function parseHostCounts(text: string): ReadonlyMap<string, number> | nul
   const counts = new Map<string, number>()
   for (const item of text.split(',')) {
     if (item.trim() === '') continue
-    const parts = /^\s*(?:\[(?<v6>[\w:.%]+)\]|(?<host>[\w:.%-]+))\s*:\s*(?<count>\d{1,10})\s*$/.exec(item)?.groups
+    const parts =
+      /^\s*(?:\[(?<v6>[\w:.%]+)\]|(?<host>[\w:.%-]+))\s*:\s*(?<count>\d{1,10})\s*$/.exec(
+        item,
+      )?.groups
     if (parts === undefined) return null
     counts.set(parts['v6'] ?? parts['host'] ?? '', Number(parts['count']))
   }
@@ -27,7 +30,9 @@ export function connectionLimitProblem(
 ): string | null {
   const isZero = (name: string): boolean => Number(values.get(name)) === 0
   if (key === 'max.connections' || key === 'max.connection.creation.rate')
-    return isZero(key) ? `${key}=0 would lock out every client, also the one that takes it back` : null
+    return isZero(key)
+      ? `${key}=0 would lock out every client, also the one that takes it back`
+      : null
   if (key === perIpKey || key === perIpOverridesKey) {
     const overrides = parseHostCounts(values.get(perIpOverridesKey) ?? '')
     return isZero(perIpKey) && ![...(overrides?.values() ?? [])].some(count => count > 0)

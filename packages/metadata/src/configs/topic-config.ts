@@ -47,9 +47,7 @@ const propertyOf = (name: string): string =>
 
 /** Keys that no TopicConfig property stands for: those of tiered storage. */
 const notInTopicConfig: ReadonlySet<string> = new Set(
-  [...topicConfigs.keys()].filter(
-    name => /^(?:remote|local)\./.test(name),
-  ),
+  [...topicConfigs.keys()].filter(name => /^(?:remote|local)\./.test(name)),
 )
 
 const scaleOf = (synonym: string): number =>

@@ -10,6 +10,7 @@ import {
   string,
   struct,
   tagged,
+  throttleTimeMs,
   uuid,
   withFallback,
 } from '../schema.ts'
@@ -97,7 +98,7 @@ export const produce = api({
         ),
       }),
     ),
-    throttleTimeMs: int32,
+    throttleTimeMs,
     /** Addresses of the leaders named above. */
     nodeEndpoints: tagged(
       0,

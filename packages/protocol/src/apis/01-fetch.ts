@@ -12,6 +12,7 @@ import {
   string,
   struct,
   tagged,
+  throttleTimeMs,
   uuid,
   withFallback,
 } from '../schema.ts'
@@ -95,7 +96,7 @@ export const fetch = api({
     rackId: since('11+', string),
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     /**
      * The error may be FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH, FETCH_SESSION_TOPIC_ID_ERROR: begin a
      * new session.

@@ -10,6 +10,7 @@ import {
   string,
   struct,
   tagged,
+  throttleTimeMs,
   uuid,
 } from '../schema.ts'
 
@@ -52,7 +53,7 @@ export const createTopics = api({
     validateOnly: boolean,
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     topics: array(
       struct({
         name: string,

@@ -1,4 +1,15 @@
-import { api, array, int16, int32, nullable, since, string, struct, uuid } from '../schema.ts'
+import {
+  api,
+  array,
+  int16,
+  int32,
+  nullable,
+  since,
+  string,
+  struct,
+  throttleTimeMs,
+  uuid,
+} from '../schema.ts'
 
 /**
  * DeleteTopics deletes topics. Brokers pass it on to the controller.
@@ -28,7 +39,7 @@ export const deleteTopics = api({
     timeoutMs: int32,
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     responses: array(
       struct({
         /** The name is null if an id was given that may not be seen. */

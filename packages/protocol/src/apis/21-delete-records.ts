@@ -1,4 +1,4 @@
-import { api, array, int16, int32, int64, string, struct } from '../schema.ts'
+import { api, array, int16, int32, int64, string, struct, throttleTimeMs } from '../schema.ts'
 
 /**
  * DeleteRecords raises the log start offset of partitions; goes to their leaders. v1 throttle semantics · v2 flexible
@@ -24,7 +24,7 @@ export const deleteRecords = api({
     timeoutMs: int32,
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     topics: array(
       struct({
         name: string,

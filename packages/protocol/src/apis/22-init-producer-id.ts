@@ -1,4 +1,14 @@
-import { api, boolean, int16, int32, int64, nullable, since, string } from '../schema.ts'
+import {
+  api,
+  boolean,
+  int16,
+  int32,
+  int64,
+  nullable,
+  since,
+  string,
+  throttleTimeMs,
+} from '../schema.ts'
 
 /**
  * InitProducerId gives a producer its id and epoch; for a transactional id it also ends what an
@@ -24,7 +34,7 @@ export const initProducerId = api({
     keepPreparedTxn: since('6+', boolean),
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     /**
      * The error may be NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE ·
      * CONCURRENT_TRANSACTIONS: try again · INVALID_TRANSACTION_TIMEOUT · INVALID_PRODUCER_EPOCH, PRODUCER_FENCED ·

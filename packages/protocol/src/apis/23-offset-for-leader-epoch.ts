@@ -1,4 +1,14 @@
-import { api, array, int16, int32, int64, since, string, struct } from '../schema.ts'
+import {
+  api,
+  array,
+  int16,
+  int32,
+  int64,
+  since,
+  string,
+  struct,
+  throttleTimeMs,
+} from '../schema.ts'
 
 /**
  * OffsetForLeaderEpoch tells where an epoch ends in the leader's log, so that a reader finds divergence (KIP-101,
@@ -29,7 +39,7 @@ export const offsetForLeaderEpoch = api({
     ),
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     topics: array(
       struct({
         topic: string,

@@ -1,4 +1,15 @@
-import { api, array, boolean, int16, int32, int64, since, string, struct } from '../schema.ts'
+import {
+  api,
+  array,
+  boolean,
+  int16,
+  int32,
+  int64,
+  since,
+  string,
+  struct,
+  throttleTimeMs,
+} from '../schema.ts'
 
 const topics = array(struct({ name: string, partitions: array(int32) }))
 
@@ -49,7 +60,7 @@ export const addPartitionsToTxn = api({
     v3AndBelowTopics: since('0-3', topics),
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     errorCode: since('4+', int16),
     resultsByTransaction: since('4+', array(struct({ transactionalId: string, topicResults }))),
     resultsByTopicV3AndBelow: since('0-3', topicResults),

@@ -1,4 +1,4 @@
-import { api, int16, int32, int64, string } from '../schema.ts'
+import { api, int16, int64, string, throttleTimeMs } from '../schema.ts'
 
 /**
  * AddOffsetsToTxn adds a group's partition of `__consumer_offsets` to a transaction.
@@ -12,7 +12,7 @@ export const addOffsetsToTxn = api({
   flexible: '3+',
   request: { transactionalId: string, producerId: int64, producerEpoch: int16, groupId: string },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     /**
      * The error may be NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE ·
      * CONCURRENT_TRANSACTIONS: try again · INVALID_PRODUCER_ID_MAPPING · INVALID_PRODUCER_EPOCH, PRODUCER_FENCED ·

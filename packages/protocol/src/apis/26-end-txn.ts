@@ -1,4 +1,4 @@
-import { api, boolean, int16, int32, int64, since, string } from '../schema.ts'
+import { api, boolean, int16, int64, since, string, throttleTimeMs } from '../schema.ts'
 
 /**
  * EndTxn commits or aborts a transaction.
@@ -12,7 +12,7 @@ export const endTxn = api({
   flexible: '3+',
   request: { transactionalId: string, producerId: int64, producerEpoch: int16, committed: boolean },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     /** The error may be one of AddOffsetsToTxn · INVALID_TXN_STATE: nothing is open, or it has ended the other way. */
     errorCode: int16,
     /** The producer uses this id and epoch for its next transaction. */

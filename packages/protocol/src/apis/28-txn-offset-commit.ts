@@ -1,4 +1,15 @@
-import { api, array, int16, int32, int64, nullable, since, string, struct } from '../schema.ts'
+import {
+  api,
+  array,
+  int16,
+  int32,
+  int64,
+  nullable,
+  since,
+  string,
+  struct,
+  throttleTimeMs,
+} from '../schema.ts'
 
 /**
  * TxnOffsetCommit stores offsets of a group that take effect when a transaction commits.
@@ -34,7 +45,7 @@ export const txnOffsetCommit = api({
     ),
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     topics: array(
       struct({
         name: string,

@@ -1,4 +1,4 @@
-import { api, array, int16, int32, int8, nullable, string, struct } from '../schema.ts'
+import { api, array, int16, int8, nullable, string, struct, throttleTimeMs } from '../schema.ts'
 
 /**
  * DescribeAcls lists access rules.
@@ -27,7 +27,7 @@ export const describeAcls = api({
     permissionType: int8,
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     /** The error may be SECURITY_DISABLED: nothing is checked here. */
     errorCode: int16,
     errorMessage: nullable(string),

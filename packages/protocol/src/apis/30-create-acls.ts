@@ -1,4 +1,4 @@
-import { api, array, int16, int32, int8, nullable, string, struct } from '../schema.ts'
+import { api, array, int16, int8, nullable, string, struct, throttleTimeMs } from '../schema.ts'
 
 /**
  * CreateAcls adds access rules. The codes are in `../acls.ts`.
@@ -24,7 +24,7 @@ export const createAcls = api({
     ),
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     /** There is one result for each creation, in their order. */
     results: array(struct({ errorCode: int16, errorMessage: nullable(string) })),
   },

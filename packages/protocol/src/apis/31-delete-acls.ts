@@ -1,4 +1,4 @@
-import { api, array, int16, int32, int8, nullable, string, struct } from '../schema.ts'
+import { api, array, int16, int8, nullable, string, struct, throttleTimeMs } from '../schema.ts'
 
 /**
  * DeleteAcls removes the access rules that match any of its filters, which are those of DescribeAcls.
@@ -24,7 +24,7 @@ export const deleteAcls = api({
     ),
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     /** There is one result for each filter, in their order. */
     filterResults: array(
       struct({

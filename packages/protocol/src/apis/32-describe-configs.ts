@@ -3,12 +3,12 @@ import {
   array,
   boolean,
   int16,
-  int32,
   int8,
   nullable,
   since,
   string,
   struct,
+  throttleTimeMs,
 } from '../schema.ts'
 
 /**
@@ -36,7 +36,7 @@ export const describeConfigs = api({
     includeDocumentation: since('3+', boolean),
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     results: array(
       struct({
         /**

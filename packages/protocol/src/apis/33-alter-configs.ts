@@ -1,4 +1,14 @@
-import { api, array, boolean, int16, int32, int8, nullable, string, struct } from '../schema.ts'
+import {
+  api,
+  array,
+  boolean,
+  int16,
+  int8,
+  nullable,
+  string,
+  struct,
+  throttleTimeMs,
+} from '../schema.ts'
 
 /**
  * AlterConfigs replaces the whole dynamic configuration of a resource: what is not named goes back to its default.
@@ -26,7 +36,7 @@ export const alterConfigs = api({
     validateOnly: boolean,
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     responses: array(
       struct({
         /**

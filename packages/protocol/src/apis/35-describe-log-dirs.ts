@@ -9,6 +9,7 @@ import {
   since,
   string,
   struct,
+  throttleTimeMs,
 } from '../schema.ts'
 
 /**
@@ -34,7 +35,7 @@ export const describeLogDirs = api({
     ),
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     /** The error may be CLUSTER_AUTHORIZATION_FAILED. */
     errorCode: since('3+', int16),
     results: array(

@@ -1,4 +1,14 @@
-import { api, array, boolean, int16, int32, nullable, string, struct } from '../schema.ts'
+import {
+  api,
+  array,
+  boolean,
+  int16,
+  int32,
+  nullable,
+  string,
+  struct,
+  throttleTimeMs,
+} from '../schema.ts'
 
 /**
  * CreatePartitions adds partitions to topics. Brokers pass it on to the controller.
@@ -30,7 +40,7 @@ export const createPartitions = api({
     validateOnly: boolean,
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     results: array(
       struct({
         name: string,

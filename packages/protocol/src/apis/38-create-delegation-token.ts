@@ -3,12 +3,12 @@ import {
   array,
   bytes,
   int16,
-  int32,
   nullable,
   saturatedInt64,
   since,
   string,
   struct,
+  throttleTimeMs,
 } from '../schema.ts'
 
 /**
@@ -40,6 +40,6 @@ export const createDelegationToken = api({
     maxTimestampMs: saturatedInt64,
     tokenId: string,
     hmac: bytes,
-    throttleTimeMs: int32,
+    throttleTimeMs,
   },
 })

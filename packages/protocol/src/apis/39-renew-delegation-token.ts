@@ -1,4 +1,4 @@
-import { api, bytes, int16, int32, saturatedInt64 } from '../schema.ts'
+import { api, bytes, int16, saturatedInt64, throttleTimeMs } from '../schema.ts'
 
 /** RenewDelegationToken moves the expiry of a token, at most to the end of its lifetime. v2 flexible */
 export const renewDelegationToken = api({
@@ -14,6 +14,6 @@ export const renewDelegationToken = api({
   response: {
     errorCode: int16,
     expiryTimestampMs: saturatedInt64,
-    throttleTimeMs: int32,
+    throttleTimeMs,
   },
 })

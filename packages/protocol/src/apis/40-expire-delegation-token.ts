@@ -1,4 +1,4 @@
-import { api, bytes, int16, int32, saturatedInt64 } from '../schema.ts'
+import { api, bytes, int16, saturatedInt64, throttleTimeMs } from '../schema.ts'
 
 /** ExpireDelegationToken ends a token, at once or after a period. v2 flexible */
 export const expireDelegationToken = api({
@@ -14,6 +14,6 @@ export const expireDelegationToken = api({
   response: {
     errorCode: int16,
     expiryTimestampMs: saturatedInt64,
-    throttleTimeMs: int32,
+    throttleTimeMs,
   },
 })

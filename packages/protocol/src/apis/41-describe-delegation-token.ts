@@ -3,12 +3,12 @@ import {
   array,
   bytes,
   int16,
-  int32,
   nullable,
   saturatedInt64,
   since,
   string,
   struct,
+  throttleTimeMs,
 } from '../schema.ts'
 
 /** DescribeDelegationToken lists tokens with their secrets. v2 flexible · v3 the requester (KIP-373) */
@@ -37,6 +37,6 @@ export const describeDelegationToken = api({
         renewers: array(struct({ principalType: string, principalName: string })),
       }),
     ),
-    throttleTimeMs: int32,
+    throttleTimeMs,
   },
 })

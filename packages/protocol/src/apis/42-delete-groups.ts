@@ -1,4 +1,4 @@
-import { api, array, int16, int32, string, struct } from '../schema.ts'
+import { api, array, int16, string, struct, throttleTimeMs } from '../schema.ts'
 
 /**
  * DeleteGroups removes groups without members, and their offsets (KIP-229). v1 answers before it throttles (KIP-219) ·
@@ -13,7 +13,7 @@ export const deleteGroups = api({
     groupsNames: array(string),
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     results: array(
       struct({
         groupId: string,

@@ -1,4 +1,15 @@
-import { api, array, int16, int32, int8, nullable, since, string, struct } from '../schema.ts'
+import {
+  api,
+  array,
+  int16,
+  int32,
+  int8,
+  nullable,
+  since,
+  string,
+  struct,
+  throttleTimeMs,
+} from '../schema.ts'
 
 /** ElectLeaders has the controller elect leaders now. v1 unclean elections (KIP-460) · v2 flexible */
 export const electLeaders = api({
@@ -21,7 +32,7 @@ export const electLeaders = api({
     timeoutMs: int32,
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     /** The error may be CLUSTER_AUTHORIZATION_FAILED · NOT_CONTROLLER · REQUEST_TIMED_OUT. */
     errorCode: since('1+', int16),
     replicaElectionResults: array(

@@ -1,4 +1,14 @@
-import { api, array, boolean, int16, int32, int8, nullable, string, struct } from '../schema.ts'
+import {
+  api,
+  array,
+  boolean,
+  int16,
+  int8,
+  nullable,
+  string,
+  struct,
+  throttleTimeMs,
+} from '../schema.ts'
 
 /** IncrementalAlterConfigs changes single configuration keys and leaves the rest (KIP-339). v1 flexible */
 export const incrementalAlterConfigs = api({
@@ -26,7 +36,7 @@ export const incrementalAlterConfigs = api({
     validateOnly: boolean,
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     responses: array(
       struct({
         /**

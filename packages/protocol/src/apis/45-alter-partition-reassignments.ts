@@ -1,4 +1,15 @@
-import { api, array, boolean, int16, int32, nullable, since, string, struct } from '../schema.ts'
+import {
+  api,
+  array,
+  boolean,
+  int16,
+  int32,
+  nullable,
+  since,
+  string,
+  struct,
+  throttleTimeMs,
+} from '../schema.ts'
 
 /**
  * AlterPartitionReassignments moves partitions to other replicas, or stops a move (KIP-455). v1 the
@@ -27,7 +38,7 @@ export const alterPartitionReassignments = api({
     ),
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     allowReplicationFactorChange: since('1+', boolean, true),
     /** The error may be CLUSTER_AUTHORIZATION_FAILED · NOT_CONTROLLER · REQUEST_TIMED_OUT. */
     errorCode: int16,

@@ -1,4 +1,4 @@
-import { api, array, int16, int32, nullable, string, struct } from '../schema.ts'
+import { api, array, int16, int32, nullable, string, struct, throttleTimeMs } from '../schema.ts'
 
 /** ListPartitionReassignments lists the partitions that are being moved (KIP-455). */
 export const listPartitionReassignments = api({
@@ -19,7 +19,7 @@ export const listPartitionReassignments = api({
     ),
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     /** The error may be CLUSTER_AUTHORIZATION_FAILED · NOT_CONTROLLER · REQUEST_TIMED_OUT. */
     errorCode: int16,
     errorMessage: nullable(string),

@@ -1,4 +1,4 @@
-import { api, array, int16, int32, string, struct } from '../schema.ts'
+import { api, array, int16, int32, string, struct, throttleTimeMs } from '../schema.ts'
 
 /** OffsetDelete removes committed offsets of a group (KIP-496). It is not flexible. */
 export const offsetDelete = api({
@@ -25,7 +25,7 @@ export const offsetDelete = api({
      * GROUP_AUTHORIZATION_FAILED · COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
      */
     errorCode: int16,
-    throttleTimeMs: int32,
+    throttleTimeMs,
     topics: array(
       struct({
         name: string,

@@ -4,11 +4,11 @@ import {
   boolean,
   float64,
   int16,
-  int32,
   int8,
   nullable,
   string,
   struct,
+  throttleTimeMs,
 } from '../schema.ts'
 
 /** The types are `user`, `client-id` and `ip`. A null name stands for the default. */
@@ -33,7 +33,7 @@ export const describeClientQuotas = api({
     strict: boolean,
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     errorCode: int16,
     errorMessage: nullable(string),
     entries: nullable(

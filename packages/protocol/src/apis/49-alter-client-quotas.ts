@@ -1,4 +1,14 @@
-import { api, array, boolean, float64, int16, int32, nullable, string, struct } from '../schema.ts'
+import {
+  api,
+  array,
+  boolean,
+  float64,
+  int16,
+  nullable,
+  string,
+  struct,
+  throttleTimeMs,
+} from '../schema.ts'
 
 /** The types are `user`, `client-id` and `ip`. A null name stands for the default. */
 const entity = array(struct({ entityType: string, entityName: nullable(string) }))
@@ -16,7 +26,7 @@ export const alterClientQuotas = api({
     validateOnly: boolean,
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     entries: array(struct({ errorCode: int16, errorMessage: nullable(string), entity })),
   },
 })

@@ -1,4 +1,14 @@
-import { api, array, int16, int32, int8, nullable, string, struct } from '../schema.ts'
+import {
+  api,
+  array,
+  int16,
+  int32,
+  int8,
+  nullable,
+  string,
+  struct,
+  throttleTimeMs,
+} from '../schema.ts'
 
 /** DescribeUserScramCredentials lists the mechanisms and iterations of users, and never their keys (KIP-554). */
 export const describeUserScramCredentials = api({
@@ -11,7 +21,7 @@ export const describeUserScramCredentials = api({
     users: nullable(array(struct({ name: string }))),
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     errorCode: int16,
     errorMessage: nullable(string),
     results: array(

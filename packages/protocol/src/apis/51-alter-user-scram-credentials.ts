@@ -1,4 +1,15 @@
-import { api, array, bytes, int16, int32, int8, nullable, string, struct } from '../schema.ts'
+import {
+  api,
+  array,
+  bytes,
+  int16,
+  int32,
+  int8,
+  nullable,
+  string,
+  struct,
+  throttleTimeMs,
+} from '../schema.ts'
 
 /** AlterUserScramCredentials sets and removes SCRAM credentials (KIP-554). The codes are in `../scram-mechanisms.ts`. */
 export const alterUserScramCredentials = api({
@@ -19,7 +30,7 @@ export const alterUserScramCredentials = api({
     ),
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     /** There is one result for each user. */
     results: array(struct({ user: string, errorCode: int16, errorMessage: nullable(string) })),
   },

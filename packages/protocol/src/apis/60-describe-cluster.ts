@@ -9,6 +9,7 @@ import {
   since,
   string,
   struct,
+  throttleTimeMs,
 } from '../schema.ts'
 
 /**
@@ -28,7 +29,7 @@ export const describeCluster = api({
     includeFencedBrokers: since('2+', boolean),
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     /** Another kind of listener answers MISMATCHED_ENDPOINT_TYPE; an unknown type gets UNSUPPORTED_ENDPOINT_TYPE. */
     errorCode: int16,
     errorMessage: nullable(string),

@@ -1,4 +1,14 @@
-import { api, array, int16, int32, int64, nullable, string, struct } from '../schema.ts'
+import {
+  api,
+  array,
+  int16,
+  int32,
+  int64,
+  nullable,
+  string,
+  struct,
+  throttleTimeMs,
+} from '../schema.ts'
 
 /** DescribeProducers returns what the leader of a partition remembers of its producers (KIP-664). */
 export const describeProducers = api({
@@ -10,7 +20,7 @@ export const describeProducers = api({
     topics: array(struct({ name: string, partitionIndexes: array(int32) })),
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     topics: array(
       struct({
         name: string,

@@ -1,4 +1,4 @@
-import { api, int16, int32, nullable, string } from '../schema.ts'
+import { api, int16, int32, nullable, string, throttleTimeMs } from '../schema.ts'
 
 /** UnregisterBroker forgets a broker that is gone for good (KIP-631). Brokers pass it on to the controller. */
 export const unregisterBroker = api({
@@ -10,7 +10,7 @@ export const unregisterBroker = api({
     brokerId: int32,
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     /**
      * The error may be BROKER_ID_NOT_REGISTERED · NOT_CONTROLLER · REQUEST_TIMED_OUT · CLUSTER_AUTHORIZATION_FAILED.
      */

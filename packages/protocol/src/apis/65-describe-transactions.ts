@@ -1,4 +1,4 @@
-import { api, array, int16, int32, int64, string, struct } from '../schema.ts'
+import { api, array, int16, int32, int64, string, struct, throttleTimeMs } from '../schema.ts'
 
 /** DescribeTransactions returns what a coordinator knows of transactional ids (KIP-664). */
 export const describeTransactions = api({
@@ -8,7 +8,7 @@ export const describeTransactions = api({
   flexible: '0+',
   request: { transactionalIds: array(string) },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     transactionStates: array(
       struct({
         /** The error may be NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS · TRANSACTIONAL_ID_NOT_FOUND · INVALID_REQUEST. */

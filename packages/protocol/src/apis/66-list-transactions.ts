@@ -2,13 +2,13 @@ import {
   api,
   array,
   int16,
-  int32,
   int64,
   nullable,
   saturatedInt64,
   since,
   string,
   struct,
+  throttleTimeMs,
 } from '../schema.ts'
 
 /**
@@ -29,7 +29,7 @@ export const listTransactions = api({
     transactionalIdPattern: since('2+', nullable(string)),
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     /** The error may be COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE · INVALID_REGULAR_EXPRESSION. */
     errorCode: int16,
     unknownStateFilters: array(string),

@@ -1,4 +1,4 @@
-import { api, array, int8, int16, int32, since, string, struct } from '../schema.ts'
+import { api, array, int16, int8, since, string, struct, throttleTimeMs } from '../schema.ts'
 
 /**
  * ListConfigResources names what has a configuration of its own (KIP-1142). Version 0 is
@@ -14,7 +14,7 @@ export const listConfigResources = api({
     resourceTypes: since('1+', array(int8)),
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     /** The error may be UNSUPPORTED_VERSION for an unknown type · CLUSTER_AUTHORIZATION_FAILED. */
     errorCode: int16,
     configResources: array(

@@ -1,4 +1,15 @@
-import { api, array, boolean, int16, int32, nullable, string, struct, uuid } from '../schema.ts'
+import {
+  api,
+  array,
+  boolean,
+  int16,
+  int32,
+  nullable,
+  string,
+  struct,
+  throttleTimeMs,
+  uuid,
+} from '../schema.ts'
 
 /** DescribeTopicPartitions lists topics page by page, with their eligible leader replicas (KIP-966). */
 export const describeTopicPartitions = api({
@@ -24,7 +35,7 @@ export const describeTopicPartitions = api({
     ),
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     topics: array(
       struct({
         /** The error may be UNKNOWN_TOPIC_OR_PARTITION · INVALID_TOPIC_EXCEPTION · TOPIC_AUTHORIZATION_FAILED. */

@@ -8,6 +8,7 @@ import {
   since,
   string,
   struct,
+  throttleTimeMs,
   uint16,
   uuid,
 } from '../schema.ts'
@@ -39,7 +40,7 @@ export const addRaftVoter = api({
     ackWhenCommitted: since('1+', boolean, true),
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     /**
      * The error may be DUPLICATE_VOTER · REQUEST_TIMED_OUT: it does not fetch, lags behind, or another change is not
      * committed · INCONSISTENT_CLUSTER_ID · INVALID_REQUEST · NOT_CONTROLLER · CLUSTER_AUTHORIZATION_FAILED.

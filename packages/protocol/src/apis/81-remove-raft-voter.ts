@@ -1,4 +1,4 @@
-import { api, int16, int32, nullable, string, uuid } from '../schema.ts'
+import { api, int16, int32, nullable, string, throttleTimeMs, uuid } from '../schema.ts'
 
 /** RemoveRaftVoter takes a voter out of the metadata quorum (KIP-853). Brokers pass it on to the leader. */
 export const removeRaftVoter = api({
@@ -13,7 +13,7 @@ export const removeRaftVoter = api({
     voterDirectoryId: uuid,
   },
   response: {
-    throttleTimeMs: int32,
+    throttleTimeMs,
     /**
      * The error may be VOTER_NOT_FOUND · REQUEST_TIMED_OUT: another change is not committed, or too few of the other
      * voters are heard · INCONSISTENT_CLUSTER_ID · INVALID_REQUEST · NOT_CONTROLLER · CLUSTER_AUTHORIZATION_FAILED.

@@ -57,7 +57,9 @@ export const reassignPartitions: Script = {
       'Refuse a plan that changes how many copies there are.',
     ),
     additional: flag('Although something else is being moved.'),
-    throttle: one('With --execute: bytes per second that each broker sends, and fetches, for the moves.'),
+    throttle: one(
+      'With --execute: bytes per second that each broker sends, and fetches, for the moves.',
+    ),
     'replica-alter-log-dirs-throttle': noEffect(one('A broker has one directory.')),
     'preserve-throttles': flag('Leave the settings of throttles as they are.'),
     timeout: noEffect(one('It is for moves between directories, and a broker has one.')),

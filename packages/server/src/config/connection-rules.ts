@@ -12,7 +12,11 @@ const intMax = 2 ** 31 - 1
 type Config = Pick<ServerConfig, 'nodeId' | 'properties' | 'listeners'>
 
 /** Returns a function that tells the present limits on connections: those of the metadata, else those of the file. */
-export function connectionRules(config: Config, imageNow: () => Image, logEvent: LogEvent): () => ConnectionRules {
+export function connectionRules(
+  config: Config,
+  imageNow: () => Image,
+  logEvent: LogEvent,
+): () => ConnectionRules {
   let seen = imageNow()
   let rules = rulesOf(seen, config, logEvent, null)
   return () => {
@@ -33,7 +37,8 @@ interface Rules extends ConnectionRules {
 function rulesOf(image: Image, config: Config, logEvent: LogEvent, former: Rules | null): Rules {
   const { nodeId, properties, listeners } = config
   const text = (key: string): string => effectiveBrokerConfig(image, properties, nodeId, key) ?? ''
-  const limit = (key: string): number => (Number(text(key)) >= intMax ? Infinity : Number(text(key)))
+  const limit = (key: string): number =>
+    Number(text(key)) >= intMax ? Infinity : Number(text(key))
   const limitOf = (prefix: string): Limit => ({
     count: limit(`${prefix}max.connections`),
     perSecond: limit(`${prefix}max.connection.creation.rate`),

@@ -57,7 +57,13 @@ export class ReplicaFetches {
       partition.config.throttledReplicas !== undefined &&
       isBehind(partition, position) &&
       (throttles.leader.appliesTo(partition) || isListed(partition, 'follower', session.replicaId))
-    const fetch = { brokerEpoch: session.brokerEpoch, partitionEpoch, fetchOffset, logStartOffset, isThrottled }
+    const fetch = {
+      brokerEpoch: session.brokerEpoch,
+      partitionEpoch,
+      fetchOffset,
+      logStartOffset,
+      isThrottled,
+    }
     position.isCounted = leader.onFollowerFetch(session.replicaId, fetch, clock.monotonicMs())
     this.#leaderSide.applyDecisions(partition)
     settleDeletions(partition, table.image)
