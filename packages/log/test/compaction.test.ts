@@ -122,6 +122,16 @@ test('only the newest record of each key is left below the active segment, at it
   expect(brief(bench)).toBe('2:a=2 5:b=2 6:c=2 7:d=1')
 })
 
+test('a pass counts the bytes that it reads, for the keys and for the copy, and those that it writes', () => {
+  const bench = new Bench({ config })
+  appendAndRoll(bench, [put('a', '1'), put('a', '2')])
+  const beforeBytes = bench.log.sizeBytes
+  const pass = bench.log.startCompaction(bench.log.logEndOffset, startMs)
+  while (pass.step());
+  expect(pass.movedBytes).toBeGreaterThanOrEqual(2 * beforeBytes + bench.log.sizeBytes)
+  expect(pass.movedBytes).toBeLessThan(4 * beforeBytes)
+})
+
 test('a full table ends a pass inside a batch, and the next one goes on there, also after a restart (bound: keys in one pass of compaction)', async () => {
   const bench = new Bench({ config, compactionKeyBytesMax: 60 })
   appendAndRoll(

@@ -1,6 +1,7 @@
 import { PassThrough } from 'node:stream'
 import { emptyImage, quotaEntityKey } from '@trimaran/metadata'
 import { afterEach, expect, test, vi } from 'vitest'
+import { connectionRules as rulesOf } from '../src/config/connection-rules.ts'
 import { loadConfig } from '../src/config/server-config.ts'
 import { ConnectionGate, reservedCount, waitingMax } from '../src/listener/connection-gate.ts'
 import { echo, framed, limitedBy, listening, text } from './support/listening.ts'
@@ -48,6 +49,18 @@ test('overrides that are no list of hosts and counts stop the start, and the lim
   ).toThrow(/max\.connections\.per\.ip\.overrides.*10\.0\.0\.1:200/)
   const overrides = { 'listener.name.plaintext.max.connections': '5' }
   expect(loadConfig({ overrides }).notices).toEqual(loadConfig({}).notices)
+})
+
+test('the limit of a listener that the node does not have is named in a warning', () => {
+  const keys = ['plaintext', 'plaintxt'].map(name => `listener.name.${name}.max.connections`)
+  const config = loadConfig({ overrides: Object.fromEntries(keys.map(key => [key, '5'])) })
+  const lines: unknown[] = []
+  rulesOf(
+    config,
+    () => emptyImage,
+    (_level, _phrase, fields) => lines.push(fields),
+  )
+  expect(lines).toEqual([{ keys: [keys[1]] }])
 })
 
 test('a listener has a limit of its own, and that between brokers has places that a flood cannot take', async () => {

@@ -1,9 +1,15 @@
 import { isIP } from 'node:net'
 import type { LogEvent } from '@trimaran/common'
-import { effectiveBrokerConfig, type Image, parseHostCounts } from '@trimaran/metadata'
+import {
+  effectiveBrokerConfig,
+  type Image,
+  isListenerConnectionLimit,
+  parseHostCounts,
+} from '@trimaran/metadata'
 import { spanSeconds } from '@trimaran/broker'
 import type { ConnectionRules, Limit } from '../listener/connection-gate.ts'
 import { addressesOf, plainAddress } from '../ports/addresses.ts'
+import { controllerNames } from './quorum-config.ts'
 import type { ServerConfig } from './server-config.ts'
 
 /** Kafka's default of all these limits, which means none. */
@@ -17,6 +23,7 @@ export function connectionRules(
   imageNow: () => Image,
   logEvent: LogEvent,
 ): () => ConnectionRules {
+  warnOfOtherListeners(config, logEvent)
   let seen = imageNow()
   let rules = rulesOf(seen, config, logEvent, null)
   return () => {
@@ -27,6 +34,17 @@ export function connectionRules(
     }
     return rules
   }
+}
+
+function warnOfOtherListeners({ properties, listeners }: Config, logEvent: LogEvent): void {
+  const names = [...listeners.map(({ name }) => name), ...controllerNames(properties)]
+  const keys = [...properties.keys()].filter(
+    key =>
+      isListenerConnectionLimit(key) &&
+      !names.some(name => key.startsWith(`listener.name.${name.toLowerCase()}.max.`)),
+  )
+  if (keys.length > 0)
+    logEvent('warn', 'configuration keys without effect: this node has no such listener', { keys })
 }
 
 interface Rules extends ConnectionRules {
