@@ -27,7 +27,7 @@ test.each([
   ['-b x:1 topic d', 'describe delete'],
   ['help cl', 'cluster'],
   ['nonsense ', ''],
-  ['--c', '--context'],
+  ['--con', '--context'],
   ['--context ', 'context'],
   ['produce t --acks ', 'all 0 1'],
   ['produce t --compression=s', '--compression=snappy'],

@@ -1,4 +1,5 @@
 import { ClusterError, securityProtocols, usesSasl, usesTls } from '@trimaran/common'
+import { systemPropertiesOf } from '@trimaran/security/jaas'
 import { settingsOf } from '@trimaran/security/settings'
 import { ClientError } from './errors.ts'
 import { loginOf } from './sasl/login-properties.ts'
@@ -18,7 +19,7 @@ export async function readSecurity(
   }
   const reader: PropertyReader = {
     settings: settingsOf(properties),
-    systemProperties: systemPropertiesOf(environment['KAFKA_OPTS'] ?? ''),
+    systemProperties: systemPropertiesOf(environment),
     warnings: [],
   }
   try {
@@ -32,11 +33,3 @@ export async function readSecurity(
     throw new ClientError(error.message, { kind: 'badOption' })
   }
 }
-
-const systemPropertiesOf = (options: string): ReadonlyMap<string, string> =>
-  new Map(
-    Array.from(options.matchAll(/(?:^|\s)["']?-D([^=\s]+)=+["']?([^\s"']*)/g), match => [
-      match[1] as string,
-      match[2] as string,
-    ]),
-  )

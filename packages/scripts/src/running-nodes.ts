@@ -23,6 +23,8 @@ export interface RunningNode {
   readonly isBroker: boolean
   /** A client on this machine reaches the node at this address. */
   readonly bootstrapServer: string
+  /** A client needs TLS or a login at that address. Earlier releases do not say. */
+  readonly isSecured?: boolean
   /** Other nodes reach the node at this address. */
   readonly nodeAddress: string
   /** The zookeeper.connect of the node's settings, if they come from the time of ZooKeeper. */

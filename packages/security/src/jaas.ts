@@ -52,6 +52,17 @@ export function parseJaasFile(
   return sections
 }
 
+/** Returns what `-Dname=value` sets among the options that Kafka's scripts and images give to Java. */
+export function systemPropertiesOf(
+  environment: Readonly<Record<string, string | undefined>>,
+): ReadonlyMap<string, string> {
+  const words = ['JAVA_TOOL_OPTIONS', 'EXTRA_ARGS', 'KAFKA_OPTS'].flatMap(name =>
+    (environment[name] ?? '').replaceAll(/["']/g, '').split(/\s+/),
+  )
+  const pairs = words.map(each => /^-D([^=]+)=(.*)$/.exec(each)).filter(pair => pair !== null)
+  return new Map(pairs.map(([, name = '', value = '']) => [name, value]))
+}
+
 /** Writes a module as `sasl.jaas.config` takes it. */
 export function formatJaasConfig({ className, options }: JaasModule): string {
   const quoted = (text: string): string =>

@@ -73,7 +73,7 @@ async function jaasOf(
   const text = filled(settings('sasl.jaas.config'))
   const path = hasOwnName
     ? undefined
-    : systemProperties.get(jaasFileKey)?.replace(/^file:(\/\/)?/, '')
+    : systemProperties.get(jaasFileKey)?.replace(/^=?(file:(\/\/)?)?/, '')
   if (text === undefined && path === undefined)
     return { key: 'sasl.jaas.config', options: new Map() }
   const key = text?.key ?? `KafkaClient in ${path}`

@@ -87,8 +87,13 @@ async function startDaemon(context: ScriptContext, logs: string): Promise<number
 }
 
 /** Says so if the node waits for others: nothing else would show that one of several was started alone. */
-async function printIfWaiting({ isBroker, bootstrapServer }: RunningNode): Promise<void> {
-  if (!isBroker) return
+async function printIfWaiting({
+  isBroker,
+  isSecured,
+  bootstrapServer,
+}: RunningNode): Promise<void> {
+  // A secured node would log the question as a client that failed to get in.
+  if (!isBroker || isSecured === true) return
   const client = { bootstrapServer, retryTimeoutMs: servesWithinMs }
   await withClient(client, asked => asked.metadata([])).catch((error: unknown) => {
     if (error instanceof RetriableError) process.stderr.write(`The node runs. ${error.message}\n`)
@@ -154,6 +159,7 @@ export function announce(
     isController: config.roles.controller,
     isBroker: config.roles.broker,
     bootstrapServer: `${host}:${first?.port ?? endpoints[0]?.port ?? 0}`,
+    isSecured: (config.securityProtocols.get(first?.name ?? '') ?? 'PLAINTEXT') !== 'PLAINTEXT',
     nodeAddress: `${config.nodeAdvertised.host}:${config.nodeAdvertised.port}`,
     zookeeper,
     hasMet: config.meeting?.ensemble != null,

@@ -5,7 +5,12 @@
 import { readFileSync } from 'node:fs'
 import { type SecurityProtocol, usesSasl } from '@trimaran/common'
 import { textOfFile } from '@trimaran/common/text-file'
-import { formatJaasConfig, type JaasFile, parseJaasFile } from '@trimaran/security/jaas'
+import {
+  formatJaasConfig,
+  type JaasFile,
+  parseJaasFile,
+  systemPropertiesOf,
+} from '@trimaran/security/jaas'
 import { settingsOf } from '@trimaran/security/settings'
 import type { Environment } from './environment.ts'
 import { credentialTextOf } from './initial-users.ts'
@@ -44,15 +49,6 @@ export function jaasMechanismsOf(
     ? given.get('sasl.mechanism.controller.protocol')
     : undefined
   return [...mechanismsOf(given, listener), ...itemsOf(ofNodes ?? '')]
-}
-
-/** Returns what `-Dname=value` sets among the options that the images give to Java. */
-export function systemPropertiesOf(environment: Environment): ReadonlyMap<string, string> {
-  const words = ['JAVA_TOOL_OPTIONS', 'EXTRA_ARGS', 'KAFKA_OPTS'].flatMap(name =>
-    itemsOf((environment[name] ?? '').replaceAll(/["']/g, ''), /\s+/),
-  )
-  const pairs = words.map(word => /^-D([^=]+)=(.*)$/.exec(word)).filter(pair => pair !== null)
-  return new Map(pairs.map(([, name = '', value = '']) => [name, value]))
 }
 
 /** Adds to `given` the JAAS key of each listener with SASL and each of its mechanisms, unless it has that key. */

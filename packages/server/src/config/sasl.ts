@@ -1,7 +1,7 @@
 import { usesSasl } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
 import type { ScramMechanism } from '@trimaran/protocol'
-import { parseJaasConfig } from '@trimaran/security/jaas'
+import { parseJaasConfig, systemPropertiesOf } from '@trimaran/security/jaas'
 import {
   badSetting,
   filled,
@@ -21,7 +21,6 @@ import {
   loginModules,
   mechanismsKey,
   mechanismsOf,
-  systemPropertiesOf,
 } from './sasl-sources.ts'
 
 export type MechanismConfig = { readonly sessionMaxMs: number } & (
