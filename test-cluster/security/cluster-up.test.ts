@@ -77,6 +77,11 @@ test('the logins outlast a restart, and an added node takes them', async () => {
   await trimaran('cluster remove 4')
 })
 
+test('quorum recover does not take a voter that denies its question for one without a leader', async () => {
+  const { code, stderr } = await outcomeOf('quorum recover --dry-run')
+  expect([code, stderr]).toEqual([1, expect.stringContaining('may be in a quorum that works')])
+})
+
 test('a chaos run logs in by itself, and loses nothing', async () => {
   expect(await trimaran('chaos run --duration 3')).toContain('Nothing was lost.')
 })
