@@ -58,3 +58,16 @@ test('a cluster on disk has the passwords and rights of its latest start', async
   await send(second.connect(Kafka, { as: 'bob' }))
   await expect(send(second.connect(Kafka, { as: 'alice' }))).rejects.toThrow(/authorized/)
 })
+
+test("a user's quota slows its producer, also where the nodes authenticate each other", async () => {
+  const users = { shop: { quotas: { producer_byte_rate: 10_000 } } }
+  const config = { 'node.link.security': 'require' }
+  await using cluster = await startCluster({ security: { users }, config })
+  await cluster.createTopic({ name: 'orders' })
+  const producer = cluster.connect(Kafka, { as: 'shop' }).producer()
+  await producer.connect()
+  await producer.send({ topic: 'orders', messages: [{ value: Buffer.alloc(108_000) }] })
+  const beganMs = performance.now()
+  await producer.send({ topic: 'orders', messages: [{ value: 'one' }] })
+  expect(performance.now() - beganMs).toBeGreaterThan(300)
+})
