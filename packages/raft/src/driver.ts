@@ -275,7 +275,6 @@ export class RaftDriver {
     const { clock, network, store } = this.#options
     const effects = this.#raft.step(input, clock.monotonicMs())
     this.#reportChanges()
-    this.#reportHistory()
     this.#notices.push(...effects.notices)
     for (const { to, message } of effects.send) network.send(to, message)
     const { write, sendAfterWrite } = effects
@@ -284,6 +283,8 @@ export class RaftDriver {
       store.write(write.content, () => this.#persisted(write.id))
     } else if (this.#writes.length > 0) this.#writes.at(-1)?.send.push(...sendAfterWrite)
     else for (const { to, message } of sendAfterWrite) network.send(to, message)
+    // The listener writes a file of its own, which may fail. By then the store has the step's write.
+    this.#reportHistory()
     this.#notify()
     this.#arm()
   }
