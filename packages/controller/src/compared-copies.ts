@@ -49,13 +49,15 @@ const candidates = (ids: readonly BrokerId[], copyOf: CopyOf): Candidate[] =>
 /**
  * Returns the first of the best undamaged copies. Only committed records are ever deleted, so a copy that ends before
  * the start of a copy in doubt lacks committed records. Epochs do not show that, because a log without records has none.
+ * A copy that ends at that start adds nothing, and its last records may be ones that were never committed.
  */
 function bestWhole(all: readonly Candidate[], inDoubt: readonly Candidate[]): Candidate | null {
   const starts = inDoubt.map(({ copy }) => (copy.isDamaged ? 0 : copy.logStartOffset))
   const startOffset = Math.max(0, ...starts)
   let found: Candidate | null = null
   for (const each of all) {
-    if (each.copy.isDamaged || each.copy.logEndOffset < startOffset) continue
+    const { isDamaged, logStartOffset, logEndOffset } = each.copy
+    if (isDamaged || (logEndOffset <= startOffset && logStartOffset < startOffset)) continue
     if (found === null || compareEnds(each.copy, found.copy) > 0) found = each
   }
   return found

@@ -178,10 +178,11 @@ test('a log with a newer epoch is preferred to a longer one', async () => {
   expect(cluster.describe('orders')).toBe('2/2 last 1')
 })
 
-test('a log whose records are all deleted is preferred to one that ends before them', async () => {
+test('a log whose records are all deleted is preferred to one that has nothing after them', async () => {
   const everythingDeleted = { latestEpoch: -1, logStartOffset: 121, logEndOffset: 121 }
   for (const [second, leader] of [
     [81, 1],
+    [121, 1],
     [130, 2],
   ] as const) {
     const cluster = await oneGaveWay()
