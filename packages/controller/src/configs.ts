@@ -167,7 +167,10 @@ function checkBrokerKey(
     return refuse(`Cannot update these per-broker configs at default level: Set(${name})`)
   }
   if (value === null) return success
-  const unsafe = dynamicSecurityProblem(name, isDefault)
+  const isSecured = [...image.brokers.values()].some(({ endpoints }) =>
+    endpoints.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT'),
+  )
+  const unsafe = dynamicSecurityProblem(name, { isForAllBrokers: isDefault, isSecured })
   if (unsafe !== null) return refuse(unsafe)
   if (name === advertisedListenersKey) {
     const problem = checkAdvertised(value, image.brokers.get(Number(resource.resourceName)))

@@ -113,9 +113,7 @@ test.each<[string, Resource]>([
   ['INVALID_CONFIG', resource('broker:', 'min.insync.replicas delete')],
   ['NONE', resource('broker:', 'min.insync.replicas set 2')],
   ['NONE', resource('broker:1', 'listener.name.ssl.ssl.keystore.location set x')],
-  ['INVALID_REQUEST', resource('broker:1', 'ssl.keystore.location set x')],
-  ['INVALID_REQUEST', resource('broker:', 'listener.name.ssl.ssl.keystore.location set x')],
-  ['INVALID_REQUEST', resource('broker:1', 'listener.name.ssl.ssl.client.auth set required')],
+  ['NONE', resource('broker:1', 'listener.name.ssl.ssl.client.auth set required')],
   ['INVALID_REQUEST', resource('broker:1', 'listener.name.ssl.ssl.engine.factory.class set a.B')],
   ['INVALID_REQUEST', resource('broker:1', 'listener.name.out.plain.sasl.jaas.config set a.B')],
   ['INVALID_REQUEST', resource('broker:1', 'sasl.oauthbearer.jwks.endpoint.url set file:///keys')],
@@ -126,6 +124,17 @@ test.each<[string, Resource]>([
   const end = cluster.log.nextOffset
   expect(await alter(cluster, [wanted])).toEqual([error])
   expect(cluster.log.nextOffset === end).toBe(error !== 'NONE')
+})
+
+test.each([
+  resource('broker:1', 'ssl.keystore.location set x'),
+  resource('broker:', 'listener.name.ssl.ssl.keystore.location set x'),
+  resource('broker:1', 'listener.name.ssl.ssl.client.auth set required'),
+])('a secured cluster refuses a setting that would protect nothing: %j', async wanted => {
+  const cluster = await orders()
+  const endpoints = [{ listener: 'SSL', host: 'h', port: 9094, securityProtocol: 'SSL' }]
+  await cluster.start(3, { endpoints })
+  expect(await alter(cluster, [wanted])).toEqual(['INVALID_REQUEST'])
 })
 
 test('one bad change keeps the whole resource as it was, and no other', async () => {

@@ -15,11 +15,22 @@ export function listenerOfStoreKey(key: string): string | null {
 export const isDynamicTlsKey = (key: string): boolean =>
   listenerOfStoreKey(key) !== null || allowances.includes(key.replace(listenerPrefix, ''))
 
+const securityKey = /(?:^|\.)(?:(?:ssl|sasl)\.|principal\.builder\.class$|security\.providers$)/
+/** A login module, a class or a URL that a client could set would make a node run code or read files for it. */
+const codeKey = /(?:jaas\.config|\.class|\.url|security\.providers)$/
+
 /**
- * Returns why the key cannot be set, or null. Only stores change. A login module, a class or a URL that a client could
- * set would make the node run code or read files for it, and any other key would promise protection and give none.
+ * Returns why the key cannot be set, or null. Only stores change, so any other key would promise protection and give none.
+ * Where no listener `isSecured`, such keys are stored without effect, as by every release.
  */
-export function dynamicSecurityProblem(key: string, isForAllBrokers: boolean): string | null {
+export function dynamicSecurityProblem(
+  key: string,
+  {
+    isForAllBrokers,
+    isSecured,
+  }: { readonly isForAllBrokers: boolean; readonly isSecured: boolean },
+): string | null {
+  if (!isSecured && !codeKey.test(key)) return null
   if (isDynamicTlsKey(key)) {
     if (!isForAllBrokers) return null
     return `Cannot update these configs at default cluster level, broker id must be specified: Set(${key})`
@@ -27,11 +38,6 @@ export function dynamicSecurityProblem(key: string, isForAllBrokers: boolean): s
   if (storeKey.test(key)) {
     return `These security configs can be dynamically updated only per-listener using the listener prefix: Set(${key})`
   }
-  if (
-    !/(?:^|\.)(?:(?:ssl|sasl)\.|principal\.builder\.class$|security\.providers$)/.test(
-      key.replace(listenerPrefix, ''),
-    )
-  )
-    return null
+  if (!securityKey.test(key.replace(listenerPrefix, ''))) return null
   return `Cannot update these configs dynamically: Set(${key}); set it in the node's configuration and restart the node`
 }
