@@ -1,5 +1,6 @@
 /** The Kafka cluster that ours is compared with. A command of the user's starts and stops it. */
 import { spawn } from 'node:child_process'
+import { printableWord } from '@trimaran/common/printable'
 import { brokersOf, type Address } from './client.ts'
 import { factsOf, topicNames, untilHealthy, type Cluster, type ClusterFacts } from './cluster.ts'
 import { ageMsOf, pidsOf, processesAt, type Processes } from './processes.ts'
@@ -83,6 +84,18 @@ export class BesideCluster implements Cluster {
     const { brokerCount } = await factsOf(addresses)
     if (brokerCount !== 1) throw new Error(`\`up --nodes 1\` has started ${brokerCount} brokers`)
     return addresses
+  }
+
+  /** Starts it with further settings. They may close it to plain clients, so the caller waits for it. */
+  async launchSingleNodeWith(
+    settings: Readonly<Record<string, string>>,
+  ): Promise<readonly Address[]> {
+    const sets = Object.entries(settings).map(
+      ([key, value]) => ` --set ${printableWord(`${key}=${value}`)}`,
+    )
+    await this.stop()
+    await this.#up(`up --nodes 1${sets.join('')}`)
+    return this.addresses.slice(0, 1)
   }
 
   /** Makes sure that the cluster runs and is warm, because the speed of a cold JVM says nothing. */

@@ -9,6 +9,7 @@ import type { Measurement } from './measurement.ts'
 import { memory } from './memory.ts'
 import { mixed } from './mixed.ts'
 import { quotas } from './quotas.ts'
+import { security } from './security.ts'
 import { silentPartition } from './silent-partition.ts'
 import { simulator } from './simulator.ts'
 import { singleNode } from './single-node.ts'
@@ -39,6 +40,7 @@ export const measurements: readonly Measurement[] = [
   fsync,
   quotas,
   singleNode,
+  security,
   transactions,
   topics,
   trickle,

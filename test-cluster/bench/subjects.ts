@@ -39,6 +39,7 @@ export const subjects: readonly Subject[] = [
   { title: 'Load without a rest', measurements: ['sustained'] },
   { title: 'Throughput', measurements: ['throughput', 'compression', 'mixed', 'fsync'] },
   { title: 'A single node', measurements: ['single-node'] },
+  { title: 'Security', measurements: ['security'] },
   { title: 'Latency', measurements: ['latency'] },
   { title: 'Transactions', measurements: ['transactions'] },
   { title: 'Many partitions', measurements: ['topics', 'trickle'] },
