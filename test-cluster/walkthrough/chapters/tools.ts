@@ -47,9 +47,8 @@ export const tools: Chapter = {
     },
     {
       id: 'programs-3',
-      command:
-        'kafka-acls.sh --bootstrap-server localhost:9092 --add --allow-principal User:alice --operation Read --topic tools',
-      says: 'Adding ACLs',
+      what: '`kafka-acls.sh --add` and `--list`, on brokers with an authorizer',
+      proof: ['test-cluster/security/tools.test.ts', 'add and list ACLs alike'],
     },
     {
       id: 'programs-4',
@@ -98,9 +97,8 @@ export const tools: Chapter = {
     },
     {
       id: 'programs-9',
-      command:
-        'kafka-delegation-tokens.sh --bootstrap-server localhost:9092 --create --max-life-time-period -1 --command-config admin.properties',
-      given: kafka => writeFileSync(join(kafka.home(0), 'admin.properties'), ''),
+      what: '`kafka-delegation-tokens.sh --create`, `--renew` and `--expire`, after a login',
+      proof: ['test-cluster/security/tools.test.ts', 'make and show delegation tokens alike'],
     },
     {
       id: 'programs-10',
