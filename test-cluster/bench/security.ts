@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { zeroUuid } from '@trimaran/common'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
 import { type ClientSecurity, clientSecurityOf, ClusterClient } from 'trimaran/client'
@@ -162,7 +163,7 @@ async function withTopic<T>(node: Node, use: (topic: string) => Promise<T>): Pro
     if (errorCode !== errorCodes.NONE) throw new Error(`${name}: ${errorInfo(errorCode).name}`)
     const result = await use(name)
     await client.request(apis.deleteTopics, {
-      topics: [{ name }],
+      topics: [{ name, topicId: zeroUuid }],
       topicNames: [name],
       timeoutMs: 30_000,
     })

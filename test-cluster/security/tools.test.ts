@@ -20,7 +20,8 @@ afterAll(async () => {
 const admin = join(directory, 'admin.properties')
 writeFileSync(admin, cluster.credentials('admin').properties)
 const argsOf = (line: string, config = admin) => [
-  ...['--bootstrap-server', cluster.bootstrapServers, '--command-config', config],
+  `--bootstrap-server=${cluster.bootstrapServers}`,
+  `--command-config=${config}`,
   ...line.split(' '),
 ]
 const theirs = async (name: string, line: string) => (await apache(name, argsOf(line))).stdout
@@ -36,17 +37,18 @@ const linesOf = (text: string) =>
     .map(line => line.trim())
     .toSorted()
 
-async function expectSame(name: string, line: string, words: string) {
+/** Returns what both tools print, and fails if that is not the same. */
+async function printedByBoth(name: string, line: string) {
   const text = await ours(name, line)
-  expect(text).toContain(words)
   expect(linesOf(text)).toEqual(linesOf(await theirs(name, line)))
+  return text
 }
 
 describe.skipIf(!apacheIsThere)("our scripts and Apache's", { timeout: 300_000 }, () => {
   test('add and list ACLs alike', async () => {
     const add = '--add --allow-principal User:ann --consumer --topic orders --group billing'
     const added = await theirs('kafka-acls', add)
-    await expectSame('kafka-acls', '--list', 'operation=READ')
+    expect(await printedByBoth('kafka-acls', '--list')).toContain('operation=READ')
     await ours('kafka-acls', '--remove --force --topic orders --group billing')
     expect(linesOf(await ours('kafka-acls', add))).toEqual(linesOf(added))
   })
@@ -55,14 +57,14 @@ describe.skipIf(!apacheIsThere)("our scripts and Apache's", { timeout: 300_000 }
     await theirs('kafka-configs', '--alter --user ann --add-config producer_byte_rate=20000000')
     await ours('kafka-configs', '--alter --user ann --add-config SCRAM-SHA-256=[password=a]')
     await ours('kafka-configs', '--alter --user-defaults --add-config request_percentage=12.5')
-    await expectSame('kafka-configs', '--describe --entity-type users', '2.0E7')
+    expect(await printedByBoth('kafka-configs', '--describe --entity-type users')).toContain('2.0E7')
   })
 
   test('make and show delegation tokens alike, and a token logs in until it is expired', async () => {
     const name = 'kafka-delegation-tokens'
     await theirs(name, '--create --max-life-time-period -1 --renewer-principal User:ann')
     const made = await ours(name, '--create --max-life-time-period -1')
-    await expectSame(name, '--describe --owner-principal User:admin', 'Total number of tokens : 2')
+    expect(await printedByBoth(name, '--describe --owner-principal User:admin')).toContain('Total number of tokens : 2')
     const [id, hmac] = made.trim().split('\n').at(-1).split(/\s+/)
     const login = `org.apache.kafka.common.security.scram.ScramLoginModule required username="${id}" password="${hmac}" tokenauth="true";`
     const token = join(directory, 'token.properties')
