@@ -57,14 +57,18 @@ describe.skipIf(!apacheIsThere)("our scripts and Apache's", { timeout: 300_000 }
     await theirs('kafka-configs', '--alter --user ann --add-config producer_byte_rate=20000000')
     await ours('kafka-configs', '--alter --user ann --add-config SCRAM-SHA-256=[password=a]')
     await ours('kafka-configs', '--alter --user-defaults --add-config request_percentage=12.5')
-    expect(await printedByBoth('kafka-configs', '--describe --entity-type users')).toContain('2.0E7')
+    expect(await printedByBoth('kafka-configs', '--describe --entity-type users')).toContain(
+      '2.0E7',
+    )
   })
 
   test('make and show delegation tokens alike, and a token logs in until it is expired', async () => {
     const name = 'kafka-delegation-tokens'
     await theirs(name, '--create --max-life-time-period -1 --renewer-principal User:ann')
     const made = await ours(name, '--create --max-life-time-period -1')
-    expect(await printedByBoth(name, '--describe --owner-principal User:admin')).toContain('Total number of tokens : 2')
+    expect(await printedByBoth(name, '--describe --owner-principal User:admin')).toContain(
+      'Total number of tokens : 2',
+    )
     const [id, hmac] = made.trim().split('\n').at(-1).split(/\s+/)
     const login = `org.apache.kafka.common.security.scram.ScramLoginModule required username="${id}" password="${hmac}" tokenauth="true";`
     const token = join(directory, 'token.properties')
