@@ -64,6 +64,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   cli: [
     'common',
     'protocol',
+    'security',
     'client',
     'admin',
     'log',

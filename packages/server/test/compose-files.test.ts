@@ -27,7 +27,10 @@ describe('listeners', () => {
     'never advertise the placeholder %s',
     placeholder => {
       const list = `A://${placeholder}:9092,B://[::1]:9094`
-      const listed = started({ KAFKA_ADVERTISED_LISTENERS: list })
+      const listed = started({
+        KAFKA_ADVERTISED_LISTENERS: list,
+        KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'A:PLAINTEXT,B:PLAINTEXT',
+      })
       expect(listed.advertised.map(({ host }) => host)).toEqual([own, '::1'])
       expect(listed.notices).toMatchObject([{ level: 'warn', fields: { placeholder } }])
       const named = started({ KAFKA_ADVERTISED_HOST_NAME: placeholder })

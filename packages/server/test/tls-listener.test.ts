@@ -150,8 +150,10 @@ test('TLS clients on a plaintext listener get one line', async () => {
 })
 
 test('a handshake holds a place from the accept on, and only until its deadline, however it trickles (bound: TLS handshake)', async () => {
-  const limits = { maxConnections: 2, maxConnectionsPerIp: 2 }
-  const { dial, whoIs, listener, lines } = await tlsListening({}, { limits, handshakeMaxMs: 400 })
+  const { dial, whoIs, listener, lines } = await tlsListening(
+    {},
+    { maxConnections: 2, handshakeMaxMs: 400 },
+  )
   const [silent, slow] = [dial(), dial()]
   slow.send(Buffer.from([0x16, 3, 1, 0x10, 0]))
   const trickle = setInterval(() => slow.send(Buffer.from([1])), 20)

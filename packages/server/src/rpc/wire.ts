@@ -226,7 +226,8 @@ const messages = {
   nullable: <T>(number: number, codec: MessageCodec<T>): FieldCodec<T | null> => ({
     absent: null,
     encode(writer, value) {
-      if (value !== null) writeMessage(writer, number, codec, value)
+      // Callers that were written before a field came leave it out.
+      if (value !== null && value !== undefined) writeMessage(writer, number, codec, value)
     },
     decode: reader => readMessage(reader, codec),
   }),

@@ -5,9 +5,8 @@ import {
   createAuthority,
   issueCertificate,
 } from '@trimaran/security/throw-away-certificates'
-import type { ListenerLimits } from '../../src/listener/kafka-listener.ts'
 import { TlsListeners, type TlsListenersOptions } from '../../src/listener/tls-listeners.ts'
-import { Client, framed, type Handle, listening, text } from './listening.ts'
+import { Client, framed, type Handle, limitedBy, listening, text } from './listening.ts'
 
 export const authority = createAuthority()
 export const ofNode = issueCertificate(authority, { subject: 'node', hosts: ['127.0.0.1'] })
@@ -24,7 +23,7 @@ const tellPrincipal: Handle = ({ principal }) =>
 interface Options extends Partial<TlsListenersOptions> {
   readonly protocol?: SecurityProtocol
   readonly handle?: Handle
-  readonly limits?: Partial<ListenerLimits>
+  readonly maxConnections?: number
 }
 
 /** A listener with the name OUT that answers each request with the principal of its connection. */
@@ -38,11 +37,16 @@ export async function tlsListening(settings: Record<string, string> = {}, option
     ...options,
   })
   const listeners = [{ name: 'OUT', host: '127.0.0.1', port: 0 }]
-  const server = await listening(options.handle ?? tellPrincipal, options.limits, {
-    listeners,
-    securityProtocols: protocols,
-    tls,
-  })
+  const server = await listening(
+    options.handle ?? tellPrincipal,
+    {},
+    {
+      listeners,
+      securityProtocols: protocols,
+      tls,
+      ...(options.maxConnections && limitedBy({ 'max.connections': `${options.maxConnections}` })),
+    },
+  )
   const dialTls = (own: ConnectionOptions = {}) =>
     new Client(connect({ host: '127.0.0.1', port: server.port, ca: authority.certificate, ...own }))
   const ask = async (client: Client): Promise<string> => {
