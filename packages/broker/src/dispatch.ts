@@ -85,9 +85,9 @@ export class Dispatcher<S extends AdminServices> {
       const caller = this.#gate.callerOf(connection, entry.handler.api.name, header)
       const quota = this.quotas.of(connection, header)
       const context = contextOf(this.#services, connection, header, caller, quota)
-      const outcome = handleAllowed(entry.handler, request, context)
-      // Only the size is kept, so that the request's bytes can be freed while the answer waits.
+      // The handler may take the request's bytes away, and they are freed while the answer waits.
       const requestBytes = frame.length
+      const outcome = handleAllowed(entry.handler, request, context)
       quota?.handled(requestBytes, startMs)
       const finish = (body: unknown): readonly Uint8Array[] | null => {
         const response = body === null ? null : encode(entry.handler.api, header, body, quota)

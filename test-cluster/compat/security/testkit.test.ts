@@ -60,12 +60,13 @@ test('a cluster on disk has the passwords and rights of its latest start', async
 })
 
 test("a user's quota slows its producer, also where the nodes authenticate each other", async () => {
-  const users = { shop: { quotas: { producer_byte_rate: 10_000 } } }
+  const users = { shop: { quotas: { producer_byte_rate: 50_000 } } }
   const config = { 'node.link.security': 'require' }
   await using cluster = await startCluster({ security: { users }, config })
   await cluster.createTopic({ name: 'orders' })
   const producer = cluster.connect(Kafka, { as: 'shop' }).producer()
   await producer.connect()
+  // A request of this size gives its buffer to the log.
   await producer.send({ topic: 'orders', messages: [{ value: Buffer.alloc(108_000) }] })
   const beganMs = performance.now()
   await producer.send({ topic: 'orders', messages: [{ value: 'one' }] })
