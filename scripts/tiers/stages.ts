@@ -50,7 +50,9 @@ const compat = (names: string): string => `test-cluster/compat/${names}`
 
 const purePackages =
   'packages/{common,protocol,raft,security,log,metadata,controller,coordinator,broker}/test/**/*'
-const cli = 'packages/{cli,dump,scripts}/test/**/*'
+const cli = 'packages/{cli,dump,perf,scripts}/test/**/*'
+const runNode = 'packages/server/test/run-node'
+const slowBadInput = 'test-cluster/hostile/{start,transactions}'
 const measuring = 'packages/{cluster,server}/test/{leaks,idle-replicas,heap-memory,slow-disk}'
 const leaderKill = 'test-cluster/chaos/leader-kill'
 const everyFault = 'test-cluster/chaos/{faults,verb,operator}'
@@ -100,7 +102,7 @@ export const stages: readonly Stage[] = [
     name: 'packages',
     about: 'the packages with sockets, files and processes',
     files: ['packages/*/test/**/*'],
-    except: [purePackages, cli, measuring],
+    except: [purePackages, cli, runNode, measuring],
     workers: 3,
     triesTwice: true,
   },
@@ -122,7 +124,7 @@ export const stages: readonly Stage[] = [
     tier: 'ci',
     name: 'cli',
     about: "commands, Kafka's scripts, examples, the benchmark's own tests",
-    files: [cli, 'examples/**/*', 'test-cluster/bench/test/*'],
+    files: [cli, runNode, 'examples/**/*', 'test-cluster/bench/test/*'],
     triesTwice: true,
   },
   {
@@ -149,6 +151,7 @@ export const stages: readonly Stage[] = [
     name: 'bad-input',
     about: 'bad requests and damaged files',
     files: ['test-cluster/hostile/*'],
+    except: [slowBadInput],
     triesTwice: true,
   },
   {
@@ -191,6 +194,13 @@ export const stages: readonly Stage[] = [
     name: 'acls',
     about: 'random ACLs against a slow oracle',
     command: sim('--seeds', '1000', '--focus', 'access'),
+  },
+  {
+    tier: 'campaign',
+    name: 'more-bad-input',
+    about: 'bad settings at the start, and bad requests of transactions',
+    files: [slowBadInput],
+    triesTwice: true,
   },
   {
     tier: 'campaign',

@@ -127,7 +127,7 @@ async function use(port: number) {
   const changes = []
   for (const name of [
     jaasKey,
-    'ssl.key.password',
+    'sasl.jaas.config',
     'listener.name.controller.ssl.key.password',
     'listener.name.controller.ssl.keystore.key',
   ]) {
