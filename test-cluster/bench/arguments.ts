@@ -173,7 +173,8 @@ export function usage(
   --beside-control COMMAND
                    how that cluster is started and stopped: a shell command in which {} is replaced by one of
                      up              starts all nodes and returns when they listen, on empty directories if there are none
-                     up --nodes 1    the same with only the first node, as a cluster of its own; --set KEY=VALUE adds a setting
+                     up --nodes 1    the same with only the first node, as a cluster of its own
+                     … --set K=V     after either, adds a setting to every node
                      down --wipe     stops all nodes and removes their data
                      kill N, start N SIGKILL to node N, start it again
                    (without {} they go to the end). With it start, memory and fail-over are measured on both, and one

@@ -86,16 +86,17 @@ export class BesideCluster implements Cluster {
     return addresses
   }
 
-  /** Starts it with further settings. They may close it to plain clients, so the caller waits for it. */
-  async launchSingleNodeWith(
+  /** Starts nodes with further settings. These may close them to plain clients, so the caller waits for them. */
+  async launchWith(
+    nodeCount: number,
     settings: Readonly<Record<string, string>>,
   ): Promise<readonly Address[]> {
     const sets = Object.entries(settings).map(
       ([key, value]) => ` --set ${printableWord(`${key}=${value}`)}`,
     )
     await this.stop()
-    await this.#up(`up --nodes 1${sets.join('')}`)
-    return this.addresses.slice(0, 1)
+    await this.#up(`${nodeCount === 1 ? 'up --nodes 1' : 'up'}${sets.join('')}`)
+    return this.addresses.slice(0, nodeCount)
   }
 
   /** Makes sure that the cluster runs and is warm, because the speed of a cold JVM says nothing. */

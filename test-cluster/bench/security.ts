@@ -1,9 +1,14 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import {
+  type ClientSecurity,
+  clientSecurityOf,
+  ClusterClient,
+  RetriableError,
+} from '@trimaran/client'
 import { zeroUuid } from '@trimaran/common'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
-import { type ClientSecurity, clientSecurityOf, ClusterClient } from 'trimaran/client'
 import { runConsume, runProduce } from 'trimaran/perf'
 import type { Settings } from '../support/cli-cluster.ts'
 import type { Address } from './client.ts'
@@ -17,12 +22,13 @@ import { noteOf } from './turns.ts'
 const usualRounds = 5
 const times = { warmUpMs: 500, durationMs: 2_500 }
 /** Rounds that do not count. A JVM gets more of them. */
-const warmUpRounds = { ours: 1, beside: 8 } as const
+const warmUpRounds = { ours: 2, beside: 20 } as const
 const large = { recordSizeBytes: 1024, batchBytes: 64 * 1024 }
 /** ACLs cost by the request, so their load has small ones. */
 const small = { recordSizeBytes: 100, batchBytes: 1024 }
 const aclCount = 1000
 
+/** The way to a cluster. */
 interface Node {
   readonly bootstrapServers: string
   readonly security?: ClientSecurity
@@ -33,24 +39,32 @@ interface Rates {
   readonly consumed: number
 }
 
-/** Measures what ACLs and TLS cost, on single nodes, since three JVMs would take the cores from each other. */
+/** Measures what ACLs and TLS cost. TLS has a row for a single node too, since three JVMs take the cores from each other. */
 export const security: Measurement = {
   name: 'security',
   title: 'ACLs beside none, and TLS beside the other cluster over TLS',
   async measure(context) {
     const rounds = context.rounds(usualRounds)
-    const figures = [await aclFigure(context, rounds), ...(await tlsFigures(context, rounds))]
+    const figures = [
+      await aclFigure(context, 3 * rounds),
+      ...(await tlsFigures(context, rounds, 3)),
+      ...(await tlsFigures(context, rounds, 1)),
+    ]
     return {
       figures,
-      settings: `one node of each kind, ${partitionCount} partitions, replication factor 1, ${producerCount} producers, ${times.durationMs / 1000} s a round, in turns. ACLs: ${aclCount} of them, and records of 100 B in batches of 1 KiB. TLS: ECDSA P-256 and TLS 1.3, records of 1 KiB in batches of 64 KiB, and one consumer.${noteOf(context.besideCluster, { needsControl: true, needsProcesses: false })}`,
+      settings: `${partitionCount} partitions with a replica on each node, acks=all, ${producerCount} producers, ${times.durationMs / 1000} s a round, in turns. ACLs: one node, ${aclCount} of them, and records of 100 B in batches of 1 KiB. TLS: also between nodes, ECDSA P-256 and TLS 1.3, after ${warmUpRounds.ours} rounds of warm-up for ours and ${warmUpRounds.beside} for Kafka, records of 1 KiB in batches of 64 KiB, and one consumer.${noteOf(context.besideCluster, { needsControl: true, needsProcesses: false })}`,
     }
   },
 }
 
-async function launchOwn(context: BenchContext, settings: Settings): Promise<readonly Address[]> {
-  const own = new OwnCluster(context, { nodes: 1, settings })
+async function launchOwn(
+  context: BenchContext,
+  nodes: number,
+  settings: Settings,
+): Promise<OwnCluster> {
+  const own = new OwnCluster(context, { nodes, settings })
   await own.launch()
-  return own.addresses
+  return own
 }
 
 async function aclFigure(context: BenchContext, rounds: number): Promise<Figure> {
@@ -62,15 +76,19 @@ async function aclFigure(context: BenchContext, rounds: number): Promise<Figure>
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'initial.acls': ['ALLOW User:ANONYMOUS ALL Topic:PREFIXED:security-', ...others].join(';'),
   }
-  const open = { bootstrapServers: bootstrapOf(await launchOwn(context, {})) }
-  const guarded = { bootstrapServers: bootstrapOf(await launchOwn(context, settings)) }
+  const [open, guarded] = [await launchOwn(context, 1, {}), await launchOwn(context, 1, settings)]
+  const rateOf = ({ bootstrapServers }: OwnCluster): Promise<number> =>
+    withTopic({ bootstrapServers }, topic => produce({ bootstrapServers }, topic, small))
   const samples: number[] = []
   for (let at = 1 - warmUpRounds.ours; at <= rounds; at++) {
-    const without = await withTopic(open, topic => produce(open, topic, small))
-    const ratio = (await withTopic(guarded, topic => produce(guarded, topic, small))) / without
+    // The second of a pair meets the first one's writes on their way to the disk.
+    const first = at % 2 === 0 ? await rateOf(guarded) : null
+    const without = await rateOf(open)
+    const ratio = (first ?? (await rateOf(guarded))) / without
     if (at > 0) samples.push(ratio)
     context.progress(`ACLs ${at}/${rounds}: ${ratio.toFixed(2)} of ${without.toFixed(0)} MB/s`)
   }
+  await Promise.all([open.stop(), guarded.stop()])
   const must = [{ of: 'median', atLeast: 0.95 }] as const
   return { name: 'produce with ACLs, beside without', unit: 'times', samples, must }
 }
@@ -96,7 +114,11 @@ async function makeTls({ directory }: BenchContext) {
   return { settings, security: await clientSecurityOf(properties) }
 }
 
-async function tlsFigures(context: BenchContext, rounds: number): Promise<Figure[]> {
+async function tlsFigures(
+  context: BenchContext,
+  rounds: number,
+  nodeCount: 1 | 3,
+): Promise<Figure[]> {
   const { settings, security } = await makeTls(context)
   const { besideCluster } = context
   const nodeOf = (addresses: readonly Address[]) => ({
@@ -104,9 +126,10 @@ async function tlsFigures(context: BenchContext, rounds: number): Promise<Figure
     security,
   })
   const nodes = new Map<keyof typeof warmUpRounds, Node>()
-  nodes.set('ours', nodeOf(await launchOwn(context, settings)))
+  const own = await launchOwn(context, nodeCount, settings)
+  nodes.set('ours', nodeOf(own.addresses))
   if (besideCluster?.isControlled === true)
-    nodes.set('beside', nodeOf(await besideCluster.launchSingleNodeWith(settings)))
+    nodes.set('beside', nodeOf(await besideCluster.launchWith(nodeCount, settings)))
   const taken = { ours: [] as Rates[], beside: [] as Rates[] }
   for (let at = 1 - warmUpRounds.beside; at <= rounds; at++) {
     for (const [side, node] of nodes) {
@@ -118,8 +141,9 @@ async function tlsFigures(context: BenchContext, rounds: number): Promise<Figure
       )
     }
   }
+  await own.stop()
   const figure = (name: string, rate: keyof Rates): Figure => ({
-    name,
+    name: `${name}, ${nodeCount === 1 ? 'one node' : 'three nodes'}`,
     unit: 'MB/s',
     samples: taken.ours.map(rates => rates[rate]),
     ...(nodes.has('beside') && { beside: taken.beside.map(rates => rates[rate]) }),
@@ -152,11 +176,15 @@ async function withTopic<T>(node: Node, use: (topic: string) => Promise<T>): Pro
   const topic = {
     name,
     numPartitions: partitionCount,
-    replicationFactor: 1,
+    replicationFactor: node.bootstrapServers.split(',').length,
     assignments: [],
     configs,
   }
   try {
+    await client.retry(async () => {
+      if ((await client.metadata([])).brokers.length < topic.replicationFactor)
+        throw new RetriableError('not all brokers are up', true)
+    })
     const request = { topics: [topic], timeoutMs: 30_000, validateOnly: false }
     const { errorCode = errorCodes.NONE } =
       (await client.request(apis.createTopics, request)).topics[0] ?? {}
