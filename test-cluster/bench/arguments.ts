@@ -187,7 +187,7 @@ export function usage(
                    is installed
   --json           one JSON document instead of the table, with every sample
   --readme         a whole run that saves its samples and rewrites the figures of docs/benchmarks.md and README.md
-                   (about 18 minutes, with --beside 40)
+                   (about 22 minutes, with --beside 50)
   --again NAME,…   repeats these measurements into the saved samples, which must be of this commit and machine
   --pages          rewrites the two pages from the saved samples, and measures nothing
   --samples FILE   where samples are saved after each measurement (test-cluster/bench/samples.json for the three
