@@ -96,7 +96,7 @@ export interface SecurityImage {
   readonly clientQuotas: ImageMap<string, ClientQuota>
   /** The key is the id. A token stays until the next sweep after its expiry. */
   readonly delegationTokens: ImageMap<string, DelegationToken>
-  /** What was recorded from a node's configuration, and must not come back after it was changed or removed. */
+  /** These subjects are recorded from a node's configuration only once, so that a later change or removal stays. */
   readonly initialized: readonly InitialSubject[]
 }
 

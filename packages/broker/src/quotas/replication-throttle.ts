@@ -13,7 +13,7 @@ export interface Copy {
   readonly lag: number
   /** The most that it would take without a throttle. */
   readonly maxBytes: number
-  /** Has it ask again. Returns false if it no longer wants records. */
+  /** Tells the replica to ask again. Returns false if the replica does not want records. */
   readonly wake: () => boolean
 }
 
