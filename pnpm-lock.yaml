@@ -6,6 +6,12 @@ settings:
 
 catalogs:
   default:
+    '@axe-core/playwright':
+      specifier: 4.14.1
+      version: 4.14.1
+    '@bufbuild/protobuf':
+      specifier: 2.17.0
+      version: 2.17.0
     '@grpc/grpc-js':
       specifier: 1.14.7
       version: 1.14.7
@@ -15,12 +21,21 @@ catalogs:
     '@platformatic/kafka':
       specifier: 2.12.1
       version: 2.12.1
+    '@preact/signals':
+      specifier: 2.12.0
+      version: 2.12.0
+    '@tanstack/virtual-core':
+      specifier: 3.22.2
+      version: 3.22.2
     '@testcontainers/kafka':
       specifier: 12.2.0
       version: 12.2.0
     '@types/node-forge':
       specifier: 1.3.14
       version: 1.3.14
+    avsc:
+      specifier: 5.7.9
+      version: 5.7.9
     commander:
       specifier: 15.1.0
       version: 15.1.0
@@ -57,6 +72,12 @@ catalogs:
     pino:
       specifier: 10.4.0
       version: 10.4.0
+    playwright-core:
+      specifier: 1.66.1
+      version: 1.66.1
+    preact:
+      specifier: 10.29.8
+      version: 10.29.8
     protobufjs:
       specifier: 8.8.1
       version: 8.8.1
@@ -75,6 +96,9 @@ catalogs:
     vitest:
       specifier: 5.1.1
       version: 5.1.1
+    wouter-preact:
+      specifier: 3.11.1
+      version: 3.11.1
 
 importers:
 
@@ -90,9 +114,18 @@ importers:
         specifier: 7.4.3
         version: 7.4.3
     devDependencies:
+      '@bufbuild/protobuf':
+        specifier: 2.17.0
+        version: 2.17.0
       '@grpc/grpc-js':
         specifier: 1.14.7
         version: 1.14.7
+      '@preact/signals':
+        specifier: 2.12.0
+        version: 2.12.0(preact@10.29.8)
+      '@tanstack/virtual-core':
+        specifier: 3.22.2
+        version: 3.22.2
       '@types/node':
         specifier: 24.10.1
         version: 24.10.1
@@ -114,6 +147,9 @@ importers:
       pino:
         specifier: 10.4.0
         version: 10.4.0
+      preact:
+        specifier: 10.29.8
+        version: 10.29.8
       protobufjs:
         specifier: 8.8.1
         version: 8.8.1
@@ -129,6 +165,9 @@ importers:
       vitest:
         specifier: 5.1.1
         version: 5.1.1(@types/node@24.10.1)(vite@8.3.8(@types/node@24.10.1)(yaml@2.9.1))
+      wouter-preact:
+        specifier: 3.11.1
+        version: 3.11.1(preact@10.29.8)
 
   examples:
     devDependencies:
@@ -165,6 +204,9 @@ importers:
       '@trimaran/coordinator':
         specifier: workspace:*
         version: link:../coordinator
+      '@trimaran/journal':
+        specifier: workspace:*
+        version: link:../journal
       '@trimaran/log':
         specifier: workspace:*
         version: link:../log
@@ -181,6 +223,9 @@ importers:
 
   packages/chaos:
     dependencies:
+      '@trimaran/admin':
+        specifier: workspace:*
+        version: link:../admin
       '@trimaran/client':
         specifier: workspace:*
         version: link:../client
@@ -190,6 +235,9 @@ importers:
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
+      '@trimaran/journal':
+        specifier: workspace:*
+        version: link:../journal
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -218,9 +266,15 @@ importers:
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
+      '@trimaran/console':
+        specifier: workspace:*
+        version: link:../console
       '@trimaran/dump':
         specifier: workspace:*
         version: link:../dump
+      '@trimaran/journal':
+        specifier: workspace:*
+        version: link:../journal
       '@trimaran/log':
         specifier: workspace:*
         version: link:../log
@@ -289,6 +343,9 @@ importers:
       '@trimaran/coordinator':
         specifier: workspace:*
         version: link:../coordinator
+      '@trimaran/journal':
+        specifier: workspace:*
+        version: link:../journal
       '@trimaran/metadata':
         specifier: workspace:*
         version: link:../metadata
@@ -316,6 +373,34 @@ importers:
         version: 2.2.4
 
   packages/common: {}
+
+  packages/console:
+    dependencies:
+      '@bufbuild/protobuf':
+        specifier: 'catalog:'
+        version: 2.17.0
+      '@trimaran/admin':
+        specifier: workspace:*
+        version: link:../admin
+      '@trimaran/client':
+        specifier: workspace:*
+        version: link:../client
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/journal':
+        specifier: workspace:*
+        version: link:../journal
+      '@trimaran/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+    devDependencies:
+      avsc:
+        specifier: 'catalog:'
+        version: 5.7.9
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
 
   packages/controller:
     dependencies:
@@ -358,6 +443,22 @@ importers:
       '@trimaran/terminal':
         specifier: workspace:*
         version: link:../terminal
+
+  packages/journal:
+    dependencies:
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@trimaran/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
 
   packages/log:
     dependencies:
@@ -477,12 +578,18 @@ importers:
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
+      '@trimaran/console':
+        specifier: workspace:*
+        version: link:../console
       '@trimaran/controller':
         specifier: workspace:*
         version: link:../controller
       '@trimaran/coordinator':
         specifier: workspace:*
         version: link:../coordinator
+      '@trimaran/journal':
+        specifier: workspace:*
+        version: link:../journal
       '@trimaran/log':
         specifier: workspace:*
         version: link:../log
@@ -527,6 +634,30 @@ importers:
         specifier: workspace:*
         version: link:../server
 
+  packages/web:
+    dependencies:
+      '@preact/signals':
+        specifier: 'catalog:'
+        version: 2.12.0(preact@10.29.8)
+      '@tanstack/virtual-core':
+        specifier: 'catalog:'
+        version: 3.22.2
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/console':
+        specifier: workspace:*
+        version: link:../console
+      '@trimaran/journal':
+        specifier: workspace:*
+        version: link:../journal
+      preact:
+        specifier: 'catalog:'
+        version: 10.29.8
+      wouter-preact:
+        specifier: 'catalog:'
+        version: 3.11.1(preact@10.29.8)
+
   scripts:
     dependencies:
       '@trimaran/common':
@@ -562,12 +693,18 @@ importers:
 
   test-cluster:
     dependencies:
+      '@axe-core/playwright':
+        specifier: 'catalog:'
+        version: 4.14.1(playwright-core@1.66.1)
       '@platformatic/kafka':
         specifier: 'catalog:'
         version: 2.12.1
       '@testcontainers/kafka':
         specifier: 'catalog:'
         version: 12.2.0(bare-buffer@3.7.1)
+      '@trimaran/admin':
+        specifier: workspace:*
+        version: link:../packages/admin
       '@trimaran/broker':
         specifier: workspace:*
         version: link:../packages/broker
@@ -583,12 +720,18 @@ importers:
       '@trimaran/common':
         specifier: workspace:*
         version: link:../packages/common
+      '@trimaran/console':
+        specifier: workspace:*
+        version: link:../packages/console
       '@trimaran/controller':
         specifier: workspace:*
         version: link:../packages/controller
       '@trimaran/coordinator':
         specifier: workspace:*
         version: link:../packages/coordinator
+      '@trimaran/journal':
+        specifier: workspace:*
+        version: link:../packages/journal
       '@trimaran/log':
         specifier: workspace:*
         version: link:../packages/log
@@ -613,6 +756,9 @@ importers:
       kafkajs:
         specifier: 'catalog:'
         version: 2.2.4
+      playwright-core:
+        specifier: 'catalog:'
+        version: 1.66.1
       testcontainers:
         specifier: 'catalog:'
         version: 12.2.0(bare-buffer@3.7.1)
@@ -734,8 +880,17 @@ packages:
     cpu: [x64]
     os: [win32]
 
+  '@axe-core/playwright@4.14.1':
+    resolution: {integrity: sha512-cSN1ijrWLnlOof22sPN4RtWGSoPpt7GzOVyOKomyhnPsy1fPNoRdBiJAUziuCRs8KoK50kKufiMUFt7itAuwOg==}
+    engines: {node: '>=22.12.0'}
+    peerDependencies:
+      playwright-core: '>= 1.0.0'
+
   '@balena/dockerignore@1.0.2':
     resolution: {integrity: sha512-wMue2Sy4GAVTk6Ic4tJVcnfdau+gx2EnG7S+uAEe+TWJFqE4YoWN4/H8MSLj4eYJKxGg26lZwboEniNiNwZQ6Q==}
+
+  '@bufbuild/protobuf@2.17.0':
+    resolution: {integrity: sha512-hcPkSz6D7MiTU/5VBBhK+kxaYDoOdQ6yJRFJ3kS8Nydp+VZXfg1vrpABKPNod8bXMufsVCmiUJVIKFzCzta4uw==}
 
   '@emnapi/core@2.0.0-beta.2':
     resolution: {integrity: sha512-MzCVoWtcg4Pm2B3je5mMvYMvj3MmBKw+fU7vbsJc9/iT8ip6/eYIHo/Dsm/mr+wsHB6SEyJDuxB09Yy6r/8+4A==}
@@ -1367,6 +1522,14 @@ packages:
     resolution: {integrity: sha512-5rNl4h5n+hZG4LjiItQ7bVfHBqTypjldP46NXrOYW64cZr87ahngK1s9nEtCpByWg7WWjRLSxyCytgJK5gNdwQ==}
     engines: {node: '>= 22.19.0'}
 
+  '@preact/signals-core@1.15.0':
+    resolution: {integrity: sha512-iYhZ8rLdxFjzrBhQol4fKeSgYUJzjVEqeYeIJdT6EbcFSOpbMtA6org/SdJ2mBxVqvRJVdRD67SH+kKGpNTlMg==}
+
+  '@preact/signals@2.12.0':
+    resolution: {integrity: sha512-7WhK67IFwHdzpKZftNpzRZWMXq27+sJoP7MtlepdZAMB6UW2U2hQc7mJ5RbtbJem5zzd5EM4+MA/S7Nmu8iQig==}
+    peerDependencies:
+      preact: '>= 10.25.0 || >=11.0.0-0'
+
   '@protobufjs/aspromise@1.1.2':
     resolution: {integrity: sha512-j+gKExEuLmKwvz3OgROXtrJ2UG2x8Ch2YZUxahh+s1F2HZ+wAceUNLkvy6zKCPVRkU++ZWQrdxsUeQXmcg4uoQ==}
 
@@ -1598,6 +1761,9 @@ packages:
 
   '@rolldown/pluginutils@1.1.1':
     resolution: {integrity: sha512-glFIJDvLNDtJhT9qrMFWLPbvS+skxgt4L0K8Ei2YtnhPysAJnsI7nyxSJxKj4ADeKX0OLjC4ntRkwpLOoS3rwA==}
+
+  '@tanstack/virtual-core@3.22.2':
+    resolution: {integrity: sha512-z/4l0ofpCPSTQPOlKp7BEzCr0ojvKwjJ1RYadtgILUqhTM15hsRPJ5nCKCWRiphZzqT9tBJjBD+Ol81FgK+PCg==}
 
   '@testcontainers/kafka@12.2.0':
     resolution: {integrity: sha512-Q6z0n240NDLiYLsZOIaJiDx9U1vG+sDFHUHjD2SzZEf8YFnG9D5lkmqhjWX7ZeJlJVb+v0mHPW53qo8wriu0JQ==}
@@ -1868,6 +2034,10 @@ packages:
   avsc@5.7.9:
     resolution: {integrity: sha512-yOA4wFeI7ET3v32Di/sUybQ+ttP20JHSW3mxLuNGeO0uD6PPcvLrIQXSvy/rhJOWU5JrYh7U4OHplWMmtAtjMg==}
     engines: {node: '>=0.11'}
+
+  axe-core@4.14.1:
+    resolution: {integrity: sha512-FHfa+lmNjQZfJz1q8wKqIDwC6DExcHt/pkjNQb09a3NPjCKg2rhu5qb2S4r76ASyFNNtuFooJpZe37OgudVGtQ==}
+    engines: {node: '>=4'}
 
   b4a@1.9.0:
     resolution: {integrity: sha512-dpfcF9fDNR6++cthXR67iyhgqWy9CBouAvIWhIntzBG6cvK/cnIPiZQjBwi/ZqjjBEDGfoNDtmB0kTjroOJ3pQ==}
@@ -2420,9 +2590,22 @@ packages:
     resolution: {integrity: sha512-bk1ZMTwG/Vymx+zPoa28MhNzucFvXJWp3csrSuxuHPSMeUettaCoQ5Jvg07mtC4JGNpcfTwz41oVCnNgBK9+vA==}
     hasBin: true
 
+  playwright-core@1.66.1:
+    resolution: {integrity: sha512-lP5efAl+gYWinAxY57w9Nmrx84KG5xTxwNkMp+wygEFVXHLLjSIoVqRqW0DgJlLcTdr4qOKjyiyMb3tLHxJBAg==}
+    engines: {node: '>=20'}
+    hasBin: true
+
   postcss@8.5.33:
     resolution: {integrity: sha512-RVHEU9/Pp1Fnjr/MpAJsZoADukCKhfIi15OunEYiGktIkYLkPVvC1sioWolGDS7XByMTx9m/IGbro0Js13zhnQ==}
     engines: {node: ^10 || ^12 || >=14}
+
+  preact@10.29.8:
+    resolution: {integrity: sha512-ej2aVZ+vZ8WO7tvlQWRM9N63A0KzF9q4mWJfDUHgYaIofWY9hu74QdnQrjoPMmZi2/nZ5gN0bJCQF49xQqx09Q==}
+    peerDependencies:
+      preact-render-to-string: '>=5'
+    peerDependenciesMeta:
+      preact-render-to-string:
+        optional: true
 
   process-nextick-args@2.0.1:
     resolution: {integrity: sha512-3ouUOpQhtgrbOa17J7+uxOTpITYWaGP7/AhoR3+A+/1e9skrzelGi/dXzEYyvbxubEF6Wn2ypscTKiKJFFn1ag==}
@@ -2474,6 +2657,10 @@ packages:
 
   real-require@1.0.0:
     resolution: {integrity: sha512-P4nbQYQfePJxRSmY+v/KINxVucm4NF3p3s7pJveMTtom52FR4YGltUQLB8idDXwDDWW+eYrWDFbuzUnjoWHF7g==}
+
+  regexparam@3.0.0:
+    resolution: {integrity: sha512-RSYAtP31mvYLkAHrOlh25pCNQ5hWnT106VukGaaFfuJrZFkGRX5GhUAdPqpSDXxOhA2c4akmRuplv1mRqnBn6Q==}
+    engines: {node: '>=8'}
 
   require-directory@2.1.1:
     resolution: {integrity: sha512-fGxEI7+wsG9xrvdjsrlmL22OMTTiHRwAMroiEeMgq8gzoLC/PQr7RsRDSTLUg/bZAZtF+TVIkHc6/4RIKrui+Q==}
@@ -2778,6 +2965,11 @@ packages:
     engines: {node: '>=20.11'}
     hasBin: true
 
+  wouter-preact@3.11.1:
+    resolution: {integrity: sha512-44+fVR6YegxQsMi89zbfE0vH294zqLwBlNPS2E3TOByYuE1od+CtdaNALP/d62YZjJAEwvPn2w7N/CkypiQTJw==}
+    peerDependencies:
+      preact: ^10.0.0
+
   wrap-ansi@7.0.0:
     resolution: {integrity: sha512-YVGIj2kamLSTxw6NsZjoBxfSwsn0ycdesmc4p+Q21c5zPuZ1pl+NfxVdxPtdHvmNVOQ6XSYG4AUtyt/Fi7D16Q==}
     engines: {node: '>=10'}
@@ -2872,7 +3064,14 @@ snapshots:
   '@antoniomuso/lz4-napi-win32-x64-msvc@2.10.0':
     optional: true
 
+  '@axe-core/playwright@4.14.1(playwright-core@1.66.1)':
+    dependencies:
+      axe-core: 4.14.1
+      playwright-core: 1.66.1
+
   '@balena/dockerignore@1.0.2': {}
+
+  '@bufbuild/protobuf@2.17.0': {}
 
   '@emnapi/core@2.0.0-beta.2':
     dependencies:
@@ -3268,6 +3467,13 @@ snapshots:
     dependencies:
       '@platformatic/dynamic-buffer': 0.3.1
 
+  '@preact/signals-core@1.15.0': {}
+
+  '@preact/signals@2.12.0(preact@10.29.8)':
+    dependencies:
+      '@preact/signals-core': 1.15.0
+      preact: 10.29.8
+
   '@protobufjs/aspromise@1.1.2': {}
 
   '@protobufjs/base64@1.1.2': {}
@@ -3391,6 +3597,8 @@ snapshots:
     optional: true
 
   '@rolldown/pluginutils@1.1.1': {}
+
+  '@tanstack/virtual-core@3.22.2': {}
 
   '@testcontainers/kafka@12.2.0(bare-buffer@3.7.1)':
     dependencies:
@@ -3616,6 +3824,8 @@ snapshots:
   atomic-sleep@1.0.0: {}
 
   avsc@5.7.9: {}
+
+  axe-core@4.14.1: {}
 
   b4a@1.9.0: {}
 
@@ -4135,11 +4345,15 @@ snapshots:
       sonic-boom: 4.2.1
       thread-stream: 4.2.1
 
+  playwright-core@1.66.1: {}
+
   postcss@8.5.33:
     dependencies:
       nanoid: 3.3.20
       picocolors: 1.1.1
       source-map-js: 1.2.3
+
+  preact@10.29.8: {}
 
   process-nextick-args@2.0.1: {}
 
@@ -4216,6 +4430,8 @@ snapshots:
       minimatch: 5.1.9
 
   real-require@1.0.0: {}
+
+  regexparam@3.0.0: {}
 
   require-directory@2.1.1: {}
 
@@ -4551,6 +4767,11 @@ snapshots:
       isexe: 2.0.0
 
   why-is-node-running@3.2.1: {}
+
+  wouter-preact@3.11.1(preact@10.29.8):
+    dependencies:
+      preact: 10.29.8
+      regexparam: 3.0.0
 
   wrap-ansi@7.0.0:
     dependencies:

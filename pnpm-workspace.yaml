@@ -6,13 +6,18 @@ packages:
 
 # One version of every dependency. The root manifest repeats those that the package is built from, because npm knows no catalog.
 catalog:
+  '@axe-core/playwright': 4.14.1
+  '@bufbuild/protobuf': 2.17.0
   '@grpc/grpc-js': 1.14.7
   # 1.10.8 computes CRC-32C at a quarter of the speed (3.3 against 14 GB/s); the micro-benchmark of the codec would tell.
   '@node-rs/crc32': 1.10.7
   '@platformatic/kafka': 2.12.1
+  '@preact/signals': 2.12.0
+  '@tanstack/virtual-core': 3.22.2
   '@testcontainers/kafka': 12.2.0
   '@types/node': 24.10.1
   '@types/node-forge': 1.3.14
+  avsc: 5.7.9
   commander: 15.1.0
   fast-check: 4.10.2
   jks-js: 1.1.7
@@ -25,6 +30,9 @@ catalog:
   oxfmt: 0.78.0
   oxlint: 1.94.0
   pino: 10.4.0
+  playwright-core: 1.66.1
+  # wouter-preact does not take version 11.
+  preact: 10.29.8
   protobufjs: 8.8.1
   rolldown: 1.5.1
   rolldown-plugin-dts: 0.31.0
@@ -32,6 +40,7 @@ catalog:
   testcontainers: 12.2.0
   typescript: 7.0.2
   vitest: 5.1.1
+  wouter-preact: 3.11.1
 
 # These are in node_modules/.bin of a clone, but not in the root manifest, which users install.
 publicHoistPattern: ['@trimaran/cli', node, oxfmt, oxlint]

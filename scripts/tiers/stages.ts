@@ -49,7 +49,7 @@ const sim = (...args: string[]) => ['node', 'test-cluster/sim/main.ts', ...args]
 const compat = (names: string): string => `test-cluster/compat/${names}`
 
 const purePackages =
-  'packages/{common,protocol,raft,security,log,metadata,controller,coordinator,broker}/test/**/*'
+  'packages/{common,protocol,raft,security,log,metadata,controller,coordinator,journal,broker}/test/**/*'
 const cli = 'packages/{cli,dump,perf,scripts}/test/**/*'
 const runNode = 'packages/server/test/run-node'
 const slowBadInput = 'test-cluster/hostile/{start,transactions}'

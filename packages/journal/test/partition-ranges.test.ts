@@ -1,0 +1,22 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { concerns, countOf, rangesOf } from '../src/partition-ranges.ts'
+
+test('neighbours become one run, in any order and with repeats', () => {
+  expect(rangesOf([7, 1, 2, 0, 2, 10])).toEqual([
+    [0, 2],
+    [7, 7],
+    [10, 10],
+  ])
+})
+
+test('ranges hold exactly the partitions that they were made of', () => {
+  const numbers = fc.integer({ min: 0, max: 30 })
+  const property = fc.property(fc.array(numbers), numbers, (partitions, asked) => {
+    const about = { topics: [{ name: 'orders', partitions: rangesOf(partitions) }] }
+    expect(countOf(about.topics[0].partitions)).toBe(new Set(partitions).size)
+    expect(concerns(about, 'orders', asked)).toBe(partitions.includes(asked))
+    expect(concerns(about, 'clicks', asked)).toBe(false)
+  })
+  fc.assert(property, { seed: 1 })
+})
