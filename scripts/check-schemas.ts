@@ -15,6 +15,7 @@ import {
   type Struct,
   type VersionSpec,
   apiByKey,
+  isPrivateKey,
   apis,
   consumerProtocolAssignment,
   consumerProtocolSubscription,
@@ -87,7 +88,9 @@ class Comparison {
   }
 
   struct(path: string, version: number, ours: Struct, theirs: readonly KafkaField[]): void {
-    const ourFields = Object.entries(ours).filter(([, field]) => present(field, version))
+    const ourFields = Object.entries(ours).filter(
+      ([, field]) => present(field, version) && !isPrivateKey(field.facts.tag ?? 0),
+    )
     const theirFields = theirs.filter(field => inVersions(field.versions, version))
     const ourNames = ourFields.map(([name]) => name)
     const theirNames = theirFields.map(field => camel(field.name))

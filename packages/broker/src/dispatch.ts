@@ -16,6 +16,7 @@ import {
   encodeResponse,
   errorCodes,
   errorInfo,
+  isPrivateKey,
   type Api,
 } from '@trimaran/protocol'
 import type { Caller } from './access/caller.ts'
@@ -64,7 +65,7 @@ export class Dispatcher<S extends AdminServices> {
 
   /** ApiVersions answers with this list, which is made from the table of handlers. */
   get advertised(): readonly AdvertisedApi[] {
-    return this.#advertised
+    return this.#advertised.filter(({ apiKey }) => !isPrivateKey(apiKey))
   }
 
   /**

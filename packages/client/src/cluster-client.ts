@@ -4,6 +4,7 @@ import {
   apis,
   errorCodes,
   errorInfo,
+  ownSoftwareName,
   type Api,
   type Decoded,
   type Encodable,
@@ -18,6 +19,7 @@ import {
   RetriableError,
   TurnedAwayError,
 } from './errors.ts'
+import { softwareOf } from './greeting.ts'
 import { outcomeText } from './outcome.ts'
 import type { ClientSecurity } from './security.ts'
 
@@ -47,6 +49,8 @@ const retryTimeoutMs = 30_000
 /** Metadata are in a broker's memory, so a broker that needs longer hangs. */
 const queryTimeoutMs = 3000
 const silenceMs = 3000
+/** `quickestBroker` asks a further broker after this time. */
+const headStartMs = 100
 const noBrokerServes =
   'No broker serves clients yet: more than half of the controllers must run. If the cluster has other nodes, start them as well.'
 
@@ -70,7 +74,7 @@ export function parseBootstrap(text: string): HostPort[] {
  * A broker answers the requests of a connection in their order, and a produce with acks=all may wait for a replica that
  * hangs. Questions about the leader must not wait behind it, so questions have a connection of their own.
  */
-type Use = 'questions' | 'data'
+type Use = 'questions' | 'data' | 'node'
 
 /** Finds brokers, leaders and coordinators, and finds them again when they have moved. */
 export class ClusterClient {
@@ -79,6 +83,8 @@ export class ClusterClient {
   readonly #addresses = new Map<number, HostPort>()
   /** `host:port` of brokers that have failed. They are asked last, until they answer a question again. */
   readonly #suspects = new Set<string>()
+  /** `host:port` of the broker that `quickestBroker` has found. It is asked first, until it fails. */
+  #quickest: string | null = null
   #isClosed = false
   #isLeaving = false
   #hasToldSilence = false
@@ -141,13 +147,9 @@ export class ClusterClient {
 
   /** Connects to any broker that answers. It tries the known ones first, then the bootstrap list. */
   async anyBroker(): Promise<KafkaConnection> {
-    const bootstrap = parseBootstrap(this.#options.bootstrapServers)
     const failures: ConnectionError[] = []
     let turnedAway: readonly [ConnectOptions, TurnedAwayError] | null = null
-    const candidates = [...this.#addresses.values(), ...bootstrap]
-    const suspects = [...this.#suspects]
-    const rank = ({ host, port }: HostPort): number => suspects.indexOf(`${host}:${port}`)
-    for (const { host, port } of candidates.toSorted((a, b) => rank(a) - rank(b))) {
+    for (const { host, port } of this.#candidates()) {
       try {
         return await this.#open('questions', host, port)
       } catch (error) {
@@ -170,6 +172,44 @@ export class ClusterClient {
     })
   }
 
+  #candidates(): HostPort[] {
+    const bootstrap = parseBootstrap(this.#options.bootstrapServers)
+    const suspects = [...this.#suspects]
+    const rank = ({ host, port }: HostPort): number =>
+      `${host}:${port}` === this.#quickest ? -2 : suspects.indexOf(`${host}:${port}`)
+    return [...this.#addresses.values(), ...bootstrap].toSorted((a, b) => rank(a) - rank(b))
+  }
+
+  /**
+   * Works like `anyBroker`, but does not wait for a broker that hangs: every 100 ms it greets a further one. The first
+   * to answer gets the next requests.
+   */
+  async quickestBroker(): Promise<KafkaConnection> {
+    const greet = async ({ host, port }: HostPort): Promise<KafkaConnection> => {
+      const broker = await this.#open('questions', host, port)
+      const software = softwareOf(ownSoftwareName)
+      await broker.requestUpTo(apis.apiVersions, 3, software, this.#queryTimeoutMs)
+      return broker
+    }
+    const greetings: Promise<KafkaConnection>[] = []
+    const first = (): Promise<KafkaConnection | null> => Promise.any(greetings).catch(() => null)
+    let broker: KafkaConnection | null = null
+    for (const address of this.#candidates()) {
+      greetings.push(greet(address))
+      broker = await Promise.race([first(), sleep(headStartMs, null, { ref: false })])
+      if (broker !== null) break
+    }
+    broker ??= await first()
+    if (broker === null) return this.retry(() => this.anyBroker())
+    this.#quickest = `${broker.host}:${broker.port}`
+    return broker
+  }
+
+  /** Connects to one node, also a fenced one, for questions about itself. No fetch or change waits ahead of them. */
+  nodeAt({ host, port }: HostPort): Promise<KafkaConnection> {
+    return this.#open('node', host, port)
+  }
+
   /** Asks this broker last from now on. A leader that is cut off believes for long that it leads. */
   doubt(nodeId: number): void {
     const address = this.#addresses.get(nodeId)
@@ -178,6 +218,7 @@ export class ClusterClient {
 
   /** The latest suspect is asked last of all. */
   #suspect(address: string): void {
+    if (address === this.#quickest) this.#quickest = null
     this.#suspects.delete(address)
     this.#suspects.add(address)
   }

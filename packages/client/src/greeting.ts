@@ -6,6 +6,7 @@ import {
   errorCodes,
   FrameReader,
   FramingError,
+  ownSoftwareName,
   responseReader,
   versionRange,
   type Api,
@@ -90,13 +91,12 @@ export class Greeting {
   }
 
   async askVersions(): Promise<Versions> {
-    const software = softwareOf('trimaran')
+    const software = softwareOf(ownSoftwareName)
     let response = await this.ask(apis.apiVersions, 3, software)
     if (response.errorCode === errorCodes.UNSUPPORTED_VERSION)
       response = await this.ask(apis.apiVersions, 0, software)
-    return new Map(
-      response.apiKeys.map(api => [api.apiKey, { min: api.minVersion, max: api.maxVersion }]),
-    )
+    const served = [...response.apiKeys, ...response.privateApiKeys]
+    return new Map(served.map(api => [api.apiKey, { min: api.minVersion, max: api.maxVersion }]))
   }
 
   async ask<Q extends Struct, R extends Struct>(

@@ -1,5 +1,6 @@
 export * from './acls.ts'
 export * from './apis/index.ts'
+export * from './apis/private.ts'
 export * from './authorizer.ts'
 export * from './big-endian.ts'
 export * from './compile.ts'

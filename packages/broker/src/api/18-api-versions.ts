@@ -7,11 +7,18 @@
  * - Produce is advertised from 0 though 0–2 are refused: old librdkafka reads "compression allowed" from it
  *   (KAFKA-18659).
  * - v0–3 do not list a feature as supported if its lowest version is 0 (KAFKA-17011), but do list it as finalized.
+ * - The private apis are not in the list. Trimaran's own client is told of them in a tagged field.
  *
  * Not done: UpdateFeatures. Every feature is finalized at its highest level.
  */
 import { Settings } from '@trimaran/metadata'
-import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
+import {
+  apis,
+  errorCodes,
+  isPrivateKey,
+  ownSoftwareName,
+  type ResponseOf,
+} from '@trimaran/protocol'
 import { needsNothing } from '../access/rules.ts'
 import { featuresOf } from '../features.ts'
 import { handler, type AdminContext, type Handler, type VersionRange } from './handler.ts'
@@ -59,12 +66,14 @@ export const apiVersions = (table: () => readonly AdvertisedApi[]): Handler<Admi
         }
         context.connection.clientSoftware = { name, version }
       }
+      const isOwnClient = request.clientSoftwareName === ownSoftwareName
       const features = featuresOf(new Settings(context.config.properties))
       const finalized = features.filter(feature => feature.finalizedVersion > 0)
       const supported = features.filter(feature => apiVersion >= 4 || feature.minVersion > 0)
       return {
         errorCode: errorCodes.NONE,
-        apiKeys: [...table()],
+        apiKeys: table().filter(({ apiKey }) => !isPrivateKey(apiKey)),
+        privateApiKeys: table().filter(({ apiKey }) => isOwnClient && isPrivateKey(apiKey)),
         supportedFeatures: supported.map(({ name, minVersion, maxVersion }) => ({
           name,
           minVersion,

@@ -11,6 +11,8 @@ import {
   tagged,
 } from '../schema.ts'
 
+const servedApis = array(struct({ apiKey: int16, minVersion: int16, maxVersion: int16 }))
+
 /**
  * ApiVersions lists the requests and versions that this server speaks. It is answered before authentication, and in v0
  * if the version of the request is unknown.
@@ -30,13 +32,7 @@ export const apiVersions = api({
   response: {
     /** An UNSUPPORTED_VERSION comes in v0, with this api's versions. For INVALID_REQUEST, see the request. */
     errorCode: int16,
-    apiKeys: array(
-      struct({
-        apiKey: int16,
-        minVersion: int16,
-        maxVersion: int16,
-      }),
-    ),
+    apiKeys: servedApis,
     throttleTimeMs: since('1+', int32),
     /** Before v4 the list leaves out features whose minimum is 0, which old clients cannot read. */
     supportedFeatures: tagged(
@@ -65,5 +61,7 @@ export const apiVersions = api({
     ),
     /** The flag is only for migrations from ZooKeeper, so it is always false. */
     zkMigrationReady: tagged(3, '3+', boolean),
+    /** Kafka has no such field, and its clients skip unknown tags. See `private.ts`. */
+    privateApiKeys: tagged(32_000, '3+', servedApis),
   },
 })

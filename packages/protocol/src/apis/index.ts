@@ -56,6 +56,7 @@ import { listConfigResources } from './74-list-config-resources.ts'
 import { describeTopicPartitions } from './75-describe-topic-partitions.ts'
 import { addRaftVoter } from './80-add-raft-voter.ts'
 import { removeRaftVoter } from './81-remove-raft-voter.ts'
+import { privateApis } from './private.ts'
 
 export const apis = {
   produce,
@@ -121,7 +122,7 @@ export type Apis = typeof apis
 export type ApiName = keyof Apis
 
 const byKey = new Map<number, Api>(
-  Object.values(apis).map(definition => [definition.key, definition as Api]),
+  Object.values({ ...apis, ...privateApis }).map(definition => [definition.key, definition as Api]),
 )
 
 export const apiByKey = (key: number): Api | undefined => byKey.get(key)

@@ -1,0 +1,78 @@
+/** Asks all nodes at once, also those that are fenced, and names the silent ones instead of waiting for them. */
+import { ConnectionError, type ClusterClient, type KafkaConnection } from '@trimaran/client'
+import type { HostPort, NodeId } from '@trimaran/common'
+import { apis } from '@trimaran/protocol'
+import { requireSuccess } from './client.ts'
+
+export interface NodeAddress extends HostPort {
+  readonly nodeId: NodeId
+}
+
+export interface RegisteredBroker extends NodeAddress {
+  readonly rack: string | null
+  readonly isFenced: boolean
+}
+
+export interface Answers<T> {
+  /** The answers are in the order of the nodes. */
+  readonly answers: ReadonlyMap<NodeId, T>
+  /** The nodes that could not be reached, or have not answered in time. */
+  readonly silent: readonly NodeId[]
+}
+
+/** A node answers from its memory, so one that needs longer is paused, cut off or overloaded. */
+export const silenceMs = 1000
+
+/** Lists the brokers by id. Kafka before 4.0 leaves out those that are fenced. */
+export async function registeredBrokers(client: ClusterClient): Promise<RegisteredBroker[]> {
+  const broker = await client.quickestBroker()
+  const isServed = [apis.describeCluster, apis.metadata].every(
+    api => broker.versionOf(api) !== null,
+  )
+  if (!isServed) {
+    const { brokers } = await client.metadata([])
+    return brokers.map(each => ({ ...each, isFenced: false })).toSorted(byId)
+  }
+  const response = await client.request(
+    apis.describeCluster,
+    { includeClusterAuthorizedOperations: false, endpointType: 1, includeFencedBrokers: true },
+    3 * silenceMs,
+  )
+  requireSuccess(response)
+  return response.brokers
+    .map(({ brokerId, ...rest }) => ({ ...rest, nodeId: brokerId }))
+    .toSorted(byId)
+}
+
+const byId = (a: NodeAddress, b: NodeAddress): number => a.nodeId - b.nodeId
+
+/**
+ * Calls `ask` for each node, by default for each registered broker. Before it sends a private request it must look at
+ * `connection.versionOf`, which is null for Kafka and for earlier nodes. Any error but a lost connection is passed on.
+ */
+export async function askEveryNode<T>(
+  client: ClusterClient,
+  ask: (connection: KafkaConnection, nodeId: NodeId) => Promise<T>,
+  options: { readonly nodes?: readonly NodeAddress[]; readonly patienceMs?: number } = {},
+): Promise<Answers<T>> {
+  const nodes = options.nodes ?? (await registeredBrokers(client))
+  const timeUp = Promise.withResolvers<null>()
+  const timer = setTimeout(timeUp.resolve, options.patienceMs ?? silenceMs, null)
+  const attempt = async (node: NodeAddress): Promise<readonly [NodeId, T] | null> => {
+    try {
+      return [node.nodeId, await ask(await client.nodeAt(node), node.nodeId)]
+    } catch (error) {
+      if (error instanceof ConnectionError) return null
+      throw error
+    }
+  }
+  try {
+    const told = await Promise.all(nodes.map(node => Promise.race([attempt(node), timeUp.promise])))
+    const answers = new Map(told.filter(each => each !== null))
+    const silent = nodes.map(({ nodeId }) => nodeId).filter(nodeId => !answers.has(nodeId))
+    for (const nodeId of silent) client.doubt(nodeId)
+    return { answers, silent }
+  } finally {
+    clearTimeout(timer)
+  }
+}
