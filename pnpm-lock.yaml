@@ -394,6 +394,9 @@ importers:
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@trimaran/security':
+        specifier: workspace:*
+        version: link:../security
     devDependencies:
       avsc:
         specifier: 'catalog:'

@@ -24,7 +24,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   coordinator: ['common', 'protocol', 'metadata'],
   journal: ['common', 'protocol', 'metadata'],
   broker: ['common', 'protocol', 'log', 'metadata', 'coordinator', 'journal'],
-  console: ['admin', 'client', 'common', 'journal', 'protocol'],
+  console: ['admin', 'client', 'common', 'journal', 'protocol', 'security'],
   web: ['common', 'console', 'journal'],
   server: [
     'common',

@@ -1,4 +1,4 @@
-import type { Socket } from 'node:net'
+import type { Duplex } from 'node:stream'
 import type { HostPort } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import { ConnectionError, NotServingError, TurnedAwayError } from './errors.ts'
@@ -6,7 +6,11 @@ import { Greeting, type Versions } from './greeting.ts'
 import { openSocket, tlsRefusalOf } from './open-socket.ts'
 import type { ClientSecurity } from './security.ts'
 
+/** Opens a stream of Kafka's frames to the broker that has this address, in the place of TCP and TLS. */
+export type Dial = (address: HostPort) => Promise<Duplex>
+
 export interface ChannelOptions extends HostPort {
+  readonly dial?: Dial | undefined
   readonly clientId: string
   readonly security?: ClientSecurity | undefined
   /** The time limit for the connection, and again for each answer before it is open. */
@@ -44,7 +48,7 @@ export class Channel {
   readonly #options: ChannelOptions
   readonly #events: ChannelEvents
   readonly #name: string
-  #socket: Socket | null = null
+  #socket: Duplex | null = null
   #versions: Versions = new Map()
   /** While this is there, it gets the bytes that arrive. */
   #greeting: Greeting | null = null
@@ -91,7 +95,9 @@ export class Channel {
         return true
       },
     }
-    const socket = await openSocket(this.#options, security?.tls, timeoutMs, onread)
+    const { dial, host, port } = this.#options
+    const socket = await (dial?.({ host, port }) ??
+      openSocket(this.#options, security?.tls, timeoutMs, onread))
     this.#socket = socket
     if (onread === undefined)
       socket.on('data', (bytes: Buffer) => this.#receive(bytes, bytes.length))
@@ -185,7 +191,7 @@ export class Channel {
 
   /** Writes all parts in one system call. `onTaken` is called when they have left this process, or with the error that kept them. */
   write(parts: readonly Uint8Array[], onTaken?: (error?: Error | null) => void): void {
-    const socket = this.#socket as Socket
+    const socket = this.#socket as Duplex
     const last = parts.length - 1
     socket.cork()
     for (let at = 0; at < last; at++) socket.write(parts[at] as Uint8Array)

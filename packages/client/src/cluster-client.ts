@@ -11,6 +11,7 @@ import {
   type IncomingResponseOf,
   type Struct,
 } from '@trimaran/protocol'
+import type { Dial } from './channel.ts'
 import { KafkaConnection, type ConnectOptions } from './connection.ts'
 import {
   ClientError,
@@ -34,6 +35,10 @@ export interface ClientOptions {
   readonly clientId?: string
   /** TLS and a login, as `clientSecurityOf` makes them. Without it the client speaks PLAINTEXT. */
   readonly security?: ClientSecurity | undefined
+  /** Opens each connection in the place of TCP and TLS. It rejects with a `ConnectionError` if the broker is away. */
+  readonly dial?: Dial | undefined
+  /** Questions about the cluster go to the bootstrap servers as long as they answer, and not to the brokers that they name. */
+  readonly prefersBootstrap?: boolean
   /** How long an operation is tried again while leaders move. */
   readonly retryTimeoutMs?: number
   /** How long a broker may take to accept a connection or to answer a question about the cluster. */
@@ -138,6 +143,7 @@ export class ClusterClient {
       port,
       clientId: this.clientId,
       security: this.security,
+      dial: this.#options.dial,
       connectTimeoutMs: this.#queryTimeoutMs,
       ...(this.#options.requestTimeoutMs === undefined
         ? {}
@@ -162,7 +168,7 @@ export class ClusterClient {
     }
     if (failures.some(error => error instanceof NotServingError))
       throw new RetriableError(noBrokerServes, true)
-    if (turnedAway !== null && !this.#isAnswered) {
+    if (turnedAway !== null && !this.#isAnswered && this.#options.dial === undefined) {
       const mismatch = await (await import('./mismatch.ts')).explainTurnedAway(...turnedAway)
       if (mismatch !== null) throw mismatch
     }
@@ -177,7 +183,9 @@ export class ClusterClient {
     const suspects = [...this.#suspects]
     const rank = ({ host, port }: HostPort): number =>
       `${host}:${port}` === this.#quickest ? -2 : suspects.indexOf(`${host}:${port}`)
-    return [...this.#addresses.values(), ...bootstrap].toSorted((a, b) => rank(a) - rank(b))
+    const known = [...this.#addresses.values()]
+    const all = this.#options.prefersBootstrap ? [...bootstrap, ...known] : [...known, ...bootstrap]
+    return all.toSorted((a, b) => rank(a) - rank(b))
   }
 
   /**

@@ -6,7 +6,7 @@ import {
   type Encodable,
   type Struct,
 } from '@trimaran/protocol'
-import { Channel } from './channel.ts'
+import { Channel, type Dial } from './channel.ts'
 import { ConnectionError } from './errors.ts'
 import { commonVersion, decodeAnswer, nextAnswer } from './greeting.ts'
 import type { ClientSecurity } from './security.ts'
@@ -18,6 +18,8 @@ export interface ConnectOptions {
   readonly clientId: string
   /** TLS and a login, as `clientSecurityOf` makes them. The login is renewed before its session ends. */
   readonly security?: ClientSecurity | undefined
+  /** Opens the connection in the place of TCP and TLS. */
+  readonly dial?: Dial | undefined
   /** The time limit for the connection, and again for the broker's first answer on it. */
   readonly connectTimeoutMs?: number
   /** The time limit for an answer, unless the request has its own. The time for which the broker throttles does not count. */

@@ -1,1 +1,18 @@
-export {}
+import type { AnswerFrom, PathOf, PreviewFrom, RouteTable, Scope, SentTo } from './route.ts'
+
+/** Each area has one line here. */
+export const routes = {
+  //
+} satisfies RouteTable
+
+/** With `console.always.on`, these are given to `shared` before the first visit. */
+export const alwaysOn: readonly ((scope: Scope) => unknown)[] = []
+
+export type Routes = typeof routes
+export type GetPath = PathOf<Routes, 'get'>
+export type StreamPath = PathOf<Routes, 'stream'>
+export type DownloadPath = PathOf<Routes, 'download'>
+export type ActionPath = PathOf<Routes, 'action'>
+export type InputOf<P extends keyof Routes> = SentTo<Routes[P]>
+export type AnswerOf<P extends keyof Routes> = AnswerFrom<Routes[P]>
+export type PreviewOf<P extends keyof Routes> = PreviewFrom<Routes[P]>

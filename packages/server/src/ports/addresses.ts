@@ -15,8 +15,7 @@ export async function addressesOf(host: string): Promise<readonly string[]> {
   return addresses.length === 0 ? [host] : [...new Set(addresses)]
 }
 
-export const isLoopback = (address: string | undefined): boolean =>
-  address !== undefined && /^(::ffff:)?127\.|^::1$/.test(address)
+export { isLoopback } from '@trimaran/security/sites'
 
 /** One spelling for each address. A socket that listens on `::` names a client of IPv4 `::ffff:10.0.0.1`. */
 export function plainAddress(address: string): string {

@@ -1,0 +1,125 @@
+/** The console's side of an HTTP server. A node runs it on its main thread, so it parses nothing and imports little. */
+import { once } from 'node:events'
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { isIP } from 'node:net'
+import { hostnameOf, isLoopback, isProxied } from '@trimaran/security/sites'
+import { type Answerer, failedReply, isWhole, type Question, type Reply } from './exchange.ts'
+
+/** Half of a node's HTTP connections stay for probes and monitors. */
+const requestsMax = 128
+/** A record of 1 MB in base64 fits, and so does a plan for 10,000 partitions. */
+const bodyBytesMax = 4 << 20
+const strangersBodyBytesMax = 64 << 10
+const allBodiesBytesMax = 16 << 20
+/** A page that takes nothing for this long loses its place. */
+const stalledMs = 60_000
+
+export const contentSecurityPolicy =
+  "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'"
+
+const everyAnswersHeaders = {
+  'content-security-policy': contentSecurityPolicy,
+  'x-content-type-options': 'nosniff',
+  'referrer-policy': 'no-referrer',
+  'cross-origin-resource-policy': 'same-origin',
+  'cache-control': 'no-store',
+}
+
+export class Front {
+  readonly #answer: Answerer
+  #requests = 0
+  #bodyBytes = 0
+
+  constructor(answer: Answerer) {
+    this.#answer = answer
+  }
+
+  /** Never rejects. The caller has checked the request's host and site. */
+  async serve(
+    request: IncomingMessage,
+    response: ServerResponse,
+    boundAddress: string,
+  ): Promise<void> {
+    if (response.destroyed) return
+    const ended = new AbortController()
+    const sizeBytes = Number(request.headers['content-length'] ?? 0)
+    const refusal = this.#refusalOf(request, sizeBytes)
+    const share = refusal === null ? 1 : 0
+    this.#requests += share
+    this.#bodyBytes += share * sizeBytes
+    response.once('close', () => {
+      this.#requests -= share
+      this.#bodyBytes -= share * sizeBytes
+      ended.abort()
+    })
+    try {
+      const reply =
+        refusal ?? (await this.#answer(await questionOf(request, boundAddress), ended.signal))
+      await send(response, reply, ended.signal)
+    } catch {
+      response.destroy()
+    }
+  }
+
+  #refusalOf({ headers }: IncomingMessage, sizeBytes: number): Reply | null {
+    const bytesMax = headers.authorization === undefined ? strangersBodyBytesMax : bodyBytesMax
+    if (headers['transfer-encoding'] !== undefined)
+      return failedReply(411, 'A request with a body needs the header Content-Length.')
+    if (sizeBytes > bytesMax)
+      return failedReply(413, `The request has ${sizeBytes} bytes; the console takes ${bytesMax}.`)
+    if (this.#requests >= requestsMax || this.#bodyBytes + sizeBytes > allBodiesBytesMax)
+      return failedReply(503, 'The console has too many requests at once. Try again in a moment.')
+    return null
+  }
+}
+
+function isPrivate({ headers }: IncomingMessage): boolean {
+  // A client that forges these headers gives away only its own password.
+  const isHttps =
+    headers.origin?.startsWith('https:') ||
+    headers['x-forwarded-proto'] === 'https' ||
+    /\bproto="?https\b/i.test(headers.forwarded ?? '')
+  // A published port or a tunnel comes from another address, but the browser has named its own machine.
+  const host = hostnameOf(`http://${headers.host}`) ?? ''
+  const isOwnMachine = isIP(host) === 0 ? /(?:^|\.)localhost$/.test(host) : isLoopback(host)
+  return isHttps || (isOwnMachine && !isProxied(headers))
+}
+
+async function questionOf(request: IncomingMessage, boundAddress: string): Promise<Question> {
+  const { headers, method = 'GET', url = '/', socket } = request
+  const address = (socket.remoteAddress ?? '').replace(/^::ffff:(?=\d+\.)/, '')
+  return {
+    method,
+    url,
+    authorization: headers.authorization ?? '',
+    contentType: headers['content-type'] ?? '',
+    acceptsGzip: /\bgzip\b/.test(headers['accept-encoding'] ?? ''),
+    ifNoneMatch: headers['if-none-match'] ?? '',
+    body: Buffer.concat(await request.toArray()).toString(),
+    address,
+    isLocal: isLoopback(boundAddress) && !isProxied(headers),
+    isPrivate: isPrivate(request),
+  }
+}
+
+export async function send(
+  response: ServerResponse,
+  { status, headers, body }: Reply,
+  signal: AbortSignal = new AbortController().signal,
+): Promise<void> {
+  response.writeHead(status, {
+    ...everyAnswersHeaders,
+    // A browser that was asked for Basic would send the password with the requests of foreign pages, too.
+    ...(status === 401 && { 'www-authenticate': 'Bearer' }),
+    ...headers,
+  })
+  if (!isWhole(body)) {
+    response.flushHeaders()
+    for await (const chunk of body) {
+      if (response.write(chunk)) continue
+      const stalled = setTimeout(() => response.destroy(), stalledMs)
+      await once(response, 'drain', { signal }).finally(() => clearTimeout(stalled))
+    }
+  }
+  response.setTimeout(stalledMs).end(isWhole(body) ? body : undefined)
+}

@@ -1,0 +1,166 @@
+/**
+ * The fields that a route takes. The same declaration reads a query and a JSON body, and gives the types of both the
+ * handler and the page. In a query, a list is a repeated parameter or JSON, and a shape is JSON.
+ */
+import { Refusal } from './refusal.ts'
+
+/** The handler gets a `T` where the page sends an `S`. */
+export interface Field<T, S = T> {
+  /** `name` is for the sentence. @throws Refusal */
+  read(value: unknown, name: string): T
+  /** Only types use this. */
+  readonly sent?: (value: S) => void
+}
+
+export type Fields = Readonly<Record<string, Field<unknown, never>>>
+type SentOf<F> = F extends Field<unknown, infer S> ? S : never
+
+export type Input<F extends Fields> = { readonly [K in keyof F]: ReturnType<F[K]['read']> }
+export type Sent<F extends Fields> = {
+  readonly [K in keyof F as undefined extends SentOf<F[K]> ? never : K]: SentOf<F[K]>
+} & { readonly [K in keyof F as undefined extends SentOf<F[K]> ? K : never]?: SentOf<F[K]> }
+
+/** Kafka's strings have a length of 16 bits. */
+const textBytesMax = 32_767
+const itemsMax = 100_000
+
+function refuse(name: string, wanted: string, value: unknown): never {
+  if (value === undefined) throw new Refusal(400, `${name} is missing: it must be ${wanted}.`)
+  // The value may be a password, so it is not quoted.
+  throw new Refusal(400, `${name} must be ${wanted}.`)
+}
+
+export const text = ({ bytesMax = textBytesMax, mayBeEmpty = false } = {}): Field<string> => ({
+  read: (value, name) =>
+    typeof value === 'string' &&
+    (mayBeEmpty || value !== '') &&
+    Buffer.byteLength(value) <= bytesMax
+      ? value
+      : refuse(name, `a text of ${mayBeEmpty ? 0 : 1} to ${bytesMax} bytes`, value),
+})
+
+/** Takes 0 to 2^31 − 1 unless told otherwise. Offsets and times need `long`. */
+export const integer = ({ min = 0, max = 0x7fffffff } = {}): Field<number> => ({
+  read(value, name) {
+    const number = typeof value === 'string' && /^-?\d+$/.test(value) ? Number(value) : value
+    return typeof number === 'number' && Number.isInteger(number) && number >= min && number <= max
+      ? number
+      : refuse(name, `a whole number from ${min} to ${max}`, value)
+  },
+})
+
+export const long = ({ min = 0 } = {}): Field<number> =>
+  integer({ min, max: Number.MAX_SAFE_INTEGER })
+
+export const decimal = ({ min = 0, max = Number.MAX_SAFE_INTEGER } = {}): Field<number> => ({
+  read(value, name) {
+    const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value
+    return typeof number === 'number' && number >= min && number <= max
+      ? number
+      : refuse(name, `a number from ${min} to ${max}`, value)
+  },
+})
+
+/** A flag that is left out is false. */
+export const flag = (): Field<boolean, boolean | undefined> => ({
+  read(value, name) {
+    if (value === true || value === 'true') return true
+    if (value === undefined || value === false || value === 'false') return false
+    return refuse(name, 'true or false', value)
+  },
+})
+
+export const oneOf = <const W extends string>(...words: readonly W[]): Field<W> => ({
+  read: (value, name) =>
+    words.find(word => word === value) ?? refuse(name, `one of ${words.join(', ')}`, value),
+})
+
+export function optional<T, S>(field: Field<T, S>): Field<T | undefined, S | undefined>
+export function optional<T, S>(field: Field<T, S>, fallback: T): Field<T, S | undefined>
+export function optional<T, S>(field: Field<T, S>, fallback?: T): Field<T | undefined, S> {
+  return { read: (value, name) => (value === undefined ? fallback : field.read(value, name)) }
+}
+
+export const nullable = <T, S>(field: Field<T, S>): Field<T | null, S | null> => ({
+  read: (value, name) => (value === null ? null : field.read(value, name)),
+})
+
+function unpacked(value: unknown, opening: '[' | '{'): unknown {
+  if (typeof value !== 'string' || !value.startsWith(opening)) return value
+  try {
+    return JSON.parse(value)
+  } catch {
+    return value
+  }
+}
+
+export const listOf = <T, S>(
+  field: Field<T, S>,
+  { min = 0, max = itemsMax } = {},
+): Field<readonly T[], readonly S[]> => ({
+  read(value, name) {
+    const given = unpacked(value, '[')
+    const items: unknown = typeof given === 'string' ? [given] : given
+    return Array.isArray(items) && items.length >= min && items.length <= max
+      ? items.map((item, at) => field.read(item, `${name}[${at}]`))
+      : refuse(name, `a list of ${min} to ${max} items`, value)
+  },
+})
+
+function entriesOf(value: unknown, name: string): [string, unknown][] {
+  const given = unpacked(value, '{')
+  return typeof given === 'object' && given !== null && !Array.isArray(given)
+    ? Object.entries(given)
+    : refuse(name, 'a JSON object', value)
+}
+
+/** An object whose keys the user chooses, such as settings. */
+export const mapOf = <T, S>(
+  field: Field<T, S>,
+): Field<ReadonlyMap<string, T>, Readonly<Record<string, S>>> => ({
+  read: (value, name) =>
+    new Map(
+      entriesOf(value, name).map(([key, item]) => [
+        text().read(key, `a key of ${name}`),
+        field.read(item, `${name}.${key}`),
+      ]),
+    ),
+})
+
+/** `name` is empty for the fields of the route itself. */
+export const shape = <F extends Fields>(fields: F): Field<Input<F>, Sent<F>> => ({
+  read(value, name) {
+    const given = new Map(entriesOf(value, name || 'The input'))
+    const nameOf = (key: string): string => (name === '' ? key : `${name}.${key}`)
+    const stranger = [...given.keys()].find(key => !Object.hasOwn(fields, key))
+    if (stranger !== undefined) {
+      const known = Object.keys(fields).join(', ') || 'none'
+      throw new Refusal(400, `${nameOf(stranger.slice(0, 100))} is no field here. Known: ${known}.`)
+    }
+    const read = Object.entries(fields).map(([key, field]) => [
+      key,
+      field.read(given.get(key), nameOf(key)),
+    ])
+    return Object.fromEntries(read) as Input<F>
+  },
+})
+
+export const rowsMax = 500
+
+/** A route with a list spreads these into its fields, and answers with `pageOf`. */
+export const paging = {
+  offset: optional(integer(), 0),
+  limit: optional(integer({ min: 1, max: rowsMax }), 100),
+}
+
+export interface Page<Row> {
+  readonly rows: readonly Row[]
+  /** The number of rows on all pages. */
+  readonly total: number
+  readonly offset: number
+}
+
+export const pageOf = <Row>(
+  all: readonly Row[],
+  { offset, limit }: Input<typeof paging>,
+): Page<Row> => ({ rows: all.slice(offset, offset + limit), total: all.length, offset })

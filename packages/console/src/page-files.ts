@@ -1,0 +1,25 @@
+import { createHash } from 'node:crypto'
+import { gzipSync } from 'node:zlib'
+import { failedReply, type Question, type Reply } from './exchange.ts'
+import type { Asset, Assets } from './host.ts'
+
+const prepared = new WeakMap<Asset, { readonly etag: string; readonly gzipped: Uint8Array }>()
+
+/** A path is only looked up among the page's files, so none leads anywhere else. */
+export function pageFileReply(assets: Assets, path: string, question: Question): Reply {
+  const asset = assets.get(path === '/' ? 'index.html' : path.slice(1))
+  if (asset === undefined) return failedReply(404, 'There is no such file. The console is at /.')
+  if (question.method !== 'GET' && question.method !== 'HEAD')
+    return failedReply(405, 'The files of the page take only GET.')
+  const { etag, gzipped } = prepared.get(asset) ?? {
+    etag: `W/"${createHash('sha256').update(asset.body).digest('base64url').slice(0, 16)}"`,
+    gzipped: gzipSync(asset.body),
+  }
+  prepared.set(asset, { etag, gzipped })
+  const headers = { etag, 'cache-control': 'no-cache', vary: 'accept-encoding' }
+  if (question.ifNoneMatch === etag) return { status: 304, headers, body: '' }
+  const typed = { ...headers, 'content-type': asset.type }
+  return question.acceptsGzip
+    ? { status: 200, headers: { ...typed, 'content-encoding': 'gzip' }, body: gzipped }
+    : { status: 200, headers: typed, body: asset.body }
+}

@@ -1,0 +1,81 @@
+import { ResponseError } from '@trimaran/admin/client'
+import { ClientError, ConnectionError, RetriableError } from '@trimaran/client/errors'
+import { CliError } from '@trimaran/common/tool'
+import { errorCodes } from '@trimaran/protocol'
+import { type Need, needText, type ResourceType } from './rights.ts'
+
+/** The body of every answer that is no success, and the last line of a stream that has failed. */
+export interface Failure {
+  /** A sentence for the user. */
+  readonly error: string
+  readonly status: number
+  /** The ACL that would allow it, as in `READ on topic orders`. */
+  readonly missing?: string
+}
+
+/** A route throws this to answer with a sentence. It may also let the errors of `client` and `admin` pass. */
+export class Refusal extends Error {
+  override readonly name = 'Refusal'
+  readonly status: number
+  readonly missing: string | undefined
+
+  constructor(status: number, sentence: string, missing?: string) {
+    super(sentence)
+    this.status = status
+    this.missing = missing
+  }
+}
+
+export const denied = (need: Need): Refusal =>
+  new Refusal(403, `You may not do this: it needs ${needText(need)}.`, needText(need))
+
+const deniedTypes = {
+  TOPIC_AUTHORIZATION_FAILED: 'topic',
+  GROUP_AUTHORIZATION_FAILED: 'group',
+  CLUSTER_AUTHORIZATION_FAILED: 'cluster',
+  TRANSACTIONAL_ID_AUTHORIZATION_FAILED: 'transactionalId',
+} as const satisfies Partial<Record<keyof typeof errorCodes, ResourceType>>
+
+/** The errors of the client carry Kafka's name of the code only in their message, at its beginning or end. */
+function deniedTypeOf(error: Error): ResourceType | undefined {
+  return Object.entries(deniedTypes).find(([name]) =>
+    error instanceof ResponseError
+      ? error.status.errorCode === errorCodes[name as keyof typeof deniedTypes]
+      : error.message.startsWith(name) || error.message.includes(`(${name})`),
+  )?.[1]
+}
+
+const notFoundCodes: ReadonlySet<number> = new Set([
+  errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+  errorCodes.GROUP_ID_NOT_FOUND,
+  errorCodes.TRANSACTIONAL_ID_NOT_FOUND,
+])
+
+function statusOf(error: Error): number {
+  if (error instanceof ResponseError) return notFoundCodes.has(error.status.errorCode) ? 404 : 400
+  if (error instanceof ConnectionError) return 503
+  if (error instanceof RetriableError) return error.retriable ? 503 : 400
+  if (!(error instanceof ClientError)) return 400
+  return error.problem.kind === 'noTopic' ? 404 : error.problem.kind === 'unreachable' ? 503 : 400
+}
+
+/** Returns null for an error that is a mistake of the console. `needs` are those of the route. */
+export function refusalOf(error: unknown, needs: readonly Need[] = []): Refusal | null {
+  if (error instanceof Refusal) return error
+  const isExpected =
+    error instanceof CliError || error instanceof ConnectionError || error instanceof RetriableError
+  if (!isExpected) return null
+  const type = deniedTypeOf(error)
+  if (type === undefined) return new Refusal(statusOf(error), error.message)
+  const candidates = needs.filter(need => need[1] === type)
+  const named = candidates.filter(([, , name]) => name && error.message.includes(`[${name}]`))
+  const missing = (named.length > 0 ? named : candidates).slice(0, 3).map(needText).join(' and ')
+  if (missing === '') return new Refusal(403, error.message)
+  return new Refusal(403, `You may not do this: it needs ${missing}.`, missing)
+}
+
+export const failureOf = ({ message, status, missing }: Refusal): Failure => ({
+  error: message,
+  status,
+  ...(missing !== undefined && { missing }),
+})

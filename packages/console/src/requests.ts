@@ -1,0 +1,69 @@
+/** Finds the route of a request, and what was sent to it. */
+import type { Question } from './exchange.ts'
+import { Refusal } from './refusal.ts'
+import type { Route, RouteTable } from './route.ts'
+
+export const apiPrefix = '/api/v1/'
+
+type Segments = Readonly<Record<string, string>>
+
+function decoded(segment: string): string {
+  try {
+    return decodeURIComponent(segment)
+  } catch {
+    throw new Refusal(400, 'The path has a % that begins no character.')
+  }
+}
+
+function segmentsOf(pattern: string, path: string): Segments | null {
+  const [wanted, given] = [pattern.split('/'), path.split('/')]
+  const isMatch =
+    wanted.length === given.length &&
+    wanted.every((each, at) => each.startsWith(':') || each === given[at])
+  if (!isMatch) return null
+  return Object.fromEntries(
+    wanted.flatMap((each, at) =>
+      each[0] === ':' ? [[each.slice(1), decoded(given[at] ?? '')]] : [],
+    ),
+  )
+}
+
+export function routeOf(table: RouteTable, path: string): [route: Route, segments: Segments] {
+  for (const [key, route] of Object.entries(table)) {
+    const segments = segmentsOf(key.startsWith('/') ? key : apiPrefix + key, path)
+    if (segments !== null) return [route, segments]
+  }
+  throw new Refusal(404, 'The API has no such path.')
+}
+
+/** A foreign page can post a form without asking, but no JSON. */
+export function bodyOf({ method, contentType, body }: Question): object {
+  if (method !== 'POST') throw new Refusal(405, 'This path takes only POST.')
+  if (!/^application\/json\s*(?:;|$)/i.test(contentType))
+    throw new Refusal(415, 'A POST needs the header Content-Type: application/json.')
+  let value: unknown
+  try {
+    value = JSON.parse(body || '{}')
+  } catch {
+    // The parser's message quotes the text, which may have a password.
+  }
+  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value
+  throw new Refusal(400, 'The body must be a JSON object.')
+}
+
+/** Returns what was sent to a route that only reads. */
+export function givenOf(question: Question, segments: Segments): object {
+  const { method, url } = question
+  if (method !== 'GET' && method !== 'HEAD' && method !== 'POST')
+    throw new Refusal(405, 'This path takes only GET and POST.')
+  const query = new URLSearchParams(/\?(.*)$/s.exec(url)?.[1])
+  const parameters = [...new Set(query.keys())].map(name => {
+    const values = query.getAll(name)
+    return [name, values.length === 1 ? values[0] : values]
+  })
+  return {
+    ...Object.fromEntries(parameters),
+    ...(method === 'POST' && bodyOf(question)),
+    ...segments,
+  }
+}

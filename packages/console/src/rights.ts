@@ -1,0 +1,75 @@
+import type { ClusterClient } from '@trimaran/client'
+import { aclCodeName, aclOperations, apis, type resourceTypes } from '@trimaran/protocol'
+
+export type Operation = Exclude<keyof typeof aclOperations, 'any' | 'all'>
+export type ResourceType = Exclude<keyof typeof resourceTypes, 'any'>
+
+/** An ACL that something needs. The cluster has no name, and a list may leave it out. */
+export type Need = readonly [operation: Operation, type: ResourceType, name?: string]
+
+/** The most that a visitor may do, whatever the ACLs say: operations on everything, or on one type. Null is no limit. */
+export type Ceiling = readonly (Operation | `${Operation} ${ResourceType}`)[] | null
+
+export const ceilings = {
+  /** A stranger at an open cluster sees names and numbers. */
+  stranger: ['describe'],
+  /** READ on groups is left out, since it allows commits. */
+  reader: ['describe', 'describeConfigs', 'read topic'],
+} as const satisfies Record<string, Ceiling>
+
+export const isBelowCeiling = (ceiling: Ceiling, [operation, type]: Need): boolean =>
+  ceiling === null || ceiling.includes(operation) || ceiling.includes(`${operation} ${type}`)
+
+/** Returns, for example, `READ on topic orders`. */
+export function needText([operation, type, name]: Need): string {
+  const kind = type.replaceAll(/[A-Z]/g, ' $&').toLowerCase()
+  const resource =
+    type === 'cluster' ? 'the cluster' : name === undefined ? `${kind}s` : `${kind} ${name}`
+  return `${aclCodeName(aclOperations, aclOperations[operation])} on ${resource}`
+}
+
+/** Brokers answer with this where they do not tell the operations (KIP-430). */
+const notTold = -2_147_483_648
+
+/**
+ * Returns the first need that the broker says is not met. It asks only about topics that exist and about the cluster:
+ * a question about a group could create the topic of the offsets. The request itself decides the rest.
+ */
+export async function firstDenied(
+  client: ClusterClient,
+  needs: readonly Need[],
+): Promise<Need | null> {
+  const names = needs.flatMap(([, type, name]) => (type === 'topic' && name ? [name] : []))
+  const [topics, cluster] = await Promise.all([
+    names.length === 0 ? null : topicOperations(client, names),
+    needs.some(([, type]) => type === 'cluster') ? clusterOperations(client) : notTold,
+  ])
+  const isDenied = ([operation, type, name = '']: Need): boolean => {
+    // CREATE on the cluster also allows to create a topic.
+    if (operation === 'create') return false
+    const bits = type === 'cluster' ? cluster : type === 'topic' ? topics?.get(name) : undefined
+    return bits !== undefined && bits !== notTold && (bits & (1 << aclOperations[operation])) === 0
+  }
+  return needs.find(isDenied) ?? null
+}
+
+async function topicOperations(client: ClusterClient, names: readonly string[]) {
+  const { topics } = await client.request(apis.metadata, {
+    topics: [...new Set(names)].map(name => ({ name })),
+    allowAutoTopicCreation: false,
+    includeTopicAuthorizedOperations: true,
+  })
+  const told = topics.filter(topic => topic.errorCode === 0)
+  return new Map(told.map(topic => [topic.name, topic.topicAuthorizedOperations]))
+}
+
+async function clusterOperations(client: ClusterClient): Promise<number> {
+  if ((await client.anyBroker()).versionOf(apis.describeCluster) === null) return notTold
+  const { clusterAuthorizedOperations: bits } = await client.request(apis.describeCluster, {
+    includeClusterAuthorizedOperations: true,
+    endpointType: 1,
+    includeFencedBrokers: false,
+  })
+  // A user who may not describe the cluster is told 0, and may still have other rights on it.
+  return bits === 0 ? notTold : bits
+}

@@ -1,0 +1,160 @@
+/** The console apart from the nodes: an HTTP server of its own, and TCP to any Kafka cluster. */
+import { once } from 'node:events'
+import { createServer, type IncomingMessage } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { hostname } from 'node:os'
+import { type ClientSecurity, ClusterClient, parseBootstrap } from '@trimaran/client'
+import type { Dial } from '@trimaran/client/channel'
+import { anonymous, userPrincipal } from '@trimaran/common'
+import { CliError } from '@trimaran/common/tool'
+import { isFromForeignSite, isLoopback, isOwnHost, type Sites } from '@trimaran/security/sites'
+import { failedReply, type Reply } from './exchange.ts'
+import { Front, send } from './front.ts'
+import { type Account, type Assets, type Host, type Login, newMemory, type Policy } from './host.ts'
+import { linkOf, newSecret } from './link-codes.ts'
+import { byAnyMechanism, passwordMechanisms } from './password-login.ts'
+import type { ConsoleSettings } from './route.ts'
+import { Router } from './router.ts'
+import { clientId } from './scopes.ts'
+
+export interface ConsoleOptions extends Pick<Host, 'moreRoutes' | 'moreEvents' | 'isLab'> {
+  readonly bootstrapServers: string
+  /** The default is 127.0.0.1. */
+  readonly host?: string | undefined
+  /** The default is a free one. */
+  readonly port?: number | undefined
+  /** TLS, and the login under which all visitors act. */
+  readonly security?: ClientSecurity | undefined
+  /** Each visitor logs in as a Kafka user instead. */
+  readonly hasSasl?: boolean | undefined
+  readonly account?: Account | undefined
+  readonly allowedHosts?: readonly string[] | undefined
+  readonly settings?: Partial<Omit<ConsoleSettings, 'nodeId'>>
+  readonly dial?: Dial
+  /** Without them there is only the API. */
+  readonly assets?: () => Promise<Assets>
+  readonly onMistake?: Host['onMistake']
+}
+
+export interface ServedConsole {
+  /** It has no slash at its end. */
+  readonly url: string
+  /** Scripts send it as `Authorization: Bearer KEY`. It is null where visitors log in as Kafka users. */
+  readonly key: string | null
+  /** Returns an address that logs one browser in, if there is a key. */
+  link(): string
+  close(): Promise<void>
+}
+
+const connectionsMax = 256
+const requestTimeoutMs = 10_000
+
+function policyOf({ security = {}, hasSasl = false, account, isLab }: ConsoleOptions): Policy {
+  const { sasl, tls } = security
+  // A visitor acts with this console's login or certificate. And only a broker could hold a stranger's ceiling.
+  const isOpen = !hasSasl && !isLab && (account ?? sasl ?? tls) === undefined
+  return {
+    admits: isOpen ? 'this machine' : 'nobody',
+    principal: sasl !== undefined && 'username' in sasl ? userPrincipal(sasl.username) : anonymous,
+    key: hasSasl ? null : newSecret(),
+    account: account ?? null,
+    hasSasl,
+  }
+}
+
+function logIn(options: ConsoleOptions, account: Account): Promise<Login | null> {
+  const { bootstrapServers, dial } = options
+  return byAnyMechanism(passwordMechanisms, account, async sasl => {
+    const security = { ...options.security, sasl }
+    const client = new ClusterClient({ bootstrapServers, clientId, security, dial })
+    await client.anyBroker().finally(() => client.close())
+    return { principal: userPrincipal(account.user), security, endsMs: Infinity }
+  })
+}
+
+function hostOf(options: ConsoleOptions): Host {
+  const { bootstrapServers, dial, moreRoutes, moreEvents, isLab } = options
+  const policy = policyOf(options)
+  return {
+    settings: {
+      nodeId: null,
+      bootstrapServers,
+      startedBy: 'unknown',
+      isReadOnly: false,
+      isAlwaysOn: false,
+      schemaRegistryUrl: null,
+      schemaDir: null,
+      ...options.settings,
+    },
+    policy,
+    memory: newMemory(),
+    assets: options.assets ?? (async () => new Map()),
+    observer: policy.hasSasl ? null : { principal: policy.principal, address: '', ceiling: null },
+    optionsOf: ({ security = options.security }) => ({ bootstrapServers, security, dial }),
+    logIn: account => logIn(options, account),
+    onMistake:
+      options.onMistake ??
+      ((path, error) => process.stderr.write(`${path}: ${(error as Error).stack ?? error}\n`)),
+    moreRoutes,
+    moreEvents,
+    isLab,
+  }
+}
+
+/** Returns the answer to what the router is not to see; null for the rest. */
+function ownReplyOf(request: IncomingMessage, sites: Sites): Reply | null {
+  const path = request.url?.split('?', 1)[0] ?? ''
+  if (path === '/api/health' || path === '/healthz' || path === '/livez') {
+    const body = path === '/api/health' ? 'healthy' : 'ok\n'
+    return { status: 200, headers: { 'content-type': 'text/plain; charset=utf-8' }, body }
+  }
+  if (!isOwnHost(request.headers.host, sites))
+    return failedReply(
+      421,
+      'This console does not know that host name. Add it with --allowed-host.',
+    )
+  if (isFromForeignSite(request, sites, !path.startsWith('/api/')))
+    return failedReply(403, 'Pages of other sites may not ask. Name the site with --allowed-host.')
+  return null
+}
+
+/** The cluster need not run yet. */
+export async function serveConsole(options: ConsoleOptions): Promise<ServedConsole> {
+  parseBootstrap(options.bootstrapServers)
+  const { host: name = '127.0.0.1', port: wantedPort = 0, allowedHosts = [] } = options
+  const lower = (each: string): string => each.toLowerCase()
+  const sites = { ownHosts: [hostname(), name].map(lower), allowedHosts: allowedHosts.map(lower) }
+  const server = createServer({
+    requestTimeout: requestTimeoutMs,
+    connectionsCheckingInterval: 1000,
+  })
+  server.maxConnections = connectionsMax
+  await once(server.listen(wantedPort, name), 'listening').catch((error: Error) => {
+    throw new CliError(`The console cannot listen on ${name}:${wantedPort}: ${error.message}`)
+  })
+  const { address, port } = server.address() as AddressInfo
+  const host = hostOf(options)
+  const router = new Router(host)
+  const front = new Front(router.answer)
+  server.on('request', (request, response) => {
+    const reply = ownReplyOf(request, sites)
+    void (reply === null ? front.serve(request, response, address) : send(response, reply))
+  })
+  const shown = /^(?:0\.0\.0\.0|::)$/.test(address)
+    ? 'localhost'
+    : isLoopback(address)
+      ? address
+      : name
+  const url = `http://${shown.includes(':') ? `[${shown}]` : shown}:${port}`
+  const { key } = host.policy
+  return {
+    url,
+    key,
+    link: () => (key === null ? `${url}/` : linkOf(url, key)),
+    async close() {
+      server.close()
+      server.closeAllConnections()
+      await router.close()
+    },
+  }
+}

@@ -1,0 +1,220 @@
+/** Finds the user of a request: logins, their sessions, and the ceiling of those who have none. */
+import { createHash, timingSafeEqual } from 'node:crypto'
+import type { Question } from './exchange.ts'
+import type { Account, Host, Identity, Login } from './host.ts'
+import { madeMsOf, newSecret } from './link-codes.ts'
+import { Refusal } from './refusal.ts'
+import { type Ceiling, ceilings } from './rights.ts'
+
+const sessionsMax = 100
+const sessionMs = 12 * 3_600_000
+/** A script that sends Basic with each request logs in this often. */
+const basicSessionMs = 60_000
+const codeMs = 12 * 3_600_000
+const freeFailures = 5
+const waitMsMax = 30_000
+const failuresForgottenMs = 15 * 60_000
+const addressesMax = 10_000
+
+/** The answer of `GET session`, which is never refused. */
+export interface Session {
+  /** Null if the visitor must log in first. */
+  readonly principal: string | null
+  readonly isLoggedIn: boolean
+  readonly ceiling: Ceiling
+  /** `link`: only by the link that `trimaran console` prints. `none`: not at this address. */
+  readonly login: 'link' | 'password' | 'none'
+  /** A sentence that says how to log in. */
+  readonly howToLogIn: string
+  /** The form must not send a password unless the page came by HTTPS or from the browser's own machine. */
+  readonly needsPrivacy: boolean
+  readonly isReadOnly: boolean
+  readonly nodeId: number | null
+  readonly version: string
+  readonly lab: boolean
+}
+
+export interface Visitor extends Identity {
+  readonly isLoggedIn: boolean
+  /** A stream asks before each line. */
+  hasEnded(): boolean
+}
+
+const digestOf = (text: string): string => createHash('sha256').update(text).digest('base64')
+const isEqual = (a: string, b: string): boolean =>
+  timingSafeEqual(Buffer.from(digestOf(a)), Buffer.from(digestOf(b)))
+
+const schemeOf = (authorization: string): [scheme: string, value: string] => {
+  const [, scheme = '', value = ''] = /^(\w+) +(.*)$/.exec(authorization) ?? []
+  return [scheme.toLowerCase(), value]
+}
+
+export const sessionHasEnded = (): Refusal =>
+  new Refusal(401, 'Your session has ended. Log in again.')
+
+export class Sessions {
+  readonly #host: Host
+  readonly #now: () => number
+  readonly #failures = new Map<string, { count: number; lastMs: number }>()
+  /** Requests of a script that come together share one login. */
+  readonly #basicLogins = new Map<string, Promise<void>>()
+
+  constructor(host: Host, now: () => number = Date.now) {
+    this.#host = host
+    this.#now = now
+  }
+
+  get login(): Session['login'] {
+    const { key, account, hasSasl } = this.#host.policy
+    return hasSasl || account !== null ? 'password' : key === null ? 'none' : 'link'
+  }
+
+  get howToLogIn(): string {
+    if (this.#host.policy.hasSasl) return 'Log in with the name and the password of a Kafka user.'
+    if (this.login === 'password') return 'Log in with the name and the password of this console.'
+    if (this.login === 'none')
+      return 'This node has no listener that takes a password. Run "trimaran console" with --bootstrap-server and --command-config instead.'
+    return this.#host.settings.nodeId === null
+      ? 'Open the link that this console has printed at its start.'
+      : 'Run "trimaran console" on the machine of this node, or in its container, and open the link that it prints.'
+  }
+
+  /** @throws Refusal with status 401 or 429 */
+  async visitorOf(question: Question): Promise<Visitor> {
+    const { policy, settings, memory } = this.#host
+    const { authorization, address } = question
+    if (authorization === '') return this.#strangerOf(question)
+    const [scheme, value] = schemeOf(authorization)
+    const user = {
+      address,
+      ceiling: settings.isReadOnly ? ceilings.reader : null,
+      isLoggedIn: true,
+    }
+    if (scheme === 'bearer' && policy.key !== null && isEqual(value, policy.key))
+      return { ...user, principal: policy.principal, hasEnded: () => false }
+    // A proxy with a login of its own passes its header on, which means nothing here.
+    if (scheme !== 'bearer' && (scheme !== 'basic' || this.login !== 'password'))
+      return this.#strangerOf(question)
+    const id = digestOf(`${scheme} ${value}`)
+    const hasEnded = (): boolean => (memory.sessions.get(id)?.endsMs ?? 0) <= this.#now()
+    if (scheme === 'basic' && hasEnded()) await this.#logInByBasic(id, value, question)
+    const login = memory.sessions.get(id)
+    if (login === undefined || hasEnded()) throw sessionHasEnded()
+    const { principal, security } = login
+    if (scheme === 'bearer') return { ...user, principal, security, hasEnded }
+    // A script's stream may last longer than the minute after which its next request logs in anew.
+    const endsMs = this.#now() + sessionMs
+    return { ...user, principal, security, hasEnded: () => endsMs <= this.#now() }
+  }
+
+  #strangerOf({ isLocal, address }: Question): Visitor {
+    const { admits, principal } = this.#host.policy
+    if (admits === 'nobody' || (admits === 'this machine' && !isLocal))
+      throw new Refusal(401, this.howToLogIn)
+    const ceiling = isLocal ? ceilings.reader : ceilings.stranger
+    return { principal, address, ceiling, isLoggedIn: false, hasEnded: () => false }
+  }
+
+  #logInByBasic(id: string, value: string, question: Question): Promise<void> {
+    const [, user = '', password = ''] =
+      /^([^:]*):(.*)$/s.exec(Buffer.from(value, 'base64').toString()) ?? []
+    const login =
+      this.#basicLogins.get(id) ??
+      this.#check({ user, password }, question)
+        .then(checked => this.#add(id, checked, basicSessionMs))
+        .finally(() => this.#basicLogins.delete(id))
+    this.#basicLogins.set(id, login)
+    return login
+  }
+
+  /** Returns the token of a new session. */
+  async logInByPassword(account: Account, question: Question): Promise<string> {
+    return this.#open(await this.#check(account, question))
+  }
+
+  /** Returns the token of a new session. */
+  logInByCode(code: string): string {
+    const { policy, memory } = this.#host
+    const nowMs = this.#now()
+    const madeMs = policy.key === null ? null : madeMsOf(code, policy.key)
+    if (madeMs === null)
+      throw new Refusal(401, `This link is not for this console. ${this.howToLogIn}`)
+    for (const [used, endsMs] of memory.usedCodes)
+      if (endsMs <= nowMs) memory.usedCodes.delete(used)
+    if (madeMs < memory.sinceMs || madeMs + codeMs <= nowMs || memory.usedCodes.has(code))
+      throw new Refusal(401, `This link was used, or is too old. ${this.howToLogIn}`)
+    memory.usedCodes.set(code, madeMs + codeMs)
+    return this.#open({ principal: policy.principal, endsMs: Infinity })
+  }
+
+  logOut({ authorization }: Question): void {
+    if (this.#host.memory.sessions.delete(digestOf(schemeOf(authorization).join(' '))))
+      this.#host.remember?.()
+  }
+
+  async #check(given: Account, { address, isPrivate }: Question): Promise<Login> {
+    const { account, hasSasl, principal } = this.#host.policy
+    if (this.login !== 'password')
+      throw new Refusal(401, `This console takes no password. ${this.howToLogIn}`)
+    if (hasSasl && !isPrivate) {
+      throw new Refusal(
+        403,
+        'The password of a Kafka user needs HTTPS or loopback. Open the console through a proxy with TLS, or through a tunnel to localhost.',
+      )
+    }
+    // The attempt counts before its outcome is known, so that many at once are slowed too.
+    const failures = this.#countAttempt(address)
+    const isAccount = account !== null && isEqual(textOf(given), textOf(account))
+    const login = hasSasl
+      ? await this.#host.logIn(given, address)
+      : isAccount
+        ? { principal, endsMs: Infinity }
+        : null
+    if (login === null) throw new Refusal(401, 'The name or the password is wrong.')
+    failures.count -= 1
+    return login
+  }
+
+  #countAttempt(address: string): { count: number } {
+    const nowMs = this.#now()
+    const known = this.#failures.get(address)
+    const isRecent = known !== undefined && nowMs - known.lastMs < failuresForgottenMs
+    const failures = isRecent ? known : { count: 0, lastMs: nowMs }
+    const waitMs = Math.min(waitMsMax, 1000 * 2 ** (failures.count - freeFailures))
+    const restMs = failures.lastMs + waitMs - nowMs
+    if (failures.count >= freeFailures && restMs > 0)
+      throw new Refusal(
+        429,
+        `Too many logins have failed. Try again in ${Math.ceil(restMs / 1000)} s.`,
+      )
+    failures.count += 1
+    failures.lastMs = nowMs
+    this.#failures.delete(address)
+    this.#failures.set(address, failures)
+    const [oldest = ''] = this.#failures.keys()
+    if (this.#failures.size > addressesMax) this.#failures.delete(oldest)
+    return failures
+  }
+
+  #open(login: Login): string {
+    const token = newSecret()
+    this.#add(digestOf(`bearer ${token}`), login, sessionMs)
+    return token
+  }
+
+  #add(id: string, login: Login, lifetimeMs: number): void {
+    const { sessions } = this.#host.memory
+    const nowMs = this.#now()
+    for (const [each, { endsMs }] of sessions) if (endsMs <= nowMs) sessions.delete(each)
+    sessions.set(id, { ...login, endsMs: Math.min(login.endsMs, nowMs + lifetimeMs) })
+    if (sessions.size > sessionsMax) {
+      // The user with the most sessions loses the oldest, so nobody can log the others out.
+      const byUser = [...Map.groupBy(sessions, ([, { principal }]) => principal).values()]
+      const [most = []] = byUser.toSorted((a, b) => b.length - a.length)
+      sessions.delete(most[0]?.[0] ?? id)
+    }
+    this.#host.remember?.()
+  }
+}
+
+const textOf = ({ user, password }: Account): string => JSON.stringify([user, password])

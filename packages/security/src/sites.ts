@@ -1,0 +1,55 @@
+/** Which host names and which pages an HTTP server answers: its defences against DNS rebinding and forged requests. */
+import type { IncomingHttpHeaders } from 'node:http'
+import { isIP } from 'node:net'
+
+export interface Sites {
+  /** The names of this server, in lower case. */
+  readonly ownHosts: readonly string[]
+  /** The value of `http.allowed.hosts`, in lower case. A name that begins with a dot stands for a domain. */
+  readonly allowedHosts: readonly string[]
+}
+
+/** Public name servers answer for none of these, so no foreign site can have such a name. */
+const privateDomains = ['.localhost', '.local', '.internal', '.svc']
+
+export const isLoopback = (address: string | undefined): boolean =>
+  address !== undefined && /^(::ffff:)?127\.|^::1$/.test(address)
+
+export const isProxied = (headers: IncomingHttpHeaders): boolean =>
+  'forwarded' in headers || 'x-forwarded-for' in headers
+
+export const hostnameOf = (url: string): string | null =>
+  URL.parse(url)
+    ?.hostname.replace(/^\[(.*)\]$/, '$1')
+    .replace(/\.$/, '') ?? null
+
+const isAmong = (name: string, names: readonly string[]): boolean =>
+  names.some(each => (each.startsWith('.') ? name.endsWith(each) : name === each))
+
+/** A foreign page that has pointed its own name at this address (DNS rebinding) still sends that name. */
+export function isOwnHost(header: string | undefined, { ownHosts, allowedHosts }: Sites): boolean {
+  // Browsers always send the header.
+  if (header === undefined || header === '') return true
+  const name = hostnameOf(`http://${header}`)
+  if (name === null) return false
+  if (isIP(name) !== 0 || !name.includes('.')) return true
+  return isAmong(name, [...privateDomains, ...ownHosts, ...allowedHosts])
+}
+
+/** With `mayBeLinked`, a link on a foreign page may lead here. The page with the link cannot read the answer. */
+export function isFromForeignSite(
+  {
+    headers,
+    method,
+  }: { readonly headers: IncomingHttpHeaders; readonly method?: string | undefined },
+  { allowedHosts }: Sites,
+  mayBeLinked: boolean,
+): boolean {
+  const { origin, host = '', 'sec-fetch-site': site = 'none' } = headers
+  if (origin !== undefined) {
+    const isSame = URL.parse(origin)?.host === host.toLowerCase()
+    return !isSame && !isAmong(hostnameOf(origin) ?? '', allowedHosts)
+  }
+  if (site === 'none' || site === 'same-origin') return false
+  return !(mayBeLinked && method === 'GET' && headers['sec-fetch-dest'] === 'document')
+}
