@@ -1,7 +1,7 @@
 /** Fails when a package declares or imports what its layer may not. As a script it also prints the layers. */
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { layers, mayImport } from './layers.ts'
+import { layers, mayImport, onlyTypes } from './layers.ts'
 
 const nameOf = (specifier: string): string | null => {
   if (specifier === 'trimaran' || specifier.startsWith('trimaran/')) return 'cli'
@@ -19,6 +19,22 @@ export function importedPackages(source: string): string[] {
   return found
 }
 
+/** `import { type A }` stays in the code as an import, so only whole statements count as types. */
+const withoutTypeImports = (source: string): string =>
+  source.replaceAll(/^(?:import|export) type [^']*'[^']+'/gm, '')
+
+export function importViolations(name: string, file: string, source: string): string[] {
+  const allowed = [name, ...(mayImport[name] ?? [])]
+  const forbidden = importedPackages(source).filter(each => !allowed.includes(each))
+  const loaded = importedPackages(withoutTypeImports(source)).filter(each =>
+    onlyTypes[name]?.includes(each),
+  )
+  return [
+    ...forbidden.map(each => `${file}: ${name} may not import ${each}`),
+    ...loaded.map(each => `${file}: ${name} may import only types of ${each}`),
+  ]
+}
+
 export function layerViolations(root: string): string[] {
   const violations: string[] = []
   for (const [name, allowed] of Object.entries(mayImport)) {
@@ -33,12 +49,8 @@ export function layerViolations(root: string): string[] {
         violations.push(`packages/${name}/package.json: ${name} may not depend on ${imported}`)
       }
     }
-    for (const file of globSync(`packages/${name}/src/**/*.ts`, { cwd: root })) {
-      for (const imported of importedPackages(readFileSync(join(root, file), 'utf8'))) {
-        if (imported !== name && !allowed.includes(imported)) {
-          violations.push(`${file}: ${name} may not import ${imported}`)
-        }
-      }
+    for (const file of globSync(`packages/${name}/src/**/*.{ts,tsx}`, { cwd: root })) {
+      violations.push(...importViolations(name, file, readFileSync(join(root, file), 'utf8')))
     }
   }
   return violations

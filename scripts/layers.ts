@@ -86,3 +86,6 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'console',
   ],
 }
+
+/** The page runs in a browser, and the console in Node. */
+export const onlyTypes: Readonly<Record<string, readonly string[]>> = { web: ['console'] }

@@ -21,7 +21,7 @@ export const checkComments = (file: TidyFile): string[] =>
 const documentName = /(?<![\w/.:*}-])[\w./-]*\w\.md\b/g
 /** Documents name source files in backticks, and folders too if the path goes through `src` or `test`. */
 const sourceName =
-  /(?<=`)(?:\w[\w./*-]*\.(?:ts|mjs|proto)|[\w./-]*\b(?:src|test|test-cluster)\/(?:[\w-]+\/)*)(?=`)/g
+  /(?<=`)(?:\w[\w./*-]*\.(?:tsx?|mjs|css|proto)|[\w./-]*\b(?:src|test|test-cluster)\/(?:[\w-]+\/)*)(?=`)/g
 const placeholder = /NAME|NN/
 /** These pages name files of the reader's project, or of earlier commits. */
 const pagesWithOtherFiles = ['CHANGELOG.md', 'docs/testing.md', 'docs/exports.md']

@@ -62,7 +62,7 @@ export function checkFile({ path, text }: TidyFile): string[] {
     problems.push(`${path}: does not belong at the top level`)
   if (text.length > fileBytesMax && path !== 'pnpm-lock.yaml')
     problems.push(`${path}: ${text.length} bytes; no blobs`)
-  if (!/\.(ts|mjs)$/.test(path)) return problems
+  if (!/\.(tsx?|mjs|css)$/.test(path)) return problems
   const lines = text.split('\n').length
   if (lines > fileLinesMax) problems.push(`${path}: ${lines} lines, ${fileLinesMax} at most`)
   if (spellsOutRules(path)) return problems
@@ -74,6 +74,11 @@ export function checkFile({ path, text }: TidyFile): string[] {
     problems.push(`${path}: a test that does not run`)
   if (/^packages\/[a-z]+\/src\//.test(path) && /vi\.(mock|fn|spyOn)\(/.test(text))
     problems.push(`${path}: a mock`)
+  if (
+    path.startsWith('packages/web/src/') &&
+    /[iI]nnerHTML|outerHTML|insertAdjacentHTML/.test(text)
+  )
+    problems.push(`${path}: writes markup; users' text must become text nodes`)
   return problems
 }
 

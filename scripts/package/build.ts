@@ -8,6 +8,7 @@ import { dirname, join } from 'node:path'
 import { bundleCode } from './bundle.ts'
 import { fileOf, generated, publicEntries, root } from './entries.ts'
 import { copyLevelBinaries, writeLicenses } from './libraries.ts'
+import { buildPage } from './page.ts'
 import { bundleTypes, writeCommonJsTypes } from './types.ts'
 
 const commonJs = (file: string): string =>
@@ -20,9 +21,12 @@ export async function buildPackage(): Promise<void> {
   const chunks = await bundleCode(generated)
   await bundleTypes(generated)
   copyLevelBinaries(generated)
+  const page = await buildPage()
+  mkdirSync(join(generated, 'web'))
+  for (const [name, content] of page.files) writeFileSync(join(generated, 'web', name), content)
   writeLicenses(
     generated,
-    chunks.flatMap(({ moduleIds }) => moduleIds),
+    [...chunks, page].flatMap(({ moduleIds }) => moduleIds),
   )
   for (const subpath of publicEntries().keys()) {
     const file = fileOf(subpath)

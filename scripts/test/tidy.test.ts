@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { productVersion } from '@trimaran/common/tool'
-import { importedPackages, layerViolations } from '../check-layers.ts'
+import { importedPackages, importViolations, layerViolations } from '../check-layers.ts'
 import { manifestIn, manifestProblems } from '../package/manifest.ts'
 import { checkFile, ownFiles, tidyProblems } from '../tidy.ts'
 import { checkReferences } from '../tidy-prose.ts'
@@ -20,6 +20,22 @@ test('an import in any spelling is seen', () => {
   const source =
     "import { a } from '@trimaran/raft'\nawait import('@trimaran/log/testing')\nexport * from 'trimaran'\n"
   expect(importedPackages(source)).toEqual(['raft', 'log', 'cli'])
+})
+
+test('the page takes only types from the console', () => {
+  const violations = (source: string) => importViolations('web', 'a.tsx', source)
+  expect(violations("import type {\n  A,\n} from '@trimaran/console/routes'")).toEqual([])
+  expect(violations("import { type A } from '@trimaran/console/routes'")).toEqual([
+    'a.tsx: web may import only types of console',
+  ])
+})
+
+test.each([
+  ['packages/web/src/a.tsx', '// TODO'],
+  ['packages/web/src/a.tsx', '<p dangerouslySetInnerHTML={html} />'],
+  ['packages/web/src/a.css', '\n'.repeat(600)],
+])('%s is held to the rules of sources', (path, text) => {
+  expect(checkFile({ path, text })).toHaveLength(1)
 })
 
 test('the repository is tidy', () => {

@@ -162,6 +162,13 @@ export const stages: readonly Stage[] = [
     except: [kafkajs, apacheTools, images, zookeeper, streams, wire],
     triesTwice: true,
   },
+  {
+    tier: 'ci',
+    name: 'console',
+    about: 'Chromium goes through every screen of the console',
+    files: ['test-cluster/console/*'],
+    triesTwice: true,
+  },
   { tier: 'ci', name: 'chaos', about: 'processes under every fault', files: [everyFault] },
   {
     tier: 'ci',

@@ -1,0 +1,43 @@
+/** The files of the page. The package has them in `generated/web/`; a run from the sources builds them when first asked. */
+import { readdir, readFile } from 'node:fs/promises'
+import { extname } from 'node:path'
+import type { Assets } from './host.ts'
+
+type Files = ReadonlyMap<string, Uint8Array>
+
+const types: Readonly<Record<string, string>> = {
+  '.html': 'text/html; charset=utf-8',
+  '.js': 'text/javascript; charset=utf-8',
+  '.css': 'text/css; charset=utf-8',
+  '.svg': 'image/svg+xml',
+}
+
+async function pageFiles(): Promise<Files> {
+  if (import.meta.url.endsWith('.ts')) {
+    const builder = new URL('../../../scripts/package/page.ts', import.meta.url).href
+    const { buildPage } = (await import(builder)) as { buildPage(): Promise<{ files: Files }> }
+    return (await buildPage()).files
+  }
+  const folder = new URL('web/', import.meta.url)
+  const read = async (name: string) => [name, await readFile(new URL(name, folder))] as const
+  return new Map(await Promise.all((await readdir(folder)).map(read)))
+}
+
+const assetsOf = (files: Files): Assets =>
+  new Map(
+    [...files].map(([name, body]) => [
+      name === 'index.html' ? name : `assets/${name}`,
+      { type: types[extname(name)] ?? 'application/octet-stream', body },
+    ]),
+  )
+
+let loading: Promise<Assets> | undefined
+
+/** Returns `index.html`, and all other files as `assets/NAME`. A failure is not kept. */
+export function assets(): Promise<Assets> {
+  loading ??= pageFiles().then(assetsOf, (error: unknown) => {
+    loading = undefined
+    throw error
+  })
+  return loading
+}

@@ -1,0 +1,194 @@
+/** Typed requests to the routes of the package `console`, and the hooks that keep a screen up to date. */
+import { signal } from '@preact/signals'
+import type {
+  ActionPath,
+  AnswerOf,
+  DownloadPath,
+  GetPath,
+  InputOf,
+  PreviewOf,
+  StreamPath,
+} from '@trimaran/console/routes'
+import { useEffect, useRef, useState } from 'preact/hooks'
+import { ApiError, asApiError, isFailure, linesOf, read, send } from './http.ts'
+
+export { ApiError, asApiError }
+export type { ActionPath, AnswerOf, InputOf, PreviewOf }
+
+export const ask = async <P extends GetPath>(path: P, input: InputOf<P>, stop?: AbortSignal) =>
+  (await (await read(path, input, stop)).json()) as AnswerOf<P>
+
+export const preview = async <P extends ActionPath>(
+  path: P,
+  input: InputOf<P>,
+  stop?: AbortSignal,
+) => (await (await send(path, { input, preview: true }, stop)).json()) as PreviewOf<P>
+
+const changes = signal(0)
+
+/** Makes every `useApi` ask again at once. */
+export const refresh = (): void => void changes.value++
+
+export async function run<P extends ActionPath>(path: P, input: InputOf<P>, confirm?: string) {
+  try {
+    return (await (await send(path, { input, confirm })).json()) as AnswerOf<P>
+  } finally {
+    refresh()
+  }
+}
+
+/** Lets the browser save a file. */
+export function download(name: string, ...parts: BlobPart[]): void {
+  const link = document.createElement('a')
+  link.href = URL.createObjectURL(new Blob(parts, { type: 'application/octet-stream' }))
+  link.download = name
+  link.click()
+  setTimeout(() => URL.revokeObjectURL(link.href), 60_000)
+}
+
+/** Saves the file of a route. A plain link cannot, since it would not carry the token. */
+export async function save<P extends DownloadPath>(path: P, input: InputOf<P>, stop?: AbortSignal) {
+  const response = await read(path, input, stop)
+  const name = /filename="([^"]+)"/.exec(response.headers.get('content-disposition') ?? '')?.[1]
+  download(name ?? 'trimaran', await response.blob())
+}
+
+/** Gives the lines of a stream to `onLines` until it ends. @throws ApiError */
+export async function follow<P extends StreamPath>(
+  path: P,
+  input: InputOf<P>,
+  onLines: (lines: readonly AnswerOf<P>[]) => void,
+  stop?: AbortSignal,
+): Promise<void> {
+  for await (const lines of linesOf(await read(path, input, stop))) {
+    const failure = lines.find(isFailure)
+    const good = lines.filter(line => !isFailure(line)) as AnswerOf<P>[]
+    if (good.length > 0 && !stop?.aborted) onLines(good)
+    if (failure !== undefined) throw new ApiError(failure)
+  }
+}
+
+const isVisible = signal(document.visibilityState === 'visible')
+document.addEventListener('visibilitychange', () => {
+  isVisible.value = document.visibilityState === 'visible'
+})
+
+/** Runs `turn` until the returned function is called, with a pause after each. Null runs it once. */
+function repeat(turn: (stop: AbortSignal) => Promise<void>, pauseMs: number | null): () => void {
+  const stop = new AbortController()
+  let timer: ReturnType<typeof setTimeout> | undefined
+  const next = (): void =>
+    void turn(stop.signal).then(() => {
+      if (pauseMs !== null && !stop.signal.aborted) timer = setTimeout(next, pauseMs)
+    })
+  next()
+  return () => {
+    stop.abort()
+    clearTimeout(timer)
+  }
+}
+
+export interface Answer<T> {
+  /** The last good answer; undefined before the first. */
+  readonly data: T | undefined
+  /** Set while the last request has failed. */
+  readonly error: ApiError | undefined
+}
+
+const nothing: Answer<never> = { data: undefined, error: undefined }
+
+/** What is gone or forbidden is no longer shown. After other failures the last picture stays. */
+const afterFailure = <T>(data: T | undefined, error: ApiError): Answer<T> => ({
+  data: error.status === 403 || error.status === 404 ? undefined : data,
+  error,
+})
+
+interface ApiOptions {
+  /** The pause between an answer and the next request; null asks once. A hidden tab does not ask. */
+  readonly everyMs?: number | null
+  /** Keeps the answer to the former input until the next is there, as for a list that is being filtered. */
+  readonly keepsData?: boolean
+}
+
+/** Asks a route every 2 s, and at once after an action. A null input asks nothing. */
+export function useApi<P extends GetPath>(
+  path: P,
+  input: InputOf<P> | null,
+  { everyMs = 2000, keepsData = false }: ApiOptions = {},
+): Answer<AnswerOf<P>> {
+  const key = JSON.stringify([path, input])
+  const [held, hold] = useState<Answer<AnswerOf<P>> & { readonly key?: string }>(nothing)
+  const isAwake = everyMs === null || isVisible.value
+  useEffect(() => {
+    if (input === null || !isAwake) return undefined
+    return repeat(async stop => {
+      try {
+        const data = await ask(path, input, stop)
+        if (!stop.aborted) hold({ key, data, error: undefined })
+      } catch (error) {
+        if (stop.aborted) return
+        hold(last => ({
+          key,
+          ...afterFailure(last.key === key ? last.data : undefined, asApiError(error)),
+        }))
+      }
+    }, everyMs)
+  }, [key, everyMs, isAwake, changes.value])
+  if (held.key === key) return held
+  return keepsData && input !== null ? { data: held.data, error: undefined } : nothing
+}
+
+export interface Streamed<Line> extends Answer<Line> {
+  readonly isRunning: boolean
+}
+
+interface StreamOptions<Line> {
+  /** Gets every line. `data` is only the last. */
+  readonly onLines?: (lines: readonly Line[]) => void
+  /** For a live picture: the stream rests while the tab is hidden, and starts again 2 s after it has ended or failed. */
+  readonly restarts?: boolean
+}
+
+/** Reads a stream until it ends, the input changes or the screen goes. A null input stops it, and keeps its last line. */
+export function useStream<P extends StreamPath>(
+  path: P,
+  input: InputOf<P> | null,
+  { onLines, restarts = false }: StreamOptions<AnswerOf<P>> = {},
+): Streamed<AnswerOf<P>> {
+  type Held = Streamed<AnswerOf<P>> & { readonly key?: string }
+  const key = JSON.stringify([path, input])
+  const [held, hold] = useState<Held>({ ...nothing, isRunning: false })
+  const listener = useRef(onLines)
+  listener.current = onLines
+  const isAwake = !restarts || isVisible.value
+  useEffect(() => {
+    if (input === null || !isAwake) return undefined
+    let data = held.key === key ? held.data : undefined
+    hold({ key, data, error: undefined, isRunning: true })
+    const take = (lines: readonly AnswerOf<P>[]): void => {
+      data = lines.at(-1)
+      listener.current?.(lines)
+      hold({ key, data, error: undefined, isRunning: true })
+    }
+    return repeat(
+      async stop => {
+        const error = await follow(path, input, take, stop).then(() => undefined, asApiError)
+        if (!stop.aborted)
+          hold({ key, ...(error ? afterFailure(data, error) : { data, error }), isRunning: false })
+      },
+      restarts ? 2000 : null,
+    )
+  }, [key, isAwake])
+  if (input === null) return { data: held.data, error: undefined, isRunning: false }
+  return held.key === key ? held : { ...nothing, isRunning: true }
+}
+
+/** Returns a value once it has not changed for a while, so that typing does not send a request for each key. */
+export function useSettled<T>(value: T, ms = 200): T {
+  const [settled, settle] = useState(value)
+  useEffect(() => {
+    const timer = setTimeout(() => settle(value), ms)
+    return () => clearTimeout(timer)
+  }, [JSON.stringify(value)])
+  return settled
+}

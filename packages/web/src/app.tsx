@@ -1,0 +1,92 @@
+import type { Session } from '@trimaran/console/sessions'
+import type { ComponentChildren, VNode } from 'preact'
+import { useEffect, useErrorBoundary } from 'preact/hooks'
+import { Bar, Brand } from './bar.tsx'
+import { clock } from './format.ts'
+import { classes, Empty, Loading, State, Title, Toasts } from './kit/index.ts'
+import { place } from './location.ts'
+import { LoginScreen } from './login.tsx'
+import { Dock, screenAt } from './screens.ts'
+import { lost, session } from './session.ts'
+
+/** A mistake in one screen leaves the bar, and so the way to the others. */
+function Guarded({ children }: { readonly children: ComponentChildren }): VNode {
+  const [error, retry] = useErrorBoundary(reportError) as [unknown, () => void]
+  useEffect(() => retry(), [place.value])
+  if (error === undefined) return <>{children}</>
+  return (
+    <Empty title="This screen has failed" action={<button onClick={retry}>Try again</button>}>
+      That is a mistake of the page, not of the cluster. The browser’s console has the details.
+    </Empty>
+  )
+}
+
+function CurrentScreen(): VNode {
+  const { path } = place.value
+  const found = screenAt(path)
+  // The tabs of one topic or group share their state; another name starts afresh.
+  const key = JSON.stringify(path.slice(0, 2))
+  useEffect(() => scrollTo(0, 0), [key])
+  if (found !== null) return <found.Screen key={key} {...found.params} />
+  return (
+    <>
+      <Title name="No such page" />
+      <Empty title="Nothing has this address" action={<a href="#/">Go to the overview</a>} />
+    </>
+  )
+}
+
+function LostBanner({ session: { nodeId } }: { readonly session: Session }): VNode | null {
+  if (lost.value === null) return null
+  const server = nodeId === null ? 'The console' : `Node ${nodeId}, which serves this page,`
+  return (
+    <div class="banner row" role="alert">
+      <State tone="bad">
+        <b>{server} does not answer.</b>
+      </State>
+      <span>This picture is from {clock(lost.value.sinceMs)}. The page keeps trying.</span>
+    </div>
+  )
+}
+
+const Bare = ({ children }: { readonly children: ComponentChildren }): VNode => (
+  <>
+    <header class="top bare">
+      <Brand />
+    </header>
+    <main>{children}</main>
+  </>
+)
+
+export function App(): VNode {
+  const told = session.value
+  if (told === undefined)
+    return (
+      <Bare>
+        {lost.value === null ? (
+          <Loading />
+        ) : (
+          <Empty title={lost.value.sentence}>The page keeps trying.</Empty>
+        )}
+      </Bare>
+    )
+  if (told.principal === null)
+    return (
+      <Bare>
+        <LoginScreen session={told} />
+      </Bare>
+    )
+  return (
+    <>
+      <Bar session={told} />
+      <LostBanner session={told} />
+      <main key={`${told.principal} ${told.isLoggedIn}`} class={classes(lost.value && 'past')}>
+        <Guarded>
+          <CurrentScreen />
+        </Guarded>
+      </main>
+      {told.lab && <Dock />}
+      <Toasts />
+    </>
+  )
+}

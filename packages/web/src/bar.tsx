@@ -1,0 +1,106 @@
+import type { Session } from '@trimaran/console/sessions'
+import type { VNode } from 'preact'
+import { useEffect, useRef, useState } from 'preact/hooks'
+import { zone } from './format.ts'
+import { Dialog, Menu, Tag, UserText } from './kit/index.ts'
+import { href, place } from './location.ts'
+import { Login } from './login.tsx'
+import { sections } from './screens.ts'
+import { loginNotice, logOut } from './session.ts'
+
+export const Brand = ({ isLab = false }): VNode => (
+  <a class="brand" href="#/">
+    <svg width="22" height="22" viewBox="0 0 22 22" aria-hidden="true">
+      <path d="M11 0q3.4 6 2 22H9Q7.6 6 11 0M2.5 7q2.4 4 1.2 13H1.3Q.1 11 2.5 7m17 0q2.4 4 1.2 13h-2.4q-1.2-9 1.2-13M2 13h18v1.6H2z" />
+    </svg>
+    Trimaran
+    {isLab && <Tag tone="warn">lab</Tag>}
+  </a>
+)
+
+function Sections(): VNode {
+  const [section = ''] = place.value.path
+  const nav = useRef<HTMLElement>(null)
+  // On a phone the later entries are out of sight.
+  useEffect(() => {
+    const current = nav.current?.querySelector<HTMLElement>('[aria-current]')
+    nav.current?.scrollTo({ left: (current?.offsetLeft ?? 0) - 140 })
+  }, [section])
+  return (
+    <nav ref={nav} aria-label="Main">
+      {sections.map(([path, label]) => (
+        <a href={href([path])} aria-current={path === section ? 'page' : undefined}>
+          {label}
+        </a>
+      ))}
+    </nav>
+  )
+}
+
+function nameOf({ principal, isLoggedIn, lab }: Session): string {
+  if (!isLoggedIn) return 'guest'
+  if (lab) return 'throw-away cluster'
+  return principal === 'User:ANONYMOUS' ? 'operator' : (principal ?? '').replace(/^User:/, '')
+}
+
+function rightsOf({ isLoggedIn, isReadOnly, ceiling, principal }: Session): string {
+  if (isLoggedIn) return isReadOnly ? 'This console only reads.' : `You act as ${principal}.`
+  return ceiling?.length === 1
+    ? 'Guests see names and numbers, but no records.'
+    : 'Guests may read, and change nothing.'
+}
+
+function Who({ session }: { readonly session: Session }): VNode {
+  const [wantsLogin, setWantsLogin] = useState(false)
+  const close = (): void => {
+    setWantsLogin(false)
+    loginNotice.value = null
+  }
+  const via = session.nodeId === null ? '' : ` · via node ${session.nodeId}`
+  const label = (
+    <span>
+      <UserText>{nameOf(session)}</UserText>
+      <span class="roomy">
+        {via} · {zone()}
+      </span>
+    </span>
+  )
+  return (
+    <>
+      <Menu class="plain who" label={label}>
+        <p class="note">
+          <UserText>{rightsOf(session)}</UserText>
+          <br />
+          Trimaran {session.version}
+          {via}. Times are in {zone()}.
+        </p>
+        {session.isLoggedIn ? (
+          <button onClick={() => void logOut()}>Log out</button>
+        ) : (
+          <button onClick={() => setWantsLogin(true)}>Log in…</button>
+        )}
+      </Menu>
+      {!session.isLoggedIn && (wantsLogin || loginNotice.value !== null) && (
+        <Dialog title="Log in" onClose={close}>
+          <div class="body stack">
+            <Login session={session} onDone={close} />
+          </div>
+          <div class="foot row">
+            <button class="end" onClick={close}>
+              Go on as a guest
+            </button>
+          </div>
+        </Dialog>
+      )}
+    </>
+  )
+}
+
+export const Bar = ({ session }: { readonly session: Session }): VNode => (
+  <header class="top">
+    <Brand isLab={session.lab} />
+    <Sections />
+    <span class="end" />
+    <Who session={session} />
+  </header>
+)

@@ -1,0 +1,187 @@
+import type { ComponentChildren, VNode } from 'preact'
+import { useEffect, useId, useRef, useState } from 'preact/hooks'
+import { classes, safe, UserText, visible } from './text.tsx'
+
+/** A page on plain HTTP has no clipboard, unless it is on loopback. */
+async function copy(text: string): Promise<void> {
+  if (isSecureContext) return navigator.clipboard.writeText(text)
+  const put = (event: ClipboardEvent): void => {
+    event.clipboardData?.setData('text/plain', text)
+    event.preventDefault()
+  }
+  document.addEventListener('copy', put, { once: true })
+  const hasCopied = document.execCommand('copy')
+  document.removeEventListener('copy', put)
+  if (!hasCopied) throw new Error('The browser refuses to copy.')
+}
+
+interface CopyProps {
+  readonly text: string
+  readonly class?: string
+  readonly children?: string
+}
+
+export function CopyButton({ text, children = 'Copy', class: look = 'small' }: CopyProps): VNode {
+  const [said, say] = useState<string | null>(null)
+  useEffect(() => {
+    if (said === null) return undefined
+    const timer = setTimeout(() => say(null), 1500)
+    return () => clearTimeout(timer)
+  }, [said])
+  const onClick = (): void =>
+    void copy(text).then(
+      () => say('Copied'),
+      () => say('Not allowed'),
+    )
+  return (
+    <button type="button" class={look} aria-live="polite" onClick={onClick}>
+      {said ?? children}
+    </button>
+  )
+}
+
+export const CopyLink = (): VNode => (
+  <CopyButton text={location.href} class="plain">
+    Copy link
+  </CopyButton>
+)
+
+export const Command = ({ children }: { readonly children: string }): VNode => (
+  <div class="command">
+    <code>
+      <UserText keepsLines>{children}</UserText>
+    </code>
+    <CopyButton text={children} />
+  </div>
+)
+
+interface OneOf<T> {
+  readonly label: string
+  readonly value: T
+  readonly options: readonly (readonly [value: T, label: string])[]
+  readonly onChange: (value: T) => void
+}
+
+/** A few options side by side. The label is for screen readers. */
+export const Choice = <T,>({ label, value, options, onChange }: OneOf<T>): VNode => (
+  <div class="choice" role="group" aria-label={label}>
+    {options.map(([each, text]) => (
+      <button key={text} type="button" aria-pressed={each === value} onClick={() => onChange(each)}>
+        {safe(text)}
+      </button>
+    ))}
+  </div>
+)
+
+/** A button that reads `From the last 3 h ▾` and opens the browser's own list. */
+export function Select<T>({ label, value, options, onChange }: OneOf<T>): VNode {
+  const at = options.findIndex(([each]) => each === value)
+  const choose = (index: number): void => {
+    const option = options[index]
+    if (option !== undefined) onChange(option[0])
+  }
+  return (
+    <div class="select">
+      <span aria-hidden="true">{label}</span>
+      <b aria-hidden="true">{safe(options[at]?.[1] ?? String(value))}</b>
+      <select aria-label={label} onChange={event => choose(event.currentTarget.selectedIndex)}>
+        {options.map(([, text], index) => (
+          <option selected={index === at}>{visible(text)}</option>
+        ))}
+      </select>
+    </div>
+  )
+}
+
+interface FieldProps {
+  readonly label: string
+  readonly hint?: ComponentChildren
+  /** One `input`, `select` or `textarea`. Put fields into `<div class="fields">` to have them side by side. */
+  readonly children: ComponentChildren
+}
+
+export const Field = ({ label, hint, children }: FieldProps): VNode => (
+  <div class="field">
+    <label class="field">
+      <span>{safe(label)}</span>
+      {children}
+    </label>
+    {hint && <small>{safe(hint)}</small>}
+  </div>
+)
+
+interface CheckProps {
+  readonly checked: boolean
+  readonly onChange: (checked: boolean) => void
+  readonly children: ComponentChildren
+}
+
+export const Check = ({ checked, onChange, children }: CheckProps): VNode => (
+  <label class="check">
+    <input
+      type="checkbox"
+      checked={checked}
+      onChange={event => onChange(event.currentTarget.checked)}
+    />
+    {safe(children)}
+  </label>
+)
+
+interface FilterProps {
+  readonly label: string
+  readonly value: string
+  readonly onChange: (value: string) => void
+}
+
+/** The box above a list that narrows it. */
+export const Filter = ({ label, value, onChange }: FilterProps): VNode => (
+  <input
+    type="search"
+    aria-label={label}
+    placeholder={label}
+    spellcheck={false}
+    value={value}
+    onInput={event => onChange(event.currentTarget.value)}
+  />
+)
+
+interface MenuProps {
+  readonly label: ComponentChildren
+  readonly class?: string
+  /** Buttons and links, which close the menu, or `Check`s, which do not. */
+  readonly children: ComponentChildren
+}
+
+export function Menu({ label, children, class: look }: MenuProps): VNode {
+  const id = useId()
+  const button = useRef<HTMLButtonElement>(null)
+  const putBesideButton = ({ style }: HTMLElement): void => {
+    const box = button.current?.getBoundingClientRect()
+    if (box === undefined) return
+    const { clientWidth, clientHeight } = document.documentElement
+    const isLow = box.top > clientHeight * 0.6
+    const isLeft = box.right < 220
+    style.top = isLow ? '' : `${box.bottom + 4}px`
+    style.bottom = isLow ? `${clientHeight - box.top + 4}px` : ''
+    style.left = isLeft ? `${box.left}px` : ''
+    style.right = isLeft ? '' : `${clientWidth - box.right}px`
+  }
+  return (
+    <>
+      <button ref={button} type="button" class={classes('opens', look)} popovertarget={id}>
+        {label}
+      </button>
+      <div
+        id={id}
+        class="menu"
+        popover="auto"
+        onBeforeToggle={event => putBesideButton(event.currentTarget)}
+        onClick={({ target, currentTarget }) => {
+          if ((target as Element).closest('button, a') !== null) currentTarget.hidePopover()
+        }}
+      >
+        {children}
+      </div>
+    </>
+  )
+}

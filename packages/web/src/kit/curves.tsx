@@ -1,0 +1,104 @@
+import type { RefObject, VNode } from 'preact'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { clock } from '../format.ts'
+import type { Tone } from './state.tsx'
+
+/** Samples at equal distances, the oldest first. Null is a gap. */
+export type Samples = readonly (number | null)[]
+
+export const highest = (values: Samples): number =>
+  values.reduce<number>((most, value) => Math.max(most, value ?? 0), 0)
+
+/** The `d` of a path through the samples, with zero at the bottom. A lone sample is a dot. */
+export function curveOf(
+  values: Samples,
+  width: number,
+  height: number,
+  top = highest(values),
+): string {
+  const step = width / Math.max(1, values.length - 1)
+  const points = values.map((value, index) => {
+    if (value === null) return ''
+    const y = height - (top === 0 ? 0 : (value / top) * height)
+    const point = `${(index * step).toFixed(1)} ${y.toFixed(1)}`
+    return (values[index - 1] ?? null) === null ? `M${point}h0` : `L${point}`
+  })
+  return points.join('')
+}
+
+interface SparklineProps {
+  readonly values: Samples
+  readonly tone?: Tone | undefined
+}
+
+/** A curve for a table's cell. The number beside it speaks for it. */
+export const Sparkline = ({ values, tone = 'good' }: SparklineProps): VNode => (
+  <svg width="96" height="20" viewBox="0 -2 96 20" aria-hidden="true">
+    <path class={`curve ${tone}`} d={curveOf(values, 96, 16)} />
+  </svg>
+)
+
+/** The width of an element in pixels, so that a drawing's text is not stretched. */
+export function useWidth<E extends Element = HTMLDivElement>(): readonly [RefObject<E>, number] {
+  const element = useRef<E>(null)
+  const [width, setWidth] = useState(0)
+  useLayoutEffect(() => {
+    if (element.current === null) return undefined
+    setWidth(element.current.clientWidth)
+    const observer = new ResizeObserver(([entry]) => setWidth(entry?.target.clientWidth ?? 0))
+    observer.observe(element.current)
+    return () => observer.disconnect()
+  }, [])
+  return [element, width]
+}
+
+interface ChartProps extends SparklineProps {
+  readonly label: string
+  /** The times of the first and the last sample. */
+  readonly fromMs: number
+  readonly toMs: number
+  readonly format: (value: number) => string
+  readonly height?: number
+}
+
+/** A curve over time that tells the value under the pointer. */
+export function Chart(props: ChartProps): VNode {
+  const { label, values, fromMs, toMs, format, tone = 'good', height = 120 } = props
+  const [frame, width] = useWidth()
+  const [pointed, point] = useState<number | null>(null)
+  const last = Math.max(1, values.length - 1)
+  const top = highest(values)
+  const value = pointed === null ? null : (values[pointed] ?? null)
+  const x = ((pointed ?? 0) / last) * width
+  return (
+    <div ref={frame}>
+      <svg
+        width="100%"
+        height={height + 40}
+        role="img"
+        aria-label={`${label}: now ${format(values.at(-1) ?? 0)}, at most ${format(top)}`}
+        onPointerMove={({ clientX, currentTarget }) =>
+          point(Math.round(((clientX - currentTarget.getBoundingClientRect().left) / width) * last))
+        }
+        onPointerLeave={() => point(null)}
+      >
+        <text y="12">{format(top)}</text>
+        <g transform="translate(0 20)">
+          <path class="grid" d={`M0 0H${width}M0 ${height / 2}H${width}`} />
+          <path class="hair" d={`M0 ${height}H${width}`} />
+          <path class={`curve ${tone}`} d={curveOf(values, width, height)} />
+          <text y={height + 17}>{clock(fromMs)}</text>
+          <text y={height + 17} x={width} text-anchor="end">
+            {clock(toMs)}
+          </text>
+          {value !== null && <path class="hair" d={`M${x} 0V${height}`} />}
+        </g>
+        {value !== null && (
+          <text class="ink" x={width} y="12" text-anchor="end">
+            {format(value)} at {clock(fromMs + (x / width) * (toMs - fromMs))}
+          </text>
+        )}
+      </svg>
+    </div>
+  )
+}

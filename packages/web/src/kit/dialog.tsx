@@ -1,0 +1,225 @@
+import type { Previewed } from '@trimaran/console/route'
+import type { ComponentChildren, VNode } from 'preact'
+import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import {
+  type ActionPath,
+  type AnswerOf,
+  asApiError,
+  type InputOf,
+  preview,
+  type PreviewOf,
+  run,
+} from '../api.ts'
+import { Command, Field } from './controls.tsx'
+import { Notice } from './state.tsx'
+import { classes, safe, UserText } from './text.tsx'
+import { toast } from './toasts.tsx'
+
+interface DialogProps {
+  readonly title: string
+  readonly onClose: () => void
+  /** `large` is 900 px wide. */
+  readonly class?: string | undefined
+  readonly hidesTitle?: boolean
+  readonly children: ComponentChildren
+}
+
+/** Is open as long as it is drawn: `{isOpen && <Dialog … />}`. */
+export function Dialog({ title, onClose, children, hidesTitle, class: look }: DialogProps): VNode {
+  const id = useId()
+  const element = useRef<HTMLDialogElement>(null)
+  useLayoutEffect(() => {
+    const dialog = element.current
+    dialog?.showModal()
+    // This gives the focus back to the button that has opened it.
+    return () => dialog?.close()
+  }, [])
+  return (
+    <dialog
+      ref={element}
+      class={look}
+      aria-labelledby={id}
+      onClose={({ currentTarget }) => currentTarget.isConnected && onClose()}
+    >
+      <div class={hidesTitle ? 'unseen' : 'head'}>
+        <h2 id={id}>{safe(title)}</h2>
+      </div>
+      {children}
+    </dialog>
+  )
+}
+
+const typingMs = 200
+
+interface Asked<P extends ActionPath> {
+  /** The input that this is the answer to. */
+  readonly key?: string
+  readonly shown?: PreviewOf<P>
+  readonly error?: string
+}
+
+function usePreview<P extends ActionPath>(action: P, input: InputOf<P> | null) {
+  const key = JSON.stringify([action, input])
+  const [asked, setAsked] = useState<Asked<P>>({})
+  useEffect(() => {
+    if (input === null) return undefined
+    const stop = new AbortController()
+    const ask = (): void =>
+      void preview(action, input, stop.signal).then(
+        shown => stop.signal.aborted || setAsked({ key, shown }),
+        (error: unknown) =>
+          stop.signal.aborted || setAsked({ key, error: asApiError(error).message }),
+      )
+    const timer = setTimeout(ask, asked.key === undefined ? 0 : typingMs)
+    return () => {
+      clearTimeout(timer)
+      stop.abort()
+    }
+  }, [key])
+  return { ...(input === null ? ({} as Asked<P>) : asked), isCurrent: asked.key === key }
+}
+
+const PreviewText = ({
+  shown,
+  children,
+}: {
+  readonly shown: Previewed
+  readonly children: ComponentChildren
+}): VNode => (
+  <div class="preview stack" aria-live="polite">
+    {shown.sentences.map(sentence => (
+      <p>{safe(sentence)}</p>
+    ))}
+    {children}
+    {shown.warnings?.map(warning => (
+      <Notice tone="warn">{warning}</Notice>
+    ))}
+    {shown.refusal !== null && <Notice tone="bad">{shown.refusal}</Notice>}
+    <small>The same in a terminal</small>
+    <Command>{shown.command}</Command>
+  </div>
+)
+
+interface ActionDialogProps<P extends ActionPath> {
+  readonly title: string
+  readonly action: P
+  /** What the form says at present; null while it is incomplete. Each change asks for a new preview. */
+  readonly input: InputOf<P> | null
+  /** The words on the button: `Create topic`. */
+  readonly verb: string
+  /** Draws what this action's preview has besides its sentences. */
+  readonly details?: (preview: PreviewOf<P>) => ComponentChildren
+  readonly onDone?: (outcome: AnswerOf<P>) => void
+  readonly onClose: () => void
+  readonly isLarge?: boolean
+  /** The form's `Field`s. */
+  readonly children?: ComponentChildren
+}
+
+/** Every change goes through this: its button works only while the preview is that of the present input. */
+export function ActionDialog<P extends ActionPath>(props: ActionDialogProps<P>): VNode {
+  const { action, input, onClose } = props
+  const asked = usePreview(action, input)
+  const shown: Previewed | undefined = asked.shown
+  const [typed, setTyped] = useState('')
+  const [isRunning, setRunning] = useState(false)
+  const [failure, setFailure] = useState<{ key: string | undefined; sentence: string }>()
+  const name = shown?.confirm
+  const mayRun =
+    asked.isCurrent && shown?.refusal === null && (name ?? typed) === typed && !isRunning
+  const submit = async (): Promise<void> => {
+    if (!mayRun || input === null) return
+    setRunning(true)
+    try {
+      const outcome = await run(action, input, name)
+      toast((outcome as { readonly sentence: string }).sentence)
+      props.onDone?.(outcome)
+      onClose()
+    } catch (thrown) {
+      const { message, status } = asApiError(thrown)
+      const doubt = status === 0 ? ' The change may have been made.' : ''
+      setFailure({ key: asked.key, sentence: message + doubt })
+      setRunning(false)
+    }
+  }
+  const error = asked.error ?? (failure?.key === asked.key ? failure?.sentence : undefined)
+  return (
+    <Dialog title={props.title} class={classes(props.isLarge && 'large')} onClose={onClose}>
+      <form
+        onSubmit={event => {
+          event.preventDefault()
+          void submit()
+        }}
+      >
+        <div class="body stack">
+          {props.children}
+          {shown && (
+            <PreviewText shown={shown}>{asked.shown && props.details?.(asked.shown)}</PreviewText>
+          )}
+          {name !== undefined && shown?.refusal === null && (
+            <Confirmation name={name} typed={typed} onType={setTyped} />
+          )}
+          {error !== undefined && <Notice tone="bad">{error}</Notice>}
+        </div>
+        <div class="foot row">
+          <button type="button" onClick={onClose}>
+            Cancel
+          </button>
+          <button class={classes('main', name !== undefined && 'bad')} disabled={!mayRun}>
+            {isRunning ? 'Working…' : props.verb}
+          </button>
+        </div>
+      </form>
+    </Dialog>
+  )
+}
+
+const Confirmation = (props: {
+  readonly name: string
+  readonly typed: string
+  readonly onType: (text: string) => void
+}): VNode => (
+  <Field
+    label="Type the name to confirm"
+    hint={
+      <code>
+        <UserText>{props.name}</UserText>
+      </code>
+    }
+  >
+    <input
+      autocomplete="off"
+      spellcheck={false}
+      value={props.typed}
+      onInput={event => props.onType(event.currentTarget.value)}
+    />
+  </Field>
+)
+
+interface OpensProps {
+  readonly label: string
+  /** `main`, `small`, `bad`, or several. */
+  readonly class?: string
+  /** Why the user may not do it. The button then says so, and opens nothing. */
+  readonly whyNot?: string | null | undefined
+  readonly children: (close: () => void) => ComponentChildren
+}
+
+/** A button and the dialog that it opens. */
+export function Opens({ label, whyNot, children, class: look }: OpensProps): VNode {
+  const [isOpen, setOpen] = useState(false)
+  return (
+    <>
+      <button
+        type="button"
+        class={look}
+        aria-disabled={whyNot ? true : undefined}
+        title={whyNot ?? undefined}
+        onClick={() => (whyNot ? toast(whyNot, 'warn') : setOpen(true))}
+      >
+        {safe(label)}
+      </button>
+      {isOpen && children(() => setOpen(false))}
+    </>
+  )
+}

@@ -1,0 +1,10 @@
+/** What screens are made of. Every string that a component gets is shown as `UserText`. */
+export * from './controls.tsx'
+export * from './curves.tsx'
+export * from './dialog.tsx'
+export * from './layout.tsx'
+export * from './loaded.tsx'
+export * from './state.tsx'
+export * from './table.tsx'
+export * from './text.tsx'
+export * from './toasts.tsx'

@@ -1,0 +1,221 @@
+import type { ComponentChildren, VNode } from 'preact'
+import { useRef, useState } from 'preact/hooks'
+import { count } from '../format.ts'
+import { classes, safe, visible } from './text.tsx'
+
+export interface Column<Row> {
+  readonly title: string
+  /** A string is shown as `UserText`. */
+  readonly cell: (row: Row) => ComponentChildren
+  /** Aligns to the right, and sorts the largest first. */
+  readonly isNumber?: boolean
+  /** Lets a sentence take several lines. Not for a table that `isLong`. */
+  readonly wraps?: boolean
+  /** Keeps the title for screen readers alone, as above buttons. */
+  readonly hidesTitle?: boolean
+  readonly hint?: string
+  /** In pixels. If any column has one, those without share the rest and cut their text. */
+  readonly width?: number
+  /** The table sorts its rows by this when the title is clicked. */
+  readonly sortBy?: (row: Row) => string | number | null | undefined
+  /** For a paged list, which the server sorts: the `by` that `onSort` is told. */
+  readonly sortKey?: string
+}
+
+export interface Sort {
+  readonly by: string
+  readonly isDescending: boolean
+}
+
+interface TableProps<Row> {
+  readonly label: string
+  readonly columns: readonly (Column<Row> | false | null | undefined)[]
+  readonly rows: readonly Row[]
+  readonly rowKey: (row: Row) => string | number
+  /** Shown in the place of a table without rows. */
+  readonly empty?: ComponentChildren
+  /** The key of the chosen row. With `onChoose`, a click or an arrow key chooses another. */
+  readonly chosen?: string | number | null | undefined
+  readonly onChoose?: (row: Row) => void
+  readonly sort?: Sort | null | undefined
+  readonly onSort?: (sort: Sort) => void
+  /** Scrolls within the window, and draws only the rows in sight: for up to 100,000 rows of one line each. */
+  readonly isLong?: boolean
+}
+
+const rowPx = 34
+/** More rows than the tallest window shows, with some above and below for a fast wheel. */
+const rowsDrawn = 80
+const rowsAbove = 10
+
+const collator = new Intl.Collator('en', { numeric: true })
+
+function sorted<Row>(rows: readonly Row[], columns: readonly Column<Row>[], sort: Sort | null) {
+  const sortBy = columns.find(column => column.title === sort?.by)?.sortBy
+  if (sortBy === undefined) return rows
+  const sign = sort?.isDescending ? -1 : 1
+  return rows.toSorted((one, other) => {
+    const [a, b] = [sortBy(one) ?? null, sortBy(other) ?? null]
+    if (a === null || b === null) return Number(a === null) - Number(b === null)
+    const areNumbers = typeof a === 'number' && typeof b === 'number'
+    return sign * (areNumbers ? a - b : collator.compare(String(a), String(b)))
+  })
+}
+
+/** Puts rows into the order of `keys`. Rows that are new come last. */
+export function inOrderOf<Row, Key>(
+  keys: readonly Key[],
+  rows: readonly Row[],
+  keyOf: (row: Row) => Key,
+): Row[] {
+  const places = new Map(keys.map((key, index) => [key, index]))
+  const placeOf = (row: Row): number => places.get(keyOf(row)) ?? keys.length
+  return rows.toSorted((one, other) => placeOf(one) - placeOf(other))
+}
+
+interface HeadingProps<Row> {
+  readonly column: Column<Row>
+  readonly sort: Sort | null
+  readonly onSort: (sort: Sort) => void
+}
+
+function Heading<Row>({ column, sort, onSort }: HeadingProps<Row>): VNode {
+  const by = column.sortKey ?? (column.sortBy && column.title)
+  const isSorted = sort !== null && sort.by === by
+  const isDescending = isSorted ? !sort.isDescending : column.isNumber === true
+  const title = <span class={classes(column.hidesTitle && 'unseen')}>{safe(column.title)}</span>
+  return (
+    <th
+      scope="col"
+      class={classes(column.isNumber && 'num')}
+      style={{ width: column.width }}
+      title={column.hint}
+      aria-sort={isSorted ? (sort.isDescending ? 'descending' : 'ascending') : undefined}
+    >
+      {by === undefined ? (
+        title
+      ) : (
+        <button type="button" class="plain" onClick={() => onSort({ by, isDescending })}>
+          {title}
+        </button>
+      )}
+    </th>
+  )
+}
+
+function moveByKey(event: KeyboardEvent): void {
+  const row = event.currentTarget as HTMLElement
+  const next = {
+    ArrowDown: row.nextElementSibling,
+    ArrowUp: row.previousElementSibling,
+    Enter: row,
+  }[event.key]
+  if (event.target !== row || !(next instanceof HTMLElement)) return
+  event.preventDefault()
+  next.focus()
+  next.click()
+}
+
+const Spacer = ({ rows }: { readonly rows: number }): VNode | null =>
+  rows <= 0 ? null : (
+    <tr class="spacer" aria-hidden="true">
+      <td style={{ height: rows * rowPx }} />
+    </tr>
+  )
+
+/** Rows keep their order while the pointer is over them, so that a click hits the row that was meant. */
+export function Table<Row>(props: TableProps<Row>): VNode {
+  const { label, rowKey, chosen, onChoose, isLong = false } = props
+  const columns = props.columns.filter(column => !!column)
+  const [ownSort, setOwnSort] = useState<Sort | null>(null)
+  const [firstInSight, setFirstInSight] = useState(0)
+  const heldOrder = useRef<readonly (string | number)[] | null>(null)
+  if (props.rows.length === 0 && props.empty !== undefined) {
+    heldOrder.current = null
+    return <>{props.empty}</>
+  }
+  const wanted = sorted(props.rows, columns, ownSort)
+  const rows = heldOrder.current === null ? wanted : inOrderOf(heldOrder.current, wanted, rowKey)
+  const first = isLong
+    ? Math.max(0, Math.min(firstInSight - rowsAbove, rows.length - rowsDrawn))
+    : 0
+  const drawn = isLong ? rows.slice(first, first + rowsDrawn) : rows
+  const tabStop = drawn.find(row => rowKey(row) === chosen) ?? drawn[0]
+  return (
+    <div
+      class={classes('wide', isLong && 'tall')}
+      tabIndex={0}
+      role="group"
+      aria-label={visible(label)}
+      onScroll={event =>
+        isLong && setFirstInSight(Math.floor(event.currentTarget.scrollTop / rowPx))
+      }
+    >
+      <table class={classes(columns.some(({ width }) => width !== undefined) && 'fixed')}>
+        <thead>
+          <tr>
+            {columns.map(column => (
+              <Heading
+                column={column}
+                sort={props.sort ?? ownSort}
+                onSort={props.onSort ?? setOwnSort}
+              />
+            ))}
+          </tr>
+        </thead>
+        <tbody
+          onPointerEnter={() => (heldOrder.current = rows.map(rowKey))}
+          onPointerLeave={() => (heldOrder.current = null)}
+        >
+          <Spacer rows={first} />
+          {drawn.map(row => (
+            <tr
+              key={rowKey(row)}
+              class={classes(onChoose && 'choosable', rowKey(row) === chosen && 'chosen')}
+              aria-current={rowKey(row) === chosen || undefined}
+              tabIndex={onChoose && (row === tabStop ? 0 : -1)}
+              onClick={onChoose && (() => onChoose(row))}
+              onKeyDown={onChoose && moveByKey}
+            >
+              {columns.map(({ cell, isNumber, wraps }) => (
+                <td class={classes(isNumber && 'num', wraps && 'wraps')}>{safe(cell(row))}</td>
+              ))}
+            </tr>
+          ))}
+          <Spacer rows={rows.length - first - drawn.length} />
+        </tbody>
+      </table>
+    </div>
+  )
+}
+
+interface PagerProps {
+  readonly offset: number
+  readonly limit: number
+  readonly total: number
+  readonly onChange: (offset: number) => void
+}
+
+/** The foot of a paged list. A list of one page has none. */
+export function Pager({ offset, limit, total, onChange }: PagerProps): VNode | null {
+  if (offset === 0 && total <= limit) return null
+  const end = Math.min(total, offset + limit)
+  return (
+    <div class="foot row">
+      <small>
+        {count(Math.min(offset + 1, end))} to {count(end)} of {count(total)}
+      </small>
+      <button
+        type="button"
+        class="small end"
+        disabled={offset === 0}
+        onClick={() => onChange(Math.max(0, offset - limit))}
+      >
+        Previous
+      </button>
+      <button type="button" class="small" disabled={end >= total} onClick={() => onChange(end)}>
+        Next
+      </button>
+    </div>
+  )
+}

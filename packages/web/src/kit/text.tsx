@@ -1,0 +1,47 @@
+import type { ComponentChildren, VNode } from 'preact'
+import { clock, type Precision } from '../format.ts'
+
+/** Control characters, and those that turn the direction of text or cannot be seen. */
+const unseen =
+  /([\p{Cc}\u061c\u200b\u200e\u200f\u2028\u2029\u202a-\u202e\u2060\u2066-\u2069\ufeff])/u
+
+const codeOf = (character: string): string =>
+  `U+${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`
+
+/** The same as `UserText`, for a place that takes no element: a title, an option, a text in a drawing. */
+export const visible = (text: string): string =>
+  text
+    .split(unseen)
+    .map((part, index) => (index % 2 === 0 ? part : codeOf(part)))
+    .join('')
+
+interface UserTextProps {
+  readonly children: string
+  /** Leaves line breaks and tabs as they are, for a `pre`. */
+  readonly keepsLines?: boolean
+}
+
+/** Shows a name, a key, a value or a sentence that holds one. It cannot change the direction of the text around it. */
+export function UserText({ children, keepsLines = false }: UserTextProps): VNode {
+  const parts = children
+    .split(unseen)
+    .map((part, index) =>
+      index % 2 === 0 || (keepsLines && '\n\t'.includes(part)) ? (
+        part
+      ) : (
+        <span class="control">{codeOf(part)}</span>
+      ),
+    )
+  return <bdi dir="ltr">{parts}</bdi>
+}
+
+/** The kit passes every string that it is given through this. */
+export const safe = (content: ComponentChildren): ComponentChildren =>
+  typeof content === 'string' ? <UserText>{content}</UserText> : content
+
+export const Time = (props: { readonly ms: number; readonly precision?: Precision }): VNode => (
+  <time title={new Date(props.ms).toJSON() ?? undefined}>{clock(props.ms, props.precision)}</time>
+)
+
+export const classes = (...names: readonly (string | false | null | undefined)[]): string =>
+  names.filter(Boolean).join(' ')

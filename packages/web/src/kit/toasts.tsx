@@ -1,0 +1,23 @@
+import { signal } from '@preact/signals'
+import type { VNode } from 'preact'
+import { Notice, type Tone } from './state.tsx'
+
+const shownMs = 8000
+const shownMax = 3
+
+const toasts = signal<readonly { readonly sentence: string; readonly tone: Tone }[]>([])
+
+/** Tells for a few seconds what has happened, also if the screen changes. */
+export function toast(sentence: string, tone: Tone = 'good'): void {
+  const added = { sentence, tone }
+  toasts.value = [...toasts.value, added].slice(-shownMax)
+  setTimeout(() => (toasts.value = toasts.value.filter(each => each !== added)), shownMs)
+}
+
+export const Toasts = (): VNode => (
+  <div class="toasts" role="status">
+    {toasts.value.map(({ sentence, tone }) => (
+      <Notice tone={tone}>{sentence}</Notice>
+    ))}
+  </div>
+)

@@ -1,0 +1,86 @@
+/**
+ * Every view has an address in the fragment, `#/groups/NAME?tab=members`, which works behind any proxy's prefix. A
+ * group's name may hold `/`, `?` and `%`, so each part of the path is encoded, and decoded exactly once.
+ */
+import { signal } from '@preact/signals'
+
+export type Query = Readonly<Record<string, string | number | boolean | null | undefined>>
+
+export interface Place {
+  readonly path: readonly string[]
+  readonly query: URLSearchParams
+}
+
+/** `a=1&b=x`, without the values that are empty or absent. */
+export function queryText(query: Query): string {
+  const given = Object.entries(query).filter(([, value]) => (value ?? '') !== '')
+  return new URLSearchParams(given.map(([key, value]) => [key, String(value)])).toString()
+}
+
+/** `href(['topics', name, 'records'], { key })`. */
+export function href(path: readonly (string | number)[], query: Query = {}): string {
+  const parts = path.map(part => encodeURIComponent(String(part).toWellFormed()))
+  const text = queryText(query)
+  return `#/${parts.join('/')}${text === '' ? '' : `?${text}`}`
+}
+
+function decoded(part: string): string {
+  try {
+    return decodeURIComponent(part)
+  } catch {
+    return part
+  }
+}
+
+export function placeOf(hash: string): Place {
+  const [, path = '', query = ''] = /^#\/([^?]*)\??(.*)$/s.exec(hash) ?? []
+  return {
+    path: path === '' ? [] : path.split('/').map(decoded),
+    query: new URLSearchParams(query),
+  }
+}
+
+/** A component that reads this is drawn again when the address changes. */
+export const place = signal(placeOf(globalThis.location?.hash ?? ''))
+
+export function followLocation(): void {
+  addEventListener('hashchange', () => (place.value = placeOf(location.hash)))
+}
+
+/** Goes to an address that `href` has made. */
+export function go(to: string, { replace = false } = {}): void {
+  history[replace ? 'replaceState' : 'pushState'](null, '', to)
+  place.value = placeOf(to)
+}
+
+/** The present address with some values of its query changed; null removes one. */
+export function hrefWith(changes: Query): string {
+  const { path, query } = place.value
+  return href(path, { ...Object.fromEntries(query), ...changes })
+}
+
+/** Changes the query without a new entry in the browser's history. */
+export const setQuery = (changes: Query): void => go(hrefWith(changes), { replace: true })
+
+/** Like `useState`, for a value that lives in the address. */
+export const useQuery = <T extends string = string>(
+  key: string,
+  fallback: NoInfer<T>,
+): readonly [T, (value: T) => void] => [
+  (place.value.query.get(key) as T | null) ?? fallback,
+  value => setQuery({ [key]: value === fallback ? null : value }),
+]
+
+/** Matches `topics/:topic/:tab?` against a path; a last `*` takes whatever is left. */
+export function paramsOf(pattern: string, path: readonly string[]): Record<string, string> | null {
+  const params: Record<string, string> = {}
+  const wanted = pattern === '' ? [] : pattern.split('/')
+  for (const [index, word] of wanted.entries()) {
+    if (word === '*') return params
+    const part = path[index]
+    if (part === undefined) return word.endsWith('?') ? params : null
+    if (word.startsWith(':')) params[word.replace(/^:|\?$/g, '')] = part
+    else if (word !== part) return null
+  }
+  return path.length > wanted.length ? null : params
+}

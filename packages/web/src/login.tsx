@@ -1,0 +1,76 @@
+import type { Session } from '@trimaran/console/sessions'
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { asApiError } from './api.ts'
+import { Field, Notice, useTitle } from './kit/index.ts'
+import { logIn, loginNotice } from './session.ts'
+
+function PasswordForm({ onDone }: { readonly onDone?: (() => void) | undefined }): VNode {
+  const [isAsking, setAsking] = useState(false)
+  const submit = async (form: HTMLFormElement): Promise<void> => {
+    const typed = (name: string): string =>
+      (form.elements.namedItem(name) as HTMLInputElement).value
+    setAsking(true)
+    await logIn({ user: typed('user'), password: typed('password') }).then(
+      onDone,
+      (error: unknown) => (loginNotice.value = asApiError(error).message),
+    )
+    setAsking(false)
+  }
+  return (
+    <form
+      class="stack"
+      onSubmit={event => {
+        event.preventDefault()
+        void submit(event.currentTarget)
+      }}
+    >
+      <Field label="Name">
+        <input name="user" autocomplete="username" autocapitalize="off" required autofocus />
+      </Field>
+      <Field label="Password">
+        <input name="password" type="password" autocomplete="current-password" />
+      </Field>
+      <button class="main" disabled={isAsking}>
+        Log in
+      </button>
+    </form>
+  )
+}
+
+interface LoginProps {
+  readonly session: Session
+  readonly onDone?: () => void
+}
+
+export function Login({ session, onDone }: LoginProps): VNode {
+  const takesPassword = session.login === 'password'
+  // The server refuses such a password too, but by then it has crossed the network.
+  const isExposed = takesPassword && session.needsPrivacy && !isSecureContext
+  const notice = loginNotice.value?.replace(session.howToLogIn, '').trim()
+  return (
+    <>
+      <p class="soft">{session.howToLogIn}</p>
+      {notice && <Notice tone="bad">{notice}</Notice>}
+      {isExposed && (
+        <Notice tone="warn">
+          This page came by plain HTTP, so anybody on the way could read the password. Open it
+          through a proxy with TLS, or through a tunnel to localhost.
+        </Notice>
+      )}
+      {takesPassword && !isExposed && <PasswordForm onDone={onDone} />}
+    </>
+  )
+}
+
+export function LoginScreen({ session }: LoginProps): VNode {
+  useTitle('Log in')
+  return (
+    <section class="card login">
+      <div class="stack">
+        <h1>Log in</h1>
+        <Login session={session} />
+      </div>
+    </section>
+  )
+}

@@ -1,0 +1,36 @@
+import type { ComponentType } from 'preact'
+import { lazy } from './kit/index.ts'
+import { paramsOf } from './location.ts'
+
+/** The bar's entries, by the first part of their path. */
+export const sections = [
+  ['', 'Overview'],
+  ['why', 'Why'],
+  ['topics', 'Topics'],
+  ['groups', 'Groups'],
+  ['nodes', 'Nodes'],
+  ['clients', 'Clients'],
+  ['moves', 'Moves'],
+  ['access', 'Access'],
+] as const
+
+/**
+ * Each screen has one line, such as `'topics/:topic/:tab?': lazy(async () => (await import('./topics/topic.tsx')).Topic)`.
+ * The parts of its path are its properties. The first line that fits wins.
+ */
+const screens: Readonly<Record<string, ComponentType<never>>> = {
+  // Overview and Why
+  // Topics and Nodes
+  // Groups, Clients, Moves and Access
+}
+
+/** The lab's controls, under every screen. */
+export const Dock = lazy(async () => () => null)
+
+export function screenAt(path: readonly string[]) {
+  for (const [pattern, screen] of Object.entries(screens)) {
+    const params = paramsOf(pattern, path)
+    if (params !== null) return { Screen: screen as ComponentType<object>, params }
+  }
+  return null
+}
