@@ -90,6 +90,13 @@ export async function describeAcls(
   return sortedOnce(found.flat())
 }
 
+/** A cluster that denies the question has one. */
+export async function hasAuthorizer(client: ClusterClient): Promise<boolean> {
+  const filter = wireFilter({ resourceType: resourceTypes.cluster })
+  const { errorCode } = await client.request(apis.describeAcls, filter)
+  return errorCode !== errorCodes.SECURITY_DISABLED
+}
+
 export async function createAcls(client: ClusterClient, acls: readonly Acl[]): Promise<void> {
   const creations = acls.map(acl => ({ ...acl, resourcePatternType: acl.patternType }))
   const { results } = await client.request(apis.createAcls, { creations })

@@ -1,4 +1,11 @@
-import { apis, errorCodes, decodeVersioned, consumerProtocolAssignment } from '@trimaran/protocol'
+import {
+  apis,
+  errorCodes,
+  decodeVersioned,
+  consumerProtocolAssignment,
+  ProtocolError,
+  type IncomingResponseOf,
+} from '@trimaran/protocol'
 import type { ClusterClient, AssignedPartition } from '@trimaran/client'
 import { requireSuccess, retryUnlessSuccess, type ResponseStatus } from './client.ts'
 import { byPartition, byTopic, type PartitionOutcome } from './partitions.ts'
@@ -72,23 +79,34 @@ export const describeGroup = (
       state: group.groupState,
       assignor: group.protocolData,
       coordinator: { nodeId, address: `${coordinator.host}:${coordinator.port}` },
-      members: group.members.map(member => ({
-        memberId: member.memberId,
-        instanceId: member.groupInstanceId,
-        clientId: member.clientId,
-        host: member.clientHost,
-        assignment: isOfConsumers(group) ? assignmentOf(member.memberAssignment) : [],
-      })),
+      members: membersOf(group),
     }
   })
 
+export const membersOf = (
+  group: IncomingResponseOf<typeof apis.describeGroups>['groups'][number],
+): DescribedMember[] =>
+  group.members.map(member => ({
+    memberId: member.memberId,
+    instanceId: member.groupInstanceId,
+    clientId: member.clientId,
+    host: member.clientHost,
+    assignment: isOfConsumers(group) ? assignmentOf(member.memberAssignment) : [],
+  }))
+
+/** A group's leader may assign any bytes, and one such group must not end the list of all. */
 function assignmentOf(encoded: Uint8Array): AssignedPartition[] {
   if (encoded.length === 0) return []
-  return decodeVersioned(consumerProtocolAssignment, encoded)
-    .assignedPartitions.flatMap(({ topic, partitions }) =>
-      partitions.map(partition => ({ topic, partition })),
-    )
-    .toSorted(byPartition)
+  try {
+    return decodeVersioned(consumerProtocolAssignment, encoded)
+      .assignedPartitions.flatMap(({ topic, partitions }) =>
+        partitions.map(partition => ({ topic, partition })),
+      )
+      .toSorted(byPartition)
+  } catch (error) {
+    if (error instanceof ProtocolError) return []
+    throw error
+  }
 }
 
 /** Resolves to the error code. */

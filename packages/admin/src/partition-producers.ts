@@ -4,7 +4,7 @@ import type { AssignedPartition, ClusterClient } from '@trimaran/client'
 import type { Identity } from '@trimaran/client/coordinator-link'
 import { nameOf } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
-import { apis } from '@trimaran/protocol'
+import { apis, type IncomingResponseOf } from '@trimaran/protocol'
 import { retryUnlessSuccess } from './client.ts'
 import { byPartition, byTopic, partitionsOfTopics } from './partitions.ts'
 import { findTransaction, listTransactions, requireVersion } from './transactions.ts'
@@ -74,18 +74,25 @@ export function describeProducers(
       )
       for (const { topic, partitionIndex: partition, activeProducers, ...status } of outcomes) {
         retryUnlessSuccess({ ...status, topic })
-        for (const {
-          lastTimestamp,
-          currentTxnStartOffset: start,
-          ...producer
-        } of activeProducers) {
-          const startOffset = start < 0 ? null : start
-          found.push({ topic, partition, ...producer, lastTimestampMs: lastTimestamp, startOffset })
-        }
+        for (const each of activeProducers) found.push(producerOf(topic, partition, each))
       }
     }
     return found.sort((a, b) => byPartition(a, b) || a.producerId - b.producerId)
   })
+}
+
+type ActiveProducer = IncomingResponseOf<
+  typeof apis.describeProducers
+>['topics'][number]['partitions'][number]['activeProducers'][number]
+
+export function producerOf(
+  topic: string,
+  partition: number,
+  told: ActiveProducer,
+): PartitionProducer {
+  const { lastTimestamp, currentTxnStartOffset: start, ...producer } = told
+  const startOffset = start < 0 ? null : start
+  return { topic, partition, ...producer, lastTimestampMs: lastTimestamp, startOffset }
 }
 
 const topicsOf = (wanted: readonly AssignedPartition[]) =>
@@ -115,7 +122,7 @@ export async function openTransactions(
 
 export const hangs = ({ transactionalId }: OpenTransaction): boolean => transactionalId === null
 
-const placeOf = (place: AssignedPartition & { readonly producerId: number }): string =>
+export const placeOf = (place: AssignedPartition & { readonly producerId: number }): string =>
   `${place.producerId} ${nameOf(place)}`
 
 /** Returns the transactional id for each producer and partition to which a coordinator still owes a marker. */

@@ -13,7 +13,7 @@ import {
 import { currentMoves, type Move } from './reassign-plan.ts'
 import { listReassignments } from './reassignments.ts'
 
-const rateKeys = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate']
+export const rateKeys = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate']
 const leadersKey = 'leader.replication.throttled.replicas'
 const followersKey = 'follower.replication.throttled.replicas'
 
@@ -85,6 +85,24 @@ export async function clearThrottles(
     errorCode !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION
   check('removed', [...ofBrokers, ...ofTopics.filter(isThere)])
   return ids
+}
+
+/** Removes the throttle of these topics' moves. Its rates hold for all moves of a broker, so it stays while any is under way. */
+export async function endThrottle(
+  client: ClusterClient,
+  names: readonly string[],
+): Promise<'none' | 'stays' | 'removed'> {
+  const topics = names.length === 0 ? [] : await throttledTopics(client, names)
+  if (topics.length === 0) return 'none'
+  if ((await listReassignments(client, null)).size > 0) return 'stays'
+  await clearThrottles(client, topics)
+  return 'removed'
+}
+
+/** Removes the rates of all live brokers, and the lists that moves have left in any topic. */
+export async function removeThrottle(client: ClusterClient): Promise<void> {
+  const names = (await client.metadata(null)).topics.map(({ name }) => name ?? '')
+  await clearThrottles(client, await throttledTopics(client, names))
 }
 
 /** Returns those of the topics whose lists name single replicas, as those of a move do. `*` is somebody's own choice. */

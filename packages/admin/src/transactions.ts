@@ -1,7 +1,13 @@
 import type { AssignedPartition, ClusterClient, KafkaConnection, Metadata } from '@trimaran/client'
 import { CoordinatorLink, type Identity } from '@trimaran/client/coordinator-link'
 import { CliError } from '@trimaran/common/tool'
-import { apis, errorCodes, type Api, type OutgoingRequestOf } from '@trimaran/protocol'
+import {
+  apis,
+  errorCodes,
+  type Api,
+  type IncomingResponseOf,
+  type OutgoingRequestOf,
+} from '@trimaran/protocol'
 import { retryUnlessSuccess } from './client.ts'
 import { byPartition } from './partitions.ts'
 
@@ -103,9 +109,15 @@ export async function findTransaction(
     )
     return { errorCode: known?.errorCode ?? errorCodes.NONE, found: known, coordinator: nodeId }
   })
-  if (found === undefined) return null
+  return found === undefined ? null : describedOf(found, coordinator)
+}
+
+export function describedOf(
+  found: IncomingResponseOf<typeof apis.describeTransactions>['transactionStates'][number],
+  coordinator: number,
+): DescribedTransaction {
   return {
-    transactionalId,
+    transactionalId: found.transactionalId,
     state: found.transactionState,
     producerId: found.producerId,
     producerEpoch: found.producerEpoch,

@@ -1,12 +1,22 @@
+import { accessRoutes } from './access/routes.ts'
+import { transactionRoutes } from './clients/transactions.ts'
+import { cmakRoutes } from './cmak.ts'
+import { groupRoutes } from './groups/routes.ts'
+import { watchGroups } from './groups/watch.ts'
+import { moveRoutes } from './moves/routes.ts'
 import type { AnswerFrom, PathOf, PreviewFrom, RouteTable, Scope, SentTo } from './route.ts'
 
 /** Each area has one line here. */
 export const routes = {
-  //
+  ...groupRoutes,
+  ...transactionRoutes,
+  ...moveRoutes,
+  ...accessRoutes,
+  ...cmakRoutes,
 } satisfies RouteTable
 
 /** With `console.always.on`, these are given to `shared` before the first visit. */
-export const alwaysOn: readonly ((scope: Scope) => unknown)[] = []
+export const alwaysOn: readonly ((scope: Scope) => unknown)[] = [watchGroups]
 
 export type Routes = typeof routes
 export type GetPath = PathOf<Routes, 'get'>

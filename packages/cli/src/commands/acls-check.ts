@@ -1,27 +1,20 @@
 import { describeAcls, describeAuthorizer } from '@trimaran/admin/acls'
 import { printable } from '@trimaran/common/printable'
 import { exitCodes } from '@trimaran/common/tool'
-import { type AccessDecision, Authorizer, patternTypes } from '@trimaran/protocol'
+import { Authorizer, patternTypes } from '@trimaran/protocol'
 import { green, printJson, printLine, printWarning, red } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientVerbOptions } from '../program/options.ts'
 import {
   aclJson,
-  aclText,
+  decisionText,
   operationsOn,
   operationWord,
   principalOf,
   type ResourceOptions,
   resourcesOf,
   resourceText,
-} from './acl-words.ts'
-
-function reasonOf(decision: AccessDecision): string {
-  if (decision.rule === 'acl') return `by the ACL "${aclText(decision.acl)}"`
-  if (decision.rule === 'superUser') return 'the user is in super.users'
-  if (decision.rule === 'noAclMatches') return 'none of its ACLs allows that'
-  return `it has no ACL, and allow.everyone.if.no.acl.found is ${decision.isAllowed}`
-}
+} from '@trimaran/admin/acl-words'
 
 /** Decides here, with the code of the brokers and the ACLs and settings that one of them tells. */
 export async function check(
@@ -62,7 +55,7 @@ export async function check(
   }
   for (const { operation, resource, decision } of answers) {
     const verdict = decision.isAllowed ? green('allowed') : red('denied ')
-    const text = `${principal} ${operation} on ${resource}: ${reasonOf(decision)}`
+    const text = `${principal} ${operation} on ${resource}: ${decisionText(decision)}`
     printLine(`${verdict}  ${printable(text)}`)
   }
 }

@@ -16,7 +16,7 @@ import {
   type ResourceOptions,
   resourcesOf,
   resourceText,
-} from './acl-words.ts'
+} from '@trimaran/admin/acl-words'
 
 interface PatternOptions extends ClientVerbOptions, ResourceOptions {
   readonly literal?: boolean
@@ -26,14 +26,16 @@ interface FilterOptions extends PatternOptions {
   readonly user?: string
   readonly operation?: string
   readonly host?: string
+  readonly permission?: 'any' | 'allow' | 'deny'
 }
 
 function filtersOf(options: FilterOptions): AclFilter[] {
-  const { user, operation, host } = options
+  const { user, operation, host, permission = 'any' } = options
   const entry = {
     ...(user !== undefined && { principal: principalOf(user) }),
     ...(operation !== undefined && { operation: operationOf(operation) }),
     ...(host !== undefined && { host }),
+    ...(permission !== 'any' && { permissionType: aclPermissions[permission] }),
   }
   const resources = resourcesOf(options, options.literal !== true)
   return resources.length === 0 ? [entry] : resources.map(each => ({ ...each, ...entry }))

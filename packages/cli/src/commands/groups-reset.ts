@@ -1,4 +1,4 @@
-import { fetchCommitted, earliest, latest } from '@trimaran/client'
+import { fetchCommitted } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
 import { count, CliError, UsageError } from '@trimaran/common/tool'
 import { printJson, printLine, table } from '@trimaran/terminal/output'
@@ -8,13 +8,16 @@ import { describeGroup } from '@trimaran/admin/groups'
 import {
   executeReset,
   planReset,
+  resetTargetOf,
   type NewOffset,
   type ResetTarget,
 } from '@trimaran/admin/offset-reset'
-import { partitionOf, partitionsOfTopics } from '@trimaran/admin/partitions'
+import { partitionOf } from '@trimaran/admin/partitions'
+import { chosenPartitions } from './chosen-partitions.ts'
 
 export interface ResetOptions extends ClientVerbOptions {
   readonly topic?: string
+  readonly partition?: number
   /** Resets every topic for which the group has committed offsets. */
   readonly allTopics?: boolean
   readonly to: string
@@ -25,6 +28,8 @@ export interface ResetOptions extends ClientVerbOptions {
 export async function reset(groupId: string, options: ResetOptions): Promise<void> {
   if ((options.topic === undefined) === (options.allTopics !== true))
     throw new UsageError('Name a --topic, or say --all-topics.')
+  if (options.partition !== undefined && options.topic === undefined)
+    throw new UsageError('--partition needs --topic.')
   const target = targetOf(options)
   await withClient(options, async client => {
     const committed = await fetchCommitted(client, groupId, null)
@@ -32,8 +37,12 @@ export async function reset(groupId: string, options: ResetOptions): Promise<voi
       options.topic === undefined
         ? new Set([...committed.keys()].map(name => partitionOf(name).topic))
         : [options.topic]
-    const partitions = partitionsOfTopics(
-      await Promise.all([...topics].map(topic => client.topic(topic))),
+    const described = await Promise.all([...topics].map(topic => client.topic(topic)))
+    const partitions = described.flatMap(each =>
+      chosenPartitions(each, options.partition).map(partition => ({
+        topic: each.name ?? '',
+        partition,
+      })),
     )
     const offsets = await planReset(client, { partitions, committed, target })
     const memberCount = (await describeGroup(client, groupId))?.members.length ?? 0
@@ -86,17 +95,9 @@ function printResult(groupId: string, offsets: readonly NewOffset[], options: Re
   if (!executed) printLine('Nothing was changed; add --execute to do it.')
 }
 
-/** A date alone is midnight in UTC, and a time without a zone is that of this machine, as in JavaScript. */
-const datePattern = /^\d{4}-\d\d-\d\d/
-
 function targetOf({ to, by }: ResetOptions): ResetTarget {
-  if (by !== undefined) return { kind: 'shift', by }
-  if (to === 'earliest') return { kind: 'time', timestampMs: earliest }
-  if (to === 'latest') return { kind: 'time', timestampMs: latest }
-  const timestampMs = datePattern.test(to) ? Date.parse(to) : Number.NaN
-  if (!Number.isNaN(timestampMs)) return { kind: 'time', timestampMs }
-  const offset = to.trim() === '' ? Number.NaN : Number(to)
-  if (Number.isInteger(offset) && offset >= 0) return { kind: 'offset', offset }
+  const target = by === undefined ? resetTargetOf(to) : ({ kind: 'shift', by } as const)
+  if (target !== null) return target
   throw new UsageError(
     `--to is earliest, latest, an offset, or a time as in 2026-12-01T10:00, not "${to}".`,
   )

@@ -18,9 +18,9 @@ import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientVerbOptions } from '../program/options.ts'
 import { listReassignments, alterReassignments, type Moving } from '@trimaran/admin/reassignments'
 import {
-  clearThrottles,
+  endThrottle,
+  removeThrottle,
   setThrottles,
-  throttledTopics,
   topicsOf,
 } from '@trimaran/admin/replication-throttles'
 import { reportOutcomes } from './outcomes.ts'
@@ -41,13 +41,14 @@ interface ReassignOptions extends ClientVerbOptions {
   readonly verify?: boolean
   readonly cancel?: boolean
   readonly list?: boolean
+  readonly unthrottle?: boolean
 }
 
 const pollIntervalMs = 200
 /** Replicas that seem to be in the wrong place are looked up again this often: the broker may be a moment behind. */
 const doubtsMax = 5
 
-const modes = ['generate', 'execute', 'verify', 'cancel', 'list'] as const
+const modes = ['generate', 'execute', 'verify', 'cancel', 'list', 'unthrottle'] as const
 
 export async function reassign(topics: readonly string[], options: ReassignOptions): Promise<void> {
   const [mode = 'execute', other] = modes.filter(each => options[each] === true)
@@ -58,7 +59,12 @@ export async function reassign(topics: readonly string[], options: ReassignOptio
       case 'generate':
         return generate(client, topics, options)
       case 'execute':
+        if (options.throttle !== undefined && !namesMoves(topics, options))
+          return changeThrottle(client, options.throttle, options)
         return execute(client, moveFrom(topics, options), options)
+      case 'unthrottle':
+        if (topics.length > 0) throw new UsageError('--unthrottle is for all topics; name none.')
+        return changeThrottle(client, null, options)
       case 'verify':
         return verify(client, moveFrom(topics, options), options)
       case 'cancel':
@@ -68,6 +74,9 @@ export async function reassign(topics: readonly string[], options: ReassignOptio
     }
   })
 }
+
+const namesMoves = (topics: readonly string[], options: ReassignOptions): boolean =>
+  (topics[0] ?? options.file ?? options.partition ?? options.replicas) !== undefined
 
 function moveFrom(topics: readonly string[], options: ReassignOptions): readonly Move[] {
   const { file, partition, replicas } = options
@@ -191,22 +200,33 @@ async function execute(
       error: errors.get(nameOf(move)) ?? null,
     }))
   printResult([...ended, ...failed], options, options.wait ? [] : ended)
-  if (options.throttle !== undefined) await endThrottle(client, moves, options)
+  if (options.throttle !== undefined) await leaveThrottle(client, moves, options)
 }
 
-/** Removes the throttle of these moves. Its rates hold for all moves of a broker, so it stays while any is under way. */
-async function endThrottle(
+async function leaveThrottle(
   client: ClusterClient,
   moves: readonly { readonly topic: string }[],
   { preserveThrottles = false }: ReassignOptions,
 ): Promise<void> {
-  if (preserveThrottles || moves.length === 0) return
-  const topics = await throttledTopics(client, topicsOf(moves))
-  if (topics.length === 0) return
-  if ((await listReassignments(client, null)).size > 0)
-    return printNotice('The throttle stays until --verify finds that nothing moves any more.')
-  await clearThrottles(client, topics)
-  printNotice('The throttle is removed.')
+  const throttle = preserveThrottles ? 'none' : await endThrottle(client, topicsOf(moves))
+  if (throttle === 'stays')
+    printNotice('The throttle stays until --verify finds that nothing moves any more.')
+  if (throttle === 'removed') printNotice('The throttle is removed.')
+}
+
+/** Sets the throttle of the moves under way, or with null removes any throttle. */
+async function changeThrottle(
+  client: ClusterClient,
+  throttle: number | null,
+  { json }: ReassignOptions,
+): Promise<void> {
+  if (throttle === null) await removeThrottle(client)
+  else if ((await listReassignments(client, null)).size > 0)
+    await setThrottles(client, [], throttle)
+  else throw new CliError('Nothing is being reassigned, so there is nothing to throttle.')
+  if (json === true) printJson({ throttle })
+  else if (throttle === null) printLine('The throttle is removed.')
+  else printLine(`Moves are throttled to ${throttle} bytes per second, until --unthrottle.`)
 }
 
 /** Moves partitions for other commands, and waits until all have arrived. Throws the first error. */
@@ -333,7 +353,7 @@ async function verify(
   const done = progress.filter(({ state }) => state === 'done').length
   const isAnyOnItsWay = progress.some(({ state }) => state !== 'failed' && state !== 'elsewhere')
   if (done < progress.length) process.exitCode = isAnyOnItsWay ? exitCodes.partly : exitCodes.failed
-  await endThrottle(client, moves, options)
+  await leaveThrottle(client, moves, options)
 }
 
 async function list(
@@ -382,7 +402,7 @@ async function cancel(
     .map(each => ({ ...each, name: nameOf(each) }))
   if (items.length === 0 && options.json !== true) printLine('Nothing is being reassigned.')
   else reportOutcomes(options.json, 'Cancelled the reassignment of', items)
-  await endThrottle(client, moving, options)
+  await leaveThrottle(client, moving, options)
 }
 
 async function generate(

@@ -19,6 +19,7 @@ export const groups = family('groups|group', 'consumer groups: members, offsets,
     arguments: ['<group>'],
     options: {
       '-t, --topic <topic>': 'the topic whose offsets are set',
+      '-p, --partition <number>': wholeNumber('one partition of --topic', 0),
       '--all-topics': 'every topic of which the group has committed offsets',
       '--to <position>': withDefault(
         'earliest',

@@ -12,9 +12,10 @@ export const reassign = verb('reassign', {
     '--execute': 'move the partitions (the default)',
     '--no-wait': 'start the moves and return',
     '--throttle <bytes>': wholeNumber(
-      'bytes per second that each broker may send, and fetch, for the moves',
+      'bytes per second that each broker may send, and fetch, for the moves; alone, for those under way',
       1,
     ),
+    '--unthrottle': 'remove the throttle of all moves',
     '--preserve-throttles':
       'keep the throttle; otherwise waiting, --verify and --cancel remove it once nothing moves',
     '--disallow-replication-factor-change': 'refuse a move that changes the number of replicas',
@@ -26,18 +27,26 @@ export const reassign = verb('reassign', {
     '--replication-factor <number>': wholeNumber('for --generate: a new number of replicas', 1),
     ...clientOptions,
   },
-  noEffect: ({ generate = false, list = false, cancel = false, verify = false }) => {
-    const mode = Object.entries({ generate, list, cancel, verify }).find(([, isOn]) => isOn)?.[0]
+  noEffect: ({
+    generate = false,
+    list = false,
+    cancel = false,
+    verify = false,
+    unthrottle = false,
+  }) => {
+    const mode = Object.entries({ generate, list, cancel, verify, unthrottle }).find(
+      ([, isOn]) => isOn,
+    )?.[0]
     const withMode = mode !== undefined && `with --${mode}`
     return {
       brokers: !generate && 'without --generate',
       replicationFactor: !generate && 'without --generate',
-      file: (generate || list) && withMode,
-      partition: (generate || list) && withMode,
+      file: (generate || list || unthrottle) && withMode,
+      partition: (generate || list || unthrottle) && withMode,
       replicas: !verify && withMode,
       wait: withMode,
       throttle: withMode,
-      preserveThrottles: (generate || list) && withMode,
+      preserveThrottles: (generate || list || unthrottle) && withMode,
       disallowReplicationFactorChange: withMode,
     }
   },

@@ -21,6 +21,7 @@ const filterOptions = {
   '-u, --user <user>': 'only the ACLs that name this user',
   '--operation <operation>': 'only the ACLs of this operation',
   '--host <address>': 'only the ACLs that name this address',
+  '--permission <permission>': oneOf(['any', 'allow', 'deny']),
   ...patternOptions,
   ...clientOptions,
 }

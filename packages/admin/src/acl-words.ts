@@ -4,10 +4,11 @@ import {
   isOperationOf,
   operationNamed,
   operationsByResourceType,
-} from '@trimaran/admin/acls'
+} from './acls.ts'
 import { userPrincipal } from '@trimaran/common'
 import { UsageError } from '@trimaran/common/tool'
 import {
+  type AccessDecision,
   type Acl,
   aclCodeName,
   aclOperations,
@@ -100,4 +101,12 @@ export function aclText(acl: Acl): string {
   const { permission, principal, operation, host } = aclJson(acl)
   const from = host === '*' ? '' : ` from ${host}`
   return `${permission} ${principal} ${operation} on ${resourceText(acl)}${from}`
+}
+
+/** Says by which rule the authorizer has decided. */
+export function decisionText(decision: AccessDecision): string {
+  if (decision.rule === 'acl') return `by the ACL "${aclText(decision.acl)}"`
+  if (decision.rule === 'superUser') return 'the user is in super.users'
+  if (decision.rule === 'noAclMatches') return 'none of its ACLs allows that'
+  return `it has no ACL, and allow.everyone.if.no.acl.found is ${decision.isAllowed}`
 }

@@ -1,0 +1,82 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import {
+  ConnectionError,
+  type ClusterClient,
+  type KafkaConnection,
+  type Metadata,
+} from '@trimaran/client'
+import { silenceMs } from './every-node.ts'
+
+/** A node that is first asked late in a look still gets this long. */
+const firstAnswerMinMs = 500
+/** A node that has answered is alive, and its further requests may be large. */
+const furtherAnswerMs = 3000
+
+/** The requests of each client that were given up and are still unanswered, by node. */
+const overdueByClient = new WeakMap<ClusterClient, Map<number, Promise<unknown>>>()
+
+const silence = Symbol('silence')
+
+/**
+ * The requests that one look at a cluster sends to its nodes. A silent node costs the look one wait, and gets no
+ * further request from this client until it has answered or its connection has ended.
+ */
+export class NodeRound {
+  readonly client: ClusterClient
+  readonly #overdue: Map<number, Promise<unknown>>
+  readonly #startedMs = performance.now()
+  readonly #answered = new Set<number>()
+  readonly #silent = new Set<number>()
+
+  constructor(client: ClusterClient) {
+    this.client = client
+    this.#overdue = overdueByClient.get(client) ?? new Map()
+    overdueByClient.set(client, this.#overdue)
+  }
+
+  get silent(): number[] {
+    return [...this.#silent].toSorted((a, b) => a - b)
+  }
+
+  /** Asks a node that answers at once, so that a paused one is not awaited here too. */
+  async metadata(topics: readonly string[] | null): Promise<Metadata> {
+    await this.client.quickestBroker()
+    return this.client.metadata(topics)
+  }
+
+  /** Resolves with null if the node is silent or cannot be reached. */
+  async ask<T>(nodeId: number, request: (node: KafkaConnection) => Promise<T>): Promise<T | null> {
+    if (this.#overdue.has(nodeId)) this.#silent.add(nodeId)
+    if (this.#silent.has(nodeId)) return null
+    const answer = this.client.broker(nodeId).then(request)
+    const late = Promise.withResolvers<typeof silence>()
+    // After a long turn of this thread, the answer may already wait in the socket.
+    const timer = setTimeout(
+      () => late.resolve(nextTurn(silence)),
+      this.#answered.has(nodeId)
+        ? furtherAnswerMs
+        : Math.max(firstAnswerMinMs, this.#startedMs + silenceMs - performance.now()),
+    )
+    try {
+      const result = await Promise.race([answer, late.promise])
+      if (result !== silence) {
+        this.#answered.add(nodeId)
+        return result
+      }
+      const ended = () => this.#overdue.delete(nodeId)
+      this.#overdue.set(nodeId, answer.then(ended, ended))
+    } catch (error) {
+      if (!(error instanceof ConnectionError)) throw error
+    } finally {
+      clearTimeout(timer)
+    }
+    this.client.doubt(nodeId)
+    this.#silent.add(nodeId)
+    return null
+  }
+}
+
+/** Cuts a list into requests of which none holds a node's event loop for long. */
+export function* chunksOf<T>(items: readonly T[], size: number): Generator<T[]> {
+  for (let at = 0; at < items.length; at += size) yield items.slice(at, at + size)
+}

@@ -1,0 +1,146 @@
+/** Looks at transactions without FindCoordinator, which can create a topic, and without waiting for any node. */
+import type { Metadata } from '@trimaran/client'
+import { nameOf, partitionName } from '@trimaran/client/partition-name'
+import { apis, errorCodes } from '@trimaran/protocol'
+import { chunksOf, type NodeRound } from './node-round.ts'
+import { placeOf, producerOf, type PartitionProducer } from './partition-producers.ts'
+import { askLeaders, ledPartitionsOf, logBounds, type LedPartition } from './partition-survey.ts'
+import { byPartition, byTopic } from './partitions.ts'
+import {
+  describedOf,
+  openStates,
+  type DescribedTransaction,
+  type ListedTransaction,
+} from './transactions.ts'
+
+export interface TransactionSurvey {
+  readonly listed: readonly ListedTransaction[]
+  readonly open: readonly DescribedTransaction[]
+  /** This is false if a coordinator has given no answer, so that its ids are missing. */
+  readonly isComplete: boolean
+}
+
+const idsPerRequest = 500
+
+export async function surveyTransactions(round: NodeRound): Promise<TransactionSurvey> {
+  const { brokers, topics } = await round.metadata(['__transaction_state'])
+  const ids = brokers.map(({ nodeId }) => nodeId)
+  const parts = await Promise.all(ids.map(nodeId => transactionsOf(round, nodeId)))
+  const hasCoordinators = (topics[0]?.partitions ?? []).every(each => ids.includes(each.leaderId))
+  return {
+    listed: parts.flatMap(each => each.listed),
+    open: parts.flatMap(each => each.open),
+    isComplete: hasCoordinators && parts.every(each => each.isComplete),
+  }
+}
+
+async function transactionsOf(round: NodeRound, coordinator: number): Promise<TransactionSurvey> {
+  const all = { stateFilters: [], producerIdFilters: [], transactionalIdPattern: null }
+  const response = await round.ask(coordinator, async node =>
+    node.versionOf(apis.listTransactions) === null
+      ? null
+      : node.request(apis.listTransactions, all),
+  )
+  if (response?.errorCode !== errorCodes.NONE) return { listed: [], open: [], isComplete: false }
+  const listed = response.transactionStates.map(({ transactionState: state, ...each }) => ({
+    ...each,
+    state,
+    coordinator,
+  }))
+  const openIds = listed.flatMap(each =>
+    openStates.includes(each.state) ? each.transactionalId : [],
+  )
+  const open: DescribedTransaction[] = []
+  let describedCount = 0
+  for (const transactionalIds of chunksOf(openIds, idsPerRequest)) {
+    const described = await round.ask(coordinator, node =>
+      node.request(apis.describeTransactions, { transactionalIds }),
+    )
+    const found = described?.transactionStates.filter(each => each.errorCode === errorCodes.NONE)
+    describedCount += found?.length ?? 0
+    for (const each of found ?? [])
+      if (openStates.includes(each.transactionState)) open.push(describedOf(each, coordinator))
+  }
+  return { listed, open, isComplete: describedCount === openIds.length }
+}
+
+/** Returns the producers that the leaders remember, and the topics whose producers need READ. */
+export async function surveyProducers(round: NodeRound, partitions: readonly LedPartition[]) {
+  const producers: PartitionProducer[] = []
+  const deniedTopics = new Set<string>()
+  await askLeaders(partitions, async (leaderId, own) => {
+    const topics = byTopic(own, each => each.partition).map(({ name, partitions: indexes }) => ({
+      name,
+      partitionIndexes: indexes,
+    }))
+    const response = await round.ask(leaderId, async node =>
+      node.versionOf(apis.describeProducers) === null
+        ? null
+        : node.request(apis.describeProducers, { topics }),
+    )
+    for (const { name, partitions: told } of response?.topics ?? []) {
+      for (const { partitionIndex: partition, errorCode, activeProducers } of told) {
+        if (errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED) deniedTopics.add(name)
+        for (const each of activeProducers) producers.push(producerOf(name, partition, each))
+      }
+    }
+  })
+  producers.sort((a, b) => byPartition(a, b) || a.producerId - b.producerId)
+  return { producers, deniedTopics }
+}
+
+/** A transaction that is open in a partition, and so holds its read_committed consumers back. */
+export interface Hold {
+  readonly topic: string
+  readonly partition: number
+  readonly startOffset: number
+  /** The offsets from its start to the high watermark. */
+  readonly heldOffsets: number
+  /** The producer is null if the user may not read the topic. */
+  readonly producer: PartitionProducer | null
+  readonly transactionalId: string | null
+  /** No coordinator that the user may see will end it (KIP-664). */
+  readonly hangs: boolean
+}
+
+/**
+ * Finds the open transactions of these topics. The partitions are asked before and after the coordinators, so that a
+ * transaction that begins or ends meanwhile is not taken for a hanging one.
+ */
+export async function surveyHolds(
+  round: NodeRound,
+  topics: Metadata['topics'],
+): Promise<TransactionSurvey & { readonly holds: readonly Hold[] }> {
+  const partitions = [...ledPartitionsOf(topics).values()]
+  // In this order a partition without transactions never has a stable offset below its end.
+  const ends = await logBounds(round, partitions, 'end')
+  const stables = await logBounds(round, partitions, 'stable')
+  const held = partitions.filter(
+    each => (stables.get(nameOf(each)) ?? Infinity) < (ends.get(nameOf(each)) ?? 0),
+  )
+  const before = await surveyProducers(round, held)
+  const survey = await surveyTransactions(round)
+  const after = await surveyProducers(round, held)
+  const stillOpen = new Set(after.producers.map(each => `${placeOf(each)} ${each.startOffset}`))
+  const ids = new Map(
+    survey.open.flatMap(({ producerId, transactionalId, partitions: own }) =>
+      own.map(each => [placeOf({ ...each, producerId }), transactionalId]),
+    ),
+  )
+  const holdAt = (topic: string, partition: number, startOffset: number) => {
+    const heldOffsets = Math.max(0, (ends.get(partitionName(topic, partition)) ?? 0) - startOffset)
+    return { topic, partition, startOffset, heldOffsets }
+  }
+  const known = before.producers.flatMap((producer): Hold[] => {
+    const { topic, partition, startOffset } = producer
+    if (startOffset === null || !stillOpen.has(`${placeOf(producer)} ${startOffset}`)) return []
+    const transactionalId = ids.get(placeOf(producer)) ?? null
+    const hangs = transactionalId === null && survey.isComplete
+    return [{ ...holdAt(topic, partition, startOffset), producer, transactionalId, hangs }]
+  })
+  const unknown = held
+    .filter(({ topic }) => before.deniedTopics.has(topic))
+    .map(each => holdAt(each.topic, each.partition, stables.get(nameOf(each)) ?? 0))
+    .map(each => ({ ...each, producer: null, transactionalId: null, hangs: false }))
+  return { ...survey, holds: [...known, ...unknown] }
+}

@@ -1,0 +1,310 @@
+import { isIP } from 'node:net'
+import {
+  aclJson,
+  aclText,
+  decisionText,
+  operationOf,
+  operationWord,
+  principalOf,
+  resourceText,
+} from '@trimaran/admin/acl-words'
+import {
+  aclKey,
+  type AclFilter,
+  createAcls,
+  deleteAcls,
+  describeAcls,
+  describeAuthorizer,
+  hasAuthorizer,
+  isOperationOf,
+  operationsByResourceType,
+  type AclResource,
+} from '@trimaran/admin/acls'
+import type { ClusterClient } from '@trimaran/client'
+import { printableWord } from '@trimaran/common/printable'
+import {
+  type Acl,
+  aclOperations,
+  aclPermissions,
+  Authorizer,
+  clusterResourceName,
+  patternTypes,
+  resourceTypes,
+} from '@trimaran/protocol'
+import { equalCommand, type CommandOptions } from '../equal-command.ts'
+import { listOf, oneOf, optional, pageOf, paging, text, type Input } from '../input.ts'
+import { Refusal } from '../refusal.ts'
+import type { Need } from '../rights.ts'
+import { action, get, type Visit } from '../route.ts'
+import { counted } from '../wording.ts'
+
+const typeCodes = {
+  topic: resourceTypes.topic,
+  group: resourceTypes.group,
+  cluster: resourceTypes.cluster,
+  'transactional-id': resourceTypes.transactionalId,
+  'delegation-token': resourceTypes.delegationToken,
+  user: resourceTypes.user,
+}
+export type ResourceWord = keyof typeof typeCodes
+
+/** The verb `acls` knows these types. */
+const usualTypes = ['topic', 'group', 'cluster', 'transactional-id'] as const
+
+/** These are the fields of a row of `acls`, and of `trimaran acls list --json`. */
+const patternFields = {
+  permission: oneOf('allow', 'deny'),
+  principal: text(),
+  /** The cluster needs none. */
+  resourceName: optional(text()),
+  patternType: optional(oneOf('literal', 'prefixed'), 'literal'),
+  host: optional(text(), '*'),
+}
+type Pattern = Input<typeof patternFields> & { readonly resourceType: ResourceWord }
+
+function resourceOf(
+  input: Pick<Pattern, 'resourceType' | 'resourceName' | 'patternType'>,
+): AclResource {
+  const { resourceType, patternType } = input
+  const { resourceName = resourceType === 'cluster' ? clusterResourceName : undefined } = input
+  if (resourceName === undefined) throw new Refusal(400, `The ${resourceType} needs a name.`)
+  return {
+    resourceType: typeCodes[resourceType],
+    resourceName,
+    patternType: patternTypes[patternType],
+  }
+}
+
+const aclOf = (pattern: Pattern, operation: string): Acl => ({
+  ...resourceOf(pattern),
+  principal: pattern.principal,
+  host: pattern.host,
+  permissionType: aclPermissions[pattern.permission],
+  operation: operationOf(operation),
+})
+
+/** Returns null for a resource that the verb `acls` cannot name. */
+function resourceOptions(pattern: Pattern): CommandOptions | null {
+  const { resourceName: name } = resourceOf(pattern)
+  const isPrefix = pattern.patternType === 'prefixed'
+  if (!usualTypes.some(type => type === pattern.resourceType)) return null
+  if (pattern.resourceType === 'cluster')
+    return name === clusterResourceName && !isPrefix ? { cluster: true } : null
+  const literal = !isPrefix && name.length > 1 && name.endsWith('*')
+  return { [pattern.resourceType]: isPrefix ? `${name}*` : name, literal }
+}
+
+function checkHost(host: string): void {
+  // Brokers compare addresses, so a DENY for a name or a range would stop nobody.
+  if (host !== '*' && isIP(host) === 0) throw new Refusal(400, 'The host is one IP address, or *.')
+}
+
+async function aclsOf(client: ClusterClient, filter: AclFilter = {}): Promise<Acl[]> {
+  if (await hasAuthorizer(client)) return describeAcls(client, [filter])
+  throw new Refusal(
+    409,
+    'This cluster has no authorizer, so ACLs mean nothing: set authorizer.class.name.',
+  )
+}
+
+/** Says what a change takes away besides what it names. */
+async function sideEffects(
+  visit: Visit,
+  before: readonly Acl[],
+  after: readonly Acl[],
+  resource: AclResource,
+) {
+  const settings = await describeAuthorizer(visit.client)
+  const [was, is] = [new Authorizer(before, settings), new Authorizer(after, settings)]
+  const cluster = { resourceType: resourceTypes.cluster, resourceName: clusterResourceName }
+  const mine = { ...cluster, principal: visit.principal, host: '', operation: aclOperations.alter }
+  const anybody = { ...resource, principal: '', host: '', operation: aclOperations.describe }
+  const isOpen = (authorizer: Authorizer): boolean =>
+    settings.allowsIfNoAclFound && authorizer.decide(anybody).rule === 'noAclFound'
+  const name = resourceText(resource)
+  return [
+    was.decide(mine).isAllowed &&
+      !is.decide(mine).isAllowed &&
+      'You lose ALTER on the cluster, and cannot undo this yourself.',
+    isOpen(was) &&
+      !isOpen(is) &&
+      `This is the first ACL of ${name}. Until now everybody may use it; then only those whom an ACL allows.`,
+    !isOpen(was) &&
+      isOpen(is) &&
+      `This is the last ACL of ${name}. Without one everybody may use it (allow.everyone.if.no.acl.found).`,
+  ].filter(each => each !== false)
+}
+
+const altersCluster = (): readonly Need[] => [['alter', 'cluster']]
+const sentenceOf = (acl: Acl): string => aclText(acl).replace(/^./, first => first.toUpperCase())
+
+const createFields = {
+  ...patternFields,
+  resourceType: oneOf(...usualTypes),
+  operations: listOf(text(), { min: 1, max: 20 }),
+}
+
+function newAclsOf(input: Input<typeof createFields>): Acl[] {
+  checkHost(input.host)
+  const pattern = { ...input, principal: principalOf(input.principal) }
+  return [...new Set(input.operations)].map(word => {
+    const acl = aclOf(pattern, word)
+    if (isOperationOf(acl.resourceType, acl.operation)) return acl
+    throw new Refusal(
+      400,
+      `A ${input.resourceType} has no operation ${operationWord(acl.operation)}.`,
+    )
+  })
+}
+
+const createAcl = action({
+  input: createFields,
+  needs: altersCluster,
+  async preview(visit, input) {
+    const acls = newAclsOf(input)
+    const options = resourceOptions(input)
+    if (options === null) throw new Refusal(400, 'The cluster takes neither a name nor a prefix.')
+    const before = await aclsOf(visit.client)
+    const operations = acls.map(acl => operationWord(acl.operation)).join()
+    return {
+      sentences: acls.map(acl => `${sentenceOf(acl)}.`),
+      warnings: await sideEffects(visit, before, [...before, ...acls], resourceOf(input)),
+      command: equalCommand(visit, `acls ${input.permission}`, [input.principal, operations], {
+        ...options,
+        host: input.host === '*' ? undefined : input.host,
+      }),
+    }
+  },
+  async run({ client }, input) {
+    const acls = newAclsOf(input)
+    await createAcls(client, acls)
+    return { sentence: `Added ${counted(acls.length, 'ACL')}.` }
+  },
+})
+
+const deleteFields = {
+  ...patternFields,
+  resourceType: oneOf(...usualTypes, 'delegation-token', 'user'),
+  operation: text(),
+}
+
+function deleteCommand(visit: Visit, input: Input<typeof deleteFields>): string {
+  const { principal, operation, host, permission, resourceType, patternType } = input
+  const options = resourceOptions(input)
+  if (options !== null && principal.startsWith('User:')) {
+    const filter = { user: principal, operation, ...options, host, permission, yes: true }
+    return equalCommand(visit, 'acls delete', [], filter)
+  }
+  const { resourceName } = resourceOf(input)
+  const resources: Partial<Record<ResourceWord, readonly string[]>> = {
+    cluster: ['--cluster'],
+    user: ['--user-principal', resourceName],
+  }
+  const words = [
+    ['--bootstrap-server', visit.settings.bootstrapServers, '--remove', '--force'],
+    [`--${permission}-principal`, principal, `--${permission}-host`, host],
+    ['--operation', operation.replaceAll('-', ''), '--resource-pattern-type', patternType],
+    resources[resourceType] ?? [`--${resourceType}`, resourceName],
+  ]
+  return `trimaran script kafka-acls ${words.flat().map(printableWord).join(' ')}`
+}
+
+const deleteAcl = action({
+  input: deleteFields,
+  needs: altersCluster,
+  async preview(visit, input) {
+    const acl = aclOf(input, input.operation)
+    const before = await aclsOf(visit.client)
+    const after = before.filter(each => aclKey(each) !== aclKey(acl))
+    if (after.length === before.length) throw new Refusal(404, `There is no ACL "${aclText(acl)}".`)
+    return {
+      sentences: [`The ACL "${aclText(acl)}" is deleted.`],
+      warnings: [
+        ...(await sideEffects(visit, before, after, resourceOf(input))),
+        ...(input.permission === 'deny'
+          ? ['What it denies is allowed again where another ACL allows it.']
+          : []),
+      ],
+      command: deleteCommand(visit, input),
+    }
+  },
+  async run({ client }, input) {
+    const deleted = await deleteAcls(client, [aclOf(input, input.operation)])
+    return { sentence: `Deleted ${counted(deleted.length, 'ACL')}.` }
+  },
+})
+
+const describesCluster = (): readonly Need[] => [['describe', 'cluster']]
+
+const acls = get({
+  /** With a topic, those that apply to it. */
+  input: { search: optional(text({ mayBeEmpty: true }), ''), topic: optional(text()), ...paging },
+  needs: describesCluster,
+  async answer({ client }, { search, topic, ...page }) {
+    const isEnabled = await hasAuthorizer(client)
+    const filter =
+      topic === undefined
+        ? {}
+        : {
+            resourceType: resourceTypes.topic,
+            resourceName: topic,
+            patternType: patternTypes.match,
+          }
+    const found = isEnabled ? await describeAcls(client, [filter]) : []
+    const rows = found
+      .filter(acl => aclText(acl).toLowerCase().includes(search.toLowerCase()))
+      .map(acl => aclJson(acl) as Input<typeof deleteFields>)
+    return { ...pageOf(rows, page), isEnabled, atMs: Date.now() }
+  },
+})
+
+/** Decides here, with the code of the brokers and the ACLs and settings that one of them tells. */
+const check = get({
+  input: {
+    principal: text(),
+    resourceType: oneOf(...usualTypes),
+    resourceName: optional(text()),
+    host: optional(text()),
+  },
+  needs: describesCluster,
+  async answer(visit, { host = '', ...input }) {
+    if (host !== '' && isIP(host) === 0) throw new Refusal(400, 'The host is one IP address.')
+    const resource = resourceOf({ ...input, patternType: 'literal' })
+    const principal = principalOf(input.principal)
+    const applying = await aclsOf(visit.client, { ...resource, patternType: patternTypes.match })
+    const settings = await describeAuthorizer(visit.client)
+    const authorizer = new Authorizer(applying, settings)
+    const operations = operationsByResourceType[resource.resourceType] ?? []
+    return {
+      principal,
+      rows: operations.map(operation => {
+        const decision = authorizer.decide({ ...resource, principal, host, operation })
+        const { isAllowed } = decision
+        return { operation: operationWord(operation), isAllowed, reason: decisionText(decision) }
+      }),
+      warnings: [
+        settings.isHidden &&
+          'The node does not show you its super.users and its default, so only ACLs count here.',
+        host === '' &&
+          applying.some(acl => acl.host !== '*') &&
+          'Some ACLs hold only for one address. They count if you name it.',
+      ].filter(each => each !== false),
+      command: equalCommand(
+        visit,
+        'acls check',
+        [input.principal, operations.map(operationWord).join()],
+        {
+          [input.resourceType]: input.resourceType === 'cluster' || resource.resourceName,
+          host: host || undefined,
+        },
+      ),
+    }
+  },
+})
+
+export const aclRoutes = {
+  acls,
+  'acls/check': check,
+  'actions/create-acl': createAcl,
+  'actions/delete-acl': deleteAcl,
+}

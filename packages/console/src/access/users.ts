@@ -1,0 +1,99 @@
+import { describeAcls, hasAuthorizer } from '@trimaran/admin/acls'
+import {
+  deleteCredential,
+  describeUsers,
+  isScramMechanism,
+  scramIterations,
+  setCredential,
+} from '@trimaran/admin/users'
+import { userPrincipal } from '@trimaran/common'
+import { scramMechanisms } from '@trimaran/protocol'
+import { equalCommand } from '../equal-command.ts'
+import { integer, oneOf, optional, pageOf, paging, text, type Input } from '../input.ts'
+import { Refusal } from '../refusal.ts'
+import { action, get } from '../route.ts'
+import { counted, listed } from '../wording.ts'
+
+const userFields = {
+  name: text(),
+  /** A preview needs none, so a password travels only once. */
+  password: optional(text({ bytesMax: 1024 })),
+  mechanism: optional(oneOf('both', 'SCRAM-SHA-256', 'SCRAM-SHA-512'), 'both'),
+  iterations: optional(integer(scramIterations), scramIterations.min),
+}
+
+const mechanismsOf = ({ mechanism }: Input<typeof userFields>) =>
+  mechanism === 'both' ? Object.keys(scramMechanisms).filter(isScramMechanism) : [mechanism]
+
+const setUser = action({
+  input: userFields,
+  needs: () => [['alter', 'cluster']],
+  async preview(visit, input) {
+    const { name, mechanism, iterations } = input
+    const mechanisms: readonly string[] = mechanismsOf(input)
+    const [user] = await describeUsers(visit.client, [name])
+    const kept = user?.credentials.filter(each => !mechanisms.includes(each.mechanism)) ?? []
+    return {
+      sentences: [
+        `${name} ${user === undefined ? 'can log in with' : 'gets a new password for'} ${listed(mechanisms)}.`,
+        'The command reads the password from its standard input.',
+      ],
+      warnings: [
+        ...(user === undefined
+          ? []
+          : ['Clients that have the old password fail at their next login.']),
+        ...kept.map(each => `The password for ${each.mechanism} stays as it is.`),
+      ],
+      command: equalCommand(visit, 'users set', [name], {
+        'password-file': '-',
+        mechanism: mechanism === 'both' ? undefined : mechanism,
+        iterations: iterations === scramIterations.min ? undefined : iterations,
+      }),
+    }
+  },
+  async run({ client }, input) {
+    const { name, password = '', iterations } = input
+    for (const mechanism of mechanismsOf(input))
+      await setCredential(client, name, { mechanism, password, iterations })
+    return { sentence: `The password of ${name} is set.` }
+  },
+})
+
+const deleteUser = action({
+  input: { name: text() },
+  needs: () => [['alter', 'cluster']],
+  async preview(visit, { name }) {
+    const { client } = visit
+    const [user] = await describeUsers(client, [name])
+    if (user === undefined) throw new Refusal(404, `There is no user ${name}.`)
+    const principal = userPrincipal(name)
+    const acls = (await hasAuthorizer(client)) ? await describeAcls(client, [{ principal }]) : []
+    return {
+      sentences: [`${name} can no longer log in with SCRAM.`],
+      warnings: [
+        ...(principal === visit.principal ? ['That is you.'] : []),
+        `Open connections${acls.length === 0 ? '' : `, ${counted(acls.length, 'ACL')}`} and any quotas of this user stay.`,
+      ],
+      command: equalCommand(visit, 'users delete', [name]),
+      mechanisms: user.credentials.map(each => each.mechanism).filter(isScramMechanism),
+    }
+  },
+  async run({ client }, { name }, { mechanisms }) {
+    for (const mechanism of mechanisms) await deleteCredential(client, name, mechanism)
+    return { sentence: `The user ${name} is deleted.` }
+  },
+})
+
+export const userRoutes = {
+  users: get({
+    input: { search: optional(text({ mayBeEmpty: true }), ''), ...paging },
+    needs: () => [['describe', 'cluster']],
+    async answer({ client }, { search, ...page }) {
+      const users = await describeUsers(client)
+      const rows = users.filter(({ name }) => name.toLowerCase().includes(search.toLowerCase()))
+      return { ...pageOf(rows, page), atMs: Date.now() }
+    },
+  }),
+  'actions/set-user': setUser,
+  'actions/delete-user': deleteUser,
+}

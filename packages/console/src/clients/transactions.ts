@@ -1,0 +1,175 @@
+import { hasAuthorizer } from '@trimaran/admin/acls'
+import { NodeRound } from '@trimaran/admin/node-round'
+import { hangs, openTransactions, writeAbortMarker } from '@trimaran/admin/partition-producers'
+import { ledPartitionsOf } from '@trimaran/admin/partition-survey'
+import { byPartition } from '@trimaran/admin/partitions'
+import {
+  surveyHolds,
+  surveyProducers,
+  surveyTransactions,
+} from '@trimaran/admin/transaction-survey'
+import { fenceProducer } from '@trimaran/admin/transactions'
+import { nameOf, partitionName } from '@trimaran/client/partition-name'
+import { printable } from '@trimaran/common/printable'
+import { equalCommand } from '../equal-command.ts'
+import { integer, long, optional, pageOf, paging, rowsMax, text } from '../input.ts'
+import { denied, Refusal } from '../refusal.ts'
+import { action, get } from '../route.ts'
+import { counted, listed } from '../wording.ts'
+
+const partitionsShownMax = 5
+
+const transactions = get({
+  input: { search: optional(text({ mayBeEmpty: true }), ''), ...paging },
+  async answer({ client }, { search, ...page }) {
+    const round = new NodeRound(client)
+    const survey = await surveyHolds(round, (await round.metadata(null)).topics)
+    const open = new Map(survey.open.map(each => [each.transactionalId, each]))
+    const rows = survey.listed
+      .filter(each => each.transactionalId.toLowerCase().includes(search.toLowerCase()))
+      .map(each => {
+        const own = open.get(each.transactionalId)
+        return {
+          ...each,
+          state: own?.state ?? each.state,
+          startedMs: own?.startedMs ?? null,
+          timeoutMs: own?.timeoutMs ?? null,
+          partitions: own?.partitions.slice(0, partitionsShownMax).map(nameOf) ?? [],
+          partitionCount: own?.partitions.length ?? 0,
+        }
+      })
+      .toSorted(
+        (a, b) =>
+          (a.startedMs ?? Number.MAX_VALUE) - (b.startedMs ?? Number.MAX_VALUE) ||
+          (a.transactionalId < b.transactionalId ? -1 : 1),
+      )
+    const holds = survey.holds
+      .toSorted((a, b) => Number(b.hangs) - Number(a.hangs) || byPartition(a, b))
+      .map(({ producer, ...hold }) => ({
+        ...hold,
+        producerId: producer?.producerId ?? null,
+        lastWriteMs: producer?.lastTimestampMs ?? null,
+      }))
+    return {
+      ...pageOf(rows, page),
+      holds: holds.slice(0, rowsMax),
+      holdCount: holds.length,
+      isComplete: survey.isComplete,
+      silent: round.silent,
+      atMs: Date.now(),
+    }
+  },
+})
+
+const producers = get({
+  input: { topic: text(), ...paging },
+  needs: ({ topic }) => [['read', 'topic', topic]],
+  async answer({ client }, { topic, ...page }) {
+    const round = new NodeRound(client)
+    const topics = [await client.topic(topic)]
+    const found = await surveyProducers(round, [...ledPartitionsOf(topics).values()])
+    if (found.deniedTopics.size > 0) throw denied(['read', 'topic', topic])
+    const survey = await surveyHolds(round, topics)
+    const ids = new Map(survey.listed.map(each => [each.producerId, each.transactionalId]))
+    const hanging = new Set(
+      survey.holds.filter(each => each.hangs).map(each => `${each.partition} ${each.startOffset}`),
+    )
+    const rows = found.producers
+      .map(({ coordinatorEpoch: _, ...each }) => ({
+        ...each,
+        transactionalId: ids.get(each.producerId) ?? null,
+        hangs: hanging.has(`${each.partition} ${each.startOffset}`),
+      }))
+      .toSorted(
+        (a, b) => Number(b.hangs) - Number(a.hangs) || b.lastTimestampMs - a.lastTimestampMs,
+      )
+    return { ...pageOf(rows, page), silent: round.silent, atMs: Date.now() }
+  },
+})
+
+const abortTransaction = action({
+  input: { id: text() },
+  needs: ({ id }) => [['write', 'transactionalId', id]],
+  async preview(visit, { id }) {
+    const { open, isComplete } = await surveyTransactions(new NodeRound(visit.client))
+    const found = open.find(each => each.transactionalId === id)
+    if (found === undefined && !isComplete)
+      throw new Refusal(503, `The coordinator of ${id} gives no answer. Try again when it is back.`)
+    if (found === undefined)
+      throw new Refusal(404, `${id} has no open transaction, or you may not describe it.`)
+    if (found.state !== 'Ongoing')
+      throw new Refusal(409, `The transaction of ${id} is decided, and only its markers are due.`)
+    const places = listed(found.partitions.map(nameOf))
+    return {
+      sentences: [`The open transaction of ${id} is aborted${places && ` in ${places}`}.`],
+      warnings: [
+        'Consumers with read_committed never get its records. Its producer is fenced, and has to start again.',
+      ],
+      command: equalCommand(visit, 'transactions abort', [id]),
+      ...(printable(id) === id && { confirm: id }),
+      timeoutMs: found.timeoutMs,
+    }
+  },
+  async run({ client }, { id }, { timeoutMs }) {
+    await fenceProducer(client, { transactionalId: id, timeoutMs })
+    return { sentence: `The transaction of ${id} is aborted, and its producer is fenced.` }
+  },
+})
+
+const abortHanging = action({
+  input: { topic: text(), partition: integer(), startOffset: long() },
+  needs: ({ topic }) => [
+    ['alter', 'cluster'],
+    ['read', 'topic', topic],
+  ],
+  async preview(visit, { topic, partition, startOffset }) {
+    const name = partitionName(topic, partition)
+    const open = await openTransactions(visit.client, { topic, partition })
+    const found = open.find(each => each.startOffset === startOffset)
+    if (found === undefined)
+      throw new Refusal(
+        404,
+        `${name} has no open transaction that begins at offset ${startOffset}.`,
+      )
+    if (!hangs(found)) {
+      const why = 'An abort in one partition would tear it apart'
+      throw new Refusal(
+        409,
+        `This transaction does not hang. ${why}: abort ${found.transactionalId}.`,
+      )
+    }
+    const others = open.length - 1
+    return {
+      sentences: [
+        `The leader of ${name} aborts the transaction of producer ${found.producerId} that begins at offset ${startOffset}.`,
+        others === 0
+          ? 'Consumers with read_committed then go on.'
+          : `The partition then has ${counted(others, 'open transaction')} left.`,
+      ],
+      warnings: [
+        'Consumers with read_committed never get its records.',
+        ...((await hasAuthorizer(visit.client))
+          ? ['A live transaction looks the same if you lack DESCRIBE on its transactional id.']
+          : []),
+      ],
+      command: equalCommand(visit, 'transactions abort', [], {
+        topic,
+        partition,
+        'start-offset': startOffset,
+      }),
+      confirm: topic,
+      transaction: found,
+    }
+  },
+  async run({ client }, _input, { transaction }) {
+    await writeAbortMarker(client, transaction)
+    return { sentence: `The hanging transaction in ${nameOf(transaction)} is aborted.` }
+  },
+})
+
+export const transactionRoutes = {
+  transactions,
+  producers,
+  'actions/abort-transaction': abortTransaction,
+  'actions/abort-hanging': abortHanging,
+}

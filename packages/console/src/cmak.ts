@@ -1,0 +1,214 @@
+/**
+ * CMAK's ten status paths, with its names of fields, for the monitoring scripts that were written against it. There is
+ * one cluster, so any name stands for it.
+ */
+import type { SurveyedGroup } from '@trimaran/admin/group-survey'
+import { NodeRound } from '@trimaran/admin/node-round'
+import { ledPartitionsOf, logBounds } from '@trimaran/admin/partition-survey'
+import type { ClusterClient, Metadata } from '@trimaran/client'
+import { nameOf } from '@trimaran/client/partition-name'
+import { lookAtGroup } from './groups/detail.ts'
+import { sumOf } from './groups/lag-history.ts'
+import { topicsOf } from './groups/rows.ts'
+import { watchGroups, type Look } from './groups/watch.ts'
+import { oneOf, text } from './input.ts'
+import { nodeIdsOf, placedPartitionsOf, type PlacedPartition } from './moves/status.ts'
+import { Refusal } from './refusal.ts'
+import { get } from './route.ts'
+
+const ofCluster = { cluster: text() }
+const ofTopic = { ...ofCluster, topic: text() }
+/** KF is CMAK's word for groups whose offsets are in Kafka. Those in ZooKeeper, ZK, do not exist here. */
+const ofGroup = { ...ofCluster, group: text(), type: oneOf('KF') }
+
+const percentOf = (part: number, whole: number): number =>
+  whole === 0 ? 0 : Math.floor((100 * part) / whole)
+const numbersOf = (partitions: readonly PlacedPartition[]): number[] =>
+  partitions.map(each => each.partition)
+const isUnderReplicated = ({ isr, replicas }: PlacedPartition): boolean =>
+  isr.length < replicas.length
+
+/** CMAK counts a broker's replicas that are in sync, and calls it skewed if it has more than its share, rounded up. */
+function partitionsByBroker(partitions: readonly PlacedPartition[], replicationFactor: number) {
+  const ids = [...new Set(partitions.flatMap(each => each.isr))].toSorted((a, b) => a - b)
+  return ids.map(id => {
+    const own = numbersOf(partitions.filter(each => each.isr.includes(id)))
+    const leaders = numbersOf(partitions.filter(each => each.leader === id))
+    return {
+      id,
+      partitions: own,
+      isSkewed: own.length > Math.ceil((partitions.length * replicationFactor) / ids.length),
+      leaders,
+      isLeaderSkewed: leaders.length > Math.ceil(partitions.length / ids.length),
+    }
+  })
+}
+
+function identityOf(
+  topic: Metadata['topics'][number],
+  numBrokers: number,
+  ends: ReadonlyMap<string, number>,
+) {
+  const partitions = placedPartitionsOf([topic])
+  const replicationFactor = partitions[0]?.replicas.length ?? 0
+  const brokers = partitionsByBroker(partitions, replicationFactor)
+  const partitionsIdentity = partitions.map(each => ({
+    partNum: each.partition,
+    leader: each.leader,
+    latestOffset: ends.get(nameOf(each)),
+    isr: each.isr,
+    replicas: each.replicas,
+    isPreferredLeader: each.leader === each.replicas[0],
+    isUnderReplicated: isUnderReplicated(each),
+  }))
+  const shareOf = <T>(items: readonly T[], has: (item: T) => boolean): number =>
+    percentOf(items.filter(has).length, items.length)
+  return {
+    topic: topic.name,
+    partitions: partitions.length,
+    partitionsIdentity,
+    numBrokers,
+    replicationFactor,
+    partitionsByBroker: brokers,
+    summedTopicOffsets: partitionsIdentity.reduce((sum, each) => sum + (each.latestOffset ?? 0), 0),
+    preferredReplicasPercentage: shareOf(partitionsIdentity, each => each.isPreferredLeader),
+    underReplicatedPercentage: shareOf(partitionsIdentity, each => each.isUnderReplicated),
+    topicBrokers: brokers.length,
+    brokersSkewPercentage: shareOf(brokers, each => each.isSkewed),
+    brokersSpreadPercentage: percentOf(brokers.length, numBrokers),
+  }
+}
+
+async function topicIdentities(client: ClusterClient) {
+  const round = new NodeRound(client)
+  const { brokers, topics } = await round.metadata(null)
+  const ends = await logBounds(round, [...ledPartitionsOf(topics).values()], 'end')
+  return topics
+    .toSorted((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : 1))
+    .map(topic => identityOf(topic, brokers.length, ends))
+}
+
+/** The three lists have an entry for each partition, by its number; an offset that is not known is −1. */
+function topicSummary(
+  group: SurveyedGroup,
+  topic: string,
+  partitionCount: number,
+  ends?: ReadonlyMap<string, number>,
+) {
+  const own = new Map(
+    group.partitions?.filter(each => each.topic === topic).map(each => [each.partition, each]),
+  )
+  const all = Array.from({ length: partitionCount }, (_, partition) => own.get(partition))
+  const committed = [...own.values()].filter(each => each.offset !== null)
+  const lags = committed.map(({ offset, end }) =>
+    end === null ? null : Math.max(0, end - (offset ?? 0)),
+  )
+  return {
+    totalLag: sumOf(lags),
+    percentageCovered: percentOf(all.filter(each => each?.member).length, partitionCount),
+    partitionOffsets: all.map(each => each?.offset ?? -1),
+    partitionLatestOffsets: all.map(
+      (each, partition) => each?.end ?? ends?.get(nameOf({ topic, partition })) ?? -1,
+    ),
+    owners: all.map(each => (each?.member ? `${each.member.memberId}:${each.member.host}` : '')),
+  }
+}
+
+async function summariesOf(group: SurveyedGroup, look: Look, names: readonly string[]) {
+  const topics = look.topics.filter(({ name }) => names.includes(name ?? ''))
+  const ends = await logBounds(look.round, [...ledPartitionsOf(topics).values()], 'end')
+  return new Map(
+    topics.map(({ name, partitions }) => [
+      name ?? '',
+      topicSummary(group, name ?? '', partitions.length, ends),
+    ]),
+  )
+}
+
+const partitionsWhere = async (
+  client: ClusterClient,
+  topic: string,
+  has: (partition: PlacedPartition) => boolean,
+) => numbersOf(placedPartitionsOf([await client.topic(topic)]).filter(has))
+
+export const cmakRoutes = {
+  '/api/status/clusters': get({
+    input: {},
+    async answer({ client }) {
+      const { clusterId } = await client.metadata([])
+      return { clusters: { active: [{ name: clusterId ?? 'kafka', enabled: true }], pending: [] } }
+    },
+  }),
+  '/api/status/:cluster/brokers': get({
+    input: ofCluster,
+    answer: async ({ client }) => ({ brokers: nodeIdsOf(await client.metadata([])) }),
+  }),
+  '/api/status/:cluster/brokers/extended': get({
+    input: ofCluster,
+    async answer({ client }) {
+      const { brokers } = await client.metadata([])
+      return {
+        brokers: brokers
+          .toSorted((a, b) => a.nodeId - b.nodeId)
+          .map(({ nodeId, host, port }) => ({ id: nodeId, host, port, jmxPort: -1 })),
+      }
+    },
+  }),
+  '/api/status/:cluster/topics': get({
+    input: ofCluster,
+    async answer({ client }) {
+      const { topics } = await client.metadata(null)
+      return { topics: topics.map(({ name }) => name ?? '').toSorted() }
+    },
+  }),
+  '/api/status/:cluster/topicIdentities': get({
+    input: ofCluster,
+    answer: async ({ client }) => ({ topicIdentities: await topicIdentities(client) }),
+  }),
+  '/api/status/:cluster/:topic/underReplicatedPartitions': get({
+    input: ofTopic,
+    needs: ({ topic }) => [['describe', 'topic', topic]],
+    answer: async ({ client }, { topic }) => ({
+      topic,
+      underReplicatedPartitions: await partitionsWhere(client, topic, isUnderReplicated),
+    }),
+  }),
+  '/api/status/:cluster/:topic/unavailablePartitions': get({
+    input: ofTopic,
+    needs: ({ topic }) => [['describe', 'topic', topic]],
+    answer: async ({ client }, { topic }) => ({
+      topic,
+      unavailablePartitions: await partitionsWhere(client, topic, each => each.leader < 0),
+    }),
+  }),
+  '/api/status/:cluster/:group/:topic/:type/topicSummary': get({
+    input: { ...ofGroup, ...ofTopic },
+    async answer(visit, { group, topic }) {
+      const summary = (await summariesOf(...(await lookAtGroup(visit, group)), [topic])).get(topic)
+      if (summary !== undefined) return summary
+      throw new Refusal(404, `There is no topic ${topic}, or you may not describe it.`)
+    },
+  }),
+  '/api/status/:cluster/:group/:type/groupSummary': get({
+    input: ofGroup,
+    async answer(visit, input) {
+      const [group, look] = await lookAtGroup(visit, input.group)
+      return Object.fromEntries(await summariesOf(group, look, topicsOf(group)))
+    },
+  }),
+  '/api/status/:cluster/consumersSummary': get({
+    input: ofCluster,
+    async answer(visit) {
+      const { groups, round, loading } = await visit.shared(watchGroups).lookAtAll(visit.client)
+      const consumers = groups.map(group => {
+        const topics = topicsOf(group)
+        const lags = topics.map(topic => [topic, topicSummary(group, topic, 0).totalLag] as const)
+        return { name: group.groupId, type: 'KF', topics, lags: Object.fromEntries(lags) }
+      })
+      return {
+        consumers: consumers.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
+        silent: [...round.silent, ...loading],
+      }
+    },
+  }),
+}

@@ -1,0 +1,70 @@
+import type { SurveyedGroup } from '@trimaran/admin/group-survey'
+import { pageOf } from '../input.ts'
+import { Refusal, denied } from '../refusal.ts'
+import type { Visit } from '../route.ts'
+import { nodesText } from '../wording.ts'
+import { historyMs, lagMaxOf, sumOf } from './lag-history.ts'
+import { GroupReading, topicsOf, withinTopic } from './rows.ts'
+import { watchGroups, type Look } from './watch.ts'
+
+const membersShownMax = 500
+const curveSteps = 120
+
+/** Looks at one group with the visitor's client, and refuses if it cannot be seen in full. */
+export async function lookAtGroup(visit: Visit, id: string): Promise<[SurveyedGroup, Look]> {
+  const look = await visit.shared(watchGroups).look(visit.client, id)
+  const [group] = look.groups
+  if (group?.isDenied === true) throw denied(['describe', 'group', id])
+  if (group !== undefined && group.partitions !== null) return [group, look]
+  const missing =
+    group === undefined ? [...look.round.silent, ...look.loading] : [group.coordinatorId]
+  if (missing.length > 0)
+    throw new Refusal(503, `The group ${id} may be on ${nodesText(missing)}, which gave no answer.`)
+  throw new Refusal(404, `There is no group ${id}, or you may not describe it.`)
+}
+
+export async function groupDetail(
+  visit: Visit,
+  { id, ...page }: { readonly id: string; readonly offset: number; readonly limit: number },
+) {
+  const [group, look] = await lookAtGroup(visit, id)
+  const reading = new GroupReading(visit.client, visit.shared(watchGroups), look)
+  const places = group.partitions ?? []
+  await reading.lookUpAges([group], 500)
+  const byMember = Map.groupBy(places, each => each.member)
+  const shown = pageOf(places, page)
+  return {
+    atMs: look.atMs,
+    silent: look.round.silent,
+    group: reading.rowOf(group),
+    assignor: group.assignor,
+    curve: reading.curveOf(group, historyMs, curveSteps),
+    topics: topicsOf(group).flatMap(topic =>
+      withinTopic(group, topic).map(own => {
+        const { lag, lagMax, behindMs, partitions, owned, outlook } = reading.rowOf(own)
+        return { topic, lag, lagMax, behindMs, partitions, owned, outlook }
+      }),
+    ),
+    members: (group.members ?? []).slice(0, membersShownMax).map(member => {
+      const own = byMember.get(member) ?? []
+      const { memberId, instanceId, clientId, host } = member
+      const lag = sumOf(own.map(lagMaxOf))
+      return { memberId, instanceId, clientId, host: plainHost(host), partitions: own.length, lag }
+    }),
+    partitions: {
+      ...shown,
+      rows: shown.rows.map(place => ({
+        ...reading.standingOf(id, place),
+        offset: place.offset,
+        end: place.end,
+        member: place.member && {
+          clientId: place.member.clientId,
+          host: plainHost(place.member.host),
+        },
+      })),
+    },
+  }
+}
+
+/** Coordinators write an address as Java does, after a slash. */
+const plainHost = (host: string): string => host.replace(/^\//, '')

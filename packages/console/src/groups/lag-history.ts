@@ -1,0 +1,162 @@
+/**
+ * The lags of the last hour, for each group and topic. All viewers share it: a viewer gets the sum of those topics that
+ * the viewer's own survey has shown.
+ */
+import type { GroupPartition, SurveyedGroup } from '@trimaran/admin/group-survey'
+
+interface Point {
+  readonly atMs: number
+  readonly lag: number
+  /** The sum of the committed offsets. */
+  readonly committed: number
+}
+
+interface Series {
+  points: Point[]
+  /** Since when each partition that has unread records has stood at its offset. */
+  waiting: ReadonlyMap<number, { readonly offset: number | null; readonly sinceMs: number }>
+}
+
+export interface Trend {
+  readonly lagPerSecond: number
+  readonly readPerSecond: number
+  /** The least lag in the newer half of the window. Commits come in steps, and this is the lag just after one. */
+  readonly lagMin: number
+}
+
+export const historyMs = 3_600_000
+const pointsApartMs = 2000
+const pointsPerSeriesMax = 120
+/** At some 60 bytes for a point and 300 for a series, these are 12 MB and 9 MB. */
+export const pointsMax = 200_000
+export const seriesMax = 30_000
+const trendWindowMs = 60_000
+const trendWindowMinMs = 10_000
+
+/** Counts the records that the group can still read; null if the end is unknown or nothing is committed. */
+export const lagOf = ({ offset, start, end }: GroupPartition): number | null =>
+  end === null || offset === null ? null : Math.max(0, end - Math.max(offset, start ?? 0))
+
+/** Works like `lagOf`, but without a committed offset every record of the partition may wait. */
+export const lagMaxOf = (place: GroupPartition): number | null =>
+  lagOf({ ...place, offset: place.offset ?? 0 })
+
+export const sumOf = (amounts: readonly (number | null)[]): number | null =>
+  amounts.includes(null) ? null : amounts.reduce<number>((sum, each) => sum + (each ?? 0), 0)
+
+const keyOf = (groupId: string, topic: string): string => `${topic} ${groupId}`
+
+export class LagHistory {
+  /** The series that was seen longest ago comes first. */
+  readonly #series = new Map<string, Series>()
+
+  get pointCount(): number {
+    return [...this.#series.values()].reduce((sum, { points }) => sum + points.length, 0)
+  }
+
+  record(groups: readonly SurveyedGroup[], atMs: number): void {
+    const seen = groups.flatMap(({ groupId, partitions }) =>
+      Array.from(
+        Map.groupBy(partitions ?? [], each => each.topic),
+        ([topic, places]) => [keyOf(groupId, topic), places] as const,
+      ),
+    )
+    const count = Math.min(seriesMax, Math.max(seen.length, this.#series.size))
+    const room = Math.min(pointsPerSeriesMax, Math.floor(pointsMax / count))
+    for (const [key, places] of seen.slice(0, seriesMax)) {
+      const series = this.#series.get(key) ?? { points: [], waiting: new Map() }
+      if (!add(series, places, atMs)) continue
+      this.#series.delete(key)
+      this.#series.set(key, series)
+    }
+    for (const [key, series] of this.#series) {
+      const isOld = (series.points.at(-1)?.atMs ?? 0) < atMs - historyMs
+      if (isOld || this.#series.size > seriesMax) this.#series.delete(key)
+      else while (series.points.length > room) thin(series.points)
+    }
+  }
+
+  /** Returns for how long the partition has been seen with unread records and without a new commit. */
+  stillMs(groupId: string, place: GroupPartition, nowMs: number): number {
+    const waiting = this.#series.get(keyOf(groupId, place.topic))?.waiting.get(place.partition)
+    return waiting?.offset === place.offset ? Math.max(0, nowMs - waiting.sinceMs) : 0
+  }
+
+  /** Returns the lag at evenly spaced times up to now, as far back as `spanMs` and the history reach. */
+  curve(groupId: string, topics: readonly string[], nowMs: number, spanMs: number, steps: number) {
+    const all = topics.flatMap(topic => this.#series.get(keyOf(groupId, topic)) ?? [])
+    const firstMs = Math.min(nowMs, ...all.map(({ points }) => points[0]?.atMs ?? nowMs))
+    const fromMs = Math.max(nowMs - spanMs, firstMs)
+    const count = all.length === 0 ? 0 : Math.min(steps, Math.ceil((nowMs - fromMs) / 1000) + 1)
+    const points = Array.from({ length: count }, (_, at) => {
+      const atMs = nowMs - ((nowMs - fromMs) * (count - 1 - at)) / Math.max(1, count - 1)
+      const own = all.map(series => pointAt(series.points, atMs))
+      return {
+        lag: Math.round(own.reduce((sum, each) => sum + each.lag, 0)),
+        committed: own.reduce((sum, each) => sum + each.committed, 0),
+      }
+    })
+    return { fromMs, toMs: nowMs, points }
+  }
+
+  /** Returns null until the group has been watched long enough. */
+  trend(groupId: string, topics: readonly string[], nowMs: number): Trend | null {
+    const { fromMs, points } = this.curve(groupId, topics, nowMs, trendWindowMs, 30)
+    if (nowMs - fromMs < trendWindowMinMs) return null
+    const seconds = (nowMs - fromMs) / 1000
+    const half = Math.floor(points.length / 2)
+    const least = (part: typeof points): number => Math.min(...part.map(each => each.lag))
+    const [older, newer] = [least(points.slice(0, half)), least(points.slice(-half))]
+    const read = (points.at(-1)?.committed ?? 0) - (points[0]?.committed ?? 0)
+    return {
+      lagPerSecond: (newer - older) / (seconds / 2),
+      readPerSecond: Math.max(0, read) / seconds,
+      lagMin: newer,
+    }
+  }
+}
+
+/** Returns false if the survey is older than the series, or does not know the lag. */
+function add(series: Series, places: readonly GroupPartition[], atMs: number): boolean {
+  const { points, waiting } = series
+  const lag = sumOf(places.map(lagMaxOf))
+  if (lag === null || atMs < (points.at(-1)?.atMs ?? 0)) return false
+  series.waiting = new Map(
+    places
+      .filter(place => lagMaxOf(place) !== 0)
+      .map(({ partition, offset }) => {
+        const before = waiting.get(partition)
+        return [partition, before?.offset === offset ? before : { offset, sinceMs: atMs }]
+      }),
+  )
+  const committed = places.reduce((sum, each) => sum + (each.offset ?? each.start ?? 0), 0)
+  const [before, last] = [points.at(-2), points.at(-1)]
+  if (before !== undefined && last !== undefined) {
+    const isFlat = [before, last].every(each => each.lag === lag && each.committed === committed)
+    if (isFlat || last.atMs - before.atMs < pointsApartMs) points.pop()
+  }
+  points.push({ atMs, lag, committed })
+  while ((points[1]?.atMs ?? atMs) < atMs - historyMs) points.shift()
+  return true
+}
+
+/** Drops the point whose neighbours are closest for their age, so that the last minute stays finer than the last hour. */
+function thin(points: Point[]): void {
+  const timeAt = (at: number): number => points[at]?.atMs ?? 0
+  const gapAt = (at: number): number =>
+    (timeAt(at + 1) - timeAt(at - 1)) / (timeAt(points.length - 1) - timeAt(at) + trendWindowMs)
+  let finest = 1
+  for (let at = 2; at < points.length - 1; at++) if (gapAt(at) < gapAt(finest)) finest = at
+  points.splice(finest, 1)
+}
+
+function pointAt(points: readonly Point[], atMs: number): Omit<Point, 'atMs'> {
+  const at = points.findLastIndex(each => each.atMs <= atMs)
+  const [from, to] = [points[at], points[at + 1]]
+  if (from === undefined || to === undefined) return from ?? to ?? { lag: 0, committed: 0 }
+  const share = (atMs - from.atMs) / (to.atMs - from.atMs)
+  return {
+    lag: from.lag + (to.lag - from.lag) * share,
+    committed: from.committed + (to.committed - from.committed) * share,
+  }
+}

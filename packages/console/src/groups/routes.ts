@@ -1,0 +1,164 @@
+import { requireSuccess } from '@trimaran/admin/client'
+import type { SurveyedGroup } from '@trimaran/admin/group-survey'
+import { deleteGroup } from '@trimaran/admin/groups'
+import {
+  executeReset,
+  planReset,
+  resetTargetOf,
+  type NewOffset,
+} from '@trimaran/admin/offset-reset'
+import { partitionsOfTopics } from '@trimaran/admin/partitions'
+import { nameOf } from '@trimaran/client/partition-name'
+import { printable } from '@trimaran/common/printable'
+import { equalCommand } from '../equal-command.ts'
+import { integer, long, oneOf, optional, paging, text, type Input } from '../input.ts'
+import { Refusal } from '../refusal.ts'
+import { action, get, type Visit } from '../route.ts'
+import { counted, listed } from '../wording.ts'
+import { groupDetail, lookAtGroup } from './detail.ts'
+import { groupRows, topicsOf } from './rows.ts'
+import { watchGroups } from './watch.ts'
+
+const resetFields = {
+  group: text(),
+  /** Without a topic, all in which the group has committed are reset. */
+  topic: optional(text()),
+  partition: optional(integer()),
+  /** `earliest`, `latest`, an offset, or a time as in `2026-12-01T10:00Z`. */
+  to: optional(text({ bytesMax: 64 })),
+  by: optional(long({ min: -Number.MAX_SAFE_INTEGER })),
+}
+
+function targetOf({ to, by, topic, partition }: Input<typeof resetFields>) {
+  if (partition !== undefined && topic === undefined)
+    throw new Refusal(400, 'A partition needs its topic.')
+  if ((to === undefined) === (by === undefined))
+    throw new Refusal(400, 'Say either where the group is to go (to), or how far (by).')
+  if (to === undefined) return { kind: 'shift', by: by ?? 0 } as const
+  // The console and the user's shell may be in different zones, and the command must mean the same time.
+  const hasNoZone = /^\d{4}-\d\d-\d\d./.test(to) && !/:.*(?:Z|[+-]\d\d:?\d\d)$/.test(to)
+  const target = hasNoZone ? null : resetTargetOf(to)
+  if (target !== null) return target
+  throw new Refusal(
+    400,
+    'The position is earliest, latest, an offset, or a time with its zone, as in 2026-12-01T10:00Z.',
+  )
+}
+
+function membersText({ groupId, members, state }: SurveyedGroup): string | null {
+  if (state === 'Empty' || members?.length === 0) return null
+  const some = members === null ? 'members' : counted(members.length, 'member')
+  return `${groupId} has ${some}. Stop its consumers first.`
+}
+
+async function plannedOffsets(visit: Visit, input: Input<typeof resetFields>) {
+  const target = targetOf(input)
+  const [group] = await lookAtGroup(visit, input.group)
+  const stored = (group.partitions ?? []).filter(each => each.offset !== null)
+  const names =
+    input.topic === undefined ? topicsOf({ ...group, partitions: stored }) : [input.topic]
+  const topics = await Promise.all(names.map(name => visit.client.topic(name)))
+  const partitions = partitionsOfTopics(topics).filter(
+    each => input.partition === undefined || each.partition === input.partition,
+  )
+  if (input.partition !== undefined && partitions.length === 0)
+    throw new Refusal(404, `${input.topic} has no partition ${input.partition}.`)
+  const committed = new Map(stored.map(each => [nameOf(each), each.offset ?? 0]))
+  const offsets = await planReset(visit.client, { partitions, committed, target })
+  if (offsets.length === 0) throw new Refusal(409, `${input.group} has no such offset to move.`)
+  const outside = offsets.filter(each => target.kind === 'offset' && each.offset !== target.offset)
+  return { group, offsets, outside }
+}
+
+function distance(offsets: readonly NewOffset[], sign: 1 | -1): number {
+  const steps = offsets.map(({ current, offset }) => sign * (offset - (current ?? offset)))
+  return steps.reduce((sum, step) => sum + Math.max(0, step), 0)
+}
+
+const resetGroup = action({
+  input: resetFields,
+  needs: ({ group, topic }) => [
+    ['read', 'group', group],
+    topic === undefined ? ['read', 'topic'] : ['read', 'topic', topic],
+  ],
+  async preview(visit, input) {
+    const { group, offsets, outside } = await plannedOffsets(visit, input)
+    const [again, skipped] = [distance(offsets, -1), distance(offsets, 1)]
+    const blocked = membersText(group)
+    const { topic, partition, to, by } = input
+    const topics = listed([...new Set(offsets.map(each => each.topic))])
+    return {
+      sentences: [
+        `${input.group} gets new offsets in ${counted(offsets.length, 'partition')} of ${topics}.`,
+        ...(again > 0 ? [`It reads ${counted(again, 'record')} again.`] : []),
+      ],
+      warnings: [
+        ...(blocked === null ? [] : [blocked]),
+        ...(skipped > 0 ? [`It skips ${counted(skipped, 'record')} that it has not read.`] : []),
+        ...(outside.length > 0
+          ? [`Offset ${to} is outside of ${listed(outside.map(nameOf))}: the nearer end is taken.`]
+          : []),
+      ],
+      command: equalCommand(visit, 'groups reset', [input.group], {
+        topic,
+        'all-topics': topic === undefined,
+        partition,
+        to,
+        by,
+        execute: true,
+      }),
+      offsets,
+      blocked,
+    }
+  },
+  async run(visit, { group }, { offsets, blocked }) {
+    if (blocked !== null) throw new Refusal(409, blocked)
+    await executeReset(visit.client, group, offsets)
+    visit.shared(watchGroups).forgetLooks()
+    return { sentence: `${group} has new offsets in ${counted(offsets.length, 'partition')}.` }
+  },
+})
+
+const removeGroup = action({
+  input: { group: text() },
+  needs: ({ group }) => [['delete', 'group', group]],
+  async preview(visit, { group: id }) {
+    const [group] = await lookAtGroup(visit, id)
+    const blocked = membersText(group)
+    if (blocked !== null) throw new Refusal(409, blocked)
+    const topics = topicsOf(group)
+    return {
+      sentences: [
+        `${id} is deleted${topics.length === 0 ? '' : `, with its offsets in ${listed(topics)}`}.`,
+      ],
+      warnings: ['A consumer that joins it again begins where its auto.offset.reset says.'],
+      command: equalCommand(visit, 'groups delete', [id]),
+      // Nobody could type a name that has control characters.
+      ...(printable(id) === id && { confirm: id }),
+    }
+  },
+  async run(visit, { group }) {
+    requireSuccess({ errorCode: await deleteGroup(visit.client, group), groupId: group })
+    visit.shared(watchGroups).forgetLooks()
+    return { sentence: `${group} is deleted.` }
+  },
+})
+
+export const groupRoutes = {
+  groups: get({
+    input: {
+      search: optional(text({ mayBeEmpty: true })),
+      topic: optional(text()),
+      order: optional(oneOf('worst', 'name', 'lag'), 'worst'),
+      ...paging,
+    },
+    answer: groupRows,
+  }),
+  group: get({
+    input: { id: text(), ...paging },
+    needs: ({ id }) => [['describe', 'group', id]],
+    answer: groupDetail,
+  }),
+  'actions/reset-group': resetGroup,
+  'actions/delete-group': removeGroup,
+}

@@ -1,0 +1,199 @@
+import type { GroupPartition, SurveyedGroup } from '@trimaran/admin/group-survey'
+import type { ClusterClient } from '@trimaran/client'
+import type { Page } from '../input.ts'
+import type { Visit } from '../route.ts'
+import { lagMaxOf, lagOf, sumOf } from './lag-history.ts'
+import { outlookOf, rankOf, type Outlook, type Standing } from './outlook.ts'
+import type { Age, Unread } from './unread-ages.ts'
+import { watchGroups, type GroupWatch, type Look } from './watch.ts'
+
+export interface GroupRow {
+  readonly id: string
+  /** `classic`; another Kafka also has `consumer`, `share` and `streams`. */
+  readonly type: string
+  readonly protocolType: string
+  readonly state: string
+  readonly coordinator: number
+  /** The number of members; null if the coordinator does not tell them. */
+  readonly members: number | null
+  /** The first topics by name, and the number of all. */
+  readonly topics: readonly string[]
+  readonly topicCount: number
+  /** The partitions of its topics, and how many of them a member has. */
+  readonly partitions: number
+  readonly owned: number
+  /** Unread records; null if a partition has no leader or no committed offset. */
+  readonly lag: number | null
+  /** The same, with all records of the partitions that have no committed offset. */
+  readonly lagMax: number | null
+  /** The age of its oldest unread record; null if that was not read. */
+  readonly behindMs: number | null
+  /** The user lacks READ on a topic, which `behindMs` needs. */
+  readonly isAgeDenied: boolean
+  /** The longest time for which a partition with unread records has been seen without a commit. */
+  readonly stillMs: number
+  readonly readPerSecond: number | null
+  readonly outlook: Outlook
+  /** The lag of the last 15 minutes in even steps, as far as it was watched. */
+  readonly curve: readonly number[]
+}
+
+export interface GroupQuery {
+  /** Only groups whose id contains this. */
+  readonly search?: string | undefined
+  /** Only groups of this topic, with their lag in it. */
+  readonly topic?: string | undefined
+  readonly order?: 'worst' | 'name' | 'lag'
+  readonly offset?: number
+  readonly limit?: number
+}
+
+export interface GroupList extends Page<GroupRow> {
+  readonly atMs: number
+  /** The groups of these coordinators are missing, and so are the lags in their partitions. */
+  readonly silent: readonly number[]
+  readonly loading: readonly number[]
+}
+
+const topicsShownMax = 5
+const curveMs = 15 * 60_000
+const curveSteps = 30
+/** A list reads the first unread record of so many partitions of each group: those that stand longest or lag most. */
+const agesPerRowMax = 3
+
+/** Lists the groups that the visitor may see; by default the 100 that need a person most. */
+export const groupRows = (visit: Visit, query: GroupQuery = {}): Promise<GroupList> =>
+  groupRowsOf(visit.client, visit.shared(watchGroups), query)
+
+/** A caller without a visit keeps a `GroupWatch` of its own. Trends and `stillMs` come with its second call. */
+export async function groupRowsOf(
+  client: ClusterClient,
+  watch: GroupWatch,
+  { search = '', topic, order = 'worst', offset = 0, limit = 100 }: GroupQuery = {},
+): Promise<GroupList> {
+  const look = await watch.lookAtAll(client)
+  const reading = new GroupReading(client, watch, look)
+  const wanted = search.toLowerCase()
+  const groups = look.groups
+    .filter(({ groupId }) => groupId.toLowerCase().includes(wanted))
+    .flatMap(group => (topic === undefined ? group : withinTopic(group, topic)))
+  const page = groups
+    .map(group => ({ group, row: reading.rowOf(group) }))
+    .toSorted((a, b) => orders[order](a.row, b.row))
+    .slice(offset, offset + limit)
+    .map(({ group }) => group)
+  await reading.lookUpAges(page, agesPerRowMax)
+  const rows = page.map(group => ({
+    ...reading.rowOf(group),
+    curve: reading.curveOf(group, curveMs, curveSteps).lags,
+  }))
+  const { atMs, loading, round } = look
+  return {
+    rows: rows.toSorted(orders[order]),
+    total: groups.length,
+    offset,
+    atMs,
+    silent: round.silent,
+    loading,
+  }
+}
+
+export function withinTopic(group: SurveyedGroup, topic: string): SurveyedGroup[] {
+  const partitions = group.partitions?.filter(each => each.topic === topic) ?? []
+  return partitions.length === 0 ? [] : [{ ...group, partitions }]
+}
+
+type Order = (a: Omit<GroupRow, 'curve'>, b: Omit<GroupRow, 'curve'>) => number
+const byName: Order = (a, b) => (a.id < b.id ? -1 : 1)
+const byLag: Order = (a, b) => (b.lagMax ?? -1) - (a.lagMax ?? -1) || byName(a, b)
+const orders = {
+  name: byName,
+  lag: byLag,
+  worst: (a, b) => rankOf(a.outlook) - rankOf(b.outlook) || byLag(a, b),
+} satisfies Record<string, Order>
+
+export const topicsOf = ({ partitions }: SurveyedGroup): string[] => [
+  ...new Set(partitions?.map(each => each.topic)),
+]
+
+/** Joins one look with the history and with the ages that its viewer has read. */
+export class GroupReading {
+  readonly #watch: GroupWatch
+  readonly #ages: ReturnType<GroupWatch['agesOf']>
+  readonly #look: Look
+  readonly #partitionCounts: ReadonlyMap<string | null, number>
+
+  constructor(client: ClusterClient, watch: GroupWatch, look: Look) {
+    this.#watch = watch
+    this.#ages = watch.agesOf(client)
+    this.#look = look
+    this.#partitionCounts = new Map(look.topics.map(each => [each.name, each.partitions.length]))
+  }
+
+  async lookUpAges(groups: readonly SurveyedGroup[], perGroupMax: number): Promise<void> {
+    const { atMs, round } = this.#look
+    const { history } = this.#watch
+    const places = groups.flatMap(({ groupId, partitions }): Unread[] => {
+      const stillMs = (place: GroupPartition): number => history.stillMs(groupId, place, atMs)
+      return (partitions ?? [])
+        .filter(place => (lagOf(place) ?? 0) > 0)
+        .toSorted((a, b) => stillMs(b) - stillMs(a) || (lagOf(b) ?? 0) - (lagOf(a) ?? 0))
+        .slice(0, perGroupMax)
+        .map(place => ({ ...place, groupId }))
+    })
+    await this.#ages.lookUp(round, places, atMs)
+  }
+
+  standingOf(groupId: string, place: GroupPartition): Standing {
+    const { atMs } = this.#look
+    const { topic, partition, offset, start, stable, end } = place
+    const lag = lagOf(place)
+    const age: Age =
+      lag === 0 ? 'none' : lag === null ? 'unknown' : this.#ages.ageOf({ ...place, groupId }, atMs)
+    return {
+      topic,
+      partition,
+      lag,
+      lagMax: lagMaxOf(place),
+      age,
+      stillMs: this.#watch.history.stillMs(groupId, place, atMs),
+      // The client may have committed just before the marker of the transaction before.
+      isHeld: stable !== null && stable < (end ?? 0) && (offset ?? 0) >= stable - 1,
+      overtaken: offset === null ? 0 : Math.max(0, (start ?? 0) - offset),
+    }
+  }
+
+  curveOf(group: SurveyedGroup, spanMs: number, steps: number) {
+    const { history } = this.#watch
+    const curve = history.curve(group.groupId, topicsOf(group), this.#look.atMs, spanMs, steps)
+    return { fromMs: curve.fromMs, toMs: curve.toMs, lags: curve.points.map(each => each.lag) }
+  }
+
+  rowOf(group: SurveyedGroup): Omit<GroupRow, 'curve'> {
+    const { groupId: id, type, protocolType, state, partitions } = group
+    const topics = topicsOf(group)
+    const places = (partitions ?? []).map(place => this.standingOf(id, place))
+    const trend = this.#watch.history.trend(id, topics, this.#look.atMs)
+    const ages = places.flatMap(({ age }) => (typeof age === 'number' ? age : []))
+    const isAtEnd = places.length > 0 && places.every(({ age }) => age === 'none')
+    return {
+      id,
+      type,
+      protocolType,
+      state,
+      coordinator: group.coordinatorId,
+      members: group.isDenied ? null : (group.members?.length ?? null),
+      topics: topics.slice(0, topicsShownMax),
+      topicCount: topics.length,
+      partitions: topics.reduce((sum, each) => sum + (this.#partitionCounts.get(each) ?? 0), 0),
+      owned: partitions?.filter(each => each.member !== null).length ?? 0,
+      lag: places.length === 0 ? null : sumOf(places.map(each => each.lag)),
+      lagMax: places.length === 0 ? null : sumOf(places.map(each => each.lagMax)),
+      behindMs: ages.length > 0 ? Math.max(...ages) : isAtEnd ? 0 : null,
+      isAgeDenied: places.some(({ age }) => age === 'denied'),
+      stillMs: places.reduce((most, each) => Math.max(most, each.stillMs), 0),
+      readPerSecond: trend?.readPerSecond ?? null,
+      outlook: outlookOf(group, places, trend),
+    }
+  }
+}

@@ -1,0 +1,67 @@
+import type { GroupPartition } from '@trimaran/admin/group-survey'
+import type { NodeRound } from '@trimaran/admin/node-round'
+import { askLeaders, firstRecordTime, type RecordTime } from '@trimaran/admin/partition-survey'
+import { nameOf } from '@trimaran/client/partition-name'
+
+/** The age of a first unread record in milliseconds, or why there is none. */
+export type Age = RecordTime
+
+export interface Unread extends GroupPartition {
+  readonly groupId: string
+}
+
+/** Each look-up reads a whole batch, so one answer reads this much from each leader and leaves the rest to the next. */
+export const bytesPerLeaderMax = 2 * 1024 * 1024
+const lookUpMsMax = 200
+/** A group that moves needs a new look-up each time, and its age is taken as it was for this long. */
+const movingValidMs = 3000
+const standingValidMs = 30_000
+
+const keyOf = (place: Unread): string => `${nameOf(place)} ${place.groupId}`
+const nextOffsetOf = ({ offset, start }: Unread): number => Math.max(offset ?? 0, start ?? 0)
+
+/** Lag in time is the age of the first unread record. Reading it needs READ, so each user has an object of this class. */
+export class UnreadAges {
+  readonly #found = new Map<string, { offset: number; time: RecordTime; atMs: number }>()
+
+  ageOf(place: Unread, nowMs: number): Age {
+    const found = this.#found.get(keyOf(place))
+    if (found === undefined) return 'unknown'
+    const hasMoved = found.offset !== nextOffsetOf(place)
+    if (typeof found.time !== 'number') return found.time
+    return Math.max(0, (hasMoved ? found.atMs : nowMs) - found.time)
+  }
+
+  /** Looks up those that it has not seen for longest, and of equals the first. */
+  async lookUp(round: NodeRound, places: readonly Unread[], nowMs: number): Promise<void> {
+    for (const [key, { atMs }] of this.#found)
+      if (atMs < nowMs - 2 * standingValidMs) this.#found.delete(key)
+    const seenMs = (place: Unread): number => this.#found.get(keyOf(place))?.atMs ?? 0
+    const due = places.filter(each => this.#isDue(each, nowMs))
+    const untilMs = performance.now() + lookUpMsMax
+    const deniedTopics = new Set<string>()
+    await askLeaders(
+      due.toSorted((a, b) => seenMs(a) - seenMs(b)),
+      async (_leaderId, own) => {
+        let bytes = 0
+        for (const place of own) {
+          if (bytes >= bytesPerLeaderMax || performance.now() > untilMs) return
+          const offset = nextOffsetOf(place)
+          const read = deniedTopics.has(place.topic)
+            ? { time: 'denied' as const, bytes: 0 }
+            : await firstRecordTime(round, place, offset)
+          if (read.time === 'denied') deniedTopics.add(place.topic)
+          bytes += read.bytes
+          this.#found.set(keyOf(place), { offset, time: read.time, atMs: nowMs })
+        }
+      },
+    )
+  }
+
+  #isDue(place: Unread, nowMs: number): boolean {
+    const found = this.#found.get(keyOf(place))
+    if (found === undefined) return true
+    const isSettled = found.offset === nextOffsetOf(place) && found.time !== 'none'
+    return nowMs - found.atMs >= (isSettled ? standingValidMs : movingValidMs)
+  }
+}

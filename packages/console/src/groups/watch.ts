@@ -1,0 +1,80 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { surveyGroups, type GroupSurvey } from '@trimaran/admin/group-survey'
+import { NodeRound } from '@trimaran/admin/node-round'
+import type { ClusterClient } from '@trimaran/client'
+import type { Scope } from '../route.ts'
+import { LagHistory } from './lag-history.ts'
+import { UnreadAges } from './unread-ages.ts'
+
+export interface Look extends GroupSurvey {
+  readonly atMs: number
+  readonly round: NodeRound
+}
+
+/** A survey of 10,000 groups serves its user for 5 s, and is repeated for the curves every 30 s. */
+const validMsPerGroup = 0.5
+const pauseMsPerGroup = 3
+const pauseMinMs = 3000
+
+/** What is remembered of groups between two looks. Each look is made with its viewer's own client. */
+export class GroupWatch {
+  readonly history = new LagHistory()
+  readonly #ages = new WeakMap<ClusterClient, UnreadAges>()
+  readonly #looks = new Map<ClusterClient, Promise<Look>>()
+  readonly #nowMs: () => number
+
+  constructor(nowMs = Date.now) {
+    this.#nowMs = nowMs
+  }
+
+  agesOf(client: ClusterClient): UnreadAges {
+    const ages = this.#ages.get(client) ?? new UnreadAges()
+    this.#ages.set(client, ages)
+    return ages
+  }
+
+  lookAtAll(client: ClusterClient): Promise<Look> {
+    const known = this.#looks.get(client)
+    if (known !== undefined) return known
+    const look = this.look(client)
+    this.#looks.set(client, look)
+    const drop = (): void => {
+      if (this.#looks.get(client) === look) this.#looks.delete(client)
+    }
+    look.then(({ groups }) => {
+      const validMs = Math.min(5000, groups.length * validMsPerGroup)
+      return validMs < 50 ? drop() : void setTimeout(drop, validMs).unref()
+    }, drop)
+    return look
+  }
+
+  async look(client: ClusterClient, groupId?: string): Promise<Look> {
+    const round = new NodeRound(client)
+    const survey = await surveyGroups(round, groupId)
+    const atMs = this.#nowMs()
+    this.history.record(survey.groups, atMs)
+    return { ...survey, atMs, round }
+  }
+
+  /** An action calls this, so that the next list shows its change. */
+  forgetLooks(): void {
+    this.#looks.clear()
+  }
+}
+
+/** Keeps the curves going while no page asks for groups. Give it to `shared`. */
+export function watchGroups({ client, signal }: Scope): GroupWatch {
+  const watch = new GroupWatch()
+  void (async () => {
+    for (let groupCount = 0; !signal.aborted;) {
+      const pauseMs = Math.max(pauseMinMs, groupCount * pauseMsPerGroup)
+      try {
+        await sleep(pauseMs, undefined, { signal, ref: false })
+        groupCount = (await watch.lookAtAll(client)).groups.length
+      } catch {
+        // The curves get a gap. A viewer's own look meets the same error, and shows it.
+      }
+    }
+  })()
+  return watch
+}

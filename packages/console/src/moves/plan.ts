@@ -1,0 +1,160 @@
+/** What a list of moves would do, whether it was generated or written by hand. */
+import { requireSuccess } from '@trimaran/admin/client'
+import { describeConfigs, topicResource } from '@trimaran/admin/configs'
+import { NodeRound } from '@trimaran/admin/node-round'
+import type { Move } from '@trimaran/admin/reassign-plan'
+import { alterReassignments, listReassignments } from '@trimaran/admin/reassignments'
+import { endThrottle, setThrottles, topicsOf } from '@trimaran/admin/replication-throttles'
+import type { ClusterClient, Metadata } from '@trimaran/client'
+import { outcomeText } from '@trimaran/client/outcome'
+import { nameOf } from '@trimaran/client/partition-name'
+import { errorCodes } from '@trimaran/protocol'
+import { rowsMax } from '../input.ts'
+import { Refusal } from '../refusal.ts'
+import { bytesText, counted, listed, nodesText } from '../wording.ts'
+import { bytesOf, sizesOf, type Sizes } from './sizes.ts'
+import { nodeIdsOf, placedPartitionsOf } from './status.ts'
+
+interface Change {
+  readonly topic: string
+  readonly partition: number
+  readonly from: readonly number[]
+  readonly to: readonly number[]
+  readonly hasLeader: boolean
+  readonly adding: readonly number[]
+  /** The size of one replica; null if no node tells it. */
+  readonly bytes: number | null
+}
+
+/** Fails for a topic that does not exist or may not be described. */
+export async function metadataOf(client: ClusterClient, names: readonly string[]) {
+  const metadata = await client.metadata([...new Set(names)])
+  for (const topic of metadata.topics) {
+    if (topic.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+      throw new Refusal(404, `There is no topic ${topic.name}.`)
+    requireSuccess(topic)
+  }
+  // The stripes of a generated plan follow the order in which the topics are named.
+  const places = new Map<string | null, number>(names.map((name, at) => [name, at]))
+  const placeOf = ({ name }: Metadata['topics'][number]): number => places.get(name) ?? 0
+  return { ...metadata, topics: metadata.topics.toSorted((a, b) => placeOf(a) - placeOf(b)) }
+}
+
+function changesOf(moves: readonly Move[], metadata: Metadata): Omit<Change, 'bytes'>[] {
+  const known = new Map(placedPartitionsOf(metadata.topics).map(each => [nameOf(each), each]))
+  const live = nodeIdsOf(metadata)
+  const seen = new Set<string>()
+  return moves.flatMap(({ topic, partition, replicas: to }) => {
+    const name = nameOf({ topic, partition })
+    const now = known.get(name)
+    if (now === undefined) throw new Refusal(404, `There is no partition ${name}.`)
+    if (seen.has(name)) throw new Refusal(400, `${name} is named twice.`)
+    seen.add(name)
+    if (new Set(to).size < to.length) throw new Refusal(400, `${name} names a node twice.`)
+    const adding = to.filter(id => !now.replicas.includes(id))
+    const absent = adding.filter(id => !live.includes(id))
+    if (absent.length > 0)
+      throw new Refusal(
+        400,
+        `${name} cannot go to ${nodesText(absent)}. Running: ${nodesText(live)}.`,
+      )
+    if (to.join() === now.replicas.join()) return []
+    return [{ topic, partition, from: now.replicas, to, adding, hasLeader: now.leader >= 0 }]
+  })
+}
+
+function arrivingBytes(changes: readonly Change[]): Map<number, number> {
+  const bytesByNode = new Map<number, number>()
+  for (const { adding, bytes } of changes)
+    for (const id of adding) bytesByNode.set(id, (bytesByNode.get(id) ?? 0) + (bytes ?? 0))
+  return bytesByNode
+}
+
+function roomWarnings(changes: readonly Change[], sizes: Sizes): string[] {
+  return [...arrivingBytes(changes)].flatMap(([id, bytes]) => {
+    const free = sizes.get(id)?.freeBytes ?? Infinity
+    return bytes > free
+      ? `Node ${id} gets ${bytesText(bytes)}, and has ${bytesText(free)} free.`
+      : []
+  })
+}
+
+async function copyWarnings(client: ClusterClient, changes: readonly Change[]): Promise<string[]> {
+  const fewer = changes.filter(({ from, to }) => to.length < from.length)
+  if (fewer.length === 0) return []
+  const resources = topicsOf(fewer).map(topicResource)
+  const results = await describeConfigs(client, resources, { keys: ['min.insync.replicas'] })
+  const minima = new Map(results.map(each => [each.resourceName, Number(each.configs[0]?.value)]))
+  const below = fewer.filter(({ topic, to }) => to.length < (minima.get(topic) ?? 0))
+  const single = fewer.filter(({ to }) => to.length === 1)
+  return [
+    `Fewer replicas than now are left of ${listed(fewer.map(nameOf))}.`,
+    ...(single.length > 0 ? ['With one replica, the loss of one disk loses the records.'] : []),
+    ...(below.length > 0
+      ? [`That is below min.insync.replicas of ${listed(topicsOf(below))}.`]
+      : []),
+  ]
+}
+
+export async function previewOfMoves(
+  client: ClusterClient,
+  moves: readonly Move[],
+  metadata: Metadata,
+  throttle: number | undefined,
+) {
+  const planned = changesOf(moves, metadata)
+  const underWay = await listReassignments(client, null)
+  const replaced = moves.map(nameOf).filter(name => underWay.has(name))
+  if (planned.length === 0 && replaced.length === 0)
+    throw new Refusal(409, 'Every partition is on those nodes already.')
+  const sizes = await sizesOf(new NodeRound(client), nodeIdsOf(metadata), planned)
+  const changes = planned.map(each => ({ ...each, bytes: bytesOf(sizes, each, each.from) }))
+  const copies = changes.reduce((sum, each) => sum + each.adding.length, 0)
+  const arriving = [...arrivingBytes(changes).values()]
+  const bytes = arriving.reduce((sum, each) => sum + each, 0)
+  const isExact = changes.every(each => each.bytes !== null || each.adding.length === 0)
+  const leaderless = changes.filter(each => !each.hasLeader && each.adding.length > 0).map(nameOf)
+  const minutes = Math.ceil(Math.max(0, ...arriving) / (throttle ?? Infinity) / 60)
+  return {
+    sentences: [
+      `${counted(changes.length, 'partition')} of ${listed(topicsOf(moves))} ${changes.length === 1 ? 'gets' : 'get'} other replicas.`,
+      copies === 0
+        ? 'Nothing has to be copied.'
+        : `${counted(copies, 'new replica')}: ${isExact ? '' : 'at least '}${bytesText(bytes)} to copy.`,
+      ...(minutes > 1
+        ? [`With this throttle it takes ${counted(minutes, 'minute')} or more.`]
+        : []),
+    ],
+    warnings: [
+      ...roomWarnings(changes, sizes),
+      ...(await copyWarnings(client, changes)),
+      ...(replaced.length > 0 ? [`This replaces the move of ${listed(replaced)}.`] : []),
+      ...(leaderless.length > 0
+        ? [`${listed(leaderless)} cannot be copied without a leader.`]
+        : []),
+      ...(throttle === undefined
+        ? []
+        : ['The throttle stays after the move, until it is removed.']),
+    ],
+    changes: changes.slice(0, rowsMax),
+    changeCount: changes.length,
+    bytes,
+  }
+}
+
+/** Does what `trimaran reassign --no-wait` does. */
+export async function startMoves(
+  client: ClusterClient,
+  moves: readonly Move[],
+  throttle: number | undefined,
+): Promise<void> {
+  if (throttle !== undefined) await setThrottles(client, moves, throttle)
+  const outcomes = await alterReassignments(client, moves)
+  const refused = outcomes.filter(({ errorCode }) => errorCode !== errorCodes.NONE)
+  if (throttle !== undefined) await endThrottle(client, topicsOf(moves))
+  const [first] = refused
+  if (first === undefined) return
+  const why = outcomeText(first.errorCode, first.errorMessage)
+  const others = refused.length < moves.length ? ' The other partitions move.' : ''
+  throw new Refusal(400, `${listed(refused.map(nameOf))} cannot move: ${why}${others}`)
+}

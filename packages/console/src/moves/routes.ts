@@ -1,0 +1,289 @@
+import { requireSuccess } from '@trimaran/admin/client'
+import { electLeaders } from '@trimaran/admin/partitions'
+import { currentMoves, planJson, propose, type Move } from '@trimaran/admin/reassign-plan'
+import { alterReassignments, listReassignments } from '@trimaran/admin/reassignments'
+import {
+  endThrottle,
+  removeThrottle,
+  setThrottles,
+  topicsOf,
+} from '@trimaran/admin/replication-throttles'
+import type { ClusterClient } from '@trimaran/client'
+import { nameOf } from '@trimaran/client/partition-name'
+import { shellWord } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import { equalCommand } from '../equal-command.ts'
+import {
+  integer,
+  listOf,
+  long,
+  nullable,
+  optional,
+  pageOf,
+  paging,
+  shape,
+  text,
+  type Input,
+} from '../input.ts'
+import { Refusal } from '../refusal.ts'
+import type { Need } from '../rights.ts'
+import { action, get, type Visit } from '../route.ts'
+import { bytesText, counted, listed, nodesText } from '../wording.ts'
+import { metadataOf, previewOfMoves, startMoves } from './plan.ts'
+import { movesStatus, nodeIdsOf, placedPartitionsOf, unpreferredOf } from './status.ts'
+
+const nodeIds = listOf(integer(), { min: 1, max: 1000 })
+/** Bytes per second that each node may send, and fetch, for the moves. */
+const throttleField = optional(long({ min: 1 }))
+const scopeFields = { topic: optional(text()), partition: optional(integer()) }
+
+const altersCluster: Need = ['alter', 'cluster']
+const throttleNeeds: readonly Need[] = [
+  ['alterConfigs', 'cluster'],
+  ['alterConfigs', 'topic'],
+]
+const needsOfMoves = ({ throttle }: { readonly throttle: number | undefined }): readonly Need[] => [
+  altersCluster,
+  ...(throttle === undefined ? [] : throttleNeeds),
+]
+
+const fromPipe = (visit: Visit, throttle: number | undefined): string =>
+  equalCommand(visit, 'reassign', [], { file: '/dev/stdin', throttle, 'no-wait': true })
+
+const started = (count: number) => ({
+  sentence: `The move of ${counted(count, 'partition')} has begun.`,
+})
+
+const spreadFields = {
+  topics: listOf(text(), { min: 1, max: 5000 }),
+  /** All that run, by default. */
+  nodes: optional(nodeIds),
+  replicationFactor: optional(integer({ min: 1, max: 1000 })),
+  throttle: throttleField,
+}
+
+async function generated(client: ClusterClient, input: Input<typeof spreadFields>) {
+  const topics = [...new Set(input.topics)]
+  const metadata = await metadataOf(client, topics)
+  const nodes = [...new Set(input.nodes ?? nodeIdsOf(metadata))]
+  const current = currentMoves(metadata.topics)
+  const factor =
+    input.replicationFactor ??
+    current.reduce((most, each) => Math.max(most, each.replicas.length), 0)
+  if (factor > nodes.length) {
+    const advice = 'Choose more nodes, or fewer replicas.'
+    throw new Refusal(400, `${factor} replicas do not fit on ${nodesText(nodes)}. ${advice}`)
+  }
+  return {
+    topics,
+    nodes,
+    metadata,
+    moves: propose(current, nodes, metadata, input.replicationFactor),
+  }
+}
+
+const spreadTopics = action({
+  input: spreadFields,
+  needs: needsOfMoves,
+  async preview(visit, input) {
+    const { topics, nodes, metadata, moves } = await generated(visit.client, input)
+    const generate = equalCommand(visit, 'reassign', topics, {
+      generate: true,
+      brokers: nodes.join(),
+      'replication-factor': input.replicationFactor,
+    })
+    return {
+      ...(await previewOfMoves(visit.client, moves, metadata, input.throttle)),
+      command: `${generate} | ${fromPipe(visit, input.throttle)}`,
+    }
+  },
+  async run({ client }, input, { changeCount }) {
+    await startMoves(client, (await generated(client, input)).moves, input.throttle)
+    return started(changeCount)
+  },
+})
+
+function commandOfMoves(
+  visit: Visit,
+  moves: readonly Move[],
+  throttle: number | undefined,
+): string {
+  const [only] = moves
+  if (only === undefined || moves.length > 1)
+    return `echo ${shellWord(planJson(moves))} | ${fromPipe(visit, throttle)}`
+  const { topic, partition, replicas } = only
+  const options = { partition, replicas: replicas.join(), throttle, 'no-wait': true }
+  return equalCommand(visit, 'reassign', [topic], options)
+}
+
+const movePartitions = action({
+  input: {
+    moves: listOf(shape({ topic: text(), partition: integer(), replicas: nodeIds }), { min: 1 }),
+    throttle: throttleField,
+  },
+  needs: needsOfMoves,
+  async preview(visit, { moves, throttle }) {
+    const metadata = await metadataOf(visit.client, topicsOf(moves))
+    return {
+      ...(await previewOfMoves(visit.client, moves, metadata, throttle)),
+      command: commandOfMoves(visit, moves, throttle),
+    }
+  },
+  async run({ client }, { moves, throttle }, { changeCount }) {
+    await startMoves(client, moves, throttle)
+    return started(changeCount)
+  },
+})
+
+function within<P extends { readonly topic: string; readonly partition: number }>(
+  { topic, partition }: Input<typeof scopeFields>,
+  all: Iterable<P>,
+): P[] {
+  if (partition !== undefined && topic === undefined)
+    throw new Refusal(400, 'A partition needs its topic.')
+  return [...all].filter(
+    each =>
+      each.topic === (topic ?? each.topic) && each.partition === (partition ?? each.partition),
+  )
+}
+
+const movingIn = async (client: ClusterClient, scope: Input<typeof scopeFields>) =>
+  within(scope, (await listReassignments(client, null)).values())
+
+const cancelMoves = action({
+  input: scopeFields,
+  needs: () => [altersCluster],
+  async preview(visit, { topic, partition }) {
+    const moving = await movingIn(visit.client, { topic, partition })
+    if (moving.length === 0) throw new Refusal(409, 'No such move is under way.')
+    const operands = topic === undefined ? [] : [topic]
+    return {
+      sentences: [
+        `The move of ${listed(moving.map(nameOf))} ends, and what has been copied is deleted.`,
+        'The former replicas stay. The throttle goes when nothing moves any more.',
+      ],
+      command: equalCommand(visit, 'reassign', operands, { cancel: true, partition }),
+    }
+  },
+  async run({ client }, scope) {
+    const moving = await movingIn(client, scope)
+    const outcomes = await alterReassignments(
+      client,
+      moving.map(each => ({ ...each, replicas: null })),
+    )
+    // A move that has ended meanwhile is no failure.
+    const cancelled = outcomes.filter(
+      each => each.errorCode !== errorCodes.NO_REASSIGNMENT_IN_PROGRESS,
+    )
+    for (const each of cancelled) requireSuccess(each)
+    await endThrottle(client, topicsOf(moving))
+    return { sentence: `Cancelled the move of ${counted(cancelled.length, 'partition')}.` }
+  },
+})
+
+const throttleMoves = action({
+  /** Null removes the throttle. */
+  input: { throttle: nullable(long({ min: 1 })) },
+  needs: () => throttleNeeds,
+  async preview(visit, { throttle }) {
+    const { size } = await listReassignments(visit.client, null)
+    if (throttle === null) {
+      return {
+        sentences: [
+          'The rates of all running nodes and the lists of throttled replicas are removed.',
+        ],
+        warnings:
+          size === 0 ? [] : [`${counted(size, 'move')} will copy as fast as the nodes can.`],
+        command: equalCommand(visit, 'reassign', [], { unthrottle: true }),
+      }
+    }
+    if (size === 0) throw new Refusal(409, 'No move is under way, so there is nothing to throttle.')
+    return {
+      sentences: [
+        `Each node may send and fetch ${bytesText(throttle)}/s for ${counted(size, 'move')}.`,
+      ],
+      warnings: ['A move never ends if producers write faster than it copies.'],
+      command: equalCommand(visit, 'reassign', [], { throttle }),
+    }
+  },
+  async run({ client }, { throttle }) {
+    await (throttle === null ? removeThrottle(client) : setThrottles(client, [], throttle))
+    const now = throttle === null ? 'removed' : `${bytesText(throttle)}/s`
+    return { sentence: `The throttle is ${now}.` }
+  },
+})
+
+async function partitionsIn(client: ClusterClient, scope: Input<typeof scopeFields>) {
+  const { topic, partition } = scope
+  const { topics } = await (topic === undefined
+    ? client.metadata(null)
+    : metadataOf(client, [topic]))
+  const partitions = within(scope, placedPartitionsOf(topics))
+  if (partition !== undefined && partitions.length === 0)
+    throw new Refusal(404, `${topic} has no partition ${partition}.`)
+  return partitions
+}
+
+const electPreferred = action({
+  input: scopeFields,
+  needs: () => [altersCluster],
+  async preview(visit, scope) {
+    const unpreferred = unpreferredOf(await partitionsIn(visit.client, scope))
+    const electable = unpreferred.filter(each => each.isElectable).map(nameOf)
+    const behind = unpreferred.filter(each => !each.isElectable).map(nameOf)
+    return {
+      sentences:
+        electable.length === 0
+          ? [`No leader changes${behind.length === 0 ? ': each first replica leads already' : ''}.`]
+          : [
+              `The first replica takes over ${listed(electable)}.`,
+              'No committed record is lost. Clients find the new leaders by themselves.',
+            ],
+      warnings:
+        behind.length === 0 ? [] : [`The first replica of ${listed(behind)} is not in sync.`],
+      command: equalCommand(visit, 'elect', [], scope),
+    }
+  },
+  async run({ client }, scope) {
+    const partitions = scope.topic === undefined ? null : await partitionsIn(client, scope)
+    const response = await electLeaders(client, false, partitions)
+    requireSuccess(response)
+    const needed = response.outcomes.filter(
+      each => each.errorCode !== errorCodes.ELECTION_NOT_NEEDED,
+    )
+    const failed = needed.filter(each => each.errorCode !== errorCodes.NONE)
+    for (const each of failed)
+      if (each.errorCode !== errorCodes.PREFERRED_LEADER_NOT_AVAILABLE) requireSuccess(each)
+    const rest =
+      failed.length === 0
+        ? ''
+        : ` The first replica of ${listed(failed.map(nameOf))} cannot lead yet.`
+    return { sentence: `Elected ${counted(needed.length - failed.length, 'leader')}.${rest}` }
+  },
+})
+
+export const moveRoutes = {
+  moves: get({ input: paging, needs: () => [['describe', 'cluster']], answer: movesStatus }),
+  /** What the forms for a move choose from: the topics by name, or the replicas of one. */
+  'moves/choices': get({
+    input: { topic: optional(text()), search: optional(text({ mayBeEmpty: true }), ''), ...paging },
+    async answer({ client }, { topic, search, ...page }) {
+      const metadata = await (topic === undefined
+        ? client.metadata(null)
+        : metadataOf(client, [topic]))
+      const names = metadata.topics
+        .map(({ name }) => name ?? '')
+        .filter(name => name.includes(search))
+      return {
+        nodes: nodeIdsOf(metadata),
+        topics: pageOf(names.toSorted(), page),
+        partitions: pageOf(topic === undefined ? [] : placedPartitionsOf(metadata.topics), page),
+      }
+    },
+  }),
+  'actions/spread-topics': spreadTopics,
+  'actions/move-partitions': movePartitions,
+  'actions/cancel-moves': cancelMoves,
+  'actions/throttle-moves': throttleMoves,
+  'actions/elect-preferred': electPreferred,
+}

@@ -1,0 +1,42 @@
+import { describeLogDirs } from '@trimaran/admin/log-dirs'
+import type { NodeRound } from '@trimaran/admin/node-round'
+import { nameOf, type AssignedPartition } from '@trimaran/client/partition-name'
+import { ResponseError } from '@trimaran/admin/client'
+
+export interface NodeSizes {
+  readonly freeBytes: number | null
+  readonly bytesByPartition: ReadonlyMap<string, number>
+}
+
+/** Nodes that are silent, or that do not tell the user their sizes, are missing. */
+export type Sizes = ReadonlyMap<number, NodeSizes>
+
+export async function sizesOf(
+  round: NodeRound,
+  nodeIds: readonly number[],
+  partitions: readonly AssignedPartition[],
+): Promise<Sizes> {
+  const sizes = new Map<number, NodeSizes>()
+  const ask = async (nodeId: number): Promise<void> => {
+    const directories = await round.ask(nodeId, node => describeLogDirs(node, partitions))
+    if (directories === null || directories.length === 0) return
+    const replicas = directories.flatMap(each => each.replicas)
+    const free = directories.flatMap(each => each.freeBytes ?? [])
+    sizes.set(nodeId, {
+      freeBytes: free.length === 0 ? null : free.reduce((sum, each) => sum + each),
+      bytesByPartition: new Map(replicas.map(each => [nameOf(each), each.sizeBytes])),
+    })
+  }
+  await Promise.all(nodeIds.map(nodeId => ask(nodeId).catch(unlessRefused)))
+  return sizes
+}
+
+function unlessRefused(error: unknown): void {
+  if (!(error instanceof ResponseError)) throw error
+}
+
+/** Returns the size of the largest of these replicas that is known. */
+export function bytesOf(sizes: Sizes, place: AssignedPartition, nodeIds: readonly number[]) {
+  const known = nodeIds.flatMap(id => sizes.get(id)?.bytesByPartition.get(nameOf(place)) ?? [])
+  return known.length === 0 ? null : Math.max(...known)
+}

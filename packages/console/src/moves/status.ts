@@ -1,0 +1,129 @@
+import { brokerResource, describeConfigs } from '@trimaran/admin/configs'
+import { NodeRound } from '@trimaran/admin/node-round'
+import { byPartition } from '@trimaran/admin/partitions'
+import { listReassignments, type Moving } from '@trimaran/admin/reassignments'
+import { rateKeys } from '@trimaran/admin/replication-throttles'
+import type { Metadata } from '@trimaran/client'
+import { nameOf } from '@trimaran/client/partition-name'
+import { pageOf, type Input, type paging } from '../input.ts'
+import type { Visit } from '../route.ts'
+import { bytesOf, sizesOf, type Sizes } from './sizes.ts'
+
+const isScheduledKey = 'auto.leader.rebalance.enable'
+const intervalKey = 'leader.imbalance.check.interval.seconds'
+const strayLeadersShownMax = 20
+
+export const placedPartitionsOf = (topics: Metadata['topics']) =>
+  topics
+    .flatMap(({ name, partitions }) =>
+      partitions.map(each => ({
+        topic: name ?? '',
+        partition: each.partitionIndex,
+        leader: each.leaderId,
+        replicas: each.replicaNodes,
+        isr: each.isrNodes,
+      })),
+    )
+    .toSorted(byPartition)
+
+export type PlacedPartition = ReturnType<typeof placedPartitionsOf>[number]
+
+/** Returns the partitions that their first replica does not lead. It can be elected only while it is in sync. */
+export const unpreferredOf = (partitions: readonly PlacedPartition[]) =>
+  partitions
+    .filter(({ leader, replicas }) => leader !== replicas[0])
+    .map(each => ({ ...each, isElectable: each.isr.includes(each.replicas[0] ?? -1) }))
+
+export const targetOf = ({ replicas, removing }: Moving): number[] =>
+  replicas.filter(id => !removing.includes(id))
+
+export const nodeIdsOf = ({ brokers }: Metadata): number[] =>
+  brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
+
+/** A node that is silent, or hides its settings from the user, has none. */
+async function settingsOf(round: NodeRound, nodeId: number) {
+  const keys = [...rateKeys, isScheduledKey, intervalKey]
+  const results = await round.ask(nodeId, node =>
+    describeConfigs(node, [brokerResource(String(nodeId))], { keys }),
+  )
+  return new Map(results?.[0]?.configs.map(({ name, value }) => [name, value]))
+}
+
+/** Kafka's default of the rates is the largest 64-bit number. */
+function throttleOf(settings: ReadonlyMap<string, string | null>): number | null {
+  const least = Math.min(...rateKeys.map(key => Number(settings.get(key) ?? Infinity)))
+  return least <= Number.MAX_SAFE_INTEGER ? least : null
+}
+
+function progressOf(move: Moving, isr: readonly number[], live: readonly number[], sizes: Sizes) {
+  const from = move.replicas.filter(id => !move.adding.includes(id))
+  const to = targetOf(move)
+  const bytes = bytesOf(sizes, move, from)
+  const copied = move.adding.map(id =>
+    isr.includes(id) ? (bytes ?? 0) : Math.min(bytes ?? 0, bytesOf(sizes, move, [id]) ?? 0),
+  )
+  const waitsFor = to.filter(id => !isr.includes(id))
+  return {
+    topic: move.topic,
+    partition: move.partition,
+    from,
+    to,
+    waitsFor,
+    down: waitsFor.filter(id => !live.includes(id)),
+    totalBytes: bytes === null ? null : bytes * move.adding.length,
+    copiedBytes: bytes === null ? null : copied.reduce((sum, each) => sum + each, 0),
+  }
+}
+
+export async function movesStatus({ client }: Visit, page: Input<typeof paging>) {
+  const round = new NodeRound(client)
+  const metadata = await round.metadata(null)
+  const live = nodeIdsOf(metadata)
+  const moving = [...(await listReassignments(client, null)).values()].toSorted(byPartition)
+  const [sizes, settings] = await Promise.all([
+    sizesOf(round, moving.length === 0 ? [] : live, moving),
+    Promise.all(live.map(nodeId => settingsOf(round, nodeId))),
+  ])
+  const partitions = placedPartitionsOf(metadata.topics)
+  const isrs = new Map(partitions.map(each => [nameOf(each), each.isr]))
+  const rows = moving.map(move => progressOf(move, isrs.get(nameOf(move)) ?? [], live, sizes))
+  const unpreferred = unpreferredOf(partitions)
+  // The controller's own file decides the schedule, and only a broker tells its settings.
+  const schedule = [settings[live.indexOf(metadata.controllerId)], ...settings].find(each =>
+    each?.has(intervalKey),
+  )
+  const countOf = (has: (partition: PlacedPartition) => boolean): number =>
+    partitions.reduce((sum, each) => sum + Number(has(each)), 0)
+  const ids = [...new Set([...live, ...partitions.flatMap(each => each.replicas)])]
+  return {
+    ...pageOf(rows, page),
+    totalBytes: rows.reduce((sum, each) => sum + (each.totalBytes ?? 0), 0),
+    copiedBytes: rows.reduce((sum, each) => sum + (each.copiedBytes ?? 0), 0),
+    nodes: ids
+      .toSorted((a, b) => a - b)
+      .map(id => ({
+        id,
+        isLive: live.includes(id),
+        rack: metadata.brokers.find(({ nodeId }) => nodeId === id)?.rack ?? null,
+        replicas: countOf(each => each.replicas.includes(id)),
+        leaders: countOf(each => each.leader === id),
+        preferred: countOf(each => each.replicas[0] === id),
+        throttle: throttleOf(settings[live.indexOf(id)] ?? new Map()),
+      })),
+    leaders: {
+      partitionCount: partitions.length,
+      unpreferredCount: unpreferred.length,
+      electableCount: unpreferred.filter(each => each.isElectable).length,
+      rows: unpreferred.slice(0, strayLeadersShownMax),
+    },
+    schedule:
+      schedule === undefined
+        ? null
+        : {
+            isOn: schedule.get(isScheduledKey) === 'true',
+            intervalMs: Number(schedule.get(intervalKey)) * 1000,
+          },
+    silent: round.silent,
+    atMs: Date.now(),
+  }
+}

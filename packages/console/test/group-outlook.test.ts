@@ -1,0 +1,93 @@
+import { expect, test } from 'vitest'
+import { historyMs, LagHistory, pointsMax } from '../src/groups/lag-history.ts'
+import { GroupReading } from '../src/groups/rows.ts'
+import { GroupWatch } from '../src/groups/watch.ts'
+
+const place = (offset: number, end: number, more = {}) => ({
+  topic: 'orders',
+  partition: 0,
+  leaderId: 1,
+  member: null,
+  start: 0,
+  stable: end,
+  offset,
+  end,
+  ...more,
+})
+const groupOf = (partitions: object[], more = {}) => ({
+  groupId: 'billing',
+  protocolType: 'consumer',
+  state: 'Stable',
+  members: [{}],
+  isDenied: false,
+  partitions,
+  ...more,
+})
+
+/** Watches a group every 3 s, and returns its outlook at the end. */
+function outlookAfter(seconds: number, placesAt: (second: number) => object[], more = {}) {
+  const watch = new GroupWatch()
+  for (let second = 0; second <= seconds; second += 3)
+    watch.history.record([groupOf(placesAt(second), more)], second * 1000)
+  const reading = new GroupReading({}, watch, { atMs: seconds * 1000, topics: [] })
+  return reading.rowOf(groupOf(placesAt(seconds), more)).outlook
+}
+
+test('the outlook follows the lag of the last minute', () => {
+  const outlookOf = (read: number, written: number) =>
+    outlookAfter(60, second => [place(read * second, 10_000 + written * second)])
+  expect(outlookOf(50, 100)).toEqual({ kind: 'fallsBehind' })
+  expect(outlookOf(100, 100)).toEqual({ kind: 'staysBehind' })
+  const { kind, inMs } = outlookOf(200, 100)
+  expect([kind, Math.round(inMs / 10_000)]).toEqual(['catchesUp', 4])
+  expect(outlookAfter(6, second => [place(second, 10_000)])).toEqual({ kind: 'behind' })
+})
+
+test('a group that commits only every 30 s keeps up at every moment', () => {
+  const placesAt = (second: number) => [place(100 * (second - (second % 30)), 100 * second)]
+  for (let seconds = 60; seconds <= 150; seconds += 3)
+    expect([seconds, outlookAfter(seconds, placesAt).kind]).toEqual([seconds, 'keepsUp'])
+})
+
+test('one partition that stands still is found beside those that move', () => {
+  const placesAt = (second: number) => [
+    place(second * 99, second * 99),
+    place(7, 9, { partition: 1 }),
+  ]
+  expect(outlookAfter(87, placesAt).kind).not.toBe('stuck')
+  expect(outlookAfter(90, placesAt)).toMatchObject({
+    kind: 'stuck',
+    forMs: 90_000,
+    partition: 1,
+    count: 1,
+    of: 2,
+  })
+})
+
+test('a group is not stuck without members, after a quiet time, or at an open transaction', () => {
+  expect(outlookAfter(120, () => [place(0, 50)], { members: [], state: 'Empty' }).kind).toBe('idle')
+  expect(outlookAfter(300, second => [place(5, second < 297 ? 5 : 50)]).kind).toBe('behind')
+  expect(outlookAfter(120, () => [place(5, 50, { stable: 5 })]).kind).toBe('held')
+})
+
+test('a curve has only the topics that its viewer names', () => {
+  const history = new LagHistory()
+  history.record([groupOf([place(0, 5), place(0, 700, { topic: 'secret' })])], 0)
+  expect(history.curve('billing', ['orders'], 0, historyMs, 30).points).toMatchObject([{ lag: 5 }])
+})
+
+test('the history reaches back an hour, and its size has a limit', () => {
+  const history = new LagHistory()
+  for (let second = 0; second <= 7200; second += 3)
+    history.record([groupOf([place(0, second)])], second * 1000)
+  const { points } = history.curve('billing', ['orders'], 7_200_000, historyMs, 3)
+  expect(points.map(each => each.lag)).toEqual([3600, 5400, 7200])
+  expect(history.pointCount).toBeLessThanOrEqual(120)
+  for (let round = 1; round <= 8; round++) {
+    const groups = Array.from({ length: 31_000 }, (_, at) =>
+      groupOf([place(0, round)], { groupId: `g${at}` }),
+    )
+    history.record(groups, 7_200_000 + round * 3000)
+  }
+  expect(history.pointCount).toBeLessThanOrEqual(pointsMax)
+})

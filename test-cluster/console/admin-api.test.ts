@@ -1,0 +1,283 @@
+import { deleteRecordsBefore } from '@trimaran/admin/records'
+import { beforeEach, describe, expect, test } from 'vitest'
+import { begin, hang, hangingProducerId } from '../../packages/cluster/test/support/transactions.ts'
+import { adminCluster, commit, fill, join, withAuthorizer } from './support/admin-cluster.ts'
+
+const { cluster, client, api, stranger } = await adminCluster({
+  ...withAuthorizer,
+  'allow.everyone.if.no.acl.found': 'true',
+})
+const refusal = (status: number, words: string) => ({
+  status,
+  error: expect.stringContaining(words),
+})
+
+test('looking at groups and transactions creates no topic', async () => {
+  await api.ask('groups')
+  await api.ask('transactions')
+  expect(await api.ask('group?id=billing')).toEqual(refusal(404, 'no group billing'))
+  expect(await api.preview('delete-group', { group: 'billing' })).toMatchObject({ status: 404 })
+  expect(await api.preview('abort-transaction', { id: 'shop' })).toMatchObject({ status: 404 })
+  expect((await client.metadata(null)).topics).toEqual([])
+})
+
+describe('with a topic', { timeout: 30_000 }, () => {
+  beforeEach(async () => {
+    await cluster.reset()
+    await cluster.createTopic({ name: 'orders', partitions: 2, replicationFactor: 2 })
+  })
+  const replicasOf = async (partition: number) =>
+    (await client.topic('orders')).partitions.find(each => each.partitionIndex === partition)!
+      .replicaNodes
+
+  test('a group is behind by its unread records, and by the age of the first', async () => {
+    await fill(client, 'orders', { count: 100, firstMs: Date.now() - 600_000 })
+    await commit(client, 'billing', 'orders', 60, 0)
+    await commit(client, 'mailer', 'orders', 100, 0)
+    await join(cluster.bootstrapServers, 'billing', 'orders')
+    const { rows, silent } = await api.ask('groups')
+    expect(silent).toEqual([])
+    expect(rows).toMatchObject([
+      {
+        id: 'billing',
+        type: 'classic',
+        members: 1,
+        lag: 40,
+        owned: 2,
+        partitions: 2,
+        outlook: { kind: 'behind' },
+      },
+      { id: 'mailer', members: 0, lag: 0, behindMs: 0, outlook: { kind: 'idle' } },
+    ])
+    // The record at offset 60 lies within a batch, and is 60 s younger than its first.
+    expect(rows[0].behindMs).toBeGreaterThanOrEqual(540_000)
+    expect(rows[0].behindMs).toBeLessThan(570_000)
+    expect(await api.ask('group?id=billing')).toMatchObject({
+      members: [{ clientId: 'app', host: '127.0.0.1', partitions: 2, lag: 40 }],
+      partitions: { rows: [{ offset: 60, end: 100, lag: 40 }, { lag: 0 }] },
+    })
+    expect((await api.ask('groups?search=MAIL')).total).toBe(1)
+    expect((await api.ask('groups?topic=other')).total).toBe(0)
+  })
+
+  test('the marker of a transaction is no unread record', async () => {
+    await (await begin(client, 'shop', 'orders')).commit()
+    await commit(client, 'ledger', 'orders', 1, 0)
+    await join(cluster.bootstrapServers, 'ledger', 'orders')
+    await expect
+      .poll(async () => (await api.ask('group?id=ledger')).group)
+      .toMatchObject({ lag: 1, behindMs: 0, outlook: { kind: 'keepsUp' } })
+  })
+
+  test('records that were deleted before a group has read them are counted', async () => {
+    await fill(client, 'orders')
+    await commit(client, 'slow', 'orders', 2, 0)
+    await join(cluster.bootstrapServers, 'slow', 'orders')
+    await deleteRecordsBefore(client, 'orders', new Map([[0, 7]]))
+    const { group } = await api.ask('group?id=slow')
+    expect(group).toMatchObject({ lag: 3, outlook: { kind: 'overtaken', records: 5 } })
+  })
+
+  test('a reset says what is read again or skipped, and waits for the members to leave', async () => {
+    await fill(client, 'orders')
+    await commit(client, 'billing', 'orders', 4, 0)
+    const reset = (input: object) => api.preview('reset-group', { group: 'billing', ...input })
+    expect((await reset({ to: 'earliest' })).sentences[1]).toBe('It reads 4 records again.')
+    expect((await reset({ to: '99', topic: 'orders', partition: 0 })).warnings).toEqual([
+      'It skips 6 records that it has not read.',
+      expect.stringContaining('Offset 99 is outside of orders-0'),
+    ])
+    expect(await reset({ to: '2026-12-01T10:00' })).toEqual(refusal(400, 'with its zone'))
+    expect(await reset({ to: 'latest', by: 1 })).toEqual(refusal(400, 'either'))
+    expect(await reset({ by: 1, topic: 'orders', partition: 2 })).toEqual(
+      refusal(404, 'partition 2'),
+    )
+    const input = { group: 'billing', by: -3 }
+    expect(await stranger.run('reset-group', input)).toMatchObject({ status: 403 })
+    await api.run('reset-group', input)
+    expect((await api.ask('groups')).rows).toMatchObject([{ lag: 9 }])
+    await join(cluster.bootstrapServers, 'billing', 'orders')
+    expect(await api.run('reset-group', input)).toEqual(refusal(409, 'billing has 1 member'))
+    expect(await api.run('delete-group', { group: 'billing' }, 'billing')).toMatchObject({
+      status: 409,
+    })
+  })
+
+  test('a hanging transaction is told from a live one, and only it is aborted in its partition', async () => {
+    await hang(client, 'orders')
+    await begin(client, 'shop', 'orders')
+    const { rows, holds } = await api.ask('transactions')
+    expect(rows[0]).toMatchObject({
+      transactionalId: 'shop',
+      state: 'Ongoing',
+      partitions: ['orders-0'],
+    })
+    expect(holds).toMatchObject([
+      { startOffset: 0, heldOffsets: 2, producerId: hangingProducerId, hangs: true },
+      { startOffset: 1, transactionalId: 'shop', hangs: false },
+    ])
+    expect((await api.ask('producers?topic=orders')).rows).toMatchObject([
+      { hangs: true },
+      { transactionalId: 'shop' },
+    ])
+    const abort = (startOffset: number, confirm?: string) =>
+      api.run('abort-hanging', { topic: 'orders', partition: 0, startOffset }, confirm)
+    expect(await abort(1, 'orders')).toEqual(refusal(409, 'does not hang'))
+    expect(await abort(0)).toEqual(refusal(409, 'Confirm'))
+    await abort(0, 'orders')
+    expect((await api.ask('transactions')).holds).toMatchObject([{ transactionalId: 'shop' }])
+  })
+
+  test('a move shows its bytes before, and its progress and throttle meanwhile', async () => {
+    await fill(client, 'orders', { count: 30, valueBytes: 100_000 })
+    const from = await replicasOf(0)
+    const target = cluster.nodeIds.find(id => !from.includes(id))
+    const input = {
+      moves: [{ topic: 'orders', partition: 0, replicas: [from[0], target] }],
+      throttle: 1000,
+    }
+    expect((await api.preview('move-partitions', input)).sentences).toEqual([
+      '1 partition of orders gets other replicas.',
+      '1 new replica: 3 MB to copy.',
+      'With this throttle it takes 51 minutes or more.',
+    ])
+    await api.run('move-partitions', input)
+    await expect
+      .poll(() => api.ask('moves'))
+      .toMatchObject({
+        rows: [{ to: [from[0], target], waitsFor: [target], down: [] }],
+        nodes: [{ throttle: 1000 }, { throttle: 1000 }, { throttle: 1000 }],
+        schedule: { isOn: true, intervalMs: 300_000 },
+      })
+    const { copiedBytes, totalBytes } = await api.ask('moves')
+    expect(copiedBytes).toBeLessThan(totalBytes)
+    await api.run('cancel-moves', {})
+    await expect
+      .poll(() => api.ask('moves'))
+      .toMatchObject({
+        rows: [],
+        nodes: [{ throttle: null }, { throttle: null }, { throttle: null }],
+      })
+  })
+
+  test('a plan that cannot work is refused, and one with fewer replicas warns', async () => {
+    const move = (replicas: number[], partition = 0, topic = 'orders') =>
+      api.preview('move-partitions', { moves: [{ topic, partition, replicas }] })
+    expect(await move([1, 1])).toEqual(refusal(400, 'names a node twice'))
+    expect(await move([1, 9])).toEqual(refusal(400, 'cannot go to node 9'))
+    expect(await move([1], 2)).toEqual(refusal(404, 'no partition orders-2'))
+    expect(await move([1], 0, 'other')).toEqual(refusal(404, 'no topic other'))
+    expect(await move(await replicasOf(0))).toEqual(refusal(409, 'already'))
+    expect((await move([1])).warnings).toContain(
+      'With one replica, the loss of one disk loses the records.',
+    )
+    expect(await api.preview('spread-topics', { topics: ['orders'], nodes: [1] })).toEqual(
+      refusal(400, '2 replicas do not fit on node 1'),
+    )
+  })
+
+  test('the first ACL of a resource warns, and the check names the rule of each operation', async () => {
+    const acl = {
+      permission: 'allow',
+      principal: 'ann',
+      resourceType: 'topic',
+      resourceName: 'ord',
+      patternType: 'prefixed',
+    }
+    const input = { ...acl, operations: ['read'] }
+    expect((await api.preview('create-acl', input)).warnings).toEqual([
+      expect.stringContaining('first ACL'),
+    ])
+    expect(await api.preview('create-acl', { ...input, host: 'example.org' })).toEqual(
+      refusal(400, 'IP address'),
+    )
+    expect(await api.preview('create-acl', { ...acl, operations: ['cluster-action'] })).toEqual(
+      refusal(400, 'no operation'),
+    )
+    await api.run('create-acl', input)
+    await expect.poll(async () => (await api.ask('acls?topic=orders')).total).toBe(1)
+    const { rows } = await api.ask('acls/check', {
+      principal: 'ann',
+      resourceType: 'topic',
+      resourceName: 'orders',
+    })
+    expect(rows.filter(row => row.isAllowed)).toEqual(
+      ['read', 'describe'].map(operation => ({
+        operation,
+        isAllowed: true,
+        reason: 'by the ACL "allow User:ann read on topic ord*"',
+      })),
+    )
+    const [row] = (await api.ask('acls')).rows
+    expect((await api.preview('delete-acl', row)).warnings).toEqual([
+      expect.stringContaining('last ACL'),
+    ])
+    expect(await api.run('delete-acl', row)).toEqual({ sentence: 'Deleted 1 ACL.' })
+  })
+
+  test('no answer has the password of a user', async () => {
+    const input = { name: 'ann', password: 'open-sesame' }
+    const answers = [
+      await api.preview('set-user', input),
+      await api.run('set-user', input),
+      await api.run('set-user', { ...input, iterations: 1 }),
+    ]
+    await expect.poll(async () => (await api.ask('users')).rows[0]?.credentials.length).toBe(2)
+    expect(JSON.stringify([answers, await api.ask('users')])).not.toContain('sesame')
+    expect(await api.run('set-user', { name: 'bob' })).toEqual(refusal(400, 'password is empty'))
+  })
+
+  test("CMAK's ten status paths answer with its fields", async () => {
+    await fill(client, 'orders')
+    await commit(client, 'a/b', 'orders', 4)
+    const ask = (path: string) => stranger.ask(`/api/status/${path}`)
+    const summary = {
+      totalLag: 6,
+      percentageCovered: 0,
+      partitionOffsets: [4, -1],
+      partitionLatestOffsets: [10, 0],
+      owners: ['', ''],
+    }
+    expect(await ask('clusters')).toMatchObject({
+      clusters: { active: [{ name: cluster.clusterId }] },
+    })
+    expect(await ask('any/brokers')).toEqual({ brokers: [1, 2, 3] })
+    expect((await ask('any/brokers/extended')).brokers[0]).toMatchObject({
+      id: 1,
+      host: '127.0.0.1',
+    })
+    expect((await ask('any/topics')).topics).toContain('orders')
+    expect((await ask('any/topicIdentities')).topicIdentities.at(-1)).toMatchObject({
+      topic: 'orders',
+      replicationFactor: 2,
+      summedTopicOffsets: 10,
+      preferredReplicasPercentage: 100,
+      partitionsIdentity: [{ partNum: 0, latestOffset: 10 }, { partNum: 1 }],
+    })
+    expect(await ask('any/orders/underReplicatedPartitions')).toEqual({
+      topic: 'orders',
+      underReplicatedPartitions: [],
+    })
+    expect(await ask('any/orders/unavailablePartitions')).toEqual({
+      topic: 'orders',
+      unavailablePartitions: [],
+    })
+    expect(await ask('any/a%2Fb/orders/KF/topicSummary')).toEqual(summary)
+    expect(await ask('any/a%2Fb/KF/groupSummary')).toEqual({ orders: summary })
+    expect((await ask('any/consumersSummary')).consumers).toEqual([
+      { name: 'a/b', type: 'KF', topics: ['orders'], lags: { orders: 6 } },
+    ])
+  })
+
+  test('a paused node is named, and its partitions have no lag of zero', async () => {
+    await commit(client, 'billing', 'orders', 0, 0)
+    const paused = [0, 1]
+      .map(each => cluster.leaderOf('orders', each)!)
+      .find(id => id !== cluster.coordinatorOf('billing'))!
+    cluster.pause(paused)
+    const { rows, silent } = await api.ask('groups')
+    expect([rows[0].lag, silent]).toEqual([null, [paused]])
+    expect(await api.ask('transactions')).toMatchObject({ isComplete: false, silent: [paused] })
+    expect((await api.ask('moves')).silent).toEqual([paused])
+  })
+})
