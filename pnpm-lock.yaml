@@ -192,6 +192,9 @@ importers:
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
+      '@trimaran/journal':
+        specifier: workspace:*
+        version: link:../journal
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol

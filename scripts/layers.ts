@@ -3,7 +3,8 @@ export const layers: readonly (readonly string[])[] = [
   ['common'],
   ['protocol', 'raft', 'security'],
   ['client', 'log', 'metadata'],
-  ['admin', 'controller', 'coordinator', 'journal'],
+  ['journal'],
+  ['admin', 'controller', 'coordinator'],
   ['broker', 'console'],
   ['server', 'web'],
   ['cluster', 'terminal'],
@@ -53,7 +54,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
   chaos: ['common', 'protocol', 'client', 'server', 'cluster', 'admin', 'journal'],
   perf: ['common', 'protocol', 'client'],
-  admin: ['client', 'common', 'protocol'],
+  admin: ['client', 'common', 'journal', 'protocol'],
   terminal: ['client', 'common', 'server'],
   dump: ['common', 'log', 'metadata', 'protocol', 'server', 'terminal'],
   scripts: [

@@ -126,7 +126,7 @@ export const marksWanted: readonly string[] = [
   'group is stable',
   'group is empty',
   'group coordinator loaded',
-  'group member removed: session expired',
+  'group member removed: sessionExpired',
   'quorum fetch: diverging',
   'quorum fetch: snapshot',
   'quorum fetch: notLeader',

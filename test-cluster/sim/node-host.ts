@@ -3,6 +3,7 @@ import type { LogLevel, NodeId, Prng } from '@trimaran/common'
 import type { CrashMode, SimDisk } from '@trimaran/log/testing'
 import type { DurableState } from '@trimaran/raft'
 import { type Reservation, ResponseBudget } from '@trimaran/server/listener/response-budget'
+import { Journal } from '@trimaran/server/journal/journal'
 import { ClusterNode } from '@trimaran/server/node'
 import { newHistoryName } from '@trimaran/server/node/raft-config'
 import { recoverQuorum, survivorOf } from '@trimaran/server/recover-quorum'
@@ -57,6 +58,8 @@ export class SimNode {
   readonly owner: Owner
   readonly host: Host
   readonly disks: NodeDisks
+  /** The events of all its processes. */
+  readonly journal = new Journal()
   /** This is null while the process is down. */
   node: ClusterNode | null = null
   isStopping = false
@@ -185,6 +188,7 @@ export class SimNode {
         store: this.disks.store(this.#world, this.owner),
         links: new SimLinks(this.#network, this.host),
         logEvent: (level, phrase, fields = {}) => this.#watch.log(this, level, phrase, fields),
+        journal: this.journal,
         onFatal: error => this.#watch.halted(this, error),
       })
     } catch (error) {

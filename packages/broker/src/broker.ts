@@ -8,12 +8,12 @@ import {
   type Hashing,
   type LogEvent,
   type Offset,
-  type Random,
-} from '@trimaran/common'
+  type Random, type Tell } from '@trimaran/common'
 import type { GroupCoordinator } from '@trimaran/coordinator'
 import type { LogDirectory } from '@trimaran/log'
 import { emptyImage, type Delta, type Image, type MetadataPublisher } from '@trimaran/metadata'
 import type { CheckStores } from './api/store-changes.ts'
+import type { ReadEvents } from './api/32000-describe-events.ts'
 import type { BrokerServices } from './api/handler.ts'
 import { handlers } from './api/table.ts'
 import { TopicAutoCreator } from './auto-create.ts'
@@ -39,6 +39,7 @@ import { ProducerIds } from './producer-ids.ts'
 import { Propagation } from './propagation.ts'
 import { ReplicaManager } from './replication/replica-manager.ts'
 import type { HostedPartition, ReplicationStatus } from './replication/types.ts'
+import { Stalls } from './stalls.ts'
 import { ioRates, topicReplicaConfig } from './topic-configs.ts'
 import { Transactions } from './transactions/transactions.ts'
 
@@ -52,6 +53,8 @@ export interface BrokerOptions {
     readonly hashing: Hashing
     readonly checkStores?: CheckStores | undefined
     readonly logEvent: LogEvent
+  readonly tell: Tell
+    readonly readEvents: ReadEvents
   }
   readonly logs: LogDirectory
   readonly controller: ControllerChannel
@@ -84,6 +87,7 @@ export class Broker implements MetadataPublisher {
   readonly #lifecycle: BrokerLifecycle
   readonly #replicas: ReplicaManager
   readonly #groups: Groups
+  readonly #stalls: Stalls
   readonly #dispatcher: Dispatcher<BrokerServices>
   readonly #imageWaiters: ImageWaiters
   #image: Image = emptyImage
@@ -91,7 +95,7 @@ export class Broker implements MetadataPublisher {
 
   constructor(options: BrokerOptions) {
     const { nodeId, clusterId, config, ports, controller, peers } = options
-    const { clock, random, logEvent } = ports
+    const { clock, random, logEvent, tell } = ports
     const image = (): Image => this.#image
     const brokerEpoch = (): BrokerEpoch => this.brokerEpoch
     this.#options = options
@@ -110,6 +114,7 @@ export class Broker implements MetadataPublisher {
         rates: at => ioRates(at, config, nodeId),
       },
       logEvent,
+      tell,
       metrics: this.metrics.replication,
       brokerEpoch,
       ...(options.replicasPerTurn && { replicasPerTurn: options.replicasPerTurn }),
@@ -121,6 +126,7 @@ export class Broker implements MetadataPublisher {
       clock,
       random,
       logEvent,
+      tell,
       image,
       brokerEpoch,
       replicas: this.#replicas,
@@ -130,11 +136,13 @@ export class Broker implements MetadataPublisher {
     this.#groups = new Groups(shared)
     const groups = this.#groups.coordinator
     this.transactions = new Transactions({ ...shared, groups, peers })
+    this.#stalls = new Stalls({ ...shared, groups })
     const propagation = new Propagation({ ...shared, controller, peers })
     const services: BrokerServices = {
       ...shared,
       clusterId,
       hashing: ports.hashing,
+      readEvents: ports.readEvents,
       checkStores: ports.checkStores,
       groups,
       transactions: this.transactions,
@@ -194,6 +202,7 @@ export class Broker implements MetadataPublisher {
   /** Registers the broker and begins to send heartbeats. Metadata may come before and after. */
   start(): void {
     this.#lifecycle.start()
+    this.#stalls.start()
   }
 
   controllerMoved(): void {
@@ -268,6 +277,7 @@ export class Broker implements MetadataPublisher {
 
   async #stop(): Promise<void> {
     this.#lifecycle.stop()
+    this.#stalls.stop()
     this.#imageWaiters.stop()
     this.transactions.stop()
     this.#groups.stop()

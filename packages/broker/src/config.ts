@@ -42,6 +42,8 @@ export interface BrokerConfig extends BrokerIdentity {
   /** This timeout applies to requests to the controller that have no timeout of their own. */
   readonly requestTimeoutMs: number
   readonly maxRequestPartitionSizeLimit: number
+  /** A group without progress and an open transaction are told after this time. */
+  readonly stalledAfterMs: number
   readonly heartbeatIntervalMs: number
   readonly sessionTimeoutMs: number
   readonly producerIdExpirationMs: number
@@ -83,6 +85,7 @@ export function brokerConfig(
     fetchSessionSlots: settings.number('max.incremental.fetch.session.cache.slots'),
     readsByRack: settings.text('replica.selector.class') === rackAwareSelector,
     fetchMaxBytes: settings.number('fetch.max.bytes'),
+    stalledAfterMs: settings.number('journal.stalled.after.ms'),
     requestTimeoutMs: settings.number('request.timeout.ms'),
     maxRequestPartitionSizeLimit: settings.number('max.request.partition.size.limit'),
     heartbeatIntervalMs: settings.number('broker.heartbeat.interval.ms'),

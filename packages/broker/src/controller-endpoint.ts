@@ -1,6 +1,7 @@
 import type { BrokerId, Clock, Hashing, LogEvent } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import { apis } from '@trimaran/protocol'
+import type { ReadEvents } from './api/32000-describe-events.ts'
 import type { ControllerServices, QuorumView } from './api/60-describe-cluster.ts'
 import { controllerHandlers } from './api/table.ts'
 import type { ControllerChannel, MetadataChannel } from './channels.ts'
@@ -23,6 +24,7 @@ export interface ControllerEndpointOptions {
   readonly controller: ControllerChannel
   readonly peers: MetadataChannel
   readonly metrics: BrokerMetrics
+  readonly readEvents: ReadEvents
   /** The newest metadata that the node has applied. */
   readonly image: () => Image
   readonly quorum: () => QuorumView

@@ -1,4 +1,4 @@
-import type { LogEvent, Random } from '@trimaran/common'
+import type { LogEvent, Random, Tell } from '@trimaran/common'
 import { GroupCoordinator } from '@trimaran/coordinator'
 import type { Delta } from '@trimaran/metadata'
 import { ReplicatedLog, type ReplicatedLogOptions } from './coordinator-log.ts'
@@ -7,6 +7,7 @@ import { consumerOffsetsTopic } from './topics.ts'
 export interface GroupsOptions extends ReplicatedLogOptions {
   readonly random: Random
   readonly logEvent: LogEvent
+  readonly tell: Tell
 }
 
 /** Ties the group coordinator to this broker: its log is `__consumer_offsets`, and it coordinates what is led here. */
@@ -15,12 +16,13 @@ export class Groups {
   readonly #log: ReplicatedLog
 
   constructor(options: GroupsOptions) {
-    const { clock, random, config, image, logEvent } = options
+    const { clock, random, config, image, logEvent, tell } = options
     this.#log = new ReplicatedLog(consumerOffsetsTopic, options)
     this.coordinator = new GroupCoordinator({
       clock,
       random,
       logEvent,
+      tell,
       log: this.#log,
       config: {
         ...config.groups,

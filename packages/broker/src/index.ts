@@ -1,6 +1,7 @@
 export type { ControllerRequests, Outcome, QuorumReplica } from '@trimaran/metadata'
 export type { Ceiling } from './access/caller.ts'
 export { authorizerSettingsOf, standardAuthorizer } from './access/settings.ts'
+export type { EventPage, EventQuery, ReadEvents } from './api/32000-describe-events.ts'
 export { errorResponses } from './api/table.ts'
 export { partitionBeans, registryBeans, type Bean, type BeanValue } from './beans.ts'
 export { Broker, type BrokerOptions, type BrokerStatus } from './broker.ts'

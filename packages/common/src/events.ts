@@ -55,6 +55,10 @@ export interface EventOf<Kind extends EventKind> {
   readonly by: string | null
   readonly facts: EventFacts[Kind]
   readonly cost: Cost
+  /** The event went on or was repeated until then. Its facts are the last ones, and its cost is the sum. */
+  readonly lastTime?: number
+  /** How often it happened, if repeats are folded into it. */
+  readonly count?: number
 }
 
 export type ClusterEvent = { [Kind in EventKind]: EventOf<Kind> }[EventKind]
@@ -63,7 +67,12 @@ export type ClusterEvent = { [Kind in EventKind]: EventOf<Kind> }[EventKind]
 export type NewEvent = {
   [Kind in keyof LocalFacts]: Pick<EventOf<Kind>, 'kind' | 'about' | 'facts'> &
     Partial<Pick<EventOf<Kind>, 'cause' | 'certainty' | 'by' | 'cost'>>
-}[keyof LocalFacts]
+}[keyof LocalFacts] & {
+  /** This is no new event: its partitions and its cost are added to that one. */
+  readonly continues?: EventId
+  /** Further fields for the log's line, such as an error or a path. The journal does not keep them. */
+  readonly details?: Readonly<Record<string, unknown>>
+}
 
 /** The port to a node's journal. It never throws and never waits. The id can be the cause of a later event. */
 export type Tell = (event: NewEvent) => EventId

@@ -1,4 +1,4 @@
-import type { Clock, LeaderEpoch, LogEvent, Random } from '@trimaran/common'
+import type { Clock, LeaderEpoch, LogEvent, Random, Tell } from '@trimaran/common'
 import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran/protocol'
 import { type GroupConfig, storedStringLengthMax } from './config.ts'
 import { describeGroup, groupError, listed, listFilter } from './group/describe.ts'
@@ -50,6 +50,7 @@ export interface GroupCoordinatorOptions {
   readonly config: GroupConfig
   readonly log: OffsetsLog
   readonly logEvent: LogEvent
+  readonly tell: Tell
 }
 
 export interface GroupOffsets {
@@ -57,6 +58,8 @@ export interface GroupOffsets {
   readonly memberCount: number
   /** The offsets are keyed by topic and partition. */
   readonly offsets: StoredGroup['offsets']
+  /** False for a topic that the group has read before, and whose offsets have not expired yet. */
+  isSubscribedTo(topic: string): boolean
 }
 
 type Operate<R> = (shard: GroupShard, group: ClassicGroup, reply: Reply<R>) => void
@@ -321,8 +324,14 @@ export class GroupCoordinator {
   *committed(): Generator<GroupOffsets> {
     for (const shard of this.#shards.values()) {
       if (shard.availability !== errorCodes.NONE) continue
-      for (const { groupId, size, stored } of shard.groups())
-        yield { groupId, memberCount: size, offsets: stored.offsets }
+      for (const group of shard.groups()) {
+        yield {
+          groupId: group.groupId,
+          memberCount: group.size,
+          offsets: group.stored.offsets,
+          isSubscribedTo: topic => subscribedTopics(group)?.has(topic) ?? false,
+        }
+      }
     }
   }
 

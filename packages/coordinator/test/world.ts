@@ -181,6 +181,7 @@ export class World {
   readonly clock = new SimClock()
   readonly log: SimLog
   readonly coordinators: GroupCoordinator[]
+  readonly told = []
   readonly events: { readonly level: string; readonly phrase: string; readonly fields: unknown }[] =
     []
   leader = 0
@@ -204,6 +205,7 @@ export class World {
           config: { ...testConfig, ...options.config },
           log: this.log.of(node),
           logEvent,
+          tell: event => `0.0.${this.told.push(event)}`,
         }),
     )
   }

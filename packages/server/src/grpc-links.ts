@@ -407,7 +407,6 @@ export class GrpcLinks implements PeerLinks {
   #judge(peer: Peer): void {
     if (this.#closed || !peer.suspect || peer.links.length > 0) return
     peer.suspect = false
-    this.#options.logEvent('info', 'peer is gone', { peer: peer.nodeId })
     this.#receiver?.gone(peer.nodeId)
   }
 

@@ -11,6 +11,7 @@ import type { DirectoryIdentity } from './config/data-directory.ts'
 import type { ServerConfig } from './config/server-config.ts'
 import type { NamedAddress, VoterAddress } from './config/listeners.ts'
 import { GrpcLinks } from './grpc-links.ts'
+import type { Journal } from './journal/journal.ts'
 import { openLinkGuard } from './link-security/open-guard.ts'
 import { KafkaListener } from './listener/kafka-listener.ts'
 import { followDynamicStores, openTlsListeners } from './listener/open-tls-listeners.ts'
@@ -30,6 +31,7 @@ export interface NodeStorage {
   readonly logDirectory: string
   readonly durable: DurableState
   readonly store: QuorumStore
+  readonly journal: Journal
   close(): Promise<void>
   abandon(): Promise<void>
 }
@@ -212,7 +214,7 @@ export class NodeHost {
 
   start(voters: readonly VoterAddress[]): ClusterNode {
     const { config, clusterId, clock, random, logEvent, onFatal, faults } = this.#options
-    const { identity, disk, ballast, durable, store, logDirectory } = this.#storage
+    const { identity, disk, ballast, durable, store, logDirectory, journal } = this.#storage
     const { host, port } = this.nodeAddress
     const initial = config.initialSecurity
     const { tls } = this.#listener
@@ -241,6 +243,7 @@ export class NodeHost {
       store,
       links: faults?.links(this.#links) ?? this.#links,
       logEvent,
+      journal,
       onFatal,
       metrics: this.#metrics,
       checkStores: tls?.check.bind(tls),

@@ -1,7 +1,10 @@
 import { mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import type { ClusterError, AsyncDisk, NodeId, Random } from '@trimaran/common'
+import type { ClusterError, AsyncDisk, LogEvent, NodeId, Random } from '@trimaran/common'
 import { claimDirectory, type DirectoryIdentity } from './config/data-directory.ts'
+import { JournalFiles } from './journal/journal-files.ts'
+import { Journal } from './journal/journal.ts'
+import { deathOf } from './journal/node-events.ts'
 import type { NodeStorage } from './node-host.ts'
 import { LevelQuorumStore, type WhenFull } from './quorum-store/level-quorum-store.ts'
 import { MemoryDisk } from './ports/memory-disk.ts'
@@ -10,6 +13,8 @@ import { NodeDisk } from './ports/node-disk.ts'
 
 export interface StorageOnDisk extends NodeStorage {
   readonly disk: AsyncDisk
+  /** Enters the error that ends the process, and writes the events that wait before it returns. */
+  readonly writeLastWords: (error: unknown) => void
 }
 
 export interface DiskStorageOptions {
@@ -20,6 +25,7 @@ export interface DiskStorageOptions {
   readonly random: Random
   readonly onFailure: (error: ClusterError) => void
   readonly whenFull?: WhenFull
+  readonly logEvent?: LogEvent
 }
 
 /**
@@ -41,17 +47,30 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
       whenFull: options.whenFull,
     })
     try {
+      const identity = claimDirectory(dataDirectory, options, options.random)
+      // Only now: a directory that is another's, or in use, must stay as it is.
+      const { logEvent = () => {} } = options
+      const { clusterId, directoryId } = identity
+      const files = await JournalFiles.open({ dataDirectory, owner: { clusterId, directoryId }, logEvent })
+      const journal = new Journal(files)
       return {
-        identity: claimDirectory(dataDirectory, options, options.random),
+        identity,
+        journal,
+        writeLastWords: error => {
+          journal.tellDeath(deathOf(options.nodeId, error))
+          files.writeLastWords()
+        },
         disk: new NodeDisk(dataDirectory),
         logDirectory: dataDirectory,
         durable: store.durable,
         store,
         async close() {
+          await files.close()
           await store.close()
           await unlock()
         },
         async abandon() {
+          await files.abandon()
           await store.abandon()
           await unlock()
         },
@@ -79,6 +98,7 @@ async function lockDirectory(directory: string): Promise<() => Promise<void>> {
 export class MemoryStorage {
   readonly #identity: DirectoryIdentity
   readonly #disk = new MemoryDisk()
+  readonly journal = new Journal()
   readonly #quorum = new MemoryQuorumStore()
 
   constructor(identity: DirectoryIdentity) {
@@ -89,6 +109,7 @@ export class MemoryStorage {
     return {
       identity: this.#identity,
       disk: this.#disk,
+      journal: this.journal,
       logDirectory: 'logs',
       ...this.#quorum.open(),
       close: () => Promise.resolve(),

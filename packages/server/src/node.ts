@@ -1,4 +1,4 @@
-import { ClusterError, type Hashing, type NodeId } from '@trimaran/common'
+import { ClusterError, type Hashing, type NodeId, type Tell } from '@trimaran/common'
 import {
   Broker,
   brokerConfig,
@@ -8,7 +8,7 @@ import {
   ImageWaiters,
   topicReplicaConfig,
 } from '@trimaran/broker'
-import type { BrokerConfig, ConnectionContext, ControllerChannel } from '@trimaran/broker'
+import type { BrokerConfig, ConnectionContext, ControllerChannel, ReadEvents } from '@trimaran/broker'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { Controller } from '@trimaran/controller'
 import { LogDirectory } from '@trimaran/log'
@@ -16,6 +16,8 @@ import { type Delta, emptyImage, type Image, MetadataLoader, Settings } from '@t
 import { RaftDriver, type RaftListener } from '@trimaran/raft'
 import { compactionKeyBytes } from './config/compaction-keys.ts'
 import { type MemoryBudgets, memoryBudgets } from './config/memory-budgets.ts'
+import { Journal } from './journal/journal.ts'
+import { NodeEvents } from './journal/node-events.ts'
 import type { DiskSpace } from './node/disk-space.ts'
 import { stackDisk } from './node/disk-stack.ts'
 import type { GuardedDisk } from './node/guarded-disk.ts'
@@ -59,11 +61,15 @@ export class ClusterNode {
   readonly broker: Broker | null
   /** Metrics of the quorum, the controller and the node's sockets; the broker has its own. */
   readonly metrics: MetricsRegistry
+  readonly journal: Journal
+  readonly #events: NodeEvents
   readonly #options: ClusterNodeOptions
   readonly #failStop: FailStop
   /** The ports that the parts get. They fall silent when the node halts. */
   readonly #ports: Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEvent' | 'checkStores'> & {
     readonly hashing: Hashing
+    readonly tell: Tell
+    readonly readEvents: ReadEvents
   }
   readonly #disk: GuardedDisk
   readonly #writeBehindDisk: WriteBehindDisk | null
@@ -88,13 +94,19 @@ export class ClusterNode {
     const { config, random } = options
     this.#options = options
     this.metrics = options.metrics ?? new MetricsRegistry()
-    this.#failStop = new FailStop(options, () => this.#haltParts())
-    const { clock, logEvent } = this.#failStop
+    this.journal = options.journal ?? new Journal()
+    const ports = { ...options, nodeId: config.nodeId, tell: this.journal.tell }
+    this.journal.begin(ports)
+    this.#failStop = new FailStop(ports, () => this.#haltParts())
+    const { clock, logEvent, tell } = this.#failStop
+    this.#events = new NodeEvents(config.nodeId, this.journal, options.links, { clock, tell })
     this.#ports = {
       clock,
       random,
       hashing: hashingWith(random),
       logEvent,
+      tell,
+      readEvents: query => this.journal.read(query),
       checkStores: options.checkStores,
     }
     const settings = new Settings(config.properties)
@@ -168,6 +180,7 @@ export class ClusterNode {
 
   start(): void {
     const failStop = this.#failStop
+    this.#events.started(this.#options.config.properties)
     this.#space.start()
     this.#addresses.learnConfigured()
     this.#options.links.start({
@@ -255,6 +268,7 @@ export class ClusterNode {
 
   async #shutdown(handOver: boolean): Promise<void> {
     if (this.#failStop.isHalted) return
+    this.#events.tellOwn('node.stopping')
     if (handOver) await this.#handOver(this.broker?.controlledShutdown())
     this.#space.stop()
     await this.broker?.stop()
@@ -266,6 +280,7 @@ export class ClusterNode {
     this.#endpoint.stop()
     this.#channel.stop()
     this.#rpc.stop()
+    this.#events.tellOwn('node.stopped')
     this.halt()
   }
 
@@ -452,6 +467,7 @@ export class ClusterNode {
 
   /** Fails requests to the peer, then tells the quorum, and then the controller, which fences the broker. */
   #peerGone(nodeId: NodeId): void {
+    this.#events.peerGone(nodeId)
     this.#gone.add(nodeId)
     this.#rpc.gone(nodeId)
     this.raft.peerGone(nodeId)
@@ -460,6 +476,7 @@ export class ClusterNode {
   }
 
   #peerReachable(nodeId: NodeId): void {
+    this.#events.peerReachable(nodeId)
     this.#gone.delete(nodeId)
     this.controller?.peerReachable(nodeId)
     this.raft.peerReachable(nodeId)

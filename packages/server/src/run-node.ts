@@ -98,12 +98,14 @@ export async function runConfiguredNode(
   } catch (err) {
     logger.logEvent('warn', 'log file cannot be opened', { err })
   }
-  const die = dieOnUnhandledErrors(logger)
+  const lastWords: LastWords = { write: () => {} }
+  const die = dieOnUnhandledErrors(logger, lastWords)
   const asked = stopSignal(logger)
-  const opening = open(config, logger, { die, stored, ...options }).catch(
+  const opening = open(config, logger, { die, lastWords, stored, ...options }).catch(
     (error: unknown): never => {
       // No file operation hangs here, so the process can exit in the normal way. The log says what is wrong.
       logger.logEvent('fatal', fatalPhrase, { err: error })
+      lastWords.write(error)
       logger.flush()
       process.exit(1)
     },
@@ -160,11 +162,19 @@ export function readConfigFile(path: string): string {
 
 const fatalPhrase = 'node stops at once'
 
+/** Enters the error that ends the process into the journal, once that is open. */
+interface LastWords {
+  write: (error: unknown) => void
+}
+
 /** Logs the error and ends the process. An error that nothing handles may have done any harm. */
-function dieOnUnhandledErrors(logger: Logger): (error: unknown) => never {
+function dieOnUnhandledErrors(logger: Logger, lastWords: LastWords): (error: unknown) => never {
   const die = (error: unknown): never => {
     logger.logEvent('fatal', fatalPhrase, { err: error })
-    return endAtOnce(1, () => logger.flush())
+    return endAtOnce(1, () => {
+      logger.flush()
+      lastWords.write(error)
+    })
   }
   process.on('uncaughtException', die)
   process.on('unhandledRejection', die)
@@ -173,6 +183,7 @@ function dieOnUnhandledErrors(logger: Logger): (error: unknown) => never {
 
 interface OpenOptions extends Pick<RunNodeOptions, 'onHttp' | 'onStarted'> {
   readonly die: (error: unknown) => never
+  readonly lastWords: LastWords
   readonly stored: StoredMeeting | null
 }
 
@@ -216,8 +227,9 @@ async function open(given: ServerConfig, logger: Logger, options: OpenOptions): 
     logEvent,
     openStorage: async () => {
       const whenFull = { ballast: room.ofQuorum, logEvent }
-      const wishes = { ...config, clusterId, random, onFailure: die, whenFull }
+      const wishes = { ...config, clusterId, random, onFailure: die, whenFull, logEvent }
       const storage = { ...(await room.with(() => openDiskStorage(wishes))), ballast: room.ofLogs }
+      options.lastWords.write = storage.writeLastWords
       return faults?.wrap(storage) ?? storage
     },
     onFatal: die,

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { MetricsRegistry } from '@trimaran/common/metrics'
+import { tellTo } from '@trimaran/journal/testing'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { defaultReserveBytes, DiskSpace } from '../src/node/disk-space.ts'
 
@@ -8,12 +9,13 @@ const mebibyte = 1024 ** 2
 function watched(totalMebibytes, more = {}) {
   const volume = { totalBytes: totalMebibytes * mebibyte, usableBytes: totalMebibytes * mebibyte }
   const phrases = []
+  const told = []
   const metrics = new MetricsRegistry()
   const space = new DiskSpace({
     volume: async () => ({ ...volume }),
     clock: new SimClock(),
     metrics,
-    logEvent: (_level, phrase) => phrases.push(phrase),
+    tell: tellTo((_level, phrase) => phrases.push(phrase), told),
     nodeId: 1,
     reserveBytes: -1,
     ...more,
@@ -23,7 +25,7 @@ function watched(totalMebibytes, more = {}) {
     await space.look()
     return space.state
   }
-  return { space, phrases, metrics, stateAt }
+  return { space, phrases, told, metrics, stateAt }
 }
 
 test('the reserve grows with the volume, and a large disk that is 99 % full still has room', async () => {

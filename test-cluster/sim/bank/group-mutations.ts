@@ -45,11 +45,11 @@ export const groupMutations = {
       rebalance(
         `    case 'Stable':
     case 'CompletingRebalance':
-      prepareRebalance(host, group, \`member \${reason}\`)
+      prepareRebalance(host, group, cause)
       break
     case 'PreparingRebalance':`,
         `    case 'Stable':
-      prepareRebalance(host, group, \`member \${reason}\`)
+      prepareRebalance(host, group, cause)
       break
     case 'CompletingRebalance':
       break

@@ -18,6 +18,7 @@ import type { RequestQuota } from '../quotas/client-quotas.ts'
 import type { ReplicaManager } from '../replication/replica-manager.ts'
 import type { Transactions } from '../transactions/transactions.ts'
 import type { Verification } from '../transactions/verification.ts'
+import type { ReadEvents } from './32000-describe-events.ts'
 import type { CheckStores } from './store-changes.ts'
 
 /** The handlers of admin requests need these services. Every node has them, with and without the broker role. */
@@ -36,6 +37,7 @@ export interface AdminServices {
   readonly imageWaiters: ImageWaiters
   readonly propagation: Propagation
   readonly metrics: BrokerMetrics
+  readonly readEvents: ReadEvents
 }
 
 /** Every handler of a broker may use these services. There is one such object per broker. */

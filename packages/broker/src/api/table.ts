@@ -60,6 +60,7 @@ import { listConfigResources } from './74-list-config-resources.ts'
 import { describeTopicPartitions } from './75-describe-topic-partitions.ts'
 import { addRaftVoter } from './80-add-raft-voter.ts'
 import { removeRaftVoter } from './81-remove-raft-voter.ts'
+import { describeEvents } from './32000-describe-events.ts'
 import type { AdminContext, Handler, RequestOrigin } from './handler.ts'
 
 /**
@@ -92,6 +93,7 @@ const adminHandlers: readonly Handler<AdminContext>[] = [
   alterClientQuotas,
   describeUserScramCredentials,
   alterUserScramCredentials,
+  describeEvents,
 ]
 
 export const handlers: readonly Handler[] = [

@@ -5,8 +5,7 @@ import type {
   ClusterError,
   LogEvent,
   Random,
-  TimerQueue,
-} from '@trimaran/common'
+  TimerQueue, Tell } from '@trimaran/common'
 import type { ControllerChannel } from '../channels.ts'
 import type { ReplicationMetrics } from '../metrics.ts'
 import type { ReplicationThrottle, ThrottleSide } from '../quotas/replication-throttle.ts'
@@ -27,6 +26,7 @@ export interface ReplicationContext {
   readonly throttles: Readonly<Record<ThrottleSide, ReplicationThrottle>>
   readonly config: ReplicaConfig
   readonly logEvent: LogEvent
+  readonly tell: Tell
   readonly metrics: ReplicationMetrics
   readonly events: PartitionEvents
   readonly controller: ControllerChannel

@@ -6,6 +6,8 @@ import type { Partition } from './partition.ts'
 import type { AppendPartition } from './types.ts'
 
 interface Refusal {
+  /** The broker whose disk is full. */
+  readonly brokerId: BrokerId
   readonly errorCode: number
   readonly errorMessage: string
 }
@@ -51,6 +53,7 @@ export class FullDisks {
     )
     if (full === undefined) return null
     return {
+      brokerId: full,
       // A coordinator takes KAFKA_STORAGE_ERROR for the end of its leadership.
       errorCode: usesReserve ? errorCodes.NOT_ENOUGH_REPLICAS : errorCodes.KAFKA_STORAGE_ERROR,
       errorMessage:

@@ -39,6 +39,7 @@ import { ReplicaFetches } from './leader/replica-fetch.ts'
 import { PartitionEvents } from './partition-events.ts'
 import { PartitionTable } from './partition-table.ts'
 import { Partition } from './partition.ts'
+import { aboutReplica, replicaOffline } from './replica-events.ts'
 import { fateOfRemoved } from './removal.ts'
 import { type StrayStatus, strayStatuses } from './strays.ts'
 import { Turns } from './turns.ts'
@@ -107,6 +108,7 @@ export class ReplicaManager {
     const context: ReplicationContext = {
       ...base,
       random,
+      tell: options.tell,
       table: this.#table,
       disks: new FullDisks(brokerId, logs.room),
       throttles: {
@@ -354,8 +356,7 @@ export class ReplicaManager {
     }
     if (isInIsrOrElr(image, brokerId) || image.leader === noLeader) {
       this.#table.damaged.add(key)
-      const fields = { topic: topicName, partition: image.partition, err: damaged.error }
-      this.#context.logEvent('error', 'partition offline', fields)
+      this.#context.tell(replicaOffline(brokerId, { ...image, topicName }, damaged.error))
       this.#lost.giveUp(topicId, image.partition)
       return true
     }
@@ -365,9 +366,11 @@ export class ReplicaManager {
 
   #salvage(topicId: TopicId, topicName: string, image: PartitionImage): void {
     this.#damage.forget(topicId, image.partition)
-    this.#missing.salvage(topicId, image, () =>
-      this.#applyAgain(topicId, topicName, image.partition),
-    )
+    this.#missing.salvage(topicId, image, () => {
+      const about = aboutReplica(this.#context.brokerId, { ...image, topicName })
+      this.#context.tell({ kind: 'replica.salvaged', about, facts: { reason: 'corrupt' } })
+      this.#applyAgain(topicId, topicName, image.partition)
+    })
   }
 
   #applyAgain(topicId: TopicId, topicName: string, number: number): void {
@@ -386,8 +389,8 @@ export class ReplicaManager {
   #beginAnew(topicId: TopicId, topic: string, partition: number, err?: ClusterError): void {
     this.#options.logs.setAside(topicId, partition)
     this.#damage.onSetAside(topicId, partition)
-    const fields = { topic, partition, ...(err && { err }) }
-    this.#context.logEvent('warn', 'damaged replica begins anew', fields)
+    const about = aboutReplica(this.#context.brokerId, { topicName: topic, partition })
+    this.#context.tell({ kind: 'replica.reset', about, facts: {}, details: { err } })
   }
 
   #unhost(topicId: TopicId, number: number): void {
@@ -450,11 +453,7 @@ export class ReplicaManager {
   #takeOffline(partition: Partition, error: ClusterError): void {
     if (partition.failure) return
     partition.failure = error
-    this.#context.logEvent('error', 'partition offline', {
-      topic: partition.topicName,
-      partition: partition.partition,
-      err: error,
-    })
+    this.#context.tell(replicaOffline(this.#context.brokerId, partition, error))
     this.#followerSide.unfollow(partition)
     this.#resign(partition, errorCodes.KAFKA_STORAGE_ERROR)
     this.reads.purgatory.wake(partition)

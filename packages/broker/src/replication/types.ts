@@ -7,8 +7,7 @@ import type {
   Offset,
   Random,
   TopicId,
-  VolumeSize,
-} from '@trimaran/common'
+  VolumeSize, Tell } from '@trimaran/common'
 import type { LogConfig, LogDirectory, ProducerEntry } from '@trimaran/log'
 import type { Image } from '@trimaran/metadata'
 import type { BatchHeader, TransactionGuard } from '@trimaran/protocol'
@@ -25,6 +24,7 @@ export interface ReplicaManagerOptions {
   readonly peers: ReplicaFetchChannel
   readonly config: ReplicaConfig
   readonly logEvent: LogEvent
+  readonly tell: Tell
   readonly metrics?: ReplicationMetrics
   /** Returns the epoch of this broker's registration, or −1 before the first one. */
   readonly brokerEpoch: () => BrokerEpoch

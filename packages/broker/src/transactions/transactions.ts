@@ -1,4 +1,4 @@
-import { noLeader } from '@trimaran/common'
+import { noLeader, type Tell } from '@trimaran/common'
 import type { BrokerEpoch, BrokerId, Clock, LogEvent } from '@trimaran/common'
 import { TransactionCoordinator } from '@trimaran/coordinator'
 import type {
@@ -33,6 +33,7 @@ export interface TransactionsOptions {
   readonly brokerEpoch: () => BrokerEpoch
   readonly clock: Clock
   readonly logEvent: LogEvent
+  readonly tell: Tell
   readonly config: BrokerConfig
   readonly image: () => Image
   readonly imageWaiters: ImageWaiters
@@ -77,6 +78,7 @@ export class Transactions {
     this.coordinator = new TransactionCoordinator({
       clock,
       logEvent,
+      tell: options.tell,
       producerIds,
       log: this.#log,
       markers: this.#sender,

@@ -1,4 +1,5 @@
 import { type BrokerEpoch, type BrokerId, type LogEvent, must, Prng } from '@trimaran/common'
+import { tellTo } from '@trimaran/journal/testing'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { type DamageListener, type LogConfig, LogDirectory, type PartitionLog } from '@trimaran/log'
 import { defaultLogConfig } from '@trimaran/log/testing'
@@ -45,6 +46,7 @@ class ClusterNode {
   /** Reports damage to the manager, as a read does that meets it. */
   reportDamage: DamageListener = () => {}
   readonly manager: ReplicaManager
+  readonly told = []
   readonly phrases: string[] = []
   brokerEpoch: BrokerEpoch = -1
   /** Changes of the metadata that a test holds back. With null they arrive at once. */
@@ -78,6 +80,7 @@ class ClusterNode {
       },
       config,
       logEvent,
+      tell: tellTo(logEvent, this.told),
       brokerEpoch: () => this.brokerEpoch,
     })
     controller.publishers.push({

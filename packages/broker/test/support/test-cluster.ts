@@ -6,6 +6,7 @@ import {
   Prng,
   writeThrough,
 } from '@trimaran/common'
+import { tellTo } from '@trimaran/journal/testing'
 import { settled, SimClock } from '@trimaran/common/testing/sim-clock'
 import { LogDirectory } from '@trimaran/log'
 import { SimDisk } from '@trimaran/log/testing'
@@ -32,6 +33,7 @@ export class TestCluster {
   readonly clock = new SimClock()
   readonly controller = new StandInController()
   readonly brokers = new Map<BrokerId, Broker>()
+  readonly told = []
   readonly events: { readonly phrase: string; readonly fields: unknown }[] = []
   /** Brokers that do not answer their peers. */
   readonly unreachable = new Set<BrokerId>()
@@ -150,7 +152,7 @@ export class TestCluster {
       nodeId,
       clusterId,
       config,
-      ports: { clock, random: new Prng(nodeId), hashing: hashingWith(new Prng(nodeId)), logEvent },
+      ports: { clock, random: new Prng(nodeId), hashing: hashingWith(new Prng(nodeId)), logEvent, tell: tellTo(logEvent, this.told) },
       logs,
       controller,
       peers: this.#peersOf(nodeId),

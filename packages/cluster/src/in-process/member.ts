@@ -148,6 +148,7 @@ export class Member {
   #openStorage(): Promise<NodeStorage> {
     if (this.#memory !== null) return Promise.resolve(this.#memory.open())
     return openDiskStorage({
+      logEvent: this.#context.logEvent,
       dataDirectory: this.#config.dataDirectory,
       metadataDirectory: this.#config.metadataDirectory,
       clusterId: this.#context.clusterId,

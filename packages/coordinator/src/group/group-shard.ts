@@ -1,4 +1,4 @@
-import { type Clock, type LogEvent, type Random, Timer } from '@trimaran/common'
+import { type Clock, type LogEvent, type Random, Timer, type Tell } from '@trimaran/common'
 import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran/protocol'
 import { type GroupConfig, pendingCommitsMax, pendingOffsetsMax } from '../config.ts'
 import type { TransactionalCommitRequest } from '../requests.ts'
@@ -27,12 +27,15 @@ interface GroupShardOptions extends ShardPlace {
   readonly config: GroupConfig
   readonly log: OffsetsLog
   readonly logEvent: LogEvent
+  readonly tell: Tell
 }
 
 /** Holds the groups of one partition of `__consumer_offsets` while this broker leads that partition. */
 export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements GroupHost {
   readonly config: GroupConfig
   readonly random: Random
+  readonly tell: Tell
+  readonly monotonicMs: () => number
   readonly stored: StoredGroups
   readonly #log: OffsetsLog
   readonly #retentionTimer = new Timer(() => this.#onRetentionCheck())
@@ -50,6 +53,8 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
     })
     this.config = options.config
     this.random = options.random
+    this.tell = options.tell
+    this.monotonicMs = () => options.clock.monotonicMs()
     this.stored = stored
     this.#log = options.log
   }

@@ -1,6 +1,7 @@
 import { assert, must, type Timer } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { GroupProtocol } from '../requests.ts'
+import type { Rebalance } from './group-events.ts'
 import type { Member } from './member.ts'
 import type { PendingOfGroup } from './pending-offsets.ts'
 import { type GroupState, legalPreviousStates } from './states.ts'
@@ -34,6 +35,8 @@ export class ClassicGroup {
   initialDelayLeftMs: number | null = null
   /** A member has joined during the current step of that wait. */
   joinedDuringDelay = false
+  /** Null while the group is stable or empty. */
+  rebalance: Rebalance | null = null
 
   constructor(
     groupId: string,

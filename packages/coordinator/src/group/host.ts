@@ -1,4 +1,4 @@
-import type { LogEvent, Random, Timer, TimerQueue } from '@trimaran/common'
+import type { LogEvent, Random, Timer, TimerQueue, Tell } from '@trimaran/common'
 import type { GroupConfig } from '../config.ts'
 import type { WriteOutcome } from '../shard/append-queue.ts'
 import type { ClassicGroup } from './group.ts'
@@ -10,7 +10,11 @@ export interface GroupHost {
   readonly random: Random
   readonly timers: TimerQueue
   readonly logEvent: LogEvent
+  readonly tell: Tell
+  /** The partition of `__consumer_offsets`. */
+  readonly partition: number
   wallMs(): number
+  monotonicMs(): number
   /** A deadline of this group. `expired` runs in the group's mailbox, unless the timer was armed again meanwhile. */
   timer(group: ClassicGroup, expired: () => void): Timer
   /**

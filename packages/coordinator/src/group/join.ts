@@ -99,7 +99,7 @@ export function join(
  */
 function turnAway(host: GroupHost, group: ClassicGroup, memberId: string): void {
   const member = group.member(memberId)
-  if (member !== undefined) removeMember(host, group, member, 'found the group full')
+  if (member !== undefined) removeMember(host, group, member, 'groupFull')
   else if (takePending(host, group, memberId)) maybeCompleteJoin(host, group)
 }
 
@@ -183,8 +183,7 @@ function addMember(host: GroupHost, group: ClassicGroup, joining: Joining, membe
   group.add(member)
   if (group.initialDelayLeftMs !== null) group.joinedDuringDelay = true
   host.timers.arm(member.session, newMemberJoinTimeoutMs)
-  const reason = request.reason ?? 'not provided'
-  maybePrepareRebalance(host, group, `member ${memberId} joins (client's reason: ${reason})`)
+  maybePrepareRebalance(host, group, { reason: 'joined', member, clientReason: request.reason })
 }
 
 function joinExisting(host: GroupHost, group: ClassicGroup, joining: Joining): void {
@@ -196,6 +195,7 @@ function joinExisting(host: GroupHost, group: ClassicGroup, joining: Joining): v
     return
   }
   const member = group.mustMember(memberId)
+  const rejoined = { reason: 'rejoined', member, clientReason: request.reason } as const
   switch (group.state) {
     case 'PreparingRebalance':
       parkAgain(group, member, joining)
@@ -207,14 +207,14 @@ function joinExisting(host: GroupHost, group: ClassicGroup, joining: Joining): v
         reply(joinResponse(group, member))
       } else {
         parkAgain(group, member, joining)
-        prepareRebalance(host, group, `member ${memberId} changes its metadata`)
+        prepareRebalance(host, group, rejoined)
       }
       break
     case 'Stable':
       if (group.leaderId === memberId || !offersSame(member, request.protocols)) {
         // A leader that joins again wants a rebalance, because it saw a change of the topics.
         parkAgain(group, member, joining)
-        prepareRebalance(host, group, `member ${memberId} joins again`)
+        prepareRebalance(host, group, rejoined)
       } else {
         reply(joinResponse(group, member))
       }
@@ -262,7 +262,7 @@ function rejoinStatic(
   group.parkJoin(successor, { reply, learnsMemberId: true })
   armSession(host, successor)
   // In CompletingRebalance the leader may be assigning partitions to the old id at this moment.
-  maybePrepareRebalance(host, group, `static member ${request.groupInstanceId ?? ''} is replaced`)
+  maybePrepareRebalance(host, group, { reason: 'replaced', member: successor })
 }
 
 function takeOverAssignment(

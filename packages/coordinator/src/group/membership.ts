@@ -9,6 +9,7 @@ import type {
 } from '../requests.ts'
 import { coordinatorError } from '../shard/coordinator-log.ts'
 import type { ClassicGroup } from './group.ts'
+import { type RebalanceCause, tellRebalanced } from './group-events.ts'
 import type { GroupHost } from './host.ts'
 import { takePending } from './join.ts'
 import type { Member, Reply } from './member.ts'
@@ -82,7 +83,7 @@ function storeAssignments(host: GroupHost, group: ClassicGroup, request: SyncGro
     settled: writeError => {
       if (writeError !== errorCodes.NONE) {
         failSyncs(host, group, coordinatorError(writeError))
-        prepareRebalance(host, group, 'assignment could not be stored')
+        prepareRebalance(host, group, { reason: 'notStored' })
         return
       }
       group.transitionTo('Stable')
@@ -94,7 +95,7 @@ function storeAssignments(host: GroupHost, group: ClassicGroup, request: SyncGro
         armSession(host, member)
         reply(syncResponse(group, member))
       }
-      host.logEvent('info', 'group is stable', { groupId: group.groupId, generationId: generation })
+      tellRebalanced(host, group)
     },
   })
 }
@@ -132,18 +133,18 @@ export function leave(
   request: LeaveGroupRequest,
   reply: Reply<LeaveGroupResponse>,
 ): void {
-  let someoneLeft = false
+  const left: RebalanceCause[] = []
   const members = request.members.map(({ memberId, groupInstanceId, reason }) => {
     const leaving = findLeaving(group, memberId, groupInstanceId)
     if (typeof leaving !== 'number') {
-      drop(host, group, leaving, `left (client's reason: ${reason ?? 'not provided'})`)
-      someoneLeft = true
+      drop(host, group, leaving, 'left', reason)
+      left.push({ reason: 'left', member: leaving, clientReason: reason })
       return { memberId, groupInstanceId, errorCode: errorCodes.NONE as number }
     }
     const errorCode = takePending(host, group, memberId) ? errorCodes.NONE : leaving
     return { memberId, groupInstanceId, errorCode }
   })
-  if (someoneLeft) afterRemoval(host, group, 'left')
+  if (left[0] !== undefined) afterRemoval(host, group, left[0])
   else maybeCompleteJoin(host, group)
   host.afterWrite(group.groupId, errorCode =>
     reply({ errorCode, members: errorCode === errorCodes.NONE ? members : [] }),

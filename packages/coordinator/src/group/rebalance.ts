@@ -1,8 +1,9 @@
-import { emptyBytes } from '@trimaran/common'
+import { emptyBytes, type RebalanceReason } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { JoinGroupResponse, SyncGroupResponse } from '../requests.ts'
 import { coordinatorError } from '../shard/coordinator-log.ts'
 import type { ClassicGroup } from './group.ts'
+import { noteRemoval, type RebalanceCause, tellRebalanced, tellRebalancing } from './group-events.ts'
 import type { GroupHost } from './host.ts'
 import { type Member, metadataFor, recordOf } from './member.ts'
 import type { GroupRecord } from './records.ts'
@@ -18,24 +19,19 @@ import type { GroupRecord } from './records.ts'
 /** The pause before the record of an empty group is written again if the log refused it. */
 const emptyGroupRetryMs = 1000
 
-export function maybePrepareRebalance(host: GroupHost, group: ClassicGroup, reason: string): void {
+export function maybePrepareRebalance(host: GroupHost, group: ClassicGroup, cause: RebalanceCause): void {
   if (group.state === 'PreparingRebalance') maybeCompleteJoin(host, group)
-  else prepareRebalance(host, group, reason)
+  else prepareRebalance(host, group, cause)
 }
 
-export function prepareRebalance(host: GroupHost, group: ClassicGroup, reason: string): void {
+export function prepareRebalance(host: GroupHost, group: ClassicGroup, cause: RebalanceCause): void {
   if (group.state === 'CompletingRebalance')
     failSyncs(host, group, errorCodes.REBALANCE_IN_PROGRESS)
   host.timers.cancel(group.syncTimer)
   group.pendingSync.clear()
   const isInitial = group.state === 'Empty'
   group.transitionTo('PreparingRebalance')
-  host.logEvent('info', 'group rebalance begins', {
-    groupId: group.groupId,
-    generationId: group.generation,
-    members: group.size,
-    reason,
-  })
+  tellRebalancing(host, group, cause)
   if (isInitial && host.config.initialRebalanceDelayMs > 0) {
     const delayMs = host.config.initialRebalanceDelayMs
     group.initialDelayLeftMs = Math.max(group.rebalanceTimeoutMs - delayMs, 0)
@@ -71,7 +67,7 @@ function completeJoin(host: GroupHost, group: ClassicGroup): void {
   group.initialDelayLeftMs = null
   for (const member of group.members()) {
     if (member.parkedJoin === null && member.groupInstanceId === null) {
-      drop(host, group, member, 'did not join in time')
+      drop(host, group, member, 'joinTimeout')
     }
   }
   if (group.size === 0) {
@@ -109,10 +105,7 @@ function becomeEmpty(host: GroupHost, group: ClassicGroup): void {
       }
       group.transitionTo('Empty')
       group.leaderId = null
-      host.logEvent('info', 'group is empty', {
-        groupId: group.groupId,
-        generationId: group.generation,
-      })
+      tellRebalanced(host, group)
     },
   })
 }
@@ -225,7 +218,7 @@ function failJoins(host: GroupHost, group: ClassicGroup, errorCode: number): voi
   for (const member of group.members()) {
     const join = group.takeParkedJoin(member)
     if (join === null) continue
-    if (join.learnsMemberId && member.isNew) drop(host, group, member, 'was never told its id')
+    if (join.learnsMemberId && member.isNew) drop(host, group, member, 'notStored')
     else armSession(host, member)
     join.reply(joinError(errorCode, member.memberId))
   }
@@ -242,18 +235,20 @@ export function failSyncs(host: GroupHost, group: ClassicGroup, errorCode: numbe
 }
 
 /** Removes a member and answers its parked requests. The caller decides what the group does next. */
-export function drop(host: GroupHost, group: ClassicGroup, member: Member, reason: string): void {
+export function drop(host: GroupHost, group: ClassicGroup, member: Member, reason: RebalanceReason, clientReason: string | null = null): void {
   host.timers.cancel(member.session)
   // The member may only be late, so it is told to join again under a new id.
   group.takeParkedJoin(member)?.reply(joinError(errorCodes.UNKNOWN_MEMBER_ID, ''))
   member.parkedSync?.(syncError(errorCodes.UNKNOWN_MEMBER_ID))
   member.parkedSync = null
   group.remove(member.memberId)
+  noteRemoval(group, member, reason)
   host.logEvent('info', 'group member removed', {
     groupId: group.groupId,
     memberId: member.memberId,
     groupInstanceId: member.groupInstanceId,
     reason,
+    ...(clientReason !== null && { clientReason }),
   })
 }
 
@@ -262,17 +257,17 @@ export function removeMember(
   host: GroupHost,
   group: ClassicGroup,
   member: Member,
-  reason: string,
+  reason: RebalanceReason,
 ): void {
   drop(host, group, member, reason)
-  afterRemoval(host, group, reason)
+  afterRemoval(host, group, { reason, member })
 }
 
-export function afterRemoval(host: GroupHost, group: ClassicGroup, reason: string): void {
+export function afterRemoval(host: GroupHost, group: ClassicGroup, cause: RebalanceCause): void {
   switch (group.state) {
     case 'Stable':
     case 'CompletingRebalance':
-      prepareRebalance(host, group, `member ${reason}`)
+      prepareRebalance(host, group, cause)
       break
     case 'PreparingRebalance':
       maybeCompleteJoin(host, group)
@@ -291,7 +286,7 @@ export function onSessionDeadline(host: GroupHost, group: ClassicGroup, memberId
   // A member with a parked request counts as alive. Only a first join has a deadline of its own.
   const isParked = member.parkedJoin !== null || member.parkedSync !== null
   if (isParked && !member.isNew) return
-  removeMember(host, group, member, 'session expired')
+  removeMember(host, group, member, 'sessionExpired')
 }
 
 export function onPendingDeadline(host: GroupHost, group: ClassicGroup, memberId: string): void {
@@ -303,8 +298,7 @@ export function onPendingDeadline(host: GroupHost, group: ClassicGroup, memberId
 export function onSyncDeadline(host: GroupHost, group: ClassicGroup): void {
   if (group.state !== 'CompletingRebalance' && group.state !== 'Stable') return
   if (group.pendingSync.size === 0) return
-  for (const memberId of group.pendingSync) {
-    drop(host, group, group.mustMember(memberId), 'did not sync in time')
-  }
-  prepareRebalance(host, group, 'members did not sync in time')
+  const late = [...group.pendingSync].map(memberId => group.mustMember(memberId))
+  for (const member of late) drop(host, group, member, 'syncTimeout')
+  prepareRebalance(host, group, { reason: 'syncTimeout', member: late[0] })
 }

@@ -1,4 +1,5 @@
 import type { ClassicGroup } from './group.ts'
+import { tellMoved, tellRebalancing } from './group-events.ts'
 import type { GroupHost } from './host.ts'
 import { memberFromRecord } from './member.ts'
 import { armSession, onSessionDeadline, prepareRebalance } from './rebalance.ts'
@@ -20,12 +21,14 @@ export function restoreGroup(host: GroupHost, group: ClassicGroup, metadata: Gro
   }
   const leader = metadata.leader === null ? undefined : group.member(metadata.leader)
   if (leader !== undefined) group.leaderId = leader.memberId
+  const eventId = tellMoved(host, group)
   if (metadata.members.some(member => member.assignment.length > 0)) {
     group.restore('Stable')
     if (group.size > host.config.maxSize)
-      prepareRebalance(host, group, 'group is over its maximal size')
+      prepareRebalance(host, group, { reason: 'groupFull', eventId })
   } else {
     group.restore('PreparingRebalance')
+    tellRebalancing(host, group, { reason: 'coordinatorMoved', eventId })
     host.timers.arm(group.joinTimer, group.rebalanceTimeoutMs)
   }
 }

@@ -5,11 +5,15 @@ import type { Shard } from '../shard/shard.ts'
 import { Completion } from './completion.ts'
 import { completionLingerMs, completionWaitMs, retryPauseMs } from './config.ts'
 import { completed, decideTimeout } from './decisions.ts'
+import type { TransactionPartition } from './requests.ts'
 import type { TransactionCoordinatorOptions } from './ports.ts'
 import type { TransactionRecord } from './records.ts'
 import { decideRound, type Round, type WaitingRequest } from './round.ts'
 import type { StoredTransactions } from './stored-transactions.ts'
 import { isPrepared, isResting, mayFollow, type Transaction } from './transaction.ts'
+
+/** An event names at most this many partitions. */
+const toldPartitionsMax = 20
 
 interface Host extends Shard<TransactionRecord, ActiveId> {
   readonly options: TransactionCoordinatorOptions
@@ -136,8 +140,21 @@ export class ActiveId {
   }
 
   #answer({ remarks, responses }: Round): void {
-    for (const [level, phrase] of remarks) this.#logEvent(level, phrase)
+    for (const remark of remarks) {
+      if ('abortedFor' in remark) this.#tellAbort(remark.abortedFor)
+      else this.#logEvent(...remark)
+    }
     for (const { request, response } of responses) request.reply(response)
+  }
+
+  #tellAbort(reason: 'timeout' | 'fenced'): void {
+    const { producerId = -1, producerEpoch } = this.stored ?? {}
+    this.#shard.options.tell({
+      kind: 'transaction.aborted',
+      about: { transactionalId: this.#id },
+      facts: { reason, producerId },
+      details: { producerEpoch },
+    })
   }
 
   #awaitMarkers(completion: Completion): void {
@@ -224,9 +241,30 @@ export class ActiveId {
         markers: options.markers,
         timers,
         logEvent: this.#logEvent,
+        onSlow: due => this.#tellSlow(transaction, due),
         onChange: () => this.#goOn(),
       })
     }
+  }
+
+  #tellSlow({ producerId, producerEpoch }: Transaction, due: readonly TransactionPartition[]): void {
+    const { clock, tell } = this.#shard.options
+    const named = Map.groupBy(due.slice(0, toldPartitionsMax), ({ topic }) => topic)
+    const topics = [...named].map(([name, partitions]) => ({
+      name,
+      partitions: partitions.map(({ partition }) => [partition, partition] as const),
+    }))
+    const waitMs = Math.round(clock.monotonicMs() - (this.#completion?.sinceMs ?? 0))
+    tell({
+      kind: 'transaction.slow',
+      about: { transactionalId: this.#id, topics },
+      facts: { producerId, waitMs },
+      details: {
+        producerEpoch,
+        markersDue: due.length,
+        partitions: [...named.values()].flat().map(each => `${each.topic}-${each.partition}`).join(),
+      },
+    })
   }
 
   #onTimeout(): void {

@@ -6,9 +6,6 @@ import type { MarkerSender } from './ports.ts'
 import type { TransactionPartition } from './requests.ts'
 import type { Transaction } from './transaction.ts'
 
-/** A line of the log names at most this many partitions. */
-const loggedPartitionsMax = 20
-
 interface CompletionOptions {
   readonly coordinatorEpoch: LeaderEpoch
   /** The time of the monotonic clock at which this coordinator began to send the markers. */
@@ -16,6 +13,8 @@ interface CompletionOptions {
   readonly markers: MarkerSender
   readonly timers: TimerQueue
   readonly logEvent: LogEvent
+  /** These partitions still lack their markers. It is called again and again. */
+  readonly onSlow: (due: readonly TransactionPartition[]) => void
   /** The last partition has its marker, or a partition has refused it. */
   readonly onChange: () => void
 }
@@ -111,11 +110,7 @@ export class Completion {
   }
 
   #onSlow(): void {
-    const named = [...this.#due].slice(0, loggedPartitionsMax)
-    this.#options.logEvent('warn', 'transaction is slow to complete', {
-      markersDue: this.#due.size,
-      partitions: named.map(({ topic, partition }) => `${topic}-${partition}`).join(','),
-    })
+    this.#options.onSlow([...this.#due])
     this.#options.timers.arm(this.#slowTimer, slowCompletionMs)
   }
 }

@@ -27,7 +27,7 @@ export interface DecisionContext {
 }
 
 /** What is logged when a decision has taken effect. */
-export type Remark = readonly [level: LogLevel, phrase: string]
+export type Remark = readonly [level: LogLevel, phrase: string] | { readonly abortedFor: 'timeout' | 'fenced' }
 
 export type Decision<R> =
   /** The answer needs no record. */
@@ -120,7 +120,7 @@ export function decideInit(
   if (current.state === 'Ongoing') {
     const next = aborted(current, context, { mayGoOn: !isNewProducer })
     if (next === null) return needsProducerId
-    return { kind: 'abortFirst', next, remark: ['info', 'transaction fenced'] }
+    return { kind: 'abortFirst', next, remark: { abortedFor: 'fenced' } }
   }
   if (isRepeat && producerEpoch <= clientEpochMax) {
     return {
@@ -228,7 +228,7 @@ export function decideTimeout(current: Transaction, context: DecisionContext): D
     mayGoOn: context.config.transactionVersion >= 2,
   })
   if (next === null) return needsProducerId
-  return { kind: 'write', next, response: undefined, remark: ['info', 'transaction timed out'] }
+  return { kind: 'write', next, response: undefined, remark: { abortedFor: 'timeout' } }
 }
 
 function prepared(

@@ -1,4 +1,4 @@
-import type { Clock, LogEvent, ProducerId } from '@trimaran/common'
+import type { Clock, LogEvent, ProducerId, Tell } from '@trimaran/common'
 import type { MarkerResult, TransactionMarker } from '@trimaran/protocol'
 import type { CoordinatorLog } from '../shard/coordinator-log.ts'
 import type { TransactionConfig } from './config.ts'
@@ -12,6 +12,7 @@ export interface TransactionCoordinatorOptions {
   readonly producerIds: ProducerIdSource
   readonly markers: MarkerSender
   readonly logEvent: LogEvent
+  readonly tell: Tell
 }
 
 export type NextProducerId =

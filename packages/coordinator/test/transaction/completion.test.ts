@@ -37,7 +37,7 @@ test('a commit is answered before its markers, and is complete after the last of
     oldestCompletingMs: 100_000,
   })
   expect(world.coordinator.describeOpen()).toMatchObject([{ transactionalId: 't' }])
-  expect(world.phrases).toContain('transaction is slow to complete')
+  expect(world.told[0]).toMatchObject({ kind: 'transaction.slow', about: { transactionalId: 't' } })
   world.marker(1).answer()
   await world.clock.run(5)
   expect(world.written()).toEqual(['Empty', 'Ongoing', 'PrepareCommit', 'CompleteCommit'])

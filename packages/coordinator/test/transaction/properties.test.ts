@@ -118,11 +118,12 @@ test('under faults an identity has one owner, a transaction one outcome, and eac
     await world.elect(1)
     expect(world.coordinator.describe('t'), 'the state after compaction').toEqual(described)
     for (const phrase of world.phrases) phrases.add(phrase)
+    for (const { kind, facts } of world.told) phrases.add(`${kind} ${facts.reason}`)
   }
   const rare = [
     'producer id rotated',
-    'transaction timed out',
-    'transaction fenced',
+    'transaction.aborted timeout',
+    'transaction.aborted fenced',
     'transaction resumed',
     'transaction end repeated',
     'transaction end too late',

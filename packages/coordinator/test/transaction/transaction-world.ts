@@ -93,6 +93,7 @@ export interface SentMarker extends TransactionMarker {
 export class TransactionWorld {
   readonly clock = new SettableClock()
   readonly log = new SimLog(this.clock)
+  readonly told = []
   readonly phrases: string[] = []
   readonly markers: SentMarker[] = []
   onMarker = (marker: SentMarker): void => void this.clock.after(0, () => marker.answer())
@@ -110,6 +111,7 @@ export class TransactionWorld {
           config: { ...testConfig, ...config },
           log: this.log.of(node),
           logEvent: (_level, phrase) => void this.phrases.push(phrase),
+          tell: event => `0.0.${this.told.push(event)}`,
           producerIds: { next: async () => this.#takeProducerId() },
           markers: { send: this.#send },
         }),

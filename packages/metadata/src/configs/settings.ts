@@ -15,6 +15,7 @@ http.token.file | string | null | R |  | A file that holds http.token.
 initial.acls | string | null | R |  | The ACLs that the cluster begins with; they are recorded once.
 initial.scram.credentials | password | null | R |  | The SCRAM users that the cluster begins with, as --add-scram takes them; they are recorded once.
 internal.topics.replicas.min | int | -1 | R | >=-1 | If positive, an internal topic whose replication factor is not given gets a replica on each registered broker, up to 3, and at least this many.
+journal.stalled.after.ms | long | 120000 | R | >=100 | After this time the journal tells of a group that commits no progress, and of a transaction that stays open.
 log.format | string | json | R |  | How the node's own log is written: json, a line per event, or text for people.
 log.level | string | info | R |  | The least severe level that is logged, or silent.
 memory.limit.bytes | long | -1 | R | >=-1 | The memory that the process may have, from which the sizes of its buffers follow; -1 is the limit of its container, 0 is none.

@@ -5,7 +5,9 @@
  * in a tagged field, and only to a client whose software is `trimaran`. Other clients get the same bytes as from Kafka,
  * and Kafka's brokers and earlier nodes, which send no such field, are never asked.
  */
-export const privateApis = {} as const
+import { describeEvents } from './32000-describe-events.ts'
+
+export const privateApis = { describeEvents,} as const
 
 const privateKeyMin = 32_000
 

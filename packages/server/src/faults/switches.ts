@@ -42,6 +42,7 @@ export class FaultSwitches {
       disk: this.#disk,
       ...(storage.ballast && { ballast: storage.ballast }),
       store,
+      journal: storage.journal,
       close: () => storage.close(),
       abandon: () => storage.abandon(),
     }

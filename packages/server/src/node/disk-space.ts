@@ -1,6 +1,8 @@
 import { diskStates, pause } from '@trimaran/common'
-import type { Clock, DiskRoom, DiskState, LogEvent, RoomUse, VolumeSize } from '@trimaran/common'
+import type { Clock, DiskFacts, DiskRoom, DiskState, RoomUse, Tell, VolumeSize } from '@trimaran/common'
 import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
+import { diskRemedy } from '@trimaran/journal/log-lines'
+import { DiskEvents } from '../journal/disk-events.ts'
 
 const mebibyte = 1024 * 1024
 /** Other programs write to the volume too. The node's own writes are counted, and bring the next look forward. */
@@ -22,7 +24,7 @@ export interface DiskSpaceOptions {
   readonly volume: () => Promise<VolumeSize | null>
   readonly clock: Clock
   readonly metrics: MetricsRegistry
-  readonly logEvent: LogEvent
+  readonly tell: Tell
   readonly nodeId: number
   /** `disk.reserve.bytes`; −1 lets it follow from the size of the volume. */
   readonly reserveBytes: number
@@ -47,6 +49,7 @@ export const defaultReserveBytes = (totalBytes: number): number =>
 export class DiskSpace implements DiskRoom {
   state: DiskState = 'hasRoom'
   readonly #options: DiskSpaceOptions
+  readonly #events: DiskEvents
   #size: VolumeSize | null = null
   #reserveBytes = 0
   /** All bytes that the node has given to its disk, and those of them that the last look is sure to have seen. */
@@ -56,13 +59,13 @@ export class DiskSpace implements DiskRoom {
   #nextLookAtBytes = Infinity
   #waitingCount = 0
   #isLooking = false
-  #hasWarned = false
   #isStopping = false
   #isHalted = false
   readonly #stopWaiters = new Set<() => void>()
 
   constructor(options: DiskSpaceOptions) {
     this.#options = options
+    this.#events = new DiskEvents(options)
     const gauge = (name: string, help: string, value: () => number): void =>
       options.metrics.gauge(bean('kafka.log', 'LogManager', name, help), value)
     const sizeOf = (key: keyof VolumeSize) => (): number => this.#size?.[key] ?? 0
@@ -101,7 +104,7 @@ export class DiskSpace implements DiskRoom {
   get warnings(): string[] {
     if (this.state === 'hasRoom') return []
     const refused = this.state === 'full' ? 'of producers' : 'at all, not even offset commits'
-    return [`${this.refusal} It takes no records ${refused}. To make room, ${remedy}.`]
+    return [`${this.refusal} It takes no records ${refused}. To make room, ${diskRemedy}.`]
   }
 
   spareBytes(use: RoomUse): number {
@@ -207,19 +210,14 @@ export class DiskSpace implements DiskRoom {
     if (isChoked || this.#waitingCount > 0) this.releaseBallast()
     else ballast?.restore()
     this.#judge()
-    this.#warnIfLow()
+    if (this.state === 'hasRoom') this.#events.looked(this.#facts())
   }
 
   #judge(): void {
     const state = this.#stateNow()
     if (state === this.state) return
     this.state = state
-    const { logEvent } = this.#options
-    const fields = this.#fields()
-    if (state === 'hasRoom') logEvent('info', 'disk has room again', fields)
-    else if (state === 'full')
-      logEvent('error', 'disk is full, producers are refused', { ...fields, hint: remedy })
-    else logEvent('error', 'disk is full, its reserve is used up', { ...fields, hint: remedy })
+    this.#events.stateChanged(state, this.#facts())
   }
 
   #stateNow(): DiskState {
@@ -230,15 +228,8 @@ export class DiskSpace implements DiskRoom {
     return usableBytes < fullBytes ? 'full' : 'hasRoom'
   }
 
-  #warnIfLow(): void {
-    if (this.#usableBytes >= 3 * this.#reserveBytes) this.#hasWarned = false
-    if (this.#hasWarned || !this.isLow) return
-    this.#hasWarned = true
-    if (this.state === 'hasRoom') this.#options.logEvent('warn', 'disk nearly full', this.#fields())
-  }
-
-  #fields(): Record<string, number> {
-    if (this.#size === null) return {}
+  #facts(): DiskFacts {
+    if (this.#size === null) return { totalBytes: null, usableBytes: null, reserveBytes: null }
     return {
       totalBytes: this.#size.totalBytes,
       usableBytes: Math.max(0, this.#usableBytes),
@@ -246,8 +237,6 @@ export class DiskSpace implements DiskRoom {
     }
   }
 }
-
-const remedy = 'delete topics or records, shorten their retention, or grow the volume'
 
 const inMebibytes = (sizeBytes: number): string =>
   `${(Math.max(0, sizeBytes) / mebibyte).toFixed(1)} MiB`

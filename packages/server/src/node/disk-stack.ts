@@ -1,4 +1,4 @@
-import type { Clock, Disk, LogEvent } from '@trimaran/common'
+import type { Clock, Disk, LogEvent, Tell } from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
 import { DiskWatch } from '../write-behind/disk-watch.ts'
 import { WriteBehindDisk } from '../write-behind/write-behind-disk.ts'
@@ -16,6 +16,7 @@ export function stackDisk(
     readonly openFileCountMax: number | undefined
     readonly clock: Clock
     readonly logEvent: LogEvent
+    readonly tell: Tell
     readonly metrics: MetricsRegistry
     readonly nodeId: number
     readonly reserveBytes: number

@@ -1,7 +1,11 @@
-import { AssertionError, type Clock, type LogEvent } from '@trimaran/common'
+import type { Clock, LogEvent, NodeId, Tell } from '@trimaran/common'
+import { deathOf } from '../journal/node-events.ts'
 import type { ClusterNodeOptions } from './node-options.ts'
 
-type Ports = Pick<ClusterNodeOptions, 'clock' | 'logEvent' | 'onFatal'>
+type Ports = Pick<ClusterNodeOptions, 'clock' | 'logEvent' | 'onFatal'> & {
+  readonly nodeId: NodeId
+  readonly tell: Tell
+}
 
 /**
  * Halts a node at its first unexpected error, and lets nothing of it run afterwards. Other replicas can replace a node
@@ -33,10 +37,12 @@ export class FailStop {
     },
   }
 
-  /** A halted node logs nothing. */
+  /** A halted node logs nothing, and tells nothing. */
   readonly logEvent: LogEvent = (level, phrase, fields) => {
     if (!this.#isHalted) this.#ports.logEvent(level, phrase, fields)
   }
+
+  readonly tell: Tell = event => (this.#isHalted ? '' : this.#ports.tell(event))
 
   constructor(ports: Ports, haltParts: () => void) {
     this.#ports = ports
@@ -60,8 +66,7 @@ export class FailStop {
   fail(error: unknown): void {
     if (this.#isHalted) return
     this.halt()
-    const phrase = error instanceof AssertionError ? 'invariant broken, node halts' : 'node halts'
-    this.#ports.logEvent('fatal', phrase, { err: error })
+    this.#ports.tell(deathOf(this.#ports.nodeId, error))
     this.#ports.onFatal?.(error)
   }
 

@@ -4,6 +4,7 @@ import type { MetricsRegistry } from '@trimaran/common/metrics'
 import type { Endpoint, InitialSecurity } from '@trimaran/metadata'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
 import type { MemoryBudgets } from '../config/memory-budgets.ts'
+import type { Journal } from '../journal/journal.ts'
 import type { PeerAddress, PeerLinks } from '../rpc/peer-links.ts'
 import type { Ballast } from './disk-space.ts'
 import type { FormerDisk } from './former-disk.ts'
@@ -45,6 +46,8 @@ export interface ClusterNodeOptions {
   readonly store: QuorumStore
   readonly links: PeerLinks
   readonly logEvent: LogEvent
+  /** Without one the node keeps its events in memory. */
+  readonly journal?: Journal | undefined
   /** A node has this if one of its listeners has TLS. */
   readonly checkStores?: CheckStores | undefined
   /** Reports that the node has halted for a broken invariant or a refused membership. The process should end. */

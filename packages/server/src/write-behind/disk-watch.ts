@@ -1,9 +1,9 @@
-import type { Clock, LogEvent } from '@trimaran/common'
+import type { Clock, EventId, NodeId, Tell } from '@trimaran/common'
 import { bean, type Histogram, type MetricsRegistry } from '@trimaran/common/metrics'
 
 /** A healthy device takes some milliseconds for a change, or a tenth of a second when it has much to write back. */
 const slowMs = 1_000
-/** The least time between two warnings. */
+/** The least time between two warnings. A disk without a slow change for that long is fast again. */
 const quietMs = 10_000
 
 /** The buckets range from 1/16 ms to 8 s. */
@@ -15,22 +15,26 @@ interface Work {
   readonly startedMs: number
 }
 
-/** Measures how long the disk takes for each change, and logs which file waits when it is slow. */
+/** Measures how long the disk takes for each change, and tells which file waits when it is slow. */
 export class DiskWatch {
   readonly #clock: Clock
-  readonly #logEvent: LogEvent
+  readonly #tell: Tell
+  readonly #about: { readonly nodes: readonly NodeId[] }
   readonly #time: Histogram
   readonly #underWay = new Set<Work>()
   #isArmed = false
   #toldMs = -Infinity
+  #slow: { readonly eventId: EventId; readonly sinceMs: number; lastMs: number } | null = null
 
   constructor(options: {
     readonly clock: Clock
-    readonly logEvent: LogEvent
+    readonly nodeId: NodeId
+    readonly tell: Tell
     readonly metrics: MetricsRegistry
   }) {
     this.#clock = options.clock
-    this.#logEvent = options.logEvent
+    this.#tell = options.tell
+    this.#about = { nodes: [options.nodeId] }
     const disk = (name: string, help: string) => bean('trimaran.log', 'Disk', name, help)
     this.#time = options.metrics.histogram(
       disk('WriteTimeMs', 'A change of the data directory, ms'),
@@ -54,12 +58,14 @@ export class DiskWatch {
     this.#arm()
     await work()
     this.#underWay.delete(mine)
-    this.#time.record(this.#clock.monotonicMs() - mine.startedMs)
+    const nowMs = this.#clock.monotonicMs()
+    this.#time.record(nowMs - mine.startedMs)
+    if (this.#slow !== null && nowMs - mine.startedMs >= slowMs) this.#slow.lastMs = nowMs
   }
 
   /** Looks once a second while a change is under way, because a disk that hangs never answers. */
   #arm(): void {
-    if (this.#isArmed || this.#underWay.size === 0) return
+    if (this.#isArmed || (this.#underWay.size === 0 && this.#slow === null)) return
     this.#isArmed = true
     this.#clock.wakeAt(this.#clock.monotonicMs() + slowMs, () => {
       this.#isArmed = false
@@ -71,14 +77,25 @@ export class DiskWatch {
   #look(): void {
     const [oldest] = this.#underWay
     const nowMs = this.#clock.monotonicMs()
-    if (oldest === undefined || nowMs - oldest.startedMs < slowMs || nowMs - this.#toldMs < quietMs)
-      return
+    if (oldest === undefined || nowMs - oldest.startedMs < slowMs) return this.#tellIfFast(nowMs)
+    if (this.#slow !== null) this.#slow.lastMs = nowMs
+    if (nowMs - this.#toldMs < quietMs) return
     this.#toldMs = nowMs
-    this.#logEvent('warn', 'disk is slow', {
-      doing: oldest.doing,
-      path: oldest.path,
-      waitMs: Math.round(nowMs - oldest.startedMs),
-      changesUnderWay: this.#underWay.size,
+    const eventId = this.#tell({
+      kind: 'disk.slow',
+      about: this.#about,
+      cause: this.#slow?.eventId ?? null,
+      facts: { doing: oldest.doing, waitMs: Math.round(nowMs - oldest.startedMs) },
+      details: { path: oldest.path, changesUnderWay: this.#underWay.size },
     })
+    this.#slow ??= { eventId, sinceMs: oldest.startedMs, lastMs: nowMs }
+  }
+
+  #tellIfFast(nowMs: number): void {
+    if (this.#slow === null || nowMs - this.#slow.lastMs < quietMs) return
+    const { eventId: cause, sinceMs, lastMs } = this.#slow
+    this.#slow = null
+    const facts = { slowMs: Math.round(lastMs - sinceMs) }
+    this.#tell({ kind: 'disk.recovered', about: this.#about, cause, facts })
   }
 }

@@ -4,6 +4,7 @@ import type { ReplicationContext } from '../context.ts'
 import type { FollowerSide } from '../follower/follower-side.ts'
 import { isInIsrOrElr } from '../isr.ts'
 import type { Partition } from '../partition.ts'
+import { aboutReplica } from '../replica-events.ts'
 import type { PartitionName } from '../types.ts'
 import type { LostReplicas } from './lost-replicas.ts'
 
@@ -46,18 +47,17 @@ export class DamagedReplicas {
   }
 
   onDamage(partition: Partition, error: ClusterError): void {
-    const { topicId, topicName, partition: number } = partition
+    const { topicId, partition: number } = partition
     const key = partitionKey(topicId, number)
     if (partition.failure || this.#damaged.has(key)) return
     const setAsideMs = this.#setAsideMs.get(key) ?? -Infinity
     if (this.#context.clock.monotonicMs() < setAsideMs + copyIntervalMinMs) return
     this.#damaged.set(key, { topicId, partition: number })
-    this.#context.logEvent('error', 'replica damaged', {
-      topic: topicName,
-      partition: number,
-      role: partition.role,
-      isr: partition.isr,
-      err: error,
+    this.#context.tell({
+      kind: 'replica.damaged',
+      about: aboutReplica(this.#context.brokerId, partition),
+      facts: { reason: 'corrupt', code: error.code },
+      details: { role: partition.role, isr: partition.isr, err: error },
     })
     this.handOver(partition)
   }

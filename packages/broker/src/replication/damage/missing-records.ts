@@ -1,8 +1,9 @@
-import { ClusterError, noLeader, type TopicId } from '@trimaran/common'
+import { ClusterError, noLeader, type TopicId, type NewEvent } from '@trimaran/common'
 import type { DamagedLog, LogDirectory, Loss } from '@trimaran/log'
 import type { PartitionImage } from '@trimaran/metadata'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
+import { aboutReplica } from '../replica-events.ts'
 import type { LackingReplica, PartitionName } from '../types.ts'
 
 /**
@@ -31,9 +32,9 @@ export class MissingRecords {
   onHosted(partition: Partition): void {
     const loss = this.#logs.lossOf(partition.log)
     if (loss === undefined) return
-    const phrase =
-      loss.logEndOffset === null ? 'directory of a replica is missing' : 'end of a log is missing'
-    this.#log(phrase, partition, loss)
+    const reason = loss.logEndOffset === null ? 'missingDirectory' : 'missingEnd'
+    const facts = { reason, code: null } as const
+    this.#context.tell({ kind: 'replica.damaged', facts, ...this.#placeOf(partition, loss) })
   }
 
   /** With a leader elsewhere, the replica is one that is behind, like any other. */
@@ -49,7 +50,12 @@ export class MissingRecords {
   beforeLead(partition: Partition, image: PartitionImage): boolean {
     const loss = this.#logs.lossOf(partition.log)
     if (loss === undefined) return false
-    this.#log('partition goes on without its missing records', partition, loss)
+    this.#context.tell({
+      kind: 'replica.salvaged',
+      facts: { reason: 'missing' },
+      cost: { lostRecords: Math.max(0, loss.formerEndOffset - partition.logEndOffset) },
+      ...this.#placeOf(partition, loss),
+    })
     const hasOtherReplicas = image.replicas.length > 1
     const terms = {
       leaderEpoch: image.leaderEpoch,
@@ -102,14 +108,13 @@ export class MissingRecords {
     return lacking
   }
 
-  #log(phrase: string, { topicName, partition, log }: Partition, loss: Loss): void {
-    this.#context.logEvent(loss.isOfUnsyncedTail ? 'warn' : 'error', phrase, {
-      topic: topicName,
-      partition,
-      directory: log.directory,
-      logEndOffset: log.logEndOffset,
-      formerEndOffset: loss.formerEndOffset,
-    })
+  #placeOf(partition: Partition, loss: Loss): Pick<NewEvent, 'about' | 'details'> {
+    const { directory, logEndOffset } = partition.log
+    const { formerEndOffset, isOfUnsyncedTail } = loss
+    return {
+      about: aboutReplica(this.#context.brokerId, partition),
+      details: { directory, logEndOffset, formerEndOffset, isOfUnsyncedTail },
+    }
   }
 }
 

@@ -147,11 +147,9 @@ export class FollowerSide {
 
   #cut(partition: Partition, follower: FollowerState, cut: LogCut): Applied {
     follower.agreesWithLeader = false
-    const from = partition.logEndOffset
     const outcome = this.#cuts.cut(partition, follower, cut)
     if (outcome !== 'done') return outcome
     partition.clampHighWatermark()
-    this.#log('info', 'follower truncated its log', partition, { from, to: partition.logEndOffset })
     this.#consumers.wake(partition)
     return 'again'
   }

@@ -2,6 +2,7 @@ import { ClusterError, type Offset } from '@trimaran/common'
 import type { CutTerms, KeptTail } from '@trimaran/log'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
+import { aboutReplica } from '../replica-events.ts'
 import type { FollowerState } from './follower-state.ts'
 
 /** What a leader's answer demands of a follower's log. */
@@ -11,6 +12,8 @@ export interface LogCut {
   readonly offset: Offset
   readonly leaderLogStartOffset: Offset
 }
+
+const reasons = { truncate: 'diverged', restart: 'behind', copyAnew: 'compacted' } as const
 
 /** A follower without room tries again every second, and one log line a minute tells as much. */
 const noRoomReportIntervalMs = 60_000
@@ -44,8 +47,10 @@ export class LogCuts {
     if (kept !== null && status === 'noRoom') return this.#waitForRoom(partition, kept)
     if (status !== 'durable') return 'idle'
     this.#kept.delete(partition)
+    const from = partition.logEndOffset
     if (isPartial) partition.log.truncateTo(cut.offset, kept)
     else partition.log.truncateFullyAndStartAt(cut.offset, kept)
+    this.#tell(partition, cut, from, kept)
     if (kept !== null) this.#report(partition, kept)
     return 'done'
   }
@@ -98,6 +103,20 @@ export class LogCuts {
       hint: 'the leader lacks these records; this replica stays behind until its disk has room for a copy',
     })
     return 'backOff'
+  }
+
+  #tell(partition: Partition, { kind }: LogCut, from: Offset, kept: KeptTail | null): void {
+    const { leader, leaderEpoch, logEndOffset: to } = partition
+    const { reason, firstOffset, endOffset, highWatermark } = kept?.note ?? {}
+    const records = (endOffset ?? 0) - (firstOffset ?? 0)
+    const isLoss = reason === 'cut' || reason === 'uncleanElection'
+    const lostRecords = Math.min(records, (highWatermark ?? 0) - (firstOffset ?? 0))
+    this.#context.tell({
+      kind: 'log.truncated',
+      about: aboutReplica(this.#context.brokerId, partition),
+      facts: { reason: isLoss ? 'diverged' : reasons[kind], leader, leaderEpoch, from, to, records },
+      cost: isLoss ? { lostRecords } : {},
+    })
   }
 
   #report({ leader, leaderEpoch }: Partition, { path, note }: KeptTail): void {

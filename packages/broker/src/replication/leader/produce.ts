@@ -5,6 +5,7 @@ import type { ProducePart } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
 import type { Acks, AppendPartition, AppendRequest, AppendResult } from '../types.ts'
 import type { LeaderSide } from './leader-side.ts'
+import { RefusedWrites } from './refused-writes.ts'
 
 /**
  * Appends the batches of producers and coordinators to the logs that this broker leads.
@@ -16,11 +17,13 @@ import type { LeaderSide } from './leader-side.ts'
 export class Produces {
   readonly #context: ReplicationContext
   readonly #leaderSide: LeaderSide
+  readonly #refusedWrites: RefusedWrites
   parkedCount = 0
 
   constructor(context: ReplicationContext, leaderSide: LeaderSide) {
     this.#context = context
     this.#leaderSide = leaderSide
+    this.#refusedWrites = new RefusedWrites(context)
   }
 
   /** Appends all batches before it returns, in their order. Only the answer waits, and it never rejects. */
@@ -67,8 +70,10 @@ export class Produces {
     if (part.refusal)
       return { ...refused(part.refusal.errorCode), errorMessage: part.refusal.errorMessage }
     const noRoom = this.#context.disks.refusalOf(partition, part)
+    const lacksReplicas = acks === -1 && !leading.hasEnoughReplicas
+    if (noRoom || lacksReplicas) this.#refusedWrites.refused(partition, noRoom?.brokerId ?? null)
     if (noRoom) return { ...refused(noRoom.errorCode), errorMessage: noRoom.errorMessage }
-    if (acks === -1 && !leading.hasEnoughReplicas) return refused(errorCodes.NOT_ENOUGH_REPLICAS)
+    if (lacksReplicas) return refused(errorCodes.NOT_ENOUGH_REPLICAS)
     const endBefore = log.logEndOffset
     const startMs = clock.monotonicMs()
     try {

@@ -4,6 +4,7 @@ import type { ReplicationContext } from '../context.ts'
 import type { Flusher } from '../flusher.ts'
 import type { LeaderSide } from '../leader/leader-side.ts'
 import type { Partition } from '../partition.ts'
+import { aboutReplica } from '../replica-events.ts'
 import { Cleaner } from './cleaner.ts'
 
 interface HousekeepingOptions {
@@ -125,11 +126,30 @@ export class Housekeeping {
       partition.log.roll()
     const reading = partition.log.prepareRetention(partition.highWatermark, nowWallMs)
     if (reading !== null) return reading
-    const { lastStableOffset } = partition
+    const { lastStableOffset, logStartOffset, sizeBytes } = partition
     const removed = partition.log.enforceRetention(partition.highWatermark, nowWallMs)
+    if (removed > 0 && partition.leading) this.#tellRetention(partition, removed, { logStartOffset, sizeBytes })
     if (partition.lastStableOffset > lastStableOffset) leaderSide.wakeReaders(partition)
     else if (removed > 0) leaderSide.sessions.wake(partition.positions)
     return undefined
+  }
+
+  /** Only the leader tells, or each deletion would be told by every replica. */
+  #tellRetention(
+    partition: Partition,
+    segments: number,
+    before: Pick<Partition, 'logStartOffset' | 'sizeBytes'>,
+  ): void {
+    const { brokerId, tell } = this.#options.context
+    const { retentionBytes } = partition.log.config
+    const records = partition.logStartOffset - before.logStartOffset
+    const isForSize = retentionBytes >= 0 && partition.sizeBytes >= retentionBytes
+    const reason = records === 0 ? 'deleteRecords' : isForSize ? 'size' : 'time'
+    tell({
+      kind: 'segments.deleted',
+      about: aboutReplica(brokerId, partition),
+      facts: { reason, segments, bytes: before.sizeBytes - partition.sizeBytes, records },
+    })
   }
 
   #flushIfDue(partition: Partition): void {

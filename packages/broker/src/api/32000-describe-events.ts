@@ -1,0 +1,50 @@
+/**
+ * DescribeEvents v0, a private api: a page of this node's journal. It needs neither a quorum nor a controller.
+ *
+ * It is never refused, but leaves out what the caller may not see (`access/visible-events.ts`).
+ */
+import type { ClusterEvent } from '@trimaran/common'
+import { lineOf, type Stream, streams } from '@trimaran/journal/file-format'
+import { errorCodes, privateApis, type ResponseOf } from '@trimaran/protocol'
+import { checkedByHandler } from '../access/rules.ts'
+import { visibleEvents } from '../access/visible-events.ts'
+import { utf8 } from '../sasl/encodings.ts'
+import { handler, type AdminContext } from './handler.ts'
+
+export interface EventQuery {
+  readonly stream: Stream
+  readonly sinceMs: number
+  readonly untilMs: number
+  readonly cursor: string | null
+}
+
+export interface EventPage {
+  readonly events: readonly ClusterEvent[]
+  /** Null after the last page. */
+  readonly cursor: string | null
+}
+
+/** Reads the node's journal. It never rejects. */
+export type ReadEvents = (query: EventQuery) => Promise<EventPage>
+
+const cursorForm = /^(r\d{1,15}|stored|\d{1,15}:\d{1,15})$/
+
+export const describeEvents = handler({
+  api: privateApis.describeEvents,
+  versions: { min: 0, max: 0 },
+  access: checkedByHandler,
+  handle: async (request, context: AdminContext) => {
+    const stream = streams.find(each => each === request.stream)
+    if (stream === undefined || !cursorForm.test(request.cursor ?? 'stored'))
+      return failed(request, errorCodes.INVALID_REQUEST)
+    const page = await context.readEvents({ ...request, stream })
+    const lines = visibleEvents(page.events, context.caller).map(lineOf)
+    const events = utf8(lines.join(''))
+    return { errorCode: errorCodes.NONE, events, nextCursor: page.cursor }
+  },
+  errorResponse: failed,
+})
+
+function failed(_request: unknown, errorCode: number): ResponseOf<typeof privateApis.describeEvents> {
+  return { errorCode, events: new Uint8Array(), nextCursor: null }
+}

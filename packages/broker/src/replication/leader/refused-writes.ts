@@ -1,0 +1,119 @@
+import type { BrokerId, EventId, LocalFacts } from '@trimaran/common'
+import { rangesOf } from '@trimaran/journal/partition-ranges'
+import type { ReplicationContext } from '../context.ts'
+import type { Partition } from '../partition.ts'
+
+type EndReason = LocalFacts['writes.resumed']['reason']
+
+/** The partitions of one topic that refuse writes for one reason. */
+interface Episode {
+  readonly topicName: string
+  /** Null if too few replicas are in sync. */
+  readonly fullNode: BrokerId | null
+  readonly sinceMs: number
+  readonly partitions: Set<Partition>
+  eventId: EventId | null
+  untoldCount: number
+  /** The ISR and its minimum at the last refusal. */
+  inSync: number
+  required: number
+}
+
+const lookEveryMs = 1000
+
+/** Tells when a leader begins and ends to refuse writes. A refusal itself is only counted: clients retry at full speed. */
+export class RefusedWrites {
+  readonly #context: ReplicationContext
+  readonly #episodes = new Map<string, Episode>()
+  #isArmed = false
+
+  constructor(context: ReplicationContext) {
+    this.#context = context
+  }
+
+  refused(partition: Partition, fullNode: BrokerId | null): void {
+    const { topicName } = partition
+    const key = `${topicName} ${fullNode}`
+    const episode = this.#episodes.get(key) ?? {
+      topicName,
+      fullNode,
+      sinceMs: this.#context.clock.monotonicMs(),
+      partitions: new Set(),
+      eventId: null,
+      untoldCount: 0,
+      inSync: 0,
+      required: 0,
+    }
+    this.#episodes.set(key, episode)
+    episode.partitions.add(partition)
+    episode.untoldCount++
+    episode.inSync = partition.leading?.isrState.isr.size ?? 0
+    episode.required = partition.effectiveMinIsr
+    // A leader hears of its smaller ISR before the metadata bring the event that is the cause.
+    const isExplained = fullNode !== null || partition.image.isr.length < partition.effectiveMinIsr
+    if (episode.eventId === null && isExplained) this.#tellRefusals(episode)
+    this.#arm()
+  }
+
+  #arm(): void {
+    if (this.#isArmed || this.#episodes.size === 0) return
+    this.#isArmed = true
+    const { clock, timers } = this.#context
+    timers.at(clock.monotonicMs() + lookEveryMs, () => {
+      this.#isArmed = false
+      for (const [key, episode] of this.#episodes) {
+        if (episode.untoldCount > 0) this.#tellRefusals(episode)
+        this.#tellEnds(episode)
+        if (episode.partitions.size === 0) this.#episodes.delete(key)
+      }
+      this.#arm()
+    })
+  }
+
+  #tellRefusals(episode: Episode): void {
+    const { fullNode, eventId, untoldCount, inSync, required } = episode
+    episode.untoldCount = 0
+    episode.eventId = this.#context.tell({
+      kind: 'writes.refused',
+      ...(eventId !== null && { continues: eventId }),
+      about: this.#about(episode, [...episode.partitions]),
+      facts: {
+        reason: fullNode === null ? 'tooFewInSync' : 'diskFull',
+        inSync,
+        required,
+        fullNode,
+      },
+      cost: { refusedRequests: untoldCount },
+    })
+  }
+
+  #tellEnds(episode: Episode): void {
+    const pauseMs = Math.round(this.#context.clock.monotonicMs() - episode.sinceMs)
+    const byReason = Map.groupBy(episode.partitions, each => this.#endOf(each, episode))
+    for (const [reason, ended] of byReason) {
+      if (reason === null) continue
+      for (const partition of ended) episode.partitions.delete(partition)
+      const about = this.#about(episode, ended)
+      this.#context.tell({ kind: 'writes.resumed', about, facts: { reason }, cost: { pauseMs } })
+      // The event names the partitions that have resumed, so it must not go on for the others.
+      episode.eventId = null
+    }
+  }
+
+  #endOf(partition: Partition, { fullNode }: Episode): EndReason | null {
+    const { disks, brokerId } = this.#context
+    if (!partition.leading) return 'leaderMoved'
+    if (fullNode === null) {
+      const isKnown = partition.image.isr.length >= partition.effectiveMinIsr
+      return isKnown && partition.leading.hasEnoughReplicas ? 'enoughInSync' : null
+    }
+    const isNeeded = fullNode === brokerId || partition.isr.includes(fullNode)
+    if (!isNeeded) return 'enoughInSync'
+    return disks.lacksRoom(fullNode, false) ? null : 'diskFreed'
+  }
+
+  #about({ topicName: name }: Episode, partitions: readonly Partition[]) {
+    const ranges = rangesOf(partitions.map(({ partition }) => partition))
+    return { nodes: [this.#context.brokerId], topics: [{ name, partitions: ranges }] }
+  }
+}

@@ -1,0 +1,18 @@
+import type { About, BrokerId, ClusterError, NewEvent } from '@trimaran/common'
+
+interface Name {
+  readonly topicName: string
+  readonly partition: number
+}
+
+export const aboutReplica = (brokerId: BrokerId, { topicName: name, partition }: Name): About => ({
+  nodes: [brokerId],
+  topics: [{ name, partitions: [[partition, partition]] }],
+})
+
+export const replicaOffline = (brokerId: BrokerId, replica: Name, err: ClusterError): NewEvent => ({
+  kind: 'replica.damaged',
+  about: aboutReplica(brokerId, replica),
+  facts: { reason: 'offline', code: err.code },
+  details: { err },
+})

@@ -1,0 +1,157 @@
+import type { About, BrokerId, Clock, EventId, Offset, ProducerId, Tell } from '@trimaran/common'
+import type { GroupCoordinator, GroupOffsets } from '@trimaran/coordinator'
+import { rangesOf } from '@trimaran/journal/partition-ranges'
+import type { Image } from '@trimaran/metadata'
+import type { ReplicaManager } from './replication/replica-manager.ts'
+import { aboutReplica } from './replication/replica-events.ts'
+import { Turns } from './replication/turns.ts'
+import type { HostedPartition } from './replication/types.ts'
+
+export interface StallsOptions {
+  readonly nodeId: BrokerId
+  readonly config: { readonly stalledAfterMs: number }
+  readonly clock: Clock
+  readonly tell: Tell
+  readonly image: () => Image
+  readonly replicas: Pick<ReplicaManager, 'partition' | 'partitions'>
+  readonly groups: Pick<GroupCoordinator, 'committed'>
+}
+
+interface Seen {
+  readonly offset: Offset
+  readonly sinceMs: number
+}
+
+/** The partitions of one topic in which records wait for one group. */
+interface Waiting {
+  readonly about: About
+  readonly partitions: ReadonlyMap<number, Seen>
+  readonly eventId: EventId | null
+}
+
+interface Open extends Seen {
+  readonly producerId: ProducerId
+  eventId: EventId | null
+}
+
+/** A stall is told at most a quarter later than it is due. */
+const looksPerStall = 4
+/** A step is one partition, or one topic of one group. */
+const stepsPerTurn = 500
+
+/**
+ * Notices what does not happen: groups that commit no progress, and transactions that stay open. No request shows
+ * that, so it looks from time to time. A coordinator knows the end of a partition only if it holds a replica of it.
+ */
+export class Stalls {
+  readonly #options: StallsOptions
+  readonly #turns: Turns
+  #waiting = new Map<string, Waiting>()
+  readonly #open = new Map<HostedPartition, Open>()
+  #cancel: () => void = () => {}
+
+  constructor(options: StallsOptions) {
+    this.#options = options
+    this.#turns = new Turns({ clock: options.clock, stepsPerTurn, onTurnEnd: () => {} })
+  }
+
+  start(): void {
+    const { clock, config } = this.#options
+    this.#cancel = clock.wakeAt(clock.monotonicMs() + config.stalledAfterMs / looksPerStall, () => {
+      if (this.#turns.isIdle) this.#turns.run(this.#look())
+      this.start()
+    })
+  }
+
+  stop(): void {
+    this.#cancel()
+    this.#turns.stop()
+  }
+
+  *#look(): Generator<void> {
+    const { replicas, groups, tell } = this.#options
+    for (const partition of new Set([...this.#open.keys(), ...replicas.partitions()]))
+      yield this.#lookAtTransactions(partition)
+    const before = this.#waiting
+    this.#waiting = new Map()
+    const withMembers = new Set<string>()
+    const coordinated = new Set<string>()
+    for (const group of groups.committed()) {
+      coordinated.add(group.groupId)
+      if (group.memberCount > 0) withMembers.add(group.groupId)
+      for (const topic of group.memberCount > 0 ? [...group.offsets.keys()] : [])
+        yield this.#lookAtGroup(group, topic, before)
+      yield
+    }
+    for (const { about, eventId } of before.values()) {
+      if (eventId === null) continue
+      const groupId = about.group ?? ''
+      const gone = coordinated.has(groupId) ? 'empty' : 'moved'
+      const facts = { type: 'classic', reason: withMembers.has(groupId) ? 'committed' : gone } as const
+      tell({ kind: 'group.resumed', about, cause: eventId, facts })
+    }
+  }
+
+  /** Takes the topic's entry out of `before`, unless its stall has ended. */
+  #lookAtGroup(group: GroupOffsets, name: string, before: Map<string, Waiting>): void {
+    const { clock, config, image, replicas, tell } = this.#options
+    const key = `${name} ${group.groupId}`
+    const known = before.get(key)
+    const topicId = image().topicsByName.get(name)?.id ?? ''
+    const nowMs = clock.monotonicMs()
+    const partitions = new Map<number, Seen>()
+    const stalled = { partitions: [] as number[], lag: 0, sinceMs: nowMs }
+    for (const [number, { offset }] of group.offsets.get(name) ?? []) {
+      const lag = (replicas.partition(topicId, number)?.lastStableOffset ?? 0) - offset
+      // The marker of a transaction has an offset, which most clients do not commit.
+      if (offset < 0 || lag <= 1) continue
+      const last = known?.partitions.get(number)
+      const seen = last?.offset === offset ? last : { offset, sinceMs: nowMs }
+      partitions.set(number, seen)
+      if (nowMs - seen.sinceMs < config.stalledAfterMs) continue
+      stalled.partitions.push(number)
+      stalled.lag += lag
+      stalled.sinceMs = Math.min(stalled.sinceMs, seen.sinceMs)
+    }
+    const isStalled = stalled.partitions.length > 0 && group.isSubscribedTo(name)
+    if (isStalled && known !== undefined && known.eventId !== null) {
+      before.delete(key)
+      this.#waiting.set(key, { ...known, partitions })
+    } else if (partitions.size > 0) {
+      const topics = [{ name, partitions: rangesOf(stalled.partitions) }]
+      const about = { group: group.groupId, topics }
+      const idleMs = Math.round(nowMs - stalled.sinceMs)
+      const facts = { type: 'classic', members: group.memberCount, lag: stalled.lag, idleMs }
+      const eventId = isStalled ? tell({ kind: 'group.stalled', about, facts }) : null
+      this.#waiting.set(key, { about, partitions, eventId })
+    }
+  }
+
+  #lookAtTransactions(partition: HostedPartition): void {
+    const { nodeId, clock, config, tell } = this.#options
+    const isLeader = partition.role === 'leader'
+    const [oldest] = isLeader ? partition.openTransactions() : []
+    const known = this.#open.get(partition)
+    const nowMs = clock.monotonicMs()
+    if (known !== undefined && known.offset === oldest?.currentTransactionFirstOffset) {
+      const { producerId, offset: firstOffset, sinceMs } = known
+      if (nowMs - sinceMs < config.stalledAfterMs) return
+      const facts = { producerId, firstOffset, openMs: Math.round(nowMs - sinceMs) }
+      const about = aboutReplica(nodeId, partition)
+      known.eventId ??= tell({ kind: 'transaction.hanging', about, facts })
+      return
+    }
+    if (known !== undefined && known.eventId !== null) {
+      tell({
+        kind: 'transaction.released',
+        about: aboutReplica(nodeId, partition),
+        cause: known.eventId,
+        facts: { producerId: known.producerId, reason: isLeader ? 'ended' : 'leaderMoved' },
+        cost: { pauseMs: Math.round(nowMs - known.sinceMs) },
+      })
+    }
+    if (oldest === undefined) return void this.#open.delete(partition)
+    const { producerId, currentTransactionFirstOffset: offset } = oldest
+    this.#open.set(partition, { producerId, offset, sinceMs: nowMs, eventId: null })
+  }
+}

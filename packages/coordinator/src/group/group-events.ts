@@ -1,0 +1,85 @@
+/** Tells the journal why a group rebalances, and how long its members stood still. */
+import type { EventId, GroupMemberFacts, LocalFacts, RebalanceReason } from '@trimaran/common'
+import type { ClassicGroup } from './group.ts'
+import type { GroupHost } from './host.ts'
+import type { Member } from './member.ts'
+
+export interface RebalanceCause {
+  readonly reason: RebalanceReason
+  readonly member?: Member | undefined
+  /** The client's own words (KIP-800). */
+  readonly clientReason?: string | null | undefined
+  readonly eventId?: EventId
+}
+
+/** A rebalance lasts until the group is stable or empty, however often it begins again. */
+export interface Rebalance {
+  readonly eventId: EventId
+  readonly sinceMs: number
+  readonly membersBefore: number
+  readonly facts: LocalFacts['group.rebalancing']
+  readonly removed: LocalFacts['group.rebalanced']['removed'][number][]
+}
+
+const type = 'classic'
+const removedMax = 5
+/** Clients choose these texts, of up to 32 kB each. Java's client cuts its reason at the same length. */
+const textLengthMax = 255
+
+const cut = (text: string): string => text.slice(0, textLengthMax)
+
+const factsOf = ({ memberId, clientId, clientHost, groupInstanceId }: Member): GroupMemberFacts => ({
+  memberId: cut(memberId),
+  clientId: cut(clientId),
+  clientHost,
+  groupInstanceId: groupInstanceId && cut(groupInstanceId),
+})
+
+export function tellRebalancing(host: GroupHost, group: ClassicGroup, cause: RebalanceCause): void {
+  const { reason, member, clientReason = null } = cause
+  const facts = {
+    type,
+    generation: group.generation,
+    members: group.size,
+    reason,
+    member: member === undefined ? null : factsOf(member),
+    clientReason: clientReason && cut(clientReason),
+  }
+  const eventId = host.tell({
+    kind: 'group.rebalancing',
+    about: { group: group.groupId },
+    cause: group.rebalance?.eventId ?? cause.eventId ?? null,
+    facts,
+    details: { generationId: group.generation },
+  })
+  const membersBefore = group.stored.metadata?.members.length ?? 0
+  group.rebalance ??= { eventId, sinceMs: host.monotonicMs(), membersBefore, facts, removed: [] }
+}
+
+export function noteRemoval(group: ClassicGroup, member: Member, reason: RebalanceReason): void {
+  const removed = group.rebalance?.removed
+  if (removed !== undefined && removed.length < removedMax)
+    removed.push({ ...factsOf(member), reason })
+}
+
+export function tellRebalanced(host: GroupHost, group: ClassicGroup): void {
+  const { rebalance, generation, size: members } = group
+  if (rebalance === null) return
+  group.rebalance = null
+  const { eventId, sinceMs, membersBefore, facts, removed } = rebalance
+  host.tell({
+    kind: 'group.rebalanced',
+    about: { group: group.groupId },
+    cause: eventId,
+    facts: { ...facts, generation, members, membersBefore, removed },
+    cost: { pauseMs: Math.round(host.monotonicMs() - sinceMs) },
+    details: { generationId: generation },
+  })
+}
+
+export const tellMoved = (host: GroupHost, group: ClassicGroup): EventId =>
+  host.tell({
+    kind: 'group.moved',
+    about: { group: group.groupId },
+    facts: { type, members: group.size, partition: host.partition },
+  })

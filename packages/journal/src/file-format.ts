@@ -1,0 +1,99 @@
+/** The journal's files and DescribeEvents have one event a line, as JSON (docs/journal.md). */
+import type { ClusterEvent, EventId, Offset } from '@trimaran/common'
+
+/** Each stream has room of its own, so that 10,000 restless groups cannot push the story of a node out. */
+export const streams = ['metadata', 'node', 'clients'] as const
+export type Stream = (typeof streams)[number]
+
+export function streamOf({ id, about }: Pick<ClusterEvent, 'id' | 'about'>): Stream {
+  if (offsetOf(id) !== null) return 'metadata'
+  return about.group === undefined && about.transactionalId === undefined ? 'node' : 'clients'
+}
+
+/** Returns the offset in the metadata log of a replicated event, and null for a local one. */
+export const offsetOf = (id: EventId): Offset | null =>
+  id.startsWith('m') ? Number.parseInt(id.slice(1), 10) : null
+
+export const lastTimeOf = (event: ClusterEvent): number => event.lastTime ?? event.time
+
+export const lineOf = (event: ClusterEvent): string => `${JSON.stringify(event)}\n`
+
+export const fileNameOf = (stream: Stream, number: number): string =>
+  `${stream}.${String(number).padStart(6, '0')}.jsonl`
+
+export function parseFileName(name: string): { stream: Stream; number: number } | null {
+  const [, prefix, digits] = /^([a-z]+)\.(\d{6,15})\.jsonl$/.exec(name) ?? []
+  const stream = streams.find(each => each === prefix)
+  return stream === undefined ? null : { stream, number: Number(digits) }
+}
+
+/**
+ * Returns the events in the order of their lines. Files are not synced, so a line may be torn or zeroed. Such a line is
+ * passed over, like one of a later format. An event of an unknown kind is kept.
+ */
+export const parseLines = (text: string): ClusterEvent[] =>
+  text.split('\n').flatMap(line => parseLine(line) ?? [])
+
+function parseLine(line: string): ClusterEvent | null {
+  if (!line.startsWith('{')) return null
+  try {
+    const value: unknown = JSON.parse(line)
+    return isEvent(value) ? value : null
+  } catch {
+    return null
+  }
+}
+
+/** An event that has gone on is written again under its id, and the later line replaces the earlier one. */
+export function latestOfEach(events: Iterable<ClusterEvent>): ClusterEvent[] {
+  const byKey = new Map<string, ClusterEvent>()
+  for (const event of events) {
+    // A recovered quorum may use an offset a second time.
+    const key = `${event.id} ${event.time}`
+    const known = byKey.get(key)
+    if (known === undefined || lastTimeOf(event) >= lastTimeOf(known)) byKey.set(key, event)
+  }
+  return [...byKey.values()]
+}
+
+type Fields = Readonly<Record<string, unknown>>
+
+const isObject = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+const isText = (value: unknown): boolean => typeof value === 'string'
+/** The latest time that a `Date` can hold. */
+const timeMax = 8.64e15
+const isTime = (value: unknown): boolean => typeof value === 'number' && Math.abs(value) <= timeMax
+const isListOf =
+  (isItem: (item: unknown) => boolean) =>
+  (value: unknown): boolean =>
+    Array.isArray(value) && value.every(isItem)
+const isAbsentOr = (value: unknown, holds: (value: unknown) => boolean): boolean =>
+  value === undefined || holds(value)
+const isNumbers = isListOf(Number.isSafeInteger)
+const isRanges = isListOf(range => isNumbers(range) && (range as unknown[]).length === 2)
+const isTopics = isListOf(
+  topic => isObject(topic) && isText(topic['name']) && isAbsentOr(topic['partitions'], isRanges),
+)
+
+const isAbout = (about: unknown): boolean =>
+  isObject(about) &&
+  isAbsentOr(about['nodes'], isNumbers) &&
+  isAbsentOr(about['topics'], isTopics) &&
+  isAbsentOr(about['group'], isText) &&
+  isAbsentOr(about['transactionalId'], isText)
+
+const isEvent = (value: unknown): value is ClusterEvent =>
+  isObject(value) &&
+  value['v'] === 1 &&
+  isText(value['id']) &&
+  isText(value['kind']) &&
+  isTime(value['time']) &&
+  isAbsentOr(value['lastTime'], isTime) &&
+  isAbsentOr(value['count'], Number.isSafeInteger) &&
+  Number.isSafeInteger(value['node']) &&
+  [value['cause'], value['by']].every(each => each === null || isText(each)) &&
+  (value['certainty'] === 'known' || value['certainty'] === 'probable') &&
+  isAbout(value['about']) &&
+  isObject(value['facts']) &&
+  isObject(value['cost'])

@@ -1,0 +1,80 @@
+/** Folds the repeats of a local event into one, so that a flapping link or a restless group cannot flood a journal. */
+import type { About, ClusterEvent, Cost, EventKind, PartitionRange } from '@trimaran/common'
+
+export interface Folding {
+  /** Events with the same key are repeats of each other. */
+  readonly key: string
+  /** So many repeats within the window are events of their own. The last of them takes in the rest. */
+  readonly apartCount: number
+  readonly windowMs: number
+}
+
+const minuteMs = 60_000
+const usual = { apartCount: 5, windowMs: minuteMs }
+/** One cause may strike thousands of partitions, which are then one event for each topic. */
+const atOnce = { apartCount: 1, windowMs: minuteMs }
+
+const rules: { readonly [Kind in EventKind]?: Omit<Folding, 'key'> } = {
+  'log.truncated': atOnce,
+  'replica.damaged': atOnce,
+  'replica.reset': atOnce,
+  'replica.salvaged': atOnce,
+  'segments.deleted': { apartCount: 1, windowMs: 60 * minuteMs },
+}
+
+/** These facts are added up. All others are those of the last repeat. */
+const sums = ['segments', 'bytes', 'records'] as const
+
+export function foldingOf({ kind, about, facts, cause }: ClusterEvent): Folding {
+  const rule = rules[kind]
+  const { reason, state } = facts as { readonly reason?: unknown; readonly state?: unknown }
+  const subject = [about.nodes, about.topics?.[0]?.name, about.group, about.transactionalId]
+  const key = JSON.stringify([kind, subject, reason, state, rule === undefined ? null : cause])
+  return { key, ...(rule ?? usual) }
+}
+
+/** Returns `earlier` with `later` taken in. It keeps its id, its time and its cause. */
+export function amended(earlier: ClusterEvent, later: ClusterEvent, isRepeat: boolean): ClusterEvent {
+  const before = earlier.facts as Readonly<Record<string, unknown>>
+  const facts: Record<string, unknown> = { ...later.facts }
+  for (const name of sums) {
+    const [a, b] = [before[name], facts[name]]
+    if (typeof a === 'number' && typeof b === 'number') facts[name] = a + b
+  }
+  return {
+    ...earlier,
+    about: united(earlier.about, later.about),
+    facts,
+    cost: added(earlier.cost, later.cost),
+    // The wall clock may have been set back, and readers take the line with the latest time.
+    lastTime: Math.max(later.time, earlier.lastTime ?? earlier.time),
+    ...(isRepeat && { count: (earlier.count ?? 1) + 1 }),
+  } as ClusterEvent
+}
+
+function added(a: Cost, b: Cost): Cost {
+  const sum: Record<string, number> = { ...a }
+  for (const [name, value] of Object.entries(b)) sum[name] = (sum[name] ?? 0) + value
+  return sum
+}
+
+function united(a: About, b: About): About {
+  if (a.topics === undefined || b.topics === undefined) return a
+  const byName = new Map(a.topics.map(topic => [topic.name, topic]))
+  for (const topic of b.topics) {
+    const { name, partitions = [] } = topic
+    const known = byName.get(name)?.partitions
+    byName.set(name, known === undefined ? topic : { name, partitions: union(known, partitions) })
+  }
+  return { ...a, topics: [...byName.values()] }
+}
+
+function union(a: readonly PartitionRange[], b: readonly PartitionRange[]): PartitionRange[] {
+  const ranges: PartitionRange[] = []
+  for (const range of [...a, ...b].sort((x, y) => x[0] - y[0])) {
+    const last = ranges.at(-1)
+    if (last === undefined || range[0] > last[1] + 1) ranges.push(range)
+    else ranges[ranges.length - 1] = [last[0], Math.max(last[1], range[1])]
+  }
+  return ranges
+}

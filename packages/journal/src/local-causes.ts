@@ -1,0 +1,141 @@
+/**
+ * Finds the cause of a local event among those that its node has seen. A broker acts on metadata and not on events, so
+ * it cannot name the cause itself. But the last change of a partition that the node has applied is the one it acts on.
+ */
+import type { About, ClusterEvent, EventId, EventKind, NewEvent, NodeId } from '@trimaran/common'
+import type { TopicPartitions } from '@trimaran/common'
+import type { Stream } from './file-format.ts'
+
+export interface Past {
+  readonly nodeId: NodeId
+  readonly time: number
+  /** Returns the newest event of a stream that fulfils the condition. */
+  find(stream: Stream, fulfils: (event: ClusterEvent) => boolean): ClusterEvent | undefined
+}
+
+export type Cause = { readonly id: EventId; readonly certainty: ClusterEvent['certainty'] } | null
+
+/** A change of the retention explains the deletions of this time. */
+const retentionChangeMs = 3_600_000
+
+export function causeOf(event: NewEvent, past: Past): Cause {
+  const ofNode = (...kinds: EventKind[]): ClusterEvent | undefined =>
+    past.find('node', ({ kind, about }) => kinds.includes(kind) && hasNode(about, event.about))
+  const ofPartition = (stream: Stream, ...kinds: EventKind[]): ClusterEvent | undefined =>
+    past.find(stream, each => kinds.includes(each.kind) && hasPartition(each, event.about))
+  switch (event.kind) {
+    case 'node.stopped':
+      return known(only('node.stopping', ofNode('node.stopping', 'node.started')))
+    case 'node.died':
+      if (event.facts.code !== 'DISK_FULL') return null
+      return known(only('disk.full', ofNode('disk.full', 'disk.freed', 'node.started')))
+    case 'peer.unreachable':
+      return known(only('peer.gone', ofNode('peer.gone', 'peer.back')))
+    case 'writes.refused': {
+      const { fullNode } = event.facts
+      if (fullNode !== null) return fullDiskOf(fullNode, past)
+      return known(past.find('metadata', each => changesMinIsr(each, event.about, 'isr.shrunk')))
+    }
+    case 'writes.resumed': {
+      const refusal = ofPartition('node', 'writes.refused')
+      const end = endOfRefusal(event, past)
+      return known(end !== undefined && end.time >= (refusal?.time ?? 0) ? end : refusal)
+    }
+    case 'log.truncated':
+      if (event.facts.reason !== 'diverged') return null
+      return (event.cost?.lostRecords ?? 0) > 0
+        ? (probable(ofPartition('metadata', 'records.lost')) ??
+            probable(ofPartition('metadata', 'partition.leader')))
+        : known(ofPartition('metadata', 'partition.leader'))
+    case 'replica.reset':
+    case 'replica.salvaged':
+      return known(ofPartition('node', 'replica.damaged'))
+    case 'segments.deleted':
+      return event.facts.reason === 'deleteRecords' ? null : retentionChangeOf(event.about, past)
+    case 'group.moved': {
+      const { partition } = event.facts
+      const shard: About = {
+        topics: [{ name: '__consumer_offsets', partitions: [[partition, partition]] }],
+      }
+      const isElection = (each: ClusterEvent): boolean =>
+        each.kind === 'partition.leader' && hasPartition(each, shard)
+      return known(past.find('metadata', isElection))
+    }
+    case 'transaction.slow': {
+      const kinds = ['partition.offline', 'partition.leader', 'isr.shrunk', 'isr.expanded'] as const
+      const last = ofPartition('metadata', ...kinds)
+      return probable(only('partition.offline', last) ?? only('isr.shrunk', last))
+    }
+    default:
+      return null
+  }
+}
+
+const known = (event: ClusterEvent | undefined): Cause =>
+  event === undefined ? null : { id: event.id, certainty: 'known' }
+
+const probable = (event: ClusterEvent | undefined): Cause =>
+  event === undefined ? null : { id: event.id, certainty: 'probable' }
+
+const only = (kind: EventKind, event: ClusterEvent | undefined): ClusterEvent | undefined =>
+  event?.kind === kind ? event : undefined
+
+const hasNode = (about: About, wanted: About): boolean => about.nodes?.[0] === wanted.nodes?.[0]
+
+function fullDiskOf(nodeId: NodeId, past: Past): Cause {
+  if (nodeId === past.nodeId) return known(past.find('node', ({ kind }) => kind === 'disk.full'))
+  const report = past.find(
+    'metadata',
+    ({ kind, about }) => kind === 'disk.reported' && about.nodes?.[0] === nodeId,
+  )
+  return report?.kind === 'disk.reported' && report.facts.state === 'full'
+    ? known(report)
+    : probable(report)
+}
+
+function endOfRefusal(
+  { facts, about }: Extract<NewEvent, { kind: 'writes.resumed' }>,
+  past: Past,
+): ClusterEvent | undefined {
+  if (facts.reason === 'diskFreed') return past.find('node', ({ kind }) => kind === 'disk.freed')
+  if (facts.reason === 'enoughInSync')
+    return past.find('metadata', each => changesMinIsr(each, about, 'isr.expanded'))
+  return past.find('metadata', each => each.kind === 'partition.leader' && hasPartition(each, about))
+}
+
+/** True if the event has changed the partition's ISR in that way, or the least size that the ISR must have. */
+function changesMinIsr(event: ClusterEvent, about: About, way: EventKind): boolean {
+  if (event.kind === way || event.kind === 'topic.created') return hasPartition(event, about)
+  return changesSetting(event, about, /^min\.insync\.replicas$/)
+}
+
+function retentionChangeOf(about: About, past: Past): Cause {
+  const change = past.find('metadata', each => changesSetting(each, about, /retention\.(ms|bytes)$/))
+  return past.time - (change?.time ?? 0) < retentionChangeMs ? probable(change) : null
+}
+
+const changesSetting = (event: ClusterEvent, about: About, key: RegExp): boolean =>
+  event.kind === 'config.changed' &&
+  (event.facts.resource !== 'topic' || hasPartition(event, about)) &&
+  (event.facts.changes ?? []).some(change => key.test(change.key))
+
+/** Thousands of local events may each search one event that names thousands of topics. */
+const indexes = new WeakMap<ClusterEvent, ReadonlyMap<string, TopicPartitions>>()
+const indexedFrom = 16
+
+function topicOf(event: ClusterEvent, name: string): TopicPartitions | undefined {
+  const { topics = [] } = event.about
+  if (topics.length < indexedFrom) return topics.find(topic => topic.name === name)
+  const index = indexes.get(event) ?? new Map(topics.map(topic => [topic.name, topic]))
+  indexes.set(event, index)
+  return index.get(name)
+}
+
+/** True if the event is about the first partition that `wanted` names, or about its whole topic. */
+function hasPartition(event: ClusterEvent, wanted: About): boolean {
+  const { name = '', partitions } = wanted.topics?.[0] ?? {}
+  const partition = partitions?.[0]?.[0] ?? 0
+  const topic = topicOf(event, name)
+  if (topic === undefined) return false
+  return topic.partitions?.some(([first, last]) => first <= partition && partition <= last) ?? true
+}

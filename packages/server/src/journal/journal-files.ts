@@ -1,0 +1,362 @@
+import { closeSync, openSync, writeSync } from 'node:fs'
+import * as fs from 'node:fs/promises'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { EventPage, EventQuery } from '@trimaran/broker'
+import type { ClusterEvent, EventId, LogEvent } from '@trimaran/common'
+import { fileNameOf, lastTimeOf, latestOfEach, lineOf } from '@trimaran/journal/file-format'
+import { type Stream, streamOf, streams } from '@trimaran/journal/file-format'
+import { type JournalStore, pageBytes, recentBytes, type StartRecord } from './journal.ts'
+import { claimFolder, type Owner, writeOwner } from './journal-owner.ts'
+import { blocksBefore, fileNumbers, journalFolderName } from './read-files.ts'
+import { readReserve, reserveFileName } from './read-files.ts'
+
+const mebibyte = 1024 * 1024
+const filesPerStream = 4
+/** 4 × (8 + 4 + 4) MiB is 64 MiB. On a volume below 8 GiB the files are smaller, and take a 128th of it together. */
+const fileBytesMax: Readonly<Record<Stream, number>> = {
+  metadata: 8 * mebibyte,
+  node: 4 * mebibyte,
+  clients: 4 * mebibyte,
+}
+const fullSizeVolumeBytes = 8192 * mebibyte
+/** The last megabyte of a volume is for votes and checkpoints: it is twice the floor of `DiskSpace`. */
+const spareBytesMin = mebibyte
+/** The reserve holds about 100 events. */
+export const reserveBytes = 32 * 1024
+/** Lines of one stream that wait for the disk. Beyond that the oldest are dropped. */
+export const unwrittenBytesMax = 2 * mebibyte
+/** Events come in bursts, which then share a write. A process that is killed loses at most this time. */
+const gatherMs = 20
+const retryMs = 1000
+/** An event that goes on is written again after a quarter of its age, so an hour of it costs some 35 lines. */
+const amendAfterShare = 1 / 4
+const amendedCountMax = 4096
+/** A stop does not wait longer for a disk that hangs. */
+const closeMaxMs = 2000
+/** A request for old events reads this much before it answers, if only with a cursor. */
+const scanBytesMax = 4 * mebibyte
+
+export interface JournalFilesOptions {
+  readonly dataDirectory: string
+  readonly owner: Pick<Owner, 'clusterId' | 'directoryId'>
+  readonly logEvent: LogEvent
+  readonly volume?: () => Promise<{ readonly totalBytes: number; readonly usableBytes: number }>
+}
+
+interface StreamFile {
+  number: number
+  sizeBytes: number
+  /** The file may end within a line: after a crash, or a write that has failed. */
+  mayBeTorn: boolean
+  readonly unwritten: string[]
+  unwrittenBytes: number
+}
+
+/**
+ * The folder `events` of a data directory. It is written beside the node's disk and not through it: without fsync, off
+ * the event loop, and so that no failure ends the node. The caller holds the lock of the data directory.
+ */
+export class JournalFiles implements JournalStore {
+  readonly #options: JournalFilesOptions
+  readonly #folder: string
+  readonly #files = { metadata: newFile(), node: newFile(), clients: newFile() }
+  readonly #past = new Map<Stream, ReturnType<JournalStore['takePast']>>()
+  readonly #amended = new Map<EventId, { event: ClusterEvent; readonly dueMs: number }>()
+  #start: StartRecord | null = null
+  #isOwnerWritten = false
+  #isReserveClean = false
+  #isClaimed = false
+  #timer: { readonly handle: NodeJS.Timeout; readonly dueMs: number } | null = null
+  #writing: Promise<void> | null = null
+  #isFailing = false
+  #droppedCount = 0
+  #isClosed = false
+
+  private constructor(options: JournalFilesOptions) {
+    this.#options = options
+    this.#folder = join(options.dataDirectory, journalFolderName)
+  }
+
+  /** Never rejects. A folder that cannot be read is left alone, and the journal then lives in memory. */
+  static async open(options: JournalFilesOptions): Promise<JournalFiles> {
+    const files = new JournalFiles(options)
+    await files.#load().catch((err: unknown) => {
+      options.logEvent('warn', 'journal cannot be opened, events are kept in memory', { err })
+    })
+    return files
+  }
+
+  async #load(): Promise<void> {
+    this.#start = await claimFolder(this.#folder, this.#options.owner)
+    const reserved = await readReserve(this.#folder)
+    for (const stream of streams) {
+      const own = reserved.filter(event => streamOf(event) === stream)
+      const blocks: (readonly ClusterEvent[])[] = [own]
+      let sizeBytes = 0
+      for await (const block of blocksBefore(this.#folder, stream)) {
+        blocks.unshift(block.events)
+        sizeBytes += block.sizeBytes
+        if (sizeBytes >= recentBytes / 4) break
+      }
+      const events = latestOfEach(blocks.flat())
+      this.#past.set(stream, { events, hasOlder: sizeBytes >= recentBytes / 4 })
+      const file = this.#files[stream]
+      file.number = (await fileNumbers(this.#folder, stream)).at(-1) ?? 1
+      file.sizeBytes = (await fs.stat(this.#pathOf(stream)).catch(() => null))?.size ?? 0
+      file.mayBeTorn = file.sizeBytes > 0
+      for (const event of own) this.#queue(stream, lineOf(event))
+    }
+    this.#isClaimed = true
+    // The reserve must be there before the first thing can go wrong.
+    await this.#write()
+  }
+
+  takePast(stream: Stream): ReturnType<JournalStore['takePast']> {
+    const past = this.#past.get(stream) ?? { events: [], hasOlder: false }
+    this.#past.delete(stream)
+    return past
+  }
+
+  swapStart(start: StartRecord): StartRecord | null {
+    const before = this.#start
+    this.#start = start
+    this.#isOwnerWritten = false
+    return before
+  }
+
+  append(event: ClusterEvent, line: string): void {
+    this.#queue(streamOf(event), line)
+    this.#writeIn(this.#isFailing ? retryMs : gatherMs)
+  }
+
+  amend(event: ClusterEvent): void {
+    const known = this.#amended.get(event.id)
+    if (known !== undefined) {
+      known.event = event
+      return
+    }
+    if (this.#amended.size >= amendedCountMax) this.#queueAmended(Infinity)
+    const afterMs = Math.max(gatherMs, (lastTimeOf(event) - event.time) * amendAfterShare)
+    this.#amended.set(event.id, { event, dueMs: performance.now() + afterMs })
+    this.#writeIn(Math.min(afterMs, retryMs))
+  }
+
+  async read({ stream, sinceMs, untilMs, cursor }: EventQuery): Promise<EventPage> {
+    const [number = Infinity, end = Infinity] = cursor?.split(':').map(Number) ?? []
+    const events: ClusterEvent[] = []
+    if (!this.#isClaimed) return { events, cursor: null }
+    let [scannedBytes, foundBytes] = [0, 0]
+    try {
+      for await (const block of blocksBefore(this.#folder, stream, { number, end })) {
+        const newer = block.events.filter(event => lastTimeOf(event) >= sinceMs)
+        if (newer.length === 0 && block.events.length > 0) break
+        const found = newer.filter(({ time }) => time <= untilMs)
+        events.push(...found.reverse())
+        scannedBytes += block.sizeBytes
+        if (found.length > 0) foundBytes += block.sizeBytes
+        if (foundBytes >= (pageBytes * 3) / 4 || scannedBytes >= scanBytesMax)
+          return { events, cursor: `${block.place.number}:${block.place.end}` }
+      }
+    } catch (err) {
+      this.#options.logEvent('debug', 'journal cannot be read', { err })
+    }
+    return { events, cursor: null }
+  }
+
+  /** Writes what waits, and then nothing more. */
+  async close(): Promise<void> {
+    this.#queueAmended(Infinity)
+    this.#stop()
+    await this.#atMost(Promise.resolve(this.#writing).then(() => this.#write()))
+  }
+
+  /** Writes nothing more, like a process that is killed. */
+  async abandon(): Promise<void> {
+    this.#stop()
+    await this.#atMost(this.#writing ?? Promise.resolve())
+  }
+
+  /** Puts what waits into the reserve before it returns. It is for a process that ends at once. */
+  writeLastWords(): void {
+    if (!this.#isClaimed || this.#isClosed) return
+    this.#queueAmended(Infinity)
+    this.#stop()
+    try {
+      const descriptor = openSync(join(this.#folder, reserveFileName), 'r+')
+      writeSync(descriptor, this.#reserveContent(), 0, reserveBytes, 0)
+      closeSync(descriptor)
+    } catch {
+      // The log has the same error, and the process ends.
+    }
+  }
+
+  #stop(): void {
+    this.#isClosed = true
+    clearTimeout(this.#timer?.handle)
+  }
+
+  async #atMost(work: Promise<void>): Promise<void> {
+    const timeout = new AbortController()
+    await Promise.race([work, sleep(closeMaxMs, null, timeout).catch(() => {})])
+    timeout.abort()
+  }
+
+  #queue(stream: Stream, line: string): void {
+    const file = this.#files[stream]
+    file.unwritten.push(line)
+    file.unwrittenBytes += line.length
+    while (file.unwrittenBytes > unwrittenBytesMax && file.unwritten.length > 1) {
+      file.unwrittenBytes -= (file.unwritten.shift() as string).length
+      this.#droppedCount++
+    }
+  }
+
+  #queueAmended(nowMs: number): void {
+    for (const [id, { event, dueMs }] of this.#amended) {
+      if (dueMs > nowMs) continue
+      this.#amended.delete(id)
+      this.#queue(streamOf(event), lineOf(event))
+    }
+  }
+
+  get #hasUnwritten(): boolean {
+    return streams.some(stream => this.#files[stream].unwritten.length > 0)
+  }
+
+  /** One write is under way at a time, so a disk that hangs holds one thread of the pool. */
+  #writeIn(delayMs: number): void {
+    const dueMs = performance.now() + delayMs
+    if (this.#isClosed || !this.#isClaimed || this.#writing !== null) return
+    if (this.#timer !== null && this.#timer.dueMs <= dueMs) return
+    clearTimeout(this.#timer?.handle)
+    const write = async (): Promise<void> => {
+      this.#timer = null
+      this.#queueAmended(performance.now())
+      if (this.#hasUnwritten) await (this.#writing = this.#write())
+      this.#writing = null
+      if (this.#hasUnwritten && !this.#isFailing) this.#writeIn(gatherMs)
+      else if (this.#hasUnwritten || this.#amended.size > 0) this.#writeIn(retryMs)
+    }
+    this.#timer = { dueMs, handle: setTimeout(() => void write(), delayMs).unref() }
+  }
+
+  async #write(): Promise<void> {
+    if (!this.#isClaimed) return
+    const { logEvent, owner } = this.#options
+    try {
+      const { totalBytes, usableBytes } = await this.#volume()
+      const unwrittenBytes = streams.reduce((sum, s) => sum + this.#files[s].unwrittenBytes, 0)
+      if (usableBytes - unwrittenBytes < spareBytesMin) throw new Error('the disk is full')
+      await fs.mkdir(this.#folder).catch(unlessExists)
+      if (!this.#isOwnerWritten) {
+        const start = this.#start
+        await writeOwner(this.#folder, { ...owner, start })
+        this.#isOwnerWritten = start === this.#start
+      }
+      for (const stream of streams)
+        await this.#writeStream(stream, Math.min(1, totalBytes / fullSizeVolumeBytes))
+      if (!this.#isReserveClean) await this.#writeReserve()
+      this.#isReserveClean = !this.#hasUnwritten
+      if (this.#isFailing || this.#droppedCount > 0)
+        logEvent('info', 'journal is written again', { droppedEvents: this.#droppedCount })
+      this.#isFailing = false
+      this.#droppedCount = 0
+    } catch (err) {
+      if (!this.#isFailing) logEvent('warn', 'journal cannot be written', { err })
+      this.#isFailing = true
+      this.#isReserveClean = false
+      await this.#writeReserve('r+').catch(() => {})
+    }
+  }
+
+  async #writeStream(stream: Stream, scale: number): Promise<void> {
+    const file = this.#files[stream]
+    const bytesMax = fileBytesMax[stream] * scale
+    for (let left = file.unwritten.length; left > 0 && file.unwritten.length > 0;) {
+      if (file.sizeBytes >= bytesMax) await this.#roll(stream)
+      const lines: string[] = []
+      let sizeBytes = 0
+      for (const line of file.unwritten) {
+        lines.push(line)
+        sizeBytes += Buffer.byteLength(line)
+        if (file.sizeBytes + sizeBytes >= bytesMax) break
+      }
+      const text = `${file.mayBeTorn ? '\n' : ''}${lines.join('')}`
+      const droppedBefore = this.#droppedCount
+      file.mayBeTorn = true
+      await fs.appendFile(this.#pathOf(stream), text, { mode: 0o640 })
+      file.mayBeTorn = false
+      file.sizeBytes += sizeBytes
+      left -= lines.length
+      // The lines stay in the queue while they are written, for the last words. Some may have been dropped meanwhile.
+      const count =
+        droppedBefore === this.#droppedCount
+          ? lines.length
+          : file.unwritten.indexOf(lines.at(-1) as string) + 1
+      for (const line of file.unwritten.splice(0, count)) file.unwrittenBytes -= line.length
+    }
+  }
+
+  async #roll(stream: Stream): Promise<void> {
+    const file = this.#files[stream]
+    const numbers = await fileNumbers(this.#folder, stream)
+    for (const number of numbers.slice(0, 1 - filesPerStream))
+      await fs.rm(join(this.#folder, fileNameOf(stream, number)), { force: true })
+    Object.assign(file, { number: file.number + 1, sizeBytes: 0, mayBeTorn: false })
+  }
+
+  /** Overwrites the file in place, which needs no room on most file systems. */
+  async #writeReserve(flags: string | number = constants.O_RDWR | constants.O_CREAT): Promise<void> {
+    const file = await fs.open(join(this.#folder, reserveFileName), flags, 0o640)
+    try {
+      await file.write(this.#reserveContent(), 0, reserveBytes, 0)
+    } finally {
+      await file.close()
+    }
+  }
+
+  /** Returns the newest lines that wait and fit, the node's own first, filled up with spaces. */
+  #reserveContent(): Buffer {
+    const kept: string[] = []
+    let leftBytes = reserveBytes - 1
+    for (const stream of ['node', 'metadata', 'clients'] as const) {
+      for (const line of this.#files[stream].unwritten.slice(-reservedLinesMax).reverse()) {
+        const sizeBytes = Buffer.byteLength(line)
+        if (sizeBytes > leftBytes) continue
+        leftBytes -= sizeBytes
+        kept.push(line)
+      }
+    }
+    return Buffer.from(`${kept.reverse().join('')}${' '.repeat(leftBytes)}\n`)
+  }
+
+  async #volume(): Promise<{ readonly totalBytes: number; readonly usableBytes: number }> {
+    if (this.#options.volume !== undefined) return this.#options.volume()
+    const size = await fs.statfs(this.#options.dataDirectory).catch(() => null)
+    // Some network and FUSE file systems do not tell their size, or say that they have no bytes at all.
+    if (size === null || size.blocks === 0) return { totalBytes: Infinity, usableBytes: Infinity }
+    return { totalBytes: size.bsize * size.blocks, usableBytes: size.bsize * size.bavail }
+  }
+
+  #pathOf(stream: Stream): string {
+    return join(this.#folder, fileNameOf(stream, this.#files[stream].number))
+  }
+}
+
+const { constants } = fs
+/** No line is shorter than 128 bytes. */
+const reservedLinesMax = reserveBytes / 128
+
+const newFile = (): StreamFile => ({
+  number: 1,
+  sizeBytes: 0,
+  mayBeTorn: false,
+  unwritten: [],
+  unwrittenBytes: 0,
+})
+
+/** The data directory itself is never made here: one that has vanished must not come back with a journal in it. */
+function unlessExists(error: unknown): void {
+  if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
+}

@@ -1,0 +1,56 @@
+/** The file that says whose journal a folder holds, and what the node last started with. */
+import * as fs from 'node:fs/promises'
+import { join } from 'node:path'
+import { parseFileName } from '@trimaran/journal/file-format'
+import type { StartRecord } from './journal.ts'
+import { isMissing, reserveFileName } from './read-files.ts'
+
+export interface Owner {
+  readonly clusterId: string
+  readonly directoryId: string
+  readonly start: StartRecord | null
+}
+
+const ownerFileName = 'owner.json'
+
+/**
+ * Returns the last start. If the data directory was emptied except for this folder, its events tell of other data or of
+ * another cluster, whose offsets would hide the new ones. They go into the folder `former`, in the place of older ones.
+ */
+export async function claimFolder(
+  folder: string,
+  { clusterId, directoryId }: Omit<Owner, 'start'>,
+): Promise<StartRecord | null> {
+  const stored = await readOwner(folder)
+  if (stored === null) return null
+  if (stored.clusterId === clusterId && stored.directoryId === directoryId) {
+    const { version, settings } = stored.start ?? {}
+    const isWhole = typeof version === 'string' && typeof settings === 'object' && settings !== null
+    return isWhole ? { version, settings } : null
+  }
+  const isOwn = (name: string): boolean => name === reserveFileName || parseFileName(name) !== null
+  const names = (await fs.readdir(folder)).filter(isOwn)
+  const former = join(folder, 'former')
+  await fs.mkdir(former, { recursive: true })
+  if (names.length > 0)
+    for (const name of (await fs.readdir(former)).filter(isOwn)) await fs.rm(join(former, name))
+  for (const name of [...names, ownerFileName])
+    await fs.rename(join(folder, name), join(former, name))
+  return null
+}
+
+/** Returns null for a file that a loss of power has left empty. */
+async function readOwner(folder: string): Promise<Partial<Owner> | null> {
+  try {
+    return JSON.parse(await fs.readFile(join(folder, ownerFileName), 'utf8')) as Partial<Owner> | null
+  } catch (error) {
+    if (error instanceof SyntaxError || isMissing(error)) return null
+    throw error
+  }
+}
+
+export async function writeOwner(folder: string, owner: Owner): Promise<void> {
+  const path = join(folder, ownerFileName)
+  await fs.writeFile(`${path}.tmp`, `${JSON.stringify(owner)}\n`, { mode: 0o640 })
+  await fs.rename(`${path}.tmp`, path)
+}

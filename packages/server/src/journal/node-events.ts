@@ -1,0 +1,133 @@
+import { ClusterError, type Clock, type EventId, type NodeId, type Tell } from '@trimaran/common'
+import type { ChangedSetting, LocalFacts, NewEvent } from '@trimaran/common'
+import { productVersion } from '@trimaran/common/tool'
+import { settingDef } from '@trimaran/metadata'
+import type { PeerLinks } from '../rpc/peer-links.ts'
+import type { Journal, StartRecord } from './journal.ts'
+
+const lookEveryMs = 1000
+/** A look that comes this much too late shows a process that stood still. Garbage collection takes far less. */
+const pausedFromMs = 1000
+const errorLengthMax = 1000
+
+interface Absence {
+  readonly sinceMs: number
+  readonly eventId: EventId
+  isUnreachable: boolean
+}
+
+/** Tells the life of a node, and what it sees of its peers. */
+export class NodeEvents {
+  readonly #nodeId: NodeId
+  readonly #journal: Journal
+  readonly #links: Pick<PeerLinks, 'unreachable'>
+  readonly #clock: Clock
+  readonly #tell: Tell
+  readonly #absent = new Map<NodeId, Absence>()
+
+  constructor(
+    nodeId: NodeId,
+    journal: Journal,
+    links: Pick<PeerLinks, 'unreachable'>,
+    ports: { readonly clock: Clock; readonly tell: Tell },
+  ) {
+    this.#nodeId = nodeId
+    this.#journal = journal
+    this.#links = links
+    this.#clock = ports.clock
+    this.#tell = ports.tell
+  }
+
+  started(properties: ReadonlyMap<string, string>): void {
+    const start = { version: productVersion, settings: plainSettings(properties) }
+    const before = this.#journal.swapStart(start)
+    const last = this.#journal.find('node', ({ kind }) => Object.hasOwn(endings, kind))
+    const isKnown = last !== undefined || before !== null
+    const previous = endings[last?.kind ?? ''] ?? (isKnown ? 'killed' : 'unknown')
+    this.#tell({
+      kind: 'node.started',
+      about: { nodes: [this.#nodeId] },
+      cause: previous === 'killed' ? null : (last?.id ?? null),
+      facts: {
+        version: start.version,
+        previous,
+        previousVersion: before?.version ?? null,
+        changedSettings: before === null ? [] : changesBetween(before, start),
+      },
+    })
+    this.#lookAgain()
+  }
+
+  tellOwn(kind: 'node.stopping' | 'node.stopped'): void {
+    this.#tell({ kind, about: { nodes: [this.#nodeId] }, facts: {} })
+  }
+
+  peerGone(nodeId: NodeId): void {
+    const eventId = this.#tell({ kind: 'peer.gone', about: { nodes: [nodeId] }, facts: {} })
+    if (!this.#absent.has(nodeId))
+      this.#absent.set(nodeId, { sinceMs: this.#clock.monotonicMs(), eventId, isUnreachable: false })
+  }
+
+  peerReachable(nodeId: NodeId): void {
+    const absence = this.#absent.get(nodeId)
+    if (absence === undefined) return
+    this.#absent.delete(nodeId)
+    const facts = { awayMs: Math.round(this.#clock.monotonicMs() - absence.sinceMs) }
+    this.#tell({ kind: 'peer.back', about: { nodes: [nodeId] }, cause: absence.eventId, facts })
+  }
+
+  #lookAgain(): void {
+    const dueMs = this.#clock.monotonicMs() + lookEveryMs
+    this.#clock.wakeAt(dueMs, () => {
+      const pauseMs = Math.round(this.#clock.monotonicMs() - dueMs)
+      if (pauseMs >= pausedFromMs) {
+        const about = { nodes: [this.#nodeId] }
+        this.#tell({ kind: 'node.paused', about, facts: {}, cost: { pauseMs } })
+      }
+      this.#tellUnreachable()
+      this.#lookAgain()
+    })
+  }
+
+  #tellUnreachable(): void {
+    for (const { nodeId, reason, forMs } of this.#links.unreachable?.() ?? []) {
+      if (nodeId === null || this.#absent.get(nodeId)?.isUnreachable === true) continue
+      const about = { nodes: [nodeId] }
+      const eventId = this.#tell({ kind: 'peer.unreachable', about, facts: { reason } })
+      const sinceMs = this.#clock.monotonicMs() - forMs
+      this.#absent.set(nodeId, { sinceMs, eventId, ...this.#absent.get(nodeId), isUnreachable: true })
+    }
+  }
+}
+
+/** How a process has ended, by the last event of its life. */
+const endings: Readonly<Record<string, LocalFacts['node.started']['previous']>> = {
+  'node.started': 'killed',
+  'node.stopped': 'stopped',
+  'node.died': 'died',
+}
+
+export function deathOf(nodeId: NodeId, err: unknown): NewEvent {
+  const isError = err instanceof Error
+  const code = err instanceof ClusterError ? err.code : isError ? err.name : 'Error'
+  const error = (isError ? err.message : String(err)).slice(0, errorLengthMax)
+  return { kind: 'node.died', about: { nodes: [nodeId] }, facts: { code, error }, details: { err } }
+}
+
+const plainTypes = new Set(['boolean', 'short', 'int', 'long', 'double'])
+
+/** Keeps only known keys whose values are numbers or switches. Any text may hold a secret. */
+const plainSettings = (properties: ReadonlyMap<string, string>): StartRecord['settings'] =>
+  Object.fromEntries(
+    [...properties].filter(
+      ([key, value]) =>
+        plainTypes.has(settingDef(key)?.type ?? '') && /^\s*(true|false|[\d.e+-]+)\s*$/i.test(value),
+    ),
+  )
+
+function changesBetween(before: StartRecord, now: StartRecord): ChangedSetting[] {
+  return Object.keys({ ...before.settings, ...now.settings })
+    .sort()
+    .map(key => ({ key, from: before.settings[key] ?? null, to: now.settings[key] ?? null }))
+    .filter(({ from, to }) => from !== to)
+}

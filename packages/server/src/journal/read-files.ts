@@ -1,0 +1,103 @@
+/** Reads the files of a journal, of a running node or of a dead one. */
+import { open, readdir, readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { ClusterEvent } from '@trimaran/common'
+import { fileNameOf, lastTimeOf, latestOfEach, parseFileName } from '@trimaran/journal/file-format'
+import { parseLines, type Stream, streams } from '@trimaran/journal/file-format'
+
+/** The name is not that of a partition or a stray, so every release passes the folder over. */
+export const journalFolderName = 'events'
+/** This file has its room from the start, and takes what cannot be appended any more. */
+export const reserveFileName = 'reserve.jsonl'
+
+/** A place between two lines. `end` is Infinity for the end of the file. */
+export interface Place {
+  readonly number: number
+  readonly end: number
+}
+
+/** Parsing this much takes about a millisecond. */
+const blockBytes = 64 * 1024
+/** An event about 100,000 topics with long names is shorter. */
+const lineBytesMax = 32 * 1024 * 1024
+
+export const isMissing = (error: unknown): boolean =>
+  ['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')
+
+const orIfMissing =
+  <T>(value: T) =>
+  (error: unknown): T => {
+    if (isMissing(error)) return value
+    throw error
+  }
+
+/** Returns the numbers of a stream's files, ascending. */
+export async function fileNumbers(folder: string, stream: Stream): Promise<number[]> {
+  const names = await readdir(folder).catch(orIfMissing([]))
+  return names
+    .map(parseFileName)
+    .flatMap(file => (file?.stream === stream ? [file.number] : []))
+    .sort((a, b) => a - b)
+}
+
+export const readReserve = async (folder: string): Promise<ClusterEvent[]> =>
+  parseLines(await readFile(join(folder, reserveFileName), 'utf8').catch(orIfMissing('')))
+
+export interface Block {
+  /** In the order of their lines. */
+  readonly events: readonly ClusterEvent[]
+  readonly sizeBytes: number
+  /** Where the block begins. */
+  readonly place: Place
+}
+
+/** Yields the blocks of a stream before a place, the newest first. A file that is removed meanwhile is passed over. */
+export async function* blocksBefore(
+  folder: string,
+  stream: Stream,
+  before: Place = { number: Infinity, end: Infinity },
+): AsyncGenerator<Block> {
+  for (const number of (await fileNumbers(folder, stream)).toReversed()) {
+    if (number > before.number) continue
+    const file = await open(join(folder, fileNameOf(stream, number))).catch(orIfMissing(null))
+    if (file === null) continue
+    try {
+      let end = Math.min((await file.stat()).size, number === before.number ? before.end : Infinity)
+      for (let wanted = blockBytes; end > 0;) {
+        const start = Math.max(0, end - wanted)
+        const { buffer, bytesRead } = await file.read(Buffer.alloc(end - start), { position: start })
+        const bytes = buffer.subarray(0, bytesRead)
+        const first = start === 0 ? 0 : bytes.subarray(0, -1).indexOf('\n') + 1
+        if (start > 0 && first === 0 && wanted < lineBytesMax) {
+          wanted *= 2
+          continue
+        }
+        const events = parseLines(bytes.toString('utf8', first))
+        yield { events, sizeBytes: end - start - first, place: { number, end: start + first } }
+        end = start + first
+        wanted = blockBytes
+      }
+    } finally {
+      await file.close()
+    }
+  }
+}
+
+/**
+ * Returns the events in a node's data directory by their time, or none if it has no journal. The node may run or be
+ * dead, and nothing is changed. The directory may also be the journal's folder itself.
+ */
+export async function readJournal(
+  dataDirectory: string,
+  { sinceMs = -Infinity }: { readonly sinceMs?: number } = {},
+): Promise<ClusterEvent[]> {
+  const isFolder = (await fileNumbers(dataDirectory, 'node')).length > 0
+  const folder = isFolder ? dataDirectory : join(dataDirectory, journalFolderName)
+  const isWanted = (event: ClusterEvent): boolean => lastTimeOf(event) >= sinceMs
+  const blocks: ClusterEvent[][] = []
+  for (const stream of streams) {
+    for await (const { events } of blocksBefore(folder, stream)) blocks.push(events.filter(isWanted))
+  }
+  const reserved = (await readReserve(folder)).filter(isWanted)
+  return latestOfEach([...blocks.reverse().flat(), ...reserved]).sort((a, b) => a.time - b.time)
+}
