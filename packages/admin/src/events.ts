@@ -79,7 +79,9 @@ export async function describeEvents(
   const begin = async (connection: KafkaConnection): Promise<StreamReader[] | null> => {
     if (connection.versionOf(privateApis.describeEvents) === null) return null
     const asked = question.streams ?? streams
-    return Promise.all(asked.map(stream => new StreamReader(connection, stream, question).readPage()))
+    return Promise.all(
+      asked.map(stream => new StreamReader(connection, stream, question).readPage()),
+    )
   }
   const { answers, silent } = await askEveryNode(client, begin, question)
   const readers = [...answers.values()].flatMap(each => each ?? [])

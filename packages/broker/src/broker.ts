@@ -8,7 +8,9 @@ import {
   type Hashing,
   type LogEvent,
   type Offset,
-  type Random, type Tell } from '@trimaran/common'
+  type Random,
+  type Tell,
+} from '@trimaran/common'
 import type { GroupCoordinator } from '@trimaran/coordinator'
 import type { LogDirectory } from '@trimaran/log'
 import { emptyImage, type Delta, type Image, type MetadataPublisher } from '@trimaran/metadata'
@@ -53,7 +55,7 @@ export interface BrokerOptions {
     readonly hashing: Hashing
     readonly checkStores?: CheckStores | undefined
     readonly logEvent: LogEvent
-  readonly tell: Tell
+    readonly tell: Tell
     readonly readEvents: ReadEvents
   }
   readonly logs: LogDirectory
@@ -101,24 +103,7 @@ export class Broker implements MetadataPublisher {
     this.#options = options
     this.metrics = options.metrics ?? new BrokerMetrics()
     this.#lifecycle = new BrokerLifecycle(lifecycleOptions(options), randomUuid(random))
-    this.#replicas = new ReplicaManager({
-      brokerId: nodeId,
-      clock,
-      random,
-      logs: options.logs,
-      controller,
-      peers,
-      config: {
-        ...config.replication,
-        topic: (at, name) => topicReplicaConfig(at, config, nodeId, name),
-        rates: at => ioRates(at, config, nodeId),
-      },
-      logEvent,
-      tell,
-      metrics: this.metrics.replication,
-      brokerEpoch,
-      ...(options.replicasPerTurn && { replicasPerTurn: options.replicasPerTurn }),
-    })
+    this.#replicas = replicaManagerOf(options, this.metrics, brokerEpoch)
     this.#imageWaiters = new ImageWaiters(clock, image)
     const shared = {
       nodeId,
@@ -283,6 +268,33 @@ export class Broker implements MetadataPublisher {
     this.#groups.stop()
     await this.#replicas.shutdown()
   }
+}
+
+function replicaManagerOf(
+  options: BrokerOptions,
+  metrics: BrokerMetrics,
+  brokerEpoch: () => BrokerEpoch,
+): ReplicaManager {
+  const { nodeId, config, ports, logs, controller, peers, replicasPerTurn } = options
+  const { clock, random, logEvent, tell } = ports
+  return new ReplicaManager({
+    brokerId: nodeId,
+    clock,
+    random,
+    logs,
+    controller,
+    peers,
+    config: {
+      ...config.replication,
+      topic: (at, name) => topicReplicaConfig(at, config, nodeId, name),
+      rates: at => ioRates(at, config, nodeId),
+    },
+    logEvent,
+    tell,
+    metrics: metrics.replication,
+    brokerEpoch,
+    ...(replicasPerTurn && { replicasPerTurn }),
+  })
 }
 
 function lifecycleOptions({

@@ -87,7 +87,10 @@ export class Stalls {
       if (eventId === null) continue
       const groupId = about.group ?? ''
       const gone = coordinated.has(groupId) ? 'empty' : 'moved'
-      const facts = { type: 'classic', reason: withMembers.has(groupId) ? 'committed' : gone } as const
+      const facts = {
+        type: 'classic',
+        reason: withMembers.has(groupId) ? 'committed' : gone,
+      } as const
       tell({ kind: 'group.resumed', about, cause: eventId, facts })
     }
   }

@@ -21,7 +21,11 @@ function connect(cluster, security = undefined) {
 }
 
 async function told(cluster, nodeId, kind) {
-  const find = () => cluster.node(nodeId).journal.events().findLast(each => each.kind === kind)
+  const find = () =>
+    cluster
+      .node(nodeId)
+      .journal.events()
+      .findLast(each => each.kind === kind)
   await until(() => find() !== undefined)
   return find()
 }

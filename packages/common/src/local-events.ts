@@ -156,7 +156,10 @@ export interface LocalFacts extends QuorumFacts {
     readonly openMs: number
   }
   /** Ends `transaction.hanging` on this node. */
-  'transaction.released': { readonly producerId: ProducerId; readonly reason: 'ended' | 'leaderMoved' }
+  'transaction.released': {
+    readonly producerId: ProducerId
+    readonly reason: 'ended' | 'leaderMoved'
+  }
 
   /** This node got the metadata between the offsets as a snapshot, so only its peers can tell their events. */
   'journal.gap': { readonly fromOffset: Offset; readonly toOffset: Offset }

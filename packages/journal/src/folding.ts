@@ -34,7 +34,11 @@ export function foldingOf({ kind, about, facts, cause }: ClusterEvent): Folding 
 }
 
 /** Returns `earlier` with `later` taken in. It keeps its id, its time and its cause. */
-export function amended(earlier: ClusterEvent, later: ClusterEvent, isRepeat: boolean): ClusterEvent {
+export function amended(
+  earlier: ClusterEvent,
+  later: ClusterEvent,
+  isRepeat: boolean,
+): ClusterEvent {
   const before = earlier.facts as Readonly<Record<string, unknown>>
   const facts: Record<string, unknown> = { ...later.facts }
   for (const name of sums) {

@@ -2,8 +2,15 @@
  * Finds the cause of a local event among those that its node has seen. A broker acts on metadata and not on events, so
  * it cannot name the cause itself. But the last change of a partition that the node has applied is the one it acts on.
  */
-import type { About, ClusterEvent, EventId, EventKind, NewEvent, NodeId } from '@trimaran/common'
-import type { TopicPartitions } from '@trimaran/common'
+import type {
+  About,
+  ClusterEvent,
+  EventId,
+  EventKind,
+  NewEvent,
+  NodeId,
+  TopicPartitions,
+} from '@trimaran/common'
 import type { Stream } from './file-format.ts'
 
 export interface Past {
@@ -100,7 +107,10 @@ function endOfRefusal(
   if (facts.reason === 'diskFreed') return past.find('node', ({ kind }) => kind === 'disk.freed')
   if (facts.reason === 'enoughInSync')
     return past.find('metadata', each => changesMinIsr(each, about, 'isr.expanded'))
-  return past.find('metadata', each => each.kind === 'partition.leader' && hasPartition(each, about))
+  return past.find(
+    'metadata',
+    each => each.kind === 'partition.leader' && hasPartition(each, about),
+  )
 }
 
 /** True if the event has changed the partition's ISR in that way, or the least size that the ISR must have. */
@@ -110,7 +120,9 @@ function changesMinIsr(event: ClusterEvent, about: About, way: EventKind): boole
 }
 
 function retentionChangeOf(about: About, past: Past): Cause {
-  const change = past.find('metadata', each => changesSetting(each, about, /retention\.(ms|bytes)$/))
+  const change = past.find('metadata', each =>
+    changesSetting(each, about, /retention\.(ms|bytes)$/),
+  )
   return past.time - (change?.time ?? 0) < retentionChangeMs ? probable(change) : null
 }
 

@@ -25,7 +25,9 @@ const levelOfLoss = (details: Fields): LogLevel =>
 
 /** A kind that is missing here has no line, or one that the process or its links write with more knowledge. */
 const wordsOf: {
-  readonly [Kind in EventKind]?: Words | ((facts: EventFacts[Kind], details: Fields) => Words | null)
+  readonly [Kind in EventKind]?:
+    | Words
+    | ((facts: EventFacts[Kind], details: Fields) => Words | null)
 } = {
   'node.died': ({ code }) => [
     'fatal',
@@ -39,7 +41,9 @@ const wordsOf: {
       : ['info', 'disk is filling up'],
   'disk.full': ({ state }) => [
     'error',
-    state === 'full' ? 'disk is full, producers are refused' : 'disk is full, its reserve is used up',
+    state === 'full'
+      ? 'disk is full, producers are refused'
+      : 'disk is full, its reserve is used up',
     { hint: diskRemedy },
   ],
   'disk.freed': ({ was }) => (was === 'full' ? ['info', 'disk has room again'] : null),
@@ -90,7 +94,9 @@ export function logLineOf(event: Logged, details: Fields = {}): LogLine | null {
 function subjectOf({ kind, about }: Logged): Fields {
   const { nodes, topics = [], group: groupId, transactionalId } = about
   const [{ name: topic, partitions = [] } = { name: undefined }] = topics.length === 1 ? topics : []
-  const text = partitions.map(([first, last]) => (first === last ? first : `${first}-${last}`)).join()
+  const text = partitions
+    .map(([first, last]) => (first === last ? first : `${first}-${last}`))
+    .join()
   const place = /^\d+$/.test(text) ? { partition: Number(text) } : { partitions: text || null }
   const peer = kind.startsWith('peer.') ? nodes?.[0] : undefined
   return { peer, groupId, transactionalId, topic, ...place }

@@ -51,7 +51,11 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
       // Only now: a directory that is another's, or in use, must stay as it is.
       const { logEvent = () => {} } = options
       const { clusterId, directoryId } = identity
-      const files = await JournalFiles.open({ dataDirectory, owner: { clusterId, directoryId }, logEvent })
+      const files = await JournalFiles.open({
+        dataDirectory,
+        owner: { clusterId, directoryId },
+        logEvent,
+      })
       const journal = new Journal(files)
       return {
         identity,

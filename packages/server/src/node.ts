@@ -8,7 +8,12 @@ import {
   ImageWaiters,
   topicReplicaConfig,
 } from '@trimaran/broker'
-import type { BrokerConfig, ConnectionContext, ControllerChannel, ReadEvents } from '@trimaran/broker'
+import type {
+  BrokerConfig,
+  ConnectionContext,
+  ControllerChannel,
+  ReadEvents,
+} from '@trimaran/broker'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { Controller } from '@trimaran/controller'
 import { LogDirectory } from '@trimaran/log'

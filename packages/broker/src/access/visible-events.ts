@@ -21,21 +21,34 @@ export function visibleEvents(
   return events.flatMap(event => {
     const { topics = [], group, transactionalId } = event.about
     if (group !== undefined && !caller.may('describe', 'group', group)) return []
-    if (transactionalId !== undefined && !caller.may('describe', 'transactionalId', transactionalId))
+    if (
+      transactionalId !== undefined &&
+      !caller.may('describe', 'transactionalId', transactionalId)
+    )
       return []
     const seen = topics.filter(seesTopic)
     const isOfCluster = topics.length === 0 && (group ?? transactionalId) === undefined
     if (isOfCluster ? !seesCluster : topics.length > 0 && seen.length === 0) return []
-    const shown = withVisibleFacts(seen.length < topics.length ? narrowed(event, seen) : event, caller)
+    const shown = withVisibleFacts(
+      seen.length < topics.length ? narrowed(event, seen) : event,
+      caller,
+    )
     if (shown === null) return []
     return seesCluster ? shown : anonymous(shown)
   })
 }
 
 /** The counts of the cost are sums over all topics, also the hidden ones. */
-function narrowed(event: ClusterEvent, topics: NonNullable<ClusterEvent['about']['topics']>): ClusterEvent {
+function narrowed(
+  event: ClusterEvent,
+  topics: NonNullable<ClusterEvent['about']['topics']>,
+): ClusterEvent {
   const { pauseMs } = event.cost
-  return { ...event, about: { ...event.about, topics }, cost: pauseMs === undefined ? {} : { pauseMs } }
+  return {
+    ...event,
+    about: { ...event.about, topics },
+    cost: pauseMs === undefined ? {} : { pauseMs },
+  }
 }
 
 function anonymous(event: ClusterEvent): ClusterEvent {

@@ -45,6 +45,9 @@ export const describeEvents = handler({
   errorResponse: failed,
 })
 
-function failed(_request: unknown, errorCode: number): ResponseOf<typeof privateApis.describeEvents> {
+function failed(
+  _request: unknown,
+  errorCode: number,
+): ResponseOf<typeof privateApis.describeEvents> {
   return { errorCode, events: new Uint8Array(), nextCursor: null }
 }

@@ -5,7 +5,9 @@ import type {
   ClusterError,
   LogEvent,
   Random,
-  TimerQueue, Tell } from '@trimaran/common'
+  TimerQueue,
+  Tell,
+} from '@trimaran/common'
 import type { ControllerChannel } from '../channels.ts'
 import type { ReplicationMetrics } from '../metrics.ts'
 import type { ReplicationThrottle, ThrottleSide } from '../quotas/replication-throttle.ts'

@@ -7,7 +7,9 @@ import type {
   Offset,
   Random,
   TopicId,
-  VolumeSize, Tell } from '@trimaran/common'
+  VolumeSize,
+  Tell,
+} from '@trimaran/common'
 import type { LogConfig, LogDirectory, ProducerEntry } from '@trimaran/log'
 import type { Image } from '@trimaran/metadata'
 import type { BatchHeader, TransactionGuard } from '@trimaran/protocol'

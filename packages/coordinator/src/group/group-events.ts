@@ -28,7 +28,12 @@ const textLengthMax = 255
 
 const cut = (text: string): string => text.slice(0, textLengthMax)
 
-const factsOf = ({ memberId, clientId, clientHost, groupInstanceId }: Member): GroupMemberFacts => ({
+const factsOf = ({
+  memberId,
+  clientId,
+  clientHost,
+  groupInstanceId,
+}: Member): GroupMemberFacts => ({
   memberId: cut(memberId),
   clientId: cut(clientId),
   clientHost,

@@ -3,7 +3,12 @@ import { errorCodes } from '@trimaran/protocol'
 import type { JoinGroupResponse, SyncGroupResponse } from '../requests.ts'
 import { coordinatorError } from '../shard/coordinator-log.ts'
 import type { ClassicGroup } from './group.ts'
-import { noteRemoval, type RebalanceCause, tellRebalanced, tellRebalancing } from './group-events.ts'
+import {
+  noteRemoval,
+  type RebalanceCause,
+  tellRebalanced,
+  tellRebalancing,
+} from './group-events.ts'
 import type { GroupHost } from './host.ts'
 import { type Member, metadataFor, recordOf } from './member.ts'
 import type { GroupRecord } from './records.ts'
@@ -19,12 +24,20 @@ import type { GroupRecord } from './records.ts'
 /** The pause before the record of an empty group is written again if the log refused it. */
 const emptyGroupRetryMs = 1000
 
-export function maybePrepareRebalance(host: GroupHost, group: ClassicGroup, cause: RebalanceCause): void {
+export function maybePrepareRebalance(
+  host: GroupHost,
+  group: ClassicGroup,
+  cause: RebalanceCause,
+): void {
   if (group.state === 'PreparingRebalance') maybeCompleteJoin(host, group)
   else prepareRebalance(host, group, cause)
 }
 
-export function prepareRebalance(host: GroupHost, group: ClassicGroup, cause: RebalanceCause): void {
+export function prepareRebalance(
+  host: GroupHost,
+  group: ClassicGroup,
+  cause: RebalanceCause,
+): void {
   if (group.state === 'CompletingRebalance')
     failSyncs(host, group, errorCodes.REBALANCE_IN_PROGRESS)
   host.timers.cancel(group.syncTimer)
@@ -235,7 +248,13 @@ export function failSyncs(host: GroupHost, group: ClassicGroup, errorCode: numbe
 }
 
 /** Removes a member and answers its parked requests. The caller decides what the group does next. */
-export function drop(host: GroupHost, group: ClassicGroup, member: Member, reason: RebalanceReason, clientReason: string | null = null): void {
+export function drop(
+  host: GroupHost,
+  group: ClassicGroup,
+  member: Member,
+  reason: RebalanceReason,
+  clientReason: string | null = null,
+): void {
   host.timers.cancel(member.session)
   // The member may only be late, so it is told to join again under a new id.
   group.takeParkedJoin(member)?.reply(joinError(errorCodes.UNKNOWN_MEMBER_ID, ''))

@@ -247,7 +247,10 @@ export class ActiveId {
     }
   }
 
-  #tellSlow({ producerId, producerEpoch }: Transaction, due: readonly TransactionPartition[]): void {
+  #tellSlow(
+    { producerId, producerEpoch }: Transaction,
+    due: readonly TransactionPartition[],
+  ): void {
     const { clock, tell } = this.#shard.options
     const named = Map.groupBy(due.slice(0, toldPartitionsMax), ({ topic }) => topic)
     const topics = [...named].map(([name, partitions]) => ({
@@ -262,7 +265,10 @@ export class ActiveId {
       details: {
         producerEpoch,
         markersDue: due.length,
-        partitions: [...named.values()].flat().map(each => `${each.topic}-${each.partition}`).join(),
+        partitions: [...named.values()]
+          .flat()
+          .map(each => `${each.topic}-${each.partition}`)
+          .join(),
       },
     })
   }

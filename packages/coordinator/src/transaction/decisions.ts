@@ -27,7 +27,9 @@ export interface DecisionContext {
 }
 
 /** What is logged when a decision has taken effect. */
-export type Remark = readonly [level: LogLevel, phrase: string] | { readonly abortedFor: 'timeout' | 'fenced' }
+export type Remark =
+  | readonly [level: LogLevel, phrase: string]
+  | { readonly abortedFor: 'timeout' | 'fenced' }
 
 export type Decision<R> =
   /** The answer needs no record. */

@@ -7,7 +7,7 @@
  */
 import { describeEvents } from './32000-describe-events.ts'
 
-export const privateApis = { describeEvents,} as const
+export const privateApis = { describeEvents } as const
 
 const privateKeyMin = 32_000
 

@@ -4,12 +4,24 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { EventPage, EventQuery } from '@trimaran/broker'
 import type { ClusterEvent, EventId, LogEvent } from '@trimaran/common'
-import { fileNameOf, lastTimeOf, latestOfEach, lineOf } from '@trimaran/journal/file-format'
-import { type Stream, streamOf, streams } from '@trimaran/journal/file-format'
+import {
+  fileNameOf,
+  lastTimeOf,
+  latestOfEach,
+  lineOf,
+  type Stream,
+  streamOf,
+  streams,
+} from '@trimaran/journal/file-format'
 import { type JournalStore, pageBytes, recentBytes, type StartRecord } from './journal.ts'
 import { claimFolder, type Owner, writeOwner } from './journal-owner.ts'
-import { blocksBefore, fileNumbers, journalFolderName } from './read-files.ts'
-import { readReserve, reserveFileName } from './read-files.ts'
+import {
+  blocksBefore,
+  fileNumbers,
+  journalFolderName,
+  readReserve,
+  reserveFileName,
+} from './read-files.ts'
 
 const mebibyte = 1024 * 1024
 const filesPerStream = 4
@@ -307,7 +319,9 @@ export class JournalFiles implements JournalStore {
   }
 
   /** Overwrites the file in place, which needs no room on most file systems. */
-  async #writeReserve(flags: string | number = constants.O_RDWR | constants.O_CREAT): Promise<void> {
+  async #writeReserve(
+    flags: string | number = constants.O_RDWR | constants.O_CREAT,
+  ): Promise<void> {
     const file = await fs.open(join(this.#folder, reserveFileName), flags, 0o640)
     try {
       await file.write(this.#reserveContent(), 0, reserveBytes, 0)

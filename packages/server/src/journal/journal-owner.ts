@@ -42,7 +42,9 @@ export async function claimFolder(
 /** Returns null for a file that a loss of power has left empty. */
 async function readOwner(folder: string): Promise<Partial<Owner> | null> {
   try {
-    return JSON.parse(await fs.readFile(join(folder, ownerFileName), 'utf8')) as Partial<Owner> | null
+    return JSON.parse(
+      await fs.readFile(join(folder, ownerFileName), 'utf8'),
+    ) as Partial<Owner> | null
   } catch (error) {
     if (error instanceof SyntaxError || isMissing(error)) return null
     throw error

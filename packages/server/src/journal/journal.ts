@@ -171,7 +171,8 @@ export class Journal {
   #recall(stream: Stream, store: JournalStore): void {
     const { events, hasOlder } = store.takePast(stream)
     const recent = this.#recent[stream]
-    if (hasOlder) recent.forgottenUntilMs = events[0] === undefined ? Infinity : lastTimeOf(events[0])
+    if (hasOlder)
+      recent.forgottenUntilMs = events[0] === undefined ? Infinity : lastTimeOf(events[0])
     for (const event of events) {
       recent.put(event, lineOf(event).length)
       if (stream === 'metadata') this.#noteReplicated(event)

@@ -65,7 +65,11 @@ export class NodeEvents {
   peerGone(nodeId: NodeId): void {
     const eventId = this.#tell({ kind: 'peer.gone', about: { nodes: [nodeId] }, facts: {} })
     if (!this.#absent.has(nodeId))
-      this.#absent.set(nodeId, { sinceMs: this.#clock.monotonicMs(), eventId, isUnreachable: false })
+      this.#absent.set(nodeId, {
+        sinceMs: this.#clock.monotonicMs(),
+        eventId,
+        isUnreachable: false,
+      })
   }
 
   peerReachable(nodeId: NodeId): void {
@@ -95,7 +99,12 @@ export class NodeEvents {
       const about = { nodes: [nodeId] }
       const eventId = this.#tell({ kind: 'peer.unreachable', about, facts: { reason } })
       const sinceMs = this.#clock.monotonicMs() - forMs
-      this.#absent.set(nodeId, { sinceMs, eventId, ...this.#absent.get(nodeId), isUnreachable: true })
+      this.#absent.set(nodeId, {
+        sinceMs,
+        eventId,
+        ...this.#absent.get(nodeId),
+        isUnreachable: true,
+      })
     }
   }
 }
@@ -121,7 +130,8 @@ const plainSettings = (properties: ReadonlyMap<string, string>): StartRecord['se
   Object.fromEntries(
     [...properties].filter(
       ([key, value]) =>
-        plainTypes.has(settingDef(key)?.type ?? '') && /^\s*(true|false|[\d.e+-]+)\s*$/i.test(value),
+        plainTypes.has(settingDef(key)?.type ?? '') &&
+        /^\s*(true|false|[\d.e+-]+)\s*$/i.test(value),
     ),
   )
 

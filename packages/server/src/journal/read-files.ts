@@ -2,8 +2,15 @@
 import { open, readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { ClusterEvent } from '@trimaran/common'
-import { fileNameOf, lastTimeOf, latestOfEach, parseFileName } from '@trimaran/journal/file-format'
-import { parseLines, type Stream, streams } from '@trimaran/journal/file-format'
+import {
+  fileNameOf,
+  lastTimeOf,
+  latestOfEach,
+  parseFileName,
+  parseLines,
+  type Stream,
+  streams,
+} from '@trimaran/journal/file-format'
 
 /** The name is not that of a partition or a stray, so every release passes the folder over. */
 export const journalFolderName = 'events'
@@ -65,7 +72,9 @@ export async function* blocksBefore(
       let end = Math.min((await file.stat()).size, number === before.number ? before.end : Infinity)
       for (let wanted = blockBytes; end > 0;) {
         const start = Math.max(0, end - wanted)
-        const { buffer, bytesRead } = await file.read(Buffer.alloc(end - start), { position: start })
+        const { buffer, bytesRead } = await file.read(Buffer.alloc(end - start), {
+          position: start,
+        })
         const bytes = buffer.subarray(0, bytesRead)
         const first = start === 0 ? 0 : bytes.subarray(0, -1).indexOf('\n') + 1
         if (start > 0 && first === 0 && wanted < lineBytesMax) {
@@ -96,7 +105,8 @@ export async function readJournal(
   const isWanted = (event: ClusterEvent): boolean => lastTimeOf(event) >= sinceMs
   const blocks: ClusterEvent[][] = []
   for (const stream of streams) {
-    for await (const { events } of blocksBefore(folder, stream)) blocks.push(events.filter(isWanted))
+    for await (const { events } of blocksBefore(folder, stream))
+      blocks.push(events.filter(isWanted))
   }
   const reserved = (await readReserve(folder)).filter(isWanted)
   return latestOfEach([...blocks.reverse().flat(), ...reserved]).sort((a, b) => a.time - b.time)

@@ -1,5 +1,13 @@
 import { diskStates, pause } from '@trimaran/common'
-import type { Clock, DiskFacts, DiskRoom, DiskState, RoomUse, Tell, VolumeSize } from '@trimaran/common'
+import type {
+  Clock,
+  DiskFacts,
+  DiskRoom,
+  DiskState,
+  RoomUse,
+  Tell,
+  VolumeSize,
+} from '@trimaran/common'
 import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
 import { diskRemedy } from '@trimaran/journal/log-lines'
 import { DiskEvents } from '../journal/disk-events.ts'

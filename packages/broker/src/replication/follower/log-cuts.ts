@@ -114,7 +114,14 @@ export class LogCuts {
     this.#context.tell({
       kind: 'log.truncated',
       about: aboutReplica(this.#context.brokerId, partition),
-      facts: { reason: isLoss ? 'diverged' : reasons[kind], leader, leaderEpoch, from, to, records },
+      facts: {
+        reason: isLoss ? 'diverged' : reasons[kind],
+        leader,
+        leaderEpoch,
+        from,
+        to,
+        records,
+      },
       cost: isLoss ? { lostRecords } : {},
     })
   }

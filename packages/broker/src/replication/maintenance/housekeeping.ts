@@ -128,7 +128,8 @@ export class Housekeeping {
     if (reading !== null) return reading
     const { lastStableOffset, logStartOffset, sizeBytes } = partition
     const removed = partition.log.enforceRetention(partition.highWatermark, nowWallMs)
-    if (removed > 0 && partition.leading) this.#tellRetention(partition, removed, { logStartOffset, sizeBytes })
+    if (removed > 0 && partition.leading)
+      this.#tellRetention(partition, removed, { logStartOffset, sizeBytes })
     if (partition.lastStableOffset > lastStableOffset) leaderSide.wakeReaders(partition)
     else if (removed > 0) leaderSide.sessions.wake(partition.positions)
     return undefined
