@@ -416,6 +416,10 @@ importers:
       '@trimaran/metadata':
         specifier: workspace:*
         version: link:../metadata
+    devDependencies:
+      '@trimaran/journal':
+        specifier: workspace:*
+        version: link:../journal
 
   packages/coordinator:
     dependencies:

@@ -1,5 +1,5 @@
 import { type Clock, type LogEvent, within } from '@trimaran/common'
-import type { Image, MutatingClient } from '@trimaran/metadata'
+import type { Asker, Image, MutatingClient } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { ControllerChannel } from './channels.ts'
 import type { BrokerConfig, TopicToCreate } from './config.ts'
@@ -56,20 +56,20 @@ export class TopicAutoCreator {
    * Begins or joins the creation of a topic. Resolves when the live brokers know it, when the controller has refused it,
    * or a moment after the creation began. The result is the error for a client if the topic is still unknown then.
    */
-  create(name: string, client: MutatingClient | null = null): Promise<number> {
+  create(name: string, asker: Asker, client: MutatingClient | null = null): Promise<number> {
     const underWay = this.#inFlight.get(name)
     if (underWay !== undefined) return underWay
     if (this.#inFlight.size >= inFlightMax) return Promise.resolve(LEADER_NOT_AVAILABLE)
-    const waited = within(this.#clock, metadataWaitMs, this.#create(name, client)).then(
+    const waited = within(this.#clock, metadataWaitMs, this.#create(name, asker, client)).then(
       errorCode => errorCode ?? LEADER_NOT_AVAILABLE,
     )
     this.#inFlight.set(name, waited)
     return waited
   }
 
-  async #create(name: string, client: MutatingClient | null): Promise<number> {
+  async #create(name: string, asker: Asker, client: MutatingClient | null): Promise<number> {
     const topic = this.#fitted(this.#definition(name))
-    const errorCode = await this.#send(topic, internalTopics.has(name) ? null : client)
+    const errorCode = await this.#send(topic, asker, internalTopics.has(name) ? null : client)
     if (errorCode !== errorCodes.NONE) {
       this.#deleteLater(name)
       return passingErrors.has(errorCode) ? LEADER_NOT_AVAILABLE : UNKNOWN_TOPIC_OR_PARTITION
@@ -97,11 +97,11 @@ export class TopicAutoCreator {
   }
 
   /** Resolves with NONE if the topic exists now. */
-  async #send(topic: TopicToCreate, client: MutatingClient | null): Promise<number> {
+  async #send(topic: TopicToCreate, asker: Asker, client: MutatingClient | null): Promise<number> {
     const response = await forward(
       this.#controller,
       'createTopics',
-      { validateOnly: false, topics: [{ ...topic, assignments: [] }], client },
+      { validateOnly: false, topics: [{ ...topic, assignments: [] }], client, asker },
       this.#config.requestTimeoutMs,
     )
     const outcome = response.kind === 'failed' ? response : response.response.topics[0]

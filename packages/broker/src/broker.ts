@@ -64,6 +64,7 @@ export interface BrokerOptions {
   /** This broker does not belong to the cluster: the node must stop. */
   readonly onFatal: (error: ClusterError) => void
   readonly metrics?: BrokerMetrics
+  readonly diskReport?: LifecycleOptions['diskReport']
   /** The number of replicas that metadata may change in one turn of the event loop. */
   readonly replicasPerTurn?: number
 }
@@ -305,6 +306,7 @@ function lifecycleOptions({
   logs,
   controller,
   onFatal,
+  diskReport,
 }: BrokerOptions): LifecycleOptions {
   const {
     endpoints,
@@ -330,6 +332,7 @@ function lifecycleOptions({
       losses: logs.namedLosses,
     },
     previousBrokerEpoch: logs.previousBrokerEpoch,
+    diskReport,
     onRegistered: brokerEpoch => logs.beginLife(brokerEpoch),
     heartbeatIntervalMs,
     sessionTimeoutMs,

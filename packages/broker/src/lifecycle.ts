@@ -8,7 +8,7 @@ import {
   type Random,
   type Uuid,
 } from '@trimaran/common'
-import type { ControllerRequests, Image } from '@trimaran/metadata'
+import type { ControllerRequests, DiskReport, Image } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { ControllerChannel } from './channels.ts'
 
@@ -44,6 +44,7 @@ export interface LifecycleOptions {
   readonly heartbeatIntervalMs: number
   readonly sessionTimeoutMs: number
   readonly logEvent: LogEvent
+  readonly diskReport?: (() => DiskReport | null) | undefined
   /** The controller has given this broker an epoch, and nothing was written in it yet. */
   readonly onRegistered: (brokerEpoch: BrokerEpoch) => void
   /** This broker does not belong to the cluster: it must stop. */
@@ -267,6 +268,7 @@ export class BrokerLifecycle {
         metadataOffset: this.#image?.endOffset ?? 0,
         wantFence: false,
         wantShutDown: this.#state === 'pendingControlledShutdown',
+        disk: this.#options.diskReport?.() ?? null,
       },
       Math.ceil(sessionTimeoutMs / heartbeatsPerSession),
     )

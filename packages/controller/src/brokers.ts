@@ -84,7 +84,7 @@ export function registerBroker(
   return { records: [record], response: { ...success, brokerEpoch } }
 }
 
-const isSuccessor = (former: BrokerImage, logDirs: readonly Uuid[]): boolean =>
+export const isSuccessor = (former: BrokerImage, logDirs: readonly Uuid[]): boolean =>
   logDirs.length > 0 && logDirs.every(directoryId => former.logDirs.includes(directoryId))
 
 /**

@@ -42,6 +42,13 @@ export interface ControllerConfig {
   readonly changeVoters: (change: VoterChange) => { readonly endOffset: Offset } | VoterRefusal
 }
 
+export type Command = {
+  [K in keyof ControllerRequests]: {
+    readonly kind: K
+    readonly request: ControllerRequests[K]['request']
+  }
+}[keyof ControllerRequests]
+
 /** A decision may read this state. It changes nothing itself: only records change anything. */
 export interface Cluster {
   /** The metadata with everything that the controller has appended, committed or not. */

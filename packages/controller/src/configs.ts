@@ -8,6 +8,7 @@ import {
   type ControllerRequests,
   Delta,
   dynamicSecurityProblem,
+  effectiveBrokerConfig,
   type MetadataRecord,
   noConfigs,
   type Outcome,
@@ -297,4 +298,15 @@ export function alterConfigs(
   if (validateOnly || records.length === 0)
     return { records: [], response: { resources: responses } }
   return { records: withConsequences(cluster, records), response: { resources: responses } }
+}
+
+/**
+ * Returns what a new controller writes first. min.insync.replicas is one value for the whole cluster, so that eligible
+ * leader replicas mean the same everywhere (KIP-966).
+ */
+export function firstConfigs({ image, config }: Cluster): MetadataRecord[] {
+  const key = 'min.insync.replicas'
+  if (image.configs.get('broker:')?.has(key) === true) return []
+  const value = effectiveBrokerConfig(image, config.staticBrokerConfig, null, key) ?? '1'
+  return [{ kind: 'config', resourceType: 'broker', resourceName: '', key, value }]
 }

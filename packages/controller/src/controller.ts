@@ -3,6 +3,7 @@ import {
   type BrokerId,
   type Clock,
   ClusterError,
+  type ClusterEvent,
   type LogEvent,
   type NodeId,
   noLeader,
@@ -15,11 +16,11 @@ import {
   type BrokerImage,
   type ControllerRequests,
   Delta,
-  effectiveBrokerConfig,
   type Image,
   isBrokerActive,
   type MetadataRecord,
   Settings,
+  type Stamp,
 } from '@trimaran/metadata'
 import { alterPartition } from './alter-partition.ts'
 import {
@@ -33,6 +34,7 @@ import {
 } from './brokers.ts'
 import {
   type Cluster,
+  type Command,
   type ControllerConfig,
   type Decision,
   type Part,
@@ -42,7 +44,7 @@ import {
 } from './cluster.ts'
 import { MutationQuotas } from './mutation-quotas.ts'
 import { ClusterIndex } from './cluster-index.ts'
-import { alterConfigs } from './configs.ts'
+import { alterConfigs, firstConfigs } from './configs.ts'
 import { sweepDelegationTokens } from './delegation-tokens.ts'
 import { replicasDeleted } from './deletion.ts'
 import { electLeaders, rebalanceLeaders, reportReplicas } from './elections.ts'
@@ -56,6 +58,7 @@ import { allocateProducerIds } from './producer-ids.ts'
 import { addRaftVoter, removeRaftVoter } from './raft-voters.ts'
 import { alterPartitionReassignments } from './reassignments.ts'
 import { decideSecurity, securityOperations } from './security.ts'
+import { type Occasion, type StampedLog, Stamper, Witness } from './stamps/stamper.ts'
 import { createPartitions, createTopics, deleteTopics } from './topics.ts'
 
 /** Each of these operations of users is written in one entry, all or nothing. */
@@ -69,18 +72,17 @@ const userOperations: ReadonlySet<Kind> = new Set([
 ])
 
 /** The quorum's log, seen from its leader. */
-export interface MetadataLog {
+export interface MetadataLog extends StampedLog {
   /** Appends one entry, all or nothing. Returns null if this node does not lead. */
   append(
     records: readonly MetadataRecord[],
+    stamp: Stamp,
   ): { readonly offset: Offset; readonly endOffset: Offset } | null
-  readonly nextOffset: Offset
 }
 
 type Kind = keyof ControllerRequests
 type RequestOf<K extends Kind> = ControllerRequests[K]['request']
 type ResponseOf<K extends Kind> = ControllerRequests[K]['response']
-type Command = { [K in Kind]: { readonly kind: K; readonly request: RequestOf<K> } }[Kind]
 
 interface ParkedResponse {
   readonly response: ResponseOf<Kind>
@@ -99,6 +101,7 @@ interface Term {
   readonly index: ClusterIndex
   readonly sessions: BrokerSessions
   readonly copies: ReportedCopies
+  readonly stamper: Stamper
   /** False while a new controller waits for the first heartbeats, which ends at `takeOverAtMs` at the latest. */
   hasTakenOver: boolean
   readonly takeOverAtMs: number
@@ -136,6 +139,9 @@ const firstHeartbeatsMaxMs = 100
 const isSameChange = (a: UnfinishedChange, b: UnfinishedChange): boolean =>
   a.kind === b.kind && a.brokerEpoch === b.brokerEpoch
 
+const upkeep: Occasion = { kind: 'upkeep' }
+const takeOver: Occasion = { kind: 'takeOver' }
+
 const notController = (): ClusterError =>
   new ClusterError('NOT_CONTROLLER', 'this node is not the active controller')
 
@@ -167,6 +173,7 @@ export class Controller {
    * at once.
    */
   readonly #gone = new Set<NodeId>()
+  readonly #witness = new Witness()
   readonly #mutations: MutationQuotas
   #term: Term | null = null
   /** The timer for the next end of a session or the next rebalance of leaders. */
@@ -214,6 +221,7 @@ export class Controller {
       index: new ClusterIndex(image),
       sessions,
       copies: new ReportedCopies(),
+      stamper: new Stamper(this.#clock, this.#log, this.#witness, epoch),
       expired: new Set(),
       hasTakenOver: false,
       takeOverAtMs: nowMs + firstHeartbeatsMaxMs,
@@ -232,8 +240,9 @@ export class Controller {
     }
     this.#term = term
     this.#logEvent('info', 'controller active', { quorumEpoch: epoch })
-    this.#write(term, foundingSecurity(this.#cluster(term)), recordsPerOperationMax + 1)
-    this.#write(term, this.#firstRecords(term))
+    const records = foundingSecurity(this.#cluster(term))
+    this.#write(term, upkeep, { records }, recordsPerOperationMax + 1)
+    this.#write(term, upkeep, { records: firstConfigs(this.#cluster(term)) })
     this.#takeOver(term)
     this.#schedule()
   }
@@ -266,6 +275,11 @@ export class Controller {
     term.waiters.advance(term.committedEnd)
   }
 
+  /** Later stamps may name a committed event as their cause. */
+  learn(event: ClusterEvent): void {
+    this.#witness.committed.learn(event)
+  }
+
   /**
    * Resolves when everything that the request wrote, or that its response is based on, is committed. Rejects with
    * ClusterError NOT_CONTROLLER if this node is not active, and with RPC_UNAVAILABLE if it stops being active
@@ -279,9 +293,10 @@ export class Controller {
       const error = new ClusterError('RPC_UNAVAILABLE', 'too many requests wait for the quorum')
       return Promise.reject(error)
     }
-    const decision = this.#decide(term, { kind, request } as Command)
+    const command = { kind, request } as Command
+    const decision = this.#decide(term, command)
     const entryMax = userOperations.has(kind) ? recordsPerOperationMax : recordsPerEntryMax
-    const isWritten = this.#writePart(term, decision, entryMax)
+    const isWritten = this.#writePart(term, command, decision, entryMax)
     if (!isWritten) return Promise.reject(notController())
     const end = decision.waitsFor ?? term.pendingEnd
     if (end <= term.committedEnd) {
@@ -298,6 +313,7 @@ export class Controller {
    * is fenced at once.
    */
   peerGone(nodeId: NodeId): void {
+    if (!this.#gone.has(nodeId)) this.#witness.goneAtMs.set(nodeId, this.#clock.monotonicMs())
     this.#gone.add(nodeId)
     this.#fence(nodeId, 'peerGone')
   }
@@ -374,7 +390,7 @@ export class Controller {
       const ending = endIncarnation(this.#cluster(term), former, request)
       // These records are entries of their own. If this node loses its leadership here, appending the registration
       // fails, too.
-      this.#write(term, ending)
+      this.#write(term, { kind: 'registerBroker', request }, { records: ending })
     }
     const registered = registerBroker(this.#cluster(term), request)
     const { brokerEpoch } = registered.response
@@ -392,10 +408,10 @@ export class Controller {
       // Only a broker that this controller has heard can be elected, so elections may have waited for this heartbeat.
       if (isFirst && !term.hasTakenOver) this.#takeOver(term)
       else if (isFirst && isBrokerActive(before)) {
-        this.#writePart(term, withBroker(this.#cluster(term), brokerId))
+        this.#writePart(term, takeOver, withBroker(this.#cluster(term), brokerId))
       }
     }
-    this.#write(term, raiseFormatVersion(this.#cluster(term)))
+    this.#write(term, upkeep, { records: raiseFormatVersion(this.#cluster(term)) })
     this.#sweepTokens(term)
     const decision = heartbeat(this.#cluster(term), term.sessions, request)
     const { isFenced, shouldShutDown } = decision.response
@@ -411,12 +427,13 @@ export class Controller {
     if (nowMs < term.nextSweepMs) return
     const settings = new Settings(this.#config.staticBrokerConfig)
     term.nextSweepMs = nowMs + settings.number('delegation.token.expiry.check.interval.ms')
-    this.#write(term, sweepDelegationTokens(this.#cluster(term)))
+    this.#write(term, upkeep, { records: sweepDelegationTokens(this.#cluster(term)) })
   }
 
   #renewSession(term: Term, brokerId: BrokerId, epoch: number, metadataOffset?: Offset): void {
     const nowMs = this.#clock.monotonicMs()
     this.#gone.delete(brokerId)
+    term.stamper.heard(brokerId)
     term.sessions.touch(brokerId, epoch, nowMs, metadataOffset)
     const endsMs = nowMs + this.#config.sessionTimeoutMs
     if (this.#wake === null || this.#wake.atMs > endsMs) this.#wakeAt(endsMs)
@@ -429,7 +446,7 @@ export class Controller {
     const part = fenceBroker(this.#cluster(term), brokerId)
     if (part.records.length === 0) return
     this.#logEvent('info', 'broker fenced', { brokerId, why })
-    this.#writePart(term, part)
+    this.#writePart(term, { kind: why, brokerId }, part)
   }
 
   /**
@@ -450,24 +467,13 @@ export class Controller {
     term.hasTakenOver = true
     term.cancelTakeOverTimer?.()
     for (const nodeId of this.#gone) this.#fence(nodeId, 'peerGone')
-    this.#writePart(term, electLeaderless(this.#cluster(term)))
-  }
-
-  /**
-   * min.insync.replicas is one value for the whole cluster, so that eligible leader replicas mean the same everywhere
-   * (KIP-966).
-   */
-  #firstRecords(term: Term): MetadataRecord[] {
-    const key = 'min.insync.replicas'
-    if (term.view.configs.get('broker:')?.has(key) === true) return []
-    const text = effectiveBrokerConfig(term.view, this.#config.staticBrokerConfig, null, key)
-    const value = text ?? '1'
-    return [{ kind: 'config', resourceType: 'broker', resourceName: '', key, value }]
+    this.#writePart(term, takeOver, electLeaderless(this.#cluster(term)))
   }
 
   /** Writes the first part and schedules the rest, one part per turn. */
-  #writePart(term: Term, { records, unfinished }: Part, entryMax?: number): boolean {
-    if (!this.#write(term, records, entryMax)) return false
+  #writePart(term: Term, occasion: Occasion, part: Part, entryMax?: number): boolean {
+    if (!this.#write(term, occasion, part, entryMax)) return false
+    const { unfinished } = part
     const queue = term.unfinishedChanges
     if (unfinished && !queue.some(other => isSameChange(other, unfinished))) queue.push(unfinished)
     if (queue.length > 0) {
@@ -483,29 +489,32 @@ export class Controller {
     const term = this.#term
     const next = term?.unfinishedChanges.shift()
     if (term === null || next === undefined) return
-    this.#writePart(term, nextPart(this.#cluster(term), next))
+    this.#writePart(term, { kind: 'nextPart', change: next }, nextPart(this.#cluster(term), next))
   }
 
   /**
    * Replays the records first, so that a record that does not fit is never appended. Returns false if this node does
    * not lead any more, and has resigned.
    */
-  #write(
-    term: Term,
-    records: readonly MetadataRecord[],
-    entryMax: number = recordsPerEntryMax,
-  ): boolean {
+  #write(term: Term, occasion: Occasion, part: Part, entryMax = recordsPerEntryMax): boolean {
     if (this.#term !== term) return false
-    if (records.length === 0) return true
+    const { records } = part
+    if (records.length === 0) {
+      // An entry that is only a stamp changes no metadata, so no response waits for it.
+      const stamp = term.stamper.bareStamp(term.view, occasion)
+      if (stamp !== null) this.#log.append([], stamp)
+      return true
+    }
     const delta = new Delta(term.view)
     for (const record of records) {
       assertReadable(delta.view.formatVersion, record)
       delta.replay(record)
     }
+    const stampOf = term.stamper.stamps(term.view, occasion, part)
     let endOffset = term.pendingEnd
     for (let at = 0; at < records.length; at += entryMax) {
       const entry = records.slice(at, at + entryMax)
-      const appended = this.#log.append(entry)
+      const appended = this.#log.append(entry, stampOf(at, at + entry.length))
       if (appended === null) {
         this.resign()
         return false
@@ -564,7 +573,7 @@ export class Controller {
     term.expired.clear()
     if (nowMs >= term.nextRebalanceMs && this.#term === term) {
       term.nextRebalanceMs = nowMs + this.#config.leaderImbalanceCheckIntervalMs
-      this.#write(term, rebalanceLeaders(this.#cluster(term)))
+      this.#write(term, { kind: 'rebalance' }, { records: rebalanceLeaders(this.#cluster(term)) })
     }
     this.#schedule()
   }

@@ -1,16 +1,19 @@
-import { assert, must, Prng } from '@trimaran/common'
+import { assert, type ClusterEvent, must, Prng, type QuorumChange } from '@trimaran/common'
 import { errorCodes } from '@trimaran/common/error-codes'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { Controller, type ControllerConfig, type MetadataLog } from '@trimaran/controller'
+import { EventDeriver } from '@trimaran/journal/derive'
 import {
   type ControllerRequests,
   encodeRecords,
   type Image,
+  type IsrTrouble,
   type MetadataEntry,
   MetadataLoader,
   type MetadataRecord,
   type PartitionImage,
   type ReplicaReport,
+  type Stamp,
   type Transition,
 } from '@trimaran/metadata'
 
@@ -19,13 +22,25 @@ export class SimulatedLog implements MetadataLog {
   readonly entries: MetadataEntry[] = []
   isLeading = true
   nextOffset = 1
+  readonly nodeId = 1
+  voterIds = [1, 2, 3]
+  /** What a test says that the quorum has done since the last entry. */
+  changes: QuorumChange[] = []
   /** Records that were appended since the test last emptied the list. */
   appended: MetadataRecord[] = []
 
-  append(records: readonly MetadataRecord[]): { offset: number; endOffset: number } | null {
+  untoldChanges(): readonly QuorumChange[] {
+    return this.changes
+  }
+
+  append(
+    records: readonly MetadataRecord[],
+    stamp: Stamp,
+  ): { offset: number; endOffset: number } | null {
     if (!this.isLeading) return null
     const offset = this.nextOffset++
-    this.entries.push({ offset, payload: encodeRecords(records) })
+    this.entries.push({ offset, payload: encodeRecords([{ kind: 'noOp', stamp }, ...records]) })
+    this.changes = []
     this.appended.push(...records)
     return { offset, endOffset: offset + 1 }
   }
@@ -44,6 +59,7 @@ export class TestCluster {
   readonly transitions: Transition[] = []
   readonly controller: Controller
   readonly events: string[] = []
+  readonly journal: ClusterEvent[] = []
   #incarnation = 0
 
   constructor(
@@ -59,6 +75,10 @@ export class TestCluster {
     this.loader = new MetadataLoader({
       publishers: [],
       onTransition: transition => this.transitions.push(transition),
+      observer: new EventDeriver(event => {
+        this.journal.push(event)
+        this.controller.learn(event)
+      }),
     })
     this.#incarnation = options.after === undefined ? 0 : 1000
     this.controller = new Controller({
@@ -280,6 +300,7 @@ export class TestCluster {
       readonly memberEpoch?: number
       readonly recovering?: boolean
       readonly number?: number
+      readonly trouble?: IsrTrouble
     } = {},
   ): Promise<string> {
     const image = this.partition(name, change.number ?? 0)
@@ -298,6 +319,7 @@ export class TestCluster {
             brokerEpoch: change.memberEpoch ?? this.image.brokers.get(id)?.epoch ?? 0,
           })),
           recovering: change.recovering ?? false,
+          trouble: change.trouble ?? null,
         },
       ],
     })

@@ -22,6 +22,7 @@ import {
 } from '@trimaran/common/message-fields'
 import type { Fields, MessageOf } from '@trimaran/common/message-fields'
 import { errorCodes } from '@trimaran/protocol'
+import { type Asker, asker } from './asker.ts'
 import { outcome } from './call-outcome.ts'
 import { securityCalls } from './security-requests.ts'
 
@@ -48,6 +49,23 @@ export type MutatingClient = MessageOf<typeof mutatingClient>
 /** The client whose `controller_mutation_rate` a request counts against; null if it has none. */
 const client = nullable(message(20, mutatingClient))
 const throttleTimeMs = int(20)
+
+const diskReport = {
+  state: word(1, ['low', 'full', 'slow']),
+  usableBytes: nullable(int(2)),
+  totalBytes: nullable(int(3)),
+  /** How long a change of a slow disk has waited. */
+  waitMs: nullable(int(4)),
+}
+export type DiskReport = MessageOf<typeof diskReport>
+
+const isrTrouble = {
+  reason: word(1, ['lagging', 'lostLog', 'diskFull', 'damaged']),
+  /** The time since the replica last had the leader's whole log, and what it lacks. They are null if unknown. */
+  lagMs: nullable(int(2)),
+  lagRecords: nullable(int(3)),
+}
+export type IsrTrouble = MessageOf<typeof isrTrouble>
 
 const replicaReport = {
   topicId: text<TopicId>(1),
@@ -153,6 +171,8 @@ export const controllerCalls = {
       metadataOffset: int<Offset>(3),
       wantFence: bool(4),
       wantShutDown: bool(5),
+      /** For the journal. It is null while the disk is well. */
+      disk: nullable(message(20, diskReport)),
     },
     response: {
       ...outcome,
@@ -174,6 +194,8 @@ export const controllerCalls = {
         /** The members, each with the broker epoch that the leader saw in its fetches; −1 if unknown (KIP-903). */
         newIsr: list(5, { brokerId: int<BrokerId>(1), brokerEpoch: int<BrokerEpoch>(2) }),
         recovering: bool(6),
+        /** For the journal: why the first member that `newIsr` lacks is to leave. */
+        trouble: nullable(message(20, isrTrouble)),
       }),
     },
     response: {
@@ -217,6 +239,7 @@ export const controllerCalls = {
         configs: list(5, { name: text(1), value: nullable(text(2)) }),
       }),
       client,
+      asker,
     },
     response: {
       topics: list(1, {
@@ -235,6 +258,7 @@ export const controllerCalls = {
     request: {
       topics: list(1, { name: nullable(text(1)), topicId: nullable(text<TopicId>(2)) }),
       client,
+      asker,
     },
     response: {
       topics: list(1, { ...outcome, name: nullable(text(3)), topicId: text<TopicId>(4) }),
@@ -254,6 +278,7 @@ export const controllerCalls = {
         assignments: nullable(intLists<BrokerId>(3)),
       }),
       client,
+      asker,
     },
     response: { topics: list(1, { ...outcome, name: text(3) }), throttleTimeMs },
   },
@@ -270,6 +295,7 @@ export const controllerCalls = {
           value: nullable(text(3)),
         }),
       }),
+      asker,
     },
     response: {
       resources: list(1, {
@@ -285,12 +311,13 @@ export const controllerCalls = {
       kind: word(1, ['preferred', 'unclean']),
       /** Null stands for every partition that needs an election. */
       partitions: nullable(list(2, { topic: text(1), partition: int(2) })),
+      asker,
     },
     response: { ...outcome, partitions: list(3, partitionOutcome) },
   },
   unregisterBroker: {
     number: 12,
-    request: { brokerId: int<BrokerId>(1) },
+    request: { brokerId: int<BrokerId>(1), asker },
     response: outcome,
     doneIf: [errorCodes.BROKER_ID_NOT_REGISTERED],
   },
@@ -317,6 +344,7 @@ export const controllerCalls = {
         /** The target, in order of preference. Null cancels the reassignment under way. */
         replicas: nullable(ints<BrokerId>(3)),
       }),
+      asker,
     },
     response: { ...outcome, partitions: list(3, partitionOutcome) },
   },
@@ -329,6 +357,7 @@ export const controllerCalls = {
       host: text(4),
       port: int(5),
       waitsForCommit: bool(6),
+      asker,
     },
     response: outcome,
     doneIf: [errorCodes.DUPLICATE_VOTER],
@@ -336,7 +365,7 @@ export const controllerCalls = {
   /** A leader that removes itself from the quorum may be gone before it has answered. */
   removeRaftVoter: {
     number: 17,
-    request: voter,
+    request: { ...voter, asker },
     response: outcome,
     doneIf: [errorCodes.VOTER_NOT_FOUND],
   },
@@ -357,9 +386,11 @@ export const controllerCalls = {
 } satisfies Record<string, ControllerCall>
 
 type Calls = typeof controllerCalls
+/** A caller that acts for no client leaves `asker` out. */
+type Asked<R> = 'asker' extends keyof R ? Omit<R, 'asker'> & { readonly asker?: Asker | null } : R
 export type ControllerRequests = {
   [K in keyof Calls]: {
-    request: MessageOf<Calls[K]['request']>
+    request: Asked<MessageOf<Calls[K]['request']>>
     response: MessageOf<Calls[K]['response']>
   }
 }

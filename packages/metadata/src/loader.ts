@@ -4,6 +4,7 @@ import { deltaBetween } from './delta-between.ts'
 import { emptyImage } from './image.ts'
 import type { Image } from './image-types.ts'
 import { decodeRecords } from './record-codec.ts'
+import type { MetadataRecord } from './records.ts'
 import { decodeSnapshot } from './snapshot.ts'
 import type { TransitionListener } from './state-change-log.ts'
 
@@ -18,19 +19,30 @@ export interface MetadataEntry {
   readonly payload: Uint8Array
 }
 
+/** Sees each committed entry by itself, before the publishers see the delta that merges them. */
+export interface EntryObserver {
+  /** `before` is the metadata with all earlier records, and is valid only during the call. */
+  onRecord(record: MetadataRecord, before: Image): void
+  /** The records since the last call were the entry at this offset. */
+  onEntry(offset: Offset): void
+}
+
 /** Turns committed entries into images: the only way in which a node learns the metadata. */
 export class MetadataLoader {
   readonly #publishers: readonly MetadataPublisher[]
   readonly #onTransition: TransitionListener | undefined
+  readonly #observer: EntryObserver | undefined
   #image: Image = emptyImage
 
   constructor(options: {
     readonly publishers: readonly MetadataPublisher[]
     /** Receives the state-change log. It is not called for a snapshot, since a snapshot has no history. */
     readonly onTransition?: TransitionListener
+    readonly observer?: EntryObserver
   }) {
     this.#publishers = options.publishers
     this.#onTransition = options.onTransition
+    this.#observer = options.observer
   }
 
   get image(): Image {
@@ -47,7 +59,11 @@ export class MetadataLoader {
     let next = this.#image.endOffset
     for (const { offset, payload } of entries) {
       assert(offset >= next && offset < endOffset, 'committed entries come in order, once')
-      for (const record of decodeRecords(payload)) delta.replay(record)
+      for (const record of decodeRecords(payload)) {
+        this.#observer?.onRecord(record, delta.view)
+        delta.replay(record)
+      }
+      this.#observer?.onEntry(offset)
       next = offset + 1
     }
     this.#publish(delta, delta.apply(endOffset))

@@ -12,6 +12,7 @@ import { newestFormatVersion } from './format-version.ts'
 import * as schemas from './record-schemas.ts'
 import type { Endpoint, MetadataRecord, ReplicaDeletionRecord } from './records.ts'
 import { initialSubjects, quotaComponentsOf, quotaEntityOf } from './security-records.ts'
+import { decodeStamp, encodeStamp } from './stamp.ts'
 
 /** The frame around the records has its version and their count, then key, version and body of each record. */
 const frameVersion = 0
@@ -261,8 +262,8 @@ const codecs: Readonly<Record<Kind, Codec>> = {
   ),
   noOp: codec<'noOp', (typeof schemas.noOp)['request']>(
     schemas.noOp,
-    () => ({}),
-    () => ({ kind: 'noOp' }),
+    ({ stamp }) => (stamp === undefined ? {} : { stamp: encodeStamp(stamp) }),
+    value => ({ kind: 'noOp', ...optional('stamp', decodeStamp(value.stamp)) }),
   ),
 }
 

@@ -112,7 +112,7 @@ export const replicaDeletion = record(100, 'ReplicaDeletion', {
   state: int8,
 })
 
-export const noOp = record(20, 'NoOp', {})
+export const noOp = record(20, 'NoOp', { stamp: tagged(0, '0+', bytes) })
 
 /** The key is that of Kafka's FeatureLevelRecord. */
 export const formatVersion = record(12, 'FormatVersion', { version: int32 })

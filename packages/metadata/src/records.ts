@@ -7,6 +7,7 @@ import type {
   Uuid,
 } from '@trimaran/common'
 import type { SecurityRecord } from './security-records.ts'
+import type { Stamp } from './stamp.ts'
 
 /**
  * The facts that the cluster agrees on; everything else follows from them. One committed entry of the quorum's log is a
@@ -30,7 +31,7 @@ export type MetadataRecord =
   | SecurityRecord
   /** All nodes have said that they read this format, and records of it may follow. */
   | { readonly kind: 'formatVersion'; readonly version: number }
-  | { readonly kind: 'noOp' }
+  | { readonly kind: 'noOp'; readonly stamp?: Stamp }
 
 export interface Endpoint {
   readonly listener: string

@@ -13,6 +13,7 @@ import {
   texts,
 } from '@trimaran/common/message-fields'
 import { errorCodes } from '@trimaran/protocol'
+import { asker } from './asker.ts'
 import { outcome } from './call-outcome.ts'
 
 const acl = {
@@ -54,17 +55,17 @@ const tokenOutcome = {
     message(3, { issueTimestampMs: int(1), expiryTimestampMs: int(2), maxTimestampMs: int(3) }),
   ),
 }
-const tokenChange = { tokenId: text(1), principal: text(2), periodMs: int(3) }
+const tokenChange = { tokenId: text(1), principal: text(2), periodMs: int(3), asker }
 
 export const securityCalls = {
   createAcls: {
     number: 30,
-    request: { acls: list(1, acl) },
+    request: { acls: list(1, acl), asker },
     response: { ...outcome, results: list(3, outcome) },
   },
   deleteAcls: {
     number: 31,
-    request: { filters: list(1, aclFilter) },
+    request: { filters: list(1, aclFilter), asker },
     response: { ...outcome, results: list(3, { ...outcome, acls: list(3, acl) }) },
   },
   alterClientQuotas: {
@@ -76,6 +77,7 @@ export const securityCalls = {
         /** A value is a double, written as text. Null removes the quota. */
         changes: list(2, { key: text(1), value: nullable(text(2)) }),
       }),
+      asker,
     },
     /** There is one result for each entity, however often the request has it. */
     response: { ...outcome, results: list(3, { ...outcome, entity: list(3, entity) }) },
@@ -85,6 +87,7 @@ export const securityCalls = {
     request: {
       deletions: list(1, { name: text(1), mechanism: int(2) }),
       upsertions: list(2, credential),
+      asker,
     },
     response: { ...outcome, results: list(3, { ...outcome, user: text(3) }) },
     doneIf: [errorCodes.RESOURCE_NOT_FOUND],
@@ -105,6 +108,7 @@ export const securityCalls = {
       renewers: texts(4),
       lifetimeMs: int(5),
       periodMs: int(6),
+      asker,
     },
     response: tokenOutcome,
   },

@@ -3,6 +3,7 @@ import type {
   LogEvent,
   NodeId,
   Offset,
+  QuorumChange,
   QuorumEpoch,
   Random,
   Uuid,
@@ -10,7 +11,8 @@ import type {
   VoterChange,
   VoterRefusal,
 } from '@trimaran/common'
-import type { Envelope, Input, Notice } from './effects.ts'
+import { changesAtEnd, LeaderWatch } from './causes.ts'
+import type { Effects, Envelope, Input, Notice } from './effects.ts'
 import type { HistoryName } from './history-name.ts'
 import { isFounding } from './history.ts'
 import { defaultLimits, entryOverheadBytes, type Limits } from './limits.ts'
@@ -102,6 +104,7 @@ type Committed = Extract<Notice, { kind: 'committed' }>
 export class RaftDriver {
   readonly #raft: Raft
   readonly #options: RaftDriverOptions
+  readonly #watch = new LeaderWatch()
   readonly #notices: Notice[] = []
   #notifying = false
   /**
@@ -259,6 +262,11 @@ export class RaftDriver {
     return this.#raft.state.checkpoint
   }
 
+  /** What the quorum's own entries behind the last proposal in the log have changed. */
+  changesAtEnd(): readonly QuorumChange[] {
+    return changesAtEnd(this.#raft.state, this.#watch.election)
+  }
+
   /** Tests and tools may read the core, but must not change its state. */
   get core(): Raft {
     return this.#raft
@@ -273,7 +281,10 @@ export class RaftDriver {
   #feed(input: Input): void {
     if (this.#stopped) return
     const { clock, network, store } = this.#options
+    const { role, log } = this.#raft.state
+    const { endOffset } = log
     const effects = this.#raft.step(input, clock.monotonicMs())
+    this.#reportCauses(input, { role, endOffset }, effects)
     this.#reportChanges()
     this.#notices.push(...effects.notices)
     for (const { to, message } of effects.send) network.send(to, message)
@@ -377,6 +388,19 @@ export class RaftDriver {
             this.#armedMs = Infinity
             this.#feed({ kind: 'deadline' })
           })
+  }
+
+  #reportCauses(
+    input: Input,
+    before: { readonly role: Role; readonly endOffset: Offset },
+    { write }: Effects,
+  ): void {
+    const { listener } = this.#options
+    const resignation = this.#watch.stepped(this.#raft.state, input, before.role)
+    if (resignation !== null) listener.resigning?.(resignation)
+    const { truncateTo: to = Infinity, snapshot } = write?.content ?? {}
+    if (to < before.endOffset && snapshot === undefined && input.kind === 'message')
+      listener.truncated?.({ leader: input.from, from: before.endOffset, to })
   }
 
   #reportChanges(): void {

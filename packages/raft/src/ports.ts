@@ -1,4 +1,4 @@
-import type { NodeId, Offset, QuorumEpoch, Uuid, Voter } from '@trimaran/common'
+import type { NodeId, Offset, QuorumEpoch, QuorumFacts, Uuid, Voter } from '@trimaran/common'
 import type { HistoryName } from './history-name.ts'
 import type { Entry, Message, SnapshotId } from './messages.ts'
 
@@ -81,6 +81,9 @@ export interface RaftListener {
   checkpointChanged?(): void
   /** The node has met another history, stands aside, or is another voter than it was: see `RaftStatus`. */
   troubleChanged?(): void
+  /** These two tell causes for the journal in the middle of a step, so they must not call the driver. */
+  resigning?(facts: QuorumFacts['controller.resigned']): void
+  truncated?(facts: QuorumFacts['quorum.truncated']): void
 }
 
 export interface CommittedEntry {

@@ -1,4 +1,10 @@
-import { ClusterError, type Hashing, type NodeId, type Tell } from '@trimaran/common'
+import {
+  ClusterError,
+  type ClusterEvent,
+  type Hashing,
+  type NodeId,
+  type Tell,
+} from '@trimaran/common'
 import {
   Broker,
   brokerConfig,
@@ -37,6 +43,7 @@ import { QuorumMetadataLog } from './node/metadata-log.ts'
 import { QuorumCheckpointWriter, recordedBeside } from './node/quorum-checkpoint.ts'
 import { QuorumWatch } from './node/quorum-watch.ts'
 import { raftConfigOf } from './node/raft-config.ts'
+import { ReplicatedEvents } from './node/replicated-events.ts'
 import { StartGate } from './node/start-gate.ts'
 import { hashingWith } from './ports/hashing.ts'
 import { brokerServers, PeerBrokerChannel } from './rpc/broker-channel.ts'
@@ -115,7 +122,7 @@ export class ClusterNode {
       checkStores: options.checkStores,
     }
     const settings = new Settings(config.properties)
-    const { guarded, writeBehind, space } = this.#stackDisk(settings)
+    const { guarded, writeBehind, space, diskReport } = this.#stackDisk(settings)
     this.#disk = guarded
     this.#writeBehindDisk = writeBehind
     this.#space = space
@@ -124,8 +131,9 @@ export class ClusterNode {
     this.#checkpoint = new QuorumCheckpointWriter(this.#disk, config, clock)
     this.#watch = new QuorumWatch(config, this.#ports, () => this.raft.status)
     this.raft = this.#makeRaft(settings)
-    this.#loader = new MetadataLoader({ publishers: [{ onMetadata: this.#publish }] })
-    this.#metadataLog = new QuorumMetadataLog(this.raft, this.#loader, settings)
+    const observer = new ReplicatedEvents(this.#record, logEvent)
+    this.#loader = new MetadataLoader({ publishers: [{ onMetadata: this.#publish }], observer })
+    this.#metadataLog = new QuorumMetadataLog(this.raft, this.#loader, observer, settings)
     this.#imageWaiters = new ImageWaiters(clock, () => this.image)
     this.controller = config.roles.controller ? this.#makeController(settings) : null
     this.#activation = new Activation(config.nodeId, this.raft, this.controller)
@@ -159,6 +167,7 @@ export class ClusterNode {
             peers: new PeerBrokerChannel(this.#rpc),
             onFatal: error => this.#failStop.fail(error),
             metrics,
+            diskReport,
             ...(options.replicasPerTurn && { replicasPerTurn: options.replicasPerTurn }),
           })
     this.#endpoint = this.#makeEndpoint(settings, metrics)
@@ -426,6 +435,11 @@ export class ClusterNode {
     })
   }
 
+  readonly #record = (event: ClusterEvent): void => {
+    this.controller?.learn(event)
+    this.journal.record(event)
+  }
+
   readonly #publish = (delta: Delta, image: Image): void => {
     this.#addresses.learnBrokers(delta, image)
     this.broker?.onMetadata(delta, image)
@@ -436,6 +450,8 @@ export class ClusterNode {
   }
 
   #raftListener(): RaftListener {
+    const { tell } = this.#ports
+    const about = { nodes: [this.#options.config.nodeId] }
     return {
       committed: (entries, endOffset) => this.#metadataLog.committed(entries, endOffset),
       snapshotLoaded: snapshot => this.#metadataLog.snapshotLoaded(snapshot),
@@ -452,6 +468,8 @@ export class ClusterNode {
       votersChanged: voters => this.#addresses.learnVoters(voters),
       checkpointChanged: () => this.#checkpoint.update(this.raft.checkpoint),
       troubleChanged: () => this.#watch.log(),
+      resigning: facts => void tell({ kind: 'controller.resigned', about, facts }),
+      truncated: facts => void tell({ kind: 'quorum.truncated', about, facts }),
     }
   }
 

@@ -25,6 +25,7 @@ import { checkedByHandler } from '../access/rules.ts'
 import { authorizedOperations, notAsked } from '../access/caller.ts'
 import { failedTopic, PartitionViews, type PartitionView } from '../partition-views.ts'
 import { clusterMetadataTopic, clusterView, internalTopics, topicNameProblem } from '../topics.ts'
+import { askerOf } from './forward-change.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
 type Request = RequestOf<typeof apis.metadata>
@@ -45,7 +46,14 @@ export const metadata = handler({
     const names = namesToCreate(request, context)
     const creations = names.map(
       async name =>
-        [name, await context.topicCreator.create(name, context.quota?.mutatingClient(0))] as const,
+        [
+          name,
+          await context.topicCreator.create(
+            name,
+            askerOf(context, true),
+            context.quota?.mutatingClient(0),
+          ),
+        ] as const,
     )
     if (names.length === 0 || context.header.apiVersion > lastVersionThatWaits)
       return answer(request, noErrors, context)

@@ -15,6 +15,7 @@ import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/pro
 import { answered, each } from '../access/rules.ts'
 import type { TopicToCreate } from '../config.ts'
 import { isAlive, nodeOf } from '../topics.ts'
+import { askerOf } from './forward-change.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
 const keyTypes = { group: 0, transaction: 1 } as const
@@ -46,7 +47,9 @@ export const findCoordinator = handler({
   handle: (request, context) => {
     const topic = placementOf(request.keyType, context)?.topic
     if (!topic || context.image().topicsByName.has(topic.name)) return answer(request, context)
-    return context.topicCreator.create(topic.name).then(() => answer(request, context))
+    return context.topicCreator
+      .create(topic.name, askerOf(context, true))
+      .then(() => answer(request, context))
   },
   errorResponse: ({ coordinatorKeys }, errorCode) => ({
     ...none(errorCode, null),

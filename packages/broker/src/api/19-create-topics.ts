@@ -10,7 +10,8 @@
 import { configSources, describeTopicConfigs } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { each } from '../access/rules.ts'
-import { forward, type Forwarded, inParts } from '../forward.ts'
+import { type Forwarded, inParts } from '../forward.ts'
+import { forwardChange } from './forward-change.ts'
 import { clusterMetadataTopic } from '../topics.ts'
 import { duplicatesOf } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
@@ -105,7 +106,7 @@ function forwardPart(
   }))
   const leftMs = deadlineMs - context.clock.monotonicMs()
   const client = context.quota?.mutatingClient(6) ?? null
-  return forward(context.controller, 'createTopics', { validateOnly, topics, client }, leftMs)
+  return forwardChange(context, 'createTopics', { validateOnly, topics, client }, leftMs)
 }
 
 function take(

@@ -9,7 +9,8 @@
 import { zeroUuid } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { each } from '../access/rules.ts'
-import { forward, type Forwarded, inParts } from '../forward.ts'
+import { type Forwarded, inParts } from '../forward.ts'
+import { forwardChange } from './forward-change.ts'
 import { duplicatesOf } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
 import { doneOf, logChange } from './audit-log.ts'
@@ -90,7 +91,7 @@ async function remove(
   { timeoutMs }: Request,
   context: AdminContext,
 ): Promise<TopicResponse[]> {
-  const { clock, controller } = context
+  const { clock } = context
   const deadlineMs = clock.monotonicMs() + timeoutMs
   const responses: TopicResponse[] = []
   const client = context.quota?.mutatingClient(5) ?? null
@@ -102,8 +103,8 @@ async function remove(
     }))
     const forwarded: Forwarded<'deleteTopics'> =
       failure ??
-      (await forward(
-        controller,
+      (await forwardChange(
+        context,
         'deleteTopics',
         { topics, client },
         deadlineMs - clock.monotonicMs(),

@@ -7,7 +7,7 @@
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { each } from '../access/rules.ts'
-import { forward } from '../forward.ts'
+import { forwardChange } from './forward-change.ts'
 import { duplicatesOf } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
 import { doneOf, logChange } from './audit-log.ts'
@@ -47,8 +47,8 @@ async function grow(
     count,
     assignments: assignments?.map(({ brokerIds }) => brokerIds) ?? null,
   }))
-  const forwarded = await forward(
-    context.controller,
+  const forwarded = await forwardChange(
+    context,
     'createPartitions',
     { validateOnly, topics, client: context.quota?.mutatingClient(3) ?? null },
     timeoutMs,

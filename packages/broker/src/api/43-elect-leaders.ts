@@ -6,7 +6,7 @@
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'
-import { forward } from '../forward.ts'
+import { forwardChange } from './forward-change.ts'
 import { handler, type AdminContext } from './handler.ts'
 import { doneOf, logChange } from './audit-log.ts'
 
@@ -35,8 +35,8 @@ export const electLeaders = handler({
         `Unknown election type ${request.electionType}.`,
       )
     }
-    const forwarded = await forward(
-      context.controller,
+    const forwarded = await forwardChange(
+      context,
       'electLeaders',
       { kind, partitions },
       request.timeoutMs,

@@ -9,7 +9,8 @@
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'
-import { forward, type Forwarded, inParts } from '../forward.ts'
+import { type Forwarded, inParts } from '../forward.ts'
+import { forwardChange } from './forward-change.ts'
 import { duplicatesOf } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
 import { doneOf, logChange } from './audit-log.ts'
@@ -81,15 +82,15 @@ async function reassign(
   { timeoutMs, allowReplicationFactorChange }: Request,
   context: AdminContext,
 ): Promise<{ responses: PartitionResponse[]; failure: Failure | null }> {
-  const { clock, controller, propagation } = context
+  const { clock, propagation } = context
   const deadlineMs = clock.monotonicMs() + timeoutMs
   const responses: PartitionResponse[] = []
   let failure: Failure | null = null
   for (const partitions of inParts(wanted, () => 1)) {
     const forwarded: Forwarded<'alterPartitionReassignments'> =
       failure ??
-      (await forward(
-        controller,
+      (await forwardChange(
+        context,
         'alterPartitionReassignments',
         { allowReplicationFactorChange, partitions },
         deadlineMs - clock.monotonicMs(),

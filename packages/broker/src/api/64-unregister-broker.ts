@@ -3,7 +3,7 @@
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'
-import { forward } from '../forward.ts'
+import { forwardChange } from './forward-change.ts'
 import { handler, type AdminContext } from './handler.ts'
 import { logChange } from './audit-log.ts'
 
@@ -13,8 +13,8 @@ export const unregisterBroker = handler({
   access: needsCluster('alter'),
   handle: async (request, context: AdminContext) => {
     const { brokerId } = request
-    const forwarded = await forward(
-      context.controller,
+    const forwarded = await forwardChange(
+      context,
       'unregisterBroker',
       { brokerId },
       context.config.requestTimeoutMs,

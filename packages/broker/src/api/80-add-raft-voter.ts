@@ -9,7 +9,8 @@ import { pause } from '@trimaran/common'
 import type { ControllerRequests } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'
-import { forward, type Forwarded } from '../forward.ts'
+import type { Forwarded } from '../forward.ts'
+import { forwardChange } from './forward-change.ts'
 import { controllerListener } from './55-describe-quorum.ts'
 import { handler, type AdminContext } from './handler.ts'
 import { logChange } from './audit-log.ts'
@@ -55,11 +56,12 @@ export const addRaftVoter = handler({
 async function addOnceReady(
   request: ControllerRequests['addRaftVoter']['request'],
   timeoutMs: number,
-  { controller, clock }: AdminContext,
+  context: AdminContext,
 ): Promise<Forwarded<'addRaftVoter'>> {
+  const { clock } = context
   const deadlineMs = clock.monotonicMs() + Math.min(timeoutMs / 2, readyWaitMaxMs)
   for (;;) {
-    const forwarded = await forward(controller, 'addRaftVoter', request, timeoutMs)
+    const forwarded = await forwardChange(context, 'addRaftVoter', request, timeoutMs)
     const isNotReady =
       forwarded.kind === 'answered' && forwarded.response.errorCode === errorCodes.REQUEST_TIMED_OUT
     if (!isNotReady || clock.monotonicMs() + askAgainMs > deadlineMs) return forwarded

@@ -4,7 +4,7 @@
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'
-import { forward } from '../forward.ts'
+import { forwardChange } from './forward-change.ts'
 import { handler, type AdminContext } from './handler.ts'
 import { logChange } from './audit-log.ts'
 
@@ -14,8 +14,8 @@ export const removeRaftVoter = handler({
   access: needsCluster('alter'),
   handle: async (request, context: AdminContext) => {
     const { clusterId, voterId, voterDirectoryId } = request
-    const forwarded = await forward(
-      context.controller,
+    const forwarded = await forwardChange(
+      context,
       'removeRaftVoter',
       { clusterId, nodeId: voterId, directoryId: voterDirectoryId },
       context.config.requestTimeoutMs,

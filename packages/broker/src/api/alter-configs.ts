@@ -1,7 +1,7 @@
 /** IncrementalAlterConfigs and AlterConfigs share this code, which checks resources and forwards their changes. */
 import type { ControllerRequests } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import { forward } from '../forward.ts'
+import { forwardChange } from './forward-change.ts'
 import { duplicatesOf } from './duplicates.ts'
 import type { AdminContext } from './handler.ts'
 import { logConfigChange } from './audit-log.ts'
@@ -109,8 +109,8 @@ async function send(
 ): Promise<ResourceResponse[]> {
   const { requestTimeoutMs } = context.config
   const before = context.image()
-  const forwarded = await forward(
-    context.controller,
+  const forwarded = await forwardChange(
+    context,
     'alterConfigs',
     { validateOnly, resources },
     requestTimeoutMs,

@@ -1,7 +1,7 @@
 import { securityFormatVersion, securityNotInFormat } from '@trimaran/metadata'
 import type { ControllerRequests, Image, Outcome, SecurityCall } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import { forward } from '../forward.ts'
+import { forwardChange } from './forward-change.ts'
 import type { AdminContext } from './handler.ts'
 
 type Changed<K extends SecurityCall> =
@@ -26,12 +26,7 @@ export async function changeSecurity<K extends SecurityCall>(
       failure: { errorCode: errorCodes.UNSUPPORTED_VERSION, errorMessage: securityNotInFormat },
     }
   }
-  const forwarded = await forward(
-    context.controller,
-    kind,
-    request,
-    context.config.requestTimeoutMs,
-  )
+  const forwarded = await forwardChange(context, kind, request, context.config.requestTimeoutMs)
   const { errorCode, errorMessage }: Outcome =
     forwarded.kind === 'failed' ? forwarded : forwarded.response
   if (forwarded.kind === 'failed' || errorCode !== errorCodes.NONE)

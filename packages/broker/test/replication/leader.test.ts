@@ -150,6 +150,7 @@ test('a replica that was silent for the lag time leaves, and counts until the co
       { brokerId: 1, brokerEpoch: -1 },
       { brokerId: 2, brokerEpoch: 102 },
     ],
+    trouble: { reason: 'lagging', lagMs: 30_001, lagRecords: 10 },
   })
   expect(leader.takeProposal()).toBeNull()
   expect(leader.onResponse(proposal!, answer([1, 2]), true, 200 + lagTimeMaxMs)).toBe('committed')

@@ -10,6 +10,7 @@ import type {
 } from '@trimaran/common'
 import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
 import { diskRemedy } from '@trimaran/journal/log-lines'
+import type { DiskReport } from '@trimaran/metadata'
 import { DiskEvents } from '../journal/disk-events.ts'
 
 const mebibyte = 1024 * 1024
@@ -113,6 +114,23 @@ export class DiskSpace implements DiskRoom {
     if (this.state === 'hasRoom') return []
     const refused = this.state === 'full' ? 'of producers' : 'at all, not even offset commits'
     return [`${this.refusal} It takes no records ${refused}. To make room, ${diskRemedy}.`]
+  }
+
+  /**
+   * Returns what the controller is to hear of the disk, or null if it is well. A report is a write to the metadata log, so a
+   * disk without any room makes none.
+   */
+  report(slowWaitMs: number | null): DiskReport | null {
+    if (this.state === 'exhausted') return null
+    // Elastic file systems claim 8 EiB, which no message can carry.
+    const safe = (bytes = Infinity): number | null => (Number.isSafeInteger(bytes) ? bytes : null)
+    const totalBytes = safe(this.#size?.totalBytes)
+    const usableBytes = safe(Math.max(0, Math.round(this.#usableBytes)))
+    const sizes = { usableBytes, totalBytes, waitMs: null }
+    if (this.state === 'full') return { ...sizes, state: 'full' }
+    if (slowWaitMs !== null) return { ...sizes, state: 'slow', waitMs: slowWaitMs }
+    const isGettingLow = this.#usableBytes < Math.min(8 * this.#reserveBytes, (totalBytes ?? 0) / 8)
+    return this.isLow || isGettingLow ? { ...sizes, state: 'low' } : null
   }
 
   spareBytes(use: RoomUse): number {

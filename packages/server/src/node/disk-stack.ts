@@ -1,5 +1,6 @@
 import type { Clock, Disk, LogEvent, Tell } from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
+import type { DiskReport } from '@trimaran/metadata'
 import { DiskWatch } from '../write-behind/disk-watch.ts'
 import { WriteBehindDisk } from '../write-behind/write-behind-disk.ts'
 import { type Ballast, DiskSpace } from './disk-space.ts'
@@ -26,7 +27,9 @@ export function stackDisk(
   readonly guarded: GuardedDisk
   readonly writeBehind: WriteBehindDisk | null
   readonly space: DiskSpace
+  readonly diskReport: () => DiskReport | null
 } {
+  let watch: DiskWatch | null = null
   const space: DiskSpace = new DiskSpace({ ...options, volume: () => serving.volume() })
   const serving = servingDiskOf(
     given,
@@ -34,7 +37,7 @@ export function stackDisk(
       new WriteBehindDisk({
         ...options,
         disk: new PatientDisk(disk, space),
-        watch: new DiskWatch(options),
+        watch: (watch = new DiskWatch(options)),
       }),
   )
   const writeBehind = serving instanceof WriteBehindDisk ? serving : null
@@ -42,5 +45,6 @@ export function stackDisk(
     if (writeBehind === null) space.written(sizeBytes)
     space.queued(sizeBytes)
   }
-  return { guarded: new GuardedDisk(serving, options.failed, appended), writeBehind, space }
+  const guarded = new GuardedDisk(serving, options.failed, appended)
+  return { guarded, writeBehind, space, diskReport: () => space.report(watch?.slowWaitMs ?? null) }
 }

@@ -1,4 +1,4 @@
-import type { Offset } from '@trimaran/common'
+import type { NodeId, Offset, QuorumChange } from '@trimaran/common'
 import type { MetadataLog } from '@trimaran/controller'
 import {
   encodeRecords,
@@ -7,11 +7,15 @@ import {
   type MetadataLoader,
   type MetadataRecord,
   type Settings,
+  type Stamp,
 } from '@trimaran/metadata'
 import type { RaftDriver, Snapshot } from '@trimaran/raft'
+import type { ReplicatedEvents } from './replicated-events.ts'
 
 /** After this many entries a snapshot is taken even if they are small, so that a start replays no more than this. */
 const snapshotEntryCount = 50_000
+/** A snapshot waits for a better place during at most this many commits. A fencing of 100,000 partitions has 200. */
+const snapshotDelayMax = 1000
 
 /**
  * The quorum's log as a log of metadata records. The controller appends to it, committed entries go to the loader, and
@@ -20,21 +24,40 @@ const snapshotEntryCount = 50_000
 export class QuorumMetadataLog implements MetadataLog {
   readonly #raft: RaftDriver
   readonly #loader: MetadataLoader
+  readonly #events: ReplicatedEvents
   readonly #snapshotBytes: number
-  #sinceSnapshot = { bytes: 0, entries: 0 }
+  #sinceSnapshot = { bytes: 0, entries: 0, delays: 0 }
 
-  constructor(raft: RaftDriver, loader: MetadataLoader, settings: Settings) {
+  constructor(
+    raft: RaftDriver,
+    loader: MetadataLoader,
+    events: ReplicatedEvents,
+    settings: Settings,
+  ) {
     this.#raft = raft
     this.#loader = loader
+    this.#events = events
     this.#snapshotBytes = settings.number('metadata.log.max.record.bytes.between.snapshots')
   }
 
   get nextOffset(): Offset {
-    return this.#raft.status.logEndOffset
+    return this.#raft.core.state.log.endOffset
   }
 
-  append(records: readonly MetadataRecord[]): ReturnType<MetadataLog['append']> {
-    const proposal = this.#raft.propose([encodeRecords(records)])
+  get nodeId(): NodeId {
+    return this.#raft.core.state.nodeId
+  }
+
+  get voterIds(): readonly NodeId[] {
+    return this.#raft.status.voters.map(({ nodeId }) => nodeId)
+  }
+
+  untoldChanges(): readonly QuorumChange[] {
+    return this.#raft.changesAtEnd()
+  }
+
+  append(records: readonly MetadataRecord[], stamp: Stamp): ReturnType<MetadataLog['append']> {
+    const proposal = this.#raft.propose([encodeRecords([{ kind: 'noOp', stamp }, ...records])])
     return proposal && { offset: proposal.baseOffset, endOffset: proposal.endOffset }
   }
 
@@ -44,13 +67,17 @@ export class QuorumMetadataLog implements MetadataLog {
     for (const { payload } of entries) since.bytes += payload.length
     since.entries += entries.length
     if (since.bytes < this.#snapshotBytes && since.entries < snapshotEntryCount) return
-    this.#sinceSnapshot = { bytes: 0, entries: 0 }
+    // A snapshot would hide the first parts of a change, or an election that no stamp has told yet.
+    const isUntold = this.#events.isInChange || entries.at(-1)?.offset !== endOffset - 1
+    if (isUntold && since.delays++ < snapshotDelayMax) return
+    this.#sinceSnapshot = { bytes: 0, entries: 0, delays: 0 }
     const { image } = this.#loader
     this.#raft.saveSnapshot(encodeSnapshot(image), image.endOffset)
   }
 
   snapshotLoaded({ state, id }: Pick<Snapshot, 'state' | 'id'>): void {
+    this.#events.reset()
     this.#loader.snapshotLoaded(state, id.endOffset)
-    this.#sinceSnapshot = { bytes: 0, entries: 0 }
+    this.#sinceSnapshot = { bytes: 0, entries: 0, delays: 0 }
   }
 }

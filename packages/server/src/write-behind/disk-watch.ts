@@ -25,6 +25,7 @@ export class DiskWatch {
   #isArmed = false
   #toldMs = -Infinity
   #slow: { readonly eventId: EventId; readonly sinceMs: number; lastMs: number } | null = null
+  #lastSlow = { atMs: -Infinity, waitMs: 0 }
 
   constructor(options: {
     readonly clock: Clock
@@ -52,6 +53,13 @@ export class DiskWatch {
     return oldest === undefined ? 0 : this.#clock.monotonicMs() - oldest.startedMs
   }
 
+  /** Returns the wait of a slow change that is under way or has ended lately; null if the disk is not slow. */
+  get slowWaitMs(): number | null {
+    const { atMs, waitMs } = this.#lastSlow
+    const longestMs = Math.max(this.waitMs, this.#clock.monotonicMs() - atMs < quietMs ? waitMs : 0)
+    return longestMs >= slowMs ? Math.round(longestMs) : null
+  }
+
   async time(doing: string, path: string, work: () => Promise<void>): Promise<void> {
     const mine: Work = { doing, path, startedMs: this.#clock.monotonicMs() }
     this.#underWay.add(mine)
@@ -61,6 +69,8 @@ export class DiskWatch {
     const nowMs = this.#clock.monotonicMs()
     this.#time.record(nowMs - mine.startedMs)
     if (this.#slow !== null && nowMs - mine.startedMs >= slowMs) this.#slow.lastMs = nowMs
+    if (nowMs - mine.startedMs >= slowMs)
+      this.#lastSlow = { atMs: nowMs, waitMs: nowMs - mine.startedMs }
   }
 
   /** Looks once a second while a change is under way, because a disk that hangs never answers. */

@@ -97,6 +97,7 @@ export class IsrChanges {
           member.brokerId === brokerId ? { brokerId, brokerEpoch } : member,
         ),
         recovering: false,
+        trouble: proposal.trouble ?? null,
       })),
     }
     return controller.request('alterPartition', request, alterPartitionTimeoutMs).then(

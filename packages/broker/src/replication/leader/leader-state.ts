@@ -7,7 +7,7 @@ import {
   type Offset,
   type PartitionEpoch,
 } from '@trimaran/common'
-import type { PartitionImage } from '@trimaran/metadata'
+import type { IsrTrouble, PartitionImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { committedIsr, isInIsrOrElr, type IsrState, maximalIsr, proposedIsr } from '../isr.ts'
 
@@ -40,6 +40,8 @@ export interface IsrProposal {
   readonly leaderEpoch: LeaderEpoch
   readonly partitionEpoch: PartitionEpoch
   readonly newIsr: readonly { readonly brokerId: BrokerId; readonly brokerEpoch: BrokerEpoch }[]
+  /** Why the first member that `newIsr` lacks is to leave. */
+  readonly trouble?: IsrTrouble
 }
 
 export interface AlterPartitionResponse {
@@ -346,7 +348,7 @@ export class LeaderState {
       if (logEndOffset >= 0 && logEndOffset < this.#highWatermark && isr.has(brokerId))
         removing.add(brokerId)
     }
-    if (removing.size > 0) this.#propose({ kind: 'pendingShrink', isr, removing })
+    if (removing.size > 0) this.#proposeShrink(removing, null)
   }
 
   #updateReplicas({ replicas, isr }: PartitionImage, nowMs: number): void {
@@ -372,7 +374,26 @@ export class LeaderState {
     }
     this.#addFull(removing)
     if (removing.size === 0) return
-    this.#propose({ kind: 'pendingShrink', isr: this.#state.isr, removing })
+    this.#proposeShrink(removing, nowMs)
+  }
+
+  /** `nowMs` is null if the replicas have lost their logs. */
+  #proposeShrink(removing: ReadonlySet<BrokerId>, nowMs: number | null): void {
+    const { isr } = this.#state
+    const first = [...isr].find(brokerId => removing.has(brokerId))
+    const replica = first === undefined ? undefined : this.#progressOf(first)
+    this.#propose(
+      { kind: 'pendingShrink', isr, removing },
+      replica && this.#troubleOf(replica, nowMs),
+    )
+  }
+
+  #troubleOf(replica: ReplicaProgress, nowMs: number | null): IsrTrouble {
+    const { brokerId, logEndOffset, lastCaughtUpMs } = replica
+    const lagRecords = logEndOffset < 0 ? null : this.#logEndOffset - logEndOffset
+    if (nowMs === null) return { reason: 'lostLog', lagMs: null, lagRecords }
+    const lagMs = Number.isFinite(lastCaughtUpMs) ? Math.round(nowMs - lastCaughtUpMs) : null
+    return { reason: this.#lacksRoom(brokerId) ? 'diskFull' : 'lagging', lagMs, lagRecords }
   }
 
   /** Followers with a full disk leave only if that lets the partition take records again. */
@@ -398,7 +419,7 @@ export class LeaderState {
     this.#propose({ kind: 'pendingExpand', isr: this.#state.isr, adding: brokerId })
   }
 
-  #propose(state: IsrState): void {
+  #propose(state: IsrState, trouble?: IsrTrouble): void {
     this.#state = state
     this.#maximal = maximalIsr(state)
     this.#proposal = {
@@ -408,6 +429,7 @@ export class LeaderState {
         brokerId,
         brokerEpoch: this.#progressOf(brokerId)?.brokerEpoch ?? -1,
       })),
+      ...(trouble && { trouble }),
     }
   }
 

@@ -1,0 +1,87 @@
+/** The events of brokers that come and go. Each function returns the motive of the records that follow. */
+import type { BrokerId, EventId, FenceReason } from '@trimaran/common'
+import {
+  type BrokerImage,
+  type ControllerRequests,
+  type DiskReport,
+  isBrokerActive,
+  type Motive,
+} from '@trimaran/metadata'
+import { isSuccessor } from '../brokers.ts'
+import type { RecentEvents } from './recent-events.ts'
+import { aboutNode, type Telling } from './telling.ts'
+
+/** A disk that stays slow is told again after this time, since each report is a write to the disks of all voters. */
+export const slowDiskQuietMs = 60_000
+
+export function tellFenced(
+  telling: Telling,
+  broker: BrokerImage,
+  why: {
+    readonly reason: FenceReason
+    readonly cause: EventId | null
+    readonly heardMs?: number | undefined
+  },
+): Motive {
+  const { reason, cause, heardMs } = why
+  const silentMs = heardMs === undefined ? null : Math.round(telling.nowMs - heardMs)
+  const replicaStates = isBrokerActive(broker)
+    ? (['online', 'offline'] as const)
+    : (['offline'] as const)
+  const about = aboutNode(broker.id)
+  const facts = { reason, silentMs, replicaStates }
+  return { reason: 'fenced', cause: telling.tell({ kind: 'broker.fenced', about, facts, cause }) }
+}
+
+export function tellRegistered(
+  telling: Telling,
+  former: BrokerImage | undefined,
+  { brokerId, logDirs, previousBrokerEpoch }: ControllerRequests['registerBroker']['request'],
+): Motive {
+  const ending = former?.epoch === previousBrokerEpoch ? 'clean' : 'unclean'
+  const previous = former === undefined ? 'none' : isSuccessor(former, logDirs) ? ending : 'newDisk'
+  const about = aboutNode(brokerId)
+  const cause = telling.tell({ kind: 'broker.registered', about, facts: { previous } })
+  if (former === undefined || former.fenced) return { reason: 'restarted', cause }
+  return { ...tellFenced(telling, former, { reason: 'restarted', cause }), reason: 'restarted' }
+}
+
+export function tellUnfenced(telling: Telling, brokerId: BrokerId): Motive {
+  const { recent, time } = telling
+  const fenced = recent.standing('broker.fenced', brokerId, ['broker.unfenced'])
+  const awayMs = fenced === undefined ? null : Math.max(0, time - fenced.time)
+  const cause = telling.tell({
+    kind: 'broker.unfenced',
+    about: aboutNode(brokerId),
+    facts: { awayMs, replicaStates: ['offline', 'online'] },
+    cause: recent.standing('broker.registered', brokerId, ['broker.unfenced'])?.id ?? null,
+  })
+  return { reason: 'unfenced', cause }
+}
+
+export function tellStopping(telling: Telling, brokerId: BrokerId): Motive {
+  const facts = { replicaStates: ['online', 'offline'] } as const
+  const cause = telling.tell({ kind: 'broker.stopping', about: aboutNode(brokerId), facts })
+  return { reason: 'controlledShutdown', cause }
+}
+
+/**
+ * Every heartbeat repeats the state of a troubled disk, so no report is lost with a controller. It is news if the disk has
+ * become full, if its room has halved, or if it is slow and that was not told lately.
+ */
+export function isDiskNews(
+  recent: RecentEvents,
+  brokerId: BrokerId,
+  report: DiskReport,
+  time: number,
+): boolean {
+  const last = recent.standing('disk.reported', brokerId, ['broker.registered'])
+  if (last === undefined) return true
+  const isQuiet = Math.abs(time - last.time) >= slowDiskQuietMs
+  if (report.state === 'slow') return isQuiet
+  const { state, usableBytes } = last.facts
+  if (report.state === 'full' && state !== 'full') return true
+  const [before, now] = [usableBytes ?? Infinity, report.usableBytes ?? Infinity]
+  // A disk that has got much more room since begins a new series of halvings.
+  return report.state === 'low' && (now < before / 2 || (isQuiet && now > before * 2))
+}

@@ -1,0 +1,96 @@
+/** The events behind the changes of ISRs that leaders ask for. */
+import { type BrokerId, type EventId, partitionKey } from '@trimaran/common'
+import type { ControllerRequests, Image, MetadataRecord, Motive } from '@trimaran/metadata'
+import { slowDiskQuietMs } from './broker-events.ts'
+import { aboutNode, type Telling } from './telling.ts'
+
+type Request = ControllerRequests['alterPartition']['request']
+type Reason = NonNullable<Request['partitions'][number]['trouble']>['reason'] | 'unknown'
+
+/**
+ * Each leader finds a lagging follower by its own timer, and a request holds 500 partitions. Requests within this time, the
+ * default of `replica.lag.time.max.ms`, name one event.
+ */
+const sameEventMs = 30_000
+
+interface Failing {
+  readonly node: BrokerId
+  readonly reason: Reason
+  lagMs: number | null
+  lagRecords: number | null
+}
+
+const larger = (a: number | null, b: number | null): number | null =>
+  a === null || b === null ? (a ?? b) : Math.max(a, b)
+
+/** Returns the motive of each record. */
+export function tellIsrChanges(
+  telling: Telling,
+  image: Image,
+  request: Request,
+  records: readonly MetadataRecord[],
+): Motive[] {
+  const items = new Map(
+    request.partitions.toReversed().map(item => [partitionKey(item.topicId, item.partition), item]),
+  )
+  const failings = new Map<string, Failing>()
+  const subjects = records.map((record): Failing | Motive => {
+    if (record.kind !== 'partitionChange') return {}
+    const topic = image.topicsById.get(record.topicId)
+    const before = topic?.partitions[record.partition]
+    const item = items.get(partitionKey(record.topicId, record.partition))
+    if (topic === undefined || before === undefined || item === undefined) return {}
+    const asked = item.newIsr.map(({ brokerId }) => brokerId)
+    const node = [request.brokerId, ...before.isr].find(id => !asked.includes(id))
+    if (node === undefined) {
+      const added = asked.find(id => !before.isr.includes(id))
+      if (added === undefined) return { reason: 'unknown' }
+      const isMoving = before.addingReplicas.includes(added)
+      const move = isMoving ? telling.recent.last('reassign.started', topic.name) : undefined
+      return { reason: 'caughtUp', cause: move?.id ?? causeOfCatchingUp(telling, added) }
+    }
+    const { reason = 'unknown', lagMs = null, lagRecords = null } = item.trouble ?? {}
+    const key = `${node}/${reason}`
+    const failing = failings.get(key) ?? { node, reason, lagMs, lagRecords }
+    failing.lagMs = larger(failing.lagMs, lagMs)
+    failing.lagRecords = larger(failing.lagRecords, lagRecords)
+    failings.set(key, failing)
+    return failing
+  })
+  const motives = new Map<Failing | Motive, Motive>()
+  for (const failing of failings.values()) {
+    motives.set(failing, { reason: failing.reason, cause: tellFailing(telling, failing) })
+  }
+  return subjects.map(subject => motives.get(subject) ?? subject)
+}
+
+const isLately = (telling: Telling, event: { readonly time: number }, ms: number): boolean =>
+  Math.abs(telling.time - event.time) < ms
+
+function causeOfCatchingUp(telling: Telling, node: BrokerId): EventId {
+  const { recent } = telling
+  const unfenced = recent.standing('broker.unfenced', node, ['replica.failing'])
+  if (unfenced !== undefined && unfenced.facts.awayMs !== null) return unfenced.id
+  const told = recent.standing('replica.caughtUp', node, ['replica.failing', 'broker.fenced'])
+  if (told !== undefined && isLately(telling, told, sameEventMs)) return told.id
+  return telling.tell({ kind: 'replica.caughtUp', about: aboutNode(node), facts: {} })
+}
+
+function tellFailing(telling: Telling, { node, ...facts }: Failing): EventId {
+  const { recent } = telling
+  const told = recent.standing('replica.failing', node, ['replica.caughtUp', 'broker.unfenced'])
+  if (told?.facts.reason === facts.reason && isLately(telling, told, sameEventMs)) return told.id
+  const disk = recent.standing('disk.reported', node, ['broker.registered', 'replica.caughtUp'])
+  const isFull = facts.reason === 'diskFull' && disk?.facts.state === 'full'
+  const isSlow =
+    facts.reason === 'lagging' &&
+    disk?.facts.state === 'slow' &&
+    isLately(telling, disk, 2 * slowDiskQuietMs)
+  return telling.tell({
+    kind: 'replica.failing',
+    about: aboutNode(node),
+    facts,
+    cause: isFull || isSlow ? disk.id : null,
+    certainty: isSlow ? 'probable' : 'known',
+  })
+}

@@ -1,0 +1,86 @@
+/** The events of the quorum's own entries. */
+import type {
+  EventId,
+  NodeId,
+  QuorumChange,
+  QuorumLeaderReason,
+  WonElection,
+} from '@trimaran/common'
+import { aboutNode, type Loss, type Telling, tellLoss } from './telling.ts'
+
+type LeaderChange = Extract<QuorumChange, { kind: 'leader' }>
+
+/** `losses` gets the former leader if it was lost, so that its fencing names the same event. */
+export function tellQuorumChanges(
+  telling: Telling,
+  changes: readonly QuorumChange[],
+  term: {
+    readonly activeAtMs: number
+    /** The request at hand may have made the last of the changes. */
+    readonly isAsked: boolean
+    readonly voters: readonly NodeId[]
+    readonly losses: Map<NodeId, Loss>
+  },
+): void {
+  // What earlier leaders left untold came before the present election.
+  const wonAtMs = changes.findLast(change => change.kind === 'leader')?.election?.wonAtMs
+  let time = wonAtMs === undefined ? telling.time : telling.timeOf(wonAtMs)
+  for (const change of changes) {
+    if (change.kind === 'voters') {
+      const { voters, added, removed, reason } = change
+      const isAsked = term.isAsked && reason === 'asked' && change === changes.at(-1)
+      const { by, facts } = isAsked ? telling.asked : { by: null, facts: {} }
+      telling.tell({
+        kind: 'quorum.voters',
+        about: { nodes: [...added, ...removed] },
+        facts: { voters, added, removed, reason, ...facts },
+        by,
+        time,
+      })
+    } else if (change.election === null) {
+      const { leader, epoch, isFirst } = change
+      const reason = isFirst ? 'founded' : 'unknown'
+      const facts = { leader, epoch, former: null, reason, votes: [] } as const
+      telling.tell({ kind: 'quorum.leader', about: aboutNode(leader), facts, time })
+    } else {
+      telling.tell({
+        kind: 'controller.active',
+        about: aboutNode(change.leader),
+        facts: { epoch: change.epoch },
+        cause: tellElection(telling, change, change.election, term),
+        time: telling.timeOf(term.activeAtMs),
+      })
+      time = telling.time
+    }
+  }
+}
+
+function tellElection(
+  telling: Telling,
+  { leader, epoch, isFirst }: LeaderChange,
+  { former, votes, lostAtMs, wonAtMs, ...election }: WonElection,
+  { voters, losses }: { readonly voters: readonly NodeId[]; readonly losses: Map<NodeId, Loss> },
+): EventId {
+  let reason: QuorumLeaderReason = isFirst ? 'founded' : election.reason
+  let cause: EventId | null = null
+  if (former !== null && lostAtMs !== null) {
+    const stopping = telling.recent.standing('broker.stopping', former, ['broker.registered'])
+    if (reason === 'linkBroken' || reason === 'silent') {
+      const loss = tellLoss(telling, former, reason, lostAtMs)
+      losses.set(former, loss)
+      cause = loss.id
+    } else if (!voters.includes(former)) reason = 'removed'
+    else if (stopping !== undefined && former !== leader) {
+      reason = 'handedOver'
+      cause = stopping.id
+    }
+  }
+  return telling.tell({
+    kind: 'quorum.leader',
+    about: { nodes: former === null || former === leader ? [leader] : [leader, former] },
+    facts: { leader, epoch, former, reason, votes },
+    cause,
+    time: telling.timeOf(wonAtMs),
+    cost: lostAtMs === null ? {} : { pauseMs: Math.round(wonAtMs - lostAtMs) },
+  })
+}

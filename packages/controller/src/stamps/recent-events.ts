@@ -1,0 +1,78 @@
+import type { ClusterEvent, EventId, NodeId, ReplicatedFacts } from '@trimaran/common'
+
+type Kind = keyof ReplicatedFacts
+export type Recent<K extends Kind> = Pick<
+  Extract<ClusterEvent, { kind: K }>,
+  'kind' | 'id' | 'time' | 'facts'
+>
+type Learned = Pick<ClusterEvent, 'kind' | 'id' | 'time' | 'facts' | 'about'>
+
+/** An entry has some 200 bytes, so they take 2 MB at most. An event that is forgotten is no longer named as a cause. */
+const entriesMax = 10_000
+
+/** Later events may name these kinds as their cause. */
+const ofNodes: ReadonlySet<string> = new Set<Kind>([
+  'broker.registered',
+  'broker.unfenced',
+  'broker.stopping',
+  'broker.fenced',
+  'replica.failing',
+  'replica.caughtUp',
+  'disk.reported',
+  'controller.active',
+])
+const ofTopics: ReadonlySet<string> = new Set<Kind>([
+  'reassign.started',
+  'topic.deleted',
+  'partition.offline',
+])
+
+const placeOf = (id: EventId): number[] => id.slice(1).split('.').map(Number)
+
+function isAfter(a: EventId, b: EventId): boolean {
+  const [offsetA = 0, indexA = 0] = placeOf(a)
+  const [offsetB = 0, indexB = 0] = placeOf(b)
+  return offsetA === offsetB ? indexA > indexB : offsetA > offsetB
+}
+
+/** The newest event of each kind for each node and topic. */
+export class RecentEvents {
+  readonly #events = new Map<string, Recent<Kind>>()
+  readonly #older: RecentEvents | undefined
+
+  /** What this memory lacks is looked up in `older`. */
+  constructor(older?: RecentEvents) {
+    this.#older = older
+  }
+
+  learn({ kind, id, time, facts, about }: Learned): void {
+    const subjects = ofNodes.has(kind)
+      ? about.nodes
+      : ofTopics.has(kind)
+        ? about.topics?.map(({ name }) => name)
+        : []
+    const event = { kind, id, time, facts } as Recent<Kind>
+    for (const subject of subjects ?? []) {
+      const key = `${kind}/${subject}`
+      this.#events.delete(key)
+      this.#events.set(key, event)
+    }
+    for (const key of this.#events.keys()) {
+      if (this.#events.size <= entriesMax) break
+      this.#events.delete(key)
+    }
+  }
+
+  last<K extends Kind>(kind: K, subject: NodeId | string): Recent<K> | undefined {
+    const own = this.#events.get(`${kind}/${subject}`) as Recent<K> | undefined
+    return own ?? this.#older?.last(kind, subject)
+  }
+
+  /** Returns the last event of the kind, unless one of the kinds in `endedBy` has come since. */
+  standing<K extends Kind>(kind: K, node: NodeId, endedBy: readonly Kind[]): Recent<K> | undefined {
+    const event = this.last(kind, node)
+    if (event === undefined) return undefined
+    const isEnded = endedBy.some(other => isAfter(this.last(other, node)?.id ?? event.id, event.id))
+    return isEnded ? undefined : event
+  }
+}

@@ -1,0 +1,62 @@
+import type { Asked, Clock, EventId, NodeId, Offset } from '@trimaran/common'
+import { type Asker, replicatedEventId, type StampedEvent } from '@trimaran/metadata'
+import type { RecentEvents } from './recent-events.ts'
+
+/** Collects the events of one stamp. Their ids follow from the offset that the entry will have. */
+export class Telling {
+  readonly events: StampedEvent[] = []
+  readonly recent: RecentEvents
+  /** The wall time of the decision. */
+  readonly time: number
+  readonly nowMs: number
+  readonly #offset: Offset
+  readonly #asker: Asker | null
+
+  constructor(clock: Clock, recent: RecentEvents, offset: Offset, asker: Asker | null) {
+    this.recent = recent
+    this.time = Math.round(clock.wallMs())
+    this.nowMs = clock.monotonicMs()
+    this.#offset = offset
+    this.#asker = asker
+  }
+
+  /** The wall time of a monotonic one. */
+  timeOf(monotonicMs: number): number {
+    return this.time - Math.round(this.nowMs - monotonicMs)
+  }
+
+  /** The parts of an event that name the client which has asked. */
+  get asked(): { readonly by: string | null; readonly facts: Asked } {
+    if (this.#asker === null) return { by: null, facts: {} }
+    const { principal, clientId, host } = this.#asker
+    return { by: principal, facts: { client: { id: clientId, host } } }
+  }
+
+  tell(event: StampedEvent): EventId {
+    const id = replicatedEventId(this.#offset, this.events.length)
+    this.events.push(event)
+    this.recent.learn({ ...event, id, time: event.time ?? this.time })
+    return id
+  }
+}
+
+export const aboutNode = (node: NodeId): { readonly nodes: readonly NodeId[] } => ({
+  nodes: [node],
+})
+
+/** A `node.lost` that this controller has told. */
+export interface Loss {
+  readonly id: EventId
+  readonly time: number
+}
+
+export function tellLoss(
+  telling: Telling,
+  node: NodeId,
+  reason: 'linkBroken' | 'silent',
+  atMs: number,
+): Loss {
+  const time = telling.timeOf(atMs)
+  const id = telling.tell({ kind: 'node.lost', about: aboutNode(node), facts: { reason }, time })
+  return { id, time }
+}

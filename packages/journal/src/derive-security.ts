@@ -1,0 +1,51 @@
+/** The events of ACLs, users, quotas, tokens and the format. Facts are copied field by field, so no key of a credential is among them. */
+import type { AclFacts } from '@trimaran/common'
+import { type Image, type MetadataRecord, quotaEntityKey } from '@trimaran/metadata'
+import type { Drafts } from './derive-drafts.ts'
+
+/** One request may write 10,000 of them. An event names so many, and counts all. */
+const namedMax = 20
+
+const withOne = <T>(list: readonly T[], item: T): readonly T[] =>
+  list.length < namedMax ? [...list, item] : list
+
+export function deriveSecurity(drafts: Drafts, record: MetadataRecord, before: Image): void {
+  const { asked } = drafts
+  if (record.kind === 'acl' || record.kind === 'removeAcl') {
+    const acl = record.kind === 'acl' ? record : before.acls.get(record.id)
+    if (acl === undefined) return
+    const kind = record.kind === 'acl' ? 'acl.created' : 'acl.deleted'
+    const { facts } = drafts.of(kind, {}, '', () => ({ ...asked, count: 0, acls: [] }))
+    facts.count++
+    facts.acls = withOne(facts.acls, factsOf(acl))
+  } else if (record.kind === 'scramCredential' || record.kind === 'removeScramCredential') {
+    const { user: name, mechanism } = record
+    const isKnown = before.scramCredentials.get(name)?.has(mechanism) === true
+    const change = record.kind !== 'scramCredential' ? 'deleted' : isKnown ? 'replaced' : 'created'
+    const { facts } = drafts.of('user.changed', {}, '', () => ({ ...asked, count: 0, users: [] }))
+    facts.count++
+    facts.users = withOne(facts.users, { name, mechanism, change })
+  } else if (record.kind === 'clientQuota') {
+    const { entity, key, value: to } = record
+    const from = before.clientQuotas.get(quotaEntityKey(entity))?.values.get(key) ?? null
+    const { facts } = drafts.of('quota.changed', {}, '', () => ({ ...asked, count: 0, quotas: [] }))
+    facts.count++
+    facts.quotas = withOne(facts.quotas, { entity, key, from, to })
+  } else if (record.kind === 'delegationToken' || record.kind === 'removeDelegationToken') {
+    const isKnown = before.delegationTokens.has(record.tokenId)
+    const change = record.kind !== 'delegationToken' ? 'removed' : isKnown ? 'renewed' : 'created'
+    drafts.of('token.changed', {}, change, () => ({ ...asked, change, count: 0 })).facts.count++
+  } else if (record.kind === 'formatVersion') {
+    drafts.of('format.raised', {}, '', () => ({ version: record.version }))
+  }
+}
+
+const factsOf = (acl: AclFacts): AclFacts => ({
+  resourceType: acl.resourceType,
+  resourceName: acl.resourceName,
+  patternType: acl.patternType,
+  principal: acl.principal,
+  host: acl.host,
+  operation: acl.operation,
+  permissionType: acl.permissionType,
+})

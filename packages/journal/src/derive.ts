@@ -1,0 +1,115 @@
+import type { ClusterEvent, Offset } from '@trimaran/common'
+import {
+  type EntryObserver,
+  type Image,
+  type MetadataRecord,
+  replicatedEventId,
+  type Stamp,
+} from '@trimaran/metadata'
+import { Drafts } from './derive-drafts.ts'
+import { derivePartitionChange } from './derive-partitions.ts'
+import { deriveSecurity } from './derive-security.ts'
+import { TopicChanges } from './derive-topics.ts'
+
+/** The records of one decision of the controller, which may take several entries. */
+interface Change {
+  readonly stamp: Stamp
+  readonly drafts: Drafts
+  readonly topics: TopicChanges
+}
+
+/**
+ * Turns committed entries into events. They depend on nothing but the log, so every node gives an event the same id and
+ * the same facts. An entry without a stamp, which a controller of an earlier release wrote, has no time and gives none.
+ *
+ * The events that a stamp names come at once. Those of the records come with the last entry of their change, so that a
+ * fencing of any size is one event of each kind. If a controller is lost before that, its successor's first entry ends it.
+ */
+export class EventDeriver implements EntryObserver {
+  readonly #emit: (event: ClusterEvent) => void
+  /** Changes that go on in a later entry, by the offset of their first. A controller has two for each broker at most. */
+  readonly #open = new Map<Offset, Change>()
+  #entry: { readonly stamp: Stamp; readonly change: Change; index: number } | null = null
+
+  constructor(emit: (event: ClusterEvent) => void) {
+    this.#emit = emit
+  }
+
+  /** True between the entries of one change. A node that began to read here would miss a part of it. */
+  get isInChange(): boolean {
+    return this.#open.size > 0
+  }
+
+  /** The next entry does not follow the last one. */
+  reset(): void {
+    this.#open.clear()
+    this.#entry = null
+  }
+
+  onRecord(record: MetadataRecord, before: Image): void {
+    if (record.kind === 'noOp') {
+      if (record.stamp !== undefined) this.#begin(record.stamp)
+      return
+    }
+    if (this.#entry === null) return
+    const { stamp, change } = this.#entry
+    const index = this.#entry.index++
+    const motive = stamp.motives?.[stamp.motiveOf?.[index] ?? 0] ?? {}
+    if (record.kind === 'partitionChange') {
+      derivePartitionChange(change.drafts, record, before, motive, stamp.time)
+    } else {
+      change.topics.add(record, before, motive)
+      deriveSecurity(change.drafts, record, before)
+    }
+  }
+
+  onEntry(offset: Offset): void {
+    const entry = this.#entry
+    this.#entry = null
+    const ended: Change[] = []
+    for (const [first, change] of this.#open) {
+      if (change.stamp.epoch === entry?.stamp.epoch) continue
+      this.#open.delete(first)
+      ended.push(change)
+    }
+    const events = entry === null ? [] : stampedEvents(entry.stamp, offset)
+    if (entry !== null) {
+      const { first = offset, goesOn } = entry.stamp
+      this.#open.delete(first)
+      if (goesOn === true) this.#open.set(first, entry.change)
+      else ended.push(entry.change)
+    }
+    for (const { drafts, topics, stamp } of ended) {
+      topics.end()
+      drafts.end(stamp, offset, events)
+    }
+    for (const event of events) this.#emit(event)
+  }
+
+  #begin(stamp: Stamp): void {
+    let change = stamp.first === undefined ? undefined : this.#open.get(stamp.first)
+    if (change === undefined) {
+      const drafts = new Drafts(stamp.asker ?? null)
+      change = { stamp, drafts, topics: new TopicChanges(drafts) }
+    }
+    this.#entry = { stamp, change, index: 0 }
+  }
+}
+
+const stampedEvents = ({ events = [], time, node }: Stamp, offset: Offset): ClusterEvent[] =>
+  events.map(
+    (event, index) =>
+      ({
+        v: 1,
+        id: replicatedEventId(offset, index),
+        time: event.time ?? time,
+        node,
+        kind: event.kind,
+        about: event.about,
+        cause: event.cause ?? null,
+        certainty: event.certainty ?? 'known',
+        by: event.by ?? null,
+        facts: event.facts,
+        cost: event.cost ?? {},
+      }) as ClusterEvent,
+  )

@@ -1,0 +1,127 @@
+/** Finds out why leaders and voters change, for the journal. It only reads the core, and nothing in the core reads it. */
+import type {
+  NodeId,
+  Offset,
+  QuorumChange,
+  QuorumFacts,
+  Voter,
+  WonElection,
+} from '@trimaran/common'
+import type { Input } from './effects.ts'
+import type { Quorum } from './quorum.ts'
+import type { Leader, Role } from './roles.ts'
+import { decodeLeaderChange } from './voters.ts'
+
+export type Resignation = QuorumFacts['controller.resigned']
+
+/** Follows the steps of one node, and remembers how it lost its last leader. */
+export class LeaderWatch {
+  /** Null until the node has won an election. */
+  election: WonElection | null = null
+  #leader: { readonly id: NodeId; heardMs: number } | null = null
+  /** Null while the node hears its leader. */
+  #loss: { readonly reason: WonElection['reason']; readonly atMs: number } | null = null
+
+  /** `before` is the node's role before the step. Returns why the node has stopped leading, if it has in this step. */
+  stepped(q: Quorum, input: Input, before: Role): Resignation | null {
+    const { role, nowMs } = q
+    if (role.kind === 'leader') {
+      if (before.kind !== 'leader') this.#won(q, before)
+      return null
+    }
+    if (before.kind === 'leader') {
+      const resignation = resignationOf(q, before)
+      const isAlone = resignation.reason === 'noMajority'
+      this.#leader = { id: q.nodeId, heardMs: nowMs }
+      this.#loss = { reason: isAlone ? 'noMajority' : 'challenged', atMs: nowMs }
+      return before.announced ? resignation : null
+    }
+    const sender = input.kind === 'message' ? input.from : null
+    if (role.kind === 'follower' && role.leaderId === sender) {
+      if (this.#leader?.id === sender) this.#leader.heardMs = nowMs
+      else this.#leader = { id: sender, heardMs: nowMs }
+      this.#loss = null
+    } else this.#noteLoss(q, input, before)
+    return null
+  }
+
+  #noteLoss(q: Quorum, input: Input, before: Role): void {
+    const leader = this.#leader
+    if (leader === null) return
+    if (input.kind === 'peerGone' && input.nodeId === leader.id) {
+      this.#loss ??= { reason: 'linkBroken', atMs: q.nowMs }
+    }
+    if (this.#loss !== null || before.kind !== 'follower' || q.role === before) return
+    if (input.kind === 'message' && input.from === leader.id) {
+      this.#loss = { reason: 'resigned', atMs: q.nowMs }
+    } else if (q.nowMs - leader.heardMs >= q.config.fetchTimeoutMs / 2) {
+      // A leader answers a fetch within a quarter of the timeout, and another voter may have run out of patience first.
+      this.#loss = { reason: 'silent', atMs: leader.heardMs }
+    } else this.#loss = { reason: 'challenged', atMs: q.nowMs }
+  }
+
+  #won(q: Quorum, before: Role): void {
+    const votes = before.kind === 'candidate' ? [...before.granted] : [q.nodeId]
+    const former = this.#leader?.id ?? null
+    const reason = this.#loss?.reason ?? 'started'
+    const isGone = reason === 'challenged' && former !== null && q.unreachable.has(former)
+    this.election = {
+      former,
+      // Another voter may have seen the link break first.
+      reason: isGone ? 'linkBroken' : reason,
+      votes: votes.sort((a, b) => a - b),
+      lostAtMs: this.#loss?.atMs ?? null,
+      wonAtMs: q.nowMs,
+    }
+  }
+}
+
+function resignationOf(q: Quorum, led: Leader): Resignation {
+  const isSilent = (id: NodeId): boolean =>
+    q.nowMs - (led.replicas.get(id)?.lastFetchMs ?? -Infinity) >= q.config.fetchTimeoutMs
+  const reason = q.leaving
+    ? 'stopping'
+    : q.role.kind !== 'resigned'
+      ? 'deposed'
+      : q.isVoter
+        ? 'noMajority'
+        : 'removed'
+  return { epoch: led.epoch, reason, silent: q.peers.filter(isSilent) }
+}
+
+/**
+ * Returns what the quorum's own entries behind the last data entry have changed. If each data entry tells of those before
+ * it, every committed change is told once, whichever leader lives to do it.
+ */
+export function changesAtEnd(q: Quorum, election: WonElection | null): QuorumChange[] {
+  const { log } = q
+  const changes: QuorumChange[] = []
+  for (let offset = log.endOffset - 1; offset >= log.startOffset; offset--) {
+    const { kind, epoch, payload } = log.entryAt(offset)
+    if (kind === 'data') break
+    if (kind === 'leaderChange') {
+      changes.push({
+        kind: 'leader',
+        epoch,
+        leader: decodeLeaderChange(payload).leaderId,
+        isFirst: log.epochBefore(offset) === 0,
+        election: epoch === q.epoch ? election : null,
+      })
+    } else if (offset > 0) changes.push(...votersChangeAt(q, offset))
+  }
+  return changes.reverse()
+}
+
+/** An entry that only notes the directories of voters changes nothing. */
+function votersChangeAt(q: Quorum, offset: Offset): QuorumChange[] {
+  const idsOf = (voters: readonly Voter[]): NodeId[] => voters.map(({ nodeId }) => nodeId)
+  const [before, after] = [q.voters.asOf(offset), q.voters.asOf(offset + 1)]
+  const [former, voters] = [idsOf(before.voters), idsOf(after.voters)]
+  const added = voters.filter(id => !former.includes(id))
+  const removed = former.filter(id => !voters.includes(id))
+  if (added.length + removed.length === 0) return []
+  const isLost = idsOf(after.lost).some(id => removed.includes(id))
+  const isBack = idsOf(before.lost).some(id => added.includes(id))
+  const reason = isLost ? 'diskLost' : isBack ? 'diskReplaced' : 'asked'
+  return [{ kind: 'voters', voters, added, removed, reason }]
+}

@@ -1,0 +1,43 @@
+import type { ClusterEvent, LogEvent, Offset } from '@trimaran/common'
+import { EventDeriver } from '@trimaran/journal/derive'
+import type { EntryObserver, Image, MetadataRecord } from '@trimaran/metadata'
+
+/** Derives the events of committed entries. An error in that costs the events of one change, and never the node. */
+export class ReplicatedEvents implements EntryObserver {
+  readonly #deriver: EventDeriver
+  readonly #logEvent: LogEvent
+
+  constructor(emit: (event: ClusterEvent) => void, logEvent: LogEvent) {
+    this.#deriver = new EventDeriver(emit)
+    this.#logEvent = logEvent
+  }
+
+  get isInChange(): boolean {
+    return this.#deriver.isInChange
+  }
+
+  reset(): void {
+    this.#deriver.reset()
+  }
+
+  onRecord(record: MetadataRecord, before: Image): void {
+    try {
+      this.#deriver.onRecord(record, before)
+    } catch (err) {
+      this.#failed(err)
+    }
+  }
+
+  onEntry(offset: Offset): void {
+    try {
+      this.#deriver.onEntry(offset)
+    } catch (err) {
+      this.#failed(err)
+    }
+  }
+
+  #failed(err: unknown): void {
+    this.reset()
+    this.#logEvent('error', 'events of a metadata entry are left out', { err })
+  }
+}
