@@ -39,12 +39,17 @@ export async function describeConfigs(
   {
     keys,
     includeSynonyms = false,
-  }: { keys?: readonly string[] | null; includeSynonyms?: boolean } = {},
+    includeDocumentation = false,
+  }: {
+    keys?: readonly string[] | null
+    includeSynonyms?: boolean
+    includeDocumentation?: boolean
+  } = {},
 ) {
   const { results } = await broker.request(apis.describeConfigs, {
     resources: resources.map(each => ({ ...each, configurationKeys: keys ?? null })),
     includeSynonyms,
-    includeDocumentation: false,
+    includeDocumentation,
   })
   return results
 }
@@ -53,13 +58,14 @@ export async function alterConfigs(
   broker: Pick<ClusterClient, 'request'>,
   resources: readonly Resource[],
   changes: readonly ConfigChange[],
+  { validateOnly = false } = {},
 ): Promise<readonly ResponseStatus[]> {
   const configs = changes.map(([name, value]) => ({
     name,
     value,
     configOperation: value === null ? operations.delete : operations.set,
   }))
-  const request = { resources: resources.map(each => ({ ...each, configs })), validateOnly: false }
+  const request = { resources: resources.map(each => ({ ...each, configs })), validateOnly }
   return (await broker.request(apis.incrementalAlterConfigs, request)).responses
 }
 

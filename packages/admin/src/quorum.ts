@@ -24,7 +24,7 @@ export interface Quorum {
 }
 
 /** Returns the quorum as its leader describes it, with voters and observers in the order of their ids. */
-export async function describedQuorum(client: ClusterClient): Promise<Quorum> {
+export async function describedQuorum(client: Pick<ClusterClient, 'request'>): Promise<Quorum> {
   const response = await client.request(apis.describeQuorum, {
     topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
   })

@@ -14,7 +14,11 @@ interface NewTopic {
 
 const codesOf = (items: readonly ResponseStatus[]): number[] => items.map(each => each.errorCode)
 
-export async function createTopics(client: ClusterClient, wanted: readonly NewTopic[]) {
+export async function createTopics(
+  client: ClusterClient,
+  wanted: readonly NewTopic[],
+  { validateOnly = false } = {},
+) {
   const topics = wanted.map(topic => ({
     name: topic.name,
     numPartitions: topic.partitions ?? -1,
@@ -22,7 +26,7 @@ export async function createTopics(client: ClusterClient, wanted: readonly NewTo
     assignments: topic.assignments ?? [],
     configs: topic.configs?.map(([name, value]) => ({ name, value })) ?? [],
   }))
-  const request = { topics, timeoutMs: adminTimeoutMs, validateOnly: false }
+  const request = { topics, timeoutMs: adminTimeoutMs, validateOnly }
   const response = await client.administer(
     apis.createTopics,
     request,
@@ -35,8 +39,9 @@ export async function createTopics(client: ClusterClient, wanted: readonly NewTo
 export async function createPartitions(
   client: ClusterClient,
   topics: OutgoingRequestOf<typeof apis.createPartitions>['topics'],
+  { validateOnly = false } = {},
 ) {
-  const request = { topics, timeoutMs: adminTimeoutMs, validateOnly: false }
+  const request = { topics, timeoutMs: adminTimeoutMs, validateOnly }
   const response = await client.administer(apis.createPartitions, request, each =>
     codesOf(each.results),
   )

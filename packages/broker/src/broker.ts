@@ -35,6 +35,7 @@ import { Dispatcher } from './dispatch.ts'
 import { EarlyBatches } from './early-batches.ts'
 import { Groups } from './groups.ts'
 import { ImageWaiters } from './image-waiters.ts'
+import type { Inspection } from './inspection.ts'
 import { BrokerLifecycle, type LifecycleOptions, type LifecycleState } from './lifecycle.ts'
 import { BrokerMetrics } from './metrics.ts'
 import { ProducerIds } from './producer-ids.ts'
@@ -54,6 +55,7 @@ export interface BrokerOptions {
     readonly random: Random
     readonly hashing: Hashing
     readonly checkStores?: CheckStores | undefined
+    readonly inspection: Inspection
     readonly logEvent: LogEvent
     readonly tell: Tell
     readonly readEvents: ReadEvents
@@ -130,6 +132,7 @@ export class Broker implements MetadataPublisher {
       hashing: ports.hashing,
       readEvents: ports.readEvents,
       checkStores: ports.checkStores,
+      inspection: ports.inspection,
       groups,
       transactions: this.transactions,
       verification: this.transactions.verification,

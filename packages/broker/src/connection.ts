@@ -39,6 +39,8 @@ export interface ConnectionContext {
   onClose(gone: () => void): () => void
   /** The client names its software in ApiVersions v3 and later (KIP-511). */
   clientSoftware?: { readonly name: string; readonly version: string }
+  /** The client id of the last request. */
+  clientId?: string | null
   /** This is set while produces of the connection wait for a transaction coordinator: see `inConnectionOrder`. */
   pendingProduce?: Promise<void> | undefined
 }

@@ -10,6 +10,7 @@ import { CloseConnection, type ConnectionContext } from './connection.ts'
 import { Dispatcher } from './dispatch.ts'
 import type { CheckStores } from './api/store-changes.ts'
 import { ImageWaiters } from './image-waiters.ts'
+import type { Inspection } from './inspection.ts'
 import type { BrokerMetrics } from './metrics.ts'
 import { Propagation } from './propagation.ts'
 
@@ -25,6 +26,7 @@ export interface ControllerEndpointOptions {
   readonly peers: MetadataChannel
   readonly metrics: BrokerMetrics
   readonly readEvents: ReadEvents
+  readonly inspection: Inspection
   /** The newest metadata that the node has applied. */
   readonly image: () => Image
   readonly quorum: () => QuorumView

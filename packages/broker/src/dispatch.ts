@@ -82,6 +82,7 @@ export class Dispatcher<S extends AdminServices> {
       const parsed = this.#parse(connection, frame, startMs)
       if (parsed.kind === 'answered') return Promise.resolve(parsed.response)
       const { entry, header, request } = parsed
+      connection.clientId = header.clientId
       entry.metrics.queueTime.record(startMs - (connection.requestSinceMs ?? startMs))
       const caller = this.#gate.callerOf(connection, entry.handler.api.name, header)
       const quota = this.quotas.of(connection, header)

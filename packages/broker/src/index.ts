@@ -22,3 +22,4 @@ export { consumerOffsetsTopic, internalTopics, transactionStateTopic } from './t
 export { topicReplicaConfig } from './topic-configs.ts'
 export { ReplicaManager, type ReplicaDelta } from './replication/replica-manager.ts'
 export type { CheckStores } from './api/store-changes.ts'
+export type { Inspection, NodeFacts, OpenConnection } from './inspection.ts'

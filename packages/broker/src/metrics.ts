@@ -11,6 +11,9 @@ import {
   type MetricLabels,
   type MetricName,
 } from '@trimaran/common/metrics'
+import type { privateApis, ResponseOf } from '@trimaran/protocol'
+
+type Traffic = NonNullable<ResponseOf<typeof privateApis.describeNode>['traffic']>
 
 export interface RequestMetrics {
   readonly requests: Counter
@@ -116,6 +119,30 @@ export class BrokerMetrics {
     return metrics
   }
 
+  /** Returns the traffic of a topic, or with null of all topics. A topic that no client has used here has none. */
+  trafficOf(topic: string | null, withRates: boolean): Traffic | null {
+    const counters = topic === null ? this.allTopics : this.#byTopic.get(topic)
+    if (counters === undefined) return null
+    const meter = (key: keyof Traffic): Traffic[keyof Traffic] => {
+      const count = counters[key].value
+      const kept =
+        withRates && count > 0
+          ? this.registry.meterOf(topicBeans[key], topic === null ? {} : { topic })
+          : null
+      const rates =
+        kept === null ? [] : [kept.oneMinuteRate, kept.fiveMinuteRate, kept.fifteenMinuteRate]
+      return { count, rates }
+    }
+    return {
+      messagesIn: meter('messagesIn'),
+      bytesIn: meter('bytesIn'),
+      bytesOut: meter('bytesOut'),
+      bytesRejected: meter('bytesRejected'),
+      failedProduceRequests: meter('failedProduceRequests'),
+      failedFetchRequests: meter('failedFetchRequests'),
+    }
+  }
+
   topicDeleted(topic: string): void {
     if (this.#byTopic.delete(topic)) this.registry.forget('topic', topic)
   }
@@ -131,18 +158,31 @@ const fetchedBytes = bean(
   'Bytes of records in one answer to a fetch, by consumers and by followers',
 )
 
+const topicBean = (name: string, help: string): MetricName =>
+  bean('kafka.server', 'BrokerTopicMetrics', name, help)
+
+const topicBeans: Readonly<Record<keyof TopicMetrics, MetricName>> = {
+  messagesIn: topicBean('MessagesInPerSec', 'Records appended for clients'),
+  bytesIn: topicBean('BytesInPerSec', 'Bytes of batches appended for clients'),
+  bytesOut: topicBean('BytesOutPerSec', 'Bytes of batches sent to consumers'),
+  bytesRejected: topicBean('BytesRejectedPerSec', 'Bytes of batches over max.message.bytes'),
+  produceRequests: topicBean('TotalProduceRequestsPerSec', 'Partitions named in produce requests'),
+  fetchRequests: topicBean('TotalFetchRequestsPerSec', 'Partitions named in fetch requests'),
+  failedProduceRequests: topicBean('FailedProduceRequestsPerSec', 'Partitions failed in produces'),
+  failedFetchRequests: topicBean('FailedFetchRequestsPerSec', 'Partitions failed in fetches'),
+}
+
 function topicMetrics(registry: MetricsRegistry, labels: MetricLabels): TopicMetrics {
-  const counter = (name: string, help: string): Counter =>
-    registry.counter(bean('kafka.server', 'BrokerTopicMetrics', name, help), labels)
+  const counter = (key: keyof TopicMetrics): Counter => registry.counter(topicBeans[key], labels)
   return {
-    messagesIn: counter('MessagesInPerSec', 'Records appended for clients'),
-    bytesIn: counter('BytesInPerSec', 'Bytes of batches appended for clients'),
-    bytesOut: counter('BytesOutPerSec', 'Bytes of batches sent to consumers'),
-    bytesRejected: counter('BytesRejectedPerSec', 'Bytes of batches over max.message.bytes'),
-    produceRequests: counter('TotalProduceRequestsPerSec', 'Partitions named in produce requests'),
-    fetchRequests: counter('TotalFetchRequestsPerSec', 'Partitions named in fetch requests'),
-    failedProduceRequests: counter('FailedProduceRequestsPerSec', 'Partitions failed in produces'),
-    failedFetchRequests: counter('FailedFetchRequestsPerSec', 'Partitions failed in fetches'),
+    messagesIn: counter('messagesIn'),
+    bytesIn: counter('bytesIn'),
+    bytesOut: counter('bytesOut'),
+    bytesRejected: counter('bytesRejected'),
+    produceRequests: counter('produceRequests'),
+    fetchRequests: counter('fetchRequests'),
+    failedProduceRequests: counter('failedProduceRequests'),
+    failedFetchRequests: counter('failedFetchRequests'),
   }
 }
 

@@ -4,7 +4,11 @@ import { cmakRoutes } from './cmak.ts'
 import { groupRoutes } from './groups/routes.ts'
 import { watchGroups } from './groups/watch.ts'
 import { moveRoutes } from './moves/routes.ts'
+import { nodeRoutes } from './nodes/routes.ts'
 import type { AnswerFrom, PathOf, PreviewFrom, RouteTable, Scope, SentTo } from './route.ts'
+import { samplerOf } from './sampler.ts'
+import { settingRoutes } from './settings/routes.ts'
+import { topicRoutes } from './topics/routes.ts'
 
 /** Each area has one line here. */
 export const routes = {
@@ -13,10 +17,13 @@ export const routes = {
   ...moveRoutes,
   ...accessRoutes,
   ...cmakRoutes,
+  ...topicRoutes,
+  ...nodeRoutes,
+  ...settingRoutes,
 } satisfies RouteTable
 
 /** With `console.always.on`, these are given to `shared` before the first visit. */
-export const alwaysOn: readonly ((scope: Scope) => unknown)[] = [watchGroups]
+export const alwaysOn: readonly ((scope: Scope) => unknown)[] = [watchGroups, samplerOf]
 
 export type Routes = typeof routes
 export type GetPath = PathOf<Routes, 'get'>

@@ -246,6 +246,7 @@ export class NodeHost {
       journal,
       onFatal,
       metrics: this.#metrics,
+      clients: this.#listener,
       checkStores: tls?.check.bind(tls),
       openFileCountMax: openSegmentFiles(openFileLimit()),
     })

@@ -18,6 +18,7 @@ import type {
   BrokerConfig,
   ConnectionContext,
   ControllerChannel,
+  Inspection,
   ReadEvents,
 } from '@trimaran/broker'
 import { MetricsRegistry } from '@trimaran/common/metrics'
@@ -33,9 +34,15 @@ import type { DiskSpace } from './node/disk-space.ts'
 import { stackDisk } from './node/disk-stack.ts'
 import type { GuardedDisk } from './node/guarded-disk.ts'
 import type { WriteBehindDisk } from './write-behind/write-behind-disk.ts'
+import { nodeFacts } from './node/node-facts.ts'
 import { registerNodeGauges } from './node/node-gauges.ts'
 import type { ClusterNodeOptions } from './node/node-options.ts'
-import { describeQuorum, nodeStatus, type NodeStatus } from './node/node-status.ts'
+import {
+  describeQuorum,
+  nodeStatus,
+  type NodeStatus,
+  type StatusSources,
+} from './node/node-status.ts'
 import { Activation } from './node/activation.ts'
 import { AddressBook } from './node/address-book.ts'
 import { FailStop } from './node/fail-stop.ts'
@@ -82,6 +89,7 @@ export class ClusterNode {
     readonly hashing: Hashing
     readonly tell: Tell
     readonly readEvents: ReadEvents
+    readonly inspection: Inspection
   }
   readonly #disk: GuardedDisk
   readonly #writeBehindDisk: WriteBehindDisk | null
@@ -120,6 +128,7 @@ export class ClusterNode {
       tell,
       readEvents: query => this.journal.read(query),
       checkStores: options.checkStores,
+      inspection: this.#inspection(clock.monotonicMs()),
     }
     const settings = new Settings(config.properties)
     const { guarded, writeBehind, space, diskReport } = this.#stackDisk(settings)
@@ -252,9 +261,28 @@ export class ClusterNode {
   }
 
   status(): NodeStatus {
+    return nodeStatus(this.#statusSources())
+  }
+
+  #inspection(startedMs: number): Inspection {
+    const { clock, clients } = this.#options
+    const own = () => ({
+      clock,
+      startedMs,
+      space: this.#space,
+      connectionCount: clients?.connectionCount ?? 0,
+    })
+    return {
+      facts: () => nodeFacts({ ...this.#statusSources(), ...own() }),
+      connections: () => clients?.connections() ?? [],
+      replica: (topicId, partition) => this.broker?.replicas.partition(topicId, partition),
+    }
+  }
+
+  #statusSources(): StatusSources {
     const { config } = this.#options
     const { raft, image, broker } = this
-    return nodeStatus({
+    return {
       config,
       raft,
       image,
@@ -266,7 +294,7 @@ export class ClusterNode {
       ],
       unreachable: this.unreachable,
       diskWaitMs: this.#writeBehindDisk?.waitMs ?? 0,
-    })
+    }
   }
 
   #haltParts(): void {

@@ -11,6 +11,7 @@ import type { ConnectionContext } from '../connection.ts'
 import type { ConsumerSessions } from '../consumer-sessions.ts'
 import type { EarlyBatches } from '../early-batches.ts'
 import type { ImageWaiters } from '../image-waiters.ts'
+import type { Inspection } from '../inspection.ts'
 import type { BrokerMetrics } from '../metrics.ts'
 import type { ProducerIds } from '../producer-ids.ts'
 import type { Propagation } from '../propagation.ts'
@@ -38,6 +39,7 @@ export interface AdminServices {
   readonly propagation: Propagation
   readonly metrics: BrokerMetrics
   readonly readEvents: ReadEvents
+  readonly inspection: Inspection
 }
 
 /** Every handler of a broker may use these services. There is one such object per broker. */

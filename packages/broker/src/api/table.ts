@@ -61,6 +61,7 @@ import { describeTopicPartitions } from './75-describe-topic-partitions.ts'
 import { addRaftVoter } from './80-add-raft-voter.ts'
 import { removeRaftVoter } from './81-remove-raft-voter.ts'
 import { describeEvents } from './32000-describe-events.ts'
+import { describeNode } from './32001-describe-node.ts'
 import type { AdminContext, Handler, RequestOrigin } from './handler.ts'
 
 /**
@@ -94,6 +95,7 @@ const adminHandlers: readonly Handler<AdminContext>[] = [
   describeUserScramCredentials,
   alterUserScramCredentials,
   describeEvents,
+  describeNode,
 ]
 
 export const handlers: readonly Handler[] = [

@@ -6,7 +6,7 @@ import {
   type Offset,
   type TopicId,
 } from '@trimaran/common'
-import type { PartitionLog, ProducerEntry } from '@trimaran/log'
+import type { EpochStart, PartitionLog, ProducerEntry } from '@trimaran/log'
 import type { PartitionImage } from '@trimaran/metadata'
 import { endOffsetAtLeader, type EpochEnd } from './epoch-ends.ts'
 import type { FollowerState } from './follower/follower-state.ts'
@@ -114,6 +114,9 @@ export class Partition implements HostedPartition {
   get sizeBytes(): number {
     return this.log.sizeBytes
   }
+  get followers(): HostedPartition['followers'] {
+    return this.leading?.progress ?? []
+  }
   get currentLeader(): CurrentLeader {
     return { leaderId: this.image.leader, leaderEpoch: this.image.leaderEpoch }
   }
@@ -135,6 +138,18 @@ export class Partition implements HostedPartition {
   /** True if new records may be claimed only after the flusher has seen them written or synced. */
   get claimsLater(): boolean {
     return this.fsyncsBeforeAck || this.log.unwritten !== null
+  }
+
+  lastEpochs(countMax: number): EpochStart[] {
+    const { log } = this
+    const starts: EpochStart[] = []
+    for (let end = log.logEndOffset; end > log.logStartOffset && starts.length < countMax;) {
+      const epoch = log.leaderEpochAt(end - 1)
+      if (epoch < 0) break
+      end = Math.max(log.logStartOffset, log.endOffsetForEpoch(epoch - 1).endOffset)
+      starts.unshift({ epoch, startOffset: end })
+    }
+    return starts
   }
 
   producer(producerId: number): Readonly<ProducerEntry> | undefined {

@@ -10,7 +10,7 @@ import type {
   VolumeSize,
   Tell,
 } from '@trimaran/common'
-import type { LogConfig, LogDirectory, ProducerEntry } from '@trimaran/log'
+import type { EpochStart, LogConfig, LogDirectory, ProducerEntry } from '@trimaran/log'
 import type { Image } from '@trimaran/metadata'
 import type { BatchHeader, TransactionGuard } from '@trimaran/protocol'
 import type { ControllerChannel, ReplicaFetchChannel } from '../channels.ts'
@@ -111,6 +111,10 @@ export interface HostedPartition {
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
   readonly sizeBytes: number
+  /** A leader knows the other replicas' ends. An end is −1 until the replica has fetched in this leader epoch. */
+  readonly followers: readonly { readonly brokerId: BrokerId; readonly logEndOffset: Offset }[]
+  /** Returns the last leader epochs that have records, in their order. */
+  lastEpochs(countMax: number): EpochStart[]
   producer(producerId: number): Readonly<ProducerEntry> | undefined
   /** Returns the producers that have a transaction open here, the oldest transaction first. */
   openTransactions(): Iterable<Readonly<ProducerEntry>>

@@ -57,9 +57,11 @@ export class MetricsRegistry {
     }
   }
 
-  /** Returns the rates of a counter without labels, or null if nothing was counted yet. */
-  meterOf({ domain, type, name }: MetricName): Meter | null {
-    return this.#families.get(`${domain}:${type}:${name}`)?.series.get('')?.meter ?? null
+  /** Returns the rates of a counter, or null if nothing was counted yet. */
+  meterOf({ domain, type, name }: MetricName, labels: MetricLabels = {}): Meter | null {
+    return (
+      this.#families.get(`${domain}:${type}:${name}`)?.series.get(labelText(labels))?.meter ?? null
+    )
   }
 
   get families(): Iterable<Family> {

@@ -6,8 +6,9 @@
  * and Kafka's brokers and earlier nodes, which send no such field, are never asked.
  */
 import { describeEvents } from './32000-describe-events.ts'
+import { describeNode } from './32001-describe-node.ts'
 
-export const privateApis = { describeEvents } as const
+export const privateApis = { describeEvents, describeNode } as const
 
 const privateKeyMin = 32_000
 

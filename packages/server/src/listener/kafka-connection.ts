@@ -2,6 +2,7 @@ import type { Socket } from 'node:net'
 import {
   CloseConnection,
   type ConnectionContext,
+  type OpenConnection,
   type RecordRoom,
   type SaslSession,
 } from '@trimaran/broker'
@@ -81,6 +82,7 @@ export class KafkaConnection {
   #next: Uint8Array | null = null
   /** When the next frame began to wait; null if it does not. */
   #waitsSinceMs: number | null = null
+  readonly #openedMs: number
   #lastActiveMs: number
   #turnPending = false
   #uncorkPending = false
@@ -95,7 +97,8 @@ export class KafkaConnection {
     this.context = context
     this.#host = host
     this.#frames = new FrameReader(host.limits.requestMaxBytes)
-    this.#lastActiveMs = host.nowMs()
+    this.#openedMs = host.nowMs()
+    this.#lastActiveMs = this.#openedMs
     this.#admission = new Admission(socket, host.shared, host.nowMs, () => this.#work())
     this.#mute = new Mute(context, () => this.#afterMute())
     context.recordRoom = this.#admission.recordRoom
@@ -221,6 +224,16 @@ export class KafkaConnection {
       this.#slots.push({ apiKey: -1, responseBytes: 0, ...ended })
       this.finish()
       return null
+    }
+  }
+
+  get described(): OpenConnection {
+    const { bytesRead, bytesWritten = 0 } = this.#socket
+    return {
+      context: this.context,
+      openedMs: this.#openedMs,
+      bytesIn: bytesRead,
+      bytesOut: bytesWritten,
     }
   }
 
@@ -391,6 +404,7 @@ export class ClosableContext implements ConnectionContext {
   readonly remoteAddress: string
   closed = false
   requestSinceMs = 0
+  clientId: string | null = null
   mutedForMs: (() => number) | undefined = undefined
   recordRoom: RecordRoom | undefined = undefined
   sasl: SaslSession | undefined = undefined

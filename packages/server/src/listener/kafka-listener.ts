@@ -7,7 +7,7 @@ import {
   usesSasl,
   usesTls,
 } from '@trimaran/common'
-import type { ConnectionContext } from '@trimaran/broker'
+import type { ConnectionContext, OpenConnection } from '@trimaran/broker'
 import type { NamedAddress } from '../config/listeners.ts'
 import { BacklogPace } from './backlog-pace.ts'
 import { ByteBudget } from './byte-budget.ts'
@@ -105,6 +105,10 @@ export class KafkaListener {
 
   get connectionCount(): number {
     return this.#connections.size + this.#handshakes.size
+  }
+
+  *connections(): Iterable<OpenConnection> {
+    for (const connection of this.#connections) yield connection.described
   }
 
   get tls(): TlsListeners | null {

@@ -98,6 +98,16 @@ export class DiskSpace implements DiskRoom {
     return this.state !== 'hasRoom' || this.#usableBytes < 2 * this.#reserveBytes
   }
 
+  /** The sizes are −1 while the volume has not told them. */
+  get sizes(): VolumeSize & { readonly reserveBytes: number } {
+    if (this.#size === null) return { totalBytes: -1, usableBytes: -1, reserveBytes: -1 }
+    return {
+      totalBytes: this.#size.totalBytes,
+      usableBytes: Math.max(0, this.#usableBytes),
+      reserveBytes: Math.round(this.#reserveBytes),
+    }
+  }
+
   get segmentBytesMax(): number {
     return (this.#size?.totalBytes ?? Infinity) / segmentsPerVolume
   }

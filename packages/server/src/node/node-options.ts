@@ -1,4 +1,4 @@
-import type { CheckStores } from '@trimaran/broker'
+import type { CheckStores, OpenConnection } from '@trimaran/broker'
 import type { Clock, Disk, HostPort, LogEvent, NodeId, Random, Uuid } from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
 import type { Endpoint, InitialSecurity } from '@trimaran/metadata'
@@ -50,6 +50,8 @@ export interface ClusterNodeOptions {
   readonly journal?: Journal | undefined
   /** A node has this if one of its listeners has TLS. */
   readonly checkStores?: CheckStores | undefined
+  /** The connections of clients, if the node has sockets. */
+  readonly clients?: { readonly connectionCount: number; connections(): Iterable<OpenConnection> }
   /** Reports that the node has halted for a broken invariant or a refused membership. The process should end. */
   readonly onFatal?: (error: unknown) => void
   /** Receives the node's metrics, beside those of its host. */

@@ -105,7 +105,7 @@ export type BrokerStateName =
   | 'PENDING_CONTROLLED_SHUTDOWN'
   | 'SHUTTING_DOWN'
 
-const stateNames: Readonly<Record<LifecycleState, BrokerStateName>> = {
+export const stateNames: Readonly<Record<LifecycleState, BrokerStateName>> = {
   notRunning: 'NOT_RUNNING',
   starting: 'STARTING',
   recovery: 'RECOVERY',

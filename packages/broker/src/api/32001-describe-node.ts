@@ -1,0 +1,197 @@
+/**
+ * DescribeNode v0, a private api: the node's role, links, disk, traffic, clients and replicas.
+ *
+ * It is never refused, but leaves out what the caller may not see. The node, its clients and all sizes need DESCRIBE on
+ * the cluster, a topic DESCRIBE on itself, and its min.insync.replicas DESCRIBE_CONFIGS.
+ */
+import type { TopicImage } from '@trimaran/metadata'
+import { errorCodes, privateApis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import { checkedByHandler } from '../access/rules.ts'
+import type { HostedPartition } from '../replication/types.ts'
+import { handler, type AdminContext } from './handler.ts'
+
+type Request = RequestOf<typeof privateApis.describeNode>
+type Response = ResponseOf<typeof privateApis.describeNode>
+type Topic = Response['topics'][number]
+
+/** A page has this many partitions if it lists their replicas (200 kB), and otherwise sums up five times as many. */
+const replicasPerPage = 2000
+const sumsPerPage = 10_000
+/** A topic's sums and traffic count like the sums of this many partitions, so a page has 2,000 topics at most. */
+const topicWeight = 4
+const epochsMax = 16
+/** With ids cut to 256 characters, the clients take 1 MB at most. */
+const clientsMax = 2000
+const clientIdLengthMax = 256
+const deletionsMax = 2000
+
+export const describeNode = handler({
+  api: privateApis.describeNode,
+  versions: { min: 0, max: 0 },
+  access: checkedByHandler,
+  handle: (request, context: AdminContext) => {
+    const isFirst = request.cursor === null
+    const seesNode = isFirst && context.caller.may('describe', 'cluster')
+    return {
+      ...failed(request, errorCodes.NONE),
+      nodeId: context.nodeId,
+      ...(seesNode && {
+        node: context.inspection.facts(),
+        traffic: context.metrics.trafficOf(null, request.includeRates),
+      }),
+      ...(seesNode && request.includeClients && clientsOf(context)),
+      ...(isFirst && { deletions: deletionsOf(context) }),
+      ...pageOf(request, context),
+    }
+  },
+  errorResponse: failed,
+})
+
+function failed(_request: Request, errorCode: number): Response {
+  return {
+    errorCode,
+    nodeId: -1,
+    node: null,
+    traffic: null,
+    clients: [],
+    omittedClientCount: 0,
+    deletions: [],
+    topics: [],
+    nextCursor: null,
+  }
+}
+
+function pageOf(request: Request, context: AdminContext): Pick<Response, 'topics' | 'nextCursor'> {
+  const { topicsByName } = context.image()
+  const { topicName: firstName, partition: firstPartition } = request.cursor ?? {
+    topicName: '',
+    partition: 0,
+  }
+  const names = [...new Set(request.topics ?? topicsByName.keys())].filter(
+    name => name >= firstName && topicsByName.has(name),
+  )
+  const { first, count } = request.range ?? { first: 0, count: Infinity }
+  const topics: Topic[] = []
+  let room = request.includeReplicas ? replicasPerPage : sumsPerPage
+  for (const name of names.sort()) {
+    if (!context.caller.may('describe', 'topic', name)) continue
+    const topic = topicsByName.get(name) as TopicImage
+    const from = Math.max(0, first, name === firstName ? firstPartition : 0)
+    const end = Math.min(topic.partitions.length, first + count)
+    if (room <= 0) return { topics, nextCursor: { topicName: name, partition: from } }
+    const to = Math.min(end, from + room)
+    topics.push(topicOf(topic, from, to, request, context))
+    if (to < end) return { topics, nextCursor: { topicName: name, partition: to } }
+    room -= Math.max(0, to - from) + topicWeight
+  }
+  return { topics, nextCursor: null }
+}
+
+function topicOf(
+  { id, name }: TopicImage,
+  from: number,
+  to: number,
+  request: Request,
+  { caller, inspection, metrics }: AdminContext,
+): Topic {
+  const hosted: HostedPartition[] = []
+  for (let partition = from; partition < to; partition++) {
+    const replica = inspection.replica(id, partition)
+    if (replica !== undefined) hosted.push(replica)
+  }
+  const leaders = hosted.filter(({ role }) => role === 'leader')
+  const seesSizes = caller.may('describe', 'cluster')
+  const bytesOf = (replicas: readonly HostedPartition[]): number =>
+    seesSizes ? replicas.reduce((sum, each) => sum + each.sizeBytes, 0) : -1
+  const seesSettings = caller.may('describeConfigs', 'topic', name)
+  return {
+    name,
+    topicId: id,
+    minInSyncReplicas: seesSettings ? (hosted[0]?.effectiveMinIsr ?? -1) : -1,
+    underMinIsr: leaders
+      .filter(each => each.isr.length < each.effectiveMinIsr)
+      .map(each => each.partition),
+    sizeBytes: bytesOf(hosted),
+    leaderBytes: bytesOf(leaders),
+    leaderRecords: leaders.reduce((sum, each) => sum + each.highWatermark - each.logStartOffset, 0),
+    traffic: metrics.trafficOf(name, request.includeRates),
+    replicas: request.includeReplicas ? hosted.map(each => replicaOf(each, bytesOf([each]))) : [],
+  }
+}
+
+const replicaOf = (hosted: HostedPartition, sizeBytes: number): Topic['replicas'][number] => ({
+  partition: hosted.partition,
+  role: hosted.role,
+  leaderId: hosted.leader,
+  leaderEpoch: hosted.leaderEpoch,
+  isr: hosted.isr,
+  logStartOffset: hosted.logStartOffset,
+  lastStableOffset: hosted.lastStableOffset,
+  highWatermark: hosted.highWatermark,
+  logEndOffset: hosted.logEndOffset,
+  sizeBytes,
+  epochs: hosted.lastEpochs(epochsMax),
+  followers: hosted.followers
+    .filter(each => each.logEndOffset >= 0)
+    .map(({ brokerId, logEndOffset }) => ({ nodeId: brokerId, logEndOffset })),
+})
+
+function deletionsOf(context: AdminContext): Response['deletions'] {
+  const { deletions } = context.image()
+  return [...deletions.values()]
+    .filter(
+      each =>
+        each.state !== 'successful' && context.caller.may('describe', 'topic', each.topicName),
+    )
+    .slice(0, deletionsMax)
+    .map(({ topicName, brokerId, partitions }) => ({
+      topicName,
+      nodeId: brokerId,
+      partitionCount: partitions.length,
+    }))
+}
+
+type Client = { -readonly [K in keyof Response['clients'][number]]: Response['clients'][number][K] }
+
+function clientsOf({
+  inspection,
+  clock,
+}: AdminContext): Pick<Response, 'clients' | 'omittedClientCount'> {
+  const nowMs = clock.monotonicMs()
+  const clients = new Map<string, Client>()
+  for (const { context, openedMs, bytesIn, bytesOut } of inspection.connections()) {
+    if (context.principal === null) continue
+    const { clientSoftware } = context
+    const names = {
+      principal: context.principal,
+      address: context.remoteAddress,
+      clientId: context.clientId?.slice(0, clientIdLengthMax) ?? '',
+      software:
+        clientSoftware === undefined ? '' : `${clientSoftware.name} ${clientSoftware.version}`,
+      listener: context.listenerName,
+    }
+    const key = JSON.stringify(names)
+    const client = clients.get(key) ?? {
+      ...names,
+      connectionCount: 0,
+      bytesIn: 0,
+      bytesOut: 0,
+      idleMs: Infinity,
+      connectedMs: 0,
+    }
+    clients.set(key, client)
+    client.connectionCount++
+    client.bytesIn += bytesIn
+    client.bytesOut += bytesOut
+    const activeMs = Math.max(openedMs, context.requestSinceMs ?? 0)
+    client.idleMs = Math.min(client.idleMs, Math.max(0, Math.round(nowMs - activeMs)))
+    client.connectedMs = Math.max(client.connectedMs, Math.round(nowMs - openedMs))
+  }
+  const busiest = [...clients.values()].sort(
+    (a, b) => b.bytesIn + b.bytesOut - a.bytesIn - a.bytesOut,
+  )
+  return {
+    clients: busiest.slice(0, clientsMax),
+    omittedClientCount: Math.max(0, clients.size - clientsMax),
+  }
+}

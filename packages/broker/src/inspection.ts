@@ -1,0 +1,21 @@
+import type { TopicId } from '@trimaran/common'
+import type { privateApis, ResponseOf } from '@trimaran/protocol'
+import type { ConnectionContext } from './connection.ts'
+import type { HostedPartition } from './replication/types.ts'
+
+export type NodeFacts = NonNullable<ResponseOf<typeof privateApis.describeNode>['node']>
+
+/** An open connection of a client. Times are on the node's monotonic clock. */
+export interface OpenConnection {
+  readonly context: ConnectionContext
+  readonly openedMs: number
+  readonly bytesIn: number
+  readonly bytesOut: number
+}
+
+/** What DescribeNode reads of the whole node, on the broker's listeners and on the controller's. */
+export interface Inspection {
+  facts(): NodeFacts
+  connections(): Iterable<OpenConnection>
+  replica(topicId: TopicId, partition: number): HostedPartition | undefined
+}

@@ -1,0 +1,53 @@
+/** A curve has one value for every five seconds of the last hour, which takes 2.9 kB. */
+export const curveStepMs = 5000
+const slotCount = 720
+
+/** The last hour of a number, oldest first. A point is null where nothing was sampled. */
+export type Points = readonly (number | null)[]
+
+export class Curve {
+  readonly #slots = new Float32Array(slotCount).fill(Number.NaN)
+  #firstStep = -1
+  #lastStep = -1
+  /** The number of values that the newest slot averages. */
+  #count = 0
+
+  add(timeMs: number, value: number): void {
+    const step = Math.max(this.#lastStep, Math.floor(timeMs / curveStepMs))
+    if (this.#firstStep < 0) this.#firstStep = step
+    if (step > this.#lastStep) {
+      for (let gap = Math.max(this.#lastStep + 1, step - slotCount); gap < step; gap++)
+        this.#slots[gap % slotCount] = Number.NaN
+      this.#lastStep = step
+      this.#count = 0
+    }
+    const mean = this.#count === 0 ? 0 : (this.#slots[step % slotCount] as number)
+    this.#slots[step % slotCount] = mean + (value - mean) / ++this.#count
+  }
+
+  /** Averages the last `spanMs` into at most `countMax` points. A young curve has fewer, and covers only its age. */
+  points(spanMs: number, countMax: number): Points {
+    if (this.#firstStep < 0) return []
+    const stepCount = Math.min(
+      Math.ceil(spanMs / curveStepMs),
+      slotCount,
+      this.#lastStep - this.#firstStep + 1,
+    )
+    const count = Math.min(stepCount, countMax)
+    const edge = (at: number): number =>
+      this.#lastStep + 1 - stepCount + Math.floor((at * stepCount) / count)
+    return Array.from({ length: count }, (_, at) => this.#mean(edge(at), edge(at + 1)))
+  }
+
+  #mean(fromStep: number, toStep: number): number | null {
+    let sum = 0
+    let count = 0
+    for (let step = fromStep; step < toStep; step++) {
+      const value = this.#slots[step % slotCount] as number
+      if (Number.isNaN(value)) continue
+      sum += value
+      count++
+    }
+    return count === 0 ? null : Number((sum / count).toPrecision(4))
+  }
+}

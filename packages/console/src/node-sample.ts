@@ -1,0 +1,154 @@
+/** One look at one broker. Trimaran's nodes tell all by DescribeNode; other brokers tell a part by Kafka's requests. */
+import { ResponseError } from '@trimaran/admin/client'
+import { describeLogDirs, type LogDir } from '@trimaran/admin/log-dirs'
+import {
+  describeNode,
+  type NodeDescription,
+  type NodeFacts,
+  type NodeTopic,
+  type Traffic,
+} from '@trimaran/admin/nodes'
+import type { KafkaConnection, TopicMetadata } from '@trimaran/client'
+import { apis, errorCodes } from '@trimaran/protocol'
+
+/** A number that the broker does not tell is −1. */
+export interface TopicSample extends Pick<
+  NodeTopic,
+  | 'topicId'
+  | 'minInSyncReplicas'
+  | 'underMinIsr'
+  | 'sizeBytes'
+  | 'leaderBytes'
+  | 'leaderRecords'
+  | 'traffic'
+> {
+  /** Without DescribeNode, the growth of the high watermarks of the partitions that it leads stands for the traffic. */
+  readonly highWatermarks?: ReadonlyMap<number, number>
+}
+
+export interface NodeSample {
+  readonly timeMs: number
+  readonly facts: NodeFacts | null
+  readonly disk: { readonly totalBytes: number; readonly usableBytes: number } | null
+  readonly traffic: Traffic | null
+  readonly topics: ReadonlyMap<string, TopicSample>
+  readonly deletions: NodeDescription['deletions']
+}
+
+const timeoutMs = 5000
+const latest = -1
+const earliest = -2
+
+/** Returns null if the broker does not have DescribeNode. */
+export async function sampleNode(connection: KafkaConnection): Promise<NodeSample | null> {
+  const told = await describeNode(connection, { topics: null, includeRates: true })
+  if (told === null) return null
+  const { node: facts, traffic, deletions } = told
+  return {
+    timeMs: Date.now(),
+    facts,
+    disk: facts === null || facts.disk.totalBytes < 0 ? null : facts.disk,
+    traffic,
+    topics: new Map(told.topics.map(topic => [topic.name, topic])),
+    deletions,
+  }
+}
+
+export async function sampleBroker(
+  connection: KafkaConnection,
+  nodeId: number,
+  topics: readonly TopicMetadata[],
+): Promise<NodeSample> {
+  const led = topics.map(({ name, partitions }) => ({
+    name: name ?? '',
+    partitions: partitions
+      .filter(each => each.leaderId === nodeId)
+      .map(each => each.partitionIndex),
+  }))
+  const [directories, starts, ends] = await Promise.all([
+    permittedLogDirs(connection),
+    offsetsAt(connection, led, earliest),
+    offsetsAt(connection, led, latest),
+  ])
+  const stored = Map.groupBy(directories?.flatMap(each => each.replicas) ?? [], each => each.topic)
+  const sampleOf = ({ name: given, topicId }: TopicMetadata): [string, TopicSample] => {
+    const name = given ?? ''
+    const highWatermarks = ends.get(name) ?? new Map<number, number>()
+    const replicas = stored.get(name) ?? []
+    const bytesOf = (some: typeof replicas): number =>
+      directories === null ? -1 : sum(some.map(each => each.sizeBytes))
+    const counts = [...highWatermarks].map(
+      ([partition, end]) => end - (starts.get(name)?.get(partition) ?? end),
+    )
+    return [
+      name,
+      {
+        topicId,
+        minInSyncReplicas: -1,
+        underMinIsr: [],
+        sizeBytes: bytesOf(replicas),
+        leaderBytes: bytesOf(replicas.filter(each => highWatermarks.has(each.partition))),
+        leaderRecords: sum(counts),
+        traffic: null,
+        highWatermarks,
+      },
+    ]
+  }
+  return {
+    timeMs: Date.now(),
+    facts: null,
+    disk: diskOf(directories ?? []),
+    traffic: null,
+    topics: new Map(topics.map(sampleOf)),
+    deletions: [],
+  }
+}
+
+export const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0)
+
+function diskOf(directories: readonly LogDir[]): NodeSample['disk'] {
+  const totalBytes = sum(directories.map(each => each.totalBytes ?? 0))
+  return totalBytes === 0
+    ? null
+    : { totalBytes, usableBytes: sum(directories.map(each => each.freeBytes ?? 0)) }
+}
+
+async function permittedLogDirs(connection: KafkaConnection): Promise<LogDir[] | null> {
+  if (connection.versionOf(apis.describeLogDirs) === null) return null
+  try {
+    return await describeLogDirs(connection, null, timeoutMs)
+  } catch (error) {
+    if (error instanceof ResponseError) return null
+    throw error
+  }
+}
+
+/** Asks one leader for offsets by topic and partition. A partition with an error is left out. */
+export async function offsetsAt(
+  leader: KafkaConnection,
+  wanted: readonly { readonly name: string; readonly partitions: readonly number[] }[],
+  timestamp: number,
+): Promise<Map<string, Map<number, number>>> {
+  const topics = wanted
+    .filter(({ partitions }) => partitions.length > 0)
+    .map(({ name, partitions }) => ({
+      name,
+      partitions: partitions.map(partitionIndex => ({ partitionIndex, timestamp })),
+    }))
+  if (topics.length === 0) return new Map()
+  const response = await leader.request(
+    apis.listOffsets,
+    { replicaId: -1, topics, timeoutMs },
+    timeoutMs,
+  )
+  return new Map(
+    response.topics.map(({ name, partitions }) => [
+      name,
+      new Map(
+        partitions
+          .filter(each => each.errorCode === errorCodes.NONE)
+          .map(each => [each.partitionIndex, each.offset]),
+      ),
+    ]),
+  )
+}

@@ -1,0 +1,151 @@
+/** The metadata as a read-only tree, with the paths that Kafka had in ZooKeeper. It has what the visitor may describe. */
+import { requireSuccess } from '@trimaran/admin/client'
+import {
+  brokerResource,
+  describeConfigs,
+  ownSourceOf,
+  topicResource,
+  type Resource,
+} from '@trimaran/admin/configs'
+import type { TopicMetadata } from '@trimaran/client'
+import { pageOf, type Page } from '../input.ts'
+import { Refusal } from '../refusal.ts'
+import type { Visit } from '../route.ts'
+import { sightOf, type Sight } from '../sight.ts'
+import { quorumOf } from './quorum.ts'
+
+/** Both parts are made only for the path that is asked for. */
+interface Entry {
+  readonly children?: () => Promise<Children> | Children
+  readonly value?: () => unknown
+}
+type Children = Iterable<readonly [name: string, entry: Entry]>
+
+export interface TreeNode extends Page<{ readonly name: string; readonly hasChildren: boolean }> {
+  readonly path: string
+  /** Null where the path has only children. */
+  readonly value: unknown
+}
+
+const folder = (children: Readonly<Record<string, Entry>>): Entry => ({
+  children: () => Object.entries(children),
+})
+
+function topicEntry({ topicId, partitions }: TopicMetadata): Entry {
+  const ordered = () => partitions.toSorted((a, b) => a.partitionIndex - b.partitionIndex)
+  const states: Entry = {
+    children: () =>
+      ordered().map(({ partitionIndex, leaderId, leaderEpoch, isrNodes }) => [
+        String(partitionIndex),
+        folder({
+          state: { value: () => ({ leader: leaderId, leader_epoch: leaderEpoch, isr: isrNodes }) },
+        }),
+      ]),
+  }
+  return {
+    ...folder({ partitions: states }),
+    value: () => ({
+      topic_id: topicId,
+      partitions: Object.fromEntries(
+        ordered().map(each => [each.partitionIndex, each.replicaNodes]),
+      ),
+    }),
+  }
+}
+
+function configEntry(visit: Visit, resource: Resource, sight: Sight): Entry {
+  const value = async () => {
+    const broker = sight.brokers.find(
+      each =>
+        resource.resourceType !== topicResource('').resourceType &&
+        String(each.nodeId) === resource.resourceName,
+    )
+    const results = await describeConfigs(
+      broker === undefined ? visit.client : await visit.client.nodeAt(broker),
+      [resource],
+    )
+    for (const result of results) requireSuccess(result)
+    const own = results
+      .flatMap(each => each.configs)
+      .filter(each => each.configSource === ownSourceOf(resource))
+    return {
+      config: Object.fromEntries(
+        own.map(each => [each.name, each.isSensitive ? null : each.value]),
+      ),
+    }
+  }
+  return { value }
+}
+
+function rootOf(visit: Visit, sight: Sight): Entry {
+  const quorum = quorumOf(sight)
+  const live = sight.brokers.filter(each => !each.isFenced)
+  const topics = (entryOf: (topic: TopicMetadata) => Entry): Entry => ({
+    children: () =>
+      sight.topics
+        .map(topic => [topic.name ?? '', entryOf(topic)] as const)
+        .sort(([a], [b]) => (a < b ? -1 : 1)),
+  })
+  const brokers = (some: Sight['brokers']): Entry => ({
+    children: () =>
+      some.map(({ nodeId, host, port, rack }) => [
+        String(nodeId),
+        { value: () => ({ host, port, rack }) },
+      ]),
+  })
+  const configured = [
+    ['<default>', ''],
+    ...live.map(({ nodeId }) => [String(nodeId), String(nodeId)]),
+  ] as [string, string][]
+  const deleted = async (): Promise<Children> =>
+    [...Map.groupBy(await sight.deletions(visit.client), each => each.topicName)].map(
+      ([name, parts]) => [
+        name,
+        { value: () => ({ awaited_brokers: parts.map(each => each.nodeId) }) },
+      ],
+    )
+  return folder({
+    admin: folder({ delete_topics: { children: deleted } }),
+    brokers: folder({
+      fenced: brokers(sight.brokers.filter(each => each.isFenced)),
+      ids: brokers(live),
+      topics: topics(topicEntry),
+    }),
+    cluster: folder({ id: { value: () => ({ id: sight.clusterId }) } }),
+    config: folder({
+      brokers: {
+        children: () =>
+          configured.map(([name, id]) => [name, configEntry(visit, brokerResource(id), sight)]),
+      },
+      topics: topics(({ name }) => configEntry(visit, topicResource(name ?? ''), sight)),
+    }),
+    ...(quorum !== null && {
+      controller: { value: () => ({ brokerid: quorum.leaderId ?? -1 }) },
+      controller_epoch: { value: () => quorum.epoch },
+      quorum: { value: () => quorum },
+    }),
+  })
+}
+
+export async function treeNodeAt(
+  visit: Visit,
+  input: { readonly path: string; readonly offset: number; readonly limit: number },
+): Promise<TreeNode> {
+  const names = input.path.split('/').filter(name => name !== '')
+  const path = `/${names.join('/')}`
+  let entry = rootOf(visit, await sightOf(visit))
+  for (const name of names) {
+    const child = new Map((await entry.children?.()) ?? []).get(name)
+    if (child === undefined)
+      throw new Refusal(
+        404,
+        `There is nothing at ${path.slice(0, 300)}, or nothing that you may describe.`,
+      )
+    entry = child
+  }
+  const children = [...((await entry.children?.()) ?? [])].map(([name, child]) => ({
+    name,
+    hasChildren: child.children !== undefined,
+  }))
+  return { ...pageOf(children, input), path, value: (await entry.value?.()) ?? null }
+}

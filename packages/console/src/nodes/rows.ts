@@ -1,0 +1,165 @@
+import type { NodeFacts } from '@trimaran/admin/nodes'
+import type { NodeId } from '@trimaran/common'
+import type { Points } from '../curve.ts'
+import { unknownRates, type Rates } from '../rates.ts'
+import type { Visit } from '../route.ts'
+import { sightOf, type Sight } from '../sight.ts'
+import { sparkPointCount, sparkSpanMs } from '../topics/rows.ts'
+import type { State } from '../topics/states.ts'
+import { quorumOf, type QuorumPicture } from './quorum.ts'
+
+/** The replicas of the topics that the visitor may describe. Each is counted once. */
+export interface ReplicaCounts {
+  /** It leads and takes writes. */
+  readonly leads: number
+  /** It leads and refuses writes. */
+  readonly refuses: number
+  readonly follows: number
+  readonly outOfSync: number
+}
+
+/** `down` is silent and fenced. A node is `silent` until it is fenced, which without a quorum it never is. */
+export type NodeHealth =
+  | 'up'
+  | 'starting'
+  | 'stopping'
+  | 'diskFull'
+  | 'cutOff'
+  | 'fenced'
+  | 'silent'
+  | 'down'
+
+/** What needs DESCRIBE on the cluster or a node of Trimaran is null or empty without them. */
+export interface NodeRow {
+  readonly nodeId: NodeId
+  /** `host:port` for clients; null for a node that is only a controller. */
+  readonly address: string | null
+  readonly rack: string | null
+  readonly isBroker: boolean
+  readonly isVoter: boolean
+  readonly isActiveController: boolean
+  readonly state: State & { readonly health: NodeHealth }
+  readonly uptimeMs: number | null
+  readonly version: string | null
+  /** When a node that does not answer was last heard by the console or by the quorum's leader. */
+  readonly lastHeardMs: number | null
+  readonly replicas: ReplicaCounts
+  readonly rates: Rates
+  /** Bytes per second from producers in the last 15 minutes. */
+  readonly curve: Points
+  /** A node that does not answer has the last sizes that it has told. */
+  readonly disk: { readonly totalBytes: number; readonly usableBytes: number } | null
+  readonly connectionCount: number | null
+  readonly unreachable: NodeFacts['unreachable']
+  readonly warnings: readonly string[]
+}
+
+const states: Readonly<Record<NodeHealth, State>> = {
+  up: { tone: 'good', text: 'Up' },
+  starting: { tone: 'warn', text: 'Starting' },
+  stopping: { tone: 'warn', text: 'Stopping' },
+  diskFull: { tone: 'bad', text: 'Disk is full' },
+  cutOff: { tone: 'bad', text: 'Cut off' },
+  fenced: { tone: 'warn', text: 'Fenced' },
+  silent: { tone: 'bad', text: 'Does not answer' },
+  down: { tone: 'bad', text: 'Down' },
+}
+
+/** Returns all nodes by id: brokers, voters, and those that only partitions still name. */
+export async function nodeRows(visit: Visit): Promise<NodeRow[]> {
+  return nodeRowsOf(await sightOf(visit))
+}
+
+export function nodeRowsOf(sight: Sight): NodeRow[] {
+  const quorum = quorumOf(sight)
+  const counts = replicaCountsOf(sight)
+  const ids = new Set([
+    ...counts.keys(),
+    ...[...sight.brokers, ...(quorum?.voters ?? [])].map(each => each.nodeId),
+  ])
+  return [...ids]
+    .sort((a, b) => a - b)
+    .map(nodeId => rowOf(sight, quorum, nodeId, counts.get(nodeId)))
+}
+
+function rowOf(
+  sight: Sight,
+  quorum: QuorumPicture | null,
+  nodeId: NodeId,
+  replicas: ReplicaCounts | undefined,
+): NodeRow {
+  const broker = sight.brokers.find(each => each.nodeId === nodeId)
+  const voter = quorum?.voters.find(each => each.nodeId === nodeId)
+  const node = sight.node(nodeId)
+  const facts = node?.isSilent === false ? node.facts : null
+  const isBroker = broker !== undefined || replicas !== undefined
+  const healthOf = (): NodeHealth => {
+    if (!isBroker) return voter?.isWithLeader ? 'up' : 'silent'
+    if (broker === undefined) return 'down'
+    if (sight.silent.includes(nodeId)) return broker.isFenced ? 'down' : 'silent'
+    return (
+      (facts &&
+        troubleOf(
+          facts,
+          sight.brokers.filter(
+            each => each.nodeId !== nodeId && !sight.silent.includes(each.nodeId),
+          ),
+        )) ??
+      (broker.isFenced ? 'fenced' : 'up')
+    )
+  }
+  const health = healthOf()
+  const fetchedMs = voter?.fetchedAgoMs == null ? null : sight.sampledMs - voter.fetchedAgoMs
+  return {
+    nodeId,
+    address: broker === undefined ? null : `${broker.host}:${broker.port}`,
+    rack: broker?.rack ?? null,
+    isBroker,
+    isVoter: voter !== undefined,
+    isActiveController: quorum?.leaderId === nodeId,
+    state: { health, ...states[health] },
+    uptimeMs: facts?.uptimeMs ?? null,
+    version: node?.facts?.version ?? null,
+    lastHeardMs: health === 'down' || health === 'silent' ? (node?.timeMs ?? fetchedMs) : null,
+    replicas: replicas ?? noReplicas(),
+    rates: node?.isSilent === false ? node.rates : unknownRates,
+    curve: sight.nodeCurves(nodeId, sparkSpanMs, sparkPointCount).bytesIn,
+    disk: node?.disk
+      ? { totalBytes: node.disk.totalBytes, usableBytes: node.disk.usableBytes }
+      : null,
+    connectionCount: facts?.connectionCount ?? null,
+    unreachable: facts?.unreachable ?? [],
+    warnings: facts?.warnings ?? [],
+  }
+}
+
+/** `others` are the other brokers that answer the console. Without any, this node is the survivor and not cut off. */
+function troubleOf(
+  { brokerState, disk, unreachable }: NodeFacts,
+  others: readonly { readonly nodeId: NodeId }[],
+): NodeHealth | null {
+  const isLost = ({ nodeId }: { readonly nodeId: NodeId }): boolean =>
+    unreachable.some(each => each.nodeId === nodeId)
+  if (others.length > 0 && others.every(isLost)) return 'cutOff'
+  if (disk.state !== 'hasRoom') return 'diskFull'
+  if (brokerState === 'STARTING' || brokerState === 'RECOVERY') return 'starting'
+  return brokerState === 'RUNNING' ? null : 'stopping'
+}
+
+const noReplicas = () => ({ leads: 0, refuses: 0, follows: 0, outOfSync: 0 })
+
+function replicaCountsOf(sight: Sight): ReadonlyMap<NodeId, ReplicaCounts> {
+  const counts = new Map<NodeId, ReturnType<typeof noReplicas>>()
+  for (const topic of sight.topics) {
+    const { refusing } = sight.figuresOf(topic)
+    for (const { partitionIndex, leaderId, replicaNodes, isrNodes } of topic.partitions) {
+      for (const nodeId of replicaNodes) {
+        const ofNode = counts.get(nodeId) ?? noReplicas()
+        counts.set(nodeId, ofNode)
+        if (nodeId === leaderId) ofNode[refusing.has(partitionIndex) ? 'refuses' : 'leads']++
+        else ofNode[leaderId >= 0 && isrNodes.includes(nodeId) ? 'follows' : 'outOfSync']++
+      }
+    }
+  }
+  return counts
+}

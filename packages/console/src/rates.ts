@@ -1,0 +1,67 @@
+/** Turns two samples of a node into rates. */
+import type { Traffic } from '@trimaran/admin/nodes'
+import { sum, type NodeSample, type TopicSample } from './node-sample.ts'
+
+/** Per second. A rate is null if the broker does not tell it, or only one sample has been taken. */
+export interface Rates {
+  readonly records: number | null
+  readonly bytesIn: number | null
+  readonly bytesOut: number | null
+}
+
+export interface NodeRates {
+  readonly all: Rates
+  readonly topics: ReadonlyMap<string, Rates>
+}
+
+export const unknownRates: Rates = { records: null, bytesIn: null, bytesOut: null }
+const idle: Rates = { records: 0, bytesIn: 0, bytesOut: 0 }
+
+export function totalOf(all: readonly Rates[]): Rates {
+  const total = (key: keyof Rates): number | null => {
+    const known = all.map(each => each[key]).filter(rate => rate !== null)
+    return known.length === 0 ? null : sum(known)
+  }
+  return { records: total('records'), bytesIn: total('bytesIn'), bytesOut: total('bytesOut') }
+}
+
+export function ratesOf(now: NodeSample, before: NodeSample | undefined): NodeRates {
+  const hasRestarted = (now.facts?.uptimeMs ?? 0) < (before?.facts?.uptimeMs ?? 0)
+  const seconds = before === undefined || hasRestarted ? 0 : (now.timeMs - before.timeMs) / 1000
+  const topics = new Map<string, Rates>()
+  for (const [name, topic] of now.topics) {
+    const earlier = before?.topics.get(name)
+    const same = earlier?.topicId === topic.topicId ? earlier : undefined
+    topics.set(
+      name,
+      topic.highWatermarks
+        ? growthOf(topic, same, seconds)
+        : between(topic.traffic, same?.traffic, seconds),
+    )
+  }
+  const all =
+    now.traffic === null
+      ? totalOf([...topics.values()])
+      : between(now.traffic, before?.traffic, seconds)
+  return { all, topics }
+}
+
+/** Until there are two samples, the node's own average of a minute stands in. */
+function between(now: Traffic | null, before: Traffic | null | undefined, seconds: number): Rates {
+  if (now === null) return idle
+  const rate = (key: keyof Traffic): number | null => {
+    const { count, rates } = now[key]
+    if (seconds > 0) return Math.max(0, count - (before?.[key].count ?? 0)) / seconds
+    return count === 0 ? 0 : (rates[0] ?? null)
+  }
+  return { records: rate('messagesIn'), bytesIn: rate('bytesIn'), bytesOut: rate('bytesOut') }
+}
+
+/** A partition whose leader has moved here counts from the next sample on. */
+function growthOf(now: TopicSample, before: TopicSample | undefined, seconds: number): Rates {
+  if (seconds <= 0) return unknownRates
+  const grown = [...(now.highWatermarks ?? [])].map(([partition, end]) =>
+    Math.max(0, end - (before?.highWatermarks?.get(partition) ?? end)),
+  )
+  return { ...unknownRates, records: sum(grown) / seconds }
+}

@@ -1,0 +1,186 @@
+/**
+ * All viewers share one look at the nodes: each second while a page asks, and otherwise every five seconds, for the
+ * curves. It knows more than a viewer may, so routes read it only through `sightOf`.
+ */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { askEveryNode, registeredBrokers, type RegisteredBroker } from '@trimaran/admin/every-node'
+import { describedQuorum, type Quorum } from '@trimaran/admin/quorum'
+import type { KafkaConnection, Metadata } from '@trimaran/client'
+import type { NodeId } from '@trimaran/common'
+import { apis } from '@trimaran/protocol'
+import { Curve, curveStepMs } from './curve.ts'
+import { sampleBroker, sampleNode, type NodeSample } from './node-sample.ts'
+import { ratesOf, totalOf, type NodeRates, type Rates } from './rates.ts'
+import type { Scope } from './route.ts'
+
+const watchedEveryMs = 1000
+const watchedForMs = 10_000
+/** A request takes a sample of this age as it is. So a node that hangs, and delays each sample by a second, delays no list. */
+const freshMs = 2500
+/** Sizes and offsets cost another Kafka's brokers more than DescribeNode costs a node. */
+const brokerEveryMs = 4500
+const quorumPatienceMs = 400
+/** Topics with traffic that have curves; three curves each make 17 MB. */
+const topicCurvesMax = 2000
+
+export interface SampledNode extends NodeSample {
+  /** The rest is then what the node last said. */
+  readonly isSilent: boolean
+  readonly rates: NodeRates
+}
+
+export interface Sample {
+  readonly timeMs: number
+  readonly brokers: readonly RegisteredBroker[]
+  /** A broker that has not answered since the first sample is missing. */
+  readonly nodes: ReadonlyMap<NodeId, SampledNode>
+  readonly silent: readonly NodeId[]
+  /** The quorum is asked for only if its leader is none of the nodes that have described themselves. */
+  readonly quorum: Quorum | null
+}
+
+export type Curves = Readonly<Record<keyof Rates, Curve>>
+
+export const samplerOf = (scope: Scope): Sampler => new Sampler(scope)
+
+export class Sampler {
+  /** The curves begin at this time. */
+  readonly sinceMs = Date.now()
+  readonly #scope: Scope
+  readonly #nodeCurves = new Map<NodeId, Curves>()
+  readonly #topicCurves = new Map<string, Curves>()
+  #last: Sample | null = null
+  #taking: Promise<Sample> | null = null
+  #startedMs = -Infinity
+  #askedMs = -Infinity
+  #isAskingQuorum = false
+
+  constructor(scope: Scope) {
+    this.#scope = scope
+    void this.#run()
+  }
+
+  latest(): Promise<Sample> {
+    this.#askedMs = performance.now()
+    const last = this.#last
+    return last !== null && Date.now() - last.timeMs < freshMs
+      ? Promise.resolve(last)
+      : this.#next()
+  }
+
+  curvesOfNode(nodeId: NodeId): Curves | undefined {
+    return this.#nodeCurves.get(nodeId)
+  }
+
+  /** A topic that has had no traffic has no curves. */
+  curvesOfTopic(topicId: string, name: string): Curves | undefined {
+    return this.#topicCurves.get(`${topicId} ${name}`)
+  }
+
+  async #run(): Promise<void> {
+    const { signal } = this.#scope
+    while (!signal.aborted) {
+      const isWatched = performance.now() - this.#askedMs < watchedForMs
+      const isDue =
+        performance.now() - this.#startedMs >= (isWatched ? watchedEveryMs : curveStepMs - 500)
+      // A cluster that cannot be reached leaves a gap in the curves. The request that finds no fresh sample gets the error.
+      if (isDue) await this.#next().catch(() => {})
+      await sleep(250, undefined, { ref: false })
+    }
+  }
+
+  #next(): Promise<Sample> {
+    return (this.#taking ??= this.#take().finally(() => (this.#taking = null)))
+  }
+
+  async #take(): Promise<Sample> {
+    const { client } = this.#scope
+    this.#startedMs = performance.now()
+    const brokers = await registeredBrokers(client)
+    const before = this.#last?.nodes
+    let metadata: Promise<Metadata> | undefined
+    const ask = async (connection: KafkaConnection, nodeId: NodeId): Promise<SampledNode> => {
+      const earlier = before?.get(nodeId)
+      let now = await sampleNode(connection)
+      if (
+        now === null &&
+        earlier?.isSilent === false &&
+        Date.now() - earlier.timeMs < brokerEveryMs
+      )
+        return earlier
+      now ??= await sampleBroker(
+        connection,
+        nodeId,
+        (await (metadata ??= client.metadata(null))).topics,
+      )
+      return { ...now, isSilent: false, rates: ratesOf(now, earlier) }
+    }
+    const { answers, silent } = await askEveryNode(client, ask, { nodes: brokers })
+    const nodes = new Map(answers)
+    for (const nodeId of silent) {
+      const earlier = before?.get(nodeId)
+      if (earlier !== undefined) nodes.set(nodeId, { ...earlier, isSilent: true })
+    }
+    const timeMs = Date.now()
+    this.#draw(timeMs, answers, brokers)
+    const quorum = await this.#quorumBeside(answers)
+    return (this.#last = { timeMs, brokers, nodes, silent, quorum })
+  }
+
+  /** Without a quorum the request waits, so it has a connection of its own and the sample soon gives it up. */
+  async #quorumBeside(answers: ReadonlyMap<NodeId, SampledNode>): Promise<Quorum | null> {
+    const [nodeId] = answers.keys()
+    const views = [...answers.values()].flatMap(({ facts }) => facts?.quorum ?? [])
+    const isNeedless =
+      views.some(view => view.role === 'leader') ||
+      (views.length > 0 && views.every(view => view.leaderId < 0))
+    if (nodeId === undefined || isNeedless || this.#isAskingQuorum) return null
+    this.#isAskingQuorum = true
+    const asked = this.#scope.client
+      .broker(nodeId)
+      .then(broker =>
+        broker.versionOf(apis.describeQuorum) === null ? null : describedQuorum(broker),
+      )
+      .catch(() => null)
+      .finally(() => (this.#isAskingQuorum = false))
+    return Promise.race([asked, sleep(quorumPatienceMs, null, { ref: false })])
+  }
+
+  #draw(
+    timeMs: number,
+    answers: ReadonlyMap<NodeId, SampledNode>,
+    brokers: readonly RegisteredBroker[],
+  ): void {
+    const byTopic = new Map<string, Rates[]>()
+    for (const [nodeId, { rates, topics }] of answers) {
+      addTo(this.#nodeCurves, nodeId, timeMs, rates.all)
+      for (const [name, each] of rates.topics) {
+        const key = `${topics.get(name)?.topicId} ${name}`
+        byTopic.set(key, [...(byTopic.get(key) ?? []), each])
+      }
+    }
+    if (answers.size === 0) return
+    for (const key of this.#topicCurves.keys()) if (!byTopic.has(key)) this.#topicCurves.delete(key)
+    for (const id of this.#nodeCurves.keys())
+      if (!brokers.some(each => each.nodeId === id)) this.#nodeCurves.delete(id)
+    for (const [key, parts] of byTopic) {
+      const rates = totalOf(parts)
+      const isBusy = Object.values(rates).some(rate => rate !== null && rate > 0)
+      if (this.#topicCurves.has(key) || (isBusy && this.#topicCurves.size < topicCurvesMax))
+        addTo(this.#topicCurves, key, timeMs, rates)
+    }
+  }
+}
+
+function addTo<K>(all: Map<K, Curves>, key: K, timeMs: number, rates: Rates): void {
+  const curves = all.get(key) ?? {
+    records: new Curve(),
+    bytesIn: new Curve(),
+    bytesOut: new Curve(),
+  }
+  all.set(key, curves)
+  for (const name of ['records', 'bytesIn', 'bytesOut'] as const) {
+    const rate = rates[name]
+    if (rate !== null) curves[name].add(timeMs, rate)
+  }
+}

@@ -1,0 +1,240 @@
+/** The settings of a topic, of a node, and of all nodes. */
+import { requireSuccess, ResponseError } from '@trimaran/admin/client'
+import {
+  alterConfigs,
+  brokerResource,
+  configSources,
+  describeConfigs,
+  ownSourceOf,
+  topicResource,
+  type ConfigChange,
+  type Resource,
+} from '@trimaran/admin/configs'
+import type { KafkaConnection } from '@trimaran/client'
+import { isDenial } from '@trimaran/client/outcome'
+import { counted } from '@trimaran/journal/words'
+import { mapOf, nullable, oneOf, text, type Input } from '../input.ts'
+import { Refusal } from '../refusal.ts'
+import type { Need, Operation } from '../rights.ts'
+import { action, get, type Visit } from '../route.ts'
+import { sightOf } from '../sight.ts'
+import { commandFor, requireValid } from '../topics/checks.ts'
+import { byName, topicRowOf } from '../topics/rows.ts'
+import { lossOf, settingWarnings } from './harm.ts'
+
+export type Source = keyof typeof configSources | 'unknown'
+
+export interface SettingRow {
+  readonly name: string
+  /** Null if it is secret or not set. */
+  readonly value: string | null
+  readonly source: Source
+  /** True if it was set for exactly this topic or node, so that it can be removed here. */
+  readonly isOwn: boolean
+  readonly isReadOnly: boolean
+  readonly isSecret: boolean
+  /** What would hold without the own value. */
+  readonly fallback: { readonly value: string | null; readonly source: Source } | null
+  readonly documentation: string | null
+}
+
+/** The name of a node is its id, or `default` for all nodes. */
+const owner = { of: oneOf('topic', 'node'), name: text() }
+type Owner = Input<typeof owner>
+const change = { ...owner, settings: mapOf(nullable(text({ mayBeEmpty: true }))) }
+
+function resourceOf({ of, name }: Owner): Resource {
+  if (of === 'topic') return topicResource(name)
+  if (name === 'default' || /^\d{1,10}$/.test(name))
+    return brokerResource(name === 'default' ? '' : String(Number(name)))
+  throw new Refusal(400, 'name must be the id of a node, or "default" for all nodes.')
+}
+
+const needsOf =
+  (operation: Operation) =>
+  ({ of, name }: Owner): Need[] => [
+    of === 'topic' ? [operation, 'topic', name] : [operation, 'cluster'],
+  ]
+
+const labelOf = ({ of, name }: Owner): string =>
+  of === 'topic' ? name : name === 'default' ? 'all nodes' : `node ${name}`
+
+/** Only a node itself knows its settings. */
+async function connectionFor(visit: Visit, { of, name }: Owner): Promise<KafkaConnection> {
+  if (of === 'topic' || name === 'default') return visit.client.quickestBroker()
+  const sight = await sightOf(visit, [])
+  const broker = sight.brokers.find(({ nodeId }) => nodeId === Number(name))
+  if (broker === undefined) throw new Refusal(404, `There is no broker ${name}.`)
+  if (sight.silent.includes(broker.nodeId))
+    throw new Refusal(503, `Node ${name} does not answer, and only it knows its settings.`)
+  return visit.client.nodeAt(broker)
+}
+
+const sourceOf = (code: number): Source =>
+  (Object.keys(configSources) as (keyof typeof configSources)[]).find(
+    name => configSources[name] === code,
+  ) ?? 'unknown'
+
+/** Returns the settings by name, first those that were set here, then those that are not at their default. */
+async function settingsOf(visit: Visit, given: Owner): Promise<SettingRow[]> {
+  const resource = resourceOf(given)
+  const connection = await connectionFor(visit, given)
+  const results = await describeConfigs(connection, [resource], {
+    includeSynonyms: true,
+    includeDocumentation: true,
+  })
+  for (const result of results) requireSuccess(result)
+  const own = ownSourceOf(resource)
+  const rows = (results[0]?.configs ?? []).map(
+    ({ name, value, configSource, readOnly, isSensitive, synonyms, documentation }) => {
+      const fallback = configSource === own ? synonyms.find(each => each.source !== own) : undefined
+      return {
+        name,
+        value: isSensitive ? null : value,
+        source: sourceOf(configSource),
+        isOwn: configSource === own,
+        isReadOnly: readOnly,
+        isSecret: isSensitive,
+        fallback:
+          fallback === undefined
+            ? null
+            : {
+                value: isSensitive ? null : inUnitOf(name, fallback),
+                source: sourceOf(fallback.source),
+              },
+        documentation,
+      }
+    },
+  )
+  const rank = ({ isOwn, source }: SettingRow): number => (isOwn ? 0 : source === 'default' ? 2 : 1)
+  return rows.sort((a, b) => rank(a) - rank(b) || byName(a, b))
+}
+
+/** `retention.ms` may fall back on `log.retention.hours`. */
+function inUnitOf(
+  key: string,
+  { name, value }: { readonly name: string; readonly value: string | null },
+): string | null {
+  const factor = name.endsWith('.hours') ? 3_600_000 : name.endsWith('.minutes') ? 60_000 : 1
+  if (value === null || factor === 1 || !key.endsWith('.ms')) return value
+  return String(Number(value) < 0 ? -1 : Number(value) * factor)
+}
+
+const secretKey = /password|secret|jaas|\.key$|credential/i
+const hidden = '(hidden)'
+
+/** A user may change settings without being allowed to read them. */
+async function readableSettingsOf(
+  visit: Visit,
+  given: Owner,
+): Promise<ReadonlyMap<string, SettingRow> | null> {
+  try {
+    return new Map((await settingsOf(visit, given)).map(row => [row.name, row]))
+  } catch (error) {
+    if (error instanceof ResponseError && isDenial(error.status.errorCode)) return null
+    throw error
+  }
+}
+
+function commandOfChanges(
+  visit: Visit,
+  { of, name }: Owner,
+  changes: readonly ConfigChange[],
+): string {
+  const options = changes.flatMap(([key, value]) =>
+    value === null ? ['--delete', key] : ['--set', `${key}=${value}`],
+  )
+  return commandFor(visit, `configs alter ${of === 'topic' ? 'topic' : 'broker'}`, [name], options)
+}
+
+async function replicasOf(visit: Visit, { of, name }: Owner): Promise<number | null> {
+  if (of !== 'topic') return null
+  const sight = await sightOf(visit, [name])
+  return sight.topics[0] === undefined ? null : topicRowOf(sight, sight.topics[0]).replicationFactor
+}
+
+const changeSettings = action({
+  input: change,
+  needs: input => needsOf('alterConfigs')(input),
+  async preview(visit, input) {
+    const changes = [...input.settings]
+    if (changes.length === 0)
+      throw new Refusal(400, 'settings is empty, so there is nothing to change.')
+    const results = await alterConfigs(
+      await connectionFor(visit, input),
+      [resourceOf(input)],
+      changes,
+      { validateOnly: true },
+    )
+    await requireValid(visit, needsOf('alterConfigs')(input), results)
+    const [known, replicas] = await Promise.all([
+      readableSettingsOf(visit, input),
+      replicasOf(visit, input),
+    ])
+    const isSecret = (key: string): boolean => known?.get(key)?.isSecret ?? secretKey.test(key)
+    const steps = changes.map(([key, value]) => {
+      const old = known?.get(key)
+      // For all nodes, only what was set is told. What holds without it differs from node to node.
+      const to = value ?? (old?.isOwn === false ? old.value : old?.fallback?.value)
+      const shown = (each: string | null): string =>
+        isSecret(key) ? hidden : each === '' ? 'empty' : (each ?? 'not set')
+      const from = old === undefined ? '' : ` from ${shown(old.value)}`
+      const target = to === undefined ? 'its default' : shown(to)
+      const mayLose =
+        to === undefined &&
+        lossOf(key, old?.value ?? null, key.endsWith('policy') ? 'compact,delete' : '0') !== null
+      return {
+        sentence: `${key} of ${labelOf(input)} changes${from} to ${target}.`,
+        loss: mayLose
+          ? `Records will be deleted if the default of ${key} keeps fewer.`
+          : lossOf(key, old?.value ?? null, to ?? null),
+        warnings: typeof to === 'string' ? settingWarnings(key, to, replicas) : [],
+      }
+    })
+    const losses = steps.flatMap(step => step.loss ?? [])
+    const back = changes.map(([key]): ConfigChange => [
+      key,
+      known?.get(key)?.isOwn ? (known.get(key)?.value ?? null) : null,
+    ])
+    return {
+      sentences: steps.map(step => step.sentence),
+      warnings: [...losses, ...steps.flatMap(step => step.warnings)],
+      command: commandOfChanges(
+        visit,
+        input,
+        changes.map(([key, value]) => [key, value !== null && isSecret(key) ? 'SECRET' : value]),
+      ),
+      /** The command that restores the old values; null if they are not known. */
+      wayBack:
+        known === null || changes.some(([key]) => isSecret(key))
+          ? null
+          : commandOfChanges(visit, input, back),
+      ...(losses.length > 0 && { confirm: input.name }),
+    }
+  },
+  async run(visit, input, { wayBack }) {
+    const results = await alterConfigs(
+      await connectionFor(visit, input),
+      [resourceOf(input)],
+      [...input.settings],
+    )
+    for (const result of results) requireSuccess(result)
+    const [only] = input.settings.size === 1 ? input.settings.keys() : []
+    return {
+      sentence: `Changed ${only ?? counted(input.settings.size, 'setting')} of ${labelOf(input)}.`,
+      wayBack,
+    }
+  },
+})
+
+export const settingRoutes = {
+  settings: get({
+    input: owner,
+    needs: needsOf('describeConfigs'),
+    async answer(visit, given) {
+      const rows = await settingsOf(visit, given)
+      return { rows, whyNotChange: await visit.whyNot(needsOf('alterConfigs')(given)) }
+    },
+  }),
+  'actions/change-settings': changeSettings,
+}

@@ -1,0 +1,260 @@
+/** The shared sample as one visitor may see it. The visitor's own requests say what that is. */
+import { ResponseError } from '@trimaran/admin/client'
+import { describeConfigs, topicResource } from '@trimaran/admin/configs'
+import type { ClusterClient, TopicMetadata } from '@trimaran/client'
+import { isDenial } from '@trimaran/client/outcome'
+import type { NodeId } from '@trimaran/common'
+import { aclOperations, apis, errorCodes } from '@trimaran/protocol'
+import type { Points } from './curve.ts'
+import { sum, type TopicSample } from './node-sample.ts'
+import { totalOf, type Rates } from './rates.ts'
+import type { Operation } from './rights.ts'
+import type { Visit } from './route.ts'
+import { samplerOf, type Curves, type Sample, type SampledNode, type Sampler } from './sampler.ts'
+
+/** What the nodes say of a topic. A number is null if none of them tells it, or the visitor may not know it. */
+export interface TopicFigures {
+  readonly minInSyncReplicas: number | null
+  /** The partitions whose leader refuses `acks=all`, since too few replicas are in sync. */
+  readonly refusing: ReadonlySet<number>
+  /** The bytes of all replicas, and those of one copy. */
+  readonly sizeBytes: number | null
+  readonly leaderBytes: number | null
+  /** The offsets between start and high watermark. Compaction and markers make that more than there are records. */
+  readonly records: number | null
+  readonly rates: Rates
+  readonly traffic: readonly NonNullable<TopicSample['traffic']>[]
+}
+
+export type Spans = Readonly<Record<keyof Rates, Points>>
+
+const notTold = -2_147_483_648
+const allows = (bits: number, operation: Operation): boolean =>
+  bits !== notTold && (bits & (1 << aclOperations[operation])) !== 0
+const queryTimeoutMs = 3000
+
+const sights = new WeakMap<Visit, Promise<Sight>>()
+
+/** Returns the sight of all topics, which a visit makes once, or that of the named ones. */
+export function sightOf(visit: Visit, names: readonly string[] | null = null): Promise<Sight> {
+  if (names !== null) return look(visit, names)
+  const sight = sights.get(visit) ?? look(visit, null)
+  sights.set(visit, sight)
+  return sight
+}
+
+async function look(visit: Visit, names: readonly string[] | null): Promise<Sight> {
+  const sampler = visit.shared(samplerOf)
+  const [sample, own] = await Promise.all([sampler.latest(), ownView(visit.client, names)])
+  const isTold = [...sample.nodes.values()].some(
+    node => !node.isSilent && [...node.topics.values()].some(topic => topic.minInSyncReplicas >= 0),
+  )
+  const minimums = isTold
+    ? new Map()
+    : await minimumsOf(visit.client, own.metadata.topics, names !== null)
+  return new Sight(sampler, sample, own, minimums)
+}
+
+/** Other brokers tell min.insync.replicas only as a setting. A list needs it for the topics that lack a replica. */
+async function minimumsOf(
+  client: ClusterClient,
+  topics: readonly TopicMetadata[],
+  isForAll: boolean,
+): Promise<Map<string, number>> {
+  const resources = topics
+    .filter(topic => allows(topic.topicAuthorizedOperations, 'describeConfigs'))
+    .filter(
+      ({ partitions }) =>
+        isForAll || partitions.some(each => each.isrNodes.length < each.replicaNodes.length),
+    )
+    .map(({ name }) => topicResource(name ?? ''))
+  if (resources.length === 0) return new Map()
+  const results = await describeConfigs(client, resources, { keys: ['min.insync.replicas'] })
+  return new Map(
+    results.flatMap(({ resourceName, configs }) =>
+      configs.map(({ value }) => [resourceName, Number(value)]),
+    ),
+  )
+}
+
+async function ownView(client: ClusterClient, names: readonly string[] | null) {
+  const broker = await client.quickestBroker()
+  const hasClusterBits = broker.versionOf(apis.describeCluster) !== null
+  const [metadata, cluster] = await Promise.all([
+    client.request(
+      apis.metadata,
+      {
+        topics: names?.map(name => ({ name })) ?? null,
+        allowAutoTopicCreation: false,
+        includeTopicAuthorizedOperations: true,
+        includeClusterAuthorizedOperations: !hasClusterBits,
+      },
+      queryTimeoutMs,
+    ),
+    hasClusterBits
+      ? client.request(
+          apis.describeCluster,
+          { includeClusterAuthorizedOperations: true, endpointType: 1 },
+          queryTimeoutMs,
+        )
+      : null,
+  ])
+  return {
+    metadata,
+    seesCluster: allows((cluster ?? metadata).clusterAuthorizedOperations, 'describe'),
+  }
+}
+
+export class Sight {
+  /** The topics that the visitor may describe. */
+  readonly topics: readonly TopicMetadata[]
+  /** True with DESCRIBE on the cluster. */
+  readonly seesCluster: boolean
+  readonly clusterId: string | null
+  readonly #sampler: Sampler
+  readonly #sample: Sample
+  readonly #asked: readonly TopicMetadata[]
+  readonly #minimums: ReadonlyMap<string, number>
+
+  constructor(
+    sampler: Sampler,
+    sample: Sample,
+    { metadata, seesCluster }: Awaited<ReturnType<typeof ownView>>,
+    minimums: ReadonlyMap<string, number>,
+  ) {
+    this.#minimums = minimums
+    this.#sampler = sampler
+    this.#sample = sample
+    this.#asked = metadata.topics
+    this.topics = metadata.topics.filter(({ errorCode }) => errorCode === errorCodes.NONE)
+    this.seesCluster = seesCluster
+    this.clusterId = metadata.clusterId
+  }
+
+  /** Any client may list the brokers, and find out which of them answer. */
+  get brokers(): Sample['brokers'] {
+    return this.#sample.brokers
+  }
+
+  get silent(): readonly NodeId[] {
+    return this.#sample.silent
+  }
+
+  get sampledMs(): number {
+    return this.#sample.timeMs
+  }
+
+  get curvesSinceMs(): number {
+    return this.#sampler.sinceMs
+  }
+
+  get quorum(): Sample['quorum'] {
+    return this.seesCluster ? this.#sample.quorum : null
+  }
+
+  /** Returns the replicas of deleted topics that nodes have yet to remove. `client` is the visitor's. */
+  async deletions(client: ClusterClient): Promise<SampledNode['deletions']> {
+    const live = [...this.#sample.nodes.values()].filter(node => !node.isSilent)
+    const [newest] = live.toSorted(
+      (a, b) => (b.facts?.metadataOffset ?? 0) - (a.facts?.metadataOffset ?? 0),
+    )
+    if (newest === undefined || newest.deletions.length === 0) return []
+    // A broker denies a name that the user may not describe, whether or not the topic exists.
+    const { topics } = await client.metadata([
+      ...new Set(newest.deletions.map(each => each.topicName)),
+    ])
+    const seen = new Set(topics.filter(each => !isDenial(each.errorCode)).map(each => each.name))
+    return newest.deletions.filter(each => seen.has(each.topicName))
+  }
+
+  /** @throws ResponseError if the topic does not exist, or the visitor may not describe it */
+  topic(name: string): TopicMetadata {
+    const topic = this.#asked.find(each => each.name === name)
+    const errorCode = topic?.errorCode ?? errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+    if (topic !== undefined && errorCode === errorCodes.NONE) return topic
+    const isMissing = errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+    throw new ResponseError({
+      errorCode,
+      name,
+      errorMessage: isMissing ? `There is no topic "${name}".` : null,
+    })
+  }
+
+  node(nodeId: NodeId):
+    | (Pick<SampledNode, 'timeMs' | 'isSilent' | 'facts' | 'disk' | 'traffic'> & {
+        readonly rates: Rates
+      })
+    | null {
+    const node = this.seesCluster ? this.#sample.nodes.get(nodeId) : undefined
+    if (node === undefined) return null
+    const { timeMs, isSilent, facts, disk, traffic, rates } = node
+    return { timeMs, isSilent, facts, disk, traffic, rates: rates.all }
+  }
+
+  figuresOf(topic: TopicMetadata): TopicFigures {
+    const name = topic.name ?? ''
+    const parts = [...this.#sample.nodes].flatMap(([nodeId, node]) => {
+      const part = node.isSilent ? undefined : node.topics.get(name)
+      return part?.topicId === topic.topicId
+        ? [{ ...part, nodeId, rates: node.rates.topics.get(name) as Rates }]
+        : []
+    })
+    const total = (key: 'sizeBytes' | 'leaderBytes' | 'leaderRecords'): number | null => {
+      const known = parts.map(each => each[key]).filter(value => value >= 0)
+      return known.length === 0 ? null : sum(known)
+    }
+    const set = Math.min(
+      this.#minimums.get(name) ?? -1,
+      topic.partitions[0]?.replicaNodes.length ?? 0,
+    )
+    const minimum = Math.max(set, ...parts.map(each => each.minInSyncReplicas))
+    const seesMinimum = minimum >= 0 && allows(topic.topicAuthorizedOperations, 'describeConfigs')
+    const refusing = new Set<number>()
+    for (const { partitionIndex, leaderId, isrNodes, replicaNodes } of topic.partitions) {
+      // Only the leader counts, since a node that is cut off believes that it still leads. The ISR is newer than the sample.
+      const isTold = () =>
+        parts.some(each => each.nodeId === leaderId && each.underMinIsr.includes(partitionIndex))
+      if (
+        leaderId >= 0 &&
+        isrNodes.length < replicaNodes.length &&
+        (seesMinimum ? isrNodes.length < minimum : isTold())
+      )
+        refusing.add(partitionIndex)
+    }
+    return {
+      minInSyncReplicas: seesMinimum ? minimum : null,
+      refusing,
+      sizeBytes: this.seesCluster ? total('sizeBytes') : null,
+      leaderBytes: this.seesCluster ? total('leaderBytes') : null,
+      records: total('leaderRecords'),
+      rates: totalOf(parts.map(each => each.rates)),
+      traffic: parts.flatMap(each => each.traffic ?? []),
+    }
+  }
+
+  /** The bytes of a topic on one node. */
+  bytesOn(nodeId: NodeId, topic: TopicMetadata): number | null {
+    const part = this.seesCluster
+      ? this.#sample.nodes.get(nodeId)?.topics.get(topic.name ?? '')
+      : undefined
+    return part?.topicId === topic.topicId && part.sizeBytes >= 0 ? part.sizeBytes : null
+  }
+
+  topicCurves(topic: TopicMetadata, spanMs: number, countMax: number): Spans {
+    return spansOf(this.#sampler.curvesOfTopic(topic.topicId, topic.name ?? ''), spanMs, countMax)
+  }
+
+  nodeCurves(nodeId: NodeId, spanMs: number, countMax: number): Spans {
+    return spansOf(
+      this.seesCluster ? this.#sampler.curvesOfNode(nodeId) : undefined,
+      spanMs,
+      countMax,
+    )
+  }
+}
+
+const spansOf = (curves: Curves | undefined, spanMs: number, countMax: number): Spans => ({
+  records: curves?.records.points(spanMs, countMax) ?? [],
+  bytesIn: curves?.bytesIn.points(spanMs, countMax) ?? [],
+  bytesOut: curves?.bytesOut.points(spanMs, countMax) ?? [],
+})

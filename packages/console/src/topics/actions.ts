@@ -1,0 +1,168 @@
+import { reasonOf, requireSuccess } from '@trimaran/admin/client'
+import { createPartitions, createTopics } from '@trimaran/admin/topics'
+import { deleteTopics } from '@trimaran/client/delete-topics'
+import { counted, figure, nodes, sizeText, someOf } from '@trimaran/journal/words'
+import { errorCodes } from '@trimaran/protocol'
+import { integer, listOf, mapOf, optional, text, type Input } from '../input.ts'
+import { Refusal } from '../refusal.ts'
+import type { Need } from '../rights.ts'
+import { action } from '../route.ts'
+import { settingWarnings } from '../settings/harm.ts'
+import { sightOf } from '../sight.ts'
+import { commandFor, requireValid } from './checks.ts'
+import { topicRowOf } from './rows.ts'
+
+const newTopic = {
+  topic: text(),
+  partitions: optional(integer({ min: 1 })),
+  replicationFactor: optional(integer({ min: 1, max: 0x7fff })),
+  settings: optional(mapOf(text({ mayBeEmpty: true })), new Map()),
+}
+
+const wantedOf = ({ topic, settings, ...sizes }: Input<typeof newTopic>) => [
+  { name: topic, ...sizes, configs: [...settings] },
+]
+const needsToCreate = ({ topic }: Input<typeof newTopic>): Need[] => [['create', 'topic', topic]]
+
+export const createTopic = action({
+  input: newTopic,
+  needs: needsToCreate,
+  async preview(visit, input) {
+    const { topic, settings } = input
+    const results = await createTopics(visit.client, wantedOf(input), { validateOnly: true })
+    await requireValid(visit, needsToCreate(input), results)
+    const [told] = results
+    const known = (value: number | undefined): number | undefined =>
+      (value ?? -1) > 0 ? value : undefined
+    const partitions = input.partitions ?? known(told?.numPartitions)
+    const replicas = input.replicationFactor ?? known(told?.replicationFactor)
+    const size =
+      partitions === undefined
+        ? 'the default number of partitions'
+        : counted(partitions, 'partition')
+    const copies =
+      replicas === undefined ? 'the default number of replicas' : counted(replicas, 'replica')
+    const options = [
+      ...(input.partitions === undefined ? [] : ['--partitions', input.partitions]),
+      ...(input.replicationFactor === undefined
+        ? []
+        : ['--replication-factor', input.replicationFactor]),
+      ...[...settings].flatMap(([key, value]) => ['--config', `${key}=${value}`]),
+    ]
+    return {
+      sentences: [`Creates ${topic} with ${size}, and ${copies} of each.`],
+      warnings: [
+        ...(replicas === 1
+          ? ['With one replica, a partition is away while its node is, and lost with its disk.']
+          : []),
+        ...[...settings].flatMap(([key, value]) => settingWarnings(key, value, replicas ?? null)),
+      ],
+      command: commandFor(visit, 'topics create', [topic], options),
+    }
+  },
+  async run(visit, input) {
+    for (const result of await createTopics(visit.client, wantedOf(input))) requireSuccess(result)
+    return { sentence: `Created ${input.topic}.` }
+  },
+})
+
+const growth = { topics: listOf(text(), { min: 1, max: 1000 }), partitions: integer({ min: 1 }) }
+const grownOf = ({ topics, partitions }: Input<typeof growth>) =>
+  [...new Set(topics)].map(name => ({ name, count: partitions, assignments: null }))
+const needsToGrow = ({ topics }: Input<typeof growth>): Need[] =>
+  topics.map(name => ['alter', 'topic', name])
+
+export const addPartitions = action({
+  input: growth,
+  needs: needsToGrow,
+  async preview(visit, input) {
+    const names = [...new Set(input.topics)]
+    const sight = await sightOf(visit, names)
+    const counts = names.map(name => [name, sight.topic(name).partitions.length] as const)
+    for (const [name, count] of counts) {
+      if (count >= input.partitions)
+        throw new Refusal(
+          400,
+          `${name} has ${counted(count, 'partition')} already, and partitions cannot be removed. Ask for more.`,
+        )
+    }
+    await requireValid(
+      visit,
+      needsToGrow(input),
+      await createPartitions(visit.client, grownOf(input), { validateOnly: true }),
+    )
+    const more =
+      counts.length > 10 ? [`So do ${counted(counts.length - 10, 'further topic')}.`] : []
+    return {
+      sentences: [
+        ...counts
+          .slice(0, 10)
+          .map(
+            ([name, count]) =>
+              `${name} grows from ${figure(count)} to ${figure(input.partitions)} partitions.`,
+          ),
+        ...more,
+      ],
+      warnings: [
+        'Most keys then go to another partition than before, so their order across the change is not kept. This cannot be undone.',
+        ...(names.some(name => sight.topic(name).isInternal)
+          ? [
+              'Groups and transactions are found by the number of partitions of their internal topic. They would lose their state.',
+            ]
+          : []),
+      ],
+      command: names
+        .map(name => commandFor(visit, 'topics alter', [name], ['--partitions', input.partitions]))
+        .join('\n'),
+    }
+  },
+  async run(visit, input) {
+    const results = await createPartitions(visit.client, grownOf(input))
+    const grown = results.filter(each => each.errorCode === errorCodes.NONE).map(each => each.name)
+    const failed = results.find(each => each.errorCode !== errorCodes.NONE)
+    const sentence = `${someOf(grown)} ${grown.length === 1 ? 'has' : 'have'} ${figure(input.partitions)} partitions now.`
+    if (failed === undefined) return { sentence }
+    if (grown.length === 0) requireSuccess(failed)
+    throw new Refusal(
+      400,
+      `${sentence} ${failed.name} has not: ${reasonOf(failed) ?? `error ${failed.errorCode}`}`,
+    )
+  },
+})
+
+export const deleteTopic = action({
+  input: { topic: text() },
+  needs: ({ topic }) => [['delete', 'topic', topic]],
+  async preview(visit, { topic: name }) {
+    const sight = await sightOf(visit, [name])
+    const row = topicRowOf(sight, sight.topic(name))
+    const away = row.brokerIds.filter(
+      id => sight.silent.includes(id) || !sight.brokers.some(each => each.nodeId === id),
+    )
+    const size = row.sizeBytes ? ` (${sizeText(row.sizeBytes)} with their copies)` : ''
+    const records = row.records ? `about ${counted(row.records, 'record')}` : 'all its records'
+    return {
+      sentences: [
+        `Deletes ${name} with its ${counted(row.partitionCount, 'partition')} and ${records}${size}.`,
+        'The offsets that groups have committed for it are deleted too.',
+      ],
+      warnings: [
+        ...(row.isInternal
+          ? ['The cluster itself keeps the state of groups or transactions in this topic.']
+          : []),
+        ...(row.rates.records ? ['Producers are writing to it right now.'] : []),
+        ...(away.length > 0
+          ? [
+              `The files on ${nodes(away)} stay until ${away.length === 1 ? 'it is' : 'they are'} back.`,
+            ]
+          : []),
+      ],
+      command: commandFor(visit, 'topics delete', [name]),
+      confirm: name,
+    }
+  },
+  async run(visit, { topic }) {
+    for (const result of await deleteTopics(visit.client, [topic])) requireSuccess(result)
+    return { sentence: `Deleted ${topic}.` }
+  },
+})

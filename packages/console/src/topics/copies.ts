@@ -1,0 +1,134 @@
+/** The copies of some partitions of one topic, as their nodes tell them to the visitor. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { silenceMs, type NodeAddress } from '@trimaran/admin/every-node'
+import { describeNode, type NodeReplica } from '@trimaran/admin/nodes'
+import { ConnectionError, type ClusterClient, type TopicMetadata } from '@trimaran/client'
+import type { NodeId } from '@trimaran/common'
+import { offsetsAt } from '../node-sample.ts'
+import type { PartitionMetadata } from './states.ts'
+
+export interface Copy {
+  readonly nodeId: NodeId
+  /** True if the node has not answered for a second. `replica` is then what it said last. */
+  readonly isSilent: boolean
+  readonly ageMs: number | null
+  /** Null if the node has not answered yet, has no log of the partition, or does not have DescribeNode. */
+  readonly replica: NodeReplica | null
+  /** The log's end as the node tells it, or else as the leader knows it from the node's last fetch. */
+  readonly logEndOffset: number | null
+}
+
+export interface Ends {
+  readonly logStartOffset: number
+  readonly highWatermark: number
+}
+
+interface Told {
+  readonly timeMs: number
+  readonly replicas: ReadonlyMap<number, NodeReplica>
+  /** A leader without DescribeNode tells these by ListOffsets. */
+  readonly ends: ReadonlyMap<number, Ends>
+}
+
+export class CopyWatch {
+  readonly #client: ClusterClient
+  readonly #range: { readonly first: number; readonly count: number }
+  readonly #told = new Map<NodeId, Told>()
+  /** A node that hangs has one open question, however often the picture is drawn. */
+  readonly #asking = new Map<NodeId, Promise<void>>()
+  #topicId = ''
+  #failure: Error | null = null
+
+  constructor(client: ClusterClient, first: number, count: number) {
+    this.#client = client
+    this.#range = { first, count }
+  }
+
+  partitionsOf({ partitions }: TopicMetadata): PartitionMetadata[] {
+    const { first, count } = this.#range
+    return partitions
+      .filter(({ partitionIndex }) => partitionIndex >= first && partitionIndex < first + count)
+      .sort((a, b) => a.partitionIndex - b.partitionIndex)
+  }
+
+  /** Asks the nodes that have replicas. It waits for none that is known as `silent`, and keeps answers that come late. */
+  async look(
+    topic: TopicMetadata,
+    nodes: readonly NodeAddress[],
+    silent: readonly NodeId[],
+    patienceMs: number,
+  ): Promise<void> {
+    if (topic.topicId !== this.#topicId) this.#told.clear()
+    this.#topicId = topic.topicId
+    const hosts = new Set(this.partitionsOf(topic).flatMap(each => each.replicaNodes))
+    const awaited: Promise<void>[] = []
+    for (const node of nodes.filter(({ nodeId }) => hosts.has(nodeId))) {
+      const asked =
+        this.#asking.get(node.nodeId) ??
+        this.#ask(node, topic).finally(() => this.#asking.delete(node.nodeId))
+      this.#asking.set(node.nodeId, asked)
+      if (!silent.includes(node.nodeId)) awaited.push(asked)
+    }
+    await Promise.race([Promise.all(awaited), sleep(patienceMs, null, { ref: false })])
+    if (this.#failure !== null) throw this.#failure
+  }
+
+  copiesOf({ partitionIndex, replicaNodes, leaderId }: PartitionMetadata): Copy[] {
+    const followers = this.#told.get(leaderId)?.replicas.get(partitionIndex)?.followers ?? []
+    return replicaNodes.map(nodeId => {
+      const told = this.#told.get(nodeId)
+      const ageMs = told === undefined ? null : Math.round(performance.now() - told.timeMs)
+      const replica = told?.replicas.get(partitionIndex) ?? null
+      const fetchedUpTo = followers.find(each => each.nodeId === nodeId)?.logEndOffset
+      return {
+        nodeId,
+        isSilent: ageMs === null || ageMs > 1.5 * silenceMs,
+        ageMs,
+        replica,
+        logEndOffset: replica?.logEndOffset ?? fetchedUpTo ?? null,
+      }
+    })
+  }
+
+  /** Returns null if the leader has not told them. */
+  endsOf({ partitionIndex, leaderId }: PartitionMetadata): Ends | null {
+    const told = this.#told.get(leaderId)
+    return told?.replicas.get(partitionIndex) ?? told?.ends.get(partitionIndex) ?? null
+  }
+
+  async #ask(node: NodeAddress, topic: TopicMetadata): Promise<void> {
+    try {
+      const connection = await this.#client.nodeAt(node)
+      const name = topic.name ?? ''
+      const described = await describeNode(connection, {
+        topics: [name],
+        range: this.#range,
+        includeReplicas: true,
+      })
+      const replicas =
+        described?.topics.find(each => each.topicId === topic.topicId)?.replicas ?? []
+      const ends = new Map<number, Ends>()
+      if (described === null) {
+        const partitions = this.partitionsOf(topic)
+          .filter(each => each.leaderId === node.nodeId)
+          .map(each => each.partitionIndex)
+        const at = async (timestamp: number) =>
+          (await offsetsAt(connection, [{ name, partitions }], timestamp)).get(name)
+        const [starts, highWatermarks] = await Promise.all([at(-2), at(-1)])
+        for (const [partition, highWatermark] of highWatermarks ?? [])
+          ends.set(partition, {
+            logStartOffset: starts?.get(partition) ?? highWatermark,
+            highWatermark,
+          })
+      }
+      if (topic.topicId !== this.#topicId) return
+      this.#told.set(node.nodeId, {
+        timeMs: performance.now(),
+        replicas: new Map(replicas.map(each => [each.partition, each])),
+        ends,
+      })
+    } catch (error) {
+      if (!(error instanceof ConnectionError)) this.#failure = error as Error
+    }
+  }
+}

@@ -1,0 +1,136 @@
+/** The table of a topic's partitions, and the live picture of one. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { silenceMs } from '@trimaran/admin/every-node'
+import type { TopicMetadata } from '@trimaran/client'
+import type { NodeId } from '@trimaran/common'
+import type { Page } from '../input.ts'
+import { quorumOf, type QuorumPicture } from '../nodes/quorum.ts'
+import { nodeRowsOf, type NodeHealth } from '../nodes/rows.ts'
+import { Refusal } from '../refusal.ts'
+import type { Visit } from '../route.ts'
+import { sightOf, type Sight } from '../sight.ts'
+import { CopyWatch, type Copy } from './copies.ts'
+import {
+  healthOf,
+  partitionStates,
+  type Health,
+  type PartitionMetadata,
+  type State,
+} from './states.ts'
+
+/** An offset is null if the leader does not tell it. */
+export interface PartitionRow {
+  readonly partition: number
+  readonly leaderId: NodeId | null
+  readonly leaderEpoch: number
+  /** The preferred leader comes first. */
+  readonly replicas: readonly NodeId[]
+  readonly isr: readonly NodeId[]
+  readonly state: State & { readonly health: Health }
+  readonly logStartOffset: number | null
+  readonly highWatermark: number | null
+  /** The leader's records above the high watermark. */
+  readonly uncommitted: number | null
+  readonly sizeBytes: number | null
+  /** The committed records that each replica outside the ISR lacks. */
+  readonly lacks: readonly { readonly nodeId: NodeId; readonly records: number | null }[]
+}
+
+export interface Picture extends PartitionRow {
+  readonly minInSyncReplicas: number | null
+  readonly copies: readonly (Copy & { readonly health: NodeHealth })[]
+  readonly quorum: QuorumPicture | null
+}
+
+const frameMs = 250
+
+function rowsOf(
+  sight: Sight,
+  topic: TopicMetadata,
+  watch: CopyWatch,
+): (PartitionRow & { readonly copies: Copy[] })[] {
+  const figures = sight.figuresOf(topic)
+  const rowOf = (partition: PartitionMetadata) => {
+    const { partitionIndex, leaderId, leaderEpoch, replicaNodes, isrNodes } = partition
+    const copies = watch.copiesOf(partition)
+    const ends = watch.endsOf(partition)
+    const led = copies.find(each => each.nodeId === leaderId)?.replica
+    const health = healthOf(partition, figures, sight.silent)
+    const lackOf = ({ nodeId, logEndOffset }: Copy) => ({
+      nodeId,
+      records:
+        ends === null || logEndOffset === null
+          ? null
+          : Math.max(0, ends.highWatermark - Math.max(logEndOffset, ends.logStartOffset)),
+    })
+    return {
+      partition: partitionIndex,
+      leaderId: leaderId < 0 ? null : leaderId,
+      leaderEpoch,
+      replicas: replicaNodes,
+      isr: isrNodes,
+      state: { health, ...partitionStates[health] },
+      logStartOffset: ends?.logStartOffset ?? null,
+      highWatermark: ends?.highWatermark ?? null,
+      uncommitted: led ? led.logEndOffset - led.highWatermark : null,
+      sizeBytes: led && led.sizeBytes >= 0 ? led.sizeBytes : null,
+      lacks: copies.filter(each => !isrNodes.includes(each.nodeId)).map(lackOf),
+      copies,
+    }
+  }
+  return watch.partitionsOf(topic).map(rowOf)
+}
+
+export async function partitionRows(
+  visit: Visit,
+  {
+    topic: name,
+    offset,
+    limit,
+  }: { readonly topic: string; readonly offset: number; readonly limit: number },
+): Promise<Page<PartitionRow> & { readonly silent: readonly NodeId[] }> {
+  const sight = await sightOf(visit, [name])
+  const topic = sight.topic(name)
+  const watch = new CopyWatch(visit.client, offset, limit)
+  await watch.look(topic, sight.brokers, sight.silent, silenceMs)
+  const rows = rowsOf(sight, topic, watch).map(({ copies: _copies, ...row }) => row)
+  return { rows, offset, total: topic.partitions.length, silent: sight.silent }
+}
+
+/** Yields four pictures a second. The nodes are asked one by one, so their offsets are of slightly different moments. */
+export async function* picturesOf(
+  visit: Visit,
+  name: string,
+  partition: number,
+): AsyncIterable<Picture> {
+  const watch = new CopyWatch(visit.client, partition, 1)
+  let sight = await sightOf(visit, [name])
+  let sightMs = performance.now()
+  for (let patienceMs = silenceMs; !visit.signal.aborted; patienceMs = frameMs) {
+    const pause = sleep(frameMs)
+    const topic = sight.topic(name)
+    await watch.look(topic, sight.brokers, sight.silent, patienceMs)
+    const [row] = rowsOf(sight, topic, watch)
+    if (row === undefined)
+      throw new Refusal(
+        404,
+        `Topic ${name} has no partition ${partition}: it has ${topic.partitions.length}.`,
+      )
+    const healths = new Map(nodeRowsOf(sight).map(node => [node.nodeId, node.state.health]))
+    yield {
+      ...row,
+      minInSyncReplicas: sight.figuresOf(topic).minInSyncReplicas,
+      copies: row.copies.map(copy => ({ ...copy, health: healths.get(copy.nodeId) ?? 'down' })),
+      quorum: quorumOf(sight),
+    }
+    await pause
+    // The metadata of a topic with thousands of partitions are large, so they are read less often, or if a node knows better.
+    const isOutdated = row.copies.some(
+      ({ replica, isSilent }) =>
+        !isSilent && replica !== null && replica.leaderEpoch > row.leaderEpoch,
+    )
+    if (!isOutdated && performance.now() - sightMs < silenceMs - frameMs / 2) continue
+    sight = await sightOf(visit, [name])
+    sightMs = performance.now()
+  }
+}

@@ -1,0 +1,138 @@
+import type { NodeId } from '@trimaran/common'
+import { flag, integer, oneOf, optional, pageOf, paging, text } from '../input.ts'
+import { sum } from '../node-sample.ts'
+import { totalOf } from '../rates.ts'
+import type { Need } from '../rights.ts'
+import { get, stream } from '../route.ts'
+import { sightOf } from '../sight.ts'
+import { meterRowsOf } from '../traffic.ts'
+import { addPartitions, createTopic, deleteTopic } from './actions.ts'
+import { partitionRows, picturesOf } from './partitions.ts'
+import { byName, topicRowOf, topicRows, worstFirst, type TopicRow } from './rows.ts'
+
+export const chartSpanMs = 3_600_000
+export const chartPointCount = 180
+
+const measures = {
+  partitions: row => row.partitionCount,
+  replicas: row => row.replicationFactor,
+  size: row => row.sizeBytes,
+  records: row => row.records,
+  recordRate: row => row.rates.records,
+  bytesIn: row => row.rates.bytesIn,
+  bytesOut: row => row.rates.bytesOut,
+  spread: row => row.balance.spread,
+  skew: row => row.balance.skew,
+  leaderSkew: row => row.balance.leaderSkew,
+  preferred: row => row.balance.preferred,
+  underReplicated: row => row.balance.underReplicated,
+} satisfies Record<string, (row: TopicRow) => number | null>
+
+export type TopicOrder = 'state' | 'name' | keyof typeof measures
+
+function comparing(order: TopicOrder): (a: TopicRow, b: TopicRow) => number {
+  if (order === 'state' || order === 'name') return order === 'state' ? worstFirst : byName
+  return (a, b) => (measures[order](a) ?? -1) - (measures[order](b) ?? -1)
+}
+
+/** A deleted topic whose files are still on some nodes. */
+export interface Deletion {
+  readonly name: string
+  readonly awaited: readonly NodeId[]
+}
+
+const needsToSee = ({ topic }: { readonly topic: string }): Need[] => [['describe', 'topic', topic]]
+
+const topics = get({
+  input: {
+    ...paging,
+    filter: optional(text({ mayBeEmpty: true }), ''),
+    node: optional(integer()),
+    internal: flag(),
+    sort: optional(
+      oneOf<TopicOrder>('state', 'name', ...(Object.keys(measures) as TopicOrder[])),
+      'state',
+    ),
+    descending: flag(),
+  },
+  async answer(visit, input) {
+    const [sight, all] = await Promise.all([sightOf(visit), topicRows(visit)])
+    const wanted = input.filter.trim().toLowerCase()
+    const isWanted = (name: string): boolean => name.toLowerCase().includes(wanted)
+    const matching = all.filter(
+      row => isWanted(row.name) && (input.node === undefined || row.brokerIds.includes(input.node)),
+    )
+    // An internal topic that hurts clients is never hidden.
+    const rows = matching.filter(
+      row => input.internal || !row.isInternal || row.state.tone === 'bad',
+    )
+    const compare = comparing(input.sort)
+    rows.sort((a, b) => (input.descending ? -1 : 1) * compare(a, b) || byName(a, b))
+    const deleted = Map.groupBy(await sight.deletions(visit.client), each => each.topicName)
+    const deletions: Deletion[] = [...deleted]
+      .filter(([name]) => isWanted(name))
+      .map(([name, parts]) => ({
+        name,
+        awaited: [...new Set(parts.map(each => each.nodeId))].sort((a, b) => a - b),
+      }))
+    return {
+      ...pageOf(rows, input),
+      hiddenCount: matching.length - rows.length,
+      partitionCount: sum(rows.map(row => row.partitionCount)),
+      rates: totalOf(rows.map(row => row.rates)),
+      deletions: deletions.sort(byName).slice(0, input.limit),
+      silent: sight.silent,
+      sampledMs: sight.sampledMs,
+      curvesSinceMs: sight.curvesSinceMs,
+      whyNotCreate: await visit.whyNot([['create', 'topic']]),
+    }
+  },
+})
+
+const topic = get({
+  input: { topic: text() },
+  needs: needsToSee,
+  async answer(visit, { topic: name }) {
+    const sight = await sightOf(visit, [name])
+    const found = sight.topic(name)
+    const [whyNotGrow, whyNotDelete] = await Promise.all([
+      visit.whyNot([['alter', 'topic', name]]),
+      visit.whyNot([['delete', 'topic', name]]),
+    ])
+    const row = topicRowOf(sight, found)
+    const nodeOf = (nodeId: NodeId) => ({
+      nodeId,
+      replicaCount: found.partitions.filter(each => each.replicaNodes.includes(nodeId)).length,
+      leaderCount: found.partitions.filter(each => each.leaderId === nodeId).length,
+      sizeBytes: sight.bytesOn(nodeId, found),
+    })
+    return {
+      ...row,
+      nodes: row.brokerIds.map(nodeOf),
+      meters: (await visit.isTrimaran()) ? meterRowsOf(sight.figuresOf(found).traffic) : [],
+      curves: sight.topicCurves(found, chartSpanMs, chartPointCount),
+      silent: sight.silent,
+      sampledMs: sight.sampledMs,
+      whyNotGrow,
+      whyNotDelete,
+    }
+  },
+})
+
+export const topicRoutes = {
+  topics,
+  topic,
+  'topic/partitions': get({
+    input: { topic: text(), ...paging },
+    needs: needsToSee,
+    answer: partitionRows,
+  }),
+  'topic/replicas': stream({
+    input: { topic: text(), partition: integer() },
+    needs: needsToSee,
+    lines: (visit, input) => picturesOf(visit, input.topic, input.partition),
+  }),
+  'actions/create-topic': createTopic,
+  'actions/add-partitions': addPartitions,
+  'actions/delete-topic': deleteTopic,
+}

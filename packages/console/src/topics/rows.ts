@@ -1,0 +1,105 @@
+import type { TopicMetadata } from '@trimaran/client'
+import type { NodeId } from '@trimaran/common'
+import type { Points } from '../curve.ts'
+import type { Rates } from '../rates.ts'
+import type { Visit } from '../route.ts'
+import { sightOf, type Sight } from '../sight.ts'
+import { healthOf, healths, topicStateOf, type Health, type State } from './states.ts'
+
+/** CMAK's measures of how a topic lies on the brokers, as shares from 0 to 1. */
+export interface Balance {
+  /** The share of all brokers that have a replica. */
+  readonly spread: number
+  /** The share of the topic's brokers that have more replicas, or more leaders, than an even split gives. */
+  readonly skew: number
+  readonly leaderSkew: number
+  /** The share of the partitions that their first replica leads. */
+  readonly preferred: number
+  readonly underReplicated: number
+}
+
+/** A number is null if no node tells it, or the visitor may not know it. */
+export interface TopicRow {
+  readonly name: string
+  readonly topicId: string
+  readonly isInternal: boolean
+  readonly state: State & { readonly health: Health }
+  readonly partitionCount: number
+  readonly replicationFactor: number
+  readonly minInSyncReplicas: number | null
+  /** The bytes of all replicas together. */
+  readonly sizeBytes: number | null
+  /** The offsets between start and high watermark, which count compacted records and markers too. */
+  readonly records: number | null
+  readonly rates: Rates
+  /** Records per second in the last 15 minutes. It is empty for a topic that has had no traffic. */
+  readonly curve: Points
+  readonly brokerIds: readonly NodeId[]
+  readonly balance: Balance
+}
+
+export const sparkSpanMs = 15 * 60_000
+export const sparkPointCount = 30
+
+export const byName = (a: { readonly name: string }, b: { readonly name: string }): number =>
+  a.name < b.name ? -1 : Number(a.name > b.name)
+
+export const worstFirst = (a: TopicRow, b: TopicRow): number =>
+  healths.indexOf(a.state.health) - healths.indexOf(b.state.health) ||
+  Number(a.isInternal) - Number(b.isInternal) ||
+  byName(a, b)
+
+/** Returns the topics that the visitor may describe, the worst first. */
+export async function topicRows(visit: Visit): Promise<TopicRow[]> {
+  const sight = await sightOf(visit)
+  return sight.topics.map(topic => topicRowOf(sight, topic)).sort(worstFirst)
+}
+
+export function topicRowOf(sight: Sight, topic: TopicMetadata): TopicRow {
+  const figures = sight.figuresOf(topic)
+  const { partitions } = topic
+  return {
+    name: topic.name ?? '',
+    topicId: topic.topicId,
+    isInternal: topic.isInternal,
+    state: topicStateOf(partitions.map(each => healthOf(each, figures, sight.silent))),
+    partitionCount: partitions.length,
+    // A partition that is being moved has more replicas for a while.
+    replicationFactor: partitions.reduce(
+      (least, each) => Math.min(least, each.replicaNodes.length),
+      partitions[0]?.replicaNodes.length ?? 0,
+    ),
+    minInSyncReplicas: figures.minInSyncReplicas,
+    sizeBytes: figures.sizeBytes,
+    records: figures.records,
+    rates: figures.rates,
+    curve: sight.topicCurves(topic, sparkSpanMs, sparkPointCount).records,
+    brokerIds: [...new Set(partitions.flatMap(each => each.replicaNodes))].sort((a, b) => a - b),
+    balance: balanceOf(partitions, sight.brokers.length),
+  }
+}
+
+export function balanceOf(partitions: TopicMetadata['partitions'], brokerCount: number): Balance {
+  const replicas = partitions.flatMap(each => each.replicaNodes)
+  const usedCount = new Set(replicas).size
+  const share = (part: number, whole: number): number =>
+    whole === 0 ? 0 : Math.min(1, part / whole)
+  const skewOf = (ids: readonly NodeId[], total: number): number => {
+    const overloaded = [...Map.groupBy(ids, id => id).values()].filter(
+      same => same.length > Math.ceil(total / usedCount),
+    )
+    return share(overloaded.length, usedCount)
+  }
+  const shareWhere = (holds: (partition: (typeof partitions)[number]) => boolean): number =>
+    share(partitions.filter(holds).length, partitions.length)
+  return {
+    spread: share(usedCount, brokerCount),
+    skew: skewOf(replicas, replicas.length),
+    leaderSkew: skewOf(
+      partitions.map(each => each.leaderId).filter(id => id >= 0),
+      partitions.length,
+    ),
+    preferred: shareWhere(each => each.leaderId === each.replicaNodes[0]),
+    underReplicated: shareWhere(each => each.isrNodes.length < each.replicaNodes.length),
+  }
+}

@@ -1,0 +1,60 @@
+/** The state of partitions and topics, in the words of the page. */
+import type { TopicMetadata } from '@trimaran/client'
+import type { NodeId } from '@trimaran/common'
+import type { TopicFigures } from '../sight.ts'
+
+export interface State {
+  /** With `bad` clients are hurt, and with `warn` they will be by one more failure. */
+  readonly tone: 'good' | 'plain' | 'warn' | 'bad'
+  readonly text: string
+}
+
+export type PartitionMetadata = TopicMetadata['partitions'][number]
+
+/** The worst comes first. */
+export const healths = [
+  'offline',
+  'leaderSilent',
+  'refusing',
+  'noSpare',
+  'lacking',
+  'well',
+] as const
+export type Health = (typeof healths)[number]
+
+export function healthOf(
+  { partitionIndex, leaderId, isrNodes, replicaNodes }: PartitionMetadata,
+  { refusing, minInSyncReplicas }: TopicFigures,
+  silent: readonly NodeId[],
+): Health {
+  if (leaderId < 0) return 'offline'
+  if (silent.includes(leaderId)) return 'leaderSilent'
+  if (refusing.has(partitionIndex)) return 'refusing'
+  if (isrNodes.length >= replicaNodes.length) return 'well'
+  return isrNodes.length <= (minInSyncReplicas ?? 1) ? 'noSpare' : 'lacking'
+}
+
+export const partitionStates: Readonly<Record<Health, State>> = {
+  offline: { tone: 'bad', text: 'No leader' },
+  leaderSilent: { tone: 'bad', text: 'Leader is silent' },
+  refusing: { tone: 'bad', text: 'Refuses writes' },
+  noSpare: { tone: 'warn', text: 'No replica to spare' },
+  lacking: { tone: 'warn', text: 'Lacks a replica' },
+  well: { tone: 'good', text: 'In sync' },
+}
+
+const predicates: Partial<Record<Health, readonly [one: string, many: string]>> = {
+  offline: ['has no leader', 'have no leader'],
+  leaderSilent: ['has a silent leader', 'have a silent leader'],
+  refusing: ['refuses writes', 'refuse writes'],
+}
+
+/** A topic is as bad as its worst partition. */
+export function topicStateOf(all: readonly Health[]): State & { readonly health: Health } {
+  const health = healths.find(each => all.includes(each)) ?? 'well'
+  const count = all.filter(each => each === health).length
+  const predicate = predicates[health]?.[count === 1 ? 0 : 1]
+  const { tone, text } = partitionStates[health]
+  const isCounted = predicate !== undefined && all.length > 1
+  return { health, tone, text: isCounted ? `${count} of ${all.length} ${predicate}` : text }
+}

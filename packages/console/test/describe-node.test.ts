@@ -1,0 +1,127 @@
+import { describeNode, describeNodes } from '@trimaran/admin/nodes'
+import { type LocalCluster, startCluster } from '@trimaran/cli'
+import { ClusterClient, clientSecurityOf, softwareOf } from '@trimaran/client'
+import { apis, privateApis } from '@trimaran/protocol'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { nodeRows } from '../src/nodes/rows.ts'
+import { samplerOf } from '../src/sampler.ts'
+import { topicRows } from '../src/topics/rows.ts'
+
+const password = 'a password'
+let cluster: LocalCluster
+beforeAll(async () => {
+  const users = { shop: { password, acls: [{ allow: 'describe', topic: 'orders' }] } }
+  cluster = await startCluster({ nodes: 1, security: { users } })
+  await cluster.createTopic({ name: 'orders', records: [{ value: 'one' }] })
+  await cluster.createTopic({ name: 'salaries', partitions: 3 })
+})
+afterAll(() => cluster.stop())
+
+const securityOf = (user?: string) => clientSecurityOf(cluster.credentials(user).librdkafka)
+
+async function clientOf(user?: string): Promise<ClusterClient> {
+  const security = await securityOf(user)
+  const client = new ClusterClient({
+    bootstrapServers: cluster.bootstrapServers,
+    security,
+    clientId: 'looker',
+  })
+  onTestFinished(() => client.close())
+  return client
+}
+
+test("only Trimaran's own client hears of the private apis", async () => {
+  const broker = await (await clientOf()).anyBroker()
+  const own = await broker.request(apis.apiVersions, softwareOf('trimaran'))
+  const foreign = await broker.request(apis.apiVersions, softwareOf('librdkafka'))
+  expect(own.privateApiKeys.map(each => each.apiKey)).toContain(privateApis.describeNode.key)
+  expect(foreign.privateApiKeys).toEqual([])
+  expect(own.apiKeys.filter(each => each.apiKey >= 32_000)).toEqual([])
+})
+
+test('a node tells of itself, its clients and its replicas', async () => {
+  const question = {
+    topics: null,
+    includeReplicas: true,
+    includeClients: true,
+    range: { first: 0, count: 2 },
+  }
+  const { nodes, silent, unable } = await describeNodes(await clientOf(), question)
+  expect([silent, unable]).toEqual([[], []])
+  expect(nodes.get(1)).toMatchObject({
+    node: { brokerState: 'RUNNING', quorum: { role: 'leader', voters: [{ nodeId: 1 }] } },
+    topics: [
+      {
+        name: 'orders',
+        minInSyncReplicas: 1,
+        leaderRecords: 1,
+        replicas: [{ role: 'leader', logEndOffset: 1 }],
+      },
+      { name: 'salaries', traffic: null, replicas: [{ partition: 0 }, { partition: 1 }] },
+    ],
+  })
+  expect(nodes.get(1).clients).toContainEqual(
+    expect.objectContaining({ clientId: 'looker', connectionCount: 2 }),
+  )
+})
+
+test('a user gets only what it may describe', async () => {
+  const broker = await (await clientOf('shop')).anyBroker()
+  const told = await describeNode(broker, {
+    topics: null,
+    includeReplicas: true,
+    includeClients: true,
+  })
+  expect(told).toMatchObject({
+    node: null,
+    traffic: null,
+    clients: [],
+    topics: [
+      { name: 'orders', minInSyncReplicas: -1, sizeBytes: -1, replicas: [{ sizeBytes: -1 }] },
+    ],
+  })
+})
+
+test('the shared sample is filtered for each viewer', async () => {
+  const ended = new AbortController()
+  onTestFinished(() => ended.abort())
+  const sampler = samplerOf({ client: await clientOf(), signal: ended.signal })
+  const visitOf = async (user?: string) => ({ client: await clientOf(user), shared: () => sampler })
+  const [admin, shop] = [await visitOf(), await visitOf('shop')]
+  expect(await topicRows(admin)).toMatchObject([
+    { sizeBytes: expect.any(Number), minInSyncReplicas: 1 },
+    { name: 'salaries' },
+  ])
+  expect(await nodeRows(admin)).toMatchObject([
+    { isVoter: true, uptimeMs: expect.any(Number), replicas: { leads: 4 } },
+  ])
+  expect(await topicRows(shop)).toMatchObject([
+    { name: 'orders', records: 1, sizeBytes: null, minInSyncReplicas: null },
+  ])
+  expect(await nodeRows(shop)).toMatchObject([
+    { isVoter: false, uptimeMs: null, disk: null, curve: [], replicas: { leads: 1 } },
+  ])
+})
+
+test('an answer in pages has every replica once', async () => {
+  await cluster.createTopic({ name: 'many', partitions: 2003 })
+  const broker = await (await clientOf()).anyBroker()
+  const request = {
+    topics: null,
+    range: null,
+    includeReplicas: true,
+    includeRates: false,
+    includeClients: false,
+    cursor: null,
+  }
+  expect((await broker.request(privateApis.describeNode, request)).nextCursor).toEqual({
+    topicName: 'many',
+    partition: 2000,
+  })
+  const { topics } = await describeNode(broker, { topics: null, includeReplicas: true })
+  expect(topics.map(each => [each.name, each.replicas.length])).toEqual([
+    ['many', 2003],
+    ['orders', 1],
+    ['salaries', 3],
+  ])
+})

@@ -1,0 +1,179 @@
+import { type LocalCluster, startCluster } from '@trimaran/cli'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { testConsole } from './support/console-api.ts'
+
+let cluster: LocalCluster
+beforeAll(async () => {
+  cluster = await startCluster({ nodes: 3 })
+  const records = Array.from({ length: 5 }, () => ({ value: 'one', partition: 0 }))
+  const configs = { 'min.insync.replicas': 2 }
+  await cluster.createTopic({ name: 'orders', partitions: 3, configs, records })
+  await cluster.createTopic({
+    name: 'strict',
+    partitions: 2,
+    configs: { 'min.insync.replicas': 3 },
+  })
+})
+afterAll(() => cluster.stop())
+
+const open = () => testConsole({ bootstrapServers: cluster.bootstrapServers })
+const patiently = { timeout: 20_000, interval: 100 }
+
+/** Reads a stream until a line fulfils the condition. */
+async function lineOf(api, path: string, input: object, fulfils: (line) => boolean) {
+  const stop = new AbortController()
+  const { body } = await api.send(path, input, { signal: stop.signal })
+  let rest = ''
+  for await (const text of body.pipeThrough(new TextDecoderStream())) {
+    const lines = (rest + text).split('\n')
+    rest = lines.pop()
+    const found = lines
+      .filter(Boolean)
+      .map(line => JSON.parse(line))
+      .find(fulfils)
+    if (found !== undefined) return found
+  }
+  throw new Error('the stream has ended')
+}
+
+test('topics are listed with their sizes, and can be filtered, sorted and paged', async () => {
+  const { api } = await open()
+  const { rows, total } = await api.ask('topics?sort=records&descending=true&limit=1')
+  expect(total).toBe(2)
+  expect(rows).toMatchObject([
+    {
+      name: 'orders',
+      state: { tone: 'good', text: 'In sync' },
+      partitionCount: 3,
+      replicationFactor: 3,
+      minInSyncReplicas: 2,
+      records: 5,
+      balance: { spread: 1, skew: 0, leaderSkew: 0, preferred: 1, underReplicated: 0 },
+    },
+  ])
+  expect(rows[0].sizeBytes).toBeGreaterThan(3 * 60)
+  expect((await api.ask('topics?filter=STRI')).rows).toMatchObject([{ name: 'strict' }])
+  const { meters } = await api.ask('topic?topic=orders')
+  expect(meters).toContainEqual(expect.objectContaining({ name: 'messagesIn', count: 5 }))
+  expect(await api.ask('topic?topic=gone')).toMatchObject({
+    status: 404,
+    error: expect.stringContaining('no topic "gone"'),
+  })
+  expect(await api.ask('topic/replicas?topic=orders&partition=3')).toMatchObject({ status: 404 })
+})
+
+test('the tree of the metadata has the paths that ZooKeeper had', async () => {
+  const { api } = await open()
+  const at = (path: string) => api.ask('metadata', { path })
+  expect((await at('/brokers/ids')).rows.map(each => each.name)).toEqual(['1', '2', '3'])
+  expect((await at('/controller')).value).toEqual({ brokerid: cluster.controller() })
+  expect((await at('/brokers/topics/orders/partitions/0/state/')).value.leader).toBe(
+    cluster.leaderOf('orders', 0),
+  )
+  expect((await at('/config/topics/orders')).value).toEqual({
+    config: { 'min.insync.replicas': '2' },
+  })
+  expect(await at('/constructor')).toMatchObject({ status: 404 })
+})
+
+test('a topic is created, grown and deleted, and no preview changes anything', async () => {
+  const { api } = await open()
+  const input = { topic: '-new', partitions: 2, settings: { 'min.insync.replicas': '3' } }
+  expect(await api.preview('create-topic', { ...input, replicationFactor: 3 })).toMatchObject({
+    sentences: ['Creates -new with 2 partitions, and 3 replicas of each.'],
+    warnings: [expect.stringContaining('stop whenever one of them is away')],
+    command: expect.stringMatching(/^trimaran topics create --partitions 2 .* -- -new$/),
+  })
+  expect(cluster.topicNames()).not.toContain('-new')
+  expect(await api.preview('create-topic', { topic: 'a b' })).toMatchObject({ status: 400 })
+  expect(await api.preview('create-topic', { topic: 'x', replicationFactor: 4 })).toMatchObject({
+    status: 400,
+  })
+  expect(await api.run('create-topic', input)).toEqual({ sentence: 'Created -new.' })
+
+  const growth = { topics: ['-new', 'strict'], partitions: 3 }
+  expect((await api.preview('add-partitions', growth)).warnings[0]).toMatch(/keys/)
+  expect((await api.ask('topic?topic=-new')).partitionCount).toBe(2)
+  expect((await api.run('add-partitions', growth)).sentence).toBe(
+    '-new and strict have 3 partitions now.',
+  )
+  expect((await api.preview('add-partitions', growth)).error).toMatch(/cannot be removed/)
+
+  expect(await api.run('delete-topic', { topic: '-new' })).toMatchObject({ status: 409 })
+  expect(await api.run('delete-topic', { topic: '-new' }, '-new')).toEqual({
+    sentence: 'Deleted -new.',
+  })
+})
+
+test('a setting shows its source and its way back, and one that deletes records asks for the name', async () => {
+  const { api } = await open()
+  const orders = { of: 'topic', name: 'orders' }
+  const shorter = { ...orders, settings: { 'retention.ms': '3600000' } }
+  expect(await api.preview('change-settings', shorter)).toMatchObject({
+    sentences: ['retention.ms of orders changes from 604800000 to 3600000.'],
+    warnings: ['Records that are older than 1 h will be deleted.'],
+    wayBack: expect.stringContaining('configs alter topic orders --delete retention.ms'),
+    confirm: 'orders',
+  })
+  const forever = { ...orders, settings: { 'retention.ms': '-1' } }
+  expect((await api.run('change-settings', forever)).sentence).toBe(
+    'Changed retention.ms of orders.',
+  )
+  expect((await api.ask('settings', orders)).rows.slice(0, 3)).toMatchObject([
+    { name: 'min.insync.replicas', isOwn: true, fallback: { source: expect.any(String) } },
+    { name: 'retention.ms', value: '-1', source: 'topic' },
+    { isOwn: false },
+  ])
+  const reset = { ...orders, settings: { 'retention.ms': null } }
+  expect((await api.preview('change-settings', reset)).confirm).toBe('orders')
+  const wrong = { ...orders, settings: { 'retention.ms': 'long' } }
+  expect(await api.preview('change-settings', wrong)).toMatchObject({ status: 400 })
+
+  const node = { of: 'node', name: '2' }
+  await api.run('change-settings', { ...node, settings: { 'message.max.bytes': '2000000' } })
+  expect((await api.ask('settings', node)).rows[0]).toMatchObject({
+    value: '2000000',
+    source: 'broker',
+  })
+  expect((await api.ask('settings', { of: 'node', name: '1' })).rows[0].isOwn).toBe(false)
+})
+
+test('a node that is down is named, with what it lacks and what waits for it', async () => {
+  const { api } = await open()
+  await cluster.createTopic({ name: 'doomed' })
+  const victim = cluster.leaderOf('orders', 0)
+  expect((await api.ask('nodes')).rows.map(each => each.state.text)).toEqual(['Up', 'Up', 'Up'])
+  await cluster.kill(victim)
+  await cluster.produce('orders', { value: 'two', partition: 0 })
+  const node = async () => (await api.ask('nodes')).rows.find(each => each.nodeId === victim)
+  await expect.poll(node, patiently).toMatchObject({
+    state: { health: 'down' },
+    replicas: { leads: 0, follows: 0 },
+    lastHeardMs: expect.any(Number),
+    isVoter: true,
+  })
+  expect((await api.ask('topics')).rows.map(each => [each.name, each.state.text])).toEqual(
+    expect.arrayContaining([
+      ['strict', '3 of 3 refuse writes'],
+      ['orders', 'No replica to spare'],
+    ]),
+  )
+  const picture = await lineOf(
+    api,
+    'topic/replicas',
+    { topic: 'orders', partition: 0 },
+    line => line.highWatermark === 6,
+  )
+  expect(picture.copies.find(each => each.nodeId === victim)).toMatchObject({
+    isSilent: true,
+    health: 'down',
+  })
+  expect(picture.copies.find(each => each.nodeId === picture.leaderId).replica.epochs).toEqual([
+    { epoch: 0, startOffset: 0 },
+    { epoch: picture.leaderEpoch, startOffset: 5 },
+  ])
+  await api.run('delete-topic', { topic: 'doomed' }, 'doomed')
+  await expect
+    .poll(async () => (await api.ask('topics')).deletions, patiently)
+    .toEqual([{ name: 'doomed', awaited: [victim] }])
+}, 60_000)

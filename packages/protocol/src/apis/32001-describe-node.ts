@@ -1,0 +1,157 @@
+import {
+  api,
+  array,
+  boolean,
+  float64,
+  int16,
+  int32,
+  int64,
+  nullable,
+  string,
+  struct,
+  throttleTimeMs,
+  uuid,
+} from '../schema.ts'
+
+const meter = struct({
+  /** The count since the node's start. */
+  count: int64,
+  /** The averages per second over 1, 5 and 15 minutes. The list is empty if they were not asked for or are not kept. */
+  rates: array(float64),
+})
+
+/** What clients have sent to the node and got from it. Replication is not counted. */
+const traffic = struct({
+  messagesIn: meter,
+  bytesIn: meter,
+  bytesOut: meter,
+  bytesRejected: meter,
+  failedProduceRequests: meter,
+  failedFetchRequests: meter,
+})
+
+const quorum = struct({
+  /** unattached, follower, prospective, candidate, leader or resigned */
+  role: string,
+  epoch: int32,
+  /** The id is −1 if the node knows no leader. */
+  leaderId: int32,
+  highWatermark: int64,
+  logEndOffset: int64,
+  voters: array(struct({ nodeId: int32, host: string, port: int32 })),
+  /** Only the leader has these: the other nodes that have fetched from it. */
+  followers: array(struct({ nodeId: int32, logEndOffset: int64, fetchedAgoMs: int64 })),
+})
+
+const node = struct({
+  version: string,
+  uptimeMs: int64,
+  isController: boolean,
+  /** Kafka's name of the broker's state, such as RUNNING; null without the broker role. */
+  brokerState: nullable(string),
+  metadataOffset: int64,
+  quorum,
+  /** The nodes that this one has not reached for some seconds. */
+  unreachable: array(struct({ nodeId: int32, reason: string, forMs: int64 })),
+  disk: struct({
+    /** hasRoom, full or exhausted */
+    state: string,
+    /** The sizes are −1 if the volume does not tell them. */
+    totalBytes: int64,
+    usableBytes: int64,
+    /** With fewer usable bytes, producers are refused. */
+    reserveBytes: int64,
+    /** The age of the oldest write that the disk has not finished. */
+    waitMs: int64,
+  }),
+  connectionCount: int32,
+  warnings: array(string),
+})
+
+const replica = struct({
+  partition: int32,
+  /** leader, follower or offline */
+  role: string,
+  /** The leader, its epoch and the ISR are what this node believes. A node that is cut off believes the past. */
+  leaderId: int32,
+  leaderEpoch: int32,
+  isr: array(int32),
+  logStartOffset: int64,
+  lastStableOffset: int64,
+  highWatermark: int64,
+  logEndOffset: int64,
+  sizeBytes: int64,
+  /** The last leader epochs of the log, in their order. */
+  epochs: array(struct({ epoch: int32, startOffset: int64 })),
+  /** Only a leader has these: the other replicas that have fetched in its epoch. */
+  followers: array(struct({ nodeId: int32, logEndOffset: int64 })),
+})
+
+const topic = struct({
+  name: string,
+  topicId: uuid,
+  /** This is −1 if the node has no replica, or without DESCRIBE_CONFIGS on the topic. */
+  minInSyncReplicas: int32,
+  /** The partitions that this node leads with too few replicas in sync. */
+  underMinIsr: array(int32),
+  /** The bytes of all replicas here. Sizes are −1 without DESCRIBE on the cluster, as in DescribeLogDirs. */
+  sizeBytes: int64,
+  /** The bytes of the replicas that lead, and the offsets between their starts and their high watermarks. */
+  leaderBytes: int64,
+  leaderRecords: int64,
+  /** This is null if no client has used the topic here. */
+  traffic: nullable(traffic),
+  replicas: array(replica),
+})
+
+/** All connections that are equal in the first five fields. */
+const client = struct({
+  principal: string,
+  address: string,
+  clientId: string,
+  /** The name and the version that the client has told (KIP-511), or the empty string. */
+  software: string,
+  listener: string,
+  connectionCount: int32,
+  bytesIn: int64,
+  bytesOut: int64,
+  /** The time since the last request, and since the oldest connection was opened. */
+  idleMs: int64,
+  connectedMs: int64,
+})
+
+const cursor = nullable(struct({ topicName: string, partition: int32 }))
+
+/** DescribeNode is private (`private.ts`). A node tells of itself from its memory, with or without a quorum. */
+export const describeNode = api({
+  key: 32_001,
+  name: 'DescribeNode',
+  versions: '0',
+  flexible: '0+',
+  request: {
+    /** Null asks for all topics. Those that do not exist or may not be described are left out. */
+    topics: nullable(array(string)),
+    /** Asks only about these partitions of each topic. */
+    range: nullable(struct({ first: int32, count: int32 })),
+    includeReplicas: boolean,
+    includeRates: boolean,
+    includeClients: boolean,
+    cursor,
+  },
+  response: {
+    throttleTimeMs,
+    errorCode: int16,
+    nodeId: int32,
+    /** The node, its traffic and its clients need DESCRIBE on the cluster, and are only on the first page. */
+    node: nullable(node),
+    traffic: nullable(traffic),
+    clients: array(client),
+    /** The number of clients beyond the limit of the list, which keeps those with the most bytes. */
+    omittedClientCount: int32,
+    /** Replicas of deleted topics that a node has yet to remove. They are only on the first page. */
+    deletions: array(struct({ topicName: string, nodeId: int32, partitionCount: int32 })),
+    /** The topics are in the order of their names. One that is cut by the page has the sums of its part. */
+    topics: array(topic),
+    nextCursor: cursor,
+  },
+})

@@ -1,0 +1,49 @@
+import type { NodeFacts } from '@trimaran/broker'
+import type { Clock } from '@trimaran/common'
+import { productVersion } from '@trimaran/common/tool'
+import type { RaftStatus } from '@trimaran/raft'
+import type { DiskSpace } from './disk-space.ts'
+import { stateNames, type StatusSources } from './node-status.ts'
+
+interface FactSources extends StatusSources {
+  readonly clock: Clock
+  readonly startedMs: number
+  readonly space: DiskSpace
+  readonly connectionCount: number
+}
+
+/** Returns what DescribeNode tells of the node itself. Unlike `nodeStatus`, it walks through no partitions. */
+export function nodeFacts(sources: FactSources): NodeFacts {
+  const { config, broker, space } = sources
+  const nowMs = sources.clock.monotonicMs()
+  return {
+    version: productVersion,
+    uptimeMs: Math.round(nowMs - sources.startedMs),
+    isController: config.roles.controller,
+    brokerState: broker === null ? null : stateNames[broker.state],
+    metadataOffset: sources.image.endOffset,
+    quorum: quorumFacts(sources.raft.status, config.nodeId, nowMs),
+    unreachable: sources.unreachable.flatMap(({ nodeId, reason, forMs }) =>
+      nodeId === null ? [] : [{ nodeId, reason, forMs: Math.round(forMs) }],
+    ),
+    disk: { ...space.sizes, state: space.state, waitMs: Math.round(sources.diskWaitMs) },
+    connectionCount: sources.connectionCount,
+    warnings: sources.warnings,
+  }
+}
+
+const quorumFacts = (status: RaftStatus, ownId: number, nowMs: number): NodeFacts['quorum'] => ({
+  role: status.role,
+  epoch: status.epoch,
+  leaderId: status.leaderId ?? -1,
+  highWatermark: status.highWatermark,
+  logEndOffset: status.logEndOffset,
+  voters: status.voters,
+  followers: status.replicas
+    .filter(each => each.nodeId !== ownId && each.hasFetched && Number.isFinite(each.lastFetchMs))
+    .map(({ nodeId, endOffset, lastFetchMs }) => ({
+      nodeId,
+      logEndOffset: endOffset,
+      fetchedAgoMs: Math.round(nowMs - lastFetchMs),
+    })),
+})
