@@ -203,5 +203,6 @@ test('a node that ended by itself says why in the status, and a large log makes 
   expect(packed).not.toContain('secret\n')
   expect(packed).toContain('# TYPE kafka_log_logmanager_volumeusablebytes gauge')
   expect(packed).toContain('"msg":"node started"')
+  expect(packed).toContain('"previous":"killed"')
   expect((await cluster('bundle', join(directory, 'nowhere', 'x'))).code).toBe(1)
 }, 90_000)

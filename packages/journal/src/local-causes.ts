@@ -90,7 +90,10 @@ const only = (kind: EventKind, event: ClusterEvent | undefined): ClusterEvent | 
 const hasNode = (about: About, wanted: About): boolean => about.nodes?.[0] === wanted.nodes?.[0]
 
 function fullDiskOf(nodeId: NodeId, past: Past): Cause {
-  if (nodeId === past.nodeId) return known(past.find('node', ({ kind }) => kind === 'disk.full'))
+  if (nodeId === past.nodeId) {
+    const last = past.find('node', ({ kind }) => kind === 'disk.full' || kind === 'disk.freed')
+    return known(only('disk.full', last))
+  }
   const report = past.find(
     'metadata',
     ({ kind, about }) => kind === 'disk.reported' && about.nodes?.[0] === nodeId,
@@ -129,7 +132,8 @@ function retentionChangeOf(about: About, past: Past): Cause {
 const changesSetting = (event: ClusterEvent, about: About, key: RegExp): boolean =>
   event.kind === 'config.changed' &&
   (event.facts.resource !== 'topic' || hasPartition(event, about)) &&
-  (event.facts.changes ?? []).some(change => key.test(change.key))
+  Array.isArray(event.facts.changes) &&
+  event.facts.changes.some((change: { key?: string } | null) => key.test(change?.key ?? ''))
 
 /** Thousands of local events may each search one event that names thousands of topics. */
 const indexes = new WeakMap<ClusterEvent, ReadonlyMap<string, TopicPartitions>>()

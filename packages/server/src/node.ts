@@ -482,7 +482,12 @@ export class ClusterNode {
     const about = { nodes: [this.#options.config.nodeId] }
     return {
       committed: (entries, endOffset) => this.#metadataLog.committed(entries, endOffset),
-      snapshotLoaded: snapshot => this.#metadataLog.snapshotLoaded(snapshot),
+      snapshotLoaded: snapshot => {
+        const toOffset = snapshot.id.endOffset
+        const isOwn = toOffset === this.#options.durable.snapshot?.id.endOffset
+        this.#events.snapshotLoaded({ fromOffset: this.image.endOffset, toOffset, isOwn })
+        this.#metadataLog.snapshotLoaded(snapshot)
+      },
       leading: epoch => this.#activation.activate(epoch, this.image),
       resigned: () => {
         this.controller?.resign()

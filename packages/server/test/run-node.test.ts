@@ -6,6 +6,7 @@ import { afterEach, expect, test } from 'vitest'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
 import { errorCodes } from '@trimaran/protocol'
 import type { NodeStatus } from '../src/index.ts'
+import { readJournal } from '../src/journal/read-files.ts'
 import { KafkaClient } from './support/kafka-client.ts'
 import { anyPorts, killNodes, NodeProcess, portOf } from './support/node-process.ts'
 import { scratchDirectory } from './support/scratch.ts'
@@ -83,6 +84,17 @@ test('a node that is asked to stop while it starts stops in order', async () => 
   node.child.kill('SIGTERM')
   expect(await node.exited).toBe(0)
   expect(existsSync(join(directory, '.kafka_cleanshutdown'))).toBe(true)
+})
+
+test('an error that ends the process is the last event of its journal', async () => {
+  const directory = join(scratch, 'dying')
+  const prelude = "process.on('SIGUSR2', () => { throw new RangeError('out of luck') })"
+  const node = new NodeProcess({ ...anyPorts, 'log.dirs': directory }, {}, prelude)
+  await node.logged('node started')
+  node.child.kill('SIGUSR2')
+  expect(await node.exited).toBe(1)
+  const events = (await readJournal(directory)).filter(({ kind }) => /^node\.(started|died)/.test(kind))
+  expect(events.map(({ facts }) => facts.error)).toEqual([undefined, 'out of luck'])
 })
 
 test('a port that is taken ends the process with a code and a reason', async () => {

@@ -34,6 +34,9 @@ test.each([0, 1])(
       const segment = `${stray.path}/${String(keeps).padStart(20, '0')}.log`
       expect(disk.content(segment)).toHaveLength(stray.sizeBytes)
       expect(phrases).toContain('committed records are lost')
+      expect(cluster.node(id).told).toMatchObject([
+        { kind: 'log.truncated', facts: { leader: 2, from: 3, to: keeps }, cost: { lostRecords: 3 - keeps } },
+      ])
     }
   },
 )
@@ -56,6 +59,7 @@ test('the tail that a fail-over leaves is kept, and is no loss', async () => {
   await cluster.clock.run(1_000)
   expect(straysOf(cluster, 1)).toMatchObject([{ reason: 'tail', firstOffset: 3, endOffset: 4 }])
   expect(cluster.node(1).phrases).not.toContain('committed records are lost')
+  expect(cluster.node(1).told.map(({ facts, cost }) => [facts.records, cost])).toEqual([[1, {}]])
 })
 
 test('a follower without room for the copy does not cut, until there is room', async () => {

@@ -56,6 +56,16 @@ test.each(['DeleteRecords', 'retention'])(
   },
 )
 
+test('the leader alone tells what retention has deleted, and by which limit', async () => {
+  const cluster = await startedCluster(replicaConfig({ segmentBytes: 100, retentionBytes: 50 }))
+  for (let count = 0; count < 3; count++) await cluster.appendWithin(100, 1)
+  for (const id of [2, 1]) cluster.node(id).manager.retain()
+  await cluster.clock.run(100)
+  expect([...cluster.node(1).told, ...cluster.node(2).told]).toMatchObject([
+    { kind: 'segments.deleted', facts: { reason: 'size', segments: 2, records: 2 } },
+  ])
+})
+
 test('offsets are looked up below the last stable offset only', async () => {
   const cluster = await startedCluster()
   await cluster.appendWithin(10, 1)

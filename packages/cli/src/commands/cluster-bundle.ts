@@ -1,15 +1,16 @@
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { arch, cpus, platform, release, tmpdir, totalmem } from 'node:os'
 import { join, resolve } from 'node:path'
 import { settingsInFile } from '@trimaran/cluster/processes/node-config'
 import { endOfLog } from '@trimaran/cluster/processes/node-log'
 import { fetchText } from '@trimaran/cluster/processes/node-status'
 import { shownSettings } from '@trimaran/cluster/processes/settings'
-import type { LocalNode } from '@trimaran/cluster/processes/state'
+import { type LocalNode, nodeDirectory } from '@trimaran/cluster/processes/state'
 import { CliError } from '@trimaran/common/tool'
+import { journalFolderName } from '@trimaran/server/journal/read-files'
 import { requireLocalNodes } from '../find-cluster.ts'
-import { printJson, printLine } from '@trimaran/terminal/output'
+import { printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import type { ClusterVerbOptions } from '../program/options.ts'
 
 const responseTimeoutMs = 3_000
@@ -49,7 +50,7 @@ export async function bundle(
   if (options.json === true) printJson({ file: resolve(file) })
   else
     printLine(
-      `${file} has logs, status, metrics and settings of each node; no records, no secrets.`,
+      `${file} has logs, journal, status, metrics and settings of each node; no records, no secrets.`,
     )
 }
 
@@ -62,12 +63,23 @@ async function collect(cluster: string, directory: string, node: LocalNode): Pro
   writeFileSync(join(own, 'node.log'), endOfLog(cluster, node.id, logBytesMax))
   const settings = await settingsInFile(cluster, node.id)
   writeJson(join(own, 'settings.json'), await shownSettings(Object.fromEntries(settings)))
+  const data = settings.get('log.dirs') ?? join(nodeDirectory(cluster, node.id), 'data')
+  copyJournal(join(data, journalFolderName), join(own, journalFolderName))
   for (const [path, name] of [
     ['/status', 'status.json'],
     ['/metrics', 'metrics.txt'],
   ] as const) {
     const text = await fetchText(node, path, responseTimeoutMs)
     writeFileSync(join(own, name), text ?? 'The node did not answer.\n')
+  }
+}
+
+/** A running node may remove its oldest file meanwhile, and a bundle without that is still worth having. */
+function copyJournal(from: string, to: string): void {
+  try {
+    if (existsSync(from)) cpSync(from, to, { recursive: true })
+  } catch (error) {
+    printWarning(`The journal in ${from} is not packed whole: ${(error as Error).message}`)
   }
 }
 

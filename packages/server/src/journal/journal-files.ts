@@ -81,6 +81,7 @@ export class JournalFiles implements JournalStore {
   #isClaimed = false
   #timer: { readonly handle: NodeJS.Timeout; readonly dueMs: number } | null = null
   #writing: Promise<void> | null = null
+  #reading: Promise<void> = Promise.resolve()
   #isFailing = false
   #droppedCount = 0
   #isClosed = false
@@ -154,7 +155,14 @@ export class JournalFiles implements JournalStore {
     this.#writeIn(Math.min(afterMs, retryMs))
   }
 
-  async read({ stream, sinceMs, untilMs, cursor }: EventQuery): Promise<EventPage> {
+  /** Readers take turns, so that together they hold one file and one thread of the pool. */
+  read(query: EventQuery): Promise<EventPage> {
+    const page = this.#reading.then(() => this.#read(query))
+    this.#reading = page.then(() => {})
+    return page
+  }
+
+  async #read({ stream, sinceMs, untilMs, cursor }: EventQuery): Promise<EventPage> {
     const [number = Infinity, end = Infinity] = cursor?.split(':').map(Number) ?? []
     const events: ClusterEvent[] = []
     if (!this.#isClaimed) return { events, cursor: null }
@@ -196,7 +204,7 @@ export class JournalFiles implements JournalStore {
     this.#stop()
     try {
       const descriptor = openSync(join(this.#folder, reserveFileName), 'r+')
-      writeSync(descriptor, this.#reserveContent(), 0, reserveBytes, 0)
+      writeSync(descriptor, reserveOf(this.#unwritten()), 0, reserveBytes, 0)
       closeSync(descriptor)
     } catch {
       // The log has the same error, and the process ends.
@@ -268,8 +276,8 @@ export class JournalFiles implements JournalStore {
       }
       for (const stream of streams)
         await this.#writeStream(stream, Math.min(1, totalBytes / fullSizeVolumeBytes))
-      if (!this.#isReserveClean) await this.#writeReserve()
-      this.#isReserveClean = !this.#hasUnwritten
+      if (!this.#isReserveClean) await this.#writeReserve(reserveOf([]), O_RDWR | O_CREAT)
+      this.#isReserveClean = true
       if (this.#isFailing || this.#droppedCount > 0)
         logEvent('info', 'journal is written again', { droppedEvents: this.#droppedCount })
       this.#isFailing = false
@@ -278,7 +286,7 @@ export class JournalFiles implements JournalStore {
       if (!this.#isFailing) logEvent('warn', 'journal cannot be written', { err })
       this.#isFailing = true
       this.#isReserveClean = false
-      await this.#writeReserve('r+').catch(() => {})
+      await this.#writeReserve(reserveOf(this.#unwritten()), O_RDWR).catch(() => {})
     }
   }
 
@@ -319,30 +327,19 @@ export class JournalFiles implements JournalStore {
   }
 
   /** Overwrites the file in place, which needs no room on most file systems. */
-  async #writeReserve(
-    flags: string | number = constants.O_RDWR | constants.O_CREAT,
-  ): Promise<void> {
+  async #writeReserve(content: Buffer, flags: number): Promise<void> {
     const file = await fs.open(join(this.#folder, reserveFileName), flags, 0o640)
     try {
-      await file.write(this.#reserveContent(), 0, reserveBytes, 0)
+      await file.write(content, 0, reserveBytes, 0)
     } finally {
       await file.close()
     }
   }
 
-  /** Returns the newest lines that wait and fit, the node's own first, filled up with spaces. */
-  #reserveContent(): Buffer {
-    const kept: string[] = []
-    let leftBytes = reserveBytes - 1
-    for (const stream of ['node', 'metadata', 'clients'] as const) {
-      for (const line of this.#files[stream].unwritten.slice(-reservedLinesMax).reverse()) {
-        const sizeBytes = Buffer.byteLength(line)
-        if (sizeBytes > leftBytes) continue
-        leftBytes -= sizeBytes
-        kept.push(line)
-      }
-    }
-    return Buffer.from(`${kept.reverse().join('')}${' '.repeat(leftBytes)}\n`)
+  /** Returns the last lines that wait, the most wanted ones last. */
+  #unwritten(): string[] {
+    const order = ['clients', 'metadata', 'node'] as const
+    return order.flatMap(stream => this.#files[stream].unwritten.slice(-reservedLinesMax))
   }
 
   async #volume(): Promise<{ readonly totalBytes: number; readonly usableBytes: number }> {
@@ -358,9 +355,22 @@ export class JournalFiles implements JournalStore {
   }
 }
 
-const { constants } = fs
+const { O_CREAT, O_RDWR } = fs.constants
 /** No line is shorter than 128 bytes. */
 const reservedLinesMax = reserveBytes / 128
+
+/** Returns the lines that fit, taken from the end of the list, and filled up with spaces. */
+function reserveOf(lines: readonly string[]): Buffer {
+  let text = ''
+  let leftBytes = reserveBytes - 1
+  for (const line of lines.toReversed()) {
+    const sizeBytes = Buffer.byteLength(line)
+    if (sizeBytes > leftBytes) continue
+    leftBytes -= sizeBytes
+    text = line + text
+  }
+  return Buffer.from(`${text}${' '.repeat(leftBytes)}\n`)
+}
 
 const newFile = (): StreamFile => ({
   number: 1,

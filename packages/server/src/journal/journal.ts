@@ -1,5 +1,5 @@
 import type { EventPage, EventQuery } from '@trimaran/broker'
-import type { Clock, ClusterEvent, EventId, LogEvent, NewEvent, NodeId } from '@trimaran/common'
+import type { Clock, ClusterEvent, EventId, LogEvent, NewEvent, NodeId, Offset } from '@trimaran/common'
 import { lastTimeOf, lineOf, offsetOf, streamOf, streams } from '@trimaran/journal/file-format'
 import type { Stream } from '@trimaran/journal/file-format'
 import { amended, foldingOf } from '@trimaran/journal/folding'
@@ -113,21 +113,19 @@ export class Journal {
     this.tell(death)
   }
 
-  /**
-   * Enters an event that was derived from the metadata log. A start replays the log, so events that are known are
-   * passed over. An event that has grown replaces the one with its id.
-   */
+  /** Enters an event that was derived from the metadata log. A start replays the log, so known ones are passed over. */
   record(event: ClusterEvent): void {
-    const known = this.#recent.metadata.get(event.id)
-    if (known?.time === event.time) {
-      if (lineOf(event).length > lineOf(known).length) this.#amend(event)
-      return
-    }
+    if (this.#recent.metadata.get(event.id)?.time === event.time) return
     // An earlier offset with a later time belongs to a quorum that was recovered from a shorter log.
     const { offset, time } = this.#replicated
     if ((offsetOf(event.id) ?? 0) < offset && event.time <= time) return
     this.#noteReplicated(event)
     this.#append(event)
+  }
+
+  /** The offset of the last replicated event, or −1. */
+  get lastOffset(): Offset {
+    return this.#replicated.offset
   }
 
   /** Returns the newest event in memory that fulfils the condition, to be named as a cause. */

@@ -100,7 +100,8 @@ export async function readJournal(
   dataDirectory: string,
   { sinceMs = -Infinity }: { readonly sinceMs?: number } = {},
 ): Promise<ClusterEvent[]> {
-  const isFolder = (await fileNumbers(dataDirectory, 'node')).length > 0
+  const names = await readdir(dataDirectory).catch(orIfMissing([]))
+  const isFolder = names.some(name => name === reserveFileName || parseFileName(name) !== null)
   const folder = isFolder ? dataDirectory : join(dataDirectory, journalFolderName)
   const isWanted = (event: ClusterEvent): boolean => lastTimeOf(event) >= sinceMs
   const blocks: ClusterEvent[][] = []

@@ -1,5 +1,6 @@
 import type { BrokerId, EventId, LocalFacts } from '@trimaran/common'
 import { rangesOf } from '@trimaran/journal/partition-ranges'
+import { internalTopics } from '../../topics.ts'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
 
@@ -109,7 +110,7 @@ export class RefusedWrites {
     }
     const isNeeded = fullNode === brokerId || partition.isr.includes(fullNode)
     if (!isNeeded) return 'enoughInSync'
-    return disks.lacksRoom(fullNode, false) ? null : 'diskFreed'
+    return disks.lacksRoom(fullNode, internalTopics.has(partition.topicName)) ? null : 'diskFreed'
   }
 
   #about({ topicName: name }: Episode, partitions: readonly Partition[]) {

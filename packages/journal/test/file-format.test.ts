@@ -1,0 +1,82 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { fileNameOf, latestOfEach, lineOf, parseFileName, parseLines, streamOf } from '../src/file-format.ts'
+
+const seeded = { seed: 38, numRuns: 100 }
+const text = fc.string({ unit: fc.constantFrom('a', '\n', '\r', '"', '\\', '\u2028', '\u001b', '\ud800', '{', 'ä') })
+const base = {
+  v: 1,
+  id: '2.my52lgcf.7',
+  time: 1000,
+  node: 2,
+  kind: 'group.moved',
+  about: {},
+  cause: null,
+  certainty: 'known',
+  by: null,
+  facts: {},
+  cost: {},
+}
+const events = fc.array(
+  fc.tuple(text, text).map(([group, reason]) => ({ ...base, about: { group }, facts: { reason } })),
+)
+
+test('the promised line is read, with a kind and a fact that come later', () => {
+  const line =
+    '{"v":1,"id":"m48211.1","time":1798339856465,"node":3,"kind":"of.tomorrow","about":{"topics":[{"name":"a","partitions":[[0,7]]}]},' +
+    '"cause":"m48211.0","certainty":"known","by":null,"facts":{"new":true},"cost":{"pauseMs":52}}\n'
+  expect(parseLines(line).map(lineOf)).toEqual([line])
+})
+
+test('no text in an event can break its line or forge another', () => {
+  fc.assert(
+    fc.property(events, all => {
+      expect(parseLines(Buffer.from(all.map(lineOf).join('')).toString())).toEqual(all)
+    }),
+    seeded,
+  )
+})
+
+test('a hole in a file costs only the lines that it touches', () => {
+  fc.assert(
+    fc.property(events, fc.nat(), fc.nat(300), (all, at, length) => {
+      const lines = all.map(lineOf)
+      const whole = lines.join('')
+      const from = at % (whole.length + 1)
+      const damaged = `${whole.slice(0, from)}${'\0'.repeat(length)}${whole.slice(from + length)}`
+      const intact = damaged.split('\n').filter(line => lines.includes(`${line}\n`))
+      expect(parseLines(damaged)).toEqual(intact.map(line => JSON.parse(line)))
+    }),
+    seeded,
+  )
+})
+
+test.each([
+  { v: 2 },
+  { id: 7 },
+  { time: 1e300 },
+  { time: '12' },
+  { lastTime: null },
+  { node: 1.5 },
+  { cause: 3 },
+  { about: null },
+  { about: { topics: [{ name: 'a', partitions: [[1]] }] } },
+  { about: { nodes: ['1'] } },
+  { facts: [] },
+  { cost: 'high' },
+])('a line with %j is no event', change => {
+  expect(parseLines(JSON.stringify({ ...base, ...change }))).toEqual([])
+})
+
+test('the latest form of an event counts, and an offset that is used again is another event', () => {
+  const later = { ...base, lastTime: 2000 }
+  const again = { ...base, time: 5000 }
+  expect(latestOfEach([base, later, base, again])).toEqual([later, again])
+})
+
+test('events and files belong to streams', () => {
+  const of = [{ id: 'm7.0' }, {}, { about: { group: '' } }, { about: { transactionalId: 't' } }]
+  expect(of.map(each => streamOf({ ...base, ...each }))).toEqual(['metadata', 'node', 'clients', 'clients'])
+  expect(parseFileName(fileNameOf('node', 1_234_567))).toEqual({ stream: 'node', number: 1_234_567 })
+  expect(['reserve.jsonl', 'other.000001.jsonl'].map(parseFileName)).toEqual([null, null])
+})

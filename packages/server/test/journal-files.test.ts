@@ -1,0 +1,159 @@
+import * as fs from 'node:fs'
+import { join } from 'node:path'
+import { Prng } from '@trimaran/common'
+import { latestOfEach } from '@trimaran/journal/file-format'
+import { expect, test } from 'vitest'
+import { JournalFiles } from '../src/journal/journal-files.ts'
+import { Journal } from '../src/journal/journal.ts'
+import { readJournal } from '../src/journal/read-files.ts'
+import { openDiskStorage } from '../src/node-storage.ts'
+import { about, allPages, begun, gone, moved, replicated } from './support/journals.ts'
+import { scratchDirectory } from './support/scratch.ts'
+
+const scratch = scratchDirectory()
+const newDirectory = () => fs.mkdtempSync(join(scratch, 'data-'))
+const mebibyte = 1024 ** 2
+
+async function opened(dataDirectory, { totalBytes = 2 ** 40, clusterId = 'one' } = {}) {
+  const volume = { totalBytes, usableBytes: totalBytes }
+  const phrases = []
+  const files = await JournalFiles.open({
+    dataDirectory,
+    owner: { clusterId, directoryId: 'd' },
+    logEvent: (_level, phrase) => phrases.push(phrase),
+    volume: async () => volume,
+  })
+  return { files, volume, phrases, ...begun(new Journal(files)) }
+}
+
+const idsIn = async directory => (await readJournal(directory)).map(({ id }) => id)
+const sizesIn = directory =>
+  Object.fromEntries(
+    fs.readdirSync(join(directory, 'events')).map(name => [name, fs.statSync(join(directory, 'events', name)).size]),
+  )
+
+test('events reach the files by themselves, and a start goes on after a torn line without repeating a replay', async () => {
+  const directory = newDirectory()
+  const first = await opened(directory)
+  first.journal.record(replicated(5, 'topic.created'))
+  const id = first.tell(gone())
+  await expect.poll(() => idsIn(directory), { interval: 10 }).toEqual(['m5.0', id])
+  await first.files.abandon()
+  const path = join(directory, 'events', 'metadata.000001.jsonl')
+  fs.appendFileSync(path, '{"v":1,"id":"m6')
+  const second = await opened(directory)
+  for (const offset of [5, 6]) second.journal.record(replicated(offset, 'topic.created'))
+  const next = second.tell(gone())
+  await second.files.close()
+  expect(await idsIn(directory)).toEqual(['m5.0', 'm6.0', id, next])
+  expect(fs.readFileSync(path, 'utf8').match(/m5\.0/g)).toHaveLength(1)
+  expect(await idsIn(join(directory, 'events'))).toHaveLength(4)
+})
+
+test('an event that goes on is read in its last form, and is not written at each change', async () => {
+  const directory = newDirectory()
+  const { files, tell } = await opened(directory)
+  const event = { kind: 'writes.refused', about: about('a', 0), facts: { fullNode: null }, cost: { refusedRequests: 1 } }
+  const continues = tell(event)
+  for (let n = 0; n < 999; n++) tell({ ...event, about: about('a', 1), continues })
+  await files.close()
+  expect(await readJournal(directory)).toMatchObject([
+    { about: { topics: [{ partitions: [[0, 1]] }] }, cost: { refusedRequests: 1000 } },
+  ])
+  expect(sizesIn(directory)['node.000001.jsonl']).toBeLessThan(1000)
+})
+
+test('a small volume has small files, of which four are kept (bound: files of the journal)', async () => {
+  const directory = newDirectory()
+  const { files, tell } = await opened(directory, { totalBytes: 16 * mebibyte })
+  const ids = [tell(gone()), ...Array.from({ length: 1000 }, (_, n) => tell(moved(`g${n}`)))]
+  await files.close()
+  const sizes = Object.entries(sizesIn(directory)).filter(([name]) => name.startsWith('clients'))
+  expect(sizes).toHaveLength(4)
+  expect(Math.max(...sizes.map(([, size]) => size))).toBeLessThan(8192 + 300)
+  expect(await idsIn(directory)).toEqual(expect.arrayContaining([ids[0], ids.at(-1)]))
+})
+
+test('pages go on from memory into the files, through a line that is longer than a block', async () => {
+  const directory = newDirectory()
+  const first = await opened(directory)
+  const nameOf = n => String(n).padEnd(n === 100 ? 200_000 : 1000, '.')
+  for (let n = 0; n < 1000; n++) first.tell(moved(nameOf(n)))
+  await first.files.close()
+  const { journal, clock, files } = await opened(directory)
+  expect(journal.events().length).toBeLessThan(300)
+  const events = latestOfEach((await allPages(journal, 'clients')).flat())
+  expect(events.map(each => Number.parseInt(each.about.group)).reverse()).toEqual([...Array(1000).keys()])
+  expect(await allPages(journal, 'clients', clock.wallMs() + 1)).toEqual([[]])
+  await files.close()
+})
+
+test('on a full disk the folder does not grow, the reserve has the news, and the next start files them', async () => {
+  const directory = newDirectory()
+  const { files, volume, phrases, tell } = await opened(directory)
+  const before = sizesIn(directory)
+  volume.usableBytes = mebibyte / 2
+  const id = tell(gone())
+  for (let n = 0; n < 3000; n++) tell(moved(String(n).padEnd(1000, '.')))
+  await expect.poll(() => idsIn(directory), { interval: 10 }).toContain(id)
+  expect(sizesIn(directory)).toEqual(before)
+  expect(phrases).toEqual(['journal cannot be written'])
+  await files.abandon()
+  await (await opened(directory)).files.close()
+  expect(fs.readFileSync(join(directory, 'events', 'node.000001.jsonl'), 'utf8')).toContain(id)
+  expect(fs.readFileSync(join(directory, 'events', 'reserve.jsonl'), 'utf8').trim()).toBe('')
+})
+
+test('what waits for room is written when there is some (bound: events that wait for the disk)', async () => {
+  const directory = newDirectory()
+  const { files, volume, phrases, tell } = await opened(directory)
+  volume.usableBytes = 0
+  const ids = Array.from({ length: 100 }, (_, n) => tell(moved(String(n).padEnd(32_000, '.'))))
+  await expect.poll(() => phrases, { interval: 10 }).toHaveLength(1)
+  volume.usableBytes = 2 ** 30
+  await files.close()
+  expect(await idsIn(directory)).toEqual(ids.slice(-65))
+  expect(phrases.at(-1)).toBe('journal is written again')
+})
+
+test('last words are on the disk when the call returns', async () => {
+  const directory = newDirectory()
+  const { files, tell } = await opened(directory)
+  const id = tell(gone())
+  files.writeLastWords()
+  expect(fs.readFileSync(join(directory, 'events', 'reserve.jsonl'), 'utf8')).toContain(id)
+})
+
+test('a file in the place of the folder is left alone, and the journal goes on in memory', async () => {
+  const directory = newDirectory()
+  fs.writeFileSync(join(directory, 'events'), 'mine')
+  const { files, journal, phrases, tell } = await opened(directory)
+  const id = tell(gone())
+  await files.close()
+  files.writeLastWords()
+  expect(await allPages(journal, 'node')).toMatchObject([[{ id }]])
+  expect(phrases).toEqual(['journal cannot be written'])
+  expect(fs.readFileSync(join(directory, 'events'), 'utf8')).toBe('mine')
+})
+
+test("another cluster's journal is set aside, so that its offsets hide nothing", async () => {
+  const directory = newDirectory()
+  const first = await opened(directory)
+  first.journal.record(replicated(900, 'topic.created'))
+  await first.files.close()
+  const second = await opened(directory, { clusterId: 'two' })
+  second.journal.record(replicated(3, 'topic.created'))
+  await second.files.close()
+  expect(await idsIn(directory)).toEqual(['m3.0'])
+  expect(await idsIn(join(directory, 'events', 'former'))).toEqual(['m900.0'])
+})
+
+test('a directory that is refused gets no journal', async () => {
+  const dataDirectory = newDirectory()
+  fs.writeFileSync(join(dataDirectory, 'meta.properties'), 'version=1\nnode.id=7\ncluster.id=c\n')
+  const metadataDirectory = join(dataDirectory, 'quorum')
+  const options = { dataDirectory, metadataDirectory, clusterId: null, nodeId: 1, random: new Prng(1) }
+  await expect(openDiskStorage({ ...options, onFailure: () => {} })).rejects.toThrow('of node 7')
+  expect(fs.readdirSync(dataDirectory)).not.toContain('events')
+  expect(await readJournal(dataDirectory)).toEqual([])
+})

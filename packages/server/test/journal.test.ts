@@ -1,0 +1,181 @@
+import { MetricsRegistry } from '@trimaran/common/metrics'
+import { expect, test } from 'vitest'
+import { DiskEvents } from '../src/journal/disk-events.ts'
+import { deathOf, NodeEvents } from '../src/journal/node-events.ts'
+import { DiskWatch } from '../src/write-behind/disk-watch.ts'
+import { about, allPages, begun, gone, moved, replicated } from './support/journals.ts'
+
+const kindsOf = journal => journal.events().map(({ kind }) => kind)
+
+test('a line of the log names its event and its cause, and only the line has the details', () => {
+  const { journal, lines, tell } = begun()
+  const facts = { reason: 'corrupt', code: 'CORRUPT' }
+  const details = { err: new Error('bad crc') }
+  const causeId = tell({ kind: 'replica.damaged', about: about('a', 3), facts, details })
+  const eventId = tell({ kind: 'replica.reset', about: about('a', 3), facts: {} })
+  expect(lines).toMatchObject([
+    { level: 'error', phrase: 'replica damaged', topic: 'a', partition: 3, ...details },
+    { phrase: 'damaged replica begins anew', eventId, causeId },
+  ])
+  expect(journal.events()[0]).not.toHaveProperty('details')
+})
+
+test('two processes that start in the same millisecond give different ids', () => {
+  const { journal, clock, tell } = begun()
+  const first = tell(gone())
+  expect(begun(journal, clock).tell(gone())).not.toBe(first)
+})
+
+test('the fifth repeat within a minute takes in the rest, and the next minute begins anew', async () => {
+  const { journal, clock, tell } = begun()
+  for (let second = 0; second < 61; second++) {
+    tell(gone())
+    await clock.run(1000)
+  }
+  tell(gone(3))
+  const events = journal.events()
+  expect(events.map(({ count }) => count ?? 1)).toEqual([1, 1, 1, 1, 56, 1, 1])
+  expect(events[4].lastTime - events[4].time).toBe(55_000)
+})
+
+test('10,000 logs that are cut for one election are one event with that cause', () => {
+  const { journal, tell } = begun()
+  const topics = [{ name: 'a', partitions: [[0, 9999]] }]
+  journal.record(replicated(7, 'partition.leader', { about: { topics } }))
+  journal.record(replicated(8, 'partition.leader', { about: about('b', 0) }))
+  const facts = { reason: 'diverged', leader: 2, leaderEpoch: 1, from: 5, to: 3, records: 2 }
+  for (let partition = 0; partition < 10_000; partition++)
+    tell({ kind: 'log.truncated', about: about('a', partition), facts })
+  expect(journal.events().filter(({ node }) => node === 1)).toMatchObject([
+    { about: { topics }, cause: 'm7.0', count: 10_000, facts: { records: 20_000 } },
+  ])
+})
+
+const setting = key => ({
+  about: { topics: [{ name: 'a' }] },
+  facts: { resource: 'topic', changes: [{ key }] },
+})
+const refused = (fullNode = null) => ({ kind: 'writes.refused', about: about('a', 0), facts: { fullNode } })
+const ofA = { about: about('a', 0) }
+
+test.each([
+  ['the smaller ISR', refused(), [['isr.shrunk', ofA], ['config.changed', setting('retention.ms')]], 'm0.0'],
+  ['a higher minimum', refused(), [['isr.shrunk', ofA], ['config.changed', setting('min.insync.replicas')]], 'm1.0'],
+  ['nothing about another partition', refused(), [['isr.shrunk', { about: about('a', 1) }]], null],
+  ["a follower's full disk", refused(2), [['disk.reported', { about: { nodes: [2] } }], ['disk.reported', { about: { nodes: [3] } }]], 'm0.0'],
+  ['the unclean election', { kind: 'log.truncated', ...ofA, facts: { reason: 'diverged' }, cost: { lostRecords: 3 } }, [['records.lost', ofA], ['partition.leader', ofA]], 'm0.0'],
+  ['a shorter retention', { kind: 'segments.deleted', ...ofA, facts: { reason: 'time' } }, [['config.changed', setting('retention.ms')]], 'm0.0'],
+  ['the election in its partition', moved('g'), [['partition.leader', { about: about('__consumer_offsets', 4) }], ['partition.leader', { about: about('__consumer_offsets', 5) }]], 'm0.0'],
+])('the cause of a local event is %s', (_, event, past, cause) => {
+  const { journal, clock, tell } = begun()
+  for (const [offset, [kind, rest]] of past.entries())
+    journal.record(replicated(offset, kind, { time: clock.wallMs(), ...rest }))
+  const id = tell(event)
+  expect(journal.events().find(each => each.id === id).cause).toBe(cause)
+})
+
+test('a replay adds nothing, and a recovered quorum may use an offset again', () => {
+  const { journal } = begun()
+  const heard = []
+  journal.subscribe(({ id, time }) => heard.push(`${id} ${time}`))
+  for (const offset of [5, 9, 3, 5, 9]) journal.record(replicated(offset, 'topic.created'))
+  journal.record(replicated(5, 'topic.deleted', { time: 100 }))
+  expect(heard).toEqual(['m5.0 5', 'm9.0 9', 'm5.0 100'])
+})
+
+test("groups cannot push a node's events out of memory (bound: events in memory)", async () => {
+  const { journal, tell } = begun()
+  tell(gone())
+  for (let n = 0; n < 200; n++) tell(moved(String(n).padEnd(32_000, '.')))
+  const pages = await allPages(journal, 'clients')
+  expect(Math.max(...pages.map(page => JSON.stringify(page).length))).toBeLessThan(256 * 1024)
+  expect(JSON.stringify(pages).length).toBeLessThan(4 * 1024 * 1024)
+  expect(Number.parseInt(pages[0][0].about.group)).toBe(199)
+  expect(kindsOf(journal)).toContain('peer.gone')
+})
+
+function life(journal = undefined, unreachable = []) {
+  const { clock, tell, ...rest } = begun(journal)
+  const links = { unreachable: () => unreachable }
+  return { ...rest, clock, events: new NodeEvents(1, rest.journal, links, { clock, tell }) }
+}
+
+test('a start tells how the process before has ended and which numbers have changed, but no text', () => {
+  const secrets = { 'ssl.key.password': '1234', 'my.pin': '1234', 'broker.rack': '1234' }
+  const { journal, events } = life()
+  events.started(new Map(Object.entries({ 'num.partitions': '3' })))
+  journal.tellDeath(deathOf(1, new TypeError('broken')))
+  life(journal).events.started(new Map(Object.entries({ 'num.partitions': '6', ...secrets })))
+  const [first, death, second] = journal.events()
+  expect(first.facts.previous).toBe('unknown')
+  expect(death.facts).toEqual({ code: 'TypeError', error: 'broken' })
+  expect(second).toMatchObject({ cause: death.id, facts: { previous: 'died' } })
+  expect(second.facts.changedSettings).toEqual([{ key: 'num.partitions', from: '3', to: '6' }])
+})
+
+test('a peer that stays away is told once, and its return says for how long', async () => {
+  const unreachable = [{ nodeId: 2, reason: 'refused', forMs: 5000 }]
+  const { journal, clock, events } = life(undefined, unreachable)
+  events.started(new Map())
+  events.peerReachable(3)
+  events.peerGone(2)
+  await clock.run(3000)
+  events.peerReachable(2)
+  const [, lost, ...later] = journal.events()
+  expect(later).toMatchObject([
+    { kind: 'peer.unreachable', cause: lost.id },
+    { kind: 'peer.back', cause: lost.id, facts: { awayMs: 3000 } },
+  ])
+})
+
+test('a process that stood still says so', () => {
+  const { journal, tell } = begun()
+  let [nowMs, look] = [0, null]
+  const clock = { monotonicMs: () => nowMs, wakeAt: (_, wake) => (look = wake) }
+  new NodeEvents(1, journal, {}, { clock, tell }).started(new Map())
+  for (nowMs of [1200, 9200]) look()
+  expect(journal.events().slice(1)).toMatchObject([{ kind: 'node.paused', cost: { pauseMs: 7000 } }])
+})
+
+test("a leader's snapshot leaves a gap, and the node's own does not if its journal is there", () => {
+  const { journal, events } = life()
+  events.snapshotLoaded({ fromOffset: 0, toOffset: 10, isOwn: true })
+  journal.record(replicated(20, 'topic.created'))
+  events.snapshotLoaded({ fromOffset: 0, toOffset: 30, isOwn: true })
+  events.snapshotLoaded({ fromOffset: 0, toOffset: 90, isOwn: false })
+  expect(journal.events().filter(({ node }) => node === 1).map(({ facts }) => facts)).toEqual([
+    { fromOffset: 0, toOffset: 10 },
+    { fromOffset: 21, toOffset: 90 },
+  ])
+})
+
+test('a disk that fills is told at each halving, with the time that is left', async () => {
+  const { journal, clock, tell } = begun()
+  const events = new DiskEvents({ nodeId: 1, clock, tell })
+  const sizes = usableBytes => ({ totalBytes: 100_000, reserveBytes: 100, usableBytes })
+  for (const usableBytes of [600, 500, 399, 410, 390, 199, 210, 190]) {
+    events.looked(sizes(usableBytes))
+    await clock.run(1000)
+  }
+  events.stateChanged('full', sizes(99))
+  events.stateChanged('hasRoom', sizes(150))
+  events.looked(sizes(150))
+  const all = journal.events()
+  expect(kindsOf(journal)).toEqual(['disk.low', 'disk.low', 'disk.full', 'disk.freed'])
+  expect(all.slice(1).map(({ cause }) => cause)).toEqual(all.slice(0, -1).map(({ id }) => id))
+  expect(all[1].facts.fullInMs).toBe(1485)
+})
+
+test('a slow disk is told without its path, and so is its end', async () => {
+  const { journal, clock, lines, tell } = begun()
+  const watch = new DiskWatch({ nodeId: 1, clock, tell, metrics: new MetricsRegistry() })
+  const work = Promise.withResolvers()
+  void watch.time('append', 'payroll-0/0.log', () => work.promise)
+  await clock.run(3000)
+  work.resolve()
+  await clock.run(12_000)
+  const [slow, recovered] = journal.events()
+  expect(slow.facts).toEqual({ doing: 'append', waitMs: 1000 })
+  expect(recovered).toMatchObject({ kind: 'disk.recovered', cause: slow.id, facts: { slowMs: 3000 } })
+  expect(lines[0]).toMatchObject({ phrase: 'disk is slow', path: 'payroll-0/0.log' })
+})
