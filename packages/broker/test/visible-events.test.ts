@@ -3,7 +3,8 @@ import { visibleEvents } from '../src/access/visible-events.ts'
 
 /** A right is `operation type name`. */
 const seenWith = (rights, event) => {
-  const may = (operation, type, name) => rights.includes([operation, type, name ?? []].flat().join(' '))
+  const may = (operation, type, name) =>
+    rights.includes([operation, type, name ?? []].flat().join(' '))
   return visibleEvents([{ by: 'User:ops', about: {}, facts: {}, cost: {}, ...event }], { may })[0]
 }
 const topics = [{ name: 'a' }, { name: 'b' }]
@@ -41,6 +42,17 @@ test.each([
 test('an event keeps only the topics that are seen, and loses its sums and its asker', () => {
   const facts = { client: { id: 'deploy', host: '10.0.0.1' }, reason: 'fenced' }
   const cost = { pauseMs: 52, lostRecords: 9 }
-  const seen = seenWith(['describe topic a'], { kind: 'partition.leader', about: { topics }, facts, cost })
-  expect(seen).toEqual({ kind: 'partition.leader', about: ofA, by: null, facts: { reason: 'fenced' }, cost: { pauseMs: 52 } })
+  const seen = seenWith(['describe topic a'], {
+    kind: 'partition.leader',
+    about: { topics },
+    facts,
+    cost,
+  })
+  expect(seen).toEqual({
+    kind: 'partition.leader',
+    about: ofA,
+    by: null,
+    facts: { reason: 'fenced' },
+    cost: { pauseMs: 52 },
+  })
 })

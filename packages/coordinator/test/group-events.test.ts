@@ -16,7 +16,13 @@ test('a rebalance names the member that left, its words, and how long the others
   expect(rebalanced).toMatchObject({
     about: { group: 'g' },
     cause: idOf(world, lastOf(world, 'group.rebalancing')),
-    facts: { reason: 'left', member: { memberId: leader }, membersBefore: 2, members: 1, generation: 2 },
+    facts: {
+      reason: 'left',
+      member: { memberId: leader },
+      membersBefore: 2,
+      members: 1,
+      generation: 2,
+    },
   })
   expect(rebalanced.facts.clientReason).toBe('tired'.padEnd(255, '.'))
   expect(rebalanced.cost.pauseMs).toBeGreaterThanOrEqual(700)
@@ -40,5 +46,8 @@ test('a new coordinator tells of the group, and of the rebalance that it has to 
   await world.clock.run(100)
   const [moved, rebalancing] = world.told.slice(-2)
   expect(moved).toMatchObject({ kind: 'group.moved', facts: { members: 2, partition: 0 } })
-  expect(rebalancing).toMatchObject({ cause: idOf(world, moved), facts: { reason: 'coordinatorMoved' } })
+  expect(rebalancing).toMatchObject({
+    cause: idOf(world, moved),
+    facts: { reason: 'coordinatorMoved' },
+  })
 })

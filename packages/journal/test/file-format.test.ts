@@ -1,9 +1,18 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { fileNameOf, latestOfEach, lineOf, parseFileName, parseLines, streamOf } from '../src/file-format.ts'
+import {
+  fileNameOf,
+  latestOfEach,
+  lineOf,
+  parseFileName,
+  parseLines,
+  streamOf,
+} from '../src/file-format.ts'
 
 const seeded = { seed: 38, numRuns: 100 }
-const text = fc.string({ unit: fc.constantFrom('a', '\n', '\r', '"', '\\', '\u2028', '\u001b', '\ud800', '{', 'ä') })
+const text = fc.string({
+  unit: fc.constantFrom('a', '\n', '\r', '"', '\\', '\u2028', '\u001b', '\ud800', '{', 'ä'),
+})
 const base = {
   v: 1,
   id: '2.my52lgcf.7',
@@ -76,7 +85,15 @@ test('the latest form of an event counts, and an offset that is used again is an
 
 test('events and files belong to streams', () => {
   const of = [{ id: 'm7.0' }, {}, { about: { group: '' } }, { about: { transactionalId: 't' } }]
-  expect(of.map(each => streamOf({ ...base, ...each }))).toEqual(['metadata', 'node', 'clients', 'clients'])
-  expect(parseFileName(fileNameOf('node', 1_234_567))).toEqual({ stream: 'node', number: 1_234_567 })
+  expect(of.map(each => streamOf({ ...base, ...each }))).toEqual([
+    'metadata',
+    'node',
+    'clients',
+    'clients',
+  ])
+  expect(parseFileName(fileNameOf('node', 1_234_567))).toEqual({
+    stream: 'node',
+    number: 1_234_567,
+  })
   expect(['reserve.jsonl', 'other.000001.jsonl'].map(parseFileName)).toEqual([null, null])
 })

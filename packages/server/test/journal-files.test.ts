@@ -29,7 +29,9 @@ async function opened(dataDirectory, { totalBytes = 2 ** 40, clusterId = 'one' }
 const idsIn = async directory => (await readJournal(directory)).map(({ id }) => id)
 const sizesIn = directory =>
   Object.fromEntries(
-    fs.readdirSync(join(directory, 'events')).map(name => [name, fs.statSync(join(directory, 'events', name)).size]),
+    fs
+      .readdirSync(join(directory, 'events'))
+      .map(name => [name, fs.statSync(join(directory, 'events', name)).size]),
   )
 
 test('events reach the files by themselves, and a start goes on after a torn line without repeating a replay', async () => {
@@ -53,7 +55,12 @@ test('events reach the files by themselves, and a start goes on after a torn lin
 test('an event that goes on is read in its last form, and is not written at each change', async () => {
   const directory = newDirectory()
   const { files, tell } = await opened(directory)
-  const event = { kind: 'writes.refused', about: about('a', 0), facts: { fullNode: null }, cost: { refusedRequests: 1 } }
+  const event = {
+    kind: 'writes.refused',
+    about: about('a', 0),
+    facts: { fullNode: null },
+    cost: { refusedRequests: 1 },
+  }
   const continues = tell(event)
   for (let n = 0; n < 999; n++) tell({ ...event, about: about('a', 1), continues })
   await files.close()
@@ -83,7 +90,9 @@ test('pages go on from memory into the files, through a line that is longer than
   const { journal, clock, files } = await opened(directory)
   expect(journal.events().length).toBeLessThan(300)
   const events = latestOfEach((await allPages(journal, 'clients')).flat())
-  expect(events.map(each => Number.parseInt(each.about.group)).reverse()).toEqual([...Array(1000).keys()])
+  expect(events.map(each => Number.parseInt(each.about.group)).reverse()).toEqual([
+    ...Array(1000).keys(),
+  ])
   expect(await allPages(journal, 'clients', clock.wallMs() + 1)).toEqual([[]])
   await files.close()
 })
@@ -152,7 +161,13 @@ test('a directory that is refused gets no journal', async () => {
   const dataDirectory = newDirectory()
   fs.writeFileSync(join(dataDirectory, 'meta.properties'), 'version=1\nnode.id=7\ncluster.id=c\n')
   const metadataDirectory = join(dataDirectory, 'quorum')
-  const options = { dataDirectory, metadataDirectory, clusterId: null, nodeId: 1, random: new Prng(1) }
+  const options = {
+    dataDirectory,
+    metadataDirectory,
+    clusterId: null,
+    nodeId: 1,
+    random: new Prng(1),
+  }
   await expect(openDiskStorage({ ...options, onFailure: () => {} })).rejects.toThrow('of node 7')
   expect(fs.readdirSync(dataDirectory)).not.toContain('events')
   expect(await readJournal(dataDirectory)).toEqual([])

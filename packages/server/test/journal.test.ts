@@ -55,17 +55,66 @@ const setting = key => ({
   about: { topics: [{ name: 'a' }] },
   facts: { resource: 'topic', changes: [{ key }] },
 })
-const refused = (fullNode = null) => ({ kind: 'writes.refused', about: about('a', 0), facts: { fullNode } })
+const refused = (fullNode = null) => ({
+  kind: 'writes.refused',
+  about: about('a', 0),
+  facts: { fullNode },
+})
 const ofA = { about: about('a', 0) }
 
 test.each([
-  ['the smaller ISR', refused(), [['isr.shrunk', ofA], ['config.changed', setting('retention.ms')]], 'm0.0'],
-  ['a higher minimum', refused(), [['isr.shrunk', ofA], ['config.changed', setting('min.insync.replicas')]], 'm1.0'],
+  [
+    'the smaller ISR',
+    refused(),
+    [
+      ['isr.shrunk', ofA],
+      ['config.changed', setting('retention.ms')],
+    ],
+    'm0.0',
+  ],
+  [
+    'a higher minimum',
+    refused(),
+    [
+      ['isr.shrunk', ofA],
+      ['config.changed', setting('min.insync.replicas')],
+    ],
+    'm1.0',
+  ],
   ['nothing about another partition', refused(), [['isr.shrunk', { about: about('a', 1) }]], null],
-  ["a follower's full disk", refused(2), [['disk.reported', { about: { nodes: [2] } }], ['disk.reported', { about: { nodes: [3] } }]], 'm0.0'],
-  ['the unclean election', { kind: 'log.truncated', ...ofA, facts: { reason: 'diverged' }, cost: { lostRecords: 3 } }, [['records.lost', ofA], ['partition.leader', ofA]], 'm0.0'],
-  ['a shorter retention', { kind: 'segments.deleted', ...ofA, facts: { reason: 'time' } }, [['config.changed', setting('retention.ms')]], 'm0.0'],
-  ['the election in its partition', moved('g'), [['partition.leader', { about: about('__consumer_offsets', 4) }], ['partition.leader', { about: about('__consumer_offsets', 5) }]], 'm0.0'],
+  [
+    "a follower's full disk",
+    refused(2),
+    [
+      ['disk.reported', { about: { nodes: [2] } }],
+      ['disk.reported', { about: { nodes: [3] } }],
+    ],
+    'm0.0',
+  ],
+  [
+    'the unclean election',
+    { kind: 'log.truncated', ...ofA, facts: { reason: 'diverged' }, cost: { lostRecords: 3 } },
+    [
+      ['records.lost', ofA],
+      ['partition.leader', ofA],
+    ],
+    'm0.0',
+  ],
+  [
+    'a shorter retention',
+    { kind: 'segments.deleted', ...ofA, facts: { reason: 'time' } },
+    [['config.changed', setting('retention.ms')]],
+    'm0.0',
+  ],
+  [
+    'the election in its partition',
+    moved('g'),
+    [
+      ['partition.leader', { about: about('__consumer_offsets', 4) }],
+      ['partition.leader', { about: about('__consumer_offsets', 5) }],
+    ],
+    'm0.0',
+  ],
 ])('the cause of a local event is %s', (_, event, past, cause) => {
   const { journal, clock, tell } = begun()
   for (const [offset, [kind, rest]] of past.entries())
@@ -83,7 +132,7 @@ test('a replay adds nothing, and a recovered quorum may use an offset again', ()
   expect(heard).toEqual(['m5.0 5', 'm9.0 9', 'm5.0 100'])
 })
 
-test("groups cannot push a node's events out of memory (bound: events in memory)", async () => {
+test('groups cannot push the events of a node out of memory (bound: events in memory)', async () => {
   const { journal, tell } = begun()
   tell(gone())
   for (let n = 0; n < 200; n++) tell(moved(String(n).padEnd(32_000, '.')))
@@ -134,7 +183,9 @@ test('a process that stood still says so', () => {
   const clock = { monotonicMs: () => nowMs, wakeAt: (_, wake) => (look = wake) }
   new NodeEvents(1, journal, {}, { clock, tell }).started(new Map())
   for (nowMs of [1200, 9200]) look()
-  expect(journal.events().slice(1)).toMatchObject([{ kind: 'node.paused', cost: { pauseMs: 7000 } }])
+  expect(journal.events().slice(1)).toMatchObject([
+    { kind: 'node.paused', cost: { pauseMs: 7000 } },
+  ])
 })
 
 test("a leader's snapshot leaves a gap, and the node's own does not if its journal is there", () => {
@@ -143,7 +194,12 @@ test("a leader's snapshot leaves a gap, and the node's own does not if its journ
   journal.record(replicated(20, 'topic.created'))
   events.snapshotLoaded({ fromOffset: 0, toOffset: 30, isOwn: true })
   events.snapshotLoaded({ fromOffset: 0, toOffset: 90, isOwn: false })
-  expect(journal.events().filter(({ node }) => node === 1).map(({ facts }) => facts)).toEqual([
+  expect(
+    journal
+      .events()
+      .filter(({ node }) => node === 1)
+      .map(({ facts }) => facts),
+  ).toEqual([
     { fromOffset: 0, toOffset: 10 },
     { fromOffset: 21, toOffset: 90 },
   ])
@@ -176,6 +232,10 @@ test('a slow disk is told without its path, and so is its end', async () => {
   await clock.run(12_000)
   const [slow, recovered] = journal.events()
   expect(slow.facts).toEqual({ doing: 'append', waitMs: 1000 })
-  expect(recovered).toMatchObject({ kind: 'disk.recovered', cause: slow.id, facts: { slowMs: 3000 } })
+  expect(recovered).toMatchObject({
+    kind: 'disk.recovered',
+    cause: slow.id,
+    facts: { slowMs: 3000 },
+  })
   expect(lines[0]).toMatchObject({ phrase: 'disk is slow', path: 'payroll-0/0.log' })
 })

@@ -93,7 +93,9 @@ test('an error that ends the process is the last event of its journal', async ()
   await node.logged('node started')
   node.child.kill('SIGUSR2')
   expect(await node.exited).toBe(1)
-  const events = (await readJournal(directory)).filter(({ kind }) => /^node\.(started|died)/.test(kind))
+  const events = (await readJournal(directory)).filter(({ kind }) =>
+    /^node\.(started|died)/.test(kind),
+  )
   expect(events.map(({ facts }) => facts.error)).toEqual([undefined, 'out of luck'])
 })
 

@@ -35,7 +35,11 @@ test.each([0, 1])(
       expect(disk.content(segment)).toHaveLength(stray.sizeBytes)
       expect(phrases).toContain('committed records are lost')
       expect(cluster.node(id).told).toMatchObject([
-        { kind: 'log.truncated', facts: { leader: 2, from: 3, to: keeps }, cost: { lostRecords: 3 - keeps } },
+        {
+          kind: 'log.truncated',
+          facts: { leader: 2, from: 3, to: keeps },
+          cost: { lostRecords: 3 - keeps },
+        },
       ])
     }
   },

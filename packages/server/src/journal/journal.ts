@@ -1,5 +1,13 @@
 import type { EventPage, EventQuery } from '@trimaran/broker'
-import type { Clock, ClusterEvent, EventId, LogEvent, NewEvent, NodeId, Offset } from '@trimaran/common'
+import type {
+  Clock,
+  ClusterEvent,
+  EventId,
+  LogEvent,
+  NewEvent,
+  NodeId,
+  Offset,
+} from '@trimaran/common'
 import { lastTimeOf, lineOf, offsetOf, streamOf, streams } from '@trimaran/journal/file-format'
 import type { Stream } from '@trimaran/journal/file-format'
 import { amended, foldingOf } from '@trimaran/journal/folding'

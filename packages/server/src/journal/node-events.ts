@@ -1,4 +1,11 @@
-import { ClusterError, type Clock, type EventId, type NodeId, type Tell, type Offset } from '@trimaran/common'
+import {
+  ClusterError,
+  type Clock,
+  type EventId,
+  type NodeId,
+  type Tell,
+  type Offset,
+} from '@trimaran/common'
 import type { ChangedSetting, LocalFacts, NewEvent } from '@trimaran/common'
 import { productVersion } from '@trimaran/common/tool'
 import { settingDef } from '@trimaran/metadata'
@@ -65,7 +72,10 @@ export class NodeEvents {
   /** The events in the node's own snapshot were entered before it was taken, unless the journal is younger. */
   snapshotLoaded(loaded: { fromOffset: Offset; toOffset: Offset; isOwn: boolean }): void {
     const { lastOffset } = this.#journal
-    const facts = { fromOffset: Math.max(loaded.fromOffset, lastOffset + 1), toOffset: loaded.toOffset }
+    const facts = {
+      fromOffset: Math.max(loaded.fromOffset, lastOffset + 1),
+      toOffset: loaded.toOffset,
+    }
     if ((loaded.isOwn && lastOffset >= 0) || facts.fromOffset >= facts.toOffset) return
     this.#tell({ kind: 'journal.gap', about: { nodes: [this.#nodeId] }, facts })
   }
