@@ -63,12 +63,14 @@ test('refused writes are one event that counts them, and it ends when they are t
   await until(() => cluster.explain().partitions[0].isr.length === 3)
   await cluster.clock.advance(1000)
   const resumed = await told(cluster, leader, 'writes.resumed')
+  expect(resumed.cause).toBe((await told(cluster, leader, 'isr.expanded')).id)
   expect(resumed.facts.reason).toBe('enoughInSync')
   const events = cluster.node(leader).journal.events()
   expect(events.filter(({ kind }) => kind === 'writes.refused')).toMatchObject([
     {
       about: { topics: [{ name: 'audit', partitions: [[0, 0]] }] },
       facts: { reason: 'tooFewInSync', inSync: 2, required: 3 },
+      cause: (await told(cluster, leader, 'isr.shrunk')).id,
       cost: { refusedRequests: 3 },
     },
   ])

@@ -239,7 +239,6 @@ export class Controller {
       unfinishedChanges: [],
     }
     this.#term = term
-    this.#logEvent('info', 'controller active', { quorumEpoch: epoch })
     const records = foundingSecurity(this.#cluster(term))
     this.#write(term, upkeep, { records }, recordsPerOperationMax + 1)
     this.#write(term, upkeep, { records: firstConfigs(this.#cluster(term)) })
@@ -256,7 +255,6 @@ export class Controller {
     this.#cancelTurn?.()
     this.#cancelTurn = null
     if (term === null) return
-    this.#logEvent('info', 'controller resigned', { quorumEpoch: term.epoch })
     term.cancelTakeOverTimer?.()
     term.waiters.failAll()
   }
@@ -395,7 +393,6 @@ export class Controller {
     const registered = registerBroker(this.#cluster(term), request)
     const { brokerEpoch } = registered.response
     this.#renewSession(term, brokerId, brokerEpoch)
-    this.#logEvent('info', 'broker registered', { brokerId, brokerEpoch })
     return registered
   }
 
@@ -413,13 +410,7 @@ export class Controller {
     }
     this.#write(term, upkeep, { records: raiseFormatVersion(this.#cluster(term)) })
     this.#sweepTokens(term)
-    const decision = heartbeat(this.#cluster(term), term.sessions, request)
-    const { isFenced, shouldShutDown } = decision.response
-    if (before !== undefined && before.fenced !== isFenced) {
-      const why = shouldShutDown ? 'controlledShutdown' : 'asked'
-      this.#logEvent('info', isFenced ? 'broker fenced' : 'broker unfenced', { brokerId, why })
-    }
-    return decision
+    return heartbeat(this.#cluster(term), term.sessions, request)
   }
 
   #sweepTokens(term: Term): void {
@@ -445,7 +436,6 @@ export class Controller {
     term.sessions.end(brokerId)
     const part = fenceBroker(this.#cluster(term), brokerId)
     if (part.records.length === 0) return
-    this.#logEvent('info', 'broker fenced', { brokerId, why })
     this.#writePart(term, { kind: why, brokerId }, part)
   }
 
@@ -534,12 +524,8 @@ export class Controller {
       assert(epoch === offset, 'a broker epoch is the offset of its registration')
     }
     if (record.kind !== 'partitionChange') return
-    const { topicId, partition, leader = noLeader, recovering } = record
+    const { topicId, partition, leader = noLeader } = record
     if (leader !== noLeader) term.copies.forget(topicId, partition)
-    if (recovering !== true) return
-    const phrase =
-      leader === noLeader ? 'a lost disk had the last whole replica' : 'unclean leader elected'
-    this.#logEvent('warn', phrase, { topicId, partition, leader })
   }
 
   #wakeAt(atMs: number): void {

@@ -369,7 +369,6 @@ test('an unclean leader recovers alone, then its ISR grows again', async () => {
   expect(await cluster.alterIsr('logs', [2])).toBe('NONE')
   expect(cluster.describe('logs')).toBe('2/2')
   expect(await cluster.alterIsr('logs', [2, 1])).toBe('NONE')
-  expect(cluster.events.some(event => event.startsWith('unclean leader elected'))).toBe(true)
 })
 
 test('a leader that asks for an ISR without itself has lost its log: another one leads', async () => {

@@ -1,5 +1,11 @@
 /** The lines of a node's log that follow from its events. Operators and programs search for the phrases, so they stay. */
-import type { ClusterEvent, EventFacts, EventKind, LogLevel } from '@trimaran/common'
+import type {
+  ClusterEvent,
+  EventFacts,
+  EventKind,
+  LogLevel,
+  TopicPartitions,
+} from '@trimaran/common'
 
 type Fields = Readonly<Record<string, unknown>>
 type Words = readonly [level: LogLevel, phrase: string, more?: Fields]
@@ -23,12 +29,37 @@ const damagePhrases = {
 const levelOfLoss = (details: Fields): LogLevel =>
   details['isOfUnsyncedTail'] === true ? 'warn' : 'error'
 
-/** A kind that is missing here has no line, or one that the process or its links write with more knowledge. */
+/** A kind that is missing here has no line, or one that the process, its links or the asked broker write with more knowledge. */
 const wordsOf: {
   readonly [Kind in EventKind]?:
     | Words
     | ((facts: EventFacts[Kind], details: Fields) => Words | null)
 } = {
+  'node.lost': ['info', 'node lost'],
+  'quorum.leader': ['info', 'quorum has a new leader'],
+  'quorum.voters': ['info', 'quorum has new voters'],
+  'quorum.truncated': ['info', 'uncommitted metadata dropped'],
+  'controller.active': ({ epoch }) => ['info', 'controller active', { quorumEpoch: epoch }],
+  'controller.resigned': ({ epoch }) => ['info', 'controller resigned', { quorumEpoch: epoch }],
+  'broker.registered': ['info', 'broker registered'],
+  'broker.unfenced': ['info', 'broker unfenced'],
+  'broker.stopping': ['info', 'broker hands over'],
+  'broker.fenced': ({ reason }) => [
+    'info',
+    'broker fenced',
+    { why: reason === 'linkBroken' ? 'peerGone' : reason },
+  ],
+  'replica.failing': ['warn', 'replicas cannot stay in sync'],
+  'leaders.rebalanced': ['info', 'leaders are rebalanced'],
+  'partition.leader': ['info', 'partitions have a new leader'],
+  'partition.offline': ['warn', 'partitions have no leader'],
+  'isr.shrunk': ['info', 'isr shrunk'],
+  'isr.expanded': ['info', 'isr expanded'],
+  'records.lost': ({ reason }) => [
+    'warn',
+    reason === 'diskLost' ? 'a lost disk had the last whole replica' : 'unclean leader elected',
+  ],
+  'reassign.completed': ['info', 'reassignment completed'],
   'node.died': ({ code }) => [
     'fatal',
     code === 'AssertionError' ? 'invariant broken, node halts' : 'node halts',
@@ -83,21 +114,46 @@ export function logLineOf(event: Logged, details: Fields = {}): LogLine | null {
   if (words === undefined || words === null) return null
   const [level, phrase, more] = words
   const { id: eventId, cause: causeId, by } = event
-  const { member, removed: _removed, ...facts } = event.facts as Fields
+  const { member, ...facts } = event.facts as Fields
   const all = { ...subjectOf(event), ...facts, ...(member as Fields | null), ...event.cost, by }
   const known = Object.entries({ ...all, ...more, ...details, eventId, causeId }).filter(
-    ([, value]) => value !== null && value !== undefined,
+    ([, value]) => value !== null && value !== undefined && !isNested(value),
   )
   return { level, phrase, fields: Object.fromEntries(known) }
 }
 
+const isNested = (value: unknown): boolean => Array.isArray(value) && typeof value[0] === 'object'
+
+/** A line names at most this many topics, and of each this many runs of partitions. */
+const namedMax = 10
+
 function subjectOf({ kind, about }: Logged): Fields {
-  const { nodes, topics = [], group: groupId, transactionalId } = about
-  const [{ name: topic, partitions = [] } = { name: undefined }] = topics.length === 1 ? topics : []
-  const text = partitions
-    .map(([first, last]) => (first === last ? first : `${first}-${last}`))
-    .join()
-  const place = /^\d+$/.test(text) ? { partition: Number(text) } : { partitions: text || null }
-  const peer = kind.startsWith('peer.') ? nodes?.[0] : undefined
-  return { peer, groupId, transactionalId, topic, ...place }
+  const { nodes: [nodeId] = [], topics = [], group: groupId, transactionalId } = about
+  const peer = kind.startsWith('peer.') ? nodeId : null
+  const isOfBroker = /^(broker\.|node\.lost|replica\.failing)/.test(kind)
+  return {
+    peer,
+    brokerId: isOfBroker ? nodeId : null,
+    groupId,
+    transactionalId,
+    ...placeOf(topics),
+  }
+}
+
+function placeOf(topics: readonly TopicPartitions[]): Fields {
+  const [first] = topics
+  if (first === undefined) return {}
+  if (topics.length > 1) {
+    const named = topics.slice(0, namedMax).map(each => `${each.name} ${runsOf(each)}`.trim())
+    return { topicCount: topics.length, partitions: named.join('; ') }
+  }
+  const runs = runsOf(first)
+  const place = /^\d+$/.test(runs) ? { partition: Number(runs) } : { partitions: runs || null }
+  return { topic: first.name, ...place }
+}
+
+function runsOf({ partitions = [] }: TopicPartitions): string {
+  const named = partitions.slice(0, namedMax)
+  const runs = named.map(([first, last]) => (first === last ? first : `${first}-${last}`))
+  return [...runs, ...(partitions.length > namedMax ? ['…'] : [])].join()
 }

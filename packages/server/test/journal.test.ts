@@ -20,6 +20,24 @@ test('a line of the log names its event and its cause, and only the line has the
   expect(journal.events()[0]).not.toHaveProperty('details')
 })
 
+test('only the process that has decided logs a replicated event, in a line of bounded length', () => {
+  const { journal, clock, lines } = begun()
+  const time = clock.wallMs()
+  const fenced = { about: { nodes: [2] }, facts: { reason: 'linkBroken' } }
+  journal.record(replicated(1, 'broker.fenced', { ...fenced, node: 1, time: time - 1 }))
+  journal.record(replicated(2, 'broker.fenced', { ...fenced, node: 3, time }))
+  journal.record(replicated(3, 'broker.fenced', { ...fenced, node: 1, time }))
+  const partitions = Array.from({ length: 50 }, (_, n) => [3 * n, 3 * n + 1])
+  const topics = Array.from({ length: 1000 }, (_, n) => ({ name: `t${n}`, partitions }))
+  const lost = { about: { topics }, facts: { reason: 'uncleanElection' }, cause: 'm3.0' }
+  journal.record(replicated(4, 'records.lost', { ...lost, node: 1, time }))
+  expect(lines).toMatchObject([
+    { phrase: 'broker fenced', brokerId: 2, why: 'peerGone', eventId: 'm3.0' },
+    { phrase: 'unclean leader elected', level: 'warn', topicCount: 1000, causeId: 'm3.0' },
+  ])
+  expect(JSON.stringify(lines).length).toBeLessThan(1200)
+})
+
 test('two processes that start in the same millisecond give different ids', () => {
   const { journal, clock, tell } = begun()
   const first = tell(gone())

@@ -66,6 +66,7 @@ export class Journal {
   #foldKeyBytes = 0
   #ports: JournalPorts | null = null
   #lastStart: StartRecord | null = null
+  #beganMs = 0
   #incarnation = 0
   #count = 0
   #hasDied = false
@@ -83,7 +84,8 @@ export class Journal {
   /** A process of the node begins. Its incarnation is the time, because a counter would begin anew on a new disk. */
   begin(ports: JournalPorts): void {
     this.#ports = ports
-    this.#incarnation = Math.max(Math.floor(ports.clock.wallMs()), this.#incarnation + 1)
+    this.#beganMs = Math.floor(ports.clock.wallMs())
+    this.#incarnation = Math.max(this.#beganMs, this.#incarnation + 1)
     this.#count = 0
     this.#hasDied = false
     this.#folds.clear()
@@ -128,6 +130,8 @@ export class Journal {
     const { offset, time } = this.#replicated
     if ((offsetOf(event.id) ?? 0) < offset && event.time <= time) return
     this.#noteReplicated(event)
+    // The log has what this process has decided, and not what it replays or only learns.
+    if (event.node === this.#ports?.nodeId && event.time >= this.#beganMs) this.#log(event, {})
     this.#append(event)
   }
 
