@@ -148,14 +148,7 @@ export class ClusterNode {
     this.#activation = new Activation(config.nodeId, this.raft, this.controller)
     registerNodeGauges(this.metrics, this.raft, this.controller, () => this.image)
     this.#rpc = this.#makeRpc(settings)
-    this.#channel = new PeerControllerChannel({
-      clock,
-      nodeId: config.nodeId,
-      rpc: this.#rpc,
-      local: config.roles.controller
-        ? { request: (kind, request) => this.#serve(config.nodeId, kind, request) }
-        : null,
-    })
+    this.#channel = this.#makeChannel()
     const memory = { ...memoryBudgets(settings), ...options.budgets }
     const budgets = { unwrittenBytesMax: memory.unwrittenBytes }
     const own = config.roles.broker ? brokerConfig(config.properties, config, budgets) : null
@@ -390,6 +383,18 @@ export class ClusterNode {
       socketTimeoutMs: settings.number('replica.socket.timeout.ms'),
       serve: (from, call, request) => this.#serve(from, call, request),
       history: () => this.raft.history,
+    })
+  }
+
+  #makeChannel(): PeerControllerChannel {
+    const { nodeId, roles } = this.#options.config
+    return new PeerControllerChannel({
+      clock: this.#ports.clock,
+      nodeId,
+      rpc: this.#rpc,
+      local: roles.controller
+        ? { request: (kind, request) => this.#serve(nodeId, kind, request) }
+        : null,
     })
   }
 
