@@ -306,6 +306,13 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'campaign',
+    name: 'more-console',
+    about: 'the longer tests of the console',
+    files: ['test-cluster/console/campaign/*'],
+    workers: 1,
+  },
+  {
+    tier: 'campaign',
     name: 'installs',
     about: 'everything after every way to install',
     files: [install],

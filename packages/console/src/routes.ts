@@ -1,5 +1,5 @@
 import { accessRoutes } from './access/routes.ts'
-import { transactionRoutes } from './clients/transactions.ts'
+import { clientRoutes } from './clients/routes.ts'
 import { cmakRoutes } from './cmak.ts'
 import { groupRoutes } from './groups/routes.ts'
 import { watchGroups } from './groups/watch.ts'
@@ -13,7 +13,7 @@ import { topicRoutes } from './topics/routes.ts'
 /** Each area has one line here. */
 export const routes = {
   ...groupRoutes,
-  ...transactionRoutes,
+  ...clientRoutes,
   ...moveRoutes,
   ...accessRoutes,
   ...cmakRoutes,

@@ -22,6 +22,11 @@ const screens: Readonly<Record<string, ComponentType<never>>> = {
   // Overview and Why
   // Topics and Nodes
   // Groups, Clients, Moves and Access
+  groups: lazy(async () => (await import('./groups/groups.tsx')).Groups),
+  'groups/:id': lazy(async () => (await import('./groups/group.tsx')).Group),
+  'clients/:tab?': lazy(async () => (await import('./clients/clients.tsx')).Clients),
+  moves: lazy(async () => (await import('./moves/moves.tsx')).Moves),
+  'access/:tab?': lazy(async () => (await import('./access/access.tsx')).Access),
 }
 
 /** The lab's controls, under every screen. */

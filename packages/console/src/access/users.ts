@@ -16,7 +16,7 @@ import { counted, listed } from '../wording.ts'
 
 const userFields = {
   name: text(),
-  /** A preview needs none, so a password travels only once. */
+  /** A preview needs none. */
   password: optional(text({ bytesMax: 1024 })),
   mechanism: optional(oneOf('both', 'SCRAM-SHA-256', 'SCRAM-SHA-512'), 'both'),
   iterations: optional(integer(scramIterations), scramIterations.min),

@@ -1,0 +1,70 @@
+import { describeNodes, type NodeClient } from '@trimaran/admin/nodes'
+import { oneOf, optional, pageOf, paging, text } from '../input.ts'
+import { denied } from '../refusal.ts'
+import { get } from '../route.ts'
+import { transactionRoutes } from './transactions.ts'
+
+/** The connections of one client to all nodes. */
+export interface ClientRow extends NodeClient {
+  readonly nodes: readonly number[]
+}
+
+const namesOf = ({ clientId, principal, address, software, listener }: NodeClient): string[] => [
+  clientId,
+  principal,
+  address,
+  software,
+  listener,
+]
+
+function merged(byNode: Iterable<readonly [number, readonly NodeClient[]]>): ClientRow[] {
+  const rows = new Map<string, ClientRow>()
+  for (const [nodeId, clients] of byNode) {
+    for (const client of clients) {
+      const key = JSON.stringify(namesOf(client))
+      const row = rows.get(key)
+      rows.set(key, {
+        ...client,
+        nodes: [...(row?.nodes ?? []), nodeId].toSorted((a, b) => a - b),
+        connectionCount: client.connectionCount + (row?.connectionCount ?? 0),
+        bytesIn: client.bytesIn + (row?.bytesIn ?? 0),
+        bytesOut: client.bytesOut + (row?.bytesOut ?? 0),
+        idleMs: Math.min(client.idleMs, row?.idleMs ?? Infinity),
+        connectedMs: Math.max(client.connectedMs, row?.connectedMs ?? 0),
+      })
+    }
+  }
+  return [...rows.values()]
+}
+
+const weights = {
+  bytes: row => row.bytesIn + row.bytesOut,
+  connections: row => row.connectionCount,
+  name: () => 0,
+} satisfies Record<string, (row: ClientRow) => number>
+
+export const clientRoutes = {
+  clients: get({
+    input: {
+      search: optional(text({ mayBeEmpty: true }), ''),
+      order: optional(oneOf('bytes', 'connections', 'name'), 'bytes'),
+      ...paging,
+    },
+    needs: () => [['describe', 'cluster']],
+    async answer({ client }, { search, order, ...page }) {
+      const { nodes, silent, unable } = await describeNodes(client, { includeClients: true })
+      if ([...nodes.values()].some(({ node }) => node === null))
+        throw denied(['describe', 'cluster'])
+      const wanted = search.toLowerCase()
+      const weightOf: (row: ClientRow) => number = weights[order]
+      const rows = merged([...nodes].map(([nodeId, { clients }]) => [nodeId, clients]))
+        .filter(row => namesOf(row).some(name => name.toLowerCase().includes(wanted)))
+        .toSorted(
+          (a, b) => weightOf(b) - weightOf(a) || (namesOf(a).join() < namesOf(b).join() ? -1 : 1),
+        )
+      const omitted = [...nodes.values()].reduce((sum, each) => sum + each.omittedClientCount, 0)
+      return { ...pageOf(rows, page), omitted, silent, unable, atMs: Date.now() }
+    },
+  }),
+  ...transactionRoutes,
+}

@@ -1,0 +1,261 @@
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { useApi, useSettled, type AnswerOf } from '../api.ts'
+import { counted } from '../format.ts'
+import { ListField, TextField, Ticks } from '../inputs.tsx'
+import {
+  ActionDialog,
+  Card,
+  type Column,
+  Command,
+  Empty,
+  Loaded,
+  Notice,
+  Opens,
+  State,
+  Table,
+  Tag,
+  UserText,
+} from '../kit/index.ts'
+import { useQuery } from '../location.ts'
+import { usePaged } from '../paged.tsx'
+
+type Acl = AnswerOf<'acls'>['rows'][number]
+
+const configs = ['describe-configs', 'alter-configs']
+const operationsByType = {
+  topic: ['read', 'write', 'create', 'delete', 'alter', 'describe', ...configs],
+  group: ['read', 'delete', 'describe', ...configs],
+  'transactional-id': ['write', 'describe'],
+  cluster: ['create', 'alter', 'describe', 'cluster-action', 'idempotent-write', ...configs],
+}
+type ResourceType = keyof typeof operationsByType
+const types = [
+  ['topic', 'Topic'],
+  ['group', 'Group'],
+  ['transactional-id', 'Transactional id'],
+  ['cluster', 'The cluster'],
+] as const
+
+const permissions = [
+  ['allow', 'Allow'],
+  ['deny', 'Deny'],
+] as const
+const patterns = [
+  ['literal', 'that name'],
+  ['prefixed', 'names that begin so'],
+] as const
+
+interface AddProps {
+  readonly topic?: string | undefined
+  readonly onClose: () => void
+}
+
+const NameField = (props: {
+  readonly label: string
+  readonly value: string
+  readonly onChange: (value: string) => void
+}): VNode => <TextField placeholder="a name, or *" {...props} />
+
+function AddAcl({ topic = '', onClose }: AddProps): VNode {
+  const [permission, setPermission] = useState<'allow' | 'deny'>('allow')
+  const [principal, setPrincipal] = useState('')
+  const [host, setHost] = useState('')
+  const [resourceType, setType] = useState<ResourceType>('topic')
+  const [resourceName, setName] = useState(topic)
+  const [patternType, setPattern] = useState<'literal' | 'prefixed'>('literal')
+  const [ticked, setTicked] = useState<string[]>([])
+  const offered = [...operationsByType[resourceType], 'all']
+  const operations = offered.filter(each => ticked.includes(each))
+  const isCluster = resourceType === 'cluster'
+  const isComplete = principal !== '' && operations.length > 0 && (isCluster || resourceName !== '')
+  const input = {
+    permission,
+    principal,
+    host: host || '*',
+    resourceType,
+    operations,
+    ...(!isCluster && { resourceName, patternType }),
+  }
+  return (
+    <ActionDialog
+      title="Add an ACL"
+      action="actions/create-acl"
+      input={isComplete ? input : null}
+      verb="Add ACL"
+      onClose={onClose}
+    >
+      <div class="fields">
+        <ListField
+          label="Permission"
+          value={permission}
+          options={permissions}
+          onChange={setPermission}
+        />
+        <NameField label="User" value={principal} onChange={setPrincipal} />
+        <TextField label="From the address" placeholder="any" value={host} onChange={setHost} />
+      </div>
+      <div class="fields">
+        <ListField label="Resource" value={resourceType} options={types} onChange={setType} />
+        {!isCluster && <NameField label="Name" value={resourceName} onChange={setName} />}
+        {!isCluster && (
+          <ListField
+            label="Applies to"
+            value={patternType}
+            options={patterns}
+            onChange={setPattern}
+          />
+        )}
+      </div>
+      <Ticks label="Operations" offered={offered} ticked={ticked} onChange={setTicked} />
+    </ActionDialog>
+  )
+}
+
+const Resource = ({ resourceType, resourceName = '', patternType }: Acl): VNode => (
+  <>
+    <span class="soft">{resourceType.replace('-', ' ')}</span>{' '}
+    {resourceType !== 'cluster' && <UserText>{resourceName}</UserText>}{' '}
+    {patternType === 'prefixed' && <Tag>prefix</Tag>}
+  </>
+)
+
+const columns: Column<Acl>[] = [
+  { title: 'Resource', cell: row => <Resource {...row} /> },
+  {
+    title: 'User',
+    cell: row =>
+      row.principal === 'User:*' ? <Tag>everybody</Tag> : row.principal.replace(/^User:/, ''),
+  },
+  {
+    title: 'Permission',
+    cell: row =>
+      row.permission === 'allow' ? <State>Allow</State> : <State tone="bad">Deny</State>,
+  },
+  { title: 'Operation', cell: row => row.operation },
+  {
+    title: 'From',
+    cell: row => (row.host === '*' ? <span class="soft">anywhere</span> : row.host),
+  },
+  {
+    title: 'Delete',
+    hidesTitle: true,
+    isNumber: true,
+    cell: row => (
+      <Opens label="Delete…" class="small">
+        {close => (
+          <ActionDialog
+            title="Delete an ACL"
+            action="actions/delete-acl"
+            input={row}
+            verb="Delete ACL"
+            onClose={close}
+          />
+        )}
+      </Opens>
+    ),
+  },
+]
+
+function MayUser({ topic }: { readonly topic: string | undefined }): VNode {
+  const [principal, setPrincipal] = useQuery('user', '')
+  const [type, setType] = useQuery('type', 'topic')
+  const [name, setName] = useQuery('name', '')
+  const [host, setHost] = useQuery('host', '')
+  const resourceType =
+    (topic === undefined && types.find(([each]) => each === type)?.[0]) || 'topic'
+  const resourceName = resourceType === 'cluster' ? undefined : (topic ?? name)
+  const question = useSettled(
+    principal === '' || resourceName === ''
+      ? null
+      : { principal, resourceType, resourceName, host: host || undefined },
+  )
+  const answer = useApi('acls/check', question, { keepsData: true })
+  return (
+    <Card title="May this user…?" note="decided as the nodes do" padded>
+      <div class="fields">
+        <TextField label="User" value={principal} onChange={setPrincipal} />
+        <TextField label="From the address" placeholder="any" value={host} onChange={setHost} />
+        {topic === undefined && (
+          <ListField label="Resource" value={resourceType} options={types} onChange={setType} />
+        )}
+        {topic === undefined && resourceType !== 'cluster' && (
+          <TextField label="Name" value={name} onChange={setName} />
+        )}
+      </div>
+      {question !== null && (
+        <Loaded answer={answer}>
+          {({ rows, warnings, command }) => (
+            <>
+              <dl class="facts">
+                {rows.flatMap(({ operation, isAllowed, reason }) => [
+                  <dt>{operation}</dt>,
+                  <dd>
+                    <State tone={isAllowed ? 'good' : 'bad'}>{isAllowed ? 'Yes' : 'No'}</State>{' '}
+                    <small>
+                      <UserText>{reason}</UserText>
+                    </small>
+                  </dd>,
+                ])}
+              </dl>
+              {warnings.map(each => (
+                <Notice tone="warn">{each}</Notice>
+              ))}
+              <Command>{command}</Command>
+            </>
+          )}
+        </Loaded>
+      )}
+    </Card>
+  )
+}
+
+const noAuthorizer = (
+  <Card>
+    <Empty title="This cluster has no ACLs" command="trimaran cluster up --secure">
+      Without authorizer.class.name, every client may do everything. This starts a local cluster
+      that has users and ACLs:
+    </Empty>
+  </Card>
+)
+
+/** With a topic, this is the tab of its page, and lists the ACLs that apply to it. */
+export function Acls({ topic }: { readonly topic?: string }): VNode {
+  const { search, page, filter, pager } = usePaged()
+  const answer = useApi('acls', { topic, search, ...page }, { keepsData: true })
+  const controls = (
+    <>
+      {filter('Filter ACLs')}
+      <Opens label="Add ACL…" class="main">
+        {close => <AddAcl topic={topic} onClose={close} />}
+      </Opens>
+    </>
+  )
+  const none =
+    search === ''
+      ? `No ACL${topic === undefined ? 's yet' : ` applies to ${topic}`}`
+      : `No ACL matches "${search}"`
+  return (
+    <Loaded answer={answer}>
+      {({ rows, total, isEnabled }) =>
+        isEnabled ? (
+          <div class="split">
+            <Card title={counted(total, 'ACL')} end={controls}>
+              <Table
+                label="ACLs"
+                rows={rows}
+                rowKey={row => JSON.stringify(row)}
+                columns={columns}
+                empty={<Empty title={none} />}
+              />
+              {pager(total)}
+            </Card>
+            <MayUser topic={topic} />
+          </div>
+        ) : (
+          noAuthorizer
+        )
+      }
+    </Loaded>
+  )
+}

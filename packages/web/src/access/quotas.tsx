@@ -1,0 +1,164 @@
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { useApi, type AnswerOf } from '../api.ts'
+import { bytesPerSecond, counted } from '../format.ts'
+import { ListField, numberIn, TextField } from '../inputs.tsx'
+import { ActionDialog, Card, type Column, Empty, Loaded, Opens, Table, Tag } from '../kit/index.ts'
+import { usePaged } from '../paged.tsx'
+
+type Quota = AnswerOf<'quotas'>['rows'][number]
+
+const ipKey = 'connection_creation_rate'
+const megabyte = 1_000_000
+const kinds = new Map<string, readonly [name: string, unit: string]>([
+  ['producer_byte_rate', ['Produce', 'MB/s']],
+  ['consumer_byte_rate', ['Fetch', 'MB/s']],
+  ['request_percentage', ['Time for requests', '% of a thread']],
+  ['controller_mutation_rate', ['Changes of partitions', 'per second']],
+  [ipKey, ['New connections', 'per second']],
+])
+const factorOf = (key: string): number => (key.endsWith('byte_rate') ? megabyte : 1)
+
+const nameOf = (text: string): string | null | undefined =>
+  text === '*' ? null : text || undefined
+
+function SetQuota({
+  quota,
+  onClose,
+}: {
+  readonly quota?: Quota
+  readonly onClose: () => void
+}): VNode {
+  const [key, setKey] = useState(quota?.key ?? 'producer_byte_rate')
+  const [amount, setAmount] = useState(
+    quota === undefined ? '' : String(quota.value / factorOf(key)),
+  )
+  const [user, setUser] = useState('')
+  const [clientId, setClientId] = useState('')
+  const [ip, setIp] = useState('')
+  const entity =
+    quota?.entity ??
+    (key === ipKey ? { ip: nameOf(ip) } : { user: nameOf(user), 'client-id': nameOf(clientId) })
+  const value = numberIn(amount, factorOf(key))
+  const isComplete = value !== undefined && Object.values(entity).some(each => each !== undefined)
+  const placeholder = '* for the default'
+  return (
+    <ActionDialog
+      title="Set a quota"
+      action="actions/set-quotas"
+      input={isComplete ? { entity, values: { [key]: value } } : null}
+      verb="Set quota"
+      onClose={onClose}
+    >
+      <div class="fields">
+        {quota === undefined && (
+          <ListField
+            label="Quota"
+            value={key}
+            options={[...kinds].map(([each, [name]]) => [each, name])}
+            onChange={setKey}
+          />
+        )}
+        <TextField
+          label={`Limit, ${kinds.get(key)?.[1] ?? key}`}
+          value={amount}
+          onChange={setAmount}
+        />
+      </div>
+      {quota === undefined && (
+        <div class="fields">
+          {key === ipKey && (
+            <TextField label="Address" placeholder={placeholder} value={ip} onChange={setIp} />
+          )}
+          {key !== ipKey && (
+            <TextField label="User" placeholder={placeholder} value={user} onChange={setUser} />
+          )}
+          {key !== ipKey && (
+            <TextField
+              label="Client id"
+              placeholder={placeholder}
+              value={clientId}
+              onChange={setClientId}
+            />
+          )}
+        </div>
+      )}
+    </ActionDialog>
+  )
+}
+
+const nameColumn = (title: string, type: keyof Quota['entity']): Column<Quota> => ({
+  title,
+  cell: ({ entity }) => (entity[type] === null ? <Tag>default</Tag> : entity[type]),
+})
+
+const columns: Column<Quota>[] = [
+  nameColumn('User', 'user'),
+  nameColumn('Client id', 'client-id'),
+  nameColumn('Address', 'ip'),
+  { title: 'Quota', cell: row => kinds.get(row.key)?.[0] ?? row.key },
+  {
+    title: 'Limit on each node',
+    isNumber: true,
+    cell: ({ key, value }) =>
+      factorOf(key) === 1 ? `${value} ${kinds.get(key)?.[1] ?? ''}` : bytesPerSecond(value),
+  },
+  {
+    title: 'Changes',
+    hidesTitle: true,
+    isNumber: true,
+    cell: row => (
+      <>
+        <Opens label="Change…" class="small">
+          {close => <SetQuota quota={row} onClose={close} />}
+        </Opens>{' '}
+        <Opens label="Delete…" class="small">
+          {close => (
+            <ActionDialog
+              title="Delete a quota"
+              action="actions/delete-quotas"
+              input={{ entity: row.entity, keys: [row.key] }}
+              verb="Delete quota"
+              onClose={close}
+            />
+          )}
+        </Opens>
+      </>
+    ),
+  },
+]
+
+export function Quotas(): VNode {
+  const { search, page, filter, pager } = usePaged()
+  const answer = useApi('quotas', { search, ...page }, { keepsData: true })
+  const controls = (
+    <>
+      {filter('Filter quotas')}
+      <Opens label="Set quota…" class="main">
+        {close => <SetQuota onClose={close} />}
+      </Opens>
+    </>
+  )
+  return (
+    <Card title={answer.data ? counted(answer.data.total, 'quota') : 'Quotas'} end={controls}>
+      <Loaded answer={answer}>
+        {({ rows, total }) => (
+          <>
+            <Table
+              label="Quotas"
+              rows={rows}
+              rowKey={row => JSON.stringify([row.entity, row.key])}
+              columns={columns}
+              empty={
+                <Empty title={search === '' ? 'No quotas' : `No quota matches "${search}"`}>
+                  A quota slows a client down that takes more of a node than its share.
+                </Empty>
+              }
+            />
+            {pager(total)}
+          </>
+        )}
+      </Loaded>
+    </Card>
+  )
+}

@@ -1,0 +1,122 @@
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { useApi, type AnswerOf } from '../api.ts'
+import { count, counted } from '../format.ts'
+import { ListField, TextField } from '../inputs.tsx'
+import { ActionDialog, Card, type Column, Empty, Loaded, Opens, Table } from '../kit/index.ts'
+import { href } from '../location.ts'
+import { usePaged } from '../paged.tsx'
+
+const mechanisms = [
+  ['both', 'both'],
+  ['SCRAM-SHA-256', 'SCRAM-SHA-256'],
+  ['SCRAM-SHA-512', 'SCRAM-SHA-512'],
+] as const
+
+function SetUser({
+  user,
+  onClose,
+}: {
+  readonly user?: string
+  readonly onClose: () => void
+}): VNode {
+  const [name, setName] = useState(user ?? '')
+  const [password, setPassword] = useState('')
+  const [mechanism, setMechanism] = useState<(typeof mechanisms)[number][0]>('both')
+  return (
+    <ActionDialog
+      title={user === undefined ? 'Add a user' : `A new password for ${user}`}
+      action="actions/set-user"
+      input={name === '' || password === '' ? null : { name, password, mechanism }}
+      verb="Set password"
+      onClose={onClose}
+    >
+      <div class="fields">
+        {user === undefined && <TextField label="Name" value={name} onChange={setName} />}
+        <TextField label="Password" type="password" value={password} onChange={setPassword} />
+        <ListField
+          label="Mechanism"
+          value={mechanism}
+          options={mechanisms}
+          onChange={setMechanism}
+        />
+      </div>
+    </ActionDialog>
+  )
+}
+
+const columns: Column<AnswerOf<'users'>['rows'][number]>[] = [
+  { title: 'Name', cell: row => row.name },
+  {
+    title: 'Logs in with',
+    cell: row =>
+      row.credentials
+        .map(each => `${each.mechanism} (${count(each.iterations)} iterations)`)
+        .join(', '),
+  },
+  {
+    title: 'Changes',
+    hidesTitle: true,
+    isNumber: true,
+    cell: ({ name }) => (
+      <>
+        <a class="button small" href={href(['access'], { search: `User:${name} `, user: name })}>
+          ACLs
+        </a>{' '}
+        <Opens label="New password…" class="small">
+          {close => <SetUser user={name} onClose={close} />}
+        </Opens>{' '}
+        <Opens label="Delete…" class="small">
+          {close => (
+            <ActionDialog
+              title={`Delete ${name}`}
+              action="actions/delete-user"
+              input={{ name }}
+              verb="Delete user"
+              onClose={close}
+            />
+          )}
+        </Opens>
+      </>
+    ),
+  },
+]
+
+export function Users(): VNode {
+  const { search, page, filter, pager } = usePaged()
+  const answer = useApi('users', { search, ...page }, { keepsData: true })
+  const controls = (
+    <>
+      {filter('Filter users')}
+      <Opens label="Add user…" class="main">
+        {close => <SetUser onClose={close} />}
+      </Opens>
+    </>
+  )
+  return (
+    <Card
+      title={answer.data ? counted(answer.data.total, 'user') : 'Users'}
+      note="who log in with SCRAM"
+      end={controls}
+    >
+      <Loaded answer={answer}>
+        {({ rows, total }) => (
+          <>
+            <Table
+              label="Users"
+              rows={rows}
+              rowKey={row => row.name}
+              columns={columns}
+              empty={
+                <Empty title={search === '' ? 'No users of SCRAM' : `No user matches "${search}"`}>
+                  Users of PLAIN, of OAuth and of certificates are not kept in the cluster.
+                </Empty>
+              }
+            />
+            {pager(total)}
+          </>
+        )}
+      </Loaded>
+    </Card>
+  )
+}

@@ -1,0 +1,112 @@
+import type { ClientRow } from '@trimaran/console/clients/routes'
+import type { VNode } from 'preact'
+import { useApi } from '../api.ts'
+import { bytes, count, counted, listed, roughly, unknown } from '../format.ts'
+import {
+  Card,
+  Choice,
+  type Column,
+  Empty,
+  Loaded,
+  Notice,
+  Silent,
+  Table,
+  Tabs,
+  Title,
+} from '../kit/index.ts'
+import { href, setQuery, useQuery } from '../location.ts'
+import { usePaged } from '../paged.tsx'
+import { Transactions } from './transactions.tsx'
+
+const columns: Column<ClientRow>[] = [
+  { title: 'Client id', cell: row => row.clientId || unknown },
+  { title: 'User', cell: row => row.principal.replace(/^User:/, '') },
+  { title: 'Address', cell: row => row.address },
+  { title: 'Software', cell: row => row.software || unknown },
+  { title: 'Listener', cell: row => row.listener },
+  { title: 'Nodes', cell: row => row.nodes.join(', ') },
+  { title: 'Connections', isNumber: true, cell: row => count(row.connectionCount) },
+  {
+    title: 'Sent',
+    hint: 'By the client, on the connections that are open',
+    isNumber: true,
+    cell: row => bytes(row.bytesIn),
+  },
+  { title: 'Received', isNumber: true, cell: row => bytes(row.bytesOut) },
+  { title: 'Idle for', isNumber: true, cell: row => roughly(row.idleMs) },
+  { title: 'Connected for', isNumber: true, cell: row => roughly(row.connectedMs) },
+]
+
+const orders = [
+  ['bytes', 'By bytes'],
+  ['connections', 'By connections'],
+  ['name', 'By name'],
+] as const
+
+function Connections(): VNode {
+  const { search, page, filter, pager } = usePaged()
+  const [chosen] = useQuery('order', 'bytes')
+  const order = orders.find(([each]) => each === chosen)?.[0] ?? 'bytes'
+  const answer = useApi('clients', { search, order, ...page }, { keepsData: true })
+  const controls = (
+    <>
+      {filter('Filter clients')}
+      <Choice
+        label="Order"
+        value={order}
+        options={orders}
+        onChange={next => setQuery({ order: next, from: null })}
+      />
+    </>
+  )
+  return (
+    <Card title={answer.data ? counted(answer.data.total, 'client') : 'Clients'} end={controls}>
+      <Loaded answer={answer}>
+        {({ rows, total, silent, unable, omitted }) => (
+          <>
+            <Silent nodes={silent} />
+            {unable.length > 0 && (
+              <Notice>{`Node ${listed(unable)} cannot list connections: Apache Kafka and earlier releases have no request for that.`}</Notice>
+            )}
+            {omitted > 0 && (
+              <Notice>{`The nodes list their busiest clients, and leave out ${count(omitted)}.`}</Notice>
+            )}
+            <Table
+              label="Clients"
+              rows={rows}
+              rowKey={row =>
+                JSON.stringify([
+                  row.clientId,
+                  row.principal,
+                  row.address,
+                  row.software,
+                  row.listener,
+                ])
+              }
+              columns={columns}
+              empty={
+                <Empty
+                  title={search === '' ? 'No client is listed' : `No client matches "${search}"`}
+                />
+              }
+            />
+            {pager(total)}
+          </>
+        )}
+      </Loaded>
+    </Card>
+  )
+}
+
+const tabs = [
+  { id: 'connections', label: 'Connections', href: href(['clients']) },
+  { id: 'transactions', label: 'Transactions', href: href(['clients', 'transactions']) },
+]
+
+export const Clients = ({ tab = 'connections' }: { readonly tab?: string }): VNode => (
+  <>
+    <Title name="Clients" />
+    <Tabs label="Clients" tabs={tabs} current={tab} />
+    {tab === 'transactions' ? <Transactions /> : <Connections />}
+  </>
+)

@@ -1,0 +1,261 @@
+import type { VNode } from 'preact'
+import { useApi, type AnswerOf } from '../api.ts'
+import { count, counted, duration, listed, roughly, unknown } from '../format.ts'
+import {
+  ActionDialog,
+  Card,
+  type Column,
+  Empty,
+  Loaded,
+  Notice,
+  Opens,
+  Silent,
+  State,
+  Table,
+  Time,
+  UserText,
+} from '../kit/index.ts'
+import { href } from '../location.ts'
+import { usePaged } from '../paged.tsx'
+
+type Answer = AnswerOf<'transactions'>
+type Producer = AnswerOf<'producers'>['rows'][number]
+
+interface Open {
+  readonly topic: string
+  readonly partition: number
+  readonly startOffset: number | null
+  readonly transactionalId: string | null
+  readonly hangs: boolean
+}
+
+const AbortById = ({ id }: { readonly id: string }): VNode => (
+  <Opens label="Abort…" class="small">
+    {close => (
+      <ActionDialog
+        title={`Abort the transaction of ${id}`}
+        action="actions/abort-transaction"
+        input={{ id }}
+        verb="Abort"
+        onClose={close}
+      />
+    )}
+  </Opens>
+)
+
+function Abort({ topic, partition, startOffset, transactionalId, hangs }: Open): VNode | null {
+  if (startOffset === null) return null
+  if (!hangs) return transactionalId === null ? null : <AbortById id={transactionalId} />
+  return (
+    <Opens label="Abort…" class="small">
+      {close => (
+        <ActionDialog
+          title="Abort a hanging transaction"
+          action="actions/abort-hanging"
+          input={{ topic, partition, startOffset }}
+          verb="Abort"
+          onClose={close}
+        />
+      )}
+    </Opens>
+  )
+}
+
+const abortColumn: Column<Open> = {
+  title: 'Abort',
+  hidesTitle: true,
+  isNumber: true,
+  cell: row => <Abort {...row} />,
+}
+const hanging = <State tone="bad">Hangs: no coordinator will end it</State>
+
+const Holds = ({ holds, holdCount }: Answer): VNode => (
+  <Card
+    title="Open in partitions"
+    note={`read_committed consumers wait at ${counted(holdCount, 'place')}`}
+  >
+    <div class="excerpt">
+      <Table
+        label="Transactions that are open in partitions"
+        rows={holds}
+        rowKey={row => `${row.topic}-${row.partition} ${row.startOffset}`}
+        columns={[
+          {
+            title: 'Partition',
+            cell: row => (
+              <a href={href(['topics', row.topic, 'producers'])}>
+                <UserText>{`${row.topic}-${row.partition}`}</UserText>
+              </a>
+            ),
+          },
+          {
+            title: 'State',
+            cell: row =>
+              row.hangs ? (
+                hanging
+              ) : (
+                <State tone="plain">
+                  {row.producerId === null ? 'Open; its producer needs READ' : 'Open'}
+                </State>
+              ),
+          },
+          { title: 'Transactional id', cell: row => row.transactionalId ?? unknown },
+          { title: 'Producer', isNumber: true, cell: row => String(row.producerId ?? unknown) },
+          { title: 'Begins at', isNumber: true, cell: row => count(row.startOffset) },
+          { title: 'Holds back', isNumber: true, cell: row => counted(row.heldOffsets, 'offset') },
+          {
+            title: 'Last write',
+            cell: row =>
+              (row.lastWriteMs ?? -1) < 0 ? unknown : <Time ms={row.lastWriteMs ?? 0} />,
+          },
+          abortColumn,
+        ]}
+      />
+    </div>
+  </Card>
+)
+
+const stateWords: Readonly<Record<string, string>> = {
+  Empty: 'None begun',
+  CompleteCommit: 'Committed',
+  CompleteAbort: 'Aborted',
+  PrepareCommit: 'Commits',
+  PrepareAbort: 'Aborts',
+  PrepareEpochFence: 'Is being fenced',
+}
+
+function idColumns(atMs: number): Column<Answer['rows'][number]>[] {
+  return [
+    { title: 'Transactional id', cell: row => row.transactionalId },
+    {
+      title: 'State',
+      cell({ state, startedMs, timeoutMs }) {
+        if (state !== 'Ongoing') return <State tone="plain">{stateWords[state] ?? state}</State>
+        const openMs = atMs - (startedMs ?? atMs)
+        return (
+          <State
+            tone={openMs > (timeoutMs ?? 0) / 2 ? 'warn' : 'good'}
+          >{`Open for ${roughly(openMs)}`}</State>
+        )
+      },
+    },
+    {
+      title: 'Partitions',
+      cell: ({ partitions, partitionCount }) =>
+        listed([
+          ...partitions,
+          ...(partitionCount > partitions.length
+            ? [`${partitionCount - partitions.length} more`]
+            : []),
+        ]),
+    },
+    { title: 'Timeout', isNumber: true, cell: row => duration(row.timeoutMs) },
+    { title: 'Producer', isNumber: true, cell: row => String(row.producerId) },
+    { title: 'Coordinator', cell: row => `node ${row.coordinator}` },
+    {
+      title: 'Abort',
+      hidesTitle: true,
+      isNumber: true,
+      cell: row => row.state === 'Ongoing' && <AbortById id={row.transactionalId} />,
+    },
+  ]
+}
+
+export function Transactions(): VNode {
+  const { search, page, filter, pager } = usePaged()
+  const answer = useApi('transactions', { search, ...page }, { keepsData: true })
+  return (
+    <Loaded answer={answer}>
+      {data => (
+        <>
+          <Silent nodes={data.silent} />
+          {!data.isComplete && (
+            <Notice tone="warn">
+              A coordinator gives no answer. Its ids are missing, and hanging transactions cannot be
+              told from live ones.
+            </Notice>
+          )}
+          {data.holdCount > 0 && <Holds {...data} />}
+          <Card
+            title={counted(data.total, 'transactional id')}
+            note="the longest open first"
+            end={filter('Filter ids')}
+          >
+            <Table
+              label="Transactional ids"
+              rows={data.rows}
+              rowKey={row => row.transactionalId}
+              columns={idColumns(data.atMs)}
+              empty={
+                search === '' ? (
+                  <Empty title="No transactional ids">
+                    A producer shows here once it has started with a transactional.id that you may
+                    describe.
+                  </Empty>
+                ) : (
+                  <Empty title={`No id has "${search}" in it`} />
+                )
+              }
+            />
+            {pager(data.total)}
+          </Card>
+        </>
+      )}
+    </Loaded>
+  )
+}
+
+const producerColumns: Column<Producer>[] = [
+  { title: 'Partition', cell: row => String(row.partition), sortBy: row => row.partition },
+  {
+    title: 'Producer',
+    isNumber: true,
+    cell: row => String(row.producerId),
+    sortBy: row => row.producerId,
+  },
+  { title: 'Epoch', isNumber: true, cell: row => count(row.producerEpoch) },
+  { title: 'Last sequence', isNumber: true, cell: row => count(row.lastSequence) },
+  {
+    title: 'Last write',
+    cell: row => (row.lastTimestampMs < 0 ? unknown : <Time ms={row.lastTimestampMs} />),
+  },
+  { title: 'Transactional id', cell: row => row.transactionalId ?? unknown },
+  {
+    title: 'Transaction',
+    cell: row =>
+      row.hangs
+        ? hanging
+        : row.startOffset !== null && <State>{`Open from offset ${count(row.startOffset)}`}</State>,
+  },
+  abortColumn,
+]
+
+/** The tab of a topic's page. */
+export function TopicProducers({ topic }: { readonly topic: string }): VNode {
+  const { page, pager } = usePaged()
+  const answer = useApi('producers', { topic, ...page })
+  return (
+    <Card title="Producers" note="as the leaders remember them, the latest write first">
+      <Loaded answer={answer}>
+        {({ rows, total, silent }) => (
+          <>
+            <Silent nodes={silent} />
+            <Table
+              label="Producers"
+              rows={rows}
+              rowKey={row => `${row.partition} ${row.producerId}`}
+              columns={producerColumns}
+              empty={
+                <Empty title="No producer is remembered">
+                  Leaders keep only idempotent and transactional producers, by default for a day
+                  after their last write.
+                </Empty>
+              }
+            />
+            {pager(total)}
+          </>
+        )}
+      </Loaded>
+    </Card>
+  )
+}

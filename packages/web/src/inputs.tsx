@@ -1,0 +1,93 @@
+import type { ComponentChildren, VNode } from 'preact'
+import { Check, Field, visible } from './kit/index.ts'
+
+interface TextProps {
+  readonly label: string
+  readonly value: string
+  readonly onChange: (value: string) => void
+  readonly hint?: ComponentChildren
+  readonly placeholder?: string
+  readonly type?: 'text' | 'password' | 'datetime-local'
+}
+
+export const TextField = ({
+  label,
+  value,
+  onChange,
+  hint,
+  placeholder,
+  type = 'text',
+}: TextProps): VNode => (
+  <Field label={label} hint={hint}>
+    <input
+      type={type}
+      value={value}
+      placeholder={placeholder}
+      spellcheck={false}
+      autocomplete={type === 'password' ? 'new-password' : 'off'}
+      onInput={event => onChange(event.currentTarget.value)}
+    />
+  </Field>
+)
+
+interface ListProps<T> {
+  readonly label: string
+  readonly value: T
+  readonly options: readonly (readonly [value: T, label: string])[]
+  readonly onChange: (value: T) => void
+}
+
+export function ListField<T>({ label, value, options, onChange }: ListProps<T>): VNode {
+  const choose = (index: number): void => {
+    const option = options[index]
+    if (option !== undefined) onChange(option[0])
+  }
+  return (
+    <Field label={label}>
+      <select onChange={event => choose(event.currentTarget.selectedIndex)}>
+        {options.map(([each, text]) => (
+          <option selected={each === value}>{visible(text)}</option>
+        ))}
+      </select>
+    </Field>
+  )
+}
+
+/** Returns undefined for an empty field. What is no number is passed on as it is, so that the API refuses it by name. */
+export function numberIn(text: string, factor = 1): number | undefined {
+  if (text.trim() === '') return undefined
+  const value = Number(text.replaceAll(/(?<=\d),(?=\d{3}\b)/g, '')) * factor
+  return Number.isFinite(value) ? (factor === 1 ? value : Math.round(value)) : (text as never)
+}
+
+interface TicksProps<T> {
+  readonly label: string
+  readonly offered: readonly T[]
+  readonly ticked: readonly T[]
+  readonly onChange: (ticked: T[]) => void
+  /** Controls above the boxes. */
+  readonly children?: ComponentChildren
+}
+
+export function Ticks<T extends string | number>(props: TicksProps<T>): VNode {
+  const { ticked, onChange } = props
+  return (
+    <fieldset class="field">
+      <legend>{props.label}</legend>
+      {props.children}
+      <div class="ticks">
+        {props.offered.map(item => (
+          <Check
+            key={item}
+            checked={ticked.includes(item)}
+            onChange={isOn =>
+              onChange(isOn ? [...ticked, item] : ticked.filter(each => each !== item))
+            }
+          >
+            {String(item)}
+          </Check>
+        ))}
+      </div>
+    </fieldset>
+  )
+}

@@ -1,0 +1,251 @@
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { useApi, type AnswerOf, type InputOf } from '../api.ts'
+import { bytes, bytesPerSecond, count, counted, duration, listed, unknown } from '../format.ts'
+import { numberIn, TextField } from '../inputs.tsx'
+import {
+  ActionDialog,
+  Card,
+  type Column,
+  Empty,
+  Loaded,
+  Notice,
+  Opens,
+  Silent,
+  State,
+  Table,
+  Title,
+  UserText,
+} from '../kit/index.ts'
+import { href, setQuery, useQuery } from '../location.ts'
+import { usePaged } from '../paged.tsx'
+import { AssignByHand, ElectPreferred, megabyte, Replicas, SpreadTopics } from './plan.tsx'
+
+type Status = AnswerOf<'moves'>
+type Move = Status['rows'][number]
+
+const Cancel = ({
+  label,
+  scope,
+}: {
+  readonly label: string
+  readonly scope: InputOf<'actions/cancel-moves'>
+}): VNode => (
+  <Opens label={label} class="small">
+    {close => (
+      <ActionDialog
+        title="Cancel the move"
+        action="actions/cancel-moves"
+        input={scope}
+        verb="End the move"
+        onClose={close}
+      />
+    )}
+  </Opens>
+)
+
+function ChangeThrottle({
+  now,
+  onClose,
+}: {
+  readonly now: number | undefined
+  readonly onClose: () => void
+}): VNode {
+  const [text, setText] = useState(now === undefined ? '' : String(now / megabyte))
+  const throttle = numberIn(text, megabyte) ?? null
+  return (
+    <ActionDialog
+      title="Throttle of moves"
+      action="actions/throttle-moves"
+      input={{ throttle }}
+      verb={throttle === null ? 'Remove throttle' : 'Set throttle'}
+      onClose={onClose}
+    >
+      <TextField label="MB/s for each node" placeholder="none" value={text} onChange={setText} />
+    </ActionDialog>
+  )
+}
+
+const partitionLink = ({
+  topic,
+  partition,
+}: {
+  readonly topic: string
+  readonly partition: number
+}): VNode => (
+  <a href={href(['topics', topic, 'replicas'], { partition })}>
+    <UserText>{`${topic}-${partition}`}</UserText>
+  </a>
+)
+
+function MoveState({ down, waitsFor }: Move): VNode {
+  if (down.length > 0)
+    return <State tone="warn">{`Waits for node ${listed(down)}, which is down`}</State>
+  return <State>{waitsFor.length === 0 ? 'Finishes' : `Copies to node ${listed(waitsFor)}`}</State>
+}
+
+const moveColumns: Column<Move>[] = [
+  { title: 'Partition', cell: partitionLink },
+  { title: 'From', cell: row => <Replicas ids={row.from} /> },
+  { title: 'To', cell: row => <Replicas ids={row.to} absent={row.waitsFor} /> },
+  { title: 'State', cell: row => <MoveState {...row} /> },
+  {
+    title: 'Progress',
+    cell: row => (
+      <progress aria-label="Copied" max={row.totalBytes || 1} value={row.copiedBytes ?? 0} />
+    ),
+  },
+  {
+    title: 'Copied',
+    isNumber: true,
+    cell: row =>
+      row.totalBytes === null ? unknown : `${bytes(row.copiedBytes)} of ${bytes(row.totalBytes)}`,
+  },
+  {
+    title: 'Cancel',
+    hidesTitle: true,
+    isNumber: true,
+    cell: ({ topic, partition }) => <Cancel label="Cancel…" scope={{ topic, partition }} />,
+  },
+]
+
+function UnderWay({ status, pager }: { readonly status: Status; readonly pager: VNode }): VNode {
+  const { total, copiedBytes, totalBytes } = status
+  const throttle = status.nodes.find(node => node.throttle !== null)?.throttle ?? undefined
+  const buttons = (
+    <>
+      {(total > 0 || throttle !== undefined) && (
+        <Opens label={total > 0 ? 'Throttle…' : 'Remove throttle…'} class="small">
+          {close => <ChangeThrottle now={total > 0 ? throttle : undefined} onClose={close} />}
+        </Opens>
+      )}
+      {total > 1 && <Cancel label="Cancel all…" scope={{}} />}
+    </>
+  )
+  return (
+    <Card
+      title="Under way"
+      note={
+        total > 0 &&
+        `${counted(total, 'partition')}, ${bytes(copiedBytes)} of ${bytes(totalBytes)} copied`
+      }
+      end={buttons}
+    >
+      {total === 0 && throttle !== undefined && (
+        <Notice tone="warn">{`A throttle of ${bytesPerSecond(throttle)} is still set. It also slows a throttled replica that has to catch up after a restart.`}</Notice>
+      )}
+      <Table
+        label="Moves"
+        rows={status.rows}
+        rowKey={row => `${row.topic}-${row.partition}`}
+        columns={moveColumns}
+        empty={
+          <Empty title="Nothing is moving">
+            A move copies partitions to other nodes while clients go on. Its plan says first how
+            much that is.
+          </Empty>
+        }
+      />
+      {pager}
+    </Card>
+  )
+}
+
+const Nodes = ({ nodes }: Status): VNode => (
+  <Card title="Spread" note="of the topics that you may describe">
+    <Table
+      label="Replicas and leaders of each node"
+      rows={nodes}
+      rowKey={row => row.id}
+      columns={[
+        { title: 'Node', cell: row => <a href={href(['nodes', row.id])}>Node {row.id}</a> },
+        {
+          title: 'State',
+          cell: row => (
+            <State tone={row.isLive ? 'good' : 'bad'}>{row.isLive ? 'Up' : 'Down'}</State>
+          ),
+        },
+        nodes.some(row => row.rack !== null) && { title: 'Rack', cell: row => row.rack },
+        { title: 'Replicas', isNumber: true, cell: row => count(row.replicas) },
+        { title: 'Leads', isNumber: true, cell: row => count(row.leaders) },
+        {
+          title: 'Is to lead',
+          hint: 'The partitions whose first replica it has',
+          isNumber: true,
+          cell: row => count(row.preferred),
+        },
+        { title: 'Throttle', isNumber: true, cell: row => bytesPerSecond(row.throttle) },
+      ]}
+    />
+  </Card>
+)
+
+function scheduleText(schedule: Status['schedule']): string {
+  if (schedule === null) return 'The schedule of elections needs DESCRIBE_CONFIGS on the cluster.'
+  return schedule.isOn
+    ? `The controller elects them every ${duration(schedule.intervalMs)} (leader.imbalance.check.interval.seconds).`
+    : 'The controller does not elect them by itself (auto.leader.rebalance.enable is false).'
+}
+
+const Leaders = ({ leaders, schedule }: Status): VNode => (
+  <Card
+    title="Preferred leaders"
+    note={`${count(leaders.partitionCount - leaders.unpreferredCount)} of ${count(leaders.partitionCount)} lead`}
+    end={<a href={href(['why'])}>Past elections →</a>}
+    foot={scheduleText(schedule)}
+  >
+    <div class="excerpt">
+      <Table
+        label="Partitions that their first replica does not lead"
+        rows={leaders.rows}
+        rowKey={row => `${row.topic}-${row.partition}`}
+        columns={[
+          { title: 'Partition', cell: partitionLink },
+          { title: 'Leader', cell: row => (row.leader < 0 ? 'none' : `node ${row.leader}`) },
+          {
+            title: 'Preferred',
+            cell: row => (
+              <State
+                tone={row.isElectable ? 'good' : 'warn'}
+              >{`node ${row.replicas[0]}, ${row.isElectable ? 'in sync' : 'not in sync'}`}</State>
+            ),
+          },
+        ]}
+        empty={<Empty title="Every partition is led by its first replica" />}
+      />
+    </div>
+  </Card>
+)
+
+/** `#/moves?topic=NAME` opens with a plan for that topic. */
+export function Moves(): VNode {
+  const { page, pager } = usePaged()
+  const [topic] = useQuery('topic', '')
+  const answer = useApi('moves', page, { keepsData: true })
+  return (
+    <>
+      <Title name="Moves">
+        <Opens label="Elect preferred leaders…">
+          {close => <ElectPreferred onClose={close} />}
+        </Opens>
+        <Opens label="Assign by hand…">{close => <AssignByHand onClose={close} />}</Opens>
+        <Opens label="Move replicas…" class="main">
+          {close => <SpreadTopics onClose={close} />}
+        </Opens>
+      </Title>
+      {topic !== '' && <SpreadTopics topic={topic} onClose={() => setQuery({ topic: null })} />}
+      <Loaded answer={answer}>
+        {status => (
+          <>
+            <Silent nodes={status.silent} />
+            <UnderWay status={status} pager={pager(status.total)} />
+            <div class="halves">
+              <Nodes {...status} />
+              <Leaders {...status} />
+            </div>
+          </>
+        )}
+      </Loaded>
+    </>
+  )
+}

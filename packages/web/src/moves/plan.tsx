@@ -1,0 +1,249 @@
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { useApi, useSettled, type PreviewOf } from '../api.ts'
+import { bytes, count } from '../format.ts'
+import { ListField, numberIn, TextField, Ticks } from '../inputs.tsx'
+import { ActionDialog, Filter, Pager, Table, visible } from '../kit/index.ts'
+import { go, href } from '../location.ts'
+
+export const megabyte = 1_000_000
+const limit = 100
+
+interface NodesProps {
+  readonly ids: readonly number[]
+  /** The nodes that are drawn as holding nothing yet, or nothing any more. */
+  readonly absent?: readonly number[]
+}
+
+export const Replicas = ({ ids, absent = [] }: NodesProps): VNode => (
+  <>
+    {ids.map((id, at) => (
+      <span key={id} class={`replica ${absent.includes(id) ? 'out' : at === 0 ? 'leader' : ''}`}>
+        {id}
+      </span>
+    ))}
+  </>
+)
+
+const Changes = ({ changes, changeCount }: PreviewOf<'actions/move-partitions'>): VNode => (
+  <>
+    <div class="excerpt">
+      <Table
+        label="The plan"
+        rows={changes}
+        rowKey={row => `${row.topic}-${row.partition}`}
+        columns={[
+          { title: 'Partition', cell: row => `${row.topic}-${row.partition}` },
+          { title: 'Now', cell: row => <Replicas ids={row.from} /> },
+          { title: 'Then', cell: row => <Replicas ids={row.to} /> },
+          { title: 'Copied to', cell: row => row.adding.join(', ') },
+          {
+            title: 'To copy',
+            isNumber: true,
+            cell: row => bytes(row.bytes === null ? null : row.bytes * row.adding.length),
+          },
+        ]}
+      />
+    </div>
+    {changeCount > changes.length && (
+      <small>And {count(changeCount - changes.length)} more partitions.</small>
+    )}
+  </>
+)
+
+const Throttle = (props: {
+  readonly value: string
+  readonly onChange: (value: string) => void
+}): VNode => <TextField label="Throttle, MB/s for each node" placeholder="none" {...props} />
+
+interface PlanProps {
+  /** The topic that is chosen at first. */
+  readonly topic?: string | undefined
+  readonly onClose: () => void
+}
+
+const showMoves = (): void => go(href(['moves']))
+
+const useChoices = (typed: string) =>
+  useApi(
+    'moves/choices',
+    { search: useSettled(typed), limit: 500 },
+    { everyMs: null, keepsData: true },
+  ).data
+
+/** Generates a plan that spreads topics evenly over nodes. */
+export function SpreadTopics({ topic, onClose }: PlanProps): VNode {
+  const [typed, setTyped] = useState('')
+  const data = useChoices(typed)
+  const [topics, setTopics] = useState(topic === undefined ? [] : [topic])
+  const [chosenNodes, setNodes] = useState<number[]>()
+  const [factor, setFactor] = useState('')
+  const [throttle, setThrottle] = useState('')
+  const offered = data?.topics.rows ?? []
+  const nodes = (chosenNodes ?? data?.nodes ?? []).toSorted((a, b) => a - b)
+  const input = {
+    topics: topics.toSorted(),
+    nodes,
+    replicationFactor: numberIn(factor),
+    throttle: numberIn(throttle, megabyte),
+  }
+  return (
+    <ActionDialog
+      title="Move replicas"
+      action="actions/spread-topics"
+      input={topics.length > 0 && nodes.length > 0 ? input : null}
+      verb="Start the move"
+      details={Changes}
+      onDone={showMoves}
+      onClose={onClose}
+      isLarge
+    >
+      <Ticks
+        label={`Topics: ${count(topics.length)} chosen`}
+        offered={offered}
+        ticked={topics}
+        onChange={setTopics}
+      >
+        <div class="row">
+          <Filter label="Filter topics" value={typed} onChange={setTyped} />
+          <button
+            type="button"
+            class="small"
+            onClick={() => setTopics([...new Set([...topics, ...offered])])}
+          >
+            All {count(offered.length)} shown
+          </button>
+          <button type="button" class="small" onClick={() => setTopics([])}>
+            None
+          </button>
+        </div>
+      </Ticks>
+      <Ticks
+        label="Spread them over the nodes"
+        offered={data?.nodes ?? []}
+        ticked={nodes}
+        onChange={setNodes}
+      />
+      <div class="fields">
+        <TextField
+          label="Replicas of each partition"
+          placeholder="as many as now"
+          value={factor}
+          onChange={setFactor}
+        />
+        <Throttle value={throttle} onChange={setThrottle} />
+      </div>
+    </ActionDialog>
+  )
+}
+
+/** What has been typed for each partition. */
+type Edits = Readonly<Record<number, string>>
+
+interface InputsProps {
+  readonly topic: string
+  readonly edits: Edits
+  readonly onChange: (edits: Edits) => void
+}
+
+function ReplicaInputs({ topic, edits, onChange }: InputsProps): VNode {
+  const [offset, setOffset] = useState(0)
+  const { data } = useApi(
+    'moves/choices',
+    { topic, offset, limit },
+    {
+      everyMs: null,
+    },
+  )
+  return (
+    <div class="excerpt">
+      <Table
+        label="Partitions"
+        rows={data?.partitions.rows ?? []}
+        rowKey={row => row.partition}
+        columns={[
+          { title: 'Partition', cell: row => String(row.partition) },
+          { title: 'Now', cell: row => <Replicas ids={row.replicas} /> },
+          {
+            title: 'Then; the first is to lead',
+            cell: ({ partition, replicas }) => (
+              <input
+                aria-label={`New replicas of ${visible(topic)}-${partition}`}
+                placeholder={replicas.join(',')}
+                value={edits[partition] ?? ''}
+                onInput={event => onChange({ ...edits, [partition]: event.currentTarget.value })}
+              />
+            ),
+          },
+        ]}
+      />
+      <Pager
+        offset={offset}
+        limit={limit}
+        total={data?.partitions.total ?? 0}
+        onChange={setOffset}
+      />
+    </div>
+  )
+}
+
+export function AssignByHand({ topic: given, onClose }: PlanProps): VNode {
+  const [typed, setTyped] = useState('')
+  const names = useChoices(typed)?.topics
+  const [chosen, setTopic] = useState(given)
+  const topic = chosen ?? names?.rows.find(name => !name.startsWith('__')) ?? names?.rows[0]
+  const [edits, setEdits] = useState<Edits>({})
+  const [throttle, setThrottle] = useState('')
+  const moves = Object.entries(edits).flatMap(([partition, text]) => {
+    const replicas = text.split(/[\s,]+/).flatMap(each => numberIn(each) ?? [])
+    return topic === undefined || replicas.length === 0
+      ? []
+      : { topic, partition: Number(partition), replicas }
+  })
+  const choose = (next: string | undefined): void => {
+    setTopic(next)
+    setEdits({})
+  }
+  const filter = (text: string): void => {
+    setTopic(topic)
+    setTyped(text)
+  }
+  const offered = [...new Set([topic ?? [], names?.rows ?? []].flat())].toSorted()
+  return (
+    <ActionDialog
+      title="Assign replicas by hand"
+      action="actions/move-partitions"
+      input={moves.length === 0 ? null : { moves, throttle: numberIn(throttle, megabyte) }}
+      verb="Start the move"
+      onDone={showMoves}
+      onClose={onClose}
+      isLarge
+    >
+      <div class="fields">
+        {(typed !== '' || (names?.total ?? 0) > 500) && (
+          <TextField label="Filter topics" value={typed} onChange={filter} />
+        )}
+        <ListField
+          label="Topic"
+          value={topic}
+          options={offered.map(name => [name, name])}
+          onChange={choose}
+        />
+        <Throttle value={throttle} onChange={setThrottle} />
+      </div>
+      {topic !== undefined && (
+        <ReplicaInputs key={topic} topic={topic} edits={edits} onChange={setEdits} />
+      )}
+    </ActionDialog>
+  )
+}
+
+export const ElectPreferred = ({ topic, onClose }: PlanProps): VNode => (
+  <ActionDialog
+    title="Elect preferred leaders"
+    action="actions/elect-preferred"
+    input={{ topic }}
+    verb="Elect"
+    onClose={onClose}
+  />
+)

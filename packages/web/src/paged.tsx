@@ -1,0 +1,34 @@
+/** What the paged lists of groups, clients, moves and access share. */
+import type { VNode } from 'preact'
+import { useSettled } from './api.ts'
+import { Filter, Pager } from './kit/index.ts'
+import { setQuery, useQuery } from './location.ts'
+
+const limit = 100
+
+/** Keeps the filter and the page in the address. */
+export function usePaged() {
+  const [typed] = useQuery('search', '')
+  const [from] = useQuery('from', '0')
+  const search = useSettled(typed)
+  const offset = /^\d{1,9}$/.test(from) ? Number(from) : 0
+  return {
+    search,
+    page: { offset, limit },
+    filter: (label: string): VNode => (
+      <Filter
+        label={label}
+        value={typed}
+        onChange={text => setQuery({ search: text, from: null })}
+      />
+    ),
+    pager: (total: number): VNode => (
+      <Pager
+        offset={offset}
+        limit={limit}
+        total={total}
+        onChange={next => setQuery({ from: next || null })}
+      />
+    ),
+  }
+}

@@ -1,0 +1,125 @@
+import { ClusterClient } from '@trimaran/client'
+import { assets } from '@trimaran/console/assets'
+import { serveConsole } from '@trimaran/console/serve'
+import { startCluster } from 'trimaran'
+import { expect, onTestFinished } from 'vitest'
+import { allowsHanging, begin, hang } from '../../../packages/cluster/test/support/transactions.ts'
+import { hostileText } from '../sample.ts'
+import { commit, fill, join, withAuthorizer } from '../support/admin-cluster.ts'
+import { Viewer } from '../viewer.ts'
+import { walk } from '../walk.ts'
+
+function clientOf({ bootstrapServers }: { readonly bootstrapServers: string }, clientId = 'shop') {
+  const client = new ClusterClient({ bootstrapServers, clientId })
+  onTestFinished(() => client.close())
+  return client
+}
+
+walk('a group is reset, and one with a hostile name is shown', async ({ cluster, viewer }) => {
+  const client = clientOf(cluster)
+  await cluster.createTopic({ name: 'refunds', partitions: 2 })
+  await fill(client, 'refunds', { count: 50 })
+  await commit(client, 'refunder', 'refunds', 50, 0)
+  await join(cluster.bootstrapServers, hostileText, 'hostile', hostileText)
+  await viewer.open('#/groups')
+  await viewer.sees('<img src=x')
+  expect(await viewer.faults('groups')).toEqual([])
+  await viewer.click(/<img src=x/)
+  await viewer.sees('Being read')
+  expect(await viewer.faults('group')).toEqual([])
+
+  await viewer.open('#/groups/refunder')
+  await viewer.click('Reset offsets…')
+  await viewer.sees('It reads 50 records again.')
+  await viewer.sees('trimaran groups reset refunder --topic refunds --to earliest --execute')
+  expect(await viewer.faults('reset')).toEqual([])
+  await viewer.confirm()
+  expect(cluster.lagOf('refunder')).toBe(50)
+})
+
+walk('a partition is moved, at first under a throttle', async ({ cluster, viewer }) => {
+  await cluster.createTopic({ name: 'archive', replicationFactor: 1 })
+  await fill(clientOf(cluster), 'archive', { count: 30, valueBytes: 100_000 })
+  const target = (cluster.leaderOf('archive', 0)! % 3) + 1
+  const { page } = viewer
+  await viewer.open('#/moves?topic=archive')
+  await page.getByLabel('Replicas of each partition').fill('3')
+  await viewer.sees('2 new replicas: 6 MB to copy.')
+  expect(await viewer.faults('plan')).toEqual([])
+  await viewer.click('Cancel')
+
+  await viewer.click('Assign by hand…')
+  await page.getByRole('combobox', { name: 'Topic' }).selectOption('archive')
+  await page.getByLabel('Throttle, MB/s').fill('0.001')
+  await page.getByLabel('New replicas of archive-0').fill(String(target))
+  await viewer.sees(`--replicas ${target} --throttle 1000`)
+  await viewer.shoot('by-hand', 'light')
+  await viewer.confirm()
+  await viewer.sees(`Copies to node ${target}`)
+  expect(await viewer.faults('moves')).toEqual([])
+  await viewer.click('Throttle…')
+  await page.getByLabel('MB/s for each node').fill('')
+  await viewer.sees('--unthrottle')
+  await viewer.confirm()
+  await viewer.sees('Nothing is moving')
+  expect(cluster.leaderOf('archive', 0)).toBe(target)
+})
+
+walk(
+  'a hanging transaction is aborted, and a user gets rights and a quota',
+  async ({ browser }) => {
+    await using cluster = await startCluster({
+      nodes: 1,
+      config: { ...allowsHanging, ...withAuthorizer },
+    })
+    const served = await serveConsole({ bootstrapServers: cluster.bootstrapServers, assets })
+    onTestFinished(() => served.close())
+    const client = clientOf(cluster, hostileText)
+    await cluster.createTopic({ name: 'orders' })
+    await hang(client, 'orders')
+    await begin(client, hostileText, 'orders')
+    const viewer = await Viewer.at(browser, served.link())
+    const { page } = viewer
+    onTestFinished(() => page.context().close())
+    const field = (name: string) => page.locator('dialog[open]').getByLabel(name, { exact: true })
+
+    await viewer.open('#/clients')
+    await viewer.sees('<img src=x')
+    expect(await viewer.faults('clients')).toEqual([])
+    await viewer.click('Transactions')
+    await viewer.sees('Hangs')
+    expect(await viewer.faults('transactions')).toEqual([])
+    await viewer.click('Abort…')
+    await field('Type the name to confirm').fill('orders')
+    await viewer.confirm()
+    await page.getByText('Hangs:').waitFor({ state: 'detached' })
+
+    await viewer.open('#/access/users')
+    await viewer.click('Add user…')
+    await field('Name').fill(hostileText)
+    await field('Password').fill('open-sesame')
+    await viewer.confirm()
+    await viewer.sees('4,096 iterations')
+    expect(await viewer.faults('users')).toEqual([])
+
+    await viewer.open('#/access?user=ann&name=orders')
+    await viewer.click('Add ACL…')
+    await field('User').fill('*')
+    await field('Name').fill('orders')
+    await field('read').check()
+    await viewer.sees('acls allow')
+    await viewer.shoot('add-acl', 'light')
+    await viewer.confirm()
+    await viewer.sees('by the ACL "allow User:* read on topic orders"')
+    expect(await viewer.faults('acls')).toEqual([])
+
+    await viewer.click('Quotas')
+    await viewer.click('Set quota…')
+    await field('Limit, MB/s').fill('2.5')
+    await field('Client id').fill(hostileText)
+    await viewer.sees('producer_byte_rate=2500000')
+    await viewer.confirm()
+    await viewer.sees('2.5 MB/s')
+    expect(await viewer.faults('quotas')).toEqual([])
+  },
+)
