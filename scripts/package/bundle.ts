@@ -42,6 +42,9 @@ function chunkOf(id: string): string | null {
   if (own !== undefined) return own[1]
   // Only OAUTHBEARER needs these, and they import its library.
   if (/packages\/server\/src\/ports\/(token-verifier|jwks)\.ts$/.test(id)) return 'token-verifier'
+  // A node loads these at the first visit of its console. The rest of that package is for the worker alone.
+  if (/packages\/console\/src\/(exchange|front|host)\.ts$/.test(id)) return 'console-front'
+  if (id.includes('packages/server/src/console/visited/')) return 'console-thread'
   const library = libraryOf(id)
   if (library !== null) return libraryChunks.find(([names]) => names.test(library))?.[1] ?? 'level'
   const [, name, part] = /packages\/([a-z]+)\/src\/(?:([a-z-]+)\/)?/.exec(id) ?? []

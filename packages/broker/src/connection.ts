@@ -28,6 +28,8 @@ export interface ConnectionContext {
   sasl?: SaslSession | undefined
   /** Without a ceiling only the ACLs restrict the connection. It never changes. */
   readonly ceiling?: Ceiling | undefined
+  /** The console's own sampler, which only its ceiling restricts. It has no user whose ACLs could count. */
+  readonly isObserver?: boolean
   readonly remoteAddress: string
   readonly closed: boolean
   /** When the request that is being handled arrived, on the node's monotonic clock. */

@@ -1,29 +1,45 @@
-import { ClientError, type ClientSecurity } from '@trimaran/client'
+import {
+  ClientError,
+  type ClientOptions,
+  type ClientSecurity,
+  ClusterClient,
+} from '@trimaran/client'
 import type { PasswordLogin } from '@trimaran/client/security'
 import type { Account } from './host.ts'
+import { clientId } from './scopes.ts'
 
-export type Mechanism = PasswordLogin['mechanism']
+type Mechanism = PasswordLogin['mechanism']
 
 /** These come first that do not show the password to the broker. */
 export const passwordMechanisms: readonly Mechanism[] = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN']
 
-/** A user may have a password for only one mechanism, so each is tried. Returns null if all are refused. */
-export async function byAnyMechanism<T>(
+/** A refused certificate is a problem of the same kind, but not the user's. */
+const isRefusedLogin = (error: unknown): boolean =>
+  error instanceof ClientError &&
+  error.problem.kind === 'authentication' &&
+  /^The login to | does not take /.test(error.message)
+
+/**
+ * Lets a broker check a password. A user may have one for only some mechanisms, so each is tried. Returns the security
+ * with which the login has succeeded, or null.
+ */
+export async function logInOver(
+  options: ClientOptions,
   mechanisms: readonly Mechanism[],
   { user, password }: Account,
-  attempt: (sasl: NonNullable<ClientSecurity['sasl']>) => Promise<T>,
-): Promise<T | null> {
+): Promise<ClientSecurity | null> {
   // PLAIN separates its parts with this character.
   if (user === '' || `${user}${password}`.includes('\0')) return null
   for (const mechanism of mechanisms) {
+    const security = { ...options.security, sasl: { mechanism, username: user, password } }
+    const client = new ClusterClient({ ...options, clientId, security })
     try {
-      return await attempt({ mechanism, username: user, password })
+      await client.anyBroker()
+      return security
     } catch (error) {
-      const isRefused =
-        error instanceof ClientError &&
-        error.problem.kind === 'authentication' &&
-        /^The login to | does not take /.test(error.message)
-      if (!isRefused) throw error
+      if (!isRefusedLogin(error)) throw error
+    } finally {
+      await client.close()
     }
   }
   return null

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { hostname } from 'node:os'
-import { type ClientSecurity, ClusterClient, parseBootstrap } from '@trimaran/client'
+import { type ClientSecurity, parseBootstrap } from '@trimaran/client'
 import type { Dial } from '@trimaran/client/channel'
 import { anonymous, userPrincipal } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
@@ -11,11 +11,10 @@ import { isFromForeignSite, isLoopback, isOwnHost, type Sites } from '@trimaran/
 import { failedReply, type Reply } from './exchange.ts'
 import { Front, send } from './front.ts'
 import { type Account, type Assets, type Host, type Login, newMemory, type Policy } from './host.ts'
-import { linkOf, newSecret } from './link-codes.ts'
-import { byAnyMechanism, passwordMechanisms } from './password-login.ts'
+import { linkOf, newSecret } from '@trimaran/security/link-codes'
+import { logInOver, passwordMechanisms } from './password-login.ts'
 import type { ConsoleSettings } from './route.ts'
 import { Router } from './router.ts'
-import { clientId } from './scopes.ts'
 
 export interface ConsoleOptions extends Pick<Host, 'moreRoutes' | 'moreEvents' | 'isLab'> {
   readonly bootstrapServers: string
@@ -62,14 +61,14 @@ function policyOf({ security = {}, hasSasl = false, account, isLab }: ConsoleOpt
   }
 }
 
-function logIn(options: ConsoleOptions, account: Account): Promise<Login | null> {
-  const { bootstrapServers, dial } = options
-  return byAnyMechanism(passwordMechanisms, account, async sasl => {
-    const security = { ...options.security, sasl }
-    const client = new ClusterClient({ bootstrapServers, clientId, security, dial })
-    await client.anyBroker().finally(() => client.close())
-    return { principal: userPrincipal(account.user), security, endsMs: Infinity }
-  })
+async function logIn(options: ConsoleOptions, account: Account): Promise<Login | null> {
+  const { bootstrapServers, dial, security: given } = options
+  const security = await logInOver(
+    { bootstrapServers, dial, security: given },
+    passwordMechanisms,
+    account,
+  )
+  return security && { principal: userPrincipal(account.user), security, endsMs: Infinity }
 }
 
 function hostOf(options: ConsoleOptions): Host {
@@ -150,7 +149,7 @@ export async function serveConsole(options: ConsoleOptions): Promise<ServedConso
   return {
     url,
     key,
-    link: () => (key === null ? `${url}/` : linkOf(url, key)),
+    link: () => linkOf(url, key),
     async close() {
       server.close()
       server.closeAllConnections()

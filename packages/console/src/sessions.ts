@@ -2,7 +2,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { Question } from './exchange.ts'
 import type { Account, Host, Identity, Login } from './host.ts'
-import { madeMsOf, newSecret } from './link-codes.ts'
+import { madeMsOf, newSecret } from '@trimaran/security/link-codes'
 import { Refusal } from './refusal.ts'
 import { type Ceiling, ceilings } from './rights.ts'
 

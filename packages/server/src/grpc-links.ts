@@ -21,6 +21,7 @@ import {
 import type {
   Direction,
   Lane,
+  LinkQuality,
   PeerAddress,
   PeerLinks,
   PeerReceiver,
@@ -74,6 +75,7 @@ interface Link {
   readonly stream: LinkStream
   readonly framing: Framing
   readonly incarnationId: Uuid
+  readonly relaysClients: boolean
 }
 
 interface Peer {
@@ -236,6 +238,14 @@ export class GrpcLinks implements PeerLinks {
     return latestTransfer(framings, lane, direction)
   }
 
+  qualityOf(nodeId: NodeId): LinkQuality | null {
+    const links = this.#peers.get(nodeId)?.links ?? []
+    if (links.length === 0) return null
+    const isPlain = links.some(({ stream }) => !this.#transport.isSecured(stream))
+    const relaysClients = links.every(link => link.relaysClients)
+    return { relaysClients, isBelowOwnSecurity: isPlain && this.guard !== null }
+  }
+
   unreachable(): readonly UnreachablePeer[] {
     return this.#troubles.unreachable()
   }
@@ -298,6 +308,7 @@ export class GrpcLinks implements PeerLinks {
         port,
         toNodeId,
         hasLanes: true,
+        relaysClients: true,
         authorizerDigest: this.#options.authorizerDigest ?? '',
       },
     })
@@ -505,7 +516,7 @@ export class GrpcLinks implements PeerLinks {
   }
 
   #established(peer: Peer, stream: LinkStream, hello: Hello): void {
-    const { incarnationId, hasLanes } = hello
+    const { incarnationId, hasLanes, relaysClients } = hello
     const isFirst = peer.links.length === 0
     const ports = {
       clock: this.#options.clock,
@@ -513,7 +524,7 @@ export class GrpcLinks implements PeerLinks {
       quorumFrameMoved: (way: Direction) => this.#receiver?.quorumFrameMoved?.(peer.nodeId, way),
     }
     const framing = hasLanes ? new LaneFraming(ports) : new ChunkFraming(ports)
-    peer.links.push({ stream, framing, incarnationId })
+    peer.links.push({ stream, framing, incarnationId, relaysClients })
     peer.cancelJudgement()
     peer.suspect = false
     peer.refusal = null

@@ -10,6 +10,7 @@ import { connectionRules } from './config/connection-rules.ts'
 import type { DirectoryIdentity } from './config/data-directory.ts'
 import type { ServerConfig } from './config/server-config.ts'
 import type { NamedAddress, VoterAddress } from './config/listeners.ts'
+import { InnerRequests } from './console/inner-requests.ts'
 import { GrpcLinks } from './grpc-links.ts'
 import type { Journal } from './journal/journal.ts'
 import { openLinkGuard } from './link-security/open-guard.ts'
@@ -68,6 +69,8 @@ export interface NodeHostOptions {
  * One node with its sockets. It opens the ports and the storage first, all at once, and then builds the node on them.
  */
 export class NodeHost {
+  /** Handles the requests of consoles. */
+  readonly inner: InnerRequests
   readonly #options: NodeHostOptions
   readonly #links: GrpcLinks
   readonly #listener: KafkaListener
@@ -161,6 +164,7 @@ export class NodeHost {
     this.#options = options
     this.#links = opened.links
     this.#listener = opened.listener
+    this.inner = new InnerRequests(options.config, opened.listener)
     this.#storage = opened.storage
     this.#bound = opened.bound
     this.#started = opened.started
@@ -245,6 +249,7 @@ export class NodeHost {
       logEvent,
       journal,
       onFatal,
+      answerClient: request => this.inner.answer(request, null),
       metrics: this.#metrics,
       clients: this.#listener,
       checkStores: tls?.check.bind(tls),

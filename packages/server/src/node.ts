@@ -2,6 +2,7 @@ import {
   ClusterError,
   type ClusterEvent,
   type Hashing,
+  type HostPort,
   type NodeId,
   type Tell,
 } from '@trimaran/common'
@@ -55,6 +56,12 @@ import { StartGate } from './node/start-gate.ts'
 import { hashingWith } from './ports/hashing.ts'
 import { brokerServers, PeerBrokerChannel } from './rpc/broker-channel.ts'
 import { checkSender } from './rpc/check-sender.ts'
+import {
+  type ClientRequest,
+  type ClientResponse,
+  relayTo,
+  serveRelayed,
+} from './rpc/client-request.ts'
 import { PeerControllerChannel } from './rpc/controller-channel.ts'
 import { decodeEnvelope, encodeEnvelope, isBrokerCall } from './rpc/envelope.ts'
 import type { PeerRequestKind, PeerRequests } from './rpc/envelope.ts'
@@ -232,6 +239,18 @@ export class ClusterNode {
       if (this.#failStop.isHalted) throw new CloseConnection('the node is stopping')
       return response
     })
+  }
+
+  /** Has another node handle a request of this node's console. */
+  relay(to: NodeId, request: ClientRequest, timeoutMs: number): Promise<ClientResponse> {
+    return relayTo(to, this.#options.links, () =>
+      this.#rpc.request(to, 'clientRequest', request, timeoutMs),
+    )
+  }
+
+  /** Returns where another node takes links; null if that is unknown. */
+  addressOf(nodeId: NodeId): HostPort | null {
+    return this.#addresses.addressOf(nodeId)
   }
 
   /**
@@ -552,6 +571,7 @@ export class ClusterNode {
     try {
       checkSender(from, request)
       const kind: PeerRequestKind = call
+      if (kind === 'clientRequest') return await serveRelayed(from, request as never, this.#options)
       if (!isBrokerCall(kind)) {
         const controller = await this.#activation.whenActive()
         return await controller.request(kind, request as never)

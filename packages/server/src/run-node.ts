@@ -7,6 +7,7 @@ import type { ServerConfig } from './config/server-config.ts'
 import type { Environment } from './config/environment.ts'
 import { ClusterError } from '@trimaran/common'
 import type { HostPort, LogEvent, Random } from '@trimaran/common'
+import type { ConsoleDoor, ConsoleNode } from './console/door.ts'
 import type { FaultSwitches } from './faults/switches.ts'
 import type { StoredMeeting } from './config/zookeeper.ts'
 import type { MeetingPorts } from './meeting/meeting.ts'
@@ -30,6 +31,8 @@ export interface RunNodeOptions {
   readonly outputFile?: string
   /** This is called when the HTTP listener answers, which is long before a node with large logs is open. */
   readonly onHttp?: (address: HostPort) => void
+  /** What runs this node, so that the console's advice names the right commands. */
+  readonly startedBy?: ConsoleNode['startedBy']
   readonly onStarted?: (node: StartedNode) => void
 }
 
@@ -76,7 +79,7 @@ export async function runNode(options: RunNodeOptions): Promise<void> {
 /** Works like `runNode`, for a caller that looks at the configuration first. */
 export async function runConfiguredNode(
   config: ServerConfig,
-  options: Pick<RunNodeOptions, 'logFile' | 'outputFile' | 'onHttp' | 'onStarted'>,
+  options: Pick<RunNodeOptions, 'logFile' | 'outputFile' | 'onHttp' | 'onStarted' | 'startedBy'>,
 ): Promise<void> {
   widenThreadPool()
   const { joinLoggers, openLogger } = await import('./ports/logger.ts')
@@ -181,14 +184,14 @@ function dieOnUnhandledErrors(logger: Logger, lastWords: LastWords): (error: unk
   return die
 }
 
-interface OpenOptions extends Pick<RunNodeOptions, 'onHttp' | 'onStarted'> {
+interface OpenOptions extends Pick<RunNodeOptions, 'onHttp' | 'onStarted' | 'startedBy'> {
   readonly die: (error: unknown) => never
   readonly lastWords: LastWords
   readonly stored: StoredMeeting | null
 }
 
 async function open(given: ServerConfig, logger: Logger, options: OpenOptions): Promise<NodeHost> {
-  const { die, stored, onHttp, onStarted } = options
+  const { die, stored, onHttp } = options
   const startMs = performance.now()
   const { logEvent } = logger
   for (const { level, phrase, fields } of given.notices) logEvent(level, phrase, fields)
@@ -212,8 +215,15 @@ async function open(given: ServerConfig, logger: Logger, options: OpenOptions): 
   const room = new Room(given, logEvent)
   const faults = given.testFaults ? await openFaults(logger, random) : null
   let host: NodeHost | null = null
+  let door: ConsoleDoor | null = null
   // This comes first: a supervisor that restarts what hangs must hear from a node that waits, or recovers its logs.
-  await answerHttp(given, { faults, node: () => host?.node ?? null, logEvent, onHttp })
+  await answerHttp(given, {
+    faults,
+    node: () => host?.node ?? null,
+    door: () => door,
+    logEvent,
+    onHttp,
+  })
   const { config, clusterId } = await claim(given, stored, room, {
     random,
     logEvent,
@@ -236,7 +246,10 @@ async function open(given: ServerConfig, logger: Logger, options: OpenOptions): 
     // A cluster id that is drawn now cannot be that of other nodes.
     foundingDelayMs: given.clusterId === null && stored?.isNew !== false ? 0 : foundingDelayMs,
   })
+  // The key is written before the node serves, since `cluster up` reads it then.
+  const openDoor = await prepareConsole(config, logEvent, options.startedBy)
   const node = host.start(config.voters)
+  door = openDoor(host)
   if (config.tunesV8) await tuneV8(random, config.memory)
   logEvent('info', 'node started', {
     clusterId,
@@ -248,14 +261,22 @@ async function open(given: ServerConfig, logger: Logger, options: OpenOptions): 
     elapsedMs: Math.round(performance.now() - startMs),
     metadataOffset: node.image.endOffset,
   })
-  const { endpoints } = host
+  afterStart(node, { config, clusterId, endpoints: host.endpoints, logEvent }, options)
+  return host
+}
+
+function afterStart(
+  node: ClusterNode,
+  started: Omit<StartedNode, 'whenServing' | 'becomeVoter'>,
+  { stored, onStarted }: OpenOptions,
+): void {
+  const { config, logEvent } = started
   const whenServing = (): Promise<void> => unfenced(node)
   const becomeVoter = async (): Promise<void> =>
     (await import('./meeting/voters.ts')).becomeVoter(node, config.nodeId)
   if (stored !== null) void becomeVoter()
-  onStarted?.({ config, clusterId, endpoints, logEvent, whenServing, becomeVoter })
+  onStarted?.({ ...started, whenServing, becomeVoter })
   if (config.initialTopics.length > 0) void createInitialTopics(config, node, logEvent)
-  return host
 }
 
 /** Settles which node of which cluster this is, and writes it into the data directory. */
@@ -285,7 +306,27 @@ async function unfenced(node: ClusterNode): Promise<void> {
   await node.whenImage(() => node.broker?.isAdmitted ?? true)
 }
 
+async function prepareConsole(
+  config: ServerConfig,
+  logEvent: LogEvent,
+  startedBy: ConsoleNode['startedBy'] = 'unknown',
+): Promise<(host: NodeHost) => ConsoleDoor | null> {
+  const own = (await import('./config/console-config.ts')).consoleConfigOf(config)
+  if (own === null) return () => null
+  const [{ ConsoleDoor: Door }, { keepKey }] = await Promise.all([
+    import('./console/door.ts'),
+    import('./console/key-file.ts'),
+  ])
+  const noKey = (err: unknown): null => {
+    logEvent('warn', 'the console has no key, so no link logs in to it', { err })
+    return null
+  }
+  const key = own.hasKey ? await keepKey(config.dataDirectory).catch(noKey) : null
+  return host => new Door({ config, own, host, key, startedBy, logEvent })
+}
+
 interface HttpOptions {
+  readonly door: () => ConsoleDoor | null
   readonly onHttp: RunNodeOptions['onHttp'] | undefined
   readonly faults: FaultSwitches | null
   readonly node: () => ClusterNode | null
@@ -295,12 +336,13 @@ interface HttpOptions {
 async function answerHttp(config: ServerConfig, options: HttpOptions): Promise<void> {
   const { httpListener } = config
   if (httpListener === null) return
-  const { faults, node, logEvent, onHttp } = options
+  const { faults, node, door, logEvent, onHttp } = options
+  const hasConsole = (await import('./config/console-config.ts')).consoleConfigOf(config) !== null
   const { serveHttp } = await import('./http/http-server.ts')
   const { httpAccessOf } = await import('./config/http-access.ts')
   const access = await httpAccessOf(config)
   const serve = (address: HostPort): Promise<HttpServer> =>
-    serveHttp(address, node, faults?.answer.bind(faults), access)
+    serveHttp(address, node, faults?.answer.bind(faults), access, hasConsole ? door : null)
   const { port } = await serve(httpListener).catch((error: unknown) => {
     if (httpListener.isSpare !== true) throw error
     return serve({ ...httpListener, port: 0 })

@@ -130,7 +130,7 @@ test('records of any size are taken, other frames and queues have limits, and ea
   expect(receive(encodePart(3, frameBytesMax + 1, piece))()).toBeNull()
   for (const message of [
     encodePart(0, frameBytesMax + 1, piece),
-    encodePart(4, 100, piece),
+    encodePart(5, 100, piece),
     encodePart(0, 5, piece),
     encodeReceipt(1),
   ])

@@ -47,7 +47,8 @@ export class Gate {
 
   callerOf(connection: ConnectionContext, api: string, { clientId }: RequestHeader): Caller {
     if (this.#settings === null && connection.ceiling === undefined) return unrestricted
-    const authorizer = this.#authorizer()
+    const isObserver = connection.isObserver === true && connection.ceiling !== undefined
+    const authorizer = isObserver ? null : this.#authorizer()
     let rights = this.#rights.get(connection)
     if (rights === undefined || rights.authorizer !== authorizer) {
       rights = { connection, authorizer, topics: { read: new Set(), write: new Set() } }

@@ -76,6 +76,11 @@ export class SaslSession {
     return this.#state === 'failed'
   }
 
+  /** When the session ends, on the monotonic clock. */
+  get endsMs(): number {
+    return this.#endsMs
+  }
+
   get awaitsRawMessage(): boolean {
     return this.#isRaw && this.#state === 'exchange'
   }

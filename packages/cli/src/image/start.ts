@@ -45,6 +45,7 @@ export async function startContainer(args: readonly string[], given: Variables):
   await runConfiguredNode(
     { ...config, notices: [notice, ...ofStores, ...config.notices] },
     {
+      startedBy: 'container',
       onHttp: writeHealthAddress,
       onStarted(node) {
         announce(node, null)

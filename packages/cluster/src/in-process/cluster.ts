@@ -56,6 +56,7 @@ const argumentCounts = {
   topicNames: 0,
   groupIds: 0,
   credentials: 1,
+  consoleLink: 1,
   node: 1,
   kill: 1,
   restart: 1,
@@ -135,6 +136,7 @@ export class Cluster implements AsyncDisposable {
     this.#requests = new RequestFaults(this.#clock)
     this.#context = {
       clusterId: this.#clusterId,
+      hasConsole: options.console === true,
       clock: this.#clock,
       random,
       logEvent: this.#refusals.watching(this.#logEvent),
@@ -170,6 +172,16 @@ export class Cluster implements AsyncDisposable {
   /** The same addresses in one string, as Kafka's own tools want them. */
   get bootstrapServers(): string {
     return this.brokers.join(',')
+  }
+
+  /** The address of the console on the first node that runs, without a slash at its end. It needs `console: true`. */
+  get consoleUrl(): string {
+    return this.#members.consoleOf().url
+  }
+
+  /** Returns an address that logs one browser in to a node's console. With `security` it leads to the form. */
+  consoleLink(nodeId?: NodeId): string {
+    return this.#members.consoleOf(nodeId).link
   }
 
   /**

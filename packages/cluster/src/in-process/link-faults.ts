@@ -2,6 +2,7 @@ import type { HostPort, NodeId } from '@trimaran/common'
 import type {
   Direction,
   Lane,
+  LinkQuality,
   PeerAddress,
   PeerLinks,
   PeerReceiver,
@@ -136,6 +137,10 @@ class FaultyLinks implements PeerLinks {
 
   transfer(peer: NodeId, lane: Lane, direction: Direction): Transfer | null {
     return this.#links.transfer?.(peer, lane, direction) ?? null
+  }
+
+  qualityOf(peer: NodeId): LinkQuality | null {
+    return this.#links.qualityOf?.(peer) ?? null
   }
 
   send(to: NodeId, frame: readonly Uint8Array[], lane?: Lane): boolean {

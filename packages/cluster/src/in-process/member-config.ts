@@ -43,6 +43,10 @@ export function memberConfig(
       ...given,
       // The cluster's own client stays a super user.
       ...(superUsers.length > 1 && { 'super.users': superUsers.join(';') }),
+      ...(options.console === true && {
+        'http.listener': `${loopbackHost}:0`,
+        'console.enable': 'true',
+      }),
       'node.id': String(nodeId),
       'process.roles': 'broker,controller',
       listeners: `${secured?.protocol ?? 'PLAINTEXT'}://${loopbackHost}:${ports?.[nodeId - 1] ?? 0},CONTROLLER://${loopbackHost}:0`,

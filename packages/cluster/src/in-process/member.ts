@@ -8,6 +8,7 @@ import { MemoryStorage, openDiskStorage } from '@trimaran/server/node-storage'
 import { systemClock } from '@trimaran/server/ports/clock'
 import type { LinkFaults } from './link-faults.ts'
 import { loopbackHost, type MemberPorts, onPorts } from './member-config.ts'
+import { MemberConsole } from './member-console.ts'
 import { PauseGate } from './pause-gate.ts'
 import type { RequestFaults } from './request-faults.ts'
 
@@ -15,6 +16,7 @@ export type MemberState = 'running' | 'paused' | 'stopped' | 'killed'
 
 export interface MemberContext {
   readonly clusterId: string
+  readonly hasConsole: boolean
   readonly clock: Clock
   readonly random: Random
   readonly logEvent: LogEvent
@@ -27,6 +29,7 @@ export interface MemberContext {
 /** One node of the cluster. Its ports and the data on its disk outlive its restarts. */
 export class Member {
   readonly nodeId: NodeId
+  readonly console: MemberConsole | null
   readonly #config: ServerConfig
   readonly #context: MemberContext
   readonly #memory: MemoryStorage | null
@@ -37,6 +40,7 @@ export class Member {
 
   constructor(nodeId: NodeId, config: ServerConfig, inMemory: boolean, context: MemberContext) {
     this.nodeId = nodeId
+    this.console = context.hasConsole ? new MemberConsole() : null
     this.#config = config
     this.#context = context
     const { clusterId, random } = context
@@ -101,6 +105,9 @@ export class Member {
     })
     this.#host = host
     this.#ports = { client: host.boundPorts.clients[0] ?? 0, node: host.boundPorts.nodes }
+    await this.console?.open(this.#config, host, (level, phrase, fields) =>
+      logEvent(level, phrase, { nodeId, ...fields }),
+    )
   }
 
   start(voters: readonly VoterAddress[]): void {
@@ -110,7 +117,7 @@ export class Member {
 
   async kill(): Promise<void> {
     const host = this.#down('killed')
-    await host?.kill()
+    await Promise.all([host?.kill(), this.console?.close()])
   }
 
   async shutdown(options: { readonly handOver?: boolean } = {}): Promise<void> {
@@ -122,7 +129,7 @@ export class Member {
     this.#host = null
     this.#state = 'stopped'
     // The node still needs its links to hand over its leaderships.
-    await host?.shutdown(options)
+    await Promise.all([host?.shutdown(options), this.console?.close()])
     if (this.#host === null) this.#context.links.killed(this.nodeId)
   }
 

@@ -5,6 +5,7 @@ import type { ClusterNode } from '@trimaran/server/node'
 import { shown } from '../warnings.ts'
 import type { LinkFaults } from './link-faults.ts'
 import type { Member } from './member.ts'
+import type { MemberConsole } from './member-console.ts'
 
 export class Members {
   readonly #byId = new Map<NodeId, Member>()
@@ -76,6 +77,16 @@ export class Members {
   /** Returns the node with this id, or null if it is down: the metadata may name such a leader, or −1 for none. */
   liveNode(nodeId: NodeId): ClusterNode | null {
     return this.#byId.get(nodeId)?.node ?? null
+  }
+
+  consoleOf(nodeId?: NodeId): MemberConsole {
+    const running = this.all.find(({ state }) => state === 'running')
+    const { console } = this.get(nodeId ?? running?.nodeId ?? 1)
+    if (console !== null) return console
+    throw new ClusterError(
+      'BAD_CONFIG',
+      'this cluster has no console; start it with { console: true }',
+    )
   }
 
   get downText(): string {

@@ -99,6 +99,7 @@ export function checkStart(options: StartClusterOptions): void {
       ),
       config: may(brokerConfig),
       security: may(security),
+      console: may(is('true or false', value => typeof value === 'boolean')),
       logLevel: may(
         tolerating(
           value => value === null || isLogLevel(String(value as string).toLowerCase()),

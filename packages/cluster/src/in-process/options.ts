@@ -28,6 +28,8 @@ export interface StartClusterOptions {
   readonly logLevel?: LogLevel | 'silent'
   /** Makes clients log in, and checks their rights. `true` takes the defaults of all `SecurityOptions`. */
   readonly security?: boolean | SecurityOptions
+  /** Makes each node serve the console on a free port of loopback; see `consoleUrl`. */
+  readonly console?: boolean
 }
 
 /** How clients log in to a cluster for tests, and as whom. Its certificates are made at its start. */

@@ -31,6 +31,7 @@ await runNode({
   configFile: process.argv[2] ?? null,
   overrides: JSON.parse(process.argv[3] ?? '{}') as Record<string, string>,
   environment: process.env,
+  startedBy: 'cluster up',
   outputFile: join(dirname(process.argv[2] ?? ''), 'node.log'),
 }).catch((error: unknown) => {
   process.stderr.write(`error: ${error instanceof Error ? error.message : String(error)}\n`)

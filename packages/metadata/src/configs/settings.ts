@@ -7,9 +7,17 @@ export const ownConfigs: ReadonlyMap<string, ConfigDef> = parseTable(
   `
 allow.everyone.if.no.acl.found | string | false | R |  | If true, the authorizer allows everything on a resource that no ACL matches.
 compressed.batches.inspect | boolean | true | R |  | Whether compressed batches are unpacked and checked even if their topic does not need their content.
+console.always.on | boolean | false | R |  | Whether the console runs from the node's start, so that its curves do not begin with the first visit.
+console.enable | boolean | true | R |  | Whether http.listener serves the console.
+console.listener.name | string | null | R |  | The listener whose users and addresses the console has; by default the first that is not between brokers.
+console.password | password | null | R |  | The password of console.user.
+console.read.only | boolean | false | R |  | If true, nobody can change anything in the console.
+console.schema.dir | string | null | R |  | A directory with the Avro schemas and Protobuf descriptor sets by which the console decodes records.
+console.schema.registry.url | password | null | R |  | The schema registry by which the console decodes records; it may have a user and a password.
+console.user | string | null | R |  | In a cluster without SASL and ACLs, only this user may open the console.
 disk.reserve.bytes | long | -1 | R | >=-1 | Producers are refused while the volume of the logs has fewer bytes free; -1 lets it follow from the volume's size.
 http.allowed.hosts | list |  | R |  | Further names under which http.listener is asked, and sites whose pages may ask it.
-http.listener | string | null | R |  | The host:port of /healthz, /metrics and /status, which are not served without it.
+http.listener | string | null | R |  | The host:port of the console, /healthz, /metrics and /status, which are not served without it.
 http.token | password | null | R |  | With this token other machines may read /status, /metrics, /jolokia and /profile of a secured node.
 http.token.file | string | null | R |  | A file that holds http.token.
 initial.acls | string | null | R |  | The ACLs that the cluster begins with; they are recorded once.

@@ -3,6 +3,7 @@ import { uuidFromBytes } from '@trimaran/common'
 import type { HostPort, LogLevel, NodeId, Uuid } from '@trimaran/common'
 import { type InitialSecurity, settingDef, Settings } from '@trimaran/metadata'
 import { authorizerNotices } from './authorizer-notices.ts'
+import { consoleConfigOf } from './console-config.ts'
 import type { ListenerLimits } from '../listener/kafka-listener.ts'
 import { settleEmptyValues } from './empty-values.ts'
 import { type Environment, readEnvironment } from './environment.ts'
@@ -89,6 +90,13 @@ const defaultHeartbeatIntervalMs = 500
 
 /** Later sources win: defaults, file, environment, overrides. Throws BAD_CONFIG with the key and its valid values. */
 export function loadConfig(sources: ConfigSources): ServerConfig {
+  const config = configOf(sources)
+  const notices = [...config.notices]
+  consoleConfigOf(config, notices)
+  return { ...config, notices }
+}
+
+function configOf(sources: ConfigSources): ServerConfig {
   const { given, fromEnvironment, isDerived, notices } = readSources(sources)
   const givenId = nodeIdOf(given)
   const nodeId = givenId ?? 1

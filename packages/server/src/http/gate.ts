@@ -30,6 +30,8 @@ export interface Visit {
   readonly maySeeNames: boolean
 }
 
+export const isConsolePath = (path: string): boolean => /^\/(?:$|assets\/|api\/)/.test(path)
+
 export const isJolokiaPath = (path: string): boolean => /^\/jolokia(?:\/|$)/.test(path)
 
 /** Decides what a request may have. `boundAddress` is the address on which the server listens. */
@@ -46,14 +48,15 @@ export function admit(request: IncomingMessage, access: HttpAccess, boundAddress
   const maySeeNames = !isForeignSite && (isTrusted || !access.isSecured)
   const visit = { path, isTrusted, maySeeNames, refusal: null }
   const refuse = (status: number, text: string): Visit => ({ ...visit, refusal: { status, text } })
-  if (path === '/healthz' || path === '/livez') return visit
+  if (path === '/healthz' || path === '/livez' || path === '/api/health') return visit
   // Monitors find a node under names that it cannot know.
   const isForMonitors = (path === '/metrics' || isJolokiaPath(path)) && !isLoopback(boundAddress)
   if (!isKnownHost && !isForMonitors)
     return refuse(421, 'this node does not know that host name; add it to http.allowed.hosts')
   if (isForeignSite)
     return refuse(403, 'pages of other sites may not ask; name the site in http.allowed.hosts')
-  if (maySeeNames) return visit
+  // The console has logins of its own, and its page is the form for them.
+  if (maySeeNames || isConsolePath(path)) return visit
   return refuse(
     401,
     'this node is secured: ask on its own machine, or send its http.token as "Authorization: Bearer TOKEN"',

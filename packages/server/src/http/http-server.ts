@@ -4,8 +4,16 @@ import { itemMetricsText } from '@trimaran/broker'
 import { ClusterError, type HostPort } from '@trimaran/common'
 import { clusterText } from './cluster-series.ts'
 import { ConnectionTable } from './connection-table.ts'
-import { admit, type HttpAccess, isJolokiaPath, openAccess, type Visit } from './gate.ts'
+import {
+  admit,
+  type HttpAccess,
+  isConsolePath,
+  isJolokiaPath,
+  openAccess,
+  type Visit,
+} from './gate.ts'
 import { answerJolokia } from './jolokia/answer.ts'
+import type { ConsoleDoor } from '../console/door.ts'
 import type { ClusterNode } from '../node.ts'
 import { processMetricsText } from '../metrics.ts'
 import { addressesOf } from '../ports/addresses.ts'
@@ -27,25 +35,33 @@ type Answerer = (request: IncomingMessage, response: ServerResponse) => boolean
 /**
  * Serves /healthz for load balancers, /livez for supervisors that restart what hangs, /metrics for Prometheus, /jolokia
  * for monitors of Kafka's JMX, /status for the CLI and for people, and /profile for viewers of CPU profiles. All of
- * these only read. `faults` answers the commands that make a node under test fail.
+ * these only read. `faults` answers the commands that make a node under test fail. `door` leads to the console, once
+ * the node has started; a node without a console has none.
  */
 export async function serveHttp(
   address: HostPort,
   node: () => ClusterNode | null,
   faults: Answerer | null = null,
   access: HttpAccess = openAccess,
+  door: (() => ConsoleDoor | null) | null = null,
 ): Promise<HttpServer> {
   const connections = new ConnectionTable()
   // By default Node looks for late requests only every 30 s. By then they could hold all connections.
   const server = createServer({ connectionsCheckingInterval: 1_000 }, (request, response) => {
-    const visit = admit(request, access, (server.address() as AddressInfo | null)?.address ?? '')
-    connections.used(request.socket, visit.isTrusted && visit.path === '/profile' ? response : null)
+    const boundAddress = (server.address() as AddressInfo | null)?.address ?? ''
+    const visit = admit(request, access, boundAddress)
+    const isForConsole = isConsolePath(visit.path) && visit.path !== '/api/health'
+    const console = isForConsole && visit.refusal === null ? (door?.() ?? null) : null
+    const isLong = console !== null || (visit.isTrusted && visit.path === '/profile')
+    connections.used(request.socket, isLong ? response : null)
     if (visit.refusal !== null) {
       const { status, text } = visit.refusal
       // A browser that was asked for Basic would send the password with the requests of foreign pages, too.
       if (status === 401) response.setHeader('www-authenticate', 'Bearer')
       respond(response, status, textType, `${text}\n`)
-    } else if (!visit.isTrusted && visit.path.startsWith('/faults/') && faults !== null)
+    } else if (console !== null) console.serve(request, response, boundAddress)
+    else if (isForConsole && door !== null) respond(response, 503, textType, 'starting\n')
+    else if (!visit.isTrusted && visit.path.startsWith('/faults/') && faults !== null)
       respond(response, 403, textType, 'faults are for this machine only\n')
     else if (faults?.(request, response) !== true) answer(request, response, node(), visit)
   })
@@ -107,6 +123,8 @@ function answer(
   }
   // A restart would not bring a missing quorum back, and would lose the node's memory. So /livez does not look at it.
   else if (path === '/livez') send(200, textType, 'ok\n')
+  // This is CMAK's path and word.
+  else if (path === '/api/health') send(200, textType, 'healthy')
   else if (path === '/profile') answerProfile(request, response, isTrusted)
   else if (node === null) send(503, textType, 'starting\n')
   else if (path === '/metrics') send(200, prometheusType, metricsText(node))

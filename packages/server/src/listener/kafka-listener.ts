@@ -13,7 +13,7 @@ import { BacklogPace } from './backlog-pace.ts'
 import { ByteBudget } from './byte-budget.ts'
 import { ConnectionGate, type ConnectionRules, noRules } from './connection-gate.ts'
 import { FirstFetches } from './first-fetches.ts'
-import { ResponseBudget } from './response-budget.ts'
+import { Reservation, ResponseBudget } from './response-budget.ts'
 import { ClosableContext, KafkaConnection } from './kafka-connection.ts'
 import type { ConnectionHost, ConnectionLimits } from './kafka-connection.ts'
 import { systemClock } from '../ports/clock.ts'
@@ -101,6 +101,16 @@ export class KafkaListener {
       nowMs,
       closed: connection => this.#forget(connection),
     }
+  }
+
+  nowMs(): number {
+    return this.#host.nowMs()
+  }
+
+  /** A request that has come without a socket takes the same way as the others, and memory of the same budget. */
+  forInnerRequest(): Pick<ConnectionHost, 'handle' | 'failed'> & { readonly room: Reservation } {
+    const { handle, failed, shared } = this.#host
+    return { handle, failed, room: new Reservation(shared.responses) }
   }
 
   get connectionCount(): number {

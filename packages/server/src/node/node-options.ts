@@ -6,6 +6,7 @@ import type { DurableState, QuorumStore } from '@trimaran/raft'
 import type { MemoryBudgets } from '../config/memory-budgets.ts'
 import type { Journal } from '../journal/journal.ts'
 import type { PeerAddress, PeerLinks } from '../rpc/peer-links.ts'
+import type { ClientRequest, ClientResponse } from '../rpc/client-request.ts'
 import type { Ballast } from './disk-space.ts'
 import type { FormerDisk } from './former-disk.ts'
 
@@ -52,6 +53,8 @@ export interface ClusterNodeOptions {
   readonly checkStores?: CheckStores | undefined
   /** The connections of clients, if the node has sockets. */
   readonly clients?: { readonly connectionCount: number; connections(): Iterable<OpenConnection> }
+  /** Answers a request that another node's console has relayed. Without it such requests are refused. */
+  readonly answerClient?: (request: ClientRequest) => Promise<ClientResponse>
   /** Reports that the node has halted for a broken invariant or a refused membership. The process should end. */
   readonly onFatal?: (error: unknown) => void
   /** Receives the node's metrics, beside those of its host. */

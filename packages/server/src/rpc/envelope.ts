@@ -10,6 +10,7 @@ import type {
 } from '@trimaran/broker'
 import { controllerCalls, type ControllerRequests } from '@trimaran/metadata'
 import type { HistoryName, Message } from '@trimaran/raft'
+import { type ClientRequest, clientRequest, type ClientResponse } from './client-request.ts'
 import { decodeQuorumMessage, encodeQuorumMessage } from './quorum-wire-codec.ts'
 import { replicaFetch } from './replica-codec.ts'
 import { addOrVerify, type WireMarkerResults, writeMarkers } from './transaction-codec.ts'
@@ -34,7 +35,9 @@ export interface BrokerRequests {
   awaitMetadata: { request: AwaitMetadataRequest; response: Record<string, never> }
 }
 /** Everything that one node can ask of another's controller or broker. */
-export interface PeerRequests extends ControllerRequests, BrokerRequests {}
+export interface PeerRequests extends ControllerRequests, BrokerRequests {
+  clientRequest: { request: ClientRequest; response: ClientResponse }
+}
 export type PeerRequestKind = keyof PeerRequests
 
 /** The first message on a stream, in both directions. A node of another cluster, or an unexpected node, is refused. */
@@ -52,6 +55,8 @@ const hello = {
   hasLanes: bool(7),
   /** A digest of the settings of the sender's authorizer; empty without one. */
   authorizerDigest: text(8),
+  /** The sender answers `clientRequest`. */
+  relaysClients: bool(9),
 }
 export type Hello = MessageOf<typeof hello>
 
@@ -104,7 +109,7 @@ export const isBrokerCall = (call: PeerRequestKind): call is keyof BrokerRequest
  * Every call between nodes. Its number is that of its field in the envelope's request and response. A node that does not
  * know a number logs the frame and drops it. The link stays, and the call times out.
  */
-export const calls = { ...controllerCalls, ...brokerCalls }
+export const calls = { ...controllerCalls, ...brokerCalls, clientRequest }
 export const envelopeMessages = { hello, failure, chunk }
 
 const helloCodec = codecOf<Hello>('hello', hello)

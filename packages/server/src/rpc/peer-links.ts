@@ -7,9 +7,10 @@ export interface PeerAddress extends HostPort {
 
 /**
  * Frames of one lane keep their order. The lanes take turns on a link, so a large frame holds up only its own. They are
- * for the quorum's messages, calls to the controller, calls to brokers, and the responses with records.
+ * for the quorum's messages, calls to the controller, calls to brokers, the responses with records, and consoles.
+ * A node that does not know the last lane is never sent a `clientRequest`, and never sends one.
  */
-export const lanes = ['quorum', 'controller', 'broker', 'records'] as const
+export const lanes = ['quorum', 'controller', 'broker', 'records', 'clients'] as const
 export type Lane = (typeof lanes)[number]
 export type Direction = 'incoming' | 'outgoing'
 
@@ -18,6 +19,13 @@ export interface Transfer {
   /** When a part last reached the other end, or when the transfer began; on the monotonic clock. */
   readonly movedMs: number
   readonly isUnfinished: boolean
+}
+
+export interface LinkQuality {
+  /** The peer knows the call `clientRequest`. */
+  readonly relaysClients: boolean
+  /** The link is in plaintext, although this node secures links: anybody may be at its other end. */
+  readonly isBelowOwnSecurity: boolean
 }
 
 /** A node that has not been reached for some seconds. */
@@ -57,6 +65,8 @@ export interface PeerLinks {
   send(to: NodeId, frame: readonly Uint8Array[], lane?: Lane): boolean
   /** Returns null if no frame of the lane has travelled in parts on the present link. */
   transfer?(peer: NodeId, lane: Lane, direction: Direction): Transfer | null
+  /** Returns null if there is no link. */
+  qualityOf?(peer: NodeId): LinkQuality | null
   unreachable?(): readonly UnreachablePeer[]
   /** What an operator must hear of the links' security. */
   warnings?(): readonly string[]

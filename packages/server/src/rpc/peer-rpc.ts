@@ -49,7 +49,8 @@ interface Pending {
   cancelTimeout: () => void
 }
 
-const requestLane = (call: PeerRequestKind): Lane => (isBrokerCall(call) ? 'broker' : 'controller')
+const requestLane = (call: PeerRequestKind): Lane =>
+  call === 'clientRequest' ? 'clients' : isBrokerCall(call) ? 'broker' : 'controller'
 const responseLane = (call: PeerRequestKind): Lane =>
   call === 'replicaFetch' ? 'records' : requestLane(call)
 

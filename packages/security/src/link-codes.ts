@@ -15,7 +15,8 @@ export function newCode(key: string, nowMs = Date.now()): string {
 }
 
 /** A browser does not send the fragment, so the code is in no proxy's log. */
-export const linkOf = (url: string, key: string): string => `${url}/#code=${newCode(key)}`
+export const linkOf = (url: string, key: string | null): string =>
+  key === null ? `${url}/` : `${url}/#code=${newCode(key)}`
 
 /** Returns when the code was made; null if it was not made with this key. */
 export function madeMsOf(code: string, key: string): number | null {

@@ -1,0 +1,103 @@
+import { usesSasl } from '@trimaran/common'
+import { Settings } from '@trimaran/metadata'
+import { badConfig, type ConfigNotice } from './notices.ts'
+import type { ServerConfig } from './server-config.ts'
+
+const passwordMechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
+
+export interface ConsoleConfig {
+  /** The listener at which the console's requests count as having come; null on a node that is no broker. */
+  readonly listenerName: string | null
+  /** The mechanisms with which visitors log in as Kafka users. */
+  readonly mechanisms: readonly (typeof passwordMechanisms)[number][]
+  /** A cluster with SASL or ACLs has neither a key nor `console.user`: its users are Kafka's. */
+  readonly hasKey: boolean
+  readonly admits: 'anybody' | 'this machine' | 'nobody'
+  readonly account: { readonly user: string; readonly password: string } | null
+  readonly isReadOnly: boolean
+  readonly isAlwaysOn: boolean
+  readonly schemaRegistryUrl: string | null
+  readonly schemaDir: string | null
+}
+
+type Place = Pick<
+  ServerConfig,
+  'properties' | 'listeners' | 'securityProtocols' | 'sasl' | 'links' | 'httpListener'
+>
+
+const mechanismsOf = ({ sasl }: Place, listenerName: string | null) =>
+  passwordMechanisms.filter(name =>
+    sasl.get(listenerName ?? '')?.mechanisms.some(each => each.name === name),
+  )
+
+/** The listener between brokers comes last, since the commands that the page shows are for clients. */
+function listenerOf(place: Place, named: string, isForUsers: boolean): string | null {
+  const { listeners, links, properties } = place
+  const names = listeners
+    .map(({ name }) => name)
+    .toSorted((a, b) => Number(a === links.interBroker.name) - Number(b === links.interBroker.name))
+  if (named !== '' && !names.includes(named))
+    throw badConfig(
+      `console.listener.name: ${named} is none of this node's listeners for clients (${names.join(', ')})`,
+    )
+  if (named !== '' || !isForUsers) return named || (names[0] ?? null)
+  // A password alone must not open what takes a certificate too.
+  const wantsCertificate = (name: string): boolean =>
+    properties.get(`listener.name.${name.toLowerCase()}.ssl.client.auth`)?.trim().toLowerCase() ===
+    'required'
+  return names.find(name => mechanismsOf(place, name).length > 0 && !wantsCertificate(name)) ?? null
+}
+
+function registryUrlOf(text: string): string | null {
+  if (text === '' || /^https?:$/.test(URL.parse(text)?.protocol ?? '')) return text || null
+  throw badConfig('console.schema.registry.url must begin with http:// or https://')
+}
+
+/** Returns null if the node serves no console. Throws BAD_CONFIG. */
+export function consoleConfigOf(place: Place, notices: ConfigNotice[] = []): ConsoleConfig | null {
+  const { properties, links, listeners, securityProtocols } = place
+  const settings = new Settings(properties)
+  const text = (key: string): string => properties.get(key)?.trim() ?? ''
+  const withoutEffect = (keys: readonly string[], reason: string): void => {
+    const given = keys.filter(key => key !== 'console.enable' && text(key) !== '')
+    const phrase = `configuration keys without effect: ${reason}`
+    if (given.length > 0) notices.push({ level: 'warn', phrase, fields: { keys: given } })
+  }
+  if (place.httpListener === null || !settings.boolean('console.enable')) {
+    const keys = [...properties.keys()].filter(key => key.startsWith('console.'))
+    withoutEffect(keys, 'the console needs http.listener and console.enable')
+    return null
+  }
+  const [user, password] = [text('console.user'), text('console.password')]
+  if ((user === '') !== (password === ''))
+    throw badConfig('console.user and console.password belong together; set both or neither')
+  const isForUsers =
+    links.authorizer !== null ||
+    listeners.some(({ name }) => usesSasl(securityProtocols.get(name) ?? 'PLAINTEXT'))
+  if (isForUsers)
+    withoutEffect(
+      ['console.user', 'console.password'],
+      'with SASL or ACLs, visitors log in as Kafka users',
+    )
+  const listenerName = listenerOf(place, text('console.listener.name').toUpperCase(), isForUsers)
+  // A controller does not know how the brokers' listeners are secured.
+  const hasKey = !isForUsers && (listenerName !== null || !links.isAnythingSecured)
+  const hasToken = text('http.token') !== '' || text('http.token.file') !== ''
+  const hasTls = listeners.some(({ name }) => securityProtocols.get(name) === 'SSL')
+  return {
+    listenerName,
+    mechanisms: mechanismsOf(place, listenerName),
+    hasKey,
+    admits:
+      !hasKey || hasTls || user !== ''
+        ? 'nobody'
+        : hasToken || links.isAnythingSecured
+          ? 'this machine'
+          : 'anybody',
+    account: hasKey && user !== '' ? { user, password } : null,
+    isReadOnly: settings.boolean('console.read.only'),
+    isAlwaysOn: settings.boolean('console.always.on'),
+    schemaRegistryUrl: registryUrlOf(text('console.schema.registry.url')),
+    schemaDir: text('console.schema.dir') || null,
+  }
+}

@@ -1,0 +1,113 @@
+/** The main thread's end of the console's connections: to this node directly, and to the others over the links. */
+import type { MessagePort } from 'node:worker_threads'
+import type { HostPort, NodeId } from '@trimaran/common'
+import type { Endpoint } from '@trimaran/metadata'
+import type { ClusterNode } from '../../node.ts'
+import { closedFor } from '../../rpc/client-request.ts'
+import type { ConsoleNode } from '../door.ts'
+import { innerRequestMs } from '../inner-requests.ts'
+import type { Answer, Dialler } from './messages.ts'
+
+/** A node that is no broker has no address for clients. This one leads to a broker that runs. */
+export const anyBroker: HostPort = { host: 'any-broker', port: 0 }
+
+interface Target {
+  readonly nodeId: NodeId
+  readonly listenerName: string
+}
+
+/** A controller lets visitors in without a login, so it speaks only to brokers that would do the same. */
+const listenerAmong = (endpoints: readonly Endpoint[], name: string | null): Endpoint | undefined =>
+  name !== null
+    ? endpoints.find(({ listener }) => listener === name)
+    : endpoints.every(({ securityProtocol }) => securityProtocol === 'PLAINTEXT')
+      ? endpoints[0]
+      : undefined
+
+/** Addresses are only looked up in the metadata, and never dialled: inside a container the advertised ones are often wrong. */
+function targetOf(
+  { config, own, host }: ConsoleNode,
+  node: ClusterNode,
+  to: HostPort,
+): Target | null {
+  const isThere = (place: HostPort): boolean => place.host === to.host && place.port === to.port
+  const isAny = isThere(anyBroker)
+  const registered = [...node.image.brokers].map(([nodeId, { endpoints, fenced }]) => ({
+    nodeId,
+    endpoints,
+    fenced,
+  }))
+  const self = { nodeId: config.nodeId, endpoints: host.endpoints, fenced: false }
+  for (const { nodeId, endpoints, fenced } of [self, ...registered]) {
+    const endpoint = listenerAmong(endpoints, own.listenerName)
+    if (endpoint !== undefined && (isAny ? !fenced : isThere(endpoint)))
+      return { nodeId, listenerName: endpoint.listener }
+  }
+  const { voters } = node.raft.status
+  const voter =
+    voters.find(isThere) ??
+    voters.find(({ nodeId }) => isThere(node.addressOf(nodeId) ?? anyBroker) && !isAny)
+  return voter === undefined ? null : { nodeId: voter.nodeId, listenerName: '' }
+}
+
+type Exchange = (frame: Uint8Array) => Promise<Answer>
+
+function loginExchange({ own, host }: ConsoleNode, by: Dialler, ended: AbortSignal): Exchange {
+  const context = host.inner.beginLogin(own.listenerName ?? '', by.address)
+  ended.addEventListener('abort', () => context.close())
+  return async frame => {
+    if (context.principal !== null) return closedFor('this connection is only for a login')
+    const answer = await host.inner.handle(context, frame)
+    const { principal, sasl } = context
+    if (principal === null || sasl === undefined) return answer
+    return {
+      ...answer,
+      login: { principal, endsMs: Date.now() + sasl.endsMs - host.listener.nowMs() },
+    }
+  }
+}
+
+function exchangeOf(console: ConsoleNode, to: HostPort, by: Dialler, ended: AbortSignal): Exchange {
+  const { config, host } = console
+  const { principal, address: remoteAddress, ceiling, isObserver } = by
+  if (principal === null) return loginExchange(console, by, ended)
+  const { node } = host
+  const target = node && targetOf(console, node, to)
+  if (node === null || target === null) {
+    const reason =
+      to.host === anyBroker.host
+        ? 'this node is only a controller, and knows no running broker without a login; open the console of a broker'
+        : 'no node of the cluster has this address'
+    return async () => closedFor(reason)
+  }
+  const { nodeId, listenerName } = target
+  return frame => {
+    const request = { frame, listenerName, principal, remoteAddress, ceiling, isObserver }
+    return nodeId === config.nodeId
+      ? host.inner.answer(request, ended)
+      : node
+          .relay(nodeId, request, innerRequestMs)
+          .catch((error: Error) => closedFor(error.message))
+  }
+}
+
+export function serveConnection(
+  console: ConsoleNode,
+  to: HostPort,
+  by: Dialler,
+  port: MessagePort,
+): void {
+  const ended = new AbortController()
+  const exchange = exchangeOf(console, to, by, ended.signal)
+  port.once('close', () => ended.abort())
+  port.on('message', (frame: Uint8Array) => {
+    // The handlers take a Buffer, as from a socket.
+    exchange(Buffer.from(frame.buffer, frame.byteOffset, frame.length))
+      .then(answer => {
+        // A frame from a link is a view on a buffer that others may use.
+        const own = new Uint8Array(answer.frame)
+        port.postMessage({ ...answer, frame: own }, [own.buffer])
+      })
+      .catch(() => port.close())
+  })
+}

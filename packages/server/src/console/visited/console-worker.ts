@@ -1,0 +1,113 @@
+/** The console's thread. Whatever happens here, be it a loop or an error that nothing handles, ends only this thread. */
+import { setPriority } from 'node:os'
+import { Duplex } from 'node:stream'
+import { MessageChannel, type MessagePort, parentPort, workerData } from 'node:worker_threads'
+import { assets } from '@trimaran/console/assets'
+import { isWhole, type Question } from '@trimaran/console/exchange'
+import type { Identity, Login } from '@trimaran/console/host'
+import { logInOver } from '@trimaran/console/password-login'
+import { Router } from '@trimaran/console/router'
+import { type HostPort, must } from '@trimaran/common'
+import { FrameReader } from '@trimaran/protocol'
+import type { Answer, Chunk, Dialler, FromWorker, Head, ToWorker, WorkerData } from './messages.ts'
+
+const { settings, policy, memory, mechanisms, bootstrapServers } = workerData as WorkerData
+const parent = must(parentPort, 'the console runs in a worker')
+const tell = (message: FromWorker, ...ports: MessagePort[]): void =>
+  parent.postMessage(message, ports)
+
+/** Clients come first when the processors are busy. Only on Linux is a priority that of one thread. */
+function yieldToClients(): void {
+  try {
+    if (process.platform === 'linux') setPriority(5)
+  } catch {
+    // The process already runs at a lower one.
+  }
+}
+
+/** Returns a stream that carries Kafka's frames to a node, one request at a time. */
+function connect(to: HostPort, by: Dialler, onLogin?: (login: Login) => void): Duplex {
+  const { port1: port, port2 } = new MessageChannel()
+  const requests = new FrameReader()
+  let isWaiting = false
+  const sendNext = (): void => {
+    const frame = isWaiting ? null : requests.next()
+    if (frame === null) return
+    isWaiting = true
+    const own = new Uint8Array(frame)
+    port.postMessage(own, [own.buffer])
+  }
+  const stream = new Duplex({
+    read() {},
+    write(bytes: Buffer, _encoding, done) {
+      requests.add(bytes)
+      sendNext()
+      done()
+    },
+    destroy(error, done) {
+      port.close()
+      done(error)
+    },
+  })
+  port.on('message', ({ frame, closeReason, login }: Answer) => {
+    if (closeReason !== '') return void stream.destroy(new Error(closeReason))
+    if (login !== undefined) onLogin?.(login)
+    isWaiting = false
+    if (frame.length > 0) stream.push(frame)
+    sendNext()
+  })
+  port.once('close', () => stream.destroy())
+  tell({ kind: 'dial', to, by, port: port2 }, port2)
+  return stream
+}
+
+/** Quotas and the log know the sampler under this name. */
+const observer: Identity = {
+  principal: 'User:trimaran-console',
+  address: '127.0.0.1',
+  ceiling: null,
+}
+
+const router = new Router({
+  settings,
+  policy,
+  memory,
+  remember: () => tell({ kind: 'memory', memory }),
+  assets,
+  observer,
+  optionsOf(identity) {
+    const { principal, address, ceiling } = identity
+    const by = { principal, address, ceiling, isObserver: identity === observer }
+    return { bootstrapServers, prefersBootstrap: true, dial: async to => connect(to, by) }
+  },
+  async logIn(account, address) {
+    let login: Login | null = null
+    const by = { principal: null, address, ceiling: [], isObserver: false }
+    const dial = async (to: HostPort) => connect(to, by, told => (login = told))
+    return (await logInOver({ bootstrapServers, dial }, mechanisms, account)) && login
+  },
+  onMistake: (path, error) =>
+    tell({ kind: 'mistake', path, stack: (error as Error | null)?.stack ?? String(error) }),
+})
+
+async function answer(question: Question, port: MessagePort): Promise<void> {
+  const ended = new AbortController()
+  port.once('close', () => ended.abort())
+  let chunks: AsyncIterator<string> | undefined
+  // A port without a listener for messages does not tell that it was closed.
+  port.on('message', () => {
+    chunks?.next().then(
+      ({ done, value }) => port.postMessage((done === true ? null : value) satisfies Chunk),
+      () => port.close(),
+    )
+  })
+  const { body, ...head } = await router.answer(question, ended.signal)
+  if (!isWhole(body)) chunks = body[Symbol.asyncIterator]()
+  port.postMessage({ ...head, body: isWhole(body) ? body : null } satisfies Head)
+}
+
+yieldToClients()
+parent.on('message', (message: ToWorker) => {
+  if (message.kind === 'ping') tell({ kind: 'pong' })
+  else void answer(message.question, message.port)
+})

@@ -1,0 +1,113 @@
+import { readFileSync, statSync, writeFileSync } from 'node:fs'
+import { afterEach, expect, test } from 'vitest'
+import { consoleConfigOf } from '../src/config/console-config.ts'
+import { keepKey, keyFileOf } from '../src/console/key-file.ts'
+import { relayTo, serveRelayed } from '../src/rpc/client-request.ts'
+import { closePeers } from './support/peers.ts'
+import { scratchDirectory } from './support/scratch.ts'
+import {
+  authorizer,
+  configOf,
+  controllerOnly,
+  dial,
+  login,
+  node,
+  protocols,
+} from './support/secured-peers.ts'
+
+afterEach(closePeers)
+
+const http = { 'http.listener': '127.0.0.1:0' }
+const secret = { 'node.link.secret': 'a secret of all nodes' }
+const account = { 'console.user': 'ops', 'console.password': 'secret' }
+const sasl = (protocol = 'SASL_PLAINTEXT') => ({
+  ...protocols('PLAINTEXT', 'PLAINTEXT', protocol),
+  ...login(null, { alice: 'secret' }, 'client'),
+})
+const closed = { admits: 'nobody', hasKey: false, account: null }
+
+test.each([
+  ['an open cluster', {}, { admits: 'anybody', hasKey: true, listenerName: 'CLIENT' }],
+  ['http.token', { 'http.token': 'x'.repeat(16) }, { admits: 'this machine', hasKey: true }],
+  ['console.user', account, { admits: 'nobody', hasKey: true, account: { user: 'ops' } }],
+  ['TLS alone', protocols('PLAINTEXT', 'PLAINTEXT', 'SSL'), { admits: 'nobody', hasKey: true }],
+  ['SASL', { ...sasl(), ...account }, { ...closed, mechanisms: ['PLAIN'], listenerName: 'CLIENT' }],
+  ['ACLs without SASL', authorizer, { ...closed, mechanisms: [] }],
+  [
+    'SASL with a certificate',
+    { ...sasl('SASL_SSL'), 'listener.name.client.ssl.client.auth': 'required' },
+    { ...closed, mechanisms: [] },
+  ],
+  ['a secured controller', { ...controllerOnly, ...secret }, { ...closed, mechanisms: [] }],
+])('with %s the console lets in no more than a listener does', (_, settings, wanted) => {
+  expect(consoleConfigOf(configOf(1, { ...http, ...settings }))).toMatchObject(wanted)
+})
+
+test('a key of the console that is wrong or has no effect is named', () => {
+  const unused = settings =>
+    configOf(1, settings).notices.flatMap(({ fields }) => fields?.keys ?? [])
+  expect(unused({ ...http, ...sasl(), ...account })).toEqual(['console.user', 'console.password'])
+  expect(unused({ 'console.read.only': 'true' })).toEqual(['console.read.only'])
+  expect(consoleConfigOf(configOf(1, { ...http, 'console.enable': 'false' }))).toBeNull()
+  expect(() => configOf(1, { ...http, 'console.user': 'ops' })).toThrow(/set both or neither/)
+  expect(() => configOf(1, { ...http, 'console.listener.name': 'x' })).toThrow(/X is none of/)
+  expect(() => configOf(1, { ...http, 'console.schema.registry.url': 'file:///' })).toThrow(/http:/)
+})
+
+const directory = scratchDirectory()
+
+test('the key is for its owner alone, outlives a restart, and is replaced if it is cut short', async () => {
+  const file = keyFileOf(directory)
+  writeFileSync(file, 'short', { mode: 0o644 })
+  const key = await keepKey(directory)
+  expect([readFileSync(file, 'utf8'), statSync(file).mode & 0o777]).toEqual([`${key}\n`, 0o600])
+  expect(await keepKey(directory)).toBe(key)
+})
+
+const answered = { frame: new Uint8Array(1), closeReason: '' }
+const accept = { ...secret, 'node.link.security': 'accept' }
+
+test.each([
+  ['no link is secured', {}, {}, ''],
+  ['the link is secured', secret, secret, ''],
+  ['both may fall back, and do not', accept, accept, ''],
+  [
+    'only this node secures links',
+    accept,
+    {},
+    'the link to node 2 is not secured, so its console is not answered',
+  ],
+])(
+  'a relayed principal needs the security that the node has for links: %s',
+  async (_, own, ofPeer, closeReason) => {
+    const [receiver, sender] = await Promise.all([node(1, own), node(2, ofPeer)])
+    expect(await dial(sender, receiver)).toBe('linked')
+    const { links } = receiver
+    expect(await serveRelayed(2, {}, { links, answerClient: async () => answered })).toMatchObject({
+      closeReason,
+    })
+    expect(await relayTo(1, sender.links, async () => answered)).toBe(answered)
+  },
+)
+
+test('an earlier release is not asked, and no large answer waits behind another', async () => {
+  const links = (quality, isUnfinished = false) => ({
+    qualityOf: () => quality,
+    transfer: () => ({ isUnfinished }),
+  })
+  const old = await relayTo(2, links({ relaysClients: false }), async () => answered)
+  expect(old.closeReason).toBe('node 2 runs an earlier release, which has no console')
+  const reasonOf = async (length: number, isBusy: boolean) => {
+    const answerClient = async () => ({ ...answered, frame: { length } })
+    return (
+      await serveRelayed(
+        2,
+        {},
+        { links: links({ isBelowOwnSecurity: false }, isBusy), answerClient },
+      )
+    ).closeReason
+  }
+  expect([await reasonOf(50e6, false), await reasonOf(1e6, true)]).toEqual(['', ''])
+  expect(await reasonOf(50e6, true)).toMatch(/busy/)
+  expect(await reasonOf(70e6, false)).toMatch(/has 70000000 bytes/)
+})
