@@ -2,6 +2,7 @@
 #
 #   docker-compose up                  # or: docker compose up
 #   npx trimaran topics create orders --partitions 6 --replication-factor 3
+#   npx trimaran console               # a link that logs in to the page at http://localhost:19001
 #   npx trimaran chaos run             # kills the leader again and again, and checks every record
 #   docker-compose down                # the data stays; -v removes it
 

@@ -1,5 +1,6 @@
 # Three combined nodes. From the host: localhost:9092,localhost:9093,localhost:9094 (other ports: TRIMARAN_PORT_1 … _3).
 # From other containers on this network: trimaran-1:29092,trimaran-2:29092,trimaran-3:29092.
+# The console is at http://localhost:19001 to 19003, for this machine only (other ports: TRIMARAN_CONSOLE_PORT_1 … _3).
 #
 #   docker-compose -f deploy/docker-compose.yml up -d
 #   docker-compose -f deploy/docker-compose.yml down          # the data stays; -v removes it
@@ -55,8 +56,10 @@ services:
       <<: *environment
       KAFKA_NODE_ID: 1
       KAFKA_ADVERTISED_LISTENERS: EXTERNAL://localhost:${TRIMARAN_PORT_1:-9092},INTERNAL://trimaran-1:29092
+      TRIMARAN_CONSOLE_URL: http://localhost:${TRIMARAN_CONSOLE_PORT_1:-19001}
     ports:
       - '${TRIMARAN_PORT_1:-9092}:9092'
+      - '127.0.0.1:${TRIMARAN_CONSOLE_PORT_1:-19001}:8080'
     volumes:
       - trimaran-1:/var/lib/trimaran
 
@@ -70,8 +73,10 @@ services:
       <<: *environment
       KAFKA_NODE_ID: 2
       KAFKA_ADVERTISED_LISTENERS: EXTERNAL://localhost:${TRIMARAN_PORT_2:-9093},INTERNAL://trimaran-2:29092
+      TRIMARAN_CONSOLE_URL: http://localhost:${TRIMARAN_CONSOLE_PORT_2:-19002}
     ports:
       - '${TRIMARAN_PORT_2:-9093}:9092'
+      - '127.0.0.1:${TRIMARAN_CONSOLE_PORT_2:-19002}:8080'
     volumes:
       - trimaran-2:/var/lib/trimaran
 
@@ -85,8 +90,10 @@ services:
       <<: *environment
       KAFKA_NODE_ID: 3
       KAFKA_ADVERTISED_LISTENERS: EXTERNAL://localhost:${TRIMARAN_PORT_3:-9094},INTERNAL://trimaran-3:29092
+      TRIMARAN_CONSOLE_URL: http://localhost:${TRIMARAN_CONSOLE_PORT_3:-19003}
     ports:
       - '${TRIMARAN_PORT_3:-9094}:9092'
+      - '127.0.0.1:${TRIMARAN_CONSOLE_PORT_3:-19003}:8080'
     volumes:
       - trimaran-3:/var/lib/trimaran
 

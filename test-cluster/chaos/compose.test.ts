@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { apiOf } from '../../packages/console/test/support/console-api.ts'
 import { buildTimeoutMs, ComposeCluster, docker, dockerIsThere } from '../support/docker.ts'
 
 const timeout = 120_000
@@ -34,6 +35,16 @@ describe.skipIf(!dockerIsThere)('docker-compose up', { timeout }, () => {
     await trimaran('produce orders --partition 4', 'a\nb\nc\n')
     const consume = 'trimaran consume orders --from-beginning --exit-at-end'
     expect(await docker('exec', 'trimaran-1', ...consume.split(' '))).toBe('a\nb\nc')
+  })
+
+  test('the console is published on loopback, and trimaran console prints a link that logs in', async () => {
+    const { url, link } = JSON.parse(await trimaran('console --json'))
+    expect(await docker('port', 'trimaran-1', '8080')).toBe(`127.0.0.1:${new URL(url).port}`)
+    const stranger = apiOf(url, null)
+    expect(await stranger.ask('session')).toMatchObject({ ceiling: ['describe'] })
+    const { token } = await stranger.ask('login', { code: link.split('#code=')[1] })
+    expect(await apiOf(url, token).ask('groups')).toMatchObject({ silent: [] })
+    expect(await (await fetch(url)).text()).toContain('<html')
   })
 
   test('the nodes log text for people', async () => {

@@ -73,7 +73,10 @@ export class ComposeCluster {
   }
 
   async compose(...args: readonly string[]): Promise<void> {
-    const ports = this.nodeIds.map(id => [`TRIMARAN_PORT_${id}`, String(this.#port + id)] as const)
+    const ports = this.nodeIds.flatMap(id => [
+      [`TRIMARAN_PORT_${id}`, String(this.#port + id)] as const,
+      [`TRIMARAN_CONSOLE_PORT_${id}`, String(this.#port + 5 + id)] as const,
+    ])
     const { file = 'deploy/docker-compose.yml', environment } = this.#options
     await dockerCompose(['-p', project, '-f', join(repositoryRoot, file), ...args], {
       ...Object.fromEntries(ports),

@@ -3,6 +3,7 @@ import { CliError, exitCodes, productVersion } from '@trimaran/common/tool'
 import { brokers, configs, elect, quorum } from './program/admin.ts'
 import { chaos } from './program/chaos.ts'
 import { cluster, start } from './program/cluster.ts'
+import { consoleVerb } from './program/console.ts'
 import { contexts } from './program/contexts.ts'
 import { consume, produce } from './program/data.ts'
 import { dumpLog } from './program/dump-log.ts'
@@ -21,6 +22,7 @@ import { firstVerb, verbFirst } from './program/word-order.ts'
 /** The help lists the verbs in this order. */
 const verbs: readonly Verb[] = [
   cluster,
+  consoleVerb,
   topics,
   produce,
   consume,

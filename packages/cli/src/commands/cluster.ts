@@ -44,6 +44,7 @@ import {
 } from '@trimaran/terminal/output'
 import type { Command } from 'commander'
 import type { ClusterVerbOptions, LocalVerbOptions } from '../program/options.ts'
+import { type ConsoleLink, localLink } from './console-link.ts'
 
 interface UpOptions extends LocalVerbOptions {
   readonly nodes: number
@@ -91,6 +92,7 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
     tookMs,
     settings: await shownSettings(state.settings),
     topicCount: known === null ? null : await topicCountOf(state),
+    page: await localLink(options.dir, state),
   })
   if (options.detach !== true) await stopOnSignal(options.dir)
 }
@@ -177,7 +179,9 @@ function announce(
     tookMs,
     settings,
     topicCount,
+    page,
   }: {
+    readonly page: ConsoleLink | null
     readonly tookMs: number
     readonly settings: Settings
     /** The count is null if the cluster is new. */
@@ -189,6 +193,7 @@ function announce(
     printJson({
       clusterId: state.clusterId,
       bootstrapServers,
+      ...(page !== null && { consoleUrl: page.url }),
       directory: options.dir,
       readyAfterMs: Math.round(tookMs),
       settings,
@@ -210,6 +215,7 @@ function announce(
   )
   printLine()
   printLine(`  bootstrap.servers  ${bold(bootstrapServers)}`)
+  if (page !== null) printLine(`  console            ${page.link}`)
   for (const [key, value] of Object.entries(settings)) {
     printLine(`  ${printable(`${key}=${value}`)}  ${dim(`(up -o ${key} takes it back)`)}`)
   }

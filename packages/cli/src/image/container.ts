@@ -1,4 +1,5 @@
 import { buildProgram, run } from '../program.ts'
+import { prepareImageConsole, standsForCmak } from './console-container.ts'
 import { readVariables, type Variables } from './environment.ts'
 import { findProgram, replaceBy } from './other-program.ts'
 
@@ -9,7 +10,7 @@ const variable = /^([A-Za-z_][A-Za-z0-9_]*)=(.*)$/s
 /**
  * The entry point of the container image. It can be called like those of the usual Kafka images: with nothing, with
  * variables for the environment, with Kafka's start script and a file, or with any other program, which then replaces
- * this process. It also runs the commands of `trimaran`.
+ * this process. It also runs the commands of `trimaran`, and the console in the place of CMAK.
  */
 export async function runContainer(
   args: readonly string[],
@@ -19,6 +20,10 @@ export async function runContainer(
   const rest = first < 0 ? [] : args.slice(first)
   const given = readVariables(first < 0 ? args : args.slice(0, first), variable)
   const [name] = rest
+  if (name === 'console' || (name === undefined && standsForCmak({ ...environment, ...given }))) {
+    prepareImageConsole(given)
+    return run(['node', 'trimaran', 'console', ...rest.slice(1)])
+  }
   if (name === undefined || name === 'start' || kafkaStart.test(name)) {
     const { startContainer } = await import('./start.ts')
     return startContainer(rest.slice(1), { ...environment, ...given })

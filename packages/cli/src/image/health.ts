@@ -1,20 +1,40 @@
-import { rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { isEveryInterface, type HostPort } from '@trimaran/common'
 import type { StartedNode } from '@trimaran/server/run-node'
 
 /** The image's health check reads the node's address here: it is a few lines of shell and knows no settings. */
 const addressFile = '/run/trimaran/health'
 
-export function writeHealthAddress(address: HostPort): void {
+/** `trimaran console` reads a second line, with the data directory of a node that serves a console. */
+export function writeHealthAddress(address: HostPort, dataDirectory = ''): void {
   const host = isEveryInterface(address.host) ? '127.0.0.1' : address.host
   try {
     // An earlier start of the container may have written it as another user.
     rmSync(addressFile, { force: true })
-    writeFileSync(addressFile, `${host} ${address.port}\n`)
+    writeFileSync(addressFile, `${host} ${address.port}\n${dataDirectory}`)
   } catch {
     // On a read-only root the check asks the usual port.
   }
 }
+
+/** Returns null unless this is the container of a node that serves a console. */
+export function readConsolePlace(): {
+  readonly port: number
+  readonly dataDirectory: string
+} | null {
+  try {
+    const [, port, dataDirectory] =
+      /^\S+ (\d+)\n(.+)$/.exec(readFileSync(addressFile, 'utf8')) ?? []
+    return dataDirectory === undefined ? null : { port: Number(port), dataDirectory }
+  } catch {
+    return null
+  }
+}
+
+let isMarked = false
+export const markImageConsole = (): void => void (isMarked = true)
+/** Returns true if the console is the main process of the image's container. */
+export const isImageConsole = (): boolean => isMarked
 
 /**
  * Testcontainers and scripts wait for words that Kafka logs once it serves. These are the words of a broker with

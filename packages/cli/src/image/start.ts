@@ -42,11 +42,13 @@ export async function startContainer(args: readonly string[], given: Variables):
     fields: { settings, dataDirectory: config.dataDirectory, uid: process.getuid?.() },
   } as const
   const { runConfiguredNode } = await import('@trimaran/server/run-node')
+  const { consoleConfigOf } = await import('@trimaran/server/config/console-config')
+  const hasConsole = consoleConfigOf(config) !== null
   await runConfiguredNode(
     { ...config, notices: [notice, ...ofStores, ...config.notices] },
     {
       startedBy: 'container',
-      onHttp: writeHealthAddress,
+      onHttp: address => writeHealthAddress(address, hasConsole ? config.dataDirectory : ''),
       onStarted(node) {
         announce(node, null)
         void announceServing(node)

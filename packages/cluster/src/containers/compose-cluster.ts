@@ -12,7 +12,7 @@ import { until } from '../processes/wait-until.ts'
 import { addressesOf, inspect, type NodeContainer } from './compose-project.ts'
 import { docker, DockerError, dockerSync } from './docker.ts'
 
-/** The image's node serves HTTP here. The port is not published, so requests are made from inside the container. */
+/** The image's node serves HTTP here. The port need not be published, and faults are for the node's own machine, so requests are made from inside the container. */
 const httpAddress = 'http://127.0.0.1:8080'
 /** A node on a busy machine may take so long to answer. */
 const responseTimeoutSeconds = 5

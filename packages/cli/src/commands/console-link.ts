@@ -1,0 +1,95 @@
+/** Makes a link to the console that a node serves. Being able to read the node's key is the proof of the right to one. */
+import { join } from 'node:path'
+import { ComposeCluster } from '@trimaran/cluster/containers/compose-cluster'
+import { docker } from '@trimaran/cluster/containers/docker'
+import { settingsOf } from '@trimaran/cluster/processes/settings'
+import {
+  type LocalCluster,
+  nodeDirectory,
+  processState,
+  readState,
+} from '@trimaran/cluster/processes/state'
+import { isEveryInterface, type HostPort } from '@trimaran/common'
+import { CliError, UsageError } from '@trimaran/common/tool'
+import { linkOf } from '@trimaran/security/link-codes'
+import { keyFileOf, readKey } from '@trimaran/server/console/key-file'
+import { isRunning, searchCluster } from '../find-cluster.ts'
+import { readConsolePlace } from '../image/health.ts'
+
+export interface ConsoleLink {
+  readonly url: string
+  /** It has a code for one login, unless visitors log in as Kafka users. */
+  readonly link: string
+}
+
+const urlOf = ({ host, port }: HostPort): string =>
+  `http://${isEveryInterface(host) ? 'localhost' : host.includes(':') ? `[${host}]` : host}:${port}`
+
+async function linkTo(url: string, dataDirectory: string): Promise<ConsoleLink> {
+  const key = await readKey(dataDirectory).catch(({ code }: NodeJS.ErrnoException) => {
+    throw new CliError(
+      `${keyFileOf(dataDirectory)} cannot be read (${code}). Run this as the user of the node.`,
+    )
+  })
+  return { url, link: linkOf(url, key) }
+}
+
+/** Returns null if no node with a console runs. */
+export async function localLink(
+  directory: string,
+  state: LocalCluster,
+  url?: string,
+): Promise<ConsoleLink | null> {
+  const node = state.nodes.find(
+    each =>
+      processState(directory, each.id) === 'running' &&
+      settingsOf(state, each).get('console.enable')?.toLowerCase() !== 'false',
+  )
+  if (node === undefined) return null
+  const own = urlOf({ host: '127.0.0.1', port: node.httpPort })
+  return linkTo(url ?? own, join(nodeDirectory(directory, node.id), 'data'))
+}
+
+export async function linkByConfig(file: string, url: string | undefined): Promise<ConsoleLink> {
+  const [{ loadConfig }, { consoleConfigOf }, { readText }] = await Promise.all([
+    import('@trimaran/server/config/server-config'),
+    import('@trimaran/server/config/console-config'),
+    import('@trimaran/terminal/read-text'),
+  ])
+  const config = loadConfig({ file: readText(file), environment: process.env })
+  const own = consoleConfigOf(config)
+  if (own === null || config.httpListener === null)
+    throw new UsageError(
+      `The node of ${file} serves no console: that needs http.listener, and console.enable.`,
+    )
+  const found = await linkTo(url ?? urlOf(config.httpListener), config.dataDirectory)
+  if (!own.hasKey || found.link.includes('#')) return found
+  throw new CliError(
+    `There is no ${keyFileOf(config.dataDirectory)}. Start the node first, and run this in its working directory.`,
+  )
+}
+
+async function composeLink(
+  { nodes }: ComposeCluster,
+  url: string | undefined,
+): Promise<ConsoleLink | null> {
+  const node = nodes.find(({ state }) => state === 'running')
+  if (node === undefined) return null
+  const words = ['trimaran', 'console', '--json', ...(url === undefined ? [] : ['--url', url])]
+  return JSON.parse(await docker(['exec', node.containerId, ...words])) as ConsoleLink
+}
+
+/** Looks at the node of this container, then at `cluster up` and `docker-compose up`. Returns null if none runs. */
+export async function findLink(
+  directory: string | undefined,
+  url: string | undefined,
+): Promise<ConsoleLink | null> {
+  const place = directory === undefined ? readConsolePlace() : null
+  if (place !== null)
+    return linkTo(url ?? urlOf({ host: '', port: place.port }), place.dataDirectory)
+  const { cluster } = await searchCluster(directory)
+  if (cluster === null || !isRunning(cluster)) return null
+  if (cluster instanceof ComposeCluster) return composeLink(cluster, url)
+  const state = readState(cluster.directory)
+  return state && localLink(cluster.directory, state, url)
+}

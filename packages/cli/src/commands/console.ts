@@ -1,0 +1,200 @@
+import { existsSync } from 'node:fs'
+import { createInterface } from 'node:readline'
+import type { Command } from 'commander'
+import { UsageError } from '@trimaran/common/tool'
+import type { Account } from '@trimaran/console/host'
+import type { ServedConsole } from '@trimaran/console/serve'
+import { bold, dim, printJson, printLine, printWarning } from '@trimaran/terminal/output'
+import { stopSignal } from '@trimaran/terminal/stop-signal'
+import { isImageConsole, readConsolePlace, writeHealthAddress } from '../image/health.ts'
+import { readContexts } from '../program/context-file.ts'
+import type { ClientVerbOptions } from '../program/options.ts'
+import { bootstrapVariable, clusterVariable, contextVariable } from '../program/which-cluster.ts'
+import { type ConsoleLink, findLink, linkByConfig } from './console-link.ts'
+
+interface Options extends ClientVerbOptions {
+  readonly config?: string
+  readonly dir?: string
+  readonly url?: string
+  readonly port?: number
+  readonly host?: string
+  readonly allowedHost: readonly string[]
+  readonly login?: boolean
+  readonly readOnly?: boolean
+  readonly alwaysOn?: boolean
+  readonly schemaRegistryUrl?: string
+  readonly schemaDir?: string
+}
+
+/** CMAK has this port too. */
+const defaultPort = 9000
+/** Every other option says that a console is to be served. */
+const optionsOfLinks = new Set(['config', 'dir', 'url', 'json'])
+
+export async function openConsole(options: Options, command: Command): Promise<void> {
+  const url =
+    options.url === undefined ? undefined : checkedUrl('--url', options.url).replace(/\/+$/, '')
+  const isTyped = (name: string): boolean => command.getOptionValueSource(name) === 'cli'
+  // The brokers of --dir count as typed too.
+  const ofServing = command.options
+    .map(option => option.attributeName())
+    .filter(name => isTyped(name) && !optionsOfLinks.has(name))
+    .filter(name => name !== 'bootstrapServer' || options.dir === undefined)
+  if (options.config !== undefined) {
+    if (ofServing.length > 0 || options.dir !== undefined)
+      throw new UsageError(
+        '--config only prints the link of a node; it goes with --url and --json alone.',
+      )
+    return printLink(await linkByConfig(options.config, url), options)
+  }
+  const isForLink = ofServing.length === 0 && (options.dir !== undefined || !isElsewhere())
+  const found = isForLink ? await findLink(options.dir ?? process.env[clusterVariable], url) : null
+  return found === null
+    ? serve(options, url, isTyped('bootstrapServer') || isTyped('context'))
+    : printLink(found, options)
+}
+
+/** Returns true if the other commands would not ask the nodes that run here. In a node's container the variable names them. */
+function isElsewhere(): boolean {
+  const { env } = process
+  if (isImageConsole() || env['KAFKA_BROKERS']) return true
+  if (readConsolePlace() !== null) return false
+  return (
+    Boolean(env[bootstrapVariable] || env[contextVariable]) ||
+    typeof readContexts().current === 'string'
+  )
+}
+
+function checkedUrl(option: string, text: string): string {
+  if (/^https?:$/.test(URL.parse(text)?.protocol ?? '')) return text
+  throw new UsageError(`${option} must begin with http:// or https://.`)
+}
+
+const linkAdvice = ({ link }: ConsoleLink): string =>
+  link.includes('#')
+    ? 'The link logs one browser in, within 12 hours.'
+    : 'It asks for a name and a password.'
+
+function printLink(found: ConsoleLink, { json }: Options): void {
+  if (json === true) return printJson(found)
+  printLine(found.link)
+  process.stderr.write(`${dim(linkAdvice(found))}\n`)
+}
+
+/** Reads the variables of CMAK's images. */
+function accountOf({ login }: Options): Account | undefined {
+  const { env } = process
+  const [user = '', password = ''] = [env['KAFKA_MANAGER_USERNAME'], env['KAFKA_MANAGER_PASSWORD']]
+  const isEnabled = /^(?:true|yes|on|1)$/i.test(
+    env['KAFKA_MANAGER_AUTH_ENABLED']?.replaceAll(/["']/g, '') ?? '',
+  )
+  if (!isEnabled || login === true) {
+    const when = login === true ? 'with --login' : 'without KAFKA_MANAGER_AUTH_ENABLED=true'
+    if (`${user}${password}` !== '')
+      printWarning(`KAFKA_MANAGER_USERNAME and KAFKA_MANAGER_PASSWORD have no effect ${when}.`)
+    return undefined
+  }
+  if (password === '')
+    throw new UsageError(
+      'KAFKA_MANAGER_AUTH_ENABLED needs KAFKA_MANAGER_PASSWORD; there is no default.',
+    )
+  return { user: user || 'admin', password }
+}
+
+function brokersOf({ bootstrapServer, security }: Options, areTyped: boolean) {
+  const named = process.env['KAFKA_BROKERS']?.trim() ?? ''
+  // The login of a context or a local cluster never goes to brokers that were named in another way.
+  const brokers =
+    areTyped || named === ''
+      ? { bootstrapServers: bootstrapServer, security }
+      : { bootstrapServers: named }
+  if (isImageConsole() && /^(?:localhost|127\.)/.test(brokers.bootstrapServers)) {
+    printWarning(
+      `${brokers.bootstrapServers} is this container itself, unless it has the host's network. Name the brokers in KAFKA_BROKERS; ZK_HOSTS is not read.`,
+    )
+  }
+  return brokers
+}
+
+async function serve(
+  options: Options,
+  url: string | undefined,
+  areBrokersTyped: boolean,
+): Promise<void> {
+  const {
+    port = defaultPort,
+    host = isImageConsole() ? '0.0.0.0' : '127.0.0.1',
+    schemaRegistryUrl,
+    schemaDir,
+  } = options
+  if (port > 65_535) throw new UsageError(`--port must be 65535 at most, not ${port}.`)
+  if (schemaDir !== undefined && !existsSync(schemaDir))
+    throw new UsageError(`--schema-dir: there is no ${schemaDir}.`)
+  const account = accountOf(options)
+  const brokers = brokersOf(options, areBrokersTyped)
+  const [{ serveConsole }, { assets }] = await Promise.all([
+    import('@trimaran/console/serve'),
+    import('@trimaran/console/assets'),
+  ])
+  const stop = stopSignal()
+  const served = await serveConsole({
+    ...brokers,
+    host,
+    port,
+    account,
+    assets,
+    hasSasl: options.login,
+    allowedHosts: [...options.allowedHost, ...(url === undefined ? [] : [new URL(url).hostname])],
+    settings: {
+      isReadOnly: options.readOnly === true,
+      isAlwaysOn: options.alwaysOn === true,
+      schemaRegistryUrl:
+        schemaRegistryUrl === undefined
+          ? null
+          : checkedUrl('--schema-registry-url', schemaRegistryUrl),
+      schemaDir: schemaDir ?? null,
+    },
+  })
+  if (isImageConsole()) writeHealthAddress({ host, port: Number(new URL(served.url).port || 80) })
+  const endAsking = announce(
+    served,
+    { ...options, bootstrapServer: brokers.bootstrapServers },
+    url,
+    account,
+  )
+  await stop.orDone(new Promise(() => {}))
+  endAsking()
+  await served.close()
+}
+
+/** Returns a function that stops reading the terminal. */
+function announce(
+  served: ServedConsole,
+  options: Options,
+  given: string | undefined,
+  account: Account | undefined,
+): () => void {
+  const url = given ?? served.url
+  // A reader of a container's log must not get past the password.
+  const linkOf = (): ConsoleLink => ({
+    url,
+    link: account === undefined ? served.link().replace(served.url, () => url) : `${url}/`,
+  })
+  const first = linkOf()
+  if (options.json === true) {
+    printJson(first)
+    return () => {}
+  }
+  const isAsking = process.stdin.isTTY && first.link.includes('#')
+  printLine(`The console of ${options.bootstrapServer} is at\n\n  ${bold(first.link)}\n`)
+  printLine(
+    dim(
+      `${linkAdvice(first)}${isAsking ? ' Enter prints another.' : ''} Ctrl-C stops the console.`,
+    ),
+  )
+  if (!isAsking) return () => {}
+  const lines = createInterface({ input: process.stdin }).on('line', () =>
+    printLine(`  ${bold(linkOf().link)}`),
+  )
+  return () => lines.close()
+}
