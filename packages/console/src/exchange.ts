@@ -25,6 +25,9 @@ export interface Reply {
 /** `signal` is aborted when the answer is complete or the page has gone. It never rejects. */
 export type Answerer = (question: Question, signal: AbortSignal) => Promise<Reply>
 
+/** Each chunk of such a body is whole lines, and an empty line means nothing. */
+export const linesType = 'application/x-ndjson'
+
 export const jsonText = (value: unknown): string =>
   JSON.stringify(value, (_key, each: unknown) => (typeof each === 'bigint' ? String(each) : each))
 

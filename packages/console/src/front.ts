@@ -3,7 +3,14 @@ import { once } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { isIP } from 'node:net'
 import { hostnameOf, isLoopback, isProxied } from '@trimaran/security/sites'
-import { type Answerer, failedReply, isWhole, type Question, type Reply } from './exchange.ts'
+import {
+  type Answerer,
+  failedReply,
+  isWhole,
+  linesType,
+  type Question,
+  type Reply,
+} from './exchange.ts'
 
 /** Half of a node's HTTP connections stay for probes and monitors. */
 const requestsMax = 128
@@ -13,6 +20,8 @@ const strangersBodyBytesMax = 64 << 10
 const allBodiesBytesMax = 16 << 20
 /** A page that takes nothing for this long loses its place. */
 const stalledMs = 60_000
+/** Proxies close a connection that is silent for 30 or 60 s. */
+const emptyLineMs = 20_000
 
 export const contentSecurityPolicy =
   "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'"
@@ -107,6 +116,7 @@ export async function send(
   { status, headers, body }: Reply,
   signal: AbortSignal = new AbortController().signal,
 ): Promise<void> {
+  if (response.destroyed) return
   response.writeHead(status, {
     ...everyAnswersHeaders,
     // A browser that was asked for Basic would send the password with the requests of foreign pages, too.
@@ -115,6 +125,10 @@ export async function send(
   })
   if (!isWhole(body)) {
     response.flushHeaders()
+    if (headers['content-type'] === linesType) {
+      const alive = setInterval(() => response.writableEnded || response.write('\n'), emptyLineMs)
+      response.once('close', () => clearInterval(alive))
+    }
     for await (const chunk of body) {
       if (response.write(chunk)) continue
       const stalled = setTimeout(() => response.destroy(), stalledMs)

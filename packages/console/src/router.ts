@@ -1,7 +1,7 @@
 /** Answers the console's requests. It knows no socket, so a node's worker and `serveConsole` run the same one. */
 import type { ClusterClient } from '@trimaran/client'
 import { productVersion } from '@trimaran/common/tool'
-import { jsonReply, jsonText, type Question, type Reply } from './exchange.ts'
+import { jsonReply, jsonText, linesType, type Question, type Reply } from './exchange.ts'
 import type { Host } from './host.ts'
 import { type Field, flag, optional, shape, text } from './input.ts'
 import { pageFileReply } from './page-files.ts'
@@ -219,7 +219,7 @@ export class Router {
       }
     }
     // Without the second header, nginx holds the lines back.
-    const headers = { 'content-type': 'application/x-ndjson', 'x-accel-buffering': 'no' }
+    const headers = { 'content-type': linesType, 'x-accel-buffering': 'no' }
     return { status: 200, headers, body: body() }
   }
 

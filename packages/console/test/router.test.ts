@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { ResponseError } from '@trimaran/admin/client'
 import { ConnectionError } from '@trimaran/client'
 import { errorCodes } from '@trimaran/protocol'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { commandOf } from '../src/command.ts'
 import { flag, pageOf, paging, text } from '../src/input.ts'
 import { Refusal } from '../src/refusal.ts'
@@ -14,7 +14,7 @@ import { apiOf, testConsole } from './support/console-api.ts'
 const searches = { max: 2, name: 'searches' }
 
 async function start(options = {}) {
-  const seen = { runs: [], ended: 0, mistakes: [] }
+  const seen = { runs: [], ended: 0, waiting: 0, mistakes: [] }
   async function* endless({ signal }) {
     try {
       for (;;) yield await sleep(5, { isAlive: true }, { signal })
@@ -35,6 +35,14 @@ async function start(options = {}) {
     }),
     broken: get({ input: {}, answer: fail(new TypeError('secret')) }),
     away: get({ input: {}, answer: async ({ client }) => client.anyBroker() }),
+    waiting: get({ input: {}, answer: ({ signal }) => (seen.waiting++, once(signal, 'abort')) }),
+    quiet: stream({
+      input: {},
+      async *lines({ signal }) {
+        yield {}
+        await once(signal, 'abort')
+      },
+    }),
     endless: stream({ input: {}, lines: endless }),
     search: stream({ input: {}, atOnce: searches, lines: endless }),
     failing: stream({
@@ -146,6 +154,28 @@ test('there are 16 streams and fewer of a kind, and a closed page ends its work'
   expect(file.headers.get('content-disposition')).toBe('attachment; filename="a___.csv"')
   expect(await file.text()).toBe('ab')
   expect(seen.mistakes).toEqual([])
+})
+
+test('a stream that has nothing to say sends empty lines', async () => {
+  const { api } = await start()
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const reader = (await api.send('quiet')).body.pipeThrough(new TextDecoderStream()).getReader()
+  expect((await reader.read()).value).toBe('{}\n')
+  vi.advanceTimersByTime(20_000)
+  expect((await reader.read()).value).toBe('\n')
+})
+
+test('the console holds 128 requests, and the health check is answered beside them', async () => {
+  const { api, seen } = await start()
+  const pages = new AbortController()
+  for (let count = 0; count < 128; count++)
+    api.send('waiting', undefined, { signal: pages.signal }).catch(() => {})
+  await expect.poll(() => seen.waiting).toBe(128)
+  expect((await api.ask('numbers')).error).toMatch(/too many requests/)
+  expect((await api.send('/api/health')).status).toBe(200)
+  pages.abort()
+  await expect.poll(() => api.ask('numbers')).toMatchObject({ total: 3 })
 })
 
 test('a logout ends the streams of its session', async () => {

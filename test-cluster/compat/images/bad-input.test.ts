@@ -46,6 +46,25 @@ describe.skipIf(!dockerIsThere)('a container', { timeout: 60_000 }, () => {
     return path
   }
 
+  test("with CMAK's variables is the console on port 9000, and not root", async () => {
+    const variables = [
+      'ZK_HOSTS=127.0.0.1:2184',
+      'KAFKA_BROKERS=127.0.0.1:9092',
+      'KAFKA_MANAGER_AUTH_ENABLED=true',
+      'KAFKA_MANAGER_PASSWORD=admin',
+    ]
+    const id = await start(...variables.flatMap(each => ['-e', each]))
+    await until('the console serves', async () => (await log(id)).includes('The console of'))
+    const curl = (path: string, ...more: string[]) =>
+      docker('exec', id, 'curl', '-s', ...more, `http://127.0.0.1:9000${path}`)
+    expect(await curl('/api/health', '-f')).toBe('healthy')
+    expect(await curl('/api/v1/session', '-u', 'admin:admin')).toContain('"isLoggedIn":true')
+    expect(await log(id)).toMatch(/is this container itself/)
+    expect(await log(id)).not.toContain('#code=')
+    expect(await docker('exec', id, 'cat', '/proc/1/status')).toMatch(/^Uid:\s+1001/m)
+    await docker('exec', id, '/opt/trimaran/health.sh')
+  })
+
   test.each([
     ["root's", 0, 1001],
     ["somebody's", 1234, 1234],

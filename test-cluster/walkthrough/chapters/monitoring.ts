@@ -59,15 +59,23 @@ export const monitoring: Chapter = {
     {
       id: 'monitoring-1',
       command: './bin/cmak -Dconfig.file=conf/application.conf -Dhttp.port=8080',
-      untried: `${noCmak}; [Kafdrop](compatibility.md#on-top) has such pages, and works`,
+      untried: `${noCmak}; [the console](console.md) has its functions`,
     },
-    { id: 'monitoring-2', what: 'CMAK on port 9000, with a password', untried: noCmak },
+    {
+      id: 'monitoring-2',
+      what: 'CMAK on port 9000, with a password',
+      differs:
+        'with our image in its place, the service is [the console](console.md#apart-from-the-nodes)',
+      proof: [
+        'packages/cli/test/console.test.ts',
+        "with CMAK's variables the console has its login, its health check and its paths",
+      ],
+    },
     {
       id: 'monitoring-3',
-      command: 'curl -f http://127.0.0.1:9000/api/health',
-      untried: `${noCmak}; a node answers \`/healthz\``,
-      check: kafka =>
-        until('the node is healthy', async () => (await get(kafka, '/healthz')) !== ''),
+      what: '`curl -f http://127.0.0.1:9000/api/health`',
+      differs: 'the console answers it, and so does the HTTP port of every node',
+      check: async kafka => expect(await get(kafka, '/api/health')).toBe('healthy'),
     },
     {
       id: 'monitoring-7',

@@ -3,6 +3,7 @@ import type { Command } from 'commander'
 /** The first help fits a window of 80 × 24, so only these verbs get a line. The others are named below them. */
 const explained = new Set([
   'cluster',
+  'console',
   'topics',
   'produce',
   'consume',

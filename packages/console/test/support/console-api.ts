@@ -27,7 +27,7 @@ export function apiOf(url: string, token: string | null) {
       const text = await (await send(path, input)).text()
       return text
         .trimEnd()
-        .split('\n')
+        .split(/\n+/)
         .map(line => JSON.parse(line))
     },
   }
