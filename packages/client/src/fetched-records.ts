@@ -65,7 +65,7 @@ export function skippedOffsets(
 }
 
 /** Tells which batches belong to aborted transactions. It is asked for each batch of an answer in turn. */
-class AbortedProducers {
+export class AbortedProducers {
   readonly #ahead: AbortedTransaction[]
   readonly #open = new Set<number>()
 

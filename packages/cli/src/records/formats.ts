@@ -3,8 +3,8 @@ import type { ConsumedRecord } from '@trimaran/client'
 import { printableLines } from '@trimaran/common/printable'
 import { UsageError } from '@trimaran/common/tool'
 import { printWarning } from '@trimaran/terminal/output'
-import { bufferOf, type Encoding, type EncodingOptions } from './encodings.ts'
-import { jsonLineOf } from './record-json.ts'
+import { bufferOf, type Encoding, type EncodingOptions } from '@trimaran/client/encodings'
+import { jsonLineOf } from '@trimaran/client/record-line'
 
 export interface FormatOptions extends EncodingOptions {
   readonly format: string

@@ -2,7 +2,7 @@
 import type { OutgoingRecord } from '@trimaran/client'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { linesOf } from '@trimaran/terminal/lines'
-import { decoded, quoted, type EncodingOptions } from './encodings.ts'
+import { decoded, quoted, type EncodingOptions } from '@trimaran/client/encodings'
 import { parseJsonLine } from './record-json.ts'
 
 export interface InputOptions extends EncodingOptions {

@@ -1,35 +1,12 @@
-/** A record as one line of JSON, which `consume` prints and `produce` reads. No byte is lost on the way. */
+/** Reads the lines of JSON that `consume` prints and the console exports. */
 import { isUtf8 } from 'node:buffer'
-import type { ConsumedRecord, OutgoingRecord } from '@trimaran/client'
-import { printableJson } from '@trimaran/common/printable'
+import type { OutgoingRecord } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
-import { bufferOf, decoded, encodings, quoted } from './encodings.ts'
-import type { Encoding, EncodingOptions } from './encodings.ts'
+import { decoded, encodings, quoted } from '@trimaran/client/encodings'
+import type { Encoding, EncodingOptions } from '@trimaran/client/encodings'
 
 type Field = 'key' | 'value'
 type Json = Readonly<Record<string, unknown>>
-
-/** Bytes that are no UTF-8 become base64, and a second field says so. */
-function fieldsOf(name: Field, bytes: Uint8Array | null, wanted: Encoding): Json {
-  if (bytes === null) return { [name]: null }
-  if (wanted === 'text' && isUtf8(bytes)) return { [name]: bufferOf(bytes).toString() }
-  const encoding = wanted === 'text' ? 'base64' : wanted
-  return { [name]: bufferOf(bytes).toString(encoding), [`${name}Encoding`]: encoding }
-}
-
-export function jsonLineOf(record: ConsumedRecord, options: EncodingOptions): string {
-  const { topic, partition, offset, timestampMs } = record
-  const json = {
-    topic,
-    partition,
-    offset,
-    timestampMs,
-    ...fieldsOf('key', record.key, options.keyEncoding),
-    ...fieldsOf('value', record.value, options.valueEncoding),
-    headers: record.headers.map(({ key, value }) => ({ key, ...fieldsOf('value', value, 'text') })),
-  }
-  return `${printableJson(JSON.stringify(json))}\n`
-}
 
 const headerFields = ['key', 'value', 'valueEncoding']
 const recordFields = [

@@ -1,0 +1,34 @@
+/** A record as one line of JSON, which `trimaran produce -f json` reads. No byte is lost on the way. */
+import { isUtf8 } from 'node:buffer'
+import { printableJson } from '@trimaran/common/printable'
+import type { DecodedRecord } from '@trimaran/protocol'
+import { bufferOf, type Encoding, type EncodingOptions } from './encodings.ts'
+
+/** Bytes that are no UTF-8 become base64, and a second field says so. */
+export function fieldsOf(
+  name: 'key' | 'value',
+  bytes: Uint8Array | null,
+  wanted: Encoding,
+): object {
+  if (bytes === null) return { [name]: null }
+  if (wanted === 'text' && isUtf8(bytes)) return { [name]: bufferOf(bytes).toString() }
+  const encoding = wanted === 'text' ? 'base64' : wanted
+  return { [name]: bufferOf(bytes).toString(encoding), [`${name}Encoding`]: encoding }
+}
+
+export function jsonLineOf(
+  record: DecodedRecord & { readonly topic: string; readonly partition: number },
+  options: EncodingOptions,
+): string {
+  const { topic, partition, offset, timestampMs } = record
+  const json = {
+    topic,
+    partition,
+    offset,
+    timestampMs,
+    ...fieldsOf('key', record.key, options.keyEncoding),
+    ...fieldsOf('value', record.value, options.valueEncoding),
+    headers: record.headers.map(({ key, value }) => ({ key, ...fieldsOf('value', value, 'text') })),
+  }
+  return `${printableJson(JSON.stringify(json))}\n`
+}
