@@ -5,6 +5,7 @@ import { groupRoutes } from './groups/routes.ts'
 import { watchGroups } from './groups/watch.ts'
 import { moveRoutes } from './moves/routes.ts'
 import { nodeRoutes } from './nodes/routes.ts'
+import { recordRoutes } from './records/routes.ts'
 import type { AnswerFrom, PathOf, PreviewFrom, RouteTable, Scope, SentTo } from './route.ts'
 import { samplerOf } from './sampler.ts'
 import { settingRoutes } from './settings/routes.ts'
@@ -12,6 +13,7 @@ import { topicRoutes } from './topics/routes.ts'
 
 /** Each area has one line here. */
 export const routes = {
+  ...recordRoutes,
   ...groupRoutes,
   ...clientRoutes,
   ...moveRoutes,

@@ -19,3 +19,6 @@ export function bytesText(bytes: number): string {
   const amount = Number((bytes / 1000 ** exponent).toPrecision(3))
   return `${amount} ${['B', 'kB', 'MB', 'GB', 'TB'][exponent]}`
 }
+
+/** Returns `1,048,210`. */
+export const figure = (amount: number): string => amount.toLocaleString('en')

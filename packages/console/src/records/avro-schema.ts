@@ -1,0 +1,95 @@
+/** Turns an Avro schema into a graph of types. The libraries for Node compile a schema into code, and a schema is foreign input. */
+import { DecodeError } from './content.ts'
+
+const primitives = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'] as const
+
+export interface Logical {
+  readonly logicalType?: unknown
+  readonly scale?: unknown
+}
+
+export type AvroType =
+  | ({ readonly kind: (typeof primitives)[number] } & Logical)
+  | ({ readonly kind: 'fixed'; readonly size: number } & Logical)
+  /** Names and symbols are kept as JSON strings, as they are written for each record. */
+  | { readonly kind: 'record'; readonly fields: { label: string; type: AvroType }[] }
+  | { readonly kind: 'enum'; readonly symbols: readonly string[] }
+  | { readonly kind: 'array' | 'map'; readonly items: AvroType }
+  | { readonly kind: 'union'; readonly branches: readonly AvroType[] }
+
+type Definition = Readonly<Record<string, unknown>>
+type Named = Map<string, AvroType>
+
+const depthMax = 100
+
+/** `references` are the schemas whose names this one uses, each after those that it uses itself. @throws DecodeError */
+export function parseAvroSchema(text: string, references: readonly string[] = []): AvroType {
+  const named: Named = new Map()
+  for (const each of references) typeOf(parsed(each), '', named, 0)
+  return typeOf(parsed(text), '', named, 0)
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    throw new DecodeError('it is no JSON')
+  }
+}
+
+const quoted = (value: unknown): string =>
+  typeof value === 'string' ? JSON.stringify(value.slice(0, 80)) : typeof value
+
+function typeOf(schema: unknown, namespace: string, named: Named, depth: number): AvroType {
+  if (depth > depthMax) throw new DecodeError(`its types are nested more than ${depthMax} deep`)
+  const inner = (each: unknown): AvroType => typeOf(each, namespace, named, depth + 1)
+  if (typeof schema === 'string') {
+    const kind = primitives.find(each => each === schema)
+    const type = kind ? { kind } : (named.get(`${namespace}.${schema}`) ?? named.get(schema))
+    if (type === undefined) throw new DecodeError(`it does not define the type ${quoted(schema)}`)
+    return type
+  }
+  if (Array.isArray(schema)) return { kind: 'union', branches: schema.map(inner) }
+  if (typeof schema !== 'object' || schema === null) throw new DecodeError('a type is missing')
+  const definition = schema as Definition
+  const { type, logicalType, scale } = definition
+  if (type === 'array') return { kind: type, items: inner(definition['items']) }
+  if (type === 'map') return { kind: type, items: inner(definition['values']) }
+  if (type === 'record' || type === 'error' || type === 'enum' || type === 'fixed')
+    return define(definition, namespace, named, depth)
+  const kind = primitives.find(each => each === type)
+  return kind === undefined ? inner(type) : { kind, logicalType, scale }
+}
+
+function define(definition: Definition, outer: string, named: Named, depth: number): AvroType {
+  const { type, name, namespace = outer, size, logicalType, scale } = definition
+  if (typeof name !== 'string') throw new DecodeError(`a ${String(type)} has no name`)
+  const isQualified = name.includes('.') || typeof namespace !== 'string' || namespace === ''
+  const fullName = isQualified ? name : `${namespace}.${name}`
+  const listOf = (key: string): readonly unknown[] => {
+    const list = definition[key]
+    if (!Array.isArray(list)) throw new DecodeError(`${quoted(name)} has no list of ${key}`)
+    return list
+  }
+  const labelOf = (text: unknown): string => {
+    if (typeof text !== 'string') throw new DecodeError(`a part of ${quoted(name)} has no name`)
+    return JSON.stringify(text)
+  }
+  const known = <T extends AvroType>(made: T): T => (named.set(fullName, made), made)
+  if (type === 'enum') return known({ kind: type, symbols: listOf('symbols').map(labelOf) })
+  if (type === 'fixed') {
+    if (typeof size !== 'number' || !Number.isSafeInteger(size) || size < 0)
+      throw new DecodeError(`${quoted(name)} has no size`)
+    return known({ kind: type, size, logicalType, scale })
+  }
+  // A record is known before its fields are, since they may refer to it.
+  const fields: { label: string; type: AvroType }[] = []
+  const record = known({ kind: 'record', fields })
+  const own = fullName.slice(0, Math.max(0, fullName.lastIndexOf('.')))
+  for (const field of listOf('fields') as readonly (Definition | null)[])
+    fields.push({
+      label: labelOf(field?.['name']),
+      type: typeOf(field?.['type'], own, named, depth + 1),
+    })
+  return record
+}

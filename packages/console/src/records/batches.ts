@@ -1,0 +1,146 @@
+/** The records in the answer to a fetch. A batch is unpacked when it is its turn, and a record made when it is looked at. */
+import { bufferOf } from '@trimaran/client/encodings'
+import { AbortedProducers, type AbortedTransaction } from '@trimaran/client/fetched-records'
+import { bytesText, figure } from '../wording.ts'
+import {
+  BATCH_OVERHEAD,
+  forEachBatch,
+  OutputTooLargeError,
+  ProtocolError,
+  RecordCursor,
+  recordCursor,
+  verifyBatchCrc,
+  type BatchHeader,
+} from '@trimaran/protocol'
+
+/** `open` stands for every transaction at or behind the first open one, since brokers tell no outcome there. */
+export type Transaction = 'committed' | 'aborted' | 'open'
+
+export interface Batch {
+  readonly header: BatchHeader
+  readonly bytes: Uint8Array
+  readonly transaction: Transaction | null
+}
+
+export interface StoredRecord {
+  readonly offset: number
+  readonly timestampMs: number
+  readonly key: Buffer | null
+  readonly value: Buffer | null
+  readonly headers: readonly { readonly key: string; readonly value: Buffer | null }[]
+}
+
+/** The heap limit of a worker does not count buffers, so this is the only bound on what a batch unpacks to. */
+export const unpackedBytesMax = 16_000_000
+/** A header of two bytes becomes objects of 300. */
+const headersMax = 10_000
+
+/** `aborted` is null where outcomes are not known. Returns what is wrong if not even the first batch can be found. */
+export function batchesOf(
+  records: Uint8Array,
+  aborted: readonly AbortedTransaction[] | null,
+): Batch[] | string {
+  const batches: Batch[] = []
+  const producers = new AbortedProducers(aborted ?? [])
+  try {
+    forEachBatch(records, (header, at) => {
+      const isAborted = producers.wrote(header, records, at)
+      const outcome = aborted === null ? 'open' : isAborted ? 'aborted' : 'committed'
+      const bytes = records.subarray(at, at + header.sizeBytes)
+      batches.push({ header, bytes, transaction: header.isTransactional ? outcome : null })
+    })
+  } catch (error) {
+    if (!(error instanceof ProtocolError)) throw error
+    if (batches.length === 0) return `what cannot be read (${error.message})`
+  }
+  return batches
+}
+
+/** The records of a batch, by their index. */
+export class Unpacked {
+  readonly #header: BatchHeader
+  readonly #bytes: Buffer
+  /** Where each record begins. A batch may have millions, and objects for all would not fit into the heap. */
+  readonly #starts: Uint32Array
+
+  /** Returns a sentence if the batch cannot be read. */
+  static of({ header, bytes }: Batch, partition: number): Unpacked | string {
+    try {
+      if (!verifyBatchCrc(bytes, 0, bytes.length)) throw new ProtocolError('its checksum is wrong')
+      return new Unpacked(header, recordCursor(bytes, 0, header, unpackedBytesMax))
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error
+      const [first, last] = [header.baseOffset, header.lastOffset].map(figure)
+      const offsets = first === last ? `offset ${first}` : `offsets ${first} to ${last}`
+      const why =
+        error instanceof OutputTooLargeError
+          ? `its ${bytesText(bytes.length - BATCH_OVERHEAD)} of ${header.compression} unpack to more than ${bytesText(unpackedBytesMax)}`
+          : error.message
+      return `The batch at ${offsets} of partition ${partition} is left out: ${why}.`
+    }
+  }
+
+  private constructor(header: BatchHeader, cursor: RecordCursor) {
+    if (header.recordCount < 0 || header.recordCount > cursor.remaining)
+      throw new ProtocolError(`it cannot hold ${header.recordCount} records`)
+    this.#header = header
+    this.#bytes = bufferOf(cursor.bytes)
+    this.#starts = new Uint32Array(header.recordCount)
+    for (let index = 0; index < header.recordCount; index++) {
+      this.#starts[index] = cursor.bytes.length - cursor.remaining
+      cursor.next()
+      if (cursor.headerCount > headersMax)
+        throw new ProtocolError(`a record has more than ${figure(headersMax)} headers`)
+    }
+  }
+
+  get count(): number {
+    return this.#starts.length
+  }
+
+  get size(): number {
+    return this.#bytes.length
+  }
+
+  #cursorAt(index: number): RecordCursor {
+    const cursor = new RecordCursor(this.#bytes, this.#starts[index])
+    cursor.next()
+    return cursor
+  }
+
+  /** Returns the index of the first record at or after an offset, or `count`. */
+  indexOf(offset: number): number {
+    let [low, high] = [0, this.count]
+    while (low < high) {
+      const middle = (low + high) >>> 1
+      if (this.#header.baseOffset + this.#cursorAt(middle).offsetDelta < offset) low = middle + 1
+      else high = middle
+    }
+    return low
+  }
+
+  at(index: number): StoredRecord {
+    const cursor = this.#cursorAt(index)
+    const { baseOffset, baseTimestampMs, maxTimestampMs, timestampType } = this.#header
+    const headers: StoredRecord['headers'][number][] = []
+    if (cursor.headerCount > 0)
+      cursor.forEachHeader((keyAt, keyLength, valueAt, valueLength) => {
+        const key = this.#bytes.toString('utf8', keyAt, keyAt + keyLength)
+        headers.push({ key, value: this.#part(valueAt, valueLength) })
+      })
+    return {
+      offset: baseOffset + cursor.offsetDelta,
+      timestampMs:
+        timestampType === 'logAppendTime'
+          ? maxTimestampMs
+          : baseTimestampMs + cursor.timestampDelta,
+      key: this.#part(cursor.keyAt, cursor.keyLength),
+      value: this.#part(cursor.valueAt, cursor.valueLength),
+      headers,
+    }
+  }
+
+  #part(at: number, length: number): Buffer | null {
+    return length < 0 ? null : this.#bytes.subarray(at, at + length)
+  }
+}

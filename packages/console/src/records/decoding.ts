@@ -1,0 +1,204 @@
+/** Finds the schema of each key and value: by a header, by the registry's five bytes in front, or by the topic's name. */
+import {
+  decodeConsumerOffsetsKey,
+  decodeGroupMetadataValue,
+  decodeOffsetCommitValue,
+  decodeTransactionLogKey,
+  decodeTransactionLogValue,
+  ProtocolError,
+} from '@trimaran/protocol'
+import { bytesText } from '../wording.ts'
+import { avroToJson, uuidText } from './avro.ts'
+import type { StoredRecord } from './batches.ts'
+import { Content, DecodeError, parsedBytesMax, type Decoded } from './content.ts'
+import type { Subject } from './filter.ts'
+import { messageAt, protobufToJson, rawFields, readMessageIndexes } from './protobuf.ts'
+import { schemaText, type Schema, type SchemaName, type Schemas } from './schema-sources.ts'
+
+type Part = 'key' | 'value'
+
+interface Frame {
+  readonly name: SchemaName
+  /** Protobuf's message indexes, if a header has them. With null they begin the payload. */
+  readonly indexes: Buffer | null
+  readonly payload: Buffer
+}
+
+/** Any binary value that begins with 0 seems to name a schema, so one request asks for this many, for this long. */
+const lookupsMax = 50
+const lookupMsMax = 4000
+const notLookedUp: Schema = {
+  format: 'none',
+  problem: 'Its schema was not looked up: the records name too many, or the registry is slow.',
+  isAbsent: true,
+}
+
+/** Decodes the records of one topic for one request. */
+export class Decoding {
+  readonly #schemas: Schemas
+  readonly #topic: string
+  readonly #ofTopic: Readonly<Record<Part, Schema>>
+  readonly #named = new Map<string, Schema>()
+  #lookupMs = 0
+
+  private constructor(schemas: Schemas, topic: string, key: Schema, value: Schema) {
+    this.#schemas = schemas
+    this.#topic = topic
+    this.#ofTopic = { key, value }
+  }
+
+  static async open(schemas: Schemas, topic: string): Promise<Decoding> {
+    const of = (part: Part): Promise<Schema> =>
+      schemas.get({ by: 'subject', name: `${topic}-${part}` })
+    return new Decoding(schemas, topic, await of('key'), await of('value'))
+  }
+
+  /** Returns a promise only for the few records that name a new schema. */
+  subjectOf(partition: number, record: StoredRecord): Subject | Promise<Subject> {
+    const keyFrame = frameOf(record, 'key')
+    const valueFrame = frameOf(record, 'value')
+    const unknown = this.#unknown(keyFrame) ?? this.#unknown(valueFrame)
+    if (unknown !== null) return this.#lookUp(unknown).then(() => this.subjectOf(partition, record))
+    return {
+      partition,
+      offset: record.offset,
+      timeMs: record.timestampMs,
+      size: (record.key?.length ?? 0) + (record.value?.length ?? 0),
+      key: this.#contentOf(record, 'key', keyFrame),
+      value: this.#contentOf(record, 'value', valueFrame),
+      headers: record.headers.map(({ key, value }) => ({
+        name: key,
+        value: value && new Content(value),
+      })),
+    }
+  }
+
+  #unknown(frame: Frame | null): SchemaName | null {
+    if (frame === null || this.#named.has(frame.name.name)) return null
+    return this.#named.size < lookupsMax && this.#lookupMs < lookupMsMax ? frame.name : null
+  }
+
+  async #lookUp(name: SchemaName): Promise<void> {
+    const startMs = performance.now()
+    this.#named.set(name.name, await this.#schemas.get(name))
+    this.#lookupMs += performance.now() - startMs
+  }
+
+  #contentOf(record: StoredRecord, part: Part, frame: Frame | null): Content | null {
+    const bytes = record[part]
+    if (bytes === null) return null
+    if (this.#topic === '__consumer_offsets' || this.#topic === '__transaction_state')
+      return new Content(bytes, () => decodeInternal(this.#topic, record, part))
+    const own = this.#ofTopic[part]
+    const named = frame && (this.#named.get(frame.name.name) ?? notLookedUp)
+    if (named !== null && frame !== null) {
+      // A long, as keys often are, begins with 0 too.
+      const isLong = bytes.length === 8 && frame.indexes === null
+      const isFramed = named.format !== 'none' || (isAbsent(own) && !isLong)
+      if (isFramed) return new Content(bytes, () => decode(named, frame))
+    }
+    if (isAbsent(own)) return new Content(bytes)
+    const name = { by: 'subject', name: `${this.#topic}-${part}` } as const
+    return new Content(bytes, () => decode(own, { name, indexes: firstMessage, payload: bytes }))
+  }
+}
+
+const isAbsent = (schema: Schema): boolean => schema.format === 'none' && schema.isAbsent
+const firstMessage = Buffer.of(0)
+const headerNames = { key: '__key_schema_id', value: '__value_schema_id' } as const
+
+function frameOf(record: StoredRecord, part: Part): Frame | null {
+  const bytes = record[part]
+  if (bytes === null) return null
+  const header = record.headers.findLast(({ key }) => key === headerNames[part])?.value
+  if (header?.[0] === 1 && header.length >= 17) {
+    const name = { by: 'guid', name: uuidText(header.subarray(1, 17)) } as const
+    return { name, indexes: header.subarray(17), payload: bytes }
+  }
+  const inHeader = header ? idOf(header) : null
+  if (header && inHeader) return { name: inHeader, indexes: header.subarray(5), payload: bytes }
+  const name = idOf(bytes)
+  return name && { name, indexes: null, payload: bytes.subarray(5) }
+}
+
+function idOf(bytes: Buffer): SchemaName | null {
+  const id = bytes[0] === 0 && bytes.length >= 5 ? bytes.readInt32BE(1) : 0
+  return id > 0 ? { by: 'id', name: String(id) } : null
+}
+
+function messageOf({ indexes, payload }: Frame): { indexes: number[]; rest: Buffer } {
+  if (indexes === null) return readMessageIndexes(payload)
+  return {
+    indexes: indexes.length === 0 ? [0] : readMessageIndexes(indexes).indexes,
+    rest: payload,
+  }
+}
+
+function decode(schema: Schema, frame: Frame): Decoded {
+  const label = schemaText(frame.name)
+  const { payload } = frame
+  const failed = (problem: string): Decoded => ({
+    format: 'binary',
+    json: null,
+    schema: label,
+    problem,
+  })
+  if (payload.length > parsedBytesMax)
+    return failed(`A schema is applied to values of up to ${bytesText(parsedBytesMax)}.`)
+  if (schema.format === 'none') return { ...failed(schema.problem), ...guessed(frame) }
+  const done = { format: schema.format, schema: label, problem: null }
+  try {
+    if (schema.format === 'json') return { ...done, json: payload.toString() }
+    if (schema.format === 'avro') return { ...done, json: avroToJson(schema.type, payload) }
+    const { indexes, rest } = messageOf(frame)
+    const type = schema.message ?? messageAt(schema.files, indexes)
+    const json = protobufToJson(schema.files, type, rest)
+    return { ...done, json, schema: `${label}, ${type.typeName}` }
+  } catch (error) {
+    if (!(error instanceof DecodeError)) throw error
+    return failed(`It does not fit the ${label}: ${error.message}.`)
+  }
+}
+
+/** JSON needs no schema, and Protobuf tells the numbers of its fields without one. */
+function guessed(frame: Frame): Partial<Decoded> {
+  const plain = new Content(frame.payload)
+  if (plain.format === 'json') return { format: 'json', json: plain.text, problem: null }
+  try {
+    const json = rawFields(messageOf(frame).rest)
+    return json === null ? {} : { format: 'protobuf', json }
+  } catch (error) {
+    if (error instanceof DecodeError) return {}
+    throw error
+  }
+}
+
+function decodeInternal(topic: string, record: StoredRecord, part: Part): Decoded {
+  const bytes = record[part] ?? Buffer.of()
+  const fields = (): unknown => {
+    if (bytes.length > parsedBytesMax) throw new ProtocolError('it is too large')
+    if (topic === '__transaction_state')
+      return part === 'key' ? decodeTransactionLogKey(bytes) : decodeTransactionLogValue(bytes)
+    const key = decodeConsumerOffsetsKey(record.key ?? Buffer.of())
+    if (part === 'key') return key
+    if (key.kind === 'other') throw new ProtocolError(`its key has version ${key.version}`)
+    return key.kind === 'offsetCommit'
+      ? decodeOffsetCommitValue(bytes)
+      : decodeGroupMetadataValue(bytes)
+  }
+  try {
+    const json = JSON.stringify(fields(), function (this: Record<string, unknown>, name, value) {
+      const own = this[name]
+      return own instanceof Uint8Array ? Buffer.from(own).toString('base64') : (value as unknown)
+    })
+    return { format: 'kafka', json, schema: null, problem: null }
+  } catch (error) {
+    if (!(error instanceof ProtocolError)) throw error
+    return {
+      format: 'binary',
+      json: null,
+      schema: null,
+      problem: `It cannot be read: ${error.message}.`,
+    }
+  }
+}

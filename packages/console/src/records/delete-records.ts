@@ -1,0 +1,128 @@
+/** Deletes the oldest records of a topic: all, those before a time, or those before an offset. */
+import { deleteRecordsBefore } from '@trimaran/admin/records'
+import { ClientError, outcomeText } from '@trimaran/client'
+import { shellWord } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import { commandOf } from '../command.ts'
+import { integer, listOf, long, optional, text, type Input } from '../input.ts'
+import { Refusal } from '../refusal.ts'
+import { action, type Visit } from '../route.ts'
+import { counted, listed, figure } from '../wording.ts'
+import { cleanupPolicyOf } from './cleanup-policy.ts'
+import { unreadSentences } from './range.ts'
+import { TopicLog } from './topic-log.ts'
+
+const fields = {
+  topic: text(),
+  partitions: optional(listOf(integer(), { min: 1 })),
+  /** Without these two, all records go. */
+  beforeOffset: optional(long()),
+  beforeMs: optional(long()),
+}
+
+export interface Cut {
+  readonly partition: number
+  readonly from: number
+  readonly to: number
+}
+
+/** Markers and compaction take offsets that hold no record. */
+const amountOf = (cuts: readonly Cut[]): string =>
+  `up to ${counted(
+    cuts.reduce((sum, { from, to }) => sum + to - from, 0),
+    'record',
+  )}`
+
+async function cutsOf(visit: Visit, input: Input<typeof fields>): Promise<Cut[]> {
+  const { topic, beforeOffset, beforeMs } = input
+  const log = await TopicLog.open(visit.client, topic)
+  const partitions = log.partitions(input.partitions)
+  if (beforeOffset !== undefined && beforeMs !== undefined)
+    throw new Refusal(400, 'Give an offset or a time, and not both.')
+  if (beforeOffset !== undefined && partitions.length > 1)
+    throw new Refusal(
+      400,
+      'An offset means something else in each partition, so choose one partition.',
+    )
+  const told = await log.bounds(partitions, beforeMs === undefined ? [] : [beforeMs])
+  const cuts = [...told].map(([partition, bounds]) => {
+    if ('why' in bounds)
+      throw new Refusal(503, `${unreadSentences([[partition, bounds]]).join()} Nothing is deleted.`)
+    const to = beforeOffset ?? bounds.atTimes[0] ?? bounds.end
+    if (to > bounds.end)
+      throw new Refusal(
+        400,
+        `Partition ${partition} ends at ${figure(bounds.end)}, before offset ${figure(to)}.`,
+      )
+    return { partition, from: bounds.start, to }
+  })
+  return cuts.filter(({ from, to }) => from < to).sort((a, b) => a.partition - b.partition)
+}
+
+function commandFor(visit: Visit, input: Input<typeof fields>, cuts: readonly Cut[]): string {
+  const { topic, partitions = [], beforeOffset, beforeMs } = input
+  if ((beforeOffset ?? beforeMs) === undefined)
+    return commandOf(
+      visit,
+      'topics',
+      'truncate',
+      topic,
+      ...partitions.flatMap(each => ['--partition', each]),
+    )
+  const json = JSON.stringify({
+    version: 1,
+    partitions: cuts.map(({ partition, to }) => ({ topic, partition, offset: to })),
+  })
+  const address = shellWord(visit.settings.bootstrapServers)
+  return `echo ${shellWord(json)} | trimaran script kafka-delete-records.sh --offset-json-file /dev/stdin --bootstrap-server ${address}`
+}
+
+export const deleteRecords = action({
+  input: fields,
+  needs: ({ topic }) => [['delete', 'topic', topic]],
+  async preview(visit, input) {
+    const { topic } = input
+    const cuts = await cutsOf(visit, input)
+    if ((await cleanupPolicyOf(visit, topic))?.includes('delete') === false)
+      throw new Refusal(
+        400,
+        `Brokers delete records only where cleanup.policy has "delete", and that of ${topic} has not.`,
+      )
+    if (cuts.length === 0)
+      throw new Refusal(400, `${topic} has no such records, so there is nothing to delete.`)
+    const places = listed(
+      cuts.map(({ partition, to }) => `${figure(to)} in partition ${partition}`),
+    )
+    return {
+      sentences: [
+        `This deletes ${amountOf(cuts)} of ${topic}: those before offset ${places}.`,
+        'The topic, its settings and the offsets of its groups stay.',
+      ],
+      warnings: [
+        'The records cannot be brought back. A group that has not read them never will.',
+        ...((input.beforeOffset ?? input.beforeMs) === undefined
+          ? ['Records that arrive before you confirm are deleted too.']
+          : []),
+      ],
+      command: commandFor(visit, input, cuts),
+      confirm: topic,
+      cuts,
+    }
+  },
+  async run(visit, { topic }, { cuts }) {
+    const codes = await deleteRecordsBefore(
+      visit.client,
+      topic,
+      new Map(cuts.map(({ partition, to }) => [partition, to])),
+    )
+    const done = cuts.filter(({ partition }) => codes.get(partition) === errorCodes.NONE)
+    const failed = [...codes].filter(([, code]) => code !== errorCodes.NONE)
+    const sentence = `Deleted ${amountOf(done)} of ${topic}.`
+    const [first] = failed
+    if (first === undefined) return { sentence }
+    const places = `${failed.length === 1 ? 'partition' : 'partitions'} ${listed(failed.map(([partition]) => String(partition)))}`
+    throw new ClientError(
+      `${done.length === 0 ? '' : `${sentence} `}It has failed in ${places}: ${outcomeText(first[1], null, { topic })}`,
+    )
+  },
+})

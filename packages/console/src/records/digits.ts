@@ -1,0 +1,54 @@
+/** Numbers as they were written. A double has 15 digits, an id has 19, and 1249.00 is a price. */
+
+/** What `JSON.rawJSON` makes: `JSON.stringify` writes it back unchanged. */
+export interface Digits {
+  readonly rawJSON: string
+}
+
+/** Node has had these since version 21, and TypeScript's library does not know them. */
+const sourceJson = JSON as unknown as {
+  rawJSON(text: string): Digits
+  isRawJSON(value: unknown): value is Digits
+  parse(
+    text: string,
+    revive: (key: string, value: unknown, at: { source: string }) => unknown,
+  ): unknown
+}
+
+export const isDigits = (value: unknown): value is Digits => sourceJson.isRawJSON(value)
+
+/** Parses JSON with `Digits` in the place of each number. It is several times slower than `JSON.parse`. */
+export const parseWithDigits = (text: string): unknown =>
+  sourceJson.parse(text, (_key, value, at) =>
+    typeof value === 'number' ? sourceJson.rawJSON(at.source) : value,
+  )
+
+const numeral = /^(-?)(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?$/
+
+export const isNumeral = (text: string): boolean => numeral.test(text)
+
+/** The value is `sign` × 0.`digits` × 10^`exponent`, and `digits` neither begins nor ends with 0. */
+function normalized(text: string): { sign: number; digits: string; exponent: number } {
+  const [, minus, whole = '', fraction = '', exponent = '0'] = numeral.exec(text) ?? []
+  const all = whole + fraction
+  const first = all.search(/[1-9]/)
+  if (first < 0) return { sign: 0, digits: '', exponent: 0 }
+  let end = all.length
+  while (all[end - 1] === '0') end--
+  return {
+    sign: minus === '-' ? -1 : 1,
+    digits: all.slice(first, end),
+    exponent: whole.length - first + Number(exponent),
+  }
+}
+
+export const compare = <T>(a: T, b: T): number => (a < b ? -1 : a > b ? 1 : 0)
+
+/** Compares two numerals exactly, however many digits they have. */
+export function compareNumerals(left: string, right: string): number {
+  const a = normalized(left)
+  const b = normalized(right)
+  if (a.sign !== b.sign) return compare(a.sign, b.sign)
+  const [lesser, greater] = a.sign < 0 ? [b, a] : [a, b]
+  return compare(lesser.exponent, greater.exponent) || compare(lesser.digits, greater.digits)
+}

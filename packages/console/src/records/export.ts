@@ -1,0 +1,147 @@
+/** Exports whole records, one partition after the other and the oldest first, so that producing them again keeps their order. */
+import { jsonLineOf } from '@trimaran/client/record-line'
+import { printableLines } from '@trimaran/common/printable'
+import { integer, oneOf, optional, type Input } from '../input.ts'
+import { Refusal } from '../refusal.ts'
+import type { Visit } from '../route.ts'
+import { bytesText, figure } from '../wording.ts'
+import { parsedBytesMax, type Content } from './content.ts'
+import { cellOf, type Subject } from './filter.ts'
+import type { Seen } from './lane.ts'
+import {
+  cursorField,
+  cursorText,
+  filterField,
+  openRange,
+  parseCursor,
+  rangeFields,
+} from './range.ts'
+import { Matcher, openDecoding, type Column } from './rows.ts'
+import { Scan } from './scan.ts'
+import { endingOf, progressMs, searchBudget, type Ending } from './search.ts'
+import { openForReading } from './topic-log.ts'
+
+export const exportRowsMax = 100_000
+
+export const exportFields = {
+  ...rangeFields,
+  filter: filterField,
+  format: oneOf('jsonl', 'csv'),
+  /** The cursor of a search. Only what that search has covered is exported. */
+  found: cursorField,
+  limit: optional(integer({ min: 1, max: exportRowsMax }), exportRowsMax),
+}
+
+/** The texts, one after the other, are the file. Like a search, an export pauses and goes on from its cursor. */
+export type ExportLine =
+  | { readonly kind: 'text'; readonly text: string; readonly rows: number }
+  | Ending
+
+const asText = { keyEncoding: 'text', valueEncoding: 'text' } as const
+const lineLength = 256 * 1024
+
+export async function* exportRecords(
+  visit: Visit,
+  input: Input<typeof exportFields>,
+  budget = searchBudget,
+): AsyncGenerator<ExportLine> {
+  const { topic, format } = input
+  const matcher = new Matcher(input.filter)
+  const log = await openForReading(visit, topic)
+  const opened = await openRange(log, narrowed(input), false)
+  const lineOf = (seen: Seen, subject: Subject): string | null => {
+    const { partition, record } = seen
+    // As JSON, a byte may take six characters, and the line is copied twice on its way.
+    const size = record.headers.reduce(
+      (sum, { key, value }) => sum + key.length + (value?.length ?? 0),
+      subject.size,
+    )
+    if (size <= parsedBytesMax)
+      return format === 'csv'
+        ? csvLineOf(seen, subject, matcher.columns)
+        : jsonLineOf({ ...record, topic, partition }, asText)
+    scan.notice(
+      `Offset ${figure(record.offset)} of partition ${partition} is left out: it has ${bytesText(size)}, and an export takes records of up to ${bytesText(parsedBytesMax)}. Download it alone.`,
+    )
+    return null
+  }
+  const scan: Scan<string> = new Scan(
+    {
+      log,
+      isBackward: false,
+      hidesAborted: input.committed,
+      rowOf: matcher.picking(await openDecoding(visit, topic), lineOf),
+      bytesOf: line => line.length,
+      signal: visit.signal,
+      budget: { ...budget, rows: input.limit },
+    },
+    opened.spans,
+  )
+  let text = format === 'csv' && input.cursor === undefined ? csvHeadOf(matcher.columns) : ''
+  let [rows, toldMs] = [0, 0]
+  for await (const lines of scan.steps()) {
+    text += lines.join('')
+    rows += lines.length
+    if (text.length < lineLength && scan.tookMs - toldMs < progressMs) continue
+    yield { kind: 'text', text, rows }
+    ;[text, rows, toldMs] = ['', 0, scan.tookMs]
+  }
+  yield { kind: 'text', text, rows }
+  for (const sentence of matcher.takeNotices()) scan.notice(sentence)
+  yield endingOf(scan, opened, log, false)
+}
+
+/** Turns what a search has covered into what the export has still to read. */
+function narrowed(input: Input<typeof exportFields>): Input<typeof rangeFields> {
+  if (input.found === undefined) return input
+  const found = parseCursor(input.found)
+  const spans = found.spans.map(({ partition, from, at, to }) =>
+    found.isBackward ? { partition, from: at, at, to } : { partition, from, at: from, to: at },
+  )
+  if (spans.length === 0) throw new Refusal(400, 'That search has read no partition.')
+  const cursor = input.cursor ?? cursorText({ ...found, isBackward: false, spans })
+  return { ...input, partitions: spans.map(span => span.partition), cursor }
+}
+
+/** A spreadsheet runs a cell that begins with one of these, also after blanks, unless an apostrophe stands before it. */
+const formulaStart = /^(?:[\t\r\n]|\s*[=+\-@＝＋－＠])/
+
+export const csvField = (text: string): string =>
+  `"${formulaStart.test(text) ? "'" : ''}${printableLines(text).replaceAll('"', '""')}"`
+
+const csvLine = (fields: readonly string[]): string => `${fields.map(csvField).join(',')}\r\n`
+
+const csvHeadOf = (columns: readonly Column[]): string =>
+  csvLine([
+    'time',
+    'partition',
+    'offset',
+    'key',
+    ...columns.map(column => column.text),
+    'value',
+    'format',
+    'headers',
+    'transaction',
+  ])
+
+const csvTextOf = (content: Content | null): string =>
+  content === null
+    ? ''
+    : content.format === 'binary'
+      ? `0x${content.bytes.toString('hex')}`
+      : content.text
+
+const csvLineOf = ({ batch }: Seen, subject: Subject, columns: readonly Column[]): string =>
+  csvLine([
+    new Date(subject.timeMs).toJSON() ?? String(subject.timeMs),
+    String(subject.partition),
+    String(subject.offset),
+    csvTextOf(subject.key),
+    ...columns.map(column => cellOf(subject, column) ?? ''),
+    csvTextOf(subject.value),
+    subject.value?.format ?? 'tombstone',
+    subject.headers
+      .map(({ name, value }) => (value ? `${name}=${csvTextOf(value)}` : name))
+      .join('\n'),
+    batch.transaction ?? '',
+  ])

@@ -1,0 +1,223 @@
+/**
+ * The grammar of a filter. It has no scripts and no regular expressions, so its cost is known from its length.
+ *
+ *   filter  = all { "or" all }
+ *   all     = one { "and" one }
+ *   one     = "not" one | "(" filter ")" | path operator literal | path "exists" | string
+ *   path    = root { "." name | "[" (number | string | "*") "]" }
+ */
+import { isNumeral } from './digits.ts'
+
+/** A field's name, an index, or null for every element. */
+export type Step = string | number | null
+
+const roots = ['key', 'value', 'headers', 'partition', 'offset', 'time', 'size'] as const
+const operators = ['=', '!=', '<', '<=', '>', '>=', 'contains'] as const
+
+export interface Path {
+  readonly root: (typeof roots)[number]
+  readonly steps: readonly Step[]
+}
+
+export type Literal =
+  /** Bytes are written `0x00ff`. Only a whole key or value is compared with them; a field is compared with that text. */
+  | { readonly type: 'string' | 'number' | 'bytes'; readonly text: string }
+  | { readonly type: 'constant'; readonly text: 'true' | 'false' | 'null' }
+
+export interface Comparison {
+  readonly kind: 'compare'
+  readonly path: Path
+  readonly operator: (typeof operators)[number]
+  readonly literal: Literal
+}
+
+export type Condition =
+  | { readonly kind: 'and' | 'or'; readonly parts: readonly Condition[] }
+  | { readonly kind: 'not'; readonly part: Condition }
+  | { readonly kind: 'exists'; readonly path: Path }
+  /** The text stands somewhere in the key, the value or a header. */
+  | { readonly kind: 'anywhere'; readonly text: string }
+  | Comparison
+
+export class FilterError extends Error {
+  override readonly name = 'FilterError'
+}
+
+/** Each condition is tried on every record, and this many characters hold some hundred of them. */
+export const filterLengthMax = 2000
+const depthMax = 20
+
+const namePattern = /[\p{L}\p{N}_$@-]+/uy
+const wordPattern = /[^\s()"'=!<>]+/uy
+const stringPattern = /"(?:[^"\\]|\\.)*"|'[^']*'/suy
+const operatorPattern = /==|!=|<=|>=|[=<>]|contains(?![\p{L}\p{N}_])/iuy
+/** Text with none of these is looked for as it is, so that a pasted id needs no quotes. */
+const grammarSigns = /^\s*["']|[=<>]|\s(?:contains|exists)\b|^[\s(]*(?:key|value|headers)[.[]/i
+
+/** Returns null for an empty filter, which every record matches. @throws FilterError */
+export function parseFilter(text: string): Condition | null {
+  if (text.length > filterLengthMax)
+    throw new FilterError(`A filter has at most ${filterLengthMax} characters.`)
+  if (text.trim() === '') return null
+  if (!grammarSigns.test(text)) return { kind: 'anywhere', text: text.trim() }
+  return new Parser(text).whole()
+}
+
+/** Writes a path so that `parseFilter` reads it back. */
+export function pathText({ root, steps }: Path): string {
+  const stepText = (step: Step): string =>
+    typeof step !== 'string'
+      ? `[${step ?? '*'}]`
+      : /^[\p{L}\p{N}_$@-]+$/u.test(step)
+        ? `.${step}`
+        : `[${JSON.stringify(step)}]`
+  return root + steps.map(stepText).join('')
+}
+
+class Parser {
+  readonly #text: string
+  #at = 0
+
+  constructor(text: string) {
+    this.#text = text
+  }
+
+  whole(): Condition {
+    const condition = this.#joined('or', 0)
+    this.#skipSpace()
+    if (this.#at < this.#text.length) this.#fail('"and", "or" or the end')
+    return condition
+  }
+
+  #joined(kind: 'and' | 'or', depth: number): Condition {
+    const next = (): Condition => (kind === 'or' ? this.#joined('and', depth) : this.#one(depth))
+    const first = next()
+    const parts = [first]
+    while (this.#keyword(kind)) parts.push(next())
+    return parts.length === 1 ? first : { kind, parts }
+  }
+
+  #one(depth: number): Condition {
+    if (depth > depthMax) throw new FilterError(`A filter is nested at most ${depthMax} deep.`)
+    if (this.#keyword('not')) return { kind: 'not', part: this.#one(depth + 1) }
+    if (this.#sign('(')) {
+      const inner = this.#joined('or', depth + 1)
+      this.#skipSpace()
+      return this.#sign(')') ? inner : this.#fail('")"')
+    }
+    const text = this.#string()
+    if (text !== null) return { kind: 'anywhere', text }
+    const path = this.#path()
+    if (this.#keyword('exists')) return { kind: 'exists', path }
+    const sign = this.#take(operatorPattern)?.toLowerCase().replace('==', '=')
+    const operator =
+      operators.find(each => each === sign) ?? this.#fail(`one of ${operators.join(' ')} exists`)
+    return { kind: 'compare', path, operator, literal: this.#literalFor(path) }
+  }
+
+  #path(): Path {
+    const start = this.#at
+    // The columns of the page leave out `value`, so a path may too.
+    const name = this.#text[start] === '.' ? 'value' : this.#take(namePattern)
+    const root = roots.find(each => each === name)
+    if (root === undefined) {
+      this.#at = start
+      const guess = name === null ? '' : `, such as value.${name}`
+      return this.#fail(`a path that begins with ${roots.join(', ')}${guess}`)
+    }
+    if (root === 'headers') return { root, steps: [this.#headerName()] }
+    const steps: Step[] = []
+    if (root === 'key' || root === 'value')
+      for (let step; (step = this.#step()) !== undefined;) steps.push(step)
+    return { root, steps }
+  }
+
+  /** Names of headers often have dots, and a header has no fields. */
+  #headerName(): string {
+    const name = this.#sign('.') ? this.#take(wordPattern) : this.#step()
+    return typeof name === 'string' ? name : this.#fail('the name of a header, as in headers.trace')
+  }
+
+  #step(): Step | undefined {
+    if (this.#sign('.')) return this.#take(namePattern) ?? this.#fail('the name of a field')
+    if (!this.#sign('[')) return undefined
+    const step = this.#sign('*')
+      ? null
+      : (this.#string() ??
+        Number(this.#take(/\d{1,9}/y) ?? this.#fail('an index, * or a name in quotes')))
+    return this.#sign(']') ? step : this.#fail('"]"')
+  }
+
+  #literalFor({ root }: Path): Literal {
+    this.#skipSpace()
+    const start = this.#at
+    const literal = this.#literal()
+    if (literal.type === 'number' || root === 'key' || root === 'value' || root === 'headers')
+      return literal
+    const timeMs = root === 'time' ? timeOf(literal.text) : NaN
+    if (!Number.isNaN(timeMs)) return { type: 'number', text: String(timeMs) }
+    this.#at = start
+    return this.#fail(root === 'time' ? 'a time such as 2026-12-01T10:00' : 'a number')
+  }
+
+  #literal(): Literal {
+    const quoted = this.#string()
+    if (quoted !== null) return { type: 'string', text: quoted }
+    const text = this.#take(wordPattern) ?? this.#fail('a number, or a text in quotes')
+    if (text === 'true' || text === 'false' || text === 'null') return { type: 'constant', text }
+    if (/^0x(?:[\da-f]{2})+$/i.test(text)) return { type: 'bytes', text }
+    return { type: isNumeral(text) ? 'number' : 'string', text }
+  }
+
+  #string(): string | null {
+    const start = this.#at
+    if (this.#text[start] !== '"' && this.#text[start] !== "'") return null
+    const quoted = this.#take(stringPattern) ?? this.#fail('a text whose quote is closed')
+    if (quoted.startsWith("'")) return quoted.slice(1, -1)
+    try {
+      return JSON.parse(quoted) as string
+    } catch {
+      this.#at = start
+      return this.#fail("a text with the escapes of JSON, or one in 'single quotes'")
+    }
+  }
+
+  #keyword(word: string): boolean {
+    this.#skipSpace()
+    const start = this.#at
+    if (this.#take(namePattern)?.toLowerCase() === word) return true
+    this.#at = start
+    return false
+  }
+
+  #sign(sign: string): boolean {
+    if (this.#text[this.#at] !== sign) return false
+    this.#at++
+    return true
+  }
+
+  #take(pattern: RegExp): string | null {
+    pattern.lastIndex = this.#at
+    const found = pattern.exec(this.#text)?.[0] ?? null
+    this.#at += found?.length ?? 0
+    return found
+  }
+
+  #skipSpace(): void {
+    this.#take(/\s+/y)
+  }
+
+  #fail(wanted: string): never {
+    const rest = this.#text.slice(this.#at)
+    const place =
+      rest === '' ? 'At its end' : `At character ${this.#at + 1}, before “${rest.slice(0, 20)}”,`
+    throw new FilterError(`${place} the filter needs ${wanted}.`)
+  }
+}
+
+/** Returns the milliseconds of an ISO time, or NaN. Without a zone it is UTC, whatever the zone of the node is. */
+export function timeOf(text: string): number {
+  const match =
+    /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+-]\d\d:\d\d)?)?$/.exec(text)
+  return match === null ? NaN : Date.parse(`${match[1]}T${match[2] ?? '00:00'}${match[3] ?? 'Z'}`)
+}

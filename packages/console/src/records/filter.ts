@@ -1,0 +1,156 @@
+/** Says whether a record matches a filter. It decodes no more of the record than the answer needs. */
+import type { Content } from './content.ts'
+import { compare, compareNumerals, isDigits, isNumeral } from './digits.ts'
+import { pathText, type Comparison, type Condition, type Path, type Step } from './filter-parser.ts'
+
+/** A record as a filter sees it. */
+export interface Subject {
+  readonly partition: number
+  readonly offset: number
+  readonly timeMs: number
+  /** The bytes of key and value. */
+  readonly size: number
+  readonly key: Content | null
+  readonly value: Content | null
+  readonly headers: readonly { readonly name: string; readonly value: Content | null }[]
+}
+
+export type Filter = (subject: Subject) => boolean
+
+export function compileFilter(condition: Condition | null): Filter {
+  if (condition === null) return () => true
+  switch (condition.kind) {
+    case 'and':
+    case 'or': {
+      const parts = condition.parts.map(compileFilter)
+      return condition.kind === 'and'
+        ? subject => parts.every(part => part(subject))
+        : subject => parts.some(part => part(subject))
+    }
+    case 'not': {
+      const part = compileFilter(condition.part)
+      return subject => !part(subject)
+    }
+    case 'exists':
+      return subject => valuesAt(subject, condition.path, false).length > 0
+    case 'anywhere': {
+      const { text } = condition
+      const bytes = Buffer.from(text)
+      const has = (content: Content | null): boolean => content?.includes(text, bytes) === true
+      return ({ key, value, headers }) => has(key) || has(value) || headers.some(h => has(h.value))
+    }
+    case 'compare':
+      return compileComparison(condition)
+  }
+}
+
+const holdsAt: Readonly<
+  Record<Exclude<Comparison['operator'], 'contains'>, (order: number) => boolean>
+> = {
+  '=': order => order === 0,
+  '!=': order => order !== 0,
+  '<': order => order < 0,
+  '<=': order => order <= 0,
+  '>': order => order > 0,
+  '>=': order => order >= 0,
+}
+
+/** A comparison holds if it holds for any value at its path, so none holds for a path that is missing. */
+function compileComparison({ path, operator, literal }: Comparison): Filter {
+  const { root, steps } = path
+  const { text } = literal
+  const bytes = Buffer.from(text)
+  const part = root === 'key' || root === 'value' ? root : null
+  const hexBytes = literal.type === 'bytes' ? Buffer.from(text.slice(2), 'hex') : null
+  if (operator === 'contains' && part !== null && steps.length === 0)
+    return hexBytes === null
+      ? subject => subject[part]?.includes(text, bytes) === true
+      : subject => subject[part]?.bytes.includes(hexBytes) === true
+  if (part !== null && steps.length === 0 && hexBytes !== null && /^!?=$/.test(operator))
+    return subject => (subject[part]?.bytes.equals(hexBytes) === true) === (operator === '=')
+  const needsText = operator === 'contains' || (operator === '=' && literal.type !== 'number')
+  const mayHold: Filter =
+    needsText && part !== null && steps.length > 0 && !/["[\]{},:]/.test(text)
+      ? subject => subject[part]?.mayHave(bytes) === true
+      : () => true
+  if (operator === 'contains')
+    return subject =>
+      mayHold(subject) && valuesAt(subject, path, true).some(each => textOf(each).includes(text))
+  const holds = holdsAt[operator]
+  const rounded = isNumeral(text) ? Number(text) : NaN
+  return subject => {
+    if (!mayHold(subject)) return false
+    let values = valuesAt(subject, path, false)
+    // Rounding keeps the order of numbers, so only a tie needs their digits.
+    if (values.includes(rounded)) values = valuesAt(subject, path, true)
+    return values.some(value => holds(orderOf(value, literal, rounded)))
+  }
+}
+
+/** Returns NaN for values that have no order, which are unequal and nothing else. */
+function orderOf(value: unknown, { type, text }: Comparison['literal'], rounded: number): number {
+  if (typeof value === 'number') {
+    return Number.isNaN(rounded) ? NaN : compare(value, rounded)
+  }
+  if (isDigits(value)) return isNumeral(text) ? compareNumerals(value.rawJSON, text) : NaN
+  if (typeof value === 'boolean' || value === null)
+    return type === 'constant' && text === String(value) ? 0 : NaN
+  if (typeof value !== 'string') return NaN
+  // Keys and headers are text, and so are the 64-bit numbers of Protobuf.
+  if (type === 'number') return isNumeral(value) ? compareNumerals(value, text) : NaN
+  return type === 'constant' && text === 'null' ? NaN : compare(value, text)
+}
+
+const textOf = (value: unknown): string =>
+  typeof value === 'string' ? value : JSON.stringify(value)
+
+function valuesAt(subject: Subject, { root, steps }: Path, withDigits: boolean): unknown[] {
+  switch (root) {
+    case 'partition':
+    case 'offset':
+    case 'size':
+      return [subject[root]]
+    case 'time':
+      return [subject.timeMs]
+    case 'headers':
+      return subject.headers.filter(h => h.name === steps[0]).map(h => h.value?.text ?? null)
+    case 'key':
+    case 'value': {
+      const content = subject[root]
+      if (steps.length === 0) return [content?.whole ?? null]
+      const tree = content?.tree(withDigits)
+      return tree === undefined ? [] : steps.reduce<unknown[]>(stepInto, [tree])
+    }
+  }
+}
+
+function stepInto(values: readonly unknown[], step: Step): unknown[] {
+  const found: unknown[] = []
+  for (const value of values) {
+    if (typeof value !== 'object' || value === null || isDigits(value)) continue
+    if (step === null) for (const each of Object.values(value)) found.push(each)
+    else if (Object.hasOwn(value, step) && !(step === 'length' && Array.isArray(value)))
+      found.push((value as Record<string, unknown>)[step])
+  }
+  return found
+}
+
+/** A table has room for this many fields beside time, place, key and value. */
+const columnsMax = 4
+
+/** Returns the fields and headers that a filter names, which become columns. */
+export function columnsOf(condition: Condition | null): Path[] {
+  const pathsOf = (each: Condition): Path[] => {
+    if ('parts' in each) return each.parts.flatMap(pathsOf)
+    if ('part' in each) return pathsOf(each.part)
+    return 'path' in each && each.path.steps.length > 0 ? [each.path] : []
+  }
+  const paths = condition === null ? [] : pathsOf(condition)
+  return [...new Map(paths.map(path => [pathText(path), path])).values()].slice(0, columnsMax)
+}
+
+/** Returns the values at a path as text, or null if the record has none. */
+export function cellOf(subject: Subject, path: Path): string | null {
+  const values = valuesAt(subject, path, true)
+  return values.length === 0 ? null : values.map(textOf).join(', ')
+}

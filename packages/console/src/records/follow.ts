@@ -1,0 +1,131 @@
+/** Follows the end of a topic. What comes faster than a page can show is skipped, and counted. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { TokenBucket } from '@trimaran/common'
+import type { Input } from '../input.ts'
+import type { Visit } from '../route.ts'
+import type { Span } from './lane.ts'
+import { choiceFields, filterField, unreadSentences } from './range.ts'
+import { Matcher, openDecoding, type Column, type RecordRow } from './rows.ts'
+import { Scan } from './scan.ts'
+import { searchBudget } from './search.ts'
+import { openForReading, type Bounds, type TopicLog, type Unread } from './topic-log.ts'
+
+export const followFields = { ...choiceFields, filter: filterField }
+
+export type FollowLine =
+  | { readonly kind: 'begin'; readonly columns: readonly Column[] }
+  | {
+      readonly kind: 'rows'
+      /** The oldest row comes first. */
+      readonly rows: readonly RecordRow[]
+      /** The records that were read for this line, and the offsets that were skipped after them. */
+      readonly records: number
+      readonly skipped: number
+      /** Sentences about the partitions that cannot be read at present. */
+      readonly unread: readonly string[]
+      readonly notices: readonly string[]
+    }
+
+const rowsPerSecond = 200
+const bytesPerSecond = 4_000_000
+const lookEveryMs = 250
+const lookMsMax = 1000
+/** New partitions and leaders that have come back are noticed within this time. */
+const renewEveryMs = 5000
+
+export async function* follow(
+  visit: Visit,
+  input: Input<typeof followFields>,
+): AsyncGenerator<FollowLine> {
+  const matcher = new Matcher(input.filter)
+  const log = await openForReading(visit, input.topic)
+  const tail = new Tail(visit, input, log, matcher)
+  await tail.look()
+  yield { kind: 'begin', columns: matcher.columns }
+  let renewedMs = performance.now()
+  let told = ''
+  for (;;) {
+    await sleep(lookEveryMs, undefined, { signal: visit.signal })
+    if (performance.now() - renewedMs >= renewEveryMs) {
+      await log.renew()
+      renewedMs = performance.now()
+    }
+    const line = await tail.look()
+    const hasNews = line.records + line.skipped + line.notices.length > 0
+    if (hasNews || line.unread.join() !== told) yield line
+    told = line.unread.join()
+  }
+}
+
+class Tail {
+  readonly #visit: Visit
+  readonly #input: Input<typeof followFields>
+  readonly #log: TopicLog
+  readonly #matcher: Matcher
+  /** These are followed from their ends. A partition that is added later is followed from its beginning. */
+  readonly #first: ReadonlySet<number>
+  readonly #positions = new Map<number, number>()
+  readonly #rows = new TokenBucket(rowsPerSecond, rowsPerSecond, performance.now())
+  readonly #bytes = new TokenBucket(bytesPerSecond, bytesPerSecond, performance.now())
+
+  constructor(visit: Visit, input: Input<typeof followFields>, log: TopicLog, matcher: Matcher) {
+    this.#visit = visit
+    this.#input = input
+    this.#log = log
+    this.#matcher = matcher
+    this.#first = new Set(log.partitions(input.partitions))
+  }
+
+  async look(): Promise<Extract<FollowLine, { kind: 'rows' }>> {
+    const { partitions, committed, topic } = this.#input
+    const spans: [Span, Bounds][] = []
+    const unread: [number, Unread][] = []
+    for (const [partition, bounds] of await this.#log.bounds(this.#log.partitions(partitions))) {
+      if ('why' in bounds) {
+        unread.push([partition, bounds])
+        continue
+      }
+      const to = committed ? bounds.stable : bounds.end
+      const from = this.#positions.get(partition) ?? (this.#first.has(partition) ? to : 0)
+      this.#positions.set(partition, to)
+      if (from < to) spans.push([{ partition, from, at: from, to }, bounds])
+    }
+    const matcher = this.#matcher
+    const bytes = tokensOf(this.#bytes, bytesPerSecond)
+    const rows = bytes === 0 ? 0 : tokensOf(this.#rows, rowsPerSecond)
+    const scan = new Scan(
+      {
+        log: this.#log,
+        isBackward: false,
+        hidesAborted: committed,
+        rowOf: matcher.picking(await openDecoding(this.#visit, topic), matcher.rowOf),
+        signal: this.#visit.signal,
+        budget: { ...searchBudget, rows, bytes, timeMs: lookMsMax },
+      },
+      spans,
+    )
+    const found: RecordRow[] = []
+    for await (const each of scan.steps()) found.push(...each)
+    this.#rows.take(found.length, performance.now())
+    this.#bytes.take(scan.cost, performance.now())
+    // What a silent leader has kept back is read when it answers again.
+    const failed = new Map(scan.unread)
+    let skipped = 0
+    for (const { partition, at, to } of scan.spans) {
+      if (failed.has(partition)) this.#positions.set(partition, at)
+      else skipped += to - at
+    }
+    return {
+      kind: 'rows',
+      rows: found,
+      records: scan.searched,
+      skipped,
+      unread: unreadSentences([...unread, ...failed]),
+      notices: [...scan.notices, ...matcher.takeNotices()],
+    }
+  }
+}
+
+/** Returns the whole tokens in a bucket that fills in one second. */
+const tokensOf = (bucket: TokenBucket, burst: number): number =>
+  Math.max(0, Math.floor((burst * (1000 - bucket.waitMs(performance.now(), burst))) / 1000))

@@ -1,0 +1,248 @@
+/** Reads a range of one partition, forwards or backwards. Kafka fetches only forwards, so backwards it reads windows. */
+import { Unpacked, unpackedBytesMax, type Batch, type StoredRecord } from './batches.ts'
+import type { Bounds, TopicLog, Unread } from './topic-log.ts'
+
+/** The offsets from `from` up to `to`, without `to`. Reading has come to `at`, from one end or the other. */
+export interface Span {
+  readonly partition: number
+  readonly from: number
+  readonly at: number
+  readonly to: number
+}
+
+export interface Seen {
+  readonly partition: number
+  readonly record: StoredRecord
+  readonly batch: Batch
+  /** So many offsets between this record and the one that was read before it hold nothing: compaction has removed them. */
+  readonly gap: number
+}
+
+/** What all lanes of one scan share. */
+export interface Course<Row> {
+  readonly log: TopicLog
+  readonly isBackward: boolean
+  readonly hidesAborted: boolean
+  readonly fetchBytes: number
+  /** A lane stops reading while it holds rows of this weight. */
+  readonly room: number
+  weightOf(row: Row): number
+  /** Returns null for a record that is not wanted. A row must not keep the bytes of its record. */
+  rowOf(seen: Seen): Row | null | Promise<Row | null>
+  spend(cost: {
+    readonly fetched?: number
+    readonly packed?: number
+    readonly unpacked?: number
+  }): void
+  isSpent(): boolean
+  notice(sentence: string): void
+}
+
+interface Found<Row> {
+  readonly row: Row
+  readonly timeMs: number
+  /** The lane's `edge` and `searched` before this record, to which it returns if the row is not taken. */
+  readonly edge: number
+  readonly searched: number
+}
+
+/** Nothing is known of the size of the records before the first window. */
+const firstReach = 64
+/** A window is chosen smaller than a fetch, since one that does not reach up to `at` was read for nothing. */
+const windowShare = 0.85
+
+export class Lane<Row> {
+  readonly partition: number
+  readonly #course: Course<Row>
+  readonly #span: Span
+  #stable: number
+  /** The part of the span that the log still has. */
+  #low: number
+  #high: number
+  #at: number
+  /** The place behind the last record or marker. `#at` may have gone on over offsets that hold nothing. */
+  #edge: number
+  #gap = 0
+  #searched = 0
+  #reach = firstReach
+  /** Fetched and not yet read; the next batch is the last. */
+  #window: Batch[] = []
+  #windowEnd = 0
+  #found: Found<Row>[] = []
+  #weight = 0
+  #reachedMs: number | null = null
+  unread: Unread | null = null
+
+  constructor(course: Course<Row>, span: Span, bounds: Bounds) {
+    this.partition = span.partition
+    this.#course = course
+    this.#span = span
+    this.#low = span.from
+    this.#high = span.to
+    this.#at = this.#edge = span.at
+    this.#stable = bounds.stable
+    this.#narrowTo(bounds)
+  }
+
+  #narrowTo({ start, stable, end }: Bounds): void {
+    this.#stable = stable
+    this.#high = Math.max(this.#span.from, Math.min(this.#high, end))
+    this.#low = Math.min(Math.max(this.#low, start), this.#high)
+    const at = Math.min(Math.max(this.#at, this.#low), this.#high)
+    if (at !== this.#at) this.#at = this.#edge = at
+  }
+
+  get hasRow(): boolean {
+    return this.#found.length > 0
+  }
+
+  get canRead(): boolean {
+    return this.unread === null && !this.#isAtEnd
+  }
+
+  get #isAtEnd(): boolean {
+    return this.#course.isBackward ? this.#at <= this.#low : this.#at >= this.#high
+  }
+
+  /** The time of the next row, or else of the last record that was read; null before the first. */
+  get timeMs(): number | null {
+    return this.#found[0]?.timeMs ?? this.#reachedMs
+  }
+
+  /** The span as far as its rows were taken. */
+  get span(): Span {
+    const end = this.#course.isBackward ? this.#span.from : this.#span.to
+    return { ...this.#span, at: this.#found[0]?.edge ?? (this.#isAtEnd ? end : this.#at) }
+  }
+
+  /** The number of records within `span` that were looked at. */
+  get searched(): number {
+    return this.#found[0]?.searched ?? this.#searched
+  }
+
+  take(): Row {
+    const { row } = this.#found.shift() as Found<Row>
+    this.#weight -= this.#course.weightOf(row)
+    return row
+  }
+
+  /** Fetches at most once, and reads on until it has enough rows. */
+  async advance(): Promise<void> {
+    if (this.#window.length === 0) await this.#fetch()
+    for (let batch; (batch = this.#window.pop()) !== undefined;) {
+      if (!(await this.#read(batch))) {
+        // Each of a thousand lanes may keep a usual window, but not a batch of 50 MB.
+        if (batch.bytes.length <= this.#course.fetchBytes) this.#window.push(batch)
+        return
+      }
+      if (this.#window.length === 0) this.#moveTo(this.#windowEnd)
+      if (this.#course.isSpent()) return
+    }
+  }
+
+  #moveTo(offset: number): void {
+    this.#at = this.#course.isBackward
+      ? Math.max(this.#low, Math.min(this.#at, offset))
+      : Math.min(this.#high, Math.max(this.#at, offset))
+  }
+
+  async #fetch(): Promise<void> {
+    const { log, isBackward, fetchBytes: maxBytes } = this.#course
+    const at = this.#at
+    const isStable = isBackward ? at <= this.#stable : at < this.#stable
+    const floor = isStable ? this.#low : Math.max(this.#low, this.#stable)
+    const offset = isBackward ? Math.max(floor, at - this.#reach) : at
+    const chunk = await log.fetch(this.partition, offset, { maxBytes, isStable })
+    if ('why' in chunk) return this.#recover(chunk)
+    this.#course.spend({ fetched: chunk.bytes })
+    const { batches } = chunk
+    const end = (batches.at(-1) as Batch).header.lastOffset + 1
+    if (isBackward) {
+      this.#window = end < at ? [] : batches.filter(({ header }) => header.baseOffset < at)
+      const reach = reachOf(batches, maxBytes)
+      if (end < at) this.#reach = Math.min(reach, at - end)
+      else this.#reach = this.#window.length === 0 ? Math.max(reach, 4 * this.#reach) : reach
+      if (end < at) return
+    } else {
+      this.#window = batches.filter(({ header }) => header.baseOffset < this.#high).reverse()
+    }
+    this.#windowEnd = isBackward ? offset : end
+    if (this.#window.length === 0) this.#moveTo(this.#windowEnd)
+  }
+
+  /** Retention or a truncation may have taken what was to be read next. */
+  async #recover(unread: Unread): Promise<void> {
+    const before = this.#high - this.#low
+    const bounds = unread.isGone ? await this.#course.log.bounds([this.partition]) : null
+    const own = bounds?.get(this.partition) ?? unread
+    if (!('why' in own)) this.#narrowTo(own)
+    if (this.#high - this.#low === before) this.unread = 'why' in own ? own : unread
+  }
+
+  /** Returns false if the lane has filled up before the end of the batch. */
+  async #read(batch: Batch): Promise<boolean> {
+    const { isBackward, hidesAborted } = this.#course
+    const { baseOffset, lastOffset, isControl, maxTimestampMs } = batch.header
+    const isHidden = isControl || (hidesAborted && batch.transaction === 'aborted')
+    const records = isHidden ? null : this.#unpack(batch)
+    if (records === null) {
+      this.#pass(Math.max(baseOffset, this.#low), Math.min(lastOffset + 1, this.#high))
+      this.#reachedMs = maxTimestampMs
+    } else {
+      const first = records.indexOf(isBackward ? this.#low : this.#at)
+      const count = records.indexOf(isBackward ? this.#at : this.#high) - first
+      for (let done = 0; done < count; done++) {
+        if (this.#weight >= this.#course.room) return false
+        const looking = this.#look(
+          records.at(first + (isBackward ? count - 1 - done : done)),
+          batch,
+        )
+        if (looking !== undefined) await looking
+      }
+    }
+    this.#moveTo(isBackward ? baseOffset : lastOffset + 1)
+    return true
+  }
+
+  #unpack(batch: Batch): Unpacked | null {
+    const records = Unpacked.of(batch, this.partition)
+    const packed = batch.bytes.length
+    const isFailed = typeof records === 'string'
+    const failedBytes = batch.header.compression === 'none' ? packed : unpackedBytesMax
+    this.#course.spend({ packed, unpacked: isFailed ? failedBytes : records.size })
+    if (isFailed) this.#course.notice(records)
+    return isFailed ? null : records
+  }
+
+  /** Moves the edge over offsets that hold something, and counts those before them that hold nothing. */
+  #pass(from: number, to: number): void {
+    const { isBackward } = this.#course
+    this.#gap += Math.max(0, isBackward ? this.#edge - to : from - this.#edge)
+    this.#edge = isBackward ? from : to
+    this.#moveTo(this.#edge)
+  }
+
+  #look(record: StoredRecord, batch: Batch): Promise<void> | undefined {
+    const [edge, searched] = [this.#edge, this.#searched++]
+    this.#pass(record.offset, record.offset + 1)
+    this.#reachedMs = record.timestampMs
+    const row = this.#course.rowOf({ partition: this.partition, record, batch, gap: this.#gap })
+    this.#gap = 0
+    if (row === null) return undefined
+    const keep = (made: Row | null): undefined => {
+      if (made === null) return
+      this.#found.push({ row: made, timeMs: record.timestampMs, edge, searched })
+      this.#weight += this.#course.weightOf(made)
+    }
+    return row instanceof Promise ? row.then(keep) : keep(row)
+  }
+}
+
+/** Returns the number of offsets that one fetch will cover if the next batches are like these. */
+function reachOf(batches: readonly Batch[], maxBytes: number): number {
+  const bytes = batches.reduce((sum, batch) => sum + batch.bytes.length, 0)
+  const offsets =
+    (batches.at(-1) as Batch).header.lastOffset + 1 - (batches[0] as Batch).header.baseOffset
+  const fitting = Math.max(1, Math.floor((maxBytes * batches.length) / bytes))
+  return Math.ceil((windowShare * fitting * offsets) / batches.length)
+}

@@ -1,0 +1,141 @@
+/** One record with all that is known of it, and its bytes for a download. */
+import { Slots } from '@trimaran/common'
+import type { BatchHeader } from '@trimaran/protocol'
+import { integer, long, oneOf, text, type Input } from '../input.ts'
+import { Refusal } from '../refusal.ts'
+import type { Visit } from '../route.ts'
+import { figure } from '../wording.ts'
+import { Unpacked, type Transaction } from './batches.ts'
+import type { Content } from './content.ts'
+import type { Seen } from './lane.ts'
+import { rawFields } from './protobuf.ts'
+import { unreadSentences } from './range.ts'
+import { cut, excerptOf, openDecoding, type Excerpt } from './rows.ts'
+import { openForReading, type Bounds, type Unread } from './topic-log.ts'
+
+export const placeFields = { topic: text(), partition: integer(), offset: long() }
+export const partFields = { ...placeFields, part: oneOf('key', 'value') }
+export type Place = Input<typeof placeFields>
+
+export interface Shown extends Excerpt {
+  /** The first bytes as they are stored. */
+  readonly base64: string
+  readonly schema: string | null
+  /** Says why the bytes are not decoded. */
+  readonly problem: string | null
+  /** For binary bytes that could be Protobuf, its fields by number, as JSON. */
+  readonly guess: string | null
+}
+
+export interface RecordDetail extends Pick<BatchHeader, 'timestampType' | 'compression'> {
+  readonly partition: number
+  readonly offset: number
+  readonly timeMs: number
+  readonly key: Shown | null
+  readonly value: Shown | null
+  /** The first headers, of `headerCount`. */
+  readonly headers: readonly {
+    readonly name: string
+    readonly isNameCut: boolean
+    readonly value: Excerpt | null
+  }[]
+  readonly headerCount: number
+  readonly producerId: number | null
+  readonly leaderEpoch: number
+  readonly transaction: Transaction | null
+}
+
+/** A page draws this much text, and this many bytes as hex, without a pause. */
+const textBytesMax = 128 * 1024
+const hexBytesMax = 16 * 1024
+const headersShown = 200
+const nameBytesMax = 256
+/** A multiple of three, so that each piece is whole base64. */
+const pieceBytes = 192 * 1024
+
+/** A record comes with its whole batch, which may be huge, so few are fetched at a time. */
+const slotsOf = (): Slots => new Slots(2)
+
+export function readRecord(visit: Visit, place: Place): Promise<Seen> {
+  return visit.shared(slotsOf).run(async () => {
+    visit.signal.throwIfAborted()
+    const { topic, partition, offset } = place
+    const log = await openForReading(visit, topic)
+    const unread = (why: Unread): Refusal =>
+      new Refusal(503, unreadSentences([[partition, why]]).join())
+    const missing = (why: string): Refusal =>
+      new Refusal(
+        404,
+        `Partition ${partition} of ${topic} has no record at offset ${figure(offset)}: ${why}.`,
+      )
+    const bounds = (await log.bounds(log.partitions([partition]))).get(partition) as Bounds | Unread
+    if ('why' in bounds) throw unread(bounds)
+    if (offset < bounds.start)
+      throw missing(`retention or a deletion has removed everything before ${figure(bounds.start)}`)
+    if (offset >= bounds.end) throw missing(`the next record will get ${figure(bounds.end)}`)
+    const chunk = await log.fetch(partition, offset, {
+      maxBytes: 1,
+      isStable: offset < bounds.stable,
+    })
+    if ('why' in chunk) throw unread(chunk)
+    const batch = chunk.batches.find(
+      ({ header }) => header.baseOffset <= offset && offset <= header.lastOffset,
+    )
+    if (batch === undefined) throw missing('compaction has removed it')
+    if (batch.header.isControl) throw missing('a marker ends a transaction there')
+    const records = Unpacked.of(batch, partition)
+    if (typeof records === 'string') throw new Refusal(422, records)
+    const index = records.indexOf(offset)
+    const record = index < records.count ? records.at(index) : null
+    if (record?.offset !== offset) throw missing('compaction has removed it')
+    return { partition, record, batch, gap: 0 }
+  })
+}
+
+export async function describeRecord(visit: Visit, place: Place): Promise<RecordDetail> {
+  const { partition, record, batch } = await readRecord(visit, place)
+  const { key, value, headers } = await (
+    await openDecoding(visit, place.topic)
+  ).subjectOf(partition, record)
+  const { timestampType, compression, producerId, partitionLeaderEpoch } = batch.header
+  return {
+    partition,
+    offset: record.offset,
+    timeMs: record.timestampMs,
+    timestampType,
+    key: key && shownOf(key),
+    value: value && shownOf(value),
+    headers: headers.slice(0, headersShown).map(header => ({
+      name: cut(header.name, nameBytesMax).text,
+      isNameCut: Buffer.byteLength(header.name) > nameBytesMax,
+      value: header.value && excerptOf(header.value),
+    })),
+    headerCount: headers.length,
+    producerId: producerId < 0 ? null : producerId,
+    leaderEpoch: partitionLeaderEpoch,
+    compression,
+    transaction: batch.transaction,
+  }
+}
+
+function shownOf(content: Content): Shown {
+  const isBinary = content.format === 'binary'
+  return {
+    ...excerptOf(content, isBinary ? 2 * hexBytesMax : textBytesMax),
+    base64: content.bytes.toString('base64', 0, hexBytesMax),
+    schema: content.decoded?.schema ?? null,
+    problem: content.decoded?.problem ?? null,
+    guess: isBinary ? rawFields(content.bytes) : null,
+  }
+}
+
+/** Yields the bytes of a key or a value in pieces, so that none is ever one huge string. */
+export async function* recordBytes(
+  visit: Visit,
+  input: Input<typeof partFields>,
+): AsyncGenerator<{ readonly base64: string }> {
+  const bytes = (await readRecord(visit, input)).record[input.part]
+  if (bytes === null) throw new Refusal(404, `This record has no ${input.part}.`)
+  for (let at = 0; at < bytes.length; at += pieceBytes)
+    yield { base64: bytes.toString('base64', at, at + pieceBytes) }
+}

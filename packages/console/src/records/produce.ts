@@ -1,0 +1,184 @@
+/** Produces one record: one that the user has typed, or a stored one again, byte for byte. */
+import {
+  ClientError,
+  partitionForKey,
+  Producer,
+  type Delivery,
+  type OutgoingRecord,
+} from '@trimaran/client'
+import { decoded, encodings } from '@trimaran/client/encodings'
+import { fieldsOf } from '@trimaran/client/record-line'
+import { printableJson } from '@trimaran/common/printable'
+import { shellWord } from '@trimaran/common'
+import { commandOf } from '../command.ts'
+import { integer, listOf, nullable, oneOf, optional, shape, text, type Input } from '../input.ts'
+import { Refusal } from '../refusal.ts'
+import { action, type Visit } from '../route.ts'
+import { counted, bytesText, figure } from '../wording.ts'
+import { Content } from './content.ts'
+import { placeFields, readRecord } from './one-record.ts'
+import { cleanupPolicyOf } from './cleanup-policy.ts'
+
+const typed = nullable(
+  shape({
+    text: text({ bytesMax: 2_000_000, mayBeEmpty: true }),
+    encoding: optional(oneOf(...encodings), 'text'),
+  }),
+)
+const target = { topic: text(), partition: optional(integer()) }
+const typedFields = {
+  ...target,
+  key: optional(typed, null),
+  /** It must be given, since null is a tombstone. */
+  value: typed,
+  headers: optional(
+    listOf(shape({ name: text({ mayBeEmpty: true }), value: typed }), { max: 1000 }),
+    [],
+  ),
+}
+const againFields = { ...target, from: shape(placeFields) }
+
+type Target = Input<typeof target>
+
+const deliveryTimeoutMs = 10_000
+
+const bytesOf = (part: ReturnType<typeof typed.read>): Buffer | null =>
+  part && decoded(Buffer.from(part.text), part.encoding)
+
+const recordOf = ({ key, value, headers }: Input<typeof typedFields>): OutgoingRecord => ({
+  key: bytesOf(key),
+  value: bytesOf(value),
+  headers: headers.map(header => ({ key: header.name, value: bytesOf(header.value) })),
+})
+
+const produceCommand = (visit: Visit, { topic, partition }: Target): string =>
+  commandOf(
+    visit,
+    'produce',
+    topic,
+    '-f',
+    'json',
+    '--no-create',
+    ...(partition === undefined ? [] : ['--partition', partition]),
+  )
+
+export const produce = action({
+  input: typedFields,
+  needs: ({ topic }) => [['write', 'topic', topic]],
+  async preview(visit, input) {
+    const record = recordOf(input)
+    const headers =
+      record.headers?.map(({ key, value }) => ({ key, ...fieldsOf('value', value, 'text') })) ?? []
+    const line = JSON.stringify({
+      ...(record.key && fieldsOf('key', record.key, 'text')),
+      ...fieldsOf('value', record.value, 'text'),
+      ...(headers.length > 0 && { headers }),
+    })
+    const { sentences, warnings } = await describe(visit, input, record)
+    const value = record.value && new Content(Buffer.from(record.value))
+    if (value?.format === 'text' && /^\s*[[{]/.test(value.text))
+      warnings.push('The value begins like JSON, but is none. It is sent as it is.')
+    const command = `printf '%s\\n' ${shellWord(printableJson(line))} | ${produceCommand(visit, input)}`
+    return { sentences, warnings, command }
+  },
+  run: (visit, input) => send(visit, input, recordOf(input)),
+})
+
+export const produceAgain = action({
+  input: againFields,
+  needs: ({ topic, from }) => [
+    ['read', 'topic', from.topic],
+    ['write', 'topic', topic],
+  ],
+  async preview(visit, input) {
+    const { topic, partition, offset } = input.from
+    const { record, batch } = await readRecord(visit, input.from)
+    const { sentences, warnings } = await describe(visit, input, record)
+    if (topic === input.topic)
+      warnings.push(`The consumers of ${topic} get this record a second time.`)
+    if (batch.transaction === 'aborted' || batch.transaction === 'open')
+      warnings.push(
+        `Its transaction is ${batch.transaction}. The copy belongs to none, so every consumer gets it.`,
+      )
+    const consume = commandOf(
+      visit,
+      'consume',
+      topic,
+      '--partition',
+      partition,
+      '--offset',
+      offset,
+      '-n',
+      1,
+      '-f',
+      'json',
+    )
+    return {
+      sentences: [
+        ...sentences,
+        `Key, value and headers are those of offset ${figure(offset)} in partition ${partition} of ${topic}. The time is the present.`,
+      ],
+      warnings,
+      command: `${consume} | ${produceCommand(visit, input)}`,
+    }
+  },
+  async run(visit, input) {
+    const { key, value, headers } = (await readRecord(visit, input.from)).record
+    return send(visit, input, { key, value, headers })
+  },
+})
+
+async function describe(
+  visit: Visit,
+  { topic, partition }: Target,
+  { key, value, headers = [] }: OutgoingRecord,
+) {
+  const { partitions, isInternal } = await visit.client.topic(topic)
+  if (isInternal) throw new Refusal(400, `Only the brokers write to ${topic}.`)
+  if (partition !== undefined && partition >= partitions.length)
+    throw new Refusal(
+      404,
+      `${topic} has no partition ${partition}; its last is ${partitions.length - 1}.`,
+    )
+  const isCompacted = (await cleanupPolicyOf(visit, topic))?.includes('compact')
+  if (isCompacted === true && key === null)
+    throw new Refusal(400, `${topic} is compacted, so a record needs a key.`)
+  const ofKey = key === null ? undefined : partitionForKey(key, partitions.length)
+  const chosen = partition ?? ofKey
+  const what =
+    value === null ? 'A tombstone' : `A record with a value of ${bytesText(value.length)}`
+  const withHeaders =
+    headers.length === 0
+      ? ''
+      : `${value === null ? ' with' : ' and'} ${counted(headers.length, 'header')}`
+  const where = chosen === undefined ? 'any partition' : `partition ${chosen}`
+  const warnings: string[] = []
+  if (ofKey !== undefined && chosen !== ofKey)
+    warnings.push(
+      `Producers that partition as Kafka's does put this key into partition ${ofKey}, so it will be in two.`,
+    )
+  if (value === null && key !== null && isCompacted !== false)
+    warnings.push('In a compacted topic, a tombstone deletes the earlier records of its key.')
+  return { sentences: [`${what}${withHeaders} goes to ${where} of ${topic}.`], warnings }
+}
+
+async function send(visit: Visit, { topic, partition }: Target, record: OutgoingRecord) {
+  const delivered = Promise.withResolvers<Delivery>()
+  const producer = new Producer(visit.client, {
+    topic,
+    acks: -1,
+    deliveryTimeoutMs,
+    requestTimeoutMs: deliveryTimeoutMs,
+    onDelivery: delivered.resolve,
+  })
+  await producer.open()
+  await producer.send(record, partition)
+  await producer.flush()
+  const { error, partition: stored, baseOffset: offset } = await delivered.promise
+  if (error !== null) throw new ClientError(`The record was not acknowledged: ${error}`)
+  return {
+    sentence: `The record is at offset ${figure(offset)} of partition ${stored} of ${topic}.`,
+    partition: stored,
+    offset,
+  }
+}

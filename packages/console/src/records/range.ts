@@ -1,0 +1,140 @@
+/** Which offsets a request means, and the cursor by which the next request goes on. The node keeps nothing in between. */
+import { flag, integer, listOf, long, oneOf, optional, text, type Input } from '../input.ts'
+import { Refusal } from '../refusal.ts'
+import { listed, figure } from '../wording.ts'
+import { filterLengthMax } from './filter-parser.ts'
+import type { Span } from './lane.ts'
+import { createdAnew, type Bounds, type TopicLog, type Unread } from './topic-log.ts'
+
+export const choiceFields = {
+  topic: text(),
+  partitions: optional(listOf(integer(), { min: 1 })),
+  /** Leaves out aborted records, and stops at the first open transaction, as a consumer with `read_committed` does. */
+  committed: flag(),
+}
+
+export const filterField = optional(text({ bytesMax: 4 * filterLengthMax, mayBeEmpty: true }), '')
+/** A partition takes up to 60 bytes. */
+export const cursorField = optional(text({ bytesMax: 1_000_000 }))
+
+export const rangeFields = {
+  ...choiceFields,
+  sinceMs: optional(long()),
+  untilMs: optional(long()),
+  /** The first and the last offset to read, in each of the partitions. */
+  fromOffset: optional(long()),
+  toOffset: optional(long()),
+  cursor: cursorField,
+}
+
+export const orderField = optional(oneOf('newest', 'oldest'), 'newest')
+
+export interface Cursor {
+  readonly topicId: string
+  readonly isBackward: boolean
+  readonly spans: readonly Span[]
+}
+
+export function cursorText({ topicId, isBackward, spans }: Cursor): string {
+  const texts = spans.map(({ partition, from, at, to }) =>
+    [partition, from, at - from, to - at].map(each => each.toString(36)).join('-'),
+  )
+  return [topicId, isBackward ? 'newest' : 'oldest', ...texts].join('.')
+}
+
+export function parseCursor(cursor: string): Cursor {
+  const [topicId = '', order, ...texts] = cursor.split('.')
+  const broken = new Refusal(400, 'This cursor is none that a search has given. Begin again.')
+  if (order !== 'newest' && order !== 'oldest') throw broken
+  const spans = texts.map(each => {
+    if (!/^[\da-z]{1,11}(?:-[\da-z]{1,11}){3}$/.test(each)) throw broken
+    const [partition = 0, from = 0, below = 0, above = 0] = each
+      .split('-')
+      .map(one => parseInt(one, 36))
+    if (!Number.isSafeInteger(from + below + above)) throw broken
+    return { partition, from, at: from + below, to: from + below + above }
+  })
+  return { topicId, isBackward: order === 'newest', spans }
+}
+
+export const offsetsLeft = ({ from, at, to }: Span, isBackward: boolean): number =>
+  isBackward ? at - from : to - at
+
+export interface Opened {
+  readonly spans: (readonly [Span, Bounds])[]
+  readonly unread: [partition: number, Unread][]
+  /** The spans of the cursor whose partitions cannot be read now. The next cursor has them unchanged. */
+  readonly kept: Span[]
+}
+
+/** A partition that the cursor lacks, because its leader was silent, begins where the other fields say. */
+export async function openRange(
+  log: TopicLog,
+  input: Input<typeof rangeFields>,
+  isBackward: boolean,
+): Promise<Opened> {
+  const { sinceMs, untilMs, fromOffset = 0, toOffset = Infinity } = input
+  if ((sinceMs ?? 0) > (untilMs ?? Infinity) || fromOffset > toOffset)
+    throw new Refusal(400, 'The range ends before it begins.')
+  const cursor = input.cursor === undefined ? null : parseCursor(input.cursor)
+  if (cursor !== null && cursor.topicId !== log.id) throw createdAnew(log.name)
+  if (cursor !== null && cursor.isBackward !== isBackward)
+    throw new Refusal(400, 'This cursor belongs to a search in the other order.')
+  const known = new Map(cursor?.spans.map(span => [span.partition, span]))
+  const partitions = log.partitions(input.partitions)
+  const isNew = partitions.some(each => !known.has(each))
+  const timesMs = [
+    sinceMs,
+    untilMs === undefined ? undefined : Math.min(untilMs + 1, Number.MAX_SAFE_INTEGER),
+  ]
+  const told = await log.bounds(partitions, isNew ? timesMs.filter(each => each !== undefined) : [])
+  const opened: Opened = { spans: [], unread: [], kept: [] }
+  for (const partition of partitions) {
+    const bounds = told.get(partition) as Bounds | Unread
+    const span = known.get(partition)
+    if ('why' in bounds) {
+      opened.unread.push([partition, bounds])
+      if (span !== undefined) opened.kept.push(span)
+      continue
+    }
+    const end = input.committed ? bounds.stable : bounds.end
+    const from = Math.max(
+      bounds.start,
+      fromOffset,
+      (sinceMs === undefined ? 0 : bounds.atTimes[0]) ?? 0,
+    )
+    const last = Math.min(
+      end,
+      toOffset + 1,
+      (untilMs === undefined ? end : bounds.atTimes.at(-1)) ?? end,
+    )
+    const to = Math.max(from, last)
+    opened.spans.push([span ?? { partition, from, at: isBackward ? to : from, to }, bounds])
+  }
+  return opened
+}
+
+/** Returns one sentence for each reason. */
+export const unreadSentences = (unread: readonly (readonly [number, Unread])[]): string[] =>
+  [...Map.groupBy(unread, ([, { why }]) => why)].map(([why, own]) => {
+    const names = listed(
+      own.map(([partition]) => String(partition)),
+      8,
+    )
+    return `${own.length === 1 ? `Partition ${names} is` : `Partitions ${names} are`} not read: ${why}.`
+  })
+
+/** Says why the range has no offsets; null if it has some. */
+export function whyEmpty({ spans, unread }: Opened, topic: string): string | null {
+  if (unread.length > 0 || spans.some(([{ from, to }]) => to > from)) return null
+  const bounds = spans.map(([, each]) => each)
+  const place = spans.length === 1 ? `Partition ${spans[0]?.[0].partition} of ${topic}` : topic
+  if (bounds.every(({ end }) => end === 0)) return `${place} has no records yet.`
+  const [{ start, end } = { start: 0, end: 0 }] = bounds
+  if (bounds.every(each => each.start === each.end))
+    return `Retention or a deletion has removed ${spans.length === 1 ? `everything before ${figure(start)}` : 'every record'}.`
+  const held = bounds.some(each => each.stable < each.end) ? ' A transaction is open.' : ''
+  return spans.length === 1
+    ? `No record is in this range. ${place} has the offsets ${figure(start)} to ${figure(end - 1)}.${held}`
+    : `No record is in this range.${held}`
+}

@@ -1,0 +1,38 @@
+import { watchGroups } from '../groups/watch.ts'
+import type { Visit } from '../route.ts'
+import type { Place } from './one-record.ts'
+
+export interface Readers {
+  /** The first groups by name, and the number of all. */
+  readonly groups: readonly string[]
+  readonly total: number
+}
+
+const groupsMax = 5
+
+/** Tells which groups have committed an offset past a record, and which have not come to it. */
+export async function readersOf(
+  visit: Visit,
+  { topic, partition, offset }: Place,
+): Promise<{ readonly past: Readers; readonly before: Readers }> {
+  const { groups } = await visit.shared(watchGroups).lookAtAll(visit.client)
+  const readers = (isWanted: (committed: number) => boolean): Readers => {
+    const own = groups.filter(group =>
+      group.partitions?.some(
+        each =>
+          each.topic === topic &&
+          each.partition === partition &&
+          each.offset !== null &&
+          isWanted(each.offset),
+      ),
+    )
+    return {
+      groups: own
+        .map(group => group.groupId)
+        .sort()
+        .slice(0, groupsMax),
+      total: own.length,
+    }
+  }
+  return { past: readers(at => at > offset), before: readers(at => at <= offset) }
+}

@@ -1,0 +1,28 @@
+import type { Need } from '../rights.ts'
+import { get, stream } from '../route.ts'
+import { deleteRecords } from './delete-records.ts'
+import { exportFields, exportRecords } from './export.ts'
+import { follow, followFields } from './follow.ts'
+import { describeRecord, partFields, placeFields, recordBytes } from './one-record.ts'
+import { produce, produceAgain } from './produce.ts'
+import { readersOf } from './readers.ts'
+import { browseFields, search, searchFields } from './search.ts'
+
+const needs = ({ topic }: { readonly topic: string }): Need[] => [['read', 'topic', topic]]
+
+const searches = { max: 2, name: 'searches' }
+/** These end after a page of rows or one record, so they need not wait for a search. */
+const reads = { max: 4, name: 'reads of records' }
+
+export const recordRoutes = {
+  records: stream({ input: browseFields, needs, atOnce: reads, lines: search }),
+  'records/search': stream({ input: searchFields, needs, atOnce: searches, lines: search }),
+  'records/export': stream({ input: exportFields, needs, atOnce: searches, lines: exportRecords }),
+  'records/follow': stream({ input: followFields, needs, lines: follow }),
+  record: get({ input: placeFields, needs, answer: describeRecord }),
+  'record/groups': get({ input: placeFields, answer: readersOf }),
+  'record/bytes': stream({ input: partFields, needs, atOnce: reads, lines: recordBytes }),
+  'actions/produce': produce,
+  'actions/produce-again': produceAgain,
+  'actions/delete-records': deleteRecords,
+}

@@ -1,0 +1,124 @@
+/** Records as the rows of a list. */
+import { Refusal } from '../refusal.ts'
+import type { Scope, Visit } from '../route.ts'
+import { counted } from '../wording.ts'
+import type { Transaction } from './batches.ts'
+import type { Content, Format } from './content.ts'
+import { Decoding } from './decoding.ts'
+import { FilterError, parseFilter, pathText, type Condition, type Path } from './filter-parser.ts'
+import { cellOf, columnsOf, compileFilter, type Subject } from './filter.ts'
+import type { Seen } from './lane.ts'
+import { Schemas } from './schema-sources.ts'
+
+export interface Excerpt {
+  /** The beginning of the text; hex for the format `binary`. */
+  readonly text: string
+  readonly format: Format
+  readonly bytes: number
+  readonly isCut: boolean
+}
+
+export interface RecordRow {
+  readonly partition: number
+  readonly offset: number
+  readonly timeMs: number
+  readonly key: Excerpt | null
+  /** Null is a tombstone. */
+  readonly value: Excerpt | null
+  /** What the record has for each column. */
+  readonly cells: readonly (string | null)[]
+  readonly transaction: Transaction | null
+  /** So many offsets before this record, in the order of reading, were removed by compaction. */
+  readonly gap: number
+}
+
+export interface Column extends Path {
+  readonly text: string
+}
+
+const excerptBytes = 1024
+const cellBytes = 200
+const encoder = new TextEncoder()
+
+/** Returns a copy, since a slice would keep the whole text in memory. It ends with a whole character. */
+export function cut(text: string, bytesMax: number): { text: string; isCut: boolean } {
+  const bytes = Buffer.allocUnsafe(Math.min(bytesMax, 3 * text.length))
+  const { read, written } = encoder.encodeInto(text, bytes)
+  return { text: bytes.toString('utf8', 0, written), isCut: read < text.length }
+}
+
+export function excerptOf(content: Content, bytesMax = excerptBytes): Excerpt {
+  const { format, bytes } = content
+  if (format !== 'binary') return { ...cut(content.text, bytesMax), format, bytes: bytes.length }
+  const shown = bytesMax >> 1
+  const text = bytes.toString('hex', 0, shown)
+  return { text, isCut: bytes.length > shown, format, bytes: bytes.length }
+}
+
+const schemasOf = ({ settings }: Scope): Schemas => new Schemas(settings)
+
+export const openDecoding = (visit: Visit, topic: string): Promise<Decoding> =>
+  Decoding.open(visit.shared(schemasOf), topic)
+
+/** A filter at work. It counts the records whose fields it could not see, since "no match" would be wrong for those. */
+export class Matcher {
+  readonly columns: readonly Column[]
+  readonly #matches: (subject: Subject) => boolean
+  #blind = 0
+  #whyBlind = ''
+
+  constructor(filter: string) {
+    const condition = conditionOf(filter)
+    this.#matches = compileFilter(condition)
+    this.columns = columnsOf(condition).map(path => ({ ...path, text: pathText(path) }))
+  }
+
+  /** Returns the `rowOf` of a scan, which gives the records that match to `make`. */
+  picking<Row>(decoding: Decoding, make: (seen: Seen, subject: Subject) => Row | null) {
+    const pick = (seen: Seen, subject: Subject): Row | null => {
+      if (this.#matches(subject)) return make(seen, subject)
+      const why = subject.value?.unsearched ?? subject.key?.unsearched ?? null
+      if (why !== null && this.#blind++ === 0) this.#whyBlind = why
+      return null
+    }
+    return (seen: Seen): Row | null | Promise<Row | null> => {
+      const subject = decoding.subjectOf(seen.partition, seen.record)
+      return subject instanceof Promise
+        ? subject.then(each => pick(seen, each))
+        : pick(seen, subject)
+    }
+  }
+
+  rowOf = ({ partition, record, batch, gap }: Seen, subject: Subject): RecordRow => ({
+    partition,
+    offset: record.offset,
+    timeMs: record.timestampMs,
+    key: subject.key && excerptOf(subject.key),
+    value: subject.value && excerptOf(subject.value),
+    cells: this.columns.map(column => {
+      const cell = cellOf(subject, column)
+      if (cell === null) return null
+      const { text, isCut } = cut(cell, cellBytes)
+      return isCut ? `${text}…` : text
+    }),
+    transaction: batch.transaction,
+    gap,
+  })
+
+  /** Tells of the records since the last call. */
+  takeNotices(): string[] {
+    const blind = this.#blind
+    this.#blind = 0
+    return blind === 0
+      ? []
+      : [`The fields of ${counted(blind, 'record')} were not searched. ${this.#whyBlind}`]
+  }
+}
+
+function conditionOf(filter: string): Condition | null {
+  try {
+    return parseFilter(filter)
+  } catch (error) {
+    throw error instanceof FilterError ? new Refusal(400, error.message) : error
+  }
+}

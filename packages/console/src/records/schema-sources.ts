@@ -1,0 +1,212 @@
+/** Schemas come from the registry or the directory that the operator has named, and from nowhere else. */
+import { readdir, readFile, stat } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { DescMessage } from '@bufbuild/protobuf'
+import { bytesText } from '../wording.ts'
+import { parseAvroSchema, type AvroType } from './avro-schema.ts'
+import { DecodeError } from './content.ts'
+import { parseDescriptors, parseDescriptorSet, type ProtobufSchema } from './protobuf.ts'
+
+export interface SchemaSettings {
+  readonly schemaRegistryUrl?: string | null | undefined
+  readonly schemaDir?: string | null | undefined
+}
+
+/** An id and a GUID come with a record. A subject, such as `orders-value`, is for records that name no schema. */
+export interface SchemaName {
+  readonly by: 'id' | 'guid' | 'subject'
+  readonly name: string
+}
+
+export type Schema =
+  | { readonly format: 'avro'; readonly type: AvroType }
+  | { readonly format: 'protobuf'; readonly files: ProtobufSchema; readonly message?: DescMessage }
+  | { readonly format: 'json' }
+  /** `isAbsent` tells a schema that nobody has from one that is broken or out of reach. */
+  | { readonly format: 'none'; readonly problem: string; readonly isAbsent: boolean }
+
+const schemaBytesMax = 1_000_000
+const referencesMax = 50
+const registryTimeoutMs = 3000
+/** A topic has few schemas. Parsed, a usual one takes some 10 KB. */
+const keptMax = 200
+/** A file may be mended and a registry may come back, so an answer is asked for again after this time. */
+const keptMs = 30_000
+
+export const schemaText = ({ by, name }: SchemaName): string =>
+  by === 'subject' ? `schema ${name}` : `schema ${by === 'guid' ? 'GUID ' : ''}${name}`
+
+export class Schemas {
+  readonly #settings: SchemaSettings
+  readonly #kept = new Map<string, { readonly schema: Promise<Schema>; readonly untilMs: number }>()
+
+  constructor(settings: SchemaSettings) {
+    this.#settings = settings
+  }
+
+  get(name: SchemaName): Promise<Schema> {
+    const key = `${name.by} ${name.name}`
+    const kept = this.#kept.get(key)
+    if (kept !== undefined && performance.now() < kept.untilMs) return kept.schema
+    this.#kept.delete(key)
+    if (this.#kept.size >= keptMax) this.#kept.delete(this.#kept.keys().next().value as string)
+    const schema = this.#load(name)
+    this.#kept.set(key, { schema, untilMs: performance.now() + keptMs })
+    return schema
+  }
+
+  async #load(name: SchemaName): Promise<Schema> {
+    const { schemaDir: directory, schemaRegistryUrl: url } = this.#settings
+    const subject = `The ${schemaText(name)}`
+    try {
+      const schema =
+        (directory ? await fromDirectory(directory, name.name) : null) ??
+        (url && name.by !== 'subject' ? await fromRegistry(url, name) : null)
+      if (schema !== null) return schema
+      const asked = [directory && 'console.schema.dir', url && 'the registry'].filter(Boolean)
+      const problem =
+        asked.length === 0
+          ? `${subject} is not known: set console.schema.registry.url or console.schema.dir.`
+          : `${subject} is not in ${asked.join(' or ')}.`
+      return { format: 'none', problem, isAbsent: true }
+    } catch (error) {
+      if (!(error instanceof DecodeError)) throw error
+      return {
+        format: 'none',
+        problem: `${subject} cannot be used: ${error.message}.`,
+        isAbsent: false,
+      }
+    }
+  }
+}
+
+/** Looks for NAME.avsc, NAME.desc and NAME@package.Message.desc. Names are compared with the listing and form no path. */
+async function fromDirectory(directory: string, name: string): Promise<Schema | null> {
+  const unreadable = (what: string) => (error: NodeJS.ErrnoException) => {
+    throw new DecodeError(`${what} cannot be read (${error.code})`)
+  }
+  const found = (await readdir(directory).catch(unreadable('console.schema.dir')))
+    .map(file => /^([^@]+)(?:@(.+))?\.(avsc|desc|binpb|proto)$/.exec(file))
+    .filter(match => match !== null)
+    .filter(match => match[1] === name)
+  const [file, , messageName, ending] = found.find(match => match[3] !== 'proto') ?? found[0] ?? []
+  if (file === undefined) return null
+  if (ending === 'proto')
+    throw new DecodeError(`compile it with protoc --include_imports -o ${name}.desc ${file}`)
+  const path = join(directory, file)
+  const { size } = await stat(path).catch(unreadable(file))
+  if (size > schemaBytesMax)
+    throw new DecodeError(`${file} has more than ${bytesText(schemaBytesMax)}`)
+  const bytes = await readFile(path).catch(unreadable(file))
+  if (ending === 'avsc') return { format: 'avro', type: parseAvroSchema(bytes.toString()) }
+  const files = parseDescriptorSet(bytes)
+  if (messageName === undefined) return { format: 'protobuf', files }
+  const message = files.registry.getMessage(messageName)
+  if (message === undefined) throw new DecodeError(`${file} has no message ${messageName}`)
+  return { format: 'protobuf', files, message }
+}
+
+interface Registered {
+  readonly schema: string
+  readonly schemaType?: unknown
+  readonly references?: unknown
+}
+
+async function fromRegistry(url: string, { by, name }: SchemaName): Promise<Schema | null> {
+  const signal = AbortSignal.timeout(registryTimeoutMs)
+  const path = `schemas/${by}s/${name}`
+  const plain = await ask(url, path, signal)
+  if (plain === null) return null
+  if (plain.schemaType === 'JSON') return { format: 'json' }
+  const isProtobuf = plain.schemaType === 'PROTOBUF'
+  const query = isProtobuf ? 'format=serialized' : ''
+  const main = isProtobuf ? ((await ask(url, `${path}?${query}`, signal)) ?? plain) : plain
+  const used = await referencesOf(main, path => ask(url, `${path}?deleted=true&${query}`, signal))
+  if (!isProtobuf)
+    return {
+      format: 'avro',
+      type: parseAvroSchema(
+        main.schema,
+        used.map(each => each.schema),
+      ),
+    }
+  const descriptors = [...used, { name: 'the schema', schema: main.schema }].map(each => {
+    if (!/^[\w+/=\s]*$/.test(each.schema))
+      throw new DecodeError(
+        'the registry gives no descriptors (format=serialized); put one into console.schema.dir',
+      )
+    return { name: each.name, bytes: Buffer.from(each.schema, 'base64') }
+  })
+  return { format: 'protobuf', files: parseDescriptors(descriptors) }
+}
+
+/** Returns the schemas that `main` refers to, each after those that it refers to itself. */
+async function referencesOf(
+  main: Registered,
+  get: (path: string) => Promise<Registered | null>,
+): Promise<{ name: string; schema: string }[]> {
+  const seen = new Set<string>()
+  const found: { name: string; schema: string }[] = []
+  const visit = async ({ references }: Registered): Promise<void> => {
+    for (const reference of Array.isArray(references) ? references : []) {
+      const { name, subject, version } = (reference ?? {}) as Record<string, unknown>
+      if (typeof name !== 'string' || typeof subject !== 'string' || !Number.isInteger(version))
+        throw new DecodeError('the registry names a reference without its subject and version')
+      const path = `subjects/${encodeURIComponent(subject.toWellFormed())}/versions/${version as number}`
+      if (seen.has(path)) continue
+      if (seen.add(path).size > referencesMax)
+        throw new DecodeError(`it has more than ${referencesMax} references`)
+      const referred = await get(path)
+      if (referred === null)
+        throw new DecodeError(`the registry lacks its reference ${name.slice(0, 80)}`)
+      await visit(referred)
+      found.push({ name, schema: referred.schema })
+    }
+  }
+  await visit(main)
+  return found
+}
+
+/** Returns null for what the registry lacks. The URL may hold a password, so no error quotes it or Node's message. */
+async function ask(base: string, path: string, signal: AbortSignal): Promise<Registered | null> {
+  try {
+    const url = new URL(path, base.endsWith('/') ? base : `${base}/`)
+    const login = `${decodeURIComponent(url.username)}:${decodeURIComponent(url.password)}`
+    url.username = url.password = ''
+    const headers =
+      login === ':' ? {} : { authorization: `Basic ${Buffer.from(login).toString('base64')}` }
+    const response = await fetch(url, { headers, redirect: 'manual', signal })
+    if (response.status === 200) return await registeredOf(response)
+    await response.body?.cancel()
+    if (response.status === 404) return null
+    const isRedirect = response.status >= 300 && response.status < 400
+    throw new DecodeError(
+      `the registry answers ${response.status}${isRedirect ? ', and redirects are not followed' : ''}`,
+    )
+  } catch (error) {
+    if (error instanceof DecodeError) throw error
+    if (signal.aborted)
+      throw new DecodeError(`the registry has not answered in ${registryTimeoutMs / 1000} s`)
+    if (error instanceof SyntaxError)
+      throw new DecodeError('the registry does not answer with JSON')
+    const { code } = ((error as Error).cause ?? error) as NodeJS.ErrnoException
+    throw new DecodeError(
+      `console.schema.registry.url cannot be reached${code ? ` (${code})` : ''}`,
+    )
+  }
+}
+
+async function registeredOf(response: Response): Promise<Registered> {
+  const chunks: Uint8Array[] = []
+  let size = 0
+  for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
+    size += chunk.length
+    if (size > schemaBytesMax)
+      throw new DecodeError(`it has more than ${bytesText(schemaBytesMax)}`)
+    chunks.push(chunk)
+  }
+  const answer = JSON.parse(Buffer.concat(chunks).toString()) as Partial<Registered> | null
+  if (typeof answer?.schema !== 'string')
+    throw new DecodeError("the registry's answer has no schema")
+  return answer as Registered
+}

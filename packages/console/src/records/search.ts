@@ -1,0 +1,130 @@
+/** Browsing and searching. A search pauses when its budget is spent, says what it has covered, and gives a cursor. */
+import { integer, optional, rowsMax, type Input } from '../input.ts'
+import type { Visit } from '../route.ts'
+import {
+  cursorText,
+  filterField,
+  offsetsLeft,
+  openRange,
+  orderField,
+  rangeFields,
+  unreadSentences,
+  whyEmpty,
+  type Opened,
+} from './range.ts'
+import { Matcher, openDecoding, type Column, type RecordRow } from './rows.ts'
+import { Scan, type Budget, type Pause } from './scan.ts'
+import { openForReading, type TopicLog } from './topic-log.ts'
+
+export const browseFields = {
+  ...rangeFields,
+  order: orderField,
+  limit: optional(integer({ min: 1, max: rowsMax }), 100),
+}
+export const searchFields = { ...browseFields, filter: filterField }
+
+export const searchBudget: Omit<Budget, 'rows'> = {
+  bytes: 256_000_000,
+  timeMs: 10_000,
+  bytesPerSecond: 32_000_000,
+}
+
+/** What one request has covered so far. */
+export interface Coverage {
+  readonly records: number
+  /** These bytes count as they are when unpacked. */
+  readonly bytes: number
+  readonly tookMs: number
+  /** All partitions are read as far as this time; null if that is not known, or at the end. */
+  readonly reachedMs: number | null
+  /** The offsets of the whole range, and those that neither this request nor one before it has read. */
+  readonly offsets: number
+  readonly offsetsLeft: number
+  /** The same request with this cursor goes on from here. */
+  readonly cursor: string
+  /** Sentences about what is left out. */
+  readonly notices: readonly string[]
+}
+
+export interface Ending extends Coverage {
+  readonly kind: 'end'
+  /** `unread` means that only partitions are left whose leaders do not answer; null, that nothing is left. */
+  readonly pause: Pause | 'unread' | null
+}
+
+export type SearchLine =
+  | {
+      readonly kind: 'begin'
+      readonly columns: readonly Column[]
+      readonly whyEmpty: string | null
+    }
+  | ({ readonly kind: 'rows'; readonly rows: readonly RecordRow[] } & Coverage)
+  | Ending
+
+export const progressMs = 250
+
+export async function* search(
+  visit: Visit,
+  input: Input<typeof browseFields> & { readonly filter?: string },
+  budget = searchBudget,
+): AsyncGenerator<SearchLine> {
+  const matcher = new Matcher(input.filter ?? '')
+  const isBackward = input.order === 'newest'
+  const log = await openForReading(visit, input.topic)
+  const opened = await openRange(log, input, isBackward)
+  const rowOf = matcher.picking(await openDecoding(visit, input.topic), matcher.rowOf)
+  const scan = new Scan(
+    {
+      log,
+      isBackward,
+      hidesAborted: input.committed,
+      rowOf,
+      signal: visit.signal,
+      budget: { ...budget, rows: input.limit },
+    },
+    opened.spans,
+  )
+  yield { kind: 'begin', columns: matcher.columns, whyEmpty: whyEmpty(opened, input.topic) }
+  let rows: RecordRow[] = []
+  let toldMs = 0
+  for await (const found of scan.steps()) {
+    rows.push(...found)
+    if (scan.tookMs - toldMs < progressMs) continue
+    yield { kind: 'rows', rows, ...coverageOf(scan, opened, log, isBackward) }
+    rows = []
+    toldMs = scan.tookMs
+  }
+  if (rows.length > 0) yield { kind: 'rows', rows, ...coverageOf(scan, opened, log, isBackward) }
+  for (const sentence of matcher.takeNotices()) scan.notice(sentence)
+  yield endingOf(scan, opened, log, isBackward)
+}
+
+export function coverageOf<Row>(
+  scan: Scan<Row>,
+  opened: Opened,
+  log: TopicLog,
+  isBackward: boolean,
+): Coverage {
+  const spans = [...scan.spans, ...opened.kept]
+  return {
+    records: scan.searched,
+    bytes: scan.bytes,
+    tookMs: scan.tookMs,
+    reachedMs: scan.reachedMs,
+    offsets: spans.reduce((sum, { from, to }) => sum + to - from, 0),
+    offsetsLeft: spans.reduce((sum, span) => sum + offsetsLeft(span, isBackward), 0),
+    cursor: cursorText({ topicId: log.id, isBackward, spans }),
+    notices: [...unreadSentences([...opened.unread, ...scan.unread]), ...scan.notices],
+  }
+}
+
+export function endingOf<Row>(
+  scan: Scan<Row>,
+  opened: Opened,
+  log: TopicLog,
+  isBackward: boolean,
+): Ending {
+  const isUnread = opened.unread.length + scan.unread.length > 0
+  const pause = scan.pause ?? (isUnread ? 'unread' : null)
+  return { kind: 'end', pause, ...coverageOf(scan, opened, log, isBackward) }
+}

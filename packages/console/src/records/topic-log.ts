@@ -1,0 +1,269 @@
+/** The partitions of one topic as their leaders tell them. A leader that does not answer is named, and not waited for. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import {
+  ClientError,
+  ConnectionError,
+  earliest,
+  latest,
+  outcomeText,
+  type ClusterClient,
+  type TopicMetadata,
+} from '@trimaran/client'
+import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
+import { Refusal } from '../refusal.ts'
+import { firstDenied, isBelowCeiling, needText } from '../rights.ts'
+import type { Visit } from '../route.ts'
+import { bytesText, figure } from '../wording.ts'
+import { batchesOf, type Batch } from './batches.ts'
+
+export interface Bounds {
+  readonly start: number
+  /** Below this offset, every transaction is decided. */
+  readonly stable: number
+  readonly end: number
+  /** The first offset at or after each time that was asked for; `end` if no record is that young. */
+  readonly atTimes: readonly number[]
+}
+
+export interface Chunk {
+  readonly batches: Batch[]
+  readonly bytes: number
+}
+
+/** Says why a partition cannot be read now, as in "node 2 does not answer". */
+export interface Unread {
+  readonly why: string
+  /** True if the offset is no longer in the log. */
+  readonly isGone?: boolean
+  /** True if asking again would give the same answer. */
+  readonly isLasting?: boolean
+}
+
+/** A leader is silent if it takes this much longer than the first one, or `answerMs` in all. */
+const silentMs = 1000
+const answerMs = 3000
+/** The first batch of a fetch comes whole, and may have 100 MB. */
+const fetchMs = 8000
+/** Records are asked for only where some are, so a fetch waits only while its node is short of memory. */
+const fetchWaitMs = 200
+const tries = 4
+const retryPauseMs = 150
+
+export class TopicLog {
+  readonly #client: ClusterClient
+  readonly name: string
+  #metadata: TopicMetadata
+  #leaders = new Map<number, number>()
+  readonly #silent = new Set<number>()
+
+  private constructor(client: ClusterClient, name: string, metadata: TopicMetadata) {
+    this.#client = client
+    this.name = name
+    this.#metadata = metadata
+    this.#learn(metadata)
+  }
+
+  static async open(client: ClusterClient, name: string): Promise<TopicLog> {
+    return new TopicLog(client, name, await client.topic(name))
+  }
+
+  get id(): string {
+    return this.#metadata.topicId
+  }
+
+  /** Returns those that are asked for, or else all, in their order. */
+  partitions(asked?: readonly number[]): number[] {
+    const stranger = asked?.find(each => !this.#leaders.has(each))
+    if (stranger !== undefined) {
+      const last = this.#leaders.size - 1
+      throw new Refusal(404, `${this.name} has no partition ${stranger}; its last is ${last}.`)
+    }
+    return [...new Set(asked ?? this.#leaders.keys())].sort((a, b) => a - b)
+  }
+
+  /** Learns of new partitions and leaders, and gives the silent ones another chance. */
+  async renew(): Promise<void> {
+    this.#silent.clear()
+    await this.#refresh()
+  }
+
+  async #refresh(): Promise<void> {
+    const metadata = await this.#client.topic(this.name)
+    if (metadata.topicId !== this.id) throw createdAnew(this.name)
+    this.#learn(metadata)
+  }
+
+  #learn(metadata: TopicMetadata): void {
+    this.#metadata = metadata
+    this.#leaders = new Map(metadata.partitions.map(each => [each.partitionIndex, each.leaderId]))
+  }
+
+  #leaderOf(partition: number): number {
+    return this.#leaders.get(partition) ?? -1
+  }
+
+  async bounds(
+    partitions: readonly number[],
+    timesMs: readonly number[] = [],
+  ): Promise<Map<number, Bounds | Unread>> {
+    const told = new Map<number, Bounds | Unread>()
+    let open = partitions
+    for (let attempt = 0; attempt < 2 && open.length > 0; attempt++) {
+      if (attempt > 0) await sleep(retryPauseMs).then(() => this.#refresh())
+      const groups = [...Map.groupBy(open, each => this.#leaderOf(each))]
+      const asked = groups.filter(([leader]) => leader >= 0 && !this.#silent.has(leader))
+      const answers = await inTime(asked.map(([id, own]) => this.#boundsAt(id, own, timesMs)))
+      for (const [leader, own] of groups) {
+        const answer = answers[asked.findIndex(([id]) => id === leader)]
+        if (answer === undefined && leader >= 0) this.#silent.add(leader)
+        for (const each of own) told.set(each, answer?.get(each) ?? unanswered(leader))
+      }
+      open = open.filter(
+        each => 'why' in told.get(each)! && !this.#silent.has(this.#leaderOf(each)),
+      )
+    }
+    return told
+  }
+
+  async #boundsAt(
+    leaderId: number,
+    partitions: readonly number[],
+    timesMs: readonly number[],
+  ): Promise<Map<number, Bounds | Unread>> {
+    const ask = async (timestamp: number, isolationLevel = 0) => {
+      const leader = await this.#client.broker(leaderId)
+      const asked = partitions.map(partitionIndex => ({ partitionIndex, timestamp }))
+      const topics = [{ name: this.name, partitions: asked }]
+      const request = { replicaId: -1, isolationLevel, topics, timeoutMs: answerMs }
+      const response = await leader.request(apis.listOffsets, request)
+      return new Map(response.topics[0]?.partitions.map(each => [each.partitionIndex, each]))
+    }
+    const answers = await Promise.all([
+      ask(earliest),
+      ask(latest, 1),
+      ask(latest),
+      ...timesMs.map(each => ask(each)),
+    ]).catch(unlessDisconnected)
+    if (answers === null) return new Map()
+    return new Map(
+      partitions.map((partition): [number, Bounds | Unread] => {
+        const told = answers.map(answer => answer.get(partition))
+        const codes = told.map(each => each?.errorCode ?? errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+        const errorCode = codes.find(code => code !== errorCodes.NONE)
+        if (errorCode !== undefined) return [partition, this.#refused(errorCode)]
+        const [start = 0, stable = 0, end = 0, ...rest] = told.map(each => each?.offset ?? 0)
+        return [partition, { start, stable, end, atTimes: rest.map(at => (at < 0 ? end : at)) }]
+      }),
+    )
+  }
+
+  #refused(errorCode: number): Unread {
+    if (errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED)
+      throw new ClientError(outcomeText(errorCode, null, { topic: this.name }))
+    const isGone = errorCode === errorCodes.OFFSET_OUT_OF_RANGE
+    return { why: `the leader answers ${errorInfo(errorCode).name}`, isGone, isLasting: isGone }
+  }
+
+  /** Returns at least one batch. With `isStable` it reads no further than the stable offset, and knows what was aborted. */
+  async fetch(
+    partition: number,
+    offset: number,
+    { maxBytes, isStable }: { readonly maxBytes: number; readonly isStable: boolean },
+  ): Promise<Chunk | Unread> {
+    for (let attempt = 1; ; attempt++) {
+      const leaderId = this.#leaderOf(partition)
+      if (this.#silent.has(leaderId)) return unanswered(leaderId)
+      const startMs = performance.now()
+      const chunk =
+        leaderId < 0
+          ? null
+          : await this.#fetchAt(leaderId, partition, offset, maxBytes, isStable).catch(
+              (error: unknown) =>
+                tooLargeToRelay(error, leaderId, offset) ?? unlessDisconnected(error),
+            )
+      if (chunk !== null && (!('why' in chunk) || chunk.isLasting === true)) return chunk
+      if (chunk === null && performance.now() - startMs >= answerMs) this.#silent.add(leaderId)
+      if (attempt === tries) return chunk ?? unanswered(leaderId)
+      await sleep(retryPauseMs * attempt)
+      await this.#refresh()
+    }
+  }
+
+  async #fetchAt(
+    leaderId: number,
+    partition: number,
+    fetchOffset: number,
+    maxBytes: number,
+    isStable: boolean,
+  ): Promise<Chunk | Unread> {
+    const leader = await this.#client.broker(leaderId)
+    const partitions = [{ partition, fetchOffset, partitionMaxBytes: maxBytes }]
+    const request = {
+      maxWaitMs: fetchWaitMs,
+      minBytes: 1,
+      maxBytes,
+      isolationLevel: isStable ? 1 : 0,
+      topics: [{ topic: this.name, topicId: this.id, partitions }],
+      rackId: '',
+    }
+    const response = await leader.request(apis.fetch, request, fetchMs)
+    const data = response.responses[0]?.partitions[0]
+    const errorCode = response.errorCode || (data?.errorCode ?? errorCodes.NONE)
+    if (errorCode !== errorCodes.NONE) return this.#refused(errorCode)
+    const records = data?.records ?? new Uint8Array()
+    const batches = batchesOf(records, isStable ? (data?.abortedTransactions ?? []) : null)
+    if (typeof batches === 'string') return { why: `offset ${fetchOffset} is in ${batches}` }
+    if (batches.length > 0) return { batches, bytes: records.length }
+    return {
+      why:
+        response.throttleTimeMs > 0
+          ? 'your quota is used up'
+          : `the leader gives no records at offset ${fetchOffset}`,
+    }
+  }
+}
+
+/** Offsets are told to all who may describe a topic, so an empty one would not tell a user that READ is missing. */
+export async function openForReading({ client, ceiling }: Visit, name: string): Promise<TopicLog> {
+  const need = ['read', 'topic', name] as const
+  if (isBelowCeiling(ceiling, need) && (await firstDenied(client, [need])) === null)
+    return TopicLog.open(client, name)
+  throw new Refusal(403, `You may not read ${name}: it needs READ on the topic.`, needText(need))
+}
+
+export const createdAnew = (topic: string): Refusal =>
+  new Refusal(409, `${topic} was deleted and created anew meanwhile. Begin again.`)
+
+const unanswered = (leaderId: number): Unread => ({
+  why: leaderId < 0 ? 'there is no leader' : `node ${leaderId} does not answer`,
+})
+
+/** A node does not pass every answer on to the console of another. It has read the batch by then, so it is not asked again. */
+function tooLargeToRelay(error: unknown, leaderId: number, offset: number): Unread | null {
+  const size =
+    error instanceof ConnectionError && /the answer has (\d+) bytes/.exec(error.message)?.[1]
+  if (!size) return null
+  const why = `the batch at offset ${figure(offset)} has ${bytesText(Number(size))}, so only the console of node ${leaderId} can read it`
+  return { why, isLasting: true }
+}
+
+function unlessDisconnected(error: unknown): null {
+  if (error instanceof ConnectionError) return null
+  throw error
+}
+
+/** Returns the answers that come in time, and undefined in the place of the others. */
+async function inTime<T extends ReadonlyMap<unknown, unknown>>(
+  questions: readonly Promise<T>[],
+): Promise<(T | undefined)[]> {
+  const answers: (T | undefined)[] = []
+  const late = Promise.withResolvers<void>()
+  const timers = [setTimeout(late.resolve, answerMs)]
+  const taken = questions.map(async (question, at) => {
+    const answer = await question
+    answers[at] = answer
+    if (answer.size > 0) timers.push(setTimeout(late.resolve, silentMs).unref())
+  })
+  await Promise.race([Promise.all(taken), late.promise]).finally(() => timers.forEach(clearTimeout))
+  return [...answers]
+}

@@ -1,0 +1,183 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { Content } from '../../src/records/content.ts'
+import { compareNumerals } from '../../src/records/digits.ts'
+import { csvField } from '../../src/records/export.ts'
+import { FilterError, parseFilter, pathText } from '../../src/records/filter-parser.ts'
+import { cellOf, columnsOf, compileFilter } from '../../src/records/filter.ts'
+import { excerptOf } from '../../src/records/rows.ts'
+
+const seeded = { seed: 38, numRuns: 300 }
+const contentOf = (text: string | null) => (text === null ? null : new Content(Buffer.from(text)))
+const subjectOf = (value: string | null, key: string | null = 'ord-7') => ({
+  partition: 4,
+  offset: 1000,
+  timeMs: Date.parse('2026-12-01T10:00Z'),
+  size: 20,
+  key: contentOf(key),
+  value: contentOf(value),
+  headers: [
+    { name: 'trace.id', value: contentOf('9f3c') },
+    { name: 'try', value: contentOf('12') },
+  ],
+})
+const matches = (filter: string, value: string | null, key?: string | null) =>
+  compileFilter(parseFilter(filter))(subjectOf(value, key))
+
+const order = `{"id":7314510714175488123,"status":"declined","total":1249.00,"paid":false,"note":null,
+  "items":[{"sku":"a","count":1},{"sku":"b","count":5}],"odd name":"K\\u00f6ln","big":"9007199254740993"}`
+
+test.each([
+  ['value.status = "declined" and value.total > 500', true],
+  [".status == 'declined' AND .total >= 1249", true],
+  ['value.status = declined and value.total < 1249', false],
+  ['value.total = 1.249e3', true],
+  ['value.id = 7314510714175488123', true],
+  ['value.id = 7314510714175488124', false],
+  ['value.id > 7314510714175488122', true],
+  ['value.id contains 488123', true],
+  ['value.big > 9007199254740992', true],
+  ['value.paid = false and value.note = null', true],
+  ['value.items[1].sku = "b" and value.items[*].count > 4', true],
+  ['value.items[0].count > 4', false],
+  ['value["odd name"] = "Köln"', true],
+  ['value.missing != 1', false],
+  ['not value.missing = 1', true],
+  ['value.status != 1', true],
+  ['value.note exists and not value.constructor exists and not value.items.length exists', true],
+  ['key = a or key = b or (key = ord-7 and not partition = 3)', true],
+  ['key = ord-7 or key = a and key = b', true],
+  ['headers.trace.id = "9f3c" and headers.try > 9', true],
+  ['offset >= 1000 and size < 21 and time = 2026-12-01T11:00+01:00 and time < 2026-12-02', true],
+  ['Köln', true],
+  ['9f3c', true],
+  ['not found', false],
+  ['"declined" and not "refunded"', true],
+  ['value contains "Declined"', false],
+  ['value = null', false],
+  ['key = 0x6f72642d37 and key != 0x6f and value contains 0x7b22', true],
+  ['key = "0x6f72642d37"', false],
+])('the filter %s gives %s', (filter, expected) => {
+  expect(matches(filter, order)).toBe(expected)
+})
+
+test('a tombstone is null, and a value that is no JSON has no fields', () => {
+  expect(matches('value = null and key = null', null, null)).toBe(true)
+  expect(matches('value = null', 'null')).toBe(false)
+  expect(matches('value.a exists or value contains "x"', null)).toBe(false)
+  expect(matches('value.a exists', '{"a":1')).toBe(false)
+  expect(matches('value > 9 and key = "a"', '10', '"a"')).toBe(true)
+})
+
+test.each([
+  ['status = "x"', /At character 1, before “status = "x"”, .* such as value\.status/],
+  ['value.a = ', /At its end the filter needs a number, or a text in quotes/],
+  ['(key = 1', /needs "\)"/],
+  ['key = "a', /whose quote is closed/],
+  ['key = a b', /"and", "or" or the end/],
+  ['key ~= a', /one of = != /],
+  ['offset > many', /needs a number/],
+  ['time > yesterday', /a time such as/],
+  [`${'('.repeat(500)}key = 1`, /nested at most 20 deep/],
+  ['x'.repeat(2001), /at most 2000 characters/],
+])('a wrong filter is told where and why (%#)', (filter, sentence) => {
+  expect(() => parseFilter(filter)).toThrow(sentence)
+})
+
+test('any text is a filter or a FilterError, and a filter takes any value', () => {
+  const word = fc.constantFrom(
+    ...'value key headers time . [ ] * ( ) " \' \\ = != < and or not contains exists 1 a null'.split(
+      ' ',
+    ),
+    ' ',
+  )
+  const text = fc.oneof(
+    fc.string({ unit: 'binary' }),
+    fc.array(word, { maxLength: 14 }).map(words => words.join('')),
+  )
+  const outcomeOf = (filter: string, value: string) => {
+    try {
+      return typeof matches(filter, value)
+    } catch (error) {
+      return error instanceof FilterError ? 'refused' : error
+    }
+  }
+  fc.assert(
+    fc.property(text, fc.json(), (filter, value) => {
+      expect(['boolean', 'refused']).toContain(outcomeOf(filter, value))
+    }),
+    { ...seeded, numRuns: 1500 },
+  )
+})
+
+test('a text is found at any path, however its JSON is escaped', () => {
+  const escaped = (json: string) =>
+    json.replaceAll(/[^ -~]|\//g, each => `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`)
+  const name = fc.string({ unit: 'grapheme' })
+  fc.assert(
+    fc.property(fc.array(name, { minLength: 1, maxLength: 3 }), name, (steps, text) => {
+      const json = JSON.stringify(steps.reduceRight((inner, step) => ({ [step]: inner }), text))
+      const path = pathText({ root: 'value', steps })
+      for (const value of [json, escaped(json)]) {
+        expect(matches(`${path} = ${JSON.stringify(text)}`, value)).toBe(true)
+        expect(matches(`${path} contains ${JSON.stringify(text)}`, value)).toBe(true)
+        expect(matches(`${path} = ${JSON.stringify(`${text}x`)}`, value)).toBe(false)
+      }
+    }),
+    seeded,
+  )
+})
+
+test('numbers compare as big integers do, wherever their point is', () => {
+  const near = fc.tuple(
+    fc.bigInt({ min: -(2n ** 70n), max: 2n ** 70n }),
+    fc.bigInt({ min: -2n, max: 2n }),
+  )
+  fc.assert(
+    fc.property(near, ([a, step]) => {
+      expect(compareNumerals(`${a}.00`, `${a + step}000e-3`)).toBe(Math.sign(Number(-step)))
+      expect(matches(`value.n < ${a + step}`, `{"n":${a}}`)).toBe(step > 0n)
+    }),
+    seeded,
+  )
+})
+
+test('the fields of a filter become columns, whose numbers keep their digits', () => {
+  const columns = columnsOf(
+    parseFilter('.id > 1 and (.total > 1 or .id < 5) and .items[*].sku exists and key = a'),
+  )
+  expect(columns.map(each => cellOf(subjectOf(order), each))).toEqual([
+    '7314510714175488123',
+    '1249.00',
+    'a, b',
+  ])
+})
+
+test('a list carries 1 KiB of a value, and JSON that is too deep or too large is text', () => {
+  const excerpt = excerptOf(contentOf('€'.repeat(1000)))
+  expect(excerpt).toEqual({ text: '€'.repeat(341), isCut: true, format: 'text', bytes: 3000 })
+  expect(contentOf('['.repeat(100_000) + ']'.repeat(100_000)).format).toBe('text')
+  const large = subjectOf(`{"a":1,"b":"${'x'.repeat(2_000_000)}needle"}`)
+  expect(compileFilter(parseFilter('value.a = 1'))(large)).toBe(false)
+  expect(large.value.unsearched).toMatch(/up to 2 MB/)
+  expect(compileFilter(parseFilter('needle'))(large)).toBe(true)
+  expect(excerptOf(new Content(Buffer.of(0, 0, 1)))).toMatchObject({
+    text: '000001',
+    format: 'binary',
+  })
+})
+
+test('a field of CSV is quoted, begins no formula and holds no escape sequence', () => {
+  const fields = ['=1+1', '+a', '-a', '@a', '\ta', '\ra', ' =a', 'a"b\nc', '\x1b[31m\u202e']
+  expect(fields.map(csvField)).toEqual([
+    `"'=1+1"`,
+    `"'+a"`,
+    `"'-a"`,
+    `"'@a"`,
+    `"'\ta"`,
+    `"'\\ra"`,
+    `"' =a"`,
+    '"a""b\nc"',
+    '"\\x1b[31m\\u202e"',
+  ])
+})

@@ -1,0 +1,226 @@
+import { encodeBatch, encodeMarkerBatch, stampBatch } from '@trimaran/protocol'
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { batchesOf } from '../../src/records/batches.ts'
+import { cursorText, parseCursor } from '../../src/records/range.ts'
+import { Scan } from '../../src/records/scan.ts'
+import { searchBudget } from '../../src/records/search.ts'
+
+const seeded = { seed: 38, numRuns: 150 }
+
+/** A batch is a marker, or records with the offsets that compaction has taken before each. */
+const batchPlan = fc.record({
+  holes: fc.array(fc.constantFrom(0, 0, 0, 1, 500), { maxLength: 12 }),
+  valueBytes: fc.constantFrom(1, 1, 30, 200),
+  compression: fc.constantFrom('none', 'none', 'lz4'),
+})
+
+function partitionOf(plans, partition: number) {
+  const batches = []
+  const records = []
+  let end = 0
+  for (const { holes, valueBytes, compression } of plans) {
+    const baseOffset = end
+    const own = holes.map(hole => {
+      const offset = (end += hole + 1) - 1
+      records.push({ partition, offset, timeMs: offset * 10 + partition })
+      return {
+        offsetDelta: offset - baseOffset,
+        timestampMs: offset * 10 + partition,
+        value: Buffer.alloc(valueBytes),
+      }
+    })
+    const marker = { producerId: 1, producerEpoch: 0, coordinatorEpoch: 0, isCommit: true }
+    const bytes =
+      own.length === 0
+        ? encodeMarkerBatch(marker, end++ * 10 + partition)
+        : encodeBatch({ records: own, compression })
+    stampBatch(bytes, 0, baseOffset, 0)
+    batches.push({ bytes, end })
+  }
+  return { batches, records, end }
+}
+
+/** Answers as a leader does, in small fetches: the first batch whole, and the last cut off. */
+const logOf = (partitions, fetchBytes: number) => ({
+  async fetch(partition: number, offset: number) {
+    const rest = partitions[partition].batches
+      .filter(({ end }) => end > offset)
+      .map(({ bytes }) => bytes)
+    const records = Buffer.concat(rest).subarray(0, Math.max(fetchBytes, rest[0].length))
+    return { batches: batchesOf(records, []), bytes: records.length }
+  },
+})
+
+function scanOf(log, spans, options) {
+  const rowOf = ({ partition, record, gap }) => ({
+    partition,
+    offset: record.offset,
+    timeMs: record.timestampMs,
+    gap,
+  })
+  return new Scan(
+    {
+      log,
+      isBackward: true,
+      rowOf,
+      signal: new AbortController().signal,
+      ...options,
+      budget: { ...searchBudget, rows: 500, ...options.budget },
+    },
+    spans.map(span => [span, { start: 0, stable: options.stable ?? Infinity, end: Infinity }]),
+  )
+}
+
+const rowsOf = async (scan: Scan<never>) => (await Array.fromAsync(scan.steps())).flat()
+
+test('pages from cursor to cursor hold each wanted record once and in order, whatever the batches and budgets are', async () => {
+  const given = fc.record({
+    plans: fc.array(fc.array(batchPlan, { maxLength: 10 }), { minLength: 1, maxLength: 3 }),
+    isBackward: fc.boolean(),
+    fetchBytes: fc.constantFrom(1, 400, 100_000),
+    rows: fc.constantFrom(1, 7, 500),
+    bytes: fc.constantFrom(1, 1000, Infinity),
+    every: fc.constantFrom(1, 3, 1000),
+    stable: fc.constantFrom(5, Infinity),
+    cut: fc.nat(3),
+  })
+  await fc.assert(
+    fc.asyncProperty(
+      given,
+      async ({ plans, isBackward, fetchBytes, rows, bytes, every, stable, cut }) => {
+        const partitions = plans.map(partitionOf)
+        let spans = partitions.map(({ end }, partition) => {
+          const from = Math.min(cut, end)
+          const to = Math.max(from, end - cut)
+          return { partition, from, at: isBackward ? to : from, to }
+        })
+        const inRange = partitions.flatMap(({ records }, at) =>
+          records.filter(({ offset }) => offset >= spans[at].from && offset < spans[at].to),
+        )
+        const byTime = (a, b) => (isBackward ? b.timeMs - a.timeMs : a.timeMs - b.timeMs)
+        const rowOf = ({ partition, record }) =>
+          record.offset % every === 0
+            ? { partition, offset: record.offset, timeMs: record.timestampMs }
+            : null
+        const found = []
+        let searched = 0
+        for (let pause = 'rows'; pause !== null;) {
+          const scan = scanOf(logOf(partitions, fetchBytes), spans, {
+            isBackward,
+            stable,
+            rowOf,
+            budget: { rows, bytes },
+          })
+          const page = await rowsOf(scan)
+          expect(page.length).toBeLessThanOrEqual(rows)
+          found.push(...page)
+          searched += scan.searched
+          pause = scan.pause
+          spans = parseCursor(cursorText({ topicId: 'a-b_c', isBackward, spans: scan.spans })).spans
+        }
+        // A pause gives what it has, though another partition may still hold a record that belongs before it.
+        expect(bytes === Infinity ? found : found.toSorted(byTime)).toEqual(
+          inRange.filter(({ offset }) => offset % every === 0).sort(byTime),
+        )
+        expect(searched).toBe(inRange.length)
+      },
+    ),
+    seeded,
+  )
+})
+
+test('offsets that compaction has removed are a gap, and a marker is none', async () => {
+  const plain = { valueBytes: 1, compression: 'none' }
+  const partition = partitionOf(
+    [
+      { ...plain, holes: [0, 2] },
+      { ...plain, holes: [] },
+      { ...plain, holes: [0, 500] },
+    ],
+    0,
+  )
+  const gaps = async (isBackward: boolean) => {
+    const span = { partition: 0, from: 0, at: isBackward ? partition.end : 0, to: partition.end }
+    const rows = await rowsOf(scanOf(logOf([partition], 1), [span], { isBackward }))
+    return rows.map(({ offset, gap }) => `${offset}:${gap}`).join(' ')
+  }
+  expect(await gaps(false)).toBe('0:0 3:2 5:0 506:500')
+  expect(await gaps(true)).toBe('506:0 5:500 3:0 0:2')
+})
+
+/** A partition of 10 GB, in batches of 100 KB. */
+function hugeLog() {
+  const records = Array.from({ length: 10 }, () => ({
+    timestampMs: 1,
+    value: Buffer.alloc(10_000),
+  }))
+  const batch = encodeBatch({ records })
+  const log = {
+    fetched: 0,
+    async fetch(_partition: number, offset: number, { maxBytes }) {
+      const bytes = Buffer.concat([batch, batch, batch]).subarray(0, maxBytes)
+      for (const at of [0, 1])
+        stampBatch(bytes, at * batch.length, offset - (offset % 10) + 10 * at, 0)
+      log.fetched += bytes.length
+      return { batches: batchesOf(bytes, []), bytes: bytes.length }
+    },
+  }
+  return { log, spans: [{ partition: 0, from: 0, at: 1_000_000, to: 1_000_000 }] }
+}
+
+test('a search that finds nothing in 10 GB pauses after 256 MB, and has fetched little more', async () => {
+  const { log, spans } = hugeLog()
+  const scan = scanOf(log, spans, { rowOf: () => null, budget: { bytesPerSecond: 1e12 } })
+  expect(await rowsOf(scan)).toEqual([])
+  expect(scan.pause).toBe('bytes')
+  expect(scan.bytes).toBeGreaterThanOrEqual(256_000_000)
+  expect(scan.bytes).toBeLessThan(256_200_000)
+  expect(scan.spans[0].at).toBe(1_000_000 - scan.searched)
+  expect(log.fetched).toBeLessThan(1.4 * scan.bytes)
+})
+
+test('a search reads no more than 32 MB a second, pauses when its time is over, and ends with its page', async () => {
+  const { log, spans } = hugeLog()
+  const scan = scanOf(log, spans, { rowOf: () => null, budget: { timeMs: 150 } })
+  await rowsOf(scan)
+  expect(scan.pause).toBe('time')
+  expect(log.fetched).toBeLessThan(32_000 * scan.tookMs + 2_500_000)
+  const closed = scanOf(log, spans, { rowOf: () => null, signal: AbortSignal.timeout(10) })
+  await expect(rowsOf(closed)).rejects.toThrow(/abort/)
+})
+
+test('a damaged batch is named and passed, and a search goes on where retention has left records', async () => {
+  const plan = { holes: [0, 0], valueBytes: 5, compression: 'none' }
+  const partition = partitionOf([plan, plan, plan, plan], 0)
+  partition.batches[2].bytes[70] ^= 1
+  const { fetch } = logOf([partition], 1)
+  const log = {
+    fetch: (at: number, offset: number) =>
+      offset < 2 ? { why: 'gone', isGone: true } : fetch(at, offset),
+    bounds: () => new Map([[0, { start: 2, stable: 8, end: 8 }]]),
+  }
+  const scan = scanOf(log, [{ partition: 0, from: 0, at: 8, to: 8 }], {})
+  expect((await rowsOf(scan)).map(row => row.offset)).toEqual([7, 6, 3, 2])
+  expect(scan.notices).toEqual([
+    'The batch at offsets 4 to 5 of partition 0 is left out: its checksum is wrong.',
+  ])
+  expect([scan.pause, scan.unread]).toEqual([null, []])
+})
+
+test('any text is a cursor or is refused', () => {
+  const text = fc.stringMatching(/^x\.(newest|old)(\.[0-9az-]{0,14}(-[0z]{1,12}){2,3}){0,3}$/)
+  const outcomeOf = (cursor: string) => {
+    try {
+      return parseCursor(cursor).spans.every(
+        ({ from, at, to }) => from <= at && at <= to && Number.isSafeInteger(to),
+      )
+    } catch (error) {
+      return error.status === 400
+    }
+  }
+  fc.assert(
+    fc.property(text, cursor => void expect(outcomeOf(cursor)).toBe(true)),
+    seeded,
+  )
+})

@@ -1,0 +1,72 @@
+/** What the user has chosen above the list. It lives in the address, so that a link shows the same records. */
+import type { InputOf } from '../api.ts'
+
+export type Search = InputOf<'records/search'>
+
+const minuteMs = 60_000
+const hourMs = 60 * minuteMs
+
+export const starts = [
+  ['newest', 'the newest'],
+  ['15m', 'the last 15 min'],
+  ['1h', 'the last hour'],
+  ['3h', 'the last 3 h'],
+  ['24h', 'the last 24 h'],
+  ['7d', 'the last 7 days'],
+  ['oldest', 'the oldest'],
+  ['time', 'a time…'],
+  ['offset', 'an offset…'],
+] as const
+
+const lengthsMs = new Map([
+  ['15m', 15 * minuteMs],
+  ['1h', hourMs],
+  ['3h', 3 * hourMs],
+  ['24h', 24 * hourMs],
+  ['7d', 7 * 24 * hourMs],
+])
+
+export interface Choices {
+  readonly filter: string
+  readonly from: string
+  /** The milliseconds or the offset, if `from` asks for one. */
+  readonly start: number | undefined
+  readonly partitions: readonly number[] | undefined
+  readonly committed: boolean
+  readonly isFollowing: boolean
+}
+
+export const wholeNumber = (text: string | null | undefined): number | undefined =>
+  /^\d{1,15}$/.test(text ?? '') ? Number(text) : undefined
+
+export function choicesOf(query: URLSearchParams): Choices {
+  const partitions = query.get('partitions')?.match(/\d+/g)?.map(Number)
+  return {
+    filter: query.get('filter') ?? '',
+    from: starts.find(([id]) => id === query.get('from'))?.[0] ?? 'newest',
+    start: wholeNumber(query.get('start')),
+    partitions,
+    committed: query.get('aborted') === 'hidden',
+    isFollowing: query.get('mode') === 'follow',
+  }
+}
+
+export function searchOf(topic: string, choices: Choices, nowMs: number): Search {
+  const { filter, from, start, partitions, committed } = choices
+  const lengthMs = lengthsMs.get(from)
+  return {
+    topic,
+    filter: filter.trim() === '' ? undefined : filter,
+    partitions,
+    committed,
+    order: from === 'newest' || lengthMs !== undefined ? 'newest' : 'oldest',
+    sinceMs: lengthMs !== undefined ? nowMs - lengthMs : from === 'time' ? start : undefined,
+    fromOffset: from === 'offset' ? start : undefined,
+  }
+}
+
+/** The value of an `input` for a local time. */
+export function localTime(timeMs: number): string {
+  const shifted = new Date(timeMs - new Date(timeMs).getTimezoneOffset() * minuteMs)
+  return shifted.toJSON()?.slice(0, 19) ?? ''
+}

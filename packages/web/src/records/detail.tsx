@@ -1,0 +1,302 @@
+import type { RecordDetail, Shown } from '@trimaran/console/records/one-record'
+import type { Readers } from '@trimaran/console/records/readers'
+import type { Column, Excerpt } from '@trimaran/console/records/rows'
+import type { ComponentChildren, VNode } from 'preact'
+import { useMemo, useState } from 'preact/hooks'
+import { asApiError, download, follow, useApi } from '../api.ts'
+import { bytes, clock, count, counted } from '../format.ts'
+import {
+  Card,
+  Choice,
+  CopyButton,
+  Empty,
+  Facts,
+  Loading,
+  Notice,
+  Opens,
+  toast,
+  UserText,
+} from '../kit/index.ts'
+import { ResetGroup } from '../groups/reset.tsx'
+import { href, hrefWith } from '../location.ts'
+import { ProduceAgain } from './dialogs.tsx'
+import { bytesOf, hexLines, layOut } from './json-layout.ts'
+
+type Part = 'key' | 'value'
+type View = 'json' | 'text' | 'hex'
+
+const formatNames: Readonly<Record<string, string>> = {
+  avro: 'Avro',
+  protobuf: 'Protobuf',
+  kafka: 'Fields',
+  binary: 'Fields?',
+}
+/** More pieces than these are drawn without colours. */
+const colouredMax = 6000
+
+function Json({
+  text,
+  marks,
+}: {
+  readonly text: string
+  readonly marks: readonly Column[]
+}): VNode {
+  return useMemo(() => {
+    const pieces = [
+      ...layOut(
+        text,
+        marks.map(mark => mark.steps),
+      ),
+    ]
+    const coloured = pieces.slice(0, colouredMax).map(piece => {
+      const shown = /^[ -~\n]*$/.test(piece.text) ? piece.text : <UserText>{piece.text}</UserText>
+      if (piece.isMarked) return <mark>{shown}</mark>
+      return piece.kind === 'plain' ? (
+        shown
+      ) : (
+        <span class={piece.kind === 'name' ? 'soft' : 'sea'}>{shown}</span>
+      )
+    })
+    const rest = pieces.slice(colouredMax).map(piece => piece.text)
+    return (
+      <>
+        {coloured}
+        <UserText keepsLines>{rest.join('')}</UserText>
+      </>
+    )
+  }, [text, marks.map(mark => mark.text).join()])
+}
+
+function Content({
+  shown,
+  part,
+  marks,
+}: {
+  readonly shown: Shown
+  readonly part: Part
+  readonly marks: readonly Column[]
+}): VNode {
+  const [wanted, want] = useState<View | null>(null)
+  const { format, schema } = shown
+  const json = format === 'binary' ? shown.guess : format === 'text' ? null : shown.text
+  const views: (readonly [View, string])[] = [
+    ...(json === null ? [] : [['json', formatNames[format] ?? 'JSON'] as const]),
+    ['text', 'Text'],
+    ['hex', 'Hex'],
+  ]
+  const view =
+    views.find(([id]) => id === wanted)?.[0] ??
+    (format === 'binary' ? 'hex' : json === null ? 'text' : 'json')
+  const stored = bytesOf(shown.base64)
+  const isOwnText = schema === null && (format === 'text' || format === 'json')
+  const isCut =
+    view === 'json' || (view === 'text' && isOwnText) ? shown.isCut : stored.length < shown.bytes
+  const size = shown.bytes < 10_000 ? counted(shown.bytes, 'byte') : bytes(shown.bytes)
+  const note = schema ?? (view === 'json' && format === 'json' ? 'shown digit for digit' : null)
+  return (
+    <>
+      <div class="row">
+        <Choice label={`Show the ${part} as`} value={view} options={views} onChange={want} />
+        <small class="end">
+          <UserText>
+            {[part === 'key' && 'the key', size, note].filter(Boolean).join(' · ')}
+          </UserText>
+        </small>
+      </div>
+      {shown.problem !== null && <Notice tone="warn">{shown.problem}</Notice>}
+      <pre class="content" tabIndex={0} role="group" aria-label={`The ${part}`}>
+        {view === 'json' && (
+          <Json text={json ?? ''} marks={marks.filter(mark => mark.root === part)} />
+        )}
+        {view === 'text' && (
+          <UserText keepsLines>
+            {isOwnText ? shown.text : new TextDecoder().decode(stored)}
+          </UserText>
+        )}
+        {view === 'hex' && hexLines(stored)}
+      </pre>
+      {isCut && (
+        <Notice>{`The ${part} has ${size}, and this is its beginning. Download has all of it.`}</Notice>
+      )}
+    </>
+  )
+}
+
+const inline = ({ text, format, isCut }: Excerpt): string =>
+  `${format === 'binary' ? '0x' : ''}${text.slice(0, 300)}${isCut || text.length > 300 ? '…' : ''}`
+
+/** Returns null for a key that a filter cannot name. */
+function filterForKey({ text, format, isCut }: Shown): string | null {
+  const literal =
+    format === 'binary'
+      ? `0x${text}`
+      : text.startsWith('"') && format !== 'text'
+        ? text
+        : JSON.stringify(text)
+  return isCut || literal.length > 1900 ? null : `key = ${literal}`
+}
+
+const transactionWords = {
+  committed: 'Committed',
+  aborted: 'Aborted. Consumers with read_committed skip it.',
+  open: 'Undecided: it is open, or waits behind one that is. Consumers with read_committed do not get it yet.',
+} as const
+
+function writtenText({ timeMs, timestampType, producerId, compression }: RecordDetail): string {
+  const time = `${clock(timeMs, 'ms')}${timestampType === 'logAppendTime' ? " (the broker's clock)" : ''}`
+  return `${time}${producerId === null ? '' : ` by producer ${producerId}`}${compression === 'none' ? '' : `, ${compression}`}`
+}
+
+const Headers = ({
+  record: { headers, headerCount },
+}: {
+  readonly record: RecordDetail
+}): VNode => (
+  <>
+    {headers.map(({ name, value }) => (
+      <code class="header">
+        <span class="soft">
+          <UserText>{name}</UserText>
+        </span>{' '}
+        {value === null ? <i class="soft">null</i> : <UserText>{inline(value)}</UserText>}
+      </code>
+    ))}
+    {headerCount > headers.length && `and ${count(headerCount - headers.length)} more`}
+  </>
+)
+
+function readersText({ groups, total }: Readers, one: string, many: string): ComponentChildren {
+  const names = groups.map(id => (
+    <a href={href(['groups', id])}>
+      <UserText>{id}</UserText>
+    </a>
+  ))
+  const parts = total > groups.length ? [...names, `${count(total - groups.length)} more`] : names
+  const joined = parts.flatMap((part, at) => [
+    at === 0 ? '' : at < parts.length - 1 ? ', ' : ' and ',
+    part,
+  ])
+  return (
+    total > 0 && (
+      <p>
+        {joined} {total === 1 ? one : many}.
+      </p>
+    )
+  )
+}
+
+async function saveBytes(
+  topic: string,
+  { partition, offset }: RecordDetail,
+  part: Part,
+): Promise<void> {
+  const pieces: Uint8Array<ArrayBuffer>[] = []
+  try {
+    await follow('record/bytes', { topic, partition, offset, part }, lines =>
+      pieces.push(...lines.map(line => bytesOf(line.base64))),
+    )
+    download(`${topic}-${partition}-${offset}.${part}`, ...pieces)
+  } catch (error) {
+    toast(asApiError(error).message, 'bad')
+  }
+}
+
+interface RecordProps {
+  readonly topic: string
+  readonly marks: readonly Column[]
+}
+
+function Record({ topic, record, marks }: RecordProps & { readonly record: RecordDetail }): VNode {
+  const [showsKey, showKey] = useState(false)
+  const { key, transaction, partition, offset } = record
+  const readers = useApi('record/groups', { topic, partition, offset }, { everyMs: null }).data
+  const hasReaders = readers !== undefined && readers.past.total + readers.before.total > 0
+  const part = showsKey && key !== null ? 'key' : 'value'
+  const shown = record[part]
+  const filter = key && filterForKey(key)
+  const keyFact: ComponentChildren = key && (
+    <>
+      <code>
+        <UserText>{inline(key)}</UserText>
+      </code>{' '}
+      {filter !== null && (
+        <a href={href(['topics', topic, 'records'], { filter })}>All with this key</a>
+      )}{' '}
+      {(key.format !== 'text' || key.bytes > 300 || showsKey) && (
+        <button type="button" class="plain" onClick={() => showKey(!showsKey)}>
+          {showsKey ? 'Show the value' : 'Show the key'}
+        </button>
+      )}
+    </>
+  )
+  return (
+    <>
+      {shown === null ? (
+        <Notice>
+          This is a tombstone: it has no value. In a compacted topic it deletes its key.
+        </Notice>
+      ) : (
+        <Content shown={shown} part={part} marks={marks} />
+      )}
+      <Facts
+        facts={[
+          ['Key', keyFact ?? 'None'],
+          ['Headers', record.headerCount > 0 && <Headers record={record} />],
+          ['Written', writtenText(record)],
+          ['Transaction', transaction && transactionWords[transaction]],
+          [
+            'Groups',
+            hasReaders && (
+              <>
+                {readersText(readers.past, 'is past it', 'are past it')}
+                {readersText(readers.before, 'has not read it yet', 'have not read it yet')}
+              </>
+            ),
+          ],
+        ]}
+      />
+      <div class="row">
+        {shown !== null && (
+          <button type="button" onClick={() => void saveBytes(topic, record, part)}>
+            Download
+          </button>
+        )}
+        <Opens label="Produce again…">
+          {close => <ProduceAgain topic={topic} record={record} onClose={close} />}
+        </Opens>
+        {hasReaders && (
+          <Opens label="Rewind a group…">
+            {close => <ResetGroup topics={[topic]} record={record} onClose={close} />}
+          </Opens>
+        )}
+      </div>
+    </>
+  )
+}
+
+/** `at` is `PARTITION-OFFSET`. */
+export function Detail({ topic, at, marks }: RecordProps & { readonly at: string }): VNode {
+  const [partition = 0, offset = 0] = at.split('-').map(Number)
+  const { data, error } = useApi('record', { topic, partition, offset }, { everyMs: null })
+  const link = new URL(hrefWith({ at, mode: null }), location.href).href
+  return (
+    <Card
+      padded
+      class="record"
+      title={`Partition ${partition}, offset ${count(offset)}`}
+      end={
+        <CopyButton text={link} class="plain">
+          Copy link
+        </CopyButton>
+      }
+    >
+      {data !== undefined ? (
+        <Record topic={topic} record={data} marks={marks} />
+      ) : error ? (
+        <Empty title={error.message} />
+      ) : (
+        <Loading />
+      )}
+    </Card>
+  )
+}

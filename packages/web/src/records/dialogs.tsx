@@ -1,0 +1,318 @@
+/** The dialogs that change the records of a topic. */
+import type { RecordDetail } from '@trimaran/console/records/one-record'
+import type { Excerpt } from '@trimaran/console/records/rows'
+import { signal } from '@preact/signals'
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { ActionDialog, Check, Choice, Field } from '../kit/index.ts'
+import { localTime, wholeNumber } from './choices.ts'
+import { bytesOf } from './json-layout.ts'
+
+/** Counts the changes, after each of which the list is read again. */
+export const recordChanges = signal(0)
+const changed = (): void => void recordChanges.value++
+
+interface DialogProps {
+  readonly topic: string
+  readonly onClose: () => void
+}
+
+interface Typed {
+  readonly text: string
+  readonly encoding: 'text' | 'hex' | 'base64'
+}
+
+interface Draft {
+  readonly key: Typed | null
+  readonly value: Typed | null
+  readonly headers: readonly { readonly name: string; readonly value: Typed | null }[]
+}
+
+const blank: Typed = { text: '', encoding: 'text' }
+
+interface TypedProps {
+  readonly label: string
+  readonly typed: Typed | null
+  /** What null is called here. */
+  readonly none: string
+  readonly rows?: number
+  readonly onChange: (typed: Typed | null) => void
+}
+
+function TypedField({ label, typed, none, rows = 1, onChange }: TypedProps): VNode {
+  const options = [
+    ['text', 'Text'],
+    ['hex', 'Hex'],
+    ['base64', 'Base64'],
+    [null, none],
+  ] as const
+  return (
+    <div class="typed">
+      <Field label={label}>
+        <textarea
+          rows={rows}
+          spellcheck={false}
+          placeholder={typed === null ? none : ''}
+          value={typed?.text ?? ''}
+          onInput={event => onChange({ ...(typed ?? blank), text: event.currentTarget.value })}
+        />
+      </Field>
+      <Choice<Typed['encoding'] | null>
+        label={`${label} is written as`}
+        value={typed?.encoding ?? null}
+        options={options}
+        onChange={encoding => onChange(encoding && { ...(typed ?? blank), encoding })}
+      />
+    </div>
+  )
+}
+
+function DraftFields({
+  draft,
+  onChange,
+}: {
+  readonly draft: Draft
+  readonly onChange: (draft: Draft) => void
+}): VNode {
+  const { headers } = draft
+  const setHeaders = (next: Draft['headers']): void => onChange({ ...draft, headers: next })
+  return (
+    <>
+      <TypedField
+        label="Key"
+        none="None"
+        typed={draft.key}
+        onChange={key => onChange({ ...draft, key })}
+      />
+      <TypedField
+        label="Value"
+        none="Tombstone"
+        rows={6}
+        typed={draft.value}
+        onChange={value => onChange({ ...draft, value })}
+      />
+      {headers.map((header, at) => (
+        <div class="row header">
+          <input
+            aria-label={`Name of header ${at + 1}`}
+            placeholder="Name"
+            value={header.name}
+            onInput={event =>
+              setHeaders(headers.with(at, { ...header, name: event.currentTarget.value }))
+            }
+          />
+          <input
+            aria-label={`Value of header ${at + 1}`}
+            placeholder={header.value === null ? 'null' : 'Value'}
+            value={header.value?.text ?? ''}
+            onInput={event =>
+              setHeaders(
+                headers.with(at, {
+                  ...header,
+                  value: { ...(header.value ?? blank), text: event.currentTarget.value },
+                }),
+              )
+            }
+          />
+          {header.value?.encoding === 'hex' && <small>hex</small>}
+          <button type="button" onClick={() => setHeaders(headers.toSpliced(at, 1))}>
+            Remove
+          </button>
+        </div>
+      ))}
+      <div class="row">
+        <button
+          type="button"
+          class="small"
+          onClick={() => setHeaders([...headers, { name: '', value: blank }])}
+        >
+          Add a header
+        </button>
+      </div>
+    </>
+  )
+}
+
+/** An empty box is undefined, and one that holds no number is null. */
+const numberIn = (text: string): number | undefined | null =>
+  text.trim() === '' ? undefined : (wholeNumber(text.replaceAll(/[,\s]/g, '')) ?? null)
+
+interface NumberProps {
+  readonly label: string
+  readonly placeholder: string
+  readonly text: string
+  readonly onChange: (text: string) => void
+}
+
+const NumberField = ({ label, placeholder, text, onChange }: NumberProps): VNode => (
+  <Field label={label} hint={numberIn(text) === null && 'This must be a whole number.'}>
+    <input
+      inputMode="numeric"
+      placeholder={placeholder}
+      value={text}
+      onInput={event => onChange(event.currentTarget.value)}
+    />
+  </Field>
+)
+
+export function Produce({ topic, onClose }: DialogProps): VNode {
+  const [draft, setDraft] = useState<Draft>({ key: null, value: blank, headers: [] })
+  const [text, setText] = useState('')
+  const partition = numberIn(text)
+  const input = partition === null ? null : { topic, partition, ...draft }
+  return (
+    <ActionDialog
+      title={`Produce to ${topic}`}
+      action="actions/produce"
+      verb="Produce"
+      input={input}
+      onDone={changed}
+      onClose={onClose}
+    >
+      <DraftFields draft={draft} onChange={setDraft} />
+      <NumberField label="Partition" placeholder="that of the key" text={text} onChange={setText} />
+    </ActionDialog>
+  )
+}
+
+const hexOf = (bytes: Uint8Array): string =>
+  Array.from(bytes, byte => byte.toString(16).padStart(2, '0')).join('')
+
+/** Returns undefined where the page does not have every byte. A text box would drop a carriage return. */
+function typedOf(
+  part: (Excerpt & { base64?: string; schema?: string | null }) | null,
+): Typed | null | undefined {
+  if (part === null) return null
+  const isText = (part.format === 'text' || part.format === 'json') && !part.schema
+  const encoded = new TextEncoder().encode(part.text)
+  if (isText && encoded.length === part.bytes && !part.text.includes('\ufffd'))
+    return part.text.includes('\r')
+      ? { text: hexOf(encoded), encoding: 'hex' }
+      : { text: part.text, encoding: 'text' }
+  const text =
+    part.base64 === undefined ? part.format === 'binary' && part.text : hexOf(bytesOf(part.base64))
+  return text !== false && text.length === 2 * part.bytes ? { text, encoding: 'hex' } : undefined
+}
+
+function draftOf(record: RecordDetail): Draft | null {
+  const [key, value] = [typedOf(record.key), typedOf(record.value)]
+  const headers = record.headers.flatMap(({ name, value: stored, isNameCut }) => {
+    const typed = typedOf(stored)
+    return typed === undefined || isNameCut ? [] : [{ name, value: typed }]
+  })
+  return key === undefined || value === undefined || headers.length < record.headerCount
+    ? null
+    : { key, value, headers }
+}
+
+export function ProduceAgain({
+  topic,
+  record,
+  onClose,
+}: DialogProps & { readonly record: RecordDetail }): VNode {
+  const [target, setTarget] = useState(topic)
+  const [text, setText] = useState('')
+  const [draft, setDraft] = useState<Draft | null>(null)
+  const editable = draftOf(record)
+  const partition = numberIn(text)
+  const place = partition === null || target === '' ? null : { topic: target, partition }
+  const from = { topic, partition: record.partition, offset: record.offset }
+  return (
+    <ActionDialog<'actions/produce' | 'actions/produce-again'>
+      title="Produce again"
+      verb="Produce"
+      action={draft === null ? 'actions/produce-again' : 'actions/produce'}
+      input={place && (draft === null ? { ...place, from } : { ...place, ...draft })}
+      onDone={changed}
+      onClose={onClose}
+    >
+      <div class="fields">
+        <Field label="Topic">
+          <input
+            value={target}
+            spellcheck={false}
+            onInput={event => setTarget(event.currentTarget.value.trim())}
+          />
+        </Field>
+        <NumberField
+          label="Partition"
+          placeholder="that of the key"
+          text={text}
+          onChange={setText}
+        />
+      </div>
+      {editable && (
+        <Check checked={draft !== null} onChange={isOn => setDraft(isOn ? editable : null)}>
+          Change it first
+        </Check>
+      )}
+      {draft && <DraftFields draft={draft} onChange={setDraft} />}
+    </ActionDialog>
+  )
+}
+
+export function DeleteRecords({ topic, onClose }: DialogProps): VNode {
+  const [which, setWhich] = useState<'all' | 'time' | 'offset'>('time')
+  const [partitionText, setPartition] = useState('')
+  const [offsetText, setOffset] = useState('')
+  const [time, setTime] = useState(() => localTime(Date.now() - 86_400_000))
+  const partition = numberIn(partitionText)
+  const [beforeOffset, beforeMs] = [numberIn(offsetText) ?? null, Date.parse(time)]
+  const limit = {
+    all: {},
+    time: beforeMs >= 0 ? { beforeMs } : null,
+    offset: beforeOffset === null ? null : { beforeOffset },
+  }[which]
+  const input =
+    limit === null || partition === null
+      ? null
+      : { topic, partitions: partition === undefined ? undefined : [partition], ...limit }
+  const options = [
+    ['time', 'Before a time'],
+    ['offset', 'Before an offset'],
+    ['all', 'All'],
+  ] as const
+  return (
+    <ActionDialog
+      title={`Delete records of ${topic}`}
+      action="actions/delete-records"
+      verb="Delete records"
+      input={input}
+      onDone={changed}
+      onClose={onClose}
+    >
+      <Choice<typeof which>
+        label="Which records"
+        value={which}
+        options={options}
+        onChange={setWhich}
+      />
+      <div class="fields">
+        <NumberField
+          label="Partition"
+          placeholder="all"
+          text={partitionText}
+          onChange={setPartition}
+        />
+        {which === 'offset' && (
+          <NumberField
+            label="The first offset that stays"
+            placeholder=""
+            text={offsetText}
+            onChange={setOffset}
+          />
+        )}
+        {which === 'time' && (
+          <Field label="The time, in this browser's zone">
+            <input
+              type="datetime-local"
+              step="1"
+              value={time}
+              onInput={event => setTime(event.currentTarget.value)}
+            />
+          </Field>
+        )}
+      </div>
+    </ActionDialog>
+  )
+}

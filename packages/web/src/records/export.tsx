@@ -1,0 +1,135 @@
+import type { Ending } from '@trimaran/console/records/search'
+import type { VNode } from 'preact'
+import { useEffect, useRef, useState } from 'preact/hooks'
+import { asApiError, download, follow, type InputOf } from '../api.ts'
+import { bytes, count, counted } from '../format.ts'
+import { Dialog, Menu, Notice } from '../kit/index.ts'
+import type { Search } from './choices.ts'
+import { type Found, rowsMax } from './reading.ts'
+
+type Job = InputOf<'records/export'>
+
+interface Progress {
+  readonly rows: number
+  readonly bytes: number
+  readonly notices: readonly string[]
+  readonly isDone: boolean
+}
+
+/** The file is held by the browser until it is saved. */
+const fileBytesMax = 1_000_000_000
+
+/** Goes from cursor to cursor, and saves what it has, also if it is stopped or fails. */
+async function save(
+  job: Job,
+  stop: AbortSignal,
+  tell: (progress: Progress) => void,
+): Promise<void> {
+  const parts: Blob[] = []
+  const notices = new Set<string>()
+  const state = { rows: 0, bytes: 0, end: undefined as Ending | undefined }
+  const report = (isDone: boolean): void =>
+    tell({ ...state, notices: [...notices].slice(0, 25), isDone })
+  try {
+    do {
+      const input = { ...job, cursor: state.end?.cursor, limit: rowsMax - state.rows }
+      await follow(
+        'records/export',
+        input,
+        lines => {
+          for (const line of lines) {
+            if (line.kind === 'end') {
+              state.end = line
+              for (const notice of line.notices) notices.add(notice)
+              continue
+            }
+            const part = new Blob([line.text])
+            parts.push(part)
+            state.rows += line.rows
+            state.bytes += part.size
+          }
+          report(false)
+        },
+        stop,
+      )
+    } while (
+      (state.end?.pause === 'bytes' || state.end?.pause === 'time') &&
+      state.bytes < fileBytesMax
+    )
+    if (state.end?.pause != null && state.end.pause !== 'unread')
+      notices.add(
+        `An export ends at ${count(rowsMax)} rows or ${bytes(fileBytesMax)}. trimaran consume -f json has no limit.`,
+      )
+  } catch (error) {
+    notices.add(
+      `${stop.aborted ? 'The export was stopped.' : asApiError(error).message} It is not complete.`,
+    )
+  }
+  // Without the mark in front, Excel does not read CSV as UTF-8.
+  if (state.rows > 0 && stop.reason !== 'closed')
+    download(`${job.topic}.${job.format}`, job.format === 'csv' ? '\ufeff' : '', ...parts)
+  report(true)
+}
+
+function Exporting({ job, onClose }: { readonly job: Job; readonly onClose: () => void }): VNode {
+  const [progress, tell] = useState<Progress>({ rows: 0, bytes: 0, notices: [], isDone: false })
+  const stop = useRef(new AbortController()).current
+  useEffect(() => {
+    void save(job, stop.signal, tell)
+    return () => stop.abort('closed')
+  }, [])
+  const amount = `${counted(progress.rows, 'record')}, ${bytes(progress.bytes)}`
+  const outcome = progress.rows === 0 ? 'No record was exported.' : `Saved ${amount}.`
+  return (
+    <Dialog title="Export" onClose={onClose}>
+      <div class="body stack">
+        <p role="status">{progress.isDone ? outcome : `Reading: ${amount} so far.`}</p>
+        {progress.notices.map(notice => (
+          <Notice tone="warn">{notice}</Notice>
+        ))}
+        <div class="row">
+          <button
+            type="button"
+            class="end"
+            onClick={() => (progress.isDone ? onClose() : stop.abort())}
+          >
+            {progress.isDone ? 'Close' : 'Stop and save'}
+          </button>
+        </div>
+      </div>
+    </Dialog>
+  )
+}
+
+export function Export({
+  search,
+  found,
+}: {
+  readonly search: Search
+  readonly found: Found
+}): VNode {
+  const [job, setJob] = useState<Job | null>(null)
+  const { order: _order, ...range } = search
+  const items = (what: string, cursor?: string): VNode[] =>
+    (['jsonl', 'csv'] as const).map(format => (
+      <button
+        type="button"
+        disabled={found.whyEmpty !== null}
+        onClick={() => setJob({ ...range, format, found: cursor })}
+      >
+        {what} as {format === 'csv' ? 'CSV' : 'JSON lines'}
+      </button>
+    ))
+  return (
+    <>
+      <Menu label="Export">
+        {found.rows.length > 0 &&
+          items(`${counted(found.rows.length, 'row')}`, found.coverage?.cursor)}
+        {(found.pause !== null || found.rows.length === 0) &&
+          items(search.filter === undefined ? 'The whole range' : 'All matches')}
+        <p class="note">JSON lines are exact, and can be produced again.</p>
+      </Menu>
+      {job && <Exporting job={job} onClose={() => setJob(null)} />}
+    </>
+  )
+}

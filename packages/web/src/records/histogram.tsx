@@ -1,0 +1,97 @@
+import type { VNode } from 'preact'
+import { clock } from '../format.ts'
+import { useWidth } from '../kit/index.ts'
+import type { Search } from './choices.ts'
+import type { Found } from './reading.ts'
+
+const barPx = 10
+const heightPx = 34
+/** Where the end of the range is not known, what is left of it takes at most this share of the width. */
+const unsearchedShareMax = 0.4
+const labelPx = 130
+
+/** Counts the rows of each bar. `left` bars stand for what is not searched, back to `startMs` if that is known. */
+function barsOf(found: Found, search: Search, bars: number) {
+  const { offsets = 0, offsetsLeft = 0, reachedMs = null } = found.coverage ?? {}
+  const times = found.rows.map(row => row.timeMs)
+  const known = [...times, ...(reachedMs === null ? [] : [reachedMs])]
+  const startMs = search.order === 'newest' ? search.sinceMs : undefined
+  const firstMs = known.reduce((a, b) => Math.min(a, b), (offsetsLeft === 0 && startMs) || Infinity)
+  const lastMs = known.reduce((a, b) => Math.max(a, b))
+  const byTime = startMs !== undefined && startMs < firstMs
+  const share =
+    offsetsLeft === 0
+      ? 0
+      : byTime
+        ? Math.min(0.8, (firstMs - startMs) / (lastMs - startMs))
+        : Math.min(unsearchedShareMax, offsetsLeft / offsets)
+  const left = Math.ceil(share * bars)
+  const counts = Array.from({ length: Math.max(1, bars - left) }, () => 0)
+  for (const timeMs of times) {
+    const at = Math.floor(((timeMs - firstMs) / (lastMs - firstMs + 1)) * counts.length)
+    counts[at] = (counts[at] ?? 0) + 1
+  }
+  return { counts, left, firstMs, lastMs, startMs: byTime ? startMs : null }
+}
+
+/** The matches over time, beside what is not searched yet. */
+export function Histogram({
+  found,
+  search,
+}: {
+  readonly found: Found
+  readonly search: Search
+}): VNode {
+  const [frame, width] = useWidth()
+  const bars = Math.max(2, Math.floor(width / barPx))
+  const { counts, left, firstMs, lastMs, startMs } = barsOf(found, search, bars)
+  const top = Math.max(1, ...counts)
+  const step = width / bars
+  const [searchedAt, unsearchedAt] = search.order === 'newest' ? [left, 0] : [0, counts.length]
+  const bar = (at: number, look: string, height = 2): VNode => (
+    <rect
+      class={look}
+      x={at * step}
+      y={heightPx - height}
+      width={Math.max(0, step - 2.5)}
+      height={height}
+      rx="1"
+    />
+  )
+  const label = (timeMs: number): string =>
+    clock(timeMs, lastMs - firstMs > 600_000 ? 'min' : lastMs - firstMs > 10_000 ? 's' : 'ms')
+  const busiestMs = firstMs + (counts.indexOf(top) / counts.length) * (lastMs - firstMs)
+  return (
+    <div ref={frame}>
+      <svg
+        width="100%"
+        height={heightPx + 18}
+        role="img"
+        aria-label={`Records over time; most are near ${label(busiestMs)}`}
+      >
+        {Array.from({ length: left }, (_, at) => bar(unsearchedAt + at, 'older'))}
+        {counts.map((count, at) =>
+          count === 0
+            ? bar(searchedAt + at, 'follows')
+            : bar(searchedAt + at, 'leads', 3 + (count / top) * (heightPx - 3)),
+        )}
+        {left * step > labelPx && (
+          <text x={(unsearchedAt + left / 2) * step} y={heightPx - 12} text-anchor="middle">
+            {search.filter === undefined ? 'not read yet' : 'not searched yet'}
+          </text>
+        )}
+        {startMs !== null && left * step > labelPx && (
+          <text y={heightPx + 16}>{label(startMs)}</text>
+        )}
+        {counts.length * step > 1.5 * labelPx && (
+          <text x={searchedAt * step} y={heightPx + 16}>
+            {label(firstMs)}
+          </text>
+        )}
+        <text x={(searchedAt + counts.length) * step} y={heightPx + 16} text-anchor="end">
+          {label(lastMs)}
+        </text>
+      </svg>
+    </div>
+  )
+}

@@ -1,0 +1,126 @@
+import type { Excerpt, RecordRow } from '@trimaran/console/records/rows'
+import type { ComponentChildren, VNode } from 'preact'
+import { bytes, clock, count } from '../format.ts'
+import { type Column, Notice, Table, Tag, Time, UserText } from '../kit/index.ts'
+import { setQuery } from '../location.ts'
+import type { Listed } from './reading.ts'
+
+export const placeOf = ({ partition, offset }: Pick<RecordRow, 'partition' | 'offset'>): string =>
+  `${partition}-${offset}`
+
+/** No cell is wider than this many letters. */
+const lettersMax = 200
+const letterPx = 7.6
+/** The widths of the columns follow the first rows and the last, so that they seldom jump while a list grows. */
+const measuredRows = 100
+
+const shortOf = ({ text, format }: Excerpt): string =>
+  format === 'binary'
+    ? `0x${text.slice(0, lettersMax)}`
+    : (format === 'json' ? text.replaceAll(/\s*\n\s*/g, ' ') : text).slice(0, lettersMax)
+
+const Code = ({ text, class: look }: { readonly text: string; readonly class?: string }): VNode => (
+  <code class={look}>
+    <UserText>{text}</UserText>
+  </code>
+)
+
+const Value = ({ row: { value, transaction, gap } }: { readonly row: RecordRow }): VNode => (
+  <>
+    {gap > 0 && (
+      <span
+        class="tag"
+        title="Compaction has removed the offsets between this record and the one that was read before it in its partition."
+      >
+        gap of {count(gap)}
+      </span>
+    )}
+    {transaction === 'aborted' && <Tag tone="warn">aborted</Tag>}
+    {transaction === 'open' && <Tag tone="warn">undecided</Tag>}
+    {value === null && <Tag>tombstone</Tag>}
+    {value?.bytes === 0 && <Tag>empty</Tag>}
+    {value !== null && value.bytes >= 100_000 && <Tag>{bytes(value.bytes)}</Tag>}
+    {value !== null && <Code class="soft" text={shortOf(value)} />}
+  </>
+)
+
+function columnsOf({ rows, columns }: Listed): (Column<RecordRow> | false)[] {
+  const measured = [...rows.slice(0, measuredRows), ...rows.slice(-1)]
+  const widthOf = (textOf: (row: RecordRow) => string, min: number, max: number): number =>
+    Math.ceil(letterPx * Math.min(max, Math.max(min, ...measured.map(row => textOf(row).length))))
+  const keyOf = ({ key }: RecordRow): string => (key === null ? '' : shortOf(key))
+  const share = Math.floor(44 / (1 + columns.length))
+  return [
+    {
+      title: 'Time',
+      width: widthOf(row => clock(row.timeMs, 'ms'), 12, 23) + 26,
+      cell: row => (
+        <span class="soft">
+          <Time ms={row.timeMs} precision="ms" />
+        </span>
+      ),
+    },
+    {
+      title: 'Partition · offset',
+      isNumber: true,
+      width: widthOf(row => `${row.partition} · ${count(row.offset)}`, 13, 26) + 16,
+      cell: row => (
+        <>
+          <span class="soft">{row.partition} ·</span> {count(row.offset)}
+        </>
+      ),
+    },
+    rows.some(row => row.key !== null) && {
+      title: 'Key',
+      width: widthOf(keyOf, 4, Math.min(24, share)) + 34,
+      cell: row => <Code text={keyOf(row)} />,
+    },
+    ...columns.map((column, at) => {
+      const title = column.text.replace(/^value/, '')
+      const cellOf = (row: RecordRow): string => row.cells[at] ?? ''
+      return {
+        title,
+        isNumber: measured.every(row => /^[-\d.]*$/.test(cellOf(row))),
+        width: widthOf(cellOf, Math.min(title.length, share), Math.max(share, 12)) + 34,
+        cell: (row: RecordRow) => <Code text={cellOf(row)} />,
+      }
+    }),
+    { title: 'Value', cell: row => <Value row={row} /> },
+  ]
+}
+
+/** On a phone the record lies below the list, out of sight. */
+function choose(row: RecordRow): void {
+  setQuery({ at: placeOf(row) })
+  if (matchMedia('(width <= 700px)').matches)
+    requestAnimationFrame(() =>
+      document.querySelector('.record')?.scrollIntoView({ block: 'nearest' }),
+    )
+}
+
+interface ListProps {
+  readonly listed: Listed
+  readonly chosen: string | undefined
+  readonly empty: ComponentChildren
+}
+
+export const List = ({ listed, chosen, empty }: ListProps): VNode => (
+  <>
+    {listed.error !== undefined && listed.rows.length > 0 && (
+      <Notice tone="bad">{listed.error.message}</Notice>
+    )}
+    {listed.notices.map(notice => (
+      <Notice tone="warn">{notice}</Notice>
+    ))}
+    <Table
+      label="Records"
+      isLong
+      rows={listed.rows}
+      rowKey={placeOf}
+      columns={columnsOf(listed)}
+      chosen={chosen}
+      onChoose={choose}
+      empty={empty}
+    />
+  </>
+)

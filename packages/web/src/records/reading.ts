@@ -1,0 +1,133 @@
+/** The rows of a search, which grow from cursor to cursor, and those of a topic that is followed. */
+import type { Column, RecordRow } from '@trimaran/console/records/rows'
+import type { Coverage, Ending, SearchLine } from '@trimaran/console/records/search'
+import { useEffect, useRef, useState } from 'preact/hooks'
+import { type ApiError, asApiError, follow, type InputOf, useStream } from '../api.ts'
+import type { Search } from './choices.ts'
+
+export interface Listed {
+  readonly rows: readonly RecordRow[]
+  readonly columns: readonly Column[]
+  readonly notices: readonly string[]
+  /** The records that were looked at. */
+  readonly records: number
+  readonly error?: ApiError | undefined
+}
+
+export interface Found extends Listed {
+  readonly isRunning: boolean
+  readonly whyEmpty: string | null
+  /** These two are of the last request, and `bytes` is of all. */
+  readonly coverage?: Coverage
+  readonly pause?: Ending['pause'] | undefined
+  readonly bytes: number
+}
+
+const nothing: Found = {
+  rows: [],
+  columns: [],
+  notices: [],
+  records: 0,
+  bytes: 0,
+  isRunning: true,
+  whyEmpty: null,
+}
+
+const browsedRows = 100
+const searchedRows = 500
+export const rowsMax = 100_000
+const followedRowsMax = 2000
+
+/** `before` is what was found when the request began. */
+function withLine(found: Found, before: Found, line: SearchLine): Found {
+  if (line.kind === 'begin') return { ...found, columns: line.columns, whyEmpty: line.whyEmpty }
+  // A partition that could not be read is tried again, so only the last request speaks of it.
+  const earlier = before.notices.filter(notice => !notice.startsWith('Partition'))
+  return {
+    ...found,
+    rows: line.kind === 'rows' ? [...found.rows, ...line.rows] : found.rows,
+    pause: line.kind === 'end' ? line.pause : undefined,
+    coverage: line,
+    records: before.records + line.records,
+    bytes: before.bytes + line.bytes,
+    notices: [...new Set([...earlier, ...line.notices])].slice(-25),
+  }
+}
+
+/** Searches anew whenever `search` is another object. */
+export function useSearch(search: Search) {
+  const [found, setFound] = useState(nothing)
+  const running = useRef<AbortController | null>(null)
+  const goOn = async (before: Found): Promise<void> => {
+    running.current?.abort()
+    const stop = (running.current = new AbortController())
+    let now: Found = { ...before, isRunning: true, pause: undefined, error: undefined }
+    setFound(now)
+    // After a pause, a partition may have records that belong between those that are shown.
+    const sign =
+      before.pause === 'rows' || before.rows.length === 0 ? 0 : search.order === 'newest' ? -1 : 1
+    const take = (lines: readonly SearchLine[]): void => {
+      now = lines.reduce((each, line) => withLine(each, before, line), now)
+      if (sign !== 0)
+        now = { ...now, rows: now.rows.toSorted((a, b) => sign * (a.timeMs - b.timeMs)) }
+      setFound(now)
+    }
+    const { filter, ...range } = { ...search, cursor: before.coverage?.cursor }
+    const reading =
+      filter === undefined
+        ? follow('records', { ...range, limit: browsedRows }, take, stop.signal)
+        : follow('records/search', { ...range, filter, limit: searchedRows }, take, stop.signal)
+    const error = await reading.then(() => undefined, asApiError)
+    if (running.current === stop)
+      setFound({ ...now, isRunning: false, error: stop.signal.aborted ? undefined : error })
+  }
+  useEffect(() => {
+    void goOn(nothing)
+    return () => {
+      running.current?.abort()
+      running.current = null
+    }
+  }, [search])
+  return { found, goOn: () => void goOn(found), stop: () => running.current?.abort() }
+}
+
+export interface Followed extends Listed {
+  readonly skipped: number
+  readonly unread: readonly string[]
+}
+
+/** Its component is drawn anew for each input. */
+export function useFollowed(
+  input: InputOf<'records/follow'>,
+  isPaused: boolean,
+): Followed & { readonly isRunning: boolean } {
+  const [followed, setFollowed] = useState<Followed>({ ...nothing, skipped: 0, unread: [] })
+  const { error, isRunning } = useStream('records/follow', isPaused ? null : input, {
+    restarts: true,
+    onLines(lines) {
+      for (const line of lines)
+        setFollowed(last => {
+          if (line.kind === 'begin') {
+            const again =
+              last.records === 0
+                ? []
+                : ['Following has rested. What came meanwhile is not in this list.']
+            return {
+              ...last,
+              columns: line.columns,
+              notices: [...new Set([...last.notices, ...again])],
+            }
+          }
+          return {
+            ...last,
+            rows: [...line.rows.toReversed(), ...last.rows].slice(0, followedRowsMax),
+            records: last.records + line.records,
+            skipped: last.skipped + line.skipped,
+            unread: line.unread,
+            notices: [...new Set([...last.notices, ...line.notices])].slice(-3),
+          }
+        })
+    },
+  })
+  return { ...followed, error, isRunning }
+}

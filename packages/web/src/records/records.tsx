@@ -1,0 +1,142 @@
+/** The tab Records of a topic. */
+import type { ComponentChildren, VNode } from 'preact'
+import { useMemo, useState } from 'preact/hooks'
+import { bytes } from '../format.ts'
+import { Card, Empty, Loading, Opens } from '../kit/index.ts'
+import { place } from '../location.ts'
+import { type Choices, choicesOf, searchOf } from './choices.ts'
+import { Detail } from './detail.tsx'
+import { Produce, recordChanges } from './dialogs.tsx'
+import { Export } from './export.tsx'
+import { List, placeOf } from './list.tsx'
+import { type Found, type Listed, useFollowed, useSearch } from './reading.ts'
+import { FollowSummary, SearchSummary } from './summary.tsx'
+import { Toolbar } from './toolbar.tsx'
+
+interface RecordsProps {
+  readonly topic: string
+  readonly partitionCount: number
+  readonly whyNotProduce?: string | null
+}
+
+type ModeProps = RecordsProps & { readonly choices: Choices }
+
+interface PanesProps {
+  readonly topic: string
+  readonly listed: Listed
+  /** The record that is shown while the address names none. */
+  readonly first?: string | undefined
+  readonly empty: ComponentChildren
+  readonly children: ComponentChildren
+}
+
+function Panes({ topic, listed, first, empty, children }: PanesProps): VNode {
+  const at = /^\d+-\d+$/.exec(place.value.query.get('at') ?? '')?.[0] ?? first
+  return (
+    <div class={at === undefined ? 'stack' : 'split'}>
+      <Card class="records" foot="Reading here joins no group and commits no offset.">
+        {children}
+        <List
+          listed={listed}
+          chosen={at}
+          empty={listed.error ? <Empty title={listed.error.message} /> : empty}
+        />
+      </Card>
+      {at !== undefined && <Detail topic={topic} at={at} marks={listed.columns} />}
+    </div>
+  )
+}
+
+function Nothing({
+  topic,
+  whyNotProduce,
+  found,
+  choices,
+}: ModeProps & { readonly found: Found }): VNode | null {
+  if (found.isRunning) return found.coverage === undefined ? <Loading /> : null
+  if (found.whyEmpty !== null) {
+    const action = (
+      <Opens label="Produce a record…" whyNot={whyNotProduce}>
+        {close => <Produce topic={topic} onClose={close} />}
+      </Opens>
+    )
+    return <Empty title={found.whyEmpty} action={action} />
+  }
+  if (choices.filter.trim() === '') return <Empty title="No record was read." />
+  return (
+    <Empty
+      title={
+        found.pause === null ? 'No record matches.' : `No match in ${bytes(found.bytes)} so far.`
+      }
+    >
+      Text is matched with its case. A field is named by its path, as in value.customer.id = 7.
+    </Empty>
+  )
+}
+
+function Searching(props: ModeProps): VNode {
+  const { topic, partitionCount, choices } = props
+  const [round, setRound] = useState(0)
+  const search = useMemo(
+    () => searchOf(topic, choices, Date.now()),
+    [topic, JSON.stringify(choices), round, recordChanges.value],
+  )
+  const { found, goOn, stop } = useSearch(search)
+  const [first] = found.rows
+  return (
+    <>
+      <Toolbar
+        choices={choices}
+        partitionCount={partitionCount}
+        onAgain={() => setRound(round + 1)}
+      >
+        <Export search={search} found={found} />
+      </Toolbar>
+      <Panes
+        topic={topic}
+        listed={found}
+        first={first && placeOf(first)}
+        empty={<Nothing {...props} found={found} />}
+      >
+        {found.coverage !== undefined && found.whyEmpty === null && (
+          <SearchSummary found={found} search={search} goOn={goOn} stop={stop} />
+        )}
+      </Panes>
+    </>
+  )
+}
+
+function Following({ topic, choices: { filter, partitions, committed } }: ModeProps): VNode {
+  const [isPaused, setPaused] = useState(false)
+  const followed = useFollowed({ topic, filter, partitions, committed }, isPaused)
+  const empty = (
+    <Empty title={filter === '' ? 'No record has come yet.' : 'No new record has matched yet.'}>
+      New records appear here, the newest on top.
+    </Empty>
+  )
+  return (
+    <Panes
+      topic={topic}
+      listed={{ ...followed, notices: [...followed.unread, ...followed.notices] }}
+      empty={empty}
+    >
+      <FollowSummary followed={followed} isPaused={isPaused} setPaused={setPaused} />
+    </Panes>
+  )
+}
+
+export function Records(props: RecordsProps): VNode {
+  const choices = choicesOf(place.value.query)
+  const [round, setRound] = useState(0)
+  if (!choices.isFollowing) return <Searching {...props} choices={choices} />
+  return (
+    <>
+      <Toolbar
+        choices={choices}
+        partitionCount={props.partitionCount}
+        onAgain={() => setRound(round + 1)}
+      />
+      <Following key={JSON.stringify([props.topic, choices, round])} {...props} choices={choices} />
+    </>
+  )
+}

@@ -1,0 +1,94 @@
+import type { VNode } from 'preact'
+import { bytes, count, counted, duration } from '../format.ts'
+import { State } from '../kit/index.ts'
+import type { Search } from './choices.ts'
+import { Histogram } from './histogram.tsx'
+import { type Followed, type Found, rowsMax } from './reading.ts'
+
+const isComplete = ({ pause }: Found): boolean => pause === null
+
+function sentenceOf(found: Found, search: Search): readonly [strong: string, rest: string] {
+  const { rows, records, pause, coverage, isRunning } = found
+  const side = search.order === 'newest' ? 'newest' : 'first'
+  if (search.filter === undefined) {
+    if (isComplete(found)) return [counted(rows.length, 'record'), 'and no more in this range.']
+    const left = coverage?.offsetsLeft ?? 0
+    return [
+      `The ${side} ${counted(rows.length, 'record')}`,
+      left === 0 ? '' : `of up to ${count(rows.length + left)}.`,
+    ]
+  }
+  const matches = rows.length === 0 ? 'No match' : counted(rows.length, 'match', 'matches')
+  const where = `in ${isComplete(found) ? 'all' : `the ${side}`} ${counted(records, 'record')}`
+  if (isRunning) return [matches, `so far, ${where} (${bytes(found.bytes)}).`]
+  if (pause === 'bytes' || pause === 'time')
+    return [
+      matches,
+      `${where}. The search paused after ${bytes(coverage?.bytes)} and ${duration(coverage?.tookMs)}.`,
+    ]
+  return [matches, `${where}${pause === undefined ? '. The search was stopped' : ''}.`]
+}
+
+function onwardOf({ pause }: Found, { filter, order }: Search): string {
+  if (pause === 'unread') return 'Try again'
+  if (filter === undefined) return order === 'newest' ? 'Show older' : 'Show newer'
+  return order === 'newest' ? 'Search further back' : 'Search further'
+}
+
+interface SearchSummaryProps {
+  readonly found: Found
+  readonly search: Search
+  readonly goOn: () => void
+  readonly stop: () => void
+}
+
+export function SearchSummary({ found, search, goOn, stop }: SearchSummaryProps): VNode {
+  const [strong, rest] = sentenceOf(found, search)
+  const mayGoOn = !isComplete(found) && found.rows.length < rowsMax
+  return (
+    <div class="scan">
+      <div class="row">
+        <p role="status" aria-busy={found.isRunning}>
+          <b>{strong}</b> <span class="soft">{rest}</span>
+        </p>
+        {(found.isRunning || mayGoOn) && (
+          <button
+            type="button"
+            class={found.isRunning ? 'end' : 'main end'}
+            onClick={found.isRunning ? stop : goOn}
+          >
+            {found.isRunning ? 'Stop' : onwardOf(found, search)}
+          </button>
+        )}
+      </div>
+      {found.rows.length > 1 && <Histogram found={found} search={search} />}
+    </div>
+  )
+}
+
+interface FollowSummaryProps {
+  readonly followed: Followed
+  readonly isPaused: boolean
+  readonly setPaused: (isPaused: boolean) => void
+}
+
+export const FollowSummary = ({ followed, isPaused, setPaused }: FollowSummaryProps): VNode => (
+  <div class="scan">
+    <div class="row">
+      <State tone={isPaused || followed.error ? 'plain' : 'good'}>
+        {isPaused ? 'Paused' : followed.error ? 'Waiting' : 'Following'}
+      </State>
+      <p>
+        <b>{counted(followed.records, 'new record')}</b>{' '}
+        <span class="soft">
+          read{followed.rows.length < followed.records && `, ${count(followed.rows.length)} shown`}.
+          {followed.skipped > 0 &&
+            ` Up to ${count(followed.skipped)} were skipped: they came faster than 200 rows or 4 MB in a second.`}
+        </span>
+      </p>
+      <button type="button" class="end" onClick={() => setPaused(!isPaused)}>
+        {isPaused ? 'Follow again' : 'Pause'}
+      </button>
+    </div>
+  </div>
+)

@@ -1,0 +1,171 @@
+import type { ComponentChildren, VNode } from 'preact'
+import { useEffect, useRef, useState } from 'preact/hooks'
+import { Check, Choice, Menu, Select } from '../kit/index.ts'
+import { setQuery } from '../location.ts'
+import { type Choices, localTime, starts, wholeNumber } from './choices.ts'
+
+const filterToken =
+  /("(?:[^"\\]|\\.)*"?|'[^']*'?|\b(?:and|or|not|contains|exists)\b|\b(?:value|key|headers)\.|[=!<>()]+|(?<![\w.-])-?\d[\d.]*(?![\w-]))/i
+
+const lookOf = (token: string): string =>
+  /^["']/.test(token) ? '' : /^-?\d/.test(token) ? 'sea' : 'soft'
+
+/** The input's own letters are transparent, and the same text lies under it in colours. */
+function FilterBox({
+  filter,
+  onSubmit,
+}: {
+  readonly filter: string
+  readonly onSubmit: (text: string) => void
+}): VNode {
+  const [text, setText] = useState(filter)
+  const colours = useRef<HTMLElement>(null)
+  useEffect(() => setText(filter), [filter])
+  return (
+    <form
+      class="query"
+      role="search"
+      onSubmit={event => {
+        event.preventDefault()
+        onSubmit(text)
+      }}
+    >
+      <svg width="14" height="14" aria-hidden="true">
+        <path class="ring" d="M9.2 9.2a4.5 4.5 0 1 0-6.4-6.4a4.5 4.5 0 0 0 6.4 6.4l4.3 4.3" />
+      </svg>
+      <code ref={colours} aria-hidden="true">
+        {text
+          .split(filterToken)
+          .map((part, at) => (at % 2 === 0 ? part : <span class={lookOf(part)}>{part}</span>))}
+      </code>
+      <input
+        aria-label="Filter"
+        placeholder={'Any text, or value.status = "declined" and value.total > 500'}
+        spellcheck={false}
+        autocomplete="off"
+        autocapitalize="off"
+        enterkeyhint="search"
+        value={text}
+        onInput={event => setText(event.currentTarget.value)}
+        onScroll={event => colours.current?.scrollTo(event.currentTarget.scrollLeft, 0)}
+      />
+    </form>
+  )
+}
+
+function Partitions({
+  count,
+  chosen,
+}: {
+  readonly count: number
+  readonly chosen: Choices['partitions']
+}): VNode {
+  const toggle = (partition: number, isOn: boolean): void => {
+    const others = chosen?.filter(each => each !== partition) ?? []
+    const next = isOn ? [...others, partition].sort((a, b) => a - b) : others
+    setQuery({ partitions: next.join(',') })
+  }
+  const said =
+    chosen === undefined
+      ? 'all'
+      : chosen.length > 3
+        ? `${chosen.length} of ${count}`
+        : chosen.join(', ')
+  return (
+    <Menu
+      label={
+        <>
+          <span class="soft">Partitions</span> {said}
+        </>
+      }
+    >
+      <button type="button" onClick={() => setQuery({ partitions: null })}>
+        All
+      </button>
+      {Array.from({ length: count }, (_, partition) => (
+        <Check
+          checked={chosen?.includes(partition) ?? false}
+          onChange={isOn => toggle(partition, isOn)}
+        >
+          {String(partition)}
+        </Check>
+      ))}
+    </Menu>
+  )
+}
+
+function Start({ from, start }: Choices): VNode {
+  const begin = (id: string): void =>
+    setQuery({
+      from: id === 'newest' ? null : id,
+      start: id === 'time' ? Date.now() - 3_600_000 : null,
+    })
+  return (
+    <>
+      <Select<string> label="From" value={from} options={starts} onChange={begin} />
+      {from === 'time' && (
+        <input
+          type="datetime-local"
+          step="1"
+          aria-label="The time to begin at"
+          value={start === undefined ? '' : localTime(start)}
+          onChange={({ currentTarget: { value } }) =>
+            Date.parse(value) >= 0 && setQuery({ start: Date.parse(value) })
+          }
+        />
+      )}
+      {from === 'offset' && (
+        <input
+          inputMode="numeric"
+          size={10}
+          aria-label="The offset to begin at"
+          placeholder="0"
+          value={start ?? ''}
+          onChange={event =>
+            setQuery({ start: wholeNumber(event.currentTarget.value.replaceAll(/[,\s]/g, '')) })
+          }
+        />
+      )}
+    </>
+  )
+}
+
+interface ToolbarProps {
+  readonly choices: Choices
+  readonly partitionCount: number
+  /** Enter searches again, also if nothing has changed. */
+  readonly onAgain: () => void
+  readonly children?: ComponentChildren
+}
+
+export const Toolbar = ({ choices, partitionCount, onAgain, children }: ToolbarProps): VNode => (
+  <div class="row">
+    <FilterBox
+      filter={choices.filter}
+      onSubmit={filter => (filter === choices.filter ? onAgain() : setQuery({ filter, at: null }))}
+    />
+    {!choices.isFollowing && <Start {...choices} />}
+    {partitionCount > 1 && <Partitions count={partitionCount} chosen={choices.partitions} />}
+    <Select
+      label="Aborted"
+      value={choices.committed}
+      options={[
+        [false, 'shown'],
+        [true, 'hidden'],
+      ]}
+      onChange={isHidden => setQuery({ aborted: isHidden ? 'hidden' : null })}
+    />
+    <Choice
+      label="Mode"
+      value={choices.isFollowing}
+      options={[
+        [false, 'Search'],
+        [true, 'Follow'],
+      ]}
+      onChange={isOn =>
+        isOn || choices.isFollowing ? setQuery({ mode: isOn ? 'follow' : null }) : onAgain()
+      }
+    />
+    {children}
+  </div>
+)
