@@ -70,11 +70,15 @@ export interface LocalFacts extends QuorumFacts {
   /** The process stood still for `cost.pauseMs`. `time` is when it went on. */
   'node.paused': Record<never, never>
 
-  /** The link broke, and a dial was refused or not answered. */
-  'peer.gone': Record<never, never>
+  /** The link broke, and a dial failed. `isRefused`: the peer's machine answered that nothing listens there. */
+  'peer.gone': { readonly isRefused: boolean }
   /** Dials have failed for five seconds. */
   'peer.unreachable': { readonly reason: string }
   'peer.back': { readonly awayMs: number }
+  /** This node has known no leader of the quorum for longer than an election takes. */
+  'quorum.lost': { readonly voters: readonly NodeId[] }
+  /** Ends `quorum.lost`. */
+  'quorum.found': { readonly leader: NodeId }
 
   /** Told at each halving of the room. `fullInMs` follows from the time since the halving before. */
   'disk.low': DiskFacts & { readonly fullInMs: number | null }

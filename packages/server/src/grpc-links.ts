@@ -396,7 +396,7 @@ export class GrpcLinks implements PeerLinks {
     logEvent('debug', 'dial failed', { peer: nodeId, reason })
     if (refusal !== null) this.#refused(peer, refusal)
     if (refusal?.startsWith(unauthenticatedPrefix) === true) peer.suspect = false
-    this.#judge(peer)
+    this.#judge(peer, reason.includes('ECONNREFUSED'))
     if (peer.links.length > 0 || address === null) return
     const nowMs = clock.monotonicMs()
     const isWanted = nowMs <= peer.wantedUntilMs
@@ -415,10 +415,10 @@ export class GrpcLinks implements PeerLinks {
   }
 
   /** Reports a peer as gone if its last link broke and the dial after that was refused or not answered in time. */
-  #judge(peer: Peer): void {
+  #judge(peer: Peer, isRefused = false): void {
     if (this.#closed || !peer.suspect || peer.links.length > 0) return
     peer.suspect = false
-    this.#receiver?.gone(peer.nodeId)
+    this.#receiver?.gone(peer.nodeId, isRefused)
   }
 
   #refused(peer: Peer, reason: string): void {

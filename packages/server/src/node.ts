@@ -203,12 +203,12 @@ export class ClusterNode {
 
   start(): void {
     const failStop = this.#failStop
-    this.#events.started(this.#options.config.properties)
+    this.#events.started(this.#options.config.properties, () => this.raft.status)
     this.#space.start()
     this.#addresses.learnConfigured()
     this.#options.links.start({
       frame: (from, frame) => failStop.guard(() => this.#frame(from, frame)),
-      gone: nodeId => failStop.guard(() => this.#peerGone(nodeId)),
+      gone: (nodeId, isRefused) => failStop.guard(() => this.#peerGone(nodeId, isRefused)),
       reachable: nodeId => failStop.guard(() => this.#peerReachable(nodeId)),
       ofOtherCluster: nodeId => {
         this.#watch.metOtherCluster(nodeId)
@@ -546,8 +546,8 @@ export class ClusterNode {
   }
 
   /** Fails requests to the peer, then tells the quorum, and then the controller, which fences the broker. */
-  #peerGone(nodeId: NodeId): void {
-    this.#events.peerGone(nodeId)
+  #peerGone(nodeId: NodeId, isRefused = false): void {
+    this.#events.peerGone(nodeId, isRefused)
     this.#gone.add(nodeId)
     this.#rpc.gone(nodeId)
     this.raft.peerGone(nodeId)

@@ -187,7 +187,8 @@ class FaultyLinks implements PeerLinks {
     const isSilent = this.#faults.isCut(this.#nodeId, peer) || this.#faults.isPaused(peer)
     if (news === 'reachable' && isSilent) return
     this.#untold.delete(peer)
-    this.#gate.run(() => this.#receiver?.[news](peer))
+    // A cut and a pause are silent, so a link breaks only when its node has ended.
+    this.#gate.run(() => this.#receiver?.[news](peer, true))
   }
 
   #received(from: NodeId, frame: Uint8Array): void {

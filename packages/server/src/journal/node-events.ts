@@ -9,12 +9,15 @@ import {
 import type { ChangedSetting, LocalFacts, NewEvent } from '@trimaran/common'
 import { productVersion } from '@trimaran/common/tool'
 import { settingDef } from '@trimaran/metadata'
+import type { RaftStatus } from '@trimaran/raft'
 import type { PeerLinks } from '../rpc/peer-links.ts'
 import type { Journal, StartRecord } from './journal.ts'
 
 const lookEveryMs = 1000
 /** A look that comes this much too late shows a process that stood still. Garbage collection takes far less. */
 const pausedFromMs = 1000
+/** An election takes a few seconds at worst, and a cluster's nodes are not started at the same moment. */
+const leaderlessLooksMax = { running: 2, starting: 10 }
 const errorLengthMax = 1000
 
 interface Absence {
@@ -22,6 +25,8 @@ interface Absence {
   readonly eventId: EventId
   isUnreachable: boolean
 }
+
+type QuorumState = Pick<RaftStatus, 'leaderId' | 'role' | 'voters' | 'hasHeardLeader'>
 
 /** Tells the life of a node, and what it sees of its peers. */
 export class NodeEvents {
@@ -31,6 +36,8 @@ export class NodeEvents {
   readonly #clock: Clock
   readonly #tell: Tell
   readonly #absent = new Map<NodeId, Absence>()
+  #leaderlessLooks = 0
+  #quorumLoss: EventId | null = null
 
   constructor(
     nodeId: NodeId,
@@ -45,7 +52,7 @@ export class NodeEvents {
     this.#tell = ports.tell
   }
 
-  started(properties: ReadonlyMap<string, string>): void {
+  started(properties: ReadonlyMap<string, string>, quorum: () => QuorumState): void {
     const start = { version: productVersion, settings: plainSettings(properties) }
     const before = this.#journal.swapStart(start)
     const last = this.#journal.find('node', ({ kind }) => Object.hasOwn(endings, kind))
@@ -62,7 +69,7 @@ export class NodeEvents {
         changedSettings: before === null ? [] : changesBetween(before, start),
       },
     })
-    this.#lookAgain()
+    this.#lookAgain(quorum)
   }
 
   tellOwn(kind: 'node.stopping' | 'node.stopped'): void {
@@ -80,8 +87,12 @@ export class NodeEvents {
     this.#tell({ kind: 'journal.gap', about: { nodes: [this.#nodeId] }, facts })
   }
 
-  peerGone(nodeId: NodeId): void {
-    const eventId = this.#tell({ kind: 'peer.gone', about: { nodes: [nodeId] }, facts: {} })
+  peerGone(nodeId: NodeId, isRefused: boolean): void {
+    const eventId = this.#tell({
+      kind: 'peer.gone',
+      about: { nodes: [nodeId] },
+      facts: { isRefused },
+    })
     if (!this.#absent.has(nodeId))
       this.#absent.set(nodeId, {
         sinceMs: this.#clock.monotonicMs(),
@@ -98,7 +109,7 @@ export class NodeEvents {
     this.#tell({ kind: 'peer.back', about: { nodes: [nodeId] }, cause: absence.eventId, facts })
   }
 
-  #lookAgain(): void {
+  #lookAgain(quorum: () => QuorumState): void {
     const dueMs = this.#clock.monotonicMs() + lookEveryMs
     this.#clock.wakeAt(dueMs, () => {
       const pauseMs = Math.round(this.#clock.monotonicMs() - dueMs)
@@ -107,8 +118,27 @@ export class NodeEvents {
         this.#tell({ kind: 'node.paused', about, facts: {}, cost: { pauseMs } })
       }
       this.#tellUnreachable()
-      this.#lookAgain()
+      this.#tellQuorum(quorum())
+      this.#lookAgain(quorum)
     })
+  }
+
+  /** Without a leader nothing is replicated, so only this says that the quorum was lost, or that this node was cut off. */
+  #tellQuorum({ leaderId, role, voters, hasHeardLeader }: QuorumState): void {
+    const about = { nodes: [this.#nodeId] }
+    if (leaderId !== null && (role === 'leader' || role === 'follower')) {
+      const cost = { pauseMs: this.#leaderlessLooks * lookEveryMs }
+      const cause = this.#quorumLoss
+      if (cause !== null)
+        this.#tell({ kind: 'quorum.found', about, cause, facts: { leader: leaderId }, cost })
+      this.#quorumLoss = null
+      this.#leaderlessLooks = 0
+    } else if (
+      ++this.#leaderlessLooks > leaderlessLooksMax[hasHeardLeader ? 'running' : 'starting']
+    ) {
+      const facts = { voters: voters.map(({ nodeId }) => nodeId) }
+      this.#quorumLoss ??= this.#tell({ kind: 'quorum.lost', about, facts })
+    }
   }
 
   #tellUnreachable(): void {
