@@ -1,0 +1,256 @@
+/**
+ * No node knows that another was killed, paused or cut off: each sees a link break or a heartbeat stay out. This puts
+ * what all of them saw, and what the node itself has told, together into one event, `node.away`.
+ */
+import type { ClusterEvent, EventId, EventOf, NodeId } from '@trimaran/common'
+import { ascending } from './words.ts'
+
+export interface AbsenceFacts {
+  /** `silent` is all that the others can see of a node that is paused, cut off or without power. */
+  readonly how: 'shutDown' | 'died' | 'killed' | 'paused' | 'cutOff' | 'silent'
+  readonly seenBy: readonly NodeId[]
+  /** The last words of a node that has died. */
+  readonly error: string | null
+  /** When the node was back, or null if it is still away. */
+  readonly backTime: number | null
+}
+
+/** Only readers make this event. It has the id of the first event that it stands for, if there is one. */
+export interface Absence extends Omit<EventOf<'node.paused'>, 'kind' | 'facts'> {
+  readonly kind: 'node.away'
+  readonly facts: AbsenceFacts
+}
+
+export type StoryEvent = ClusterEvent | Absence
+
+export interface Absences {
+  readonly absences: readonly Absence[]
+  /** The absence that stands for an event. */
+  readonly standsFor: ReadonlyMap<EventId, EventId>
+  /** The absence that an event follows from or ends, if it names no cause of its own. */
+  readonly explains: ReadonlyMap<EventId, EventId>
+}
+
+interface Draft {
+  readonly node: NodeId
+  startMs: number
+  endMs: number | null
+  /** What shows that the node is away. */
+  signs: ClusterEvent[]
+  /** What the node has told meanwhile of its peers and the quorum. */
+  readonly ownView: ClusterEvent[]
+  readonly returns: ClusterEvent[]
+}
+
+/** Signs of one absence come this much apart, by their time-outs and by clocks that differ. */
+const slackMs = 3000
+/** A heartbeat comes every two seconds, and a link times out after four or more. */
+const silenceMs = 3500
+
+export const subjectOf = ({ about, node }: StoryEvent): NodeId => about.nodes?.[0] ?? node
+
+/** `paused` has the nodes whose processes are known to be stopped by a signal now. */
+export function absencesOf(events: readonly ClusterEvent[], paused: readonly NodeId[]): Absences {
+  const drafts = withoutMirrors(draftsOf(events), events)
+  const standsFor = new Map<EventId, EventId>()
+  const explains = new Map<EventId, EventId>()
+  const absences = drafts.map(draft => {
+    const absence = absenceOf(draft, paused)
+    for (const { id } of [...draft.signs.filter(isOnlyASign), ...draft.ownView])
+      standsFor.set(id, absence.id)
+    for (const { id } of [...draft.signs, ...draft.returns]) explains.set(id, absence.id)
+    for (const { id, kind } of draft.returns)
+      if (kind === 'peer.back') standsFor.set(id, absence.id)
+    return absence
+  })
+  return { absences, standsFor, explains }
+}
+
+/** Fencings and elections have effects, and so stay events of their own. */
+const isOnlyASign = ({ kind }: ClusterEvent): boolean =>
+  kind.startsWith('node.') || kind.startsWith('peer.') || kind === 'broker.stopping'
+
+/** Returns the node that an event shows to be away. */
+function absenteeOf(event: ClusterEvent): NodeId | null {
+  switch (event.kind) {
+    case 'node.stopping':
+    case 'node.stopped':
+    case 'node.died':
+    case 'node.paused':
+    case 'node.lost':
+    case 'peer.gone':
+    case 'peer.unreachable':
+    case 'broker.stopping':
+      return subjectOf(event)
+    case 'broker.fenced':
+      return event.facts.reason === 'asked' ? null : subjectOf(event)
+    case 'quorum.leader':
+      return ['linkBroken', 'silent', 'handedOver'].includes(event.facts.reason)
+        ? event.facts.former
+        : null
+    default:
+      return null
+  }
+}
+
+const returnKinds = new Set([
+  'node.started',
+  'peer.back',
+  'broker.registered',
+  'broker.unfenced',
+  'broker.unregistered',
+])
+
+function draftsOf(events: readonly ClusterEvent[]): Draft[] {
+  const drafts: Draft[] = []
+  const latest = new Map<NodeId, Draft>()
+  for (const event of events) {
+    const node = absenteeOf(event)
+    if (node === null) {
+      const draft = returnKinds.has(event.kind) ? latest.get(subjectOf(event)) : undefined
+      if (draft !== undefined) noteReturn(draft, event)
+      continue
+    }
+    const startMs = event.time - (event.kind === 'node.paused' ? (event.cost.pauseMs ?? 0) : 0)
+    let draft = latest.get(node)
+    if (draft === undefined || !belongsTo(draft, event, startMs)) {
+      draft = { node, startMs, endMs: null, signs: [], ownView: [], returns: [] }
+      latest.set(node, draft)
+      drafts.push(draft)
+    }
+    draft.signs.push(event)
+    // The others know only when they have last heard the node.
+    draft.startMs = event.kind === 'node.paused' ? startMs : Math.min(draft.startMs, startMs)
+    if (event.kind === 'node.paused') draft.endMs = event.time
+  }
+  // A node that is not started yet when its cluster is founded has not gone away.
+  return drafts.filter(
+    ({ signs, returns }) =>
+      signs.some(({ kind }) => kind !== 'peer.unreachable') ||
+      !returns.some(each => each.kind === 'broker.registered' && each.facts.previous === 'none'),
+  )
+}
+
+function belongsTo({ endMs, signs }: Draft, sign: ClusterEvent, startMs: number): boolean {
+  if (endMs === null || startMs < endMs) return true
+  if (sign.kind === 'broker.fenced' && sign.facts.reason === 'restarted') return true
+  // The others may act on a pause just when it has ended.
+  const isOwn = sign.node === subjectOf(sign) || sign.kind === 'broker.stopping'
+  return !isOwn && startMs < endMs + slackMs && signs.at(-1)?.kind === 'node.paused'
+}
+
+function noteReturn(draft: Draft, event: ClusterEvent): void {
+  if (event.kind !== 'peer.back' && draft.returns.some(({ kind }) => kind === event.kind)) return
+  draft.returns.push(event)
+  // A link can come back while the node is still fenced, or is shutting down.
+  const needsMore = event.kind === 'peer.back' && draft.signs.some(each => !isOfPeer(each))
+  if (!needsMore || draft.signs.every(isOfLinks)) draft.endMs ??= event.time
+}
+
+const isOfPeer = ({ kind }: ClusterEvent): boolean => kind.startsWith('peer.')
+const isOfLinks = (event: ClusterEvent): boolean =>
+  isOfPeer(event) || event.kind === 'node.lost' || event.kind === 'quorum.leader'
+
+const witnessesOf = ({ node, signs }: Draft): NodeId[] =>
+  ascending(signs.map(each => each.node).filter(id => id !== node))
+
+/** The word of a quorum, or of the node itself, counts more than that of any number of peers. */
+const weightOf = (draft: Draft): number =>
+  draft.signs.every(isOfPeer) ? witnessesOf(draft).length : Infinity
+
+const isDuring = ({ startMs, endMs }: Draft, timeMs: number): boolean =>
+  startMs <= timeMs && timeMs <= (endMs ?? Infinity) + slackMs
+
+/** To a node that is cut off, all others seem gone. Those absences are its view of its own. */
+function withoutMirrors(drafts: readonly Draft[], events: readonly ClusterEvent[]): Draft[] {
+  const byNode = Map.groupBy(drafts, ({ node }) => node)
+  const ownAbsenceAt = ({ node, time }: ClusterEvent): Draft | undefined => {
+    const draft = byNode.get(node)?.findLast(({ startMs }) => startMs <= time)
+    if (draft === undefined || !isDuring(draft, time)) return undefined
+    // A node that has been started again sees the world as it is.
+    return draft.returns.some(each => each.kind === 'node.started' && each.time <= time)
+      ? undefined
+      : draft
+  }
+  const weights = new Map(drafts.map(draft => [draft, weightOf(draft)]))
+  const moves = drafts.flatMap(draft =>
+    draft.signs.filter(isOfPeer).flatMap(sign => {
+      const own = ownAbsenceAt(sign)
+      const isMirror = own !== undefined && (weights.get(own) ?? 0) > (weights.get(draft) ?? 0)
+      return isMirror ? [{ draft, sign, own }] : []
+    }),
+  )
+  for (const { draft, sign, own } of moves) {
+    draft.signs = draft.signs.filter(each => each !== sign)
+    own.ownView.push(sign)
+    if (draft.signs.length === 0) own.returns.push(...draft.returns.filter(isOfPeer))
+  }
+  for (const event of events) if (isOfLostQuorum(event)) ownAbsenceAt(event)?.ownView.push(event)
+  return drafts.filter(({ signs }) => signs.length > 0)
+}
+
+const isOfLostQuorum = (event: ClusterEvent): boolean =>
+  event.kind === 'quorum.lost' ||
+  (event.kind === 'controller.resigned' && event.facts.reason === 'noMajority')
+
+function absenceOf(draft: Draft, paused: readonly NodeId[]): Absence {
+  const { node, signs, startMs, endMs } = draft
+  const stands = signs.filter(isOnlyASign)
+  const ids = new Set(signs.map(({ id }) => id))
+  const caused = stands.find(({ cause }) => cause !== null && !ids.has(cause))
+  const death = signs.find(each => each.kind === 'node.died')
+  const how = howOf(draft)
+  return {
+    v: 1,
+    id: stands[0]?.id ?? `${signs[0]?.id}a`,
+    time: startMs,
+    node: signs[0]?.node ?? node,
+    kind: 'node.away',
+    about: { nodes: [node] },
+    cause: caused?.cause ?? null,
+    certainty: caused?.certainty ?? 'known',
+    by: null,
+    facts: {
+      how: how === 'silent' && endMs === null && paused.includes(node) ? 'paused' : how,
+      seenBy: witnessesOf(draft),
+      error: death === undefined ? null : (death.facts.error ?? death.facts.code),
+      backTime: endMs,
+    },
+    cost: endMs === null ? {} : { pauseMs: Math.max(0, endMs - startMs) },
+  }
+}
+
+function howOf({ signs, ownView, returns }: Draft): AbsenceFacts['how'] {
+  const has = (kind: string): boolean => signs.some(each => each.kind === kind)
+  const previous = returns.find(each => each.kind === 'node.started')?.facts.previous
+  if (has('node.died') || previous === 'died') return 'died'
+  if (has('node.paused')) return 'paused'
+  // What was noticed first counts: a node that hangs is often stopped or killed afterwards.
+  const first = signs.map(mannerOf).find(each => each !== null) ?? 'silent'
+  return first !== 'shutDown' && ownView.length > 0 ? 'cutOff' : first
+}
+
+function mannerOf(sign: ClusterEvent): 'shutDown' | 'killed' | 'silent' | null {
+  switch (sign.kind) {
+    case 'node.stopping':
+    case 'node.stopped':
+    case 'broker.stopping':
+      return 'shutDown'
+    case 'peer.gone':
+      return sign.facts.isRefused ? 'killed' : null
+    case 'peer.unreachable':
+      return sign.facts.reason.includes('ECONNREFUSED') ? 'killed' : null
+    case 'node.lost':
+    case 'quorum.leader':
+      if (sign.facts.reason === 'handedOver') return 'shutDown'
+      return sign.facts.reason === 'silent' ? 'silent' : null
+    case 'broker.fenced': {
+      const { reason, silentMs } = sign.facts
+      if (reason === 'controlledShutdown') return 'shutDown'
+      if (reason === 'restarted') return 'killed'
+      return reason === 'sessionTimeout' || (silentMs ?? 0) > silenceMs ? 'silent' : 'killed'
+    }
+    default:
+      return null
+  }
+}

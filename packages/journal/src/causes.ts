@@ -1,0 +1,196 @@
+/**
+ * Infers the causes that no single node could know (`local-causes.ts` has those that it can). A leader sees that a follower lags, and only the follower knows
+ * that its disk is slow. Each rule names a state that went on at the time.
+ */
+import type { About, EventId, NodeId, TopicPartitions } from '@trimaran/common'
+import { subjectOf, type StoryEvent } from './absences.ts'
+import type { Condition, ConditionKind } from './conditions.ts'
+
+export interface Link {
+  readonly cause: EventId
+  readonly certainty: StoryEvent['certainty']
+}
+
+/** A state is noticed this much after its first effects, and its last ones come this much after its end. */
+const slackMs = 2000
+/** The rules look at so many states and changes before an event, which bounds the work for each event. */
+const lookBackMax = 200
+
+const endKinds = /\.(freed|recovered|resumed|released|found)$/
+
+/** One fencing names a thousand topics, and is compared with an event for each of them. */
+const topicsByName = new WeakMap<About, ReadonlyMap<string, TopicPartitions['partitions']>>()
+
+/** Says whether two events concern a common partition. */
+export function overlap(a: About, b: About): boolean {
+  const others = topicsByName.get(b) ?? new Map(b.topics?.map(each => [each.name, each.partitions]))
+  topicsByName.set(b, others)
+  return (a.topics ?? []).some(({ name, partitions }) => {
+    const theirs = others.get(name)
+    if (partitions === undefined || theirs === undefined) return others.has(name)
+    return partitions.some(([first, last]) =>
+      theirs.some(([from, to]) => from <= last && first <= to),
+    )
+  })
+}
+
+/** Returns the newest item that is not later than `untilMs` and passes the test. */
+function newest<Item>(
+  items: readonly Item[],
+  timeOf: (item: Item) => number,
+  untilMs: number,
+  test: (item: Item) => boolean,
+): Item | undefined {
+  let end = 0
+  for (let high = items.length; end < high;) {
+    const middle = (end + high) >> 1
+    if (timeOf(items[middle] as Item) <= untilMs) end = middle + 1
+    else high = middle
+  }
+  return items.slice(Math.max(0, end - lookBackMax), end).findLast(test)
+}
+
+export class Causes {
+  readonly #states: ReadonlyMap<ConditionKind, readonly Condition[]>
+  readonly #events: ReadonlyMap<string, readonly StoryEvent[]>
+  readonly #ended = new Map<EventId, EventId>()
+
+  constructor(events: readonly StoryEvent[], conditions: readonly Condition[]) {
+    const states = conditions.toSorted((a, b) => a.event.time - b.event.time)
+    this.#states = Map.groupBy(states, ({ kind }) => kind)
+    this.#events = Map.groupBy(
+      events.toSorted((a, b) => a.time - b.time),
+      ({ kind }) => kind,
+    )
+    for (const { event, endedBy } of conditions)
+      if (endedBy !== null && endKinds.test(endedBy.kind)) this.#ended.set(endedBy.id, event.id)
+  }
+
+  /** This is for an event that names no cause. */
+  of(event: StoryEvent): Link | null {
+    const begun = this.#ended.get(event.id)
+    if (begun !== undefined) return { cause: begun, certainty: 'known' }
+    const cause = this.#ofNodes(event) ?? this.#ofPartitions(event) ?? this.#ofClients(event)
+    if (cause === undefined || cause.id === event.id) return null
+    return { cause: cause.id, certainty: isProven(event) || this.#lacksMajority(event) ? 'known' : 'probable' }
+  }
+
+  #lacksMajority(event: StoryEvent): boolean {
+    if (event.kind !== 'quorum.lost') return false
+    const { voters } = event.facts
+    return voters.filter(id => this.#ofNode('away', id, event) !== undefined).length * 2 >= voters.length
+  }
+
+  #ofNodes(event: StoryEvent): StoryEvent | undefined {
+    const node = subjectOf(event)
+    switch (event.kind) {
+      case 'disk.low':
+      case 'disk.full':
+        return this.#ofNode('diskLow', node, event)
+      case 'disk.slow':
+        return this.#ofNode('diskSlow', node, event)
+      case 'disk.reported':
+        return this.#ofNode(event.facts.state === 'slow' ? 'diskSlow' : 'diskLow', node, event)
+      case 'node.away':
+        if (event.facts.how === 'died' || event.facts.how === 'killed')
+          return this.#ofNode('diskFull', node, event)
+        return event.facts.how === 'silent' ? this.#ofNode('diskSlow', node, event) : undefined
+      case 'quorum.lost':
+      case 'controller.resigned':
+        if (event.kind === 'controller.resigned' && event.facts.reason === 'stopping')
+          return this.#ofNode('away', event.node, event)
+        return this.#during('away', event, each => each.node !== event.node)
+      default:
+        return undefined
+    }
+  }
+
+  #ofPartitions(event: StoryEvent): StoryEvent | undefined {
+    switch (event.kind) {
+      case 'replica.failing': {
+        const node = subjectOf(event)
+        const { reason } = event.facts
+        if (reason === 'diskFull') return this.#ofNode('diskFull', node, event)
+        if (reason === 'damaged' || reason === 'lostLog')
+          return this.#last('replica.damaged', event, each => each.node === node)
+        return (
+          this.#ofNode('away', node, event) ??
+          this.#ofNode('diskFull', node, event) ??
+          this.#ofNode('diskSlow', node, event)
+        )
+      }
+      case 'replica.caughtUp':
+        return this.#last('replica.failing', event, each => subjectOf(each) === subjectOf(event))
+      default:
+        return undefined
+    }
+  }
+
+  #ofClients(event: StoryEvent): StoryEvent | undefined {
+    const isShared = (each: Condition): boolean => overlap(event.about, each.event.about)
+    switch (event.kind) {
+      case 'writes.refused': {
+        const { fullNode } = event.facts
+        return fullNode === null
+          ? this.#during('outOfSync', event, isShared)
+          : this.#ofNode('diskFull', fullNode, event)
+      }
+      case 'group.stalled':
+        return (
+          this.#during('hanging', event, isShared) ??
+          this.#during('offline', event, isShared) ??
+          this.#during('noQuorum', event, () => true)
+        )
+      default:
+        return undefined
+    }
+  }
+
+  #during(
+    kind: ConditionKind,
+    { time }: StoryEvent,
+    test: (condition: Condition) => boolean,
+  ): StoryEvent | undefined {
+    const wentOn = (each: Condition): boolean => (each.endMs ?? Infinity) + slackMs >= time
+    const states = this.#states.get(kind) ?? []
+    const at = (untilMs: number): Condition | undefined =>
+      newest(
+        states,
+        each => each.event.time,
+        untilMs,
+        each => wentOn(each) && test(each),
+      )
+    return (at(time) ?? at(time + slackMs))?.event
+  }
+
+  #ofNode(kind: ConditionKind, node: NodeId, event: StoryEvent): StoryEvent | undefined {
+    return this.#during(kind, event, each => each.node === node)
+  }
+
+  /** Returns the last event of a kind about the same partitions. */
+  #last(
+    kind: StoryEvent['kind'],
+    { time, about }: StoryEvent,
+    test: (event: StoryEvent) => boolean = () => true,
+  ): StoryEvent | undefined {
+    const fits = (each: StoryEvent): boolean => test(each) && overlap(about, each.about)
+    return newest(this.#events.get(kind) ?? [], each => each.time, time + slackMs, fits)
+  }
+}
+
+/** Some events name their reason, and only the id of the event that tells of it is inferred. */
+function isProven(event: StoryEvent): boolean {
+  switch (event.kind) {
+    case 'disk.low':
+    case 'disk.full':
+    case 'disk.slow':
+    case 'disk.reported':
+    case 'replica.caughtUp':
+    case 'writes.refused':
+      return true
+    case 'replica.failing':
+      return event.facts.reason === 'diskFull' || event.facts.reason === 'damaged'
+    default:
+      return false
+  }
+}

@@ -1,0 +1,162 @@
+/** The story on one axis of time: a lane for each node, and one for each kind of change. */
+import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
+import { subjectOf } from './absences.ts'
+import type { Condition } from './conditions.ts'
+import { isAbout, severities, type Subject } from './incidents.ts'
+import { tellingOf, type Severity } from './sentences.ts'
+import { storyOf, type Story, type StoryEvent } from './story.ts'
+import { ascending, clause, figure, named, partitionCount } from './words.ts'
+
+/** A moment. */
+export interface Mark {
+  readonly eventId: EventId
+  readonly time: number
+  readonly label: string
+  readonly severity: Severity
+}
+
+/** A state, from its event on. Spans of one lane may overlap; the worse ones come later. */
+export interface Span extends Mark {
+  /** Null if it still goes on. */
+  readonly endMs: number | null
+}
+
+export interface Lane {
+  readonly key: string
+  readonly name: string
+  readonly spans: readonly Span[]
+  readonly marks: readonly Mark[]
+}
+
+export interface LaneOptions {
+  readonly sinceMs?: number | undefined
+  readonly untilMs?: number | undefined
+  readonly about?: Subject | undefined
+  /** These nodes have a lane even if no event names them. */
+  readonly nodes?: readonly NodeId[] | undefined
+}
+
+/** No screen has room for more. The newest are kept. */
+const itemsPerLaneMax = 300
+
+const sharedLanes = {
+  quorum: 'Quorum',
+  leaders: 'Leaders',
+  inSync: 'In sync',
+  groups: 'Groups',
+  changes: 'Changes',
+}
+
+const awayLabels = {
+  shutDown: 'shut down',
+  died: 'died',
+  killed: 'down',
+  paused: 'paused',
+  cutOff: 'cut off',
+  silent: 'silent',
+}
+
+type Placed<Item> = readonly [lane: string, item: Item]
+
+export function lanesOf(events: Story | Iterable<ClusterEvent>, options: LaneOptions = {}): Lane[] {
+  const { sinceMs = -Infinity, untilMs = Infinity, about } = options
+  const story = storyOf(events)
+  // Nodes and the quorum matter to every subject.
+  const isShown = (event: StoryEvent): boolean =>
+    about === undefined ||
+    isAbout(event, about) ||
+    (event.about.topics === undefined && event.about.group === undefined)
+  const states = story.conditions.all.filter(({ event }) => isShown(event))
+  const spans = [...termsOf(story), ...states.map(spanOf)].filter(
+    ([, { time, endMs }]) => time <= untilMs && (endMs ?? Infinity) >= sinceMs,
+  )
+  const marks = story.events
+    .filter(event => event.time >= sinceMs && event.time <= untilMs && isShown(event))
+    .flatMap(markOf)
+  const ids = ascending([
+    ...(options.nodes ?? []),
+    ...story.events.filter(({ kind }) => /^(node|broker)\./.test(kind)).map(subjectOf),
+  ])
+  const own = <Item>(placed: readonly Placed<Item>[], key: string): Item[] =>
+    placed.flatMap(([lane, item]) => (lane === key ? [item] : [])).slice(-itemsPerLaneMax)
+  return [
+    ...ids.map(id => [`node-${id}`, `Node ${id}`] as const),
+    ...Object.entries(sharedLanes),
+  ].map(([key, name]) => ({
+    key,
+    name,
+    spans: own(spans, key).sort(
+      (a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity),
+    ),
+    marks: own(marks, key),
+  }))
+}
+
+/** Returns the time of each leader of the quorum. */
+function termsOf({ events }: Story): Placed<Span>[] {
+  const elections = events.filter(event => event.kind === 'quorum.leader')
+  return elections.map(({ id, time, facts }, at) => [
+    'quorum',
+    {
+      eventId: id,
+      time,
+      endMs: elections[at + 1]?.time ?? null,
+      label: `node ${facts.leader} leads, epoch ${figure(facts.epoch)}`,
+      severity: 'good',
+    },
+  ])
+}
+
+function spanOf({ kind, node, event, endMs }: Condition): Placed<Span> {
+  const count = figure(partitionCount(event.about.topics))
+  const own = `node-${node}`
+  const [lane, label] = {
+    away: [own, event.kind === 'node.away' ? awayLabels[event.facts.how] : 'away'],
+    diskLow: [own, 'disk runs low'],
+    diskFull: [own, 'disk full'],
+    diskSlow: [own, 'disk slow'],
+    noQuorum: ['quorum', 'no leader'],
+    offline: ['leaders', `${count} without a leader`],
+    outOfSync: ['inSync', `${count} without node ${node}`],
+    refused: ['inSync', 'writes refused'],
+    stalled: ['groups', `${named(event.about.group ?? '')} stands still`],
+    hanging: ['groups', 'a transaction stays open'],
+    moving: ['changes', `${count} being moved`],
+  }[kind] as [string, string]
+  const { severity } = tellingOf(event)
+  return [lane, { eventId: event.id, time: event.time, endMs, label, severity }]
+}
+
+const markLanes: readonly (readonly [RegExp, string | null])[] = [
+  [/^(node\.started|replica\.(damaged|salvaged))$/, null],
+  [/^quorum\.voters$/, 'quorum'],
+  [/^(partition\.leader|records\.lost)$/, 'leaders'],
+  [/^(group\.(rebalanc.*|moved)|transaction\.(aborted|slow))$/, 'groups'],
+  [/^(topic|config|acl|user|quota|token|election)\.|^broker\.unregistered$/, 'changes'],
+]
+
+function markOf(event: StoryEvent): Placed<Mark>[] {
+  const found = markLanes.find(([kinds]) => kinds.test(event.kind))
+  if (found === undefined) return []
+  const { sentence, severity } = tellingOf(event)
+  const label = shortLabelOf(event) ?? clause(sentence)
+  return [
+    [
+      found[1] ?? `node-${subjectOf(event)}`,
+      { eventId: event.id, time: event.time, label, severity },
+    ],
+  ]
+}
+
+function shortLabelOf(event: StoryEvent): string | null {
+  switch (event.kind) {
+    case 'node.started':
+      return 'started'
+    case 'partition.leader':
+      return `${figure(partitionCount(event.about.topics))} ${event.facts.from.length === 0 ? 'led again' : 'moved'}`
+    case 'group.rebalanced':
+      return `${named(event.about.group ?? '')}: ${tellingOf(event).detail}`
+    default:
+      return null
+  }
+}

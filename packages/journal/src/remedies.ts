@@ -1,0 +1,138 @@
+/** What ends a trouble, with a command that fits the way the cluster was started. */
+import type { NodeId } from '@trimaran/common'
+import { printableWord } from '@trimaran/common/printable'
+import type { StoryEvent } from './story.ts'
+import { openOf, type Situation } from './view.ts'
+
+export interface Remedy {
+  readonly text: string
+  readonly command: string | null
+}
+
+/** How the reader's commands reach the cluster. */
+export interface Setting {
+  /** `cluster up` stands for every cluster that `trimaran cluster` finds, so for our compose file too. */
+  readonly startedBy?: 'cluster up' | 'container' | 'unknown' | undefined
+  /** The `--dir` of `trimaran cluster`, if it needs one. */
+  readonly directory?: string | undefined
+  /** The words that name the cluster to a client, such as `-b` and an address. */
+  readonly clientWords?: readonly string[] | undefined
+}
+
+const commandOf = (words: readonly (string | number)[]): string =>
+  words.map(word => printableWord(String(word))).join(' ')
+
+export class Remedies {
+  readonly #situation: Situation
+  readonly #setting: Setting
+
+  constructor(situation: Situation, setting: Setting) {
+    this.#situation = situation
+    this.#setting = setting
+  }
+
+  /** A name may begin with a dash, so it comes after `--` if it does. */
+  client(verb: string, name: string | null, ...options: readonly (string | number)[]): string {
+    const words = [...options, ...(this.#setting.clientWords ?? [])]
+    const rest =
+      name === null ? words : name.startsWith('-') ? [...words, '--', name] : [name, ...words]
+    return commandOf(['trimaran', ...verb.split(' '), ...rest])
+  }
+
+  /** Returns a command that works on the files of the cluster, which only one of `cluster up` has in one place. */
+  local(...words: readonly (string | number)[]): string | null {
+    const { startedBy, directory } = this.#setting
+    if (startedBy !== 'cluster up') return null
+    return commandOf([
+      'trimaran',
+      ...words,
+      ...(directory === undefined ? [] : ['--dir', directory]),
+    ])
+  }
+
+  #onNode(verb: 'restart' | 'resume' | 'logs', node: NodeId): string | null {
+    if (this.#setting.startedBy !== 'container') return this.local('cluster', verb, node)
+    // In a compose file, the name of a node's host is that of its service.
+    const host = this.#situation.view?.nodes.find(({ id }) => id === node)?.host ?? ''
+    if (!/^[a-z][\w-]*$/i.test(host) || host === 'localhost') return null
+    return commandOf(['docker', 'compose', verb === 'resume' ? 'unpause' : verb, host])
+  }
+
+  /** Returns what brings a node back. A stopped cluster is started as a whole, so it gets only what comes before. */
+  forAway(node: NodeId): Remedy[] {
+    const { story, view } = this.#situation
+    const absence = story.find(
+      openOf(story, 'away').find(each => each.node === node)?.event.id ?? null,
+    )
+    const how = absence?.kind === 'node.away' ? absence.facts.how : null
+    const cause = story.find(absence?.cause ?? null)
+    const before = [
+      ...(cause === undefined ? [] : this.forCause(cause)),
+      ...(how === 'died'
+        ? [
+            {
+              text: `Mend what the error of node ${node} says. Its log has more.`,
+              command: this.#onNode('logs', node),
+            },
+          ]
+        : []),
+    ]
+    if (how === 'cutOff') {
+      const text = `Mend the network between node ${node} and the others. It then comes back by itself.`
+      return [{ text, command: null }]
+    }
+    if (view === null) return before
+    if (how === 'paused')
+      return [{ text: `Let node ${node} go on.`, command: this.#onNode('resume', node) }]
+    if (how !== 'silent' && view.nodes.some(({ id, answers }) => id === node && answers === true))
+      return [
+        {
+          text: `Node ${node} runs and is not ready yet. If that lasts, read its log.`,
+          command: this.#onNode('logs', node),
+        },
+      ]
+    const text =
+      how === 'silent'
+        ? `Look at the machine of node ${node} and its network. If its process hangs, restart it.`
+        : `${before.length === 0 ? 'Start' : 'Then start'} node ${node}.`
+    return [...before, { text, command: this.#onNode('restart', node) }]
+  }
+
+  forFullDisk(node: NodeId): Remedy[] {
+    const text = `Make room on the disk of node ${node}: grow it, or delete records of the largest topics.`
+    return [{ text, command: this.client('topics list', null, '--size') }]
+  }
+
+  forSlowDisk(node: NodeId): Remedy[] {
+    return [
+      { text: `Find what keeps the disk of node ${node} busy, or replace it.`, command: null },
+    ]
+  }
+
+  /** Returns what undoes an event of a disk or a change of settings; nothing for any other. */
+  forCause(event: StoryEvent): Remedy[] {
+    const node = event.about.nodes?.[0] ?? event.node
+    const state = event.kind === 'disk.reported' ? `disk.${event.facts.state}` : event.kind
+    if (state === 'disk.full' || state === 'disk.low') return this.forFullDisk(node)
+    if (state === 'disk.slow') return this.forSlowDisk(node)
+    if (event.kind !== 'config.changed') return []
+    const { resource, changes } = event.facts
+    // A long value is cut in the event, and a secret is not in it.
+    const words = (changes ?? [])
+      .filter(({ isSecret, from }) => !isSecret && from?.endsWith('…') !== true)
+      .flatMap(({ key, from }) => (from === null ? ['--delete', key] : ['--set', `${key}=${from}`]))
+    const name =
+      resource === 'topic'
+        ? event.about.topics?.[0]?.name
+        : resource === 'broker'
+          ? `${node}`
+          : 'default'
+    if (words.length === 0 || name === undefined) return []
+    const command = this.client(
+      `configs alter ${resource === 'topic' ? 'topic' : 'broker'}`,
+      name,
+      ...words,
+    )
+    return [{ text: 'If the change was not meant, take it back.', command }]
+  }
+}

@@ -1,0 +1,112 @@
+/** The events of all nodes as one story: each thing is told once, and has its cause as far as that can be known. */
+import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
+import { absencesOf, subjectOf, type StoryEvent } from './absences.ts'
+import { Causes } from './causes.ts'
+import { Conditions } from './conditions.ts'
+import { causesFirst, merged } from './merge.ts'
+
+export type { StoryEvent } from './absences.ts'
+
+export interface StoryOptions {
+  /** The nodes whose processes are known to be stopped by a signal now. */
+  readonly paused?: readonly NodeId[]
+  /** The story ends before this time. Later events only help to understand the earlier ones. */
+  readonly untilMs?: number
+}
+
+export class Story {
+  /** Each cause comes before its effects. */
+  readonly events: readonly StoryEvent[]
+  readonly conditions: Conditions
+  readonly #byId: ReadonlyMap<EventId, StoryEvent>
+  readonly #standsFor: ReadonlyMap<EventId, EventId>
+
+  constructor(
+    told: Iterable<ClusterEvent>,
+    { paused = [], untilMs = Infinity }: StoryOptions = {},
+  ) {
+    const ordered = merged(told)
+    const { absences, explains, ...folded } = absencesOf(ordered, paused)
+    const standsFor = new Map([...folded.standsFor, ...doubles(ordered)])
+    const events = withAbsences(ordered, absences, standsFor).flatMap(each => until(each, untilMs))
+    const byId = new Map(ordered.map(event => [event.id, event]))
+    const ids = new Set(events.map(({ id }) => id))
+    this.conditions = new Conditions(events)
+    const causes = new Causes(events, this.conditions.all)
+    const linked = events.map((event): StoryEvent => {
+      // What began a rebalance is the cause of the whole rebalance.
+      const first = standsFor.get(event.cause ?? '') === event.id && byId.get(event.cause ?? '')
+      const { cause: named, certainty } = first || event
+      const cause = standsFor.get(named ?? '') ?? named
+      if (cause !== null && cause !== event.id && ids.has(cause))
+        return { ...event, cause, certainty }
+      const absence = explains.get(event.id)
+      if (absence !== undefined && absence !== event.id && ids.has(absence))
+        return { ...event, cause: absence, certainty: 'known' }
+      return { ...event, cause: cause === event.id ? null : cause, ...causes.of(event) }
+    })
+    this.events = causesFirst(linked)
+    this.#byId = new Map(this.events.map(event => [event.id, event]))
+    this.#standsFor = standsFor
+  }
+
+  /** Finds an event, or the one that stands for it. */
+  find(id: EventId | null): StoryEvent | undefined {
+    return id === null ? undefined : this.#byId.get(this.#standsFor.get(id) ?? id)
+  }
+
+  /** Returns an event after its causes, the first cause first. */
+  chainOf(id: EventId): StoryEvent[] {
+    const chain: StoryEvent[] = []
+    for (let at = this.find(id); at !== undefined; at = this.find(at.cause)) chain.push(at)
+    return chain.reverse()
+  }
+}
+
+export const storyOf = (events: Story | Iterable<ClusterEvent>): Story =>
+  events instanceof Story ? events : new Story(events)
+
+function withAbsences(
+  events: readonly ClusterEvent[],
+  absences: readonly StoryEvent[],
+  standsFor: ReadonlyMap<EventId, EventId>,
+): StoryEvent[] {
+  const waiting = absences.toSorted((a, b) => b.time - a.time)
+  const all: StoryEvent[] = []
+  for (const event of events) {
+    while ((waiting.at(-1)?.time ?? Infinity) <= event.time) all.push(waiting.pop() as StoryEvent)
+    if (!standsFor.has(event.id)) all.push(event)
+  }
+  return all
+}
+
+function until(event: StoryEvent, untilMs: number): StoryEvent[] {
+  if (event.time >= untilMs) return []
+  if (event.kind !== 'node.away' || (event.facts.backTime ?? 0) < untilMs) return [event]
+  return [{ ...event, facts: { ...event.facts, backTime: null }, cost: {} }]
+}
+
+/** A broker reports its disk to the controller within a few heartbeats. */
+const reportedWithinMs = 30_000
+
+/** Finds the events that another one tells better: a rebalance's beginning, and the controller's note of a disk. */
+function doubles(events: readonly ClusterEvent[]): Map<EventId, EventId> {
+  const better = new Map<EventId, EventId>()
+  const begun = new Set<EventId>()
+  const own = Map.groupBy(
+    events.filter(({ kind }) => ['disk.low', 'disk.full', 'disk.slow'].includes(kind)),
+    event => `${event.kind} ${subjectOf(event)}`,
+  )
+  for (const event of events) {
+    if (event.kind === 'group.rebalancing') begun.add(event.id)
+    if (event.kind === 'group.rebalanced' && event.cause !== null && begun.has(event.cause))
+      better.set(event.cause, event.id)
+    if (event.kind !== 'disk.reported') continue
+    const told = own
+      .get(`disk.${event.facts.state} ${subjectOf(event)}`)
+      ?.findLast(({ time }) => time <= event.time + 1000)
+    if (told !== undefined && event.time - (told.lastTime ?? told.time) < reportedWithinMs)
+      better.set(event.id, told.id)
+  }
+  return better
+}

@@ -1,0 +1,258 @@
+/** The first sentence: what clients feel, then why, then what is safe, and what ends it. */
+import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
+import { findingsOf, riskOf, type Finding, type Rule } from './findings.ts'
+import { stepOf, summed, type Step } from './incidents.ts'
+import { Remedies, type Remedy, type Setting } from './remedies.ts'
+import { tellingOf, type Severity } from './sentences.ts'
+import { Story, storyOf, type StoryEvent } from './story.ts'
+import {
+  openOf,
+  situationOfEvents,
+  situationOfView,
+  type ClusterView,
+  type Situation,
+} from './view.ts'
+import { clause, counted, partitionCount } from './words.ts'
+
+export type { Remedy, Setting } from './remedies.ts'
+
+export interface Verdict {
+  readonly rule: Rule | 'well'
+  readonly severity: Severity
+  /** Two or three words for the bar. */
+  readonly label: string
+  readonly sentence: string
+  /** The cause in a sentence or two. It is null if the sentence is its own cause, or none is known. */
+  readonly why: string | null
+  /** That nothing is lost, if the journal shows it. */
+  readonly safe: string | null
+  /** What else clients feel, and what one more failure would stop. */
+  readonly risk: string | null
+  /** The time that the verdict is about, and when its trouble began. */
+  readonly atMs: number
+  readonly sinceMs: number | null
+  /** The way from the first cause to what clients feel. */
+  readonly chain: readonly Step[]
+  /** The incident of the chain. */
+  readonly incidentId: EventId | null
+  readonly remedies: readonly Remedy[]
+  /** What else is wrong, and does not follow from the same causes. */
+  readonly others: readonly Pick<Finding, 'rule' | 'severity' | 'sentence'>[]
+}
+
+/** Judges a running cluster. A cluster without a journal has no events, and gets a verdict without a chain. */
+export const verdictOf = (
+  view: ClusterView,
+  events: Story | Iterable<ClusterEvent>,
+  setting: Setting = {},
+): Verdict => judge(situationOfView(storyOf(events), view), setting)
+
+/** The nodes of a cluster that is stopped as a whole begin to stop within this time. */
+const stopSpanMs = 2000
+
+/** Judges a cluster by its events alone, as it was before its last nodes stopped. */
+export function lastVerdictOf(
+  events: readonly ClusterEvent[],
+  setting: Setting = {},
+  paused: readonly NodeId[] = [],
+): Verdict {
+  const lastMs = events.reduce((last, { time, lastTime }) => Math.max(last, lastTime ?? time), 0)
+  const whole = new Story(events, { paused })
+  const untilMs = finalStopOf(whole, lastMs)
+  const story = untilMs === null ? whole : new Story(events, { paused, untilMs })
+  return judge(situationOfEvents(story, untilMs ?? lastMs), setting)
+}
+
+/** Returns when the last nodes began to stop together; null if the events end without that. */
+function finalStopOf(story: Story, lastMs: number): number | null {
+  const absences = openOf(story, 'away').flatMap(({ event }) =>
+    event.kind === 'node.away' ? [event] : [],
+  )
+  const fenced = new Set(
+    story.events.filter(({ kind }) => kind === 'broker.fenced').map(({ cause }) => cause),
+  )
+  const away = new Set(absences.map(({ about }) => about.nodes?.[0]))
+  const isAllAway =
+    story.events.findLast(
+      each => each.kind !== 'node.away' && !away.has(each.node) && each.time > lastMs - stopSpanMs,
+    ) === undefined
+  const stops = absences.filter(({ facts }) => facts.how === 'shutDown').map(({ time }) => time)
+  const endMs = isAllAway && stops.length > 0 ? Math.max(...stops) : lastMs
+  // Nodes that are killed together see each other go, and no quorum is left to fence them.
+  const wave = absences.filter(
+    ({ id, time, facts }) =>
+      time > endMs - stopSpanMs &&
+      (facts.how === 'shutDown'
+        ? isAllAway
+        : facts.how === 'killed' && !fenced.has(id) && !isMissed(story, time)),
+  )
+  return wave.length === 0 ? null : Math.min(...wave.map(({ time }) => time))
+}
+
+/** Says whether a node has lived long enough after this time to miss the quorum. */
+const isMissed = (story: Story, timeMs: number): boolean =>
+  openOf(story, 'noQuorum').some(({ event }) => event.time >= timeMs)
+
+/** These follow from a node that is away, and say nothing new after a worse finding. */
+const implied: ReadonlySet<Rule> = new Set(['fragile', 'unanswered'])
+
+function judge(situation: Situation, setting: Setting): Verdict {
+  const { story, nowMs } = situation
+  const [finding, ...others] = findingsOf(situation, new Remedies(situation, setting))
+  if (finding === undefined) return well(situation)
+  const symptoms = finding.symptoms.flatMap(({ id }) => story.find(id) ?? [])
+  const chain = chainTo(symptoms, story)
+  const absence = chain.find(({ event }) => event.kind === 'node.away')?.event
+  const beginning = finding.rule === 'writesRefused' ? symptoms[0] : (absence ?? symptoms[0])
+  const isKnown = finding.rule !== 'cutOff'
+  const seen = new Set<string>()
+  return {
+    rule: finding.rule,
+    severity: finding.severity,
+    label: finding.label,
+    sentence: finding.sentence,
+    why: whyOf(finding, symptoms, story),
+    safe: isKnown ? safeOf(situation, finding, chain) : null,
+    risk:
+      [
+        finding.note ?? [],
+        (situation.away.length + situation.behind.length > 0 && riskOf(situation)) || [],
+      ]
+        .flat()
+        .join(' ') || null,
+    atMs: nowMs,
+    sinceMs: untimed.has(finding.rule) ? null : (beginning?.time ?? null),
+    chain,
+    incidentId: chain[0]?.event.id ?? null,
+    remedies: finding.remedies
+      .filter(({ text }) => !seen.has(text) && seen.add(text))
+      .slice(0, remediesMax),
+    others: others
+      .filter(({ rule }) => isKnown && !implied.has(rule))
+      .filter(each => !each.symptoms.some(({ id }) => chain.some(({ event }) => event.id === id)))
+      .map(({ rule, severity, sentence }) => ({ rule, severity, sentence })),
+  }
+}
+
+const remediesMax = 4
+/** The sentences of these have their time, or are about a moment. */
+const untimed: ReadonlySet<Rule> = new Set([
+  'recordsLost',
+  'hanging',
+  'stuck',
+  'soonFull',
+  'retention',
+])
+
+function well(situation: Situation): Verdict {
+  const { view, nowMs } = situation
+  const risk = riskOf(situation)
+  const count = view?.nodes.length ?? 0
+  const isAllKnown =
+    view?.quorum != null && view.topics.every(({ minInSync }) => minInSync !== null)
+  const spare = count > 1 && risk === null && isAllKnown ? ' Any one node may fail.' : ''
+  const total = (view?.topics ?? []).reduce((sum, { partitions }) => sum + partitions.length, 0)
+  return {
+    rule: 'well',
+    severity: 'good',
+    label: 'All is well',
+    sentence: view === null ? 'The journal shows nothing that was wrong.' : `All is well.${spare}`,
+    why:
+      total === 0
+        ? null
+        : `${counted(total, 'partition')} ${total === 1 ? 'has a leader' : 'have leaders'}, and no replica has fallen behind.`,
+    safe: null,
+    risk:
+      view === null ? null : count === 1 ? 'The cluster has one node, which may not fail.' : risk,
+    atMs: nowMs,
+    sinceMs: null,
+    chain: [],
+    incidentId: null,
+    remedies: [],
+    others: [],
+  }
+}
+
+/** The last step stands for all symptoms of its kind and cause. */
+function chainTo(symptoms: readonly StoryEvent[], story: Story): Step[] {
+  const [first] = symptoms
+  if (first === undefined) return []
+  const ongoing = new Set(story.conditions.open.map(({ event }) => event.id))
+  const alike = symptoms.filter(
+    each =>
+      each.kind === first.kind && each.cause === first.cause && each.kind === 'writes.refused',
+  )
+  return story
+    .chainOf(first.id)
+    .map((event, depth) =>
+      stepOf(
+        event.id === first.id && alike.length > 1 ? summed(alike) : event,
+        depth,
+        ongoing.has(event.id),
+      ),
+    )
+}
+
+const causesMax = 3
+
+/** Names the first cause of each symptom. A node that is away is always named, since that is what one sees first. */
+function whyOf(finding: Finding, symptoms: readonly StoryEvent[], story: Story): string | null {
+  const told = new Map<EventId, string>()
+  for (const symptom of symptoms) {
+    if (told.size >= causesMax) break
+    const chain = story.chainOf(symptom.id)
+    // A disk that is full says more than that it was low before.
+    const at = Math.max(
+      0,
+      chain.findLastIndex(({ kind }) => kind.startsWith('disk.')),
+    )
+    const root = chain[at] as StoryEvent
+    const away = chain.findIndex(({ kind }) => kind === 'node.away')
+    const isDoubted = (from: number, to?: number): boolean =>
+      chain.slice(from + 1, to).some(each => each.certainty === 'probable')
+    const { sentence, detail } = tellingOf(root)
+    const text = root.by === null || detail === null ? sentence : `${sentence} ${detail}`
+    const named = chain[away]
+    if (named !== undefined && away > at) {
+      told.set(
+        root.id,
+        `${tellingOf(named).sentence}, ${isDoubted(at, away + 1) ? 'probably ' : ''}because ${clause(text)}.`,
+      )
+    } else if (!(told.has(root.id) && isDoubted(at)) && !saysItself(finding, root, symptom)) {
+      told.set(root.id, isDoubted(at) ? `Probably because ${clause(text)}.` : `${text}.`)
+    }
+  }
+  return [...told.values()].join(' ') || (finding.why ?? null)
+}
+
+/** A symptom without a cause is no reason for itself. */
+const saysItself = ({ rule }: Finding, root: StoryEvent, symptom: StoryEvent): boolean =>
+  root.kind.startsWith('disk.')
+    ? rule === 'diskFull' || rule === 'slowDisk'
+    : root === symptom &&
+      !['node.away', 'config.changed', 'transaction.hanging'].includes(root.kind)
+
+/** With these rules a reader may fear for records. */
+const feared: ReadonlySet<Rule> = new Set(['writesRefused', 'diskFull', 'slowDisk', 'fragile'])
+
+/**
+ * Only a partition with a leader that was in sync or eligible is sure to have every committed record. Without the
+ * journal of the whole time, nobody knows how the leaders were chosen.
+ */
+function safeOf(
+  { story, offline, lacksQuorum }: Situation,
+  finding: Finding,
+  chain: readonly Step[],
+): string | null {
+  const [root] = chain
+  if (root === undefined || !feared.has(finding.rule) || lacksQuorum || partitionCount(offline) > 0)
+    return null
+  const isInDoubt = (event: StoryEvent): boolean =>
+    event.time >= root.event.time &&
+    (['records.lost', 'replica.damaged', 'replica.salvaged'].includes(event.kind) ||
+      (event.kind === 'log.truncated' && (event.cost.lostRecords ?? 0) > 0) ||
+      (event.kind === 'partition.leader' &&
+        event.facts.rule !== 'isr' &&
+        event.facts.rule !== 'elr'))
+  return story.events.some(isInDoubt) ? null : 'No committed record is lost.'
+}
