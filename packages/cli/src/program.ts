@@ -17,12 +17,14 @@ import { strays } from './program/strays.ts'
 import { topics } from './program/topics.ts'
 import { transactions } from './program/transactions.ts'
 import type { Verb } from './program/verb.ts'
+import { why } from './program/why.ts'
 import { firstVerb, verbFirst } from './program/word-order.ts'
 
 /** The help lists the verbs in this order. */
 const verbs: readonly Verb[] = [
   cluster,
   consoleVerb,
+  why,
   topics,
   produce,
   consume,

@@ -72,13 +72,18 @@ export class Causes {
     if (begun !== undefined) return { cause: begun, certainty: 'known' }
     const cause = this.#ofNodes(event) ?? this.#ofPartitions(event) ?? this.#ofClients(event)
     if (cause === undefined || cause.id === event.id) return null
-    return { cause: cause.id, certainty: isProven(event) || this.#lacksMajority(event) ? 'known' : 'probable' }
+    return {
+      cause: cause.id,
+      certainty: isProven(event) || this.#lacksMajority(event) ? 'known' : 'probable',
+    }
   }
 
   #lacksMajority(event: StoryEvent): boolean {
     if (event.kind !== 'quorum.lost') return false
     const { voters } = event.facts
-    return voters.filter(id => this.#ofNode('away', id, event) !== undefined).length * 2 >= voters.length
+    return (
+      voters.filter(id => this.#ofNode('away', id, event) !== undefined).length * 2 >= voters.length
+    )
   }
 
   #ofNodes(event: StoryEvent): StoryEvent | undefined {

@@ -92,7 +92,7 @@ function withCauses(story: Story, subject: Subject): StoryEvent[] {
   return story.events.filter(({ id }) => kept.has(id)).map(event => narrowed(event, subject))
 }
 
-/** Of the partitions that an event concerns, a reader who asks about a topic sees only those. */
+/** A reader who asks about a topic sees only its partitions in an event. */
 function narrowed(event: StoryEvent, subject: Subject): StoryEvent {
   if (!('topic' in subject) || !isAbout(event, subject) || !/^(partition|isr)\./.test(event.kind))
     return event

@@ -15,7 +15,10 @@ export interface TextStyle {
   readonly paint?: (text: string, as: Severity | 'faint') => string
 }
 
-const utcClock = (timeMs: number): string => new Date(timeMs).toJSON()?.slice(11, 19) ?? '?'
+const utcClock = (timeMs: number): string =>
+  [(timeMs / 3_600_000) % 24, (timeMs / 60_000) % 60, (timeMs / 1000) % 60]
+    .map(part => String(Math.floor(part)).padStart(2, '0'))
+    .join(':')
 
 /** Breaks a text between words. A longer word stays whole, so that it can be copied. */
 export function wrapped(text: string, columns: number): string[] {

@@ -84,7 +84,10 @@ export function situationOfView(story: Story, view: ClusterView): Situation {
   const lacksQuorum = !hasLeader || (voters.length > 0 && goneVoters.length * 2 >= voters.length)
   // While there is a controller, it decides which broker is away, and not what this reader can reach.
   const away = view.nodes
-    .filter(each => each.isFenced || (each.answers === null ? isGone(each) : lacksQuorum && !each.answers))
+    .filter(
+      each =>
+        each.isFenced || (each.answers === null ? isGone(each) : lacksQuorum && !each.answers),
+    )
     .map(({ id }) => id)
   const full = new Set(view.nodes.filter(each => each.hasFullDisk).map(({ id }) => id))
   const lacking = ({ replicas, isr }: PartitionView): NodeId[] =>

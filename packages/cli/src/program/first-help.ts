@@ -4,6 +4,7 @@ import type { Command } from 'commander'
 const explained = new Set([
   'cluster',
   'console',
+  'why',
   'topics',
   'produce',
   'consume',
@@ -11,7 +12,6 @@ const explained = new Set([
   'brokers',
   'configs',
   'transactions',
-  'contexts',
   'start',
   'perf',
   'chaos',

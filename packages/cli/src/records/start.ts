@@ -42,7 +42,7 @@ export function startOf(options: StartOptions, nowMs: number): Start {
 const unitsMs = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 }
 
 /** A date alone is midnight in UTC, and a time without a zone is that of this machine, as for `groups reset`. */
-function parseTime(text: string, nowMs: number): number {
+export function parseTime(text: string, nowMs: number): number {
   if (/^-?(\d+(ms|s|m|h|d))+$/.test(text)) {
     const parts = [...text.matchAll(/(\d+)(ms|s|m|h|d)/g)]
     const agoMs = parts.reduce(

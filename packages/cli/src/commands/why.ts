@@ -1,0 +1,266 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Command } from 'commander'
+import {
+  ClientError,
+  ConnectionError,
+  RetriableError,
+  withClient,
+  type ClusterClient,
+} from '@trimaran/client'
+import { printableJson } from '@trimaran/common/printable'
+import { CliError, exitCodes, UsageError } from '@trimaran/common/tool'
+import { incidentsOf, isAbout, type Incident, type Subject } from '@trimaran/journal/incidents'
+import { incidentLines, treeLines } from '@trimaran/journal/text'
+import { ascending, capital, counted, named, nodes } from '@trimaran/journal/words'
+import { messageOf, printJson, printLine, printWarning } from '@trimaran/terminal/output'
+import { stopSignal } from '@trimaran/terminal/stop-signal'
+import { dirOption } from '../find-cluster.ts'
+import type { ClientVerbOptions } from '../program/options.ts'
+import { parseWholeNumber } from '../program/verb.ts'
+import { parseTime } from '../records/start.ts'
+import {
+  clock,
+  day,
+  eventLines,
+  paragraph,
+  remedyLines,
+  styleAt,
+  verdictLines,
+} from '../why/lines.ts'
+import { Sources, type Reading } from '../why/sources.ts'
+
+interface WhyOptions extends ClientVerbOptions {
+  readonly since?: string
+  readonly event?: string
+  readonly watch?: boolean
+  readonly check?: boolean
+  readonly dir?: string
+  readonly context?: string
+  readonly commandConfig?: string
+}
+
+/** So many of the newest events are read from each stream of a node: for the present, and for a question about the past. */
+const eventsMax = { present: 2000, past: 100_000 }
+/** Without `--since`, so many of the last incidents are shown. */
+const incidentsMax = { cluster: 5, subject: 10 }
+const watchEveryMs = 1000
+/** The user is in a hurry, and a cluster that does not answer is an answer. */
+const retryTimeoutMs = 2000
+
+interface Question {
+  readonly words: readonly string[]
+  readonly sinceMs: number | undefined
+  readonly event: string | undefined
+}
+
+export async function why(words: string[], options: WhyOptions, command: Command): Promise<void> {
+  const { event, since } = options
+  if (words.length > 2 || (words.length === 2 && words[0] !== 'node' && words[0] !== 'group'))
+    throw new UsageError('Ask about one thing: a topic, TOPIC-PARTITION, node ID, or group NAME.')
+  if (event !== undefined && words.length > 0)
+    throw new UsageError(
+      `--event and "${named(words.join(' '))}" each say what to explain; give one.`,
+    )
+  const question = {
+    words,
+    event,
+    sinceMs: since === undefined ? undefined : parseTime(since, Date.now()),
+  }
+  const isTyped = (option: string): boolean => command.getOptionValueSource(option) === 'cli'
+  const context = isTyped('context') ? options.context : undefined
+  const isNamed = isTyped('bootstrapServer') && (options.dir ?? context) === undefined
+  const sources = new Sources({ ...options, context, isNamed })
+  const limit = eventsMax[(since ?? event ?? words[0]) === undefined ? 'present' : 'past']
+  await withClient({ ...options, retryTimeoutMs }, async (client: ClusterClient) => {
+    const read = (): Promise<Reading> => sources.read(client, limit)
+    const reading = await read()
+    const isWatched = options.watch === true && event === undefined
+    if (options.json !== true) printLine(linesOf(reading, question, sources).join('\n'))
+    else if (isWatched) printJsonLine(documentOf(reading, incidentsFor(reading, question).shown))
+    else printJson(documentOf(reading, incidentsFor(reading, question).shown))
+    if (isWatched) return watch(reading, read, question, options.json === true)
+    // A cluster of which only files can be read is not well, whatever it was before.
+    if (options.check === true && (reading.verdict.rule !== 'well' || reading.view === null))
+      process.exitCode = exitCodes.partly
+  })
+}
+
+const printJsonLine = (value: unknown): void => printLine(printableJson(JSON.stringify(value)))
+
+const documentOf = (
+  { verdict, view, tellers, silent, isCut }: Reading,
+  incidents: readonly Incident[],
+) => ({
+  source: view === null ? 'files' : 'cluster',
+  verdict,
+  incidents,
+  tellers: ascending(tellers),
+  silent,
+  isCut,
+})
+
+function subjectOf(
+  [first, second]: readonly string[],
+  { view, story }: Reading,
+): Subject | undefined {
+  if (first === undefined) return undefined
+  if (second !== undefined)
+    return first === 'group'
+      ? { group: second }
+      : { node: parseWholeNumber('the node id', second, 0) }
+  const isTopic = (topic: string): boolean =>
+    view?.topics.some(({ name }) => name === topic) === true ||
+    story.events.some(event => isAbout(event, { topic }))
+  if (isTopic(first)) return { topic: first }
+  const [, topic = '', partition = ''] = /^(.+)[-:](\d+)$/.exec(first) ?? []
+  if (!isTopic(topic))
+    throw new CliError(
+      `There is no topic "${named(first)}" that you may see, and no event of one. For a group, say: group NAME`,
+    )
+  const count = view?.topics.find(({ name }) => name === topic)?.partitions.length ?? Infinity
+  if (Number(partition) >= count)
+    throw new CliError(`${topic} has partitions 0 to ${count - 1}, not ${partition}.`)
+  return { topic, partition: Number(partition) }
+}
+
+function incidentsFor(reading: Reading, { words, sinceMs, event }: Question) {
+  const { story, verdict } = reading
+  const about = subjectOf(words, reading)
+  if (event !== undefined && story.find(event) === undefined)
+    throw new CliError(
+      `The journals that were read have no event "${named(event)}". Ids look like m48211.1 or 2.7.15; --json shows them.`,
+    )
+  if (event !== undefined || sinceMs !== undefined)
+    return { about, shown: incidentsOf(story, { about, sinceMs, event }), leftCount: 0 }
+  if (about === undefined && verdict.incidentId !== null) {
+    const own = incidentsOf(story, { event: verdict.chain.at(-1)?.event.id })
+    const ongoing = incidentsOf(story, { sinceMs: Infinity }).filter(
+      ({ id, startMs }) => id !== verdict.incidentId && startMs < verdict.atMs,
+    )
+    return { about, shown: [...own, ...ongoing.slice(-incidentsMax.cluster)], leftCount: 0 }
+  }
+  const all = incidentsOf(story, { about })
+  const shown = all.slice(-incidentsMax[about === undefined ? 'cluster' : 'subject'])
+  return { about, shown, leftCount: all.length - shown.length }
+}
+
+function linesOf(reading: Reading, question: Question, sources: Sources): string[] {
+  const { verdict, story, view } = reading
+  const { about, shown, leftCount } = incidentsFor(reading, question)
+  const trees = incidentLines(shown, styleAt(view === null ? verdict.atMs : Date.now()))
+  const event = story.find(question.event ?? null)
+  if (event !== undefined) {
+    const isOngoing = story.conditions.open.some(each => each.event.id === event.id)
+    return blocks(eventLines(event, story, { isOngoing }), trees)
+  }
+  const state = sources.runsHere ? 'No node answers.' : sources.isLocal ? 'No node runs.' : ''
+  const ofFiles = `${state} By its files, this was the cluster on ${day(verdict.atMs)} at ${clock(verdict.atMs)}:`
+  const start = {
+    text: 'Start the cluster.',
+    command: `trimaran cluster up${dirOption(sources.directory ?? undefined)}`,
+  }
+  const isStopped = view === null && sources.isLocal && !sources.runsHere
+  const none = `The journal has no event${about === undefined ? '' : ` about ${named(question.words.join(' '))}`}${question.sinceMs === undefined ? '' : ' in that time'}.`
+  return blocks(
+    view === null ? paragraph(ofFiles.trimStart(), 'faint') : [],
+    verdictLines(verdict),
+    stateLines(reading, about),
+    shown.length === 0 && reading.tellers.length > 0 ? paragraph(none, 'faint') : trees,
+    remedyLines([...verdict.remedies, ...(isStopped ? [start] : [])]),
+    paragraph(notesOf(reading, question, leftCount).join(' '), 'faint'),
+  )
+}
+
+const blocks = (...all: readonly (readonly string[])[]): string[] =>
+  all.filter(lines => lines.length > 0).flatMap((lines, at) => (at === 0 ? lines : ['', ...lines]))
+
+/** Says how the partition that was asked about is now. */
+function stateLines({ view }: Reading, about: Subject | undefined): string[] {
+  if (about === undefined || !('topic' in about)) return []
+  const found = view?.topics
+    .find(({ name }) => name === about.topic)
+    ?.partitions.find(each => each.partition === about.partition)
+  if (found === undefined) return []
+  const { leader, isr, replicas, partition } = found
+  const lacking = replicas.filter(id => !isr.includes(id))
+  const led = leader < 0 ? 'has no leader' : `is led by node ${leader}`
+  const inSync =
+    lacking.length === 0
+      ? 'All of its replicas are'
+      : `${capital(nodes(lacking))} ${lacking.length === 1 ? 'is' : 'are'} not`
+  return paragraph(`${about.topic}-${partition} ${led}. ${inSync} in sync.`)
+}
+
+function notesOf(
+  { tellers, silent, isCut }: Reading,
+  { sinceMs }: Question,
+  leftCount: number,
+): string[] {
+  if (tellers.length === 0) return ['No node that answers has a journal, so causes cannot be told.']
+  return [
+    ...(leftCount > 0 ? [`--since shows ${counted(leftCount, 'earlier incident')}.`] : []),
+    ...(isCut && sinceMs !== undefined ? ['The oldest events were not read.'] : []),
+    ...(silent.length > 0
+      ? [`Told by ${nodes(tellers)}; the journal of ${nodes(silent)} could not be read.`]
+      : []),
+  ]
+}
+
+/** Prints each new step below its cause, and the verdict when it changes. */
+async function watch(
+  first: Reading,
+  read: () => Promise<Reading>,
+  question: Question,
+  isJson: boolean,
+): Promise<void> {
+  const stop = stopSignal()
+  const about = subjectOf(question.words, first)
+  const keyOf = ({ verdict, view }: Reading): string =>
+    `${verdict.rule} ${verdict.incidentId} ${view === null}`
+  let last = first
+  let failure = ''
+  while ((await stop.orDone(sleep(watchEveryMs))) !== 'stopped') {
+    const reading = await read().catch((error: unknown) => {
+      if (
+        !(
+          error instanceof ClientError ||
+          error instanceof ConnectionError ||
+          error instanceof RetriableError
+        )
+      )
+        throw error
+      if (failure === '') printWarning(messageOf(error))
+      failure = messageOf(error)
+      return null
+    })
+    if (reading === null) continue
+    failure = ''
+    const { story } = last
+    const isNew = ({ event }: Incident['steps'][number]): boolean =>
+      story.find(event.id) === undefined
+    const changed = incidentsOf(reading.story, { about }).filter(({ steps }) => steps.some(isNew))
+    const isNewVerdict = keyOf(reading) !== keyOf(last)
+    last = reading
+    if (changed.length === 0 && !isNewVerdict) continue
+    if (isJson) {
+      printJsonLine(documentOf(reading, changed))
+      continue
+    }
+    const trees = changed.map(({ steps }) => {
+      const ways = new Set(
+        steps
+          .filter(isNew)
+          .flatMap(({ event }) => reading.story.chainOf(event.id).map(({ id }) => id)),
+      )
+      return treeLines(
+        steps.filter(({ event }) => ways.has(event.id)),
+        styleAt(Date.now()),
+      )
+    })
+    const verdict =
+      reading.view === null
+        ? paragraph('No node answers.', 'bad')
+        : [...verdictLines(reading.verdict), ...remedyLines(reading.verdict.remedies)]
+    printLine(['', ...blocks(...trees, isNewVerdict ? verdict : [])].join('\n'))
+  }
+}

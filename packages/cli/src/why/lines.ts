@@ -1,0 +1,105 @@
+/** The text of `trimaran why`, in 80 columns. */
+import { offsetOf } from '@trimaran/journal/file-format'
+import type { Step } from '@trimaran/journal/incidents'
+import { tellingOf, type Severity } from '@trimaran/journal/sentences'
+import type { Story, StoryEvent } from '@trimaran/journal/story'
+import { wrapped, type TextStyle } from '@trimaran/journal/text'
+import type { Verdict } from '@trimaran/journal/verdict'
+import { duration, figure, named, partitionList } from '@trimaran/journal/words'
+import { bold, dim, green, red, yellow } from '@trimaran/terminal/output'
+
+const columns = 80
+const colours = { bad: red, warn: yellow, good: green, faint: dim, plain: (text: string) => text }
+const twoDigits = (...values: number[]): string[] =>
+  values.map(each => String(each).padStart(2, '0'))
+
+export function clock(timeMs: number): string {
+  const date = new Date(timeMs)
+  return twoDigits(date.getHours(), date.getMinutes(), date.getSeconds()).join(':')
+}
+
+export function day(timeMs: number): string {
+  const date = new Date(timeMs)
+  return twoDigits(date.getFullYear(), date.getMonth() + 1, date.getDate()).join('-')
+}
+
+export const styleAt = (nowMs: number): TextStyle => ({
+  columns,
+  clock,
+  day,
+  today: day(nowMs),
+  paint: (text, as) => colours[as](text),
+})
+
+export const paragraph = (text: string, as: Severity | 'faint' = 'plain'): string[] =>
+  text === '' ? [] : wrapped(text, columns).map(colours[as])
+
+export function verdictLines({
+  sentence,
+  severity,
+  why,
+  safe,
+  risk,
+  sinceMs,
+  atMs,
+  others,
+}: Verdict): string[] {
+  const since = sinceMs === null ? '' : ` Since ${clock(sinceMs)}, for ${duration(atMs - sinceMs)}.`
+  return [
+    ...paragraph(sentence, severity).map(bold),
+    ...paragraph([why, safe, risk].filter(each => each !== null).join(' ') + since).map(each =>
+      each.trimStart(),
+    ),
+    ...others.flatMap(other => paragraph(`Also: ${other.sentence}`, other.severity)),
+  ]
+}
+
+/** A command has a line of its own and is never broken, so that it can be copied. */
+export const remedyLines = (remedies: Verdict['remedies']): string[] =>
+  remedies.flatMap(({ text, command }) => [
+    ...paragraph(text),
+    ...(command === null ? [] : [`  ${bold(command)}`]),
+  ])
+
+const labelWidth = 12
+
+export function eventLines(
+  event: StoryEvent,
+  story: Story,
+  step: Pick<Step, 'isOngoing'>,
+): string[] {
+  const { sentence, detail, severity, rule, loss, cost, next } = tellingOf(event)
+  const cause = story.find(event.cause)
+  const offset = offsetOf(event.id)
+  const unknown =
+    event.cause === null
+      ? 'The journal names no cause.'
+      : `Event ${named(event.cause)}, which was not read.`
+  const rows = {
+    When: `${day(event.time)} ${clock(event.time)}${step.isOngoing ? ', and it still goes on' : ''}`,
+    [event.certainty === 'probable' && cause !== undefined ? 'Probably' : 'Because']:
+      cause === undefined ? unknown : `${tellingOf(cause).sentence} (${named(cause.id)})`,
+    Rule: rule,
+    Lost: loss,
+    Cost: cost,
+    Partitions: partitionList(event.about.topics) || null,
+    'Asked by': event.by && named(event.by),
+    [offset === null ? 'Told by' : 'Decided by']:
+      event.kind === 'node.away'
+        ? null
+        : `Node ${event.node}${offset === null ? '' : `, at metadata offset ${figure(offset)}`}`,
+    Next: next,
+    Event: `${named(event.id)}, ${named(event.kind)}`,
+  }
+  return [
+    ...paragraph(`${sentence}${detail === null ? '' : ` (${detail})`}.`, severity).map(bold),
+    '',
+    ...Object.entries(rows).flatMap(([label, text]) =>
+      text === null
+        ? []
+        : wrapped(text, columns - labelWidth).map(
+            (line, at) => dim((at === 0 ? label : '').padEnd(labelWidth)) + line,
+          ),
+    ),
+  ]
+}

@@ -1,0 +1,195 @@
+/** Where `trimaran why` gets its story: from the nodes that run, and from the files of those that do not. */
+import { existsSync, readdirSync, statSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { ClientError, RetriableError, type ClusterClient } from '@trimaran/client'
+import { composeDirectory } from '@trimaran/cluster/containers/compose-file'
+import { settingsInFile } from '@trimaran/cluster/processes/node-config'
+import {
+  bootstrapServersOf,
+  defaultDirectory,
+  nodeDirectory,
+  processState,
+  readState,
+} from '@trimaran/cluster/processes/state'
+import type { ClusterEvent, NodeId } from '@trimaran/common'
+import { CliError } from '@trimaran/common/tool'
+import { diagnose, type Diagnosis } from '@trimaran/console/diagnosis'
+import { Story } from '@trimaran/journal/story'
+import { lastVerdictOf, type Setting, type Verdict } from '@trimaran/journal/verdict'
+import type { ClusterView } from '@trimaran/journal/view'
+import { journalFolderName, readJournal } from '@trimaran/server/journal/read-files'
+import { clusterVariable } from '../program/which-cluster.ts'
+
+export interface Reading {
+  readonly verdict: Verdict
+  readonly story: Story
+  /** This is null if only files were read. */
+  readonly view: ClusterView | null
+  /** The nodes whose journals were read, and those whose journals could not be. */
+  readonly tellers: readonly NodeId[]
+  readonly silent: readonly NodeId[]
+  readonly isCut: boolean
+}
+
+export interface Place {
+  readonly bootstrapServer: string
+  readonly context: string | undefined
+  readonly commandConfig?: string
+  readonly dir?: string
+  /** `--bootstrap-server` is on the command line. */
+  readonly isNamed: boolean
+}
+
+const kafkaDefault = 'localhost:9092'
+
+export class Sources {
+  /** The directory that has the files of the cluster, if one is known. */
+  readonly directory: string | null
+  readonly #place: Place
+  #earlier: Diagnosis | undefined
+
+  constructor(place: Place) {
+    this.#place = place
+    const { dir, isNamed, context, bootstrapServer } = place
+    const near = process.env[clusterVariable] ?? defaultDirectory
+    const nodes =
+      isNamed || context !== undefined || dir !== undefined ? undefined : readState(near)?.nodes
+    const isNear =
+      nodes !== undefined && [bootstrapServersOf(nodes), kafkaDefault].includes(bootstrapServer)
+    this.directory = dir ?? (isNear ? near : null)
+  }
+
+  /** Returns the state of each process, for a cluster of `cluster up`. */
+  #processes(): { readonly id: NodeId; readonly state: string }[] {
+    const { directory } = this
+    if (directory === null) return []
+    return (readState(directory)?.nodes ?? []).map(({ id }) => ({
+      id,
+      state: processState(directory, id),
+    }))
+  }
+
+  get runsHere(): boolean {
+    return this.#processes().some(({ state }) => state !== 'down')
+  }
+
+  get isLocal(): boolean {
+    return this.#processes().length > 0
+  }
+
+  #setting(isOwn: boolean): Setting {
+    const { isNamed, bootstrapServer, context, commandConfig, dir } = this.#place
+    const cluster = isNamed
+      ? ['-b', bootstrapServer]
+      : context !== undefined
+        ? ['--context', context]
+        : isOwn && dir !== undefined
+          ? ['--dir', dir]
+          : []
+    const isCompose =
+      cluster.length === 0 &&
+      composeDirectory() !== null &&
+      /^(localhost|127\.)/.test(bootstrapServer)
+    return {
+      startedBy: isOwn ? 'cluster up' : isCompose ? 'container' : 'unknown',
+      directory: dir,
+      clientWords: [
+        ...cluster,
+        ...(commandConfig === undefined ? [] : ['--command-config', commandConfig]),
+      ],
+    }
+  }
+
+  /** Asks the cluster. If no node answers and its files are at hand, they tell what happened last. */
+  async read(client: ClusterClient, eventsMax: number): Promise<Reading> {
+    if (this.#place.dir !== undefined && !this.runsHere) return this.#readFiles()
+    try {
+      return await this.#ask(client, eventsMax)
+    } catch (error) {
+      const isUnserved =
+        error instanceof RetriableError ||
+        (error instanceof ClientError && error.problem.kind === 'unreachable')
+      if (!isUnserved || this.directory === null) throw error
+      return this.#readFiles()
+    }
+  }
+
+  async #ask(client: ClusterClient, eventsMax: number): Promise<Reading> {
+    const processes = this.runsHere ? this.#processes() : []
+    const idsOf = (wanted: string): NodeId[] =>
+      processes.filter(({ state }) => state === wanted).map(({ id }) => id)
+    const dead = await Promise.all(
+      idsOf('down').map(async id => readJournal(await this.#dataOf(id))),
+    )
+    const found = await diagnose(client, {
+      ...this.#setting(processes.length > 0),
+      paused: idsOf('paused'),
+      moreEvents: dead.flat(),
+      eventsMax,
+      earlier: this.#earlier,
+    })
+    this.#earlier = found
+    const read = idsOf('down').filter((_, at) => (dead[at]?.length ?? 0) > 0)
+    return {
+      ...found,
+      tellers: [...found.tellers, ...read],
+      silent: found.silent.filter(id => !read.includes(id)),
+    }
+  }
+
+  async #dataOf(id: NodeId): Promise<string> {
+    const directory = this.directory ?? ''
+    const own = nodeDirectory(directory, id)
+    // A bundle has the journal, and no file of settings.
+    if (existsSync(join(own, journalFolderName))) return own
+    // The settings of a directory that was copied name the place where it was.
+    const usual = join(own, 'data')
+    if (existsSync(join(usual, journalFolderName))) return usual
+    return (await settingsInFile(directory, id)).get('log.dirs') ?? usual
+  }
+
+  async #readFiles(): Promise<Reading> {
+    const directory = this.directory ?? ''
+    const processes = this.#processes()
+    const folders =
+      processes.length > 0
+        ? await Promise.all(processes.map(({ id }) => this.#dataOf(id)))
+        : journalsIn(directory)
+    const events: ClusterEvent[] = (
+      await Promise.all(folders.map(each => readJournal(each)))
+    ).flat()
+    if (events.length === 0) {
+      throw new CliError(
+        `There is no journal in ${resolve(directory)}. Name the directory of a cluster, the data directory of a node, or a folder with several of those.`,
+      )
+    }
+    const nodesOf = (test: (event: ClusterEvent) => boolean): Set<NodeId> =>
+      new Set(events.filter(test).flatMap(({ about }) => about.nodes ?? []))
+    const tellers = new Set(events.filter(({ id }) => !id.startsWith('m')).map(({ node }) => node))
+    const gone = nodesOf(({ kind }) => kind === 'broker.unregistered')
+    const paused = processes.filter(({ state }) => state === 'paused').map(({ id }) => id)
+    return {
+      verdict: lastVerdictOf(events, this.#setting(processes.length > 0), paused),
+      story: new Story(events, { paused }),
+      view: null,
+      tellers: [...tellers],
+      silent: [...nodesOf(({ kind }) => kind === 'broker.registered')].filter(
+        id => !tellers.has(id) && !gone.has(id),
+      ),
+      isCut: false,
+    }
+  }
+}
+
+/** Finds the journal of one data directory, or those of the nodes in a folder. */
+function journalsIn(directory: string): string[] {
+  if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) return []
+  const withJournal = (path: string): string[] =>
+    [path, join(path, 'data')].filter(each => existsSync(join(each, journalFolderName)))
+  const own = withJournal(directory)
+  const found =
+    own.length > 0
+      ? own
+      : readdirSync(directory).flatMap(name => withJournal(join(directory, name)))
+  return found.length > 0 ? found : [directory]
+}
