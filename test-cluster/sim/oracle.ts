@@ -1,7 +1,9 @@
-import type { NodeId } from '@trimaran/common'
+import type { ClusterEvent, NodeId } from '@trimaran/common'
+import { offsetOf } from '@trimaran/journal/file-format'
 import { emptyImage, effectiveTopicConfig } from '@trimaran/metadata'
 import { Histories } from '../checkers/histories.ts'
 import { checkIsrCompleteness, ReplicationQuorum } from '../checkers/isr-completeness.ts'
+import { JournalChecker } from '../checkers/journal.ts'
 import { LastCopies } from '../checkers/last-copies.ts'
 import { MetadataChecker } from '../checkers/metadata.ts'
 import { QuorumProperties } from '../checkers/quorum.ts'
@@ -22,6 +24,7 @@ import type { World } from './world.ts'
 export class Oracle {
   readonly quorum: QuorumProperties
   readonly histories = new Histories()
+  readonly journal = new JournalChecker()
   readonly lastCopies = new LastCopies(() => this.#nodes.map(({ disks }) => disks.logs))
   readonly metadata: MetadataChecker
   readonly logs: ReplicatedLogs
@@ -93,6 +96,15 @@ export class Oracle {
     this.clients.started(node.id)
     if (!this.quorum.isOutside(node.id)) this.#views.set(node.id, new SimNodeView(node))
     this.quorum.started(node.id, node.node.raft)
+    this.journal.started(node.id, node.node.raft)
+  }
+
+  /** A node that is outside may be in a quorum of its own, whose offsets mean other events. */
+  told(nodeId: NodeId, event: ClusterEvent): void {
+    if (this.#isBeyondBudget) return
+    if (!this.quorum.isOutside(nodeId)) this.journal.told(event)
+    else if (offsetOf(event.id) === null)
+      this.journal.told(offsetOf(event.cause ?? '') === null ? event : { ...event, cause: null })
   }
 
   stopped(node: SimNode): void {
@@ -151,6 +163,7 @@ export class Oracle {
     const view = this.#views.get(nodeId)
     if (view === undefined) return
     this.quorum.afterEvent(nodeId, this.#isStandingStill)
+    if (simNode?.node) this.journal.look(nodeId, simNode.node.raft)
     const isNews = this.metadata.look(view)
     if (isNews && this.#compacts) this.#notePolicies()
     if (isNews) this.transactions?.onImage(this.metadata.latest)

@@ -263,6 +263,7 @@ export class Simulation {
     this.#finish('final reads', finalReadsMaxMs, this.#workload.readAll(endOf))
     this.#oracle.atEnd()
     checkHistory(this.#history, this.#oracle.logs)
+    if (!this.#oracle.isBeyondBudget) this.#oracle.journal.atEnd(this.#history.assignments)
     if (!operators?.disaster) return
     this.#note(0, '== disaster')
     new Disaster(stage, this.#workload.newWitness(), this.#streams.disaster).run(operators.disaster)
@@ -334,7 +335,10 @@ export class Simulation {
         profile: disk,
         ignoresCase: this.#swarm.operators?.ignoresCase === true,
         watch: {
-          writing: write => this.#oracle.quorum.writing(id, write),
+          writing: write => {
+            this.#oracle.quorum.writing(id, write)
+            this.#oracle.journal.writing(id, write)
+          },
           durable: write => this.#oracle.quorum.durable(id, write),
         },
       }),
@@ -355,6 +359,7 @@ export class Simulation {
         },
       },
     })
+    node.journal.subscribe(event => this.#check(() => this.#oracle.told(id, event)))
     this.#nodes.push(node)
   }
 
@@ -508,6 +513,7 @@ export class Simulation {
         voterChanges: this.#oracle.quorum.voterChanges,
         metadataEntries: this.#oracle.quorum.committed,
         ...this.#oracle.metadata.counts,
+        ...this.#oracle.journal.counts,
         truncations: this.#oracle.logs.truncations,
         ...this.#network.counts,
       },

@@ -2,6 +2,7 @@ import { accessMutations } from './access-mutations.ts'
 import { compactionMutations } from './compaction-mutations.ts'
 import { controlMutations } from './control-mutations.ts'
 import { groupMutations } from './group-mutations.ts'
+import { journalMutations } from './journal-mutations.ts'
 import { logMutations } from './log-mutations.ts'
 import type { Mutation } from './mutation.ts'
 import { operatorMutations } from './operator-mutations.ts'
@@ -21,6 +22,7 @@ const all = {
   ...operatorMutations,
   ...accessMutations,
   ...quotaMutations,
+  ...journalMutations,
 } as const satisfies Record<string, Mutation>
 
 export type BugName = keyof typeof all

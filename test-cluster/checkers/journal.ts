@@ -1,0 +1,161 @@
+import {
+  type ClusterEvent,
+  type EventId,
+  type NodeId,
+  noLeader,
+  type Offset,
+} from '@trimaran/common'
+import { offsetOf } from '@trimaran/journal/file-format'
+import { decodeRecords, type MetadataRecord } from '@trimaran/metadata'
+import { decodeVoters, type Entry, type QuorumWrite, type RaftDriver } from '@trimaran/raft'
+import { violated } from './violation.ts'
+
+/** Something has happened before each of these. A new leader of the quorum is among them if the former one was lost. */
+const neverFirst: ReadonlySet<string> = new Set([
+  'partition.leader',
+  'partition.offline',
+  'isr.shrunk',
+  'isr.expanded',
+  'records.lost',
+  'controller.active',
+  'group.rebalanced',
+])
+
+const needsCause = (event: ClusterEvent): boolean =>
+  event.kind === 'quorum.leader' || event.kind === 'broker.fenced'
+    ? ['linkBroken', 'silent', 'sessionTimeout', 'handedOver'].includes(event.facts.reason)
+    : neverFirst.has(event.kind)
+
+/** Stands between the generations of a group where a coordinator has taken it over. */
+const moved = -1
+
+/**
+ * Checks the journals of all nodes against the committed log, which it reads by itself.
+ *
+ * J1: each change of a partition's leader or ISR, and of the quorum's leader or voters, is in exactly one event, and so is
+ * each generation that a member of a group has worked in. J2: the cause of an event exists and was told before it.
+ * J3: all nodes give a replicated event the same id and the same content.
+ */
+export class JournalChecker {
+  readonly counts = { events: 0, changesTold: 0 }
+  /** What each running node has appended, since a snapshot may drop entries in the step that commits them. */
+  readonly #logs = new Map<NodeId, Map<Offset, Entry>>()
+  #committedEnd = 0
+  #voters: readonly NodeId[] | null = null
+  readonly #topicNames = new Map<string, string>()
+  readonly #partitions = new Map<string, { leader: NodeId; isr: readonly NodeId[] }>()
+  /** The quorum's changes behind the last data entry. The next one is to tell them. */
+  #untold: string[] = []
+  /** For each change, how often the log has it, less how often events tell it. */
+  readonly #balance = new Map<string, number>()
+  /** The JSON of each replicated event, and '' for a local one. */
+  readonly #events = new Map<EventId, string>()
+  readonly #generations = new Map<string, number[]>()
+
+  started(nodeId: NodeId, raft: RaftDriver): void {
+    const { log } = raft.core.state
+    const entries = log.slice(log.startOffset, log.endOffset)
+    this.#logs.set(nodeId, new Map(entries.map((entry, at) => [log.startOffset + at, entry])))
+  }
+
+  writing(nodeId: NodeId, { append }: QuorumWrite): void {
+    append?.entries.forEach((entry, at) =>
+      this.#logs.get(nodeId)?.set(append.baseOffset + at, entry),
+    )
+  }
+
+  /** Reads the entries that this node is the first to know as committed. */
+  look(nodeId: NodeId, raft: RaftDriver): void {
+    while (this.#committedEnd < raft.core.state.highWatermark) {
+      const entry = this.#logs.get(nodeId)?.get(this.#committedEnd)
+      if (entry === undefined) return
+      this.#committedEnd++
+      this.#read(entry)
+    }
+  }
+
+  /** A node's journal has got a new event, or a repeat of one. */
+  told(event: ClusterEvent): void {
+    const { id, kind, cause } = event
+    const text = offsetOf(id) === null ? '' : JSON.stringify(event)
+    const known = this.#events.get(id)
+    if (known !== undefined && known !== text) violated('J3', `${known} is also told as ${text}`)
+    this.#noteGeneration(event)
+    if (known !== undefined) return
+    if (cause === null ? needsCause(event) : !this.#events.has(cause)) {
+      violated('J2', `${kind} ${id} has the cause ${cause}, which was not told before it`)
+    }
+    this.#events.set(id, text)
+    this.counts.events++
+    for (const change of changesIn(event)) {
+      this.counts.changesTold++
+      this.#add(change, -1)
+    }
+  }
+
+  /** `assignments` are those that members of groups have got. All committed entries must be applied. */
+  atEnd(assignments: readonly { readonly group: string; readonly generation: number }[]): void {
+    for (const [change, count] of this.#balance) {
+      if (count > 0) violated('J1', `no event tells ${change}`)
+      if (count < 0) violated('J1', `an event too many tells ${change}`)
+    }
+    for (const { group, generation } of assignments) {
+      const told = this.#generations.get(group) ?? []
+      const count = told.filter(each => each === generation).length
+      // A coordinator may store a generation and be gone before it knows. Its successor then tells that it took over.
+      const before = told.findLastIndex(each => each !== moved && each < generation)
+      if (count === 1 || (count === 0 && told[before + 1] === moved)) continue
+      violated('J1', `${count} events tell generation ${generation} of group ${group}`)
+    }
+  }
+
+  #noteGeneration(event: ClusterEvent): void {
+    if (event.kind !== 'group.rebalanced' && event.kind !== 'group.moved') return
+    const { group = '' } = event.about
+    const told = this.#generations.get(group) ?? []
+    this.#generations.set(group, told)
+    told.push(event.kind === 'group.moved' ? moved : event.facts.generation)
+  }
+
+  #add(change: string, count: number): void {
+    this.#balance.set(change, (this.#balance.get(change) ?? 0) + count)
+  }
+
+  #read({ kind, epoch, payload }: Entry): void {
+    if (kind === 'leaderChange') this.#untold.push(`the leader of epoch ${epoch}`)
+    else if (kind === 'voters') {
+      const voters = decodeVoters(payload).voters.map(({ nodeId }) => nodeId)
+      if (voters.join() !== (this.#voters ?? voters).join())
+        this.#untold.push(`the voters ${voters.join()}`)
+      this.#voters = voters
+    } else {
+      for (const change of this.#untold.splice(0)) this.#add(change, 1)
+      for (const record of decodeRecords(payload)) this.#readRecord(record)
+    }
+  }
+
+  #readRecord(record: MetadataRecord): void {
+    if (record.kind === 'topic') this.#topicNames.set(record.topicId, record.name)
+    if (record.kind !== 'partition' && record.kind !== 'partitionChange') return
+    const name = `${this.#topicNames.get(record.topicId)}-${record.partition}`
+    const before = record.kind === 'partition' ? record : this.#partitions.get(name)
+    if (before === undefined) return
+    const { leader = before.leader, isr = before.isr } = record
+    this.#partitions.set(name, { leader, isr })
+    if (leader !== before.leader)
+      this.#add(`${leader === noLeader ? 'partition.offline' : 'partition.leader'} of ${name}`, 1)
+    if (before.isr.some(id => !isr.includes(id))) this.#add(`isr.shrunk of ${name}`, 1)
+    if (isr.some(id => !before.isr.includes(id))) this.#add(`isr.expanded of ${name}`, 1)
+  }
+}
+
+function* changesIn(event: ClusterEvent): Iterable<string> {
+  if (event.kind === 'quorum.leader') yield `the leader of epoch ${event.facts.epoch}`
+  if (event.kind === 'quorum.voters') yield `the voters ${event.facts.voters.join()}`
+  if (!/^(partition|isr)\./.test(event.kind)) return
+  for (const { name, partitions = [] } of event.about.topics ?? []) {
+    for (const [first, last] of partitions) {
+      for (let at = first; at <= last; at++) yield `${event.kind} of ${name}-${at}`
+    }
+  }
+}

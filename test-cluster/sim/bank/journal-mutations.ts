@@ -1,0 +1,43 @@
+import { at, type Mutation } from './mutation.ts'
+
+const causes = at('raft/src/causes.ts')
+const partitions = at('journal/src/derive-partitions.ts')
+const derive = at('journal/src/derive.ts')
+const telling = at('controller/src/stamps/telling.ts')
+
+/** These mutations make the journal tell too little, too much, or of a cause that never was. */
+export const journalMutations = {
+  shrinkUntold: {
+    row: null,
+    rule: 'an ISR that shrinks together with a change of the leader has no event',
+    edits: [
+      partitions(
+        "  deriveIsr(changed, 'isr.shrunk'",
+        "  if (elected === null) deriveIsr(changed, 'isr.shrunk'",
+      ),
+    ],
+  },
+  electionToldTwice: {
+    row: null,
+    rule: 'a new controller tells its election with each of its first entries',
+    edits: [
+      causes(
+        "if (kind === 'data') break",
+        "if (kind === 'data' && offset < log.endOffset - 1) break\n    if (kind === 'data') continue",
+      ),
+    ],
+  },
+  causeNeverTold: {
+    row: null,
+    rule: 'the controller expects its events at the offset after that of their entry',
+    edits: [telling('replicatedEventId(this.#offset,', 'replicatedEventId(this.#offset + 1,')],
+  },
+  eventsByOwnCount: {
+    row: null,
+    rule: 'the time of an event depends on how many entries its node has read since its start',
+    edits: [
+      derive('  #begin(stamp: Stamp): void {', '  count = 0\n  #begin(stamp: Stamp): void {'),
+      derive('this.#begin(record.stamp)', 'this.#begin({ ...record.stamp, time: this.count++ })'),
+    ],
+  },
+} as const satisfies Record<string, Mutation>
