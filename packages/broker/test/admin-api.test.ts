@@ -27,6 +27,12 @@ const createTopics = (
 ) => client.call(apis.createTopics, 7, { topics, timeoutMs, validateOnly })
 const deleteTopics = (topics: { name: string | null; topicId: string }[], timeoutMs = 1000) =>
   client.call(apis.deleteTopics, 6, { topics, timeoutMs })
+const asker = {
+  principal: 'User:ANONYMOUS',
+  clientId: 'test',
+  host: '127.0.0.1',
+  isImplicit: false,
+}
 const topicResource = 2
 const brokerResource = 4
 
@@ -371,6 +377,7 @@ test('elections are asked of the controller and grouped by topic', async () => {
   expect(cluster.controller.log.findLast(({ kind }) => kind === 'electLeaders')?.request).toEqual({
     kind: 'unclean',
     partitions: null,
+    asker,
   })
   expect((await elect(7, null)).errorCode).toBe(errorCodes.INVALID_REQUEST)
 })
@@ -401,6 +408,7 @@ test('a reassignment is asked of the controller, and listed by this broker when 
   ).toEqual({
     allowReplicationFactorChange: false,
     partitions: [{ topic: 'a', partition: 1, replicas: [1] }],
+    asker,
   })
   const listed = await client.call(apis.listPartitionReassignments, 0, {
     timeoutMs: 1000,

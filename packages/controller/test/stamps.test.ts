@@ -353,20 +353,21 @@ test('no password and no key of a user reaches an event, and a list names only i
     permissionType: 3,
   }
   const acls = Array.from({ length: 50 }, (_, at) => ({ ...acl, resourceName: `t${at}` }))
+  const long = { ...acl, resourceName: 'x'.repeat(1000) }
   const entity = [{ entityType: 'user', entityName: 'ann' }]
   const entries = [{ entity, changes: [{ key: 'producer_byte_rate', value: '100' }] }]
   const secret = 'listener.name.ssl.ssl.keystore.password'
   const events = await during(cluster, async () => {
     await cluster.ask('alterConfigs', set('broker', '1', secret, 'hunter2'))
     await cluster.ask('alterScramCredentials', { deletions: [], upsertions: [user], asker })
-    await cluster.ask('createAcls', { acls, asker })
+    await cluster.ask('createAcls', { acls: [long, ...acls], asker })
     await cluster.ask('alterClientQuotas', { validateOnly: false, entries, asker })
   })
   expect(events.map(({ by }) => by)).toEqual(Array(4).fill('User:ops'))
   expect(events.map(({ facts: { client: _, ...facts } }) => facts)).toEqual([
     { resource: 'broker', changes: [{ key: secret, from: null, to: null, isSecret: true }] },
     { count: 1, users: [{ name: 'ann', mechanism: 'SCRAM-SHA-256', change: 'created' }] },
-    { count: 50, acls: acls.slice(0, 20) },
+    { count: 51, acls: [{ ...long, resourceName: `${'x'.repeat(255)}…` }, ...acls.slice(0, 19)] },
     {
       count: 1,
       quotas: [{ entity: { user: 'ann' }, key: 'producer_byte_rate', from: null, to: 100 }],

@@ -14,6 +14,12 @@ import { rangesOf } from './partition-ranges.ts'
 type Kind = keyof ReplicatedFacts
 type Growing<T> = { -readonly [K in keyof T]: T[K] }
 
+/** A client may choose a name of 1 kB, and a list of throttled replicas may have megabytes. Every topic's name fits. */
+const textLengthMax = 255
+
+export const cut = <T extends string | null>(text: T): T | string =>
+  text === null || text.length <= textLengthMax ? text : `${text.slice(0, textLengthMax)}…`
+
 /** The cause of a draft is another draft of its change, or else what the stamp names. */
 export type Origin = Draft | Motive
 
@@ -68,6 +74,8 @@ export class Drafts {
   /** The part of the facts that names the client. */
   readonly asked: Asked
   readonly #drafts = new Map<string, Draft>()
+  /** Thousands of records in a row want the same drafts, and a fail-over should not wait for their keys to be hashed. */
+  readonly #last = new Map<Kind, { origin: Origin; key: string; draft: Draft }>()
 
   constructor(asker: Asker | null) {
     this.asker = asker
@@ -81,6 +89,8 @@ export class Drafts {
     key: string,
     facts: () => NoInfer<ReplicatedFacts[K]>,
   ): Draft<K> {
+    const last = this.#last.get(kind)
+    if (last?.origin === origin && last.key === key) return last.draft as Draft<K>
     const from = origin instanceof Draft ? origin.number : `${origin.reason} ${origin.cause}`
     const whole = `${kind} ${from} ${key}`
     let draft = this.#drafts.get(whole) as Draft<K> | undefined
@@ -88,6 +98,7 @@ export class Drafts {
       draft = new Draft(kind, facts(), origin, this.#drafts.size)
       this.#drafts.set(whole, draft)
     }
+    this.#last.set(kind, { origin, key, draft })
     return draft
   }
 

@@ -1,7 +1,7 @@
 /** The events of ACLs, users, quotas, tokens and the format. Facts are copied field by field, so no key of a credential is among them. */
 import type { AclFacts } from '@trimaran/common'
 import { type Image, type MetadataRecord, quotaEntityKey } from '@trimaran/metadata'
-import type { Drafts } from './derive-drafts.ts'
+import { cut, type Drafts } from './derive-drafts.ts'
 
 /** One request may write 10,000 of them. An event names so many, and counts all. */
 const namedMax = 20
@@ -24,13 +24,14 @@ export function deriveSecurity(drafts: Drafts, record: MetadataRecord, before: I
     const change = record.kind !== 'scramCredential' ? 'deleted' : isKnown ? 'replaced' : 'created'
     const { facts } = drafts.of('user.changed', {}, '', () => ({ ...asked, count: 0, users: [] }))
     facts.count++
-    facts.users = withOne(facts.users, { name, mechanism, change })
+    facts.users = withOne(facts.users, { name: cut(name), mechanism, change })
   } else if (record.kind === 'clientQuota') {
     const { entity, key, value: to } = record
     const from = before.clientQuotas.get(quotaEntityKey(entity))?.values.get(key) ?? null
     const { facts } = drafts.of('quota.changed', {}, '', () => ({ ...asked, count: 0, quotas: [] }))
     facts.count++
-    facts.quotas = withOne(facts.quotas, { entity, key, from, to })
+    const names = Object.entries(entity).map(([part, name]) => [part, cut(name as string | null)])
+    facts.quotas = withOne(facts.quotas, { entity: Object.fromEntries(names), key, from, to })
   } else if (record.kind === 'delegationToken' || record.kind === 'removeDelegationToken') {
     const isKnown = before.delegationTokens.has(record.tokenId)
     const change = record.kind !== 'delegationToken' ? 'removed' : isKnown ? 'renewed' : 'created'
@@ -42,10 +43,10 @@ export function deriveSecurity(drafts: Drafts, record: MetadataRecord, before: I
 
 const factsOf = (acl: AclFacts): AclFacts => ({
   resourceType: acl.resourceType,
-  resourceName: acl.resourceName,
+  resourceName: cut(acl.resourceName),
   patternType: acl.patternType,
-  principal: acl.principal,
-  host: acl.host,
+  principal: cut(acl.principal),
+  host: cut(acl.host),
   operation: acl.operation,
   permissionType: acl.permissionType,
 })

@@ -16,13 +16,10 @@ import {
   replicaStateOfDeletion,
   topicConfigs,
 } from '@trimaran/metadata'
-import type { Draft, Drafts } from './derive-drafts.ts'
+import { cut, type Draft, type Drafts } from './derive-drafts.ts'
 
-/** A list of throttled replicas may have megabytes. */
-const valueLengthMax = 200
-
-const cut = (value: string | null): string | null =>
-  value === null || value.length <= valueLengthMax ? value : `${value.slice(0, valueLengthMax)}…`
+/** A topic has fewer keys. A broker has any number, since a key may name a listener. */
+const changesMax = 100
 
 interface Settings {
   readonly resource: ReplicatedFacts['config.changed']['resource']
@@ -107,7 +104,8 @@ export class TopicChanges {
     const settings = this.#settings.get(where) ?? { resource, name, changes: [] }
     this.#settings.set(where, settings)
     const values = isSecret ? { from: null, to: null } : { from: cut(from), to: cut(value) }
-    settings.changes.push({ key, ...values, isSecret })
+    if (settings.changes.length < changesMax)
+      settings.changes.push({ key: cut(key), ...values, isSecret })
   }
 
   #remove(topicId: string, before: Image): void {

@@ -1,0 +1,94 @@
+import { expect, test } from 'vitest'
+import { SimClock } from '@trimaran/common/testing/sim-clock'
+import { MetricsRegistry } from '@trimaran/common/metrics'
+import { encodeRecords, MetadataLoader, Settings } from '@trimaran/metadata'
+import { DiskSpace } from '../src/node/disk-space.ts'
+import { QuorumMetadataLog } from '../src/node/metadata-log.ts'
+import { ReplicatedEvents } from '../src/node/replicated-events.ts'
+import { DiskWatch } from '../src/write-behind/disk-watch.ts'
+
+/** A metadata log whose every commit is due for a snapshot. */
+function rig() {
+  const [events, lines, snapshots] = [[], [], []]
+  const observer = new ReplicatedEvents(
+    event => events.push(event),
+    (_level, phrase) => lines.push(phrase),
+  )
+  const loader = new MetadataLoader({ publishers: [], observer })
+  const raft = { saveSnapshot: (_state, endOffset) => snapshots.push(endOffset) }
+  const settings = new Settings(new Map([['metadata.log.max.record.bytes.between.snapshots', '1']]))
+  const log = new QuorumMetadataLog(raft, loader, observer, settings)
+  const commit = (stamp, records = [], ownEntries = 0) => {
+    const offset = loader.image.endOffset
+    const noOp = { kind: 'noOp', ...(stamp && { stamp: { time: 5, node: 1, epoch: 1, ...stamp } }) }
+    log.committed([{ offset, payload: encodeRecords([noOp, ...records]) }], offset + 1 + ownEntries)
+  }
+  return { events, lines, snapshots, loader, commit }
+}
+
+const format = version => ({ kind: 'formatVersion', version })
+
+test('a stamp that makes no sense costs its events, and neither the metadata nor later events', () => {
+  const { events, lines, loader, commit } = rig()
+  commit({ events: 7 }, [format(2)])
+  commit({ events: [{ kind: 'leaders.rebalanced', about: {}, facts: {} }] })
+  expect(loader.image.formatVersion).toBe(2)
+  expect(lines).toEqual(['events of a metadata entry are left out'])
+  expect(events.map(({ id }) => id)).toEqual(['m1.0'])
+})
+
+test('an entry of an earlier release gives no event, and ends a change that was left open', () => {
+  const { events, commit } = rig()
+  const producerIds = { kind: 'producerIds', brokerId: 1, nextProducerId: 1000 }
+  commit({ goesOn: true }, [format(2)])
+  expect(events).toEqual([])
+  commit(null, [producerIds])
+  expect(events).toMatchObject([{ id: 'm1.0', kind: 'format.raised', time: 5 }])
+})
+
+test('a snapshot waits for the end of a change and for the stamp of an election, but not for ever', () => {
+  const { snapshots, commit } = rig()
+  commit({ goesOn: true })
+  commit({ first: 0 }, [], 1)
+  commit({})
+  expect(snapshots).toEqual([4])
+  for (let count = 0; count < 1001; count++) commit({ goesOn: true, first: 4 })
+  expect(snapshots).toEqual([4, 1005])
+})
+
+const [mebibyte, gibibyte] = [2 ** 20, 2 ** 30]
+const ports = () => ({
+  clock: new SimClock(),
+  metrics: new MetricsRegistry(),
+  logEvent: () => {},
+  tell: () => '',
+  nodeId: 1,
+})
+
+test.each([
+  [100 * gibibyte, 5 * gibibyte, null, undefined],
+  [100 * gibibyte, 3 * gibibyte, null, 'low'],
+  [100 * gibibyte, 3 * gibibyte, 1500, 'slow'],
+  [100 * gibibyte, 400 * mebibyte, 1500, 'full'],
+  [100 * gibibyte, 0, 1500, undefined],
+  [64 * mebibyte, 60 * mebibyte, null, undefined],
+  [2 ** 63, 2 ** 63, 1500, 'slow'],
+])('a disk of %d bytes with %d free and a wait of %s ms is reported as %s', async (...row) => {
+  const [totalBytes, usableBytes, waitMs, state] = row
+  const volume = async () => ({ totalBytes, usableBytes })
+  const space = new DiskSpace({ ...ports(), volume, reserveBytes: -1 })
+  await space.look()
+  const report = space.report(waitMs)
+  expect(report?.state).toBe(state)
+  expect(Number.isSafeInteger(report?.usableBytes ?? 0)).toBe(true)
+})
+
+test('a slow change is still reported by the heartbeats after it', async () => {
+  const options = ports()
+  const watch = new DiskWatch(options)
+  await watch.time('fsync', 'a', async () => options.clock.advance(1200))
+  options.clock.advance(3000)
+  expect(watch.slowWaitMs).toBe(1200)
+  options.clock.advance(8000)
+  expect(watch.slowWaitMs).toBeNull()
+})
