@@ -16,6 +16,7 @@ const wholeFolders: Readonly<Record<string, readonly string[]>> = {
 /** Every command loads these modules. Within the chunks of their packages they would bring the whole server along. */
 const smallChunks: readonly (readonly [RegExp, string])[] = [
   [/packages\/common\/src\/(tool|text-file)\.ts$/, 'tool'],
+  [/packages\/server\/src\/console\/key-file\.ts$/, 'console-key'],
   [/packages\/cluster\/src\/processes\/state\.ts$/, 'cluster-state'],
 ]
 
@@ -103,5 +104,22 @@ export async function bundleCode(directory: string): Promise<readonly OutputChun
     },
   })
   await bundle.close()
-  return output.filter(file => file.type === 'chunk')
+  const chunks = output.filter(file => file.type === 'chunk')
+  requireLeanNode(chunks)
+  return chunks
+}
+
+/** While nobody looks at its console, a node must load nothing of it. */
+function requireLeanNode(chunks: readonly OutputChunk[]): void {
+  const loaded = new Set(
+    chunks.filter(({ moduleIds }) => moduleIds.some(id => id.endsWith('server/src/node.ts'))),
+  )
+  for (const { imports } of loaded)
+    for (const chunk of chunks) if (imports.includes(chunk.fileName)) loaded.add(chunk)
+  const ids = [...loaded].flatMap(({ moduleIds }) => moduleIds)
+  const needless = ids.find(id => /packages\/(?:console|web|admin|client)\/src\//.test(id))
+  if (needless !== undefined)
+    throw new Error(
+      `every node would load ${needless}; import it in server/src/console/visited/ only`,
+    )
 }

@@ -46,6 +46,15 @@ describe('an open cluster', () => {
     expect(await stranger.ask('groups')).toMatchObject({ silent: [2] })
     open.heal()
   })
+
+  test('a node that starts without a quorum says what it waits for', async () => {
+    const url = open.consoleUrl
+    open.partition([1], [2])
+    await open.kill(1)
+    await open.restart(1)
+    const { error } = await apiOf(url, null).ask('groups')
+    expect(error).toMatch(/node 1 has started, and waits for the controller/)
+  })
 })
 
 describe('a secured cluster', () => {
@@ -136,7 +145,7 @@ describe('a secured cluster', () => {
 test('the worker starts with a visit, ends when nobody looks or it fails, and the sessions stay', async () => {
   const lines = []
   const door = new ConsoleDoor({
-    config: { nodeId: 1 },
+    config: { nodeId: 1, roles: {} },
     own: { admits: 'nobody', account: { user: 'a', password: 'b' }, mechanisms: [] },
     host: { endpoints: [], node: null },
     key: null,

@@ -191,6 +191,11 @@ export class ClusterNode {
     return this.#channel
   }
 
+  /** False until the broker serves clients for the first time since the start. */
+  get hasBeenAdmitted(): boolean {
+    return this.#gate.isOpen
+  }
+
   /** The nodes that this one has not reached for some seconds. */
   get unreachable(): readonly UnreachablePeer[] {
     return this.#options.links.unreachable?.() ?? []

@@ -1,6 +1,7 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { afterEach, expect, test } from 'vitest'
 import { consoleConfigOf } from '../src/config/console-config.ts'
+import { InnerRequests } from '../src/console/inner-requests.ts'
 import { keepKey, keyFileOf } from '../src/console/key-file.ts'
 import { relayTo, serveRelayed } from '../src/rpc/client-request.ts'
 import { closePeers } from './support/peers.ts'
@@ -110,4 +111,18 @@ test('an earlier release is not asked, and no large answer waits behind another'
   expect([await reasonOf(50e6, false), await reasonOf(1e6, true)]).toEqual(['', ''])
   expect(await reasonOf(50e6, true)).toMatch(/busy/)
   expect(await reasonOf(70e6, false)).toMatch(/has 70000000 bytes/)
+})
+
+test('a silent peer holds 256 requests of the console or 16 MiB, and no other peer waits for it', async () => {
+  const silence = Promise.withResolvers()
+  const peers = { relay: (to: number) => (to === 3 ? Promise.resolve(answered) : silence.promise) }
+  const inner = new InnerRequests(null, null)
+  const relay = (to: number, length = 1) => inner.relay(peers, to, { frame: { length } })
+  const waiting = [...Array.from({ length: 256 }, () => relay(2)), relay(4, 16 << 20)]
+  expect((await relay(2)).closeReason).toBe('node 2 has not answered the last 256 requests')
+  expect((await relay(4)).closeReason).toMatch(/^node 4 has not answered/)
+  expect(await relay(3)).toBe(answered)
+  silence.reject(new Error('the link broke'))
+  await Promise.all(waiting)
+  expect((await relay(2)).closeReason).toBe('the link broke')
 })

@@ -1,10 +1,11 @@
 /** Handles the requests of a console, this node's or another's, as if they had come over a client's connection. */
 import { type Ceiling, CloseConnection } from '@trimaran/broker'
-import { anonymous, free, usesSasl } from '@trimaran/common'
+import { anonymous, free, type NodeId, usesSasl } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import type { ServerConfig } from '../config/server-config.ts'
 import { ClosableContext } from '../listener/kafka-connection.ts'
 import type { KafkaListener } from '../listener/kafka-listener.ts'
+import type { ClusterNode } from '../node.ts'
 import { type ClientRequest, type ClientResponse, closedFor } from '../rpc/client-request.ts'
 
 /** Replication shares the link, and the lanes take turns. A first batch that is larger still comes whole. */
@@ -13,7 +14,10 @@ const ownRecordBytesMax = 1 << 20
 /** A console has 128 requests of pages at once, and several nodes may have visitors. */
 const requestsMax = 512
 /** This is longer than a change may take. It ends a long poll whose sender has gone. */
-export const innerRequestMs = 40_000
+const innerRequestMs = 40_000
+/** A silent peer keeps each request for that long. The node's own calls to it share a limit of 4,096, and one of bytes. */
+const relayedMax = 256
+const relayedBytesMax = 16 << 20
 
 const observersCeiling: Ceiling = new Set(['describe', 'describeConfigs'])
 
@@ -31,6 +35,7 @@ export class InnerRequests {
   readonly #config: ServerConfig
   readonly #listener: KafkaListener
   readonly #open = new Set<ClosableContext>()
+  readonly #relayed = new Map<NodeId, { count: number; sizeBytes: number }>()
   /** The listener numbers its connections from 1 upwards. */
   #lastId = 0
 
@@ -68,6 +73,27 @@ export class InnerRequests {
       clearTimeout(timer)
       close()
     }
+  }
+
+  /** Has another node answer. Never rejects. */
+  async relay(
+    node: Pick<ClusterNode, 'relay'>,
+    to: NodeId,
+    request: ClientRequest,
+  ): Promise<ClientResponse> {
+    const { length } = request.frame
+    const waiting = this.#relayed.get(to) ?? { count: 0, sizeBytes: 0 }
+    if (waiting.count >= relayedMax || waiting.sizeBytes + length > relayedBytesMax)
+      return closedFor(`node ${to} has not answered the last ${waiting.count} requests`)
+    this.#relayed.set(to, waiting)
+    waiting.count += 1
+    waiting.sizeBytes += length
+    const answer = await node
+      .relay(to, request, innerRequestMs)
+      .catch((error: Error) => closedFor(error.message))
+    waiting.count -= 1
+    waiting.sizeBytes -= length
+    return answer
   }
 
   /** Returns a connection on which a login can take place, and nothing else until it has. */

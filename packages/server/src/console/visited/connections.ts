@@ -5,7 +5,6 @@ import type { Endpoint } from '@trimaran/metadata'
 import type { ClusterNode } from '../../node.ts'
 import { closedFor } from '../../rpc/client-request.ts'
 import type { ConsoleNode } from '../door.ts'
-import { innerRequestMs } from '../inner-requests.ts'
 import type { Answer, Dialler } from './messages.ts'
 
 /** A node that is no broker has no address for clients. This one leads to a broker that runs. */
@@ -70,8 +69,12 @@ function loginExchange({ own, host }: ConsoleNode, by: Dialler, ended: AbortSign
 function exchangeOf(console: ConsoleNode, to: HostPort, by: Dialler, ended: AbortSignal): Exchange {
   const { config, host } = console
   const { principal, address: remoteAddress, ceiling, isObserver } = by
-  if (principal === null) return loginExchange(console, by, ended)
   const { node } = host
+  if (config.roles.broker && node?.hasBeenAdmitted !== true) {
+    const reason = `node ${config.nodeId} has started, and waits for the controller, which needs a majority of the voters. Start the other nodes; "trimaran why --dir ${config.dataDirectory}" reads its journal`
+    return async () => closedFor(reason)
+  }
+  if (principal === null) return loginExchange(console, by, ended)
   const target = node && targetOf(console, node, to)
   if (node === null || target === null) {
     const reason =
@@ -85,9 +88,7 @@ function exchangeOf(console: ConsoleNode, to: HostPort, by: Dialler, ended: Abor
     const request = { frame, listenerName, principal, remoteAddress, ceiling, isObserver }
     return nodeId === config.nodeId
       ? host.inner.answer(request, ended)
-      : node
-          .relay(nodeId, request, innerRequestMs)
-          .catch((error: Error) => closedFor(error.message))
+      : host.inner.relay(node, nodeId, request)
   }
 }
 
