@@ -11,7 +11,6 @@ const explained = new Set([
   'groups',
   'brokers',
   'configs',
-  'transactions',
   'start',
   'perf',
   'chaos',

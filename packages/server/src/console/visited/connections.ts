@@ -106,8 +106,9 @@ export function serveConnection(
     exchange(Buffer.from(frame.buffer, frame.byteOffset, frame.length))
       .then(answer => {
         // A frame from a link is a view on a buffer that others may use.
-        const own = new Uint8Array(answer.frame)
-        port.postMessage({ ...answer, frame: own }, [own.buffer])
+        const isWhole = answer.frame.length === answer.frame.buffer.byteLength
+        const own = isWhole ? answer.frame : new Uint8Array(answer.frame)
+        port.postMessage({ ...answer, frame: own }, [own.buffer as ArrayBuffer])
       })
       .catch(() => port.close())
   })
