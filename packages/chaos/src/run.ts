@@ -5,7 +5,7 @@ import type { HistoryFile } from './history-file.ts'
 import { Load, type LoadOptions } from './load/load.ts'
 import type { Scenario, Scene } from './scenarios/scenario.ts'
 import { Nemesis } from './nemesis.ts'
-import { isFault, remedyOf } from './faults.ts'
+import { isFault, remedyOf, type Action } from './faults.ts'
 import type { Progress } from './progress.ts'
 import type { Target } from './targets/target.ts'
 
@@ -17,6 +17,8 @@ export interface RunOptions extends Omit<LoadOptions, 'file'> {
   readonly target: Target
   /** Brings a node back without a wait. It is called for each node that has a fault when this process ends. */
   readonly rescue?: Rescue | undefined
+  /** Hears of each fault and remedy just before it is carried out. */
+  readonly onAction?: (action: Action, node: number) => void
   /** Partitions of the first topic. Scenarios strike the leaders of these. */
   readonly partitions: number
   readonly durationMs: number
@@ -47,6 +49,7 @@ export async function runChaos(options: RunOptions): Promise<readonly string[]> 
     struck = true
     file.fault(what, node, isFault(what))
     progress.action(what, node)
+    options.onAction?.(what, node)
   })
   const load = new Load(options)
   const { counters } = load

@@ -34,7 +34,13 @@ export interface Cost {
   readonly refusedRequests?: number
 }
 
-export interface EventFacts extends ReplicatedFacts, LocalFacts {}
+/** A chaos run and the lab add what they do to a node. No node's journal has these. */
+interface FaultFacts {
+  'fault.injected': { readonly tool: 'chaos' | 'lab'; readonly action: string }
+  'fault.ended': FaultFacts['fault.injected']
+}
+
+export interface EventFacts extends ReplicatedFacts, LocalFacts, FaultFacts {}
 
 export type EventKind = keyof EventFacts
 
@@ -61,6 +67,7 @@ export interface EventOf<Kind extends EventKind> {
   readonly count?: number
 }
 
+/** An event of a cluster's journal. Its `kind` says which `facts` it has. */
 export type ClusterEvent = { [Kind in EventKind]: EventOf<Kind> }[EventKind]
 
 /** What the code knows at the moment of its decision. The node's journal adds the rest. */

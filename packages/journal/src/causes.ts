@@ -16,6 +16,11 @@ const slackMs = 2000
 /** The rules look at so many states and changes before an event, which bounds the work for each event. */
 const lookBackMax = 200
 
+const faultsWithEffect = new Map([
+  ['node.away', /^(kill|stop|pause|cut|unplug|mute|deafen|cut-power)$/],
+  ['disk.slow', /^slow-disk$/],
+  ['disk.full', /^fill-disk$/],
+])
 const endKinds = /\.(freed|recovered|resumed|released|found)$/
 
 /** One fencing names a thousand topics, and is compared with an event for each of them. */
@@ -54,6 +59,7 @@ export class Causes {
   readonly #states: ReadonlyMap<ConditionKind, readonly Condition[]>
   readonly #events: ReadonlyMap<string, readonly StoryEvent[]>
   readonly #ended = new Map<EventId, EventId>()
+  readonly #faultEndsMs = new Map<EventId | null, number>()
 
   constructor(events: readonly StoryEvent[], conditions: readonly Condition[]) {
     const states = conditions.toSorted((a, b) => a.event.time - b.event.time)
@@ -62,6 +68,8 @@ export class Causes {
       events.toSorted((a, b) => a.time - b.time),
       ({ kind }) => kind,
     )
+    for (const { cause, time } of this.#events.get('fault.ended') ?? [])
+      this.#faultEndsMs.set(cause, time)
     for (const { event, endedBy } of conditions)
       if (endedBy !== null && endKinds.test(endedBy.kind)) this.#ended.set(endedBy.id, event.id)
   }
@@ -70,12 +78,33 @@ export class Causes {
   of(event: StoryEvent): Link | null {
     const begun = this.#ended.get(event.id)
     if (begun !== undefined) return { cause: begun, certainty: 'known' }
+    const fault = this.#injected(event)
+    if (fault !== undefined) return { cause: fault.id, certainty: 'known' }
     const cause = this.#ofNodes(event) ?? this.#ofPartitions(event) ?? this.#ofClients(event)
     if (cause === undefined || cause.id === event.id) return null
     return {
       cause: cause.id,
       certainty: isProven(event) || this.#lacksMajority(event) ? 'known' : 'probable',
     }
+  }
+
+  /** Returns the fault of a chaos run or the lab that the event's node had at the time, if it has this effect. */
+  #injected(event: StoryEvent): StoryEvent | undefined {
+    const kind = event.kind === 'disk.reported' ? `disk.${event.facts.state}` : event.kind
+    const actions = faultsWithEffect.get(kind)
+    if (actions === undefined) return undefined
+    const lasted = (fault: StoryEvent): boolean =>
+      fault.kind === 'fault.injected' &&
+      subjectOf(fault) === subjectOf(event) &&
+      actions.test(fault.facts.action) &&
+      (this.#faultEndsMs.get(fault.id) ?? Infinity) + slackMs >= event.time
+    // A silent node counts as away since its last heartbeat, which came before the fault.
+    const untilMs = event.time + (kind === 'node.away' ? 2 * slackMs : 0)
+    const faults = (this.#events.get('fault.injected') ?? []).filter(
+      each => each.time <= untilMs && lasted(each),
+    )
+    const distance = ({ time }: StoryEvent): number => Math.abs(time - event.time)
+    return faults.toSorted((a, b) => distance(a) - distance(b))[0]
   }
 
   #lacksMajority(event: StoryEvent): boolean {

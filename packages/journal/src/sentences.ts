@@ -2,6 +2,7 @@
 import type { StoryEvent } from './absences.ts'
 import { changeTellers } from './tellings/changes.ts'
 import { clientTellers } from './tellings/clients.ts'
+import { faultTellers } from './tellings/faults.ts'
 import { nodeTellers } from './tellings/nodes.ts'
 import { partitionTellers } from './tellings/partitions.ts'
 import type { Tellers, Telling, Told } from './tellings/teller.ts'
@@ -15,7 +16,12 @@ const tellers: Tellers<StoryEvent['kind']> = {
   ...partitionTellers,
   ...clientTellers,
   ...changeTellers,
+  ...faultTellers,
 }
+
+/** Says whether nodes tell events of this kind. */
+export const isKind = (kind: unknown): boolean =>
+  typeof kind === 'string' && Object.hasOwn(tellers, kind) && !/^fault\.|^node\.away$/.test(kind)
 
 export function tellingOf(event: StoryEvent): Telling {
   const { sentence, detail, severity = 'plain', rule, loss, cost, next } = toldOf(event)

@@ -13,6 +13,8 @@ import { clock } from '@trimaran/chaos/history-file'
 import { columnsMax } from '@trimaran/chaos/progress'
 import { bold, dim, green, red, wrap, yellow } from '@trimaran/terminal/output'
 
+const colours = { good: green, bad: red, warn: yellow }
+
 const secondsText = (ms: number): string => `${(ms / 1000).toFixed(ms < 10_000 ? 2 : 1)} s`
 const bad = (amount: number): string => (amount === 0 ? '0' : red(String(amount)))
 
@@ -21,11 +23,13 @@ export function verdictLines(
   verdict: Verdict,
   file: string,
   { countLeaderAcks }: VerdictOptions,
+  report: string | null = null,
 ): string[] {
   const { records, lost, duplicated, reordered } = verdict
   const unknown = records.unknown === 0 ? '' : dim(` (${records.unknown} more of unknown outcome)`)
+  const { headline, severity } = headlineOf(verdict, countLeaderAcks)
   const summary = [
-    headline(verdict, countLeaderAcks),
+    bold(colours[severity](headline)),
     '',
     `  acknowledged  ${count(records.acknowledged, 'record')}${unknown}`,
     `  lost          ${bad(lost)}${uncountedText(records.leaderOnly, countLeaderAcks)}`,
@@ -37,6 +41,7 @@ export function verdictLines(
     ...progressLines(verdict),
     ...stalestLines(verdict),
     `  history       ${file}`,
+    ...(report === null ? [] : [`  report        ${report}`]),
   ]
   return [
     ...summary.flatMap(line => wrap(line, columnsMax)),
@@ -52,11 +57,18 @@ const uncountedText = (leaderOnly: number, countLeaderAcks: boolean): string =>
         ` (${count(leaderOnly, 'record')} acknowledged by a leader alone not looked at; --count-acks-1 counts those, too)`,
       )
 
-function headline({ kept, evidence, doubts, records }: Verdict, countLeaderAcks: boolean): string {
+export function headlineOf(
+  { kept, evidence, doubts, records }: Verdict,
+  countLeaderAcks: boolean,
+): { headline: string; severity: keyof typeof colours } {
   const isComplete = countLeaderAcks || records.leaderOnly === 0
-  if (kept) return bold(green(`Every promise was kept.${isComplete ? ' Nothing was lost.' : ''}`))
-  if (evidence.length > 0) return bold(red('A promise was broken.'))
-  return bold(yellow(`Nothing can be said: ${doubts.join('; ')}.`))
+  if (kept)
+    return {
+      headline: `Every promise was kept.${isComplete ? ' Nothing was lost.' : ''}`,
+      severity: 'good',
+    }
+  if (evidence.length > 0) return { headline: 'A promise was broken.', severity: 'bad' }
+  return { headline: `Nothing can be said: ${doubts.join('; ')}.`, severity: 'warn' }
 }
 
 const summed: ReadonlySet<string> = new Set([...losses, 'duplicate', ...reorderings])

@@ -5,6 +5,7 @@ import { errorCodes } from '@trimaran/protocol'
 import { HistoryFile, readHistory } from '@trimaran/chaos/history-file'
 import { judge, type Verdict } from '@trimaran/chaos/history'
 import { onlyTopic, topicsWithCompaction, type LoadTopic } from '@trimaran/chaos/load/topics'
+import { FaultEvents } from '@trimaran/chaos/fault-events'
 import { isFault, meansOf } from '@trimaran/chaos/faults'
 import { Progress } from '@trimaran/chaos/progress'
 import { runChaos } from '@trimaran/chaos/run'
@@ -13,6 +14,7 @@ import { leaderKill } from '@trimaran/chaos/scenarios/leader-kill'
 import type { Scenario } from '@trimaran/chaos/scenarios/scenario'
 import { outcomeText } from '@trimaran/client'
 import { count, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
+import { type PlayedRun, writeReport } from './chaos-page.ts'
 import { verdictLines } from './chaos-report.ts'
 import { ChaosScreen } from './chaos-screen.ts'
 import { stageOf, type Outcome, type Stage, type StageOptions } from './chaos-stage.ts'
@@ -29,6 +31,7 @@ export interface ChaosRunOptions extends StageOptions {
   readonly producers: number
   readonly consumers: number
   readonly history?: string
+  readonly report?: string
   readonly json?: boolean
 }
 
@@ -70,7 +73,7 @@ export async function runVerb(options: ChaosRunOptions): Promise<void> {
   const names = topics.map(({ name }) => name)
   let outcome: Outcome = 'unstarted'
   let stage: Stage | null = null
-  let verdict: Verdict | null = null
+  let result: Result | null = null
   let notes: readonly string[] = []
   try {
     try {
@@ -83,7 +86,7 @@ export async function runVerb(options: ChaosRunOptions): Promise<void> {
       const cluster = stage
       await progress.waitFor("the run's topics", () => createLoadTopics(cluster, topics))
       outcome = 'evidence'
-      verdict = await perform(options, {
+      result = await perform(options, {
         scenario,
         seconds,
         seed,
@@ -93,7 +96,7 @@ export async function runVerb(options: ChaosRunOptions): Promise<void> {
         interrupt,
         progress,
       })
-      if (verdict.kept) outcome = 'kept'
+      if (result.verdict.kept) outcome = 'kept'
     } finally {
       notes = (await stage?.leave(outcome)) ?? []
     }
@@ -101,9 +104,9 @@ export async function runVerb(options: ChaosRunOptions): Promise<void> {
     progress.close()
     screen.clear()
     // The verdict comes last, and also if the cluster could not be cleaned up.
-    if (verdict !== null && stage !== null) {
+    if (result !== null && stage !== null) {
       const cluster = { kind: stage.kind, bootstrapServers: stage.bootstrapServers }
-      printVerdict(options, verdict, path, { scenario: scenario.name, seed, topic, cluster })
+      printVerdict(options, result, path, { scenario: scenario.name, seed, topic, cluster })
     }
     for (const line of notes) say(line)
     release()
@@ -111,7 +114,7 @@ export async function runVerb(options: ChaosRunOptions): Promise<void> {
 }
 
 function requireJudgeable(
-  { rate, consumers, transactions, acks }: ChaosRunOptions,
+  { rate, consumers, transactions, acks, report, history }: ChaosRunOptions,
   seconds: number,
 ): void {
   if (rate * seconds * (2 + consumers) > mentionsMax) {
@@ -119,6 +122,8 @@ function requireJudgeable(
       `${rate} records/s for ${seconds} s, sent and read by ${count(consumers + 1, 'consumer')}, are more than can be judged; --rate times --duration may be ${Math.floor(mentionsMax / (2 + consumers))}.`,
     )
   }
+  if (report !== undefined && resolve(report) === resolve(history ?? ''))
+    throw new UsageError('--report and --history name the same file; give each its own.')
   if (transactions === true && acks !== 'all')
     throw new UsageError('Transactions are written with --acks all; leave out --acks 1.')
 }
@@ -143,12 +148,15 @@ function requireFaults(
 
 function printVerdict(
   { json, acks }: ChaosRunOptions,
-  verdict: Verdict,
+  { verdict, report }: Result,
   path: string,
   run: object,
 ): void {
-  if (json === true) printJson({ ...run, ...verdict, history: path })
-  else printLine(['', ...verdictLines(verdict, path, { countLeaderAcks: acks === '1' })].join('\n'))
+  if (json === true) printJson({ ...run, ...verdict, history: path, report })
+  else
+    printLine(
+      ['', ...verdictLines(verdict, path, { countLeaderAcks: acks === '1' }, report)].join('\n'),
+    )
   if (!verdict.kept) process.exitCode = exitCodes.failed
 }
 
@@ -163,14 +171,22 @@ interface Performance {
   readonly progress: Progress
 }
 
+interface Result {
+  readonly verdict: Verdict
+  /** The path of the HTML file; null if it could not be written. */
+  readonly report: string | null
+}
+
 async function perform(
   options: ChaosRunOptions,
   { scenario, seconds, seed, topics, stage, path, interrupt, progress }: Performance,
-): Promise<Verdict> {
+): Promise<Result> {
   const { acks, rate, partitions, producers, consumers, transactions = false } = options
   const { bootstrapServers, security, target } = stage
   await progress.watch(target).healed()
   const file = new HistoryFile(path)
+  const sinceMs = Date.now()
+  const faults = new FaultEvents('chaos')
   const names = topics.map(({ name }) => name)
   file.note({ scenario: scenario.name, seed, topics: names, acks, rate, transactions })
   let doubts: readonly string[] = []
@@ -179,6 +195,7 @@ async function perform(
       scenario,
       target,
       rescue: stage.rescue,
+      onAction: faults.add,
       seed,
       durationMs: seconds * 1000,
       roundsMin: isDemonstration(options) ? demonstrationRoundsMin : 1,
@@ -200,11 +217,33 @@ async function perform(
   }
   // The file is read back and judged, so that `chaos check` comes to the same verdict. No timer runs meanwhile.
   progress.event('the history is checked, record by record')
-  const verdict = judge(await readHistory(path), { countLeaderAcks: acks === '1' })
-  return {
-    ...verdict,
-    kept: verdict.kept && doubts.length === 0,
-    doubts: [...new Set([...doubts, ...verdict.doubts])],
+  const countLeaderAcks = acks === '1'
+  const judged = judge(await readHistory(path), { countLeaderAcks })
+  const verdict = {
+    ...judged,
+    kept: judged.kept && doubts.length === 0,
+    doubts: [...new Set([...doubts, ...judged.doubts])],
+  }
+  const run = { scenario, seed, stage, verdict, countLeaderAcks, faults: faults.all, sinceMs }
+  return { verdict, report: await saveReport(options, run) }
+}
+
+/** A report that cannot be written does not change the verdict. */
+async function saveReport(
+  { report, history }: ChaosRunOptions,
+  run: PlayedRun,
+): Promise<string | null> {
+  const base =
+    history?.endsWith('.jsonl') === true
+      ? history.slice(0, -'.jsonl'.length)
+      : `chaos-${run.scenario.name}-${run.seed}`
+  const path = report ?? `${base}.html`
+  try {
+    await writeReport(path, run)
+    return path
+  } catch (error) {
+    process.stderr.write(`The report cannot be written: ${(error as Error).message}\n`)
+    return null
   }
 }
 

@@ -49,6 +49,7 @@ export const chaos = family('chaos', 'inject faults into a cluster, and check it
         'instead of --hooks: takes a node away; {} is its id (leader-kill, controller-kill, all-kill)',
       '--heal-command <command>': 'brings the node back',
       '--history <file>': 'where the history goes (default: chaos-<scenario>-<seed>.jsonl)',
+      '--report <file>': 'where the HTML report goes (default: beside the history)',
       ...jsonOption,
     },
     examples: [

@@ -1,0 +1,44 @@
+import type { ClusterEvent, EventId } from '@trimaran/common'
+import { isFault, remedyOf, type Action, type Fault } from './faults.ts'
+
+/** A lab that runs for days keeps the newest ones. */
+const eventsMax = 10_000
+
+/** The faults that a tool injects, as events. No node knows of them, and they are the first cause of what the nodes tell. */
+export class FaultEvents {
+  readonly #tool: 'chaos' | 'lab'
+  readonly #events: ClusterEvent[] = []
+  readonly #lasting = new Map<EventId, { readonly fault: Fault; readonly node: number }>()
+  #count = 0
+
+  constructor(tool: 'chaos' | 'lab') {
+    this.#tool = tool
+  }
+
+  get all(): readonly ClusterEvent[] {
+    return this.#events
+  }
+
+  readonly add = (action: Action, node: number): void => {
+    const id = `${this.#tool}.${++this.#count}`
+    const ended = [...this.#lasting].filter(
+      ([, each]) => each.node === node && remedyOf(each.fault) === action,
+    )
+    for (const [faultId] of ended) this.#lasting.delete(faultId)
+    if (isFault(action)) this.#lasting.set(id, { fault: action, node })
+    this.#events.push({
+      v: 1,
+      id,
+      time: Date.now(),
+      node,
+      kind: isFault(action) ? 'fault.injected' : 'fault.ended',
+      about: { nodes: [node] },
+      cause: ended[0]?.[0] ?? null,
+      certainty: 'known',
+      by: null,
+      facts: { tool: this.#tool, action },
+      cost: {},
+    })
+    if (this.#events.length > eventsMax) this.#events.shift()
+  }
+}

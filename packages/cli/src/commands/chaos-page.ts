@@ -1,0 +1,99 @@
+/** The report of a chaos run as one HTML file: the verdict, the faults, and what the nodes' journals tell of them. */
+import { writeFile } from 'node:fs/promises'
+import { describeEvents } from '@trimaran/admin/events'
+import type { Verdict } from '@trimaran/chaos/history'
+import { clock } from '@trimaran/chaos/history-file'
+import type { Scenario } from '@trimaran/chaos/scenarios/scenario'
+import { withClient } from '@trimaran/client'
+import type { ClusterEvent } from '@trimaran/common'
+import { reportOf, type Report, type ReportTable } from '@trimaran/journal/report'
+import { capital, duration, figure, nodes } from '@trimaran/journal/words'
+import { headlineOf } from './chaos-report.ts'
+import type { Stage } from './chaos-stage.ts'
+
+export interface PlayedRun {
+  readonly scenario: Scenario
+  readonly seed: number
+  readonly stage: Stage
+  readonly verdict: Verdict
+  readonly countLeaderAcks: boolean
+  readonly faults: readonly ClusterEvent[]
+  readonly sinceMs: number
+}
+
+/** The cluster must still run, since its nodes are asked for their journals. */
+export async function writeReport(path: string, run: PlayedRun): Promise<void> {
+  const { scenario, seed, stage, verdict, sinceMs } = run
+  const { events, notes } = await journalOf(run)
+  const report = reportOf({
+    title: `Chaos run ${scenario.name}, seed ${seed}`,
+    ...headlineOf(verdict, run.countLeaderAcks),
+    paragraphs: [`${capital(scenario.words)}.`, ...notes],
+    figures: figuresOf(verdict),
+    tables: tablesOf(verdict),
+    events: [...run.faults, ...events],
+    nodes: stage.target.nodes,
+    sinceMs,
+    untilMs: Date.now(),
+  })
+  await writeFile(path, report)
+}
+
+async function journalOf({
+  stage,
+  sinceMs,
+}: PlayedRun): Promise<{ events: readonly ClusterEvent[]; notes: string[] }> {
+  const { bootstrapServers: bootstrapServer, security } = stage
+  try {
+    const { events, silent, unable, isCut } = await withClient(
+      { bootstrapServer, security, retryTimeoutMs: 5000 },
+      client => describeEvents(client, { sinceMs, patienceMs: 5000 }),
+    )
+    const missing = [...silent, ...unable]
+    const notes = [
+      ...(missing.length === 0 ? [] : [`No journal came from ${nodes(missing)}.`]),
+      ...(isCut ? ['The oldest events are left out.'] : []),
+    ]
+    return { events, notes }
+  } catch (error) {
+    return { events: [], notes: [`The journals could not be read: ${(error as Error).message}`] }
+  }
+}
+
+function figuresOf({
+  records,
+  lost,
+  duplicated,
+  reordered,
+  transactions,
+  progress,
+}: Verdict): NonNullable<Report['figures']> {
+  return [
+    ['Acknowledged', figure(records.acknowledged)],
+    ['Lost', figure(lost), lost > 0],
+    ['Duplicated', figure(duplicated), duplicated > 0],
+    ['Reordered', figure(reordered), reordered > 0],
+    ...(transactions.committed === 0 ? [] : [['Commits', figure(transactions.committed)] as const]),
+    ['Faults', figure(progress.faults)],
+    ['No progress, median', duration(progress.silenceMedianMs)],
+    ['At most', duration(progress.silenceMaxMs)],
+  ]
+}
+
+const tablesOf = ({ evidence, progress }: Verdict): ReportTable[] => [
+  ...evidence.map(({ id, what, operations }) => ({
+    title: `${id}: ${what}`,
+    head: ['Into the run', 'Client', 'Operation'],
+    rows: operations.map(each => [clock(each.at).trim(), each.process, each.what]),
+  })),
+  {
+    title: 'Faults',
+    head: ['Into the run', 'Fault', 'Node', 'Longest time without an acknowledgement'],
+    rows: progress.each.map(({ fault, silenceMs }) => [
+      clock(fault.at).trim(),
+      fault.what,
+      String(fault.node),
+      duration(silenceMs),
+    ]),
+  },
+]

@@ -1,0 +1,69 @@
+import { expect, test } from 'vitest'
+import { reportOf } from '../src/report.ts'
+
+const event = (id, time, kind, about, facts, cause = null) => ({
+  v: 1,
+  id,
+  time,
+  node: 1,
+  kind,
+  about,
+  cause,
+  certainty: 'known',
+  by: null,
+  facts,
+  cost: {},
+})
+const frame = {
+  title: 'A run',
+  headline: 'All is well.',
+  severity: 'good',
+  nodes: [1, 2],
+  sinceMs: 0,
+  untilMs: 10_000,
+}
+
+test('a fault is the first cause of what the nodes tell', () => {
+  const page = reportOf({
+    ...frame,
+    events: [
+      event('chaos.1', 5000, 'fault.injected', { nodes: [2] }, { tool: 'chaos', action: 'kill' }),
+      event('m9.1', 5002, 'peer.gone', { nodes: [2] }, { wasSilent: false }),
+    ],
+  })
+  expect(page).toMatch(/--depth:0">.*The chaos run killed node 2.*\n.*--depth:1">.*Node 2 stopped/)
+  expect(page).toMatch(/class="span bad" style="left:50\.02%;width:49\.98%"[^>]* href="#m9\.1"/)
+})
+
+test("users' text stays text, wherever it stands", () => {
+  const text = '"><script>x</script>\x1b[2J\u202e'
+  const page = reportOf({
+    ...frame,
+    title: text,
+    headline: text,
+    paragraphs: [text],
+    figures: [[text, text]],
+    tables: [{ title: text, head: [text], rows: [[text]] }],
+    events: [
+      event(
+        text,
+        5,
+        'group.stalled',
+        { group: text },
+        { type: text, members: 1, lag: 1, idleMs: 1 },
+      ),
+    ],
+  })
+  for (const part of ['<script', '\x1b', '\u202e']) expect(page).not.toContain(part)
+  expect(page).toContain('<h1>&#34;&#62;&#60;script&#62;x&#60;/script&#62;\\x1b[2J\\u202e</h1>')
+  expect(page).toContain('<li id="&#34;&#62;')
+})
+
+test('a report keeps the newest 300 incidents, and says so', () => {
+  const events = Array.from({ length: 301 }, (_, at) =>
+    event(`lab.${at}`, at, 'fault.injected', { nodes: [2] }, { tool: 'lab', action: 'pause' }),
+  )
+  const page = reportOf({ ...frame, events })
+  expect(page).toContain('301 incidents, times in UTC; the first 1 are left out')
+  expect(page).not.toContain('<li id="lab.0"')
+})
