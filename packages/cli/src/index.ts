@@ -24,7 +24,9 @@ export type {
 export type { Connect } from '@trimaran/cluster/testkit/clients'
 export { LocalCluster, startCluster } from '@trimaran/cluster/testkit/local-cluster'
 export type { Content, RecordBytes, Seed, StoredRecord } from '@trimaran/cluster/testkit/record'
+export type { EventFilter } from '@trimaran/cluster/in-process/event-log'
 export type {
+  Events,
   RecordsOptions,
   TestCluster,
   TopicOptions,
@@ -32,7 +34,7 @@ export type {
   WaitOptions,
 } from '@trimaran/cluster/testkit/test-cluster'
 export { ClusterError } from '@trimaran/common'
-export type { ClusterErrorCode, NodeId } from '@trimaran/common'
+export type { ClusterErrorCode, ClusterEvent, NodeId } from '@trimaran/common'
 export { ClusterNode } from '@trimaran/server'
 export type {
   BrokerStateName,

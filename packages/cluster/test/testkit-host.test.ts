@@ -35,6 +35,7 @@ test('workers have clusters of their own, and names that do not collide', async 
   await a?.createTopic({ name: 'orders', partitions: 1, records: [{ key: 'a' }] })
   await b?.createTopic({ name: 'orders', partitions: 2 })
   await b?.kill(1)
+  expect(await a?.events.until('topic.created')).toEqual(a?.events.all({ topic: 'orders' })[0])
   expect(await a?.records('orders')).toMatchObject([{ key: 'a' }])
   await Promise.all(leases.map(lease => lease.end()))
   await using next = (await begun(one)).cluster

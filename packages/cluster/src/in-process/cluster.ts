@@ -1,4 +1,10 @@
-import { ClusterError, type LogEvent, type NodeId, randomUuid } from '@trimaran/common'
+import {
+  ClusterError,
+  type ClusterEvent,
+  type LogEvent,
+  type NodeId,
+  randomUuid,
+} from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import { storedClusterId } from '@trimaran/server/config/data-directory'
 import type { VoterAddress } from '@trimaran/server/config/listeners'
@@ -12,6 +18,7 @@ import { warn, warnOfExtraArguments } from '../warnings.ts'
 import { Access } from './access.ts'
 import { Admin } from './admin.ts'
 import { ClusterClock } from './cluster-clock.ts'
+import { type EventFilter, EventLog } from './event-log.ts'
 import { type ClusterReport, explain } from './explain.ts'
 import { failingRule, type FailNextOptions } from './failing-rule.ts'
 import { timersMove } from './fake-timers.ts'
@@ -112,6 +119,7 @@ export class Cluster implements AsyncDisposable {
   readonly #security: ClusterSecurity | null
   readonly #access = new Access(this.#admin)
   readonly #refusals = new Refusals()
+  readonly #events = new EventLog()
   readonly #maintenance = new Maintenance(this.#admin, this.#topics)
   /** The voters that the quorum began with. */
   readonly #founderIds: readonly NodeId[]
@@ -140,6 +148,7 @@ export class Cluster implements AsyncDisposable {
       clock: this.#clock,
       random,
       logEvent: this.#refusals.watching(this.#logEvent),
+      onEvent: this.#events.add,
       links: this.#links,
       requests: this.#requests,
       failed: (nodeId: NodeId, error: unknown) => this.#failed(nodeId, error),
@@ -162,6 +171,11 @@ export class Cluster implements AsyncDisposable {
   /** The client id of the cluster's own clients, whose requests `failNext` lets pass. */
   protected get ownClientId(): string {
     return testkitClientId
+  }
+
+  /** The events since the start or the last `reset`. */
+  protected findEvents(filter: EventFilter): ClusterEvent[] {
+    return this.#events.find(filter)
   }
 
   /** Client addresses of all nodes, dead ones included, as kafkajs and others want them: `['127.0.0.1:9092', …]`. */
@@ -217,6 +231,7 @@ export class Cluster implements AsyncDisposable {
     )
     this.#settings.remember()
     await this.#access.begin(this.#security?.userNames ?? [], await grants)
+    this.#forgetEvents()
     this.#endWatch = watchForgotten(this.brokers)
   }
 
@@ -337,6 +352,11 @@ export class Cluster implements AsyncDisposable {
     await this.#groups.deleteAll()
     await this.#topics.deleteAll()
     this.#refusals.clear()
+    this.#forgetEvents()
+  }
+
+  #forgetEvents(): void {
+    this.#events.clear(this.#members.image?.endOffset ?? 0)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -433,8 +453,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Describes the cluster: which nodes lead, are down, paused or cut off, which replicas are in sync, and which
-   * transactions are open. The result is an object for tests, and a text for people.
+   * Describes the cluster: which nodes lead, are down, paused or cut off, which replicas are in sync, which
+   * transactions are open, and what has led to that. The result is an object for tests, and a text for people.
    */
   explain(): ClusterReport {
     return explain({
@@ -444,6 +464,7 @@ export class Cluster implements AsyncDisposable {
       cuts: this.#links.cuts,
       requests: this.#requests,
       refusals: this.#refusals.all,
+      events: this.#events.find(),
       clockAheadMs: this.#clock.aheadMs,
     })
   }

@@ -1,5 +1,7 @@
 import { isAbsolute } from 'node:path'
-import type { NodeId, Offset } from '@trimaran/common'
+import type { ClusterEvent, NodeId, Offset } from '@trimaran/common'
+import { Story } from '@trimaran/journal/story'
+import { textOf as incidentsText } from '@trimaran/journal/text'
 import { printable } from '@trimaran/common/printable'
 import { explainStatus, leaderlessLines, type LeaderlessReport } from '@trimaran/server/leaderless'
 import type { NodeStatus, PartitionStatus } from '@trimaran/server/node/node-status'
@@ -29,6 +31,8 @@ export interface ClusterReport {
   readonly failing: readonly FailingReport[]
   /** The latest operations that ACLs have denied and logins that have failed, since the start or the last `reset`. */
   readonly refusals: readonly Refusal[]
+  /** The last 100 events of the journal since the start or the last `reset`. */
+  readonly events: readonly ClusterEvent[]
   /** The wall clock is this far ahead of the machine's. A negative value means that it is behind. */
   readonly clockAheadMs: number
   toString(): string
@@ -77,6 +81,10 @@ export interface FailingReport {
   readonly topic: string | null
 }
 
+const eventsMax = 100
+/** A failing test's message has room for so many causes with their effects. */
+const incidentsMax = 6
+
 export function explain(sources: {
   readonly clusterId: string
   readonly controller: NodeId | null
@@ -84,6 +92,7 @@ export function explain(sources: {
   readonly cuts: readonly Cut[]
   readonly requests: RequestFaults
   readonly refusals: readonly Refusal[]
+  readonly events: readonly ClusterEvent[]
   readonly clockAheadMs: number
 }): ClusterReport {
   const { clusterId, controller, members, cuts, requests, refusals, clockAheadMs } = sources
@@ -112,9 +121,16 @@ export function explain(sources: {
       topic: rule.topic ?? null,
     })),
     refusals,
+    events: sources.events.slice(-eventsMax),
     clockAheadMs,
   }
-  return { ...report, toString: () => textOf(report) }
+  const paused = nodes.filter(({ state }) => state === 'paused').map(({ nodeId }) => nodeId)
+  return { ...report, toString: () => textOf(report) + storyText(sources.events, paused) }
+}
+
+function storyText(events: readonly ClusterEvent[], paused: readonly NodeId[]): string {
+  const story = incidentsText(new Story(events, { paused }), { incidentsMax })
+  return story === '' ? '' : `\n\nWhat happened last (UTC):\n${story}`
 }
 
 const bootstrapServersOf = (nodes: readonly NodeReport[]): string =>

@@ -1,5 +1,5 @@
 import { ClusterError, randomUuid } from '@trimaran/common'
-import type { Clock, LogEvent, NodeId, Random } from '@trimaran/common'
+import type { Clock, ClusterEvent, LogEvent, NodeId, Random } from '@trimaran/common'
 import type { ServerConfig } from '@trimaran/server/config/server-config'
 import type { VoterAddress } from '@trimaran/server/config/listeners'
 import type { ClusterNode } from '@trimaran/server/node'
@@ -20,6 +20,7 @@ export interface MemberContext {
   readonly clock: Clock
   readonly random: Random
   readonly logEvent: LogEvent
+  readonly onEvent: (event: ClusterEvent) => void
   readonly links: LinkFaults
   readonly requests: RequestFaults
   /** The node has halted itself. */
@@ -93,6 +94,7 @@ export class Member {
       logEvent: (level, phrase, fields) => logEvent(level, phrase, { nodeId, ...fields }),
       openStorage: async () => {
         const storage = await this.#openStorage()
+        storage.journal.subscribe(this.#context.onEvent)
         return { ...storage, store: gate.store(storage.store) }
       },
       onFatal: error => this.#context.failed(nodeId, error),

@@ -9,6 +9,7 @@ const immediateVerbs: ReadonlySet<string> = new Set([
   'controller',
   'coordinatorOf',
   'credentials',
+  'events.all',
   'explain',
   'failNext',
   'groupIds',
@@ -63,7 +64,8 @@ export class Loan {
         const verb = `${prefix}${String(key)}`
         if (typeof member === 'function')
           return (...args: unknown[]) => this.#call(verb, () => member.apply(owner, args))
-        if (verb === 'clock' || verb === 'until') return this.#guarded(member as object, `${verb}.`)
+        if (['clock', 'events', 'until'].includes(verb))
+          return this.#guarded(member as object, `${verb}.`)
         if (this.#isOver && verb !== 'clusterId') throw testHasEnded(verb)
         return member
       },

@@ -2,11 +2,12 @@ import { ClusterError } from '@trimaran/common'
 import { count } from '@trimaran/common/tool'
 import { Cluster, type StartClusterOptions } from '../index.ts'
 import { check, is, isObject, may, tolerating } from '../in-process/arguments.ts'
+import { filterOf } from '../in-process/event-log.ts'
 import { warnOfExtraArguments } from '../warnings.ts'
 import { Clients, type Connect } from './clients.ts'
 import type { ConsumerErrors } from './consumer-errors.ts'
 import { encodeSeed, type Seed, type StoredRecord, toStored } from './record.ts'
-import type { RecordsOptions, TestCluster, TopicOptions, Until } from './test-cluster.ts'
+import type { Events, RecordsOptions, TestCluster, TopicOptions, Until } from './test-cluster.ts'
 import { TopicAccess } from './topic-access.ts'
 import { areOptions, ClusterWaits, duration } from './until.ts'
 
@@ -73,9 +74,14 @@ export class LocalCluster extends Cluster implements TestCluster {
     cluster: this,
     topics: () => this.#access,
     waitMs: () => this.waitMs,
+    events: filter => this.findEvents(filter),
     errors: this.#clients.errors,
   })
   readonly until: Until = this.#clusterWaits
+  readonly events = {
+    all: (filter = {}) => this.findEvents(filterOf('events.all', filter)),
+    until: (filter, options) => this.#clusterWaits.event(filter, options),
+  } as Events
 
   static {
     const counts = { createTopic: 1, records: 2, reset: 0, stop: 1, disconnect: 0 }

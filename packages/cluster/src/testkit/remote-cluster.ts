@@ -144,6 +144,11 @@ export class RemoteCluster implements TestCluster {
     nowMs: this.#now('clock.nowMs'),
   }
 
+  readonly events: TestCluster['events'] = {
+    all: this.#now('events.all'),
+    until: this.#later('events.until'),
+  }
+
   // Records are encoded and decoded in this process.
 
   get connect(): Connect {

@@ -1,5 +1,6 @@
-import type { NodeId } from '@trimaran/common'
+import type { ClusterEvent, EventKind, NodeId } from '@trimaran/common'
 import type { Cluster, NewTopicOptions } from '../index.ts'
+import type { EventFilter } from '../in-process/event-log.ts'
 import type { Connect } from './clients.ts'
 import type { Seed, StoredRecord } from './record.ts'
 
@@ -62,6 +63,8 @@ export interface TestCluster extends Shared, AsyncDisposable {
   readonly connect: Connect
   /** Waits that end with what was waited for, or with an error that says what was there instead. */
   readonly until: Until
+  /** What the nodes have entered into their journals since the start or the last `reset`. */
+  readonly events: Events
   /** How long waits, `produce` and `records` may take by default. In a fixture they end before the test does. */
   waitMs: number
 }
@@ -98,4 +101,17 @@ export interface Until {
   members(group: string, count: number, options?: WaitOptions): Promise<void>
   /** Waits until the partition has a leader that runs; resolves with its id. */
   leader(topic: string, partition: number, options?: WaitOptions): Promise<NodeId>
+}
+
+/** The journal of a cluster. A kind alone stands for the filter `{ kind }`. */
+export interface Events {
+  /** Returns the events that fit, the oldest first. */
+  all<Kind extends EventKind = EventKind>(
+    filter?: Kind | EventFilter<Kind>,
+  ): Extract<ClusterEvent, { kind: Kind }>[]
+  /** Resolves with the first event that fits, which may have happened already: `until({ kind: 'isr.shrunk', topic: 'orders' })`. */
+  until<Kind extends EventKind = EventKind>(
+    filter: Kind | EventFilter<Kind>,
+    options?: WaitOptions,
+  ): Promise<Extract<ClusterEvent, { kind: Kind }>>
 }

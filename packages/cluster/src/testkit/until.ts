@@ -1,6 +1,7 @@
-import { ClusterError, type NodeId } from '@trimaran/common'
+import { ClusterError, type ClusterEvent, type EventKind, type NodeId } from '@trimaran/common'
 import type { Cluster, TransactionReport } from '../index.ts'
 import { check, is, isObject, may } from '../in-process/arguments.ts'
+import { type EventFilter, filterOf } from '../in-process/event-log.ts'
 import { checkPartition } from '../in-process/option-rules.ts'
 import { stoppedError } from '../in-process/waits.ts'
 import { shown, warn, warnOfExtraArguments } from '../warnings.ts'
@@ -24,6 +25,7 @@ interface Sources {
   readonly cluster: Cluster
   readonly topics: () => TopicAccess
   readonly waitMs: () => number
+  readonly events: (filter: EventFilter) => readonly ClusterEvent[]
   readonly errors: ConsumerErrors
 }
 
@@ -62,7 +64,7 @@ export class ClusterWaits implements Until {
     options?: WaitOptions,
   ): Promise<StoredRecord<Value>[]> {
     const { cluster, topics } = this.#sources
-    const timeoutMs = this.#limit('stored', options)
+    const timeoutMs = this.#limit('until.stored', options)
     checkCount('stored', count)
     const untilMs = performance.now() + timeoutMs
     const wanted = `${text(count, 'record')} in topic ${topic}`
@@ -80,7 +82,7 @@ export class ClusterWaits implements Until {
 
   async consumed(group: string, topic?: string, options?: WaitOptions): Promise<void> {
     const { cluster } = this.#sources
-    await this.#until(this.#limit('consumed', options), {
+    await this.#until(this.#limit('until.consumed', options), {
       look: () => (cluster.lagOf(group, topic) === 0 ? true : null),
       wanted: `group ${group} to commit all of ${topic === undefined ? 'its topics' : `topic ${topic}`}`,
       seen: () => {
@@ -98,7 +100,7 @@ export class ClusterWaits implements Until {
   async members(group: string, count: number, options?: WaitOptions): Promise<void> {
     const { cluster } = this.#sources
     checkCount('members', count)
-    await this.#until(this.#limit('members', options), {
+    await this.#until(this.#limit('until.members', options), {
       look: () => (cluster.membersOf(group) === count ? true : null),
       wanted: `group ${group} to have ${text(count, 'member')}`,
       seen: () =>
@@ -111,13 +113,24 @@ export class ClusterWaits implements Until {
   async leader(topic: string, partition: number, options?: WaitOptions): Promise<NodeId> {
     const { cluster } = this.#sources
     checkPartition('until.leader', topic, partition)
-    return this.#until(this.#limit('leader', options), {
+    return this.#until(this.#limit('until.leader', options), {
       look: () => cluster.leaderOf(topic, partition),
       wanted: `a leader of partition ${partition} of topic ${topic}`,
       seen: () =>
         cluster.topicNames().includes(topic)
           ? 'it has none'
           : `there is no such topic; ${listed('topic', cluster.topicNames())}`,
+    })
+  }
+
+  async event(given: EventKind | EventFilter, options?: WaitOptions): Promise<ClusterEvent> {
+    const { events } = this.#sources
+    const filter = filterOf('events.until', given)
+    const { after, ...asked } = filter
+    return this.#until(this.#limit('events.until', options), {
+      look: () => events(filter)[0] ?? null,
+      wanted: `an event with ${shown(asked)}${after === undefined ? '' : ` after ${after.id}`}`,
+      seen: () => `none fits; ${listed('kind', [...new Set(events({}).map(({ kind }) => kind))])}`,
     })
   }
 
@@ -184,8 +197,7 @@ export class ClusterWaits implements Until {
     }
   }
 
-  #limit(verb: keyof Until, options: WaitOptions = {}): number {
-    const name = `until.${verb}`
+  #limit(name: string, options: WaitOptions = {}): number {
     if (!areOptions(name, options)) return this.#sources.waitMs()
     check(name, { timeoutMs: may(duration) }, options, { timeout: 'timeoutMs' })
     return options.timeoutMs ?? this.#sources.waitMs()

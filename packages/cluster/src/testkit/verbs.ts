@@ -16,6 +16,8 @@ export const plainVerbs = [
   'createTopic',
   'deleteGroup',
   'deleteTopic',
+  'events.all',
+  'events.until',
   'expire',
   'groupIds',
   'heal',
