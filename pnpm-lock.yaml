@@ -238,6 +238,9 @@ importers:
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
+      '@trimaran/console':
+        specifier: workspace:*
+        version: link:../console
       '@trimaran/journal':
         specifier: workspace:*
         version: link:../journal

@@ -52,7 +52,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'security',
     'journal',
   ],
-  chaos: ['common', 'protocol', 'client', 'server', 'cluster', 'admin', 'journal'],
+  chaos: ['common', 'protocol', 'client', 'server', 'cluster', 'admin', 'journal', 'console'],
   perf: ['common', 'protocol', 'client'],
   admin: ['client', 'common', 'journal', 'protocol'],
   terminal: ['client', 'common', 'server'],

@@ -9,6 +9,7 @@ import { consume, produce } from './program/data.ts'
 import { dumpLog } from './program/dump-log.ts'
 import { firstHelp } from './program/first-help.ts'
 import { groups } from './program/groups.ts'
+import { lab } from './program/lab.ts'
 import { perf } from './program/perf.ts'
 import { reassign } from './program/reassign.ts'
 import { completion, script, scripts } from './program/scripts.ts'
@@ -36,6 +37,7 @@ const verbs: readonly Verb[] = [
   start,
   perf,
   chaos,
+  lab,
   scripts,
   script,
   acls,

@@ -6,6 +6,7 @@ import { watchGroups } from './groups/watch.ts'
 import { moveRoutes } from './moves/routes.ts'
 import { nodeRoutes } from './nodes/routes.ts'
 import { recordRoutes } from './records/routes.ts'
+import type { labRoutes } from './lab.ts'
 import type { AnswerFrom, PathOf, PreviewFrom, RouteTable, Scope, SentTo } from './route.ts'
 import { samplerOf } from './sampler.ts'
 import { settingRoutes } from './settings/routes.ts'
@@ -27,7 +28,7 @@ export const routes = {
 /** With `console.always.on`, these are given to `shared` before the first visit. */
 export const alwaysOn: readonly ((scope: Scope) => unknown)[] = [watchGroups, samplerOf]
 
-export type Routes = typeof routes
+export type Routes = typeof routes & ReturnType<typeof labRoutes>
 export type GetPath = PathOf<Routes, 'get'>
 export type StreamPath = PathOf<Routes, 'stream'>
 export type DownloadPath = PathOf<Routes, 'download'>

@@ -53,7 +53,19 @@ function markupOf(part: Part): string {
 const markup = (pieces: TemplateStringsArray, ...parts: readonly Part[]): Markup =>
   new Markup(pieces.map((piece, at) => piece + markupOf(parts[at] ?? null)).join(''))
 
-const stamp = (timeMs: number): string => new Date(timeMs).toJSON() ?? ''
+// Swedish writes dates as ISO 8601 does.
+const utc = new Intl.DateTimeFormat('sv', {
+  timeZone: 'UTC',
+  year: 'numeric',
+  month: '2-digit',
+  day: '2-digit',
+  hour: '2-digit',
+  minute: '2-digit',
+  second: '2-digit',
+  fractionalSecondDigits: 3,
+})
+/** Writes `2026-12-26 02:50:56.413`. */
+const stamp = (timeMs: number): string => utc.format(timeMs).replace(',', '.')
 const clock = (timeMs: number): string => stamp(timeMs).slice(11, 23)
 const sign = (severity: Severity): Markup => markup`<i class="sign ${severity}"></i>`
 
@@ -74,7 +86,7 @@ export function reportOf(report: Report): string {
   )
   const incidents = all.slice(-incidentsMax)
   const shown = new Set(incidents.flatMap(({ steps }) => steps.map(({ event }) => event.id)))
-  const period = `${stamp(sinceMs).slice(0, 19).replace('T', ' ')} UTC, for ${duration(untilMs - sinceMs)}`
+  const period = `${stamp(sinceMs).slice(0, 19)} UTC, for ${duration(untilMs - sinceMs)}`
   const left = all.length - incidents.length
   return markup`<!doctype html>
 <html lang="en">
@@ -116,9 +128,7 @@ function timeline(
   }
   const [from, to] = spanMs > 86_400_000 ? [5, 16] : [11, 19]
   const ticks = Array.from({ length: tickCount }, (_, at) =>
-    stamp(sinceMs + (spanMs * at) / tickCount)
-      .slice(from, to)
-      .replace('T', ' '),
+    stamp(sinceMs + (spanMs * at) / tickCount).slice(from, to),
   )
   return markup`<section class="card"><h2>Timeline</h2><div class="lanes">
 <span></span><div class="ticks">${ticks.map(text => markup`<span>${text}</span>`)}</div>

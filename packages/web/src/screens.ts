@@ -30,7 +30,7 @@ const screens: Readonly<Record<string, ComponentType<never>>> = {
 }
 
 /** The lab's controls, under every screen. */
-export const Dock = lazy(async () => () => null)
+export const Dock = lazy(async () => (await import('./lab/dock.tsx')).Dock)
 
 export function screenAt(path: readonly string[]) {
   for (const [pattern, screen] of Object.entries(screens)) {

@@ -95,12 +95,17 @@ export async function writeOnce(
   return false
 }
 
-class Sender {
+type SenderOptions = Pick<PartitionWriterOptions, 'client' | 'partition' | 'acks'> & {
+  readonly topic: Pick<LoadTopic, 'name'>
+}
+
+/** Sends one batch at a time to one partition. */
+export class Sender {
   readonly #producer: Producer
   readonly #partition: number
   #delivery: Delivery | null = null
 
-  private constructor({ client, topic, partition, acks }: PartitionWriterOptions) {
+  private constructor({ client, topic, partition, acks }: SenderOptions) {
     this.#partition = partition
     this.#producer = new Producer(client, {
       topic: topic.name,
@@ -111,7 +116,7 @@ class Sender {
     })
   }
 
-  static async open(options: PartitionWriterOptions): Promise<Sender> {
+  static async open(options: SenderOptions): Promise<Sender> {
     const sender = new Sender(options)
     await sender.#producer.open()
     return sender

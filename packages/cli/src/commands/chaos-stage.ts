@@ -1,20 +1,15 @@
 /** Decides which cluster a chaos run strikes, and prepares it. */
-import { mkdtempSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { withClient, type ClientSecurity } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
 import type { ComposeCluster } from '@trimaran/cluster/containers/compose-cluster'
 import { LocalNodes } from '@trimaran/cluster/processes/local-nodes'
-import { respawnSync, stopNodes } from '@trimaran/cluster/processes/processes'
+import { respawnSync } from '@trimaran/cluster/processes/processes'
 import { Prng } from '@trimaran/common'
 import { count, UsageError, parseOverrides } from '@trimaran/common/tool'
 import { ProcessCluster } from '@trimaran/cluster/processes/process-cluster'
-import { newCluster, startNodes } from '@trimaran/cluster/processes/startup'
 import { isFault, isHarm, meansOf } from '@trimaran/chaos/faults'
 import { cleaningSettings } from '@trimaran/chaos/load/topics'
 import { transactionSettings } from '@trimaran/chaos/load/transaction-writer'
-import { LinkNetwork } from '@trimaran/chaos/network/link-network'
 import type { Progress } from '@trimaran/chaos/progress'
 import type { Rescue } from '@trimaran/chaos/run'
 import type { Scenario } from '@trimaran/chaos/scenarios/scenario'
@@ -24,6 +19,7 @@ import { LocalTarget } from '@trimaran/chaos/targets/local-target'
 import { NodeFiles } from '@trimaran/chaos/targets/node-files'
 import { RemoteTarget, type Injector } from '@trimaran/chaos/targets/remote-target'
 import type { Target } from '@trimaran/chaos/targets/target'
+import { TemporaryCluster } from '@trimaran/chaos/targets/temporary-cluster'
 import {
   composeCommand,
   howToStart,
@@ -273,50 +269,33 @@ async function temporaryStage(
     ...Object.entries(scenario.settings ?? {}),
     ...parseOverrides(options.override),
   ]
-  const state = newCluster(nodes, port)
-  const directory = mkdtempSync(join(tmpdir(), 'trimaran-chaos-'))
-  const cluster = new ProcessCluster(directory, state)
-  cluster.killOnExit()
+  const hasProxies = means.includes('proxy')
+  const cluster = await TemporaryCluster.prepare({ purpose: 'chaos', nodes, port, hasProxies })
+  const { bootstrapServers, processes, network } = cluster
+  const { directory } = processes
   const files = means.includes('files') ? new NodeFiles(directory, new Prng(seed)) : null
-  let network: LinkNetwork | null = null
-  const stop = async (keepsFiles: boolean): Promise<void> => {
-    await progress.waitFor('the nodes to stop', () => stopNodes(directory, cluster.nodeIds))
-    network?.close()
-    cluster.destroy({ keepsFiles })
-  }
+  const stop = (keepsFiles: boolean): Promise<void> =>
+    progress.waitFor('the nodes to stop', () => cluster.close({ keepsFiles }))
   try {
-    if (means.includes('proxy')) network = await LinkNetwork.open(state)
-    const links = network
-    const bootstrapServers =
-      links === null
-        ? cluster.bootstrapServers
-        : cluster.nodeIds.map(id => links.clientAddress(id)).join(',')
     announce(
       context,
       `a temporary one of ${count(nodes, 'node')} in ${directory}`,
       bootstrapServers,
     )
     if (note !== null) say(`          ${dim(note)}`)
-    await progress.waitFor('the nodes to start', () =>
-      startNodes(
-        directory,
-        state,
-        state.nodes,
-        node => new Map([...(links?.settingsOf(node) ?? []), ...settings]),
-      ),
-    )
-    return {
-      kind: 'temporary',
-      bootstrapServers,
-      target: new LocalTarget(cluster, topics, links, files),
-      leave: async outcome => {
-        await stop(outcome === 'evidence')
-        return outcome === 'evidence' ? [dim(`The nodes' data and logs are in ${directory}.`)] : []
-      },
-    }
+    await progress.waitFor('the nodes to start', () => cluster.start(settings))
   } catch (error) {
     await stop(false)
     throw error
+  }
+  return {
+    kind: 'temporary',
+    bootstrapServers,
+    target: new LocalTarget(processes, topics, network, files),
+    leave: async outcome => {
+      await stop(outcome === 'evidence')
+      return outcome === 'evidence' ? [dim(`The nodes' data and logs are in ${directory}.`)] : []
+    },
   }
 }
 

@@ -1,0 +1,287 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { ResponseStatus } from '@trimaran/admin/client'
+import { alterConfigs, topicResource } from '@trimaran/admin/configs'
+import { createTopics } from '@trimaran/admin/topics'
+import { outcomeText, withClient } from '@trimaran/client'
+import { until } from '@trimaran/cluster/processes/wait-until'
+import { CliError, count } from '@trimaran/common/tool'
+import type {
+  LabAction,
+  LabControls,
+  LabState,
+  LessonState,
+  Pace,
+  Tally,
+} from '@trimaran/console/lab'
+import type { PartitionStatus } from '@trimaran/server'
+import { isFault, type Action, type Fault } from '../faults.ts'
+import { Nemesis } from '../nemesis.ts'
+import { LocalTarget } from '../targets/local-target.ts'
+import type { TemporaryCluster } from '../targets/temporary-cluster.ts'
+import { lessons, type Bench, type Lesson, type Step } from './lessons.ts'
+import { Orders, partitions, topic } from './orders.ts'
+
+export const labNodes = 3
+
+/** Leaders go back soon, so that a student sees it. */
+export const labSettings = {
+  'test.faults': 'true',
+  'leader.imbalance.check.interval.seconds': '30',
+  'offsets.topic.num.partitions': '3',
+}
+
+/** Retention keeps a lab that is forgotten from filling the disk. */
+const topicSettings = {
+  'min.insync.replicas': '2',
+  'unclean.leader.election.enable': 'false',
+  'segment.bytes': String(8 * 1024 * 1024),
+  'retention.bytes': String(32 * 1024 * 1024),
+}
+
+const lookEveryMs = 250
+const lingerMs = 2000
+const stepTimeoutMs = 60_000
+
+export interface LabOptions {
+  readonly pace: Pace
+  /** Hears of each fault and remedy just before it is carried out. */
+  readonly onAction: (action: Action, node: number) => void
+}
+
+interface Course {
+  readonly lesson: Lesson
+  readonly bench: Bench
+  readonly steps: readonly Step[]
+  readonly sinceMs: number
+  readonly before: Tally
+  step: number
+  result: string | null
+}
+
+/** A throw-away cluster under load, and what a person can do to it. */
+export class Lab implements LabControls {
+  readonly #cluster: TemporaryCluster
+  readonly #nemesis: Nemesis
+  readonly #orders: Orders
+  readonly #usualPace: Pace
+  #partitions: readonly PartitionStatus[] = []
+  #course: Course | null = null
+  #busyWith: string | null = null
+  #failure: string | null = null
+  #isClosed = false
+
+  constructor(cluster: TemporaryCluster, { pace, onAction }: LabOptions) {
+    this.#cluster = cluster
+    this.#usualPace = pace
+    this.#nemesis = new Nemesis(
+      new LocalTarget(cluster.processes, [topic], cluster.network),
+      onAction,
+    )
+    this.#orders = new Orders(cluster.bootstrapServers, pace, () => this.#partitions)
+  }
+
+  async open(): Promise<void> {
+    const wanted = {
+      name: topic,
+      partitions,
+      replicationFactor: labNodes,
+      configs: Object.entries(topicSettings),
+    }
+    requireDone(await withClient(this.#clientOptions, client => createTopics(client, [wanted])))
+    this.#orders.start()
+    void this.#watch()
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    await this.#orders.close()
+  }
+
+  get state(): LabState {
+    const nodes = this.#nemesis.nodes.map(id => {
+      const faults = this.#nemesis.troubles.get(id) ?? new Set<Fault>()
+      return { id, faults: [...faults], can: actionsFor(faults) }
+    })
+    return {
+      topic,
+      nodes,
+      pace: this.#orders.pace,
+      tally: this.#orders.tally,
+      lessons: lessons.map(({ title }) => title),
+      lesson: this.#course === null ? null : stateOf(this.#course),
+      busyWith: this.#busyWith,
+      failure: this.#failure,
+    }
+  }
+
+  act(action: LabAction, node: number): void {
+    const can = this.state.nodes.find(({ id }) => id === node)?.can
+    if (can === undefined) throw new CliError(`The lab has no node ${node}.`)
+    if (!can.includes(action))
+      throw new CliError(`Node ${node} cannot be given ${action} now, only ${can.join(', ')}.`)
+    this.#work(`${action} node ${node}`, () => {
+      // The steps of a lesson count on the faults that they have made, and on no others.
+      this.#course = null
+      return this.#act(action, node)
+    })
+  }
+
+  setPace(pace: Pace): void {
+    this.#orders.pace = pace
+  }
+
+  beginLesson(number: number): void {
+    const lesson = lessons[number - 1]
+    if (lesson === undefined)
+      throw new CliError(`There are lessons 1 to ${lessons.length}, and no lesson ${number}.`)
+    this.#work('getting the cluster ready', async () => {
+      this.#course = null
+      await this.#mend()
+      if (this.#orders.pace.recordsPerSecond === 0)
+        this.setPace({ ...this.#usualPace, acks: 'all' })
+      const bench = this.#benchFor(await this.#nemesis.leader(0))
+      const steps = lesson.steps(bench)
+      this.#course = {
+        lesson,
+        bench,
+        steps,
+        sinceMs: Date.now(),
+        before: this.#orders.tally,
+        step: 0,
+        result: null,
+      }
+    })
+  }
+
+  nextStep(): void {
+    const course = this.#course
+    const step = course?.steps[course.step]
+    if (course === null || step === undefined)
+      throw new CliError('No lesson has a step left. Choose a lesson.')
+    this.#work(step.button, async () => {
+      await step.run(course.bench)
+      if (step === course.steps.at(-1)) course.result = await this.#resultOf(course)
+      course.step++
+    })
+  }
+
+  mend(): void {
+    this.#work('ending every fault', () => {
+      this.#course = null
+      return this.#mend()
+    })
+  }
+
+  get #clientOptions(): { readonly bootstrapServer: string } {
+    return { bootstrapServer: this.#cluster.bootstrapServers }
+  }
+
+  #work(what: string, work: () => Promise<void>): void {
+    if (this.#busyWith !== null) throw new CliError(`The lab is still busy: ${this.#busyWith}.`)
+    this.#busyWith = what
+    this.#failure = null
+    void work()
+      .catch((error: Error) => (this.#failure = error.message))
+      .finally(() => (this.#busyWith = null))
+  }
+
+  async #act(action: Action, node: number): Promise<void> {
+    if (isFault(action)) await this.#nemesis.strike(action, node)
+    else if (action !== 'back-up') await this.#nemesis.help(action, node)
+  }
+
+  async #mend(): Promise<void> {
+    await this.#nemesis.bringBack()
+    await this.#nemesis.healed()
+    await this.#configure(topicSettings)
+    this.setPace({ ...this.#orders.pace, acks: 'all' })
+    await this.#until('the records are counted', this.#orders.judgement())
+  }
+
+  async #resultOf({ lesson, before }: Course): Promise<string> {
+    await this.#mend()
+    const now = this.#orders.tally
+    const [lost, twice] = [now.lost - before.lost, now.duplicated - before.duplicated]
+    const acknowledged = count(now.acknowledged - before.acknowledged, 'acknowledged record')
+    const fate = `${lost === 0 ? 'none' : lost} of ${acknowledged} ${lost <= 1 ? 'is' : 'are'} lost`
+    return `In this lesson ${fate}${twice === 0 ? '' : `, and ${twice} are stored twice`}. ${lesson.moral}`
+  }
+
+  async #configure(settings: Readonly<Record<string, string>>): Promise<void> {
+    requireDone(
+      await withClient(this.#clientOptions, client =>
+        alterConfigs(client, [topicResource(topic)], Object.entries(settings)),
+      ),
+    )
+  }
+
+  #benchFor(leader: number): Bench {
+    const [first = 0, second = 0] = this.#nemesis.nodes.filter(id => id !== leader)
+    const watched = (): PartitionStatus | undefined =>
+      this.#partitions.find(({ partition }) => partition === 0)
+    return {
+      leader,
+      followers: [first, second],
+      act: (action, node) => this.#act(action, node),
+      configure: settings => this.#configure(settings),
+      setAcks: async acks => {
+        this.setPace({ ...this.#orders.pace, acks })
+        await sleep(lookEveryMs)
+      },
+      untilLeaderIsNot: node =>
+        this.#until(
+          'partition 0 has a new leader',
+          () => ![node, -1].includes(watched()?.leader ?? -1),
+        ),
+      untilOutOfSync: node =>
+        this.#until(`node ${node} has left the ISR`, () => watched()?.isr.includes(node) === false),
+      linger: () => sleep(lingerMs),
+    }
+  }
+
+  async #until(what: string, holds: () => boolean): Promise<void> {
+    await until(what, () => holds() || this.#isClosed, stepTimeoutMs)
+  }
+
+  async #watch(): Promise<void> {
+    for (let offset = -1; !this.#isClosed; await sleep(lookEveryMs)) {
+      const [newest] = await this.#cluster.processes.statuses()
+      if (newest === undefined || newest.metadataOffset < offset) continue
+      offset = newest.metadataOffset
+      this.#partitions = newest.partitions.filter(each => each.topic === topic)
+    }
+  }
+}
+
+function requireDone(answers: readonly ResponseStatus[]): void {
+  const failed = answers.find(({ errorCode }) => errorCode !== 0)
+  if (failed !== undefined)
+    throw new CliError(`The topic ${topic}: ${outcomeText(failed.errorCode, failed.errorMessage)}`)
+}
+
+function actionsFor(faults: ReadonlySet<Fault>): LabAction[] {
+  const link = faults.has('cut') ? 'reconnect' : 'cut'
+  // A node that is cut off would never get ready.
+  if (faults.has('kill') || faults.has('stop')) return faults.has('cut') ? ['reconnect'] : ['start']
+  if (faults.has('pause')) return ['kill', 'resume', link]
+  const hasBadDisk = faults.has('slow-disk') || faults.has('fill-disk')
+  return [
+    'kill',
+    'stop',
+    'pause',
+    link,
+    ...(hasBadDisk ? (['repair-disk'] as const) : (['slow-disk', 'fill-disk'] as const)),
+  ]
+}
+
+function stateOf({ lesson, steps, step, sinceMs, result }: Course): LessonState {
+  return {
+    number: lessons.indexOf(lesson) + 1,
+    title: lesson.title,
+    step: step + 1,
+    steps: steps.length + 1,
+    text: steps[step]?.text ?? result ?? '',
+    button: steps[step]?.button ?? null,
+    sinceMs,
+  }
+}

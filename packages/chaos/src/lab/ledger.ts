@@ -1,0 +1,97 @@
+import type { Tally } from '@trimaran/console/lab'
+
+/** A lab runs for hours, so only the newest records stay open to doubt: with 1,000 a second in six partitions, those of two minutes. */
+const openRecordsMax = 20_000
+
+/**
+ * Compares what one partition has acknowledged with what its leader's log holds. Each record has a number of its own.
+ * After a change of the leader the log is read again, since an unclean election takes back even what was read before.
+ */
+export class Ledger {
+  /** The offset after the last acknowledged record, and the one up to which the tally holds. */
+  promisedEnd = 0
+  judgedEnd = 0
+  readonly #openMax: number
+  /** The offset that the acknowledgement of each number has named. */
+  readonly #promised = new Map<number, number>()
+  /** The number at each offset, from `#start` to `#position`. */
+  readonly #found = new Map<number, number>()
+  #start = 0
+  #position = 0
+  #acknowledged = 0
+  #settled = { lost: 0, duplicated: 0 }
+  #open = { lost: 0, duplicated: 0 }
+
+  constructor(openMax = openRecordsMax) {
+    this.#openMax = openMax
+  }
+
+  /** The next offset to read. */
+  get position(): number {
+    return this.#position
+  }
+
+  get tally(): Tally {
+    return {
+      acknowledged: this.#acknowledged,
+      lost: this.#settled.lost + this.#open.lost,
+      duplicated: this.#settled.duplicated + this.#open.duplicated,
+    }
+  }
+
+  acknowledged(number: number, offset: number): void {
+    this.#acknowledged++
+    this.#promised.set(number, offset)
+    this.promisedEnd = Math.max(this.promisedEnd, offset + 1)
+  }
+
+  found(number: number, offset: number): void {
+    this.#found.set(offset, number)
+    this.#position = offset + 1
+  }
+
+  /** The tally stays as it is until the log has been read to its end again. */
+  rewind(): void {
+    this.#found.clear()
+    this.#position = this.#start
+    this.judgedEnd = this.#start
+  }
+
+  /** The log has no record below this offset any more. Retention loses nothing, so those records are not judged. */
+  startsAt(offset: number): void {
+    this.#forgetBelow(offset)
+    this.#position = Math.max(this.#position, offset)
+  }
+
+  reachedEnd(): void {
+    if (this.#position - this.#start > 2 * this.#openMax) {
+      const start = this.#position - this.#openMax
+      const { lost, duplicated } = this.#judgeBelow(start)
+      this.#settled = {
+        lost: this.#settled.lost + lost,
+        duplicated: this.#settled.duplicated + duplicated,
+      }
+      this.#forgetBelow(start)
+    }
+    this.#open = this.#judgeBelow(this.#position)
+    this.judgedEnd = this.#position
+  }
+
+  #judgeBelow(end: number): { lost: number; duplicated: number } {
+    const numbers = new Set<number>()
+    let duplicated = 0
+    for (const [offset, number] of this.#found) {
+      if (offset < end && numbers.has(number)) duplicated++
+      numbers.add(number)
+    }
+    let lost = 0
+    for (const [number, offset] of this.#promised) if (offset < end && !numbers.has(number)) lost++
+    return { lost, duplicated }
+  }
+
+  #forgetBelow(start: number): void {
+    this.#start = Math.max(this.#start, start)
+    for (const offset of this.#found.keys()) if (offset < start) this.#found.delete(offset)
+    for (const [number, offset] of this.#promised) if (offset < start) this.#promised.delete(number)
+  }
+}

@@ -1,0 +1,181 @@
+/** The lab's load: a shop writes orders, a group reads them, and an auditor counts what became of them. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { ClusterClient, earliest, type OutgoingRecord } from '@trimaran/client'
+import { fetchedRecords } from '@trimaran/client/fetched-records'
+import { Subscription } from '@trimaran/client/subscription'
+import type { Pace, Tally } from '@trimaran/console/lab'
+import { apis, errorCodes } from '@trimaran/protocol'
+import type { PartitionStatus } from '@trimaran/server'
+import { errorPauseMs, pauseMsMax, recordsPerSendMax, Sender } from '../load/partition-writer.ts'
+import { Ledger } from './ledger.ts'
+
+export const topic = 'orders'
+export const partitions = 6
+export const group = 'billing'
+
+const auditEveryMs = 250
+const fetchBytes = 4 * 1024 * 1024
+const clientTimeouts = { retryTimeoutMs: 5000, queryTimeoutMs: 1000, requestTimeoutMs: 2000 }
+const statuses = ['paid', 'paid', 'paid', 'shipped', 'declined']
+
+function orderOf(number: number): OutgoingRecord {
+  const order = {
+    order: number,
+    status: statuses[number % statuses.length],
+    total: ((number * 7919) % 50_000) / 100,
+  }
+  return { key: Buffer.from(`order-${number}`), value: Buffer.from(JSON.stringify(order)) }
+}
+
+/** A record that a person has produced gets a number that no order has. */
+function numberOf(key: Uint8Array | null, offset: number): number {
+  const digits = /^order-(\d{1,15})$/.exec(Buffer.from(key ?? []).toString())?.[1]
+  return digits === undefined ? -1 - offset : Number(digits)
+}
+
+export class Orders {
+  pace: Pace
+  readonly #bootstrapServers: string
+  readonly #partitionsNow: () => readonly PartitionStatus[]
+  readonly #ledgers = Array.from({ length: partitions }, () => new Ledger())
+  readonly #clients: ClusterClient[] = []
+  #nextNumber = 1
+  #isStopped = false
+
+  /** `partitionsNow` returns the topic's partitions as the node with the newest metadata knows them. */
+  constructor(
+    bootstrapServers: string,
+    pace: Pace,
+    partitionsNow: () => readonly PartitionStatus[],
+  ) {
+    this.#bootstrapServers = bootstrapServers
+    this.pace = pace
+    this.#partitionsNow = partitionsNow
+  }
+
+  get tally(): Tally {
+    const sum = (key: keyof Tally): number =>
+      this.#ledgers.reduce((all, { tally }) => all + tally[key], 0)
+    return { acknowledged: sum('acknowledged'), lost: sum('lost'), duplicated: sum('duplicated') }
+  }
+
+  /** Returns a test that becomes true when every record that is acknowledged by now has been looked for. */
+  judgement(): () => boolean {
+    const ends = this.#ledgers.map(({ promisedEnd }) => promisedEnd)
+    return () => this.#ledgers.every(({ judgedEnd }, at) => judgedEnd >= (ends[at] ?? 0))
+  }
+
+  start(): void {
+    const [shop, auditor] = [this.#client('shop'), this.#client('auditor')]
+    for (const [partition, ledger] of this.#ledgers.entries()) {
+      void this.#write(shop, partition, ledger)
+      void this.#audit(auditor, partition, ledger)
+    }
+    void this.#bill(this.#client(group))
+  }
+
+  async close(): Promise<void> {
+    this.#isStopped = true
+    await Promise.all(this.#clients.map(client => client.close()))
+  }
+
+  async #write(client: ClusterClient, partition: number, ledger: Ledger): Promise<void> {
+    let sender: Sender | null = null
+    let { acks } = this.pace
+    let due = 0
+    for (let lastMs = performance.now(); !this.#isStopped; await sleep(pauseMsMax)) {
+      const nowMs = performance.now()
+      due = Math.min(
+        due + ((nowMs - lastMs) * this.pace.recordsPerSecond) / partitions / 1000,
+        recordsPerSendMax,
+      )
+      lastMs = nowMs
+      const numbers = Array.from({ length: Math.floor(due) }, () => this.#nextNumber++)
+      due -= numbers.length
+      if (numbers.length === 0) continue
+      if (acks !== this.pace.acks) [sender, acks] = [null, this.pace.acks]
+      try {
+        sender ??= await Sender.open({
+          client,
+          topic: { name: topic },
+          partition,
+          acks: acks === '1' ? 1 : -1,
+        })
+        const baseOffset = await sender.send(numbers.map(orderOf))
+        for (const [at, number] of numbers.entries()) ledger.acknowledged(number, baseOffset + at)
+      } catch {
+        // These records were not acknowledged, so they are owed to nobody. A new producer starts without their sequence numbers.
+        sender = null
+      }
+    }
+  }
+
+  /** Asks the leader that the controller has chosen. A client's own metadata may name one that is cut off. */
+  async #audit(client: ClusterClient, partition: number, ledger: Ledger): Promise<void> {
+    for (let leaderEpoch = -1; !this.#isStopped; await sleep(auditEveryMs)) {
+      const now = this.#partitionsNow().find(each => each.partition === partition)
+      if (now === undefined || now.leader < 0) continue
+      if (now.leaderEpoch !== leaderEpoch) ledger.rewind()
+      leaderEpoch = now.leaderEpoch
+      // A leader that does not answer is asked again in the next round.
+      await readOn(client, now, ledger).catch(() => {})
+    }
+  }
+
+  async #bill(client: ClusterClient): Promise<void> {
+    const subscription = new Subscription(client, {
+      findTopics: async () => [await client.topic(topic)],
+      groupId: group,
+      readCommitted: true,
+      startAt: earliest,
+      autoCommitMs: 500,
+      onGone: () => {},
+    })
+    while (!this.#isStopped) {
+      // The group's troubles are what the lab is there to show.
+      const records = await subscription.poll().catch(() => [])
+      for (const record of records) subscription.done(record)
+      await sleep(errorPauseMs)
+    }
+  }
+
+  #client(clientId: string): ClusterClient {
+    const client = new ClusterClient({
+      bootstrapServers: this.#bootstrapServers,
+      clientId,
+      ...clientTimeouts,
+    })
+    this.#clients.push(client)
+    return client
+  }
+}
+
+async function readOn(client: ClusterClient, now: PartitionStatus, ledger: Ledger): Promise<void> {
+  const { topicId, partition, leader, leaderEpoch: currentLeaderEpoch } = now
+  const wanted = {
+    partition,
+    currentLeaderEpoch,
+    fetchOffset: ledger.position,
+    partitionMaxBytes: fetchBytes,
+  }
+  const connection = await client.broker(leader)
+  const { responses } = await connection.request(apis.fetch, {
+    maxWaitMs: 0,
+    minBytes: 0,
+    isolationLevel: 0,
+    maxBytes: fetchBytes,
+    topics: [{ topic, topicId, partitions: [wanted] }],
+    rackId: '',
+  })
+  const answer = responses[0]?.partitions[0]
+  if (answer === undefined) return
+  if (answer.logStartOffset > ledger.position) return ledger.startsAt(answer.logStartOffset)
+  if (answer.errorCode !== errorCodes.NONE) return
+  const { records, nextOffset } = fetchedRecords(
+    answer.records ?? new Uint8Array(),
+    ledger.position,
+    null,
+  )
+  for (const { key, offset } of records) ledger.found(numberOf(key, offset), offset)
+  if (nextOffset >= answer.highWatermark) ledger.reachedEnd()
+}

@@ -1,0 +1,63 @@
+import { mkdtempSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { ProcessCluster } from '@trimaran/cluster/processes/process-cluster'
+import { stopNodes } from '@trimaran/cluster/processes/processes'
+import { newCluster, startNodes } from '@trimaran/cluster/processes/startup'
+import { LinkNetwork } from '../network/link-network.ts'
+
+export interface TemporaryOptions {
+  /** The name of its directory begins with `trimaran-` and this word. */
+  readonly purpose: string
+  readonly nodes: number
+  readonly port: number
+  /** Without proxies no link can be cut. */
+  readonly hasProxies: boolean
+}
+
+/** Processes in a directory of their own. They do not outlive this process. */
+export class TemporaryCluster {
+  readonly processes: ProcessCluster
+  readonly network: LinkNetwork | null
+
+  private constructor(processes: ProcessCluster, network: LinkNetwork | null) {
+    this.processes = processes
+    this.network = network
+    processes.killOnExit()
+  }
+
+  static async prepare({
+    purpose,
+    nodes,
+    port,
+    hasProxies,
+  }: TemporaryOptions): Promise<TemporaryCluster> {
+    const state = newCluster(nodes, port)
+    const network = hasProxies ? await LinkNetwork.open(state) : null
+    const directory = mkdtempSync(join(tmpdir(), `trimaran-${purpose}-`))
+    return new TemporaryCluster(new ProcessCluster(directory, state), network)
+  }
+
+  /** Clients go through the proxies, if there are any. */
+  get bootstrapServers(): string {
+    const { network, processes } = this
+    if (network === null) return processes.bootstrapServers
+    return processes.nodeIds.map(id => network.clientAddress(id)).join(',')
+  }
+
+  start(settings: Iterable<readonly [string, string]>): Promise<void> {
+    const { directory, state } = this.processes
+    return startNodes(
+      directory,
+      state,
+      state.nodes,
+      node => new Map([...(this.network?.settingsOf(node) ?? []), ...settings]),
+    )
+  }
+
+  async close({ keepsFiles }: { readonly keepsFiles: boolean }): Promise<void> {
+    await stopNodes(this.processes.directory, this.processes.nodeIds)
+    this.network?.close()
+    this.processes.destroy({ keepsFiles })
+  }
+}

@@ -1,0 +1,55 @@
+import { expect, test } from 'vitest'
+import { Ledger } from '../src/lab/ledger.ts'
+
+function read(ledger, log) {
+  for (let offset = ledger.position; offset < log.length; offset++)
+    ledger.found(log[offset], offset)
+  ledger.reachedEnd()
+}
+
+const acknowledge = (ledger, log) =>
+  log.forEach((number, offset) => ledger.acknowledged(number, offset))
+
+test('a record is lost only when another one has been read in its place', () => {
+  const ledger = new Ledger()
+  acknowledge(ledger, [1, 2, 3])
+  read(ledger, [1])
+  expect(ledger.tally).toEqual({ acknowledged: 3, lost: 0, duplicated: 0 })
+  read(ledger, [1, 7, 8])
+  expect(ledger.tally.lost).toBe(2)
+})
+
+test('a record that was read before an unclean election is lost after it', () => {
+  const ledger = new Ledger()
+  acknowledge(ledger, [1, 2, 3])
+  read(ledger, [1, 2, 3])
+  ledger.rewind()
+  read(ledger, [1, 2, 9])
+  expect(ledger.tally.lost).toBe(1)
+})
+
+test('a record that is stored twice is counted, and is not lost', () => {
+  const ledger = new Ledger()
+  ledger.acknowledged(1, 1)
+  read(ledger, [1, 1])
+  expect(ledger.tally).toEqual({ acknowledged: 1, lost: 0, duplicated: 1 })
+})
+
+test('old losses stay counted, once, when only the newest records are read again', () => {
+  const ledger = new Ledger(2)
+  acknowledge(ledger, [1, 2, 3, 4, 5, 6])
+  const log = [9, 2, 3, 4, 5, 8]
+  read(ledger, log)
+  ledger.rewind()
+  expect(ledger.position).toBe(4)
+  read(ledger, log)
+  expect(ledger.tally.lost).toBe(2)
+})
+
+test('what retention has removed is not lost', () => {
+  const ledger = new Ledger()
+  acknowledge(ledger, [1, 2, 3])
+  ledger.startsAt(2)
+  read(ledger, [1, 2, 3])
+  expect(ledger.tally.lost).toBe(0)
+})

@@ -1,0 +1,67 @@
+import { createInterface } from 'node:readline'
+import { FaultEvents } from '@trimaran/chaos/fault-events'
+import { Lab, labNodes, labSettings } from '@trimaran/chaos/lab/lab'
+import { TemporaryCluster } from '@trimaran/chaos/targets/temporary-cluster'
+import { count, UsageError } from '@trimaran/common/tool'
+import { assets } from '@trimaran/console/assets'
+import { labRoutes, recordsPerSecondMax } from '@trimaran/console/lab'
+import { serveConsole } from '@trimaran/console/serve'
+import { bold, dim, printLine } from '@trimaran/terminal/output'
+import { stopSignal } from '@trimaran/terminal/stop-signal'
+
+interface LabOptions {
+  readonly port: number
+  readonly consolePort?: number
+  readonly rate: number
+}
+
+export async function runLab({ port, consolePort, rate }: LabOptions): Promise<void> {
+  if (rate > recordsPerSecondMax)
+    throw new UsageError(
+      `--rate may be ${recordsPerSecondMax} at most. For more load use: trimaran perf`,
+    )
+  const stop = stopSignal()
+  // A closed terminal must not leave three nodes behind: the exit kills them.
+  process.once('SIGHUP', () => process.exit(129))
+  const cluster = await TemporaryCluster.prepare({
+    purpose: 'lab',
+    nodes: labNodes,
+    port,
+    hasProxies: true,
+  })
+  const faults = new FaultEvents('lab')
+  const lab = new Lab(cluster, {
+    pace: { recordsPerSecond: rate, acks: 'all' },
+    onAction: faults.add,
+  })
+  const closers: (() => Promise<void> | void)[] = [
+    () => cluster.close({ keepsFiles: false }),
+    () => lab.close(),
+  ]
+  try {
+    const page = await serveConsole({
+      bootstrapServers: cluster.bootstrapServers,
+      port: consolePort,
+      isLab: true,
+      assets,
+      moreRoutes: labRoutes(lab),
+      moreEvents: () => faults.all,
+    })
+    closers.push(() => page.close())
+    printLine(dim(`Starting ${labNodes} nodes in ${cluster.processes.directory}…`))
+    await cluster.start(Object.entries(labSettings))
+    await lab.open()
+    printLine(`${bold('Lab')}      ${page.link()}`)
+    printLine(`${bold('Clients')}  ${cluster.bootstrapServers}`)
+    printLine(dim('The link logs one browser in. Enter prints another, and Ctrl-C ends the lab.'))
+    const lines = createInterface({ input: process.stdin }).on('line', () => printLine(page.link()))
+    closers.push(() => lines.close())
+    await stop.orDone(new Promise(() => {}))
+    const { acknowledged, lost, duplicated } = lab.state.tally
+    printLine(
+      `${count(acknowledged, 'record')} acknowledged, ${lost} lost, ${duplicated} stored twice.`,
+    )
+  } finally {
+    for (const close of closers.reverse()) await close()
+  }
+}

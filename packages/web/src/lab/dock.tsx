@@ -1,0 +1,188 @@
+/** The lab's controls, under every screen. */
+import type { LabAction, LabState, LessonState, Pace } from '@trimaran/console/lab'
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { asApiError, run, useApi, type ActionPath, type InputOf } from '../api.ts'
+import { count } from '../format.ts'
+import { Choice, classes, Menu, Notice, Select, toast } from '../kit/index.ts'
+import { go, href } from '../location.ts'
+
+const press = <P extends ActionPath>(path: P, input: InputOf<P>): void =>
+  void run(path, input).catch((error: unknown) => toast(asApiError(error).message, 'bad'))
+
+const labels: Readonly<Record<LabAction, string>> = {
+  kill: 'Kill',
+  stop: 'Stop',
+  start: 'Start',
+  pause: 'Pause',
+  resume: 'Resume',
+  cut: 'Cut off',
+  reconnect: 'Reconnect',
+  'slow-disk': 'Slow it down',
+  'fill-disk': 'Fill it',
+  'repair-disk': 'Repair disk',
+}
+
+/** A fault and its remedy share a place, so that no button moves under the pointer. */
+const places: readonly (readonly [fault: LabAction, remedy?: LabAction])[] = [
+  ['kill', 'start'],
+  ['stop'],
+  ['pause', 'resume'],
+  ['cut', 'reconnect'],
+]
+
+function Faults({ lab }: { readonly lab: LabState }): VNode {
+  const [node, choose] = useState(1)
+  const can = lab.nodes.find(({ id }) => id === node)?.can ?? []
+  const button = (action: LabAction, isRemedy = false): VNode => (
+    <button
+      type="button"
+      class={classes(isRemedy && 'main')}
+      disabled={lab.busyWith !== null || !can.includes(action)}
+      onClick={() => press('actions/lab-act', { action, node })}
+    >
+      {labels[action]}
+    </button>
+  )
+  const options = lab.nodes.map(({ id }) => [id, `Node ${id}`] as const)
+  return (
+    <>
+      <Choice label="The node to strike" value={node} options={options} onChange={choose} />
+      <div class="row">
+        {places.map(([fault, remedy]) =>
+          remedy && can.includes(remedy) ? button(remedy, true) : button(fault),
+        )}
+        {can.includes('repair-disk') ? (
+          button('repair-disk', true)
+        ) : (
+          <Menu label="Disk">
+            {button('slow-disk')}
+            {button('fill-disk')}
+          </Menu>
+        )}
+      </div>
+    </>
+  )
+}
+
+function Load({ pace }: { readonly pace: Pace }): VNode {
+  const rates = [...new Set([0, 6, 60, 600, pace.recordsPerSecond])].sort((a, b) => a - b)
+  return (
+    <div class="row">
+      <Select
+        label="Load"
+        value={pace.recordsPerSecond}
+        options={rates.map(rate => [rate, rate === 0 ? 'none' : `${count(rate)} records/s`])}
+        onChange={recordsPerSecond => press('actions/lab-pace', { ...pace, recordsPerSecond })}
+      />
+      <Select<Pace['acks']>
+        label="acks"
+        value={pace.acks}
+        options={[
+          ['all', 'all'],
+          ['1', '1'],
+        ]}
+        onChange={acks => press('actions/lab-pace', { ...pace, acks })}
+      />
+    </div>
+  )
+}
+
+function Lesson({
+  lesson,
+  busyWith,
+}: {
+  readonly lesson: LessonState
+  readonly busyWith: string | null
+}): VNode {
+  return (
+    <div class="lesson">
+      <b>
+        {lesson.title}{' '}
+        <small>
+          {lesson.step} of {lesson.steps}
+        </small>
+      </b>
+      <p aria-live="polite">{lesson.text}</p>
+      {lesson.button === null ? (
+        <a href={href(['why'])}>See what happened</a>
+      ) : (
+        <button
+          type="button"
+          class="main"
+          disabled={busyWith !== null}
+          onClick={() => press('actions/lab-step', {})}
+        >
+          {busyWith === null ? lesson.button : `${lesson.button}…`}
+        </button>
+      )}
+      <button
+        type="button"
+        disabled={busyWith !== null}
+        onClick={() => press('actions/lab-mend', {})}
+      >
+        {lesson.button === null ? 'Close' : 'Leave'}
+      </button>
+    </div>
+  )
+}
+
+function Lessons({ lab }: { readonly lab: LabState }): VNode {
+  const begin = (number: number): void => {
+    press('actions/lab-lesson', { number })
+    go(href(['topics', lab.topic, 'replicas'], { partition: 0 }))
+  }
+  return (
+    <Menu
+      label={
+        lab.lesson === null ? 'Lessons' : `Lesson ${lab.lesson.number} of ${lab.lessons.length}`
+      }
+    >
+      {lab.lessons.map((title, at) => (
+        <button type="button" disabled={lab.busyWith !== null} onClick={() => begin(at + 1)}>
+          {at + 1}. {title}
+        </button>
+      ))}
+      <button
+        type="button"
+        disabled={lab.busyWith !== null}
+        onClick={() => press('actions/lab-mend', {})}
+      >
+        End every fault
+      </button>
+    </Menu>
+  )
+}
+
+export function Dock(): VNode | null {
+  const { data: lab } = useApi('lab', {}, { everyMs: 300 })
+  if (lab === undefined) return null
+  const { acknowledged, lost, duplicated } = lab.tally
+  const figure = (value: number, word: string, isBad = value > 0): VNode => (
+    <span class={isBad ? 'bad' : 'soft'}>
+      <b class="num">{count(value)}</b> {word}
+    </span>
+  )
+  return (
+    <aside class="dock" aria-label="Lab">
+      {lab.lesson !== null && <Lesson lesson={lab.lesson} busyWith={lab.busyWith} />}
+      {lab.failure !== null && (
+        <div class="lesson">
+          <Notice tone="bad">{lab.failure}</Notice>
+        </div>
+      )}
+      <b>Lab</b>
+      <Faults lab={lab} />
+      <Load pace={lab.pace} />
+      <small role="status">
+        {lab.lesson === null && lab.busyWith !== null && `${lab.busyWith}…`}
+      </small>
+      <div class="row end tally">
+        {figure(acknowledged, 'acknowledged', false)}
+        {figure(lost, 'lost')}
+        {figure(duplicated, 'twice')}
+      </div>
+      <Lessons lab={lab} />
+    </aside>
+  )
+}

@@ -1,0 +1,30 @@
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { until } from '@trimaran/cluster/processes/wait-until'
+import { cliMain, ownEnvironment, Running } from '../../support/run.ts'
+
+/** Starts `trimaran lab` as a person does. */
+export async function startLab(port: number) {
+  const scratch = mkdtempSync(join(tmpdir(), 'trimaran-lab-test-'))
+  const env = ownEnvironment({ NO_COLOR: '1', TMPDIR: scratch })
+  const running = new Running(process.execPath, [cliMain, 'lab', '--port', String(port)], { env })
+  const printedLink = () => (running.assertAlive(), /^Lab +(\S+)\n/m.exec(running.stdout)?.[1])
+  const link = await until('the lab prints its link', printedLink, 90_000)
+  return {
+    link,
+    /** Presses Ctrl-C, and returns what the lab has printed and what it has left of its cluster. */
+    async end() {
+      running.child.kill('SIGINT')
+      return {
+        ...(await running.outcome()),
+        left: readdirSync(scratch).filter(name => name.startsWith('trimaran-lab')),
+      }
+    },
+    async [Symbol.asyncDispose]() {
+      running.child.kill('SIGINT')
+      await running.outcome()
+      rmSync(scratch, { recursive: true, force: true })
+    },
+  }
+}
