@@ -33,6 +33,12 @@ export function foldingOf({ kind, about, facts, cause }: ClusterEvent): Folding 
   return { key, ...(rule ?? usual) }
 }
 
+/** Each repeat costs as much as the event is long, so thousands of scattered partitions become several events. */
+const runsMax = 64
+
+export const mayTakeIn = ({ about }: ClusterEvent): boolean =>
+  (about.topics?.[0]?.partitions?.length ?? 0) < runsMax
+
 /** Returns `earlier` with `later` taken in. It keeps its id, its time and its cause. */
 export function amended(
   earlier: ClusterEvent,

@@ -69,6 +69,12 @@ test('10,000 logs that are cut for one election are one event with that cause', 
   ])
 })
 
+test('scattered partitions become several events, and none is left out', () => {
+  const { journal, tell } = begun()
+  for (let n = 0; n < 150; n++) tell({ kind: 'replica.reset', about: about('a', 3 * n), facts: {} })
+  expect(journal.events().map(each => each.about.topics[0].partitions.length)).toEqual([64, 64, 22])
+})
+
 const setting = key => ({
   about: { topics: [{ name: 'a' }] },
   facts: { resource: 'topic', changes: [{ key }] },

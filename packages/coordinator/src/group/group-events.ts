@@ -26,9 +26,7 @@ const removedMax = 5
 /** Clients choose these texts, of up to 32 kB each. Java's client cuts its reason at the same length. */
 const textLengthMax = 255
 
-/** A slice alone would keep the whole text in memory. */
-const cut = (text: string): string =>
-  text.length <= textLengthMax ? text : text.slice(0, textLengthMax).split('').join('')
+const cut = (text: string): string => text.slice(0, textLengthMax)
 
 const factsOf = ({
   memberId,

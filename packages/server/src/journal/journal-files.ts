@@ -283,7 +283,8 @@ export class JournalFiles implements JournalStore {
       this.#isFailing = false
       this.#droppedCount = 0
     } catch (err) {
-      if (!this.#isFailing) logEvent('warn', 'journal cannot be written', { err })
+      const reason = (err as Error).message
+      if (!this.#isFailing) logEvent('warn', 'journal cannot be written', { reason })
       this.#isFailing = true
       this.#isReserveClean = false
       await this.#writeReserve(reserveOf(this.#unwritten()), O_RDWR).catch(() => {})

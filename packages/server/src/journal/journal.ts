@@ -10,10 +10,10 @@ import type {
 } from '@trimaran/common'
 import { lastTimeOf, lineOf, offsetOf, streamOf, streams } from '@trimaran/journal/file-format'
 import type { Stream } from '@trimaran/journal/file-format'
-import { amended, foldingOf } from '@trimaran/journal/folding'
+import { amended, foldingOf, mayTakeIn } from '@trimaran/journal/folding'
 import { causeOf } from '@trimaran/journal/local-causes'
 import { logLineOf } from '@trimaran/journal/log-lines'
-import { RecentEvents } from './recent-events.ts'
+import { eventOf, RecentEvents } from './recent-events.ts'
 
 /** What a start is compared with by the next one. */
 export interface StartRecord {
@@ -51,8 +51,8 @@ export const recentBytes = 512 * 1024
 const recentBytesWithoutStore = 8 * recentBytes
 /** A page is built in one turn of the event loop, and may share a link with votes. */
 export const pageBytes = 256 * 1024
-/** Keys of folds have some 100 bytes. A client chooses the names in them, so they are counted by their length. */
-const foldKeyBytesMax = 512 * 1024
+/** Keys of folds have some 60 bytes. A client chooses the names in them, so they are counted by their length. */
+const foldKeyBytesMax = 256 * 1024
 
 /**
  * The journal of one node: gives events their ids and causes, folds repeats, writes the log's lines, and answers
@@ -168,11 +168,11 @@ export class Journal {
     const events: ClusterEvent[] = []
     let sizeBytes = 0
     for (const entry of recent.below(cursor === null ? Infinity : Number(cursor.slice(1)))) {
-      if (lastTimeOf(entry.event) < sinceMs || entry.event.time > untilMs) continue
-      if (sizeBytes > 0 && sizeBytes + entry.sizeBytes > pageBytes)
+      if (entry.lastTime < sinceMs || entry.time > untilMs) continue
+      if (sizeBytes > 0 && sizeBytes + entry.line.length > pageBytes)
         return { events, cursor: `r${entry.number + 1}` }
-      events.push(entry.event)
-      sizeBytes += entry.sizeBytes
+      events.push(eventOf(entry))
+      sizeBytes += entry.line.length
     }
     const hasOlder = this.#store !== null && recent.forgottenUntilMs >= sinceMs
     return { events, cursor: hasOlder ? 'stored' : null }
@@ -184,7 +184,7 @@ export class Journal {
     if (hasOlder)
       recent.forgottenUntilMs = events[0] === undefined ? Infinity : lastTimeOf(events[0])
     for (const event of events) {
-      recent.put(event, lineOf(event).length)
+      recent.put(event, lineOf(event))
       if (stream === 'metadata') this.#noteReplicated(event)
       else this.#incarnation = Math.max(this.#incarnation, incarnationOf(event.id))
     }
@@ -219,13 +219,14 @@ export class Journal {
     const fold = this.#folds.get(key)
     if (fold !== undefined && nowMs < fold.untilMs) {
       const earlier = fold.count >= apartCount ? recent.get(fold.id) : undefined
-      if (earlier === undefined) Object.assign(fold, { id: event.id, count: fold.count + 1 })
-      return earlier
+      if (earlier !== undefined && mayTakeIn(earlier)) return earlier
+      Object.assign(fold, { id: event.id, count: fold.count + 1 })
+      return undefined
     }
     if (!this.#folds.delete(key)) this.#foldKeyBytes += key.length
     this.#folds.set(key, { untilMs: nowMs + windowMs, id: event.id, count: 1 })
-    for (const oldest of this.#folds.keys()) {
-      if (this.#foldKeyBytes <= foldKeyBytesMax) break
+    for (const [oldest, { untilMs }] of this.#folds) {
+      if (this.#foldKeyBytes <= foldKeyBytesMax && nowMs < untilMs) break
       this.#folds.delete(oldest)
       this.#foldKeyBytes -= oldest.length
     }
@@ -250,7 +251,7 @@ export class Journal {
   }
 
   #publish(event: ClusterEvent, line: string): void {
-    this.#recent[streamOf(event)].put(event, line.length)
+    this.#recent[streamOf(event)].put(event, line)
     for (const listener of this.#listeners) listener(event)
   }
 }

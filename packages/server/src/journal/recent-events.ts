@@ -4,9 +4,16 @@ import { lastTimeOf } from '@trimaran/journal/file-format'
 interface Entry {
   /** Counts the entries of this stream. */
   readonly number: number
-  event: ClusterEvent
-  sizeBytes: number
+  readonly id: EventId
+  readonly time: number
+  lastTime: number
+  line: string
+  /** An event takes three times the room of its line, so it is kept only once a search has come to it. */
+  parsed: ClusterEvent | null
 }
+
+export const eventOf = ({ parsed, line }: Entry): ClusterEvent =>
+  parsed ?? (JSON.parse(line) as ClusterEvent)
 
 /** The newest events of one stream, in memory, up to a number of bytes of their lines. */
 export class RecentEvents {
@@ -23,16 +30,19 @@ export class RecentEvents {
   }
 
   get(id: EventId): ClusterEvent | undefined {
-    return this.#byId.get(id)?.event
+    const entry = this.#byId.get(id)
+    return entry && eventOf(entry)
   }
 
   /** Returns the newest event that fulfils the condition. */
   find(fulfils: (event: ClusterEvent) => boolean): ClusterEvent | undefined {
-    return this.#entries.findLast(({ event }) => fulfils(event))?.event
+    return (
+      this.#entries.findLast(entry => fulfils((entry.parsed = eventOf(entry))))?.parsed ?? undefined
+    )
   }
 
   all(): ClusterEvent[] {
-    return this.#entries.map(({ event }) => event)
+    return this.#entries.map(eventOf)
   }
 
   /** Yields the entries below a number, the newest first. */
@@ -43,24 +53,26 @@ export class RecentEvents {
   }
 
   /** Adds an event, or replaces its earlier form. */
-  put(event: ClusterEvent, sizeBytes: number): void {
-    const known = this.#byId.get(event.id)
-    if (known?.event.time === event.time) {
-      this.#sizeBytes -= known.sizeBytes
-      Object.assign(known, { event, sizeBytes })
+  put(event: ClusterEvent, line: string): void {
+    const { id, time } = event
+    const lastTime = lastTimeOf(event)
+    const known = this.#byId.get(id)
+    if (known?.time === time) {
+      this.#sizeBytes -= known.line.length
+      Object.assign(known, { lastTime, line, parsed: null })
     } else {
-      const entry = { number: this.#nextNumber++, event, sizeBytes }
+      const entry = { number: this.#nextNumber++, id, time, lastTime, line, parsed: null }
       this.#entries.push(entry)
-      this.#byId.set(event.id, entry)
+      this.#byId.set(id, entry)
     }
-    this.#sizeBytes += sizeBytes
+    this.#sizeBytes += line.length
     while (this.#sizeBytes > this.#bytesMax && this.#entries.length > 1) this.#forgetOldest()
   }
 
   #forgetOldest(): void {
     const oldest = this.#entries.shift() as Entry
-    this.#sizeBytes -= oldest.sizeBytes
-    if (this.#byId.get(oldest.event.id) === oldest) this.#byId.delete(oldest.event.id)
-    this.forgottenUntilMs = Math.max(this.forgottenUntilMs, lastTimeOf(oldest.event))
+    this.#sizeBytes -= oldest.line.length
+    if (this.#byId.get(oldest.id) === oldest) this.#byId.delete(oldest.id)
+    this.forgottenUntilMs = Math.max(this.forgottenUntilMs, oldest.lastTime)
   }
 }
