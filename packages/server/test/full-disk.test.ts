@@ -149,6 +149,11 @@ test('three disks that fill together refuse producers, commit all they took, and
   await nodes.run(2500)
   expect((await produce({ topic: 'other' })).errorCode).toBe(errorCodes.NONE)
   expect(nodes.status(1).warnings).toEqual([])
+  await nodes.run(1000)
+  const events = nodes.running.get(2).journal.events()
+  const causeOf = kind => events.find(({ id }) => id === events.find(e => e.kind === kind).cause)
+  expect(causeOf('writes.refused').kind).toBe('disk.full')
+  expect(causeOf('writes.resumed').kind).toBe('disk.freed')
 })
 
 test('after a crash of three full nodes the ISR forms again, so that everything can be read', async () => {

@@ -167,6 +167,8 @@ test('groups cannot push the events of a node out of memory (bound: events in me
   expect(kindsOf(journal)).toContain('peer.gone')
 })
 
+const following = () => ({ leaderId: 2, role: 'follower' })
+
 function life(journal = undefined, unreachable = []) {
   const { clock, tell, ...rest } = begun(journal)
   const links = { unreachable: () => unreachable }
@@ -189,7 +191,7 @@ test('a start tells how the process before has ended and which numbers have chan
 test('a peer that stays away is told once, and its return says for how long', async () => {
   const unreachable = [{ nodeId: 2, reason: 'refused', forMs: 5000 }]
   const { journal, clock, events } = life(undefined, unreachable)
-  events.started(new Map())
+  events.started(new Map(), following)
   events.peerReachable(3)
   events.peerGone(2)
   await clock.run(3000)
@@ -205,7 +207,7 @@ test('a process that stood still says so', () => {
   const { journal, tell } = begun()
   let [nowMs, look] = [0, null]
   const clock = { monotonicMs: () => nowMs, wakeAt: (_, wake) => (look = wake) }
-  new NodeEvents(1, journal, {}, { clock, tell }).started(new Map())
+  new NodeEvents(1, journal, {}, { clock, tell }).started(new Map(), following)
   for (nowMs of [1200, 9200]) look()
   expect(journal.events().slice(1)).toMatchObject([
     { kind: 'node.paused', cost: { pauseMs: 7000 } },
