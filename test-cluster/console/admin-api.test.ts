@@ -1,4 +1,5 @@
 import { deleteRecordsBefore } from '@trimaran/admin/records'
+import { apis } from '@trimaran/protocol'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { begin, hang, hangingProducerId } from '../../packages/cluster/test/support/transactions.ts'
 import { adminCluster, commit, fill, join, withAuthorizer } from './support/admin-cluster.ts'
@@ -58,6 +59,32 @@ describe('with a topic', { timeout: 30_000 }, () => {
     })
     expect((await api.ask('groups?search=MAIL')).total).toBe(1)
     expect((await api.ask('groups?topic=other')).total).toBe(0)
+  })
+
+  test('a group whose leader has assigned nonsense is listed', async () => {
+    const coordinator = await client.coordinator('odd')
+    const protocols = [{ name: 'range', metadata: Buffer.of(1) }]
+    const terms = {
+      groupId: 'odd',
+      protocolType: 'consumer',
+      sessionTimeoutMs: 30_000,
+      rebalanceTimeoutMs: 30_000,
+    }
+    const { memberId, generationId } = await coordinator.requestUpTo(apis.joinGroup, 3, {
+      ...terms,
+      memberId: '',
+      protocols,
+    })
+    const assignments = [{ memberId, assignment: Buffer.of(0, 0, 127, 255, 255, 255) }]
+    await coordinator.requestUpTo(apis.syncGroup, 2, {
+      groupId: 'odd',
+      memberId,
+      generationId,
+      assignments,
+    })
+    expect((await api.ask('groups')).rows).toMatchObject([
+      { id: 'odd', state: 'Stable', members: 1, owned: 0 },
+    ])
   })
 
   test('the marker of a transaction is no unread record', async () => {

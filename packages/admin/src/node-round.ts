@@ -5,12 +5,14 @@ import {
   type KafkaConnection,
   type Metadata,
 } from '@trimaran/client'
+import { softwareOf } from '@trimaran/client/greeting'
+import { apis, ownSoftwareName } from '@trimaran/protocol'
 import { silenceMs } from './every-node.ts'
 
 /** A node that is first asked late in a look still gets this long. */
-const firstAnswerMinMs = 500
+const greetingMinMs = 500
 /** A node that has answered is alive, and its further requests may be large. */
-const furtherAnswerMs = 3000
+const answerMs = 5000
 
 /** The requests of each client that were given up and are still unanswered, by node. */
 const overdueByClient = new WeakMap<ClusterClient, Map<number, Promise<unknown>>>()
@@ -25,7 +27,7 @@ export class NodeRound {
   readonly client: ClusterClient
   readonly #overdue: Map<number, Promise<unknown>>
   readonly #startedMs = performance.now()
-  readonly #answered = new Set<number>()
+  readonly #greetings = new Map<number, Promise<unknown>>()
   readonly #silent = new Set<number>()
 
   constructor(client: ClusterClient) {
@@ -46,23 +48,34 @@ export class NodeRound {
 
   /** Resolves with null if the node is silent or cannot be reached. */
   async ask<T>(nodeId: number, request: (node: KafkaConnection) => Promise<T>): Promise<T | null> {
+    const greeting = this.#greetings.get(nodeId) ?? this.#greet(nodeId)
+    this.#greetings.set(nodeId, greeting)
+    await greeting
+    return this.#within(answerMs, nodeId, request)
+  }
+
+  /** A request that costs a node nothing tells a paused one from one that has much to say. */
+  #greet(nodeId: number): Promise<unknown> {
+    const patienceMs = Math.max(greetingMinMs, this.#startedMs + silenceMs - performance.now())
+    return this.#within(patienceMs, nodeId, node =>
+      node.requestUpTo(apis.apiVersions, 3, softwareOf(ownSoftwareName)),
+    )
+  }
+
+  async #within<T>(
+    patienceMs: number,
+    nodeId: number,
+    request: (node: KafkaConnection) => Promise<T>,
+  ): Promise<T | null> {
     if (this.#overdue.has(nodeId)) this.#silent.add(nodeId)
     if (this.#silent.has(nodeId)) return null
     const answer = this.client.broker(nodeId).then(request)
     const late = Promise.withResolvers<typeof silence>()
     // After a long turn of this thread, the answer may already wait in the socket.
-    const timer = setTimeout(
-      () => late.resolve(nextTurn(silence)),
-      this.#answered.has(nodeId)
-        ? furtherAnswerMs
-        : Math.max(firstAnswerMinMs, this.#startedMs + silenceMs - performance.now()),
-    )
+    const timer = setTimeout(() => late.resolve(nextTurn(silence)), patienceMs)
     try {
       const result = await Promise.race([answer, late.promise])
-      if (result !== silence) {
-        this.#answered.add(nodeId)
-        return result
-      }
+      if (result !== silence) return result
       const ended = () => this.#overdue.delete(nodeId)
       this.#overdue.set(nodeId, answer.then(ended, ended))
     } catch (error) {

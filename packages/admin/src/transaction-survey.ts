@@ -89,6 +89,13 @@ export async function surveyProducers(round: NodeRound, partitions: readonly Led
   return { producers, deniedTopics }
 }
 
+/** ListTransactions hides ids without a word. Only an ACL on all of them allows to describe a name that nobody uses. */
+async function mayDescribeAnyId({ client }: NodeRound): Promise<boolean> {
+  const request = { transactionalIds: ['__any_transactional_id'] }
+  const { transactionStates } = await client.request(apis.describeTransactions, request)
+  return transactionStates[0]?.errorCode !== errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
+}
+
 /** A transaction that is open in a partition, and so holds its read_committed consumers back. */
 export interface Hold {
   readonly topic: string
@@ -99,7 +106,7 @@ export interface Hold {
   /** The producer is null if the user may not read the topic. */
   readonly producer: PartitionProducer | null
   readonly transactionalId: string | null
-  /** No coordinator that the user may see will end it (KIP-664). */
+  /** No coordinator will end it (KIP-664). This stays false for a user from whom its id may be hidden. */
   readonly hangs: boolean
 }
 
@@ -127,6 +134,10 @@ export async function surveyHolds(
       own.map(each => [placeOf({ ...each, producerId }), transactionalId]),
     ),
   )
+  const isAnyUnclaimed = before.producers.some(
+    each => each.startOffset !== null && !ids.has(placeOf(each)),
+  )
+  const knowsAllIds = isAnyUnclaimed && survey.isComplete && (await mayDescribeAnyId(round))
   const holdAt = (topic: string, partition: number, startOffset: number) => {
     const heldOffsets = Math.max(0, (ends.get(partitionName(topic, partition)) ?? 0) - startOffset)
     return { topic, partition, startOffset, heldOffsets }
@@ -135,7 +146,7 @@ export async function surveyHolds(
     const { topic, partition, startOffset } = producer
     if (startOffset === null || !stillOpen.has(`${placeOf(producer)} ${startOffset}`)) return []
     const transactionalId = ids.get(placeOf(producer)) ?? null
-    const hangs = transactionalId === null && survey.isComplete
+    const hangs = transactionalId === null && knowsAllIds
     return [{ ...holdAt(topic, partition, startOffset), producer, transactionalId, hangs }]
   })
   const unknown = held

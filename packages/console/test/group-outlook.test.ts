@@ -1,6 +1,8 @@
+import { encodeBatch } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { historyMs, LagHistory, pointsMax } from '../src/groups/lag-history.ts'
+import { historyMs, LagHistory } from '../src/groups/lag-history.ts'
 import { GroupReading } from '../src/groups/rows.ts'
+import { UnreadAges } from '../src/groups/unread-ages.ts'
 import { GroupWatch } from '../src/groups/watch.ts'
 
 const place = (offset: number, end: number, more = {}) => ({
@@ -73,21 +75,61 @@ test('a group is not stuck without members, after a quiet time, or at an open tr
 test('a curve has only the topics that its viewer names', () => {
   const history = new LagHistory()
   history.record([groupOf([place(0, 5), place(0, 700, { topic: 'secret' })])], 0)
-  expect(history.curve('billing', ['orders'], 0, historyMs, 30).points).toMatchObject([{ lag: 5 }])
+  expect(history.curve('billing', ['orders'], 0, historyMs, 30).points).toMatchObject([
+    { lag: 5 },
+    { lag: 5 },
+  ])
 })
 
 test('the history reaches back an hour, and its size has a limit', () => {
-  const history = new LagHistory()
+  const history = new LagHistory({ pointsMax: 2000, seriesMax: 300 })
   for (let second = 0; second <= 7200; second += 3)
     history.record([groupOf([place(0, second)])], second * 1000)
   const { points } = history.curve('billing', ['orders'], 7_200_000, historyMs, 3)
   expect(points.map(each => each.lag)).toEqual([3600, 5400, 7200])
   expect(history.pointCount).toBeLessThanOrEqual(120)
-  for (let round = 1; round <= 8; round++) {
-    const groups = Array.from({ length: 31_000 }, (_, at) =>
+  for (let round = 1; round <= 9; round++) {
+    const groups = Array.from({ length: 310 }, (_, at) =>
       groupOf([place(0, round)], { groupId: `g${at}` }),
     )
     history.record(groups, 7_200_000 + round * 3000)
   }
-  expect(history.pointCount).toBeLessThanOrEqual(pointsMax)
+  expect(history.pointCount).toBeLessThanOrEqual(2000)
+})
+
+/** Returns a round whose leader answers each fetch with one batch of two records, from the times 1,000 and 2,000. */
+function leaderWith(valueBytes: number, compression: string) {
+  const value = Buffer.alloc(valueBytes / 2)
+  const records = encodeBatch({
+    compression,
+    records: [1000, 2000].map(timestampMs => ({ key: null, value, headers: [], timestampMs })),
+  })
+  const round = {
+    fetches: 0,
+    async ask() {
+      round.fetches++
+      return { responses: [{ partitions: [{ errorCode: 0, records }] }] }
+    },
+  }
+  return round
+}
+
+test('of large batches, one answer reads one for the ages, and the next answer another', async () => {
+  const round = leaderWith(3_000_000, 'none')
+  const ages = new UnreadAges()
+  const places = ['a', 'b', 'c'].map(groupId => ({ ...place(0, 2), groupId }))
+  const known = () => places.map(each => ages.ageOf(each.groupId, each, 9000))
+  await ages.lookUp(round, places, 9000)
+  expect([round.fetches, known()]).toEqual([1, [8000, 'unknown', 'unknown']])
+  await ages.lookUp(round, places, 9000)
+  expect([round.fetches, known()]).toEqual([2, [8000, 8000, 'unknown']])
+})
+
+test('a batch that unpacks to too much is dated by its first record', async () => {
+  const ageIn = async (valueBytes: number) => {
+    const ages = new UnreadAges()
+    await ages.lookUp(leaderWith(valueBytes, 'gzip'), [{ ...place(1, 2), groupId: 'a' }], 9000)
+    return ages.ageOf('a', place(1, 2), 9000)
+  }
+  expect([await ageIn(1000), await ageIn(4_000_000)]).toEqual([7000, 8000])
 })

@@ -25,7 +25,7 @@ walk('a group is reset, and one with a hostile name is shown', async ({ cluster,
   await viewer.sees('<img src=x')
   expect(await viewer.faults('groups')).toEqual([])
   await viewer.click(/<img src=x/)
-  await viewer.sees('Being read')
+  await viewer.sees('hostile-0')
   expect(await viewer.faults('group')).toEqual([])
 
   await viewer.open('#/groups/refunder')

@@ -240,7 +240,7 @@ const acls = get({
   /** With a topic, those that apply to it. */
   input: { search: optional(text({ mayBeEmpty: true }), ''), topic: optional(text()), ...paging },
   needs: describesCluster,
-  async answer({ client }, { search, topic, ...page }) {
+  async answer({ client, whyNot }, { search, topic, ...page }) {
     const isEnabled = await hasAuthorizer(client)
     const filter =
       topic === undefined
@@ -254,7 +254,12 @@ const acls = get({
     const rows = found
       .filter(acl => aclText(acl).toLowerCase().includes(search.toLowerCase()))
       .map(acl => aclJson(acl) as Input<typeof deleteFields>)
-    return { ...pageOf(rows, page), isEnabled, atMs: Date.now() }
+    return {
+      ...pageOf(rows, page),
+      isEnabled,
+      whyNot: await whyNot([['alter', 'cluster']]),
+      atMs: Date.now(),
+    }
   },
 })
 

@@ -111,13 +111,17 @@ export const quotaRoutes = {
   quotas: get({
     input: { search: optional(text({ mayBeEmpty: true }), ''), ...paging },
     needs: () => [['describeConfigs', 'cluster']],
-    async answer({ client }, { search, ...page }) {
+    async answer({ client, whyNot }, { search, ...page }) {
       const rows = (await describeQuotas(client, [], false))
         .filter(({ entity }) => entityText(entity).toLowerCase().includes(search.toLowerCase()))
         .flatMap(({ entity, values }) =>
           Object.entries(values).map(([key, value]) => ({ entity, key, value })),
         )
-      return { ...pageOf(rows, page), atMs: Date.now() }
+      return {
+        ...pageOf(rows, page),
+        whyNot: await whyNot([['alterConfigs', 'cluster']]),
+        atMs: Date.now(),
+      }
     },
   }),
   'actions/set-quotas': setQuotas,

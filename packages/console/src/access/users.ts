@@ -88,10 +88,14 @@ export const userRoutes = {
   users: get({
     input: { search: optional(text({ mayBeEmpty: true }), ''), ...paging },
     needs: () => [['describe', 'cluster']],
-    async answer({ client }, { search, ...page }) {
+    async answer({ client, whyNot }, { search, ...page }) {
       const users = await describeUsers(client)
       const rows = users.filter(({ name }) => name.toLowerCase().includes(search.toLowerCase()))
-      return { ...pageOf(rows, page), atMs: Date.now() }
+      return {
+        ...pageOf(rows, page),
+        whyNot: await whyNot([['alter', 'cluster']]),
+        atMs: Date.now(),
+      }
     },
   }),
   'actions/set-user': setUser,

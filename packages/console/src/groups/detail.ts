@@ -1,4 +1,5 @@
 import type { SurveyedGroup } from '@trimaran/admin/group-survey'
+import { aclOperations, apis } from '@trimaran/protocol'
 import { pageOf } from '../input.ts'
 import { Refusal, denied } from '../refusal.ts'
 import type { Visit } from '../route.ts'
@@ -23,6 +24,23 @@ export async function lookAtGroup(visit: Visit, id: string): Promise<[SurveyedGr
   throw new Refusal(404, `There is no group ${id}, or you may not describe it.`)
 }
 
+/** Says why the visitor may not reset the group, and why not delete it. */
+async function whyNotChange(visit: Visit, { round }: Look, group: SurveyedGroup) {
+  const request = { groups: [group.groupId], includeAuthorizedOperations: true }
+  const told = await round.ask(group.coordinatorId, node =>
+    node.request(apis.describeGroups, request),
+  )
+  // Where the operations are not told, the number is negative.
+  const bits = told?.groups[0]?.authorizedOperations ?? -1
+  return Promise.all(
+    (['read', 'delete'] as const).map(async operation => {
+      const need = [operation, 'group', group.groupId] as const
+      const isDenied = bits >= 0 && (bits & (1 << aclOperations[operation])) === 0
+      return (await visit.whyNot([need])) ?? (isDenied ? denied(need).message : null)
+    }),
+  )
+}
+
 export async function groupDetail(
   visit: Visit,
   { id, ...page }: { readonly id: string; readonly offset: number; readonly limit: number },
@@ -31,6 +49,7 @@ export async function groupDetail(
   const reading = new GroupReading(visit.client, visit.shared(watchGroups), look)
   const places = group.partitions ?? []
   await reading.lookUpAges([group], 500)
+  const [whyNotReset = null, whyNotDelete = null] = await whyNotChange(visit, look, group)
   const byMember = Map.groupBy(places, each => each.member)
   const shown = pageOf(places, page)
   return {
@@ -38,6 +57,8 @@ export async function groupDetail(
     silent: look.round.silent,
     group: reading.rowOf(group),
     assignor: group.assignor,
+    whyNotReset,
+    whyNotDelete,
     curve: reading.curveOf(group, historyMs, curveSteps),
     topics: topicsOf(group).flatMap(topic =>
       withinTopic(group, topic).map(own => {

@@ -28,8 +28,7 @@ export const historyMs = 3_600_000
 const pointsApartMs = 2000
 const pointsPerSeriesMax = 120
 /** At some 60 bytes for a point and 300 for a series, these are 12 MB and 9 MB. */
-export const pointsMax = 200_000
-export const seriesMax = 30_000
+const defaultLimits = { pointsMax: 200_000, seriesMax: 30_000 }
 const trendWindowMs = 60_000
 const trendWindowMinMs = 10_000
 
@@ -49,12 +48,18 @@ const keyOf = (groupId: string, topic: string): string => `${topic} ${groupId}`
 export class LagHistory {
   /** The series that was seen longest ago comes first. */
   readonly #series = new Map<string, Series>()
+  readonly #limits: typeof defaultLimits
+
+  constructor(limits = defaultLimits) {
+    this.#limits = limits
+  }
 
   get pointCount(): number {
     return [...this.#series.values()].reduce((sum, { points }) => sum + points.length, 0)
   }
 
   record(groups: readonly SurveyedGroup[], atMs: number): void {
+    const { pointsMax, seriesMax } = this.#limits
     const seen = groups.flatMap(({ groupId, partitions }) =>
       Array.from(
         Map.groupBy(partitions ?? [], each => each.topic),
@@ -85,17 +90,17 @@ export class LagHistory {
   /** Returns the lag at evenly spaced times up to now, as far back as `spanMs` and the history reach. */
   curve(groupId: string, topics: readonly string[], nowMs: number, spanMs: number, steps: number) {
     const all = topics.flatMap(topic => this.#series.get(keyOf(groupId, topic)) ?? [])
-    const firstMs = Math.min(nowMs, ...all.map(({ points }) => points[0]?.atMs ?? nowMs))
+    let [firstMs, pointCount] = [nowMs, 0]
+    for (const { points } of all) {
+      firstMs = Math.min(firstMs, points[0]?.atMs ?? nowMs)
+      pointCount = Math.max(pointCount, points.length)
+    }
     const fromMs = Math.max(nowMs - spanMs, firstMs)
-    const count = all.length === 0 ? 0 : Math.min(steps, Math.ceil((nowMs - fromMs) / 1000) + 1)
-    const points = Array.from({ length: count }, (_, at) => {
-      const atMs = nowMs - ((nowMs - fromMs) * (count - 1 - at)) / Math.max(1, count - 1)
-      const own = all.map(series => pointAt(series.points, atMs))
-      return {
-        lag: Math.round(own.reduce((sum, each) => sum + each.lag, 0)),
-        committed: own.reduce((sum, each) => sum + each.committed, 0),
-      }
-    })
+    // More steps than that would only draw the same lines, and a list makes a curve for each of its groups.
+    const count = Math.min(steps, 2 * pointCount)
+    const points = []
+    for (let left = count - 1; left >= 0; left--)
+      points.push(sumAt(all, nowMs - ((nowMs - fromMs) * left) / Math.max(1, count - 1)))
     return { fromMs, toMs: nowMs, points }
   }
 
@@ -104,12 +109,15 @@ export class LagHistory {
     const { fromMs, points } = this.curve(groupId, topics, nowMs, trendWindowMs, 30)
     if (nowMs - fromMs < trendWindowMinMs) return null
     const seconds = (nowMs - fromMs) / 1000
-    const half = Math.floor(points.length / 2)
-    const least = (part: typeof points): number => Math.min(...part.map(each => each.lag))
-    const [older, newer] = [least(points.slice(0, half)), least(points.slice(-half))]
+    const half = points.length / 2
+    let [older, newer] = [Infinity, Infinity]
+    for (const [at, { lag }] of points.entries()) {
+      if (at < half) older = Math.min(older, lag)
+      else newer = Math.min(newer, lag)
+    }
     const read = (points.at(-1)?.committed ?? 0) - (points[0]?.committed ?? 0)
     return {
-      lagPerSecond: (newer - older) / (seconds / 2),
+      lagPerSecond: (newer - older) / ((seconds * half) / (points.length - 1)),
       readPerSecond: Math.max(0, read) / seconds,
       lagMin: newer,
     }
@@ -150,13 +158,16 @@ function thin(points: Point[]): void {
   points.splice(finest, 1)
 }
 
-function pointAt(points: readonly Point[], atMs: number): Omit<Point, 'atMs'> {
-  const at = points.findLastIndex(each => each.atMs <= atMs)
-  const [from, to] = [points[at], points[at + 1]]
-  if (from === undefined || to === undefined) return from ?? to ?? { lag: 0, committed: 0 }
-  const share = (atMs - from.atMs) / (to.atMs - from.atMs)
-  return {
-    lag: from.lag + (to.lag - from.lag) * share,
-    committed: from.committed + (to.committed - from.committed) * share,
+function sumAt(all: readonly Series[], atMs: number): Omit<Point, 'atMs'> {
+  let [lag, committed] = [0, 0]
+  for (const { points } of all) {
+    let at = points.length - 1
+    while (at > 0 && (points[at] as Point).atMs > atMs) at--
+    const from = points[at] as Point
+    const to = points[at + 1] ?? from
+    const share = to.atMs > from.atMs ? Math.max(0, atMs - from.atMs) / (to.atMs - from.atMs) : 0
+    lag += from.lag + (to.lag - from.lag) * share
+    committed += from.committed + (to.committed - from.committed) * share
   }
+  return { lag: Math.round(lag), committed }
 }

@@ -1,3 +1,4 @@
+import { silenceMs } from '@trimaran/admin/every-node'
 import type { GroupPartition, SurveyedGroup } from '@trimaran/admin/group-survey'
 import type { ClusterClient } from '@trimaran/client'
 import type { Page } from '../input.ts'
@@ -71,6 +72,7 @@ export async function groupRowsOf(
   watch: GroupWatch,
   { search = '', topic, order = 'worst', offset = 0, limit = 100 }: GroupQuery = {},
 ): Promise<GroupList> {
+  const startedMs = performance.now()
   const look = await watch.lookAtAll(client)
   const reading = new GroupReading(client, watch, look)
   const wanted = search.toLowerCase()
@@ -78,11 +80,13 @@ export async function groupRowsOf(
     .filter(({ groupId }) => groupId.toLowerCase().includes(wanted))
     .flatMap(group => (topic === undefined ? group : withinTopic(group, topic)))
   const page = groups
-    .map(group => ({ group, row: reading.rowOf(group) }))
+    .map(group => ({ group, row: reading.summaryOf(group) }))
     .toSorted((a, b) => orders[order](a.row, b.row))
     .slice(offset, offset + limit)
     .map(({ group }) => group)
-  await reading.lookUpAges(page, agesPerRowMax)
+  // A list that has waited for a silent node leaves the ages to the next.
+  if (look.round.silent.length === 0 || performance.now() - startedMs < silenceMs)
+    await reading.lookUpAges(page, agesPerRowMax)
   const rows = page.map(group => ({
     ...reading.rowOf(group),
     curve: reading.curveOf(group, curveMs, curveSteps).lags,
@@ -103,7 +107,8 @@ export function withinTopic(group: SurveyedGroup, topic: string): SurveyedGroup[
   return partitions.length === 0 ? [] : [{ ...group, partitions }]
 }
 
-type Order = (a: Omit<GroupRow, 'curve'>, b: Omit<GroupRow, 'curve'>) => number
+type Summary = Pick<GroupRow, 'id' | 'lagMax' | 'outlook'>
+type Order = (a: Summary, b: Summary) => number
 const byName: Order = (a, b) => (a.id < b.id ? -1 : 1)
 const byLag: Order = (a, b) => (b.lagMax ?? -1) - (a.lagMax ?? -1) || byName(a, b)
 const orders = {
@@ -149,7 +154,7 @@ export class GroupReading {
     const { topic, partition, offset, start, stable, end } = place
     const lag = lagOf(place)
     const age: Age =
-      lag === 0 ? 'none' : lag === null ? 'unknown' : this.#ages.ageOf({ ...place, groupId }, atMs)
+      lag === 0 ? 'none' : lag === null ? 'unknown' : this.#ages.ageOf(groupId, place, atMs)
     return {
       topic,
       partition,
@@ -167,6 +172,14 @@ export class GroupReading {
     const { history } = this.#watch
     const curve = history.curve(group.groupId, topicsOf(group), this.#look.atMs, spanMs, steps)
     return { fromMs: curve.fromMs, toMs: curve.toMs, lags: curve.points.map(each => each.lag) }
+  }
+
+  /** Makes only what the order needs, since a list does this for all groups. */
+  summaryOf(group: SurveyedGroup): Summary {
+    const places = (group.partitions ?? []).map(place => this.standingOf(group.groupId, place))
+    const lagMax = places.length === 0 ? null : sumOf(places.map(each => each.lagMax))
+    const trend = this.#watch.history.trend(group.groupId, topicsOf(group), this.#look.atMs)
+    return { id: group.groupId, lagMax, outlook: outlookOf(group, places, trend) }
   }
 
   rowOf(group: SurveyedGroup): Omit<GroupRow, 'curve'> {

@@ -17,15 +17,16 @@ const lookUpMsMax = 200
 const movingValidMs = 3000
 const standingValidMs = 30_000
 
-const keyOf = (place: Unread): string => `${nameOf(place)} ${place.groupId}`
-const nextOffsetOf = ({ offset, start }: Unread): number => Math.max(offset ?? 0, start ?? 0)
+const keyOf = (place: GroupPartition, groupId: string): string => `${nameOf(place)} ${groupId}`
+const nextOffsetOf = ({ offset, start }: GroupPartition): number =>
+  Math.max(offset ?? 0, start ?? 0)
 
 /** Lag in time is the age of the first unread record. Reading it needs READ, so each user has an object of this class. */
 export class UnreadAges {
   readonly #found = new Map<string, { offset: number; time: RecordTime; atMs: number }>()
 
-  ageOf(place: Unread, nowMs: number): Age {
-    const found = this.#found.get(keyOf(place))
+  ageOf(groupId: string, place: GroupPartition, nowMs: number): Age {
+    const found = this.#found.get(keyOf(place, groupId))
     if (found === undefined) return 'unknown'
     const hasMoved = found.offset !== nextOffsetOf(place)
     if (typeof found.time !== 'number') return found.time
@@ -36,7 +37,8 @@ export class UnreadAges {
   async lookUp(round: NodeRound, places: readonly Unread[], nowMs: number): Promise<void> {
     for (const [key, { atMs }] of this.#found)
       if (atMs < nowMs - 2 * standingValidMs) this.#found.delete(key)
-    const seenMs = (place: Unread): number => this.#found.get(keyOf(place))?.atMs ?? 0
+    const seenMs = (place: Unread): number =>
+      this.#found.get(keyOf(place, place.groupId))?.atMs ?? 0
     const due = places.filter(each => this.#isDue(each, nowMs))
     const untilMs = performance.now() + lookUpMsMax
     const deniedTopics = new Set<string>()
@@ -52,14 +54,14 @@ export class UnreadAges {
             : await firstRecordTime(round, place, offset)
           if (read.time === 'denied') deniedTopics.add(place.topic)
           bytes += read.bytes
-          this.#found.set(keyOf(place), { offset, time: read.time, atMs: nowMs })
+          this.#found.set(keyOf(place, place.groupId), { offset, time: read.time, atMs: nowMs })
         }
       },
     )
   }
 
   #isDue(place: Unread, nowMs: number): boolean {
-    const found = this.#found.get(keyOf(place))
+    const found = this.#found.get(keyOf(place, place.groupId))
     if (found === undefined) return true
     const isSettled = found.offset === nextOffsetOf(place) && found.time !== 'none'
     return nowMs - found.atMs >= (isSettled ? standingValidMs : movingValidMs)

@@ -55,9 +55,16 @@ function throttleOf(settings: ReadonlyMap<string, string | null>): number | null
   return least <= Number.MAX_SAFE_INTEGER ? least : null
 }
 
-function progressOf(move: Moving, isr: readonly number[], live: readonly number[], sizes: Sizes) {
+function progressOf(
+  move: Moving,
+  known: readonly number[] | undefined,
+  live: readonly number[],
+  sizes: Sizes,
+) {
   const from = move.replicas.filter(id => !move.adding.includes(id))
   const to = targetOf(move)
+  // DESCRIBE on the cluster shows a move, but not the ISR of a topic that the user may not describe.
+  const isr = known ?? from
   const bytes = bytesOf(sizes, move, from)
   const copied = move.adding.map(id =>
     isr.includes(id) ? (bytes ?? 0) : Math.min(bytes ?? 0, bytesOf(sizes, move, [id]) ?? 0),
@@ -75,7 +82,8 @@ function progressOf(move: Moving, isr: readonly number[], live: readonly number[
   }
 }
 
-export async function movesStatus({ client }: Visit, page: Input<typeof paging>) {
+export async function movesStatus(visit: Visit, page: Input<typeof paging>) {
+  const { client } = visit
   const round = new NodeRound(client)
   const metadata = await round.metadata(null)
   const live = nodeIdsOf(metadata)
@@ -86,8 +94,9 @@ export async function movesStatus({ client }: Visit, page: Input<typeof paging>)
   ])
   const partitions = placedPartitionsOf(metadata.topics)
   const isrs = new Map(partitions.map(each => [nameOf(each), each.isr]))
-  const rows = moving.map(move => progressOf(move, isrs.get(nameOf(move)) ?? [], live, sizes))
-  const unpreferred = unpreferredOf(partitions)
+  const rows = moving.map(move => progressOf(move, isrs.get(nameOf(move)), live, sizes))
+  const movingNames = new Set(moving.map(nameOf))
+  const unpreferred = unpreferredOf(partitions.filter(each => !movingNames.has(nameOf(each))))
   // The controller's own file decides the schedule, and only a broker tells its settings.
   const schedule = [settings[live.indexOf(metadata.controllerId)], ...settings].find(each =>
     each?.has(intervalKey),
@@ -123,6 +132,7 @@ export async function movesStatus({ client }: Visit, page: Input<typeof paging>)
             isOn: schedule.get(isScheduledKey) === 'true',
             intervalMs: Number(schedule.get(intervalKey)) * 1000,
           },
+    whyNot: await visit.whyNot([['alter', 'cluster']]),
     silent: round.silent,
     atMs: Date.now(),
   }

@@ -191,7 +191,7 @@ function MayUser({ topic }: { readonly topic: string | undefined }): VNode {
                 {rows.flatMap(({ operation, isAllowed, reason }) => [
                   <dt>{operation}</dt>,
                   <dd>
-                    <State tone={isAllowed ? 'good' : 'bad'}>{isAllowed ? 'Yes' : 'No'}</State>{' '}
+                    <State tone={isAllowed ? 'good' : 'bad'}>{isAllowed ? 'Yes:' : 'No:'}</State>{' '}
                     <small>
                       <UserText>{reason}</UserText>
                     </small>
@@ -226,7 +226,7 @@ export function Acls({ topic }: { readonly topic?: string }): VNode {
   const controls = (
     <>
       {filter('Filter ACLs')}
-      <Opens label="Add ACL…" class="main">
+      <Opens label="Add ACL…" class="main" whyNot={answer.data?.whyNot}>
         {close => <AddAcl topic={topic} onClose={close} />}
       </Opens>
     </>

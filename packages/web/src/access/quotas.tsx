@@ -134,7 +134,7 @@ export function Quotas(): VNode {
   const controls = (
     <>
       {filter('Filter quotas')}
-      <Opens label="Set quota…" class="main">
+      <Opens label="Set quota…" class="main" whyNot={answer.data?.whyNot}>
         {close => <SetQuota onClose={close} />}
       </Opens>
     </>

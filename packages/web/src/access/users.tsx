@@ -88,7 +88,7 @@ export function Users(): VNode {
   const controls = (
     <>
       {filter('Filter users')}
-      <Opens label="Add user…" class="main">
+      <Opens label="Add user…" class="main" whyNot={answer.data?.whyNot}>
         {close => <SetUser onClose={close} />}
       </Opens>
     </>

@@ -69,6 +69,11 @@ const abortColumn: Column<Open> = {
 }
 const hanging = <State tone="bad">Hangs: no coordinator will end it</State>
 
+function openText({ producerId, transactionalId }: Answer['holds'][number]): string {
+  if (producerId === null) return 'Open; its producer needs READ'
+  return transactionalId === null ? 'Open; no id that you can see has it' : 'Open'
+}
+
 const Holds = ({ holds, holdCount }: Answer): VNode => (
   <Card
     title="Open in partitions"
@@ -90,14 +95,7 @@ const Holds = ({ holds, holdCount }: Answer): VNode => (
           },
           {
             title: 'State',
-            cell: row =>
-              row.hangs ? (
-                hanging
-              ) : (
-                <State tone="plain">
-                  {row.producerId === null ? 'Open; its producer needs READ' : 'Open'}
-                </State>
-              ),
+            cell: row => (row.hangs ? hanging : <State tone="plain">{openText(row)}</State>),
           },
           { title: 'Transactional id', cell: row => row.transactionalId ?? unknown },
           { title: 'Producer', isNumber: true, cell: row => String(row.producerId ?? unknown) },

@@ -45,7 +45,7 @@ function PlaceState({ place }: { readonly place: Place }): VNode {
   if (place.offset === null) return <State tone="plain">Nothing committed</State>
   if (place.age === 'none') return <State>At the end</State>
   if (place.member === null) return <State tone="plain">No member has it</State>
-  if (place.stillMs < 30_000) return <State>Being read</State>
+  if (place.stillMs < 30_000) return <State tone="plain">Has unread records</State>
   return (
     <State tone="warn">
       {place.isHeld ? 'At an open transaction' : `No commit for ${roughly(place.stillMs)}`}
@@ -179,7 +179,7 @@ export function Group({ id }: { readonly id: string }): VNode {
         <a class="button" href={href(['why'], { group: id })}>
           Why it changed
         </a>
-        <Opens label="Reset offsets…">
+        <Opens label="Reset offsets…" whyNot={data?.whyNotReset}>
           {close => (
             <ResetGroup
               group={id}
@@ -188,7 +188,7 @@ export function Group({ id }: { readonly id: string }): VNode {
             />
           )}
         </Opens>
-        <Opens label="Delete…">
+        <Opens label="Delete…" whyNot={data?.whyNotDelete}>
           {close => (
             <ActionDialog
               title={`Delete ${id}`}

@@ -222,14 +222,17 @@ export function Moves(): VNode {
   const { page, pager } = usePaged()
   const [topic] = useQuery('topic', '')
   const answer = useApi('moves', page, { keepsData: true })
+  const whyNot = answer.data?.whyNot
   return (
     <>
       <Title name="Moves">
-        <Opens label="Elect preferred leaders…">
+        <Opens label="Elect preferred leaders…" whyNot={whyNot}>
           {close => <ElectPreferred onClose={close} />}
         </Opens>
-        <Opens label="Assign by hand…">{close => <AssignByHand onClose={close} />}</Opens>
-        <Opens label="Move replicas…" class="main">
+        <Opens label="Assign by hand…" whyNot={whyNot}>
+          {close => <AssignByHand onClose={close} />}
+        </Opens>
+        <Opens label="Move replicas…" whyNot={whyNot} class="main">
           {close => <SpreadTopics onClose={close} />}
         </Opens>
       </Title>
