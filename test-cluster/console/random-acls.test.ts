@@ -1,0 +1,3 @@
+import { testRandomAcls } from './support/random-acls.ts'
+
+await testRandomAcls([0, 1, 2, 3])

@@ -1,0 +1,244 @@
+/** A secured cluster in which everything that an ACL guards has a mark: a word or a number that occurs nowhere else. */
+import { createAcls, describeAcls } from '@trimaran/admin/acls'
+import {
+  alterConfigs,
+  brokerResource,
+  describeConfigs,
+  topicResource,
+} from '@trimaran/admin/configs'
+import { surveyGroups } from '@trimaran/admin/group-survey'
+import { NodeRound } from '@trimaran/admin/node-round'
+import { ledPartitionsOf, logBounds } from '@trimaran/admin/partition-survey'
+import { alterQuotas, describeQuotas } from '@trimaran/admin/quotas'
+import { alterReassignments, listReassignments } from '@trimaran/admin/reassignments'
+import { setThrottles } from '@trimaran/admin/replication-throttles'
+import { surveyHolds } from '@trimaran/admin/transaction-survey'
+import { describeUsers, setCredential } from '@trimaran/admin/users'
+import {
+  ClusterClient,
+  clientSecurityOf,
+  GroupMember,
+  TransactionalProducer,
+} from '@trimaran/client'
+import { startCluster } from '@trimaran/cluster'
+import {
+  aclOperations,
+  aclPermissions,
+  apis,
+  patternTypes,
+  resourceTypes,
+} from '@trimaran/protocol'
+import { allowsHanging, hang } from '../../../packages/cluster/test/support/transactions.ts'
+import { commit, fill } from './admin-cluster.ts'
+
+const shopOf = (fruit: string, digit: number) => ({
+  topic: `topic_${fruit}`,
+  group: `group_${fruit}`,
+  idleGroup: `idle_${fruit}`,
+  clientId: `client_${fruit}`,
+  transactionalId: `txn_${fruit}`,
+  key: `key_${fruit}`,
+  value: `value_${fruit}`,
+  retentionMs: String(987_654_300 + digit),
+  committed: String(765_432_100 + digit),
+})
+
+export const shops = [shopOf('plum', 1), shopOf('quince', 2)]
+export type Shop = (typeof shops)[number]
+
+export const common = {
+  movingTopic: 'topic_moving',
+  aclHolder: 'holder_fig',
+  scramUser: 'scram_fig',
+  quotaClient: 'quota_fig',
+  nodeSetting: '876543210',
+}
+
+export const allMarks = [...shops, common].flatMap(each => Object.values(each))
+
+/** Finds marks also in numbers with commas, in bytes, and in base64. */
+export function marksIn(value: unknown): string[] {
+  const json =
+    typeof value === 'string'
+      ? value
+      : JSON.stringify(value, function (this: Record<string, unknown>, key, each) {
+          const raw = this[key]
+          return raw instanceof Uint8Array ? Buffer.from(raw).toString('latin1') : each
+        })
+  const text = json.replaceAll(/(?<=\d),(?=\d{3})/g, '')
+  const forms = (mark: string) => [mark, Buffer.from(mark).toString('base64').replace(/.=+$/, '')]
+  const has = (mark: string): boolean =>
+    /^\d/.test(mark)
+      ? [json, text].some(each => new RegExp(`(?<![\\d.])${mark}(?!\\d)`).test(each))
+      : forms(mark).some(form => text.includes(form))
+  return allMarks.filter(has)
+}
+
+async function openShop(admin: ClusterClient, member: ClusterClient, shop: Shop, other: Shop) {
+  await hang(admin, shop.topic)
+  const { transactionalId } = shop
+  const producer = await TransactionalProducer.open(admin, {
+    transactionalId,
+    transactionTimeoutMs: 900_000,
+  })
+  await producer.send(shop.topic, 0, [
+    { key: Buffer.from(shop.key), value: Buffer.from(shop.value) },
+  ])
+  await commit(admin, shop.group, shop.topic, 0)
+  await commit(admin, shop.idleGroup, shop.topic, 0)
+  await commit(admin, shop.idleGroup, other.topic, Number(shop.committed))
+  const joined = new GroupMember(member, shop.group, [shop.topic], { sessionTimeoutMs: 300_000 })
+  await joined.join()
+  return joined
+}
+
+async function markCluster(admin: ClusterClient, from: number): Promise<void> {
+  const move = { topic: common.movingTopic, partition: 0, replicas: [(from % 3) + 1] }
+  await fill(admin, move.topic, { count: 30, valueBytes: 100_000 })
+  await setThrottles(admin, [move], 100)
+  await alterReassignments(admin, [move])
+  await alterConfigs(admin, [brokerResource('')], [['max.connections', common.nodeSetting]])
+  await setCredential(admin, common.scramUser, {
+    mechanism: 'SCRAM-SHA-256',
+    password: 'x',
+    iterations: 4096,
+  })
+  await alterQuotas(admin, { 'client-id': common.quotaClient }, [['producer_byte_rate', 1000]])
+  await createAcls(admin, [
+    {
+      principal: `User:${common.aclHolder}`,
+      host: '*',
+      operation: aclOperations.read,
+      permissionType: aclPermissions.allow,
+      resourceType: resourceTypes.group,
+      resourceName: 'unused',
+      patternType: patternTypes.literal,
+    },
+  ])
+}
+
+/** The users have no rights yet. */
+export async function markedWorld(userNames: readonly string[]) {
+  await using stack = new AsyncDisposableStack()
+  const users = Object.fromEntries(userNames.map(name => [name, { acls: [] }]))
+  const security = { protocol: 'SASL_PLAINTEXT', mechanism: 'PLAIN', users } as const
+  const cluster = stack.use(
+    await startCluster({ nodes: 3, console: true, config: allowsHanging, security }),
+  )
+  const clientOf = async (user: string, clientId = 'test') => {
+    const client = new ClusterClient({
+      bootstrapServers: cluster.bootstrapServers,
+      clientId,
+      security: await clientSecurityOf({
+        'security.protocol': security.protocol,
+        'sasl.mechanism': security.mechanism,
+        'sasl.jaas.config': `org.apache.kafka.common.security.plain.PlainLoginModule required username="${user}" password="${cluster.credentials(user).password}";`,
+      }),
+    })
+    kept.defer(() => client.close())
+    return client
+  }
+  const kept = stack.use(new AsyncDisposableStack())
+  const admin = await clientOf('admin')
+  await cluster.createTopic({ name: common.movingTopic, replicationFactor: 1 })
+  for (const { topic: name, retentionMs } of shops)
+    await cluster.createTopic({ name, configs: { 'retention.ms': retentionMs } })
+  for (const [at, shop] of shops.entries()) {
+    const member = await openShop(
+      admin,
+      await clientOf('admin', shop.clientId),
+      shop,
+      shops.at(at - 1)!,
+    )
+    kept.defer(() => member.leave())
+  }
+  await markCluster(admin, cluster.leaderOf(common.movingTopic, 0)!)
+  const all = stack.move()
+  return { cluster, admin, clientOf, [Symbol.asyncDispose]: () => all.disposeAsync() }
+}
+
+/** Returns all that an action could change. */
+export async function stateOf(admin: ClusterClient) {
+  const round = new NodeRound(admin)
+  const { topics } = await admin.metadata(null)
+  const own = topics.filter(({ isInternal }) => !isInternal)
+  const partitions = [...ledPartitionsOf(own).values()]
+  const resources = [
+    ...own.map(({ name }) => topicResource(name!)),
+    brokerResource(''),
+    brokerResource('1'),
+  ]
+  const byName = (a: unknown[], b: unknown[]): number => (String(a[0]) < String(b[0]) ? -1 : 1)
+  return {
+    partitions: own
+      .map(each => [each.name, each.partitions.map(({ replicaNodes }) => replicaNodes)])
+      .toSorted(byName),
+    bounds: [
+      await logBounds(round, partitions, 'start'),
+      await logBounds(round, partitions, 'end'),
+    ],
+    settings: await describeConfigs(await admin.broker(1), resources),
+    groups: (await surveyGroups(round)).groups.map(each => [
+      each.groupId,
+      each.partitions?.map(({ offset }) => offset),
+    ]),
+    holds: (await surveyHolds(round, own)).holds.length,
+    moves: await listReassignments(admin, null),
+    access: [
+      await describeAcls(admin),
+      await describeUsers(admin),
+      await describeQuotas(admin, [], false),
+    ],
+  }
+}
+
+/** Returns the marks that Kafka's own requests give this client, without those that it has put into them. */
+export async function marksForKafkaClient(client: ClusterClient): Promise<Set<string>> {
+  const found = new Set<string>()
+  for (const nodeId of [1, 2, 3]) {
+    const node = await client.broker(nodeId)
+    const ask = async (
+      api: (typeof apis)[keyof typeof apis],
+      request: object,
+      versionMax = Infinity,
+    ) => {
+      const response = await node.requestUpTo(api as never, versionMax, request as never)
+      const sent = marksIn(request)
+      for (const mark of marksIn(response)) if (!sent.includes(mark)) found.add(mark)
+      return response as { errorCode?: number }
+    }
+    await ask(apis.metadata, { topics: null, allowAutoTopicCreation: false })
+    await ask(apis.listGroups, {})
+    await ask(apis.listTransactions, {
+      stateFilters: [],
+      producerIdFilters: [],
+      transactionalIdPattern: null,
+    })
+    await ask(apis.describeAcls, {
+      resourceTypeFilter: resourceTypes.any,
+      resourceNameFilter: null,
+      patternTypeFilter: patternTypes.any,
+      principalFilter: null,
+      hostFilter: null,
+      operation: aclOperations.any,
+      permissionType: aclPermissions.any,
+    })
+    await ask(apis.describeUserScramCredentials, { users: null })
+    await ask(apis.describeClientQuotas, { components: [], strict: false })
+    // Kafka has no request for the connections. DescribeNode tells them to those who may describe the cluster.
+    if ((await ask(apis.describeLogDirs, { topics: null })).errorCode === 0)
+      for (const { clientId } of shops) found.add(clientId)
+    await ask(apis.listPartitionReassignments, { timeoutMs: 1000, topics: null })
+    for (const resource of [brokerResource(''), ...shops.map(({ topic }) => topicResource(topic))])
+      await ask(apis.describeConfigs, { resources: [{ ...resource, configurationKeys: null }] })
+    for (const { topic, group, idleGroup, transactionalId } of shops) {
+      await ask(apis.describeGroups, { groups: [group, idleGroup] })
+      await ask(apis.offsetFetch, { groupId: idleGroup, topics: null }, 7)
+      await ask(apis.describeTransactions, { transactionalIds: [transactionalId] })
+      const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 100_000 }]
+      const limits = { maxWaitMs: 0, minBytes: 0, maxBytes: 100_000, isolationLevel: 0 }
+      await ask(apis.fetch, { ...limits, topics: [{ topic, partitions }] }, 12)
+    }
+  }
+  return found
+}
