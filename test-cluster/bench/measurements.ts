@@ -1,4 +1,5 @@
 import { compression } from './compression.ts'
+import { consoleRows } from './console.ts'
 import { endurance } from './endurance.ts'
 import { failover } from './failover.ts'
 import { fsync } from './fsync.ts'
@@ -44,6 +45,7 @@ export const measurements: readonly Measurement[] = [
   transactions,
   topics,
   trickle,
+  consoleRows,
   silentPartition,
   idle,
   simulator,

@@ -45,5 +45,6 @@ export const subjects: readonly Subject[] = [
   { title: 'Many partitions', measurements: ['topics', 'trickle'] },
   { title: 'Clients that misbehave', measurements: ['hostile'] },
   { title: 'Quotas', measurements: ['quotas'] },
+  { title: 'The console', measurements: ['console'] },
   { title: 'Simulator', measurements: ['simulator'] },
 ]
