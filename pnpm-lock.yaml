@@ -674,6 +674,10 @@ importers:
       wouter-preact:
         specifier: 'catalog:'
         version: 3.11.1(preact@10.29.8)
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
 
   scripts:
     dependencies:

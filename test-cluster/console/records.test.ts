@@ -10,7 +10,11 @@ import { startCluster } from 'trimaran'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { apiOf, testConsole } from '../../packages/console/test/support/console-api.ts'
 
-const cluster = await startCluster({ nodes: 3, config: { 'compressed.batches.inspect': false } })
+const cluster = await startCluster({
+  nodes: 3,
+  console: true,
+  config: { 'compressed.batches.inspect': false },
+})
 const { bootstrapServers } = cluster
 const client = new ClusterClient({ bootstrapServers })
 const served = await serveConsole({ bootstrapServers })
@@ -21,8 +25,14 @@ afterAll(async () => {
   await cluster.stop()
 })
 
-async function read(path: string, input: object) {
-  const lines = await api.lines(path, input)
+async function read(path: string, input: object, through = api) {
+  const lines = await through.lines(path, input)
+  // On a busy machine, a large record takes the time of a whole request.
+  while (lines.at(-1).pause === 'time') {
+    const { cursor, notices } = lines.at(-1)
+    lines.push(...(await through.lines(path, { ...input, cursor })))
+    lines.at(-1).notices.unshift(...notices)
+  }
   return {
     begin: lines[0],
     rows: lines.flatMap(line => (line.kind === 'rows' ? line.rows : [])),
@@ -156,12 +166,20 @@ test(
   'a record of 50 MB and a batch that unpacks to gigabytes each give a sentence, and their neighbours are read',
   { timeout: 60_000 },
   async () => {
-    await cluster.createTopic({
-      name: 'huge',
-      partitions: 1,
-      replicationFactor: 1,
-      configs: { 'max.message.bytes': '60000000' },
-    })
+    const configs = [{ name: 'max.message.bytes', value: '60000000' }]
+    const assignments = [{ partitionIndex: 0, brokerIds: [2] }]
+    const topics = [
+      { name: 'huge', numPartitions: -1, replicationFactor: -1, assignments, configs },
+    ]
+    await client.request(apis.createTopics, { topics, timeoutMs: 10_000, validateOnly: false })
+    await expect
+      .poll(() =>
+        client.topic('huge').then(
+          () => true,
+          () => false,
+        ),
+      )
+      .toBe(true)
     const frame = zlib.zstdCompressSync(Buffer.alloc(20_000_000))
     const bomb = Buffer.concat([
       batchOf('x').subarray(0, 61),
@@ -172,7 +190,8 @@ test(
     renewCrc(bomb, 0, bomb.length)
     for (const batch of [batchOf('a'), bomb, batchOf(Buffer.alloc(50_000_000, 'x')), batchOf('z')])
       await store('huge', 0, batch)
-    const listed = await read('records', { topic: 'huge' })
+    // The worker of node 1 gets them from node 2, over the link.
+    const listed = await read('records', { topic: 'huge' }, apiOf(cluster.consoleUrl, null))
     expect(valuesOf(listed)).toEqual(['z', 'x'.repeat(1024), 'a'])
     expect(listed.end.notices).toEqual([
       expect.stringMatching(

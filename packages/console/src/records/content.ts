@@ -34,6 +34,7 @@ export class Content {
   readonly #decode: (() => Decoded) | null
   #decoded: Decoded | undefined
   #text: string | undefined
+  #unescaped: string | undefined
   #tree: { readonly value: unknown } | undefined
   #treeWithDigits: { readonly value: unknown } | undefined
   /** Why a filter could not look into the fields, if one has tried. */
@@ -73,7 +74,8 @@ export class Content {
     // Many writers of JSON escape all that is not ASCII, and some escape the slash.
     if (!this.bytes.includes(backslash)) return false
     const tree = this.#parsed()
-    return tree !== undefined && JSON.stringify(tree).includes(JSON.stringify(text).slice(1, -1))
+    this.#unescaped ??= tree === undefined ? '' : JSON.stringify(tree)
+    return this.#unescaped.includes(JSON.stringify(text).slice(1, -1))
   }
 
   /** Returns false if no field can have these bytes, which is known without parsing. */

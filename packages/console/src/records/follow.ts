@@ -28,7 +28,7 @@ export type FollowLine =
 
 const rowsPerSecond = 200
 const bytesPerSecond = 4_000_000
-const lookEveryMs = 250
+const lookEveryMs = 500
 const lookMsMax = 1000
 /** New partitions and leaders that have come back are noticed within this time. */
 const renewEveryMs = 5000

@@ -1,4 +1,5 @@
 /** Reads a range of one partition, forwards or backwards. Kafka fetches only forwards, so backwards it reads windows. */
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { Unpacked, unpackedBytesMax, type Batch, type StoredRecord } from './batches.ts'
 import type { Bounds, TopicLog, Unread } from './topic-log.ts'
 
@@ -34,7 +35,10 @@ export interface Course<Row> {
     readonly packed?: number
     readonly unpacked?: number
   }): void
+  /** True if no further batch is to be begun now. */
   isSpent(): boolean
+  /** True if not even the present batch is to be finished. */
+  isLate(): boolean
   notice(sentence: string): void
 }
 
@@ -46,6 +50,8 @@ interface Found<Row> {
   readonly searched: number
 }
 
+/** A batch may have two million records, and other visitors share the thread. */
+const recordsPerTurn = 4096
 /** Nothing is known of the size of the records before the first window. */
 const firstReach = 64
 /** A window is chosen smaller than a fetch, since one that does not reach up to `at` was read for nothing. */
@@ -179,7 +185,7 @@ export class Lane<Row> {
     if (this.#high - this.#low === before) this.unread = 'why' in own ? own : unread
   }
 
-  /** Returns false if the lane has filled up before the end of the batch. */
+  /** Returns false if the lane has filled up, or the time is over, before the end of the batch. */
   async #read(batch: Batch): Promise<boolean> {
     const { isBackward, hidesAborted } = this.#course
     const { baseOffset, lastOffset, isControl, maxTimestampMs } = batch.header
@@ -198,6 +204,9 @@ export class Lane<Row> {
           batch,
         )
         if (looking !== undefined) await looking
+        if ((done + 1) % recordsPerTurn !== 0) continue
+        await nextTurn()
+        if (this.#course.isLate()) return false
       }
     }
     this.#moveTo(isBackward ? baseOffset : lastOffset + 1)

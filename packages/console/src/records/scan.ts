@@ -65,6 +65,7 @@ export class Scan<Row> {
         this.#rate.take(cost, performance.now())
       },
       isSpent: () => this.#spent !== null || this.#rate.waitMs(performance.now()) > 0,
+      isLate: () => options.signal.aborted || this.tookMs >= budget.timeMs,
       notice: sentence => this.notice(sentence),
     }
     this.#lanes = spans.map(([span, bounds]) => new Lane(course, span, bounds))

@@ -171,7 +171,10 @@ function hugeLog() {
 
 test('a search that finds nothing in 10 GB pauses after 256 MB, and has fetched little more', async () => {
   const { log, spans } = hugeLog()
-  const scan = scanOf(log, spans, { rowOf: () => null, budget: { bytesPerSecond: 1e12 } })
+  const scan = scanOf(log, spans, {
+    rowOf: () => null,
+    budget: { bytesPerSecond: 1e12, timeMs: Infinity },
+  })
   expect(await rowsOf(scan)).toEqual([])
   expect(scan.pause).toBe('bytes')
   expect(scan.bytes).toBeGreaterThanOrEqual(256_000_000)
@@ -206,6 +209,21 @@ test('a damaged batch is named and passed, and a search goes on where retention 
     'The batch at offsets 4 to 5 of partition 0 is left out: its checksum is wrong.',
   ])
   expect([scan.pause, scan.unread]).toEqual([null, []])
+})
+
+test('a search pauses in the middle of a batch of many records when its time is over', async () => {
+  const plan = {
+    holes: Array.from({ length: 10_000 }, () => 0),
+    valueBytes: 0,
+    compression: 'none',
+  }
+  const spans = [{ partition: 0, from: 0, at: 10_000, to: 10_000 }]
+  const scan = scanOf(logOf([partitionOf([plan], 0)], 1), spans, {
+    rowOf: () => null,
+    budget: { timeMs: 0 },
+  })
+  await rowsOf(scan)
+  expect([scan.pause, scan.searched, scan.spans[0].at]).toEqual(['time', 4096, 10_000 - 4096])
 })
 
 test('any text is a cursor or is refused', () => {
