@@ -70,7 +70,7 @@ export async function askEveryNode<T>(
     const told = await Promise.all(nodes.map(node => Promise.race([attempt(node), timeUp.promise])))
     const answers = new Map(told.filter(each => each !== null))
     const silent = nodes.map(({ nodeId }) => nodeId).filter(nodeId => !answers.has(nodeId))
-    for (const nodeId of silent) client.doubt(nodeId)
+    for (const node of nodes) if (!answers.has(node.nodeId)) client.doubt(node)
     return { answers, silent }
   } finally {
     clearTimeout(timer)

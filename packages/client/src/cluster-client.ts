@@ -218,9 +218,14 @@ export class ClusterClient {
     return this.#open('node', host, port)
   }
 
+  /** Remembers brokers that the caller has heard of, so that the client outlives its bootstrap servers. */
+  learn(brokers: readonly (HostPort & { readonly nodeId: number })[]): void {
+    for (const { nodeId, host, port } of brokers) this.#addresses.set(nodeId, { host, port })
+  }
+
   /** Asks this broker last from now on. A leader that is cut off believes for long that it leads. */
-  doubt(nodeId: number): void {
-    const address = this.#addresses.get(nodeId)
+  doubt(broker: number | HostPort): void {
+    const address = typeof broker === 'number' ? this.#addresses.get(broker) : broker
     if (address !== undefined) this.#suspect(`${address.host}:${address.port}`)
   }
 

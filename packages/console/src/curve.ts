@@ -12,6 +12,17 @@ export class Curve {
   /** The number of values that the newest slot averages. */
   #count = 0
 
+  /** Says that the value was 0 from `fromMs` until `toMs`, for a curve that was not worth keeping until then. */
+  beginIdle(fromMs: number, toMs: number): this {
+    for (
+      let timeMs = Math.max(fromMs, toMs - slotCount * curveStepMs);
+      timeMs < toMs - curveStepMs;
+      timeMs += curveStepMs
+    )
+      this.add(timeMs, 0)
+    return this
+  }
+
   add(timeMs: number, value: number): void {
     const step = Math.max(this.#lastStep, Math.floor(timeMs / curveStepMs))
     if (this.#firstStep < 0) this.#firstStep = step

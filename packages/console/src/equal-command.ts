@@ -1,8 +1,10 @@
 import { printableWord } from '@trimaran/common/printable'
 import type { Scope } from './route.ts'
 
-/** An option that is undefined or false is left out, and one that is true has no value. */
-export type CommandOptions = Readonly<Record<string, string | number | boolean | undefined>>
+/** An option that is undefined or false is left out, and one that is true has no value. A list repeats its option. */
+export type CommandOptions = Readonly<
+  Record<string, string | number | boolean | undefined | readonly string[]>
+>
 
 /**
  * Returns `trimaran VERB OPERANDS… OPTIONS… -b ADDRESS` for names that clients have chosen. Such a name may begin with
@@ -17,7 +19,10 @@ export function equalCommand(
   const flags = Object.entries(options).flatMap(([name, value]) => {
     if (value === undefined || value === false) return []
     if (value === true) return `--${name}`
-    return String(value).startsWith('-') ? `--${name}=${value}` : [`--${name}`, String(value)]
+    return [value]
+      .flat()
+      .map(String)
+      .flatMap(each => (each.startsWith('-') ? `--${name}=${each}` : [`--${name}`, each]))
   })
   flags.push('-b', settings.bootstrapServers)
   const looksLikeOption = operands.some(each => each.startsWith('-'))

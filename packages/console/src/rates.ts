@@ -26,8 +26,10 @@ export function totalOf(all: readonly Rates[]): Rates {
 }
 
 export function ratesOf(now: NodeSample, before: NodeSample | undefined): NodeRates {
-  const hasRestarted = (now.facts?.uptimeMs ?? 0) < (before?.facts?.uptimeMs ?? 0)
-  const seconds = before === undefined || hasRestarted ? 0 : (now.timeMs - before.timeMs) / 1000
+  const elapsedMs = before === undefined ? 0 : now.timeMs - before.timeMs
+  const hasRestarted =
+    now.facts !== null && now.facts.uptimeMs < Math.max(elapsedMs, before?.facts?.uptimeMs ?? 0)
+  const seconds = hasRestarted ? 0 : elapsedMs / 1000
   const topics = new Map<string, Rates>()
   for (const [name, topic] of now.topics) {
     const earlier = before?.topics.get(name)

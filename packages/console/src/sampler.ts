@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { askEveryNode, registeredBrokers, type RegisteredBroker } from '@trimaran/admin/every-node'
 import { describedQuorum, type Quorum } from '@trimaran/admin/quorum'
-import type { KafkaConnection, Metadata } from '@trimaran/client'
+import type { ClusterClient, KafkaConnection, Metadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import { Curve, curveStepMs } from './curve.ts'
@@ -19,6 +19,7 @@ const watchedForMs = 10_000
 const freshMs = 2500
 /** Sizes and offsets cost another Kafka's brokers more than DescribeNode costs a node. */
 const brokerEveryMs = 4500
+const rateSpanMs = 5500
 const quorumPatienceMs = 400
 /** Topics with traffic that have curves; three curves each make 17 MB. */
 const topicCurvesMax = 2000
@@ -35,6 +36,8 @@ export interface Sample {
   /** A broker that has not answered since the first sample is missing. */
   readonly nodes: ReadonlyMap<NodeId, SampledNode>
   readonly silent: readonly NodeId[]
+  /** The nodes that answer, but lack metadata that another node has applied. */
+  readonly stale: readonly NodeId[]
   /** The quorum is asked for only if its leader is none of the nodes that have described themselves. */
   readonly quorum: Quorum | null
 }
@@ -49,6 +52,7 @@ export class Sampler {
   readonly #scope: Scope
   readonly #nodeCurves = new Map<NodeId, Curves>()
   readonly #topicCurves = new Map<string, Curves>()
+  readonly #recent = new Map<NodeId, readonly NodeSample[]>()
   #last: Sample | null = null
   #taking: Promise<Sample> | null = null
   #startedMs = -Infinity
@@ -113,7 +117,7 @@ export class Sampler {
         nodeId,
         (await (metadata ??= client.metadata(null))).topics,
       )
-      return { ...now, isSilent: false, rates: ratesOf(now, earlier) }
+      return { ...now, isSilent: false, rates: ratesOf(now, this.#baseFor(nodeId, now)) }
     }
     const { answers, silent } = await askEveryNode(client, ask, { nodes: brokers })
     const nodes = new Map(answers)
@@ -124,7 +128,24 @@ export class Sampler {
     const timeMs = Date.now()
     this.#draw(timeMs, answers, brokers)
     const quorum = await this.#quorumBeside(answers)
-    return (this.#last = { timeMs, brokers, nodes, silent, quorum })
+    const sample = {
+      timeMs,
+      brokers,
+      nodes,
+      silent,
+      stale: staleOf(answers, before ?? answers),
+      quorum,
+    }
+    steer(client, sample)
+    return (this.#last = sample)
+  }
+
+  /** Returns the sample against which rates are taken. Producers send in bursts, so one second is too short. */
+  #baseFor(nodeId: NodeId, now: NodeSample): NodeSample | undefined {
+    const recent = this.#recent.get(nodeId) ?? []
+    const young = recent.filter(each => now.timeMs - each.timeMs < rateSpanMs)
+    this.#recent.set(nodeId, [...young, now])
+    return young[0] ?? recent.at(-1)
   }
 
   /** Without a quorum the request waits, so it has a connection of its own and the sample soon gives it up. */
@@ -161,14 +182,42 @@ export class Sampler {
     }
     if (answers.size === 0) return
     for (const key of this.#topicCurves.keys()) if (!byTopic.has(key)) this.#topicCurves.delete(key)
-    for (const id of this.#nodeCurves.keys())
-      if (!brokers.some(each => each.nodeId === id)) this.#nodeCurves.delete(id)
+    for (const ofNodes of [this.#nodeCurves, this.#recent])
+      for (const id of ofNodes.keys())
+        if (!brokers.some(each => each.nodeId === id)) ofNodes.delete(id)
     for (const [key, parts] of byTopic) {
       const rates = totalOf(parts)
       const isBusy = Object.values(rates).some(rate => rate !== null && rate > 0)
-      if (this.#topicCurves.has(key) || (isBusy && this.#topicCurves.size < topicCurvesMax))
-        addTo(this.#topicCurves, key, timeMs, rates)
+      if (isBusy && !this.#topicCurves.has(key) && this.#topicCurves.size < topicCurvesMax) {
+        const begun = (rate: number | null): Curve =>
+          rate === null ? new Curve() : new Curve().beginIdle(this.sinceMs, timeMs)
+        this.#topicCurves.set(key, {
+          records: begun(rates.records),
+          bytesIn: begun(rates.bytesIn),
+          bytesOut: begun(rates.bytesOut),
+        })
+      }
+      if (this.#topicCurves.has(key)) addTo(this.#topicCurves, key, timeMs, rates)
     }
+  }
+}
+
+/** Nodes are asked at slightly different moments, so each is held only to what another had applied a sample earlier. */
+function staleOf(answers: Sample['nodes'], before: Sample['nodes']): NodeId[] {
+  const appliedOffset = Math.max(
+    ...[...before.values()].map(node => (node.isSilent ? 0 : (node.facts?.metadataOffset ?? 0))),
+  )
+  return [...answers].flatMap(([nodeId, { facts }]) =>
+    facts !== null && facts.metadataOffset < appliedOffset ? nodeId : [],
+  )
+}
+
+/** Leads a client's questions to the nodes that answer and are up to date. One that is cut off answers fast, and wrongly. */
+export function steer(client: ClusterClient, { brokers, silent, stale }: Sample): void {
+  client.learn(brokers.filter(({ isFenced }) => !isFenced))
+  for (const nodeId of [...stale, ...silent]) {
+    const broker = brokers.find(each => each.nodeId === nodeId)
+    if (broker !== undefined) client.doubt(broker)
   }
 }
 

@@ -10,7 +10,14 @@ import { sum, type TopicSample } from './node-sample.ts'
 import { totalOf, type Rates } from './rates.ts'
 import type { Operation } from './rights.ts'
 import type { Visit } from './route.ts'
-import { samplerOf, type Curves, type Sample, type SampledNode, type Sampler } from './sampler.ts'
+import {
+  samplerOf,
+  steer,
+  type Curves,
+  type Sample,
+  type SampledNode,
+  type Sampler,
+} from './sampler.ts'
 
 /** What the nodes say of a topic. A number is null if none of them tells it, or the visitor may not know it. */
 export interface TopicFigures {
@@ -45,7 +52,9 @@ export function sightOf(visit: Visit, names: readonly string[] | null = null): P
 
 async function look(visit: Visit, names: readonly string[] | null): Promise<Sight> {
   const sampler = visit.shared(samplerOf)
-  const [sample, own] = await Promise.all([sampler.latest(), ownView(visit.client, names)])
+  const sample = await sampler.latest()
+  steer(visit.client, sample)
+  const own = await ownView(visit.client, names)
   const isTold = [...sample.nodes.values()].some(
     node => !node.isSilent && [...node.topics.values()].some(topic => topic.minInSyncReplicas >= 0),
   )
@@ -138,6 +147,10 @@ export class Sight {
 
   get silent(): readonly NodeId[] {
     return this.#sample.silent
+  }
+
+  get stale(): readonly NodeId[] {
+    return this.seesCluster ? this.#sample.stale : []
   }
 
   get sampledMs(): number {

@@ -1,5 +1,17 @@
 import type { Traffic } from '@trimaran/admin/nodes'
+import { curveStepMs } from './curve.ts'
 import { sum } from './node-sample.ts'
+import type { Sight, Spans } from './sight.ts'
+
+export const chartSpanMs = 3_600_000
+export const chartPointCount = 180
+
+/** Returns curves with the times of their ends. */
+export const chartsOf = ({ sampledMs, curvesSinceMs }: Sight, curves: Spans) => ({
+  curves,
+  curvesFromMs: Math.max(curvesSinceMs, sampledMs - chartSpanMs + curveStepMs),
+  sampledMs,
+})
 
 /** One of Kafka's meters, over some nodes. */
 export interface MeterRow {

@@ -21,6 +21,10 @@ export const sections = [
 const screens: Readonly<Record<string, ComponentType<never>>> = {
   // Overview and Why
   // Topics and Nodes
+  topics: lazy(async () => (await import('./topics/topics.tsx')).Topics),
+  'topics/:topic/:tab?': lazy(async () => (await import('./topics/topic.tsx')).Topic),
+  nodes: lazy(async () => (await import('./nodes/nodes.tsx')).Nodes),
+  'nodes/:id/:tab?': lazy(async () => (await import('./nodes/node.tsx')).Node),
   // Groups, Clients, Moves and Access
   groups: lazy(async () => (await import('./groups/groups.tsx')).Groups),
   'groups/:id': lazy(async () => (await import('./groups/group.tsx')).Group),

@@ -2,8 +2,7 @@ import { integer, optional, paging, text } from '../input.ts'
 import { Refusal } from '../refusal.ts'
 import { get } from '../route.ts'
 import { sightOf } from '../sight.ts'
-import { chartPointCount, chartSpanMs } from '../topics/routes.ts'
-import { meterRowsOf } from '../traffic.ts'
+import { chartPointCount, chartSpanMs, chartsOf, meterRowsOf } from '../traffic.ts'
 import { treeNodeAt } from './metadata-tree.ts'
 import { quorumOf } from './quorum.ts'
 import { nodeRowsOf } from './rows.ts'
@@ -36,9 +35,8 @@ export const nodeRoutes = {
         ...row,
         facts: live?.facts ?? null,
         meters: live?.traffic ? meterRowsOf([live.traffic]) : [],
-        curves: sight.nodeCurves(nodeId, chartSpanMs, chartPointCount),
+        ...chartsOf(sight, sight.nodeCurves(nodeId, chartSpanMs, chartPointCount)),
         seesCluster: sight.seesCluster,
-        sampledMs: sight.sampledMs,
       }
     },
   }),

@@ -97,6 +97,8 @@ function rowOf(
     if (!isBroker) return voter?.isWithLeader ? 'up' : 'silent'
     if (broker === undefined) return 'down'
     if (sight.silent.includes(nodeId)) return broker.isFenced ? 'down' : 'silent'
+    if (broker.isFenced && facts?.brokerState === 'RUNNING' && sight.stale.includes(nodeId))
+      return 'cutOff'
     return (
       (facts &&
         troubleOf(

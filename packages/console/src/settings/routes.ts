@@ -13,12 +13,13 @@ import {
 import type { KafkaConnection } from '@trimaran/client'
 import { isDenial } from '@trimaran/client/outcome'
 import { counted } from '@trimaran/journal/words'
+import { equalCommand } from '../equal-command.ts'
 import { mapOf, nullable, oneOf, text, type Input } from '../input.ts'
 import { Refusal } from '../refusal.ts'
 import type { Need, Operation } from '../rights.ts'
 import { action, get, type Visit } from '../route.ts'
 import { sightOf } from '../sight.ts'
-import { commandFor, requireValid } from '../topics/checks.ts'
+import { requireValid } from '../topics/checks.ts'
 import { byName, topicRowOf } from '../topics/rows.ts'
 import { lossOf, settingWarnings } from './harm.ts'
 
@@ -141,10 +142,16 @@ function commandOfChanges(
   { of, name }: Owner,
   changes: readonly ConfigChange[],
 ): string {
-  const options = changes.flatMap(([key, value]) =>
-    value === null ? ['--delete', key] : ['--set', `${key}=${value}`],
+  const options = {
+    set: changes.flatMap(([key, value]) => (value === null ? [] : `${key}=${value}`)),
+    delete: changes.flatMap(([key, value]) => (value === null ? key : [])),
+  }
+  return equalCommand(
+    visit,
+    `configs alter ${of === 'topic' ? 'topic' : 'broker'}`,
+    [name],
+    options,
   )
-  return commandFor(visit, `configs alter ${of === 'topic' ? 'topic' : 'broker'}`, [name], options)
 }
 
 async function replicasOf(visit: Visit, { of, name }: Owner): Promise<number | null> {

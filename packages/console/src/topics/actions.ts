@@ -3,13 +3,14 @@ import { createPartitions, createTopics } from '@trimaran/admin/topics'
 import { deleteTopics } from '@trimaran/client/delete-topics'
 import { counted, figure, nodes, sizeText, someOf } from '@trimaran/journal/words'
 import { errorCodes } from '@trimaran/protocol'
+import { equalCommand } from '../equal-command.ts'
 import { integer, listOf, mapOf, optional, text, type Input } from '../input.ts'
 import { Refusal } from '../refusal.ts'
 import type { Need } from '../rights.ts'
 import { action } from '../route.ts'
 import { settingWarnings } from '../settings/harm.ts'
 import { sightOf } from '../sight.ts'
-import { commandFor, requireValid } from './checks.ts'
+import { requireValid } from './checks.ts'
 import { topicRowOf } from './rows.ts'
 
 const newTopic = {
@@ -42,13 +43,12 @@ export const createTopic = action({
         : counted(partitions, 'partition')
     const copies =
       replicas === undefined ? 'the default number of replicas' : counted(replicas, 'replica')
-    const options = [
-      ...(input.partitions === undefined ? [] : ['--partitions', input.partitions]),
-      ...(input.replicationFactor === undefined
-        ? []
-        : ['--replication-factor', input.replicationFactor]),
-      ...[...settings].flatMap(([key, value]) => ['--config', `${key}=${value}`]),
-    ]
+    const config = [...settings].map(([key, value]) => `${key}=${value}`)
+    const options = {
+      partitions: input.partitions,
+      'replication-factor': input.replicationFactor,
+      config,
+    }
     return {
       sentences: [`Creates ${topic} with ${size}, and ${copies} of each.`],
       warnings: [
@@ -57,7 +57,7 @@ export const createTopic = action({
           : []),
         ...[...settings].flatMap(([key, value]) => settingWarnings(key, value, replicas ?? null)),
       ],
-      command: commandFor(visit, 'topics create', [topic], options),
+      command: equalCommand(visit, 'topics create', [topic], options),
     }
   },
   async run(visit, input) {
@@ -112,7 +112,7 @@ export const addPartitions = action({
           : []),
       ],
       command: names
-        .map(name => commandFor(visit, 'topics alter', [name], ['--partitions', input.partitions]))
+        .map(name => equalCommand(visit, 'topics alter', [name], { partitions: input.partitions }))
         .join('\n'),
     }
   },
@@ -157,7 +157,7 @@ export const deleteTopic = action({
             ]
           : []),
       ],
-      command: commandFor(visit, 'topics delete', [name]),
+      command: equalCommand(visit, 'topics delete', [name]),
       confirm: name,
     }
   },

@@ -5,6 +5,7 @@ import { describeNode, type NodeReplica } from '@trimaran/admin/nodes'
 import { ConnectionError, type ClusterClient, type TopicMetadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
 import { offsetsAt } from '../node-sample.ts'
+import { divergenceOf } from './divergence.ts'
 import type { PartitionMetadata } from './states.ts'
 
 export interface Copy {
@@ -16,6 +17,8 @@ export interface Copy {
   readonly replica: NodeReplica | null
   /** The log's end as the node tells it, or else as the leader knows it from the node's last fetch. */
   readonly logEndOffset: number | null
+  /** From this offset on it has records that the leader has not, and will drop them. */
+  readonly divergesAt: number | null
 }
 
 export interface Ends {
@@ -74,18 +77,19 @@ export class CopyWatch {
   }
 
   copiesOf({ partitionIndex, replicaNodes, leaderId }: PartitionMetadata): Copy[] {
-    const followers = this.#told.get(leaderId)?.replicas.get(partitionIndex)?.followers ?? []
+    const leader = this.#told.get(leaderId)?.replicas.get(partitionIndex) ?? null
     return replicaNodes.map(nodeId => {
       const told = this.#told.get(nodeId)
       const ageMs = told === undefined ? null : Math.round(performance.now() - told.timeMs)
       const replica = told?.replicas.get(partitionIndex) ?? null
-      const fetchedUpTo = followers.find(each => each.nodeId === nodeId)?.logEndOffset
+      const fetchedUpTo = leader?.followers.find(each => each.nodeId === nodeId)?.logEndOffset
       return {
         nodeId,
         isSilent: ageMs === null || ageMs > 1.5 * silenceMs,
         ageMs,
         replica,
         logEndOffset: replica?.logEndOffset ?? fetchedUpTo ?? null,
+        divergesAt: replica && divergenceOf(replica, leader),
       }
     })
   }

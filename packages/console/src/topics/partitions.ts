@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { silenceMs } from '@trimaran/admin/every-node'
 import type { TopicMetadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
+import { watchGroups } from '../groups/watch.ts'
 import type { Page } from '../input.ts'
 import { quorumOf, type QuorumPicture } from '../nodes/quorum.ts'
 import { nodeRowsOf, type NodeHealth } from '../nodes/rows.ts'
@@ -43,6 +44,7 @@ export interface Picture extends PartitionRow {
 }
 
 const frameMs = 250
+const readersMax = 3
 
 function rowsOf(
   sight: Sight,
@@ -56,12 +58,15 @@ function rowsOf(
     const ends = watch.endsOf(partition)
     const led = copies.find(each => each.nodeId === leaderId)?.replica
     const health = healthOf(partition, figures, sight.silent)
-    const lackOf = ({ nodeId, logEndOffset }: Copy) => ({
+    const lackOf = ({ nodeId, logEndOffset, divergesAt }: Copy) => ({
       nodeId,
       records:
         ends === null || logEndOffset === null
           ? null
-          : Math.max(0, ends.highWatermark - Math.max(logEndOffset, ends.logStartOffset)),
+          : Math.max(
+              0,
+              ends.highWatermark - Math.max(divergesAt ?? logEndOffset, ends.logStartOffset),
+            ),
     })
     return {
       partition: partitionIndex,
@@ -95,6 +100,22 @@ export async function partitionRows(
   await watch.look(topic, sight.brokers, sight.silent, silenceMs)
   const rows = rowsOf(sight, topic, watch).map(({ copies: _copies, ...row }) => row)
   return { rows, offset, total: topic.partitions.length, silent: sight.silent }
+}
+
+/** Returns the groups that the picture marks: those that have read furthest, and first those with members. */
+export async function readersOf(
+  visit: Visit,
+  { topic, partition }: { readonly topic: string; readonly partition: number },
+) {
+  const { groups } = await visit.shared(watchGroups).lookAtAll(visit.client)
+  const readers = groups.flatMap(({ groupId: group, partitions }) => {
+    const place = partitions?.find(each => each.topic === topic && each.partition === partition)
+    return place === undefined || place.offset === null
+      ? []
+      : [{ group, offset: place.offset, hasMember: place.member !== null }]
+  })
+  readers.sort((a, b) => Number(b.hasMember) - Number(a.hasMember) || b.offset - a.offset)
+  return { rows: readers.slice(0, readersMax), total: readers.length }
 }
 
 /** Yields four pictures a second. The nodes are asked one by one, so their offsets are of slightly different moments. */

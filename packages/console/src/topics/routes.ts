@@ -1,17 +1,16 @@
 import type { NodeId } from '@trimaran/common'
+import { equalCommand } from '../equal-command.ts'
 import { flag, integer, oneOf, optional, pageOf, paging, text } from '../input.ts'
 import { sum } from '../node-sample.ts'
 import { totalOf } from '../rates.ts'
 import type { Need } from '../rights.ts'
 import { get, stream } from '../route.ts'
 import { sightOf } from '../sight.ts'
-import { meterRowsOf } from '../traffic.ts'
+import { chartPointCount, chartSpanMs, chartsOf, meterRowsOf } from '../traffic.ts'
 import { addPartitions, createTopic, deleteTopic } from './actions.ts'
-import { partitionRows, picturesOf } from './partitions.ts'
+import { lastChanges } from './changes.ts'
+import { partitionRows, readersOf, picturesOf } from './partitions.ts'
 import { byName, topicRowOf, topicRows, worstFirst, type TopicRow } from './rows.ts'
-
-export const chartSpanMs = 3_600_000
-export const chartPointCount = 180
 
 const measures = {
   partitions: row => row.partitionCount,
@@ -84,6 +83,7 @@ const topics = get({
       silent: sight.silent,
       sampledMs: sight.sampledMs,
       curvesSinceMs: sight.curvesSinceMs,
+      createCommand: equalCommand(visit, 'topics create', ['orders']),
       whyNotCreate: await visit.whyNot([['create', 'topic']]),
     }
   },
@@ -95,9 +95,11 @@ const topic = get({
   async answer(visit, { topic: name }) {
     const sight = await sightOf(visit, [name])
     const found = sight.topic(name)
-    const [whyNotGrow, whyNotDelete] = await Promise.all([
-      visit.whyNot([['alter', 'topic', name]]),
-      visit.whyNot([['delete', 'topic', name]]),
+    const [write, grow, remove, move] = await Promise.all([
+      ...(['write', 'alter', 'delete'] as const).map(operation =>
+        visit.whyNot([[operation, 'topic', name]]),
+      ),
+      visit.whyNot([['alter', 'cluster']]),
     ])
     const row = topicRowOf(sight, found)
     const nodeOf = (nodeId: NodeId) => ({
@@ -110,11 +112,14 @@ const topic = get({
       ...row,
       nodes: row.brokerIds.map(nodeOf),
       meters: (await visit.isTrimaran()) ? meterRowsOf(sight.figuresOf(found).traffic) : [],
-      curves: sight.topicCurves(found, chartSpanMs, chartPointCount),
+      ...chartsOf(sight, sight.topicCurves(found, chartSpanMs, chartPointCount)),
       silent: sight.silent,
-      sampledMs: sight.sampledMs,
-      whyNotGrow,
-      whyNotDelete,
+      whyNot: {
+        write: write ?? null,
+        grow: grow ?? null,
+        delete: remove ?? null,
+        move: move ?? null,
+      },
     }
   },
 })
@@ -126,6 +131,16 @@ export const topicRoutes = {
     input: { topic: text(), ...paging },
     needs: needsToSee,
     answer: partitionRows,
+  }),
+  'topic/changes': get({
+    input: { topic: text(), ...paging },
+    needs: needsToSee,
+    answer: lastChanges,
+  }),
+  'topic/readers': get({
+    input: { topic: text(), partition: integer() },
+    needs: needsToSee,
+    answer: readersOf,
   }),
   'topic/replicas': stream({
     input: { topic: text(), partition: integer() },

@@ -1,10 +1,15 @@
-import { type LocalCluster, startCluster } from '@trimaran/cli'
+import { once } from 'node:events'
+import { connect } from 'node:net'
+import { type LocalCluster, startCluster } from 'trimaran'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { testConsole } from './support/console-api.ts'
+import { testConsole } from '../../packages/console/test/support/console-api.ts'
 
 let cluster: LocalCluster
 beforeAll(async () => {
-  cluster = await startCluster({ nodes: 3 })
+  cluster = await startCluster({
+    nodes: 3,
+    config: { 'broker.session.timeout.ms': 3000, 'broker.heartbeat.interval.ms': 300 },
+  })
   const records = Array.from({ length: 5 }, () => ({ value: 'one', partition: 0 }))
   const configs = { 'min.insync.replicas': 2 }
   await cluster.createTopic({ name: 'orders', partitions: 3, configs, records })
@@ -21,8 +26,7 @@ const patiently = { timeout: 20_000, interval: 100 }
 
 /** Reads a stream until a line fulfils the condition. */
 async function lineOf(api, path: string, input: object, fulfils: (line) => boolean) {
-  const stop = new AbortController()
-  const { body } = await api.send(path, input, { signal: stop.signal })
+  const { body } = await api.send(path, input)
   let rest = ''
   for await (const text of body.pipeThrough(new TextDecoderStream())) {
     const lines = (rest + text).split('\n')
@@ -138,6 +142,86 @@ test('a setting shows its source and its way back, and one that deletes records 
   expect((await api.ask('settings', { of: 'node', name: '1' })).rows[0].isOwn).toBe(false)
 })
 
+test('brokers without DescribeNode still give sizes, offsets and the quorum', async () => {
+  // A client of another name is not told of the private apis, as with Apache Kafka.
+  async function dial({ host, port }) {
+    const socket = connect(port, host)
+    const write = socket.write.bind(socket)
+    socket.write = (bytes, ...rest) =>
+      write(
+        Buffer.from(
+          Buffer.from(bytes).toString('latin1').replace('\ttrimaran', '\tstranger'),
+          'latin1',
+        ),
+        ...rest,
+      )
+    await once(socket, 'connect')
+    return socket
+  }
+  const { api } = await testConsole({ bootstrapServers: cluster.bootstrapServers, dial })
+  expect(await api.ask('topic?topic=orders')).toMatchObject({
+    records: 5,
+    sizeBytes: expect.any(Number),
+    minInSyncReplicas: 2,
+    meters: [],
+  })
+  expect((await api.ask('topic/partitions?topic=orders')).rows[0]).toMatchObject({
+    highWatermark: 5,
+    uncommitted: null,
+  })
+  await expect
+    .poll(() => api.ask('nodes'), patiently)
+    .toMatchObject({
+      rows: [1, 2, 3].map(nodeId => ({
+        nodeId,
+        isVoter: true,
+        uptimeMs: null,
+        state: { health: 'up' },
+      })),
+      quorum: { leaderId: cluster.controller() },
+    })
+})
+
+test('a paused node is named instead of awaited, also if it is the first that the console knows', async () => {
+  const { api } = await open()
+  cluster.pause(1)
+  try {
+    await expect.poll(() => api.ask('topics'), patiently).toMatchObject({ silent: [1], total: 2 })
+  } finally {
+    cluster.resume(1)
+  }
+  await expect
+    .poll(async () => (await api.ask('topics')).rows.map(row => row.state.tone), patiently)
+    .toEqual(['good', 'good'])
+})
+
+test('a node that is cut off does not give the picture, although it answers first', async () => {
+  await cluster.createTopic({ name: 'split', partitions: 3 })
+  const { api } = await testConsole({ bootstrapServers: cluster.brokers[0] })
+  const partition = [0, 1, 2].find(each => cluster.leaderOf('split', each) === 1)
+  await api.ask('nodes')
+  cluster.partition([1], [2, 3])
+  try {
+    const picture = await lineOf(
+      api,
+      'topic/replicas',
+      { topic: 'split', partition },
+      line =>
+        line.copies[0].health === 'cutOff' &&
+        line.leaderId !== 1 &&
+        line.quorum.voters[1].isWithLeader &&
+        !line.quorum.voters[0].isWithLeader,
+    )
+    expect(picture.copies[0]).toMatchObject({ isSilent: false, replica: { role: 'leader' } })
+  } finally {
+    cluster.heal()
+  }
+  await cluster.deleteTopic('split')
+  await expect
+    .poll(async () => (await api.ask('topics')).rows.map(row => row.state.tone), patiently)
+    .toEqual(['good', 'good'])
+}, 60_000)
+
 test('a node that is down is named, with what it lacks and what waits for it', async () => {
   const { api } = await open()
   await cluster.createTopic({ name: 'doomed' })
@@ -171,6 +255,10 @@ test('a node that is down is named, with what it lacks and what waits for it', a
   expect(picture.copies.find(each => each.nodeId === picture.leaderId).replica.epochs).toEqual([
     { epoch: 0, startOffset: 0 },
     { epoch: picture.leaderEpoch, startOffset: 5 },
+  ])
+  const { partitions } = await api.ask('topic/changes?topic=orders&limit=1')
+  expect(partitions).toMatchObject([
+    { what: `Leader left node ${victim}`, because: `because node ${victim} was fenced` },
   ])
   await api.run('delete-topic', { topic: 'doomed' }, 'doomed')
   await expect

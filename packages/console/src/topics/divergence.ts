@@ -1,0 +1,21 @@
+import type { NodeReplica } from '@trimaran/admin/nodes'
+
+/**
+ * Returns the offset from which a copy has records that the leader has not, by their epochs (KIP-101); null if there
+ * are none. A copy that is merely longer in the leader's epoch was asked a moment later.
+ */
+export function divergenceOf(copy: NodeReplica, leader: NodeReplica | null): number | null {
+  if (leader === null) return null
+  for (const [at, { epoch, startOffset }] of copy.epochs.entries()) {
+    if (epoch >= leader.leaderEpoch) return null
+    const isSkipped =
+      leader.epochs.some(each => each.epoch < epoch) &&
+      !leader.epochs.some(each => each.epoch === epoch)
+    if (isSkipped) return startOffset
+    const leadersEnd =
+      leader.epochs.find(each => each.epoch > epoch)?.startOffset ?? leader.logEndOffset
+    if (leadersEnd < (copy.epochs[at + 1]?.startOffset ?? copy.logEndOffset))
+      return Math.max(startOffset, leadersEnd)
+  }
+  return null
+}

@@ -1,0 +1,85 @@
+import type { VNode } from 'preact'
+import { useApi, useSettled } from '../api.ts'
+import { Card, CopyButton, Empty, Filter, Loaded, Pager, Table, UserText } from '../kit/index.ts'
+import { hrefWith, setQuery, useQuery } from '../location.ts'
+
+const limit = 200
+const linkTo = (names: readonly string[]): string =>
+  hrefWith({ path: `/${names.join('/')}`, offset: null })
+
+const Crumbs = ({ names }: { readonly names: readonly string[] }): VNode => (
+  <p class="crumbs mono">
+    <a href={linkTo([])}>root</a>
+    {names.map((name, at) => (
+      <>
+        {' / '}
+        <a href={linkTo(names.slice(0, at + 1))}>
+          <UserText>{name}</UserText>
+        </a>
+      </>
+    ))}
+  </p>
+)
+
+/** A list of numbers, such as an ISR, stays on one line. */
+const textOf = (value: unknown): string =>
+  JSON.stringify(value, null, 2).replaceAll(/\[\n[\s\d,-]+\]/g, list =>
+    JSON.stringify(JSON.parse(list)).replaceAll(',', ', '),
+  )
+
+/** The metadata under the paths that they had in ZooKeeper. */
+export function MetadataTree(): VNode {
+  const [path] = useQuery('path', '/')
+  const offset = Number(useQuery('offset', '0')[0]) || 0
+  const answer = useApi('metadata', { path: useSettled(path), offset, limit }, { keepsData: true })
+  const names = (answer.data?.path ?? path).split('/').filter(Boolean)
+  return (
+    <>
+      <div class="row">
+        <Filter
+          label="A path, such as /brokers/ids"
+          value={path === '/' ? '' : path}
+          onChange={text => setQuery({ path: text, offset: null })}
+        />
+        <Crumbs names={names} />
+      </div>
+      <Loaded answer={answer}>
+        {({ rows, total, value }) => (
+          <div class="halves">
+            <Card title="Below it" note="read-only, with the paths that Kafka had in ZooKeeper">
+              <Table
+                label="Children"
+                rows={rows}
+                rowKey={row => row.name}
+                columns={[
+                  {
+                    title: 'Name',
+                    cell: ({ name, hasChildren }) => (
+                      <a class="mono" href={linkTo([...names, name])}>
+                        <UserText>{hasChildren ? `${name}/` : name}</UserText>
+                      </a>
+                    ),
+                  },
+                ]}
+                empty={<Empty title="Nothing is below this path" />}
+              />
+              <Pager
+                offset={offset}
+                limit={limit}
+                total={total}
+                onChange={first => setQuery({ offset: first || null })}
+              />
+            </Card>
+            {value !== null && (
+              <Card title="Value" end={<CopyButton text={textOf(value)} />} padded>
+                <pre class="entry" tabIndex={0}>
+                  <UserText keepsLines>{textOf(value)}</UserText>
+                </pre>
+              </Card>
+            )}
+          </div>
+        )}
+      </Loaded>
+    </>
+  )
+}

@@ -1,0 +1,129 @@
+import type { VNode } from 'preact'
+import { useApi, type AnswerOf } from '../api.ts'
+import { bytes, count, counted, duration, roughly } from '../format.ts'
+import { Card, Empty, Facts, lazy, Loaded, Notice, Tabs, Title } from '../kit/index.ts'
+import { href } from '../location.ts'
+import { Charts, Meters } from '../topics/traffic.tsx'
+import { Disk, NodeState, Roles } from './nodes.tsx'
+
+type Described = AnswerOf<'node'>
+
+const TopicList = lazy(async () => (await import('../topics/topics.tsx')).TopicList)
+const Settings = lazy(async () => (await import('../settings/settings.tsx')).Settings)
+
+function About({ node }: { readonly node: Described }): VNode {
+  const { facts, replicas, disk } = node
+  const lags = facts !== null && facts.quorum.highWatermark > facts.metadataOffset
+  return (
+    <Card title="The node" padded>
+      <Facts
+        facts={[
+          ['Address', node.address],
+          ['Rack', node.rack],
+          ['Version', node.version],
+          [
+            'Replicas',
+            node.isBroker &&
+              `leads ${count(replicas.leads + replicas.refuses)}, follows ${count(replicas.follows)}, ${count(replicas.outOfSync)} out of sync`,
+          ],
+          [
+            'Refuses writes',
+            replicas.refuses > 0 && `on ${counted(replicas.refuses, 'partition')}`,
+          ],
+          [
+            facts === null && node.lastHeardMs !== null ? 'Disk, then' : 'Disk',
+            disk && <Disk node={node} />,
+          ],
+          [
+            'Free',
+            disk &&
+              `${bytes(disk.usableBytes)}${facts === null ? '' : `; producers are refused below ${bytes(facts.disk.reserveBytes)}`}`,
+          ],
+          [
+            'Oldest write',
+            facts !== null &&
+              facts.disk.waitMs > 100 &&
+              `waits for the disk for ${duration(facts.disk.waitMs)}`,
+          ],
+          [
+            'Quorum',
+            facts &&
+              `${node.isVoter ? facts.quorum.role : 'observer'} in epoch ${facts.quorum.epoch}`,
+          ],
+          [
+            'Metadata',
+            facts &&
+              `applied up to ${count(facts.metadataOffset)}${lags ? ` of ${count(facts.quorum.highWatermark)}` : ''}`,
+          ],
+          [
+            'Connections',
+            facts && <a href={href(['clients'])}>{counted(facts.connectionCount, 'connection')}</a>,
+          ],
+        ]}
+      />
+    </Card>
+  )
+}
+
+const Summary = ({ node }: { readonly node: Described }): VNode => (
+  <>
+    {!node.seesCluster && (
+      <Notice>Roles, traffic, disk and links need DESCRIBE on the cluster.</Notice>
+    )}
+    {node.warnings.map(warning => (
+      <Notice key={warning} tone="warn">
+        {warning}
+      </Notice>
+    ))}
+    {node.unreachable.map(({ nodeId, reason, forMs }) => (
+      <Notice
+        key={nodeId}
+        tone="warn"
+      >{`It has not reached node ${nodeId} for ${roughly(forMs)}: ${reason}`}</Notice>
+    ))}
+    <div class="halves">
+      <About node={node} />
+      {node.meters.length > 0 && <Meters rows={node.meters} />}
+    </div>
+    {node.seesCluster && node.isBroker && <Charts {...node} />}
+  </>
+)
+
+const tabs: readonly (readonly [id: string, label: string, draw: (node: Described) => VNode])[] = [
+  ['summary', 'Summary', node => <Summary node={node} />],
+  ['topics', 'Topics', ({ nodeId }) => <TopicList node={nodeId} />],
+  ['settings', 'Settings', ({ nodeId }) => <Settings of="node" name={String(nodeId)} />],
+]
+
+export function Node({
+  id,
+  tab = 'summary',
+}: {
+  readonly id: string
+  readonly tab?: string
+}): VNode {
+  const answer = useApi('node', { node: Number(id) })
+  const { data } = answer
+  const draw =
+    tabs.find(([each]) => each === tab)?.[2] ??
+    (() => <Empty title={`A node has no tab "${tab}"`} />)
+  const note = data && (
+    <span class="row">
+      <Roles node={data} />
+      <NodeState node={data} />
+    </span>
+  )
+  return (
+    <>
+      <Title name={`Node ${id}`} parent={{ label: 'Nodes', href: href(['nodes']) }} note={note} />
+      <Tabs
+        label="Node"
+        current={tab}
+        tabs={tabs.map(([each, label]) => ({ id: each, label, href: href(['nodes', id, each]) }))}
+      />
+      <Loaded key={id} answer={answer}>
+        {draw}
+      </Loaded>
+    </>
+  )
+}

@@ -1,0 +1,217 @@
+import type { QuorumPicture } from '@trimaran/console/nodes/quorum'
+import type { NodeRow } from '@trimaran/console/nodes/rows'
+import type { VNode } from 'preact'
+import { useApi, type AnswerOf } from '../api.ts'
+import {
+  bytes,
+  bytesPerSecond,
+  clock,
+  count,
+  counted,
+  percent,
+  roughly,
+  unknown,
+} from '../format.ts'
+import {
+  Card,
+  Empty,
+  lazy,
+  Loaded,
+  Notice,
+  Sparkline,
+  State,
+  Table,
+  Tabs,
+  Tag,
+  Title,
+  type Column,
+} from '../kit/index.ts'
+import { href, useQuery } from '../location.ts'
+import { QuorumCard } from './quorum.tsx'
+
+const Settings = lazy(async () => (await import('../settings/settings.tsx')).Settings)
+const MetadataTree = lazy(async () => (await import('./metadata-tree.tsx')).MetadataTree)
+
+export function NodeState({
+  node: { state, uptimeMs, lastHeardMs },
+}: {
+  readonly node: NodeRow
+}): VNode {
+  const since =
+    state.health === 'up' && uptimeMs !== null
+      ? ` ${roughly(uptimeMs)}`
+      : lastHeardMs === null
+        ? ''
+        : `, last heard ${clock(lastHeardMs)}`
+  return <State tone={state.tone}>{state.text + since}</State>
+}
+
+export const Roles = ({ node }: { readonly node: NodeRow }): VNode => (
+  <>
+    {!node.isBroker && <Tag>no broker</Tag>} {node.isVoter && <Tag>voter</Tag>}{' '}
+    {node.isActiveController && <Tag tone="good">controller</Tag>}
+  </>
+)
+
+export function Disk({ node: { disk, state } }: { readonly node: NodeRow }): VNode {
+  if (disk === null) return <>{unknown}</>
+  const used = 1 - disk.usableBytes / disk.totalBytes
+  return (
+    <span title={`${bytes(disk.usableBytes)} free`}>
+      <svg class="meter" width="48" height="6" aria-hidden="true">
+        <rect class="older" width="48" height="6" rx="3" />
+        <rect
+          class={state.health === 'diskFull' ? 'refuses' : used > 0.9 ? 'fragile' : 'leads'}
+          width={48 * used}
+          height="6"
+          rx="3"
+        />
+      </svg>
+      {percent(used)} of {bytes(disk.totalBytes)}
+    </span>
+  )
+}
+
+const columnsOf = (rows: readonly NodeRow[]): (Column<NodeRow> | false)[] => [
+  {
+    title: 'Node',
+    cell: node => (
+      <>
+        <a href={href(['nodes', node.nodeId])}>Node {node.nodeId}</a> <Roles node={node} />
+      </>
+    ),
+  },
+  { title: 'State', cell: node => <NodeState node={node} /> },
+  { title: 'Address', cell: node => node.address ?? unknown },
+  rows.some(node => node.rack !== null) && { title: 'Rack', cell: node => node.rack },
+  new Set(rows.flatMap(node => node.version ?? [])).size > 1 && {
+    title: 'Version',
+    cell: node => node.version,
+  },
+  {
+    title: 'Leads',
+    isNumber: true,
+    cell: ({ replicas }) => count(replicas.leads + replicas.refuses),
+  },
+  { title: 'Follows', isNumber: true, cell: ({ replicas }) => count(replicas.follows) },
+  { title: 'Out of sync', isNumber: true, cell: ({ replicas }) => count(replicas.outOfSync) },
+  rows.some(node => node.curve.length > 0) && {
+    title: 'In, last 15 min',
+    cell: node => <Sparkline values={node.curve} />,
+  },
+  { title: 'In', isNumber: true, cell: node => bytesPerSecond(node.rates.bytesIn) },
+  { title: 'Out', isNumber: true, cell: node => bytesPerSecond(node.rates.bytesOut) },
+  { title: 'Disk', cell: node => <Disk node={node} /> },
+]
+
+interface LinksProps {
+  readonly rows: readonly NodeRow[]
+  readonly quorum: QuorumPicture
+}
+
+function Link({
+  from,
+  to,
+  quorum,
+}: Pick<LinksProps, 'quorum'> & { readonly from: NodeRow; readonly to: number }): VNode | null {
+  if (from.nodeId === to) return null
+  if (from.uptimeMs === null) return <span class="soft">not known</span>
+  const lost = from.unreachable.find(({ nodeId }) => nodeId === to)
+  if (lost !== undefined)
+    return (
+      <span title={lost.reason}>
+        <State tone="bad">{`Lost ${roughly(lost.forMs)} ago`}</State>
+      </span>
+    )
+  // A link that swallows its frames is not known as lost, but the quorum's fetches show it.
+  const ends = [from.nodeId, to]
+  if (
+    quorum.leaderId === null ||
+    !quorum.voters.some(voter => !voter.isWithLeader && ends.includes(voter.nodeId))
+  )
+    return <State>No fault</State>
+  return ends.includes(quorum.leaderId) ? (
+    <State tone="bad">No fetch arrives</State>
+  ) : (
+    <span class="soft">not known</span>
+  )
+}
+
+const Links = ({ rows, quorum }: LinksProps): VNode => (
+  <Card
+    title="Links"
+    note="as each node sees them"
+    foot="A link counts as lost after some seconds without an answer. Only brokers that answer the console tell of theirs."
+  >
+    <Table
+      label="Links"
+      rows={rows}
+      rowKey={node => node.nodeId}
+      columns={[
+        { title: 'From', cell: node => `Node ${node.nodeId}` },
+        ...rows.map(({ nodeId }) => ({
+          title: `To node ${nodeId}`,
+          cell: (node: NodeRow) => <Link from={node} to={nodeId} quorum={quorum} />,
+        })),
+      ]}
+    />
+  </Card>
+)
+
+const NodeList = ({ rows, quorum, seesCluster }: AnswerOf<'nodes'>): VNode => (
+  <>
+    {!seesCluster && <Notice>Roles, traffic, disks and links need DESCRIBE on the cluster.</Notice>}
+    {rows.flatMap(node =>
+      node.warnings.map(warning => (
+        <Notice tone="warn">{`Node ${node.nodeId}: ${warning}`}</Notice>
+      )),
+    )}
+    <Card>
+      <Table label="Nodes" rows={rows} rowKey={node => node.nodeId} columns={columnsOf(rows)} />
+    </Card>
+    {quorum !== null && (
+      <div class="split">
+        {rows.length > 1 && rows.some(node => node.uptimeMs !== null) && (
+          <Links rows={rows} quorum={quorum} />
+        )}
+        <QuorumCard quorum={quorum} />
+      </div>
+    )}
+  </>
+)
+
+const tabs = [
+  ['nodes', 'Nodes'],
+  ['settings', 'Settings of all nodes'],
+  ['metadata', 'Metadata'],
+] as const
+
+export function Nodes(): VNode {
+  const [tab] = useQuery('tab', 'nodes')
+  const answer = useApi('nodes', {})
+  const { data } = answer
+  return (
+    <>
+      <Title
+        name="Nodes"
+        note={
+          data &&
+          `${count(data.rows.filter(node => node.state.health === 'up').length)} of ${counted(data.rows.length, 'node')} up${data.clusterId === null ? '' : ` · cluster ${data.clusterId}`}`
+        }
+      />
+      <Tabs
+        label="Nodes"
+        current={tab}
+        tabs={tabs.map(([id, label]) => ({
+          id,
+          label,
+          href: href(['nodes'], { tab: id === 'nodes' ? null : id }),
+        }))}
+      />
+      {tab === 'nodes' && <Loaded answer={answer}>{nodes => <NodeList {...nodes} />}</Loaded>}
+      {tab === 'settings' && <Settings of="node" name="default" />}
+      {tab === 'metadata' && <MetadataTree />}
+      {!tabs.some(([id]) => id === tab) && <Empty title={`There is no tab "${tab}"`} />}
+    </>
+  )
+}

@@ -1,0 +1,219 @@
+import type { QuorumPicture, Voter } from '@trimaran/console/nodes/quorum'
+import type { VNode } from 'preact'
+import { count, duration, listed, roughly } from '../format.ts'
+import { Card, UserText } from '../kit/index.ts'
+import { href } from '../location.ts'
+
+export interface Election {
+  readonly eventId: string
+  readonly leaderId: number
+  readonly agoMs: number
+  readonly because: string | null
+}
+
+interface Placed extends Voter {
+  readonly x: number
+  readonly y: number
+}
+
+const width = 384
+const height = 200
+
+/** Voters stand on an ellipse, the first two at its top. */
+function placesOf(voters: readonly Voter[]): Placed[] {
+  const turn = (2 * Math.PI) / voters.length
+  const [rx, ry, y] =
+    voters.length === 1
+      ? [0, 0, 90]
+      : voters.length === 2
+        ? [96, 0, 90]
+        : voters.length === 3
+          ? [104, 76, 84]
+          : [96, 76, 100]
+  return voters.map((voter, at) => {
+    const angle = -Math.PI / 2 + (at - 0.5) * turn
+    return { ...voter, x: width / 2 + rx * Math.cos(angle), y: y + ry * Math.sin(angle) }
+  })
+}
+
+function doingOf({ role, isWithLeader }: Voter, isLeader: boolean): string {
+  if (isLeader) return 'leads'
+  if (role === null) return 'is not heard'
+  if (isWithLeader) return 'follows'
+  if (role === 'leader') return 'believes it leads'
+  return role === 'prospective' || role === 'candidate' ? 'asks for votes' : 'finds no leader'
+}
+
+function Link({
+  a,
+  b,
+  leaderId,
+  isLabelled,
+}: {
+  readonly a: Placed
+  readonly b: Placed
+  readonly leaderId: number | null
+  readonly isLabelled: boolean
+}): VNode | null {
+  const follower = a.nodeId === leaderId ? b : b.nodeId === leaderId ? a : null
+  const isBroken =
+    a.unreachable.includes(b.nodeId) ||
+    b.unreachable.includes(a.nodeId) ||
+    follower?.isWithLeader === false
+  const [x, y] = [(a.x + b.x) / 2, (a.y + b.y) / 2]
+  const d = `M${a.x} ${a.y}L${b.x} ${b.y}`
+  if (isBroken) {
+    return (
+      <>
+        <path class="hair dashed" d={d} />
+        <circle class="on-fill" cx={x} cy={y} r="9" />
+        <path class="broken" d={`M${x - 4} ${y - 4}l8 8m0 -8l-8 8`} />
+      </>
+    )
+  }
+  if (follower === null)
+    return <path class={a.isWithLeader && b.isWithLeader ? 'grid' : 'hair dashed'} d={d} />
+  const isLevel = Math.abs(a.y - b.y) < 1
+  const side = x < width / 2 ? -1 : 1
+  return (
+    <>
+      <path class="link" d={d} />
+      {isLabelled && follower.fetchedAgoMs !== null && (
+        <text
+          x={isLevel ? x : x + side * 10}
+          y={isLevel ? y - 9 : y + 10}
+          text-anchor={isLevel ? 'middle' : side < 0 ? 'end' : 'start'}
+        >
+          fetched{' '}
+          {follower.fetchedAgoMs < 950
+            ? `${(follower.fetchedAgoMs / 1000).toFixed(1)} s`
+            : duration(follower.fetchedAgoMs)}{' '}
+          ago
+        </text>
+      )}
+    </>
+  )
+}
+
+function Member({
+  voter,
+  isLeader,
+}: {
+  readonly voter: Placed
+  readonly isLeader: boolean
+}): VNode {
+  const { x, y, nodeId, isWithLeader, logEndOffset } = voter
+  const side = x < width / 2 - 1 ? -1 : 1
+  const doing = doingOf(voter, isLeader)
+  // Beside a voter there is room for eleven letters.
+  const cut = doing.length > 11 && Math.abs(x - width / 2) > 30 ? doing.indexOf(' ', 5) : -1
+  const words = cut < 0 ? [doing] : [doing.slice(0, cut), doing.slice(cut + 1)]
+  const lines = logEndOffset === null ? words : [...words, `at ${count(logEndOffset)}`]
+  return (
+    <>
+      <circle
+        class={isLeader ? 'leads' : isWithLeader ? 'follows' : 'doomed'}
+        cx={x}
+        cy={y}
+        r="21"
+      />
+      <text class={isLeader ? 'strong on-fill' : 'strong'} x={x} y={y + 4.5} text-anchor="middle">
+        {nodeId}
+      </text>
+      {lines.map((line, at) => (
+        <text
+          class={
+            at >= words.length ? undefined : isLeader ? 'teal' : isWithLeader ? 'ink' : 'amber'
+          }
+          x={x + side * 29}
+          y={y + 12 - lines.length * 8 + at * 16}
+          text-anchor={side < 0 ? 'end' : 'start'}
+        >
+          {line}
+        </text>
+      ))}
+    </>
+  )
+}
+
+function sentencesOf({ voters, leaderId }: QuorumPicture): readonly [fact: string, rest: string] {
+  const majority = Math.floor(voters.length / 2) + 1
+  const away = voters.filter(each => !each.isWithLeader).map(each => each.nodeId)
+  const present = voters.length - away.length
+  if (leaderId === null || present < majority)
+    return [
+      'The quorum has no majority with a leader',
+      `. It takes ${majority} of ${voters.length} voters. Until then no leader of a partition can be elected.`,
+    ]
+  if (voters.length === 1)
+    return [
+      `Node ${leaderId} is the only voter`,
+      ', so the metadata cannot change while it is away.',
+    ]
+  const spare = present - majority
+  const margin =
+    spare === 0
+      ? `No ${away.length > 0 ? 'further ' : ''}voter may fail.`
+      : `${spare === 1 ? 'Any one' : `Any ${spare}`} may fail.`
+  if (away.length === 0)
+    return [
+      `All ${voters.length} voters agree on node ${leaderId}`,
+      `, which is the controller. ${margin}`,
+    ]
+  return [
+    `${present} of ${voters.length} voters are a majority`,
+    `, so leaders can still be elected without ${away.length === 1 ? 'node' : 'nodes'} ${listed(away)}. ${margin}`,
+  ]
+}
+
+export function QuorumCard({
+  quorum,
+  election,
+}: {
+  readonly quorum: QuorumPicture
+  readonly election?: Election | null | undefined
+}): VNode {
+  const { leaderId, epoch, highWatermark } = quorum
+  const voters = placesOf(quorum.voters)
+  const [fact, rest] = sentencesOf(quorum)
+  const foot = election?.leaderId === leaderId && (
+    <p>
+      Node {leaderId}{' '}
+      <a href={href(['why'], { event: election.eventId })}>
+        was elected {roughly(election.agoMs)} ago
+      </a>
+      {election.because !== null && <UserText>{`, ${election.because}`}</UserText>}.
+    </p>
+  )
+  return (
+    <Card
+      title="Quorum"
+      note={`epoch ${epoch} · metadata committed up to ${count(highWatermark)}`}
+      foot={foot}
+    >
+      <div class="body">
+        <p class="says steady">
+          <b>{fact}</b>
+          {rest}
+        </p>
+        <svg
+          class="quorum"
+          viewBox={`0 0 ${width} ${height}`}
+          role="img"
+          aria-label={voters
+            .map(each => `Node ${each.nodeId} ${doingOf(each, each.nodeId === leaderId)}.`)
+            .join(' ')}
+        >
+          {voters.flatMap((a, at) =>
+            voters
+              .slice(at + 1)
+              .map(b => <Link a={a} b={b} leaderId={leaderId} isLabelled={voters.length <= 3} />),
+          )}
+          {voters.map(voter => (
+            <Member voter={voter} isLeader={voter.nodeId === leaderId} />
+          ))}
+        </svg>
+      </div>
+    </Card>
+  )
+}

@@ -1,0 +1,209 @@
+import type { SettingRow, Source } from '@trimaran/console/settings/routes'
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { useApi } from '../api.ts'
+import { bytes, counted, duration } from '../format.ts'
+import {
+  ActionDialog,
+  Card,
+  Check,
+  Command,
+  Empty,
+  Field,
+  Filter,
+  Loaded,
+  Opens,
+  Table,
+  Tag,
+  UserText,
+  type Column,
+} from '../kit/index.ts'
+import { useQuery } from '../location.ts'
+
+interface Owner {
+  readonly of: 'topic' | 'node'
+  /** A topic, the id of a node, or `default` for all nodes. */
+  readonly name: string
+}
+
+const sources: Readonly<Record<Source, string>> = {
+  topic: 'this topic',
+  broker: 'the node',
+  allBrokers: 'all nodes',
+  file: "the node's file",
+  default: 'default',
+  unknown: 'unknown',
+}
+
+/** Returns `7 days` for 604800000 of a key in milliseconds; null if the digits say it best. */
+function meaningOf(key: string, value: string | null): string | null {
+  const format = key.endsWith('.ms') ? duration : key.endsWith('.bytes') ? bytes : null
+  if (format === null || value === null || !/^-?\d+$/.test(value)) return null
+  if (value === '9223372036854775807' || (value === '-1' && key.includes('retention')))
+    return 'no limit'
+  return Number(value) < 1000 ? null : format(Number(value))
+}
+
+function Value({
+  name,
+  value,
+  isSecret = false,
+}: {
+  readonly name: string
+  readonly value: string | null
+  readonly isSecret?: boolean
+}): VNode {
+  if (value === null || value === '')
+    return <span class="soft">{isSecret ? 'hidden' : value === null ? 'not set' : 'empty'}</span>
+  const meaning = meaningOf(name, value)
+  return (
+    <>
+      <code>
+        <UserText>{value}</UserText>
+      </code>
+      {meaning !== null && <span class="soft"> · {meaning}</span>}
+    </>
+  )
+}
+
+interface ChangeProps extends Owner {
+  /** Without a row, the user names the key. */
+  readonly row?: SettingRow
+  readonly onDone: (wayBack: string | null) => void
+  readonly onClose: () => void
+}
+
+function Change({ of, name, row, onDone, onClose }: ChangeProps): VNode {
+  const [key, setKey] = useState(row?.name ?? '')
+  const [value, setValue] = useState(row?.value ?? '')
+  const [isRemoved, setRemoved] = useState(false)
+  const isChanged = key !== '' && (isRemoved || value !== (row?.value ?? ''))
+  return (
+    <ActionDialog
+      title={row === undefined ? 'Set a value' : `Change ${row.name}`}
+      action="actions/change-settings"
+      input={isChanged ? { of, name, settings: { [key.trim()]: isRemoved ? null : value } } : null}
+      verb="Change setting"
+      onDone={({ wayBack }) => onDone(wayBack)}
+      onClose={onClose}
+    >
+      {row?.documentation && (
+        <p class="note">
+          <UserText>{row.documentation}</UserText>
+        </p>
+      )}
+      {row === undefined && (
+        <Field label="Key">
+          <input
+            autocomplete="off"
+            spellcheck={false}
+            value={key}
+            onInput={event => setKey(event.currentTarget.value)}
+          />
+        </Field>
+      )}
+      <Field label="Value" hint={!isRemoved && meaningOf(key, value)}>
+        <input
+          type={row?.isSecret || /password/.test(key) ? 'password' : 'text'}
+          autocomplete="off"
+          spellcheck={false}
+          disabled={isRemoved}
+          value={value}
+          onInput={event => setValue(event.currentTarget.value)}
+        />
+      </Field>
+      {row?.isOwn && (
+        <Check checked={isRemoved} onChange={setRemoved}>
+          Remove it, so that the default holds
+        </Check>
+      )}
+    </ActionDialog>
+  )
+}
+
+const shownColumns: readonly Column<SettingRow>[] = [
+  {
+    title: 'Setting',
+    cell: row => (
+      <code title={row.documentation ?? undefined}>
+        <UserText>{row.name}</UserText>
+      </code>
+    ),
+  },
+  { title: 'Value', cell: row => <Value {...row} /> },
+  {
+    title: 'From',
+    cell: ({ source, isOwn }) =>
+      source === 'default' ? (
+        <span class="soft">default</span>
+      ) : (
+        <Tag tone={isOwn ? 'good' : 'plain'}>{sources[source]}</Tag>
+      ),
+  },
+  {
+    title: 'Otherwise',
+    cell: ({ name, fallback, isSecret }) =>
+      fallback && <Value name={name} value={fallback.value} isSecret={isSecret} />,
+  },
+]
+
+export function Settings(owner: Owner): VNode {
+  const answer = useApi('settings', { of: owner.of, name: owner.name }, { everyMs: 5000 })
+  const [filter, setFilter] = useQuery('filter', '')
+  const [wayBack, setWayBack] = useState<string | null>(null)
+  const whyNot = answer.data?.whyNotChange
+  const change = (row: SettingRow): VNode =>
+    row.isReadOnly ? (
+      <span class="soft">needs a restart</span>
+    ) : (
+      <Opens label="Change…" class="small" whyNot={whyNot}>
+        {close => <Change {...owner} row={row} onDone={setWayBack} onClose={close} />}
+      </Opens>
+    )
+  const empty = (
+    <Empty
+      title={
+        filter === '' ? 'Nothing is set for all nodes' : `No setting has "${filter}" in its name`
+      }
+    />
+  )
+  return (
+    <>
+      <div class="row">
+        <Filter label="Filter by name" value={filter} onChange={setFilter} />
+        <div class="row end">
+          <Opens label="Set a value…" whyNot={whyNot}>
+            {close => <Change {...owner} onDone={setWayBack} onClose={close} />}
+          </Opens>
+        </div>
+      </div>
+      {wayBack !== null && (
+        <Card title="The way back" note="restores what was there before your last change" padded>
+          <Command>{wayBack}</Command>
+        </Card>
+      )}
+      <Loaded answer={answer}>
+        {({ rows }) => (
+          <Card
+            title="Settings"
+            note={
+              rows.length > 0 &&
+              `${counted(rows.filter(row => row.source !== 'default').length, 'differs', 'differ')} from the default`
+            }
+          >
+            <Table
+              label="Settings"
+              rows={rows.filter(row => row.name.includes(filter.trim().toLowerCase()))}
+              rowKey={row => row.name}
+              columns={[
+                ...shownColumns,
+                { title: 'Change', hidesTitle: true, isNumber: true, cell: change },
+              ]}
+              empty={empty}
+            />
+          </Card>
+        )}
+      </Loaded>
+    </>
+  )
+}

@@ -1,0 +1,137 @@
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { counted } from '../format.ts'
+import { ActionDialog, Field, Notice } from '../kit/index.ts'
+import { go, href } from '../location.ts'
+
+interface Closes {
+  readonly onClose: () => void
+}
+
+interface CountProps {
+  readonly label: string
+  readonly value: string
+  readonly placeholder?: string
+  readonly onChange: (value: string) => void
+}
+
+const CountField = ({ label, value, placeholder, onChange }: CountProps): VNode => (
+  <Field label={label}>
+    <input
+      inputmode="numeric"
+      autocomplete="off"
+      value={value}
+      placeholder={placeholder}
+      onInput={event => onChange(event.currentTarget.value)}
+    />
+  </Field>
+)
+
+/** What is no number is sent as 0, for which the console has a sentence. */
+const countIn = (text: string): number | undefined =>
+  text.trim() === '' ? undefined : Number(text) || 0
+
+export function CreateTopic({ onClose }: Closes): VNode {
+  const [name, setName] = useState('')
+  const [partitions, setPartitions] = useState('')
+  const [replicas, setReplicas] = useState('')
+  const [text, setText] = useState('')
+  const lines = text
+    .split('\n')
+    .map(line => line.trim())
+    .filter(line => line !== '')
+  const wrong = lines.find(line => line.indexOf('=') < 1)
+  const settings = Object.fromEntries(
+    lines.map(line => [
+      line.slice(0, line.indexOf('=')).trim(),
+      line.slice(line.indexOf('=') + 1).trim(),
+    ]),
+  )
+  const topic = name.trim()
+  const input = {
+    topic,
+    partitions: countIn(partitions),
+    replicationFactor: countIn(replicas),
+    settings,
+  }
+  return (
+    <ActionDialog
+      title="Create a topic"
+      action="actions/create-topic"
+      input={topic === '' || wrong !== undefined ? null : input}
+      verb="Create topic"
+      onDone={() => go(href(['topics', topic]))}
+      onClose={onClose}
+    >
+      <Field label="Name">
+        <input
+          autocomplete="off"
+          spellcheck={false}
+          value={name}
+          onInput={event => setName(event.currentTarget.value)}
+        />
+      </Field>
+      <div class="fields">
+        <CountField
+          label="Partitions"
+          placeholder="the cluster's default"
+          value={partitions}
+          onChange={setPartitions}
+        />
+        <CountField
+          label="Replicas of each"
+          placeholder="the cluster's default"
+          value={replicas}
+          onChange={setReplicas}
+        />
+      </div>
+      <Field label="Settings" hint="One key=value on each line.">
+        <textarea
+          rows={2}
+          spellcheck={false}
+          placeholder="retention.ms=86400000"
+          value={text}
+          onInput={event => setText(event.currentTarget.value)}
+        />
+      </Field>
+      {wrong !== undefined && <Notice>{`"${wrong}" is not of the form key=value.`}</Notice>}
+    </ActionDialog>
+  )
+}
+
+interface GrowProps extends Closes {
+  readonly topics: readonly { readonly name: string; readonly partitionCount: number }[]
+  readonly onDone?: () => void
+}
+
+export function AddPartitions({ topics, onClose, onDone = () => {} }: GrowProps): VNode {
+  const [total, setTotal] = useState(
+    String(Math.max(...topics.map(each => each.partitionCount)) + 1),
+  )
+  const partitions = countIn(total)
+  return (
+    <ActionDialog
+      title={`Add partitions to ${topics.length === 1 ? topics[0]?.name : counted(topics.length, 'topic')}`}
+      action="actions/add-partitions"
+      input={
+        partitions === undefined ? null : { topics: topics.map(each => each.name), partitions }
+      }
+      verb="Add partitions"
+      onDone={onDone}
+      onClose={onClose}
+    >
+      <CountField label="Partitions afterwards" value={total} onChange={setTotal} />
+    </ActionDialog>
+  )
+}
+
+export const DeleteTopic = ({ topic, onClose }: Closes & { readonly topic: string }): VNode => (
+  <ActionDialog
+    title={`Delete ${topic}`}
+    action="actions/delete-topic"
+    input={{ topic }}
+    verb="Delete topic"
+    onDone={() => go(href(['topics']))}
+    onClose={onClose}
+  />
+)

@@ -1,0 +1,298 @@
+import type { Picture } from '@trimaran/console/topics/partitions'
+import type { VNode } from 'preact'
+import { count, counted } from '../format.ts'
+import { classes, useWidth, visible } from '../kit/index.ts'
+import { cellsOf, highWatermarkOf, leaderOf, spansOf, type Cell, type Span } from './log-cells.ts'
+import { doomedOf, roleOf } from './log-words.ts'
+
+export interface Reader {
+  readonly group: string
+  readonly offset: number
+}
+
+const pitch = 33
+const cellsMax = 20
+const characterPx = 6.6
+const short = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 2 })
+
+/** A narrow drawing has each node's name above its cells instead of beside them. */
+interface Frame {
+  readonly width: number
+  readonly isNarrow: boolean
+  readonly left: number
+  readonly rowPx: number
+  readonly spans: readonly Span[]
+  xOf(offset: number): number
+}
+
+function frameOf(picture: Picture, width: number): Frame {
+  const isNarrow = width < 560
+  const left = isNarrow ? 0 : 134
+  const endPx = isNarrow ? 4 : 44 + count(highWatermarkOf(picture)).length * characterPx
+  const spans = spansOf(
+    picture,
+    Math.max(4, Math.min(cellsMax, Math.floor((width - left - endPx) / pitch))),
+  )
+  const xOf = (offset: number): number => {
+    const at = spans.findIndex(({ to }) => offset < to)
+    const span = spans[at]
+    const place =
+      span === undefined
+        ? spans.length
+        : at + Math.max(0, offset - span.from) / (span.to - span.from)
+    return Math.max(1, left + place * pitch - 1.5)
+  }
+  return { width, isNarrow, left, rowPx: isNarrow ? 60 : 48, spans, xOf }
+}
+
+interface Mark {
+  readonly offset: number
+  readonly text: string
+  readonly isMain?: boolean
+}
+
+function marksOf(picture: Picture, readers: readonly Reader[], { spans }: Frame): Mark[] {
+  const leader = leaderOf(picture)
+  const highWatermark = highWatermarkOf(picture)
+  const marks: Mark[] = [
+    { offset: highWatermark, text: `High watermark ${count(highWatermark)}`, isMain: true },
+  ]
+  if (leader !== null && leader.lastStableOffset < highWatermark)
+    marks.push({
+      offset: leader.lastStableOffset,
+      text: `A transaction is open from ${count(leader.lastStableOffset)}`,
+    })
+  const begins =
+    leader?.epochs.find(({ epoch }) => epoch === leader.leaderEpoch)?.startOffset ??
+    leader?.logEndOffset ??
+    0
+  if (leader !== null && begins > (spans[0]?.from ?? 0))
+    marks.push({ offset: begins, text: `Epoch ${leader.leaderEpoch} begins at ${count(begins)}` })
+  for (const { group, offset } of readers) {
+    const name = visible(group)
+    marks.push({
+      offset,
+      text: `${name.length > 24 ? `${name.slice(0, 23)}…` : name} is at ${count(offset)}`,
+    })
+  }
+  return marks
+}
+
+/** Gives each label the first line on which it touches no other. */
+function placed(marks: readonly Mark[], { xOf, width, spans }: Frame) {
+  const lines: (readonly [from: number, to: number])[][] = []
+  return marks.map(mark => {
+    const isBefore = mark.offset < (spans[0]?.from ?? 0)
+    const text = isBefore ? `← ${mark.text}` : mark.text
+    const x = xOf(mark.offset)
+    const size = text.length * (mark.isMain ? 7.4 : characterPx) + 8
+    const isLeft = !isBefore && x - size >= 0 && (mark.isMain !== true || x + size > width)
+    const from = isLeft ? x - size : Math.max(0, Math.min(x, width - size))
+    let line = lines.findIndex(taken =>
+      taken.every(([a, b]) => from + size + 6 < a || from > b + 6),
+    )
+    if (line < 0) line = lines.push([]) - 1
+    lines[line]?.push([from, from + size])
+    return {
+      ...mark,
+      text,
+      x,
+      textX: isLeft ? x - 8 : from + (isBefore ? 0 : 8),
+      isLeft,
+      isBefore,
+      line,
+    }
+  })
+}
+
+function CellAt({
+  cell,
+  x,
+  y,
+}: {
+  readonly cell: Cell
+  readonly x: number
+  readonly y: number
+}): VNode {
+  const size = cell.to - cell.from
+  const ink = { older: 'ink', leads: 'on-fill', pending: 'teal', doomed: 'amber' }[cell.paint]
+  return (
+    <g transform={`translate(${x} ${y})`} text-anchor="middle">
+      <title>
+        {size === 1
+          ? `Offset ${count(cell.from)}`
+          : `Offsets ${count(cell.from)} to ${count(cell.to - 1)}`}
+      </title>
+      <rect class={cell.paint} x=".5" y=".5" width="29" height="31" rx="5" />
+      <text class={ink} x="15" y={size === 1 ? 20 : 15}>
+        {cell.epoch}
+      </text>
+      {size > 1 && (
+        <text class={`${ink} many`} x="15" y="26">
+          ×{short.format(size)}
+        </text>
+      )}
+    </g>
+  )
+}
+
+interface RowProps {
+  readonly picture: Picture
+  readonly copy: Picture['copies'][number]
+  readonly frame: Frame
+  readonly y: number
+}
+
+function Row({ picture, copy, frame, y }: RowProps): VNode {
+  const { nodeId, isSilent, logEndOffset } = copy
+  const { isNarrow, left, spans, width, xOf } = frame
+  const isOut = picture.leaderId === null || !picture.isr.includes(nodeId)
+  const tone = isSilent || isOut ? 'amber' : nodeId === picture.leaderId ? 'teal' : ''
+  const cells = cellsOf(picture, copy, spans).map(cell =>
+    cell !== null && isSilent && cell.paint !== 'doomed'
+      ? { ...cell, paint: 'older' as const }
+      : cell,
+  )
+  const endX = cells.some(Boolean) ? xOf(logEndOffset ?? 0) + 12 : left
+  return (
+    <g>
+      <text class="strong halo" y={y + (isNarrow ? -7 : 12)}>
+        Node {nodeId}
+      </text>
+      <text
+        class={classes(tone, 'halo')}
+        x={isNarrow ? 48 + String(nodeId).length * 8 : 0}
+        y={y + (isNarrow ? -7 : 29)}
+      >
+        {roleOf(picture, copy)}
+      </text>
+      {cells.map((cell, at) => cell && <CellAt key={at} cell={cell} x={left + at * pitch} y={y} />)}
+      {logEndOffset === null && (
+        <text class="halo" x={left} y={y + 20}>
+          {isSilent ? 'Its log is not known.' : 'It does not tell of its log.'}
+        </text>
+      )}
+      {logEndOffset !== null && (
+        <text
+          class="halo"
+          x={isNarrow ? Math.floor((width - 4) / pitch) * pitch - 8 : endX}
+          y={y + (isNarrow ? -7 : 20)}
+          text-anchor={isNarrow ? 'end' : 'start'}
+        >
+          LEO <tspan class="ink">{count(logEndOffset)}</tspan>
+        </text>
+      )}
+    </g>
+  )
+}
+
+/** The offsets above the cells, as many as fit. */
+function Ruler({
+  frame: { spans, left, width },
+  y,
+}: {
+  readonly frame: Frame
+  readonly y: number
+}): VNode {
+  const sizePx = count(spans.at(-1)?.from).length * characterPx
+  const step = Math.max(5, Math.ceil((sizePx + 16) / pitch))
+  const ticks = spans
+    .map((span, at) => ({ span, at, x: left + at * pitch }))
+    .filter(({ at, x }) => at % step === 0 && x + sizePx < width)
+  return (
+    <g>
+      {ticks.map(({ span, x }) => (
+        <text key={x} class="halo" x={x + 1} y={y}>
+          {count(span.from)}
+        </text>
+      ))}
+    </g>
+  )
+}
+
+const Marks = ({
+  marks,
+  bottom,
+}: {
+  readonly marks: ReturnType<typeof placed>
+  readonly bottom: number
+}): VNode => (
+  <>
+    {marks.map(
+      ({ x, line, isMain, isBefore }) =>
+        isBefore || (
+          <path class={isMain ? 'mark' : 'hair dashed'} d={`M${x} ${line * 17 + 2}V${bottom}`} />
+        ),
+    )}
+    {marks.map(({ text, textX, line, isLeft, isMain }) => (
+      <text
+        class={classes('halo', isMain ? 'strong' : 'ink')}
+        x={textX}
+        y={line * 17 + 13}
+        text-anchor={isLeft ? 'end' : 'start'}
+      >
+        {text}
+      </text>
+    ))}
+  </>
+)
+
+export function LogPicture({
+  picture,
+  readers,
+}: {
+  readonly picture: Picture
+  readonly readers: readonly Reader[]
+}): VNode {
+  const [element, width] = useWidth()
+  const frame = frameOf(picture, width)
+  const marks = placed(marksOf(picture, readers, frame), frame)
+  // Two lines are kept free, so that the rows do not jump while labels pass each other.
+  const rulerY = Math.max(2, ...marks.map(({ line }) => line + 1)) * 17 + 14
+  const top = rulerY + (frame.isNarrow ? 26 : 8)
+  const bottom = top + (picture.copies.length - 1) * frame.rowPx + 38
+  const [doomed] = picture.copies.flatMap(copy => {
+    const records = doomedOf(copy)
+    return records === null ? [] : [{ ...records, nodeId: copy.nodeId }]
+  })
+  const ends = picture.copies.map(
+    copy =>
+      `Node ${copy.nodeId} ${roleOf(picture, copy)}; its log ends at ${count(copy.logEndOffset)}.`,
+  )
+  const note =
+    doomed && `Node ${doomed.nodeId} drops ${counted(doomed.all, 'record')} when it follows again.`
+  return (
+    <div ref={element}>
+      <svg
+        class="logs"
+        width="100%"
+        height={bottom + 18}
+        role="img"
+        aria-label={[...ends, ...marks.map(({ text }) => `${text}.`)].join(' ')}
+      >
+        <Marks marks={marks} bottom={bottom} />
+        <Ruler frame={frame} y={rulerY} />
+        {picture.copies
+          .toSorted((a, b) => a.nodeId - b.nodeId)
+          .map((copy, at) => (
+            <Row
+              key={copy.nodeId}
+              picture={picture}
+              copy={copy}
+              frame={frame}
+              y={top + at * frame.rowPx}
+            />
+          ))}
+        {doomed && note && (
+          <text
+            class="amber"
+            x={Math.max(0, Math.min(frame.xOf(doomed.from) + 4, width - note.length * characterPx))}
+            y={bottom + 13}
+          >
+            {note}
+          </text>
+        )}
+      </svg>
+    </div>
+  )
+}

@@ -1,0 +1,244 @@
+import type { PartitionRow, Picture } from '@trimaran/console/topics/partitions'
+import type { VNode } from 'preact'
+import { useRef, useState } from 'preact/hooks'
+import { useApi, useStream, type AnswerOf } from '../api.ts'
+import { bytes, count, counted, roughly, unknown } from '../format.ts'
+import {
+  Card,
+  Choice,
+  Empty,
+  Legend,
+  Loaded,
+  Pager,
+  State,
+  Table,
+  type Column,
+} from '../kit/index.ts'
+import { href, setQuery, useQuery } from '../location.ts'
+import { QuorumCard } from '../nodes/quorum.tsx'
+import { LogPicture, type Reader } from './log-picture.tsx'
+import { sentencesOf } from './log-words.ts'
+
+const limit = 50
+type Changes = AnswerOf<'topic/changes'>
+
+const ReplicaChips = ({
+  row: { replicas, isr, leaderId },
+}: {
+  readonly row: PartitionRow
+}): VNode => (
+  <>
+    {replicas.map(id => {
+      const [look, role] =
+        id === leaderId
+          ? ['leader', 'leads']
+          : leaderId !== null && isr.includes(id)
+            ? ['', 'in sync']
+            : ['out', 'out of sync']
+      return (
+        <span key={id} class={`replica ${look}`} title={`Node ${id}: ${role}`}>
+          {id}
+          <span class="unseen"> {role}, </span>
+        </span>
+      )
+    })}
+  </>
+)
+
+function LastChange({
+  changes,
+  partition,
+}: {
+  readonly changes: Changes | undefined
+  readonly partition: number
+}): VNode | null {
+  const change = changes?.partitions.find(each => each.partition === partition)
+  if (changes === undefined || change === undefined) return null
+  return (
+    <>
+      <a href={href(['why'], { event: change.eventId })}>{change.what}</a>
+      <span class="soft">
+        {change.because !== null && ` ${change.because}`}, {roughly(changes.nowMs - change.timeMs)}{' '}
+        ago
+      </span>
+    </>
+  )
+}
+
+function columnsOf(
+  rows: readonly PartitionRow[],
+  changes: Changes | undefined,
+): (Column<PartitionRow> | false)[] {
+  const lackers = [...new Set(rows.flatMap(row => row.lacks.map(({ nodeId }) => nodeId)))].sort(
+    (a, b) => a - b,
+  )
+  const lackOf =
+    (nodeId: number) =>
+    (row: PartitionRow): string => {
+      const lack = row.lacks.find(each => each.nodeId === nodeId)
+      return lack === undefined
+        ? ''
+        : lack.records === null
+          ? unknown
+          : counted(lack.records, 'record')
+    }
+  return [
+    { title: 'Partition', cell: row => count(row.partition) },
+    { title: 'Replicas', cell: row => <ReplicaChips row={row} /> },
+    { title: 'State', cell: ({ state }) => <State tone={state.tone}>{state.text}</State> },
+    {
+      title: 'Epoch',
+      isNumber: true,
+      cell: row => (row.leaderEpoch < 0 ? unknown : count(row.leaderEpoch)),
+    },
+    { title: 'First offset', isNumber: true, cell: row => count(row.logStartOffset) },
+    { title: 'High watermark', isNumber: true, cell: row => count(row.highWatermark) },
+    rows.some(row => row.uncommitted !== null) && {
+      title: 'Not committed',
+      isNumber: true,
+      cell: row => count(row.uncommitted),
+    },
+    rows.some(row => row.sizeBytes !== null) && {
+      title: 'Size',
+      isNumber: true,
+      cell: row => bytes(row.sizeBytes),
+    },
+    ...lackers
+      .filter(nodeId =>
+        rows.some(row => row.lacks.some(each => each.nodeId === nodeId && each.records !== null)),
+      )
+      .slice(0, 3)
+      .map(nodeId => ({ title: `Node ${nodeId} lacks`, isNumber: true, cell: lackOf(nodeId) })),
+    (changes?.partitions.length ?? 0) > 0 && {
+      title: 'Last change',
+      cell: row => <LastChange changes={changes} partition={row.partition} />,
+    },
+  ]
+}
+
+function Logs({
+  picture,
+  readers,
+}: {
+  readonly picture: Picture
+  readonly readers: readonly Reader[]
+}): VNode {
+  const [fact, rest] = sentencesOf(picture)
+  const isDrawn = picture.copies.some(({ replica }) => replica !== null)
+  return (
+    <>
+      <div class="body">
+        <p class="says steady">
+          <b>{fact}</b> {rest}
+        </p>
+        {isDrawn && <LogPicture picture={picture} readers={readers} />}
+      </div>
+      {isDrawn ? (
+        <div class="foot">
+          <Legend
+            lead="A cell is one record, or × many, with its leader epoch:"
+            keys={[
+              ['older', 'committed earlier'],
+              ['leads', 'committed in this epoch'],
+              ['pending', 'waits for a follower'],
+              ['doomed', 'will be dropped'],
+            ]}
+          />
+        </div>
+      ) : (
+        <Empty title="No node tells of its copy">
+          {picture.copies.every(({ isSilent }) => isSilent)
+            ? 'None of the nodes that have one answers.'
+            : 'The ends of the logs come from a request that these brokers do not have.'}
+        </Empty>
+      )}
+    </>
+  )
+}
+
+function Live({
+  topic,
+  partition,
+  changes,
+}: {
+  readonly topic: string
+  readonly partition: number
+  readonly changes: Changes | undefined
+}): VNode {
+  const [isLive, setLive] = useState(true)
+  const input = isLive ? { topic, partition } : null
+  const pictures = useStream('topic/replicas', input, { restarts: true })
+  const { data: told } = useApi('topic/readers', input, { everyMs: 1000 })
+  const readers = useRef<readonly Reader[]>([])
+  if (isLive) readers.current = told?.rows ?? readers.current
+  const quorum = pictures.data?.quorum ?? null
+  return (
+    <div class={quorum === null ? undefined : 'split'}>
+      <Card
+        title={`Partition ${partition}`}
+        note="the end of each copy of the log"
+        end={
+          <Choice
+            label="Picture"
+            value={isLive}
+            options={[
+              [true, 'Live'],
+              [false, 'Frozen'],
+            ]}
+            onChange={setLive}
+          />
+        }
+      >
+        <Loaded answer={pictures}>
+          {picture => <Logs picture={picture} readers={readers.current} />}
+        </Loaded>
+      </Card>
+      {quorum !== null && (
+        <QuorumCard
+          quorum={quorum}
+          election={
+            changes?.election && {
+              ...changes.election,
+              agoMs: changes.nowMs - changes.election.timeMs,
+            }
+          }
+        />
+      )}
+    </div>
+  )
+}
+
+export function Replicas({ topic }: { readonly topic: string }): VNode {
+  const [chosen] = useQuery('partition', '0')
+  const partition = /^\d{1,9}$/.test(chosen) ? Number(chosen) : 0
+  const page = { topic, offset: partition - (partition % limit), limit }
+  const answer = useApi('topic/partitions', page, { everyMs: 1000, keepsData: true })
+  const { data: changes } = useApi('topic/changes', page, { everyMs: 3000 })
+  return (
+    <>
+      <Live key={partition} topic={topic} partition={partition} changes={changes} />
+      <Card title="All partitions" note="replicas in their preferred order">
+        <Loaded answer={answer}>
+          {({ rows, total, offset }) => (
+            <>
+              <Table
+                label="Partitions"
+                rows={rows}
+                rowKey={row => row.partition}
+                columns={columnsOf(rows, changes)}
+                chosen={partition}
+                onChoose={row => setQuery({ partition: row.partition })}
+              />
+              <Pager
+                offset={offset}
+                limit={limit}
+                total={total}
+                onChange={first => setQuery({ partition: first })}
+              />
+            </>
+          )}
+        </Loaded>
+      </Card>
+    </>
+  )
+}

@@ -1,0 +1,205 @@
+import type { ComponentChildren, VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { useApi, type AnswerOf } from '../api.ts'
+import { bytes, count, counted } from '../format.ts'
+import {
+  Card,
+  Empty,
+  lazy,
+  Loaded,
+  Menu,
+  Opens,
+  State,
+  Table,
+  Tabs,
+  Title,
+  toast,
+} from '../kit/index.ts'
+import { href } from '../location.ts'
+import { AddPartitions, DeleteTopic } from './dialogs.tsx'
+import { Charts, Meters } from './traffic.tsx'
+
+type Described = AnswerOf<'topic'>
+
+const Records = lazy(async () => (await import('../records/records.tsx')).Records)
+const Replicas = lazy(async () => (await import('./replicas.tsx')).Replicas)
+const GroupList = lazy(async () => (await import('../groups/groups.tsx')).GroupList)
+const Producers = lazy(async () => (await import('../clients/transactions.tsx')).TopicProducers)
+const Settings = lazy(async () => (await import('../settings/settings.tsx')).Settings)
+const Acls = lazy(async () => (await import('../access/acls.tsx')).Acls)
+
+/** A dialog's code is fetched when it is opened. */
+const Produce = lazy(async () => (await import('../records/dialogs.tsx')).Produce)
+const DeleteRecords = lazy(async () => (await import('../records/dialogs.tsx')).DeleteRecords)
+const SpreadTopics = lazy(async () => (await import('../moves/plan.tsx')).SpreadTopics)
+const AssignByHand = lazy(async () => (await import('../moves/plan.tsx')).AssignByHand)
+const ElectPreferred = lazy(async () => (await import('../moves/plan.tsx')).ElectPreferred)
+
+const Traffic = ({ topic }: { readonly topic: Described }): VNode => (
+  <>
+    <Charts {...topic} />
+    <div class="halves">
+      <Meters rows={topic.meters} />
+      <Card title="Nodes" note="where its replicas are">
+        <Table
+          label="Nodes"
+          rows={topic.nodes}
+          rowKey={row => row.nodeId}
+          columns={[
+            {
+              title: 'Node',
+              cell: ({ nodeId }) => <a href={href(['nodes', nodeId])}>Node {nodeId}</a>,
+            },
+            { title: 'Replicas', isNumber: true, cell: row => count(row.replicaCount) },
+            { title: 'Leads', isNumber: true, cell: row => count(row.leaderCount) },
+            { title: 'Size', isNumber: true, cell: row => bytes(row.sizeBytes) },
+          ]}
+        />
+      </Card>
+    </div>
+  </>
+)
+
+const tabs: readonly (readonly [id: string, label: string, draw: (topic: Described) => VNode])[] = [
+  [
+    'records',
+    'Records',
+    ({ name, partitionCount }) => <Records topic={name} partitionCount={partitionCount} />,
+  ],
+  ['replicas', 'Replicas', ({ name }) => <Replicas topic={name} />],
+  ['traffic', 'Traffic', topic => <Traffic topic={topic} />],
+  ['groups', 'Groups', ({ name }) => <GroupList topic={name} />],
+  ['producers', 'Producers', ({ name }) => <Producers topic={name} />],
+  ['settings', 'Settings', ({ name }) => <Settings of="topic" name={name} />],
+  ['access', 'Access', ({ name }) => <Acls topic={name} />],
+]
+
+interface Deed {
+  readonly label: string
+  /** It has a button of its own on this tab, and is in the menu elsewhere. */
+  readonly tab?: string
+  readonly whyNot?: string | null
+  readonly dialog: (close: () => void) => ComponentChildren
+}
+
+const deedsOf = (described: Described, topic = described.name): Deed[] => [
+  {
+    label: 'Produce…',
+    tab: 'records',
+    whyNot: described.whyNot.write,
+    dialog: close => <Produce topic={topic} onClose={close} />,
+  },
+  {
+    label: 'Move replicas…',
+    tab: 'replicas',
+    whyNot: described.whyNot.move,
+    dialog: close => <SpreadTopics topic={topic} onClose={close} />,
+  },
+  {
+    label: 'Elect preferred leaders…',
+    tab: 'replicas',
+    whyNot: described.whyNot.move,
+    dialog: close => <ElectPreferred topic={topic} onClose={close} />,
+  },
+  {
+    label: 'Assign replicas by hand…',
+    whyNot: described.whyNot.move,
+    dialog: close => <AssignByHand topic={topic} onClose={close} />,
+  },
+  {
+    label: 'Add partitions…',
+    whyNot: described.whyNot.grow,
+    dialog: close => <AddPartitions topics={[described]} onClose={close} />,
+  },
+  {
+    label: 'Delete records…',
+    whyNot: described.whyNot.delete,
+    dialog: close => <DeleteRecords topic={topic} onClose={close} />,
+  },
+  {
+    label: 'Delete topic…',
+    whyNot: described.whyNot.delete,
+    dialog: close => <DeleteTopic topic={topic} onClose={close} />,
+  },
+]
+
+function Deeds({ topic, tab }: { readonly topic: Described; readonly tab: string }): VNode {
+  // A dialog within the menu would be hidden with it.
+  const [opened, open] = useState<string | null>(null)
+  const deeds = deedsOf(topic)
+  return (
+    <>
+      {deeds
+        .filter(deed => deed.tab === tab)
+        .map(({ label, whyNot, dialog }) => (
+          <Opens key={label} label={label} whyNot={whyNot}>
+            {dialog}
+          </Opens>
+        ))}
+      <Menu label="More">
+        {deeds
+          .filter(deed => deed.tab !== tab)
+          .map(({ label, whyNot }) => (
+            <button
+              key={label}
+              type="button"
+              aria-disabled={whyNot ? true : undefined}
+              title={whyNot ?? undefined}
+              onClick={() => (whyNot ? toast(whyNot, 'warn') : open(label))}
+            >
+              {label}
+            </button>
+          ))}
+      </Menu>
+      {deeds.find(({ label }) => label === opened)?.dialog(() => open(null))}
+    </>
+  )
+}
+
+function Note({ topic }: { readonly topic: Described }): VNode {
+  const { partitionCount, replicationFactor, minInSyncReplicas, sizeBytes, state } = topic
+  const parts = [
+    counted(partitionCount, 'partition'),
+    counted(replicationFactor, 'replica'),
+    minInSyncReplicas !== null && `${minInSyncReplicas} must be in sync`,
+    sizeBytes !== null && bytes(sizeBytes),
+  ]
+  return (
+    <span class="row">
+      <span>{parts.filter(Boolean).join(' · ')}</span>
+      {state.tone !== 'good' && <State tone={state.tone}>{state.text}</State>}
+    </span>
+  )
+}
+
+export function Topic({
+  topic: name,
+  tab = 'records',
+}: {
+  readonly topic: string
+  readonly tab?: string
+}): VNode {
+  const answer = useApi('topic', { topic: name })
+  const { data } = answer
+  const draw =
+    tabs.find(([id]) => id === tab)?.[2] ?? (() => <Empty title={`A topic has no tab "${tab}"`} />)
+  return (
+    <>
+      <Title
+        name={name}
+        parent={{ label: 'Topics', href: href(['topics']) }}
+        note={data && <Note topic={data} />}
+      >
+        {data && <Deeds topic={data} tab={tab} />}
+      </Title>
+      <Tabs
+        label="Topic"
+        current={tab}
+        tabs={tabs.map(([id, label]) => ({ id, label, href: href(['topics', name, id]) }))}
+      />
+      <Loaded key={name} answer={answer}>
+        {draw}
+      </Loaded>
+    </>
+  )
+}

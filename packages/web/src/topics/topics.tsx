@@ -1,0 +1,321 @@
+import type { TopicOrder } from '@trimaran/console/topics/routes'
+import type { Balance, TopicRow } from '@trimaran/console/topics/rows'
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { useApi, useSettled, type AnswerOf } from '../api.ts'
+import { bytes, bytesPerSecond, clock, count, counted, listed, percent, rate } from '../format.ts'
+import {
+  Card,
+  Check,
+  Choice,
+  Empty,
+  Filter,
+  Loaded,
+  Notice,
+  Opens,
+  Pager,
+  Silent,
+  Sparkline,
+  State,
+  Table,
+  Title,
+  UserText,
+  visible,
+  type Column,
+  type Sort,
+} from '../kit/index.ts'
+import { href, setQuery, useQuery } from '../location.ts'
+import { AddPartitions, CreateTopic } from './dialogs.tsx'
+
+const limit = 100
+type List = AnswerOf<'topics'>
+type Marked = ReadonlyMap<string, TopicRow>
+
+const numeric = (
+  title: string,
+  sortKey: TopicOrder,
+  cell: (row: TopicRow) => string,
+): Column<TopicRow> => ({ title, sortKey, cell, isNumber: true })
+
+const general: readonly Column<TopicRow>[] = [
+  {
+    title: 'Name',
+    sortKey: 'name',
+    cell: ({ name }) => (
+      <a href={href(['topics', name])}>
+        <UserText>{name}</UserText>
+      </a>
+    ),
+  },
+  {
+    title: 'State',
+    sortKey: 'state',
+    cell: ({ state }) => <State tone={state.tone}>{state.text}</State>,
+  },
+  numeric('Partitions', 'partitions', row => count(row.partitionCount)),
+  numeric('Replicas', 'replicas', row => count(row.replicationFactor)),
+]
+
+const traffic: readonly Column<TopicRow>[] = [
+  {
+    title: 'Last 15 min',
+    cell: ({ curve, state }) => (
+      <Sparkline
+        values={curve.length > 1 ? curve : [0, 0]}
+        tone={curve.length > 1 ? (state.tone === 'bad' ? 'bad' : 'good') : 'plain'}
+      />
+    ),
+  },
+  numeric('Records/s', 'recordRate', row => rate(row.rates.records)),
+  numeric('In', 'bytesIn', row => bytesPerSecond(row.rates.bytesIn)),
+  numeric('Out', 'bytesOut', row => bytesPerSecond(row.rates.bytesOut)),
+  {
+    ...numeric('Records', 'records', row => count(row.records)),
+    hint: 'The offsets from the start to the high watermark. Compacted records and the markers of transactions count too.',
+  },
+  { ...numeric('Size', 'size', row => bytes(row.sizeBytes)), hint: 'All replicas together' },
+]
+
+const share = (
+  title: string,
+  key: keyof Balance,
+  ideal: number,
+  hint: string,
+): Column<TopicRow> => ({
+  title,
+  hint,
+  sortKey: key,
+  isNumber: true,
+  cell: ({ balance }) =>
+    balance[key] === ideal || key === 'spread' ? (
+      percent(balance[key])
+    ) : (
+      <State tone="warn">{percent(balance[key])}</State>
+    ),
+})
+
+const balance: readonly Column<TopicRow>[] = [
+  { title: 'Nodes', isNumber: true, cell: row => count(row.brokerIds.length) },
+  share('Spread', 'spread', 1, 'The share of all brokers that have a replica'),
+  share(
+    'Skew',
+    'skew',
+    0,
+    'The share of its brokers that have more replicas than an even split gives',
+  ),
+  share(
+    'Leader skew',
+    'leaderSkew',
+    0,
+    'The share of its brokers that lead more partitions than an even split gives',
+  ),
+  share('Preferred', 'preferred', 1, 'The share of its partitions that their first replica leads'),
+  share(
+    'Under-replicated',
+    'underReplicated',
+    0,
+    'The share of its partitions with a replica out of sync',
+  ),
+]
+
+const marking = (marked: Marked, setMarked: (marked: Marked) => void): Column<TopicRow> => ({
+  title: 'Marked',
+  hidesTitle: true,
+  cell: row => (
+    <input
+      type="checkbox"
+      aria-label={`Mark ${visible(row.name)}`}
+      checked={marked.has(row.name)}
+      onChange={({ currentTarget }) =>
+        setMarked(
+          new Map(
+            currentTarget.checked
+              ? [...marked, [row.name, row]]
+              : [...marked].filter(([name]) => name !== row.name),
+          ),
+        )
+      }
+    />
+  ),
+})
+
+const Create = ({ whyNot }: { readonly whyNot: string | null | undefined }): VNode => (
+  <Opens label="Create topic…" class="main" whyNot={whyNot}>
+    {close => <CreateTopic onClose={close} />}
+  </Opens>
+)
+
+function Nothing({
+  list,
+  filter,
+  node,
+}: {
+  readonly list: List
+  readonly filter: string
+  readonly node: number | undefined
+}): VNode {
+  if (filter !== '') return <Empty title={`No topic has "${filter}" in its name`} />
+  if (node !== undefined) return <Empty title={`Node ${node} has no replica of a topic`} />
+  return (
+    <Empty
+      title="No topics yet"
+      action={<Create whyNot={list.whyNotCreate} />}
+      command={list.createCommand}
+    >
+      Topics that you may not describe are not listed.
+    </Empty>
+  )
+}
+
+const Deletions = ({ list: { deletions } }: { readonly list: List }): VNode => (
+  <>
+    {deletions.slice(0, 5).map(({ name, awaited }) => (
+      <Notice
+        key={name}
+      >{`${name} is deleted. Its files are still on ${awaited.length === 1 ? 'node' : 'nodes'} ${listed(awaited)}.`}</Notice>
+    ))}
+    {deletions.length > 5 && <Notice>Further deleted topics wait for a node.</Notice>}
+  </>
+)
+
+function useTopics(node: number | undefined) {
+  const [filter] = useQuery('filter', '')
+  const [by] = useQuery<TopicOrder>('sort', 'state')
+  const isDescending = useQuery('descending', '')[0] !== ''
+  const internal = useQuery('internal', '')[0] !== ''
+  const offset = Number(useQuery('offset', '0')[0]) || 0
+  const input = {
+    filter: useSettled(filter),
+    sort: by,
+    descending: isDescending,
+    internal,
+    offset,
+    limit,
+    node,
+  }
+  return {
+    answer: useApi('topics', input, { keepsData: true }),
+    filter,
+    internal,
+    sort: { by, isDescending },
+  }
+}
+
+interface RowsProps {
+  readonly list: List
+  readonly sort: Sort
+  readonly view: 'traffic' | 'balance'
+  readonly marks: Column<TopicRow>
+  readonly empty: VNode
+}
+
+const Rows = ({ list, sort, view, marks, empty }: RowsProps): VNode => (
+  <>
+    <Silent nodes={list.silent} />
+    <Deletions list={list} />
+    <Card
+      foot={
+        view === 'traffic' &&
+        list.total > 0 &&
+        `Curves begin at ${clock(list.curvesSinceMs)}, when the console began to look.`
+      }
+    >
+      <Table
+        label="Topics"
+        rows={list.rows}
+        rowKey={row => row.name}
+        columns={[...general, ...(view === 'balance' ? balance : traffic), marks]}
+        sort={sort}
+        onSort={({ by, isDescending }) =>
+          setQuery({ sort: by, descending: isDescending || null, offset: null })
+        }
+        empty={list.total === 0 ? empty : undefined}
+      />
+      <Pager
+        offset={list.offset}
+        limit={limit}
+        total={list.total}
+        onChange={offset => setQuery({ offset: offset || null })}
+      />
+    </Card>
+  </>
+)
+
+/** All topics, or those that have a replica on a node. */
+export function TopicList({
+  node,
+  heading,
+}: {
+  readonly node?: number
+  readonly heading?: (list: List | undefined) => VNode
+}): VNode {
+  const { answer, filter, internal, sort } = useTopics(node)
+  const [view, setView] = useQuery<'traffic' | 'balance'>('columns', 'traffic')
+  const [marked, setMarked] = useState<Marked>(new Map())
+  return (
+    <>
+      {heading?.(answer.data)}
+      <div class="row">
+        <Filter
+          label="Filter by name"
+          value={filter}
+          onChange={text => setQuery({ filter: text, offset: null })}
+        />
+        <Check
+          checked={internal}
+          onChange={isOn => setQuery({ internal: isOn || null, offset: null })}
+        >
+          Internal topics
+        </Check>
+        <div class="row end">
+          {marked.size > 0 && (
+            <Opens label={`Add partitions to ${counted(marked.size, 'topic')}…`}>
+              {close => (
+                <AddPartitions
+                  topics={[...marked.values()]}
+                  onDone={() => setMarked(new Map())}
+                  onClose={close}
+                />
+              )}
+            </Opens>
+          )}
+          <Choice
+            label="Columns"
+            value={view}
+            options={[
+              ['traffic', 'Traffic'],
+              ['balance', 'Balance'],
+            ]}
+            onChange={setView}
+          />
+        </div>
+      </div>
+      <Loaded answer={answer}>
+        {list => (
+          <Rows
+            list={list}
+            sort={sort}
+            view={view}
+            marks={marking(marked, setMarked)}
+            empty={<Nothing list={list} filter={filter} node={node} />}
+          />
+        )}
+      </Loaded>
+    </>
+  )
+}
+
+const titleOf = (list: List | undefined): VNode => (
+  <Title
+    name="Topics"
+    note={
+      list &&
+      list.total > 0 &&
+      `${counted(list.total, 'topic')} · ${counted(list.partitionCount, 'partition')}${list.rates.records === null ? '' : ` · ${rate(list.rates.records)} records/s`}`
+    }
+  >
+    <Create whyNot={list?.whyNotCreate} />
+  </Title>
+)
+
+export const Topics = (): VNode => <TopicList heading={titleOf} />

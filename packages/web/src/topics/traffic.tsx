@@ -1,0 +1,88 @@
+import type { Rates } from '@trimaran/console/rates'
+import type { Spans } from '@trimaran/console/sight'
+import type { MeterRow } from '@trimaran/console/traffic'
+import type { VNode } from 'preact'
+import { bytes, bytesPerSecond, count, rate } from '../format.ts'
+import { Card, Chart, Empty, Table } from '../kit/index.ts'
+
+interface TrafficProps {
+  readonly rates: Rates
+  readonly curves: Spans
+  readonly curvesFromMs: number
+  readonly sampledMs: number
+}
+
+const charts = [
+  ['records', 'Records in', (value: number | null): string => `${rate(value)}/s`],
+  ['bytesIn', 'From producers', bytesPerSecond],
+  ['bytesOut', 'To consumers', bytesPerSecond],
+] as const
+
+export function Charts({ rates, curves, curvesFromMs, sampledMs }: TrafficProps): VNode {
+  const drawn = charts.filter(([key]) => curves[key].length > 1)
+  if (drawn.length === 0) {
+    return (
+      <Card>
+        <Empty title="No curve yet">
+          Curves begin with the console's first visit and the first traffic after it, and reach back
+          an hour.
+        </Empty>
+      </Card>
+    )
+  }
+  return (
+    <div class="thirds">
+      {drawn.map(([key, title, format]) => (
+        <Card
+          key={key}
+          title={title}
+          note={rates[key] !== null && `${format(rates[key])} now`}
+          padded
+        >
+          <Chart
+            label={title}
+            values={curves[key]}
+            fromMs={curvesFromMs}
+            toMs={sampledMs}
+            format={format}
+          />
+        </Card>
+      ))}
+    </div>
+  )
+}
+
+const meterNames: Readonly<Record<MeterRow['name'], string>> = {
+  messagesIn: 'Records in',
+  bytesIn: 'Bytes in',
+  bytesOut: 'Bytes out',
+  bytesRejected: 'Bytes refused as too large',
+  failedProduceRequests: 'Failed produces',
+  failedFetchRequests: 'Failed fetches',
+}
+
+const isBytes = (row: MeterRow): boolean => row.name.startsWith('bytes')
+
+export const Meters = ({ rows }: { readonly rows: readonly MeterRow[] }): VNode => (
+  <Card title="Averages" note="per second, as the nodes count them">
+    <Table
+      label="Averages"
+      rows={rows}
+      rowKey={row => row.name}
+      empty={<Empty title="These brokers do not tell their averages" />}
+      columns={[
+        { title: 'What', cell: row => meterNames[row.name] },
+        ...['1 min', '5 min', '15 min'].map((title, at) => ({
+          title,
+          isNumber: true,
+          cell: (row: MeterRow) => (isBytes(row) ? bytes : rate)(row.rates[at]),
+        })),
+        {
+          title: 'Since the start',
+          isNumber: true,
+          cell: row => (isBytes(row) ? bytes : count)(row.count),
+        },
+      ]}
+    />
+  </Card>
+)

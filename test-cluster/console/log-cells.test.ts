@@ -1,0 +1,82 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { divergenceOf } from '../../packages/console/src/topics/divergence.ts'
+import { cellsOf, spansOf } from '../../packages/web/src/topics/log-cells.ts'
+import { sentencesOf } from '../../packages/web/src/topics/log-words.ts'
+
+/** A log is given as the start of each epoch, and its end. */
+const log = (starts: Record<number, number>, logEndOffset: number, more = {}) => ({
+  role: 'follower',
+  leaderEpoch: Math.max(0, ...Object.keys(starts).map(Number)),
+  epochs: Object.entries(starts).map(([epoch, startOffset]) => ({
+    epoch: Number(epoch),
+    startOffset,
+  })),
+  logStartOffset: 0,
+  lastStableOffset: logEndOffset,
+  highWatermark: 0,
+  logEndOffset,
+  ...more,
+})
+
+const pictureOf = (highWatermark: number, ...logs) => ({
+  leaderId: 1,
+  leaderEpoch: logs[0].leaderEpoch,
+  highWatermark,
+  state: { health: 'noSpare' },
+  copies: logs.map((replica, at) => ({
+    nodeId: at + 1,
+    isSilent: false,
+    replica,
+    logEndOffset: replica.logEndOffset,
+    divergesAt: divergenceOf(replica, logs[0]),
+  })),
+})
+
+test.for([
+  ['is behind', log({ 4: 0 }, 90), null],
+  ['was asked a moment later', log({ 4: 0, 6: 100 }, 125), null],
+  ['went on in an old epoch', log({ 4: 0 }, 104), 100],
+  ['has an epoch that the leader never saw', log({ 4: 0, 5: 95 }, 98), 95],
+])('the divergence of a copy that %s', ([, copy, offset]) => {
+  expect(divergenceOf(copy, log({ 4: 0, 6: 100 }, 120))).toBe(offset)
+})
+
+test('a former leader that is cut off has records that will be dropped', () => {
+  const deaf = log({ 4: 0 }, 4111, { role: 'leader', highWatermark: 4107 })
+  const picture = pictureOf(4116, log({ 4: 0, 5: 4107 }, 4119), log({ 4: 0, 5: 4107 }, 4116), deaf)
+  const spans = spansOf(picture, 19)
+  const rows = picture.copies.map(copy =>
+    cellsOf(picture, copy, spans)
+      .map(cell => cell?.paint[0] ?? ' ')
+      .join(''),
+  )
+  expect(rows).toEqual(['ooooooolllllllllppp', 'ooooooolllllllll   ', 'ooooooodddd        '])
+  expect(sentencesOf(picture).join(' ')).toBe(
+    'Node 1 leads now, but node 3 has not heard of it. Node 3 has 4 records that the leader has not. None was acknowledged with acks=all.',
+  )
+  deaf.highWatermark = 4110
+  expect(sentencesOf(picture)[1]).toContain('3 of them were committed, and are lost.')
+})
+
+test('however far the copies are apart, the cells are few, have no gaps, and end where each log does', () => {
+  const offset = fc.oneof(fc.nat(40), fc.nat(1e9), fc.maxSafeNat())
+  const property = fc.property(
+    fc.array(offset, { minLength: 2, maxLength: 6 }),
+    fc.integer({ min: 8, max: 20 }),
+    ([highWatermark, ...ends], countMax) => {
+      const spans = spansOf(
+        pictureOf(highWatermark, ...ends.map(end => log({ 0: 0 }, end))),
+        countMax,
+      )
+      expect(spans.length).toBeLessThanOrEqual(countMax)
+      expect(
+        spans.every(({ from, to }, at) => from < to && from === (spans[at - 1]?.to ?? from)),
+      ).toBe(true)
+      expect([0, ...spans.map(({ to }) => to)]).toEqual(
+        expect.arrayContaining([highWatermark, ...ends]),
+      )
+    },
+  )
+  fc.assert(property, { seed: 38, numRuns: 300 })
+})

@@ -1,0 +1,67 @@
+import { expect } from 'vitest'
+import { hostileText } from '../sample.ts'
+import { walk } from '../walk.ts'
+
+walk('a topic is created, changed and deleted', async ({ viewer, cluster }) => {
+  const { page } = viewer
+  await viewer.open('#/topics')
+  await viewer.sees('audit-log')
+  expect(await viewer.faults('topics')).toEqual([])
+  await viewer.click('Create topic…')
+  await page.getByLabel('Name', { exact: true }).fill(hostileText)
+  await viewer.sees('INVALID_TOPIC_EXCEPTION')
+  await page.getByLabel('Name', { exact: true }).fill('returns')
+  await page.getByLabel('Partitions', { exact: true }).fill('2')
+  await viewer.sees('trimaran topics create returns --partitions 2')
+  await viewer.confirm()
+  expect(cluster.topicNames()).toContain('returns')
+
+  await viewer.open('#/topics/returns/settings?filter=retention.ms')
+  await page
+    .getByRole('row', { name: /^retention\.ms/ })
+    .getByRole('button')
+    .click()
+  await page.getByLabel('Value', { exact: true }).fill('60000')
+  await viewer.sees('Records that are older than 1 min will be deleted.')
+  await page.getByLabel('Type the name to confirm').fill('returns')
+  await viewer.confirm()
+  await viewer.sees('configs alter topic returns --delete retention.ms')
+  expect(await viewer.faults('topic-settings')).toEqual([])
+
+  await viewer.click('More')
+  await viewer.click('Delete topic…')
+  await page.getByLabel('Type the name to confirm').fill('returns')
+  await viewer.confirm()
+  expect(cluster.topicNames()).not.toContain('returns')
+})
+
+walk(
+  'the picture of a partition follows its log, and names its groups as text',
+  async ({ viewer, cluster }) => {
+    await viewer.open('#/topics/hostile/replicas')
+    await viewer.sees(/=1\+1<img src=x.* is at 0/)
+    await viewer.sees('All 3 voters agree')
+    await cluster.createTopic({ name: 'live' })
+    await viewer.open('#/topics/live/replicas')
+    await viewer.sees('High watermark 0')
+    await cluster.produce('live', { value: 'a' }, { value: 'b' })
+    await viewer.sees('High watermark 2')
+    await viewer.open('#/topics/orders/replicas?partition=2')
+    await viewer.sees('billing is at 4')
+    expect(await viewer.faults('replicas')).toEqual([])
+    await cluster.deleteTopic('live')
+  },
+)
+
+walk('nodes show their links, their figures and the tree of the metadata', async ({ viewer }) => {
+  await viewer.open('#/nodes')
+  await viewer.sees('3 of 3 nodes up')
+  expect(await viewer.faults('nodes')).toEqual([])
+  await viewer.click('Node 2')
+  await viewer.sees('Failed produces')
+  expect(await viewer.faults('node')).toEqual([])
+  await viewer.open('#/nodes?tab=metadata&path=/brokers/ids')
+  await viewer.click('3')
+  await viewer.sees('"port"')
+  expect(await viewer.faults('metadata')).toEqual([])
+})
