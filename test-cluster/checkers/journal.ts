@@ -64,9 +64,9 @@ export class JournalChecker {
     )
   }
 
-  /** Reads the entries that this node is the first to know as committed. */
-  look(nodeId: NodeId, raft: RaftDriver): void {
-    while (this.#committedEnd < raft.core.state.highWatermark) {
+  /** Reads the entries that this node is the first to have applied. */
+  look(nodeId: NodeId, appliedEnd: Offset): void {
+    while (this.#committedEnd < appliedEnd) {
       const entry = this.#logs.get(nodeId)?.get(this.#committedEnd)
       if (entry === undefined) return
       this.#committedEnd++
@@ -93,7 +93,7 @@ export class JournalChecker {
     }
   }
 
-  /** `assignments` are those that members of groups have got. All committed entries must be applied. */
+  /** `assignments` are those that members of groups have got. */
   atEnd(assignments: readonly { readonly group: string; readonly generation: number }[]): void {
     for (const [change, count] of this.#balance) {
       if (count > 0) violated('J1', `no event tells ${change}`)

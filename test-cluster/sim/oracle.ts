@@ -163,7 +163,7 @@ export class Oracle {
     const view = this.#views.get(nodeId)
     if (view === undefined) return
     this.quorum.afterEvent(nodeId, this.#isStandingStill)
-    if (simNode?.node) this.journal.look(nodeId, simNode.node.raft)
+    this.journal.look(nodeId, view.image.endOffset)
     const isNews = this.metadata.look(view)
     if (isNews && this.#compacts) this.#notePolicies()
     if (isNews) this.transactions?.onImage(this.metadata.latest)

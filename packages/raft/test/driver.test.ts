@@ -45,6 +45,7 @@ function rig(
     },
     snapshotLoaded: snapshot => tell(`snapshot ${decode(snapshot.state)}`),
     leading: epoch => tell(`leading ${epoch}`),
+    truncated: ({ leader, from, to }) => tell(`truncated from ${from} to ${to} for ${leader}`),
     resigned: epoch => tell(`resigned ${epoch}`),
     leaderChanged: (epoch, leaderId) => tell(`leader ${leaderId} of ${epoch}`),
   }
@@ -305,4 +306,27 @@ test('a log that does not start where its snapshot ends is refused', () => {
   const durable: DurableState = { ...new DurableLog().load(), logStartOffset: 4 }
   const disk = Object.assign(new DurableLog(), { load: () => durable })
   expect(() => rig({ disk })).toThrow('the log starts where the snapshot ends')
+})
+
+test('a follower tells which uncommitted entries it drops, and for which leader', () => {
+  const { driver, sent, told } = rig({ voters: [1, 2, 3] })
+  const fromLeader = (leaderId, epoch, response) => {
+    const signed = { epoch, history: '', knowsReceiver: true }
+    driver.receive(leaderId, { ...signed, kind: 'beginQuorumEpoch' })
+    const { fetchId } = sent.findLast(({ message }) => message.kind === 'fetchRequest').message
+    const empty = { highWatermark: 0, logStartOffset: 0, baseOffset: 1, entries: [], hint: null }
+    driver.receive(leaderId, {
+      ...signed,
+      kind: 'fetchResponse',
+      fetchId,
+      leaderId,
+      ...empty,
+      ...response,
+    })
+  }
+  driver.start()
+  const entries = ['a', 'b'].map(text => ({ epoch: 1, kind: 'data', payload: encode(text) }))
+  fromLeader(2, 1, { outcome: 'entries', entries })
+  fromLeader(3, 2, { outcome: 'diverging', hint: { epoch: 0, endOffset: 1 } })
+  expect(told).toContain('truncated from 3 to 1 for 3')
 })
