@@ -24,9 +24,6 @@ catalogs:
     '@preact/signals':
       specifier: 2.12.0
       version: 2.12.0
-    '@tanstack/virtual-core':
-      specifier: 3.22.2
-      version: 3.22.2
     '@testcontainers/kafka':
       specifier: 12.2.0
       version: 12.2.0
@@ -96,9 +93,6 @@ catalogs:
     vitest:
       specifier: 5.1.1
       version: 5.1.1
-    wouter-preact:
-      specifier: 3.11.1
-      version: 3.11.1
 
 importers:
 
@@ -123,9 +117,6 @@ importers:
       '@preact/signals':
         specifier: 2.12.0
         version: 2.12.0(preact@10.29.8)
-      '@tanstack/virtual-core':
-        specifier: 3.22.2
-        version: 3.22.2
       '@types/node':
         specifier: 24.10.1
         version: 24.10.1
@@ -165,9 +156,6 @@ importers:
       vitest:
         specifier: 5.1.1
         version: 5.1.1(@types/node@24.10.1)(vite@8.3.8(@types/node@24.10.1)(yaml@2.9.1))
-      wouter-preact:
-        specifier: 3.11.1
-        version: 3.11.1(preact@10.29.8)
 
   examples:
     devDependencies:
@@ -656,9 +644,6 @@ importers:
       '@preact/signals':
         specifier: 'catalog:'
         version: 2.12.0(preact@10.29.8)
-      '@tanstack/virtual-core':
-        specifier: 'catalog:'
-        version: 3.22.2
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
@@ -671,9 +656,6 @@ importers:
       preact:
         specifier: 'catalog:'
         version: 10.29.8
-      wouter-preact:
-        specifier: 'catalog:'
-        version: 3.11.1(preact@10.29.8)
     devDependencies:
       fast-check:
         specifier: 'catalog:'
@@ -1783,9 +1765,6 @@ packages:
   '@rolldown/pluginutils@1.1.1':
     resolution: {integrity: sha512-glFIJDvLNDtJhT9qrMFWLPbvS+skxgt4L0K8Ei2YtnhPysAJnsI7nyxSJxKj4ADeKX0OLjC4ntRkwpLOoS3rwA==}
 
-  '@tanstack/virtual-core@3.22.2':
-    resolution: {integrity: sha512-z/4l0ofpCPSTQPOlKp7BEzCr0ojvKwjJ1RYadtgILUqhTM15hsRPJ5nCKCWRiphZzqT9tBJjBD+Ol81FgK+PCg==}
-
   '@testcontainers/kafka@12.2.0':
     resolution: {integrity: sha512-Q6z0n240NDLiYLsZOIaJiDx9U1vG+sDFHUHjD2SzZEf8YFnG9D5lkmqhjWX7ZeJlJVb+v0mHPW53qo8wriu0JQ==}
 
@@ -2679,10 +2658,6 @@ packages:
   real-require@1.0.0:
     resolution: {integrity: sha512-P4nbQYQfePJxRSmY+v/KINxVucm4NF3p3s7pJveMTtom52FR4YGltUQLB8idDXwDDWW+eYrWDFbuzUnjoWHF7g==}
 
-  regexparam@3.0.0:
-    resolution: {integrity: sha512-RSYAtP31mvYLkAHrOlh25pCNQ5hWnT106VukGaaFfuJrZFkGRX5GhUAdPqpSDXxOhA2c4akmRuplv1mRqnBn6Q==}
-    engines: {node: '>=8'}
-
   require-directory@2.1.1:
     resolution: {integrity: sha512-fGxEI7+wsG9xrvdjsrlmL22OMTTiHRwAMroiEeMgq8gzoLC/PQr7RsRDSTLUg/bZAZtF+TVIkHc6/4RIKrui+Q==}
     engines: {node: '>=0.10.0'}
@@ -2985,11 +2960,6 @@ packages:
     resolution: {integrity: sha512-Tb2FUhB4vUsGQlfSquQLYkApkuPAFQXGFzxWKHHumVz2dK+X1RUm/HnID4+TfIGYJ1kTcwOaCk/buYCEJr6YjQ==}
     engines: {node: '>=20.11'}
     hasBin: true
-
-  wouter-preact@3.11.1:
-    resolution: {integrity: sha512-44+fVR6YegxQsMi89zbfE0vH294zqLwBlNPS2E3TOByYuE1od+CtdaNALP/d62YZjJAEwvPn2w7N/CkypiQTJw==}
-    peerDependencies:
-      preact: ^10.0.0
 
   wrap-ansi@7.0.0:
     resolution: {integrity: sha512-YVGIj2kamLSTxw6NsZjoBxfSwsn0ycdesmc4p+Q21c5zPuZ1pl+NfxVdxPtdHvmNVOQ6XSYG4AUtyt/Fi7D16Q==}
@@ -3618,8 +3588,6 @@ snapshots:
     optional: true
 
   '@rolldown/pluginutils@1.1.1': {}
-
-  '@tanstack/virtual-core@3.22.2': {}
 
   '@testcontainers/kafka@12.2.0(bare-buffer@3.7.1)':
     dependencies:
@@ -4452,8 +4420,6 @@ snapshots:
 
   real-require@1.0.0: {}
 
-  regexparam@3.0.0: {}
-
   require-directory@2.1.1: {}
 
   require-from-string@2.0.2: {}
@@ -4788,11 +4754,6 @@ snapshots:
       isexe: 2.0.0
 
   why-is-node-running@3.2.1: {}
-
-  wouter-preact@3.11.1(preact@10.29.8):
-    dependencies:
-      preact: 10.29.8
-      regexparam: 3.0.0
 
   wrap-ansi@7.0.0:
     dependencies:

@@ -13,7 +13,6 @@ catalog:
   '@node-rs/crc32': 1.10.7
   '@platformatic/kafka': 2.12.1
   '@preact/signals': 2.12.0
-  '@tanstack/virtual-core': 3.22.2
   '@testcontainers/kafka': 12.2.0
   '@types/node': 24.10.1
   '@types/node-forge': 1.3.14
@@ -31,7 +30,6 @@ catalog:
   oxlint: 1.94.0
   pino: 10.4.0
   playwright-core: 1.66.1
-  # wouter-preact does not take version 11.
   preact: 10.29.8
   protobufjs: 8.8.1
   rolldown: 1.5.1
@@ -40,7 +38,6 @@ catalog:
   testcontainers: 12.2.0
   typescript: 7.0.2
   vitest: 5.1.1
-  wouter-preact: 3.11.1
 
 # These are in node_modules/.bin of a clone, but not in the root manifest, which users install.
 publicHoistPattern: ['@trimaran/cli', node, oxfmt, oxlint]

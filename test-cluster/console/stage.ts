@@ -1,7 +1,5 @@
 /** One cluster and one browser for all files in `walks/`. Tests leave the sample's topics and groups, and make their own. */
 import { type LocalCluster, startCluster } from 'trimaran'
-import { assets } from '@trimaran/console/assets'
-import { serveConsole } from '@trimaran/console/serve'
 import type { Browser } from 'playwright-core'
 import { fillWithSample } from './sample.ts'
 import { launch, Viewer } from './viewer.ts'
@@ -9,18 +7,16 @@ import { launch, Viewer } from './viewer.ts'
 export interface Stage extends AsyncDisposable {
   readonly cluster: LocalCluster
   readonly browser: Browser
-  /** It is logged in, and may do everything. */
+  /** It is logged in at node 1, and may do everything. */
   readonly viewer: Viewer
 }
 
 export async function setStage(): Promise<Stage> {
   await using stack = new AsyncDisposableStack()
-  const cluster = stack.use(await startCluster({ nodes: 3 }))
-  const served = await serveConsole({ bootstrapServers: cluster.bootstrapServers, assets })
-  stack.defer(() => served.close())
+  const cluster = stack.use(await startCluster({ nodes: 3, console: true }))
   const browser = stack.use(await launch())
   await fillWithSample(cluster)
-  const viewer = await Viewer.at(browser, served.link())
+  const viewer = await Viewer.at(browser, cluster.consoleLink(1))
   const kept = stack.move()
   return { cluster, browser, viewer, [Symbol.asyncDispose]: () => kept.disposeAsync() }
 }

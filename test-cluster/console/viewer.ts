@@ -60,6 +60,10 @@ export class Viewer {
     return viewer
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.page.context().close()
+  }
+
   /** Goes to an address such as `#/topics/orders`, and waits for its first answers. */
   async open(hash: string): Promise<void> {
     await this.page.keyboard.press('Escape')

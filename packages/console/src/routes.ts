@@ -5,6 +5,8 @@ import { groupRoutes } from './groups/routes.ts'
 import { watchGroups } from './groups/watch.ts'
 import { moveRoutes } from './moves/routes.ts'
 import { nodeRoutes } from './nodes/routes.ts'
+import { overviewRoutes } from './overview/routes.ts'
+import { whyRoutes } from './overview/why.ts'
 import { recordRoutes } from './records/routes.ts'
 import type { labRoutes } from './lab.ts'
 import type { AnswerFrom, PathOf, PreviewFrom, RouteTable, Scope, SentTo } from './route.ts'
@@ -14,6 +16,8 @@ import { topicRoutes } from './topics/routes.ts'
 
 /** Each area has one line here. */
 export const routes = {
+  ...overviewRoutes,
+  ...whyRoutes,
   ...recordRoutes,
   ...groupRoutes,
   ...clientRoutes,

@@ -69,6 +69,8 @@ export interface NodeHostOptions {
  * One node with its sockets. It opens the ports and the storage first, all at once, and then builds the node on them.
  */
 export class NodeHost {
+  /** The owner of the node's HTTP server sets this if that serves the console. */
+  consolePort: number | null = null
   /** Handles the requests of consoles. */
   readonly inner: InnerRequests
   readonly #options: NodeHostOptions
@@ -252,6 +254,7 @@ export class NodeHost {
       answerClient: request => this.inner.answer(request, null),
       metrics: this.#metrics,
       clients: this.#listener,
+      consolePort: () => this.consolePort,
       checkStores: tls?.check.bind(tls),
       openFileCountMax: openSegmentFiles(openFileLimit()),
     })

@@ -288,6 +288,7 @@ export class ClusterNode {
       startedMs,
       space: this.#space,
       connectionCount: clients?.connectionCount ?? 0,
+      consolePort: this.#options.consolePort?.() ?? -1,
     })
     return {
       facts: () => nodeFacts({ ...this.#statusSources(), ...own() }),

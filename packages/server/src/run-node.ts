@@ -217,7 +217,7 @@ async function open(given: ServerConfig, logger: Logger, options: OpenOptions): 
   let host: NodeHost | null = null
   let door: ConsoleDoor | null = null
   // This comes first: a supervisor that restarts what hangs must hear from a node that waits, or recovers its logs.
-  await answerHttp(given, {
+  const httpPort = await answerHttp(given, {
     faults,
     node: () => host?.node ?? null,
     door: () => door,
@@ -249,7 +249,7 @@ async function open(given: ServerConfig, logger: Logger, options: OpenOptions): 
   // The key is written before the node serves, since `cluster up` reads it then.
   const openDoor = await prepareConsole(config, logEvent, options.startedBy)
   const node = host.start(config.voters)
-  door = openDoor(host)
+  door = openDoor(host, httpPort)
   if (config.tunesV8) await tuneV8(random, config.memory)
   logEvent('info', 'node started', {
     clusterId,
@@ -310,7 +310,7 @@ async function prepareConsole(
   config: ServerConfig,
   logEvent: LogEvent,
   startedBy: ConsoleNode['startedBy'] = 'unknown',
-): Promise<(host: NodeHost) => ConsoleDoor | null> {
+): Promise<(host: NodeHost, port: number | null) => ConsoleDoor | null> {
   const own = (await import('./config/console-config.ts')).consoleConfigOf(config)
   if (own === null) return () => null
   const [{ ConsoleDoor: Door }, { keepKey }] = await Promise.all([
@@ -322,7 +322,10 @@ async function prepareConsole(
     return null
   }
   const key = own.hasKey ? await keepKey(config.dataDirectory).catch(noKey) : null
-  return host => new Door({ config, own, host, key, startedBy, logEvent })
+  return (host, port) => {
+    host.consolePort = port
+    return new Door({ config, own, host, key, startedBy, logEvent })
+  }
 }
 
 interface HttpOptions {
@@ -333,9 +336,10 @@ interface HttpOptions {
   readonly logEvent: LogEvent
 }
 
-async function answerHttp(config: ServerConfig, options: HttpOptions): Promise<void> {
+/** Returns the port, or null if the node has no HTTP listener. */
+async function answerHttp(config: ServerConfig, options: HttpOptions): Promise<number | null> {
   const { httpListener } = config
-  if (httpListener === null) return
+  if (httpListener === null) return null
   const { faults, node, door, logEvent, onHttp } = options
   const hasConsole = (await import('./config/console-config.ts')).consoleConfigOf(config) !== null
   const { serveHttp } = await import('./http/http-server.ts')
@@ -357,6 +361,7 @@ async function answerHttp(config: ServerConfig, options: HttpOptions): Promise<v
     ...(access.isSecured && { readers }),
   })
   onHttp?.({ host: httpListener.host, port })
+  return port
 }
 
 async function tuneV8(random: Random, memory: ServerConfig['memory']): Promise<void> {

@@ -1,11 +1,10 @@
-import type { Session } from '@trimaran/console/sessions'
 import type { ComponentChildren, VNode } from 'preact'
 import { useEffect, useErrorBoundary } from 'preact/hooks'
 import { Bar, Brand } from './bar.tsx'
-import { clock } from './format.ts'
-import { classes, Empty, Loading, State, Title, Toasts } from './kit/index.ts'
+import { classes, Empty, Loading, Title, Toasts } from './kit/index.ts'
 import { place } from './location.ts'
 import { LoginScreen } from './login.tsx'
+import { LostBanner } from './lost-banner.tsx'
 import { Dock, screenAt } from './screens.ts'
 import { lost, session } from './session.ts'
 
@@ -33,19 +32,6 @@ function CurrentScreen(): VNode {
       <Title name="No such page" />
       <Empty title="Nothing has this address" action={<a href="#/">Go to the overview</a>} />
     </>
-  )
-}
-
-function LostBanner({ session: { nodeId } }: { readonly session: Session }): VNode | null {
-  if (lost.value === null) return null
-  const server = nodeId === null ? 'The console' : `Node ${nodeId}, which serves this page,`
-  return (
-    <div class="banner row" role="alert">
-      <State tone="bad">
-        <b>{server} does not answer.</b>
-      </State>
-      <span>This picture is from {clock(lost.value.sinceMs)}. The page keeps trying.</span>
-    </div>
   )
 }
 
@@ -79,7 +65,7 @@ export function App(): VNode {
   return (
     <>
       <Bar session={told} />
-      <LostBanner session={told} />
+      <LostBanner nodeId={told.nodeId} />
       <main key={`${told.principal} ${told.isLoggedIn}`} class={classes(lost.value && 'past')}>
         <Guarded>
           <CurrentScreen />

@@ -1,12 +1,15 @@
 import type { Session } from '@trimaran/console/sessions'
 import type { VNode } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { useApi } from './api.ts'
+import { FindButton } from './finder.tsx'
 import { zone } from './format.ts'
-import { Dialog, Menu, Tag, UserText } from './kit/index.ts'
+import { Dialog, Menu, Sign, Tag, UserText } from './kit/index.ts'
 import { href, place } from './location.ts'
 import { Login } from './login.tsx'
 import { sections } from './screens.ts'
-import { loginNotice, logOut } from './session.ts'
+import { loginNotice, logOut, lost } from './session.ts'
+import { shownVerdict } from './verdict.ts'
 
 export const Brand = ({ isLab = false }): VNode => (
   <a class="brand" href="#/">
@@ -34,6 +37,27 @@ function Sections(): VNode {
         </a>
       ))}
     </nav>
+  )
+}
+
+const verdictEveryMs = 5000
+
+function ClusterState(): VNode {
+  const { data, error } = useApi('verdict', place.value.path.length === 0 ? null : {}, {
+    everyMs: verdictEveryMs,
+  })
+  useEffect(() => {
+    if (data !== undefined) shownVerdict.value = data
+  }, [data])
+  const verdict = shownVerdict.value
+  // An old "All is well" must not outlive the answers.
+  const isUnknown = lost.value !== null || error !== undefined || verdict === undefined
+  const tone = isUnknown ? 'plain' : verdict.severity
+  return (
+    <a class={`state ${tone}`} href="#/" title={isUnknown ? error?.message : verdict.sentence}>
+      <Sign tone={tone} />
+      {isUnknown ? 'State unknown' : verdict.label}
+    </a>
   )
 }
 
@@ -100,7 +124,8 @@ export const Bar = ({ session }: { readonly session: Session }): VNode => (
   <header class="top">
     <Brand isLab={session.lab} />
     <Sections />
-    <span class="end" />
+    <FindButton />
+    <ClusterState />
     <Who session={session} />
   </header>
 )

@@ -1,6 +1,7 @@
 import type { ComponentType } from 'preact'
 import { lazy } from './kit/index.ts'
 import { paramsOf } from './location.ts'
+import { Overview } from './overview/overview.tsx'
 
 /** The bar's entries, by the first part of their path. */
 export const sections = [
@@ -20,6 +21,8 @@ export const sections = [
  */
 const screens: Readonly<Record<string, ComponentType<never>>> = {
   // Overview and Why
+  '': Overview,
+  why: lazy(async () => (await import('./why/why.tsx')).Why),
   // Topics and Nodes
   topics: lazy(async () => (await import('./topics/topics.tsx')).Topics),
   'topics/:topic/:tab?': lazy(async () => (await import('./topics/topic.tsx')).Topic),

@@ -1,4 +1,5 @@
 import { expect } from 'vitest'
+import { hostileText } from '../sample.ts'
 import { walk } from '../walk.ts'
 
 walk('an address that leads nowhere says so', async ({ viewer }) => {
@@ -6,3 +7,21 @@ walk('an address that leads nowhere says so', async ({ viewer }) => {
   await viewer.sees('Nothing has this address')
   expect(await viewer.faults('nowhere')).toEqual([])
 })
+
+walk(
+  'Ctrl-K goes to a topic, and to a group of any name, by keyboard alone',
+  async ({ viewer }) => {
+    const { page } = viewer
+    await viewer.open('#/')
+    await page.keyboard.press('Control+k')
+    await page.getByRole('combobox').fill('<img')
+    await page.getByRole('option').filter({ hasText: 'U+202E' }).waitFor()
+    expect(await viewer.faults('finder')).toEqual([])
+    await page.keyboard.press('Enter')
+    await page.waitForURL(url => url.hash === `#/groups/${encodeURIComponent(hostileText)}`)
+    await page.keyboard.press('Control+k')
+    await page.getByRole('combobox').fill('PAYM')
+    await page.keyboard.press('Enter')
+    await page.waitForURL(url => url.hash === '#/topics/payments')
+  },
+)

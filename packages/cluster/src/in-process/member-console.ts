@@ -42,6 +42,7 @@ export class MemberConsole {
       () => this.#door,
     )
     this.#port = this.#server.port
+    host.consolePort = this.#port
   }
 
   async close(): Promise<void> {

@@ -65,6 +65,8 @@ const node = struct({
     waitMs: int64,
   }),
   connectionCount: int32,
+  /** The HTTP port at which the node serves the console, or −1. */
+  consolePort: int32,
   warnings: array(string),
 })
 

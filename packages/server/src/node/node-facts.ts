@@ -10,6 +10,7 @@ interface FactSources extends StatusSources {
   readonly startedMs: number
   readonly space: DiskSpace
   readonly connectionCount: number
+  readonly consolePort: number
 }
 
 /** Returns what DescribeNode tells of the node itself. Unlike `nodeStatus`, it walks through no partitions. */
@@ -28,6 +29,7 @@ export function nodeFacts(sources: FactSources): NodeFacts {
     ),
     disk: { ...space.sizes, state: space.state, waitMs: Math.round(sources.diskWaitMs) },
     connectionCount: sources.connectionCount,
+    consolePort: sources.consolePort,
     warnings: sources.warnings,
   }
 }

@@ -51,6 +51,8 @@ export interface ClusterNodeOptions {
   readonly journal?: Journal | undefined
   /** A node has this if one of its listeners has TLS. */
   readonly checkStores?: CheckStores | undefined
+  /** The port of the node's console, so that the page of another node can lead here. */
+  readonly consolePort?: () => number | null
   /** The connections of clients, if the node has sockets. */
   readonly clients?: { readonly connectionCount: number; connections(): Iterable<OpenConnection> }
   /** Answers a request that another node's console has relayed. Without it such requests are refused. */

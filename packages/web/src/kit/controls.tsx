@@ -40,8 +40,9 @@ export function CopyButton({ text, children = 'Copy', class: look = 'small' }: C
   )
 }
 
-export const CopyLink = (): VNode => (
-  <CopyButton text={location.href} class="plain">
+/** Copies the present address, or one that `href` has made. */
+export const CopyLink = ({ to = location.hash }: { readonly to?: string }): VNode => (
+  <CopyButton text={new URL(to, location.href).href} class="plain">
     Copy link
   </CopyButton>
 )

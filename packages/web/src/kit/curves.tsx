@@ -32,11 +32,20 @@ interface SparklineProps {
 }
 
 /** A curve for a table's cell. The number beside it speaks for it. */
-export const Sparkline = ({ values, tone = 'good' }: SparklineProps): VNode => (
-  <svg width="96" height="20" viewBox="0 -2 96 20" aria-hidden="true">
-    <path class={`curve ${tone}`} d={curveOf(values, 96, 16)} />
-  </svg>
-)
+export function Sparkline({ values, tone = 'good' }: SparklineProps): VNode {
+  const known = values.filter(value => value !== null)
+  // A steady value runs through the middle of its row.
+  const top = highest(values) + Math.min(highest(values), ...known)
+  const path =
+    known.length === 0
+      ? 'M0 16H96'
+      : curveOf(known.length === 1 ? [...known, ...known] : values, 96, 16, top)
+  return (
+    <svg width="96" height="20" viewBox="0 -2 96 20" aria-hidden="true">
+      <path class={known.length === 0 ? 'hair dashed' : `curve ${tone}`} d={path} />
+    </svg>
+  )
+}
 
 /** The width of an element in pixels, so that a drawing's text is not stretched. */
 export function useWidth<E extends Element = HTMLDivElement>(): readonly [RefObject<E>, number] {

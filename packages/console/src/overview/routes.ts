@@ -1,0 +1,133 @@
+/** The first screen, the state in the bar, and the names that Ctrl-K finds. */
+import { NodeRound } from '@trimaran/admin/node-round'
+import { incidentsOf } from '@trimaran/journal/incidents'
+import { apis } from '@trimaran/protocol'
+import { commandOf } from '../command.ts'
+import { groupRows } from '../groups/rows.ts'
+import { optional, text } from '../input.ts'
+import { quorumOf } from '../nodes/quorum.ts'
+import { nodeRowsOf } from '../nodes/rows.ts'
+import { refusalOf } from '../refusal.ts'
+import { get, type Visit } from '../route.ts'
+import { sightOf } from '../sight.ts'
+import { topicRows, type TopicRow } from '../topics/rows.ts'
+import { healths } from '../topics/states.ts'
+import { diagnosisOf, summaryOf } from './why.ts'
+
+const rowsShown = 5
+const latelyShown = 4
+const namesShown = 30
+
+/** The verdict matters most when other parts cannot be had, so a part that fails becomes its sentence. */
+async function orSentence<T>(part: Promise<T>): Promise<T | { readonly failure: string }> {
+  try {
+    return await part
+  } catch (error) {
+    const refusal = refusalOf(error)
+    if (refusal === null) throw error
+    return { failure: refusal.message }
+  }
+}
+
+const worstThenBusiest = (a: TopicRow, b: TopicRow): number =>
+  healths.indexOf(a.state.health) - healths.indexOf(b.state.health) ||
+  (b.rates.records ?? 0) - (a.rates.records ?? 0)
+
+async function worstTopics(visit: Visit) {
+  // The cluster's own topics show only while clients feel their trouble.
+  const all = (await topicRows(visit)).filter(row => !row.isInternal || row.state.tone === 'bad')
+  return {
+    rows: all.sort(worstThenBusiest).slice(0, rowsShown),
+    total: all.filter(row => !row.isInternal).length,
+    createCommand: commandOf(visit, 'topics', 'create', 'orders'),
+  }
+}
+
+async function overviewOf(visit: Visit) {
+  const [{ verdict, story, silent }, sight, topics, groups] = await Promise.all([
+    diagnosisOf(visit),
+    orSentence(sightOf(visit)),
+    orSentence(worstTopics(visit)),
+    orSentence(groupRows(visit, { limit: rowsShown })),
+  ])
+  const incidents = incidentsOf(story)
+  return {
+    verdict,
+    /** The number of events in the incident of the verdict's chain. */
+    eventCount: incidents.find(({ id }) => id === verdict.incidentId)?.eventCount ?? 0,
+    lately: incidents.slice(-latelyShown).map(summaryOf).reverse(),
+    silent,
+    nodes: 'failure' in sight ? [] : nodeRowsOf(sight),
+    quorum: 'failure' in sight ? null : quorumOf(sight),
+    topics,
+    groups,
+  }
+}
+
+export interface Name {
+  readonly kind: 'topic' | 'group' | 'node'
+  readonly name: string
+}
+
+async function allNames({ client }: Visit): Promise<Name[]> {
+  const round = new NodeRound(client)
+  const { brokers, topics } = await round.metadata(null)
+  const lists = await Promise.all(
+    brokers.map(({ nodeId }) => round.ask(nodeId, node => node.request(apis.listGroups, {}))),
+  )
+  const named = (kind: Name['kind'], names: readonly (string | number)[]): Name[] =>
+    Array.from(new Set(names), name => ({ kind, name: String(name) }))
+  const holders = topics.flatMap(({ partitions }) => partitions.flatMap(each => each.replicaNodes))
+  return [
+    ...named(
+      'topic',
+      topics.flatMap(({ name }) => name ?? []),
+    ),
+    ...named(
+      'group',
+      lists.flatMap(list => list?.groups.map(({ groupId }) => groupId) ?? []),
+    ),
+    ...named('node', [...brokers.map(({ nodeId }) => nodeId), ...holders]),
+  ]
+}
+
+/** Returns the names that contain `search`: first those that begin with it, and of those the shortest. */
+function matching(names: readonly Name[], search: string): Name[] {
+  const wanted = search.toLowerCase()
+  return names
+    .map(each => ({
+      each,
+      text: `${each.kind === 'node' ? 'node ' : ''}${each.name.toLowerCase()}`,
+    }))
+    .filter(({ text: label }) => label.includes(wanted))
+    .sort(
+      (a, b) =>
+        Number(b.text.startsWith(wanted)) - Number(a.text.startsWith(wanted)) ||
+        a.text.length - b.text.length ||
+        (a.text < b.text ? -1 : 1),
+    )
+    .map(({ each }) => each)
+}
+
+export const overviewRoutes = {
+  overview: get({ input: {}, answer: overviewOf }),
+  verdict: get({ input: {}, answer: async visit => (await diagnosisOf(visit)).verdict }),
+  /** The page keeps these, to lead elsewhere when its own node has died. */
+  consoles: get({
+    input: {},
+    async answer(visit) {
+      const sight = await sightOf(visit)
+      return sight.brokers.flatMap(({ nodeId, host }) => {
+        const port = sight.node(nodeId)?.facts?.consolePort ?? -1
+        return port < 0 ? [] : [{ nodeId, host, port }]
+      })
+    },
+  }),
+  names: get({
+    input: { search: optional(text({ mayBeEmpty: true }), '') },
+    async answer(visit, { search }) {
+      const found = matching(await allNames(visit), search)
+      return { search, names: found.slice(0, namesShown), total: found.length }
+    },
+  }),
+}

@@ -1,0 +1,248 @@
+/** The journal for the screen Why, for its report, and for scripts. Brokers have filtered it for the visitor. */
+import { describeEvents } from '@trimaran/admin/events'
+import type { ClusterClient } from '@trimaran/client'
+import {
+  incidentsOf,
+  isAbout,
+  severities,
+  type Incident,
+  type Subject,
+} from '@trimaran/journal/incidents'
+import { lanesOf } from '@trimaran/journal/lanes'
+import { reportOf } from '@trimaran/journal/report'
+import type { Story } from '@trimaran/journal/story'
+import { isInternal } from '@trimaran/journal/words'
+import { commandOf } from '../command.ts'
+import { curveStepMs } from '../curve.ts'
+import { diagnose, type Diagnosis } from '../diagnosis.ts'
+import { type Input, integer, long, optional, pageOf, paging, text } from '../input.ts'
+import { sum } from '../node-sample.ts'
+import { Refusal } from '../refusal.ts'
+import { download, get, type Visit } from '../route.ts'
+import { sightOf } from '../sight.ts'
+
+const incidentsShown = 100
+const subjectsShown = 40
+const writePointsMax = 180
+/** A young cluster gets a shorter axis, but not so short that every second moves it visibly. */
+const axisMinMs = 30_000
+/** A look back of more than an hour reads so many events of each stream and node: some 4 MB. */
+const eventsOfDaysMax = 10_000
+const hourMs = 3_600_000
+
+const running = new WeakMap<ClusterClient, Promise<Diagnosis>>()
+
+function diagnoseFor(
+  { client, settings, moreEvents }: Visit,
+  eventsMax?: number,
+): Promise<Diagnosis> {
+  const { nodeId: via, startedBy, bootstrapServers } = settings
+  return diagnose(client, {
+    via,
+    startedBy,
+    clientWords: ['-b', bootstrapServers],
+    eventsMax,
+    moreEvents: moreEvents(),
+  })
+}
+
+/** The bar, the screen and further tabs of one user share a diagnosis that is under way. */
+export function diagnosisOf(visit: Visit): Promise<Diagnosis> {
+  const { client } = visit
+  const diagnosis = running.get(client) ?? diagnoseFor(visit).finally(() => running.delete(client))
+  running.set(client, diagnosis)
+  return diagnosis
+}
+
+export const summaryOf = ({ steps: _steps, ...summary }: Incident) => summary
+
+const subjectFields = {
+  topic: optional(text()),
+  partition: optional(integer()),
+  group: optional(text({ mayBeEmpty: true })),
+  node: optional(integer()),
+}
+const spanFields = { ...subjectFields, spanMs: optional(long({ min: 1000 }), hourMs / 4) }
+
+function subjectOf({
+  topic,
+  partition,
+  group,
+  node,
+}: Input<typeof subjectFields>): Subject | undefined {
+  if ([topic, group, node].filter(each => each !== undefined).length > 1)
+    throw new Refusal(400, 'Name only one of topic, group and node.')
+  if (topic !== undefined) return { topic, partition }
+  if (partition !== undefined) throw new Refusal(400, 'A partition needs its topic.')
+  if (group !== undefined) return { group }
+  return node === undefined ? undefined : { node }
+}
+
+/** Returns the nodes, and the topics and groups that the newest events name. */
+function subjectsOf({ story, view }: Diagnosis): Subject[] {
+  const newest = story.events.slice(-500).reverse()
+  const some = (names: readonly string[]): string[] =>
+    [...new Set(names)].slice(0, subjectsShown).sort()
+  const topics = newest.flatMap(
+    ({ about }) => about.topics?.slice(0, subjectsShown).map(({ name }) => name) ?? [],
+  )
+  return [
+    ...view.nodes.map(({ id }) => ({ node: id })),
+    ...some(topics.filter(name => !isInternal(name))).map(topic => ({ topic })),
+    ...some(newest.flatMap(({ about }) => about.group ?? [])).map(group => ({ group })),
+  ]
+}
+
+/** Returns the records per second of the topics that the visitor may describe, or of the one that is asked about. */
+async function writesOf(visit: Visit, about: Subject | undefined, fromMs: number, toMs: number) {
+  const sight = await sightOf(visit)
+  const topics = sight.topics.filter(({ name, isInternal: isOwn }) =>
+    about !== undefined && 'topic' in about ? name === about.topic : !isOwn,
+  )
+  const sinceMs = Math.max(fromMs, sight.curvesSinceMs, toMs - hourMs)
+  const spanMs = Math.max(curveStepMs, toMs - sinceMs)
+  // Curves end together and may begin apart, so they are added slot by slot from their ends.
+  const slots = Array<number>(Math.ceil(spanMs / curveStepMs)).fill(0)
+  for (const topic of topics) {
+    const { records } = sight.topicCurves(topic, spanMs, slots.length)
+    for (const [at, value] of records.entries()) {
+      const slot = slots.length - records.length + at
+      slots[slot] = (slots[slot] ?? 0) + (value ?? 0)
+    }
+  }
+  const size = Math.ceil(slots.length / writePointsMax)
+  const points = Array.from({ length: Math.ceil(slots.length / size) }, (_, at) => {
+    const part = slots.slice(at * size, (at + 1) * size)
+    return Number((sum(part) / part.length).toPrecision(4))
+  })
+  return {
+    fromMs: sinceMs,
+    points,
+    perSecond: sum(topics.map(topic => sight.figuresOf(topic).rates.records ?? 0)),
+  }
+}
+
+/** Without a wish, the reader gets the incident of the verdict, or else the last of the worst. */
+function mostTelling(
+  incidents: readonly Incident[],
+  verdictId: string | null,
+): Incident | undefined {
+  const weightOf = ({ id, isOngoing, severity }: Incident): number =>
+    Number(id === verdictId) * 8 + Number(isOngoing) * 4 + Math.max(1, severities.indexOf(severity))
+  return incidents.toSorted((a, b) => weightOf(a) - weightOf(b)).at(-1)
+}
+
+function axisStartOf({ events }: Story, spanMs: number, toMs: number): number {
+  const ageMs = toMs - events.reduce((first, { time }) => Math.min(first, time), toMs)
+  return toMs - Math.min(spanMs, Math.max(axisMinMs, Math.ceil(ageMs * 1.04)))
+}
+
+const diagnosisOver = (visit: Visit, spanMs: number): Promise<Diagnosis> =>
+  spanMs > hourMs ? diagnoseFor(visit, eventsOfDaysMax) : diagnosisOf(visit)
+
+const whyFields = { ...spanFields, event: optional(text({ bytesMax: 200 })) }
+
+async function whyOf(visit: Visit, { spanMs, event, ...subject }: Input<typeof whyFields>) {
+  const about = subjectOf(subject)
+  const [diagnosis] = await Promise.all([diagnosisOver(visit, spanMs), sightOf(visit)])
+  const { story, view, verdict, tellers, silent, isCut } = diagnosis
+  const toMs = view.nowMs
+  const fromMs = axisStartOf(story, spanMs, toMs)
+  const incidents = incidentsOf(story, { about, sinceMs: fromMs })
+  const wanted = story.find(event ?? null)?.id
+  // A lane may show an event that is not about the subject, such as a node's death.
+  const [ofEvent] =
+    wanted === undefined
+      ? []
+      : [about, undefined]
+          .flatMap(each => incidentsOf(story, { about: each, event: wanted }))
+          .filter(({ steps }) => steps.some(step => step.event.id === wanted))
+  return {
+    fromMs,
+    toMs,
+    lanes: lanesOf(story, { about, sinceMs: fromMs, nodes: view.nodes.map(({ id }) => id) }),
+    writes: await writesOf(visit, about, fromMs, toMs),
+    incident: ofEvent ?? mostTelling(incidents, verdict.incidentId) ?? null,
+    /** The event that was asked for, or the one that stands for it. */
+    eventId: wanted ?? null,
+    isEventMissing: event !== undefined && wanted === undefined,
+    incidents: incidents.slice(-incidentsShown).map(summaryOf).reverse(),
+    incidentCount: incidents.length,
+    subjects: subjectsOf(diagnosis),
+    tellers,
+    silent,
+    unable: view.nodes
+      .filter(
+        ({ id, answers }) => answers === true && !tellers.includes(id) && !silent.includes(id),
+      )
+      .map(({ id }) => id),
+    isCut,
+    command: commandOf(visit, 'why'),
+  }
+}
+
+export const whyRoutes = {
+  why: get({ input: whyFields, answer: whyOf }),
+
+  'why/report': download({
+    input: spanFields,
+    async file(visit, { spanMs, ...subject }) {
+      const about = subjectOf(subject)
+      const { story, view, verdict, silent } = await diagnosisOver(visit, spanMs)
+      const { sentence, severity, why, safe, risk, remedies } = verdict
+      const missing = silent.map(id => `The journal of node ${id} could not be read.`)
+      const html = reportOf({
+        title: `The cluster at ${visit.settings.bootstrapServers}`,
+        headline: sentence,
+        severity,
+        paragraphs: [[why, safe, risk].filter(each => each !== null).join(' '), ...missing].filter(
+          each => each !== '',
+        ),
+        tables:
+          remedies.length === 0
+            ? []
+            : [
+                {
+                  title: 'What ends it',
+                  head: ['Step', 'Command'],
+                  rows: remedies.map(each => [each.text, each.command ?? '']),
+                },
+              ],
+        events: story,
+        about,
+        nodes: view.nodes.map(({ id }) => id),
+        sinceMs: axisStartOf(story, spanMs, view.nowMs),
+        untilMs: view.nowMs,
+      })
+      const name = `trimaran-${new Date(view.nowMs).toISOString().slice(0, 19).replaceAll(':', '')}.html`
+      return { name, type: 'text/html; charset=utf-8', chunks: [html] }
+    },
+  }),
+
+  /** The events as the nodes tell them, the oldest first. Their format is promised. */
+  events: get({
+    input: {
+      ...subjectFields,
+      ...paging,
+      sinceMs: optional(long(), 0),
+      untilMs: optional(long(), Number.MAX_SAFE_INTEGER),
+      kind: optional(text({ bytesMax: 100 })),
+    },
+    async answer(visit, { sinceMs, untilMs, kind, offset, limit, ...subject }) {
+      const about = subjectOf(subject)
+      const {
+        events: told,
+        tellers,
+        silent,
+        isCut,
+      } = await describeEvents(visit.client, { sinceMs, untilMs })
+      const more = visit.moreEvents().filter(({ time }) => time >= sinceMs && time <= untilMs)
+      const wanted = [...told, ...more]
+        .filter(each => about === undefined || isAbout(each, about))
+        .filter(each => kind === undefined || `${each.kind}.`.startsWith(`${kind}.`))
+        .sort((a, b) => a.time - b.time)
+      const { rows: events, total } = pageOf(wanted, { offset, limit })
+      return { events, total, offset, tellers, silent, isCut }
+    },
+  }),
+}

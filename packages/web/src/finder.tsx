@@ -1,0 +1,129 @@
+/** Ctrl-K: goes to a screen, a topic, a group or a node by a part of its name. */
+import type { VNode } from 'preact'
+import { useEffect, useState } from 'preact/hooks'
+import { useApi, useSettled } from './api.ts'
+import { count } from './format.ts'
+import { Dialog, UserText } from './kit/index.ts'
+import { go, href } from './location.ts'
+import { sections } from './screens.ts'
+
+const folders = { topic: 'topics', group: 'groups', node: 'nodes' }
+
+function usePlaces(wanted: string) {
+  const search = useSettled(wanted, 120)
+  const { data, error } = useApi('names', { search }, { everyMs: null, keepsData: true })
+  const places = [
+    ...sections.map(([path, label]) => ({ label, kind: 'screen', to: href([path]) })),
+    ...(data?.names ?? []).map(({ kind, name }) => ({
+      label: kind === 'node' ? `Node ${name}` : name,
+      kind,
+      to: href([folders[kind], name]),
+    })),
+  ].filter(({ label }) => label.toLowerCase().includes(wanted))
+  const isCurrent = data?.search === wanted || error !== undefined
+  const more = isCurrent && data !== undefined ? data.total - data.names.length : 0
+  let note = '↑ ↓ select, Enter goes there'
+  if (more > 0) note = `${count(more)} more. Type to narrow them.`
+  if (places.length === 0 && isCurrent) note = 'Nothing that you may see has this name.'
+  return { places, isCurrent, note: error?.message ?? note }
+}
+
+function Finder({ onClose }: { readonly onClose: () => void }): VNode {
+  const [typed, setTyped] = useState('')
+  const [at, setAt] = useState(0)
+  const [isEntered, setEntered] = useState(false)
+  const wanted = typed.trim().toLowerCase()
+  const { places, isCurrent, note } = usePlaces(wanted)
+  const chosen = Math.min(at, places.length - 1)
+  const visit = (index: number): void => {
+    const found = places[index]
+    if (found === undefined) return
+    onClose()
+    go(found.to)
+  }
+  // Fast fingers press Enter before the answer is there.
+  useEffect(() => {
+    if (!isEntered || !(isCurrent || places[chosen]?.kind === 'screen')) return
+    setEntered(false)
+    visit(chosen)
+  }, [isEntered, isCurrent])
+  useEffect(
+    () => document.getElementById(`place-${chosen}`)?.scrollIntoView({ block: 'nearest' }),
+    [chosen],
+  )
+  const onKeyDown = (event: KeyboardEvent): void => {
+    const step = { ArrowDown: 1, ArrowUp: -1, Enter: 0 }[event.key]
+    if (step === undefined || event.isComposing) return
+    event.preventDefault()
+    if (step === 0) setEntered(true)
+    else if (places.length > 0) setAt((chosen + step + places.length) % places.length)
+  }
+  return (
+    <Dialog title="Go to anything" class="finder" hidesTitle onClose={onClose}>
+      <input
+        role="combobox"
+        aria-label="A topic, a group, a node or a screen"
+        placeholder="A topic, a group, a node or a screen"
+        aria-expanded={places.length > 0}
+        aria-controls="places"
+        aria-activedescendant={chosen < 0 ? undefined : `place-${chosen}`}
+        autocomplete="off"
+        spellcheck={false}
+        maxLength={500}
+        value={typed}
+        onKeyDown={onKeyDown}
+        onInput={event => {
+          setTyped(event.currentTarget.value)
+          setAt(0)
+        }}
+      />
+      <ul id="places" role="listbox" aria-label="Places" hidden={places.length === 0}>
+        {places.map(({ label, kind }, index) => (
+          <li
+            id={`place-${index}`}
+            role="option"
+            aria-selected={index === chosen}
+            onClick={() => visit(index)}
+            onPointerMove={() => setAt(index)}
+          >
+            <UserText>{label.slice(0, 200)}</UserText>
+            <small>{kind}</small>
+          </li>
+        ))}
+      </ul>
+      <p class="foot note" role="status">
+        {note}
+      </p>
+    </Dialog>
+  )
+}
+
+export function FindButton(): VNode {
+  const [isOpen, setOpen] = useState(false)
+  useEffect(() => {
+    const onKeyDown = (event: KeyboardEvent): void => {
+      if (event.key !== 'k' || !(event.ctrlKey || event.metaKey)) return
+      event.preventDefault()
+      setOpen(true)
+    }
+    addEventListener('keydown', onKeyDown)
+    return () => removeEventListener('keydown', onKeyDown)
+  }, [])
+  return (
+    <>
+      <button
+        class="find"
+        aria-label="Go to anything"
+        aria-keyshortcuts="Control+K Meta+K"
+        onClick={() => setOpen(true)}
+      >
+        <svg width="14" height="14" aria-hidden="true">
+          <path class="ring" d="M10.5 6a4.5 4.5 0 1 1-9 0 4.5 4.5 0 0 1 9 0M9.5 9.5l4 4" />
+        </svg>
+        <span>Go to anything</span>
+        <kbd aria-hidden="true">{navigator.platform.startsWith('Mac') ? '⌘ K' : 'Ctrl K'}</kbd>
+      </button>
+      {isOpen && <Finder onClose={() => setOpen(false)} />}
+    </>
+  )
+}

@@ -1,0 +1,45 @@
+import type { VNode } from 'preact'
+import { type AnswerOf, useApi } from './api.ts'
+import { clock } from './format.ts'
+import { State } from './kit/index.ts'
+import { hrefWith } from './location.ts'
+import { lost } from './session.ts'
+
+/** Nodes know only the ports that they listen on. Behind a proxy or a container's mapping those lead nowhere. */
+function othersOf(consoles: AnswerOf<'consoles'>, ownId: number | null) {
+  const own = consoles.find(({ nodeId }) => nodeId === ownId)
+  if (own === undefined || String(own.port) !== location.port) return []
+  return consoles
+    .filter(other => other !== own)
+    .map(({ nodeId, host, port }) => {
+      const url = new URL(`/${hrefWith({})}`, location.href)
+      if (host !== own.host) url.hostname = host.includes(':') ? `[${host}]` : host
+      url.port = String(port)
+      return { nodeId, url: url.href }
+    })
+}
+
+export function LostBanner({ nodeId }: { readonly nodeId: number | null }): VNode | null {
+  const { data = [] } = useApi('consoles', nodeId === null ? null : {}, { everyMs: 30_000 })
+  if (lost.value === null) return null
+  const server = nodeId === null ? 'The console' : `Node ${nodeId}, which serves this page,`
+  const others = othersOf(data, nodeId)
+  return (
+    <div class="banner row" role="alert">
+      <State tone="bad">
+        <b>{server} does not answer.</b>
+      </State>
+      <span>This picture is from {clock(lost.value.sinceMs)}. The page keeps trying.</span>
+      {nodeId !== null && (
+        <span class="row end">
+          {others.length === 0 ? 'Every other node serves this page too.' : 'See the present at'}
+          {others.map(other => (
+            <a class="button small" href={other.url}>
+              node {other.nodeId}
+            </a>
+          ))}
+        </span>
+      )}
+    </div>
+  )
+}

@@ -1,0 +1,131 @@
+import type { VNode } from 'preact'
+import type { AnswerOf } from '../api.ts'
+import { bytes, count, rate, roughly } from '../format.ts'
+import { behindText, lagText, OutlookState, wordsOf } from '../groups/outlook.tsx'
+import { Card, Empty, Sign, Sparkline, State, Table, UserText } from '../kit/index.ts'
+import { href } from '../location.ts'
+
+type Overview = AnswerOf<'overview'>
+
+const Name = ({ folder, name }: { readonly folder: string; readonly name: string }): VNode => (
+  <a class="name" href={href([folder, name])}>
+    <UserText>{name === '' ? '(no name)' : name.slice(0, 200)}</UserText>
+  </a>
+)
+
+const All = ({
+  folder,
+  total,
+}: {
+  readonly folder: string
+  readonly total: number
+}): VNode | null =>
+  total === 0 ? null : (
+    <a href={href([folder])}>
+      All {count(total)} <span class="unseen">{folder}</span> →
+    </a>
+  )
+
+export function WorstTopics({ overview: { topics } }: { readonly overview: Overview }): VNode {
+  if ('failure' in topics)
+    return (
+      <Card title="Topics">
+        <Empty title={topics.failure} />
+      </Card>
+    )
+  const create = (
+    <a class="button main" href={href(['topics'], { create: true })}>
+      Create a topic…
+    </a>
+  )
+  return (
+    <Card title="Topics" note="worst first" end={<All folder="topics" total={topics.total} />}>
+      <Table
+        label="Topics"
+        rows={topics.rows}
+        rowKey={({ name }) => name}
+        empty={<Empty title="No topics yet" action={create} command={topics.createCommand} />}
+        columns={[
+          { title: 'Name', cell: ({ name }) => <Name folder="topics" name={name} /> },
+          { title: 'State', cell: ({ state }) => <State tone={state.tone}>{state.text}</State> },
+          {
+            title: 'Last 15 min',
+            hint: sinceFirstVisit,
+            cell: ({ curve, state }) => (
+              <Sparkline values={curve} tone={state.tone === 'bad' ? 'bad' : 'good'} />
+            ),
+          },
+          { title: 'Records/s', isNumber: true, cell: ({ rates }) => rate(rates.records) },
+          { title: 'Size', isNumber: true, cell: ({ sizeBytes }) => bytes(sizeBytes) },
+        ]}
+      />
+    </Card>
+  )
+}
+
+const sinceFirstVisit = 'Curves begin with the first visit to the console.'
+
+export function WorstGroups({ overview: { groups } }: { readonly overview: Overview }): VNode {
+  if ('failure' in groups)
+    return (
+      <Card title="Groups">
+        <Empty title={groups.failure} />
+      </Card>
+    )
+  const empty =
+    groups.silent.length + groups.loading.length > 0 ? (
+      <Empty title="No group can be seen now">
+        A node that may coordinate some does not answer.
+      </Empty>
+    ) : (
+      <Empty title="No groups yet">A group appears with its first consumer.</Empty>
+    )
+  return (
+    <Card
+      title="Groups"
+      note="furthest behind first"
+      end={<All folder="groups" total={groups.total} />}
+    >
+      <Table
+        label="Groups"
+        rows={groups.rows}
+        rowKey={({ id }) => id}
+        empty={empty}
+        columns={[
+          { title: 'Name', cell: ({ id }) => <Name folder="groups" name={id} /> },
+          { title: 'Outlook', cell: ({ outlook }) => <OutlookState outlook={outlook} /> },
+          {
+            title: 'Lag, last 15 min',
+            hint: sinceFirstVisit,
+            cell: ({ curve, outlook }) => <Sparkline values={curve} tone={wordsOf(outlook)[0]} />,
+          },
+          { title: 'Records', isNumber: true, cell: lagText },
+          { title: 'Behind by', isNumber: true, cell: behindText },
+        ]}
+      />
+    </Card>
+  )
+}
+
+/** Stands in the place of the remedies while nothing needs one. */
+export const Lately = ({
+  incidents,
+  nowMs,
+}: {
+  readonly incidents: Overview['lately']
+  readonly nowMs: number
+}): VNode => (
+  <Card title="What happened last" end={<a href={href(['why'])}>Why →</a>}>
+    <ol class="body lately">
+      {incidents.map(({ mainId, severity, title, startMs }) => (
+        <li key={mainId}>
+          <Sign tone={severity} />
+          <a href={href(['why'], { event: mainId })}>
+            <UserText>{title}</UserText>
+          </a>
+          <small class="num">{roughly(nowMs - startMs)} ago</small>
+        </li>
+      ))}
+    </ol>
+  </Card>
+)

@@ -1,0 +1,174 @@
+import type { NodeRow, ReplicaCounts } from '@trimaran/console/nodes/rows'
+import type { VNode } from 'preact'
+import type { AnswerOf } from '../api.ts'
+import { bytes, bytesPerSecond, clock, count, percent, roughly, unknown } from '../format.ts'
+import { Card, classes, type Fact, Legend, Numbers, State, Tag } from '../kit/index.ts'
+import { href } from '../location.ts'
+
+type Overview = AnswerOf<'overview'>
+
+const rows = 3
+const columnsMax = 35
+const pitch = 12
+/** Each of the four kinds may be rounded up by one square. */
+const squaresMax = rows * columnsMax
+
+const kinds = [
+  ['refuses', 'refuses', 'leads and refuses writes'],
+  ['leads', 'leads', 'leads'],
+  ['follows', 'follows', 'follows, in sync'],
+  ['outOfSync', 'absent', 'out of sync'],
+] as const
+
+const squaresOf = (replicas: ReplicaCounts, each: number): string[] =>
+  kinds.flatMap(([kind, paint]) => Array<string>(Math.ceil(replicas[kind] / each)).fill(paint))
+
+/** Returns how many replicas a square stands for: 1, 2, 5, 10, 20 and so on. A single bad one still gets its square. */
+function replicasPerSquare(nodes: readonly NodeRow[]): number {
+  const need = (each: number, { replicas }: NodeRow): number =>
+    kinds.reduce((sum, [kind]) => sum + Math.ceil(replicas[kind] / each), 0)
+  for (let power = 1; ; power *= 10) {
+    const fitting = [1, 2, 5].find(step =>
+      nodes.every(node => need(step * power, node) <= squaresMax),
+    )
+    if (fitting !== undefined) return fitting * power
+  }
+}
+
+function Squares({
+  replicas,
+  each,
+}: {
+  readonly replicas: ReplicaCounts
+  readonly each: number
+}): VNode {
+  const label = kinds.map(([kind, , words]) => `${words}: ${count(replicas[kind])}`).join('; ')
+  const squares = squaresOf(replicas, each)
+  return (
+    <svg
+      class="squares"
+      viewBox={`0 0 ${columnsMax * pitch - 2} ${rows * pitch - 2}`}
+      role="img"
+      aria-label={label}
+    >
+      {squares.length === 0 && <text y="20">No replicas</text>}
+      {squares.map((paint, index) => {
+        const inset = paint === 'absent' ? 0.5 : 0
+        const [x, y] = [Math.floor(index / rows) * pitch + inset, (index % rows) * pitch + inset]
+        return (
+          <rect class={paint} x={x} y={y} width={10 - 2 * inset} height={10 - 2 * inset} rx="2" />
+        )
+      })}
+    </svg>
+  )
+}
+
+const isAway = ({ state }: NodeRow): boolean => state.health === 'down' || state.health === 'silent'
+
+function diskOf(node: NodeRow): VNode | null {
+  if (node.disk === null || node.disk.totalBytes <= 0) return null
+  const { totalBytes, usableBytes } = node.disk
+  const used = 1 - usableBytes / totalBytes
+  if (used >= 0.9 || node.state.health === 'diskFull')
+    return (
+      <span class={used >= 0.98 || node.state.health === 'diskFull' ? 'bad' : 'warn'}>
+        {bytes(usableBytes)} free
+      </span>
+    )
+  return (
+    <>
+      {percent(used)} of {bytes(totalBytes)}
+    </>
+  )
+}
+
+function figuresOf(node: NodeRow): Fact[] {
+  const { replicas, rates, lastHeardMs } = node
+  const leads: Fact = ['Leads', count(replicas.leads + replicas.refuses)]
+  if (isAway(node))
+    return [
+      leads,
+      ['Out of sync', count(replicas.outOfSync)],
+      ['Last heard', clock(lastHeardMs)],
+      ['Disk, then', diskOf(node) ?? unknown],
+    ]
+  return [
+    leads,
+    ['In', bytesPerSecond(rates.bytesIn)],
+    ['Out', bytesPerSecond(rates.bytesOut)],
+    ['Disk', diskOf(node) ?? unknown],
+  ]
+}
+
+function stateText(node: NodeRow, nowMs: number): string {
+  const { state, uptimeMs, lastHeardMs } = node
+  if (state.health === 'up' && uptimeMs !== null) return `Up ${roughly(uptimeMs)}`
+  return state.health === 'down' && lastHeardMs !== null
+    ? `Down ${roughly(nowMs - lastHeardMs)}`
+    : state.text
+}
+
+function QuorumState({ quorum }: Pick<Overview, 'quorum'>): VNode | null {
+  if (quorum === null) return null
+  const all = quorum.voters.length
+  const present = quorum.voters.filter(voter => voter.isWithLeader).length
+  const spare = present - (Math.floor(all / 2) + 1)
+  if (quorum.leaderId === null || spare < 0) return <State tone="bad">Quorum: no leader</State>
+  if (all === 1) return <State tone="plain">Quorum: one voter</State>
+  return (
+    <State tone={spare === 0 || present < all ? 'warn' : 'good'}>
+      Quorum: {present} of {all} voters, {spare === 0 ? 'none' : spare} to spare
+    </State>
+  )
+}
+
+const cardsMax = 9
+
+export function NodeCards({
+  overview: { nodes, quorum, verdict },
+}: {
+  readonly overview: Overview
+}): VNode {
+  const troubledFirst = nodes.toSorted(
+    (a, b) => Number(a.state.tone === 'good') - Number(b.state.tone === 'good'),
+  )
+  const shown = nodes.length > cardsMax ? troubledFirst.slice(0, cardsMax) : nodes
+  const each = replicasPerSquare(shown)
+  const [refusing, ...usual] = kinds.map(([, paint, words]) => [paint, words] as const)
+  return (
+    <>
+      <div class="nodes">
+        {shown.map(node => (
+          <Card
+            key={node.nodeId}
+            class={classes('node', isAway(node) && 'down')}
+            title={<a href={href(['nodes', node.nodeId])}>Node {node.nodeId}</a>}
+            tags={[
+              node.isVoter && <Tag>voter</Tag>,
+              node.isActiveController && <Tag tone="good">controller</Tag>,
+            ]}
+            end={<State tone={node.state.tone}>{stateText(node, verdict.atMs)}</State>}
+            padded
+          >
+            <Squares replicas={node.replicas} each={each} />
+            <Numbers facts={figuresOf(node)} />
+          </Card>
+        ))}
+      </div>
+      <div class="row">
+        <Legend
+          lead={
+            each === 1
+              ? 'One square is one replica:'
+              : `One square is up to ${count(each)} replicas:`
+          }
+          keys={refusing ? [...usual, refusing] : usual}
+        />
+        <span class="row end">
+          {shown.length < nodes.length && <a href={href(['nodes'])}>All {nodes.length} nodes →</a>}
+          <QuorumState quorum={quorum} />
+        </span>
+      </div>
+    </>
+  )
+}

@@ -1,0 +1,157 @@
+import type { Step } from '@trimaran/journal/incidents'
+import type { Verdict } from '@trimaran/journal/verdict'
+import type { VNode } from 'preact'
+import { useEffect } from 'preact/hooks'
+import { type AnswerOf, useApi } from '../api.ts'
+import { clock, counted, roughly, duration } from '../format.ts'
+import { Card, classes, Command, Loaded, Sign, State, UserText, useTitle } from '../kit/index.ts'
+import { href } from '../location.ts'
+import { shownVerdict } from '../verdict.ts'
+import { timesOf } from '../why/steps.ts'
+import { Lately, WorstGroups, WorstTopics } from './lists.tsx'
+import { NodeCards } from './node-cards.tsx'
+
+export type OverviewAnswer = AnswerOf<'overview'>
+
+const urgencies = {
+  bad: 'Needs you',
+  warn: 'Look at it soon',
+  plain: 'For your information',
+  good: 'Nothing needs you',
+}
+
+function Sentence({ verdict }: { readonly verdict: Verdict }): VNode {
+  const { severity, sinceMs, atMs, why, safe, risk, others } = verdict
+  const lasted = (ms: number): string => (ms < 10_000 ? roughly(ms) : duration(ms))
+  return (
+    <div>
+      <p class="row">
+        <State tone={severity}>
+          <b>{urgencies[severity]}</b>
+        </State>
+        <small class="num">
+          {sinceMs === null
+            ? `at ${clock(atMs)}`
+            : `since ${clock(sinceMs)}, for ${lasted(atMs - sinceMs)}`}
+        </small>
+      </p>
+      <h1 aria-live="polite">
+        <UserText>{verdict.sentence}</UserText>
+      </h1>
+      <p class="lead">
+        {why && <UserText>{why}</UserText>} {safe && <b>{safe}</b>}{' '}
+        {risk && <UserText>{risk}</UserText>}
+      </p>
+      {others.length > 0 && (
+        <ul class="others" aria-label="Also wrong">
+          {others.map(other => (
+            <li>
+              <State tone={other.severity}>{other.sentence}</State>
+            </li>
+          ))}
+        </ul>
+      )}
+    </div>
+  )
+}
+
+const Remedies = ({ verdict }: { readonly verdict: Verdict }): VNode => (
+  <Card title="What ends it">
+    <ol class="body remedies">
+      {verdict.remedies.map(({ text, command }) => (
+        <li>
+          <UserText>{text}</UserText>
+          {command !== null && <Command>{command}</Command>}
+        </li>
+      ))}
+    </ol>
+  </Card>
+)
+
+const linksMax = 5
+
+/** A long chain keeps its first causes and its last effects. */
+function Chain({
+  chain,
+  eventCount,
+}: {
+  readonly chain: readonly Step[]
+  readonly eventCount: number
+}): VNode {
+  const times = timesOf(chain)
+  const isShown = (index: number): boolean => index < 2 || index >= chain.length - (linksMax - 2)
+  const all = (
+    <a href={href(['why'], { event: chain.at(-1)?.event.id })}>
+      {eventCount > 1 ? `All ${counted(eventCount, 'event')}` : 'The event'} →
+    </a>
+  )
+  return (
+    <Card title="How it came to this" end={all}>
+      <ol class="body chain">
+        {chain.map(({ event, severity, sentence, detail, isOngoing }, index) => {
+          const isLast = index === chain.length - 1
+          const leftOut = index === 1 ? chain.length - linksMax : 0
+          return (
+            isShown(index) && (
+              <li key={event.id} class={classes(chain[index + 1]?.isProbable && 'probable')}>
+                <span class="rail">
+                  <Sign tone={severity} />
+                  <time>
+                    {times[index]}
+                    {isLast && isOngoing && ', still going on'}
+                    {leftOut > 0 && `, then ${leftOut} more`}
+                  </time>
+                </span>
+                <a href={href(['why'], { event: event.id })}>
+                  {chain[index]?.isProbable && <span class="unseen">Probably therefore: </span>}
+                  <UserText>{sentence}</UserText>
+                </a>
+                {detail && (
+                  <small>
+                    <UserText>{detail}</UserText>
+                  </small>
+                )}
+              </li>
+            )
+          )
+        })}
+      </ol>
+    </Card>
+  )
+}
+
+function Shown({ overview }: { readonly overview: OverviewAnswer }): VNode {
+  const { verdict, lately } = overview
+  useTitle(verdict.label)
+  const hasRemedies = verdict.remedies.length > 0
+  const isCalm = verdict.chain.length === 0 && !hasRemedies && lately.length > 0
+  return (
+    <>
+      <section class={classes('verdict', (hasRemedies || isCalm) && 'split')}>
+        <Sentence verdict={verdict} />
+        {hasRemedies && <Remedies verdict={verdict} />}
+        {isCalm && <Lately incidents={lately} nowMs={verdict.atMs} />}
+      </section>
+      {verdict.chain.length > 0 && <Chain chain={verdict.chain} eventCount={overview.eventCount} />}
+      <NodeCards overview={overview} />
+      <div class="halves">
+        <WorstTopics overview={overview} />
+        <WorstGroups overview={overview} />
+      </div>
+    </>
+  )
+}
+
+export function Overview(): VNode {
+  const answer = useApi('overview', {})
+  useEffect(() => {
+    if (answer.error !== undefined) shownVerdict.value = undefined
+    else if (answer.data !== undefined) shownVerdict.value = answer.data.verdict
+  }, [answer])
+  return (
+    <>
+      {answer.data === undefined && <h1 class="unseen">Overview</h1>}
+      <Loaded answer={answer}>{overview => <Shown overview={overview} />}</Loaded>
+    </>
+  )
+}

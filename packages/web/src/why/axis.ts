@@ -1,0 +1,78 @@
+/** Where the timeline puts its ticks and its labels. */
+
+const secondMs = 1000
+const stepsMs = [
+  1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200, 86_400,
+  172_800, 432_000, 864_000,
+].map(seconds => seconds * secondMs)
+
+/** Returns round times of the browser's zone, no more than fit. */
+export function ticksOf(
+  fromMs: number,
+  toMs: number,
+  countMax: number,
+): { stepMs: number; times: number[] } {
+  const wantedMs = (toMs - fromMs) / Math.max(1, countMax)
+  const stepMs =
+    stepsMs.find(each => each >= wantedMs) ?? Math.ceil(wantedMs / 86_400_000) * 86_400_000
+  const zoneMs = new Date(toMs).getTimezoneOffset() * 60_000
+  const times: number[] = []
+  for (
+    let time = Math.ceil((fromMs - zoneMs) / stepMs) * stepMs + zoneMs;
+    time <= toMs;
+    time += stepMs
+  )
+    times.push(time)
+  return { stepMs, times }
+}
+
+export interface Wish {
+  readonly x: number
+  /** The end of a span. Its label stays within it, or stands before it and points at it. */
+  readonly endX?: number
+  readonly label: string
+}
+
+export interface Label {
+  readonly x: number
+  readonly text: string
+  readonly isLeft: boolean
+}
+
+/** The mean width of a character at 12 px, taken generously. */
+export const characterPx = 6.3
+const gapPx = 12
+const charactersMin = 10
+
+/** Gives each wish, the first ones first, the room that no dot and no other label has. Null is no room. */
+export function labelsOf(wishes: readonly Wish[], width: number): (Label | null)[] {
+  const taken: (readonly [from: number, to: number])[] = []
+  return wishes.map(({ x, endX = width, label }, index) => {
+    const dots = wishes.flatMap(other =>
+      Math.abs(other.x - x) > gapPx / 2 ? [[other.x - 5, other.x + 5] as const] : [],
+    )
+    const obstacles = [...taken, ...dots]
+    const [right, left] = [x + gapPx, x - gapPx]
+    const roomRight =
+      Math.min(endX, ...obstacles.map(([from, to]) => (to > x + 5 ? from - 4 : width))) - right
+    const roomLeft =
+      left - Math.max(0, ...obstacles.map(([from, to]) => (from < x - 5 ? to + 4 : 0)))
+    const characters = [...label]
+    const isLeft =
+      roomRight < Math.min(characters.length, 3 * charactersMin) * characterPx &&
+      roomLeft > roomRight
+    const suffix = isLeft && wishes[index]?.endX !== undefined ? ' →' : ''
+    const fitting = Math.floor((isLeft ? roomLeft : roomRight) / characterPx) - suffix.length
+    if (fitting < Math.min(characters.length, charactersMin)) return null
+    const text =
+      (fitting < characters.length
+        ? `${characters
+            .slice(0, fitting - 1)
+            .join('')
+            .trimEnd()}…`
+        : label) + suffix
+    const length = [...text].length * characterPx
+    taken.push(isLeft ? [left - length, left] : [right, right + length])
+    return { x: isLeft ? left : right, text, isLeft }
+  })
+}

@@ -1,0 +1,264 @@
+import type { Lane, Mark, Span } from '@trimaran/journal/lanes'
+import type { VNode } from 'preact'
+import type { AnswerOf } from '../api.ts'
+import { clock, day, rate } from '../format.ts'
+import { classes, curveOf, useWidth, visible } from '../kit/index.ts'
+import { characterPx, labelsOf, ticksOf } from './axis.ts'
+
+type Why = AnswerOf<'why'>
+
+const lanePx = 27
+const topPx = 38
+const writesPx = 44
+
+const grounds = { good: 'pale', plain: 'track', warn: 'thin', bad: 'hurt' }
+const inks = { good: 'teal', plain: 'ink', warn: 'amber', bad: 'red' }
+const ranks = { good: 0, plain: 1, warn: 2, bad: 3 }
+
+/** These lanes show a thin line while nothing is wrong. */
+const hasLine = (key: string): boolean => key.startsWith('node-') || key === 'inSync'
+
+interface Scale {
+  readonly width: number
+  readonly xOf: (timeMs: number) => number
+}
+
+interface Chosen {
+  /** The events of the incident that is shown, and the one of them that is selected. */
+  readonly ids: ReadonlySet<string>
+  readonly id: string | undefined
+  readonly onChoose: (eventId: string) => void
+}
+
+const isSpan = (item: Mark): item is Span => 'endMs' in item
+
+function itemsOf(lane: Lane, xOf: Scale['xOf'], chosen: Chosen): Mark[] {
+  const weightOf = (item: Mark): number =>
+    Number(item.eventId === chosen.id) * 16 +
+    Number(isSpan(item) && item.endMs === null) * 8 +
+    Number(chosen.ids.has(item.eventId)) * 4 +
+    ranks[item.severity]
+  // The most important item stands for all that share its few pixels.
+  const items: Mark[] = []
+  for (const item of [...lane.spans, ...lane.marks].sort(
+    (a, b) => weightOf(b) - weightOf(a) || b.time - a.time,
+  ))
+    if (items.every(other => Math.abs(xOf(other.time) - xOf(item.time)) > 7)) items.push(item)
+  return items
+}
+
+interface LaneProps {
+  readonly lane: Lane
+  readonly scale: Scale
+  readonly chosen: Chosen
+}
+
+function LaneRow({ lane, scale: { width, xOf }, chosen }: LaneProps): VNode {
+  const endOf = ({ endMs }: Span): number => (endMs === null ? width : xOf(endMs))
+  const items = itemsOf(lane, xOf, chosen)
+  const labels = labelsOf(
+    items.map(item => ({
+      x: xOf(item.time),
+      label: visible(item.label),
+      ...(isSpan(item) && { endX: endOf(item) }),
+    })),
+    width,
+  )
+  return (
+    <>
+      {hasLine(lane.key) && <rect class="follows" y="-2" width={width} height="4" rx="2" />}
+      {lane.spans.map(span => (
+        <rect
+          class={classes('span', grounds[span.severity])}
+          x={xOf(span.time)}
+          y="-9"
+          width={Math.max(2, endOf(span) - xOf(span.time))}
+          height="18"
+          rx="4"
+          onClick={() => chosen.onChoose(span.eventId)}
+        >
+          <title>{visible(span.label)}</title>
+        </rect>
+      ))}
+      {items.map((item, index) => {
+        const label = labels[index]
+        const isOfIncident = chosen.ids.has(item.eventId)
+        const x = xOf(item.time)
+        const ground = lane.spans.findLast(
+          span => label && xOf(span.time) <= label.x && label.x <= endOf(span),
+        )
+        return (
+          <g class="item" onClick={() => chosen.onChoose(item.eventId)}>
+            <title>{`${clock(item.time)} ${visible(item.label)}`}</title>
+            {label && !ground && <path class="gap" d={`M${x} 0H${label.x}`} />}
+            {label && (
+              <text
+                class={classes(
+                  'halo',
+                  ground && `on-${grounds[ground.severity]}`,
+                  isSpan(item) ? inks[item.severity] : isOfIncident && 'ink',
+                )}
+                x={label.x}
+                y="4"
+                text-anchor={label.isLeft ? 'end' : 'start'}
+              >
+                {label.text}
+              </text>
+            )}
+            {x > 0 && (
+              <circle
+                class={classes('dot', isOfIncident && 'of', item.eventId === chosen.id && 'on')}
+                cx={x}
+                r="5"
+              />
+            )}
+            {x > 0 && item.eventId === chosen.id && <circle class="ring" cx={x} r="8" />}
+          </g>
+        )
+      })}
+    </>
+  )
+}
+
+interface AxisProps {
+  readonly why: Why
+  readonly scale: Scale
+  readonly height: number
+  readonly markedMs: number | undefined
+}
+
+function Axis({
+  why: { fromMs, toMs },
+  scale: { width, xOf },
+  height,
+  markedMs,
+}: AxisProps): VNode {
+  const { stepMs, times } = ticksOf(fromMs, toMs, width / 120)
+  const textOf = (time: number): string =>
+    stepMs >= 86_400_000
+      ? day(time).slice(5)
+      : clock(time, stepMs < 60_000 ? 's' : 'min').slice(stepMs < 60_000 ? -8 : -5)
+  const isMarked = markedMs !== undefined && markedMs >= fromMs
+  const markedText = isMarked ? clock(markedMs) : ''
+  const half = (markedText.length * characterPx) / 2 + 6
+  const markedX = isMarked ? Math.max(half, Math.min(width - half, xOf(markedMs))) : -Infinity
+  const isFree = (x: number): boolean => Math.abs(x - markedX) > half + 30
+  return (
+    <>
+      {times.map(time => (
+        <>
+          <path class="grid" d={`M${xOf(time)} 22V${height}`} />
+          {isFree(xOf(time)) && xOf(time) < width - 56 && (
+            <text x={xOf(time)} y="13" text-anchor="middle">
+              {textOf(time)}
+            </text>
+          )}
+        </>
+      ))}
+      {isFree(width - 4) && (
+        <text class="teal" x={width} y="13" text-anchor="end">
+          now
+        </text>
+      )}
+      {isMarked && (
+        <text class="strong" x={markedX} y="13" text-anchor="middle">
+          {markedText}
+        </text>
+      )}
+    </>
+  )
+}
+
+/** Curves begin with the first visit, so this one may cover only the end of the axis. */
+function Writes({
+  why: { writes, lanes, toMs },
+  scale: { width, xOf },
+}: {
+  readonly why: Why
+  readonly scale: Scale
+}): VNode {
+  const x = xOf(writes.fromMs)
+  const values = writes.points.map(value => value ?? 0)
+  const line = curveOf(values, width - x, writesPx - 8)
+  const refusals = lanes
+    .flatMap(({ key, spans }) => (key === 'inSync' || key === 'leaders' ? spans : []))
+    .filter(({ severity }) => severity === 'bad')
+  const since = x > 320 ? `, watched since ${clock(writes.fromMs)}` : ''
+  return (
+    <>
+      <path class="grid" d={`M0 ${writesPx}H${width}`} />
+      {values.length > 1 && (
+        <g transform={`translate(${x} 8)`}>
+          <path class="pale" d={`${line}V${writesPx - 8}H0Z`} />
+          <path class="curve" d={line} />
+        </g>
+      )}
+      {refusals.map(({ time, endMs }) => (
+        <rect
+          class="refuses"
+          x={xOf(time)}
+          y={writesPx - 3}
+          width={Math.max(2, xOf(endMs ?? toMs) - xOf(time))}
+          height="3"
+        />
+      ))}
+      <text x="8" y={writesPx - 9}>
+        {rate(writes.perSecond)} records/s{since}
+      </text>
+    </>
+  )
+}
+
+interface TimelineProps {
+  readonly why: Why
+  readonly chosen: Chosen
+  /** The time of the selected event. */
+  readonly markedMs: number | undefined
+}
+
+export function Timeline({ why, chosen, markedMs }: TimelineProps): VNode {
+  const [frame, frameWidth] = useWidth()
+  const { lanes, fromMs, toMs } = why
+  const namesPx = frameWidth < 600 ? 64 : 104
+  const width = Math.max(1, frameWidth - namesPx)
+  const xOf = (timeMs: number): number =>
+    Math.max(0, Math.min(1, (timeMs - fromMs) / (toMs - fromMs))) * width
+  const scale = { width, xOf }
+  const writesY = topPx + lanes.length * lanePx
+  const height = writesY + writesPx
+  return (
+    <section class="card timeline">
+      <div ref={frame}>
+        <svg
+          width="100%"
+          height={height + 2}
+          role="img"
+          aria-label="The timeline. The lists below have the same events."
+        >
+          {lanes.map(({ name }, index) => (
+            <text class="ink" y={topPx + index * lanePx + 4}>
+              {name}
+            </text>
+          ))}
+          <text class="ink" y={writesY + 30}>
+            Writes
+          </text>
+          <g transform={`translate(${namesPx} 0)`}>
+            <Axis why={why} scale={scale} height={height} markedMs={markedMs} />
+            <g transform={`translate(0 ${writesY})`}>
+              <Writes why={why} scale={scale} />
+            </g>
+            {markedMs !== undefined && markedMs >= fromMs && (
+              <path class="mark" d={`M${xOf(markedMs)} 22V${height}`} />
+            )}
+            {lanes.map((lane, index) => (
+              <g key={lane.key} transform={`translate(0 ${topPx + index * lanePx})`}>
+                <LaneRow lane={lane} scale={scale} chosen={chosen} />
+              </g>
+            ))}
+          </g>
+        </svg>
+      </div>
+    </section>
+  )
+}

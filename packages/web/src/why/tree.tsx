@@ -1,0 +1,224 @@
+import type { Incident, Step } from '@trimaran/journal/incidents'
+import { partitionList } from '@trimaran/journal/words'
+import type { VNode } from 'preact'
+import { useEffect, useRef } from 'preact/hooks'
+import { count } from '../format.ts'
+import { Card, classes, Command, CopyLink, Facts, Sign, Tag, Time, UserText } from '../kit/index.ts'
+import { href, hrefWith } from '../location.ts'
+import { causesOf, linesOf, timesOf } from './steps.ts'
+
+/** Deeper steps are drawn at this depth, so that their sentences keep some room. */
+const depthMax = 9
+
+const Hints = (): VNode => (
+  <small class="hints" aria-hidden="true">
+    <kbd>↑</kbd> <kbd>↓</kbd> select <kbd>←</kbd> cause <kbd>→</kbd> effects
+  </small>
+)
+
+interface GuidesProps {
+  readonly step: Step
+  readonly lines: readonly boolean[]
+  readonly hasEffects: boolean
+}
+
+const Guides = ({ step, lines, hasEffects }: GuidesProps): VNode => (
+  <span class="guides">
+    {lines.slice(-depthMax).map((goesOn, level, all) => (
+      <i
+        class={classes(
+          goesOn && 'through',
+          level === all.length - 1 && 'branch',
+          step.isProbable && 'probable',
+        )}
+      />
+    ))}
+    <span class={classes(hasEffects && 'stem')}>
+      <Sign tone={step.severity} />
+    </span>
+  </span>
+)
+
+interface TreeProps {
+  readonly incident: Incident
+  readonly chosen: Step
+  readonly onChoose: (eventId: string) => void
+  readonly foot: string
+}
+
+export function Tree({ incident, chosen, onChoose, foot }: TreeProps): VNode {
+  const { steps } = incident
+  const [causes, times, lines] = [causesOf(steps), timesOf(steps), linesOf(steps)]
+  const at = steps.indexOf(chosen)
+  const list = useRef<HTMLOListElement>(null)
+  useEffect(() => {
+    if (list.current?.contains(document.activeElement))
+      list.current.querySelector<HTMLElement>('.chosen')?.focus()
+  }, [chosen.event.id])
+  const onKeyDown = (event: KeyboardEvent): void => {
+    const targets = {
+      ArrowUp: at - 1,
+      ArrowDown: at + 1,
+      ArrowLeft: causes[at],
+      ArrowRight: causes.indexOf(at),
+      Home: 0,
+      End: steps.length - 1,
+    }
+    if (!(event.key in targets) || event.altKey || event.metaKey) return
+    event.preventDefault()
+    const step = steps[targets[event.key as keyof typeof targets] ?? -1]
+    if (step !== undefined) onChoose(step.event.id)
+  }
+  const tags = incident.isOngoing && <Tag tone={incident.severity}>still going on</Tag>
+  return (
+    <Card title={incident.title} tags={tags} end={steps.length > 1 && <Hints />} foot={foot}>
+      <ol
+        ref={list}
+        class="story"
+        role="tree"
+        aria-label="Causes and effects"
+        onKeyDown={onKeyDown}
+      >
+        {steps.map((step, index) => (
+          <li
+            key={step.event.id}
+            role="treeitem"
+            aria-level={step.depth + 1}
+            aria-selected={step === chosen}
+            tabIndex={step === chosen ? 0 : -1}
+            class={classes(
+              step === chosen && 'chosen',
+              step.event.id === incident.mainId && 'main',
+            )}
+            onClick={() => onChoose(step.event.id)}
+          >
+            <time>{times[index]}</time>
+            <Guides step={step} lines={lines[index] ?? []} hasEffects={causes.includes(index)} />
+            <p>
+              <UserText>{step.sentence}</UserText> {step.isProbable && <Tag>probably follows</Tag>}
+              {step.omitted > 0 && <Tag>{`and ${count(step.omitted)} like it`}</Tag>}
+            </p>
+            <small
+              class={classes(
+                step.severity === 'bad' &&
+                  step.isOngoing &&
+                  step.event.kind !== 'node.away' &&
+                  'bad',
+              )}
+            >
+              <UserText>{step.detail ?? ''}</UserText>
+            </small>
+          </li>
+        ))}
+      </ol>
+    </Card>
+  )
+}
+
+function Because({
+  step,
+  cause,
+}: {
+  readonly step: Step
+  readonly cause: Step | undefined
+}): VNode {
+  if (cause !== undefined)
+    return (
+      <>
+        {step.isProbable && 'Probably: '}
+        <a href={hrefWith({ event: cause.event.id })}>
+          <UserText>{cause.sentence}</UserText>
+        </a>
+        .
+      </>
+    )
+  if (step.event.by !== null) return <UserText>{`${step.event.by} asked for it.`}</UserText>
+  return (
+    <>
+      {step.event.cause === null
+        ? 'The journal knows no earlier cause.'
+        : 'Its cause is in no journal that can be read now.'}
+    </>
+  )
+}
+
+function Partitions({
+  topics,
+}: {
+  readonly topics: NonNullable<Step['event']['about']['topics']>
+}): VNode {
+  const first = <UserText>{partitionList(topics, 4)}</UserText>
+  if (topics.length <= 4) return first
+  return (
+    <details>
+      <summary>{first}</summary>
+      <UserText>{partitionList(topics, 1000)}</UserText>
+    </details>
+  )
+}
+
+interface DetailProps {
+  readonly incident: Incident
+  readonly step: Step
+  /** `trimaran why` with the address of the cluster. */
+  readonly command: string
+}
+
+export function Detail({ incident: { steps }, step, command }: DetailProps): VNode {
+  const { event } = step
+  const { topics = [], group, transactionalId } = event.about
+  const cause = steps[causesOf(steps)[steps.indexOf(step)] ?? -1]
+  const offset = /^m(\d+)\./.exec(event.id)?.[1]
+  return (
+    <section class="card detail" aria-label="Selected event">
+      <div class="head">
+        <span class="tag mono">
+          <UserText>{event.kind}</UserText>
+        </span>
+        <small>
+          <Time ms={event.time} precision="ms" />
+        </small>
+        <span class="end">
+          <CopyLink to={hrefWith({ event: event.id })} />
+        </span>
+      </div>
+      <div class="body stack">
+        <h2 class="large">
+          <UserText>{`${step.sentence}.`}</UserText>
+        </h2>
+        <Facts
+          facts={[
+            ['Because', <Because step={step} cause={cause} />],
+            ['Rule', step.rule],
+            ['Lost', step.loss],
+            ['Cost', step.cost],
+            [
+              topics.some(topic => topic.partitions) ? 'Partitions' : 'Topics',
+              topics.length > 0 && <Partitions topics={topics} />,
+            ],
+            [
+              'Group',
+              group !== undefined && (
+                <a href={href(['groups', group])}>
+                  <UserText>{group}</UserText>
+                </a>
+              ),
+            ],
+            ['Transaction', transactionalId],
+            offset === undefined || event.kind === 'node.away'
+              ? ['Told by', `Node ${event.node}`]
+              : ['Decided by', `Node ${event.node}, at metadata offset ${count(offset)}`],
+            ['Next', step.next],
+          ]}
+        />
+        <details>
+          <summary class="note">The event as JSON</summary>
+          <pre class="event" tabIndex={0}>
+            <UserText keepsLines>{JSON.stringify(event, null, 2).slice(0, 20_000)}</UserText>
+          </pre>
+        </details>
+        {/^[\w.-]+$/.test(event.id) && <Command>{`${command} --event ${event.id}`}</Command>}
+      </div>
+    </section>
+  )
+}

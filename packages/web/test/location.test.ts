@@ -1,0 +1,37 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { href, paramsOf, placeOf } from '../src/location.ts'
+
+const name = fc.oneof(
+  fc.string({ unit: 'binary' }),
+  fc.string({ unit: fc.constantFrom('/', '?', '#', '%', '2', 'F', '.', '+', ' ', '&', '=', '\n') }),
+)
+
+test('every name comes back from an address as it went in, also after the browser has read it', () => {
+  fc.assert(
+    fc.property(name, name, (group, filter) => {
+      const { hash } = new URL(href(['groups', group, 'members'], { filter }), 'http://localhost/')
+      const { path, query } = placeOf(hash)
+      expect(paramsOf('groups/:group/:tab?', path)).toEqual({ group, tab: 'members' })
+      expect(query.get('filter') ?? '').toBe(filter)
+    }),
+    { seed: 38, numRuns: 300 },
+  )
+})
+
+test('an address that was typed wrongly is still a place', () => {
+  expect(placeOf('#/topics/100%').path).toEqual(['topics', '100%'])
+  expect(placeOf('#code=abc').path).toEqual([])
+  expect(href(['groups', '\ud800'])).toBe('#/groups/%EF%BF%BD')
+})
+
+test.each([
+  ['', [], {}],
+  ['', ['why'], null],
+  ['topics/:topic/:tab?', ['topics'], null],
+  ['topics/:topic/:tab?', ['topics', 'a'], { topic: 'a' }],
+  ['topics/:topic/:tab?', ['topics', 'a', 'b', 'c'], null],
+  ['nodes/tree/*', ['nodes', 'tree', 'a', 'b'], {}],
+])('the pattern "%s" reads %j as %j', (pattern, path, params) => {
+  expect(paramsOf(pattern, path)).toEqual(params)
+})

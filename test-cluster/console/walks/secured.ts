@@ -1,0 +1,47 @@
+import { startCluster } from 'trimaran'
+import { expect } from 'vitest'
+import { Viewer } from '../viewer.ts'
+import { walk } from '../walk.ts'
+
+const users = {
+  bob: { password: 'correct horse', acls: [{ allow: ['read', 'describe'], topic: 'orders' }] },
+} as const
+
+walk(
+  'a secured cluster asks for a login, and then shows each user only what the ACLs allow',
+  async ({ browser }) => {
+    await using cluster = await startCluster({ nodes: 1, console: true, security: { users } })
+    await cluster.createTopic({ name: 'orders', records: [{ key: 'ord-1', value: 'for bob' }] })
+    await cluster.createTopic({ name: 'salaries', records: [{ value: 'not for bob' }] })
+    await using viewer = await Viewer.at(browser, `${cluster.consoleUrl}/#/topics`)
+    const { page } = viewer
+    const logIn = async (name: string, password: string): Promise<void> => {
+      await page.getByLabel('Name').fill(name)
+      await page.getByLabel('Password').fill(password)
+      await page.keyboard.press('Enter')
+    }
+
+    await logIn('bob', 'wrong')
+    await viewer.sees('The name or the password is wrong.')
+    expect(await viewer.faults('login')).toEqual([])
+    await logIn('bob', users.bob.password)
+    await page.getByRole('link', { name: 'orders' }).waitFor()
+
+    for (const hash of ['', 'why', 'topics', 'groups', 'nodes', 'clients', 'moves', 'access']) {
+      await viewer.open(`#/${hash}`)
+      expect(await page.locator('body').innerText()).not.toMatch(/salaries|has failed|No such page/)
+    }
+    await viewer.open('#/topics/orders/records')
+    await viewer.sees('for bob')
+    await viewer.open('#/topics/salaries/records')
+    await viewer.sees(/it needs \w+ on topic salaries/)
+    expect(await viewer.faults('denied')).toEqual([])
+    expect(await page.context().cookies()).toEqual([])
+
+    await viewer.click(/^bob/)
+    await viewer.click('Log out')
+    await logIn('admin', cluster.credentials().password ?? '')
+    await viewer.sees('not for bob')
+    expect(viewer.problems).toEqual([])
+  },
+)

@@ -1,0 +1,85 @@
+/** This file kills a node, and runs last by its name. */
+import { readFile } from 'node:fs/promises'
+import { expect } from 'vitest'
+import { walk } from '../walk.ts'
+
+walk(
+  'the first screen says that all is well, with every node and the worst topics',
+  async ({ viewer }) => {
+    await viewer.open('#/')
+    await viewer.sees('Quorum: 3 of 3 voters, 1 to spare')
+    await viewer.page.getByRole('heading', { level: 1, name: 'All is well' }).waitFor()
+    expect(await viewer.page.locator('.node h2').allInnerTexts()).toEqual([
+      'Node 1',
+      'Node 2',
+      'Node 3',
+    ])
+    expect(await viewer.faults('overview-well')).toEqual([])
+  },
+)
+
+walk(
+  'after a kill the first screen names the cause and the cure, and Why has the tree',
+  async ({ viewer, cluster }) => {
+    const { page } = viewer
+    await viewer.open('#/')
+    await cluster.kill(2)
+    await page.getByRole('heading', { level: 1, name: /audit-log refuses writes/ }).waitFor()
+    await page.locator('.chain li').nth(2).waitFor()
+    expect(await page.locator('.chain li').first().innerText()).toContain('Node 2')
+    expect(await page.locator('.remedies').innerText()).toMatch(/node 2/)
+    await page.locator('.node.down').filter({ hasText: 'Node 2' }).waitFor()
+    expect(await viewer.faults('overview')).toEqual([])
+
+    await viewer.click(/^All \d+ events/)
+    const chosen = page.getByRole('treeitem', { selected: true })
+    await chosen.filter({ hasText: 'audit-log' }).click()
+    expect(await viewer.faults('why')).toEqual([])
+    const level = Number(await chosen.getAttribute('aria-level'))
+    await page.keyboard.press('ArrowLeft')
+    await expect.poll(() => chosen.getAttribute('aria-level')).toBe(String(level - 1))
+    await page.keyboard.press('Home')
+    await expect.poll(() => page.locator('.detail h2').innerText()).toContain('Node 2')
+    const sentence = await page.locator('.detail h2').innerText()
+    await page.reload()
+    expect(await page.locator('.detail h2').innerText()).toBe(sentence)
+
+    const [report] = await Promise.all([
+      page.waitForEvent('download'),
+      viewer.click('Save as report'),
+    ])
+    expect(await readFile(await report.path(), 'utf8')).toContain('audit-log refuses writes')
+    await cluster.restart(2)
+  },
+)
+
+walk('an event that no journal has gives a sentence', async ({ viewer }) => {
+  await viewer.open('#/why?event=%3Cb%3E&topic=none')
+  await viewer.sees('The event of this address is in no journal')
+})
+
+walk(
+  'a page whose node dies keeps its picture in grey, leads to the other nodes, and comes back',
+  async ({ browser, cluster }) => {
+    const link = cluster.consoleLink(3)
+    await using viewer = await Viewer.at(browser, link)
+    const { page } = viewer
+    expect(page.url()).not.toContain('code=')
+    await viewer.sees('operator')
+    await cluster.kill(3)
+    await viewer.sees('Node 3, which serves this page, does not answer.')
+    await viewer.sees('State unknown')
+    expect(await page.locator('main.past .node').count()).toBe(3)
+    const other = await page
+      .getByRole('alert')
+      .getByRole('link', { name: 'node 1' })
+      .getAttribute('href')
+    expect(other).toBe(`${cluster.consoleUrl}/#/`)
+    expect(await viewer.faults('dead-node')).toEqual([])
+
+    await cluster.restart(3)
+    await viewer.sees('Your session has ended.')
+    await viewer.click('Go on as a guest')
+    await page.locator('main:not(.past) .node').first().waitFor()
+  },
+)
