@@ -98,6 +98,15 @@ export class Viewer {
     })
   }
 
+  /** Returns what was noted, and the text of the page. */
+  async account(): Promise<string> {
+    const shown = await this.page.locator('body').innerText()
+    return [
+      ...this.problems.splice(0),
+      `The page shows: ${shown.replaceAll(/\s+/g, ' ').slice(0, 2000)}`,
+    ].join('\n')
+  }
+
   async wear(look: Look): Promise<void> {
     const { colorScheme, ...viewport } = looks[look]
     await this.page.emulateMedia({ colorScheme })

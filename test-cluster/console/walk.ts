@@ -13,11 +13,9 @@ export function walk(name: string, steps: (stage: Stage) => Promise<void>): void
   test.runIf(chromiumIsThere)(name, { timeout: 120_000 }, async () => {
     const set = await (stage ??= setStage())
     await steps(set).catch(async (error: Error) => {
-      const shown = await set.viewer.page.locator('body').innerText()
-      throw new Error(
-        `${error.message}\n${set.viewer.problems.splice(0).join('\n')}\nThe page shows:\n${shown.slice(0, 2000)}`,
-        { cause: error },
-      )
+      // A failed assertion shows its own difference. A wait that has ended needs the page beside it.
+      if (error.name === 'TimeoutError') error.message += `\n${await set.viewer.account()}`
+      throw error
     })
     expect(set.viewer.problems.splice(0)).toEqual([])
   })

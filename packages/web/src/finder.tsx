@@ -111,17 +111,12 @@ export function FindButton(): VNode {
   }, [])
   return (
     <>
-      <button
-        class="find"
-        aria-label="Go to anything"
-        aria-keyshortcuts="Control+K Meta+K"
-        onClick={() => setOpen(true)}
-      >
+      <button class="find" aria-keyshortcuts="Control+K Meta+K" onClick={() => setOpen(true)}>
         <svg width="14" height="14" aria-hidden="true">
           <path class="ring" d="M10.5 6a4.5 4.5 0 1 1-9 0 4.5 4.5 0 0 1 9 0M9.5 9.5l4 4" />
         </svg>
         <span>Go to anything</span>
-        <kbd aria-hidden="true">{navigator.platform.startsWith('Mac') ? '⌘ K' : 'Ctrl K'}</kbd>
+        <kbd>{navigator.platform.startsWith('Mac') ? '⌘ K' : 'Ctrl K'}</kbd>
       </button>
       {isOpen && <Finder onClose={() => setOpen(false)} />}
     </>

@@ -1,6 +1,7 @@
 /** This file kills a node, and runs last by its name. */
 import { readFile } from 'node:fs/promises'
 import { expect } from 'vitest'
+import { Viewer } from '../viewer.ts'
 import { walk } from '../walk.ts'
 
 walk(
