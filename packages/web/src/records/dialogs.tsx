@@ -5,7 +5,7 @@ import { signal } from '@preact/signals'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { ActionDialog, Check, Choice, Field } from '../kit/index.ts'
-import { localTime, wholeNumber } from './choices.ts'
+import { wholeNumber } from './choices.ts'
 import { bytesOf } from './json-layout.ts'
 
 /** Counts the changes, after each of which the list is read again. */
@@ -255,7 +255,7 @@ export function DeleteRecords({ topic, onClose }: DialogProps): VNode {
   const [which, setWhich] = useState<'all' | 'time' | 'offset'>('time')
   const [partitionText, setPartition] = useState('')
   const [offsetText, setOffset] = useState('')
-  const [time, setTime] = useState(() => localTime(Date.now() - 86_400_000))
+  const [time, setTime] = useState('')
   const partition = numberIn(partitionText)
   const [beforeOffset, beforeMs] = [numberIn(offsetText) ?? null, Date.parse(time)]
   const limit = {

@@ -5,6 +5,10 @@ import type { Search } from './choices.ts'
 import { Histogram } from './histogram.tsx'
 import { type Followed, type Found, rowsMax } from './reading.ts'
 
+/** A few rows, or those of one second, are read faster than a picture of them. */
+const isWorthDrawing = ({ rows }: Found): boolean =>
+  rows.length >= 5 && rows.some(row => Math.abs(row.timeMs - (rows[0]?.timeMs ?? 0)) >= 1000)
+
 const isComplete = ({ pause }: Found): boolean => pause === null
 
 function sentenceOf(found: Found, search: Search): readonly [strong: string, rest: string] {
@@ -61,7 +65,7 @@ export function SearchSummary({ found, search, goOn, stop }: SearchSummaryProps)
           </button>
         )}
       </div>
-      {found.rows.length > 1 && <Histogram found={found} search={search} />}
+      {isWorthDrawing(found) && <Histogram found={found} search={search} />}
     </div>
   )
 }

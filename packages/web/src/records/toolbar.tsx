@@ -53,6 +53,9 @@ function FilterBox({
   )
 }
 
+/** A topic with more partitions gets a box for their numbers. */
+const checksMax = 64
+
 function Partitions({
   count,
   chosen,
@@ -60,6 +63,18 @@ function Partitions({
   readonly count: number
   readonly chosen: Choices['partitions']
 }): VNode {
+  if (count > checksMax)
+    return (
+      <input
+        size={16}
+        aria-label="Partitions"
+        placeholder={`Partitions: all ${count}`}
+        value={chosen?.join(', ') ?? ''}
+        onChange={event =>
+          setQuery({ partitions: event.currentTarget.value.match(/\d+/g)?.join(',') })
+        }
+      />
+    )
   const toggle = (partition: number, isOn: boolean): void => {
     const others = chosen?.filter(each => each !== partition) ?? []
     const next = isOn ? [...others, partition].sort((a, b) => a - b) : others

@@ -64,7 +64,9 @@ const tabs: readonly (readonly [id: string, label: string, draw: (topic: Describ
   [
     'records',
     'Records',
-    ({ name, partitionCount }) => <Records topic={name} partitionCount={partitionCount} />,
+    ({ name, partitionCount, whyNot }) => (
+      <Records topic={name} partitionCount={partitionCount} whyNotProduce={whyNot.write} />
+    ),
   ],
   ['replicas', 'Replicas', ({ name }) => <Replicas topic={name} />],
   ['traffic', 'Traffic', topic => <Traffic topic={topic} />],
