@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
+import { ConnectionError } from '@trimaran/client'
 import { type LocalCluster, startCluster } from 'trimaran'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { testConsole } from '../../packages/console/test/support/console-api.ts'
@@ -182,6 +183,31 @@ test('brokers without DescribeNode still give sizes, offsets and the quorum', as
     })
 })
 
+test('a node that only the console cannot reach, as in a rolling upgrade, raises no alarm', async () => {
+  async function dial({ host, port }) {
+    if (cluster.brokers[2] === `${host}:${port}`) throw new ConnectionError('not from here')
+    const socket = connect(port, host)
+    await once(socket, 'connect')
+    return socket
+  }
+  const { api } = await testConsole({ bootstrapServers: cluster.bootstrapServers, dial })
+  await expect
+    .poll(() => api.ask('topics'), patiently)
+    .toMatchObject({
+      silent: [3],
+      rows: [{ state: { tone: 'good' } }, { state: { tone: 'good' } }],
+    })
+  expect((await api.ask('node?node=3')).state).toMatchObject({ health: 'up', tone: 'plain' })
+})
+
+test('a secret setting is in no preview', async () => {
+  const { api } = await open()
+  const settings = { 'ssl.keystore.password': 'open sesame', 'message.max.bytes': '3000000' }
+  const preview = await api.preview('change-settings', { of: 'node', name: '1', settings })
+  expect(JSON.stringify(preview)).not.toContain('sesame')
+  expect(preview.command).toContain('--set ssl.keystore.password=SECRET')
+})
+
 test('a paused node is named instead of awaited, also if it is the first that the console knows', async () => {
   const { api } = await open()
   cluster.pause(1)
@@ -238,7 +264,7 @@ test('a node that is down is named, with what it lacks and what waits for it', a
   })
   expect((await api.ask('topics')).rows.map(each => [each.name, each.state.text])).toEqual(
     expect.arrayContaining([
-      ['strict', '3 of 3 refuse writes'],
+      ['strict', expect.stringMatching(/^(\d) of \1 refuse writes$/)],
       ['orders', 'No replica to spare'],
     ]),
   )

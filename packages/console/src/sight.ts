@@ -7,6 +7,7 @@ import type { NodeId } from '@trimaran/common'
 import { aclOperations, apis, errorCodes } from '@trimaran/protocol'
 import type { Points } from './curve.ts'
 import { sum, type TopicSample } from './node-sample.ts'
+import { heardOf } from './nodes/quorum.ts'
 import { totalOf, type Rates } from './rates.ts'
 import type { Operation } from './rights.ts'
 import type { Visit } from './route.ts'
@@ -147,6 +148,18 @@ export class Sight {
 
   get silent(): readonly NodeId[] {
     return this.#sample.silent
+  }
+
+  /**
+   * The silent nodes that the quorum does not hear either. The others serve clients, and only the console cannot ask them:
+   * a node of an earlier release takes no request from a peer's console.
+   */
+  get missing(): readonly NodeId[] {
+    const { nodes, silent, quorum, timeMs } = this.#sample
+    if (silent.length === 0) return silent
+    const facts = [...nodes.values()].flatMap(node => (node.isSilent ? [] : (node.facts ?? [])))
+    const heard = heardOf(facts, quorum, timeMs)
+    return silent.filter(nodeId => !heard.has(nodeId))
   }
 
   get stale(): readonly NodeId[] {

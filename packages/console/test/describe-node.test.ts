@@ -3,6 +3,7 @@ import { type LocalCluster, startCluster } from '@trimaran/cli'
 import { ClusterClient, clientSecurityOf, softwareOf } from '@trimaran/client'
 import { apis, privateApis } from '@trimaran/protocol'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { describeNode as handler } from '../../broker/src/api/32001-describe-node.ts'
 import { nodeRows } from '../src/nodes/rows.ts'
 import { samplerOf } from '../src/sampler.ts'
 import { topicRows } from '../src/topics/rows.ts'
@@ -123,5 +124,30 @@ test('an answer in pages has every replica once', async () => {
     ['many', 2003],
     ['orders', 1],
     ['salaries', 3],
+  ])
+})
+
+test('a node lists its 2,000 busiest clients, with their ids cut', () => {
+  const connections = Array.from({ length: 2005 }, (_, bytesIn) => ({
+    context: { principal: 'User:a', remoteAddress: '::1', clientId: `${bytesIn}`.padEnd(32_000) },
+    openedMs: 0,
+    bytesIn,
+    bytesOut: 0,
+  }))
+  const context = {
+    caller: { may: () => true },
+    clock: { monotonicMs: () => 0 },
+    image: () => ({ topicsByName: new Map(), deletions: new Map() }),
+    inspection: { facts: () => null, connections: () => connections },
+    metrics: { trafficOf: () => null },
+  }
+  const { clients, omittedClientCount } = handler.handle(
+    { cursor: null, includeClients: true },
+    context,
+  )
+  expect([clients.length, omittedClientCount, clients[0].clientId]).toEqual([
+    2000,
+    5,
+    '2004'.padEnd(256),
   ])
 })

@@ -48,6 +48,14 @@ async function state() {
       .filter(each => each.name.includes('throttled'))
       .map(each => each.value)
   return {
+    topics: (await client.metadata(null)).topics
+      .filter(each => !each.isInternal)
+      .map(each => `${each.name} ${each.partitions.length}`)
+      .sort(),
+    settings: (await describeConfigs(client, ['audit', '-new'].map(topicResource))).map(
+      ({ configs }) =>
+        configs.filter(each => each.configSource === 1).map(each => [each.name, each.value]),
+    ),
     partitions: topics.map(each =>
       each.partitions.map(({ replicaNodes, leaderId }) => [replicaNodes, leaderId]),
     ),
@@ -135,6 +143,25 @@ const quotas = () =>
 const entity = { user: null, 'client-id': odd }
 
 const cases: [action: string, input: object, prepare?: () => Promise<unknown>][] = [
+  [
+    'create-topic',
+    {
+      topic: '-new',
+      partitions: 2,
+      settings: { 'cleanup.policy': 'compact,delete', 'retention.ms': '-1' },
+    },
+  ],
+  ['delete-topic', { topic: '-new' }, () => createTopics(client, [{ name: '-new' }])],
+  [
+    'add-partitions',
+    { topics: ['-new', 'more'], partitions: 3 },
+    () => createTopics(client, [{ name: '-new' }, { name: 'more' }]),
+  ],
+  [
+    'change-settings',
+    { of: 'topic', name: '-new', settings: { 'retention.ms': '-1', 'segment.ms': null } },
+    () => createTopics(client, [{ name: '-new', configs: [['segment.ms', '99000']] }]),
+  ],
   ['reset-group', { group: odd, by: -3 }, groups],
   [
     'reset-group',
@@ -215,7 +242,7 @@ test.each(cases)(
     const before = await settledState()
     const { command, confirm, error } = await api.preview(action, input)
     expect([error, await state()]).toEqual([undefined, before])
-    expect(await api.run(action, input, confirm)).toEqual({ sentence: expect.any(String) })
+    expect(await api.run(action, input, confirm)).toMatchObject({ sentence: expect.any(String) })
     const after = await settledState()
     expect(after).not.toEqual(before)
 

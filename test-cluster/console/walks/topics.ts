@@ -65,3 +65,18 @@ walk('nodes show their links, their figures and the tree of the metadata', async
   await viewer.sees('"port"')
   expect(await viewer.faults('metadata')).toEqual([])
 })
+
+walk('the other tabs of a topic and of a node are about it', async ({ viewer }) => {
+  for (const [hash, text] of [
+    ['#/topics/orders/traffic', 'where its replicas are'],
+    ['#/topics/orders/groups', 'billing'],
+    ['#/topics/orders/why', 'each with its causes'],
+    ['#/nodes/1/topics?columns=balance', 'Leader skew'],
+    ['#/nodes/1/settings', 'log.retention.hours'],
+    ['#/nodes/1/why', 'each with its causes'],
+    ['#/topics/gone', 'There is no topic "gone".'],
+  ]) {
+    await viewer.open(hash)
+    await viewer.sees(text)
+  }
+})

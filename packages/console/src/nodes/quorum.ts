@@ -75,6 +75,24 @@ export function pictureOf(
   return { epoch: view.epoch, leaderId, highWatermark: view.highWatermark, voters }
 }
 
+/** Returns the nodes that the quorum hears, whether or not they answer the console: its leader, and all that fetch. */
+export function heardOf(
+  facts: readonly NodeFacts[],
+  described: Quorum | null,
+  nowMs: number,
+): ReadonlySet<NodeId> {
+  const own = facts
+    .map(each => each.quorum)
+    .filter(({ role }) => role === 'leader' || role === 'follower')
+  const all = described && { ...described, voters: [...described.voters, ...described.observers] }
+  return new Set(
+    (all === null ? own : [viewOf(all, nowMs)]).flatMap(({ leaderId, followers }) => [
+      leaderId,
+      ...followers.filter(each => each.fetchedAgoMs < fetchGapMs).map(each => each.nodeId),
+    ]),
+  )
+}
+
 const viewOf = ({ leaderId, leaderEpoch, highWatermark, voters }: Quorum, nowMs: number) => {
   // The leader's own entry has the time of its clock.
   const leaderMs = Math.max(...voters.map(each => each.lastFetchTimestampMs))

@@ -65,6 +65,8 @@ const states: Readonly<Record<NodeHealth, State>> = {
   down: { tone: 'bad', text: 'Down' },
 }
 
+const unreached: State = { tone: 'plain', text: 'Up, but not reached from here' }
+
 /** Returns all nodes by id: brokers, voters, and those that only partitions still name. */
 export async function nodeRows(visit: Visit): Promise<NodeRow[]> {
   return nodeRowsOf(await sightOf(visit))
@@ -93,10 +95,12 @@ function rowOf(
   const node = sight.node(nodeId)
   const facts = node?.isSilent === false ? node.facts : null
   const isBroker = broker !== undefined || replicas !== undefined
+  const isSilent = sight.silent.includes(nodeId)
   const healthOf = (): NodeHealth => {
     if (!isBroker) return voter?.isWithLeader ? 'up' : 'silent'
     if (broker === undefined) return 'down'
-    if (sight.silent.includes(nodeId)) return broker.isFenced ? 'down' : 'silent'
+    if (broker.isFenced && isSilent) return 'down'
+    if (sight.missing.includes(nodeId)) return 'silent'
     if (broker.isFenced && facts?.brokerState === 'RUNNING' && sight.stale.includes(nodeId))
       return 'cutOff'
     return (
@@ -119,7 +123,7 @@ function rowOf(
     isBroker,
     isVoter: voter !== undefined,
     isActiveController: quorum?.leaderId === nodeId,
-    state: { health, ...states[health] },
+    state: { health, ...(health === 'up' && isSilent ? unreached : states[health]) },
     uptimeMs: facts?.uptimeMs ?? null,
     version: node?.facts?.version ?? null,
     lastHeardMs: health === 'down' || health === 'silent' ? (node?.timeMs ?? fetchedMs) : null,

@@ -113,7 +113,7 @@ export const addPartitions = action({
       ],
       command: names
         .map(name => equalCommand(visit, 'topics alter', [name], { partitions: input.partitions }))
-        .join('\n'),
+        .join(' && '),
     }
   },
   async run(visit, input) {
@@ -137,7 +137,7 @@ export const deleteTopic = action({
     const sight = await sightOf(visit, [name])
     const row = topicRowOf(sight, sight.topic(name))
     const away = row.brokerIds.filter(
-      id => sight.silent.includes(id) || !sight.brokers.some(each => each.nodeId === id),
+      id => sight.missing.includes(id) || !sight.brokers.some(each => each.nodeId === id),
     )
     const size = row.sizeBytes ? ` (${sizeText(row.sizeBytes)} with their copies)` : ''
     const records = row.records ? `about ${counted(row.records, 'record')}` : 'all its records'

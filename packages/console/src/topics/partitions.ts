@@ -57,7 +57,7 @@ function rowsOf(
     const copies = watch.copiesOf(partition)
     const ends = watch.endsOf(partition)
     const led = copies.find(each => each.nodeId === leaderId)?.replica
-    const health = healthOf(partition, figures, sight.silent)
+    const health = healthOf(partition, figures, sight.missing)
     const lackOf = ({ nodeId, logEndOffset, divergesAt }: Copy) => ({
       nodeId,
       records:

@@ -58,11 +58,12 @@ export async function topicRows(visit: Visit): Promise<TopicRow[]> {
 export function topicRowOf(sight: Sight, topic: TopicMetadata): TopicRow {
   const figures = sight.figuresOf(topic)
   const { partitions } = topic
+  const { missing } = sight
   return {
     name: topic.name ?? '',
     topicId: topic.topicId,
     isInternal: topic.isInternal,
-    state: topicStateOf(partitions.map(each => healthOf(each, figures, sight.silent))),
+    state: topicStateOf(partitions.map(each => healthOf(each, figures, missing))),
     partitionCount: partitions.length,
     // A partition that is being moved has more replicas for a while.
     replicationFactor: partitions.reduce(

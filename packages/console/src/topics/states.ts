@@ -25,10 +25,10 @@ export type Health = (typeof healths)[number]
 export function healthOf(
   { partitionIndex, leaderId, isrNodes, replicaNodes }: PartitionMetadata,
   { refusing, minInSyncReplicas }: TopicFigures,
-  silent: readonly NodeId[],
+  missing: readonly NodeId[],
 ): Health {
   if (leaderId < 0) return 'offline'
-  if (silent.includes(leaderId)) return 'leaderSilent'
+  if (missing.includes(leaderId)) return 'leaderSilent'
   if (refusing.has(partitionIndex)) return 'refusing'
   if (isrNodes.length >= replicaNodes.length) return 'well'
   return isrNodes.length <= (minInSyncReplicas ?? 1) ? 'noSpare' : 'lacking'

@@ -10,6 +10,7 @@ type Described = AnswerOf<'node'>
 
 const TopicList = lazy(async () => (await import('../topics/topics.tsx')).TopicList)
 const Settings = lazy(async () => (await import('../settings/settings.tsx')).Settings)
+const WhyOf = lazy(async () => (await import('../why/why.tsx')).WhyOf)
 
 function About({ node }: { readonly node: Described }): VNode {
   const { facts, replicas, disk } = node
@@ -93,6 +94,7 @@ const tabs: readonly (readonly [id: string, label: string, draw: (node: Describe
   ['summary', 'Summary', node => <Summary node={node} />],
   ['topics', 'Topics', ({ nodeId }) => <TopicList node={nodeId} />],
   ['settings', 'Settings', ({ nodeId }) => <Settings of="node" name={String(nodeId)} />],
+  ['why', 'Why', ({ nodeId }) => <WhyOf node={nodeId} />],
 ]
 
 export function Node({

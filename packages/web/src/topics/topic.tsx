@@ -27,6 +27,7 @@ const GroupList = lazy(async () => (await import('../groups/groups.tsx')).GroupL
 const Producers = lazy(async () => (await import('../clients/transactions.tsx')).TopicProducers)
 const Settings = lazy(async () => (await import('../settings/settings.tsx')).Settings)
 const Acls = lazy(async () => (await import('../access/acls.tsx')).Acls)
+const WhyOf = lazy(async () => (await import('../why/why.tsx')).WhyOf)
 
 /** A dialog's code is fetched when it is opened. */
 const Produce = lazy(async () => (await import('../records/dialogs.tsx')).Produce)
@@ -74,6 +75,7 @@ const tabs: readonly (readonly [id: string, label: string, draw: (topic: Describ
   ['producers', 'Producers', ({ name }) => <Producers topic={name} />],
   ['settings', 'Settings', ({ name }) => <Settings of="topic" name={name} />],
   ['access', 'Access', ({ name }) => <Acls topic={name} />],
+  ['why', 'Why', ({ name }) => <WhyOf topic={name} />],
 ]
 
 interface Deed {
