@@ -20,7 +20,7 @@ const groupOf = (partitions: object[], more = {}) => ({
   groupId: 'billing',
   protocolType: 'consumer',
   state: 'Stable',
-  members: [{}],
+  members: [{ assignment: [] }],
   isDenied: false,
   partitions,
   ...more,
@@ -132,4 +132,20 @@ test('a batch that unpacks to too much is dated by its first record', async () =
     return ages.ageOf('a', place(1, 2), 9000)
   }
   expect([await ageIn(1000), await ageIn(4_000_000)]).toEqual([7000, 8000])
+})
+
+test('offsets in a topic that the members no longer read raise no alarm', () => {
+  const placesAt = (second: number) => [
+    place(second, second, { member: {} }),
+    place(5, 1000 + 100 * second, { topic: 'former', start: 500 }),
+  ]
+  expect(outlookAfter(120, placesAt).kind).toBe('keepsUp')
+})
+
+test('members that have never committed are not said to keep up', () => {
+  expect(outlookAfter(120, () => [place(null, 50, { member: {} })]).kind).toBe('noCommits')
+})
+
+test('a marker that retention has removed is no lost record', () => {
+  expect(outlookAfter(12, () => [place(9, 10, { start: 10 })]).kind).toBe('keepsUp')
 })

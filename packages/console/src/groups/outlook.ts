@@ -21,6 +21,8 @@ export type Outlook =
   | { readonly kind: 'fallsBehind' | 'staysBehind' | 'keepsUp' | 'rebalancing' }
   /** It is behind, and has not been watched long enough for a trend. */
   | { readonly kind: 'behind' }
+  /** Its members have records to read, and have never committed. They may keep their offsets elsewhere. */
+  | { readonly kind: 'noCommits' }
   /** Nobody reads or commits. */
   | { readonly kind: 'idle' }
   /** It has no offsets, as a group of Kafka Connect, or none in a topic that the user may describe. */
@@ -65,6 +67,8 @@ export function outlookOf(
   const still = stillOf(places)
   if (still !== null) return still
   if (places.some(each => each.lagMax === null)) return { kind: 'unknown' }
+  if (places.every(each => each.lag === null) && places.some(each => each.lagMax !== 0))
+    return { kind: 'noCommits' }
   return courseOf(places.filter(isUnread), trend)
 }
 

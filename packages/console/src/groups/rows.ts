@@ -153,6 +153,7 @@ export class GroupReading {
     const { atMs } = this.#look
     const { topic, partition, offset, start, stable, end } = place
     const lag = lagOf(place)
+    const removed = offset === null ? 0 : (start ?? 0) - offset
     const age: Age =
       lag === 0 ? 'none' : lag === null ? 'unknown' : this.#ages.ageOf(groupId, place, atMs)
     return {
@@ -162,9 +163,9 @@ export class GroupReading {
       lagMax: lagMaxOf(place),
       age,
       stillMs: this.#watch.history.stillMs(groupId, place, atMs),
-      // The client may have committed just before the marker of the transaction before.
+      // Both allow for one offset: many clients commit just before a transaction's marker.
       isHeld: stable !== null && stable < (end ?? 0) && (offset ?? 0) >= stable - 1,
-      overtaken: offset === null ? 0 : Math.max(0, (start ?? 0) - offset),
+      overtaken: removed > 1 ? removed : 0,
     }
   }
 
@@ -174,19 +175,32 @@ export class GroupReading {
     return { fromMs: curve.fromMs, toMs: curve.toMs, lags: curve.points.map(each => each.lag) }
   }
 
+  /** Offsets stay for days in a topic that the members no longer read, and say nothing of the group's course. */
+  #courseOf(group: SurveyedGroup, places: readonly Standing[]) {
+    const owned = new Set(
+      group.partitions?.flatMap(each => (each.member === null ? [] : each.topic)),
+    )
+    const isLeft =
+      owned.size === 0 && group.members?.some(each => each.assignment.length > 0) === true
+    const topics = owned.size > 0 ? [...owned] : topicsOf(group)
+    const read = owned.size > 0 ? places.filter(each => owned.has(each.topic)) : places
+    const trend = this.#watch.history.trend(group.groupId, topics, this.#look.atMs)
+    const isIdle = isLeft && places.length > 0
+    return { trend, outlook: isIdle ? ({ kind: 'idle' } as const) : outlookOf(group, read, trend) }
+  }
+
   /** Makes only what the order needs, since a list does this for all groups. */
   summaryOf(group: SurveyedGroup): Summary {
     const places = (group.partitions ?? []).map(place => this.standingOf(group.groupId, place))
     const lagMax = places.length === 0 ? null : sumOf(places.map(each => each.lagMax))
-    const trend = this.#watch.history.trend(group.groupId, topicsOf(group), this.#look.atMs)
-    return { id: group.groupId, lagMax, outlook: outlookOf(group, places, trend) }
+    return { id: group.groupId, lagMax, outlook: this.#courseOf(group, places).outlook }
   }
 
   rowOf(group: SurveyedGroup): Omit<GroupRow, 'curve'> {
     const { groupId: id, type, protocolType, state, partitions } = group
     const topics = topicsOf(group)
     const places = (partitions ?? []).map(place => this.standingOf(id, place))
-    const trend = this.#watch.history.trend(id, topics, this.#look.atMs)
+    const { trend, outlook } = this.#courseOf(group, places)
     const ages = places.flatMap(({ age }) => (typeof age === 'number' ? age : []))
     const isAtEnd = places.length > 0 && places.every(({ age }) => age === 'none')
     return {
@@ -206,7 +220,7 @@ export class GroupReading {
       isAgeDenied: places.some(({ age }) => age === 'denied'),
       stillMs: places.reduce((most, each) => Math.max(most, each.stillMs), 0),
       readPerSecond: trend?.readPerSecond ?? null,
-      outlook: outlookOf(group, places, trend),
+      outlook,
     }
   }
 }

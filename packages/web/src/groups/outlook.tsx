@@ -10,6 +10,7 @@ const words = {
   keepsUp: ['good', 'Keeps up'],
   rebalancing: ['warn', 'Rebalances'],
   behind: ['plain', 'Behind; no trend yet'],
+  noCommits: ['plain', 'Commits nothing'],
   idle: ['plain', 'Nobody reads'],
   noOffsets: ['plain', 'No offsets'],
   denied: ['plain', 'Needs DESCRIBE on the group'],
