@@ -187,6 +187,17 @@ describe('with a topic', { timeout: 30_000 }, () => {
       })
   })
 
+  test('an election gives a partition to its first replica, and is then told as the last', async () => {
+    const replicas = (await replicasOf(0)).toReversed()
+    await api.run('move-partitions', { moves: [{ topic: 'orders', partition: 0, replicas }] })
+    await expect.poll(async () => (await api.ask('moves')).leaders.electableCount).toBe(1)
+    expect(await api.run('elect-preferred', { topic: 'orders' })).toEqual({
+      sentence: 'Elected 1 leader.',
+    })
+    await expect.poll(() => cluster.leaderOf('orders', 0)).toBe(replicas[0])
+    expect((await api.ask('moves/last-election')).election.sentence).toContain('orders')
+  })
+
   test('a plan that cannot work is refused, and one with fewer replicas warns', async () => {
     const move = (replicas: number[], partition = 0, topic = 'orders') =>
       api.preview('move-partitions', { moves: [{ topic, partition, replicas }] })

@@ -1,3 +1,3 @@
 import { testRandomAcls } from './support/random-acls.ts'
 
-await testRandomAcls([0, 1, 2, 3])
+await testRandomAcls([0, 1])

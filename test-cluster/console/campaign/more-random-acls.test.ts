@@ -1,3 +1,3 @@
 import { testRandomAcls } from '../support/random-acls.ts'
 
-await testRandomAcls(Array.from({ length: Number(process.env['SEEDS'] ?? 80) }, (_, at) => 4 + at))
+await testRandomAcls(Array.from({ length: Number(process.env['SEEDS'] ?? 80) }, (_, at) => 2 + at))

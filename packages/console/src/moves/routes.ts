@@ -29,6 +29,7 @@ import { Refusal } from '../refusal.ts'
 import type { Need } from '../rights.ts'
 import { action, get, type Visit } from '../route.ts'
 import { bytesText, counted, listed, nodesText } from '../wording.ts'
+import { lastElection } from './last-election.ts'
 import { metadataOf, previewOfMoves, startMoves } from './plan.ts'
 import { movesStatus, nodeIdsOf, placedPartitionsOf, unpreferredOf } from './status.ts'
 
@@ -264,6 +265,7 @@ const electPreferred = action({
 
 export const moveRoutes = {
   moves: get({ input: paging, needs: () => [['describe', 'cluster']], answer: movesStatus }),
+  'moves/last-election': get({ input: {}, answer: lastElection }),
   /** What the forms for a move choose from: the topics by name, or the replicas of one. */
   'moves/choices': get({
     input: { topic: optional(text()), search: optional(text({ mayBeEmpty: true }), ''), ...paging },

@@ -1,7 +1,16 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi, type AnswerOf, type InputOf } from '../api.ts'
-import { bytes, bytesPerSecond, count, counted, duration, listed, unknown } from '../format.ts'
+import {
+  bytes,
+  bytesPerSecond,
+  clock,
+  count,
+  counted,
+  duration,
+  listed,
+  unknown,
+} from '../format.ts'
 import { numberIn, TextField } from '../inputs.tsx'
 import {
   ActionDialog,
@@ -187,11 +196,21 @@ function scheduleText(schedule: Status['schedule']): string {
     : 'The controller does not elect them by itself (auto.leader.rebalance.enable is false).'
 }
 
+function LastElection(): VNode | null {
+  const election = useApi('moves/last-election', {}, { everyMs: 30_000 }).data?.election
+  if (!election) return null
+  return (
+    <a href={href(['why'], { event: election.event })}>
+      <UserText>{`Last at ${clock(election.atMs)}: ${election.sentence} →`}</UserText>
+    </a>
+  )
+}
+
 const Leaders = ({ leaders, schedule }: Status): VNode => (
   <Card
     title="Preferred leaders"
     note={`${count(leaders.partitionCount - leaders.unpreferredCount)} of ${count(leaders.partitionCount)} lead`}
-    end={<a href={href(['why'])}>Past elections →</a>}
+    end={<LastElection />}
     foot={scheduleText(schedule)}
   >
     <div class="excerpt">

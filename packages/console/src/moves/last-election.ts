@@ -1,0 +1,24 @@
+import { describeEvents } from '@trimaran/admin/events'
+import { tellingOf } from '@trimaran/journal/sentences'
+import type { Visit } from '../route.ts'
+
+const dayMs = 86_400_000
+const preferredReasons: ReadonlySet<string> = new Set(['rebalance', 'preferredElection'])
+
+/** Finds the last day's latest election of preferred leaders that has moved any, scheduled or asked for. */
+export async function lastElection({ client }: Visit) {
+  const { events } = await describeEvents(client, {
+    sinceMs: Date.now() - dayMs,
+    streams: ['metadata'],
+    limit: 1000,
+  })
+  const last = events.findLast(
+    each => each.kind === 'partition.leader' && preferredReasons.has(each.facts.reason),
+  )
+  return {
+    election:
+      last === undefined
+        ? null
+        : { event: last.id, atMs: last.time, sentence: tellingOf(last).sentence },
+  }
+}
