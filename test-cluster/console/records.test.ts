@@ -367,16 +367,21 @@ test('a user who may describe a topic and not read it gets no record, and is tol
   )
 })
 
-test('a paused leader is named instead of awaited, and its partition is read from the cursor afterwards', async () => {
+test('a paused leader is named instead of awaited, its partition is read from the cursor afterwards, and a third search is refused meanwhile', async () => {
   const { host, port } = await client.anyBroker()
   const paused = cluster.nodeIds.find(
     id => id !== cluster.controller() && cluster.brokers[id - 1] !== `${host}:${port}`,
   )
   const partition = [0, 1, 2].find(each => cluster.leaderOf('orders', each) === paused)
   cluster.pause(paused)
-  const first = await read('records', { topic: 'orders', limit: 500 }).finally(() =>
-    cluster.resume(paused),
-  )
+  const searches = [1, 2, 3].map(() => read('records/search', { topic: 'orders', filter: 'x' }))
+  const [first, ...searched] = await Promise.all([
+    read('records', { topic: 'orders', limit: 500 }),
+    ...searches,
+  ]).finally(() => cluster.resume(paused))
+  expect(searched.flatMap(({ end }) => end.error ?? [])).toEqual([
+    expect.stringContaining('already runs 2 searches'),
+  ])
   expect(first.end).toMatchObject({
     pause: 'unread',
     notices: [`Partition ${partition} is not read: node ${paused} does not answer.`],

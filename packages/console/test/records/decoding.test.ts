@@ -299,6 +299,23 @@ test('each failure of a registry is a sentence without its password, and no redi
   )
 })
 
+test('a schema has at most 50 references', async () => {
+  const references = Array.from({ length: 51 }, (_, version) => ({
+    name: 'n',
+    subject: 's',
+    version,
+  }))
+  const referred = references.map(({ version }) => [
+    `/r/subjects/s/versions/${version}?deleted=true&`,
+    { schema: '"int"' },
+  ])
+  const registry = await registryOf({
+    '/r/schemas/ids/1': { schema: '"int"', references },
+    ...Object.fromEntries(referred),
+  })
+  expect((await decoded(registry, framed(1))).problem).toMatch(/more than 50 references/)
+})
+
 test('records that each seem to name another schema cause 50 lookups', async () => {
   const registry = await registryOf({})
   const decoding = await Decoding.open(new Schemas(registry), 'orders')

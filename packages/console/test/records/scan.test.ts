@@ -1,10 +1,12 @@
+import { ConnectionError } from '@trimaran/client'
 import { encodeBatch, encodeMarkerBatch, stampBatch } from '@trimaran/protocol'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { batchesOf } from '../../src/records/batches.ts'
+import { batchesOf, Unpacked } from '../../src/records/batches.ts'
 import { cursorText, parseCursor } from '../../src/records/range.ts'
 import { Scan } from '../../src/records/scan.ts'
 import { searchBudget } from '../../src/records/search.ts'
+import { TopicLog } from '../../src/records/topic-log.ts'
 
 const seeded = { seed: 38, numRuns: 150 }
 
@@ -224,6 +226,29 @@ test('a search pauses in the middle of a batch of many records when its time is 
   })
   await rowsOf(scan)
   expect([scan.pause, scan.searched, scan.spans[0].at]).toEqual(['time', 4096, 10_000 - 4096])
+})
+
+test('a record with more than 10,000 headers is named and left out', () => {
+  const headers = Array.from({ length: 10_001 }, () => ({ key: '', value: null }))
+  const [batch] = batchesOf(encodeBatch({ records: [{ timestampMs: 1, headers }] }), [])
+  expect(Unpacked.of(batch, 3)).toBe(
+    'The batch at offset 0 of partition 3 is left out: a record has more than 10,000 headers.',
+  )
+})
+
+test('a batch that its leader does not pass on to this node is asked for once', async () => {
+  let fetches = 0
+  const request = async () => {
+    fetches++
+    throw new ConnectionError('a:1: the answer has 70000000 bytes, and a console gets 67108864')
+  }
+  const topic = async () => ({ topicId: 'id', partitions: [{ partitionIndex: 0, leaderId: 2 }] })
+  const log = await TopicLog.open({ topic, broker: async () => ({ request }) }, 'orders')
+  const { why } = await log.fetch(0, 7, { maxBytes: 1, isStable: true })
+  expect([why, fetches]).toEqual([
+    'the batch at offset 7 has 70 MB, so only the console of node 2 can read it',
+    1,
+  ])
 })
 
 test('any text is a cursor or is refused', () => {
