@@ -219,6 +219,29 @@ test('a lagging follower has the reason and the lag that its leader gives, and i
   expect(events[1]).toMatchObject({ about: { nodes: [3] }, certainty: 'probable', facts: trouble })
 })
 
+test('partitions that lose different nodes are in different events', async () => {
+  const cluster = await TestCluster.of([1, 2, 3])
+  await cluster.topic('orders', [
+    [1, 2, 3],
+    [1, 2, 3],
+  ])
+  const member = brokerId => ({ brokerId, brokerEpoch: cluster.epoch(brokerId) })
+  const partitions = [[1, 2], [1]].map((isr, number) => ({
+    ...cluster.partition('orders', number),
+    topicId: cluster.image.topicsByName.get('orders').id,
+    newIsr: isr.map(member),
+    recovering: false,
+    trouble: null,
+  }))
+  const events = await during(cluster, () =>
+    cluster.ask('alterPartition', { ...member(1), partitions }),
+  )
+  const losses = events.flatMap(({ kind, facts, about }) =>
+    kind === 'isr.shrunk' ? `${facts.removed} of ${about.topics[0].partitions}` : [],
+  )
+  expect(losses).toEqual(['3 of 0,0', '2,3 of 1,1'])
+})
+
 test('a low disk is told at each halving and when it is full, and no heartbeat waits for that', async () => {
   const cluster = await TestCluster.of([1])
   const beat = (state, usableBytes) =>

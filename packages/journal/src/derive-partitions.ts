@@ -172,11 +172,13 @@ function deriveIsr(
   if (nodes.length === 0) return
   const inSync = isr.length
   let draft: Draft<'isr.shrunk'> | Draft<'isr.expanded'>
+  // Readers follow each replica, so all partitions of an event have lost, or gained, the same nodes.
+  const same = nodes.toSorted((a, b) => a - b).join()
   if (kind === 'isr.shrunk') {
-    draft = drafts.of(kind, origin, '', () => ({ removed: [], reason, inSync }))
+    draft = drafts.of(kind, origin, same, () => ({ removed: [], reason, inSync }))
     draft.facts.removed = draft.withNodes(draft.facts.removed, nodes)
   } else {
-    draft = drafts.of(kind, origin, '', () => ({ added: [], reason, inSync }))
+    draft = drafts.of(kind, origin, same, () => ({ added: [], reason, inSync }))
     draft.facts.added = draft.withNodes(draft.facts.added, nodes)
   }
   draft.facts.inSync = Math.min(draft.facts.inSync, inSync)
