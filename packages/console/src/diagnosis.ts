@@ -59,7 +59,10 @@ export async function diagnose(
     eventsOf(client, { ...asked, limit }, options.earlier),
   ])
   const view = await viewOf(client, brokers, told.answers, via)
-  const story = new Story([...journals.events, ...(options.moreEvents ?? [])], { paused })
+  const story = new Story([...journals.events, ...(options.moreEvents ?? [])], {
+    paused,
+    nowMs: view.nowMs,
+  })
   const { events, tellers, silent, isCut } = journals
   return { verdict: verdictOf(view, story, options), view, events, story, tellers, silent, isCut }
 }
@@ -138,6 +141,7 @@ async function viewOf(
   return {
     nowMs: Date.now(),
     via,
+    isPartial: isTrimaran && newest === undefined,
     nodes,
     quorum:
       newest === undefined

@@ -50,8 +50,12 @@ const silenceMs = 3500
 export const subjectOf = ({ about, node }: StoryEvent): NodeId => about.nodes?.[0] ?? node
 
 /** `paused` has the nodes whose processes are known to be stopped by a signal now. */
-export function absencesOf(events: readonly ClusterEvent[], paused: readonly NodeId[]): Absences {
-  const drafts = withoutMirrors(draftsOf(events), events)
+export function absencesOf(
+  events: readonly ClusterEvent[],
+  paused: readonly NodeId[],
+  nowMs: number,
+): Absences {
+  const drafts = withoutMirrors(draftsOf(events, nowMs), events)
   const standsFor = new Map<EventId, EventId>()
   const explains = new Map<EventId, EventId>()
   const absences = drafts.map(draft => {
@@ -63,7 +67,30 @@ export function absencesOf(events: readonly ClusterEvent[], paused: readonly Nod
       if (kind === 'peer.back') standsFor.set(id, absence.id)
     return absence
   })
+  const pauses = Map.groupBy(
+    absences.filter(({ facts }) => facts.how === 'paused'),
+    subjectOf,
+  )
+  const alarms = new Map<EventId | null, EventId>()
+  for (const event of events) {
+    const pause = pauses.get(subjectOf(event))?.findLast(each => isFalseAlarm(event, each))?.id
+    const id = event.kind === 'disk.recovered' ? alarms.get(event.cause) : pause
+    if (id === undefined) continue
+    alarms.set(event.id, id)
+    standsFor.set(event.id, id)
+  }
   return { absences, standsFor, explains }
+}
+
+/** A node remembers a slow write for ten seconds. */
+const alarmWithinMs = 10_000 + slackMs
+
+/** A write that was under way when the process stood still seems to have taken the whole pause. */
+function isFalseAlarm(event: ClusterEvent, { time, facts, cost }: Absence): boolean {
+  if (event.kind !== 'disk.slow' && event.kind !== 'disk.reported') return false
+  const { waitMs } = event.facts
+  const isNear = event.time >= time && event.time < (facts.backTime ?? 0) + alarmWithinMs
+  return isNear && waitMs !== null && waitMs < (cost.pauseMs ?? 0) + slackMs
 }
 
 /** Fencings and elections have effects, and so stay events of their own. */
@@ -101,18 +128,35 @@ const returnKinds = new Set([
   'broker.unregistered',
 ])
 
-function draftsOf(events: readonly ClusterEvent[]): Draft[] {
+function draftsOf(events: readonly ClusterEvent[], nowMs: number): Draft[] {
   const drafts: Draft[] = []
   const latest = new Map<NodeId, Draft>()
   for (const event of events) {
     const node = absenteeOf(event)
     if (node === null) {
+      if (event.kind === 'node.started')
+        for (const each of latest.values()) endIfUnwitnessed(each, event)
       const draft = returnKinds.has(event.kind) ? latest.get(subjectOf(event)) : undefined
-      if (draft !== undefined) noteReturn(draft, event)
+      if (draft !== undefined && mayEnd(draft, event)) noteReturn(draft, event)
+      else if (isUnnoticedRestart(event)) {
+        // The node was back before any other had missed it.
+        const [id, { time }] = [subjectOf(event), event]
+        const own = {
+          node: id,
+          startMs: time,
+          endMs: time,
+          signs: [event],
+          ownView: [],
+          returns: [event],
+        }
+        latest.set(id, own)
+        drafts.push(own)
+      }
       continue
     }
     const startMs = event.time - (event.kind === 'node.paused' ? (event.cost.pauseMs ?? 0) : 0)
     let draft = latest.get(node)
+    if (draft !== undefined) endIfBrief(draft, event.time)
     if (draft === undefined || !belongsTo(draft, event, startMs)) {
       draft = { node, startMs, endMs: null, signs: [], ownView: [], returns: [] }
       latest.set(node, draft)
@@ -123,12 +167,23 @@ function draftsOf(events: readonly ClusterEvent[]): Draft[] {
     draft.startMs = event.kind === 'node.paused' ? startMs : Math.min(draft.startMs, startMs)
     if (event.kind === 'node.paused') draft.endMs = event.time
   }
+  for (const draft of latest.values()) endIfBrief(draft, nowMs)
   // A node that is not started yet when its cluster is founded has not gone away.
   return drafts.filter(
     ({ signs, returns }) =>
       signs.some(({ kind }) => kind !== 'peer.unreachable') ||
       !returns.some(each => each.kind === 'broker.registered' && each.facts.previous === 'none'),
   )
+}
+
+/** A node that stays away loses its links and its session within this time. */
+const confirmedWithinMs = 30_000
+
+/** A leader of the quorum is replaced after two seconds of silence. Nothing tells of its return if that was all. */
+function endIfBrief(draft: Draft, nowMs: number): void {
+  const lastMs = draft.signs.at(-1)?.time ?? nowMs
+  const isOnlyElection = draft.signs.every(each => isOfLinks(each) && !isOfPeer(each))
+  if (isOnlyElection && nowMs - lastMs > confirmedWithinMs) draft.endMs ??= lastMs
 }
 
 function belongsTo({ endMs, signs }: Draft, sign: ClusterEvent, startMs: number): boolean {
@@ -139,12 +194,36 @@ function belongsTo({ endMs, signs }: Draft, sign: ClusterEvent, startMs: number)
   return !isOwn && startMs < endMs + slackMs && signs.at(-1)?.kind === 'node.paused'
 }
 
+const isUnnoticedRestart = (event: ClusterEvent): boolean =>
+  event.kind === 'broker.registered' && ['unclean', 'newDisk'].includes(event.facts.previous)
+
+/** A node may recover its logs for this long between its start and its registration. */
+const returnsWithinMs = 3_600_000
+
+/** Says whether an event is a step of the node's return from this absence, and not from a later one. */
+function mayEnd({ endMs, signs, returns }: Draft, { kind, time }: ClusterEvent): boolean {
+  if (kind !== 'peer.back' && returns.some(each => each.kind === kind)) return false
+  if (endMs === null) return true
+  if (kind === 'peer.back' || kind === 'broker.unfenced') return time - endMs < returnsWithinMs
+  const isRestart = returns.some(
+    each => each.kind === 'node.started' || each.kind === 'broker.registered',
+  )
+  const hasRunOn =
+    signs.some(each => each.kind === 'node.paused') ||
+    returns.some(each => each.kind === 'broker.unfenced')
+  return !hasRunOn && time - endMs < (isRestart ? returnsWithinMs : confirmedWithinMs)
+}
+
+/** Only the process that has missed a peer tells of its return. The next one misses it anew if it is still away. */
+function endIfUnwitnessed(draft: Draft, start: ClusterEvent): void {
+  if (draft.signs.every(each => isOfPeer(each) && each.node === start.node))
+    draft.endMs ??= start.time
+}
+
 function noteReturn(draft: Draft, event: ClusterEvent): void {
-  if (event.kind !== 'peer.back' && draft.returns.some(({ kind }) => kind === event.kind)) return
   draft.returns.push(event)
   // A link can come back while the node is still fenced, or is shutting down.
-  const needsMore = event.kind === 'peer.back' && draft.signs.some(each => !isOfPeer(each))
-  if (!needsMore || draft.signs.every(isOfLinks)) draft.endMs ??= event.time
+  if (event.kind !== 'peer.back' || draft.signs.every(isOfLinks)) draft.endMs ??= event.time
 }
 
 const isOfPeer = ({ kind }: ClusterEvent): boolean => kind.startsWith('peer.')
@@ -236,6 +315,8 @@ function mannerOf(sign: ClusterEvent): 'shutDown' | 'killed' | 'silent' | null {
     case 'node.stopped':
     case 'broker.stopping':
       return 'shutDown'
+    case 'broker.registered':
+      return 'killed'
     case 'peer.gone':
       return sign.facts.isRefused ? 'killed' : null
     case 'peer.unreachable':

@@ -44,6 +44,7 @@ const ofProcess: ReadonlySet<ConditionKind> = new Set([
 /** Another node takes these over from one that is away. */
 const ofLeader: ReadonlySet<ConditionKind> = new Set(['refused', 'stalled', 'hanging'])
 
+const slowReportHoldsMs = 30_000
 const reportedKinds = { low: 'diskLow', full: 'diskFull', slow: 'diskSlow' } as const
 
 type Topics = readonly TopicPartitions[] | undefined
@@ -105,8 +106,14 @@ export class Conditions {
         return this.#begin('diskFull', node, event)
       case 'disk.slow':
         return this.#begin('diskSlow', node, event)
-      case 'disk.reported':
-        return this.#begin(reportedKinds[event.facts.state], node, event)
+      case 'disk.reported': {
+        const kind = reportedKinds[event.facts.state]
+        if (kind !== 'diskSlow') return this.#begin(kind, node, event)
+        // The controller does not hear when a disk is fast again.
+        const endMs = event.time + slowReportHoldsMs
+        this.all.push({ kind, node, event, latest: event, endMs, endedBy: null })
+        return
+      }
       case 'disk.freed':
         this.#end('diskFull', node, event)
         return this.#end('diskLow', node, event)

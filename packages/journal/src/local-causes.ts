@@ -5,6 +5,7 @@
 import type {
   About,
   ClusterEvent,
+  ConfigChangeFacts,
   EventId,
   EventKind,
   NewEvent,
@@ -126,7 +127,18 @@ function retentionChangeOf(about: About, past: Past): Cause {
   const change = past.find('metadata', each =>
     changesSetting(each, about, /retention\.(ms|bytes)$/),
   )
-  return past.time - (change?.time ?? 0) < retentionChangeMs ? probable(change) : null
+  const isRecent = past.time - (change?.time ?? 0) < retentionChangeMs
+  return isRecent &&
+    change?.kind === 'config.changed' &&
+    change.facts.changes?.some(shortensRetention)
+    ? probable(change)
+    : null
+}
+
+/** The event does not have the default, so a limit that replaces it, or that it replaces, counts as a shorter one. */
+function shortensRetention({ key, from, to }: ConfigChangeFacts): boolean {
+  if (!/retention\.(ms|bytes)$/.test(key) || Number(to) < 0) return false
+  return from === null || to === null || Number(from) < 0 || Number(to) < Number(from)
 }
 
 const changesSetting = (event: ClusterEvent, about: About, key: RegExp): boolean =>

@@ -10,6 +10,8 @@ export type { StoryEvent } from './absences.ts'
 export interface StoryOptions {
   /** The nodes whose processes are known to be stopped by a signal now. */
   readonly paused?: readonly NodeId[]
+  /** The events were read at this time. The default is the time of the last one. */
+  readonly nowMs?: number
   /** The story ends before this time. Later events only help to understand the earlier ones. */
   readonly untilMs?: number
 }
@@ -23,11 +25,15 @@ export class Story {
 
   constructor(
     told: Iterable<ClusterEvent>,
-    { paused = [], untilMs = Infinity }: StoryOptions = {},
+    { paused = [], nowMs, untilMs = Infinity }: StoryOptions = {},
   ) {
     const ordered = merged(told)
-    const { absences, explains, ...folded } = absencesOf(ordered, paused)
-    const standsFor = new Map([...folded.standsFor, ...doubles(ordered)])
+    const { absences, explains, ...folded } = absencesOf(
+      ordered,
+      paused,
+      nowMs ?? ordered.at(-1)?.time ?? 0,
+    )
+    const standsFor = new Map([...doubles(ordered), ...folded.standsFor])
     const events = withAbsences(ordered, absences, standsFor).flatMap(each => until(each, untilMs))
     const byId = new Map(ordered.map(event => [event.id, event]))
     const ids = new Set(events.map(({ id }) => id))
@@ -89,23 +95,29 @@ function until(event: StoryEvent, untilMs: number): StoryEvent[] {
 /** A broker reports its disk to the controller within a few heartbeats. */
 const reportedWithinMs = 30_000
 
-/** Finds the events that another one tells better: a rebalance's beginning, and the controller's note of a disk. */
+/** Finds what another event tells better: a rebalance's beginning, a new topic's settings, the controller's note of a disk. */
 function doubles(events: readonly ClusterEvent[]): Map<EventId, EventId> {
   const better = new Map<EventId, EventId>()
   const begun = new Set<EventId>()
   const own = Map.groupBy(
-    events.filter(({ kind }) => ['disk.low', 'disk.full', 'disk.slow'].includes(kind)),
-    event => `${event.kind} ${subjectOf(event)}`,
+    events.filter(({ kind }) => kind.startsWith('disk.') || kind === 'node.started'),
+    subjectOf,
   )
   for (const event of events) {
-    if (event.kind === 'group.rebalancing') begun.add(event.id)
-    if (event.kind === 'group.rebalanced' && event.cause !== null && begun.has(event.cause))
-      better.set(event.cause, event.id)
+    const { id, kind, cause } = event
+    if (kind === 'group.rebalancing' || kind === 'topic.created') begun.add(id)
+    if (cause !== null && begun.has(cause)) {
+      if (kind === 'group.rebalanced') better.set(cause, id)
+      if (kind === 'config.changed') better.set(id, cause)
+    }
     if (event.kind !== 'disk.reported') continue
-    const told = own
-      .get(`disk.${event.facts.state} ${subjectOf(event)}`)
-      ?.findLast(({ time }) => time <= event.time + 1000)
-    if (told !== undefined && event.time - (told.lastTime ?? told.time) < reportedWithinMs)
+    const past = (own.get(subjectOf(event)) ?? []).filter(({ time }) => time <= event.time + 1000)
+    const told = past.findLast(each => each.kind === `disk.${event.facts.state}`)
+    if (told === undefined) continue
+    // The controller hears of a slow disk again and again while it lasts.
+    const lasts =
+      past.findLast(each => /^(disk\.(slow|recovered)|node\.started)$/.test(each.kind)) === told
+    if (lasts || event.time - (told.lastTime ?? told.time) < reportedWithinMs)
       better.set(event.id, told.id)
   }
   return better

@@ -1,6 +1,8 @@
 /** The first sentence: what clients feel, then why, then what is safe, and what ends it. */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
-import { findingsOf, riskOf, type Finding, type Rule } from './findings.ts'
+import { offsetOf } from './file-format.ts'
+import { findingsOf } from './findings.ts'
+import { riskOf, type Finding, type Rule } from './findings/finding.ts'
 import { stepOf, summed, type Step } from './incidents.ts'
 import { Remedies, type Remedy, type Setting } from './remedies.ts'
 import { tellingOf, type Severity } from './sentences.ts'
@@ -58,13 +60,13 @@ export function lastVerdictOf(
 ): Verdict {
   const lastMs = events.reduce((last, { time, lastTime }) => Math.max(last, lastTime ?? time), 0)
   const whole = new Story(events, { paused })
-  const untilMs = finalStopOf(whole, lastMs)
+  const untilMs = finalStopOf(events, whole, lastMs)
   const story = untilMs === null ? whole : new Story(events, { paused, untilMs })
   return judge(situationOfEvents(story, untilMs ?? lastMs), setting)
 }
 
 /** Returns when the last nodes began to stop together; null if the events end without that. */
-function finalStopOf(story: Story, lastMs: number): number | null {
+function finalStopOf(events: readonly ClusterEvent[], story: Story, lastMs: number): number | null {
   const absences = openOf(story, 'away').flatMap(({ event }) =>
     event.kind === 'node.away' ? [event] : [],
   )
@@ -72,10 +74,7 @@ function finalStopOf(story: Story, lastMs: number): number | null {
     story.events.filter(({ kind }) => kind === 'broker.fenced').map(({ cause }) => cause),
   )
   const away = new Set(absences.map(({ about }) => about.nodes?.[0]))
-  const isAllAway =
-    story.events.findLast(
-      each => each.kind !== 'node.away' && !away.has(each.node) && each.time > lastMs - stopSpanMs,
-    ) === undefined
+  const isAllAway = events.every(({ id, node }) => offsetOf(id) !== null || away.has(node))
   const stops = absences.filter(({ facts }) => facts.how === 'shutDown').map(({ time }) => time)
   const endMs = isAllAway && stops.length > 0 ? Math.max(...stops) : lastMs
   // Nodes that are killed together see each other go, and no quorum is left to fence them.
@@ -151,12 +150,14 @@ function well(situation: Situation): Verdict {
   const isAllKnown =
     view?.quorum != null && view.topics.every(({ minInSync }) => minInSync !== null)
   const spare = count > 1 && risk === null && isAllKnown ? ' Any one node may fail.' : ''
+  const live =
+    view?.isPartial === true ? 'Nothing that you may see is wrong.' : `All is well.${spare}`
   const total = (view?.topics ?? []).reduce((sum, { partitions }) => sum + partitions.length, 0)
   return {
     rule: 'well',
     severity: 'good',
     label: 'All is well',
-    sentence: view === null ? 'The journal shows nothing that was wrong.' : `All is well.${spare}`,
+    sentence: view === null ? 'The journal shows nothing that was wrong.' : live,
     why:
       total === 0
         ? null

@@ -40,6 +40,8 @@ export interface ClusterView {
   readonly nowMs: number
   /** The node through which all others are asked, as by its page. */
   readonly via: NodeId | null
+  /** The reader may not describe the cluster, and so sees neither its quorum nor its nodes' events. */
+  readonly isPartial: boolean
   readonly nodes: readonly NodeView[]
   /** This is null if the cluster does not describe its quorum to the reader. */
   readonly quorum: { readonly voters: readonly NodeId[]; readonly hasLeader: boolean } | null

@@ -28,7 +28,7 @@ test('a fault is the first cause of what the nodes tell', () => {
     ...frame,
     events: [
       event('chaos.1', 5000, 'fault.injected', { nodes: [2] }, { tool: 'chaos', action: 'kill' }),
-      event('m9.1', 5002, 'peer.gone', { nodes: [2] }, { wasSilent: false }),
+      event('m9.1', 5002, 'peer.gone', { nodes: [2] }, { isRefused: true }),
     ],
   })
   expect(page).toMatch(/--depth:0">.*The chaos run killed node 2.*\n.*--depth:1">.*Node 2 stopped/)

@@ -51,6 +51,7 @@ function away(event: EventOfKind<'node.away'>): Told {
           pauseMs === undefined
             ? `${node(event)} is paused`
             : `${node(event)} stood still for ${duration(pauseMs)}`,
+        severity: seenBy.length === 0 && backTime !== null ? 'warn' : 'bad',
         rule: 'Its process did not run, as after SIGSTOP, in a suspended machine or while it swaps.',
       }
     case 'cutOff':
@@ -63,7 +64,7 @@ function away(event: EventOfKind<'node.away'>): Told {
       return {
         ...common,
         sentence: `${node(event)} went silent`,
-        rule: 'Its links stayed open and carried nothing: it hangs, or its machine or network is gone.',
+        rule: 'It neither answers nor refuses: it hangs, or its machine, its container or its network is gone.',
       }
   }
 }

@@ -1,0 +1,83 @@
+/** What the rules of a verdict have in common. */
+import type { NodeId, TopicPartitions } from '@trimaran/common'
+import { overlap } from '../causes.ts'
+import type { Condition, ConditionKind } from '../conditions.ts'
+import type { Remedies, Remedy } from '../remedies.ts'
+import type { StoryEvent } from '../story.ts'
+import { openOf, partitionsWhere, type Situation } from '../view.ts'
+import { capital, nodes, partitionsThat } from '../words.ts'
+
+export type Rule =
+  | 'cutOff'
+  | 'recordsLost'
+  | 'noQuorum'
+  | 'offline'
+  | 'writesRefused'
+  | 'unanswered'
+  | 'diskFull'
+  | 'hanging'
+  | 'stuck'
+  | 'soonFull'
+  | 'slowDisk'
+  | 'retention'
+  | 'fragile'
+  | 'warning'
+
+export interface Finding {
+  readonly rule: Rule
+  readonly severity: 'warn' | 'bad'
+  /** Two or three words for the bar. */
+  readonly label: string
+  readonly sentence: string
+  /** The events that show it. Their causes say why. */
+  readonly symptoms: readonly StoryEvent[]
+  /** What can be said of the reason if no event tells it. */
+  readonly why?: string | null
+  /** What else clients feel, or what is at stake. */
+  readonly note?: string | null
+  readonly remedies: readonly Remedy[]
+}
+
+export type Find = (situation: Situation, remedies: Remedies) => Finding | null
+
+export const eventsOf = (conditions: readonly Condition[]): StoryEvent[] =>
+  conditions.map(({ event }) => event)
+
+export const ofNodes = (
+  { story }: Situation,
+  kind: ConditionKind,
+  ids: readonly NodeId[],
+): StoryEvent[] => eventsOf(openOf(story, kind).filter(({ node }) => ids.includes(node)))
+
+export const ofPartitions = (
+  { story }: Situation,
+  kind: ConditionKind,
+  topics: readonly TopicPartitions[],
+): StoryEvent[] => eventsOf(openOf(story, kind)).filter(({ about }) => overlap(about, { topics }))
+
+export const are = (ids: readonly NodeId[], one: string, many: string): string =>
+  `${capital(nodes(ids))} ${ids.length === 1 ? one : many}`
+
+export const missing = ({ away }: Situation): string | null =>
+  away.length === 0 ? null : `${are(away, 'is', 'are')} down or out of reach.`
+
+export const shortText = ({ short }: Situation): string | null =>
+  short.length === 0 ? null : `${partitionsThat(short, 'lacks', 'lack')} a replica in sync.`
+
+/** Says what the failure of one more node can stop; null if nothing, or if that is not known. */
+export function riskOf({ view, voters, away, lacksQuorum }: Situation): string | null {
+  if (lacksQuorum) return null
+  const left = voters.filter(id => !away.includes(id)).length
+  if (voters.length > 0 && (left - 1) * 2 <= voters.length)
+    return `If ${away.length === 0 ? 'a' : 'one more'} voter stops, the quorum is lost.`
+  const tight =
+    view &&
+    partitionsWhere(view, ({ leader, isr, replicas, isBelowMinimum }, { minInSync }) => {
+      return (
+        leader >= 0 && !isBelowMinimum && isr.length <= Math.min(minInSync ?? 1, replicas.length)
+      )
+    })
+  return tight === null || tight.length === 0
+    ? null
+    : `${partitionsThat(tight, 'has', 'have')} no replica to spare.`
+}

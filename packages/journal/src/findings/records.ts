@@ -1,0 +1,163 @@
+/** The rules for records that are lost, or that consumers do not get. */
+import { summed } from '../incidents.ts'
+import type { StoryEvent } from '../story.ts'
+import { openOf } from '../view.ts'
+import { counted, duration, named, partitions, roughly, someOf, topicNames } from '../words.ts'
+import { type Find, eventsOf } from './finding.ts'
+
+/** A loss is over at once, and stays the verdict for this long. */
+const lossToldMs = 3_600_000
+const isLoss = (event: StoryEvent): boolean =>
+  event.kind === 'records.lost' ||
+  event.kind === 'replica.salvaged' ||
+  (event.cost.lostRecords ?? 0) > 0
+
+export const recordsLost: Find = (situation, remedies) => {
+  const losses = situation.story.events.filter(
+    each =>
+      isLoss(each) && each.kind !== 'segments.deleted' && situation.nowMs - each.time < lossToldMs,
+  )
+  if (losses.length === 0) return null
+  // Each replica of a partition cuts the same records.
+  const counts = Map.groupBy(losses, ({ about }) => JSON.stringify(about.topics))
+  const count = [...counts.values()].reduce(
+    (sum, same) => sum + Math.max(...same.map(({ cost }) => cost.lostRecords ?? 0)),
+    0,
+  )
+  const reasons = new Set(
+    losses.map(each => (each.kind === 'records.lost' ? each.facts.reason : each.kind)),
+  )
+  const isUnclean = reasons.has('uncleanElection')
+  const how = isUnclean ? ' in an unclean election' : reasons.has('diskLost') ? ' with a disk' : ''
+  const where = partitions(summed(losses).about.topics)
+  const text = 'A replica that had them sets them aside when it is back. Restore them from there.'
+  return {
+    rule: 'recordsLost',
+    severity: 'bad',
+    label: 'Records lost',
+    sentence:
+      count > 0
+        ? `${where} lost ${counted(count, 'committed record')}${how}.`
+        : `${where} may have lost committed records${how}.`,
+    symptoms: losses.toReversed(),
+    remedies: [
+      ...(isUnclean && count === 0 ? situation.away.flatMap(node => remedies.forAway(node)) : []),
+      ...(isUnclean || reasons.has('log.truncated')
+        ? [
+            {
+              text,
+              command:
+                remedies.local('strays', 'restore') ??
+                remedies.client('strays restore', 'DATA_DIRECTORY'),
+            },
+          ]
+        : []),
+    ],
+  }
+}
+
+export const hanging: Find = ({ story, nowMs }, remedies) => {
+  const symptoms = eventsOf(openOf(story, 'hanging'))
+  const [first] = symptoms
+  if (first?.kind !== 'transaction.hanging') return null
+  const { topics = [] } = summed(symptoms).about
+  const [topic] = first.about.topics ?? []
+  const name = topic?.name ?? ''
+  const forMs = nowMs - first.time + first.facts.openMs
+  const { transactionalId } = first.about
+  const place = [
+    '--topic',
+    name,
+    '--partition',
+    topic?.partitions?.[0]?.[0] ?? 0,
+    '--start-offset',
+    first.facts.firstOffset,
+  ]
+  return {
+    rule: 'hanging',
+    severity: 'warn',
+    label: 'Open transaction',
+    sentence: `An open transaction has held back ${partitions(topics)} for ${roughly(forMs)}.`,
+    symptoms,
+    note: 'Consumers with read_committed get nothing that came after its first record.',
+    remedies: [
+      {
+        text: 'See whose it is. If it has an id, abort that id, or wait for its timeout.',
+        command: remedies.client('transactions list', null, '--topic', name),
+      },
+      transactionalId === undefined
+        ? {
+            text: 'If it has none, no coordinator will end it. Abort it in its partition, which drops its records.',
+            command: remedies.client('transactions abort', null, ...place),
+          }
+        : {
+            text: 'Abort it, which drops its records.',
+            command: remedies.client('transactions abort', transactionalId),
+          },
+    ],
+  }
+}
+
+export const stuck: Find = ({ story, nowMs }, remedies) => {
+  const stalls = openOf(story, 'stalled')
+  const first = stalls[0]?.event
+  if (first?.kind !== 'group.stalled') return null
+  const groups = [...new Set(stalls.map(({ event }) => event.about.group ?? ''))]
+  const [group = ''] = groups
+  const names = someOf(
+    groups.map(each => named(each)),
+    2,
+  )
+  const forMs = nowMs - first.time + first.facts.idleMs
+  return {
+    rule: 'stuck',
+    severity: 'warn',
+    label: 'Group stuck',
+    sentence:
+      groups.length === 1
+        ? `Group ${names} has not moved on ${topicNames(summed(eventsOf(stalls)).about.topics)} for ${roughly(forMs)}.`
+        : `Groups ${names} do not move.`,
+    symptoms: eventsOf(stalls),
+    why: `${groups.length === 1 ? 'It' : `Group ${named(group)}`} has ${counted(first.facts.members, 'member')} and commits nothing new, while at least ${counted(first.facts.lag, 'record')} ${first.facts.lag === 1 ? 'waits' : 'wait'}.`,
+    remedies: [
+      {
+        text: 'Find the consumer and its offset. It may hang, or fail on one record again and again.',
+        command: remedies.client('groups describe', group),
+      },
+    ],
+  }
+}
+
+/** Most such changes are meant, so they are the verdict only while one could still regret them. */
+const changeToldMs = 900_000
+
+export const retention: Find = ({ story, nowMs }, remedies) => {
+  const symptoms = story.events.filter(
+    each => each.kind === 'segments.deleted' && story.find(each.cause)?.kind === 'config.changed',
+  )
+  const change = story.find(symptoms.at(-1)?.cause ?? null)
+  if (change?.kind !== 'config.changed' || nowMs - change.time > changeToldMs) return null
+  const keys = new Set(change.facts.changes?.map(({ key }) => key))
+  const isTakenBack = story.events.some(
+    each =>
+      each.kind === 'config.changed' &&
+      each.time > change.time &&
+      JSON.stringify(each.about) === JSON.stringify(change.about) &&
+      each.facts.changes?.some(({ key }) => keys.has(key)),
+  )
+  if (isTakenBack) return null
+  const own = symptoms.filter(({ cause }) => cause === change.id)
+  const count = own.reduce(
+    (sum, each) => sum + (each.kind === 'segments.deleted' ? each.facts.records : 0),
+    0,
+  )
+  return {
+    rule: 'retention',
+    severity: 'warn',
+    label: 'Records removed',
+    sentence: `Retention has removed ${counted(count, 'record')} of ${topicNames(summed(own).about.topics)} since a change ${duration(nowMs - change.time)} ago.`,
+    symptoms: own,
+    note: 'They do not come back.',
+    remedies: remedies.forCause(change),
+  }
+}

@@ -1,0 +1,262 @@
+/** The rules for nodes that are away, and for partitions that do not serve. */
+import type { NodeId, TopicPartitions } from '@trimaran/common'
+import { overlap } from '../causes.ts'
+import type { Remedies, Remedy } from '../remedies.ts'
+import type { StoryEvent } from '../story.ts'
+import { openOf, partitionsWhere, type Situation } from '../view.ts'
+import {
+  ascending,
+  counted,
+  figure,
+  isInternal,
+  named,
+  nodes,
+  partitionCount,
+  partitionsThat,
+  roughly,
+  topicNames,
+} from '../words.ts'
+import {
+  type Find,
+  eventsOf,
+  ofNodes,
+  ofPartitions,
+  are,
+  missing,
+  shortText,
+  riskOf,
+} from './finding.ts'
+import { fullNodes, slowNodes, fullText } from './disks.ts'
+
+const replicasOf = ({ view }: Situation, topics: readonly TopicPartitions[]): Set<NodeId> => {
+  const names = new Set(topics.map(({ name }) => name))
+  const own = (view?.topics ?? []).filter(({ name }) => names.has(name))
+  return new Set(own.flatMap(each => each.partitions.flatMap(({ replicas }) => replicas)))
+}
+
+export const cutOff: Find = (situation, remedies) => {
+  const { view, story, lacksQuorum, nowMs } = situation
+  const via = view?.via ?? null
+  const others = (view?.nodes ?? []).filter(({ id }) => id !== via)
+  if (via === null || !lacksQuorum || others.length === 0 || others.some(each => each.answers))
+    return null
+  // A node that is known to have stopped explains the silence better.
+  const hows = eventsOf(openOf(story, 'away')).map(
+    each => each.kind === 'node.away' && each.facts.how,
+  )
+  if (hows.some(how => how !== 'silent' && how !== 'cutOff')) return null
+  const symptoms = ofNodes(situation, 'noQuorum', [via])
+  const age =
+    symptoms[0] === undefined ? 'may be old' : `is ${roughly(nowMs - symptoms[0].time)} old`
+  return {
+    rule: 'cutOff',
+    severity: 'bad',
+    label: 'Cut off',
+    sentence: `Node ${via} reaches no other node.`,
+    symptoms: [],
+    why: 'It is cut off, or all others have gone silent.',
+    note: `What it tells of the cluster ${age}.`,
+    remedies: [
+      {
+        text: `Ask another node, and look at the network of node ${via}.`,
+        command: remedies.local('why'),
+      },
+    ],
+  }
+}
+
+export const noQuorum: Find = (situation, remedies) => {
+  const { lacksQuorum, voters, away, view, story } = situation
+  if (!lacksQuorum) return null
+  const gone = voters.filter(id => away.includes(id))
+  const left = voters.length - gone.length
+  const stuck =
+    view && partitionCount(partitionsWhere(view, ({ isr }) => isr.some(id => away.includes(id))))
+  const writes = stuck ? `Writes with acks=all fail on ${counted(stuck, 'partition')}. ` : ''
+  const symptoms = ofNodes(situation, 'away', gone)
+  return {
+    rule: 'noQuorum',
+    severity: 'bad',
+    label: 'No quorum',
+    sentence:
+      left * 2 > voters.length
+        ? 'The quorum has no leader, although a majority of its voters runs.'
+        : `No leader can be elected: ${left} of ${counted(voters.length, 'voter')} ${left === 1 ? 'answers' : 'answer'}.`,
+    symptoms: [...eventsOf(openOf(story, 'noQuorum')), ...symptoms.toReversed()],
+    why: missing(situation),
+    note: `${writes}No leader, topic or setting can change.`,
+    remedies:
+      gone.length === 0
+        ? [
+            {
+              text: 'An election takes a few seconds. If this lasts, look at the network between the voters.',
+              command: null,
+            },
+          ]
+        : gone.flatMap(node => remedies.forAway(node)),
+  }
+}
+
+export const offline: Find = (situation, remedies) => {
+  const { offline: topics, away, view } = situation
+  if (topics.length === 0) return null
+  const symptoms = ofPartitions(situation, 'offline', topics)
+  const told = symptoms.flatMap(each =>
+    each.kind === 'partition.offline' ? each.facts.waitsFor : [],
+  )
+  const leaderless = (view?.topics ?? []).flatMap(each =>
+    each.partitions.filter(({ leader }) => leader < 0),
+  )
+  const holders = told.length > 0 ? told : leaderless.flatMap(({ replicas }) => replicas)
+  const awaited = ascending(holders).filter(id => away.includes(id))
+  const waits = partitionCount(topics) === 1 ? 'It waits' : 'They wait'
+  const [topic] = topics.filter(({ name }) => !isInternal(name))
+  const text = `${awaited.length === 0 ? 'See' : 'If that cannot be done, see'} which copies are left, and what an unclean election would lose.`
+  return {
+    rule: 'offline',
+    severity: 'bad',
+    label: 'Partitions offline',
+    sentence: `${partitionsThat(topics, 'has', 'have')} no leader.${awaited.length === 0 ? '' : ` ${waits} for ${nodes(awaited)}.`}`,
+    symptoms,
+    why: missing(situation),
+    remedies: [
+      ...awaited.flatMap(node => remedies.forAway(node)),
+      {
+        text,
+        command: remedies.client(
+          'topics describe',
+          topics.length === 1 ? (topic?.name ?? null) : null,
+          '--unavailable-partitions',
+        ),
+      },
+    ],
+  }
+}
+
+function refusalText({ view }: Situation, topics: readonly TopicPartitions[]): string {
+  const count = partitionCount(topics)
+  const users = topics.filter(({ name }) => !isInternal(name))
+  const [only] = topics
+  if (only === undefined || topics.length > 1) {
+    const names = topicNames(users.length > 0 ? users : topics, 2)
+    return `${counted(count, 'partition')} refuse writes, ${users.length < topics.length && users.length > 0 ? 'among them those of' : 'in'} ${names}.`
+  }
+  const all = view?.topics.find(({ name }) => name === only.name)?.partitions.length
+  if (all === undefined) return `${partitionsThat(topics, 'refuses', 'refuse')} writes.`
+  const share = count === all ? '' : ` on ${figure(count)} of its ${counted(all, 'partition')}`
+  return `${named(only.name)} refuses writes${share}.`
+}
+
+export const writesRefused: Find = (situation, remedies) => {
+  const { refusing, story, behind, view } = situation
+  if (refusing.length === 0) return null
+  const refusals = ofPartitions(situation, 'refused', refusing)
+  const full = fullNodes(situation)
+  const symptoms =
+    refusals.length > 0
+      ? refusals
+      : [...tippedBy(situation), ...ofNodes(situation, 'diskFull', full)]
+  const changes = symptoms
+    .flatMap(({ id }) => story.chainOf(id))
+    .filter(({ kind }) => kind === 'config.changed')
+  const holders = replicasOf(situation, refusing)
+  const isHolder = (id: NodeId): boolean => view === null || holders.has(id)
+  return {
+    rule: 'writesRefused',
+    severity: 'bad',
+    label: 'Writes refused',
+    sentence: refusalText(situation, refusing),
+    symptoms,
+    why:
+      missing(situation) ??
+      (full.length > 0
+        ? fullText(full)
+        : 'Fewer replicas are in sync than min.insync.replicas asks for.'),
+    remedies: [
+      ...changes.slice(0, 1).flatMap(change => remedies.forCause(change)),
+      ...ascending([...behind, ...full])
+        .filter(isHolder)
+        .flatMap(node => forBehind(situation, remedies, node)),
+    ],
+  }
+}
+
+/** Returns what has brought partitions below their minimum, if no producer has met that yet. */
+function tippedBy(situation: Situation): StoryEvent[] {
+  const shrinks = ofPartitions(situation, 'outOfSync', situation.refusing).toReversed()
+  const change = situation.story.events.findLast(
+    each =>
+      each.kind === 'config.changed' &&
+      each.time > (shrinks[0]?.time ?? Infinity) &&
+      each.facts.changes?.some(({ key }) => key === 'min.insync.replicas') === true &&
+      (each.facts.resource !== 'topic' || overlap(each.about, { topics: situation.refusing })),
+  )
+  return change === undefined ? shrinks : [change, ...shrinks]
+}
+
+function forBehind(situation: Situation, remedies: Remedies, node: NodeId): Remedy[] {
+  if (situation.away.includes(node)) return remedies.forAway(node)
+  if (fullNodes(situation).includes(node)) return remedies.forFullDisk(node)
+  if (slowNodes(situation).includes(node)) return remedies.forSlowDisk(node)
+  if (situation.view === null) return []
+  const command = remedies.client('topics describe', null, '--under-replicated-partitions')
+  return [{ text: `Node ${node} joins again by itself when it has caught up.`, command }]
+}
+
+export const unanswered: Find = situation => {
+  const { view, away } = situation
+  const ids = (view?.nodes ?? [])
+    .filter(({ id, answers }) => answers === false && !away.includes(id))
+    .map(({ id }) => id)
+  if (view === null || ids.length === 0) return null
+  const led = partitionCount(partitionsWhere(view, ({ leader }) => ids.includes(leader)))
+  return {
+    rule: 'unanswered',
+    severity: 'warn',
+    label: 'No answer',
+    sentence: `${are(ids, 'does', 'do')} not answer${led === 0 ? '' : `, and ${ids.length === 1 ? 'leads' : 'lead'} ${counted(led, 'partition')}`}.`,
+    symptoms: ofNodes(situation, 'away', ids),
+    why: 'The cluster has not fenced it: it has just gone, is overloaded, or cannot be reached from here.',
+    remedies: [
+      {
+        text: 'Ask again in ten seconds. If the cluster has a quorum, a node that is gone is fenced by then.',
+        command: null,
+      },
+    ],
+  }
+}
+
+export const fragile: Find = (situation, remedies) => {
+  const { away, short, behind, view } = situation
+  const ids = ascending([...away, ...behind])
+  if (ids.length === 0) return null
+  const state =
+    away.length > 0 ? `${are(away, 'is', 'are')} away.` : `${are(behind, 'is', 'are')} not in sync.`
+  const risk = riskOf(situation)
+  return {
+    rule: 'fragile',
+    severity: 'warn',
+    label: risk === null ? 'Degraded' : 'No spare',
+    sentence:
+      view === null
+        ? `${state.slice(0, -1)}${away.length > 0 && short.length > 0 ? `, and ${shortText(situation)}` : '.'}`
+        : `Everything works, but ${risk === null ? `${state.charAt(0).toLowerCase()}${state.slice(1)}` : 'no further node may fail.'}`,
+    symptoms: [...ofNodes(situation, 'outOfSync', ids), ...ofNodes(situation, 'away', away)],
+    why: view === null || risk === null ? null : (missing(situation) ?? state),
+    remedies: ids.flatMap(node => forBehind(situation, remedies, node)),
+  }
+}
+
+export const warning: Find = ({ view }) => {
+  const node = view?.nodes.find(({ warnings, hasFullDisk }) => warnings.length > 0 && !hasFullDisk)
+  if (node === undefined) return null
+  return {
+    rule: 'warning',
+    severity: 'warn',
+    label: 'Warning',
+    sentence: `Node ${node.id} has a warning.`,
+    symptoms: [],
+    why: named(node.warnings.join(' '), 1000),
+    remedies: [],
+  }
+}
