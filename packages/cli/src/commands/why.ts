@@ -167,7 +167,7 @@ function linesOf(reading: Reading, question: Question, sources: Sources): string
     stateLines(reading, about),
     shown.length === 0 && reading.tellers.length > 0 ? paragraph(none, 'faint') : trees,
     remedyLines([...verdict.remedies, ...(isStopped ? [start] : [])]),
-    paragraph(notesOf(reading, question, leftCount).join(' '), 'faint'),
+    notesOf(reading, question, leftCount).flatMap(note => paragraph(note, 'faint')),
   )
 }
 
@@ -201,7 +201,9 @@ function notesOf(
     ...(leftCount > 0 ? [`--since shows ${counted(leftCount, 'earlier incident')}.`] : []),
     ...(isCut && sinceMs !== undefined ? ['The oldest events were not read.'] : []),
     ...(silent.length > 0
-      ? [`Told by ${nodes(tellers)}; the journal of ${nodes(silent)} could not be read.`]
+      ? [
+          `Told by ${nodes(tellers)}; the ${silent.length === 1 ? 'journal' : 'journals'} of ${nodes(silent)} could not be read.`,
+        ]
       : []),
   ]
 }

@@ -44,7 +44,8 @@ export function verdictLines({
   atMs,
   others,
 }: Verdict): string[] {
-  const since = sinceMs === null ? '' : ` Since ${clock(sinceMs)}, for ${duration(atMs - sinceMs)}.`
+  const since =
+    sinceMs === null ? '' : ` It has lasted ${duration(atMs - sinceMs)}, since ${clock(sinceMs)}.`
   return [
     ...paragraph(sentence, severity).map(bold),
     ...paragraph([why, safe, risk].filter(each => each !== null).join(' ') + since).map(each =>

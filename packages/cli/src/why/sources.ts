@@ -1,7 +1,7 @@
 /** Where `trimaran why` gets its story: from the nodes that run, and from the files of those that do not. */
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { ClientError, RetriableError, type ClusterClient } from '@trimaran/client'
+import { ClientError, ConnectionError, RetriableError, type ClusterClient } from '@trimaran/client'
 import { composeDirectory } from '@trimaran/cluster/containers/compose-file'
 import { settingsInFile } from '@trimaran/cluster/processes/node-config'
 import {
@@ -108,6 +108,7 @@ export class Sources {
     } catch (error) {
       const isUnserved =
         error instanceof RetriableError ||
+        error instanceof ConnectionError ||
         (error instanceof ClientError && error.problem.kind === 'unreachable')
       if (!isUnserved || this.directory === null) throw error
       return this.#readFiles()
