@@ -169,6 +169,13 @@ export const stages: readonly Stage[] = [
     files: ['test-cluster/console/*'],
     triesTwice: true,
   },
+  {
+    tier: 'ci',
+    name: 'incidents',
+    about: 'twelve incidents, and what `trimaran why` and the page say of them',
+    files: ['test-cluster/incidents/*'],
+    triesTwice: true,
+  },
   { tier: 'ci', name: 'chaos', about: 'processes under every fault', files: [everyFault] },
   {
     tier: 'ci',

@@ -1,0 +1,125 @@
+/** The incidents that need real processes and disks, in a cluster of `cluster up`. */
+import { ClusterClient } from '@trimaran/client'
+import { createTopics } from '@trimaran/admin/topics'
+import { postToNode } from '@trimaran/cluster/processes/node-control'
+import { waitUntilGone } from '@trimaran/cluster/processes/processes'
+import { requireNode, writeState } from '@trimaran/cluster/processes/state'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { command } from '../../packages/cli/test/support/in-process-cli.ts'
+import { CliCluster } from '../support/cli-cluster.ts'
+import { expectTold, write } from './telling.ts'
+
+vi.setConfig({ testTimeout: 90_000 })
+
+const port = 12_600
+
+/** The node that is returned as `victim` leads `orders-0`, and is not the controller. */
+async function up(settings = {}) {
+  const cluster = new CliCluster({ port, settings: { 'test.faults': 'true', ...settings } })
+  onTestFinished(() => cluster.destroy())
+  const nodes = cluster.nodeIds.map(id => ({
+    id,
+    port: port + id - 1,
+    nodePort: port + 10 + id,
+    httpPort: port + 20 + id,
+  }))
+  writeState(cluster.directory, { ...cluster.state, nodes })
+  await cluster.launch()
+  const { directory, bootstrapServers } = cluster
+  const client = new ClusterClient({ bootstrapServers })
+  onTestFinished(() => client.close())
+  const controller = await cluster.controllerId()
+  const [victim, other] = cluster.nodeIds.filter(id => id !== controller)
+  const assignments = [
+    { partitionIndex: 0, brokerIds: [victim, other, controller] },
+    { partitionIndex: 1, brokerIds: [other, controller, victim] },
+  ]
+  await createTopics(client, [
+    { name: 'orders', assignments },
+    {
+      name: 'clicks',
+      assignments: [{ partitionIndex: 0, brokerIds: [other, victim, controller] }],
+    },
+  ])
+  await cluster.whenHealed()
+  const words = ['--dir', directory]
+  const scene = {
+    words,
+    bootstrapServers,
+    directory,
+    stop: () => command(['cluster', 'down', ...words]),
+  }
+  const strike = (fault: string) =>
+    postToNode(requireNode(cluster.state, victim), `/faults/${fault}`)
+  return { cluster, client, victim, scene, strike }
+}
+
+test('a killed leader', async () => {
+  const { cluster, victim, scene } = await up()
+  process.kill(cluster.pid(victim), 'SIGKILL')
+  const ofFiles = await expectTold(scene, {
+    sentence: /^Everything works, but no further node may fail\.$/,
+    cause: new RegExp(`^Node ${victim} stopped without a shutdown$`),
+    effect: 'isr.shrunk',
+    remedy: new RegExp(`No committed record is lost.*trimaran cluster restart ${victim} --dir `),
+    inFiles: { sentence: new RegExp(`^Node ${victim} is away, and 3 partitions lack a replica`) },
+  })
+  expect(ofFiles).toContain(`orders-0 moved from node ${victim}`)
+})
+
+test('a paused node', async () => {
+  const { cluster, victim, scene } = await up({
+    'broker.session.timeout.ms': '2000',
+    'broker.heartbeat.interval.ms': '250',
+  })
+  process.kill(cluster.pid(victim), 'SIGSTOP')
+  const ofFiles = await expectTold(scene, {
+    sentence: /^Everything works, but no further node may fail\.$/,
+    cause: new RegExp(`^Node ${victim} is paused$`),
+    effect: 'isr.shrunk',
+    remedy: new RegExp(`trimaran cluster resume ${victim} --dir `),
+    // No other node can tell a pause from a lost machine.
+    onPage: { cause: new RegExp(`^Node ${victim} went silent$`) },
+    inFiles: {
+      sentence: new RegExp(`^Node ${victim} is (away|not in sync)`),
+      cause: new RegExp(`^Node ${victim} (is paused|stood still)`),
+    },
+  })
+  expect(ofFiles).toContain(`node ${victim} is fenced, because its heartbeats stay out`)
+})
+
+test('a full disk', async () => {
+  const { victim, scene, strike } = await up()
+  await strike('full-disk')
+  const ofFiles = await expectTold(scene, {
+    sentence: new RegExp(`^The disk of node ${victim} is full\\.$`),
+    cause: new RegExp(`^The disk of node ${victim} is full$`),
+    effect: 'isr.shrunk',
+    remedy: new RegExp(`Make room on the disk of node ${victim}`),
+  })
+  expect(ofFiles).toContain(`node ${victim} has no room for more records`)
+})
+
+test('a slow disk', async () => {
+  const { cluster, client, victim, scene, strike } = await up({
+    'replica.lag.time.max.ms': '1500',
+    'log.flush.interval.messages': '1',
+  })
+  await strike('slow-disk?ms=10000')
+  await write(client, 'clicks')
+  // All nodes lose their power at once, so that no journal has a last word.
+  const stop = async () => {
+    cluster.signalAll('SIGKILL')
+    await Promise.all(cluster.nodeIds.map(id => waitUntilGone(cluster.directory, id, 10_000)))
+  }
+  const ofFiles = await expectTold(
+    { ...scene, stop },
+    {
+      sentence: new RegExp(`^The disk of node ${victim} is slow\\.$`),
+      cause: new RegExp(`^The disk of node ${victim} is slow$`),
+      effect: 'isr.shrunk',
+      remedy: new RegExp(`Find what keeps the disk of node ${victim} busy`),
+    },
+  )
+  expect(ofFiles).toContain(`probably: node ${victim} falls behind`)
+})

@@ -1,0 +1,123 @@
+/** Asks the three tellers of an incident: `trimaran why`, the page, and the files of the stopped cluster. */
+import { appendFileSync } from 'node:fs'
+import type { ClusterClient } from '@trimaran/client'
+import { serveConsole } from '@trimaran/console/serve'
+import type { Verdict } from '@trimaran/journal/verdict'
+import { apis, encodeBatch } from '@trimaran/protocol'
+import { expect } from 'vitest'
+import { command } from '../../packages/cli/test/support/in-process-cli.ts'
+
+export interface Scene {
+  /** The words that name the running cluster to `trimaran why`. */
+  readonly words: readonly string[]
+  readonly bootstrapServers: string
+  readonly directory: string
+  /** A node's own page. Without it, one is served apart from the nodes, which starts faster. */
+  readonly consoleUrl?: string
+  readonly stop: () => Promise<unknown>
+}
+
+export interface Account {
+  readonly sentence: RegExp
+  /** The sentence of the first step. */
+  readonly cause: RegExp
+  /** The kind of the step that clients feel. */
+  readonly effect: string
+}
+
+export interface Incident extends Account {
+  readonly remedy: RegExp
+  /** What differs for a reader who does not have the processes or the files at hand, and for one who has only files. */
+  readonly onPage?: Partial<Account>
+  readonly inFiles?: Partial<Account>
+}
+
+const accountOf = ({ sentence, chain }: Verdict) => ({
+  sentence,
+  cause: chain[0]?.sentence,
+  effect: chain.at(-1)?.event.kind,
+})
+
+const matching = ({ sentence, cause, effect }: Account) => ({
+  sentence: expect.stringMatching(sentence),
+  cause: expect.stringMatching(cause),
+  effect,
+})
+
+export const patience = { timeout: 20_000, interval: 250 }
+
+async function why(...words: string[]): Promise<string> {
+  const { stdout, stderr } = await command(['why', ...words])
+  return stdout + stderr
+}
+
+const verdictBy = async (words: readonly string[]): Promise<Verdict> =>
+  JSON.parse(await why('--json', ...words)).verdict
+
+export async function verdictAt(url: string): Promise<Verdict> {
+  const response = await fetch(`${url}/api/v1/overview`)
+  if (!response.ok) throw new Error(await response.text())
+  return (await response.json()).verdict
+}
+
+/** `TRIMARAN_INCIDENTS` names a file that gets each text, for whoever works on the sentences. */
+async function expectText(words: readonly string[], { cause }: Account): Promise<string> {
+  const text = await why(...words)
+  const file = process.env['TRIMARAN_INCIDENTS']
+  if (file !== undefined)
+    appendFileSync(file, `\n=== ${expect.getState().currentTestName}\n${text}`)
+  const prose = text.split('\n').filter(line => !line.startsWith('  trimaran '))
+  expect(prose.filter(line => line.length > 80)).toEqual([])
+  const root = /^\d\d:\d\d:\d\d {2}(.*(?:\n {10}[^ └].*)*)/m.exec(text)?.[1] ?? text
+  expect(root.replaceAll(/\n */g, ' ').split('  ')[0]).toMatch(
+    new RegExp(cause.source.replace(/\$$/, ''), 'i'),
+  )
+  return text
+}
+
+/** Resolves with the text that the files give, without its line breaks. */
+export async function expectTold(scene: Scene, incident: Incident): Promise<string> {
+  await expect
+    .poll(async () => accountOf(await verdictBy(scene.words)), patience)
+    .toEqual(matching(incident))
+  expect((await expectText(scene.words, incident)).replaceAll(/\n */g, ' ')).toMatch(
+    incident.remedy,
+  )
+
+  const apart =
+    scene.consoleUrl === undefined
+      ? await serveConsole({ bootstrapServers: scene.bootstrapServers })
+      : null
+  try {
+    const told = async () => accountOf(await verdictAt(scene.consoleUrl ?? apart!.url))
+    await expect.poll(told, patience).toEqual(matching({ ...incident, ...incident.onPage }))
+  } finally {
+    await apart?.close()
+  }
+
+  await scene.stop()
+  const [files, stored] = [['--dir', scene.directory], { ...incident, ...incident.inFiles }]
+  const text = await expectText(files, stored)
+  expect(accountOf(await verdictBy(files))).toEqual(matching(stored))
+  return text.replaceAll(/\n */g, ' ')
+}
+
+/** Sends records to partition 0 once, with acks=all. Resolves with the error code. */
+export async function write(
+  client: ClusterClient,
+  topic: string,
+  count = 1,
+  timeoutMs = 5000,
+): Promise<number> {
+  const { partitions } = await client.topic(topic)
+  const leader = await client.broker(partitions.find(each => each.partitionIndex === 0)!.leaderId)
+  const record = { key: null, value: Buffer.from('value'), headers: [], timestampMs: Date.now() }
+  const records = encodeBatch({ records: Array.from({ length: count }, () => record) })
+  const { responses } = await leader.requestVersion(apis.produce, 9, {
+    transactionalId: null,
+    acks: -1,
+    timeoutMs,
+    topicData: [{ name: topic, partitionData: [{ index: 0, records }] }],
+  })
+  return responses[0]!.partitionResponses[0]!.errorCode
+}
