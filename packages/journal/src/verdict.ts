@@ -1,5 +1,6 @@
 /** The first sentence: what clients feel, then why, then what is safe, and what ends it. */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
+import type { Absence } from './absences.ts'
 import { offsetOf } from './file-format.ts'
 import { findingsOf } from './findings.ts'
 import { riskOf, type Finding, type Rule } from './findings/finding.ts'
@@ -75,15 +76,16 @@ function finalStopOf(events: readonly ClusterEvent[], story: Story, lastMs: numb
   )
   const away = new Set(absences.map(({ about }) => about.nodes?.[0]))
   const isAllAway = events.every(({ id, node }) => offsetOf(id) !== null || away.has(node))
-  const stops = absences.filter(({ facts }) => facts.how === 'shutDown').map(({ time }) => time)
+  // A node whose disk is full may die of its shutdown.
+  const stopping = new Set(events.filter(({ kind }) => kind === 'node.stopping').map(({ id }) => story.find(id)?.id))
+  const isStop = ({ id, facts }: Absence): boolean => facts.how === 'shutDown' || (facts.how === 'died' && stopping.has(id))
+  const stops = absences.filter(isStop).map(({ time }) => time)
   const endMs = isAllAway && stops.length > 0 ? Math.max(...stops) : lastMs
   // Nodes that are killed together see each other go, and no quorum is left to fence them.
   const wave = absences.filter(
-    ({ id, time, facts }) =>
-      time > endMs - stopSpanMs &&
-      (facts.how === 'shutDown'
-        ? isAllAway
-        : facts.how === 'killed' && !fenced.has(id) && !isMissed(story, time)),
+    each =>
+      each.time > endMs - stopSpanMs &&
+      (isStop(each) ? isAllAway : each.facts.how === 'killed' && !fenced.has(each.id) && !isMissed(story, each.time)),
   )
   return wave.length === 0 ? null : Math.min(...wave.map(({ time }) => time))
 }
@@ -241,13 +243,17 @@ const feared: ReadonlySet<Rule> = new Set(['writesRefused', 'diskFull', 'slowDis
  * journal of the whole time, nobody knows how the leaders were chosen.
  */
 function safeOf(
-  { story, offline, lacksQuorum }: Situation,
+  { story, view, away, offline, lacksQuorum }: Situation,
   finding: Finding,
   chain: readonly Step[],
 ): string | null {
   const [root] = chain
   if (root === undefined || !feared.has(finding.rule) || lacksQuorum || partitionCount(offline) > 0)
     return null
+  // Only a fencing shows what has become of the partitions of a node.
+  const isFenced = (node: NodeId): boolean =>
+    story.events.findLast(({ kind, about }) => /^broker\.(un)?fenced$/.test(kind) && about.nodes?.[0] === node)?.kind === 'broker.fenced'
+  if (view === null && !away.every(isFenced)) return null
   const isInDoubt = (event: StoryEvent): boolean =>
     event.time >= root.event.time &&
     (['records.lost', 'replica.damaged', 'replica.salvaged'].includes(event.kind) ||

@@ -362,6 +362,14 @@ describe('the verdict', () => {
     })
   })
 
+  test('a node that has died alone is told with its error and no promise, unless it died of its shutdown', () => {
+    const tell = journal()
+    const stopping = tell(1, 0, 'node.stopping', 1)
+    const died = tell(1, 10, 'node.died', 1, { code: 'DISK', error: 'fsync failed' })
+    expect(lastVerdictOf([died])).toMatchObject({ why: 'Node 1 ended with an error: fsync failed.', safe: null })
+    expect(lastVerdictOf([stopping, died]).rule).toBe('well')
+  })
+
   test('the stop of the whole cluster is not what was wrong with it', () => {
     const tell = journal()
     const stops = (...nodes) => nodes.map(node => tell(node, hour + node, 'node.stopping', node))
