@@ -27,7 +27,8 @@ test('CI runs no file twice', () => {
 })
 
 test('pure packages, the simulator and chaos get no second try', () => {
-  const pure = mayImport.server
+  // The console runs in a node's worker, and its tests have sockets.
+  const pure = mayImport.server.filter(name => name !== 'console')
   expect(pure).toContain('broker')
   const once = new RegExp(`^packages/(${pure.join('|')})/|^test-cluster/(sim|checkers|chaos)/`)
   const triedTwice = testStages.filter(stage => stage.triesTwice).flatMap(filesOf)
