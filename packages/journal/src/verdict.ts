@@ -77,15 +77,20 @@ function finalStopOf(events: readonly ClusterEvent[], story: Story, lastMs: numb
   const away = new Set(absences.map(({ about }) => about.nodes?.[0]))
   const isAllAway = events.every(({ id, node }) => offsetOf(id) !== null || away.has(node))
   // A node whose disk is full may die of its shutdown.
-  const stopping = new Set(events.filter(({ kind }) => kind === 'node.stopping').map(({ id }) => story.find(id)?.id))
-  const isStop = ({ id, facts }: Absence): boolean => facts.how === 'shutDown' || (facts.how === 'died' && stopping.has(id))
+  const stopping = new Set(
+    events.filter(({ kind }) => kind === 'node.stopping').map(({ id }) => story.find(id)?.id),
+  )
+  const isStop = ({ id, facts }: Absence): boolean =>
+    facts.how === 'shutDown' || (facts.how === 'died' && stopping.has(id))
   const stops = absences.filter(isStop).map(({ time }) => time)
   const endMs = isAllAway && stops.length > 0 ? Math.max(...stops) : lastMs
   // Nodes that are killed together see each other go, and no quorum is left to fence them.
   const wave = absences.filter(
     each =>
       each.time > endMs - stopSpanMs &&
-      (isStop(each) ? isAllAway : each.facts.how === 'killed' && !fenced.has(each.id) && !isMissed(story, each.time)),
+      (isStop(each)
+        ? isAllAway
+        : each.facts.how === 'killed' && !fenced.has(each.id) && !isMissed(story, each.time)),
   )
   return wave.length === 0 ? null : Math.min(...wave.map(({ time }) => time))
 }
@@ -252,7 +257,9 @@ function safeOf(
     return null
   // Only a fencing shows what has become of the partitions of a node.
   const isFenced = (node: NodeId): boolean =>
-    story.events.findLast(({ kind, about }) => /^broker\.(un)?fenced$/.test(kind) && about.nodes?.[0] === node)?.kind === 'broker.fenced'
+    story.events.findLast(
+      ({ kind, about }) => /^broker\.(un)?fenced$/.test(kind) && about.nodes?.[0] === node,
+    )?.kind === 'broker.fenced'
   if (view === null && !away.every(isFenced)) return null
   const isInDoubt = (event: StoryEvent): boolean =>
     event.time >= root.event.time &&

@@ -366,7 +366,10 @@ describe('the verdict', () => {
     const tell = journal()
     const stopping = tell(1, 0, 'node.stopping', 1)
     const died = tell(1, 10, 'node.died', 1, { code: 'DISK', error: 'fsync failed' })
-    expect(lastVerdictOf([died])).toMatchObject({ why: 'Node 1 ended with an error: fsync failed.', safe: null })
+    expect(lastVerdictOf([died])).toMatchObject({
+      why: 'Node 1 ended with an error: fsync failed.',
+      safe: null,
+    })
     expect(lastVerdictOf([stopping, died]).rule).toBe('well')
   })
 
