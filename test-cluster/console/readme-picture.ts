@@ -5,39 +5,55 @@
  */
 import { writeFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { assets } from '@trimaran/console/assets'
+import { serveConsole } from '@trimaran/console/serve'
+import kafkajs from 'kafkajs'
+import { startCluster } from 'trimaran'
 import { drawPage } from './drawing.ts'
-import { commit, hostileText } from './sample.ts'
-import { setStage } from './stage.ts'
+import { launch, Viewer } from './viewer.ts'
 
-await using stage = await setStage()
-const { cluster, viewer } = stage
-await cluster.deleteGroup(hostileText)
-await cluster.deleteTopic('hostile')
+/** Each topic has its partitions, its records per second, and a group that takes so long for a batch. */
+const topics = [
+  { name: 'clicks', partitions: 36, perSecond: 240, group: 'click-rollup', batchMs: 900 },
+  { name: 'orders', partitions: 24, perSecond: 40, group: 'billing', batchMs: 0 },
+  { name: 'payments', partitions: 18, perSecond: 18, group: 'mailer', batchMs: 0 },
+  { name: 'inventory', partitions: 18, perSecond: 9, group: 'stock-sync', batchMs: 0 },
+  { name: 'audit-log', partitions: 3, perSecond: 6, group: 'archiver', batchMs: 0 },
+]
 
-const perSecond = { clicks: 80, orders: 20, payments: 9, 'audit-log': 4 }
+await using stack = new AsyncDisposableStack()
+const cluster = stack.use(await startCluster({ nodes: 3 }))
+const kafka = cluster.connect(kafkajs.Kafka)
+for (const { name, partitions, group, batchMs } of topics) {
+  const configs = { 'min.insync.replicas': name === 'audit-log' ? 3 : 2 }
+  await cluster.createTopic({ name, partitions, configs })
+  const consumer = kafka.consumer({ groupId: group, sessionTimeout: 60_000, maxWaitTimeInMs: 1000 })
+  await consumer.subscribe({ topic: name })
+  await consumer.run({ eachBatch: () => sleep(batchMs) })
+}
+const producer = kafka.producer({ retry: { retries: 0 } })
+await producer.connect()
 
-async function produceFor(
-  seconds: number,
-  topics: readonly (keyof typeof perSecond)[],
-): Promise<void> {
+// The README's reader has started the cluster with `cluster up`, and the page's commands are for that.
+const settings = { startedBy: 'cluster up', bootstrapServers: 'localhost:9092' } as const
+const served = await serveConsole({ bootstrapServers: cluster.bootstrapServers, assets, settings })
+stack.defer(() => served.close())
+const viewer = await Viewer.at(stack.use(await launch()), served.link())
+
+async function produceFor(seconds: number): Promise<void> {
   for (let second = 0; second < seconds; second++) {
-    const recordsOf = (topic: keyof typeof perSecond) =>
-      Array.from({ length: perSecond[topic] * (0.6 + Math.random() * 0.8) }, () => ({
-        value: 'x'.repeat(400),
-      }))
-    await Promise.all([
-      sleep(1000),
-      ...topics.map(topic => cluster.produce(topic, ...recordsOf(topic))),
-    ])
-    if (second % 5 !== 4) continue
-    await commit(cluster, 'billing', 'orders', Infinity)
-    await commit(cluster, 'mailer', 'payments', Infinity)
+    const sends = topics.map(({ name, perSecond }) => {
+      const length = perSecond * (0.6 + Math.random() * 0.8)
+      const messages = Array.from({ length }, () => ({ value: 'x'.repeat(600) }))
+      return producer.send({ topic: name, messages })
+    })
+    await Promise.allSettled([sleep(1000), ...sends])
   }
 }
 
-await produceFor(50, ['clicks', 'orders', 'payments', 'audit-log'])
+await produceFor(55)
 await cluster.kill(2)
-await produceFor(20, ['clicks', 'orders', 'payments'])
+await produceFor(20)
 await viewer.sees(/audit-log refuses writes/)
 writeFileSync(
   new URL('../../docs/console.svg', import.meta.url),

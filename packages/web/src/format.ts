@@ -1,4 +1,5 @@
 /** Numbers and times as every screen writes them. Times are in the browser's zone, which the bar names. */
+import { duration as durationText } from '@trimaran/journal/words'
 
 type Maybe<T> = T | null | undefined
 
@@ -12,13 +13,7 @@ export function count(value: Maybe<number | bigint | string>): string {
   return /^-?\d+$/.test(digits) ? digits.replace(/\B(?=(\d{3})+$)/g, ',') : digits
 }
 
-/** `1 partition`, `3 partitions`. */
-export const counted = (value: number, one: string, many = `${one}s`): string =>
-  `${count(value)} ${value === 1 ? one : many}`
-
-/** `1, 2 and 3`. */
-export const listed = (items: readonly (string | number)[]): string =>
-  items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`
+export { counted, listed } from '@trimaran/journal/words'
 
 /** Records or requests in a second: `0.3`, `4`, `7,940`. */
 export function rate(value: Maybe<number>): string {
@@ -51,18 +46,7 @@ export const percent = (share: Maybe<number>): string =>
 /** `52 ms`, `8.2 s`, `3 min 11 s`, `2 h 5 min`, `12 days`. */
 export function duration(ms: Maybe<number>): string {
   if (ms === null || ms === undefined) return unknown
-  if (ms <= 0) return '0 s'
-  if (ms < 999.5) return `${Math.round(ms)} ms`
-  if (ms < 9950) return `${Number((ms / 1000).toFixed(1))} s`
-  const seconds = Math.round(ms / 1000)
-  const both = (large: string, rest: number, unit: string): string =>
-    rest === 0 ? large : `${large} ${rest} ${unit}`
-  if (seconds < 60) return `${seconds} s`
-  const minutes = Math.floor(seconds / 60)
-  if (minutes < 60) return both(`${minutes} min`, seconds % 60, 's')
-  const hours = Math.floor(minutes / 60)
-  if (hours < 48) return both(`${hours} h`, minutes % 60, 'min')
-  return `${count(Math.floor(hours / 24))} days`
+  return ms <= 0 ? '0 s' : durationText(ms)
 }
 
 /** The largest unit alone, for a text that should not change every second: `3 min`. */

@@ -1,5 +1,6 @@
 /** This file kills a node, and runs last by its name. */
 import { readFile } from 'node:fs/promises'
+import kafkajs from 'kafkajs'
 import { expect } from 'vitest'
 import { Viewer } from '../viewer.ts'
 import { walk } from '../walk.ts'
@@ -26,7 +27,15 @@ walk(
     await viewer.open('#/')
     await cluster.kill(2)
     await page.getByRole('heading', { level: 1, name: /audit-log refuses writes/ }).waitFor()
-    await page.locator('.chain li').nth(2).waitFor()
+    const lastLink = page.locator('.chain li').last()
+    await lastLink.filter({ hasText: /^now.*audit-log/ }).waitFor()
+    await viewer.sees('Quorum: 2 of 3 voters, none to spare')
+    const producer = cluster.connect(kafkajs.Kafka).producer({ retry: { retries: 0 } })
+    await producer.connect()
+    await expect(producer.send({ topic: 'audit-log', messages: [{ value: 'x' }] })).rejects.toThrow(
+      /in-sync/,
+    )
+    await lastLink.getByRole('link', { name: /audit-log/ }).waitFor()
     expect(await page.locator('.chain li').first().innerText()).toContain('Node 2')
     expect(await page.locator('.remedies').innerText()).toMatch(/node 2/)
     await page.locator('.node.down').filter({ hasText: 'Node 2' }).waitFor()
@@ -49,7 +58,9 @@ walk(
       page.waitForEvent('download'),
       viewer.click('Save as report'),
     ])
-    expect(await readFile(await report.path(), 'utf8')).toContain('audit-log refuses writes')
+    expect(await readFile(await report.path(), 'utf8')).toMatch(
+      /audit-log refuses writes.*Node 2 stopped/s,
+    )
     await cluster.restart(2)
   },
 )

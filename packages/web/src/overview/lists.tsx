@@ -34,8 +34,8 @@ export function WorstTopics({ overview: { topics } }: { readonly overview: Overv
       </Card>
     )
   const create = (
-    <a class="button main" href={href(['topics'], { create: true })}>
-      Create a topic…
+    <a class="button main" href={href(['topics'])}>
+      Create one in Topics
     </a>
   )
   return (

@@ -1,7 +1,7 @@
 import type { NodeRow, ReplicaCounts } from '@trimaran/console/nodes/rows'
 import type { VNode } from 'preact'
 import type { AnswerOf } from '../api.ts'
-import { bytes, bytesPerSecond, clock, count, percent, roughly, unknown } from '../format.ts'
+import { bytes, bytesPerSecond, clock, count, percent, roughly } from '../format.ts'
 import { Card, classes, type Fact, Legend, Numbers, State, Tag } from '../kit/index.ts'
 import { href } from '../location.ts'
 
@@ -90,13 +90,13 @@ function figuresOf(node: NodeRow): Fact[] {
       leads,
       ['Out of sync', count(replicas.outOfSync)],
       ['Last heard', clock(lastHeardMs)],
-      ['Disk, then', diskOf(node) ?? unknown],
+      ['Disk, then', diskOf(node)],
     ]
   return [
     leads,
     ['In', bytesPerSecond(rates.bytesIn)],
     ['Out', bytesPerSecond(rates.bytesOut)],
-    ['Disk', diskOf(node) ?? unknown],
+    diskOf(node) === null ? ['Connections', count(node.connectionCount)] : ['Disk', diskOf(node)],
   ]
 }
 
@@ -108,10 +108,14 @@ function stateText(node: NodeRow, nowMs: number): string {
     : state.text
 }
 
-function QuorumState({ quorum }: Pick<Overview, 'quorum'>): VNode | null {
+function QuorumState({ quorum, nodes }: Pick<Overview, 'quorum' | 'nodes'>): VNode | null {
   if (quorum === null) return null
   const all = quorum.voters.length
-  const present = quorum.voters.filter(voter => voter.isWithLeader).length
+  // The leader counts a voter for some seconds after its last fetch.
+  const away = new Set(nodes.filter(isAway).map(({ nodeId }) => nodeId))
+  const present = quorum.voters.filter(
+    voter => voter.isWithLeader && !away.has(voter.nodeId),
+  ).length
   const spare = present - (Math.floor(all / 2) + 1)
   if (quorum.leaderId === null || spare < 0) return <State tone="bad">Quorum: no leader</State>
   if (all === 1) return <State tone="plain">Quorum: one voter</State>
@@ -166,7 +170,7 @@ export function NodeCards({
         />
         <span class="row end">
           {shown.length < nodes.length && <a href={href(['nodes'])}>All {nodes.length} nodes →</a>}
-          <QuorumState quorum={quorum} />
+          <QuorumState quorum={quorum} nodes={nodes} />
         </span>
       </div>
     </>

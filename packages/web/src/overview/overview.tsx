@@ -1,4 +1,3 @@
-import type { Step } from '@trimaran/journal/incidents'
 import type { Verdict } from '@trimaran/journal/verdict'
 import type { VNode } from 'preact'
 import { useEffect } from 'preact/hooks'
@@ -72,12 +71,13 @@ const linksMax = 5
 
 /** A long chain keeps its first causes and its last effects. */
 function Chain({
-  chain,
-  eventCount,
+  overview: { verdict, eventCount },
 }: {
-  readonly chain: readonly Step[]
-  readonly eventCount: number
+  readonly overview: OverviewAnswer
 }): VNode {
+  const { chain } = verdict
+  // Writes are refused from the moment the ISR is too small, but an event tells of that only when a producer tries.
+  const endsEarly = verdict.severity === 'bad' && chain.at(-1)?.severity !== 'bad'
   const times = timesOf(chain)
   const isShown = (index: number): boolean => index < 2 || index >= chain.length - (linksMax - 2)
   const all = (
@@ -115,6 +115,17 @@ function Chain({
             )
           )
         })}
+        {endsEarly && (
+          <li>
+            <span class="rail">
+              <Sign tone="bad" />
+              now
+            </span>
+            <b>
+              <UserText>{verdict.sentence.replace(/\.$/, '')}</UserText>
+            </b>
+          </li>
+        )}
       </ol>
     </Card>
   )
@@ -132,7 +143,7 @@ function Shown({ overview }: { readonly overview: OverviewAnswer }): VNode {
         {hasRemedies && <Remedies verdict={verdict} />}
         {isCalm && <Lately incidents={lately} nowMs={verdict.atMs} />}
       </section>
-      {verdict.chain.length > 0 && <Chain chain={verdict.chain} eventCount={overview.eventCount} />}
+      {verdict.chain.length > 0 && <Chain overview={overview} />}
       <NodeCards overview={overview} />
       <div class="halves">
         <WorstTopics overview={overview} />
