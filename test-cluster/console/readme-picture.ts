@@ -22,7 +22,7 @@ const topics = [
 ]
 
 await using stack = new AsyncDisposableStack()
-const cluster = stack.use(await startCluster({ nodes: 3 }))
+const cluster = await startCluster({ nodes: 3 })
 const kafka = cluster.connect(kafkajs.Kafka)
 for (const { name, partitions, group, batchMs } of topics) {
   const configs = { 'min.insync.replicas': name === 'audit-log' ? 3 : 2 }
@@ -59,3 +59,6 @@ writeFileSync(
   new URL('../../docs/console.svg', import.meta.url),
   await viewer.page.evaluate(drawPage),
 )
+await stack.disposeAsync()
+// The cluster is in memory, and its consumers would take minutes to leave their groups.
+process.exit()

@@ -47,10 +47,21 @@ export const CopyLink = ({ to = location.hash }: { readonly to?: string }): VNod
   </CopyButton>
 )
 
+/** A browser would break a line between the dashes of an option. */
+const option = /(?<= )(--?[a-z][a-z-]{0,24})(?= |$)/
+
 export const Command = ({ children }: { readonly children: string }): VNode => (
   <div class="command">
     <code>
-      <UserText keepsLines>{children}</UserText>
+      {children
+        .split(option)
+        .map((part, index) =>
+          index % 2 === 0 ? (
+            <UserText keepsLines>{part}</UserText>
+          ) : (
+            <span class="option">{part}</span>
+          ),
+        )}
     </code>
     <CopyButton text={children} />
   </div>

@@ -202,7 +202,7 @@ function Writes({
           height="3"
         />
       ))}
-      <text x="8" y={writesPx - 9}>
+      <text class={classes(x > 8 && 'halo')} x="8" y={writesPx - 9}>
         {rate(writes.perSecond)} records/s{since}
       </text>
     </>
