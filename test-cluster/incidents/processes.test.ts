@@ -122,4 +122,5 @@ test('a slow disk', async () => {
     },
   )
   expect(ofFiles).toContain(`probably: node ${victim} falls behind`)
+  expect(ofFiles).toMatch(/^No node runs, and nodes? .* told of no shutdown\./)
 })

@@ -11,6 +11,7 @@ import { printableJson } from '@trimaran/common/printable'
 import { CliError, exitCodes, UsageError } from '@trimaran/common/tool'
 import { incidentsOf, isAbout, type Incident, type Subject } from '@trimaran/journal/incidents'
 import { incidentLines, treeLines } from '@trimaran/journal/text'
+import { openOf } from '@trimaran/journal/view'
 import { ascending, capital, counted, named, nodes } from '@trimaran/journal/words'
 import { messageOf, printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
@@ -153,22 +154,44 @@ function linesOf(reading: Reading, question: Question, sources: Sources): string
     const isOngoing = story.conditions.open.some(each => each.event.id === event.id)
     return blocks(eventLines(event, story, { isOngoing }), trees)
   }
-  const state = sources.runsHere ? 'No node answers.' : sources.isLocal ? 'No node runs.' : ''
-  const ofFiles = `${state} By its files, this was the cluster on ${day(verdict.atMs)} at ${clock(verdict.atMs)}:`
-  const start = {
-    text: 'Start the cluster.',
-    command: `trimaran cluster up${dirOption(sources.directory ?? undefined)}`,
-  }
-  const isStopped = view === null && sources.isLocal && !sources.runsHere
+  const down = view === null ? downOf(reading, sources) : null
   const none = `The journal has no event${about === undefined ? '' : ` about ${named(question.words.join(' '))}`}${question.sinceMs === undefined ? '' : ' in that time'}.`
   return blocks(
-    view === null ? paragraph(ofFiles.trimStart(), 'faint') : [],
+    paragraph(down?.heading ?? ''),
     verdictLines(verdict),
     stateLines(reading, about),
     shown.length === 0 && reading.tellers.length > 0 ? paragraph(none, 'faint') : trees,
-    remedyLines([...verdict.remedies, ...(isStopped ? [start] : [])]),
+    remedyLines([...verdict.remedies, ...(down?.remedies ?? [])]),
     notesOf(reading, question, leftCount).flatMap(note => paragraph(note, 'faint')),
   )
+}
+
+/** Says what the processes of a cluster do while only its files can be read. */
+function downOf({ verdict, story, tellers }: Reading, sources: Sources) {
+  const heading = `By its files, this was the cluster on ${day(verdict.atMs)} at ${clock(verdict.atMs)}:`
+  if (!sources.isLocal) return { heading, remedies: [] }
+  const dir = dirOption(sources.directory ?? undefined)
+  if (sources.runsHere) {
+    const { paused } = sources
+    const state =
+      paused.length === 0
+        ? ''
+        : `, and ${nodes(paused)} ${paused.length === 1 ? 'is' : 'are'} paused`
+    return {
+      heading: `No node answers${state}. ${heading}`,
+      remedies: paused.map(id => ({
+        text: `Let node ${id} go on.`,
+        command: `trimaran cluster resume ${id}${dir}`,
+      })),
+    }
+  }
+  const away = new Set(openOf(story, 'away').map(({ node }) => node))
+  const unseen = tellers.filter(id => !away.has(id))
+  const end = unseen.length === 0 ? '' : `, and ${nodes(unseen)} told of no shutdown`
+  return {
+    heading: `No node runs${end}. ${heading}`,
+    remedies: [{ text: 'Start the cluster.', command: `trimaran cluster up${dir}` }],
+  }
 }
 
 const blocks = (...all: readonly (readonly string[])[]): string[] =>

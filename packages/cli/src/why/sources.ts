@@ -73,6 +73,10 @@ export class Sources {
     return this.#processes().some(({ state }) => state !== 'down')
   }
 
+  get paused(): NodeId[] {
+    return this.#processes().flatMap(({ id, state }) => (state === 'paused' ? [id] : []))
+  }
+
   get isLocal(): boolean {
     return this.#processes().length > 0
   }
@@ -124,7 +128,7 @@ export class Sources {
     )
     const found = await diagnose(client, {
       ...this.#setting(processes.length > 0),
-      paused: idsOf('paused'),
+      paused: this.paused,
       moreEvents: dead.flat(),
       eventsMax,
       earlier: this.#earlier,
@@ -168,7 +172,7 @@ export class Sources {
       new Set(events.filter(test).flatMap(({ about }) => about.nodes ?? []))
     const tellers = new Set(events.filter(({ id }) => !id.startsWith('m')).map(({ node }) => node))
     const gone = nodesOf(({ kind }) => kind === 'broker.unregistered')
-    const paused = processes.filter(({ state }) => state === 'paused').map(({ id }) => id)
+    const { paused } = this
     return {
       verdict: lastVerdictOf(events, this.#setting(processes.length > 0), paused),
       story: new Story(events, { paused }),
