@@ -59,6 +59,7 @@ test('the fetches of a voter with a lost disk commit nothing', () => {
       replicaDirectoryId: 'new-directory-2',
       fetchOffset: log.endOffset,
       lastFetchedEpoch: log.lastEpoch,
+      lastFetchedIncarnationId: null,
       highWatermark: before,
     },
   })

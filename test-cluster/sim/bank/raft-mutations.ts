@@ -8,6 +8,10 @@ const raft = at('raft/src/raft.ts')
 const replication = at('raft/src/replication.ts')
 const voters = at('raft/src/voters.ts')
 
+/** Signs a message as the quorum does, and sends it without waiting for the write. */
+const sendAtOnce =
+  "void ((to, body) => q.out.send(to, { ...body, history: q.history ?? '', knowsReceiver: q.knows(to) }))"
+
 const scenariosTest = testIn('raft/test/scenarios.test.ts')
 const membershipTest = testIn('raft/test/membership.test.ts')
 
@@ -29,12 +33,12 @@ export const raftMutations = {
   voteBeforeDurable: {
     row: null,
     rule: 'a vote is sent before it is durable',
-    edits: [election('q.sendWhenDurable(', 'q.out.send(')],
+    edits: [election('q.sendWhenDurable(', `${sendAtOnce}(`)],
   },
   ackBeforeDurable: {
     row: 'B47',
     rule: 'a fetch acknowledges entries that are not durable',
-    edits: [following('q.sendWhenDurable(role.leaderId', 'q.out.send(role.leaderId')],
+    edits: [following('q.sendWhenDurable(role.leaderId', `${sendAtOnce}(role.leaderId`)],
   },
   leaderCountsUnsynced: {
     row: 'B63',
