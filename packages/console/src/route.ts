@@ -107,7 +107,7 @@ export interface Preview {
   /** What will happen. */
   readonly sentences: readonly string[]
   readonly warnings?: readonly string[]
-  /** The command that does the same, quoted with `shellWord`; `commandOf` makes one. It never has a password. */
+  /** The command that does the same, as `equalCommand` makes it. It never has a password. */
   readonly command: string
   /** What loses records asks the user to type this name. The router does not run the action without it. */
   readonly confirm?: string

@@ -5,7 +5,7 @@ import { ResponseError } from '@trimaran/admin/client'
 import { ConnectionError } from '@trimaran/client'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { commandOf } from '../src/command.ts'
+import { equalCommand } from '../src/equal-command.ts'
 import { flag, pageOf, paging, text } from '../src/input.ts'
 import { Refusal } from '../src/refusal.ts'
 import { action, download, get, stream } from '../src/route.ts'
@@ -61,7 +61,7 @@ async function start(options = {}) {
       needs: () => [],
       preview: async (visit, { name }) => ({
         sentences: ['It goes.'],
-        command: commandOf(visit, 'drop', name),
+        command: equalCommand(visit, 'drop', [name]),
         confirm: name,
       }),
       run: async (_, { name }) => ({ sentence: `Gone: ${seen.runs.push(name)}.` }),

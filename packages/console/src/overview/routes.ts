@@ -2,7 +2,7 @@
 import { NodeRound } from '@trimaran/admin/node-round'
 import { incidentsOf } from '@trimaran/journal/incidents'
 import { apis } from '@trimaran/protocol'
-import { commandOf } from '../command.ts'
+import { equalCommand } from '../equal-command.ts'
 import { groupRows } from '../groups/rows.ts'
 import { optional, text } from '../input.ts'
 import { quorumOf } from '../nodes/quorum.ts'
@@ -39,7 +39,7 @@ async function worstTopics(visit: Visit) {
   return {
     rows: all.sort(worstThenBusiest).slice(0, rowsShown),
     total: all.filter(row => !row.isInternal).length,
-    createCommand: commandOf(visit, 'topics', 'create', 'orders'),
+    createCommand: equalCommand(visit, 'topics create', ['orders']),
   }
 }
 

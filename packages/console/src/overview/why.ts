@@ -12,7 +12,7 @@ import { lanesOf } from '@trimaran/journal/lanes'
 import { reportOf } from '@trimaran/journal/report'
 import type { Story } from '@trimaran/journal/story'
 import { isInternal } from '@trimaran/journal/words'
-import { commandOf } from '../command.ts'
+import { equalCommand } from '../equal-command.ts'
 import { curveStepMs } from '../curve.ts'
 import { diagnose, type Diagnosis } from '../diagnosis.ts'
 import { type Input, integer, long, optional, pageOf, paging, text } from '../input.ts'
@@ -177,7 +177,7 @@ async function whyOf(visit: Visit, { spanMs, event, ...subject }: Input<typeof w
       )
       .map(({ id }) => id),
     isCut,
-    command: commandOf(visit, 'why'),
+    command: equalCommand(visit, 'why'),
   }
 }
 

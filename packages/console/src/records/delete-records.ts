@@ -3,7 +3,7 @@ import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { ClientError, outcomeText } from '@trimaran/client'
 import { shellWord } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import { commandOf } from '../command.ts'
+import { equalCommand } from '../equal-command.ts'
 import { integer, listOf, long, optional, text, type Input } from '../input.ts'
 import { Refusal } from '../refusal.ts'
 import { action, type Visit } from '../route.ts'
@@ -62,13 +62,7 @@ async function cutsOf(visit: Visit, input: Input<typeof fields>): Promise<Cut[]>
 function commandFor(visit: Visit, input: Input<typeof fields>, cuts: readonly Cut[]): string {
   const { topic, partitions = [], beforeOffset, beforeMs } = input
   if ((beforeOffset ?? beforeMs) === undefined)
-    return commandOf(
-      visit,
-      'topics',
-      'truncate',
-      topic,
-      ...partitions.flatMap(each => ['--partition', each]),
-    )
+    return equalCommand(visit, 'topics truncate', [topic], { partition: partitions.map(String) })
   const json = JSON.stringify({
     version: 1,
     partitions: cuts.map(({ partition, to }) => ({ topic, partition, offset: to })),

@@ -10,7 +10,7 @@ import { decoded, encodings } from '@trimaran/client/encodings'
 import { fieldsOf } from '@trimaran/client/record-line'
 import { printableJson } from '@trimaran/common/printable'
 import { shellWord } from '@trimaran/common'
-import { commandOf } from '../command.ts'
+import { equalCommand } from '../equal-command.ts'
 import { integer, listOf, nullable, oneOf, optional, shape, text, type Input } from '../input.ts'
 import { Refusal } from '../refusal.ts'
 import { action, type Visit } from '../route.ts'
@@ -52,15 +52,7 @@ const recordOf = ({ key, value, headers }: Input<typeof typedFields>): OutgoingR
 })
 
 const produceCommand = (visit: Visit, { topic, partition }: Target): string =>
-  commandOf(
-    visit,
-    'produce',
-    topic,
-    '-f',
-    'json',
-    '--no-create',
-    ...(partition === undefined ? [] : ['--partition', partition]),
-  )
+  equalCommand(visit, 'produce', [topic], { format: 'json', 'no-create': true, partition })
 
 export const produce = action({
   input: typedFields,
@@ -100,19 +92,12 @@ export const produceAgain = action({
       warnings.push(
         `Its transaction is ${batch.transaction}. The copy belongs to none, so every consumer gets it.`,
       )
-    const consume = commandOf(
-      visit,
-      'consume',
-      topic,
-      '--partition',
+    const consume = equalCommand(visit, 'consume', [topic], {
       partition,
-      '--offset',
       offset,
-      '-n',
-      1,
-      '-f',
-      'json',
-    )
+      'max-messages': 1,
+      format: 'json',
+    })
     return {
       sentences: [
         ...sentences,
