@@ -13,7 +13,7 @@ export const listed = (items: readonly (string | number)[], word = 'and'): strin
   items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} ${word} ${items.at(-1)}`
 
 /** Lists the first items, and counts the others. */
-export const someOf = (items: readonly string[], max = 3): string =>
+export const someOf = (items: readonly (string | number)[], max = 3): string =>
   listed(
     items.length > max ? [...items.slice(0, max), `${figure(items.length - max)} more`] : items,
   )
@@ -63,13 +63,13 @@ export const roughly = (ms: number): string =>
     .split(' ', 2)
     .join(' ')
 
-const sizeUnits = ['B', 'KB', 'MB', 'GB', 'TB']
+const sizeUnits = ['B', 'kB', 'MB', 'GB', 'TB']
 
 /** Writes a size as `1.2 GB`, in units of a thousand, as disks are sold. */
 export function sizeText(bytes: number): string {
   const power = bytes < 1 ? 0 : Math.min(sizeUnits.length - 1, Math.floor(Math.log10(bytes) / 3))
   const value = Math.max(0, bytes) / 1000 ** power
-  return `${power === 0 || value >= 100 ? Math.round(value) : value.toFixed(1)} ${sizeUnits[power]}`
+  return `${power === 0 || value >= 100 ? Math.round(value) : Number(value.toFixed(1))} ${sizeUnits[power]}`
 }
 
 export const isInternal = (topic: string): boolean => topic.startsWith('__')

@@ -115,7 +115,7 @@ describe('the story', () => {
       ...fencing(tell, 2, 566 * second, { about: of('clicks', 0, 9999) }),
     ]
     expect(textOf(events)).toMatchInlineSnapshot(`
-      "00:00:00  the disk of node 2 is full                                31.0 MB free
+      "00:00:00  the disk of node 2 is full                                  31 MB free
       00:09:26  └ probably: node 2 stopped without a shutdown          seen by 1 and 3
         +50 ms    └ node 2 is fenced, because its link is gone
         +50 ms      └ 10,000 partitions of clicks moved from node 2 to node 1

@@ -22,6 +22,7 @@ import {
 } from '@trimaran/admin/acls'
 import type { ClusterClient } from '@trimaran/client'
 import { printableWord } from '@trimaran/common/printable'
+import { counted } from '@trimaran/journal/words'
 import {
   type Acl,
   aclOperations,
@@ -36,7 +37,6 @@ import { listOf, oneOf, optional, pageOf, paging, text, type Input } from '../in
 import { Refusal } from '../refusal.ts'
 import type { Need } from '../rights.ts'
 import { action, get, type Visit } from '../route.ts'
-import { counted } from '../wording.ts'
 
 const typeCodes = {
   topic: resourceTypes.topic,

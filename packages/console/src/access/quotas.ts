@@ -7,6 +7,7 @@ import {
   quotaEntityTypes,
   type QuotaEntity,
 } from '@trimaran/admin/quotas'
+import { someOf } from '@trimaran/journal/words'
 import { equalCommand } from '../equal-command.ts'
 import {
   decimal,
@@ -22,7 +23,6 @@ import {
 } from '../input.ts'
 import { Refusal } from '../refusal.ts'
 import { action, get } from '../route.ts'
-import { listed } from '../wording.ts'
 
 /** Null stands for each that has no quota of its own. */
 const name = optional(nullable(text({ mayBeEmpty: true })))
@@ -62,7 +62,7 @@ const setQuotas = action({
     const entity = entityOf(given)
     const keys: readonly string[] = 'ip' in entity ? [ipQuotaKey] : clientQuotaKeys
     if (values.size === 0 || [...values.keys()].some(key => !keys.includes(key)))
-      throw new Refusal(400, `The quotas of ${entityText(entity)} are ${listed(keys, 9)}.`)
+      throw new Refusal(400, `The quotas of ${entityText(entity)} are ${someOf(keys, 9)}.`)
     const [before] = await describeQuotas(visit.client, filterOf(entity), true)
     const settings = [...values].map(([key, value]) => `${key}=${value}`)
     return {
@@ -92,7 +92,7 @@ const deleteQuotas = action({
       throw new Refusal(404, `There is no such quota of ${entityText(entity)}.`)
     const unwanted = keys.length === 0 ? present : [...new Set(keys)]
     return {
-      sentences: [`The limit on ${listed(unwanted, 9)} of ${entityText(entity)} is deleted.`],
+      sentences: [`The limit on ${someOf(unwanted, 9)} of ${entityText(entity)} is deleted.`],
       command: equalCommand(visit, 'quotas delete', unwanted, optionsOf(entity)),
       unwanted,
     }
@@ -103,7 +103,7 @@ const deleteQuotas = action({
       entityOf(entity),
       unwanted.map(key => [key, null]),
     )
-    return { sentence: `Deleted ${listed(unwanted, 9)}.` }
+    return { sentence: `Deleted ${someOf(unwanted, 9)}.` }
   },
 })
 

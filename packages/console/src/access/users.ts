@@ -7,12 +7,12 @@ import {
   setCredential,
 } from '@trimaran/admin/users'
 import { userPrincipal } from '@trimaran/common'
+import { counted, someOf } from '@trimaran/journal/words'
 import { scramMechanisms } from '@trimaran/protocol'
 import { equalCommand } from '../equal-command.ts'
 import { integer, oneOf, optional, pageOf, paging, text, type Input } from '../input.ts'
 import { Refusal } from '../refusal.ts'
 import { action, get } from '../route.ts'
-import { counted, listed } from '../wording.ts'
 
 const userFields = {
   name: text(),
@@ -35,7 +35,7 @@ const setUser = action({
     const kept = user?.credentials.filter(each => !mechanisms.includes(each.mechanism)) ?? []
     return {
       sentences: [
-        `${name} ${user === undefined ? 'can log in with' : 'gets a new password for'} ${listed(mechanisms)}.`,
+        `${name} ${user === undefined ? 'can log in with' : 'gets a new password for'} ${someOf(mechanisms)}.`,
         'The command reads the password from its standard input.',
       ],
       warnings: [

@@ -11,11 +11,11 @@ import {
 import { fenceProducer } from '@trimaran/admin/transactions'
 import { nameOf, partitionName } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
+import { counted, someOf } from '@trimaran/journal/words'
 import { equalCommand } from '../equal-command.ts'
 import { integer, long, optional, pageOf, paging, rowsMax, text } from '../input.ts'
 import { denied, Refusal } from '../refusal.ts'
 import { action, get } from '../route.ts'
-import { counted, listed } from '../wording.ts'
 
 const partitionsShownMax = 5
 
@@ -99,7 +99,7 @@ const abortTransaction = action({
       throw new Refusal(404, `${id} has no open transaction, or you may not describe it.`)
     if (found.state !== 'Ongoing')
       throw new Refusal(409, `The transaction of ${id} is decided, and only its markers are due.`)
-    const places = listed(found.partitions.map(nameOf))
+    const places = someOf(found.partitions.map(nameOf))
     return {
       sentences: [`The open transaction of ${id} is aborted${places && ` in ${places}`}.`],
       warnings: [

@@ -10,11 +10,11 @@ import {
 import { partitionsOfTopics } from '@trimaran/admin/partitions'
 import { nameOf } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
+import { counted, someOf } from '@trimaran/journal/words'
 import { equalCommand } from '../equal-command.ts'
 import { integer, long, oneOf, optional, paging, text, type Input } from '../input.ts'
 import { Refusal } from '../refusal.ts'
 import { action, get, type Visit } from '../route.ts'
-import { counted, listed } from '../wording.ts'
 import { groupDetail, lookAtGroup } from './detail.ts'
 import { groupRows, topicsOf } from './rows.ts'
 import { watchGroups } from './watch.ts'
@@ -86,7 +86,7 @@ const resetGroup = action({
     const [again, skipped] = [distance(offsets, -1), distance(offsets, 1)]
     const blocked = membersText(group)
     const { topic, partition, to, by } = input
-    const topics = listed([...new Set(offsets.map(each => each.topic))])
+    const topics = someOf([...new Set(offsets.map(each => each.topic))])
     return {
       sentences: [
         `${input.group} gets new offsets in ${counted(offsets.length, 'partition')} of ${topics}.`,
@@ -96,7 +96,7 @@ const resetGroup = action({
         ...(blocked === null ? [] : [blocked]),
         ...(skipped > 0 ? [`It skips ${counted(skipped, 'record')} that it has not read.`] : []),
         ...(outside.length > 0
-          ? [`Offset ${to} is outside of ${listed(outside.map(nameOf))}: the nearer end is taken.`]
+          ? [`Offset ${to} is outside of ${someOf(outside.map(nameOf))}: the nearer end is taken.`]
           : []),
       ],
       command: equalCommand(visit, 'groups reset', [input.group], {
@@ -129,7 +129,7 @@ const removeGroup = action({
     const topics = topicsOf(group)
     return {
       sentences: [
-        `${id} is deleted${topics.length === 0 ? '' : `, with its offsets in ${listed(topics)}`}.`,
+        `${id} is deleted${topics.length === 0 ? '' : `, with its offsets in ${someOf(topics)}`}.`,
       ],
       warnings: ['A consumer that joins it again begins where its auto.offset.reset says.'],
       command: equalCommand(visit, 'groups delete', [id]),

@@ -8,10 +8,10 @@ import { endThrottle, setThrottles, topicsOf } from '@trimaran/admin/replication
 import type { ClusterClient, Metadata } from '@trimaran/client'
 import { outcomeText } from '@trimaran/client/outcome'
 import { nameOf } from '@trimaran/client/partition-name'
+import { counted, nodes as nodesText, sizeText, someOf } from '@trimaran/journal/words'
 import { errorCodes } from '@trimaran/protocol'
 import { rowsMax } from '../input.ts'
 import { Refusal } from '../refusal.ts'
-import { bytesText, counted, listed, nodesText } from '../wording.ts'
 import { bytesOf, sizesOf, type Sizes } from './sizes.ts'
 import { nodeIdsOf, placedPartitionsOf } from './status.ts'
 
@@ -73,9 +73,7 @@ function arrivingBytes(changes: readonly Change[]): Map<number, number> {
 function roomWarnings(changes: readonly Change[], sizes: Sizes): string[] {
   return [...arrivingBytes(changes)].flatMap(([id, bytes]) => {
     const free = sizes.get(id)?.freeBytes ?? Infinity
-    return bytes > free
-      ? `Node ${id} gets ${bytesText(bytes)}, and has ${bytesText(free)} free.`
-      : []
+    return bytes > free ? `Node ${id} gets ${sizeText(bytes)}, and has ${sizeText(free)} free.` : []
   })
 }
 
@@ -88,10 +86,10 @@ async function copyWarnings(client: ClusterClient, changes: readonly Change[]): 
   const below = fewer.filter(({ topic, to }) => to.length < (minima.get(topic) ?? 0))
   const single = fewer.filter(({ to }) => to.length === 1)
   return [
-    `Fewer replicas than now are left of ${listed(fewer.map(nameOf))}.`,
+    `Fewer replicas than now are left of ${someOf(fewer.map(nameOf))}.`,
     ...(single.length > 0 ? ['With one replica, the loss of one disk loses the records.'] : []),
     ...(below.length > 0
-      ? [`That is below min.insync.replicas of ${listed(topicsOf(below))}.`]
+      ? [`That is below min.insync.replicas of ${someOf(topicsOf(below))}.`]
       : []),
   ]
 }
@@ -117,10 +115,10 @@ export async function previewOfMoves(
   const minutes = Math.ceil(Math.max(0, ...arriving) / (throttle ?? Infinity) / 60)
   return {
     sentences: [
-      `${counted(changes.length, 'partition')} of ${listed(topicsOf(moves))} ${changes.length === 1 ? 'gets' : 'get'} other replicas.`,
+      `${counted(changes.length, 'partition')} of ${someOf(topicsOf(moves))} ${changes.length === 1 ? 'gets' : 'get'} other replicas.`,
       copies === 0
         ? 'Nothing has to be copied.'
-        : `${counted(copies, 'new replica')}: ${isExact ? '' : 'at least '}${bytesText(bytes)} to copy.`,
+        : `${counted(copies, 'new replica')}: ${isExact ? '' : 'at least '}${sizeText(bytes)} to copy.`,
       ...(minutes > 1
         ? [`With this throttle it takes ${counted(minutes, 'minute')} or more.`]
         : []),
@@ -128,9 +126,9 @@ export async function previewOfMoves(
     warnings: [
       ...roomWarnings(changes, sizes),
       ...(await copyWarnings(client, changes)),
-      ...(replaced.length > 0 ? [`This replaces the move of ${listed(replaced)}.`] : []),
+      ...(replaced.length > 0 ? [`This replaces the move of ${someOf(replaced)}.`] : []),
       ...(leaderless.length > 0
-        ? [`${listed(leaderless)} cannot be copied without a leader.`]
+        ? [`${someOf(leaderless)} cannot be copied without a leader.`]
         : []),
       ...(throttle === undefined
         ? []
@@ -156,5 +154,5 @@ export async function startMoves(
   if (first === undefined) return
   const why = outcomeText(first.errorCode, first.errorMessage)
   const others = refused.length < moves.length ? ' The other partitions move.' : ''
-  throw new Refusal(400, `${listed(refused.map(nameOf))} cannot move: ${why}${others}`)
+  throw new Refusal(400, `${someOf(refused.map(nameOf))} cannot move: ${why}${others}`)
 }

@@ -11,6 +11,7 @@ import {
 import type { ClusterClient } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { shellWord } from '@trimaran/common'
+import { counted, nodes as nodesText, sizeText, someOf } from '@trimaran/journal/words'
 import { errorCodes } from '@trimaran/protocol'
 import { equalCommand } from '../equal-command.ts'
 import {
@@ -28,7 +29,6 @@ import {
 import { Refusal } from '../refusal.ts'
 import type { Need } from '../rights.ts'
 import { action, get, type Visit } from '../route.ts'
-import { bytesText, counted, listed, nodesText } from '../wording.ts'
 import { lastElection } from './last-election.ts'
 import { metadataOf, previewOfMoves, startMoves } from './plan.ts'
 import { movesStatus, nodeIdsOf, placedPartitionsOf, unpreferredOf } from './status.ts'
@@ -160,7 +160,7 @@ const cancelMoves = action({
     const operands = topic === undefined ? [] : [topic]
     return {
       sentences: [
-        `The move of ${listed(moving.map(nameOf))} ends, and what has been copied is deleted.`,
+        `The move of ${someOf(moving.map(nameOf))} ends, and what has been copied is deleted.`,
         'The former replicas stay. The throttle goes when nothing moves any more.',
       ],
       command: equalCommand(visit, 'reassign', operands, { cancel: true, partition }),
@@ -201,7 +201,7 @@ const throttleMoves = action({
     if (size === 0) throw new Refusal(409, 'No move is under way, so there is nothing to throttle.')
     return {
       sentences: [
-        `Each node may send and fetch ${bytesText(throttle)}/s for ${counted(size, 'move')}.`,
+        `Each node may send and fetch ${sizeText(throttle)}/s for ${counted(size, 'move')}.`,
       ],
       warnings: ['A move never ends if producers write faster than it copies.'],
       command: equalCommand(visit, 'reassign', [], { throttle }),
@@ -209,7 +209,7 @@ const throttleMoves = action({
   },
   async run({ client }, { throttle }) {
     await (throttle === null ? removeThrottle(client) : setThrottles(client, [], throttle))
-    const now = throttle === null ? 'removed' : `${bytesText(throttle)}/s`
+    const now = throttle === null ? 'removed' : `${sizeText(throttle)}/s`
     return { sentence: `The throttle is ${now}.` }
   },
 })
@@ -237,11 +237,11 @@ const electPreferred = action({
         electable.length === 0
           ? [`No leader changes${behind.length === 0 ? ': each first replica leads already' : ''}.`]
           : [
-              `The first replica takes over ${listed(electable)}.`,
+              `The first replica takes over ${someOf(electable)}.`,
               'No committed record is lost. Clients find the new leaders by themselves.',
             ],
       warnings:
-        behind.length === 0 ? [] : [`The first replica of ${listed(behind)} is not in sync.`],
+        behind.length === 0 ? [] : [`The first replica of ${someOf(behind)} is not in sync.`],
       command: equalCommand(visit, 'elect', [], scope),
     }
   },
@@ -258,7 +258,7 @@ const electPreferred = action({
     const rest =
       failed.length === 0
         ? ''
-        : ` The first replica of ${listed(failed.map(nameOf))} cannot lead yet.`
+        : ` The first replica of ${someOf(failed.map(nameOf))} cannot lead yet.`
     return { sentence: `Elected ${counted(needed.length - failed.length, 'leader')}.${rest}` }
   },
 })

@@ -1,5 +1,5 @@
 /** Writes Avro's binary encoding as JSON for people: a union is its value, bytes are base64, and numbers keep their digits. */
-import { bytesText } from '../wording.ts'
+import { sizeText } from '@trimaran/journal/words'
 import type { AvroType, Logical } from './avro-schema.ts'
 import { DecodeError, parsedBytesMax } from './content.ts'
 
@@ -28,7 +28,7 @@ class AvroReader {
 
   end(): string {
     const left = this.#bytes.length - this.#at
-    if (left > 0) throw new DecodeError(`${bytesText(left)} are left after its last field`)
+    if (left > 0) throw new DecodeError(`${sizeText(left)} are left after its last field`)
     return this.#json
   }
 
@@ -36,7 +36,7 @@ class AvroReader {
   #write(text: string): void {
     this.#json += text
     if (this.#json.length > parsedBytesMax)
-      throw new DecodeError(`it gives more than ${bytesText(parsedBytesMax)} of JSON`)
+      throw new DecodeError(`it gives more than ${sizeText(parsedBytesMax)} of JSON`)
   }
 
   value(type: AvroType, depth: number): void {

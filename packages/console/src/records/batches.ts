@@ -1,7 +1,7 @@
 /** The records in the answer to a fetch. A batch is unpacked when it is its turn, and a record made when it is looked at. */
 import { bufferOf } from '@trimaran/client/encodings'
 import { AbortedProducers, type AbortedTransaction } from '@trimaran/client/fetched-records'
-import { bytesText, figure } from '../wording.ts'
+import { figure, sizeText } from '@trimaran/journal/words'
 import {
   BATCH_OVERHEAD,
   forEachBatch,
@@ -74,7 +74,7 @@ export class Unpacked {
       const offsets = first === last ? `offset ${first}` : `offsets ${first} to ${last}`
       const why =
         error instanceof OutputTooLargeError
-          ? `its ${bytesText(bytes.length - BATCH_OVERHEAD)} of ${header.compression} unpack to more than ${bytesText(unpackedBytesMax)}`
+          ? `its ${sizeText(bytes.length - BATCH_OVERHEAD)} of ${header.compression} unpack to more than ${sizeText(unpackedBytesMax)}`
           : error.message
       return `The batch at ${offsets} of partition ${partition} is left out: ${why}.`
     }

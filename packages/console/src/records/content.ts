@@ -1,6 +1,6 @@
 /** The bytes of a key, a value or a header, and what they mean. Each step of decoding is taken when first needed. */
 import { isUtf8 } from 'node:buffer'
-import { bytesText } from '../wording.ts'
+import { sizeText } from '@trimaran/journal/words'
 import { parseWithDigits } from './digits.ts'
 
 export type Format = 'json' | 'text' | 'binary' | 'avro' | 'protobuf' | 'kafka'
@@ -93,7 +93,7 @@ export class Content {
 
   get #tooLarge(): string | null {
     return this.bytes.length > parsedBytesMax
-      ? `Fields are read in values of up to ${bytesText(parsedBytesMax)}.`
+      ? `Fields are read in values of up to ${sizeText(parsedBytesMax)}.`
       : null
   }
 

@@ -1,4 +1,5 @@
 /** Finds the schema of each key and value: by a header, by the registry's five bytes in front, or by the topic's name. */
+import { sizeText } from '@trimaran/journal/words'
 import {
   decodeConsumerOffsetsKey,
   decodeGroupMetadataValue,
@@ -7,7 +8,6 @@ import {
   decodeTransactionLogValue,
   ProtocolError,
 } from '@trimaran/protocol'
-import { bytesText } from '../wording.ts'
 import { avroToJson, uuidText } from './avro.ts'
 import type { StoredRecord } from './batches.ts'
 import { Content, DecodeError, parsedBytesMax, type Decoded } from './content.ts'
@@ -144,7 +144,7 @@ function decode(schema: Schema, frame: Frame): Decoded {
     problem,
   })
   if (payload.length > parsedBytesMax)
-    return failed(`A schema is applied to values of up to ${bytesText(parsedBytesMax)}.`)
+    return failed(`A schema is applied to values of up to ${sizeText(parsedBytesMax)}.`)
   if (schema.format === 'none') return { ...failed(schema.problem), ...guessed(frame) }
   const done = { format: schema.format, schema: label, problem: null }
   try {

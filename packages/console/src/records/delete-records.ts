@@ -2,12 +2,12 @@
 import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { ClientError, outcomeText } from '@trimaran/client'
 import { shellWord } from '@trimaran/common'
+import { counted, figure, someOf } from '@trimaran/journal/words'
 import { errorCodes } from '@trimaran/protocol'
 import { equalCommand } from '../equal-command.ts'
 import { integer, listOf, long, optional, text, type Input } from '../input.ts'
 import { Refusal } from '../refusal.ts'
 import { action, type Visit } from '../route.ts'
-import { counted, listed, figure } from '../wording.ts'
 import { cleanupPolicyOf } from './cleanup-policy.ts'
 import { unreadSentences } from './range.ts'
 import { TopicLog } from './topic-log.ts'
@@ -84,7 +84,7 @@ export const deleteRecords = action({
       )
     if (cuts.length === 0)
       throw new Refusal(400, `${topic} has no such records, so there is nothing to delete.`)
-    const places = listed(
+    const places = someOf(
       cuts.map(({ partition, to }) => `${figure(to)} in partition ${partition}`),
     )
     return {
@@ -114,7 +114,7 @@ export const deleteRecords = action({
     const sentence = `Deleted ${amountOf(done)} of ${topic}.`
     const [first] = failed
     if (first === undefined) return { sentence }
-    const places = `${failed.length === 1 ? 'partition' : 'partitions'} ${listed(failed.map(([partition]) => String(partition)))}`
+    const places = `${failed.length === 1 ? 'partition' : 'partitions'} ${someOf(failed.map(([partition]) => String(partition)))}`
     throw new ClientError(
       `${done.length === 0 ? '' : `${sentence} `}It has failed in ${places}: ${outcomeText(first[1], null, { topic })}`,
     )

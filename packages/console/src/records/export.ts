@@ -1,10 +1,10 @@
 /** Exports whole records, one partition after the other and the oldest first, so that producing them again keeps their order. */
 import { jsonLineOf } from '@trimaran/client/record-line'
 import { printableLines } from '@trimaran/common/printable'
+import { figure, sizeText } from '@trimaran/journal/words'
 import { integer, oneOf, optional, type Input } from '../input.ts'
 import { Refusal } from '../refusal.ts'
 import type { Visit } from '../route.ts'
-import { bytesText, figure } from '../wording.ts'
 import { parsedBytesMax, type Content } from './content.ts'
 import { cellOf, type Subject } from './filter.ts'
 import type { Seen } from './lane.ts'
@@ -61,7 +61,7 @@ export async function* exportRecords(
         ? csvLineOf(seen, subject, matcher.columns)
         : jsonLineOf({ ...record, topic, partition }, asText)
     scan.notice(
-      `Offset ${figure(record.offset)} of partition ${partition} is left out: it has ${bytesText(size)}, and an export takes records of up to ${bytesText(parsedBytesMax)}. Download it alone.`,
+      `Offset ${figure(record.offset)} of partition ${partition} is left out: it has ${sizeText(size)}, and an export takes records of up to ${sizeText(parsedBytesMax)}. Download it alone.`,
     )
     return null
   }

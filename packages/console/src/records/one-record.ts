@@ -1,10 +1,10 @@
 /** One record with all that is known of it, and its bytes for a download. */
 import { Slots } from '@trimaran/common'
+import { figure } from '@trimaran/journal/words'
 import type { BatchHeader } from '@trimaran/protocol'
 import { integer, long, oneOf, text, type Input } from '../input.ts'
 import { Refusal } from '../refusal.ts'
 import type { Visit } from '../route.ts'
-import { figure } from '../wording.ts'
 import { Unpacked, type Transaction } from './batches.ts'
 import type { Content } from './content.ts'
 import type { Seen } from './lane.ts'

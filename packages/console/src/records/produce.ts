@@ -10,11 +10,11 @@ import { decoded, encodings } from '@trimaran/client/encodings'
 import { fieldsOf } from '@trimaran/client/record-line'
 import { printableJson } from '@trimaran/common/printable'
 import { shellWord } from '@trimaran/common'
+import { counted, figure, sizeText } from '@trimaran/journal/words'
 import { equalCommand } from '../equal-command.ts'
 import { integer, listOf, nullable, oneOf, optional, shape, text, type Input } from '../input.ts'
 import { Refusal } from '../refusal.ts'
 import { action, type Visit } from '../route.ts'
-import { counted, bytesText, figure } from '../wording.ts'
 import { Content } from './content.ts'
 import { placeFields, readRecord } from './one-record.ts'
 import { cleanupPolicyOf } from './cleanup-policy.ts'
@@ -130,8 +130,7 @@ async function describe(
     throw new Refusal(400, `${topic} is compacted, so a record needs a key.`)
   const ofKey = key === null ? undefined : partitionForKey(key, partitions.length)
   const chosen = partition ?? ofKey
-  const what =
-    value === null ? 'A tombstone' : `A record with a value of ${bytesText(value.length)}`
+  const what = value === null ? 'A tombstone' : `A record with a value of ${sizeText(value.length)}`
   const withHeaders =
     headers.length === 0
       ? ''

@@ -1,7 +1,7 @@
 /** Which offsets a request means, and the cursor by which the next request goes on. The node keeps nothing in between. */
+import { figure, someOf } from '@trimaran/journal/words'
 import { flag, integer, listOf, long, oneOf, optional, text, type Input } from '../input.ts'
 import { Refusal } from '../refusal.ts'
-import { listed, figure } from '../wording.ts'
 import { filterLengthMax } from './filter-parser.ts'
 import type { Span } from './lane.ts'
 import { createdAnew, type Bounds, type TopicLog, type Unread } from './topic-log.ts'
@@ -117,7 +117,7 @@ export async function openRange(
 /** Returns one sentence for each reason. */
 export const unreadSentences = (unread: readonly (readonly [number, Unread])[]): string[] =>
   [...Map.groupBy(unread, ([, { why }]) => why)].map(([why, own]) => {
-    const names = listed(
+    const names = someOf(
       own.map(([partition]) => String(partition)),
       8,
     )

@@ -1,7 +1,7 @@
 /** Records as the rows of a list. */
+import { counted } from '@trimaran/journal/words'
 import { Refusal } from '../refusal.ts'
 import type { Scope, Visit } from '../route.ts'
-import { counted } from '../wording.ts'
 import type { Transaction } from './batches.ts'
 import type { Content, Format } from './content.ts'
 import { Decoding } from './decoding.ts'

@@ -2,7 +2,7 @@
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { DescMessage } from '@bufbuild/protobuf'
-import { bytesText } from '../wording.ts'
+import { sizeText } from '@trimaran/journal/words'
 import { parseAvroSchema, type AvroType } from './avro-schema.ts'
 import { DecodeError } from './content.ts'
 import { parseDescriptors, parseDescriptorSet, type ProtobufSchema } from './protobuf.ts'
@@ -96,7 +96,7 @@ async function fromDirectory(directory: string, name: string): Promise<Schema | 
   const path = join(directory, file)
   const { size } = await stat(path).catch(unreadable(file))
   if (size > schemaBytesMax)
-    throw new DecodeError(`${file} has more than ${bytesText(schemaBytesMax)}`)
+    throw new DecodeError(`${file} has more than ${sizeText(schemaBytesMax)}`)
   const bytes = await readFile(path).catch(unreadable(file))
   if (ending === 'avsc') return { format: 'avro', type: parseAvroSchema(bytes.toString()) }
   const files = parseDescriptorSet(bytes)
@@ -201,8 +201,7 @@ async function registeredOf(response: Response): Promise<Registered> {
   let size = 0
   for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
     size += chunk.length
-    if (size > schemaBytesMax)
-      throw new DecodeError(`it has more than ${bytesText(schemaBytesMax)}`)
+    if (size > schemaBytesMax) throw new DecodeError(`it has more than ${sizeText(schemaBytesMax)}`)
     chunks.push(chunk)
   }
   const answer = JSON.parse(Buffer.concat(chunks).toString()) as Partial<Registered> | null

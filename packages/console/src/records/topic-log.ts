@@ -9,11 +9,11 @@ import {
   type ClusterClient,
   type TopicMetadata,
 } from '@trimaran/client'
+import { figure, sizeText } from '@trimaran/journal/words'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { Refusal } from '../refusal.ts'
 import { firstDenied, isBelowCeiling, needText } from '../rights.ts'
 import type { Visit } from '../route.ts'
-import { bytesText, figure } from '../wording.ts'
 import { batchesOf, type Batch } from './batches.ts'
 
 export interface Bounds {
@@ -243,7 +243,7 @@ function tooLargeToRelay(error: unknown, leaderId: number, offset: number): Unre
   const size =
     error instanceof ConnectionError && /the answer has (\d+) bytes/.exec(error.message)?.[1]
   if (!size) return null
-  const why = `the batch at offset ${figure(offset)} has ${bytesText(Number(size))}, so only the console of node ${leaderId} can read it`
+  const why = `the batch at offset ${figure(offset)} has ${sizeText(Number(size))}, so only the console of node ${leaderId} can read it`
   return { why, isLasting: true }
 }
 
