@@ -77,7 +77,7 @@ test('scattered partitions become several events, and none is left out', () => {
 
 const setting = key => ({
   about: { topics: [{ name: 'a' }] },
-  facts: { resource: 'topic', changes: [{ key }] },
+  facts: { resource: 'topic', changes: [{ key, from: '9', to: '3' }] },
 })
 const refused = (fullNode = null) => ({
   kind: 'writes.refused',
