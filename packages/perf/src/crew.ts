@@ -57,7 +57,10 @@ export class Crew {
   }
 
   #thread(assignment: Assignment): Thread {
-    const worker = new Worker(new URL(beside(import.meta, 'worker')), { workerData: assignment })
+    const worker = new Worker(new URL(beside(import.meta, 'worker')), {
+      workerData: assignment,
+      execArgv: [],
+    })
     const thread: Thread = {
       worker,
       ready: Promise.withResolvers<void>(),

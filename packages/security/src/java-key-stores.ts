@@ -70,7 +70,6 @@ async function inThread(order: JavaStoreOrder): Promise<JavaStoreResult> {
   const id = digestOf(Buffer.from(JSON.stringify({ ...order, bytes: digestOf(order.bytes) })))
   const known = opened.get(id)
   if (known !== undefined) return known
-  // Options of the process, such as `--input-type`, may not suit a thread.
   const thread = new Worker(new URL(beside(import.meta, 'key-store-thread')), {
     workerData: order,
     execArgv: [],

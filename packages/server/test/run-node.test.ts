@@ -55,6 +55,8 @@ test('a node runs from a file, tells its health, refuses a second one on its dat
   expect(last('kafka_log_logappendstats_batchbytes')).toBe(1)
   expect((await fetch(`${http}/nothing`)).status).toBe(404)
   expect((await fetch(http, { method: 'POST' })).status).toBe(405)
+  // This process has `--input-type`, with which the console's thread would not start.
+  expect((await fetch(`${http}/api/v1/session`)).status).toBe(200)
 
   const second = new NodeProcess({ ...anyPorts, 'node.id': '7', 'log.dirs': directory })
   expect(await second.exited).toBe(1)

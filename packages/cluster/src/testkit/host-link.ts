@@ -37,6 +37,7 @@ export class HostLink {
     }
     const thread = new Worker(new URL(beside(import.meta, 'host-thread')), {
       workerData: data,
+      execArgv: [],
       transferList: [port2],
     })
     thread.unref()

@@ -80,6 +80,7 @@ export class ConsoleThread {
     const { logEvent, idleMs = defaultIdleMs, own } = this.#node
     const worker = new Worker(new URL(beside(import.meta, 'console-worker')), {
       name: 'console',
+      execArgv: [],
       workerData: workerDataOf(this.#node, this.#memory),
       resourceLimits: { maxOldGenerationSizeMb: heapMbMax, maxYoungGenerationSizeMb: 16 },
     })
