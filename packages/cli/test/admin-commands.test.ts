@@ -2,7 +2,7 @@ import { PassThrough, Writable } from 'node:stream'
 import { startCluster } from '@trimaran/cluster'
 import { expect, test } from 'vitest'
 import { confirmed } from '@trimaran/terminal/confirm'
-import { sizeText } from '@trimaran/journal/words'
+import { sizeText } from '../src/commands/topic-sizes.ts'
 import { startTrimaran, type Outcome } from './support/local-cli.ts'
 import { sharedCluster } from './support/fixtures.ts'
 

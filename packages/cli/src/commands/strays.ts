@@ -6,7 +6,7 @@ import { offsetsText, strayReasonTexts } from '@trimaran/server/stray-lines'
 import { confirmed } from '@trimaran/terminal/confirm'
 import { ago, painted, printJson, printLine, red, table } from '@trimaran/terminal/output'
 import { type FindOptions, findFolders, type Folder, untilNoticed } from '../strays/folders.ts'
-import { sizeText } from '@trimaran/journal/words'
+import { sizeText } from './topic-sizes.ts'
 
 export interface ConfirmOptions {
   readonly dryRun?: boolean
