@@ -55,13 +55,10 @@ function chunkOf(id: string): string | null {
   return part !== undefined && folders.includes(part) ? `${name}-${part}` : null
 }
 
-/** The sources of node-forge would add more than a megabyte to the maps, and no stack of it is ever shown. */
-const withoutForgeMap: Plugin = {
-  name: 'without-forge-map',
-  transform: {
-    filter: { id: /node_modules[\\/]node-forge[\\/]/ },
-    handler: code => ({ code, map: { mappings: '' } }),
-  },
+/** The libraries' sources would add megabytes to the maps. Their bundled code keeps its names, so stacks can be read. */
+const withoutLibraryMaps: Plugin = {
+  name: 'without-library-maps',
+  transform: (code, id) => (libraryOf(id) === null ? null : { code, map: { mappings: '' } }),
 }
 
 const entryFiles = new Set([...publicEntries().values(), ...processEntries.values()])
@@ -76,7 +73,7 @@ export async function bundleCode(directory: string): Promise<readonly OutputChun
     input: Object.fromEntries([...entries, ...processEntries]),
     platform: 'node',
     external: isExternal,
-    plugins: [withoutForgeMap],
+    plugins: [withoutLibraryMaps],
     transform: {
       // `using` is not known to every Node that the package runs on.
       target: 'node22.15',
