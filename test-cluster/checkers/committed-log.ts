@@ -53,6 +53,11 @@ export class CommittedLog {
   begin: Offset = 0
   /** DeleteRecords requests that may be carried out: all but those that were refused. */
   readonly asked = new Set<Asked>()
+  /**
+   * The offsets that a new leader leaves out because its files have lost them: the first one, by the end. They count as
+   * one batch without records, so P7 fails if one of them was committed.
+   */
+  readonly skipped = new Map<Offset, Offset>()
 
   constructor(
     of: { readonly topicId: TopicId; readonly topicName: string; readonly partition: number },
@@ -71,8 +76,11 @@ export class CommittedLog {
 
   /** P12: a leader epoch gives each offset once, so offset and epoch identify a batch, even after compaction. */
   store(header: BatchHeader, bytes: Uint8Array): StoredBatch {
-    if (this.isCompacted && isClosing(header)) return this.#endingWith(header)
-    const { baseOffset, partitionLeaderEpoch, crc, lastOffset } = header
+    const skippedFrom = isClosing(header) ? this.skipped.get(header.lastOffset + 1) : undefined
+    if (this.isCompacted && isClosing(header) && skippedFrom === undefined)
+      return this.#endingWith(header)
+    const { partitionLeaderEpoch, crc, lastOffset } = header
+    const baseOffset = skippedFrom ?? header.baseOffset
     const key = baseOffset * epochsMax + partitionLeaderEpoch
     const known = this.#stored.get(key)
     if (known !== undefined) {
@@ -148,9 +156,11 @@ export class CommittedLog {
     return begin
   }
 
-  /** True if a replica may lack this record, because it is deleted or compaction may have removed it. */
+  /** True if a replica may lack this record, because it is deleted, was left out, or compaction may have removed it. */
   mayLack(offset: Offset): boolean {
     if (offset < this.mayBeginAt) return true
+    if (this.skipped.size > 0 && this.batches[this.indexOf(offset)]?.values?.length === 0)
+      return true
     return this.isCompacted && this.compaction?.mayLack(offset) === true
   }
 

@@ -17,6 +17,7 @@ const afterPowerLoss: ReadonlySet<string> = new Set([
 const ofFailingDisk: ReadonlySet<string> = new Set([
   'log directory failed',
   'disk is full, its reserve is used up',
+  'no room to set records aside',
   'partition offline',
   'checkpoint failed',
   'group coordinator cannot load its partition',
@@ -42,6 +43,8 @@ const ofHarm: ReadonlySet<string> = new Set([
   'end of a log is missing',
   'log damaged',
   'partition offline',
+  // Of records that only this node had. The checkers judge whether a committed one is among them.
+  'partition goes on without its missing records',
 ])
 
 const ofSmallVolume: ReadonlySet<string> = new Set([

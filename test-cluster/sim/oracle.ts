@@ -107,6 +107,13 @@ export class Oracle {
       this.journal.told(offsetOf(event.cause ?? '') === null ? event : { ...event, cause: null })
   }
 
+  /** A new leader says that it leaves out the offsets which its files have lost. */
+  skips({ topic, partition, logEndOffset, formerEndOffset }: Record<string, unknown>): void {
+    const topicId = this.metadata.latest.topicsByName.get(String(topic))?.id ?? ''
+    const log = this.logs.log(topicId, Number(partition))
+    log?.skipped.set(Number(formerEndOffset), Number(logEndOffset))
+  }
+
   stopped(node: SimNode): void {
     this.#views.delete(node.id)
     this.quorum.stopped(node.id)
