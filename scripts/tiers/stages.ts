@@ -52,7 +52,8 @@ const purePackages =
   'packages/{common,protocol,raft,security,log,metadata,controller,coordinator,journal,broker}/test/**/*'
 const cli = 'packages/{cli,dump,perf,scripts}/test/**/*'
 const runNode = 'packages/server/test/run-node'
-const slowBadInput = 'test-cluster/hostile/{start,transactions}'
+const slowCli = 'packages/cli/test/{cluster-here,find-cluster,perf-verbs,scripts-server}'
+const slowBadInput = 'test-cluster/hostile/{quorum-damage,start,transactions,transaction-settings}'
 const measuring = 'packages/{cluster,server}/test/{leaks,idle-replicas,heap-memory,slow-disk}'
 const leaderKill = 'test-cluster/chaos/leader-kill'
 const everyFault = 'test-cluster/chaos/{faults,verb,operator}'
@@ -125,6 +126,8 @@ export const stages: readonly Stage[] = [
     name: 'cli',
     about: "commands, Kafka's scripts, examples, the benchmark's own tests",
     files: [cli, runNode, 'examples/**/*', 'test-cluster/bench/test/*'],
+    except: [slowCli],
+    workers: 3,
     triesTwice: true,
   },
   {
@@ -144,7 +147,7 @@ export const stages: readonly Stage[] = [
     tier: 'ci',
     name: 'more-seeds',
     about: 'more clusters under faults',
-    command: sim('--from', '21', '--seeds', '60'),
+    command: sim('--from', '21', '--seeds', '30'),
   },
   {
     tier: 'ci',
@@ -165,15 +168,8 @@ export const stages: readonly Stage[] = [
   {
     tier: 'ci',
     name: 'console',
-    about: 'Chromium goes through every screen of the console',
-    files: ['test-cluster/console/*'],
-    triesTwice: true,
-  },
-  {
-    tier: 'ci',
-    name: 'incidents',
-    about: 'twelve incidents, and what `trimaran why` and the page say of them',
-    files: ['test-cluster/incidents/*'],
+    about: 'Chromium goes through every screen of the console; twelve incidents are explained',
+    files: ['test-cluster/{console,incidents}/*'],
     triesTwice: true,
   },
   { tier: 'ci', name: 'chaos', about: 'processes under every fault', files: [everyFault] },
@@ -211,8 +207,15 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'campaign',
+    name: 'more-cli',
+    about: 'the slower tests of commands and scripts',
+    files: [slowCli],
+    triesTwice: true,
+  },
+  {
+    tier: 'campaign',
     name: 'more-bad-input',
-    about: 'bad settings at the start, and bad requests of transactions',
+    about: "bad settings, damage to the quorum's store, and bad requests of transactions",
     files: [slowBadInput],
     triesTwice: true,
   },

@@ -103,12 +103,12 @@ const pnpm = `npm exec --yes --package=pnpm@${config.pnpm} -- pnpm add -D`
 
 describe.each([
   { way: 'npm, from a git URL', add: 'npm install -D', source: url, port: 28_320 },
-  { way: 'npm, from a tarball', add: 'npm install -D', source: tarball, port: 28_300 },
   { way: 'pnpm, from a tarball', add: pnpm, source: tarball, port: 28_310 },
-  // docs/install.md has this line.
   ...(isCiTier
     ? []
     : [
+        { way: 'npm, from a tarball', add: 'npm install -D', source: tarball, port: 28_300 },
+        // docs/install.md has this line.
         {
           way: 'pnpm, from a git URL',
           add: pnpm,
@@ -146,7 +146,7 @@ describe.each([
   // CI comes here once, with the oldest Node. The campaign runs the other ways with the pinned one.
   const onNode = source === url ? onOldest : ''
 
-  test.skipIf(released === '').each([
+  test.skipIf(released === '').concurrent.each([
     ['a script against the commands of a release', `${onNode} '${released}/program.sh'`],
     [
       'a program against its exports',
