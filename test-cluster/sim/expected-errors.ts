@@ -43,7 +43,7 @@ const ofHarm: ReadonlySet<string> = new Set([
   'end of a log is missing',
   'log damaged',
   'partition offline',
-  // Of records that only this node had. The checkers judge whether a committed one is among them.
+  // Only this node had these records. The checkers judge whether a committed one is among them.
   'partition goes on without its missing records',
 ])
 
