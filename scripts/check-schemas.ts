@@ -20,8 +20,10 @@ import {
   consumerProtocolAssignment,
   consumerProtocolSubscription,
   groupMetadataValue,
+  groupRecordSchemas,
   inVersions,
   offsetCommitValue,
+  shareStateRecordSchemas,
   versionRange,
 } from '@trimaran/protocol'
 
@@ -32,7 +34,7 @@ interface KafkaField {
   readonly nullableVersions?: VersionSpec
   readonly tag?: number
   readonly taggedVersions?: VersionSpec
-  readonly default?: string | number | boolean
+  readonly default?: string | number | boolean | null
   readonly fields?: readonly KafkaField[]
 }
 
@@ -238,7 +240,14 @@ for (const message of messages) {
   lines.push(...compareMessage({ ...ours, fields: ours[message.type] }, message))
   compared++
 }
+const records = [...groupRecordSchemas, ...shareStateRecordSchemas]
+for (const { key, type } of records) {
+  const theirs = messages.find(candidate => candidate.name === key.name)?.apiKey
+  if (theirs !== type) lines.push(`DIFFERS ${key.name}: type ${type}, Kafka has ${theirs}`)
+}
 for (const ours of [
+  // Where a key of ours has its type, Kafka's definition has version 0.
+  ...records.flatMap(({ key, value }) => [{ ...key, versions: '0' as const }, value]),
   offsetCommitValue,
   groupMetadataValue,
   consumerProtocolSubscription,

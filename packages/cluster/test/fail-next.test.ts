@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { errorResponses } from '@trimaran/broker'
 import type { NodeId } from '@trimaran/common'
 import {
   apis,
@@ -240,7 +241,9 @@ function codesIn(fields: Struct, value: Record<string, unknown>, version: number
   })
 }
 
-test.for(Object.values(apis).map(api => [api.name, api] as const))(
+const served = Object.values(apis).filter(api => errorResponses.has(api.key))
+
+test.for(served.map(api => [api.name, api] as const))(
   'a failed %s is a valid answer with the error in it, in every version',
   ([, api]) => {
     const failing = failingApi(api)

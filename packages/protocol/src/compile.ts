@@ -128,7 +128,9 @@ function decodeValue(context: Context, field: Field): string {
     const element = decodeValue(context, wire.array)
     context.lines.push(`v${id}.push(${element})`, '}')
   } else if (nullable) {
-    context.lines.push(`let v${id} = null`, 'if (r.int8() >= 0) {')
+    // A null struct is -1, but 0 in a tagged field.
+    const least = field.facts.tag === undefined ? 0 : 1
+    context.lines.push(`let v${id} = null`, `if (r.int8() >= ${least}) {`)
     const value = decodeStruct(context, wire.struct)
     context.lines.push(`v${id} = ${value}`, '}')
   } else {

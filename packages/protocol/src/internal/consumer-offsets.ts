@@ -1,7 +1,7 @@
 /**
  * Keys and values of `__consumer_offsets`, a public format: Apache's tools read it. Each begins with its version
  * (int16); a key's version tells its kind: 0 and 1 a committed offset, 2 a group. A null value deletes. Keys of other
- * kinds (new groups, share groups, streams groups) are left alone.
+ * kinds are left alone here: those of consumer groups and share groups are in group-records.ts.
  *
  * Values are written in version 3: version 4 is flexible, and formatters before Kafka 4 cannot read it.
  */

@@ -1,0 +1,28 @@
+import { api, array, int16, nullable, string, struct, throttleTimeMs, uuid } from '../schema.ts'
+
+/** DeleteShareGroupOffsets makes a share group without members forget topics (KIP-932). */
+export const deleteShareGroupOffsets = api({
+  key: 92,
+  name: 'DeleteShareGroupOffsets',
+  versions: '0',
+  flexible: '0+',
+  request: { groupId: string, topics: array(struct({ topicName: string })) },
+  response: {
+    throttleTimeMs,
+    /**
+     * The error may be NON_EMPTY_GROUP · GROUP_ID_NOT_FOUND · COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE,
+     * NOT_COORDINATOR · UNSUPPORTED_VERSION · GROUP_AUTHORIZATION_FAILED.
+     */
+    errorCode: int16,
+    errorMessage: nullable(string),
+    responses: array(
+      struct({
+        topicName: string,
+        topicId: uuid,
+        /** The error may be UNKNOWN_TOPIC_OR_PARTITION · TOPIC_AUTHORIZATION_FAILED. */
+        errorCode: int16,
+        errorMessage: nullable(string),
+      }),
+    ),
+  },
+})

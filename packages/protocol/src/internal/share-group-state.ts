@@ -1,0 +1,54 @@
+/** Keys and values of `__share_group_state` (KIP-932), a public format: Apache's tools read it. */
+import { array, int16, int32, int64, int8, string, struct, tagged, uuid } from '../schema.ts'
+import { type RecordSchema, recordSchema } from './record-schema.ts'
+
+const key = { groupId: string, topicId: uuid, partition: int32 }
+
+/** How many records from the start offset on are done with (KIP-1226), or -1 if that is unknown. */
+const deliveryCompleteCount = tagged(0, '0+', int32, -1)
+
+const stateBatches = array(
+  struct({
+    firstOffset: int64,
+    lastOffset: int64,
+    /** The states are: 0 available · 2 acknowledged · 4 archived. */
+    deliveryState: int8,
+    deliveryCount: int16,
+  }),
+)
+
+/** The whole state of a share partition. A null value deletes it. */
+export const shareSnapshotRecord = recordSchema({
+  type: 0,
+  name: 'ShareSnapshot',
+  key: key,
+  value: {
+    snapshotEpoch: int32,
+    stateEpoch: int32,
+    leaderEpoch: int32,
+    startOffset: int64,
+    deliveryCompleteCount,
+    createTimestamp: int64,
+    writeTimestamp: int64,
+    stateBatches,
+  },
+})
+
+/** A change since the snapshot with that epoch. A start offset of -1 is unchanged. */
+export const shareUpdateRecord = recordSchema({
+  type: 1,
+  name: 'ShareUpdate',
+  key: key,
+  value: {
+    snapshotEpoch: int32,
+    leaderEpoch: int32,
+    startOffset: int64,
+    deliveryCompleteCount,
+    stateBatches,
+  },
+})
+
+export const shareStateRecordSchemas: readonly RecordSchema[] = [
+  shareSnapshotRecord,
+  shareUpdateRecord,
+]
