@@ -8,6 +8,7 @@ import type {
   TopicImage,
 } from './image-types.ts'
 import { type MapEditor, type MapKey, PersistentMap } from './persistent-map.ts'
+import type { ConfigResourceType } from './records.ts'
 
 export const emptyImage: Image = Object.freeze({
   endOffset: 0,
@@ -28,7 +29,7 @@ export const emptyImage: Image = Object.freeze({
 
 export const noConfigs: ReadonlyMap<string, string> = new Map()
 
-export const configKey = (resourceType: 'topic' | 'broker', resourceName: string): string =>
+export const configKey = (resourceType: ConfigResourceType, resourceName: string): string =>
   `${resourceType}:${resourceName}`
 
 export const partitionOf = (

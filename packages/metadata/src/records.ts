@@ -102,6 +102,8 @@ export interface PartitionChangeRecord {
   readonly lastKnownElr?: readonly BrokerId[]
 }
 
+export type ConfigResourceType = 'topic' | 'broker' | 'group'
+
 export interface ConfigRecord {
   readonly kind: 'config'
   readonly resourceType: 'topic' | 'broker'

@@ -1,5 +1,7 @@
 import { ClusterError } from '@trimaran/common'
+import type { ConfigResourceType } from '../records.ts'
 import { parseHostCounts } from './connection-limits.ts'
+import { parseOffsetReset } from './offset-reset.ts'
 
 /** The types of values, with their numbers in the DescribeConfigs response (KIP-569). */
 export const configTypeIds = {
@@ -31,7 +33,7 @@ export interface ConfigDef {
   /** What a valid value looks like, for people: `>=1`, `[a, b]`; empty if there is no limit. */
   readonly validText: string
   readonly dynamic: Dynamic
-  /** For a topic key: the broker keys that give its default. The first one that is set wins. */
+  /** For a key of topics or groups: the broker keys that give its default. The first one that is set wins. */
   readonly brokerSynonyms: readonly string[]
   readonly sensitive: boolean
 }
@@ -48,9 +50,10 @@ const dynamicOf: Readonly<Record<string, Dynamic>> = {
  *     name | type | default | R(ead only), per B(roker) or C(luster wide) | valid values | doc
  *
  * `null` is no default. Valid values are `>=1`, `0..100`, `{a,b}` (one of), `[a,b]` (a list of some), `replicas` (`*`
- * or partition:broker,…), or nothing. For a topic key the fourth column holds the broker's synonyms instead.
+ * or partition:broker,…), `host:count`, `reset` (where to begin reading), or nothing. For a key of topics or groups the
+ * fourth column holds the broker's synonyms instead.
  */
-export function parseTable(text: string, kind: 'broker' | 'topic'): ReadonlyMap<string, ConfigDef> {
+export function parseTable(text: string, kind: ConfigResourceType): ReadonlyMap<string, ConfigDef> {
   const table = new Map<string, ConfigDef>()
   for (const line of text.split('\n')) {
     if (line.trim() === '') continue
@@ -61,10 +64,10 @@ export function parseTable(text: string, kind: 'broker' | 'topic'): ReadonlyMap<
   return table
 }
 
-function parseRow(line: string, kind: 'broker' | 'topic'): ConfigDef {
+function parseRow(line: string, kind: ConfigResourceType): ConfigDef {
   const columns = line.split('|').map(column => column.trim())
   const [name = '', type = '', defaultText = '', fourth = '', validText = '', doc = ''] = columns
-  const dynamic = kind === 'topic' ? 'clusterWide' : dynamicOf[fourth]
+  const dynamic = kind === 'broker' ? dynamicOf[fourth] : 'clusterWide'
   if (columns.length !== 6 || !Object.hasOwn(configTypeIds, type) || dynamic === undefined) {
     throw new Error(`not a row of the config table: ${line}`)
   }
@@ -76,7 +79,7 @@ function parseRow(line: string, kind: 'broker' | 'topic'): ConfigDef {
     validator: validText === '' ? null : parseValidator(validText),
     validText,
     dynamic,
-    brokerSynonyms: kind === 'topic' ? fourth.split(' ').filter(synonym => synonym !== '') : [],
+    brokerSynonyms: kind === 'broker' ? [] : fourth.split(' ').filter(synonym => synonym !== ''),
     sensitive: type === 'password',
   }
 }
@@ -94,6 +97,7 @@ function parseValidator(text: string): (value: ConfigValue) => string | null {
   }
   if (text === 'replicas') return throttledReplicasProblem
   if (text === 'host:count') return hostCountsProblem
+  if (text === 'reset') return offsetResetProblem
   const words = text.slice(1, -1).split(',')
   if (text.startsWith('{')) {
     return value =>
@@ -111,6 +115,11 @@ function parseValidator(text: string): (value: ConfigValue) => string | null {
 const hostCountsProblem = (value: ConfigValue): string | null =>
   parseHostCounts(String(value ?? '')) === null
     ? 'It must be a list of hosts and counts, as in 10.0.0.1:200,gateway:50'
+    : null
+
+const offsetResetProblem = (value: ConfigValue): string | null =>
+  parseOffsetReset(String(value ?? '')) === null
+    ? 'It must be earliest, latest, or by_duration: and a duration of ISO 8601, as in by_duration:P1DT12H'
     : null
 
 function throttledReplicasProblem(value: ConfigValue): string | null {

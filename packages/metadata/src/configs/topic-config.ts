@@ -1,8 +1,9 @@
-import { type BrokerId, must, WeakPairs } from '@trimaran/common'
+import { type BrokerId, must } from '@trimaran/common'
 import { configKey, noConfigs } from '../image.ts'
 import type { Image } from '../image-types.ts'
 import { type ConfigDef, type ConfigValue, checkedConfigValue } from './config-def.ts'
-import { type BrokerConfigLayer, brokerConfigLayers, synonymsOf } from './config-sources.ts'
+import { type BrokerConfigLayer, synonymsOf } from './config-sources.ts'
+import { LayeredCache } from './layered-cache.ts'
 import { topicConfigs } from './topic-config-table.ts'
 
 /**
@@ -82,41 +83,10 @@ function resolve(
   return Object.freeze(config) as unknown as TopicConfig
 }
 
-interface Defaults {
-  /** All configurations of the image. While this is the same object, nothing can have changed. */
-  configs: Image['configs']
-  readonly layers: readonly BrokerConfigLayer[]
-  readonly config: TopicConfig
-}
-
-/**
- * The configurations that were resolved last, by the maps that they were resolved from. Those are immutable, so the
- * same maps give the same configuration. An entry is kept only as long as its maps are.
- */
-const defaultsOf = new WeakMap<ReadonlyMap<string, string>, Map<BrokerId | null, Defaults>>()
-const overriddenOf = new WeakPairs<TopicConfig, ReadonlyMap<string, string>, TopicConfig>()
-
-function defaultsFor(
-  image: Image,
-  staticConfig: ReadonlyMap<string, string>,
-  brokerId: BrokerId | null,
-): TopicConfig {
-  let known = defaultsOf.get(staticConfig)
-  if (known === undefined) {
-    known = new Map()
-    defaultsOf.set(staticConfig, known)
-  }
-  const last = known.get(brokerId)
-  if (last?.configs === image.configs) return last.config
-  const layers = brokerConfigLayers(image, staticConfig, brokerId)
-  if (last?.layers.every((layer, at) => layer.values === layers[at]?.values) === true) {
-    last.configs = image.configs
-    return last.config
-  }
-  const config = resolve(noConfigs, null, layers)
-  known.set(brokerId, { configs: image.configs, layers, config })
-  return config
-}
+const cache = new LayeredCache<TopicConfig>(
+  layers => resolve(noConfigs, null, layers),
+  (overrides, defaults) => resolve(overrides, defaults, []),
+)
 
 /**
  * Each value is the topic's override, else that of the broker's synonyms (set for the broker, for all brokers, in its
@@ -130,8 +100,5 @@ export function effectiveTopicConfig(
   topicName: string,
   brokerId: BrokerId | null = null,
 ): TopicConfig {
-  const base = defaultsFor(image, staticConfig, brokerId)
-  const overrides = image.configs.get(configKey('topic', topicName))
-  if (overrides === undefined) return base
-  return overriddenOf.get(base, overrides, () => resolve(overrides, base, []))
+  return cache.get(image, staticConfig, brokerId, configKey('topic', topicName))
 }

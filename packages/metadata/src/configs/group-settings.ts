@@ -1,0 +1,212 @@
+/** The settings that hold for a consumer group or a share group: its own, within the broker's bounds, or the broker's. */
+import { type BrokerId, must } from '@trimaran/common'
+import { configKey, noConfigs } from '../image.ts'
+import type { Image } from '../image-types.ts'
+import { checkedConfigValue, type ConfigValue, parseConfigValue } from './config-def.ts'
+import { type BrokerConfigLayer, configSources, synonymsOf } from './config-sources.ts'
+import { brokerConfigDef } from './config-tables.ts'
+import { groupConfigs } from './group-keys.ts'
+import { LayeredCache } from './layered-cache.ts'
+import { type OffsetReset, parseOffsetReset } from './offset-reset.ts'
+
+export interface MembershipSettings {
+  readonly sessionTimeoutMs: number
+  /** This is always less than the session timeout. */
+  readonly heartbeatIntervalMs: number
+  /** The shortest time between two target assignments. */
+  readonly assignmentIntervalMs: number
+  /** The most members. */
+  readonly maxSize: number
+}
+
+export interface ConsumerGroupSettings extends MembershipSettings {
+  /** The assignors that members may ask for. There is at least one, and the first is the default. */
+  readonly assignors: readonly ('uniform' | 'range')[]
+  readonly migrationPolicy: 'bidirectional' | 'upgrade' | 'downgrade' | 'disabled'
+}
+
+export interface ShareGroupSettings extends MembershipSettings {
+  readonly recordLockDurationMs: number
+  readonly deliveryCountLimit: number
+  readonly partitionMaxRecordLocks: number
+  readonly autoOffsetReset: OffsetReset
+  readonly isolationLevel: 'read_committed' | 'read_uncommitted'
+  readonly renewAcknowledgeEnable: boolean
+}
+
+export interface GroupSettings {
+  readonly consumer: ConsumerGroupSettings
+  readonly share: ShareGroupSettings
+}
+
+type Values = ReadonlyMap<string, string>
+type Layers = readonly BrokerConfigLayer[]
+type GroupType = keyof GroupSettings
+
+const groupTypes: readonly GroupType[] = ['consumer', 'share']
+
+/** A member whose heartbeat interval does not fit its session gets this many heartbeats into one. */
+const heartbeatsPerSession = 3
+
+/** Kafka also takes an assignor by the name of its class. */
+const assignorClass = /^org\.apache\.kafka\.coordinator\.group\.assignor\.(\w+)Assignor$/
+const assignorName = (text: string): string => assignorClass.exec(text)?.[1]?.toLowerCase() ?? text
+const knownAssignors = { consumer: ['uniform', 'range'], share: ['simple'] } as const
+
+function brokerValue(layers: Layers, key: string): ConfigValue {
+  const def = must(brokerConfigDef(key), `${key} has a row in a table of configs`)
+  return checkedConfigValue(def, synonymsOf([key], layers)[0]?.value ?? def.defaultValue ?? '')
+}
+
+interface Bound {
+  readonly key: string
+  readonly value: number
+}
+
+/**
+ * Returns the least and the most that a group may set a number to: `group.share.min.NAME` and `group.share.max.NAME` for
+ * `share.NAME`. The broker's own value is always within them, so that it is enough to set that.
+ */
+function boundsOf(layers: Layers, name: string): { readonly min: Bound; readonly max: Bound } {
+  const own = Number(brokerValue(layers, `group.${name}`))
+  const bound = (which: 'min' | 'max'): Bound => {
+    const key = `group.${name.replace('.', `.${which}.`)}`
+    return { key, value: Math[which](own, Number(brokerValue(layers, key))) }
+  }
+  return { min: bound('min'), max: bound('max') }
+}
+
+/** A stored value may be outside of this broker's bounds, since the controller has checked it against its own. */
+function valueOf(overrides: Values, layers: Layers, name: string): ConfigValue {
+  const def = must(groupConfigs.get(name), `${name} is a key of groups`)
+  const [synonym] = def.brokerSynonyms
+  const own = overrides.get(name)
+  if (synonym === undefined) return checkedConfigValue(def, own ?? def.defaultValue ?? '')
+  if (own === undefined) return brokerValue(layers, synonym)
+  const { min, max } = boundsOf(layers, name)
+  return Math.min(Math.max(Number(checkedConfigValue(def, own)), min.value), max.value)
+}
+
+function membershipOf(overrides: Values, layers: Layers, type: GroupType): MembershipSettings {
+  const number = (name: string): number => Number(valueOf(overrides, layers, `${type}.${name}`))
+  const sessionTimeoutMs = number('session.timeout.ms')
+  const intervalMs = number('heartbeat.interval.ms')
+  return {
+    sessionTimeoutMs,
+    heartbeatIntervalMs:
+      intervalMs < sessionTimeoutMs
+        ? intervalMs
+        : Math.floor(sessionTimeoutMs / heartbeatsPerSession),
+    assignmentIntervalMs: number('assignment.interval.ms'),
+    maxSize: Number(brokerValue(layers, `group.${type}.max.size`)),
+  }
+}
+
+const assignorsIn = (layers: Layers, type: GroupType): string[] =>
+  (brokerValue(layers, `group.${type}.assignors`) as readonly string[]).map(assignorName)
+
+function resolve(overrides: Values, layers: Layers): GroupSettings {
+  const value = (name: string): ConfigValue => valueOf(overrides, layers, name)
+  const assignors = [...new Set(assignorsIn(layers, 'consumer'))].flatMap(name =>
+    knownAssignors.consumer.filter(known => known === name),
+  )
+  const policy = brokerValue(layers, 'group.consumer.migration.policy')
+  const reset = parseOffsetReset(String(value('share.auto.offset.reset')))
+  return {
+    consumer: {
+      ...membershipOf(overrides, layers, 'consumer'),
+      assignors: assignors.length > 0 ? assignors : knownAssignors.consumer,
+      migrationPolicy: policy as ConsumerGroupSettings['migrationPolicy'],
+    },
+    share: {
+      ...membershipOf(overrides, layers, 'share'),
+      recordLockDurationMs: Number(value('share.record.lock.duration.ms')),
+      deliveryCountLimit: Number(value('share.delivery.count.limit')),
+      partitionMaxRecordLocks: Number(value('share.partition.max.record.locks')),
+      autoOffsetReset: must(reset, 'a checked value can be read'),
+      isolationLevel: value('share.isolation.level') as ShareGroupSettings['isolationLevel'],
+      renewAcknowledgeEnable: value('share.renew.acknowledge.enable') === true,
+    },
+  }
+}
+
+const cache = new LayeredCache<GroupSettings>(
+  layers => resolve(noConfigs, layers),
+  (overrides, _defaults, layers) => resolve(overrides, layers),
+)
+
+/**
+ * Cheap enough for every heartbeat: the settings are resolved anew only when something that counts has changed, and are
+ * another object then. `staticConfig` is the node's properties, and must be the same map in each call.
+ */
+export const groupSettingsOf = (
+  image: Image,
+  staticConfig: Values,
+  groupId: string,
+  brokerId: BrokerId | null = null,
+): GroupSettings => cache.get(image, staticConfig, brokerId, configKey('group', groupId))
+
+function overrideProblem(layers: Layers, name: string, text: string): string | null {
+  const def = groupConfigs.get(name)
+  if (def === undefined) return `Unknown group config name: ${name}`
+  if (name.startsWith('streams.')) return `${name} is for streams groups, which are not supported.`
+  const parsed = parseConfigValue(def, text)
+  if (!parsed.ok) return parsed.error
+  if (typeof parsed.value !== 'number') return null
+  const { min, max } = boundsOf(layers, name)
+  const outside = (relation: string, { key, value }: Bound): string =>
+    `${name} must be ${relation} than or equal to ${key}, which is ${value} on the controller`
+  if (parsed.value < min.value) return outside('greater', min)
+  return parsed.value > max.value ? outside('less', max) : null
+}
+
+function heartbeatProblem(overrides: Values, layers: Layers, type: GroupType): string | null {
+  const session = `${type}.session.timeout.ms`
+  const interval = `${type}.heartbeat.interval.ms`
+  const sessionMs = Number(valueOf(overrides, layers, session))
+  const intervalMs = Number(valueOf(overrides, layers, interval))
+  if (intervalMs < sessionMs) return null
+  return `${session} (${sessionMs}) must be greater than ${interval} (${intervalMs})`
+}
+
+/**
+ * Returns why a group cannot have these overrides, or null. Only the keys in `changed` are checked, so that a value that
+ * the bounds have left behind does not stand in the way of another change.
+ */
+export function groupOverridesProblem(
+  overrides: Values,
+  changed: readonly string[],
+  layers: Layers,
+): string | null {
+  for (const name of changed) {
+    const text = overrides.get(name)
+    const problem = text === undefined ? null : overrideProblem(layers, name, text)
+    if (problem !== null) return problem
+  }
+  for (const type of groupTypes) {
+    const keys = [`${type}.session.timeout.ms`, `${type}.heartbeat.interval.ms`]
+    const isConcerned =
+      keys.some(key => changed.includes(key)) && keys.some(key => overrides.has(key))
+    const problem = isConcerned ? heartbeatProblem(overrides, layers, type) : null
+    if (problem !== null) return problem
+  }
+  return null
+}
+
+/** Returns what a node's properties ask for and do not get. Kafka would not start with them, but earlier releases did. */
+export function groupSettingsWarnings(staticConfig: Values): string[] {
+  const layers = [{ source: configSources.STATIC_BROKER_CONFIG, values: staticConfig }]
+  return groupTypes.flatMap(type => {
+    const known: readonly string[] = knownAssignors[type]
+    const warnings = assignorsIn(layers, type)
+      .filter(name => !known.includes(name))
+      .map(
+        name =>
+          `group.${type}.assignors: ${name} is left out; there is only ${known.join(' and ')}`,
+      )
+    if (heartbeatProblem(noConfigs, layers, type) === null) return warnings
+    const { heartbeatIntervalMs } = membershipOf(noConfigs, layers, type)
+    const why = `is not less than group.${type}.session.timeout.ms, so it is taken as ${heartbeatIntervalMs}`
+    return [...warnings, `group.${type}.heartbeat.interval.ms ${why}`]
+  })
+}

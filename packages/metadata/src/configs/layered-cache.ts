@@ -1,0 +1,61 @@
+import { type BrokerId, WeakPairs } from '@trimaran/common'
+import type { Image } from '../image-types.ts'
+import { type BrokerConfigLayer, brokerConfigLayers } from './config-sources.ts'
+
+type Values = ReadonlyMap<string, string>
+
+interface Defaults<Config> {
+  /** All configurations of the image. While this is the same object, nothing can have changed. */
+  configs: Image['configs']
+  readonly layers: readonly BrokerConfigLayer[]
+  readonly config: Config
+}
+
+/**
+ * Keeps the configurations of topics or groups that were resolved last, by the maps that they were resolved from. Those
+ * are immutable, so the same maps give the same configuration. An entry is kept only as long as its maps are.
+ */
+export class LayeredCache<Config extends object> {
+  readonly #resolveDefaults: (layers: readonly BrokerConfigLayer[]) => Config
+  readonly #resolve: (
+    overrides: Values,
+    defaults: Config,
+    layers: readonly BrokerConfigLayer[],
+  ) => Config
+  readonly #defaults = new WeakMap<Values, Map<BrokerId | null, Defaults<Config>>>()
+  readonly #overridden = new WeakPairs<Config, Values, Config>()
+
+  constructor(
+    resolveDefaults: (layers: readonly BrokerConfigLayer[]) => Config,
+    resolve: (overrides: Values, defaults: Config, layers: readonly BrokerConfigLayer[]) => Config,
+  ) {
+    this.#resolveDefaults = resolveDefaults
+    this.#resolve = resolve
+  }
+
+  /** `key` is that of the resource in `image.configs`. */
+  get(image: Image, staticConfig: Values, brokerId: BrokerId | null, key: string): Config {
+    const { config, layers } = this.#defaultsFor(image, staticConfig, brokerId)
+    const overrides = image.configs.get(key)
+    if (overrides === undefined) return config
+    return this.#overridden.get(config, overrides, () => this.#resolve(overrides, config, layers))
+  }
+
+  #defaultsFor(image: Image, staticConfig: Values, brokerId: BrokerId | null): Defaults<Config> {
+    let known = this.#defaults.get(staticConfig)
+    if (known === undefined) {
+      known = new Map()
+      this.#defaults.set(staticConfig, known)
+    }
+    const last = known.get(brokerId)
+    if (last?.configs === image.configs) return last
+    const layers = brokerConfigLayers(image, staticConfig, brokerId)
+    if (last?.layers.every((layer, at) => layer.values === layers[at]?.values) === true) {
+      last.configs = image.configs
+      return last
+    }
+    const defaults = { configs: image.configs, layers, config: this.#resolveDefaults(layers) }
+    known.set(brokerId, defaults)
+    return defaults
+  }
+}
