@@ -7,7 +7,12 @@ import type {
   PartitionEpoch,
   TopicId,
 } from '@trimaran/common'
-import type { AddPartitionsRequest } from '@trimaran/coordinator'
+import type {
+  AddPartitionsRequest,
+  SharePartitionKey,
+  ShareStateResult,
+  StateBatch,
+} from '@trimaran/coordinator'
 import type { ControllerRequests } from '@trimaran/metadata'
 import type { MarkerResult, TransactionMarker } from '@trimaran/protocol'
 
@@ -130,4 +135,35 @@ export interface MarkerWrite {
 export interface WriteMarkersResponse {
   /** There is one result per write, in the same order. A marker that is not committed yet has REQUEST_TIMED_OUT. */
   readonly results: readonly MarkerResult[]
+}
+
+/**
+ * The stored state of share partitions, for their leaders. The channel finds the share coordinator, and tries again for
+ * some seconds while that loads or moves. The calls of one share partition take effect in their order. No promise
+ * rejects; the error codes are
+ * - FENCED_LEADER_EPOCH: a later leader has read the state;
+ * - FENCED_STATE_EPOCH: the state was reset or made anew since this leader read it;
+ * - INVALID_REQUEST: the group has no state for the partition, not yet or no longer;
+ * - UNKNOWN_TOPIC_OR_PARTITION: the topic is deleted;
+ * - COORDINATOR_NOT_AVAILABLE: no answer came, and a write may still take effect.
+ */
+export interface ShareStateChannel {
+  /** Resolves when the leader epoch is stored, so that earlier leaders can write no more. */
+  read(request: ReadShareStateRequest): Promise<ShareStateResult>
+  /**
+   * Resolves when the change is committed. State only moves forward: the start offset and the delivery counts never
+   * fall, and an acknowledged or archived record stays so.
+   */
+  write(request: WriteShareStateRequest): Promise<{ readonly errorCode: number }>
+}
+export interface ReadShareStateRequest extends SharePartitionKey {
+  readonly leaderEpoch: LeaderEpoch
+}
+export interface WriteShareStateRequest extends ReadShareStateRequest {
+  /** The state epoch that `read` has returned. */
+  readonly stateEpoch: number
+  /** The value −1 leaves the start offset as it is. */
+  readonly startOffset: Offset
+  /** What has changed, in any order. Batches may overlap. */
+  readonly batches: readonly StateBatch[]
 }
