@@ -423,6 +423,10 @@ importers:
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
 
   packages/dump:
     dependencies:

@@ -1,0 +1,106 @@
+/** What assignors take and give. Their result depends on the input alone, and not on the order of its members or topics. */
+import type { TopicId } from '@trimaran/common'
+import type { Steps, Work } from '../work.ts'
+
+/** Partitions by topic, ascending. A topic without partitions has no entry. */
+export type Assignment = ReadonlyMap<TopicId, readonly number[]>
+
+export interface AssignorMember {
+  readonly memberId: string
+  readonly instanceId: string | null
+  /** Members that share one set are compared in one step. A topic that cannot be assigned is ignored. */
+  readonly topics: ReadonlySet<TopicId>
+  /** The previous target. It may name what no longer exists and, if it was written in part, what others have too. */
+  readonly target: Assignment
+}
+
+/** The new target of every member, by its id. A target that stays as it was is the same object as before. */
+export type Targets = ReadonlyMap<string, Assignment>
+
+/** Neither argument may change before the work ends. */
+export type Assignor = (
+  members: readonly AssignorMember[],
+  partitionCounts: ReadonlyMap<TopicId, number>,
+) => Work<Targets>
+
+/** A member while its target is computed. */
+export interface Seat {
+  readonly member: AssignorMember
+  readonly target: Map<TopicId, number[]>
+}
+
+/** Compares UTF-16 code units, as Java does. */
+export const byText = (a: string, b: string): number => (a < b ? -1 : Number(a > b))
+
+export const seatsOf = (members: readonly AssignorMember[]): Seat[] =>
+  members
+    .toSorted((a, b) => byText(a.memberId, b.memberId))
+    .map(member => ({ member, target: new Map() }))
+
+export function give({ target }: Seat, topicId: TopicId, partition: number): void {
+  const partitions = target.get(topicId)
+  if (partitions === undefined) target.set(topicId, [partition])
+  else partitions.push(partition)
+}
+
+export interface Subscribers {
+  /** The topics that have subscribers, ordered by id. Their subscribers keep the order of the seats. */
+  readonly byTopic: ReadonlyMap<TopicId, readonly Seat[]>
+  /** The subscribers of every topic, or null if topics differ in them. */
+  readonly ofAll: readonly Seat[] | null
+}
+
+export function* subscribersOf(
+  seats: readonly Seat[],
+  assignable: ReadonlyMap<TopicId, unknown>,
+  steps: Steps,
+): Work<Subscribers> {
+  // A member whose pattern is not resolved yet must not make the subscriptions of a group differ.
+  const subscribed = seats.filter(({ member }) => member.topics.size > 0)
+  const isAssignable = (topicId: TopicId) => assignable.has(topicId)
+  if (yield* haveEqualTopics(subscribed, steps)) {
+    const topicIds = [...(subscribed[0]?.member.topics ?? [])].filter(isAssignable).sort(byText)
+    return { byTopic: new Map(topicIds.map(id => [id, subscribed])), ofAll: subscribed }
+  }
+  const byTopic = new Map<TopicId, Seat[]>()
+  for (const seat of subscribed) {
+    for (const topicId of seat.member.topics) {
+      const subscribers = byTopic.get(topicId)
+      if (subscribers !== undefined) subscribers.push(seat)
+      else if (isAssignable(topicId)) byTopic.set(topicId, [seat])
+    }
+    if (steps.endSlice(seat.member.topics.size)) yield
+  }
+  return { byTopic: new Map([...byTopic].sort(([a], [b]) => byText(a, b))), ofAll: null }
+}
+
+function* haveEqualTopics(seats: readonly Seat[], steps: Steps): Work<boolean> {
+  const first = seats[0]?.member.topics ?? new Set()
+  for (const { member } of seats) {
+    if (member.topics === first) continue
+    if (member.topics.size !== first.size) return false
+    for (const topicId of member.topics) if (!first.has(topicId)) return false
+    if (steps.endSlice(first.size)) yield
+  }
+  return true
+}
+
+export function* targetsOf(seats: readonly Seat[], steps: Steps): Work<Targets> {
+  const targets = new Map<string, Assignment>()
+  for (const { member, target } of seats) {
+    let isAsBefore = target.size === member.target.size
+    for (const [topicId, partitions] of target) {
+      partitions.sort((a, b) => a - b)
+      const before = member.target.get(topicId)
+      isAsBefore &&=
+        before?.length === partitions.length && partitions.every((each, at) => each === before[at])
+      if (steps.endSlice(stepsPerList + partitions.length)) yield
+    }
+    targets.set(member.memberId, isAsBefore ? member.target : target)
+    if (steps.endSlice(stepsPerList)) yield
+  }
+  return targets
+}
+
+/** To make or sort even a short list, or to add to a map, takes as long as this many steps. */
+export const stepsPerList = 5

@@ -1,0 +1,164 @@
+/**
+ * Balances members whose subscriptions differ. It settles how many partitions of each topic a member gets, and only then
+ * which ones, so that no two members swap partitions of one topic.
+ */
+import { Heap, must, type TopicId } from '@trimaran/common'
+import type { Steps, Work } from '../work.ts'
+import { give, type Seat, stepsPerList } from './assignor.ts'
+
+/** Kafka has the same bound. What is left uneven then is taken up by the next target. */
+const roundsMax = 16
+/** A move through a heap of some thousand members takes as long as this many steps. */
+const stepsPerMove = 10
+
+interface Holder {
+  readonly seat: Seat
+  readonly rank: number
+  /** Its partitions over all topics. */
+  load: number
+}
+
+interface Topic {
+  readonly topicId: TopicId
+  readonly count: number
+  readonly subscribers: readonly Holder[]
+  /** How many of its partitions each subscriber gets. Those that get none may be missing. */
+  readonly shares: Map<Holder, number>
+}
+
+interface Entry {
+  readonly holder: Holder
+  load: number
+  place: number
+}
+
+const isLighter = (a: Entry, b: Entry): boolean =>
+  (a.load - b.load || a.holder.rank - b.holder.rank) < 0
+
+export function* balanceDifferentTopics(
+  seats: readonly Seat[],
+  byTopic: ReadonlyMap<TopicId, readonly Seat[]>,
+  partitionCounts: ReadonlyMap<TopicId, number>,
+  steps: Steps,
+): Work<void> {
+  const holders = new Map(seats.map((seat, rank) => [seat, { seat, rank, load: 0 }]))
+  const topics: Topic[] = []
+  for (const [topicId, subscribers] of byTopic) {
+    const topic = {
+      topicId,
+      count: partitionCounts.get(topicId) ?? 0,
+      subscribers: subscribers.map(seat => must(holders.get(seat), 'a subscriber has a seat')),
+      shares: new Map(),
+    }
+    const isTaken = new Uint8Array(topic.count)
+    for (const holder of topic.subscribers) {
+      const kept = takeHeld(holder.seat, topicId, isTaken, topic.count).length
+      if (kept > 0) add(topic, holder, kept)
+      if (steps.endSlice(stepsPerList + kept)) yield
+    }
+    topics.push(topic)
+  }
+  // Topics that weigh most on their subscribers come first; the light ones can then fill the gaps.
+  topics.sort(
+    (a, b) =>
+      b.count * a.subscribers.length - a.count * b.subscribers.length ||
+      a.subscribers.length - b.subscribers.length,
+  )
+  for (const topic of topics) yield* dealRest(topic, steps)
+  for (let round = 0, moves = 1; moves > 0 && round < roundsMax; round++) {
+    moves = 0
+    for (const topic of topics) moves += yield* level(topic, steps)
+  }
+  for (const topic of topics) yield* choosePartitions(topic, steps)
+}
+
+/** Takes at most `countMax` partitions that the member had and that nobody has taken. */
+function takeHeld(seat: Seat, topicId: TopicId, isTaken: Uint8Array, countMax: number): number[] {
+  const taken: number[] = []
+  for (const partition of seat.member.target.get(topicId) ?? []) {
+    if (taken.length === countMax) break
+    if (isTaken[partition] !== 0) continue
+    isTaken[partition] = 1
+    taken.push(partition)
+  }
+  return taken
+}
+
+/** Returns the new share. */
+function add({ shares }: Topic, holder: Holder, count: number): number {
+  const share = (shares.get(holder) ?? 0) + count
+  shares.set(holder, share)
+  holder.load += count
+  return share
+}
+
+function* heapOf(
+  holders: Iterable<Holder>,
+  isBefore: (a: Entry, b: Entry) => boolean,
+  steps: Steps,
+): Work<Heap<Entry>> {
+  const heap = new Heap(isBefore)
+  for (const holder of holders) {
+    heap.put({ holder, load: holder.load, place: -1 })
+    if (steps.endSlice(2)) yield
+  }
+  return heap
+}
+
+function* dealRest(topic: Topic, steps: Steps): Work<void> {
+  let rest = topic.count
+  for (const share of topic.shares.values()) rest -= share
+  if (rest === 0) return
+  const lightest = yield* heapOf(topic.subscribers, isLighter, steps)
+  for (; rest > 0; rest--) {
+    const taker = must(lightest.first, 'a topic has a subscriber')
+    taker.load++
+    add(topic, taker.holder, 1)
+    lightest.put(taker)
+    if (steps.endSlice(stepsPerMove)) yield
+  }
+}
+
+/** Moves partitions of the topic from heavy members to light ones while that narrows a gap. Returns how many. */
+function* level(topic: Topic, steps: Steps): Work<number> {
+  let [least, most] = [Infinity, 0]
+  for (const { load } of topic.subscribers) least = Math.min(least, load)
+  for (const [{ load }, share] of topic.shares) if (share > 0) most = Math.max(most, load)
+  if (steps.endSlice(topic.subscribers.length)) yield
+  if (most - least < 2) return 0
+  // The top only sinks and the bottom only rises, so a member that has given never takes, and the other way round. Its
+  // entry in the other heap may therefore stay as it is.
+  const givers = topic.subscribers.filter(
+    holder => holder.load >= least + 2 && (topic.shares.get(holder) ?? 0) > 0,
+  )
+  const heaviest = yield* heapOf(givers, (a, b) => isLighter(b, a), steps)
+  const lightest = yield* heapOf(topic.subscribers, isLighter, steps)
+  for (let moves = 0; ; moves++) {
+    const giver = heaviest.first
+    const taker = lightest.first
+    if (giver === undefined || taker === undefined || giver.load - taker.load < 2) return moves
+    giver.load--
+    if (add(topic, giver.holder, -1) > 0) heaviest.put(giver)
+    else heaviest.remove(giver)
+    taker.load++
+    add(topic, taker.holder, 1)
+    lightest.put(taker)
+    if (steps.endSlice(2 * stepsPerMove)) yield
+  }
+}
+
+function* choosePartitions({ topicId, count, shares }: Topic, steps: Steps): Work<void> {
+  const isTaken = new Uint8Array(count)
+  for (const [{ seat }, share] of shares) {
+    for (const partition of takeHeld(seat, topicId, isTaken, share)) give(seat, topicId, partition)
+    if (steps.endSlice(stepsPerList + share)) yield
+  }
+  let free = -1
+  for (const [{ seat }, share] of shares) {
+    for (let has = seat.target.get(topicId)?.length ?? 0; has < share; has++) {
+      free = isTaken.indexOf(0, free + 1)
+      give(seat, topicId, free)
+    }
+    if (steps.endSlice(stepsPerList + share)) yield
+  }
+}

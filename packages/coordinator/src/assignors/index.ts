@@ -1,0 +1,12 @@
+import type { Assignor } from './assignor.ts'
+import { range } from './range.ts'
+import { uniform } from './uniform.ts'
+
+export type { Assignment, Assignor, AssignorMember, Targets } from './assignor.ts'
+export { simple } from './simple.ts'
+
+/** The assignors of consumer groups, by the names that members ask for. */
+export const consumerAssignors: ReadonlyMap<string, Assignor> = new Map([
+  ['uniform', uniform],
+  ['range', range],
+])

@@ -1,0 +1,39 @@
+import { Steps } from '../work.ts'
+import {
+  type Assignor,
+  byText,
+  give,
+  type Seat,
+  seatsOf,
+  stepsPerList,
+  subscribersOf,
+  targetsOf,
+} from './assignor.ts'
+
+/** Static members come first, so that they get the same ranges when they return under other member ids. */
+function staticFirst({ member: a }: Seat, { member: b }: Seat): number {
+  if (a.instanceId !== null && b.instanceId !== null) return byText(a.instanceId, b.instanceId)
+  return Number(a.instanceId === null) - Number(b.instanceId === null)
+}
+
+/**
+ * Cuts each topic into consecutive ranges, one for each subscriber, exactly as Kafka does. Topics with equal numbers of
+ * partitions and equal subscribers are cut alike, which joins rely on. The previous target plays no part.
+ */
+export const range: Assignor = function* (members, partitionCounts) {
+  const steps = new Steps()
+  const seats = seatsOf(members).sort(staticFirst)
+  const { byTopic } = yield* subscribersOf(seats, partitionCounts, steps)
+  for (const [topicId, subscribers] of byTopic) {
+    const count = partitionCounts.get(topicId) ?? 0
+    const quota = Math.floor(count / subscribers.length)
+    let partition = 0
+    for (const [at, seat] of subscribers.entries()) {
+      if (partition === count) break
+      const end = partition + quota + Number(at < count % subscribers.length)
+      while (partition < end) give(seat, topicId, partition++)
+      if (steps.endSlice(stepsPerList + quota)) yield
+    }
+  }
+  return yield* targetsOf(seats, steps)
+}

@@ -1,0 +1,33 @@
+import type { TopicId } from '@trimaran/common'
+import { Steps, type Work } from '../work.ts'
+import {
+  type Assignment,
+  type AssignorMember,
+  type Seat,
+  seatsOf,
+  subscribersOf,
+  type Targets,
+  targetsOf,
+} from './assignor.ts'
+import { dealEvenly } from './even-shares.ts'
+
+/**
+ * The assignor of share groups, in which members share partitions so that none is idle. Each of P partitions gets ⌈M/P⌉
+ * of the M members, and all members get equally many, give or take one. Where subscriptions differ, that holds for each
+ * topic. `assignable` has the partitions whose state is initialized.
+ */
+export function* simple(members: readonly AssignorMember[], assignable: Assignment): Work<Targets> {
+  const steps = new Steps()
+  const seats = seatsOf(members)
+  function* share(subscribers: readonly Seat[], topicIds: readonly TopicId[]): Work<void> {
+    const topics = new Map(topicIds.map(topicId => [topicId, assignable.get(topicId) ?? []]))
+    let count = 0
+    for (const partitions of topics.values()) count += partitions.length
+    if (count > 0)
+      yield* dealEvenly(subscribers, topics, Math.ceil(subscribers.length / count), steps)
+  }
+  const { byTopic, ofAll } = yield* subscribersOf(seats, assignable, steps)
+  if (ofAll !== null) yield* share(ofAll, [...byTopic.keys()])
+  else for (const [topicId, subscribers] of byTopic) yield* share(subscribers, [topicId])
+  return yield* targetsOf(seats, steps)
+}
