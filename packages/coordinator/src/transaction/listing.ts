@@ -1,7 +1,7 @@
 import { type Clock, type LogEvent, pause } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import { PatternError } from './pattern-syntax.ts'
-import { Pattern } from './pattern.ts'
+import { Pattern, PatternError } from '../patterns/pattern.ts'
+import type { Work } from '../work.ts'
 import type {
   ListedTransaction,
   ListTransactionsRequest,
@@ -14,8 +14,6 @@ const stateNames: ReadonlySet<string> = new Set([...transactionStates, 'Dead', '
 
 /** A listing pauses after this many ids, which take about a millisecond. */
 const idsPerSlice = 10_000
-/** A listing may use some seconds of the processor. That is enough for a plain pattern over a million ids. */
-const slicesMax = 10_000
 
 type Ids = ReadonlyMap<string, Transaction>
 
@@ -33,7 +31,7 @@ export async function listTransactions(
 ): Promise<ListTransactionsResponse> {
   const work = filter(shards, request, clock.wallMs())
   try {
-    for (let slices = 0; slices < slicesMax; slices++) {
+    for (;;) {
       const step = work.next()
       if (step.done === true) {
         const unknownStateFilters = [...new Set(request.stateFilters)].filter(
@@ -43,7 +41,6 @@ export async function listTransactions(
       }
       await pause(clock, 0)
     }
-    throw new PatternError('matching it takes too long')
   } catch (error) {
     if (!(error instanceof PatternError)) throw error
     // The response has no field for a message.
@@ -56,7 +53,7 @@ function* filter(
   shards: readonly Ids[],
   request: ListTransactionsRequest,
   wallMs: number,
-): Generator<void, ListedTransaction[]> {
+): Work<ListedTransaction[]> {
   const { durationFilter, transactionalIdPattern } = request
   const pattern = transactionalIdPattern ? new Pattern(transactionalIdPattern) : null
   const states = new Set(request.stateFilters)

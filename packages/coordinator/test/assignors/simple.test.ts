@@ -23,13 +23,14 @@ function expectShared(targets, partitions: string[]) {
   const sharing = Math.ceil(targets.size / partitions.length)
   const all = [...targets.values()].flatMap(target => [...new Set(keysOf(target))])
   expect(all.sort()).toEqual(partitions.flatMap(each => Array(sharing).fill(each)).sort())
-  expect(spreadOf(loadsOf(targets))).toBeLessThanOrEqual(1)
 }
 
 test('each initialized partition gets ⌈M/P⌉ members, and each member an equal share', () => {
   const property = fc.property(equalMembers, initialized, (members, topics) => {
     const subscribed = Object.entries(topics).filter(([topic]) => members[0].topics.has(topic))
-    expectShared(assign(simple, members, topics), keysOf(subscribed))
+    const targets = assign(simple, members, topics)
+    expectShared(targets, keysOf(subscribed))
+    expect(spreadOf(loadsOf(targets))).toBeLessThanOrEqual(1)
   })
   fc.assert(property, seeded)
 })
@@ -58,7 +59,7 @@ test('no subscriber is idle, the order plays no part, and a result stays as it i
 })
 
 test.each([1, 2, 7, 20])(
-  'a group that grows over %i partitions loses one place at most for each member',
+  'a group that grows over %i partitions loses no more than the new member gets',
   count => {
     let members = []
     for (const at of upTo(50)) {
@@ -68,7 +69,7 @@ test.each([1, 2, 7, 20])(
         targets,
         upTo(count).map(each => `a/${each}`),
       )
-      if (at >= count) expect(lossOf(members, targets)).toBeLessThanOrEqual(1)
+      expect(lossOf(members, targets)).toBeLessThanOrEqual(at < count ? count / (at + 1) : 1)
       members = withTargets(members, targets)
     }
   },

@@ -1,7 +1,11 @@
 /** Parses regular expressions in the syntax of RE2, which Kafka prescribes for the patterns of clients. */
 
-/** The length also bounds the depth of the parser's recursion. */
-const patternLengthMax = 1000
+/** This holds some hundred topic names with bars between them, and is parsed in a few milliseconds. */
+const patternLengthMax = 10_000
+/** Bounds the recursion of the parser, and of what walks its result. */
+const depthMax = 500
+/** JavaScript compiles each different class, in some tens of microseconds. */
+const classesMax = 500
 /** RE2 has the same bound. */
 const repeatCountMax = 1000
 /** A class such as `\pL` has hundreds of ranges, and JavaScript takes up to a millisecond to compile it. */
@@ -61,7 +65,9 @@ class Parser {
   readonly #text: string
   #at = 0
   #flags: readonly string[] = []
+  #depth = 0
   #unicodeClasses = 0
+  readonly #classes = new Map<string, RegExp>()
 
   constructor(text: string) {
     this.#text = text
@@ -111,11 +117,12 @@ class Parser {
     return { kind: 'repeat', part, min, max }
   }
 
-  /** A quotation gives several atoms, a change of flags gives none, and anything else gives one. */
+  /** A quotation or a word gives several atoms, a change of flags gives none, and anything else gives one. */
   #atoms(): Expression[] {
     const quoted = this.#take(/\\Q(.*?)(?:\\E|$)/sy)?.[1]
-    if (quoted !== undefined)
-      return Array.from(quoted, each => this.#oneOf(escaped(each.codePointAt(0) ?? 0)))
+    if (quoted !== undefined) return Array.from(quoted, each => this.#literal(each))
+    const plain = this.#take(/[\w-]+/y)?.[0]
+    if (plain !== undefined) return Array.from(plain, each => this.#literal(each))
     if (this.#take(/\(/y)) return this.#group()
     if (this.#take(/\[/y)) return [this.#class()]
     if (this.#take(/\./y)) return [this.#oneOf(this.#flags.includes('s') ? '' : '\\n', true)]
@@ -123,7 +130,11 @@ class Parser {
     const holds =
       (this.#flags.includes('m') ? lineAssertions.get(anchor) : undefined) ?? assertions.get(anchor)
     if (holds !== undefined) return [{ kind: 'assertion', holds }]
-    return [this.#oneOf(this.#escapedClass() ?? escaped(this.#codePoint()))]
+    const members = this.#escapedClass()
+    if (members !== undefined) return [this.#oneOf(members)]
+    const codePoint = this.#codePoint()
+    if (codePoint > 0x10_ffff) this.#fail('there is no such character')
+    return [this.#literal(String.fromCodePoint(codePoint))]
   }
 
   #group(): Expression[] {
@@ -131,9 +142,11 @@ class Parser {
     const [, on = '', off = '', end] =
       this.#take(/\?P?<\w+>|\?([imsU]*)(?:-([imsU]+))?([:)])|(?!\?)/y) ??
       this.#fail('RE2 has no such kind of group')
-    this.#flags = [...outerFlags, ...on.split('')].filter(flag => !off.includes(flag))
+    this.#flags = [...new Set([...outerFlags, ...on])].filter(flag => !off.includes(flag))
     if (end === ')') return []
+    if (++this.#depth > depthMax) this.#fail(`groups are more than ${depthMax} deep`)
     const inner = this.#choice()
+    this.#depth--
     if (!this.#take(/\)/y)) this.#fail('a group is not closed')
     this.#flags = outerFlags
     return [inner]
@@ -182,14 +195,32 @@ class Parser {
     return character?.codePointAt(0) ?? this.#fail('the pattern ends too early')
   }
 
+  #literal(literal: string): Expression {
+    if (!this.#flags.includes('i'))
+      return { kind: 'character', accepts: character => character === literal }
+    return {
+      kind: 'character',
+      accepts: character =>
+        character === literal ||
+        character.toLowerCase() === literal ||
+        character.toUpperCase() === literal,
+    }
+  }
+
   /** JavaScript's own engine tests the class, because it cannot backtrack over a single character. */
-  #oneOf(members: string, isNegated = false): Expression {
-    let set: RegExp
+  #compile(members: string): RegExp {
+    if (this.#classes.size === classesMax)
+      this.#fail(`there are more than ${classesMax} different classes`)
     try {
-      set = new RegExp(`^[${members}]$`, 'v')
+      return new RegExp(`^[${members}]$`, 'v')
     } catch {
       this.#fail('a class has an invalid range, character or name')
     }
+  }
+
+  #oneOf(members: string, isNegated = false): Expression {
+    const set = this.#classes.get(members) ?? this.#compile(members)
+    this.#classes.set(members, set)
     const ignoresCase = this.#flags.includes('i')
     const has = (character: string) =>
       set.test(character) ||

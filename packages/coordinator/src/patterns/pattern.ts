@@ -3,12 +3,15 @@
  * `(a+)+b` would take it hours on 40 characters. This automaton follows all its paths at once (Thompson's
  * construction), so a character costs at most one step per state, and it can pause between two characters.
  */
-import { type Expression, parsePattern, PatternError } from './pattern-syntax.ts'
+import { Steps, type Work } from '../work.ts'
+import { type Expression, parsePattern, PatternError } from './syntax.ts'
+
+export { PatternError }
 
 /** Bounds the expressions of a pattern whose counts are written out, and with them the states. */
-const expressionsMax = 5000
-/** A step takes some tens of nanoseconds, so a match pauses about once per millisecond. */
-const stepsPerSlice = 20_000
+const expressionsMax = 20_000
+/** The matches of one `Pattern` may use some seconds of the processor. That is enough for a plain one over a million names. */
+const stepsMax = 200_000_000
 
 interface State {
   /** A state without a condition leads to all its successors at once. */
@@ -20,28 +23,58 @@ interface State {
 
 const fork = (...successors: State[]): State => ({ condition: null, successors, round: 0 })
 
-/** A pattern runs one match at a time. */
+/** Says why the text is no pattern, or returns null if it is one. */
+export function patternProblem(text: string): string | null {
+  try {
+    void new Pattern(text)
+    return null
+  } catch (error) {
+    if (error instanceof PatternError) return error.message
+    throw error
+  }
+}
+
+/**
+ * Returns the names that the pattern matches as a whole.
+ *
+ * @throws PatternError if the text is no pattern, or matching takes too long
+ */
+export function* namesMatching(text: string, names: Iterable<string>): Work<string[]> {
+  const pattern = new Pattern(text)
+  const matching: string[] = []
+  for (const name of names) if (yield* pattern.matches(name)) matching.push(name)
+  return matching
+}
+
+/** A pattern runs one match at a time, and serves one request. */
 export class Pattern {
   readonly #end = fork()
   readonly #start: State
+  readonly #stepsMax: number
   #expressions = 0
   #round = 0
-  #steps = 0
+  readonly #steps = new Steps()
+  /** The steps that were taken since they were last counted. */
+  #uncounted = 0
 
   /** @throws PatternError */
-  constructor(text: string) {
+  constructor(text: string, bound = stepsMax) {
+    this.#stepsMax = bound
     this.#start = this.#build(parsePattern(text), this.#end)
   }
 
-  /** Returns whether the whole text matches. It yields whenever a slice of work is done, counted over all matches. */
-  *matches(text: string): Generator<void, boolean> {
+  /**
+   * Returns whether the whole text matches. Slices and the bound of the work count over all matches.
+   *
+   * @throws PatternError
+   */
+  *matches(text: string): Work<boolean> {
     let at = 0
     let states = this.#spread([this.#start], text, at)
     for (const character of text) {
-      if (this.#steps >= stepsPerSlice) {
-        this.#steps = 0
-        yield
-      }
+      if (this.#steps.endSlice(this.#uncounted)) yield
+      this.#uncounted = 0
+      if (this.#steps.total > this.#stepsMax) throw new PatternError('matching it takes too long')
       const reached: State[] = []
       for (const { condition, successors } of states) {
         if (condition?.kind === 'character' && condition.accepts(character))
@@ -59,7 +92,7 @@ export class Pattern {
     const round = ++this.#round
     const waiting: State[] = []
     for (let state = open.pop(); state !== undefined; state = open.pop()) {
-      this.#steps++
+      this.#uncounted++
       if (state.round === round) continue
       state.round = round
       const { condition } = state
