@@ -26,7 +26,12 @@ const groupStates = [
   'Stable',
   'Dead',
   'Empty',
-] as const satisfies readonly (keyof GroupStatus['groupsByState'])[]
+] as const
+
+const modernGroupStates = {
+  consumer: ['Empty', 'Assigning', 'Reconciling', 'Stable', 'Dead'],
+  share: ['Empty', 'Stable', 'Dead'],
+} as const
 
 const replicaGauges: readonly (readonly [name: string, count: CountOf, help: string])[] = [
   ['PartitionCount', 'partitionCount', 'Replicas on this broker'],
@@ -173,8 +178,9 @@ function registerTransactionGauges(
 function registerGroupGauges(registry: MetricsRegistry, groups: () => GroupStatus): void {
   const groupBean = (name: string, help: string): ReturnType<typeof bean> =>
     bean('kafka.coordinator.group', 'GroupMetadataManager', name, help)
-  const countIn = (state: (typeof groupStates)[number]): number => groups().groupsByState[state]
-  registry.gauge(groupBean('NumGroups', 'Groups coordinated here'), () =>
+  const countIn = (state: (typeof groupStates)[number]): number =>
+    groups().groups.classic[state] ?? 0
+  registry.gauge(groupBean('NumGroups', 'Classic groups coordinated here'), () =>
     groupStates.reduce((sum, state) => sum + countIn(state), 0),
   )
   for (const state of groupStates) {
@@ -182,6 +188,7 @@ function registerGroupGauges(registry: MetricsRegistry, groups: () => GroupStatu
       countIn(state),
     )
   }
+  registerGroupCounts(registry, groups)
   registry.gauge(
     groupBean('NumPartitions', 'Partitions of __consumer_offsets led here'),
     () => groups().partitions,
@@ -193,6 +200,22 @@ function registerGroupGauges(registry: MetricsRegistry, groups: () => GroupStatu
     ),
     () => groups().loadingPartitions,
   )
+}
+
+function registerGroupCounts(registry: MetricsRegistry, status: () => GroupStatus): void {
+  const countBean = (name: string, help: string): ReturnType<typeof bean> =>
+    bean('kafka.server', 'group-coordinator-metrics', name, help)
+  for (const protocol of ['classic', 'consumer', 'share'] as const) {
+    const count = () =>
+      Object.values(status().groups[protocol]).reduce((sum, each) => sum + each, 0)
+    registry.gauge(countBean('group-count', 'Groups coordinated here'), count, { protocol })
+    if (protocol === 'classic') continue
+    const byState = countBean(`${protocol}-group-count`, `The ${protocol} groups here, by state`)
+    for (const state of modernGroupStates[protocol]) {
+      const labels = { state: state.toLowerCase() }
+      registry.gauge(byState, () => status().groups[protocol][state] ?? 0, labels)
+    }
+  }
 }
 
 /** A scrape reads a dozen numbers, for which one walk over the partitions is enough. */

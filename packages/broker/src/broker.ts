@@ -201,7 +201,7 @@ export class Broker implements MetadataPublisher {
   onMetadata(delta: Delta, image: Image): void {
     this.#image = image
     this.#replicas.onMetadata(delta, image)
-    this.#groups.onMetadata(delta)
+    this.#groups.onMetadata(delta, image)
     this.transactions.onMetadata(image)
     for (const topic of delta.removedTopics.values()) {
       if (!image.topicsByName.has(topic.name)) this.metrics.topicDeleted(topic.name)

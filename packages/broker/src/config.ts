@@ -52,7 +52,7 @@ export interface BrokerConfig extends BrokerIdentity {
   /** The internal topics that get fewer replicas while there are fewer brokers, and the least that each gets. */
   readonly fewestReplicas: ReadonlyMap<string, number>
   readonly replication: Omit<ReplicaConfig, 'topic'>
-  readonly groups: Omit<GroupConfig, 'offsetsPartitionCount' | 'topicIdOf'>
+  readonly groups: Omit<GroupConfig, 'offsetsPartitionCount' | 'topicIdOf' | 'topics'>
   readonly transactions: Omit<TransactionConfig, 'statePartitionCount'>
 }
 

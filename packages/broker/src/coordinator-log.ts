@@ -1,5 +1,5 @@
-import { type Clock, type LeaderEpoch, type Offset, pause, type TopicId } from '@trimaran/common'
-import type { AppendOutcome, LogBounds, OffsetsLog } from '@trimaran/coordinator'
+import { type Clock, type LeaderEpoch, type Offset, type TopicId } from '@trimaran/common'
+import type { Appending, AppendOutcome, LogBounds, OffsetsLog } from '@trimaran/coordinator'
 import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
 import {
   errorCodes,
@@ -16,14 +16,6 @@ import type {
   PartitionName,
   Requester,
 } from './replication/types.ts'
-
-/**
- * How long an append waits for the replicas before `#awaitOutcome` takes over. By then the records are in the log, and
- * only the loss of the leadership ends the wait for them.
- */
-const appendTimeoutMs = 30_000
-/** How often the high watermark is checked for records whose append has timed out. */
-const watermarkPollMs = 50
 
 /** Reads are for the broker itself: there is no connection that could close. */
 const broker: Requester = { closed: false, onClose: () => () => {} }
@@ -74,26 +66,33 @@ export class ReplicatedLog implements OffsetsLog {
     this.#stopped = true
   }
 
-  async append(
+  append(
     partition: number,
     leaderEpoch: LeaderEpoch,
     batch: Uint8Array,
     guard?: TransactionGuard,
-  ): Promise<AppendOutcome> {
+  ): Appending {
     const topicId = this.#topicId()
     if (topicId === undefined) return { kind: 'lost' }
-    if (batch.length > this.#maxMessageBytes()) {
+    if (batch.length > this.batchBytesMax()) {
       return { kind: 'refused', errorCode: errorCodes.MESSAGE_TOO_LARGE }
     }
     const target = { topicId, partition, leaderEpoch }
-    const [result] = await this.#options.replicas.produces.append({
+    const results = this.#options.replicas.produces.appendOrPark({
       acks: -1,
-      timeoutMs: appendTimeoutMs,
+      timeoutMs: null,
       partitions: [
         { ...target, batch, header: readBatchHeader(batch, 0), ...(guard && { guard }) },
       ],
     })
-    return result === undefined ? { kind: 'lost' } : this.#outcomeOf(target, result)
+    const outcomeOf = ([result]: readonly AppendResult[]): Appending =>
+      result === undefined ? { kind: 'lost' } : this.#outcomeOf(target, result)
+    return results instanceof Promise ? results.then(outcomeOf) : outcomeOf(results)
+  }
+
+  batchBytesMax(): number {
+    const { image, config } = this.#options
+    return effectiveTopicConfig(image(), config.properties, this.#topic).maxMessageBytes
   }
 
   async appendMarker(
@@ -118,7 +117,7 @@ export class ReplicatedLog implements OffsetsLog {
   #outcomeOf(
     target: PartitionName & { readonly leaderEpoch: LeaderEpoch },
     result: Pick<AppendResult, 'errorCode' | 'baseOffset' | 'lastOffset'>,
-  ): AppendOutcome | Promise<AppendOutcome> {
+  ): Appending {
     const { errorCode, baseOffset, lastOffset } = result
     switch (errorCode) {
       case errorCodes.NONE:
@@ -170,11 +169,6 @@ export class ReplicatedLog implements OffsetsLog {
     return this.#options.image().topicsByName.get(this.#topic)?.id
   }
 
-  #maxMessageBytes(): number {
-    const { image, config } = this.#options
-    return effectiveTopicConfig(image(), config.properties, this.#topic).maxMessageBytes
-  }
-
   #led(topicId: TopicId, partition: number, leaderEpoch: LeaderEpoch): HostedPartition | undefined {
     const hosted = this.#options.replicas.partition(topicId, partition)
     return hosted?.role === 'leader' && hosted.leaderEpoch === leaderEpoch ? hosted : undefined
@@ -188,14 +182,12 @@ export class ReplicatedLog implements OffsetsLog {
     readonly baseOffset: Offset
     readonly endOffset: Offset
   }): Promise<AppendOutcome> {
-    const { clock } = this.#options
-    while (!this.#stopped) {
-      const hosted = this.#led(record.topicId, record.partition, record.leaderEpoch)
-      if (hosted === undefined) break
-      if (hosted.highWatermark >= record.endOffset) {
-        return { kind: 'committed', baseOffset: record.baseOffset }
-      }
-      await pause(clock, watermarkPollMs)
+    const { topicId, partition, leaderEpoch, baseOffset, endOffset } = record
+    while (!this.#stopped && this.#led(topicId, partition, leaderEpoch) !== undefined) {
+      const errorCode = await this.#options.replicas.produces.whenCommitted(record, endOffset)
+      if (errorCode === errorCodes.NONE) return { kind: 'committed', baseOffset }
+      // Only too small an ISR fails a wait and leaves the leadership as it is.
+      if (errorCode !== errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND) break
     }
     return { kind: 'lost' }
   }

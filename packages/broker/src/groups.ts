@@ -1,6 +1,11 @@
 import type { LogEvent, Random, Tell } from '@trimaran/common'
-import { GroupCoordinator } from '@trimaran/coordinator'
-import type { Delta } from '@trimaran/metadata'
+import {
+  GroupCoordinator,
+  outdatesView,
+  type TopicsView,
+  topicsViewOf,
+} from '@trimaran/coordinator'
+import type { Delta, Image } from '@trimaran/metadata'
 import { ReplicatedLog, type ReplicatedLogOptions } from './coordinator-log.ts'
 import { consumerOffsetsTopic } from './topics.ts'
 
@@ -14,6 +19,8 @@ export interface GroupsOptions extends ReplicatedLogOptions {
 export class Groups {
   readonly coordinator: GroupCoordinator
   readonly #log: ReplicatedLog
+  /** The view is made when a group first asks for it. */
+  #topics: TopicsView | null = null
 
   constructor(options: GroupsOptions) {
     const { clock, random, config, image, logEvent, tell } = options
@@ -27,6 +34,7 @@ export class Groups {
       config: {
         ...config.groups,
         topicIdOf: name => image().topicsByName.get(name)?.id,
+        topics: () => (this.#topics ??= topicsViewOf(image())),
         offsetsPartitionCount: () =>
           this.#log.partitionCount ?? config.consumerOffsetsTopic.partitionCount,
       },
@@ -35,8 +43,9 @@ export class Groups {
   }
 
   /** A deleted topic takes the offsets of all groups with it, even if a new topic has its name by now. */
-  onMetadata(delta: Delta): void {
-    for (const topic of delta.removedTopics.values()) this.coordinator.topicDeleted(topic.name)
+  onMetadata(delta: Delta, image: Image): void {
+    if (this.#topics !== null && outdatesView(this.#topics, delta, image)) this.#topics = null
+    for (const topic of delta.removedTopics.values()) this.coordinator.topicDeleted(topic)
   }
 
   stop(): void {

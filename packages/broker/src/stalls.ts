@@ -124,7 +124,7 @@ export class Stalls {
       const topics = [{ name, partitions: rangesOf(stalled.partitions) }]
       const about = { group: group.groupId, topics }
       const idleMs = Math.round(nowMs - stalled.sinceMs)
-      const facts = { type: 'classic', members: group.memberCount, lag: stalled.lag, idleMs }
+      const facts = { type: group.type, members: group.memberCount, lag: stalled.lag, idleMs }
       const eventId = isStalled ? tell({ kind: 'group.stalled', about, facts }) : null
       this.#waiting.set(key, { about, partitions, eventId })
     }

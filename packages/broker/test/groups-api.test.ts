@@ -141,6 +141,7 @@ test('metrics count the groups of this broker by state, and the partitions that 
   await consumer.join(9)
   await cluster.clock.run(20)
   expect(text()).toContain(`${bean}_numgroups 1\n`)
+  expect(text()).toContain('group_coordinator_metrics_group_count{protocol="classic"} 1\n')
   expect(text()).toContain(`${bean}_numgroupscompletingrebalance 1\n`)
   expect(text()).toContain(`${bean}_numgroupsstable 0\n`)
 })

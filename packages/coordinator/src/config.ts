@@ -1,9 +1,12 @@
 import type { TopicId } from '@trimaran/common'
+import type { TopicsView } from './modern/topics.ts'
 
 /** The broker's configuration for groups. Each value names its key in Kafka, with the default. */
 export interface GroupConfig {
   /** The id of the topic that has this name at the moment; undefined if there is none. */
   readonly topicIdOf: (topic: string) => TopicId | undefined
+  /** The topics as they are at the moment. */
+  readonly topics: () => TopicsView
   /** offsets.topic.num.partitions: the count that the topic was created with, which places every group. */
   readonly offsetsPartitionCount: () => number
   /** group.min.session.timeout.ms (6000) */
@@ -55,7 +58,7 @@ export const storedStringLengthMax = 10_900
 export const instanceIdLengthMax = 249
 
 /**
- * Bounds the offset commits of one partition that wait for replication. Each takes about 1 kB, which makes 10 MB while
+ * Bounds the batches of one partition, such as offset commits, that wait for replication. Each takes about 1 kB, which makes 10 MB while
  * replicas are missing. If replication takes 5 ms, the bound allows two million commits a second.
  */
 export const pendingCommitsMax = 10_000

@@ -2,6 +2,7 @@ import type { Clock, LeaderEpoch, LogEvent, Random, Tell } from '@trimaran/commo
 import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran/protocol'
 import { type GroupConfig, storedStringLengthMax } from './config.ts'
 import { describeGroup, groupError, listed, listFilter } from './group/describe.ts'
+import type { GroupFace, GroupTypeName } from './group/face.ts'
 import type { ClassicGroup } from './group/group.ts'
 import { GroupShard } from './group/group-shard.ts'
 import { join, joinRequestError, takePending } from './group/join.ts'
@@ -9,6 +10,7 @@ import type { Reply } from './group/member.ts'
 import { heartbeat, leave, sync } from './group/membership.ts'
 import {
   admitCommit,
+  admitFetch,
   admitTransactionalCommit,
   commitError,
   commitRecords,
@@ -18,9 +20,15 @@ import {
   groupTombstones,
 } from './group/offsets.ts'
 import { joinError, syncError } from './group/rebalance.ts'
-import type { GroupState } from './group/states.ts'
 import type { StoredGroup } from './group/stored-groups.ts'
-import { subscribedTopics } from './group/subscription.ts'
+import type {
+  ClassicMembers,
+  Decision,
+  DeletedTopic,
+  ModernGroup,
+  ModernHost,
+} from './modern/group-type.ts'
+import { typeNamed } from './modern/group-types.ts'
 import type {
   CommitOffsetsRequest,
   CommitOffsetsResponse,
@@ -55,6 +63,7 @@ export interface GroupCoordinatorOptions {
 
 export interface GroupOffsets {
   readonly groupId: string
+  readonly type: GroupTypeName
   readonly memberCount: number
   /** The offsets are keyed by topic and partition. */
   readonly offsets: StoredGroup['offsets']
@@ -124,26 +133,64 @@ export class GroupCoordinator {
     })
   }
 
+  /** Runs a request of a modern group's protocol. `refused` makes the response for an error code. */
+  decide<R>(
+    groupId: string,
+    refused: (errorCode: number) => R,
+    decide: (host: ModernHost) => Decision<R>,
+  ): Promise<R> {
+    if (isTooLong(groupId)) return Promise.resolve(refused(errorCodes.INVALID_GROUP_ID))
+    const host = this.#shards.of(groupId)?.decisions
+    if (host === undefined) return Promise.resolve(refused(errorCodes.NOT_COORDINATOR))
+    return host.run(groupId, refused, () => decide(host))
+  }
+
+  /** Runs a request of the classic protocol, in a classic group or among the classic members of a modern one. */
+  #asMember<R>(
+    groupId: string,
+    refused: (errorCode: number) => R,
+    inClassic: Operate<R>,
+    inModern: (
+      members: ClassicMembers<ModernGroup>,
+      host: ModernHost,
+      group: ModernGroup,
+    ) => Decision<R>,
+  ): Promise<R> {
+    return this.#inGroup(groupId, refused, (shard, group, reply) => {
+      const { modern } = group.stored
+      const members = modern?.isEmpty === false ? typeNamed(modern.type).classicMembers : undefined
+      if (modern === null || members === undefined) inClassic(shard, group, reply)
+      else {
+        const decision = inModern(members, shard.decisions, modern)
+        shard.decisions.carryOut(groupId, decision, reply, code => reply(refused(code)))
+      }
+    })
+  }
+
   joinGroup(request: JoinGroupRequest): Promise<JoinGroupResponse> {
     const { groupId, memberId } = request
     const errorCode = groupIdError(groupId) || joinRequestError(request, this.#options.config)
     if (errorCode !== errorCodes.NONE) return Promise.resolve(joinError(errorCode, memberId))
-    return this.#inGroup(
+    return this.#asMember(
       groupId,
       code => joinError(code, memberId),
       (shard, group, reply) => {
-        if (memberId !== '' && group.isVacant)
-          reply(joinError(errorCodes.UNKNOWN_MEMBER_ID, memberId))
+        const code = makeClassic(shard, group, memberId)
+        if (code !== errorCodes.NONE) reply(joinError(code, memberId))
         else join(shard, group, request, reply)
       },
+      (members, host, group) => members.join(host, group, request),
     )
   }
 
   syncGroup(request: SyncGroupRequest): Promise<SyncGroupResponse> {
     const errorCode = groupIdError(request.groupId)
     if (errorCode !== errorCodes.NONE) return Promise.resolve(syncError(errorCode))
-    return this.#inGroup(request.groupId, syncError, (shard, group, reply) =>
-      sync(shard, group, request, reply),
+    return this.#asMember(
+      request.groupId,
+      syncError,
+      (shard, group, reply) => sync(shard, group, request, reply),
+      (members, host, group) => members.sync(host, group, request),
     )
   }
 
@@ -154,17 +201,23 @@ export class GroupCoordinator {
     const refused = (code: number) => ({
       errorCode: code === errorCodes.COORDINATOR_LOAD_IN_PROGRESS ? errorCodes.NONE : code,
     })
-    return this.#inGroup(request.groupId, refused, (shard, group, reply) => {
-      reply({ errorCode: heartbeat(shard, group, request) })
-    })
+    return this.#asMember(
+      request.groupId,
+      refused,
+      (shard, group, reply) => reply({ errorCode: heartbeat(shard, group, request) }),
+      (members, host, group) => members.heartbeat(host, group, request),
+    )
   }
 
   leaveGroup(request: LeaveGroupRequest): Promise<LeaveGroupResponse> {
     const refused = (errorCode: number): LeaveGroupResponse => ({ errorCode, members: [] })
     const errorCode = groupIdError(request.groupId)
     if (errorCode !== errorCodes.NONE) return Promise.resolve(refused(errorCode))
-    return this.#inGroup(request.groupId, refused, (shard, group, reply) =>
-      leave(shard, group, request, reply),
+    return this.#asMember(
+      request.groupId,
+      refused,
+      (shard, group, reply) => leave(shard, group, request, reply),
+      (members, host, group) => members.leave(host, group, request),
     )
   }
 
@@ -191,7 +244,7 @@ export class GroupCoordinator {
     const errorCode = this.transactionalCommitError(request)
     if (errorCode !== errorCodes.NONE)
       return Promise.resolve({ topics: failedCommit(request, errorCode) })
-    return this.#commit(request, (_shard, group) => admitTransactionalCommit(group, request))
+    return this.#commit(request, (shard, group) => admitTransactionalCommit(shard, group, request))
   }
 
   #commit(
@@ -238,6 +291,8 @@ export class GroupCoordinator {
     const pending = shard.stored.pendingOf(request.groupId)
     const idOf = this.#options.config.topicIdOf
     const stored = shard.stored.get(request.groupId)
+    const refusal = admitFetch(stored, request)
+    if (refusal !== errorCodes.NONE) return { errorCode: refusal, topics: [] }
     return { errorCode, topics: fetchOffsets(stored, request, { idOf, pending }) }
   }
 
@@ -246,8 +301,20 @@ export class GroupCoordinator {
     const errorCode = this.#availabilityOf(shard)
     if (shard === undefined || errorCode !== errorCodes.NONE) return groupError(groupId, errorCode)
     const group = shard.peek(groupId)
+    if (group.stored.modern !== null)
+      return groupError(
+        groupId,
+        errorCodes.GROUP_ID_NOT_FOUND,
+        `Group ${groupId} is not a classic group.`,
+      )
     if (!group.isVacant) return describeGroup(group)
     return groupError(groupId, errorCodes.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`)
+  }
+
+  /** The type, state and size of a group of any type; null if it is not known here. */
+  faceOf(groupId: string): GroupFace | null {
+    const shard = this.#shards.of(groupId)
+    return shard?.availability === errorCodes.NONE ? shard.decisions.faceOf(groupId) : null
   }
 
   /** The topics that a group has offsets for, and those that its members subscribe to. */
@@ -255,7 +322,10 @@ export class GroupCoordinator {
     const shard = this.#shards.of(groupId)
     if (shard?.availability !== errorCodes.NONE) return new Set()
     const group = shard.peek(groupId)
-    return new Set([...group.stored.offsets.keys(), ...(subscribedTopics(group) ?? [])])
+    return new Set([
+      ...group.stored.offsets.keys(),
+      ...(group.face.subscribedTopics()?.keys() ?? []),
+    ])
   }
 
   /** The groups of this broker. A tool asks all brokers. */
@@ -267,31 +337,23 @@ export class GroupCoordinator {
       if (errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS) return { errorCode, groups: [] }
       if (errorCode !== errorCodes.NONE) continue
       for (const group of shard.groups()) {
-        if (!group.isVacant && passes(group)) groups.push(listed(group))
+        if (!group.isVacant && passes(group.face)) groups.push(listed(group.face))
       }
     }
     return { errorCode: errorCodes.NONE, groups }
   }
 
-  deleteGroup(groupId: string): Promise<{ readonly errorCode: number }> {
-    if (isTooLong(groupId)) return Promise.resolve({ errorCode: errorCodes.INVALID_GROUP_ID })
-    const refused = (errorCode: number) => ({ errorCode })
-    const operate: Operate<{ errorCode: number }> = (shard, group, reply) => {
-      if (group.isVacant) {
-        reply({ errorCode: errorCodes.GROUP_ID_NOT_FOUND })
-      } else if (group.state !== 'Empty') {
-        reply({ errorCode: errorCodes.NON_EMPTY_GROUP })
-      } else {
-        for (const memberId of group.pendingMembers.keys()) takePending(shard, group, memberId)
-        const records = groupTombstones(group)
-        if (records.length === 0) reply({ errorCode: errorCodes.NONE })
-        else {
-          const settled = (errorCode: number) => reply({ errorCode: coordinatorError(errorCode) })
-          shard.write(group.groupId, records, { settled, stalled: settled })
-        }
-      }
+  async deleteGroup(groupId: string): Promise<{ readonly errorCode: number }> {
+    if (isTooLong(groupId)) return { errorCode: errorCodes.INVALID_GROUP_ID }
+    const shard = this.#shards.of(groupId)
+    const modern = shard?.availability === errorCodes.NONE ? shard.stored.get(groupId).modern : null
+    const deletion = modern?.isEmpty === true ? typeNamed(modern.type).deletion : undefined
+    if (shard !== undefined && deletion !== undefined) {
+      const errorCode = await deletion.prepare(shard.decisions, groupId)
+      if (errorCode !== errorCodes.NONE) return { errorCode }
     }
-    return this.#inGroup(groupId, refused, operate, { waitsForWrites: true })
+    const refused = (errorCode: number) => ({ errorCode })
+    return this.#inGroup(groupId, refused, deleteGroup, { waitsForWrites: true })
   }
 
   deleteOffsets(request: DeleteOffsetsRequest): Promise<DeleteOffsetsResponse> {
@@ -316,7 +378,7 @@ export class GroupCoordinator {
   }
 
   /** Deletes the offsets that groups have for the topic, since another topic may get its name. */
-  topicDeleted(topic: string): void {
+  topicDeleted(topic: DeletedTopic): void {
     for (const shard of this.#shards.values()) shard.topicDeleted(topic)
   }
 
@@ -325,35 +387,81 @@ export class GroupCoordinator {
     for (const shard of this.#shards.values()) {
       if (shard.availability !== errorCodes.NONE) continue
       for (const group of shard.groups()) {
+        const { face } = group
         yield {
           groupId: group.groupId,
-          memberCount: group.size,
+          type: face.type,
+          memberCount: face.size,
           offsets: group.stored.offsets,
-          isSubscribedTo: topic => subscribedTopics(group)?.has(topic) ?? false,
+          isSubscribedTo: topic => face.subscribedTopics()?.has(topic) ?? false,
         }
       }
     }
   }
 
   status(): {
-    readonly groupsByState: Readonly<Record<GroupState, number>>
+    /** Counts the groups of each type by their states. A state without groups is missing. */
+    readonly groups: Readonly<Record<GroupTypeName, Readonly<Record<string, number>>>>
     readonly loadingPartitions: number
     readonly partitions: number
   } {
-    const groupsByState = {
-      Empty: 0,
-      PreparingRebalance: 0,
-      CompletingRebalance: 0,
-      Stable: 0,
-      Dead: 0,
+    const groups: Record<GroupTypeName, Record<string, number>> = {
+      classic: {},
+      consumer: {},
+      share: {},
     }
     let loadingPartitions = 0
     for (const shard of this.#shards.values()) {
       if (shard.availability === errorCodes.COORDINATOR_LOAD_IN_PROGRESS) loadingPartitions++
       if (shard.availability !== errorCodes.NONE) continue
-      for (const group of shard.groups()) groupsByState[group.state]++
+      for (const {
+        face: { type, state },
+      } of shard.groups())
+        groups[type][state] = (groups[type][state] ?? 0) + 1
     }
-    return { groupsByState, loadingPartitions, partitions: this.#shards.size }
+    return { groups, loadingPartitions, partitions: this.#shards.size }
+  }
+}
+
+/** Returns NONE if JoinGroup can go on in the classic group. An empty consumer group yields its id and its offsets. */
+function makeClassic(shard: GroupShard, group: ClassicGroup, memberId: string): number {
+  const {
+    groupId,
+    stored: { modern },
+  } = group
+  if (modern !== null && (!modern.isEmpty || modern.commitRules === null))
+    return errorCodes.INCONSISTENT_GROUP_PROTOCOL
+  if (memberId !== '' && (modern !== null || group.isVacant)) return errorCodes.UNKNOWN_MEMBER_ID
+  if (modern === null) return errorCodes.NONE
+  const errorCode = shard.decisions.apply(groupId, modern.tombstones())
+  if (errorCode === errorCodes.NONE)
+    shard.logEvent('info', 'group converted', { groupId, direction: 'empty', type: 'classic' })
+  return errorCode
+}
+
+const deleteGroup: Operate<{ readonly errorCode: number }> = (shard, group, reply) => {
+  const {
+    groupId,
+    stored: { modern },
+  } = group
+  const isPrepared =
+    modern === null || (typeNamed(modern.type).deletion?.isPrepared(modern) ?? true)
+  if (group.isVacant) {
+    reply({ errorCode: errorCodes.GROUP_ID_NOT_FOUND })
+  } else if (!group.face.isEmpty) {
+    reply({ errorCode: errorCodes.NON_EMPTY_GROUP })
+  } else if (!isPrepared) {
+    // The group was in use again since its deletion began, so the client must begin once more.
+    reply({ errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE })
+  } else {
+    for (const memberId of group.pendingMembers.keys()) takePending(shard, group, memberId)
+    const records = groupTombstones(group)
+    const settled = (errorCode: number) => {
+      shard.decisions.onDeleted(groupId)
+      reply({ errorCode: coordinatorError(errorCode) })
+    }
+    if (records.length === 0) settled(errorCodes.NONE)
+    else shard.write(groupId, records, { settled, stalled: settled })
   }
 }
 

@@ -1,4 +1,4 @@
-import type { LeaderEpoch, Offset } from '@trimaran/common'
+import type { LeaderEpoch, Offset, TopicId } from '@trimaran/common'
 import type { TransactionGuard } from '@trimaran/protocol'
 
 /**
@@ -94,17 +94,22 @@ export interface LeaveGroupResponse {
 
 export interface CommitOffsetsRequest {
   readonly groupId: string
-  /** An administrator, or a consumer that uses no group management, sends −1 and an empty member id. */
+  /**
+   * In a consumer group this is the member's epoch. An administrator, or a consumer that uses no group management,
+   * sends −1 and an empty member id.
+   */
   readonly generationId: number
   readonly memberId: string
   readonly groupInstanceId: string | null
   /** Only v2 to v4 have this field. −1 stands for the broker's retention. */
   readonly retentionTimeMs: number
-  /** v9 and later get GROUP_ID_NOT_FOUND where older versions get ILLEGAL_GENERATION. */
+  /** v9 and later get GROUP_ID_NOT_FOUND where older versions get ILLEGAL_GENERATION, and know member epochs. */
   readonly knowsGroupIdNotFound: boolean
   /** The caller has checked that these topics exist. */
   readonly topics: readonly {
     readonly name: string
+    /** The topic that had the name when the request came. It is missing if there was none, and no partition is given. */
+    readonly topicId?: TopicId | undefined
     readonly partitions: readonly {
       readonly partition: number
       readonly offset: Offset
@@ -134,6 +139,9 @@ export interface CommitOffsetsResponse {
 
 export interface FetchOffsetsRequest {
   readonly groupId: string
+  /** From v9 on, a member of a consumer group names itself and its epoch. Other clients send null and −1. */
+  readonly memberId?: string | null
+  readonly memberEpoch?: number
   /** Null asks for all offsets that the group has. */
   readonly topics:
     | readonly { readonly name: string; readonly partitions: readonly number[] }[]

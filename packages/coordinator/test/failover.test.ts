@@ -1,7 +1,15 @@
 import { encodeBatch, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { encodeGroupRecords } from '../src/group/records.ts'
-import { commitCode, committing, joining, offsetRecord, syncing, text } from './requests.ts'
+import {
+  commitCode,
+  committing,
+  deletedOrders,
+  joining,
+  offsetRecord,
+  syncing,
+  text,
+} from './requests.ts'
 import { joinWithId, stableGroup, World } from './world.ts'
 
 const topics = [{ name: 'orders', partitions: [0] }]
@@ -208,7 +216,7 @@ test('a topic that is deleted during the load loses its offsets after it', async
   const world = await new World({ nodes: 2 }).start()
   await world.commit(1)
   world.elect(1, { knownTo: 0 })
-  world.coordinator.topicDeleted('orders')
+  world.coordinator.topicDeleted(deletedOrders)
   world.log.replicate()
   await world.clock.run(500)
   expect(fetched(world)).toBe(-1)
@@ -227,7 +235,7 @@ test('what was committed for a deleted topic does not count for another one of i
   const all = { groupId: 'g', topics: null, requireStable: false }
   expect(world.coordinator.fetchOffsets(all).topics).toEqual([])
   await world.commit(2, { partition: 1 })
-  world.coordinator.topicDeleted('orders')
+  world.coordinator.topicDeleted(deletedOrders)
   await world.clock.run(500)
   expect(world.coordinator.fetchOffsets(all).topics).toMatchObject([
     { name: 'orders', partitions: [{ partition: 1, offset: 2 }] },

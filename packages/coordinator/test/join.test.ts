@@ -92,7 +92,7 @@ test.each([
 ])('JoinGroup with %s is refused', async (_what, change, errorCode) => {
   const response = await world.join(change)
   expect(response.errorCode).toBe(errorCode)
-  expect(world.coordinator.status().groupsByState.Empty).toBe(0)
+  expect(world.coordinator.status().groups.classic.Empty).toBeUndefined()
 })
 
 test.each([

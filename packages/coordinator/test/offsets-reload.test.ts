@@ -7,7 +7,7 @@ import { must, Prng } from '@trimaran/common'
 import { decodeBatch, decodeMarkerBatch, encodeBatch, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { decodeGroupRecord } from '../src/group/records.ts'
-import { committing, marking, transacting } from './requests.ts'
+import { committing, deletedOrders, marking, transacting } from './requests.ts'
 import { World } from './world.ts'
 
 const groupIds = ['g', 'h']
@@ -116,7 +116,7 @@ function step(
   else if (roll < 88) producer.producerEpoch++
   else if (roll < 94) void coordinator.deleteOffsets({ groupId, topics })
   else if (roll < 97) void coordinator.deleteGroup(groupId)
-  else if (roll < 98) coordinator.topicDeleted('orders')
+  else if (roll < 98) coordinator.topicDeleted(deletedOrders)
   else world.elect(0, { keepTo: world.log.endOffset() - random.between(0, 2) })
 }
 

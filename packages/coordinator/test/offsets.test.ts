@@ -1,7 +1,7 @@
 import { encodeBatch, errorCodes } from '@trimaran/protocol'
 import { beforeEach, expect, test } from 'vitest'
 import { encodeGroupRecord, encodeGroupRecords } from '../src/group/records.ts'
-import { beating, commitCode, committing, offsetRecord, text } from './requests.ts'
+import { beating, commitCode, committing, deletedOrders, offsetRecord, text } from './requests.ts'
 import { joinWithId, stableGroup, World } from './world.ts'
 
 let world: World
@@ -268,7 +268,7 @@ test('the offsets of a deleted topic go in all groups, even if the log refuses a
   await world.commit(1)
   await world.commit(2, { groupId: 'h' })
   world.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
-  world.coordinator.topicDeleted('orders')
+  world.coordinator.topicDeleted(deletedOrders)
   await world.clock.run(10)
   world.log.faults.refuse = () => errorCodes.NONE
   await world.clock.run(2000)
@@ -283,7 +283,7 @@ test('offsets without group management expire a while after their commit', async
   await world.clock.run(1.5 * dayMs)
   expect(allOffsets()[0]?.partitions.map(each => each.partition)).toEqual([1])
   await world.clock.run(8 * dayMs)
-  expect(world.coordinator.status().groupsByState.Empty).toBe(0)
+  expect(world.coordinator.status().groups.classic.Empty).toBeUndefined()
 })
 
 test("the retention time that an old client sends with a commit counts instead of the broker's", async () => {

@@ -90,6 +90,8 @@ export const beating = (change: Partial<HeartbeatRequest>): HeartbeatRequest => 
   ...change,
 })
 
+export const deletedOrders = { name: 'orders', id: 'AAAAAAAAAAAAAAAAAAAAAQ' }
+
 /** The error code of the first partition. */
 export const commitCode = ({ topics }: CommitOffsetsResponse) => topics[0]?.partitions[0]?.errorCode
 

@@ -5,7 +5,8 @@ import { Shard } from '../src/shard/shard.ts'
 import { text } from './requests.ts'
 import { SimLog } from './world.ts'
 
-const { NONE, NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE } = errorCodes
+const { NONE, NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, NOT_ENOUGH_REPLICAS, MESSAGE_TOO_LARGE } =
+  errorCodes
 
 /** The smallest coordinator: a record is a word, and the subject of a key is the key. */
 class WordShard extends Shard<string, string> {
@@ -37,11 +38,11 @@ beforeEach(async () => {
     clock: log.clock,
     log: log.of(0),
     codec: { encode: word => ({ key: text(word), value: null }), decode: () => null },
-    stored: { replay: note },
+    stored: { replay: word => note(word) },
     loadBufferBytes: 4096,
     writeTimeoutMs: 5000,
     logEvent: () => {},
-    onLost: () => {},
+    onLost: () => note('lost'),
   })
   await shard.load()
 })
@@ -109,4 +110,102 @@ test('a stalled write of many keys refuses their requests, keeps their deadlines
   shard.enqueue('b', { ...noting('deadline'), refuse: null })
   await log.clock.run(7000)
   expect(trace).toEqual([COORDINATOR_NOT_AVAILABLE, 'a', 'b', 'deadline', NONE])
+})
+
+/** Writes ahead for the key, and notes the refusal, or the word in capitals when it may be told. */
+function writeAhead(key: string, ...words: string[]): void {
+  const errorCode = shard.writeAhead(key, words)
+  if (errorCode !== NONE) note(errorCode)
+  else answer(key, words.join().toUpperCase())
+}
+
+const answer = (key: string, what: string) =>
+  shard.whenCommitted(key, { settled: code => note(code || what), stalled: note })
+const batchSizes = () => log.batches.map(({ baseOffset, endOffset }) => endOffset - baseOffset)
+
+test('a write ahead is replayed at once, and every answer of its key waits for its commit', async () => {
+  log.faults.delayMs = () => 5
+  writeAhead('a', 'one')
+  answer('a', 'read of a')
+  answer('b', 'read of b')
+  await log.clock.run(2)
+  writeAhead('a', 'two')
+  await log.clock.run(4)
+  expect(trace).toEqual(['one', 'read of b', 'two', 'ONE', 'read of a'])
+  await log.clock.run(2)
+  expect(trace.at(-1)).toBe('TWO')
+  expect(shard.isAhead('a')).toBe(false)
+})
+
+test('the writes that follow the first one of a turn share batches, and none is cut', async () => {
+  for (let count = 0; count < 700; count++) writeAhead(`key ${count}`, 'x', 'y', 'z')
+  await log.clock.run(1)
+  expect(batchSizes()).toEqual([3, 999, 999, 99])
+  expect(trace.filter(each => each === 'X,Y,Z')).toHaveLength(700)
+})
+
+test('a write that holds its key comes behind the shared batch that it was decided after', async () => {
+  writeAhead('a', 'one')
+  writeAhead('a', 'two', 'three')
+  shard.write('a', ['four'], { settled: note })
+  await log.clock.run(1)
+  expect(batchSizes()).toEqual([1, 2, 1])
+})
+
+test('a write ahead that the log refuses changes nothing (KAFKA-20845)', async () => {
+  log.faults.refuse = () => NOT_ENOUGH_REPLICAS
+  writeAhead('a', 'one', 'two')
+  log.faults.refuse = () => NONE
+  writeAhead('a', 'three')
+  writeAhead('a', 'x'.repeat(600_000), 'y'.repeat(600_000))
+  await log.clock.run(1)
+  expect(trace).toEqual([NOT_ENOUGH_REPLICAS, 'three', MESSAGE_TOO_LARGE, 'THREE'])
+})
+
+test('a shared batch that the log refuses ends the shard, and nothing decided after it is written', async () => {
+  const refusals = [NONE, NOT_ENOUGH_REPLICAS]
+  log.faults.refuse = () => refusals.shift() ?? NONE
+  writeAhead('a', 'one')
+  writeAhead('a', 'two')
+  shard.write('b', ['three'], { settled: note })
+  writeAhead('a', 'four')
+  await log.clock.run(1)
+  expect(trace).toEqual([
+    'one',
+    'two',
+    NOT_COORDINATOR,
+    'ONE',
+    NOT_COORDINATOR,
+    NOT_COORDINATOR,
+    'lost',
+  ])
+  expect(batchSizes()).toEqual([1])
+})
+
+test('records that exceed a batch are cut only where that is allowed', async () => {
+  const words = ['head', ...Array.from({ length: 1500 }, () => 'target'), 'tail', 'tail']
+  shard.writeAhead('a', words, (before, after) => before === 'target' && after === 'target')
+  await log.clock.run(1)
+  shard.writeAhead('a', words)
+  await log.clock.run(1)
+  expect(batchSizes()).toEqual([1000, 503, 1503])
+})
+
+test('while a write ahead is stalled, answers are errors and nothing more is written', async () => {
+  log.faults.delayMs = () => 6000
+  writeAhead('a', 'one')
+  await log.clock.run(5500)
+  answer('a', 'read')
+  writeAhead('b', 'two')
+  await log.clock.run(1000)
+  answer('a', 'later read')
+  const unavailable = COORDINATOR_NOT_AVAILABLE
+  expect(trace).toEqual(['one', unavailable, unavailable, unavailable, 'ONE', 'later read'])
+})
+
+test('a shard that closes answers what waits for a batch, also for one that is not appended yet', () => {
+  writeAhead('a', 'one')
+  writeAhead('a', 'two')
+  shard.close()
+  expect(trace).toEqual(['one', 'two', NOT_COORDINATOR, NOT_COORDINATOR])
 })

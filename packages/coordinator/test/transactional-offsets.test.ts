@@ -1,7 +1,7 @@
 import { errorCodes } from '@trimaran/protocol'
 import { beforeEach, expect, test } from 'vitest'
 import { pendingCommitsMax, pendingOffsetsMax } from '../src/config.ts'
-import { commitCode, committing, marking, transacting } from './requests.ts'
+import { commitCode, committing, deletedOrders, marking, transacting } from './requests.ts'
 import { joinedPair, stableGroup, World } from './world.ts'
 
 const { NONE, ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, NOT_LEADER_OR_FOLLOWER } = errorCodes
@@ -185,7 +185,7 @@ test.each([
         topics: [{ name: 'orders', partitions: [0] }],
       }),
   ],
-  ['the deletion of the topic', () => world.coordinator.topicDeleted('orders')],
+  ['the deletion of the topic', () => world.coordinator.topicDeleted(deletedOrders)],
 ])(
   '%s removes an offset that is only pending, and its marker does not bring it back',
   async (_what, remove) => {
@@ -205,7 +205,7 @@ test("the deletion of a topic spares a pending offset of the topic's successor",
   await world.commit(5)
   topicId = 'AAAAAAAAAAAAAAAAAAAAAg'
   await stage(7)
-  world.coordinator.topicDeleted('orders')
+  world.coordinator.topicDeleted(deletedOrders)
   await end(true)
   expect(fetched()).toBe(7)
 })

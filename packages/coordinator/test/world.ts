@@ -1,4 +1,4 @@
-import { concatBytes, type LogEvent, must, Prng } from '@trimaran/common'
+import { concatBytes, type LogEvent, must, Prng, uuidFromBytes } from '@trimaran/common'
 import { settled, SimClock } from '@trimaran/common/testing/sim-clock'
 import {
   decodeBatch,
@@ -10,6 +10,7 @@ import {
 } from '@trimaran/protocol'
 import { decodeGroupRecord, type GroupRecord } from '../src/group/records.ts'
 import {
+  type Appending,
   type AppendOutcome,
   type GroupConfig,
   GroupCoordinator,
@@ -21,6 +22,7 @@ import {
   type OffsetsLog,
   type SyncGroupRequest,
 } from '../src/index.ts'
+import type { TopicFacts, TopicsView } from '../src/modern/topics.ts'
 import { beating, commitCode, committing, joining, marking, syncing, text } from './requests.ts'
 
 const messageBytesMax = 1 << 20
@@ -106,18 +108,18 @@ export class SimLog {
   of(node: number): OffsetsLog {
     return {
       append: (_partition, epoch, batch) => this.#append(node, epoch, batch),
-      appendMarker: (_partition, epoch, marker) =>
+      appendMarker: async (_partition, epoch, marker) =>
         this.#append(node, epoch, encodeMarkerBatch(marker, 1)),
       read: async (_partition, from, maxBytes) => this.#read(node, from, maxBytes),
       bounds: (_partition, epoch) => this.#bounds(node, epoch),
     }
   }
 
-  #append(node: number, epoch: number, batch: Uint8Array): Promise<AppendOutcome> {
-    if (this.leader !== node || this.epoch !== epoch) return Promise.resolve({ kind: 'lost' })
+  #append(node: number, epoch: number, batch: Uint8Array): Appending {
+    if (this.leader !== node || this.epoch !== epoch) return { kind: 'lost' }
     const errorCode =
       batch.length > messageBytesMax ? errorCodes.MESSAGE_TOO_LARGE : this.faults.refuse()
-    if (errorCode !== errorCodes.NONE) return Promise.resolve({ kind: 'refused', errorCode })
+    if (errorCode !== errorCodes.NONE) return { kind: 'refused', errorCode }
     this.#abortOlderEpoch(batch)
     const baseOffset = this.endOffset()
     this.put(batch, baseOffset)
@@ -162,8 +164,41 @@ export class SimLog {
   }
 }
 
-const testConfig: GroupConfig = {
-  topicIdOf: () => undefined,
+/** The topics of a test. A name that is created again gets another id. */
+export class SimTopics {
+  readonly #byName = new Map<string, TopicFacts>()
+  #created = 0
+  view: TopicsView = this.#viewAt(0)
+
+  /** Creates the topic, or grows it. */
+  set(name: string, partitionCount: number): TopicFacts {
+    const id = this.#byName.get(name)?.id ?? uuidFromBytes(new Prng(++this.#created, 7).bytes(16))
+    const topic = { id, name, partitionCount }
+    this.#byName.set(name, topic)
+    this.view = this.#viewAt(this.view.version + 1)
+    return topic
+  }
+
+  delete(name: string): TopicFacts {
+    const topic = must(this.#byName.get(name), 'the topic exists')
+    this.#byName.delete(name)
+    this.view = this.#viewAt(this.view.version + 1)
+    return topic
+  }
+
+  #viewAt(version: number): TopicsView {
+    const byName = new Map(this.#byName)
+    const byId = new Map([...byName.values()].map(topic => [topic.id, topic]))
+    return {
+      version,
+      byName: name => byName.get(name),
+      byId: id => byId.get(id),
+      names: () => byName.keys(),
+    }
+  }
+}
+
+const testConfig: Omit<GroupConfig, 'topics' | 'topicIdOf'> = {
   offsetsPartitionCount: () => 1,
   minSessionTimeoutMs: 6000,
   maxSessionTimeoutMs: 1_800_000,
@@ -179,6 +214,7 @@ const testConfig: GroupConfig = {
 /** The coordinators of some nodes share one partition. Node 0 leads it at first. */
 export class World {
   readonly clock = new SimClock()
+  readonly topics = new SimTopics()
   readonly log: SimLog
   readonly coordinators: GroupCoordinator[]
   readonly told = []
@@ -202,7 +238,12 @@ export class World {
         new GroupCoordinator({
           clock: this.clock,
           random: new Prng(options.seed ?? 1, node),
-          config: { ...testConfig, ...options.config },
+          config: {
+            ...testConfig,
+            topics: () => this.topics.view,
+            topicIdOf: name => this.topics.view.byName(name)?.id,
+            ...options.config,
+          },
           log: this.log.of(node),
           logEvent,
           tell: event => `0.0.${this.told.push(event)}`,

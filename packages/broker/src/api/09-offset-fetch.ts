@@ -2,7 +2,7 @@
  * OffsetFetch v1–10: how far a group has read. Offset −1 without an error: the group has committed none.
  *
  * - v2 null topics: all · v5 leader epoch · v7 requireStable (KIP-447) · v8 several groups at once, errors per group
- *   (KIP-709) · v9 member epoch of new groups, not used by classic ones · v10 topic ids (KIP-848).
+ *   (KIP-709) · v9 member and epoch, which only a consumer group checks · v10 topic ids (KIP-848).
  * - v1 has no room for an error of the group: every partition carries it.
  * - A topic id that is not there: UNKNOWN_TOPIC_ID for its partitions.
  */
@@ -91,6 +91,8 @@ function fetchGroup(group: RequestGroup, requireStable: boolean, context: Handle
   })
   const { errorCode, topics } = context.groups.fetchOffsets({
     groupId: group.groupId,
+    memberId: group.memberId,
+    memberEpoch: group.memberEpoch,
     requireStable,
     topics:
       named?.flatMap(({ name, partitionIndexes, refusal }) =>

@@ -1,6 +1,6 @@
 /**
  * ListGroups v0–5: the groups that this broker coordinates; tools ask all brokers. v4 filter by state (KIP-518) · v5 by
- * type (KIP-848): all groups here are classic. COORDINATOR_LOAD_IN_PROGRESS while any partition is being loaded: a list
+ * type (KIP-848). COORDINATOR_LOAD_IN_PROGRESS while any partition is being loaded: a list
  * that lacks groups would look complete.
  */
 import { apis, errorCodes } from '@trimaran/protocol'

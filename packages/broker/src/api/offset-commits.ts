@@ -14,6 +14,7 @@ export const existingOffsets = (
   found: TopicImage | undefined,
 ): CommitOffsetsRequest['topics'][number] => ({
   name: found?.name ?? topic.name,
+  topicId: found?.id,
   partitions: topic.partitions
     .filter(partition => exists(found, partition.partitionIndex))
     .map(partition => ({

@@ -1,6 +1,7 @@
 import { emptyBytes } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { DescribeGroupResponse, ListGroupsRequest, ListGroupsResponse } from '../requests.ts'
+import type { GroupFace } from './face.ts'
 import type { ClassicGroup } from './group.ts'
 import { metadataFor } from './member.ts'
 
@@ -39,22 +40,20 @@ export const groupError = (
   members: [],
 })
 
-const classicType = 'classic'
-
-export function listed(group: ClassicGroup): ListGroupsResponse['groups'][number] {
+export function listed(group: GroupFace): ListGroupsResponse['groups'][number] {
   return {
     groupId: group.groupId,
     protocolType: group.protocolType ?? '',
     groupState: group.state,
-    groupType: classicType,
+    groupType: group.type,
   }
 }
 
 /** People type the states and types, so case does not matter. */
-export function listFilter(request: ListGroupsRequest): (group: ClassicGroup) => boolean {
+export function listFilter(request: ListGroupsRequest): (group: GroupFace) => boolean {
   const states = new Set(request.statesFilter.map(state => state.toLowerCase()))
   const types = new Set(request.typesFilter.map(type => type.toLowerCase()))
   return group =>
     (states.size === 0 || states.has(group.state.toLowerCase())) &&
-    (types.size === 0 || types.has(classicType))
+    (types.size === 0 || types.has(group.type))
 }

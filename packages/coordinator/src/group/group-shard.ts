@@ -1,6 +1,9 @@
 import { type Clock, type LogEvent, type Random, Timer, type Tell } from '@trimaran/common'
 import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran/protocol'
 import { type GroupConfig, pendingCommitsMax, pendingOffsetsMax } from '../config.ts'
+import { Decisions } from '../modern/decisions.ts'
+import type { DeletedTopic } from '../modern/group-type.ts'
+import { typeNamed } from '../modern/group-types.ts'
 import type { TransactionalCommitRequest } from '../requests.ts'
 import type { OffsetsLog } from '../shard/coordinator-log.ts'
 import { Shard } from '../shard/shard.ts'
@@ -8,7 +11,7 @@ import type { ShardPlace } from '../shard/shards.ts'
 import { ClassicGroup } from './group.ts'
 import type { GroupHost } from './host.ts'
 import { expiredRecords, topicTombstones } from './offsets.ts'
-import { armSession, joinError, onJoinDeadline, onSyncDeadline, syncError } from './rebalance.ts'
+import { answerParked, armSession, onJoinDeadline, onSyncDeadline } from './rebalance.ts'
 import {
   decodeGroupRecord,
   encodeGroupRecord,
@@ -37,9 +40,10 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
   readonly tell: Tell
   readonly monotonicMs: () => number
   readonly stored: StoredGroups
+  readonly decisions: Decisions
   readonly #log: OffsetsLog
   readonly #retentionTimer = new Timer(() => this.#onRetentionCheck())
-  readonly #topicsDeletedDuringLoad = new Set<string>()
+  readonly #topicsDeletedDuringLoad = new Set<DeletedTopic>()
 
   constructor(options: GroupShardOptions) {
     const stored = new StoredGroups()
@@ -57,6 +61,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
     this.monotonicMs = () => options.clock.monotonicMs()
     this.stored = stored
     this.#log = options.log
+    this.decisions = new Decisions(this)
   }
 
   // Groups
@@ -85,7 +90,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
 
   /** An empty group needs no mailbox between two operations, because everything about it is in `stored`. */
   protected isResting(group: ClassicGroup): boolean {
-    return group.state === 'Empty' && group.size === 0 && group.pendingMembers.size === 0
+    return group.face.isEmpty && group.size === 0 && group.pendingMembers.size === 0
   }
 
   protected onStalled(group: ClassicGroup, errorCode: number): void {
@@ -183,23 +188,49 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
     if (offsets > 0)
       this.logEvent('debug', 'pending offsets loaded', { partition: this.partition, offsets })
     for (const groupId of this.stored.groupIds()) {
-      const metadata = this.stored.get(groupId).metadata
-      if (metadata !== null && metadata.members.length > 0)
-        this.enqueue(groupId, { run: group => restoreGroup(this, group, metadata), refuse: null })
+      const { metadata, folds } = this.stored.get(groupId)
+      if (folds.length > 0 || (metadata !== null && metadata.members.length > 0))
+        this.enqueue(groupId, { run: group => this.#restore(group), refuse: null })
     }
     for (const topic of this.#topicsDeletedDuringLoad) this.topicDeleted(topic)
     this.#topicsDeletedDuringLoad.clear()
     this.timers.arm(this.#retentionTimer, this.config.offsetsRetentionCheckIntervalMs)
   }
 
-  topicDeleted(topic: string): void {
+  #restore(group: ClassicGroup): void {
+    const { groupId } = group
+    const { metadata, modern, folds } = group.stored
+    if (folds.length + (metadata === null ? 0 : 1) > 1) {
+      // A release that knows only classic groups has served this id, or the load has missed a tombstone.
+      this.logEvent('warn', 'group of several types loaded', { groupId, kept: group.face.type })
+      this.decisions.apply(groupId, [])
+    }
+    if (modern !== null)
+      this.decisions.carryOutAlone(groupId, typeNamed(modern.type).onLoaded(this.decisions, modern))
+    else if (metadata !== null && metadata.members.length > 0) restoreGroup(this, group, metadata)
+  }
+
+  topicDeleted(topic: DeletedTopic): void {
     if (this.availability === errorCodes.COORDINATOR_LOAD_IN_PROGRESS)
       this.#topicsDeletedDuringLoad.add(topic)
     if (this.availability !== errorCodes.NONE) return
     for (const groupId of this.stored.groupIds()) {
-      if (this.stored.get(groupId).offsets.has(topic) || this.stored.pendingOf(groupId).has(topic))
-        this.#deleteTopicOffsets(groupId, topic)
+      const { offsets, modern } = this.stored.get(groupId)
+      if (modern !== null && typeNamed(modern.type).onTopicDeleted !== undefined)
+        this.#tellTopicDeleted(groupId, topic)
+      if (offsets.has(topic.name) || this.stored.pendingOf(groupId).has(topic.name))
+        this.#deleteTopicOffsets(groupId, topic.name)
     }
+  }
+
+  #tellTopicDeleted(groupId: string, topic: DeletedTopic): void {
+    const run = ({ stored: { modern } }: ClassicGroup) => {
+      const decision =
+        modern && typeNamed(modern.type).onTopicDeleted?.(this.decisions, modern, topic)
+      if (decision && !this.decisions.carryOutAlone(groupId, decision))
+        this.timers.arm(new Timer(() => this.#tellTopicDeleted(groupId, topic)), tombstoneRetryMs)
+    }
+    this.enqueue(groupId, { run, refuse: null })
   }
 
   #deleteTopicOffsets(groupId: string, topic: string): void {
@@ -234,17 +265,9 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
           if (records.length === 0) return
           this.logEvent('info', 'offsets expired', { groupId, records: records.length })
           // The next check finds again whatever the log refuses.
-          this.write(groupId, records, { settled: () => {} })
+          this.write(groupId, records, { settled: () => this.decisions.onDeleted(groupId) })
         },
       })
     }
-  }
-}
-
-function answerParked(group: ClassicGroup, errorCode: number): void {
-  for (const member of group.members()) {
-    group.takeParkedJoin(member)?.reply(joinError(errorCode, member.memberId))
-    member.parkedSync?.(syncError(errorCode))
-    member.parkedSync = null
   }
 }

@@ -1,17 +1,22 @@
 import { assert, must, type Timer } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { GroupProtocol } from '../requests.ts'
+import type { GroupFace } from './face.ts'
 import type { Rebalance } from './group-events.ts'
 import type { Member } from './member.ts'
 import type { PendingOfGroup } from './pending-offsets.ts'
 import { type GroupState, legalPreviousStates } from './states.ts'
 import type { StoredGroup, StoredGroups } from './stored-groups.ts'
+import { subscribedTopics } from './subscription.ts'
 
 /**
  * One classic group: its members, and what it waits for. Whatever must survive the coordinator is in `stored` instead,
  * which changes only when committed records are replayed. After a load the group is rebuilt from there.
+ *
+ * Every mailbox has one. It has no members while a modern group has the id.
  */
-export class ClassicGroup {
+export class ClassicGroup implements GroupFace {
+  readonly type = 'classic'
   readonly groupId: string
   readonly #stored: StoredGroups
   readonly #members = new Map<string, Member>()
@@ -56,6 +61,11 @@ export class ClassicGroup {
     return this.#stored.get(this.groupId)
   }
 
+  /** The group that has this id: a modern one, or else this one. */
+  get face(): GroupFace {
+    return this.stored.modern ?? this
+  }
+
   get pendingOffsets(): PendingOfGroup {
     return this.#stored.pendingOf(this.groupId)
   }
@@ -77,6 +87,10 @@ export class ClassicGroup {
     return this.#members.size
   }
 
+  get isEmpty(): boolean {
+    return this.#state === 'Empty'
+  }
+
   get parkedJoins(): number {
     return this.#parkedJoins
   }
@@ -84,6 +98,10 @@ export class ClassicGroup {
   /** True if the group has no members, no pending ones, and nothing stored. */
   get isVacant(): boolean {
     return this.size === 0 && this.pendingMembers.size === 0 && !this.#stored.has(this.groupId)
+  }
+
+  subscribedTopics(): ReadonlySet<string> | null {
+    return subscribedTopics(this)
   }
 
   transitionTo(next: GroupState): void {

@@ -15,7 +15,6 @@ import type { PendingOfGroup } from './pending-offsets.ts'
 import { armSession } from './rebalance.ts'
 import type { CommittedOffset, GroupRecord } from './records.ts'
 import type { StoredGroup } from './stored-groups.ts'
-import { subscribedTopics } from './subscription.ts'
 
 // These functions decide which requests may commit offsets, what is stored, and when it expires.
 
@@ -25,6 +24,12 @@ export function admitCommit(
   group: ClassicGroup,
   request: CommitOffsetsRequest,
 ): number {
+  const { modern } = group.stored
+  if (modern !== null)
+    return (
+      modern.commitRules?.admitCommit(request, host.config.topics()) ??
+      errorCodes.GROUP_ID_NOT_FOUND
+    )
   const { generationId, memberId, groupInstanceId } = request
   if (group.isVacant && generationId >= 0) {
     return request.knowsGroupIdNotFound
@@ -49,15 +54,28 @@ export function admitCommit(
  * consumer's health, so it renews no session. Producers do not expect REBALANCE_IN_PROGRESS.
  */
 export function admitTransactionalCommit(
+  host: GroupHost,
   group: ClassicGroup,
   request: TransactionalCommitRequest,
 ): number {
+  const { modern } = group.stored
+  if (modern !== null)
+    return (
+      modern.commitRules?.admitTransactionalCommit(request, host.config.topics()) ??
+      errorCodes.GROUP_ID_NOT_FOUND
+    )
   const { generationId, memberId, groupInstanceId } = request
   if (group.isVacant && generationId >= 0) return errorCodes.ILLEGAL_GENERATION
   // Before v3 a producer cannot name a member, even though the group has some (KAFKA-18060).
   const namesNoMember = memberId === '' && groupInstanceId === null
   if (generationId < 0 && (namesNoMember || group.state === 'Empty')) return errorCodes.NONE
   return group.checkGeneration(request)
+}
+
+/** Returns NONE if the sender may read the group's offsets. Only a consumer group checks who asks. */
+export function admitFetch({ modern }: StoredGroup, request: FetchOffsetsRequest): number {
+  if (modern === null) return errorCodes.NONE
+  return modern.commitRules?.admitFetch(request) ?? errorCodes.NONE
 }
 
 /** Returns the records to store, and the response if they are stored. Each partition fails by itself. */
@@ -69,14 +87,13 @@ export function commitRecords(
   const records: GroupRecord[] = []
   const retentionMs = 'retentionTimeMs' in request ? request.retentionTimeMs : -1
   const metadataLengthMax = Math.min(config.offsetMetadataMaxBytes, storedStringLengthMax)
-  const topics = request.topics.map(({ name, partitions }) => ({
+  const topics = request.topics.map(({ name, topicId = config.topicIdOf(name), partitions }) => ({
     name,
     partitions: partitions.map(({ partition, offset, leaderEpoch, metadata }) => {
       // Kafka counts characters, not bytes.
       if (metadata !== null && metadata.length > metadataLengthMax) {
         return { partition, errorCode: errorCodes.OFFSET_METADATA_TOO_LARGE }
       }
-      const topicId = config.topicIdOf(name)
       const value: CommittedOffset = {
         offset,
         leaderEpoch,
@@ -174,8 +191,18 @@ export function groupTombstones(group: ClassicGroup): GroupRecord[] {
     for (const partition of partitionsWithOffsets(group, topic))
       records.push(offsetTombstone(groupId, topic, partition))
   }
-  if (stored.metadata !== null) records.push({ kind: 'group', groupId, value: null })
-  return records
+  return [...records, ...ownTombstones(group)]
+}
+
+/** The tombstones of a group's records other than its offsets. The type that it has goes last. */
+function ownTombstones({
+  groupId,
+  stored: { metadata, modern, folds },
+}: ClassicGroup): GroupRecord[] {
+  const ofModern = folds.flatMap(fold => fold.tombstones())
+  const ofClassic: GroupRecord[] =
+    metadata === null ? [] : [{ kind: 'group', groupId, value: null }]
+  return modern === null ? [...ofModern, ...ofClassic] : [...ofClassic, ...ofModern]
 }
 
 /**
@@ -208,10 +235,11 @@ export function deleteOffsetsDecision(
   readonly topics: readonly TopicErrors[]
 } {
   const refused = (errorCode: number) => ({ errorCode, records: [], topics: [] })
-  if (group.isVacant || group.state === 'Dead') return refused(errorCodes.GROUP_ID_NOT_FOUND)
-  const isEmpty = group.state === 'Empty'
-  if (!isEmpty && group.protocolType !== 'consumer') return refused(errorCodes.NON_EMPTY_GROUP)
-  const subscribed = isEmpty ? new Set<string>() : subscribedTopics(group)
+  if (group.isVacant || group.state === 'Dead' || group.stored.modern?.commitRules === null)
+    return refused(errorCodes.GROUP_ID_NOT_FOUND)
+  const { face } = group
+  if (!face.isEmpty && face.protocolType !== 'consumer') return refused(errorCodes.NON_EMPTY_GROUP)
+  const subscribed = face.isEmpty ? new Set<string>() : face.subscribedTopics()
   const records: GroupRecord[] = []
   const topics = request.topics.map(({ name, partitions }) => {
     const inUse = subscribed === null || subscribed.has(name)
@@ -231,8 +259,8 @@ export function deleteOffsetsDecision(
 
 /**
  * Returns tombstones for everything that expires now (KIP-211). The retention time of an offset begins with its commit,
- * or when its group becomes empty if that is later. In a stable group only offsets of topics without subscribers
- * expire, and none does during a rebalance. An empty group without offsets expires with them. A pending offset keeps
+ * or when its group becomes empty if that is later. In a group with members only offsets of topics without
+ * subscribers expire, and none does during a classic rebalance. An empty group without offsets expires with them. A pending offset keeps
  * its group and its partition's offset, because a tombstone would take it out of its transaction.
  */
 export function expiredRecords(
@@ -250,28 +278,29 @@ export function expiredRecords(
       else kept++
     }
   }
-  const isUnused = group.state === 'Empty' && group.pendingMembers.size === 0
-  if (kept === 0 && group.pendingOffsets.size === 0 && isUnused && stored.metadata !== null) {
-    records.push({ kind: 'group', groupId, value: null })
-  }
-  return records
+  const isUnused = group.face.isEmpty && group.pendingMembers.size === 0
+  const isOver = kept === 0 && group.pendingOffsets.size === 0 && isUnused
+  // A type without offsets gives no sign of whether it is still in use.
+  const expires = stored.modern?.commitRules !== null
+  return isOver && expires ? [...records, ...ownTombstones(group)] : records
 }
 
 function expiryOf(
   group: ClassicGroup,
   clock: { readonly nowMs: number; readonly retentionMs: number },
 ): (topic: string, offset: CommittedOffset) => boolean {
-  const { metadata } = group.stored
+  const { metadata, modern, changedMs } = group.stored
   const isDue = (offset: CommittedOffset, baseMs: number) =>
     offset.expireTimestampMs >= 0
       ? clock.nowMs >= offset.expireTimestampMs
       : clock.nowMs - baseMs >= clock.retentionMs
-  if (group.state === 'Empty') {
+  if (group.face.isEmpty) {
     // A commit into an empty group shows that the group is in use, as a member would.
-    const emptySinceMs = metadata?.currentStateTimestampMs ?? -1
+    const emptySinceMs = modern === null ? (metadata?.currentStateTimestampMs ?? -1) : changedMs
     return (_topic, offset) => isDue(offset, Math.max(emptySinceMs, offset.commitTimestampMs))
   }
-  const subscribed = group.state === 'Stable' ? subscribedTopics(group) : null
+  const subscribed =
+    modern !== null || group.state === 'Stable' ? group.face.subscribedTopics() : null
   if (subscribed === null) return () => false
   return (topic, offset) => !subscribed.has(topic) && isDue(offset, offset.commitTimestampMs)
 }

@@ -237,6 +237,14 @@ function failJoins(host: GroupHost, group: ClassicGroup, errorCode: number): voi
   }
 }
 
+export function answerParked(group: ClassicGroup, errorCode: number): void {
+  for (const member of group.members()) {
+    group.takeParkedJoin(member)?.reply(joinError(errorCode, member.memberId))
+    member.parkedSync?.(syncError(errorCode))
+    member.parkedSync = null
+  }
+}
+
 export function failSyncs(host: GroupHost, group: ClassicGroup, errorCode: number): void {
   for (const member of group.members()) {
     const reply = member.parkedSync

@@ -12,8 +12,11 @@ import {
   encodeOffsetCommitValue,
   offsetCommitValue,
   ProtocolError,
+  Reader,
   Writer,
 } from '@trimaran/protocol'
+import type { ModernRecord } from '../modern/group-type.ts'
+import { typeOfKey, typeOfRecord } from '../modern/group-types.ts'
 import type { EncodedRecord, RecordProducer } from '../shard/stored-state.ts'
 
 /** One record of `__consumer_offsets`. A null value is a tombstone. */
@@ -26,6 +29,7 @@ export type GroupRecord =
       readonly value: CommittedOffset | null
     }
   | { readonly kind: 'group'; readonly groupId: string; readonly value: GroupMetadata | null }
+  | ModernRecord
 
 export interface CommittedOffset {
   readonly offset: Offset
@@ -94,7 +98,7 @@ export function encodeGroupRecord(record: GroupRecord): EncodedRecord {
         value: record.value === null ? null : encodeGroup(record.value),
       }
     default:
-      return record satisfies never
+      return typeOfRecord(record).encode(record)
   }
 }
 
@@ -137,8 +141,10 @@ function encodeGroup(value: GroupMetadata): Uint8Array {
   })
 }
 
-/** Returns null for a record of another kind of group, which this coordinator leaves alone. Throws ProtocolError. */
+/** Returns null for a record of a type of group that is not listed, which this coordinator leaves alone. Throws ProtocolError. */
 export function decodeGroupRecord(key: Uint8Array, value: Uint8Array | null): GroupRecord | null {
+  const type = typeOfKey(new Reader(key).int16())
+  if (type !== undefined) return type.decode(key, value)
   const decoded = decodeConsumerOffsetsKey(key)
   switch (decoded.kind) {
     case 'offsetCommit': {
@@ -157,10 +163,8 @@ export function decodeGroupRecord(key: Uint8Array, value: Uint8Array | null): Gr
         groupId: decoded.group,
         value: value === null ? null : decodeGroup(value),
       }
-    case 'other':
-      return null
     default:
-      return decoded satisfies never
+      return null
   }
 }
 

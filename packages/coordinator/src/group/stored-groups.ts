@@ -1,23 +1,46 @@
+import type { ModernGroup, ModernRecord } from '../modern/group-type.ts'
+import { isModernRecord, typeOfRecord } from '../modern/group-types.ts'
 import type { RecordProducer, StoredState } from '../shard/stored-state.ts'
 import { type PendingOfGroup, PendingOffsets } from './pending-offsets.ts'
 import type { CommittedOffset, GroupMetadata, GroupRecord } from './records.ts'
 
 export interface StoredGroup {
+  /** The record of a classic group. */
   readonly metadata: GroupMetadata | null
+  /** The group, if it is a modern one. */
+  readonly modern: ModernGroup | null
+  /**
+   * The folds of all modern types that have records under this id, the one written last at the end. A load may meet
+   * any mix, but no decision leaves more than one, or one beside `metadata`.
+   */
+  readonly folds: readonly ModernGroup[]
+  /** The time of the last record of a modern type; −1 if there is none. */
+  readonly changedMs: number
   /** Maps topic → partition → offset. No inner map is empty. */
   readonly offsets: ReadonlyMap<string, ReadonlyMap<number, CommittedOffset>>
 }
 
 interface MutableGroup extends StoredGroup {
   metadata: GroupMetadata | null
+  modern: ModernGroup | null
+  folds: readonly ModernGroup[]
+  changedMs: number
   readonly offsets: Map<string, Map<number, CommittedOffset>>
 }
 
-const nothing: StoredGroup = Object.freeze({ metadata: null, offsets: new Map() })
+const noFolds: readonly ModernGroup[] = []
+const newGroup = (): MutableGroup => ({
+  metadata: null,
+  modern: null,
+  folds: noFolds,
+  changedMs: -1,
+  offsets: new Map(),
+})
+const nothing: StoredGroup = Object.freeze(newGroup())
 
 /**
- * The stored state of one partition of `__consumer_offsets`: the fold of its committed records, in their order, and
- * nothing else. A tombstone for something that is not there changes nothing, since compaction may have removed the
+ * The stored state of one partition of `__consumer_offsets`: the fold of its records, in their order, and nothing
+ * else. A tombstone for something that is not there changes nothing, since compaction may have removed the
  * record that it ends.
  */
 export class StoredGroups implements StoredState<GroupRecord> {
@@ -45,10 +68,33 @@ export class StoredGroups implements StoredState<GroupRecord> {
     return this.#pending.of(groupId)
   }
 
-  replay(record: GroupRecord, producer?: RecordProducer): void {
+  /**
+   * Returns the tombstones that must precede these records so that the id has one type after them: those of every type
+   * but the one that they write, or else the one that the group has.
+   */
+  supersededBy(groupId: string, records: readonly GroupRecord[]): GroupRecord[] {
+    const { metadata, modern, folds } = this.get(groupId)
+    const last = records.findLast(record => record.value !== null && record.kind !== 'offset')
+    const written = last && (isModernRecord(last) ? typeOfRecord(last).name : 'classic')
+    const stays = written ?? modern?.type ?? 'classic'
+    const tombstones: GroupRecord[] = folds.flatMap(fold =>
+      fold.type === stays || records.some(({ kind }) => kind.startsWith(fold.type))
+        ? []
+        : fold.tombstones(),
+    )
+    if (stays !== 'classic' && metadata !== null && !records.some(({ kind }) => kind === 'group'))
+      tombstones.push({ kind: 'group', groupId, value: null })
+    return tombstones
+  }
+
+  replay(record: GroupRecord, producer?: RecordProducer, timestampMs = -1): void {
     const group = this.#groupOf(record.groupId)
-    if (record.kind === 'group') {
+    if (isModernRecord(record)) {
+      replayModern(group, record)
+      group.changedMs = timestampMs
+    } else if (record.kind === 'group') {
       group.metadata = record.value
+      group.modern = record.value === null ? (group.folds.at(-1) ?? null) : null
     } else if (producer !== undefined && record.value !== null) {
       this.#pending.add(record, record.value, producer)
     } else {
@@ -83,16 +129,31 @@ export class StoredGroups implements StoredState<GroupRecord> {
   #groupOf(groupId: string): MutableGroup {
     let group = this.#groups.get(groupId)
     if (group === undefined) {
-      group = { metadata: null, offsets: new Map() }
+      group = newGroup()
       this.#groups.set(groupId, group)
     }
     return group
   }
 
   #dropIfVacant(groupId: string): void {
-    const { metadata, offsets } = this.get(groupId)
-    if (metadata === null && offsets.size === 0 && this.pendingOf(groupId).size === 0)
+    const { metadata, folds, offsets } = this.get(groupId)
+    const hasType = metadata !== null || folds.length > 0
+    if (!hasType && offsets.size === 0 && this.pendingOf(groupId).size === 0)
       this.#groups.delete(groupId)
+  }
+}
+
+function replayModern(group: MutableGroup, record: ModernRecord): void {
+  const type = typeOfRecord(record)
+  const fold = group.folds.find(each => each.type === type.name) ?? type.newGroup(record.groupId)
+  fold.replay(record)
+  if (fold.isVacant) {
+    group.folds = group.folds.filter(each => each !== fold)
+    if (group.modern === fold)
+      group.modern = group.metadata === null ? (group.folds.at(-1) ?? null) : null
+  } else if (record.value !== null && group.modern !== fold) {
+    group.folds = [...group.folds.filter(each => each !== fold), fold]
+    group.modern = fold
   }
 }
 

@@ -1,6 +1,6 @@
 import { type Clock, Timer, type TimerQueue } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import type { AppendOutcome } from './coordinator-log.ts'
+import type { Appending, AppendOutcome } from './coordinator-log.ts'
 
 export interface WriteOutcome {
   /**
@@ -14,7 +14,7 @@ export interface WriteOutcome {
 
 export interface Append extends WriteOutcome {
   /** Puts the batch into the log at once. */
-  start(): Promise<AppendOutcome>
+  start(): Appending
   /** Applies the committed batch to the stored state. */
   replay(): void
 }
@@ -32,6 +32,8 @@ interface AppendQueueOptions {
   readonly timeoutMs: number
   /** The outcome of an append is unknown, so nothing behind it can be replayed. */
   readonly onLost: () => void
+  /** Lets records that were decided earlier get into the log first. */
+  readonly beforeAdd: () => void
 }
 
 /** The appends of a shard that the log has not decided on. They are replayed and settled in the order of the log. */
@@ -39,6 +41,7 @@ export class AppendQueue {
   readonly #options: AppendQueueOptions
   readonly #pending: PendingAppend[] = []
   readonly #stallTimer = new Timer(() => this.#onStallDeadline())
+  #isBroken = false
 
   constructor(options: AppendQueueOptions) {
     this.#options = options
@@ -48,13 +51,21 @@ export class AppendQueue {
     return this.#pending.length
   }
 
+  /** True if an append was lost from its start. Later ones may depend on it, so none of them gets into the log. */
+  get isBroken(): boolean {
+    return this.#isBroken
+  }
+
   add(append: Append): void {
-    const { clock, timers, timeoutMs } = this.#options
+    const { clock, timers, timeoutMs, beforeAdd } = this.#options
+    beforeAdd()
     const stallsAtMs = clock.monotonicMs() + timeoutMs
     const pending: PendingAppend = { append, stallsAtMs, isStalled: false, outcome: null }
     this.#pending.push(pending)
     if (!this.#stallTimer.isArmed) timers.arm(this.#stallTimer, timeoutMs)
-    void append.start().then(outcome => {
+    const appending: Appending = this.#isBroken ? { kind: 'lost' } : append.start()
+    if ('kind' in appending && appending.kind === 'lost') this.#isBroken = true
+    void Promise.resolve(appending).then(outcome => {
       pending.outcome = outcome
       this.#settleDecided()
     })

@@ -12,9 +12,10 @@ import {
  */
 export interface CoordinatorLog {
   /**
-   * Appends one batch with acks=all, synchronously and in call order. Resolves
+   * Appends one batch with acks=all, synchronously and in call order. The outcome is
    * - `committed` when the high watermark passed it;
-   * - `refused` when it is certainly not in the log (too few replicas, too large), with Kafka's error code;
+   * - `refused` when it is certainly not in the log (too few replicas, too large), with Kafka's error code. A refusal is
+   *   returned at once and never promised, so a promise says that the log has accepted the batch;
    * - `lost` when leadership went away in between: it may or may not survive, and only the next load will tell.
    * A batch that is in the log and waits for replicas is neither: the promise waits with it. Never rejects.
    * A transactional batch comes with the guard of its verification.
@@ -24,7 +25,9 @@ export interface CoordinatorLog {
     leaderEpoch: LeaderEpoch,
     batch: Uint8Array,
     guard?: TransactionGuard,
-  ): Promise<AppendOutcome>
+  ): Appending
+  /** The topic's max.message.bytes. Without this function it is taken to be the default. */
+  batchBytesMax?(): number
   /**
    * Returns whole committed batches from `fromOffset` on, at least one if there is one, or null if they cannot be read
    * at the moment.
@@ -48,6 +51,8 @@ export type AppendOutcome =
   | { readonly kind: 'committed'; readonly baseOffset: Offset }
   | { readonly kind: 'refused'; readonly errorCode: number }
   | { readonly kind: 'lost' }
+
+export type Appending = AppendOutcome | Promise<AppendOutcome>
 
 export interface LogBounds {
   readonly logStartOffset: Offset

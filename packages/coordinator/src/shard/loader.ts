@@ -121,10 +121,10 @@ export class ShardLoader<Rec> {
       }
       const { records } = decodeBatch(batches, at, { maxDecompressedBytes: unpackedBytesMax })
       const producer = header.isTransactional ? header : undefined
-      for (const { key, value } of records) {
+      for (const { key, value, timestampMs } of records) {
         const record = key === null ? null : codec.decode(key, value)
         if (record === null) this.#skipped++
-        else stored.replay(record, producer)
+        else stored.replay(record, producer, timestampMs)
         this.#records++
       }
     })

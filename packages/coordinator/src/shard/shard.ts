@@ -6,7 +6,8 @@
  *    appends to the log. When the high watermark has passed them, the shard replays them into the stored state, in the
  *    order of the log, and only then answers the request. So reads see committed records only. A write holds its
  *    mailbox until then, unless it is a concurrent one. If the log takes too long, the write is stalled: its requests
- *    get an error, but its records still count if they are committed later.
+ *    get an error, but its records still count if they are committed later. A key whose every request may write uses
+ *    `writeAhead` instead, which replays at once and holds only the answers (pipeline.ts).
  *
  * 2. What a load waits for. A new leader has every acknowledged record, but its high watermark may be behind. So the
  *    shard notes the log end offset when it begins to load, and serves no key until the high watermark has reached
@@ -14,19 +15,16 @@
  *    unknown, the shard drops everything, and the next shard loads it from the log.
  */
 import { assert, type LeaderEpoch, type LogEvent, must, TimerQueue } from '@trimaran/common'
-import { encodeBatch, errorCodes } from '@trimaran/protocol'
+import { errorCodes } from '@trimaran/protocol'
 import { type Append, AppendQueue, type WriteOutcome } from './append-queue.ts'
+import { bytesOf, cutIntoBatches, type Cutting } from './batches.ts'
 import { type LoadOptions, ShardLoader } from './loader.ts'
 import { Mailbox, type Operation } from './mailbox.ts'
+import { Pipeline } from './pipeline.ts'
 import type { ShardPlace } from './shards.ts'
-import type { EncodedRecord } from './stored-state.ts'
 
-/**
- * A write of many records is split into batches of at most this many records, and of this many bytes of keys and
- * values, which is a quarter of the default max.message.bytes. A larger record has a batch to itself.
- */
-const recordsPerBatchMax = 1000
-const bytesPerBatchMax = 256 << 10
+/** The default of max.message.bytes, rounded down. */
+const defaultBatchBytesMax = 1 << 20
 
 export interface ShardOptions<Rec> extends LoadOptions<Rec>, ShardPlace {
   /** The name begins the phrases of log events, as in `group coordinator loaded`. */
@@ -34,12 +32,6 @@ export interface ShardOptions<Rec> extends LoadOptions<Rec>, ShardPlace {
   readonly logEvent: LogEvent
   /** A write is stalled if the log has not decided on it after this time. */
   readonly writeTimeoutMs: number
-}
-
-interface Batch<Rec> {
-  readonly records: Rec[]
-  readonly encoded: EncodedRecord[]
-  bytes: number
 }
 
 /** `Rec` is a decoded record. `Subject` is what the operations of one key share beside the stored state. */
@@ -52,6 +44,7 @@ export abstract class Shard<Rec, Subject> {
   protected readonly appends: AppendQueue
   readonly #options: ShardOptions<Rec>
   readonly #loader: ShardLoader<Rec>
+  readonly #pipeline: Pipeline<Rec>
   readonly #mailboxes = new Map<string, Mailbox<Subject>>()
   #phase: 'loading' | 'active' | 'failed' | 'closed' = 'loading'
 
@@ -72,6 +65,13 @@ export abstract class Shard<Rec, Subject> {
         this.close()
         options.onLost()
       },
+      beforeAdd: () => this.#pipeline.flush(),
+    })
+    this.#pipeline = new Pipeline({
+      clock,
+      appends: this.appends,
+      stored: options.stored,
+      append: batch => options.log.append(partition, this.leaderEpoch, batch),
     })
   }
 
@@ -136,6 +136,7 @@ export abstract class Shard<Rec, Subject> {
     this.timers.stop()
     for (const mailbox of this.#mailboxes.values()) mailbox.stop()
     this.appends.close()
+    this.#pipeline.close()
     for (const mailbox of this.#mailboxes.values()) {
       this.onClosed(mailbox.subject)
       mailbox.stall(errorCodes.NOT_COORDINATOR)
@@ -216,18 +217,49 @@ export abstract class Shard<Rec, Subject> {
    */
   write(key: string, records: readonly Rec[], outcome: WriteOutcome): void {
     assert(records.length > 0, `a write for ${key} has no records`)
-    const mailbox = this.#hold(key)
-    if (mailbox === undefined) {
-      outcome.settled(errorCodes.NOT_COORDINATOR)
-      return
+    const held = this.#holdFor(key, outcome)
+    if (held !== undefined) this.#appendSplit(records, held)
+  }
+
+  /**
+   * Appends the records as one batch and replays them at once, ahead of their commit. The caller tells nobody of the
+   * key's state before `whenCommitted`. Returns NONE, or the log's refusal. Records that exceed a batch are cut where
+   * `mayCut` allows it, and then a refusal leaves the batches before it in the log and in the stored state.
+   */
+  writeAhead(
+    key: string,
+    records: readonly Rec[],
+    mayCut: Cutting<Rec>['mayCut'] = () => false,
+  ): number {
+    if (this.#phase !== 'active') return this.availability
+    const cutting = this.#cutting(mayCut)
+    for (const batch of cutIntoBatches(records, cutting)) {
+      const errorCode = this.#pipeline.write(key, batch, cutting.batchBytesMax)
+      if (errorCode !== errorCodes.NONE) return errorCode
     }
-    this.#appendSplit(records, {
-      settled: errorCode => mailbox.release(() => outcome.settled(errorCode)),
-      stalled: errorCode => {
-        outcome.stalled?.(errorCode)
-        this.#stall(mailbox, errorCode)
-      },
-    })
+    return errorCodes.NONE
+  }
+
+  /** True if the stored state of the key is ahead of what is committed. */
+  isAhead(key: string): boolean {
+    return this.#pipeline.isAhead(key)
+  }
+
+  /**
+   * Settles the outcome when all that was written ahead for the key is committed. If that is stalled already, the
+   * outcome is forgotten unless it `isKept`, so that requests do not pile up while replicas are missing.
+   */
+  whenCommitted(key: string, outcome: WriteOutcome, isKept = false): void {
+    const isStalled = this.#pipeline.isStalled(key)
+    if (isStalled) outcome.stalled?.(errorCodes.COORDINATOR_NOT_AVAILABLE)
+    if (!isStalled || isKept) this.#pipeline.whenCommitted(key, outcome)
+  }
+
+  /** Does what `whenCommitted` does for a key that is ahead, and lets nothing else happen to the key until then. */
+  holdUntilCommitted(key: string, outcome: WriteOutcome): void {
+    assert(this.isAhead(key), `nothing of ${key} waits for its commit`)
+    const held = this.#holdFor(key, outcome)
+    if (held !== undefined) this.whenCommitted(key, held, true)
   }
 
   /** Appends one record for each of many idle keys, such as their tombstones, and holds all their mailboxes. */
@@ -268,6 +300,22 @@ export abstract class Shard<Rec, Subject> {
     })
   }
 
+  /** Holds the mailbox until the returned outcome is settled. Returns undefined if the shard has closed. */
+  #holdFor(key: string, outcome: WriteOutcome): Required<WriteOutcome> | undefined {
+    const mailbox = this.#hold(key)
+    if (mailbox === undefined) {
+      outcome.settled(errorCodes.NOT_COORDINATOR)
+      return undefined
+    }
+    return {
+      settled: errorCode => mailbox.release(() => outcome.settled(errorCode)),
+      stalled: errorCode => {
+        outcome.stalled?.(errorCode)
+        this.#stall(mailbox, errorCode)
+      },
+    }
+  }
+
   #stall(mailbox: Mailbox<Subject>, errorCode: number): void {
     this.onStalled(mailbox.subject, errorCode)
     mailbox.stall(errorCode)
@@ -275,16 +323,19 @@ export abstract class Shard<Rec, Subject> {
 
   #appendSplit(all: readonly Rec[], outcome: Required<WriteOutcome>): void {
     const { log, stored } = this.#options
-    const batches = this.#split(all)
+    const batches = cutIntoBatches(
+      all,
+      this.#cutting(() => true),
+    )
     let batchesLeft = batches.length
     let firstError: number = errorCodes.NONE
-    for (const { records, encoded } of batches) {
+    for (const batch of batches) {
       const timestampMs = this.wallMs()
-      // The batch is not compressed: the records are small, and clients wait for many of them.
-      const batch = encodeBatch({ records: encoded.map(record => ({ ...record, timestampMs })) })
+      const bytes = bytesOf(batch, timestampMs)
+      const { records } = batch
       this.appends.add({
-        start: () => log.append(this.partition, this.leaderEpoch, batch),
-        replay: () => records.forEach(record => stored.replay(record)),
+        start: () => log.append(this.partition, this.leaderEpoch, bytes),
+        replay: () => records.forEach(record => stored.replay(record, undefined, timestampMs)),
         stalled: outcome.stalled,
         settled: errorCode => {
           if (firstError === errorCodes.NONE) firstError = errorCode
@@ -294,24 +345,8 @@ export abstract class Shard<Rec, Subject> {
     }
   }
 
-  #split(records: readonly Rec[]): Batch<Rec>[] {
-    const batches: Batch<Rec>[] = []
-    for (const record of records) {
-      const encoded = this.#options.codec.encode(record)
-      const bytes = encoded.key.length + (encoded.value?.length ?? 0)
-      const last = batches.at(-1)
-      if (
-        last === undefined ||
-        last.records.length === recordsPerBatchMax ||
-        last.bytes + bytes > bytesPerBatchMax
-      ) {
-        batches.push({ records: [record], encoded: [encoded], bytes })
-      } else {
-        last.records.push(record)
-        last.encoded.push(encoded)
-        last.bytes += bytes
-      }
-    }
-    return batches
+  #cutting(mayCut: Cutting<Rec>['mayCut']): Cutting<Rec> {
+    const { codec, log } = this.#options
+    return { codec, mayCut, batchBytesMax: log.batchBytesMax?.() ?? defaultBatchBytesMax }
   }
 }

@@ -15,10 +15,10 @@ export interface RecordProducer {
   readonly producerEpoch: number
 }
 
-/** The fold of a partition's committed records, in their order. A load and a write change it through the same calls. */
+/** The fold of a partition's records, in their order. A load and a write change it through the same calls. */
 export interface StoredState<Rec> {
-  /** Only a record of a transactional batch has a producer. */
-  replay(record: Rec, producer?: RecordProducer): void
+  /** Only a record of a transactional batch has a producer. The timestamp is that of the record in the log. */
+  replay(record: Rec, producer?: RecordProducer, timestampMs?: number): void
   /** Only a topic that takes part in transactions has markers. */
   replayMarker?(producerId: number, isCommit: boolean): void
 }

@@ -3,7 +3,7 @@ import { errorCodes } from '@trimaran/protocol'
 import type { ReplicationContext } from '../context.ts'
 import type { ProducePart } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
-import type { Acks, AppendPartition, AppendRequest, AppendResult } from '../types.ts'
+import type { Acks, AppendPartition, AppendRequest, AppendResult, PartitionName } from '../types.ts'
 import type { LeaderSide } from './leader-side.ts'
 import { RefusedWrites } from './refused-writes.ts'
 
@@ -28,6 +28,11 @@ export class Produces {
 
   /** Appends all batches before it returns, in their order. Only the answer waits, and it never rejects. */
   append(request: AppendRequest): Promise<readonly AppendResult[]> {
+    return Promise.resolve(this.appendOrPark(request))
+  }
+
+  /** Does what `append` does, but returns the results themselves if nothing has to wait, as after a refusal. */
+  appendOrPark(request: AppendRequest): readonly AppendResult[] | Promise<readonly AppendResult[]> {
     const results: AppendResult[] = []
     for (const part of request.partitions) results.push(this.#appendBatch(part, request.acks))
     const { promise, resolve } = Promise.withResolvers<readonly AppendResult[]>()
@@ -43,13 +48,27 @@ export class Produces {
         hasFollowers ||= (partition.leading?.isrState.isr.size ?? 0) > 1
       }
     }
-    if (!produce.isPending) return Promise.resolve(results)
+    if (!produce.isPending) return results
     this.parkedCount++
     // Only a produce that waits for followers can time out. Any other waits for the disk, whatever `timeoutMs` is.
     if (request.acks === -1 && hasFollowers && request.timeoutMs !== null) {
       produce.startTimer(this.#context.clock.monotonicMs() + request.timeoutMs)
     }
     return promise
+  }
+
+  /**
+   * Waits, without a timeout, until the high watermark has reached `endOffset`. Resolves with NONE, or with the error
+   * that a produce parked there would get.
+   */
+  whenCommitted({ topicId, partition: number }: PartitionName, endOffset: Offset): Promise<number> {
+    const partition = this.#context.table.get(topicId, number)
+    if (!partition?.leading) return Promise.resolve(errorCodes.NOT_LEADER_OR_FOLLOWER)
+    if (partition.highWatermark >= endOffset) return Promise.resolve(errorCodes.NONE)
+    return new Promise(resolve => {
+      const produce = { settle: (_index: number, errorCode: number) => resolve(errorCode) }
+      partition.ensureWaiters().parkUntilCommitted(endOffset, { produce, index: 0 })
+    })
   }
 
   #appendBatch(part: AppendPartition, acks: Acks): AppendResult {

@@ -1,0 +1,85 @@
+import { Timer, type TimerQueue } from '@trimaran/common'
+import type { Deadline, Decision } from './group-type.ts'
+
+/** The pause before a deadline decides again if the log has refused its records. */
+const retryMs = 1000
+
+interface Entry {
+  readonly timer: Timer
+  expired: () => Decision<void>
+}
+
+interface DeadlinesOptions {
+  readonly timers: TimerQueue
+  /** Runs the function in the group's mailbox, behind the requests that have arrived. */
+  readonly enqueue: (groupId: string, run: () => void) => void
+  /** Returns false if the log has refused the decision. */
+  readonly carryOut: (groupId: string, decision: Decision<void>) => boolean
+}
+
+/** The deadlines of a shard's modern groups: all that these groups have beside their records. */
+export class Deadlines {
+  readonly #options: DeadlinesOptions
+  readonly #byGroup = new Map<string, Map<string, Entry>>()
+
+  constructor(options: DeadlinesOptions) {
+    this.#options = options
+  }
+
+  has(groupId: string, name: string): boolean {
+    return this.#byGroup.get(groupId)?.has(name) === true
+  }
+
+  set(groupId: string, deadline: Deadline): void {
+    const { name } = deadline
+    if (deadline.afterMs === null) {
+      this.#remove(groupId, name)
+      return
+    }
+    const entry =
+      this.#byGroup.get(groupId)?.get(name) ?? this.#add(groupId, name, deadline.expired)
+    entry.expired = deadline.expired
+    this.#options.timers.arm(entry.timer, deadline.afterMs)
+  }
+
+  /** A member whose heartbeat could not be written is alive all the same. */
+  putOff(groupId: string, { name, afterMs }: Deadline): void {
+    const { timers } = this.#options
+    const entry = this.#byGroup.get(groupId)?.get(name)
+    if (entry !== undefined && afterMs !== null) timers.arm(entry.timer, afterMs)
+  }
+
+  endAll(groupId: string): void {
+    for (const { timer } of this.#byGroup.get(groupId)?.values() ?? [])
+      this.#options.timers.cancel(timer)
+    this.#byGroup.delete(groupId)
+  }
+
+  #add(groupId: string, name: string, expired: Entry['expired']): Entry {
+    const timer = new Timer(() =>
+      this.#options.enqueue(groupId, () => this.#expire(groupId, name, entry)),
+    )
+    const entry: Entry = { timer, expired }
+    const entries = this.#byGroup.get(groupId) ?? new Map<string, Entry>()
+    this.#byGroup.set(groupId, entries.set(name, entry))
+    return entry
+  }
+
+  #remove(groupId: string, name: string): void {
+    const entries = this.#byGroup.get(groupId)
+    const entry = entries?.get(name)
+    if (entries === undefined || entry === undefined) return
+    this.#options.timers.cancel(entry.timer)
+    entries.delete(name)
+    if (entries.size === 0) this.#byGroup.delete(groupId)
+  }
+
+  #expire(groupId: string, name: string, entry: Entry): void {
+    // An earlier operation in the mailbox may have moved or ended the deadline.
+    if (entry.timer.isArmed || this.#byGroup.get(groupId)?.get(name) !== entry) return
+    this.#remove(groupId, name)
+    const { expired } = entry
+    if (!this.#options.carryOut(groupId, expired()))
+      this.set(groupId, { name, afterMs: retryMs, expired })
+  }
+}

@@ -1,0 +1,171 @@
+import type { LogEvent, Random, Tell, TimerQueue } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import type { GroupConfig } from '../config.ts'
+import type { GroupFace } from '../group/face.ts'
+import type { ClassicGroup } from '../group/group.ts'
+import type { GroupShard } from '../group/group-shard.ts'
+import type { Reply } from '../group/member.ts'
+import { prepareRebalance } from '../group/rebalance.ts'
+import type { GroupRecord } from '../group/records.ts'
+import { dissolveGroup, restoreConverted } from '../group/restore.ts'
+import { coordinatorError } from '../shard/coordinator-log.ts'
+import { Deadlines } from './deadlines.ts'
+import type { Decision, GroupType, ModernGroup, ModernHost, ModernRecord } from './group-type.ts'
+import { isModernRecord, typeOfRecord } from './group-types.ts'
+import type { TopicsView } from './topics.ts'
+
+const isBetweenTargets = (before: GroupRecord, after: GroupRecord): boolean =>
+  before.kind === after.kind &&
+  isModernRecord(before) &&
+  before.kind === typeOfRecord(before).targetKind &&
+  before.value !== null &&
+  after.value !== null
+
+/** Carries out the decisions of one shard's modern groups: records, deadlines, effects, answer. */
+export class Decisions implements ModernHost {
+  readonly config: GroupConfig
+  readonly random: Random
+  readonly logEvent: LogEvent
+  readonly tell: Tell
+  readonly partition: number
+  readonly timers: TimerQueue
+  readonly #shard: GroupShard
+  readonly #deadlines: Deadlines
+
+  constructor(shard: GroupShard) {
+    this.#shard = shard
+    this.config = shard.config
+    this.random = shard.random
+    this.logEvent = shard.logEvent
+    this.tell = shard.tell
+    this.partition = shard.partition
+    this.timers = shard.timers
+    this.#deadlines = new Deadlines({
+      timers: shard.timers,
+      enqueue: (groupId, run) => shard.enqueue(groupId, { run, refuse: null }),
+      carryOut: (groupId, decision) => this.carryOutAlone(groupId, decision),
+    })
+  }
+
+  get isActive(): boolean {
+    return this.#shard.availability === errorCodes.NONE
+  }
+
+  wallMs(): number {
+    return this.#shard.wallMs()
+  }
+
+  monotonicMs(): number {
+    return this.#shard.monotonicMs()
+  }
+
+  topics(): TopicsView {
+    return this.config.topics()
+  }
+
+  faceOf(groupId: string): GroupFace | null {
+    return this.#shard.stored.get(groupId).modern ?? this.classicOf(groupId) ?? null
+  }
+
+  groupOf<Rec extends ModernRecord, Group extends ModernGroup<Rec>>(
+    type: GroupType<Rec, Group>,
+    groupId: string,
+  ): Group | undefined {
+    const { modern } = this.#shard.stored.get(groupId)
+    return modern?.type === type.name ? (modern as Group) : undefined
+  }
+
+  classicOf(groupId: string): ClassicGroup | undefined {
+    const group = this.#shard.peek(groupId)
+    return group.isVacant || group.stored.modern !== null ? undefined : group
+  }
+
+  isArmed(groupId: string, deadlineName: string): boolean {
+    return this.#deadlines.has(groupId, deadlineName)
+  }
+
+  run<Answer>(
+    groupId: string,
+    refused: (errorCode: number) => Answer,
+    decide: () => Decision<Answer>,
+  ): Promise<Answer> {
+    return new Promise(resolve => {
+      const refuse = (errorCode: number) => resolve(refused(errorCode))
+      this.#shard.enqueue(groupId, {
+        run: () => this.carryOut(groupId, decide(), resolve, refuse),
+        refuse,
+      })
+    })
+  }
+
+  apply(groupId: string, records: readonly GroupRecord[]): number {
+    const shard = this.#shard
+    const before = shard.stored.get(groupId).modern
+    const superseded = shard.stored.supersededBy(groupId, records)
+    const all = superseded.length === 0 ? records : [...superseded, ...records]
+    if (all.length === 0) return errorCodes.NONE
+    const errorCode = shard.writeAhead(groupId, all, isBetweenTargets)
+    const { modern, metadata } = shard.stored.get(groupId)
+    if (modern !== before) {
+      if (before !== null) this.#deadlines.endAll(groupId)
+      if (modern !== null) dissolveGroup(shard, shard.peek(groupId))
+      else if (metadata !== null) restoreConverted(shard, shard.peek(groupId), metadata)
+    }
+    return coordinatorError(errorCode)
+  }
+
+  /** Carries out a decision of the running operation. Returns false if the log has refused it. */
+  carryOut<Answer>(
+    groupId: string,
+    decision: Decision<Answer>,
+    reply: Reply<Answer>,
+    refuse: (errorCode: number) => void,
+  ): boolean {
+    const { records, deadlines = [], effects } = decision
+    const errorCode = records === undefined ? errorCodes.NONE : this.apply(groupId, records)
+    if (errorCode !== errorCodes.NONE) {
+      for (const deadline of deadlines) this.#deadlines.putOff(groupId, deadline)
+      refuse(errorCode)
+      return false
+    }
+    const shard = this.#shard
+    const isModern = shard.stored.get(groupId).modern !== null
+    if (isModern) for (const deadline of deadlines) this.#deadlines.set(groupId, deadline)
+    const settled = (code: number) => {
+      if (code !== errorCodes.NONE) {
+        refuse(code)
+        return
+      }
+      effects?.()
+      reply(decision.answer)
+    }
+    if (isModern || !shard.isAhead(groupId)) {
+      shard.whenCommitted(groupId, { settled, stalled: refuse }, effects !== undefined)
+      return true
+    }
+    // A classic group answers without a look at the log, so it waits until the record that made it is committed.
+    shard.holdUntilCommitted(groupId, {
+      stalled: refuse,
+      settled: code => {
+        settled(code)
+        const group = shard.peek(groupId)
+        const cause = decision.classicRebalance
+        if (code === errorCodes.NONE && cause !== undefined && group.state === 'Stable')
+          prepareRebalance(shard, group, cause)
+      },
+    })
+    return true
+  }
+
+  /** Carries out a decision that no request waits for. Returns false if the log has refused it. */
+  carryOutAlone(groupId: string, decision: Decision<void>): boolean {
+    return this.carryOut(groupId, decision, ignore, ignore)
+  }
+
+  /** The group's records were deleted by a write that is not a decision. */
+  onDeleted(groupId: string): void {
+    if (this.#shard.stored.get(groupId).modern === null) this.#deadlines.endAll(groupId)
+  }
+}
+
+function ignore(): void {}

@@ -1,0 +1,24 @@
+import { must } from '@trimaran/common'
+import type { GroupRecord } from '../group/records.ts'
+import type { GroupType, ModernRecord, ModernTypeName } from './group-type.ts'
+
+/** The types of groups beside the classic one. The records of any other type are left alone. */
+const groupTypes: readonly GroupType[] = []
+
+export const typeNamed = (name: ModernTypeName): GroupType =>
+  must(
+    groupTypes.find(type => type.name === name),
+    'a group has a type',
+  )
+
+export const isModernRecord = (record: GroupRecord): record is ModernRecord =>
+  record.kind !== 'offset' && record.kind !== 'group'
+
+export const typeOfRecord = ({ kind }: ModernRecord): GroupType =>
+  must(
+    groupTypes.find(type => kind.startsWith(type.name)),
+    'a record has a type',
+  )
+
+export const typeOfKey = (keyType: number): GroupType | undefined =>
+  groupTypes.find(type => type.keyTypes.includes(keyType))

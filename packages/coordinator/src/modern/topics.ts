@@ -1,0 +1,68 @@
+import type { TopicId } from '@trimaran/common'
+import type { Delta, Image, TopicImage } from '@trimaran/metadata'
+
+export interface TopicFacts {
+  readonly id: TopicId
+  readonly name: string
+  readonly partitionCount: number
+}
+
+/** The topics of the cluster at one moment. A view never changes, so work in slices may keep it. */
+export interface TopicsView {
+  /**
+   * The offset of the metadata at which a topic was last created, grown or deleted. What a group has derived from a
+   * view holds while the version is the same, so a heartbeat compares one number.
+   */
+  readonly version: number
+  byName(name: string): TopicFacts | undefined
+  byId(id: TopicId): TopicFacts | undefined
+  names(): Iterable<string>
+}
+
+const factsOf = (topic: TopicImage | undefined): TopicFacts | undefined =>
+  topic && { id: topic.id, name: topic.name, partitionCount: topic.partitions.length }
+
+export function topicsViewOf({ endOffset, topicsByName, topicsById }: Image): TopicsView {
+  return {
+    version: endOffset,
+    byName: name => factsOf(topicsByName.get(name)),
+    byId: id => factsOf(topicsById.get(id)),
+    names: () => topicsByName.keys(),
+  }
+}
+
+/** False if the delta changes only leaders, replicas and the like, as most do. */
+export function outdatesView(view: TopicsView, delta: Delta, image: Image): boolean {
+  if (delta.removedTopics.size > 0) return true
+  for (const id of delta.changedTopics) {
+    if (view.byId(id)?.partitionCount !== image.topicsById.get(id)?.partitions.length) return true
+  }
+  return false
+}
+
+/**
+ * Changes when one of these topics appears, disappears, gets another id or grows, whatever the order of the names. It
+ * is 0 if none exists, and a safe integer. Racks are left out because no assignor looks at them.
+ */
+export function metadataHash(names: Iterable<string>, topics: TopicsView): number {
+  let high = 0
+  let low = 0
+  for (const name of names) {
+    const topic = topics.byName(name)
+    if (topic === undefined) continue
+    const text = `${topic.id} ${name} ${topic.partitionCount}`
+    high = (high + hash32(text, 0x9e3779b1)) | 0
+    low = (low + hash32(text, 0x85ebca77)) | 0
+  }
+  return (high >>> 11) * 2 ** 32 + (low >>> 0)
+}
+
+/** Multiplies and folds after each character, so that sums of hashes do not cancel. */
+function hash32(text: string, oddFactor: number): number {
+  let hash = oddFactor
+  for (let at = 0; at < text.length; at++) {
+    hash = Math.imul(hash ^ text.charCodeAt(at), oddFactor)
+    hash ^= hash >>> 15
+  }
+  return Math.imul(hash, oddFactor)
+}
