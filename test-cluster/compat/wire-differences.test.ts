@@ -17,7 +17,6 @@ if (tool === '') {
 const notServed = [
   '^(share|consumer)/',
   '^admin/(move-dirs|telemetry)',
-  '^cluster/update-features',
   '^configs/list',
   '^frames/cut/GetTelemetrySubscriptions',
 ]

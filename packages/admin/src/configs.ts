@@ -2,12 +2,19 @@ import { apis } from '@trimaran/protocol'
 import type { ClusterClient } from '@trimaran/client'
 import type { ResponseStatus } from './client.ts'
 
-export const resourceTypes = { topics: 2, brokers: 4 } as const
+export const resourceTypes = { topics: 2, brokers: 4, groups: 32 } as const
 
 /** DescribeConfigs says with these numbers where a value comes from. */
-export const configSources = { topic: 1, broker: 2, allBrokers: 3, file: 4, default: 5 } as const
+export const configSources = {
+  topic: 1,
+  broker: 2,
+  allBrokers: 3,
+  file: 4,
+  default: 5,
+  group: 8,
+} as const
 
-/** A topic or a broker. The broker with the empty name stands for all brokers. */
+/** A topic, a group or a broker. The broker with the empty name stands for all brokers. */
 export interface Resource {
   readonly resourceType: number
   readonly resourceName: string
@@ -25,10 +32,15 @@ export const brokerResource = (resourceName: string): Resource => ({
   resourceType: resourceTypes.brokers,
   resourceName,
 })
+export const groupResource = (resourceName: string): Resource => ({
+  resourceType: resourceTypes.groups,
+  resourceName,
+})
 
 /** Returns the source of values that were set for exactly this resource. */
 export function ownSourceOf({ resourceType, resourceName }: Resource): number {
   if (resourceType === resourceTypes.topics) return configSources.topic
+  if (resourceType === resourceTypes.groups) return configSources.group
   return resourceName === '' ? configSources.allBrokers : configSources.broker
 }
 

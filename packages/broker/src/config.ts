@@ -1,7 +1,11 @@
 import { type Uuid } from '@trimaran/common'
 import type { GroupConfig, TransactionConfig } from '@trimaran/coordinator'
-import { type Endpoint, rackAwareSelector, Settings } from '@trimaran/metadata'
-import { transactionVersionOf } from './features.ts'
+import {
+  type Endpoint,
+  rackAwareSelector,
+  Settings,
+  transactionVersionOf,
+} from '@trimaran/metadata'
 import type { ReplicaConfig } from './replication/types.ts'
 import { consumerOffsetsTopic, transactionStateTopic } from './topics.ts'
 
@@ -39,6 +43,7 @@ export interface BrokerConfig extends BrokerIdentity {
   /** Consumers are sent to a replica in their own rack. */
   readonly readsByRack: boolean
   readonly fetchMaxBytes: number
+  readonly servesConsumerProtocol: boolean
   /** This timeout applies to requests to the controller that have no timeout of their own. */
   readonly requestTimeoutMs: number
   readonly maxRequestPartitionSizeLimit: number
@@ -85,6 +90,9 @@ export function brokerConfig(
     fetchSessionSlots: settings.number('max.incremental.fetch.session.cache.slots'),
     readsByRack: settings.text('replica.selector.class') === rackAwareSelector,
     fetchMaxBytes: settings.number('fetch.max.bytes'),
+    servesConsumerProtocol: settings
+      .list('group.coordinator.rebalance.protocols')
+      .includes('consumer'),
     stalledAfterMs: settings.number('journal.stalled.after.ms'),
     requestTimeoutMs: settings.number('request.timeout.ms'),
     maxRequestPartitionSizeLimit: settings.number('max.request.partition.size.limit'),

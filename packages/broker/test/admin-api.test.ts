@@ -250,7 +250,7 @@ test('a broker describes itself alone', async () => {
   expect(await describe(brokerResource, 'x')).toBe(errorCodes.INVALID_REQUEST)
   expect(await describe(topicResource, 'nope')).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
   expect(await describe(topicResource, 'a/b')).toBe(errorCodes.INVALID_TOPIC_EXCEPTION)
-  expect(await describe(32, 'group')).toBe(errorCodes.INVALID_REQUEST)
+  expect(await describe(16, 'metrics')).toBe(errorCodes.INVALID_REQUEST)
 })
 
 test('single configurations are altered by operation', async () => {

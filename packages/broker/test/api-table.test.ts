@@ -61,6 +61,7 @@ const kafka: ReadonlyMap<number, readonly [number, number]> = new Map([
   [50, [0, 0]],
   [51, [0, 0]],
   [55, [0, 2]],
+  [57, [0, 2]],
   [60, [0, 2]],
   [61, [0, 0]],
   [64, [0, 0]],

@@ -106,12 +106,61 @@ test('controllers answer where no broker is asked', async () => {
   ])
 })
 
-test('features have their levels, and keep them', async () => {
+test('features have their levels, and the metadata keep theirs', async () => {
   expect(await ok('kafka-features.sh describe')).toMatch(
-    /^Feature: kraft.version {29}SupportedMinVersion: 1 {16}SupportedMaxVersion: 1 {16}FinalizedVersionLevel: 1 {16}Epoch: \d+\nFeature: metadata.version {26}SupportedMinVersion: 3.3-IV3 {10}/,
+    /\nFeature: kraft.version {29}SupportedMinVersion: 1 {16}SupportedMaxVersion: 1 {16}FinalizedVersionLevel: 1 {16}Epoch: \d+\nFeature: metadata.version {26}SupportedMinVersion: 3.3-IV3 {10}/,
   )
-  const { code, stderr } = await run('kafka-features.sh upgrade --release-version 4.0')
-  expect([code, stderr]).toEqual([1, expect.stringContaining('upgrade is not supported')])
+  expect(await run('kafka-features.sh downgrade --metadata 4.0')).toMatchObject({
+    code: 1,
+    stdout: expect.stringMatching(/^Could not downgrade metadata.version to 25\. .*It stays at 30/),
+    stderr: expect.stringContaining('1 out of 1 operation(s) failed.'),
+  })
+})
+
+test('a feature is turned off, and comes back with its release', async () => {
+  const level = async (): Promise<string | undefined> =>
+    /share.version .*FinalizedVersionLevel: (\d)/.exec(await ok('kafka-features.sh describe'))?.[1]
+  expect(await ok('kafka-features.sh disable --feature share.version --dry-run')).toBe(
+    'share.version can be disabled.\n',
+  )
+  expect(await level()).toBe('1')
+  expect(await ok('kafka-features.sh downgrade --feature share.version=0')).toBe(
+    'share.version was downgraded to 0.\n',
+  )
+  expect(await level()).toBe('0')
+  expect(await run('kafka-features.sh upgrade --release-version 4.3')).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('share.version was upgraded to 1.\n'),
+    stderr: expect.stringContaining('streams.version'),
+  })
+  expect(await level()).toBe('1')
+})
+
+test.for([
+  ['upgrade', 'at least one feature'],
+  ['upgrade --feature group.version', "Can't parse"],
+  ['upgrade --feature group.version=1 --feature group.version=1', 'more than once'],
+  ['upgrade --release-version 4.3 --feature group.version=1', 'with other feature flags'],
+  ['version-mapping --release-version 9', "Unknown metadata.version '9'"],
+  ['feature-dependencies --feature none=1', 'Unknown feature'],
+])('kafka-features %s is refused', async ([line, message]) => {
+  expect(await run(`kafka-features.sh ${line}`)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining(message ?? ''),
+  })
+})
+
+test('the features of a release and what they need are told as by Kafka', async () => {
+  expect(await ok('kafka-features.sh version-mapping --release-version 4.1')).toBe(
+    'metadata.version=27 (4.1)\nkraft.version=1\ntransaction.version=2\ngroup.version=1\neligible.leader.replicas.version=1\nshare.version=0\nstreams.version=0\n',
+  )
+  expect(
+    await ok(
+      'kafka-features.sh feature-dependencies --feature eligible.leader.replicas.version=1 --feature metadata.version=30',
+    ),
+  ).toBe(
+    'eligible.leader.replicas.version=1 requires:\n    metadata.version=23 (4.0-IV1)\nmetadata.version=30 (4.3-IV0) has no dependencies.\n',
+  )
 })
 
 test('partitions are measured, as JSON on the last line', async () => {

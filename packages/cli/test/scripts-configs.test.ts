@@ -82,12 +82,33 @@ test.each([
   ['--alter --user-defaults --add-config SCRAM-SHA-256=[password=x]', 'belong to one user'],
   ['--alter --user eve --add-config SCRAM-SHA-256=[iterations=9,password=x]', '4096 to 16384'],
   ['--alter --user eve --add-config SCRAM-SHA-256=[password=x],request_percentage=1', 'both'],
-  ['--alter --group g --add-config x=1', 'Settings of groups are not supported'],
+  ['--alter --group g --add-config x=1', 'Unknown group config name: x'],
   ['--describe --broker-logger 1', 'Settings of broker-loggers are not supported'],
 ])('kafka-configs %s is refused', async (line, message) => {
   const { code, stdout, stderr } = await configs(line)
   expect([code, stdout]).toEqual([1, ''])
   expect(stderr).toContain(message)
+})
+
+test('a group has settings of its own, before it exists', async () => {
+  const shown = async (line: string): Promise<string> => (await configs(line)).stdout
+  expect(await shown('--describe --group jobs')).toBe(
+    "The group 'jobs' doesn't exist and doesn't have dynamic config.\n",
+  )
+  expect(await shown('--alter --group jobs --add-config share.delivery.count.limit=3')).toBe(
+    'Completed updating config for group jobs.\n',
+  )
+  const described = [
+    'Dynamic configs for group jobs are:',
+    '  share.delivery.count.limit=3 sensitive=false synonyms={DYNAMIC_GROUP_CONFIG:share.delivery.count.limit=3, DEFAULT_CONFIG:group.share.delivery.count.limit=5}\n',
+  ].join('\n')
+  expect(await shown('--describe --entity-type groups --entity-name jobs')).toBe(described)
+  expect(await shown('--describe --entity-type groups')).toBe(described)
+  expect(await shown('--describe --group jobs --all')).toContain(
+    '  share.auto.offset.reset=latest ',
+  )
+  await configs('--alter --group jobs --delete-config share.delivery.count.limit')
+  expect(await shown('--describe --entity-type groups')).toBe('')
 })
 
 test('quotas and credentials are set, shown and deleted', async () => {

@@ -216,7 +216,7 @@ export interface ReplicatedFacts {
   'topic.deleted': Asked & PartitionStates
   /** `cluster` is the default of all brokers. `changes` is null for a reader who may not see settings. */
   'config.changed': Asked & {
-    readonly resource: 'topic' | 'broker' | 'cluster'
+    readonly resource: 'topic' | 'group' | 'broker' | 'cluster'
     readonly changes: readonly ConfigChangeFacts[] | null
   }
 
@@ -248,6 +248,8 @@ export interface ReplicatedFacts {
     readonly change: 'created' | 'renewed' | 'removed'
     readonly count: number
   }
+  /** An operator has turned a feature on (level 1) or off (0). */
+  'feature.changed': Asked & { readonly name: string; readonly level: number }
   /** All nodes read this format of the metadata. */
   'format.raised': { readonly version: number }
 }

@@ -36,8 +36,8 @@ export interface ControllerConfig {
   /** The users and ACLs that a new cluster begins with. */
   readonly initialSecurity?: InitialSecurity | undefined
   readonly describeQuorum: () => ControllerRequests['describeQuorum']['response']
-  /** The newest format that each voter and observer of the quorum reads; 0 for one that has not said it. */
-  readonly formatVersions: () => ReadonlyMap<NodeId, number>
+  /** The newest format that each voter and observer of the quorum reads; null for one that has not fetched. */
+  readonly formatVersions: () => ReadonlyMap<NodeId, number | null>
   /** Changes the voters of the quorum. Returns the end of the appended entry, or the reason for a refusal. */
   readonly changeVoters: (change: VoterChange) => { readonly endOffset: Offset } | VoterRefusal
 }

@@ -3,6 +3,7 @@ import {
   brokerConfigDef,
   checkAdvertised,
   type ConfigDef,
+  configDefOf,
   configKey,
   connectionLimitProblem,
   type ControllerRequests,
@@ -26,6 +27,7 @@ import {
   success,
   tooManyRecords,
 } from './cluster.ts'
+import { checkGroup, checkGroupConfigs, GroupRoom } from './group-configs.ts'
 import { changePartition, electionsFor, partitionsOf, targetIn } from './partition-changes.ts'
 import { topicNameError } from './topic-names.ts'
 
@@ -75,6 +77,7 @@ function checkTogether(cluster: Cluster, overrides: ReadonlyMap<string, string>)
 
 function checkResource({ image, config }: Cluster, resource: Resource): Outcome {
   const { resourceType, resourceName } = resource
+  if (resourceType === 'group') return checkGroup(image, resourceName)
   if (resourceType === 'topic') {
     if (image.topicsByName.has(resourceName)) return success
     if (resourceName === '') {
@@ -186,7 +189,7 @@ interface ResourceDecision {
   readonly outcome: Outcome
 }
 
-function alterResource(cluster: Cluster, resource: Resource): ResourceDecision {
+function alterResource(cluster: Cluster, resource: Resource, room: GroupRoom): ResourceDecision {
   const refused = (outcome: Outcome): ResourceDecision => ({ records: [], outcome })
   const exists = checkResource(cluster, resource)
   if (isFailure(exists)) return refused(exists)
@@ -199,12 +202,11 @@ function alterResource(cluster: Cluster, resource: Resource): ResourceDecision {
   const records: MetadataRecord[] = []
   for (const change of resource.changes) {
     const { name } = change
-    const isTopic = resourceType === 'topic'
-    const def = isTopic ? topicConfigs.get(name) : brokerConfigDef(name)
-    const changed = changedValue(def, change, before.get(name))
+    const changed = changedValue(configDefOf(resourceType, name), change, before.get(name))
     if (!changed.ok) return refused(changed.outcome)
     const { value } = changed
-    const allowed = isTopic ? success : checkBrokerKey(cluster, resource, name, value)
+    const allowed =
+      resourceType === 'broker' ? checkBrokerKey(cluster, resource, name, value) : success
     if (isFailure(allowed)) return refused(allowed)
     if (value === null) after.delete(name)
     else after.set(name, value)
@@ -219,6 +221,16 @@ function alterResource(cluster: Cluster, resource: Resource): ResourceDecision {
     return problem === undefined
       ? { records, outcome: success }
       : refused(failure('INVALID_REQUEST', problem))
+  }
+  if (resourceType === 'group') {
+    const checked = checkGroupConfigs(
+      cluster,
+      after,
+      resource.changes.map(({ name }) => name),
+    )
+    const isNew = before.size === 0 && after.size > 0
+    const outcome = isNew && !isFailure(checked) ? room.take(resourceName) : checked
+    return isFailure(outcome) ? refused(outcome) : { records, outcome }
   }
   const outcome = checkTopicConfigs(
     cluster,
@@ -282,9 +294,10 @@ export function alterConfigs(
   const responses: AlterConfigs['response']['resources'][number][] = []
   const keyOf = (each: Resource): string => configKey(each.resourceType, each.resourceName)
   const twice = repeated(resources.map(keyOf))
+  const room = new GroupRoom(cluster.image)
   for (const resource of resources) {
     const { resourceType, resourceName } = resource
-    const decided = twice.has(keyOf(resource)) ? null : alterResource(cluster, resource)
+    const decided = twice.has(keyOf(resource)) ? null : alterResource(cluster, resource, room)
     const isTooMuch = records.length + (decided?.records.length ?? 0) > recordsPerOperationMax
     if (decided !== null && !isTooMuch) records.push(...decided.records)
     const outcome =

@@ -48,7 +48,8 @@ import { alterConfigs, firstConfigs } from './configs.ts'
 import { sweepDelegationTokens } from './delegation-tokens.ts'
 import { replicasDeleted } from './deletion.ts'
 import { electLeaders, rebalanceLeaders, reportReplicas } from './elections.ts'
-import { assertReadable, raiseFormatVersion } from './format-version.ts'
+import { updateFeatures } from './features.ts'
+import { assertReadable, isNewCluster, raiseFormatVersion } from './format-version.ts'
 import { foundingSecurity } from './initial-security.ts'
 import { BrokerSessions } from './broker-sessions.ts'
 import { ReportedCopies } from './reported-copies.ts'
@@ -67,6 +68,7 @@ const userOperations: ReadonlySet<Kind> = new Set([
   'deleteTopics',
   'createPartitions',
   'alterConfigs',
+  'updateFeatures',
   'alterPartitionReassignments',
   ...securityOperations,
 ])
@@ -98,6 +100,8 @@ interface Term {
    * with the committed image.
    */
   view: Image
+  /** This controller is the first of the cluster. */
+  readonly isFounding: boolean
   readonly index: ClusterIndex
   readonly sessions: BrokerSessions
   readonly copies: ReportedCopies
@@ -218,6 +222,7 @@ export class Controller {
     const term: Term = {
       epoch,
       view: image,
+      isFounding: isNewCluster(image),
       index: new ClusterIndex(image),
       sessions,
       copies: new ReportedCopies(),
@@ -357,6 +362,8 @@ export class Controller {
         return this.#mutations.decide(cluster, command.request, createPartitions)
       case 'alterConfigs':
         return alterConfigs(cluster, command.request)
+      case 'updateFeatures':
+        return updateFeatures(cluster, command.request)
       case 'electLeaders':
         return electLeaders(cluster, command.request)
       case 'alterPartitionReassignments':
@@ -408,7 +415,7 @@ export class Controller {
         this.#writePart(term, takeOver, withBroker(this.#cluster(term), brokerId))
       }
     }
-    this.#write(term, upkeep, { records: raiseFormatVersion(this.#cluster(term)) })
+    this.#write(term, upkeep, { records: raiseFormatVersion(this.#cluster(term), term.isFounding) })
     this.#sweepTokens(term)
     return heartbeat(this.#cluster(term), term.sessions, request)
   }

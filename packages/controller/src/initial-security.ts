@@ -10,6 +10,7 @@ import {
   success,
   tooManyRecords,
 } from './cluster.ts'
+import { isNewCluster } from './format-version.ts'
 import { credentialRecordOf, missingDecoyKey } from './scram-credentials.ts'
 
 /** A credential that the cluster has already stays as it is. */
@@ -44,8 +45,7 @@ export function recordInitialSecurity(
  */
 export function foundingSecurity(cluster: Cluster): MetadataRecord[] {
   const { image, config } = cluster
-  const isNew = image.formatVersion === 1 && image.configs.size === 0 && image.brokers.size === 0
-  if (!isNew || config.initialSecurity === undefined) return []
+  if (!isNewCluster(image) || config.initialSecurity === undefined) return []
   const { records } = recordInitialSecurity(cluster, config.initialSecurity)
   return records.length === 0
     ? []

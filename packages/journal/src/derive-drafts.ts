@@ -32,6 +32,7 @@ export class Draft<K extends Kind = Kind> {
   /** The partitions of each topic. An empty list stands for the whole topic. */
   readonly topics = new Map<string, number[]>()
   nodes: readonly NodeId[] = []
+  group: string | null = null
   pauseMs: number | null = null
 
   constructor(kind: K, facts: ReplicatedFacts[K], origin: Origin, number: number) {
@@ -60,6 +61,7 @@ export class Draft<K extends Kind = Kind> {
     return {
       ...(this.nodes.length > 0 && { nodes: this.nodes }),
       ...(topics.length > 0 && { topics }),
+      ...(this.group !== null && { group: this.group }),
     }
   }
 }

@@ -36,6 +36,9 @@ export function deriveSecurity(drafts: Drafts, record: MetadataRecord, before: I
     const isKnown = before.delegationTokens.has(record.tokenId)
     const change = record.kind !== 'delegationToken' ? 'removed' : isKnown ? 'renewed' : 'created'
     drafts.of('token.changed', {}, change, () => ({ ...asked, change, count: 0 })).facts.count++
+  } else if (record.kind === 'featureLevel') {
+    const { name, level } = record
+    drafts.of('feature.changed', {}, name, () => ({ ...asked, name, level }))
   } else if (record.kind === 'formatVersion') {
     drafts.of('format.raised', {}, '', () => ({ version: record.version }))
   }

@@ -1,7 +1,7 @@
 /** The events of topics that are created, grown or deleted, and of settings. */
 import type { ConfigChangeFacts, ReplicatedFacts } from '@trimaran/common'
 import {
-  brokerConfigDef,
+  configDefOf,
   configKey,
   type ConfigRecord,
   deletionKey,
@@ -14,7 +14,6 @@ import {
   type ReplicaDeletionRecord,
   replicaPath,
   replicaStateOfDeletion,
-  topicConfigs,
 } from '@trimaran/metadata'
 import { cut, type Draft, type Drafts } from './derive-drafts.ts'
 
@@ -77,13 +76,15 @@ export class TopicChanges {
     }
     for (const { resource, name, changes } of this.#settings.values()) {
       const origin = (resource === 'topic' ? creations.get(name) : undefined) ?? {}
-      const key = `${resource} ${JSON.stringify(changes)}`
+      // An event can be about many topics or nodes, but only about one group.
+      const key = JSON.stringify([resource, resource === 'group' ? name : '', changes])
       const draft = drafts.of('config.changed', origin, key, () => ({
         ...drafts.asked,
         resource,
         changes,
       }))
       if (resource === 'topic') draft.concern(name)
+      else if (resource === 'group') draft.group = name
       else if (resource === 'broker') draft.withNodes([], [Number(name)])
     }
   }
@@ -98,7 +99,7 @@ export class TopicChanges {
     const where = configKey(resourceType, name)
     const from = before.configs.get(where)?.get(key) ?? null
     if (from === value) return
-    const def = resourceType === 'topic' ? topicConfigs.get(key) : brokerConfigDef(key)
+    const def = configDefOf(resourceType, key)
     const isSecret = def?.sensitive !== false
     const resource = name === '' ? 'cluster' : resourceType
     const settings = this.#settings.get(where) ?? { resource, name, changes: [] }

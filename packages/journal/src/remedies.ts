@@ -121,15 +121,13 @@ export class Remedies {
     const words = (changes ?? [])
       .filter(({ isSecret, from }) => !isSecret && from?.endsWith('…') !== true)
       .flatMap(({ key, from }) => (from === null ? ['--delete', key] : ['--set', `${key}=${from}`]))
-    const name =
-      resource === 'topic'
-        ? event.about.topics?.[0]?.name
-        : resource === 'broker'
-          ? `${node}`
-          : 'default'
+    const { topics, group } = event.about
+    const name = { topic: topics?.[0]?.name, group, broker: `${node}`, cluster: 'default' }[
+      resource
+    ]
     if (words.length === 0 || name === undefined) return []
     const command = this.client(
-      `configs alter ${resource === 'topic' ? 'topic' : 'broker'}`,
+      `configs alter ${resource === 'cluster' ? 'broker' : resource}`,
       name,
       ...words,
     )

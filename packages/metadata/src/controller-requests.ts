@@ -31,7 +31,7 @@ export type SecurityCall = keyof typeof securityCalls
 export type InitialSecurity = ControllerRequests['recordInitialSecurity']['request']
 
 const partitionOutcome = { ...outcome, topic: text(3), partition: int(4) }
-const resourceTypes = ['topic', 'broker'] as const
+const resourceTypes = ['topic', 'broker', 'group'] as const
 const voter = {
   /** The cluster id is not checked if it is null. */
   clusterId: nullable(text(1)),
@@ -379,6 +379,16 @@ export const controllerCalls = {
       brokerId: int<BrokerId>(1),
       brokerEpoch: int<BrokerEpoch>(2),
       partitions: list(3, replicaReport),
+    },
+    response: outcome,
+  },
+  /** All levels are set, or none. A controller of format 1 does not know this call. */
+  updateFeatures: {
+    number: 38,
+    request: {
+      validateOnly: bool(1),
+      updates: list(2, { name: text(1), level: int(2), allowsDowngrade: bool(3) }),
+      asker,
     },
     response: outcome,
   },

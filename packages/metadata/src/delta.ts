@@ -23,6 +23,7 @@ import { StateChangeLog, type TransitionListener } from './state-change-log.ts'
 class LiveView extends LiveSecurity implements Image {
   endOffset: Offset
   formatVersion: number
+  readonly featureLevels: MapEditor<string, number>
   readonly brokers: MapEditor<BrokerId, BrokerImage>
   readonly topicsById: MapEditor<TopicId, TopicImage>
   readonly topicsByName: MapEditor<string, TopicImage>
@@ -34,6 +35,7 @@ class LiveView extends LiveSecurity implements Image {
     super(base)
     this.endOffset = base.endOffset
     this.formatVersion = base.formatVersion
+    this.featureLevels = editorOf(base.featureLevels)
     this.brokers = editorOf(base.brokers)
     this.topicsById = editorOf(base.topicsById)
     this.topicsByName = editorOf(base.topicsByName)
@@ -46,6 +48,7 @@ class LiveView extends LiveSecurity implements Image {
     return Object.freeze({
       endOffset,
       formatVersion: this.formatVersion,
+      featureLevels: this.featureLevels.freeze(),
       brokers: this.brokers.freeze(),
       topicsById: this.topicsById.freeze(),
       topicsByName: this.topicsByName.freeze(),
@@ -145,6 +148,9 @@ export class Delta {
       case 'formatVersion':
         assert(record.version > this.#live.formatVersion, 'the format only rises')
         this.#live.formatVersion = record.version
+        return
+      case 'featureLevel':
+        this.#live.featureLevels.set(record.name, record.level)
         return
       case 'noOp':
         return

@@ -29,6 +29,18 @@ const formatVersions: Readonly<Record<MetadataRecord['kind'], number>> = {
   removeDelegationToken: 2,
   initialized: 2,
   scramDecoyKey: 2,
+  featureLevel: 2,
 }
 
-export const formatVersionOf = (record: MetadataRecord): number => formatVersions[record.kind]
+/** The format that consumer groups, share groups, their settings and the levels of features came with. */
+export const groupsFormatVersion = 2
+
+/** Ends a sentence that says what a cluster of an earlier format cannot do. */
+export const untilAllAreUpgraded =
+  'until all voters and registered brokers are up and run this release'
+
+/** Format 1 would take the setting of a group for one of a broker. */
+export const formatVersionOf = (record: MetadataRecord): number =>
+  record.kind === 'config' && record.resourceType === 'group'
+    ? groupsFormatVersion
+    : formatVersions[record.kind]

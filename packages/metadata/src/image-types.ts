@@ -105,10 +105,12 @@ export interface Image extends SecurityImage {
   readonly endOffset: Offset
   /** All nodes read records of this format. */
   readonly formatVersion: number
+  /** The map has only the levels that an operator has set. `featureLevelOf` tells the level in force. */
+  readonly featureLevels: ImageMap<string, number>
   readonly brokers: ImageMap<BrokerId, BrokerImage>
   readonly topicsById: ImageMap<TopicId, TopicImage>
   readonly topicsByName: ImageMap<string, TopicImage>
-  /** The map has only overrides. A key is `topic:NAME`, `broker:ID`, or `broker:` for the default of all. */
+  /** The map has only overrides. A key is `topic:NAME`, `group:ID`, `broker:ID`, or `broker:` for all brokers. */
   readonly configs: ImageMap<string, ReadonlyMap<string, string>>
   readonly nextProducerId: number
   /** The key is `${topicId}/${brokerId}`. */

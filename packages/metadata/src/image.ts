@@ -13,6 +13,7 @@ import type { ConfigResourceType } from './records.ts'
 export const emptyImage: Image = Object.freeze({
   endOffset: 0,
   formatVersion: 1,
+  featureLevels: PersistentMap.empty<string, number>(),
   brokers: PersistentMap.empty<number, BrokerImage>(),
   topicsById: PersistentMap.empty<string, TopicImage>(),
   topicsByName: PersistentMap.empty<string, TopicImage>(),
@@ -31,6 +32,27 @@ export const noConfigs: ReadonlyMap<string, string> = new Map()
 
 export const configKey = (resourceType: ConfigResourceType, resourceName: string): string =>
   `${resourceType}:${resourceName}`
+
+/** Takes a key of `configKey` apart. */
+export function configResourceOf(key: string): {
+  readonly resourceType: ConfigResourceType
+  readonly resourceName: string
+} {
+  const colon = key.indexOf(':')
+  return {
+    resourceType: key.slice(0, colon) as ConfigResourceType,
+    resourceName: key.slice(colon + 1),
+  }
+}
+
+/** Returns the ids of the groups that have settings of their own. Such a group need not exist. */
+export function groupsWithSettings({ configs }: Image): string[] {
+  const prefix = configKey('group', '')
+  const groupIds: string[] = []
+  for (const key of configs.keys())
+    if (key.startsWith(prefix)) groupIds.push(key.slice(prefix.length))
+  return groupIds
+}
 
 export const partitionOf = (
   image: Image,

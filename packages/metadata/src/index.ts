@@ -2,8 +2,16 @@ export type { Asker } from './asker.ts'
 export * from './controller-requests.ts'
 export { deltaBetween } from './delta-between.ts'
 export { Delta } from './delta.ts'
+export * from './features.ts'
 export * from './image-types.ts'
-export { configKey, emptyImage, noConfigs, partitionOf } from './image.ts'
+export {
+  configKey,
+  configResourceOf,
+  emptyImage,
+  groupsWithSettings,
+  noConfigs,
+  partitionOf,
+} from './image.ts'
 export * from './loader.ts'
 export * from './partition-states.ts'
 export { MapEditor, type MapKey, PersistentMap } from './persistent-map.ts'

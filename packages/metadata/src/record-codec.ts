@@ -10,7 +10,12 @@ import {
 import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
 import { newestFormatVersion } from './format-version.ts'
 import * as schemas from './record-schemas.ts'
-import type { Endpoint, MetadataRecord, ReplicaDeletionRecord } from './records.ts'
+import type {
+  ConfigResourceType,
+  Endpoint,
+  MetadataRecord,
+  ReplicaDeletionRecord,
+} from './records.ts'
 import { initialSubjects, quotaComponentsOf, quotaEntityOf } from './security-records.ts'
 import { decodeStamp, encodeStamp } from './stamp.ts'
 
@@ -30,8 +35,12 @@ const deletionStates: readonly ReplicaDeletionRecord['state'][] = [
   'successful',
   'nonExistent',
 ]
-const topicType = 2
-const brokerType = 4
+const resourceTypes = { topic: 2, broker: 4, group: 32 } as const
+const resourceTypeOf = new Map<number, ConfigResourceType>([
+  [resourceTypes.topic, 'topic'],
+  [resourceTypes.broker, 'broker'],
+  [resourceTypes.group, 'group'],
+])
 
 const flagToWire = (flag: boolean | null | undefined): number =>
   flag === null || flag === undefined ? -1 : flag ? 1 : 0
@@ -159,12 +168,12 @@ const codecs: Readonly<Record<Kind, Codec>> = {
     schemas.config,
     record => ({
       ...record,
-      resourceType: record.resourceType === 'topic' ? topicType : brokerType,
+      resourceType: resourceTypes[record.resourceType],
     }),
     value => ({
       kind: 'config',
       ...value,
-      resourceType: value.resourceType === topicType ? 'topic' : 'broker',
+      resourceType: resourceTypeOf.get(value.resourceType) ?? unknown('type of resource'),
     }),
   ),
   producerIds: codec<'producerIds', (typeof schemas.producerIds)['request']>(
@@ -185,6 +194,11 @@ const codecs: Readonly<Record<Kind, Codec>> = {
     schemas.formatVersion,
     record => record,
     value => ({ kind: 'formatVersion', ...value }),
+  ),
+  featureLevel: codec<'featureLevel', (typeof schemas.featureLevel)['request']>(
+    schemas.featureLevel,
+    record => record,
+    value => ({ kind: 'featureLevel', ...value }),
   ),
   acl: codec<'acl', (typeof schemas.acl)['request']>(
     schemas.acl,

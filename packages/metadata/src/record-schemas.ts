@@ -92,7 +92,7 @@ export const partitionChange = record(5, 'PartitionChange', {
   lastKnownElr: tagged(7, '0+', nullable(brokerIds)),
 })
 
-/** Resource types have Kafka's numbers: 2 topic, 4 broker. */
+/** Resource types have Kafka's numbers: 2 topic, 4 broker, 32 group. */
 export const config = record(4, 'Config', {
   resourceType: int8,
   resourceName: string,
@@ -116,6 +116,8 @@ export const noOp = record(20, 'NoOp', { stamp: tagged(0, '0+', bytes) })
 
 /** The key is that of Kafka's FeatureLevelRecord. */
 export const formatVersion = record(12, 'FormatVersion', { version: int32 })
+
+export const featureLevel = record(103, 'FeatureLevel', { name: string, level: int32 })
 
 export const acl = record(18, 'Acl', {
   id: uuid,

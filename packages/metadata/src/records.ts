@@ -31,6 +31,8 @@ export type MetadataRecord =
   | SecurityRecord
   /** All nodes have said that they read this format, and records of it may follow. */
   | { readonly kind: 'formatVersion'; readonly version: number }
+  /** An operator has set the level of a feature that can be turned off. */
+  | { readonly kind: 'featureLevel'; readonly name: string; readonly level: number }
   | { readonly kind: 'noOp'; readonly stamp?: Stamp }
 
 export interface Endpoint {
@@ -106,8 +108,8 @@ export type ConfigResourceType = 'topic' | 'broker' | 'group'
 
 export interface ConfigRecord {
   readonly kind: 'config'
-  readonly resourceType: 'topic' | 'broker'
-  /** Topic name or broker id; empty for the default of all brokers. */
+  readonly resourceType: ConfigResourceType
+  /** Topic name, broker id or group id; empty for the default of all brokers. */
   readonly resourceName: string
   readonly key: string
   /** Null removes the override. */

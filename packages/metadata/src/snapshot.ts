@@ -1,6 +1,6 @@
 import { ClusterError, type Offset } from '@trimaran/common'
 import { Delta } from './delta.ts'
-import { emptyImage } from './image.ts'
+import { configResourceOf, emptyImage } from './image.ts'
 import type { BrokerImage, Image, ReplicaDeletionImage, TopicImage } from './image-types.ts'
 import { PersistentMap } from './persistent-map.ts'
 import { decodeRecords, encodeRecords } from './record-codec.ts'
@@ -28,9 +28,7 @@ function* configRecords(
   key: string,
   overrides: ReadonlyMap<string, string>,
 ): Iterable<MetadataRecord> {
-  const colon = key.indexOf(':')
-  const resourceType = key.slice(0, colon) === 'topic' ? 'topic' : 'broker'
-  const resourceName = key.slice(colon + 1)
+  const { resourceType, resourceName } = configResourceOf(key)
   for (const [name, value] of [...overrides].toSorted(([a], [b]) => byText(a, b))) {
     yield { kind: 'config', resourceType, resourceName, key: name, value }
   }
@@ -39,6 +37,8 @@ function* configRecords(
 /** Returns the records that build the image from an empty one, in an order that depends on the image alone. */
 export function* snapshotRecords(image: Image): Iterable<MetadataRecord> {
   if (image.formatVersion > 1) yield { kind: 'formatVersion', version: image.formatVersion }
+  const levels = [...image.featureLevels].toSorted(([a], [b]) => byText(a, b))
+  for (const [name, level] of levels) yield { kind: 'featureLevel', name, level }
   const brokers = [...image.brokers.values()].toSorted((a, b) => a.id - b.id)
   for (const broker of brokers) yield* brokerRecords(broker)
   const topics = [...image.topicsById.values()].toSorted((a, b) => byText(a.id, b.id))

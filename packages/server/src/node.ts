@@ -445,7 +445,12 @@ export class ClusterNode {
           ),
         changeVoters: change => this.raft.changeVoters(change),
         formatVersions: () =>
-          new Map(this.raft.status.replicas.map(each => [each.nodeId, each.formatVersion])),
+          new Map(
+            this.raft.status.replicas.map(each => [
+              each.nodeId,
+              each.hasFetched ? each.formatVersion : null,
+            ]),
+          ),
       },
     })
   }

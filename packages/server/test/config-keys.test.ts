@@ -6,6 +6,9 @@ import {
   brokerConfigs,
   effectiveTopicConfig,
   emptyImage,
+  groupConfigs,
+  groupSettingsOf,
+  groupSettingsWarnings,
   ownConfigs,
   topicConfigs,
 } from '@trimaran/metadata'
@@ -14,6 +17,16 @@ import { loadConfig } from '../src/config/server-config.ts'
 
 const load = overrides => loadConfig({ overrides })
 const keys = [...brokerConfigs.keys(), ...ownConfigs.keys()]
+
+/** The names of most keys of groups are put together, so the sources do not have them. */
+function keysReadByGroups(): Set<string> {
+  const read = new Set<string>()
+  const properties = { get: (key: string) => void read.add(key) }
+  const own = new Map([...groupConfigs].map(([name, { defaultValue }]) => [name, defaultValue]))
+  groupSettingsOf({ configs: new Map([['group:g', own]]) }, properties, 'g')
+  groupSettingsWarnings(properties)
+  return read
+}
 
 test('every key is read by a part of the node, or is on the list of those without effect', () => {
   const packages = join(import.meta.dirname, '../..')
@@ -29,7 +42,9 @@ test('every key is read by a part of the node, or is on the list of those withou
     return sources.includes(property)
   })
   const readByTopics = new Set(topicKeysRead.flatMap(({ brokerSynonyms }) => brokerSynonyms))
-  const isRead = key => sources.includes(`'${key}'`) || readByTopics.has(key)
+  const readByGroups = keysReadByGroups()
+  const isRead = key =>
+    sources.includes(`'${key}'`) || readByTopics.has(key) || readByGroups.has(key)
   expect(keys.filter(key => !isRead(key) && inertKind(key) === null)).toEqual([])
   expect(keys.filter(key => isRead(key) && inertKind(key) !== null)).toEqual([])
 })
@@ -42,6 +57,15 @@ test.each([
   'log.initial.task.delay.ms',
 ])('%s is in no list of the test above, and is named at the start', key => {
   expect(JSON.stringify(load({ [key]: '1' }).notices)).toContain(`"${key}"`)
+})
+
+test.each([
+  ['group.share.assignors', 'com.example.Mine'],
+  ['group.coordinator.rebalance.protocols', 'consumer'],
+])('%s=%s is not taken as given, and the node says so', (key, value) => {
+  expect(load({ [key]: value }).notices).toMatchObject([
+    { level: 'warn', fields: { problem: expect.stringContaining(key) } },
+  ])
 })
 
 test('an empty value is kept as a value, or named in a warning, and a node starts with either', () => {

@@ -227,6 +227,13 @@ const cluster: readonly Call[] = [
     }),
     denials: needsCluster('describe'),
   }),
+  call(apis.updateFeatures, {
+    request: () => ({
+      timeoutMs,
+      featureUpdates: [{ feature: 'group.version', maxVersionLevel: 1 }],
+    }),
+    denials: needsCluster('alter'),
+  }),
   call(apis.unregisterBroker, {
     request: ({ nodeId }) => ({ brokerId: nodeId }),
     denials: needsCluster('alter'),

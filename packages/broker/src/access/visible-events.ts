@@ -58,11 +58,14 @@ function anonymous(event: ClusterEvent): ClusterEvent {
 
 /** Returns null if the event is nothing but what the caller may not see. */
 function withVisibleFacts(event: ClusterEvent, caller: Caller): ClusterEvent | null {
-  const { topics = [] } = event.about
-  const seesSettings = (): boolean =>
-    topics.length === 0
+  const { topics = [], group } = event.about
+  const seesSettings = (): boolean => {
+    if (topics.length > 0)
+      return topics.every(({ name }) => caller.may('describeConfigs', 'topic', name))
+    return group === undefined
       ? caller.may('describeConfigs', 'cluster')
-      : topics.every(({ name }) => caller.may('describeConfigs', 'topic', name))
+      : caller.may('describeConfigs', 'group', group)
+  }
   const without = (name: string): ClusterEvent =>
     ({ ...event, facts: { ...event.facts, [name]: null } }) as ClusterEvent
   switch (event.kind) {

@@ -8,10 +8,9 @@
  *   (KAFKA-18659).
  * - v0–3 do not list a feature as supported if its lowest version is 0 (KAFKA-17011), but do list it as finalized.
  * - The private apis are not in the list. Trimaran's own client is told of them in a tagged field.
- *
- * Not done: UpdateFeatures. Every feature is finalized at its highest level.
+ * - The apis of a feature that is off are listed all the same, as in Kafka (feature-gate.ts).
  */
-import { Settings } from '@trimaran/metadata'
+import { featuresOf, Settings } from '@trimaran/metadata'
 import {
   apis,
   errorCodes,
@@ -20,7 +19,6 @@ import {
   type ResponseOf,
 } from '@trimaran/protocol'
 import { needsNothing } from '../access/rules.ts'
-import { featuresOf } from '../features.ts'
 import { handler, type AdminContext, type Handler, type VersionRange } from './handler.ts'
 
 const softwarePattern = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
@@ -67,7 +65,7 @@ export const apiVersions = (table: () => readonly AdvertisedApi[]): Handler<Admi
         context.connection.clientSoftware = { name, version }
       }
       const isOwnClient = request.clientSoftwareName === ownSoftwareName
-      const features = featuresOf(new Settings(context.config.properties))
+      const features = featuresOf(context.image(), new Settings(context.config.properties))
       const finalized = features.filter(feature => feature.finalizedVersion > 0)
       const supported = features.filter(feature => apiVersion >= 4 || feature.minVersion > 0)
       return {

@@ -1,15 +1,16 @@
 /**
- * DescribeConfigs v1–4: every configuration of topics and of this broker, with its source and, when asked, the values
- * that it would have otherwise (synonyms). v3+ tells its type and documentation (KIP-569).
+ * DescribeConfigs v1–4: every configuration of topics, groups and this broker, with its source and, when asked, the
+ * values that it would have otherwise (synonyms). v3+ tells its type and documentation (KIP-569).
  *
  * - Brokers answer for themselves alone, and for the default of all brokers (the empty name); another id is
  *   INVALID_REQUEST. Values of sensitive keys are never told.
  * - A resource named twice is answered once. No keys named: all of them.
  *
- * Not done: broker loggers, client metrics and groups have no configuration here (INVALID_REQUEST).
+ * Not done: broker loggers and client metrics have no configuration here (INVALID_REQUEST).
  */
 import {
   describeBrokerConfigs,
+  describeGroupConfigs,
   describeTopicConfigs,
   type DescribedConfig,
 } from '@trimaran/metadata'
@@ -90,6 +91,14 @@ function configsOf({ resourceType, resourceName }: Resource, context: AdminConte
     return {
       kind: 'found',
       configs: describeTopicConfigs(image, properties, resourceName, context.nodeId),
+    }
+  }
+  if (resourceType === resourceTypes.group) {
+    if (resourceName === '')
+      return refused(errorCodes.INVALID_REQUEST, 'Group name must not be empty')
+    return {
+      kind: 'found',
+      configs: describeGroupConfigs(image, properties, resourceName, context.nodeId),
     }
   }
   if (resourceType !== resourceTypes.broker) {

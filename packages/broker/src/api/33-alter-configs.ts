@@ -5,14 +5,15 @@
  *
  * A null value is INVALID_REQUEST, and so is a resource or key named twice (a Kafka broker does not answer that).
  */
+import { configKey } from '@trimaran/metadata'
 import { apis, type RequestOf } from '@trimaran/protocol'
 import { each } from '../access/rules.ts'
 import {
   alterResources,
   denialOf,
   failedResources,
+  kindOf,
   refusedPlan,
-  resourceTypes,
   type AskedResource,
   type ConfigChange,
 } from './alter-configs.ts'
@@ -46,14 +47,16 @@ function planOf(
   const twice = duplicatesOf(configs.map(config => config.name))
   if (twice.size > 0)
     return refusedPlan(`Error due to duplicate config keys: ${[...twice].join(', ')}`)
-  const kind = resourceType === resourceTypes.topic ? 'topic' : 'broker'
   const changes: ConfigChange[] = []
   for (const { name, value } of configs) {
     if (value === null) return refusedPlan(`Null value not supported for ${name}`)
     changes.push({ name, operation: 'set', value })
   }
   const kept = new Set(configs.map(config => config.name))
-  for (const name of context.image().configs.get(`${kind}:${resourceName}`)?.keys() ?? []) {
+  const kind = kindOf(resourceType)
+  const overrides =
+    kind === null ? undefined : context.image().configs.get(configKey(kind, resourceName))
+  for (const name of overrides?.keys() ?? []) {
     if (!kept.has(name)) changes.push({ name, operation: 'delete', value: null })
   }
   return { kind: 'changes', changes }

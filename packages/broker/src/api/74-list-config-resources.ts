@@ -1,10 +1,11 @@
 /**
- * ListConfigResources v0–1: topics and brokers, from this broker's metadata (KIP-1142). Web consoles and Apache's tools
- * ask it for what can be configured. An unknown type is UNSUPPORTED_VERSION.
+ * ListConfigResources v0–1: topics, brokers and the groups that have settings, from this broker's metadata (KIP-1142).
+ * Web consoles and Apache's tools ask it for what can be configured. An unknown type is UNSUPPORTED_VERSION.
  *
- * Not done: broker loggers, client metrics and groups have no configuration here, so none is listed, nor anything in
+ * Not done: broker loggers and client metrics have no configuration here, so none is listed, nor anything in
  * version 0, which knows client metrics alone.
  */
+import { groupsWithSettings } from '@trimaran/metadata'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'
 import { resourceTypes } from './alter-configs.ts'
@@ -31,6 +32,7 @@ export const listConfigResources = handler({
     }
     list(resourceTypes.topic, topicsByName.keys())
     list(resourceTypes.broker, brokers.keys())
+    list(resourceTypes.group, groupsWithSettings(context.image()))
     return { errorCode: errorCodes.NONE, configResources }
   },
   errorResponse: empty,

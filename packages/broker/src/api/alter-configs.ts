@@ -1,6 +1,12 @@
 /** IncrementalAlterConfigs and AlterConfigs share this code, which checks resources and forwards their changes. */
-import type { ControllerRequests } from '@trimaran/metadata'
+import {
+  type ConfigResourceType,
+  type ControllerRequests,
+  groupsFormatVersion,
+  untilAllAreUpgraded,
+} from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
+import { reachesFormat } from './cluster-format.ts'
 import { forwardChange } from './forward-change.ts'
 import { duplicatesOf } from './duplicates.ts'
 import type { AdminContext } from './handler.ts'
@@ -71,11 +77,19 @@ export async function alterResources(
   const duplicates = duplicatesOf(asked.map(keyOf))
   const responses = new Map<string, ResourceResponse>()
   const resources: ResourceChange[] = []
+  const areGroupsRefused =
+    asked.some(({ resourceType }) => resourceType === resourceTypes.group) &&
+    !(await reachesFormat(context, groupsFormatVersion))
   for (const resource of asked) {
     const { resourceType, resourceName } = resource
     const plan = duplicates.has(keyOf(resource))
       ? refusedPlan('Each resource must appear at most once.')
-      : resource.plan
+      : areGroupsRefused && resourceType === resourceTypes.group
+        ? refusedPlan(
+            `Groups cannot have settings ${untilAllAreUpgraded}.`,
+            errorCodes.UNSUPPORTED_VERSION,
+          )
+        : resource.plan
     const kind = kindOf(resourceType)
     if (plan.kind === 'refused')
       responses.set(keyOf(resource), { ...plan, resourceType, resourceName })
@@ -137,10 +151,11 @@ async function send(
   }))
 }
 
-function kindOf(resourceType: number): 'topic' | 'broker' | null {
-  if (resourceType === resourceTypes.topic) return 'topic'
-  return resourceType === resourceTypes.broker ? 'broker' : null
-}
+const kinds: readonly ConfigResourceType[] = ['topic', 'broker', 'group']
+
+/** Returns null for a type of resource that has no settings here. */
+export const kindOf = (resourceType: number): ConfigResourceType | null =>
+  kinds.find(kind => resourceTypes[kind] === resourceType) ?? null
 
 export const failedResources = (
   { resources }: { readonly resources: readonly Omit<AskedResource, 'plan'>[] },

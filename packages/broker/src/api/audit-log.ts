@@ -1,11 +1,5 @@
 import { anonymous } from '@trimaran/common'
-import {
-  brokerConfigDef,
-  configKey,
-  topicConfigs,
-  type ControllerRequests,
-  type Image,
-} from '@trimaran/metadata'
+import { configDefOf, configKey, type ControllerRequests, type Image } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { AdminContext } from './handler.ts'
 
@@ -47,7 +41,7 @@ export function logConfigChange(
 ): void {
   const overrides = image.configs.get(configKey(resourceType, resourceName))
   const told = changes.map(({ name, operation, value }) => {
-    const def = resourceType === 'topic' ? topicConfigs.get(name) : brokerConfigDef(name)
+    const def = configDefOf(resourceType, name)
     if (def?.sensitive !== false) return { name, operation }
     return { name, operation, before: overrides?.get(name) ?? null, value }
   })

@@ -1,6 +1,7 @@
 import { securityFormatVersion, securityNotInFormat } from '@trimaran/metadata'
-import type { ControllerRequests, Image, Outcome, SecurityCall } from '@trimaran/metadata'
+import type { ControllerRequests, Outcome, SecurityCall } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
+import { reachesFormat } from './cluster-format.ts'
 import { forwardChange } from './forward-change.ts'
 import type { AdminContext } from './handler.ts'
 
@@ -9,19 +10,14 @@ type Changed<K extends SecurityCall> =
   /** The request has failed as a whole. */
   | { readonly failure: Outcome }
 
-const hasFormat = (image: Image): boolean => image.formatVersion >= securityFormatVersion
-
-/**
- * Has the controller write security records, and resolves when every live broker acts on them. A controller of format 1
- * would never answer, so it is not asked. A cluster that has just started gets a moment to raise its format.
- */
+/** Has the controller write security records, and resolves when every live broker acts on them. */
 export async function changeSecurity<K extends SecurityCall>(
   context: AdminContext,
   kind: K,
   request: ControllerRequests[K]['request'],
 ): Promise<Changed<K>> {
-  if (!hasFormat(context.image())) await context.imageWaiters.until(hasFormat)
-  if (!hasFormat(context.image())) {
+  const isReadable = context.image().formatVersion >= securityFormatVersion
+  if (!isReadable && !(await reachesFormat(context, securityFormatVersion))) {
     return {
       failure: { errorCode: errorCodes.UNSUPPORTED_VERSION, errorMessage: securityNotInFormat },
     }

@@ -47,6 +47,7 @@ import { alterClientQuotas } from './49-alter-client-quotas.ts'
 import { describeUserScramCredentials } from './50-describe-user-scram-credentials.ts'
 import { alterUserScramCredentials } from './51-alter-user-scram-credentials.ts'
 import { describeQuorum } from './55-describe-quorum.ts'
+import { updateFeatures } from './57-update-features.ts'
 import {
   describeCluster,
   describeControllers,
@@ -62,6 +63,7 @@ import { addRaftVoter } from './80-add-raft-voter.ts'
 import { removeRaftVoter } from './81-remove-raft-voter.ts'
 import { describeEvents } from './32000-describe-events.ts'
 import { describeNode } from './32001-describe-node.ts'
+import { withFeatureGate } from './feature-gate.ts'
 import type { AdminContext, Handler, RequestOrigin } from './handler.ts'
 
 /**
@@ -81,6 +83,7 @@ const adminHandlers: readonly Handler<AdminContext>[] = [
   alterPartitionReassignments,
   listPartitionReassignments,
   describeQuorum,
+  updateFeatures,
   unregisterBroker,
   addRaftVoter,
   removeRaftVoter,
@@ -98,7 +101,7 @@ const adminHandlers: readonly Handler<AdminContext>[] = [
   describeNode,
 ]
 
-export const handlers: readonly Handler[] = [
+const brokerHandlers: readonly Handler[] = [
   ...adminHandlers,
   produce,
   fetch,
@@ -132,6 +135,8 @@ export const handlers: readonly Handler[] = [
   listConfigResources,
   describeTopicPartitions,
 ]
+
+export const handlers: readonly Handler[] = brokerHandlers.map(withFeatureGate)
 
 export const controllerHandlers: readonly Handler<ControllerServices & RequestOrigin>[] = [
   ...adminHandlers,

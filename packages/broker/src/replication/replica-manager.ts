@@ -428,7 +428,7 @@ export class ReplicaManager {
     const { config } = this.#context
     const { image } = this.#table
     // A change of the brokers' defaults reaches every topic, an override only its own.
-    const isBrokerWide = [...changedConfigs].some(key => !key.startsWith('topic:'))
+    const isBrokerWide = [...changedConfigs].some(key => key.startsWith('broker:'))
     for (const partition of this.#table) {
       if (!isBrokerWide && !changedConfigs.has(configKey('topic', partition.topicName))) continue
       partition.config = config.topic(image, partition.topicName)

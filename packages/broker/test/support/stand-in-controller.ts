@@ -2,6 +2,7 @@ import { ClusterError, zeroUuid, type BrokerId, type Offset } from '@trimaran/co
 import {
   Delta,
   emptyImage,
+  newestFormatVersion,
   type ControllerRequests,
   type Image,
   type MetadataPublisher,
@@ -31,13 +32,20 @@ export function deletionRecords(topic: TopicImage): MetadataRecord[] {
 }
 
 const fine = { errorCode: errorCodes.NONE, errorMessage: null }
+/** This controller keeps no ACLs, users, quotas and tokens, and refuses all of their calls alike. */
+const noSecurity = {
+  errorCode: errorCodes.UNSUPPORTED_VERSION,
+  errorMessage: null,
+  results: [],
+  times: null,
+}
 
 /**
  * Commits at once what a request asks for, without a quorum: enough of a controller for brokers to live on. Partition p
  * of a topic is led by the p-th broker.
  */
 export class StandInController implements ControllerChannel {
-  image: Image = emptyImage
+  image: Image = { ...emptyImage, formatVersion: newestFormatVersion }
   readonly publishers: MetadataPublisher[] = []
   readonly log: { readonly kind: Kind; readonly request: unknown }[] = []
   /** If set, every request fails with this error. */
@@ -67,8 +75,8 @@ export class StandInController implements ControllerChannel {
     this.log.push({ kind, request })
     await Promise.resolve()
     if (this.failure !== null) throw this.failure
-    const answer = (this.overrides[kind] ?? this.#answers[kind]) as Answers[K]
-    return answer(request)
+    const answer = (this.overrides[kind] ?? this.#answers[kind]) as Answers[K] | undefined
+    return answer === undefined ? (noSecurity as Requests[K]['response']) : answer(request)
   }
 
   /** Returns the records that create a topic. `replicas` has a list for each partition. */
@@ -296,6 +304,10 @@ export class StandInController implements ControllerChannel {
         return { topic, partition, ...fine }
       }),
     }),
+    updateFeatures: ({ updates }) => {
+      this.commit(updates.map(({ name, level }) => ({ kind: 'featureLevel', name, level })))
+      return fine
+    },
     unregisterBroker: ({ brokerId }) => {
       const broker = this.image.brokers.get(brokerId)
       if (broker === undefined) {

@@ -10,6 +10,7 @@ import {
   resourceTypes,
   topicResource,
   brokerResource,
+  groupResource,
   ownSourceOf,
   describeConfigs,
   alterConfigs,
@@ -24,15 +25,17 @@ const sources: Readonly<Record<number, string>> = {
   3: 'all brokers',
   4: 'file',
   5: 'default',
+  8: 'group',
 }
 /** The sources of values that somebody has set: neither defaults nor the node's own file. */
-const dynamicSources = new Set([1, 2, 3])
+const dynamicSources = new Set([1, 2, 3, 8])
 
 function resourceOf(kind: string, name: string): Resource {
   // The plurals are Kafka's --entity-type.
   if (kind === 'topic' || kind === 'topics') return topicResource(name)
   if (kind === 'broker' || kind === 'brokers') return brokerResource(name === 'default' ? '' : name)
-  throw new UsageError(`"${kind}" has no settings; topics and brokers have.`)
+  if (kind === 'group' || kind === 'groups') return groupResource(name)
+  throw new UsageError(`"${kind}" has no settings; topics, brokers and groups have.`)
 }
 
 /** Only the broker itself knows its own settings. */

@@ -12,11 +12,11 @@ export const brokers = family('brokers|broker', 'the brokers of any cluster, and
 
 export const configs = family(
   'configs|config',
-  'show and change the settings of topics and brokers',
+  'show and change the settings of topics, brokers and groups',
   [
     verb('describe', {
-      description: 'show the settings of a topic or a broker',
-      arguments: ['<topic|broker>', ['<name>', 'topic name or broker id']],
+      description: 'show the settings of a topic, a broker or a group',
+      arguments: ['<topic|broker|group>', ['<name>', 'topic name, broker id or group id']],
       options: { '--all': 'defaults too, not only what was set', ...clientOptions },
       examples: [
         'trimaran configs describe topic orders',
@@ -25,10 +25,10 @@ export const configs = family(
       load: async () => (await import('../commands/configs.ts')).describe,
     }),
     verb('alter', {
-      description: 'change settings of a topic, of a broker, or of all brokers',
+      description: 'change settings of a topic, a group, a broker, or all brokers',
       arguments: [
-        '<topic|broker>',
-        ['<name>', 'topic name, broker id, or "default" for all brokers'],
+        '<topic|broker|group>',
+        ['<name>', 'topic name, group id, broker id, or "default" for all brokers'],
       ],
       options: {
         '--set <key=value>': repeatable('set a value'),
@@ -37,6 +37,7 @@ export const configs = family(
       },
       examples: [
         'trimaran configs alter topic orders --set retention.ms=86400000 --delete max.message.bytes',
+        'trimaran configs alter group workers --set share.auto.offset.reset=earliest',
       ],
       load: async () => (await import('../commands/configs.ts')).alter,
     }),

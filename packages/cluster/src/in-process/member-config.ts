@@ -36,6 +36,11 @@ export function memberConfig(
       'transaction.state.log.min.isr': options.nodes >= 3 ? '2' : '1',
       'default.replication.factor': replicas,
       'group.initial.rebalance.delay.ms': '0',
+      // Members of the newer groups learn of a change by their next heartbeat, which Kafka has them send every 5 s.
+      'group.consumer.heartbeat.interval.ms': '200',
+      'group.consumer.assignment.interval.ms': '100',
+      'group.share.heartbeat.interval.ms': '200',
+      'group.share.assignment.interval.ms': '100',
       // Kafka's default of 50 is for clusters with thousands of groups. The first consumer waits until all are created.
       'offsets.topic.num.partitions': '3',
       'transaction.state.log.num.partitions': '3',

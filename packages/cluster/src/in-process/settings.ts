@@ -1,35 +1,75 @@
-import type { Image } from '@trimaran/metadata'
+import {
+  configKey,
+  configResourceOf,
+  featureLevelOf,
+  type Image,
+  switchedFeatures,
+} from '@trimaran/metadata'
 import { type Admin, mustSucceed } from './admin.ts'
 
-const brokerPrefix = 'broker:'
+/** A group has a dozen keys, and one request may write 10,000 records. */
+const resourcesPerRequest = 500
 
-/** Undoes changes of the brokers' configurations that were made while they ran. */
+/** Undoes what was changed while the cluster ran: the settings of brokers and groups, and the levels of features. */
 export class Settings {
   readonly #admin: Admin
-  #atStart: Image['configs'] | undefined
+  #atStart: Image | undefined
 
   constructor(admin: Admin) {
     this.#admin = admin
   }
 
   remember(): void {
-    this.#atStart = this.#admin.members.image?.configs
+    this.#atStart = this.#admin.members.image ?? undefined
   }
 
   async restore(): Promise<void> {
-    const now = this.#admin.members.image?.configs
-    if (now === undefined || now === this.#atStart) return
-    const resources = [...now.keys()]
-      .filter(key => key.startsWith(brokerPrefix))
+    const now = this.#admin.members.image ?? undefined
+    const before = this.#atStart
+    if (now === undefined || before === undefined) return
+    await this.#restoreFeatures(now, before)
+    if (now.configs === before.configs) return
+    const resources = [...new Set([...now.configs.keys(), ...before.configs.keys()])]
       .map(key => ({
-        resourceType: 'broker' as const,
-        resourceName: key.slice(brokerPrefix.length),
-        changes: changes(now.get(key), this.#atStart?.get(key)),
+        ...configResourceOf(key),
+        changes: changes(now.configs.get(key), before.configs.get(key)),
       }))
-      .filter(resource => resource.changes.length > 0)
-    if (resources.length === 0) return
-    const response = await this.#admin.ask('alterConfigs', { validateOnly: false, resources })
-    for (const outcome of response.resources) mustSucceed('settings of the brokers', outcome)
+      .filter(resource => resource.resourceType !== 'topic' && resource.changes.length > 0)
+    for (let at = 0; at < resources.length; at += resourcesPerRequest) {
+      const part = resources.slice(at, at + resourcesPerRequest)
+      const response = await this.#admin.ask('alterConfigs', {
+        validateOnly: false,
+        resources: part,
+      })
+      for (const outcome of response.resources)
+        mustSucceed(`settings of ${outcome.resourceType}s`, outcome)
+    }
+    await this.#admin.known(
+      ({ configs }) =>
+        resources.every(({ resourceType, resourceName }) => {
+          const key = configKey(resourceType, resourceName)
+          return changes(configs.get(key), before.configs.get(key)).length === 0
+        }),
+      'not every node learned the settings',
+    )
+  }
+
+  async #restoreFeatures(now: Image, before: Image): Promise<void> {
+    const updates = switchedFeatures
+      // The cluster may have been remembered a moment before its features came on.
+      .map(name => ({ name, level: before.featureLevels.get(name) ?? 1, allowsDowngrade: true }))
+      .filter(
+        ({ name, level }) => now.featureLevels.has(name) && featureLevelOf(now, name) !== level,
+      )
+    if (updates.length === 0) return
+    mustSucceed(
+      'features',
+      await this.#admin.ask('updateFeatures', { validateOnly: false, updates }),
+    )
+    await this.#admin.known(
+      image => updates.every(({ name, level }) => featureLevelOf(image, name) === level),
+      'not every node learned the levels of the features',
+    )
   }
 }
 

@@ -35,6 +35,7 @@ function configChanged(event: EventOfKind<'config.changed'>): Told {
   const { resource, changes } = event.facts
   const owner = {
     topic: topicNames(event.about.topics),
+    group: `group ${named(event.about.group ?? '')}`,
     broker: `node ${subjectOf(event)}`,
     cluster: 'the cluster',
   }[resource]
@@ -59,7 +60,7 @@ function aclsText(event: EventOfKind<'acl.created' | 'acl.deleted'>, done: strin
 }
 
 export const changeTellers: Tellers<
-  KindsOf<'topic' | 'config' | 'reassign' | 'acl' | 'user' | 'quota' | 'token'>
+  KindsOf<'topic' | 'config' | 'feature' | 'reassign' | 'acl' | 'user' | 'quota' | 'token'>
 > = {
   'topic.created': event => ({
     sentence: `${topics(event, 'was', 'were')} created with ${counted(event.facts.partitions, 'partition')}`,
@@ -77,6 +78,13 @@ export const changeTellers: Tellers<
     loss: 'All of the records.',
   }),
   'config.changed': configChanged,
+  'feature.changed': event => ({
+    sentence: `Feature ${named(event.facts.name)} was turned ${event.facts.level > 0 ? 'on' : 'off'}`,
+    detail: byWhom(event),
+    ...(event.facts.level === 0 && {
+      next: 'Its clients get UNSUPPORTED_VERSION. Groups and their offsets are kept.',
+    }),
+  }),
   'reassign.started': event => {
     const { adding, removing } = event.facts
     const way = [

@@ -1,7 +1,10 @@
+import type { ConfigResourceType } from '../records.ts'
 import { coreConfigs } from './broker-config-table.ts'
 import { type ConfigDef, parseTable } from './config-def.ts'
 import { groupAndRemoteConfigs } from './group-config-table.ts'
+import { groupConfigs } from './group-keys.ts'
 import { securityConfigs } from './security-config-table.ts'
+import { topicConfigs } from './topic-config-table.ts'
 
 /** Every broker key of Kafka 4.3.1, as DescribeConfigs lists them: by name. */
 export const brokerConfigs: ReadonlyMap<string, ConfigDef> = new Map(
@@ -30,4 +33,10 @@ export function brokerConfigDef(name: string): ConfigDef | undefined {
     '',
   )
   return brokerConfigs.get(plain) ?? dynamicOnlyBrokerConfigs.get(plain)
+}
+
+/** Returns undefined for a key that this type of resource does not have. */
+export function configDefOf(resourceType: ConfigResourceType, name: string): ConfigDef | undefined {
+  if (resourceType === 'broker') return brokerConfigDef(name)
+  return (resourceType === 'topic' ? topicConfigs : groupConfigs).get(name)
 }

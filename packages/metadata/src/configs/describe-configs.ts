@@ -11,6 +11,7 @@ import {
   synonymsOf,
 } from './config-sources.ts'
 import { brokerConfigDef, brokerConfigs } from './config-tables.ts'
+import { groupConfigs } from './group-keys.ts'
 import { settingDef } from './settings.ts'
 import { topicDefaultText } from './topic-config.ts'
 import { topicConfigs } from './topic-config-table.ts'
@@ -88,6 +89,31 @@ export function describeTopicConfigs(
     const value = configText(def, override)
     const own = { name, value, source: configSources.DYNAMIC_TOPIC_CONFIG }
     return described(name, def, value, [own, ...inherited])
+  })
+}
+
+/** A group need not exist to have settings. */
+export function describeGroupConfigs(
+  image: Image,
+  staticConfig: ReadonlyMap<string, string>,
+  groupId: string,
+  brokerId: BrokerId,
+): readonly DescribedConfig[] {
+  const overrides = image.configs.get(configKey('group', groupId)) ?? noConfigs
+  const layers = brokerConfigLayers(image, staticConfig, brokerId)
+  return [...groupConfigs.values()].map(def => {
+    const { name, brokerSynonyms, defaultValue } = def
+    const override = overrides.get(name)
+    const own =
+      override === undefined
+        ? []
+        : [{ name, value: configText(def, override), source: configSources.GROUP_CONFIG }]
+    const inherited =
+      brokerSynonyms.length > 0
+        ? withDefaults(brokerSynonyms, layers)
+        : [{ name, value: defaultValue ?? '', source: configSources.DEFAULT_CONFIG }]
+    const synonyms = [...own, ...inherited]
+    return described(name, def, configText(def, synonyms[0]?.value ?? ''), synonyms)
   })
 }
 

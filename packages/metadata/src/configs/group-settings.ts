@@ -196,7 +196,10 @@ export function groupOverridesProblem(
 /** Returns what a node's properties ask for and do not get. Kafka would not start with them, but earlier releases did. */
 export function groupSettingsWarnings(staticConfig: Values): string[] {
   const layers = [{ source: configSources.STATIC_BROKER_CONFIG, values: staticConfig }]
-  return groupTypes.flatMap(type => {
+  const protocolsKey = 'group.coordinator.rebalance.protocols'
+  const hasClassic = (brokerValue(layers, protocolsKey) as readonly string[]).includes('classic')
+  const ofProtocols = hasClassic ? [] : [`${protocolsKey} lacks classic, which is always served`]
+  const ofTypes = groupTypes.flatMap(type => {
     const known: readonly string[] = knownAssignors[type]
     const warnings = assignorsIn(layers, type)
       .filter(name => !known.includes(name))
@@ -209,4 +212,5 @@ export function groupSettingsWarnings(staticConfig: Values): string[] {
     const why = `is not less than group.${type}.session.timeout.ms, so it is taken as ${heartbeatIntervalMs}`
     return [...warnings, `group.${type}.heartbeat.interval.ms ${why}`]
   })
+  return [...ofProtocols, ...ofTypes]
 }

@@ -74,6 +74,10 @@ export class Settings {
     return this.#value(key) === true
   }
 
+  list(key: string): readonly string[] {
+    return this.#value(key) as readonly string[]
+  }
+
   #value(key: string): ConfigValue {
     return checkedConfigValue(defOf(key), this.text(key) ?? '')
   }

@@ -1,8 +1,9 @@
-import { errorCodes } from '@trimaran/protocol'
+import { apis, errorCodes } from '@trimaran/protocol'
 import { parseProperties } from '@trimaran/server/config/properties-file'
 import type { ClusterClient, KafkaConnection } from '@trimaran/client'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { ResponseError } from '@trimaran/admin/client'
+import { listGroups } from '@trimaran/admin/groups'
 import { printLine } from '@trimaran/terminal/output'
 import { printable } from '@trimaran/common/printable'
 import { atMostOneOf } from '../actions.ts'
@@ -15,6 +16,8 @@ import { entitiesOf, entityOptions, singular, type Entity } from './config-entit
 import {
   topicResource,
   brokerResource,
+  groupResource,
+  resourceTypes,
   ownSourceOf,
   describeConfigs,
   alterConfigs,
@@ -24,7 +27,8 @@ import {
 } from '@trimaran/admin/configs'
 
 export const configs: Script = {
-  purpose: 'Shows and changes the settings of topics and brokers, quotas, and the users of SCRAM.',
+  purpose:
+    'Shows and changes the settings of topics, brokers and groups, quotas, and the users of SCRAM.',
   actions: {
     describe: { takes: [...entityOptions, 'all'], ignores: ['add-config-file'] },
     alter: {
@@ -39,7 +43,7 @@ export const configs: Script = {
     alter: flag('Change settings.'),
     all: flag('With --describe: those at their defaults, too.'),
     'entity-type': many('topics, brokers, …'),
-    'entity-name': many('The topic, or the id of the broker.'),
+    'entity-name': many('The topic, the group, or the id of the broker.'),
     'entity-default': flag('What applies to all brokers.'),
     topic: one('Short for --entity-type topics --entity-name.'),
     broker: one('Short for --entity-type brokers --entity-name.'),
@@ -51,7 +55,7 @@ export const configs: Script = {
     'client-defaults': flag('All client ids.'),
     ip: one('An address.'),
     'ip-defaults': flag('All addresses.'),
-    group: one('A group.'),
+    group: one('Short for --entity-type groups --entity-name.'),
     'client-metrics': one('A subscription to metrics of clients.'),
     'add-config': one('Settings to set: a=1,b=[x,y].'),
     'add-config-file': one('A properties file with settings to set.'),
@@ -91,12 +95,15 @@ const withoutSecrets = (arg: string): string =>
   arg.replace(/(password|secret|jaas\.config|keystore\.key)([\w.]*\s*=).*/is, '$1$2[hidden]')
 
 const resourceOf = (type: Entity['type'], name: string): Resource =>
-  type === 'topics' ? topicResource(name) : brokerResource(name)
+  type === 'topics'
+    ? topicResource(name)
+    : type === 'groups'
+      ? groupResource(name)
+      : brokerResource(name)
 
 /** These texts say what to do instead where a type of entity has no settings. */
 const unsupported: Partial<Record<Entity['type'], string>> = {
   'broker-loggers': 'log levels are set when a node starts: log.level in its properties',
-  groups: 'groups have the settings of the brokers, group.*',
   'client-metrics': 'clients are not asked for metrics',
 }
 
@@ -177,8 +184,32 @@ async function describe(
     if (entity.type !== 'broker-loggers') return
     checkSupported(entity)
   }
+  if (entity.type === 'groups') return describeGroups(client, entity, options)
   const names = entity.name === undefined ? await allOf(client, entity) : [entity.name]
   for (const name of names) await describeOne(client, { ...entity, name }, options)
+}
+
+/** A group counts if it exists or has settings. */
+async function describeGroups(
+  client: ClusterClient,
+  { type, name }: Entity,
+  options: ScriptOptions,
+): Promise<void> {
+  const listed = await client.request(apis.listConfigResources, {
+    resourceTypes: [resourceTypes.groups],
+  })
+  const known = new Set([
+    ...listed.configResources.map(({ resourceName }) => resourceName),
+    ...(await listGroups(client)).map(({ groupId }) => groupId),
+  ])
+  // A client that may describe only its own group is not told which groups have settings.
+  const isListed = listed.errorCode === errorCodes.NONE
+  if (name !== undefined && isListed && !known.has(name) && !options.has('all')) {
+    printLine(printable(`The group '${name}' doesn't exist and doesn't have dynamic config.`))
+    return
+  }
+  for (const each of name === undefined ? [...known].toSorted() : [name])
+    await describeOne(client, { type, name: each }, options)
 }
 
 async function allOf(client: ClusterClient, { type }: Entity): Promise<string[]> {
@@ -199,6 +230,7 @@ const sources: Readonly<Record<number, string>> = {
   3: 'DYNAMIC_DEFAULT_BROKER_CONFIG',
   4: 'STATIC_BROKER_CONFIG',
   5: 'DEFAULT_CONFIG',
+  8: 'DYNAMIC_GROUP_CONFIG',
 }
 
 async function describeOne(
@@ -225,7 +257,7 @@ async function describeOne(
   printLine(
     name === ''
       ? `Default configs for ${type} in the cluster are:`
-      : `${isAll ? 'All' : 'Dynamic'} configs for ${singular(type)} ${name} are:`,
+      : `${isAll ? 'All' : 'Dynamic'} configs for ${singular(type)} ${printable(name)} are:`,
   )
   const shown = result.configs
     .filter(({ configSource }) => isAll || configSource === ownSourceOf(resource))

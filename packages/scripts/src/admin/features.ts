@@ -1,11 +1,22 @@
-import { apis } from '@trimaran/protocol'
-import { softwareOf } from '@trimaran/client'
-import { CliError } from '@trimaran/common/tool'
-import { printLine } from '@trimaran/terminal/output'
+import { apis, errorCodes } from '@trimaran/protocol'
+import { type ClusterClient, softwareOf } from '@trimaran/client'
+import { printable } from '@trimaran/common/printable'
+import { CliError, UsageError } from '@trimaran/common/tool'
+import { printLine, printNotice } from '@trimaran/terminal/output'
 import { commandOf } from '../actions.ts'
 import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
-import { flag, many, one } from '../options.ts'
+import { refusalOf } from '../errors.ts'
+import { flag, many, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
+import {
+  kafkaFeatures,
+  levelOfRelease,
+  levelsOfRelease,
+  metadataVersion,
+  newestRelease,
+  parseFeatureLevel,
+  releaseOf,
+} from './feature-levels.ts'
 
 const levelOptions = ['feature', 'metadata', 'release-version']
 const commands = {
@@ -17,18 +28,17 @@ const commands = {
   'feature-dependencies': { takes: ['feature'] },
 }
 
-/** Kafka's names for the levels of metadata.version, from `firstLevel` on. */
-const releases =
-  '3.3-IV3 3.4-IV0 3.5-IV0 3.5-IV1 3.5-IV2 3.6-IV0 3.6-IV1 3.6-IV2 3.7-IV0 3.7-IV1 3.7-IV2 3.7-IV3 3.7-IV4 3.8-IV0 3.9-IV0 4.0-IV0 4.0-IV1 4.0-IV2 4.0-IV3 4.1-IV0 4.1-IV1 4.2-IV0 4.2-IV1 4.3-IV0'.split(
-    ' ',
-  )
-const firstLevel = 7
+type Change = 'upgrade' | 'downgrade' | 'disable'
+
 const nameWidth = 42
 const levelWidth = 17
+const updateTimeoutMs = 30_000
+const upgradeTypes = { upgrade: 1, safeDowngrade: 2, unsafeDowngrade: 3 }
 
-/** kafka-features.sh shows which features the cluster has, and at which level. */
+/** kafka-features.sh shows the features of the cluster, and turns consumer groups and share groups on and off. */
 export const features: Script = {
-  purpose: 'Shows the features of the cluster. Only describe is supported.',
+  purpose:
+    'Shows the features of the cluster, and turns group.version and share.version on and off.',
   lastValueWins: true,
   commands,
   options: {
@@ -43,30 +53,131 @@ export const features: Script = {
   },
   run: async (options, context) => {
     const command = commandOf(options, commands)
-    if (command !== 'describe')
-      throw new CliError(
-        `${command} is not supported: every feature has one level, which comes with the release of Trimaran. describe shows them.`,
-      )
-    const nodeId = options.wholeNumber('node-id')
-    await withCluster(options, context, async client => {
-      const asked = nodeId === undefined ? client : await client.broker(nodeId)
-      const { supportedFeatures, finalizedFeatures, finalizedFeaturesEpoch } = await asked.request(
-        apis.apiVersions,
-        softwareOf('kafka-features'),
-      )
-      const levels = new Map(finalizedFeatures.map(each => [each.name, each.maxVersionLevel]))
-      for (const { name, minVersion, maxVersion } of supportedFeatures.toSorted((a, b) =>
-        a.name < b.name ? -1 : 1,
-      )) {
-        const text = (level: number): string =>
-          name === 'metadata.version'
-            ? (releases[level - firstLevel] ?? `UNKNOWN ${level}`)
-            : String(level)
-        const levelOf = (level: number): string => text(level).padEnd(levelWidth)
-        printLine(
-          `Feature: ${name.padEnd(nameWidth)}SupportedMinVersion: ${levelOf(minVersion)}SupportedMaxVersion: ${levelOf(maxVersion)}FinalizedVersionLevel: ${levelOf(levels.get(name) ?? 0)}Epoch: ${finalizedFeaturesEpoch < 0 ? '-' : finalizedFeaturesEpoch}`,
-        )
-      }
-    })
+    if (command === 'version-mapping')
+      return printMapping(options.one('release-version') ?? newestRelease)
+    if (command === 'feature-dependencies') return printDependencies(options.all('feature'))
+    if (command === 'describe') {
+      const nodeId = options.wholeNumber('node-id')
+      return withCluster(options, context, client => describe(client, nodeId))
+    }
+    const levels = levelsAskedFor(command, options)
+    return withCluster(options, context, client => change(client, command, levels, options))
   },
+}
+
+const featuresOf = (asked: Pick<ClusterClient, 'request'>) =>
+  asked.request(apis.apiVersions, softwareOf('kafka-features'))
+
+async function describe(client: ClusterClient, nodeId: number | undefined): Promise<void> {
+  const { supportedFeatures, finalizedFeatures, finalizedFeaturesEpoch } = await featuresOf(
+    nodeId === undefined ? client : await client.broker(nodeId),
+  )
+  const levels = new Map(finalizedFeatures.map(each => [each.name, each.maxVersionLevel]))
+  for (const { name, minVersion, maxVersion } of supportedFeatures.toSorted((a, b) =>
+    a.name < b.name ? -1 : 1,
+  )) {
+    const text = (level: number): string =>
+      name === metadataVersion ? (releaseOf(level) ?? `UNKNOWN ${level}`) : String(level)
+    const levelOf = (level: number): string => text(level).padEnd(levelWidth)
+    printLine(
+      `Feature: ${name.padEnd(nameWidth)}SupportedMinVersion: ${levelOf(minVersion)}SupportedMaxVersion: ${levelOf(maxVersion)}FinalizedVersionLevel: ${levelOf(levels.get(name) ?? 0)}Epoch: ${finalizedFeaturesEpoch < 0 ? '-' : finalizedFeaturesEpoch}`,
+    )
+  }
+}
+
+function levelsAskedFor(command: Change, options: ScriptOptions): Map<string, number> {
+  const release = options.one('release-version')
+  const metadata = options.one('metadata')
+  const named = options.all('feature')
+  if (release !== undefined) {
+    if (metadata !== undefined || named.length > 0)
+      throw new UsageError('Can not specify `release-version` with other feature flags.')
+    // An upgrade to a release does not turn off what came after it.
+    const levels = [...levelsOfRelease(release)].filter(
+      ([, level]) => command !== 'upgrade' || level > 0,
+    )
+    return new Map([[metadataVersion, levelOfRelease(release)], ...levels])
+  }
+  const levels = new Map(
+    metadata === undefined ? [] : [[metadataVersion, levelOfRelease(metadata)]],
+  )
+  for (const text of named) {
+    const [name, level] = command === 'disable' ? [text, 0] : parseFeatureLevel(text)
+    if (levels.has(name)) throw new UsageError(`Feature ${name} was specified more than once.`)
+    levels.set(name, level)
+  }
+  if (levels.size === 0) throw new UsageError(`You must specify at least one feature to ${command}`)
+  return levels
+}
+
+async function change(
+  client: ClusterClient,
+  command: Change,
+  asked: ReadonlyMap<string, number>,
+  options: ScriptOptions,
+): Promise<void> {
+  const levels = options.has('release-version') ? await withoutAbsent(client, asked) : [...asked]
+  const validateOnly = options.has('dry-run')
+  const downgrade = options.has('unsafe')
+    ? upgradeTypes.unsafeDowngrade
+    : upgradeTypes.safeDowngrade
+  const upgradeType = command === 'upgrade' ? upgradeTypes.upgrade : downgrade
+  const outcome = await client.request(apis.updateFeatures, {
+    timeoutMs: updateTimeoutMs,
+    featureUpdates: levels.map(([feature, maxVersionLevel]) => ({
+      feature,
+      maxVersionLevel,
+      upgradeType,
+    })),
+    validateOnly,
+  })
+  const isDone = outcome.errorCode === errorCodes.NONE
+  for (const [name, level] of levels.toSorted(([a], [b]) => (a < b ? -1 : 1))) {
+    const target = command === 'disable' ? '' : ` to ${level}`
+    const line = isDone
+      ? `${name} ${validateOnly ? 'can be' : 'was'} ${command}d${target}.`
+      : `${validateOnly ? 'Can' : 'Could'} not ${command} ${name}${target}. ${refusalOf(outcome).message}`
+    printLine(printable(line))
+  }
+  if (!isDone) throw new CliError(`${levels.length} out of ${levels.length} operation(s) failed.`)
+}
+
+/** A release of Kafka has features that have no level here. */
+async function withoutAbsent(
+  client: ClusterClient,
+  levels: ReadonlyMap<string, number>,
+): Promise<[string, number][]> {
+  const known = new Set((await featuresOf(client)).supportedFeatures.map(({ name }) => name))
+  const absent = [...levels.keys()].filter(name => !known.has(name))
+  if (absent.length > 0)
+    printNotice(`Left out, since the cluster has no level of them: ${absent.join(', ')}`)
+  return [...levels].filter(([name]) => known.has(name))
+}
+
+function printMapping(release: string): void {
+  printLine(`${metadataVersion}=${levelOfRelease(release)} (${release})`)
+  for (const [name, level] of levelsOfRelease(release)) printLine(`${name}=${level}`)
+}
+
+function printDependencies(named: readonly string[]): void {
+  if (named.length === 0)
+    throw new UsageError('feature-dependencies needs --feature, as in --feature group.version=1.')
+  for (const [name, level] of named.map(parseFeatureLevel)) {
+    if (name === metadataVersion) {
+      const release = releaseOf(level)
+      if (release === undefined) throw new CliError(`Unknown ${metadataVersion} ${level}`)
+      printLine(`${name}=${level} (${release}) has no dependencies.`)
+      continue
+    }
+    const feature = kafkaFeatures.find(each => each.name === name)
+    if (feature === undefined) throw new CliError(`Unknown feature: ${name}`)
+    if (level < 0 || level > feature.maxLevel)
+      throw new CliError(`No feature:${name} with feature level ${level}`)
+    const needs = level > 0 ? feature.needs : undefined
+    printLine(
+      needs === undefined
+        ? `${name}=${level} has no dependencies.`
+        : `${name}=${level} requires:\n    ${metadataVersion}=${levelOfRelease(needs)} (${needs})`,
+    )
+  }
 }

@@ -21,16 +21,13 @@ const promised: readonly string[] = [
   'log.local.retention.ms',
   'remote.',
   'replica.alter.log.dirs.io.max.bytes.per.second',
-  // These keys are for the newer group protocols.
-  'group.consumer.',
-  'group.coordinator.rebalance.protocols',
-  'group.share.',
-  'group.streams.',
   // These keys are for other features.
   'compression.lz4.level',
   'config.providers',
   'controlled.shutdown.enable',
   'controller.quorum.auto.join.enable',
+  'group.share.max.share.sessions',
+  'group.streams.',
   'listener.name.',
   'log.preallocate',
   'offsets.topic.compression.codec',

@@ -1,5 +1,6 @@
 import {
   brokerConfigs,
+  groupSettingsWarnings,
   ownConfigs,
   parseConfigValue,
   settingDef,
@@ -80,6 +81,13 @@ export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNo
         fields: nearest === null ? { key } : { key, didYouMean: nearest },
       })
     }
+  }
+  for (const problem of groupSettingsWarnings(given)) {
+    notices.push({
+      level: 'warn',
+      phrase: 'settings of groups not taken as given',
+      fields: { problem },
+    })
   }
   if (inert.promised.length > 0) {
     const phrase = 'configuration keys without effect: what they ask for is not supported'

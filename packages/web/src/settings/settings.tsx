@@ -28,6 +28,7 @@ interface Owner {
 
 const sources: Readonly<Record<Source, string>> = {
   topic: 'this topic',
+  group: 'this group',
   broker: 'the node',
   allBrokers: 'all nodes',
   file: "the node's file",

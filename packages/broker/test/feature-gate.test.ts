@@ -1,0 +1,57 @@
+import { emptyImage, PersistentMap } from '@trimaran/metadata'
+import { apis, errorCodes } from '@trimaran/protocol'
+import { expect, test } from 'vitest'
+import { withFeatureGate } from '../src/api/feature-gate.ts'
+
+const { NONE, UNSUPPORTED_VERSION } = errorCodes
+
+function ask(
+  api,
+  { formatVersion = 2, off = [], servesConsumerProtocol = true },
+  shape = errorCode => ({ errorCode }),
+) {
+  const featureLevels = PersistentMap.from(off.map(name => [name, 0]))
+  const context = {
+    nodeId: 1,
+    config: { servesConsumerProtocol },
+    image: () => ({ ...emptyImage, formatVersion, featureLevels }),
+  }
+  const handler = {
+    api,
+    handle: () => shape(NONE),
+    errorResponse: (_request, errorCode) => shape(errorCode),
+  }
+  return withFeatureGate(handler).handle({}, context)
+}
+
+const refusedKeys = (situation): number[] =>
+  Object.values(apis)
+    .filter(api => ask(api, situation).errorCode === UNSUPPORTED_VERSION)
+    .map(({ key }) => key)
+
+const consumerKeys = [68, 69]
+const shareKeys = [76, 77, 78, 79, 90, 91, 92]
+
+test('a feature that is off refuses its own apis, and no other', () => {
+  expect(refusedKeys({})).toEqual([])
+  expect(refusedKeys({ off: ['group.version'] })).toEqual(consumerKeys)
+  expect(refusedKeys({ servesConsumerProtocol: false })).toEqual(consumerKeys)
+  expect(refusedKeys({ off: ['share.version'] })).toEqual(shareKeys)
+  expect(refusedKeys({ formatVersion: 1 })).toEqual([...consumerKeys, ...shareKeys])
+})
+
+test('the refusal says what turns the feature on, also in each group of a description', () => {
+  expect(ask(apis.shareFetch, { formatVersion: 1 }).errorMessage).toContain('run this release')
+  expect(
+    ask(apis.shareGroupDescribe, { off: ['share.version'] }, errorCode => ({
+      groups: [{ errorCode }],
+    })),
+  ).toEqual({
+    groups: [
+      {
+        errorCode: UNSUPPORTED_VERSION,
+        errorMessage: expect.stringContaining('--feature share.version=1'),
+      },
+    ],
+  })
+})

@@ -1,0 +1,66 @@
+import {
+  type ControllerRequests,
+  type Feature,
+  featuresOf,
+  groupsFormatVersion,
+  type MetadataRecord,
+  type Outcome,
+  Settings,
+  switchedFeatures,
+  untilAllAreUpgraded,
+} from '@trimaran/metadata'
+import { type Cluster, type Decision, failure, repeated, success } from './cluster.ts'
+
+type Request = ControllerRequests['updateFeatures']['request']
+type Update = Request['updates'][number]
+
+/** A feature that does not exist is off, so turning it off changes nothing. */
+const absent = { minVersion: 0, maxVersion: 0, finalizedVersion: 0 }
+
+function problemOf(
+  { image }: Cluster,
+  update: Update,
+  feature: Feature | undefined,
+): string | null {
+  const { name, level, allowsDowngrade } = update
+  const { minVersion, maxVersion, finalizedVersion } = feature ?? absent
+  if (level === finalizedVersion) return null
+  if (level < 0) return 'A feature version cannot be less than 0.'
+  if (feature === undefined) return 'The cluster does not support this feature.'
+  if (level < minVersion || level > maxVersion)
+    return `The cluster only supports versions ${minVersion}-${maxVersion}.`
+  if (!switchedFeatures.some(each => each === name)) {
+    return `It stays at ${finalizedVersion}; only ${switchedFeatures.join(' and ')} can be changed.`
+  }
+  if (level < finalizedVersion && !allowsDowngrade)
+    return 'It is lower than the present one, so ask for a downgrade.'
+  return image.formatVersion < groupsFormatVersion ? `It stays off ${untilAllAreUpgraded}.` : null
+}
+
+/** Turning a feature off deletes nothing: its groups and their offsets are there again when it is turned on. */
+export function updateFeatures(
+  cluster: Cluster,
+  { updates, validateOnly }: Request,
+): Decision<Outcome> {
+  const [twice] = repeated(updates.map(({ name }) => name))
+  if (twice !== undefined) {
+    return {
+      records: [],
+      response: failure('INVALID_REQUEST', `Feature ${twice} is named more than once.`),
+    }
+  }
+  const features = featuresOf(cluster.image, new Settings(cluster.config.staticBrokerConfig))
+  const records: MetadataRecord[] = []
+  for (const update of updates) {
+    const { name, level } = update
+    const feature = features.find(each => each.name === name)
+    const problem = problemOf(cluster, update, feature)
+    if (problem !== null) {
+      const message = `Invalid update version ${level} for feature ${name}. ${problem}`
+      return { records: [], response: failure('INVALID_UPDATE_VERSION', message) }
+    }
+    if (level !== (feature ?? absent).finalizedVersion)
+      records.push({ kind: 'featureLevel', name, level })
+  }
+  return { records: validateOnly ? [] : records, response: success }
+}

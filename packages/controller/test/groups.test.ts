@@ -1,0 +1,211 @@
+import { errorCodes } from '@trimaran/common/error-codes'
+import { featureLevelOf, groupsWithSettings } from '@trimaran/metadata'
+import { describe, expect, test } from 'vitest'
+import { groupSettingsBytesMax } from '../src/group-configs.ts'
+import { TestCluster } from './harness.ts'
+
+const {
+  NONE,
+  INVALID_CONFIG,
+  INVALID_REQUEST,
+  INVALID_UPDATE_VERSION,
+  POLICY_VIOLATION,
+  UNSUPPORTED_VERSION,
+} = errorCodes
+
+/** Node 1 is the broker, and node 2 a voter that says it reads `other`. */
+const start = (other: number | null = 2, properties = {}) =>
+  TestCluster.of([1], {
+    config: {
+      formatVersions: () =>
+        new Map([
+          [1, 2],
+          [2, other],
+        ]),
+      staticBrokerConfig: new Map(Object.entries(properties)),
+    },
+  })
+
+const resource = (resourceName, values) => ({
+  resourceType: 'group',
+  resourceName,
+  changes: Object.entries(values).map(([name, value]) => ({
+    name,
+    operation: value === null ? 'delete' : 'set',
+    value,
+  })),
+})
+const alter = async (cluster, groupId, values) =>
+  (
+    await cluster.ask('alterConfigs', {
+      validateOnly: false,
+      resources: [resource(groupId, values)],
+    })
+  ).resources[0]
+
+const update = (cluster, levels, { allowsDowngrade = true, validateOnly = false } = {}) =>
+  cluster.ask('updateFeatures', {
+    validateOnly,
+    updates: levels.map(([name, level]) => ({ name, level, allowsDowngrade })),
+  })
+const levelsOf = ({ image }) => [
+  featureLevelOf(image, 'group.version'),
+  featureLevelOf(image, 'share.version'),
+]
+
+describe('settings of groups', () => {
+  test('they are stored without the group, told in the journal, and gone with their last key', async () => {
+    const cluster = await start()
+    expect(await alter(cluster, 'g', { 'share.delivery.count.limit': '3' })).toMatchObject({
+      errorCode: NONE,
+    })
+    expect(groupsWithSettings(cluster.image)).toEqual(['g'])
+    expect(cluster.journal.at(-1)).toMatchObject({
+      kind: 'config.changed',
+      about: { group: 'g' },
+      facts: { resource: 'group', changes: [{ from: null, to: '3' }] },
+    })
+    await alter(cluster, 'g', { 'share.delivery.count.limit': null })
+    expect(groupsWithSettings(cluster.image)).toEqual([])
+  })
+
+  test.for([
+    [{ 'retention.ms': '1' }, 'Unknown group config name'],
+    [
+      { 'consumer.session.timeout.ms': '1' },
+      'group.consumer.min.session.timeout.ms, which is 45000',
+    ],
+    [
+      { 'share.partition.max.record.locks': '4001' },
+      'less than or equal to group.share.max.partition.max.record.locks',
+    ],
+    [
+      { 'consumer.heartbeat.interval.ms': '50000' },
+      'must be greater than consumer.heartbeat.interval.ms',
+    ],
+    [{ 'share.record.lock.duration.ms': 'long' }, 'Not a number'],
+    [{ 'share.auto.offset.reset': 'never' }, 'by_duration:'],
+    [{ 'share.auto.offset.reset': `latest${' '.repeat(200)}` }, 'more than 128 characters'],
+    [{ 'streams.num.standby.replicas': '1' }, 'not supported'],
+  ])('%j is refused, and nothing beside it is set', async ([values, message]) => {
+    const cluster = await start(2, { 'group.consumer.max.heartbeat.interval.ms': '60000' })
+    expect(
+      await alter(cluster, 'g', { 'share.isolation.level': 'read_committed', ...values }),
+    ).toMatchObject({
+      errorCode: INVALID_CONFIG,
+      errorMessage: expect.stringContaining(message),
+    })
+    expect(groupsWithSettings(cluster.image)).toEqual([])
+  })
+
+  test('there is no default group', async () => {
+    expect(await alter(await start(), '', { 'share.delivery.count.limit': '3' })).toMatchObject({
+      errorCode: INVALID_REQUEST,
+    })
+  })
+
+  test('a value that the bounds of the next controller leave out hinders no other change', async () => {
+    const first = await start(2, { 'group.share.max.delivery.count.limit': '25' })
+    await alter(first, 'g', { 'share.delivery.count.limit': '20' })
+    expect(
+      await alter(first.successor(), 'g', { 'share.auto.offset.reset': 'earliest' }),
+    ).toMatchObject({ errorCode: NONE })
+  })
+
+  test('they take no more than their room, in which a group can still be changed (bound: settings of groups)', async () => {
+    const cluster = await start()
+    const idLength = 2 ** 20
+    const ids = Array.from({ length: groupSettingsBytesMax / (2 * idLength) }, (_, at) =>
+      `${at}`.padEnd(idLength, 'g'),
+    )
+    const values = { 'share.delivery.count.limit': '3' }
+    const { resources } = await cluster.ask('alterConfigs', {
+      validateOnly: false,
+      resources: ids.map(id => resource(id, values)),
+    })
+    expect(resources.slice(-2).map(({ errorCode }) => errorCode)).toEqual([NONE, POLICY_VIOLATION])
+    expect((await alter(cluster, ids.at(-1), values)).errorCode).toBe(POLICY_VIOLATION)
+    expect((await alter(cluster, ids[0], { 'share.delivery.count.limit': '4' })).errorCode).toBe(
+      NONE,
+    )
+  })
+})
+
+describe('features', () => {
+  test('a new cluster has them, also while a voter has yet to come', async () => {
+    expect(levelsOf(await start(null))).toEqual([1, 1])
+  })
+
+  test('beside a node of an earlier release they stay off, and groups have no settings', async () => {
+    const cluster = await start(0)
+    expect(await update(cluster, [['group.version', 1]])).toMatchObject({
+      errorCode: INVALID_UPDATE_VERSION,
+    })
+    expect(await alter(cluster, 'g', { 'share.delivery.count.limit': '3' })).toMatchObject({
+      errorCode: UNSUPPORTED_VERSION,
+    })
+    expect(levelsOf(cluster)).toEqual([0, 0])
+  })
+
+  test('an upgraded cluster waits for a voter that is down, and then turns them on by itself', async () => {
+    const said = new Map([
+      [1, 2],
+      [2, null],
+    ])
+    const cluster = new TestCluster({
+      after: await start(0),
+      config: { formatVersions: () => said },
+    })
+    cluster.activate()
+    await cluster.beat(1)
+    expect(levelsOf(cluster)).toEqual([0, 0])
+    said.set(2, 2)
+    await cluster.beat(1)
+    expect(levelsOf(cluster)).toEqual([1, 1])
+  })
+
+  test('one that was turned off stays off under the next controller', async () => {
+    const cluster = await start()
+    await update(cluster, [['share.version', 0]], { validateOnly: true })
+    expect(levelsOf(cluster)).toEqual([1, 1])
+    await update(cluster, [
+      ['share.version', 0],
+      ['streams.version', 0],
+      ['metadata.version', 30],
+    ])
+    expect(cluster.journal.at(-1)).toMatchObject({
+      kind: 'feature.changed',
+      facts: { name: 'share.version', level: 0 },
+    })
+    const next = cluster.successor()
+    await next.beat(1)
+    expect(levelsOf(next)).toEqual([1, 0])
+    await update(next, [['share.version', 1]], { allowsDowngrade: false })
+    expect(levelsOf(next)).toEqual([1, 1])
+  })
+
+  test.for([
+    ['streams.version', 1, 'does not support'],
+    ['group.version', 2, 'only supports versions 0-1'],
+    ['group.version', -1, 'less than 0'],
+    ['transaction.version', 1, 'It stays at 2'],
+    ['share.version', 1, 'more than once'],
+  ])('%s=%d is refused, and no other level changes', async ([name, level, message]) => {
+    const cluster = await start()
+    expect(
+      (
+        await update(cluster, [
+          ['share.version', 0],
+          [name, level],
+        ])
+      ).errorMessage,
+    ).toContain(message)
+    expect(levelsOf(cluster)).toEqual([1, 1])
+  })
+
+  test('an upgrade lowers no level', async () => {
+    expect(
+      await update(await start(), [['group.version', 0]], { allowsDowngrade: false }),
+    ).toMatchObject({ errorCode: INVALID_UPDATE_VERSION })
+  })
+})
