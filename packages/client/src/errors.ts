@@ -21,10 +21,11 @@ export class TurnedAwayError extends ConnectionError {
 /**
  * Says why an operation has failed, so that the caller can add advice of its own. `securityProtocol`: the listener
  * speaks another one than the client. `authentication`: a login or a certificate was refused, by either side.
+ * `unsupported`: the cluster lacks a group protocol, or has turned it off.
  */
 export type ClientProblem =
   | { readonly kind: 'refused' | 'badOption' | 'unreachable' | 'notABroker' | 'offsetOutOfRange' }
-  | { readonly kind: 'securityProtocol' | 'authentication' }
+  | { readonly kind: 'securityProtocol' | 'authentication' | 'unsupported' }
   | { readonly kind: 'noTopic'; readonly topic: string }
 
 const exitCodeByKind: Partial<Record<ClientProblem['kind'], ExitCode>> = {

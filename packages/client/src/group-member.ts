@@ -74,6 +74,11 @@ export class GroupMember {
     return this.#needsRejoin
   }
 
+  /** The id is empty before the first join, and after the coordinator has dropped the member. */
+  get memberId(): string {
+    return this.#memberId
+  }
+
   /** The generation is −1 before the first join. */
   get generationId(): number {
     return this.#generationId

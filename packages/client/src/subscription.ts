@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { ConsumerMember } from './consumer-member.ts'
 import {
   GroupMember,
   partitionName,
@@ -21,6 +22,16 @@ import { ClientError } from './errors.ts'
 /** Kafka's `auto.offset.reset`. With `none`, a partition without a usable offset is an error. */
 export type StartAt = typeof earliest | typeof latest | { readonly agoMs: number } | 'none'
 
+/** Says how a subscription takes part in its group. The assignors and the session timeout are for a classic member. */
+export interface GroupTerms extends MemberTerms {
+  /** Kafka's `group.protocol`; by default `classic`. */
+  readonly protocol?: 'classic' | 'consumer' | undefined
+  /** The coordinator's assignor that a member of the `consumer` protocol asks for. */
+  readonly remoteAssignor?: string | undefined
+  /** If the cluster lacks the `consumer` protocol, this is called and the member is a classic one. Without it, that is an error. */
+  readonly onUnsupported?: (reason: string) => void
+}
+
 /** Says what a subscription reads, in which group, and from where. */
 export interface SubscriptionOptions {
   /** This function is called every few seconds, so that topics and partitions that are added later are read as well. */
@@ -30,10 +41,11 @@ export interface SubscriptionOptions {
   readonly readCommitted: boolean
   /** Where reading begins in a partition without a committed offset. */
   readonly startAt: StartAt
-  readonly member?: MemberTerms
+  readonly member?: GroupTerms
   /** With null, offsets are committed only when `commit` is called, and at a rebalance. */
   readonly autoCommitMs: number | null
   readonly onGone: NonNullable<ReaderOptions['whenGone']>['tell']
+  /** A classic member gives up all partitions at a rebalance. For the other protocol these two hear only of changes. */
   readonly onAssigned?: (partitions: readonly AssignedPartition[]) => void
   readonly onRevoked?: (partitions: readonly AssignedPartition[]) => void
 }
@@ -50,7 +62,7 @@ export class Subscription {
   readonly #client: ClusterClient
   readonly #options: SubscriptionOptions
   readonly #reader: PartitionReader
-  readonly #member: GroupMember | null
+  #member: GroupMember | ConsumerMember | null = null
   /** The group's member has this very array, so that it joins again with the topics of that time. */
   readonly #names: string[] = []
   readonly #uncommitted = new Map<string, NextOffset>()
@@ -67,9 +79,13 @@ export class Subscription {
   constructor(client: ClusterClient, options: SubscriptionOptions) {
     this.#client = client
     this.#options = options
-    const { groupId, readCommitted, startAt, onGone } = options
-    this.#member =
-      groupId === null ? null : new GroupMember(client, groupId, this.#names, options.member)
+    const { groupId, readCommitted, startAt, onGone, member } = options
+    if (groupId !== null) {
+      this.#member =
+        member?.protocol === 'consumer'
+          ? new ConsumerMember(client, groupId, this.#names, member.remoteAssignor)
+          : new GroupMember(client, groupId, this.#names, member)
+    }
     const whenGone = { to: startAt === latest ? latest : earliest, tell: onGone } as const
     const mayReset = startAt !== 'none'
     this.#reader = new PartitionReader(client, { readCommitted, ...(mayReset && { whenGone }) })
@@ -77,7 +93,15 @@ export class Subscription {
 
   /** Returns true if everything that was there has been read; never true during a rebalance. */
   get isAtEnd(): boolean {
-    return this.#member?.needsRejoin !== true && this.#shape !== '' && this.#reader.isAtEnd
+    const isAssigned = !this.#mustAssign && this.#member?.needsRejoin !== true
+    return isAssigned && this.#shape !== '' && this.#reader.isAtEnd
+  }
+
+  /** Works like `isAtEnd`, and also asks the coordinator whether the member still waits for partitions. */
+  async hasReadItsShare(): Promise<boolean> {
+    const member = this.#member
+    if (!this.isAtEnd) return false
+    return !(member instanceof ConsumerMember) || this.#client.retry(() => member.isSettled())
   }
 
   /** Joins the group if it has to, then fetches once. It waits for records no longer than `waitMs`. */
@@ -165,34 +189,53 @@ export class Subscription {
   }
 
   async #assign(): Promise<void> {
-    const { positions } = this.#reader
-    if (this.#member !== null && positions.length > 0) {
-      await this.commit()
-      this.#options.onRevoked?.(positions)
-    }
+    if (this.#member !== null && this.#reader.positions.length > 0) await this.commit()
     // The flag stays set until the reader has its positions, so that a failure in between is tried again.
     this.#mustAssign = true
-    const owned = this.#member === null ? partitionsOf(this.#topics) : await this.#member.join()
-    this.#reader.assign(await this.#positionsFor(owned))
-    this.#unfinished.clear()
+    const owned = await this.#join()
+    const kept = new Map(this.#reader.positions.map(each => [nameOf(each), each]))
+    const added = owned.filter(each => !kept.has(nameOf(each)))
+    const positions = await this.#positionsFor(added)
+    this.#reader.assign([...owned.flatMap(each => kept.get(nameOf(each)) ?? []), ...positions])
     this.#mustAssign = false
-    this.#options.onAssigned?.(owned)
+    if (added.length > 0 || this.#member instanceof GroupMember) this.#options.onAssigned?.(added)
   }
 
-  /** Without a group, partitions keep their positions. In a group another member may have read on meanwhile. */
-  async #positionsFor(owned: readonly AssignedPartition[]): Promise<readonly Position[]> {
-    const kept =
-      this.#member === null
-        ? new Map(this.#reader.positions.map(each => [nameOf(each), each.nextOffset]))
-        : await this.#member.committed(owned)
-    const positions: Position[] = []
-    const fresh = owned.filter(each => !kept.has(nameOf(each)))
-    const offsets = await this.#startsOf(fresh)
-    for (const each of owned) {
-      const nextOffset = kept.get(nameOf(each)) ?? offsets.get(nameOf(each)) ?? 0
-      positions.push({ ...each, nextOffset, highWatermark: -1 })
+  async #join(): Promise<readonly AssignedPartition[]> {
+    const member = this.#member
+    if (member === null) return partitionsOf(this.#topics)
+    if (member instanceof GroupMember) {
+      this.#revoke(this.#reader.positions)
+      return member.join()
     }
-    return positions
+    try {
+      return await member.join(revoked => this.#revoke(revoked))
+    } catch (error) {
+      const { groupId, member: terms } = this.#options
+      const isUnsupported = error instanceof ClientError && error.problem.kind === 'unsupported'
+      if (!isUnsupported || groupId === null || terms?.onUnsupported === undefined) throw error
+      terms.onUnsupported(error.message)
+      this.#member = new GroupMember(this.#client, groupId, this.#names, terms)
+      return this.#join()
+    }
+  }
+
+  #revoke(partitions: readonly AssignedPartition[]): void {
+    if (partitions.length === 0) return
+    const names = new Set(partitions.map(nameOf))
+    this.#reader.assign(this.#reader.positions.filter(each => !names.has(nameOf(each))))
+    for (const name of names) this.#unfinished.delete(name)
+    this.#options.onRevoked?.(partitions)
+  }
+
+  async #positionsFor(added: readonly AssignedPartition[]): Promise<readonly Position[]> {
+    if (added.length === 0) return []
+    const committed = (await this.#member?.committed(added)) ?? new Map<string, number>()
+    const starts = await this.#startsOf(added.filter(each => !committed.has(nameOf(each))))
+    return added.map(each => {
+      const nextOffset = committed.get(nameOf(each)) ?? starts.get(nameOf(each)) ?? 0
+      return { ...each, nextOffset, highWatermark: -1 }
+    })
   }
 
   async #startsOf(partitions: readonly AssignedPartition[]): Promise<ReadonlyMap<string, number>> {

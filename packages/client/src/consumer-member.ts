@@ -1,0 +1,149 @@
+import { apis, errorCodes } from '@trimaran/protocol'
+import type { ClusterClient } from './cluster-client.ts'
+import { RetriableError } from './errors.ts'
+import { commitOffsets, fetchCommitted } from './group-member.ts'
+import {
+  byTopicId,
+  Heartbeats,
+  keyOf,
+  place,
+  type PlacedPartition,
+  type TopicPartitions,
+} from './heartbeats.ts'
+import { type AssignedPartition, nameOf } from './partition-name.ts'
+
+/** How long the member may take to give up a partition. This is Kafka's default of `max.poll.interval.ms`. */
+const rebalanceTimeoutMs = 300_000
+
+/**
+ * A member of a consumer group of KIP-848. The coordinator assigns, and the member gives up only what moves. It is
+ * used like `GroupMember`: whenever `needsRejoin` is true, the reader commits and calls `join`.
+ */
+export class ConsumerMember {
+  readonly #client: ClusterClient
+  readonly #groupId: string
+  readonly #topics: readonly string[]
+  readonly #heartbeats: Heartbeats
+  /** Heartbeats report these as owned, so the coordinator gives them to no other member. */
+  #owned: readonly PlacedPartition[] = []
+  /** The assignment that `#owned` stands for. */
+  #taken: readonly TopicPartitions[] | null = null
+  #takenEpoch = -1
+
+  constructor(
+    client: ClusterClient,
+    groupId: string,
+    topics: readonly string[],
+    serverAssignor: string | null = null,
+  ) {
+    this.#client = client
+    this.#groupId = groupId
+    this.#topics = topics
+    this.#heartbeats = new Heartbeats(client, {
+      groupId,
+      api: apis.consumerGroupHeartbeat,
+      send: (coordinator, member) =>
+        coordinator.request(apis.consumerGroupHeartbeat, {
+          ...member,
+          instanceId: null,
+          rackId: null,
+          rebalanceTimeoutMs,
+          subscribedTopicNames: topics,
+          serverAssignor,
+          topicPartitions: byTopicId(this.#owned),
+        }),
+    })
+  }
+
+  get needsRejoin(): boolean {
+    return !this.#heartbeats.isMember || this.#taken !== this.#heartbeats.assignment
+  }
+
+  get memberId(): string {
+    return this.#heartbeats.memberId
+  }
+
+  /** The member epoch of the assignment that `join` has last returned. */
+  get generationId(): number {
+    return this.#takenEpoch
+  }
+
+  /** The epoch to commit with. It also grows with rebalances that leave this member's partitions as they are. */
+  get epoch(): number {
+    return this.#heartbeats.epoch
+  }
+
+  /** Takes the current assignment, and returns all of it. `onRevoked` is called before the coordinator is told. */
+  async join(
+    onRevoked: (partitions: readonly AssignedPartition[]) => void,
+  ): Promise<AssignedPartition[]> {
+    const heartbeats = this.#heartbeats
+    const own = (next: readonly PlacedPartition[]): void => {
+      const kept = new Set(next.map(keyOf))
+      const revoked = this.#owned.filter(each => !kept.has(keyOf(each)))
+      this.#owned = next
+      if (revoked.length > 0) onRevoked(revoked.map(byName))
+    }
+    if (heartbeats.isMember) await heartbeats.beat()
+    if (!heartbeats.isMember) {
+      own([])
+      // Kafka refuses a new member without topics.
+      if (this.#topics.length === 0) return []
+      await heartbeats.join()
+    }
+    const { assignment, epoch } = heartbeats
+    const { placed, isComplete } = await place(this.#client, this.#topics, assignment)
+    own(placed)
+    this.#taken = isComplete ? assignment : null
+    this.#takenEpoch = epoch
+    await heartbeats.beat()
+    return placed.map(byName)
+  }
+
+  /** Returns false while the group has more in store for the member, such as a partition that another one still holds. */
+  async isSettled(): Promise<boolean> {
+    const coordinator = await this.#client.coordinator(this.#groupId)
+    const { groups } = await coordinator.request(apis.consumerGroupDescribe, {
+      groupIds: [this.#groupId],
+      includeAuthorizedOperations: false,
+    })
+    const group = groups.find(({ errorCode }) => errorCode === errorCodes.NONE)
+    const self = group?.members.find(({ memberId }) => memberId === this.memberId)
+    if (self === undefined || self.memberEpoch !== group?.groupEpoch) return false
+    const owned = new Set(this.#owned.map(keyOf))
+    return self.targetAssignment.topicPartitions.every(({ topicId, partitions }) =>
+      partitions.every(partition => owned.has(keyOf({ topicId, partition }))),
+    )
+  }
+
+  /** Returns the committed offsets of partitions; those without one are missing. */
+  committed(partitions: readonly AssignedPartition[]): Promise<Map<string, number>> {
+    return fetchCommitted(this.#client, this.#groupId, partitions)
+  }
+
+  /** Commits nothing for partitions that the member has lost: their next owner reads those records again. */
+  async commit(
+    offsets: readonly (AssignedPartition & { readonly offset: number })[],
+  ): Promise<void> {
+    const heartbeats = this.#heartbeats
+    const owned = new Set(this.#owned.map(nameOf))
+    const own = offsets.filter(each => owned.has(nameOf(each)))
+    while (own.length > 0 && heartbeats.isMember) {
+      const member = { memberId: this.memberId, generationId: heartbeats.epoch }
+      try {
+        return await commitOffsets(this.#client, this.#groupId, own, member)
+      } catch (error) {
+        if (!(error instanceof RetriableError) || error.retriable) throw error
+        // A heartbeat tells whether the epoch was stale, or the member is out.
+        await heartbeats.beat()
+        if (heartbeats.epoch === member.generationId) throw error
+      }
+    }
+  }
+
+  leave(): Promise<void> {
+    return this.#heartbeats.leave()
+  }
+}
+
+const byName = ({ topic, partition }: PlacedPartition): AssignedPartition => ({ topic, partition })

@@ -1,0 +1,221 @@
+import { randomBytes } from 'node:crypto'
+import { randomUuid } from '@trimaran/common'
+import { type Api, errorCodes, errorInfo } from '@trimaran/protocol'
+import type { ClusterClient } from './cluster-client.ts'
+import type { KafkaConnection } from './connection.ts'
+import { ClientError, ConnectionError, RetriableError } from './errors.ts'
+import { outcomeText } from './outcome.ts'
+
+/** The partitions of one topic. The coordinator names topics by their ids. */
+export interface TopicPartitions {
+  readonly topicId: string
+  readonly partitions: readonly number[]
+}
+
+interface Answer {
+  readonly errorCode: number
+  readonly errorMessage: string | null
+  readonly memberEpoch: number
+  readonly heartbeatIntervalMs: number
+  readonly assignment: { readonly topicPartitions: readonly TopicPartitions[] } | null
+}
+
+export interface HeartbeatOptions {
+  readonly groupId: string
+  readonly api: Api
+  /** Sends a heartbeat with all its fields. The answer to such a one has the assignment, so a lost answer costs nothing. */
+  readonly send: (
+    coordinator: KafkaConnection,
+    member: { readonly groupId: string; readonly memberId: string; readonly memberEpoch: number },
+  ) => Promise<Answer>
+  readonly onAssignment?: () => void
+}
+
+const joinEpoch = 0
+const leaveEpoch = -1
+/**
+ * The pause after a heartbeat that has brought a change. It doubles up to the coordinator's interval: a member learns
+ * only by asking that a partition has become free, and one change is often followed by the next.
+ */
+const pauseMsMin = 20
+
+/** These errors mean that the coordinator has dropped the member, or its whole group. */
+const fencings: readonly number[] = [
+  errorCodes.UNKNOWN_MEMBER_ID,
+  errorCodes.FENCED_MEMBER_EPOCH,
+  errorCodes.GROUP_ID_NOT_FOUND,
+]
+
+/** Keeps a member in a consumer group (KIP-848) or a share group (KIP-932), and knows what is assigned to it. */
+export class Heartbeats {
+  readonly memberId: string = randomUuid({ bytes: randomBytes })
+  readonly #client: ClusterClient
+  readonly #options: HeartbeatOptions
+  #state: 'new' | 'outside' | 'member' | 'left' = 'new'
+  #epoch = joinEpoch
+  #assignment: readonly TopicPartitions[] = []
+  #pauseMs = pauseMsMin
+  #timer: NodeJS.Timeout | undefined
+  /** Heartbeats go one at a time, since each needs the epoch that the one before has brought. */
+  #last: Promise<void> = Promise.resolve()
+
+  constructor(client: ClusterClient, options: HeartbeatOptions) {
+    this.#client = client
+    this.#options = options
+  }
+
+  /** Returns false before `join`, and again once the coordinator has dropped or refused the member. */
+  get isMember(): boolean {
+    return this.#state === 'member'
+  }
+
+  get epoch(): number {
+    return this.#epoch
+  }
+
+  /** This stays the same object until the assignment changes. */
+  get assignment(): readonly TopicPartitions[] {
+    return this.#assignment
+  }
+
+  /** Joins the group, which the caller must do without partitions. Heartbeats then go on by themselves. */
+  join(): Promise<void> {
+    return this.#inTurn(() => this.#state !== 'left')
+  }
+
+  /** Sends a heartbeat now, unless the member is out of the group. */
+  beat(): Promise<void> {
+    return this.#inTurn(() => this.isMember)
+  }
+
+  /** A member that cannot reach its coordinator is dropped when its session ends, so that is no error. */
+  async leave(): Promise<void> {
+    const mayBeKnown = this.#state === 'member' || this.#state === 'outside'
+    this.#state = 'left'
+    clearTimeout(this.#timer)
+    if (!mayBeKnown) return
+    try {
+      await this.#client.retry(async () => this.#send(await this.#coordinator(), leaveEpoch))
+    } catch (error) {
+      if (![ConnectionError, ClientError, RetriableError].some(kind => error instanceof kind))
+        throw error
+    }
+  }
+
+  #inTurn(isDue: () => boolean): Promise<void> {
+    const attempt = async (): Promise<void> => {
+      if (!isDue()) return
+      const coordinator = await this.#coordinator()
+      if (!isDue()) return
+      if (this.#state === 'new') this.#state = 'outside'
+      const answer = await this.#send(coordinator, this.#epoch)
+      if (isDue()) this.#take(answer)
+    }
+    const done = this.#last.then(() => this.#client.retry(attempt))
+    this.#last = done.catch(() => {}).then(() => this.#beatLater())
+    return done
+  }
+
+  async #coordinator(): Promise<KafkaConnection> {
+    const { groupId, api } = this.#options
+    const coordinator = await this.#client.coordinator(groupId)
+    if (coordinator.versionOf(api) !== null) return coordinator
+    throw new ClientError(
+      `The coordinator of group ${groupId}, ${coordinator.host}:${coordinator.port}, does not speak ${api.name}.`,
+      { kind: 'unsupported' },
+    )
+  }
+
+  async #send(coordinator: KafkaConnection, memberEpoch: number): Promise<Answer> {
+    const { groupId, send } = this.#options
+    const answer = await send(coordinator, { groupId, memberId: this.memberId, memberEpoch })
+    if (errorInfo(answer.errorCode).retriable) throw new RetriableError(this.#textOf(answer), true)
+    return answer
+  }
+
+  #take(answer: Answer): void {
+    const { errorCode, memberEpoch, heartbeatIntervalMs } = answer
+    if (errorCode !== errorCodes.NONE) return this.#refused(answer)
+    const assignment = answer.assignment?.topicPartitions ?? this.#assignment
+    const isOther = signatureOf(assignment) !== signatureOf(this.#assignment)
+    const isChange = isOther || memberEpoch !== this.#epoch
+    this.#pauseMs = Math.min(heartbeatIntervalMs, isChange ? pauseMsMin : 2 * this.#pauseMs)
+    this.#epoch = memberEpoch
+    this.#state = 'member'
+    if (!isOther) return
+    this.#assignment = assignment
+    this.#options.onAssignment?.()
+  }
+
+  /** The member's next `join` either succeeds or throws the reason, also if nobody has waited for this heartbeat. */
+  #refused(answer: Answer): void {
+    const isFenced = this.isMember && fencings.includes(answer.errorCode)
+    this.#state = 'outside'
+    this.#epoch = joinEpoch
+    this.#assignment = []
+    if (isFenced) return
+    const isOff = answer.errorCode === errorCodes.UNSUPPORTED_VERSION
+    throw new ClientError(this.#textOf(answer), { kind: isOff ? 'unsupported' : 'refused' })
+  }
+
+  #textOf({ errorCode, errorMessage }: Answer): string {
+    const { groupId } = this.#options
+    return `Group ${groupId}: ${outcomeText(errorCode, errorMessage, { group: groupId })}`
+  }
+
+  #beatLater(): void {
+    clearTimeout(this.#timer)
+    if (!this.isMember || this.#client.isClosed) return
+    // After a failure the next heartbeat tries again, and a refusal shows in `isMember`.
+    this.#timer = setTimeout(() => void this.beat().catch(() => {}), this.#pauseMs).unref()
+  }
+}
+
+const signatureOf = (assignment: readonly TopicPartitions[]): string =>
+  assignment
+    .flatMap(({ topicId, partitions }) => partitions.map(partition => `${topicId} ${partition}`))
+    .sort()
+    .join()
+
+/** A partition with both names of its topic. */
+export interface PlacedPartition {
+  readonly topic: string
+  readonly topicId: string
+  readonly partition: number
+  /** The leader is −1 while there is none. */
+  readonly leaderId: number
+}
+
+/** Looks up names and leaders. The result is not complete if the broker that was asked lacks a partition as yet. */
+export async function place(
+  client: ClusterClient,
+  names: readonly string[],
+  assignment: readonly TopicPartitions[],
+): Promise<{ readonly placed: PlacedPartition[]; readonly isComplete: boolean }> {
+  if (assignment.length === 0) return { placed: [], isComplete: true }
+  const wanted = new Map(assignment.map(each => [each.topicId, new Set(each.partitions)]))
+  const { topics } = await client.metadata(names)
+  const placed = topics.flatMap(({ name, topicId, partitions }) =>
+    partitions
+      .filter(({ partitionIndex }) => wanted.get(topicId)?.has(partitionIndex))
+      .map(each => ({
+        topic: name ?? '',
+        topicId,
+        partition: each.partitionIndex,
+        leaderId: each.leaderId,
+      })),
+  )
+  const count = [...wanted.values()].reduce((sum, { size }) => sum + size, 0)
+  return { placed, isComplete: placed.length === count }
+}
+
+export const byTopicId = (
+  partitions: readonly Pick<PlacedPartition, 'topicId' | 'partition'>[],
+): TopicPartitions[] =>
+  [...Map.groupBy(partitions, each => each.topicId)].map(([topicId, group]) => ({
+    topicId,
+    partitions: group.map(each => each.partition),
+  }))
+
+export const keyOf = (each: Pick<PlacedPartition, 'topicId' | 'partition'>): string =>
+  `${each.topicId} ${each.partition}`

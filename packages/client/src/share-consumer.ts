@@ -1,0 +1,241 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { apis } from '@trimaran/protocol'
+import { type ClientOptions, ClusterClient } from './cluster-client.ts'
+import { ClientError, ConnectionError } from './errors.ts'
+import { Heartbeats, place, type PlacedPartition, type TopicPartitions } from './heartbeats.ts'
+import { nameOf } from './partition-name.ts'
+import {
+  type AcknowledgeFailure,
+  acknowledgeTypes,
+  type AcquiredRecord,
+  ShareSession,
+} from './share-session.ts'
+
+/** Says which queue a share consumer reads. Where a new group begins is its setting `share.auto.offset.reset`. */
+export interface ShareConsumerOptions extends ClientOptions {
+  readonly groupId: string
+  readonly topics: readonly string[]
+  /** The most records that one fetch from a leader locks. Without it, a fetch takes whole batches, up to about 500 records. */
+  readonly maxRecords?: number | undefined
+  /** How long a leader without records holds a fetch; 500 by default. Acknowledgements to it may wait that long. */
+  readonly maxWaitMs?: number | undefined
+}
+
+/**
+ * `accept`: the record is done. `release`: it is delivered again, up to the group's limit. `reject`: it is never
+ * delivered again. `renew`: its lock begins anew, since the work takes longer.
+ */
+export type AcknowledgeType = 'accept' | 'release' | 'reject' | 'renew'
+
+const defaultWaitMs = 500
+/** Heartbeats may wait behind a fetch, so it has to end well within a session and a request's time limit. */
+const limits = { maxRecords: 2 ** 31 - 1, maxWaitMs: 5000 }
+/** The pause after a fetch that has failed, and between two looks for a partition that has no leader. */
+const pauseMs = 50
+
+/**
+ * A member of a share group (KIP-932), which reads topics as a queue. Each record that `poll` returns is locked for
+ * this member until it is acknowledged, the lock runs out or the consumer closes. It has connections of its own,
+ * since a leader ties the locks to them.
+ */
+export class ShareConsumer {
+  readonly #client: ClusterClient
+  readonly #options: ShareConsumerOptions
+  readonly #heartbeats: Heartbeats
+  /** The sessions by their leaders. */
+  readonly #sessions = new Map<number, ShareSession>()
+  /** The sessions that the next `commit` has work for. One that has ended reports what it could not send. */
+  readonly #uncommitted = new Set<ShareSession>()
+  /** Acknowledgements under way, and the last failure of each partition that `commit` has not reported yet. */
+  readonly #sending = new Set<Promise<void>>()
+  readonly #failures = new Map<string, AcknowledgeFailure>()
+  readonly #origins = new WeakMap<AcquiredRecord, readonly [ShareSession, PlacedPartition]>()
+  /** Fetches by their leaders. They outlive a poll, so that a leader without records holds up no other. */
+  readonly #fetching = new Set<number>()
+  #wake: () => void = () => {}
+  #fetched: AcquiredRecord[] = []
+  #error: unknown = null
+  #partitions: readonly PlacedPartition[] = []
+  /** The assignment that `#partitions` stands for; null if they have to be looked up again. */
+  #placed: readonly TopicPartitions[] | null = null
+  #closing: Promise<AcknowledgeFailure[]> | null = null
+
+  constructor(options: ShareConsumerOptions) {
+    const { groupId, topics } = options
+    if (typeof groupId !== 'string' || groupId === '')
+      throw badOption('A share consumer needs a groupId.')
+    if (!Array.isArray(topics) || topics.length === 0)
+      throw badOption("A share consumer needs topics, as in topics: ['jobs'].")
+    for (const [name, max] of Object.entries(limits)) {
+      const value = options[name as keyof typeof limits] ?? 1
+      if (!Number.isInteger(value) || value < 1 || value > max)
+        throw badOption(`${name} is a whole number from 1 to ${max}, not ${value}.`)
+    }
+    this.#options = options
+    this.#client = new ClusterClient(options)
+    this.#heartbeats = new Heartbeats(this.#client, {
+      groupId,
+      api: apis.shareGroupHeartbeat,
+      send: (coordinator, member) =>
+        coordinator.request(apis.shareGroupHeartbeat, {
+          ...member,
+          rackId: null,
+          subscribedTopicNames: topics,
+        }),
+      onAssignment: () => this.#wake(),
+    })
+  }
+
+  get isClosed(): boolean {
+    return this.#closing !== null
+  }
+
+  /** Sends the acknowledgements, and resolves as soon as there are records; with none after `waitMs`, or once closed. */
+  async poll(waitMs: number = defaultWaitMs): Promise<AcquiredRecord[]> {
+    const untilMs = performance.now() + waitMs
+    try {
+      await this.#sendAll(false)
+      while (this.#fetched.length === 0 && !this.isClosed) {
+        await this.#startFetches()
+        await this.#nextNews(untilMs)
+        if (this.#error !== null) throw this.#error
+        if (performance.now() >= untilMs) break
+      }
+    } catch (error) {
+      this.#error = null
+      if (!this.isClosed) throw error
+    }
+    const records = this.#fetched
+    this.#fetched = []
+    return this.isClosed ? [] : records
+  }
+
+  /** Notes what has become of a record of `poll`. The next `commit`, `poll` or `close` tells its leader. */
+  acknowledge(record: AcquiredRecord, type: AcknowledgeType = 'accept'): void {
+    const origin = this.#origins.get(record)
+    if (origin === undefined)
+      throw badOption("acknowledge takes a record as this consumer's poll has returned it.")
+    if (!Object.hasOwn(acknowledgeTypes, type) || String(type) === 'gap')
+      throw badOption(
+        `A record is acknowledged with accept, release, reject or renew, not ${type}.`,
+      )
+    const [session, at] = origin
+    const { offset } = record
+    session.acknowledge(at, {
+      firstOffset: offset,
+      lastOffset: offset,
+      type: acknowledgeTypes[type],
+    })
+    this.#uncommitted.add(session)
+  }
+
+  /** Sends the acknowledgements. Resolves with the partitions where some have failed since the last `commit`. */
+  async commit(): Promise<AcknowledgeFailure[]> {
+    await this.#sendAll(false)
+    const failures = [...this.#failures.values()]
+    this.#failures.clear()
+    return failures
+  }
+
+  /** Commits, releases the records that are still locked, and leaves the group. Resolves as `commit` does. */
+  close(): Promise<AcknowledgeFailure[]> {
+    this.#closing ??= this.#close()
+    this.#wake()
+    return this.#closing
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close()
+  }
+
+  async #close(): Promise<AcknowledgeFailure[]> {
+    this.#client.leave()
+    try {
+      for (const session of this.#sessions.values()) this.#uncommitted.add(session)
+      await this.#sendAll(true)
+      await this.#heartbeats.leave()
+      return await this.commit()
+    } finally {
+      await this.#client.close()
+    }
+  }
+
+  async #sendAll(isLast: boolean): Promise<void> {
+    const started = [...this.#uncommitted].map(session => this.#send(session, isLast))
+    await Promise.all([...started, ...this.#sending])
+  }
+
+  async #send(session: ShareSession, isLast: boolean): Promise<void> {
+    this.#uncommitted.delete(session)
+    const sending = session.commit(isLast).then(failures => {
+      for (const failure of failures) this.#failures.set(nameOf(failure), failure)
+    })
+    this.#sending.add(sending)
+    await sending.finally(() => this.#sending.delete(sending))
+  }
+
+  async #startFetches(): Promise<void> {
+    const heartbeats = this.#heartbeats
+    if (!heartbeats.isMember) await heartbeats.join()
+    const { assignment } = heartbeats
+    if (this.#placed !== assignment) {
+      const { placed, isComplete } = await place(this.#client, this.#options.topics, assignment)
+      this.#partitions = placed.filter(({ leaderId }) => leaderId >= 0)
+      this.#placed = isComplete && this.#partitions.length === placed.length ? assignment : null
+    }
+    for (const [leaderId, partitions] of Map.groupBy(this.#partitions, each => each.leaderId)) {
+      if (this.#fetching.has(leaderId) || this.#fetched.length > 0) continue
+      this.#fetching.add(leaderId)
+      void this.#fetch(leaderId, partitions)
+        .catch(error => (this.#error = error))
+        .finally(() => {
+          this.#fetching.delete(leaderId)
+          this.#wake()
+        })
+    }
+  }
+
+  /** Waits until a fetch ends or the assignment changes. */
+  async #nextNews(untilMs: number): Promise<void> {
+    if (this.#fetched.length > 0 || this.#error !== null || this.isClosed) return
+    const isPlaced = this.#placed === this.#heartbeats.assignment
+    const waitMs = Math.min(isPlaced ? defaultWaitMs : pauseMs, untilMs - performance.now())
+    const { promise, resolve } = Promise.withResolvers<void>()
+    const timer = setTimeout(resolve, Math.max(0, waitMs))
+    this.#wake = resolve
+    await promise
+    clearTimeout(timer)
+  }
+
+  async #fetch(leaderId: number, partitions: readonly PlacedPartition[]): Promise<void> {
+    try {
+      const session = await this.#sessionWith(leaderId)
+      // The gaps of the last answer may be all that it had, and they hold the group's start offset back.
+      await this.#send(session, false)
+      if (this.isClosed) return
+      const { maxWaitMs = defaultWaitMs, maxRecords } = this.#options
+      const fetched = await session.fetch(partitions, maxWaitMs, maxRecords)
+      for (const [at, records] of fetched.acquired) {
+        for (const record of records) this.#origins.set(record, [session, at])
+        this.#fetched = this.#fetched.concat(records)
+      }
+      if (!fetched.isStale) return
+    } catch (error) {
+      if (!(error instanceof ConnectionError)) throw error
+      this.#client.doubt(leaderId)
+    }
+    await sleep(pauseMs)
+    this.#placed = null
+  }
+
+  async #sessionWith(leaderId: number): Promise<ShareSession> {
+    const known = this.#sessions.get(leaderId)
+    if (known?.isOpen === true) return known
+    const member = { groupId: this.#options.groupId, memberId: this.#heartbeats.memberId }
+    const session = new ShareSession(await this.#client.broker(leaderId), member)
+    this.#sessions.set(leaderId, session)
+    return session
+  }
+}
+
+const badOption = (text: string): ClientError => new ClientError(text, { kind: 'badOption' })

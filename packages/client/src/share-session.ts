@@ -1,0 +1,246 @@
+import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
+import type { KafkaConnection } from './connection.ts'
+import { ClientError, ConnectionError } from './errors.ts'
+import { fetchedRecords } from './fetched-records.ts'
+import { byTopicId, keyOf, type PlacedPartition } from './heartbeats.ts'
+import { outcomeText } from './outcome.ts'
+import { nameOf } from './partition-name.ts'
+import type { ConsumedRecord } from './reader.ts'
+
+/** A record that is locked for one member of a share group. */
+export interface AcquiredRecord extends ConsumedRecord {
+  /** This is 1 at the first delivery. */
+  readonly deliveryCount: number
+  /** When the record was asked for, by `performance.now()`. Its lock began no earlier. */
+  readonly requestedAtMs: number
+  /** How long a lock lasts: the group's `share.record.lock.duration.ms`. */
+  readonly lockMs: number
+}
+
+/** The numbers are those of the wire. A gap is an acquired offset without a record. */
+export const acknowledgeTypes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
+
+interface Range {
+  readonly firstOffset: number
+  readonly lastOffset: number
+}
+
+export interface Acknowledgement extends Range {
+  readonly type: number
+}
+
+/** Acknowledgements of one partition that were refused, or not answered. Their records may be delivered again. */
+export interface AcknowledgeFailure {
+  readonly topic: string
+  readonly partition: number
+  readonly reason: string
+}
+
+interface Member {
+  readonly groupId: string
+  readonly memberId: string
+}
+
+const lastEpoch = -1
+const epochMax = 2 ** 31 - 1
+const maxBytes = 8 * 1024 * 1024
+/** Kafka's default of `max.poll.records`. */
+const defaultMaxRecords = 500
+
+/** A member's share session with one leader. It ends with its connection, and the leader then releases its locks. */
+export class ShareSession {
+  readonly #connection: KafkaConnection
+  readonly #member: Member
+  #epoch = 0
+  #isFetching = false
+  #partitions: readonly PlacedPartition[] = []
+  /** Acknowledgements that wait for `commit`, by partition and first offset. */
+  #waiting = new Map<string, { at: PlacedPartition; ranges: Map<number, Acknowledgement> }>()
+  /** Requests go one at a time, since each has the next epoch. */
+  #last: Promise<unknown> = Promise.resolve()
+
+  constructor(connection: KafkaConnection, member: Member) {
+    this.#connection = connection
+    this.#member = member
+  }
+
+  get isOpen(): boolean {
+    return this.#connection.isOpen
+  }
+
+  /**
+   * Acquires records, each with its partition. `isStale` says that a partition has another leader, or none.
+   * @throws ConnectionError if the session has ended
+   */
+  async fetch(
+    partitions: readonly PlacedPartition[],
+    maxWaitMs: number,
+    maxRecords: number | undefined,
+  ): Promise<{ acquired: Map<PlacedPartition, AcquiredRecord[]>; isStale: boolean }> {
+    const wanted = new Map(partitions.map(each => [keyOf(each), each]))
+    const forgotten = this.#partitions.filter(each => !wanted.has(keyOf(each)))
+    this.#partitions = partitions
+    this.#isFetching = true
+    const requestedAtMs = performance.now()
+    const { responses, acquisitionLockTimeoutMs: lockMs } = await this.#inTurn(shareSessionEpoch =>
+      this.#connection.request(apis.shareFetch, {
+        ...this.#member,
+        shareSessionEpoch,
+        maxWaitMs,
+        minBytes: 1,
+        maxBytes,
+        maxRecords: maxRecords ?? defaultMaxRecords,
+        batchSize: maxRecords ?? defaultMaxRecords,
+        shareAcquireMode: maxRecords === undefined ? 0 : 1,
+        topics: byTopicId(partitions).map(each => ({
+          topicId: each.topicId,
+          partitions: each.partitions.map(partitionIndex => ({
+            partitionIndex,
+            acknowledgementBatches: [],
+          })),
+        })),
+        forgottenTopicsData: byTopicId(forgotten),
+      }),
+    )
+    this.#isFetching = false
+    const fetched = { acquired: new Map<PlacedPartition, AcquiredRecord[]>(), isStale: false }
+    for (const { topicId, partitions: answers } of responses) {
+      for (const { partitionIndex, errorCode, errorMessage, ...data } of answers) {
+        const at = wanted.get(keyOf({ topicId, partition: partitionIndex }))
+        if (at === undefined) continue
+        if (errorCode !== errorCodes.NONE && !mayPass(errorCode))
+          throw new ClientError(`${nameOf(at)}: ${outcomeText(errorCode, errorMessage, at)}`)
+        fetched.isStale ||= errorCode !== errorCodes.NONE
+        if (data.records === null || data.acquiredRecords.length === 0) continue
+        const sent = fetchedRecords(data.records, 0, null).records
+        const { records, gaps } = acquiredOf(sent, data.acquiredRecords)
+        for (const gap of gaps) this.acknowledge(at, { ...gap, type: acknowledgeTypes.gap })
+        const { topic, partition } = at
+        fetched.acquired.set(
+          at,
+          records.map(record => ({ ...record, topic, partition, requestedAtMs, lockMs })),
+        )
+      }
+    }
+    return fetched
+  }
+
+  acknowledge(at: PlacedPartition, acknowledgement: Acknowledgement): void {
+    const waiting = this.#waiting.get(keyOf(at)) ?? { at, ranges: new Map() }
+    waiting.ranges.set(acknowledgement.firstOffset, acknowledgement)
+    this.#waiting.set(keyOf(at), waiting)
+  }
+
+  /** Sends the acknowledgements that wait. The last request of a session also releases what is still locked. */
+  async commit(isLast = false): Promise<AcknowledgeFailure[]> {
+    const waiting = [...this.#waiting.values()]
+    this.#waiting = new Map()
+    // A last request would wait behind the fetch. The end of the connection releases as much.
+    if (waiting.length === 0 && isLast && this.#isFetching) this.#connection.close()
+    if (waiting.length === 0 && !(isLast && this.isOpen)) return []
+    const topics = [...Map.groupBy(waiting, ({ at }) => at.topicId)].map(([topicId, group]) => ({
+      topicId,
+      partitions: group.map(({ at, ranges }) => ({
+        partitionIndex: at.partition,
+        acknowledgementBatches: batchesOf(ranges.values()),
+      })),
+    }))
+    const isRenewAck = waiting.some(({ ranges }) =>
+      [...ranges.values()].some(({ type }) => type === acknowledgeTypes.renew),
+    )
+    const failure = (
+      { topic, partition }: PlacedPartition,
+      reason: string,
+    ): AcknowledgeFailure => ({
+      topic,
+      partition,
+      reason,
+    })
+    try {
+      const { responses } = await this.#inTurn(epoch =>
+        this.#connection.request(apis.shareAcknowledge, {
+          ...this.#member,
+          shareSessionEpoch: isLast ? lastEpoch : epoch,
+          isRenewAck,
+          topics,
+        }),
+      )
+      return waiting.flatMap(({ at }) => {
+        const answer = responses
+          .find(({ topicId }) => topicId === at.topicId)
+          ?.partitions.find(({ partitionIndex }) => partitionIndex === at.partition)
+        if (answer === undefined) return failure(at, 'the answer leaves the partition out')
+        const { errorCode, errorMessage } = answer
+        return errorCode === errorCodes.NONE
+          ? []
+          : failure(at, outcomeText(errorCode, errorMessage, at))
+      })
+    } catch (error) {
+      if (!(error instanceof ConnectionError) && !(error instanceof ClientError)) throw error
+      return waiting.map(({ at }) => failure(at, error.message))
+    }
+  }
+
+  /** After a request without a good answer the epoch is in doubt. Closing the connection frees the locks at once. */
+  #inTurn<Answer extends { readonly errorCode: number; readonly errorMessage: string | null }>(
+    request: (epoch: number) => Promise<Answer>,
+  ): Promise<Answer> {
+    const done = this.#last.then(async () => {
+      const answer = await request(this.#epoch)
+      this.#epoch = (this.#epoch % epochMax) + 1
+      const { errorCode, errorMessage } = answer
+      if (errorCode === errorCodes.NONE) return answer
+      const text = outcomeText(errorCode, errorMessage, { group: this.#member.groupId })
+      throw mayPass(errorCode) ? new ConnectionError(text) : new ClientError(text)
+    })
+    this.#last = done.catch(() => this.#connection.close())
+    return done
+  }
+}
+
+/** Besides what Kafka calls retriable, a fetch meets these errors while leaders move or topics are made anew. */
+const passingErrors: readonly number[] = [
+  errorCodes.UNKNOWN_TOPIC_ID,
+  errorCodes.UNKNOWN_SERVER_ERROR,
+  errorCodes.FENCED_STATE_EPOCH,
+]
+
+const mayPass = (errorCode: number): boolean =>
+  errorInfo(errorCode).retriable || passingErrors.includes(errorCode)
+
+/** A leader sends whole batches. Returns those of their records that are acquired, and the acquired offsets without one. */
+export function acquiredOf<Sent extends { readonly offset: number }>(
+  sent: readonly Sent[],
+  ranges: readonly (Range & { readonly deliveryCount: number })[],
+): { records: (Sent & { readonly deliveryCount: number })[]; gaps: Range[] } {
+  const records: (Sent & { readonly deliveryCount: number })[] = []
+  const gaps: Range[] = []
+  let at = 0
+  for (const { firstOffset, lastOffset, deliveryCount } of ranges.toSorted(byFirstOffset)) {
+    let next = firstOffset
+    for (let record; (record = sent[at]) !== undefined && record.offset <= lastOffset; at++) {
+      if (record.offset < next) continue
+      if (record.offset > next) gaps.push({ firstOffset: next, lastOffset: record.offset - 1 })
+      records.push({ ...record, deliveryCount })
+      next = record.offset + 1
+    }
+    if (next <= lastOffset) gaps.push({ firstOffset: next, lastOffset })
+  }
+  return { records, gaps }
+}
+
+/** Returns ascending batches, in which neighbours of one type are joined. */
+export function batchesOf(
+  acknowledgements: Iterable<Acknowledgement>,
+): (Range & { readonly acknowledgeTypes: readonly number[] })[] {
+  const batches: { firstOffset: number; lastOffset: number; acknowledgeTypes: number[] }[] = []
+  for (const { firstOffset, lastOffset, type } of [...acknowledgements].sort(byFirstOffset)) {
+    const last = batches.at(-1)
+    if (last?.lastOffset === firstOffset - 1 && last.acknowledgeTypes[0] === type)
+      last.lastOffset = lastOffset
+    else batches.push({ firstOffset, lastOffset, acknowledgeTypes: [type] })
+  }
+  return batches
+}
+
+const byFirstOffset = (a: Range, b: Range): number => a.firstOffset - b.firstOffset
