@@ -171,7 +171,7 @@ test('replicas that are the same have no lag, and one partition is read without 
   expect((await script('kafka-simple-consumer-shell', ...shell)).stdout).toBe(
     'next offset = 1\n7.0\nnext offset = 2\n7.1\n',
   )
-  expect(await script('kafka-console-share-consumer', '--topic', 'load')).toMatchObject({
+  expect(await script('kafka-share-consumer-perf-test', '--topic', 'load')).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('not supported'),
   })

@@ -2,6 +2,9 @@ import {
   PartitionReader,
   earliest,
   latest,
+  partitionName,
+  ShareConsumer,
+  type AcquiredRecord,
   type ClusterClient,
   type ConsumedRecord,
   type Position,
@@ -22,6 +25,7 @@ import { chosenPartitions } from './chosen-partitions.ts'
 interface ConsumeOptions extends ClientVerbOptions, StartOptions, EncodingOptions {
   readonly follow?: boolean
   readonly group?: string
+  readonly groupProtocol: 'classic' | 'consumer' | 'share'
   readonly partition?: number
   readonly maxMessages?: number
   readonly exitAtEnd?: boolean
@@ -31,6 +35,8 @@ interface ConsumeOptions extends ClientVerbOptions, StartOptions, EncodingOption
 }
 
 const commitIntervalMs = 1000
+/** With --max-messages below this, a member of a share group locks no more records than that at a time. */
+const fewRecordsMax = 500
 
 export async function consume(
   named: readonly string[],
@@ -52,7 +58,9 @@ export async function consume(
     const source =
       options.group === undefined
         ? await stop.orDone(assignedSource(client, topics, options, start))
-        : groupSource(client, topics, options, options.group)
+        : options.groupProtocol === 'share'
+          ? await stop.orDone(queueSource(client, topics, options, options.group))
+          : groupSource(client, topics, options, options.group)
     if (source === 'stopped') return
     let printed = 0
     let lastRecordMs = performance.now()
@@ -66,7 +74,7 @@ export async function consume(
           lastRecordMs = performance.now()
           if (++printed === options.maxMessages) return
         }
-        if (endsByItself && source.isAtEnd()) return
+        if (endsByItself && (await source.isAtEnd())) return
         if (options.timeoutMs !== undefined && performance.now() - lastRecordMs > options.timeoutMs)
           return
       }
@@ -91,12 +99,27 @@ function checkOptions(topics: readonly string[], options: ConsumeOptions, comman
       'A group goes on at its committed offsets. Leave out --group, or move them with: trimaran groups reset',
     )
   }
+  if (group !== undefined && options.groupProtocol === 'share')
+    checkQueueOptions(options, group, command)
+}
+
+function checkQueueOptions(options: ConsumeOptions, group: string, command: Command): void {
+  const ofGroup = (option: string, setting: string): UsageError =>
+    new UsageError(
+      `A share group has a setting in the place of ${option}: trimaran groups config ${group} --set ${setting}`,
+    )
+  if (options.fromBeginning === true)
+    throw ofGroup('--from-beginning', 'share.auto.offset.reset=earliest')
+  if (command.getOptionValueSource('isolation') === 'cli')
+    throw ofGroup('--isolation', `share.isolation.level=${options.isolation}`)
+  if (options.exitAtEnd === true)
+    throw new UsageError('A member of a share group is not told of the end; use --timeout-ms.')
 }
 
 interface Source {
   poll(): Promise<readonly ConsumedRecord[]>
   printed(record: ConsumedRecord): void
-  isAtEnd(): boolean
+  isAtEnd(): boolean | Promise<boolean>
   close(): Promise<void>
 }
 
@@ -156,13 +179,39 @@ function groupSource(
     groupId,
     readCommitted: options.isolation === 'read_committed',
     startAt: options.fromBeginning === true ? earliest : latest,
+    member: { protocol: options.groupProtocol === 'consumer' ? 'consumer' : 'classic' },
     autoCommitMs: commitIntervalMs,
     onGone: printGone,
   })
   return {
     poll: () => subscription.poll(),
     printed: record => subscription.done(record),
-    isAtEnd: () => subscription.isAtEnd,
+    isAtEnd: () => subscription.hasReadItsShare(),
     close: () => subscription.close(),
+  }
+}
+
+/** Reads as a member of a share group. What was printed is accepted, and the rest is released at the end. */
+async function queueSource(
+  client: ClusterClient,
+  topics: readonly string[],
+  { bootstrapServer: bootstrapServers, security, maxMessages = Infinity }: ConsumeOptions,
+  groupId: string,
+): Promise<Source> {
+  await Promise.all(topics.map(topic => client.topic(topic)))
+  const maxRecords = maxMessages < fewRecordsMax ? maxMessages : undefined
+  const consumer = new ShareConsumer({ bootstrapServers, security, groupId, topics, maxRecords })
+  const warnOf = (failures: Awaited<ReturnType<ShareConsumer['commit']>>): void => {
+    for (const { topic, partition, reason } of failures)
+      printNotice(`${partitionName(topic, partition)}: printed records may come again. ${reason}`)
+  }
+  return {
+    poll: async () => {
+      warnOf(await consumer.commit())
+      return consumer.poll()
+    },
+    printed: record => consumer.acknowledge(record as AcquiredRecord),
+    isAtEnd: () => false,
+    close: async () => warnOf(await consumer.close()),
   }
 }

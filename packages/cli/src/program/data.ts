@@ -49,6 +49,10 @@ export const consume = verb('consume', {
     '--tail <count>': wholeNumber('print so many of the newest records, and stop', 1),
     '--follow': 'with --tail: go on with new records',
     '-g, --group <group>': 'read as a member of a consumer group, and commit what was printed',
+    '--group-protocol <protocol>': oneOf(
+      ['classic', 'consumer', 'share'],
+      'consumer is that of KIP-848; share reads as a queue, and accepts what was printed',
+    ),
     '-p, --partition <number>': wholeNumber('read only this partition', 0),
     '-n, --max-messages <count>': wholeNumber('stop after so many', 1),
     '-e, --exit-at-end': 'stop at the end of every partition',
@@ -69,8 +73,9 @@ export const consume = verb('consume', {
     ),
     ...bootstrapOption,
   },
-  noEffect: ({ offset, tail }) => ({
+  noEffect: ({ offset, tail, group }) => ({
     fromBeginning: offset !== undefined && 'beside --offset',
+    groupProtocol: group === undefined && 'without --group',
     follow: tail === undefined && 'without --tail',
   }),
   examples: [
@@ -78,6 +83,7 @@ export const consume = verb('consume', {
     'trimaran consume orders --tail 5 -f json',
     "trimaran consume orders --since 15m -e -f '%k %h %v\\n' --value-encoding hex",
     'trimaran consume orders --group billing --isolation read_committed',
+    'trimaran consume jobs --group workers --group-protocol share',
     "trimaran consume orders --partition 2 --offset 1000 -n 10 --format '%p %o %v\\n'",
   ],
   load: async () => (await import('../commands/consume.ts')).consume,

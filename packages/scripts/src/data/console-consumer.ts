@@ -1,10 +1,11 @@
-import { ClusterClient } from '@trimaran/client'
+import { ClusterClient, type ConsumedRecord } from '@trimaran/client'
 import { clusterFor, clusterOptions, untilReached } from '../cluster.ts'
-import { flag, many, noEffect, one, type ScriptOptions } from '../options.ts'
+import { flag, many, noEffect, one, type OptionTable, type ScriptOptions } from '../options.ts'
 import type { Script, ScriptContext } from '../script.ts'
-import { recordSource, type RecordSource } from './consumer-source.ts'
+import { recordSource } from './consumer-source.ts'
 import { formatterFor } from './formatters.ts'
 import { logLine } from './log.ts'
+import type { Formatter } from './message-formatter.ts'
 import { pollPatiently } from './patience.ts'
 import { RecordPrinter } from './record-printer.ts'
 import { settingsOf } from './settings.ts'
@@ -15,6 +16,15 @@ const files = ['consumer.config', 'command-config'] as const
 const lines = ['consumer-property', 'command-property'] as const
 /** Brokers hold a fetch back for this long while there are no new records. */
 const fetchWaitMs = 500
+
+export const formatterOptions: OptionTable = {
+  formatter: one('What prints the records: the name of one of the classes of Kafka.'),
+  'formatter-property': many('A setting of the formatter: print.key=true, key.separator=: …'),
+  property: many('What --formatter-property was called until 4.x.'),
+  'formatter-config': one('A properties file for the formatter.'),
+  'key-deserializer': one('How keys are read: the name of one of the classes of Kafka.'),
+  'value-deserializer': one('How values are read.'),
+}
 
 /** kafka-console-consumer.sh prints the records of topics. */
 export const consoleConsumer: Script = {
@@ -33,12 +43,7 @@ export const consoleConsumer: Script = {
     'timeout-ms': one('End when nothing has come for so long.'),
     'isolation-level': one('read_committed leaves out what transactions have not committed.'),
     'skip-message-on-error': flag('Go on after a record that cannot be printed.'),
-    formatter: one('What prints the records: the name of one of the classes of Kafka.'),
-    'formatter-property': many('A setting of the formatter: print.key=true, key.separator=: …'),
-    property: many('What --formatter-property was called until 4.x.'),
-    'formatter-config': one('A properties file for the formatter.'),
-    'key-deserializer': one('How keys are read: the name of one of the classes of Kafka.'),
-    'value-deserializer': one('How values are read.'),
+    ...formatterOptions,
     'consumer-property': many('A setting of the consumer: auto.offset.reset=earliest …'),
     'command-property': many('The same.'),
     'consumer.config': one('A properties file for the consumer.'),
@@ -50,10 +55,7 @@ export const consoleConsumer: Script = {
   },
   run: async (options, context) => {
     const settings = settingsOf(options, { files, lines })
-    const format = await formatterFor(
-      options.one('formatter') ?? 'DefaultMessageFormatter',
-      formatterSettings(options),
-    )
+    const format = await formatterOf(options)
     const printer = new RecordPrinter(format, options.has('skip-message-on-error'))
     const stop = stopSignal()
     await consume({ options, context, settings, printer, stop })
@@ -61,7 +63,7 @@ export const consoleConsumer: Script = {
   },
 }
 
-function formatterSettings(options: ScriptOptions): ReadonlyMap<string, string> {
+export function formatterOf(options: ScriptOptions): Promise<Formatter> {
   const typed = settingsOf(options, {
     files: ['formatter-config'],
     lines: ['property', 'formatter-property'],
@@ -71,7 +73,7 @@ function formatterSettings(options: ScriptOptions): ReadonlyMap<string, string> 
     if (className !== undefined && !typed.has(`${name}.deserializer`))
       typed.set(`${name}.deserializer`, className)
   }
-  return typed
+  return formatterFor(options.one('formatter') ?? 'DefaultMessageFormatter', typed)
 }
 
 interface Work {
@@ -93,18 +95,26 @@ async function consume({ options, context, settings, printer, stop }: Work): Pro
   try {
     if ((await stop.orDone(untilReached(client, timeoutMs))) === 'stopped') return
     const limits = { messages: options.limit('max-messages'), timeoutMs }
-    await printAll(source, printer, stop, limits)
+    const print = (records: readonly ConsumedRecord[]): Promise<void> =>
+      printer.print(records, record => source.done(record))
+    await printAll({ poll: waitMs => source.poll(waitMs), print }, stop, limits)
   } finally {
     await source.close().catch(error => logLine('ERROR', messageOf(error)))
     await client.close()
-    process.stderr.write(`Processed a total of ${printer.count} messages\n`)
-    if (options.has('enable-systest-events')) process.stdout.write('shutdown_complete\n')
+    printSummary(options, printer.count)
   }
 }
 
-async function printAll(
-  source: RecordSource,
-  printer: RecordPrinter,
+export function printSummary(options: ScriptOptions, count: number): void {
+  process.stderr.write(`Processed a total of ${count} messages\n`)
+  if (options.has('enable-systest-events')) process.stdout.write('shutdown_complete\n')
+}
+
+export async function printAll<Polled>(
+  source: {
+    readonly poll: (waitMs: number) => Promise<readonly Polled[]>
+    readonly print: (records: readonly Polled[]) => Promise<void>
+  },
   stop: StopSignal,
   limits: { readonly messages: number; readonly timeoutMs: number },
 ): Promise<void> {
@@ -112,13 +122,13 @@ async function printAll(
   let lastMs: number | null = null
   // With 0, records that are there come at once, also while other partitions have none.
   let waitMs = 0
-  while (printer.count < limits.messages) {
+  for (let left = limits.messages; left > 0;) {
     const polled = await pollPatiently(() => source.poll(waitMs), stop)
     if (polled === 'stopped') return
     lastMs ??= performance.now()
     if (polled.length > 0) {
-      const wanted = polled.slice(0, limits.messages - printer.count)
-      await printer.print(wanted, record => source.done(record))
+      await source.print(polled.slice(0, left))
+      left -= polled.length
       lastMs = performance.now()
     } else if (performance.now() - lastMs >= limits.timeoutMs) {
       logLine('ERROR', 'Error processing message, terminating consumer process: ')

@@ -1,6 +1,6 @@
-import { earliest, latest, type MemberTerms } from '@trimaran/client'
+import { earliest, latest } from '@trimaran/client'
 import type { AssignorName } from '@trimaran/client/assignors'
-import type { StartAt } from '@trimaran/client/subscription'
+import type { GroupTerms, StartAt } from '@trimaran/client/subscription'
 import { UsageError } from '@trimaran/common/tool'
 import { durationMs } from '../admin/moments.ts'
 import { logLine } from './log.ts'
@@ -10,6 +10,7 @@ import { wholeSetting } from './settings.ts'
 export const groupSettings = [
   'auto.offset.reset',
   'group.protocol',
+  'group.remote.assignor',
   'isolation.level',
   'partition.assignment.strategy',
   'session.timeout.ms',
@@ -43,15 +44,25 @@ function assignorOf(className: string): AssignorName {
   )
 }
 
-export function memberTermsOf(settings: ReadonlyMap<string, string>): MemberTerms {
-  const protocol = settings.get('group.protocol') ?? 'classic'
-  const name = protocol.trim().toLowerCase()
-  if (name === 'consumer')
-    logLine('WARN', 'group.protocol=consumer is not supported here; the member is a classic one.')
-  else if (name !== 'classic')
-    throw new UsageError(`group.protocol is classic or consumer, not "${protocol}".`)
+/** Each protocol leaves the settings of the other one aside. */
+const foreignSettings = {
+  classic: ['group.remote.assignor'],
+  consumer: ['partition.assignment.strategy', 'session.timeout.ms'],
+}
+
+export function memberTermsOf(settings: ReadonlyMap<string, string>): GroupTerms {
+  const typed = settings.get('group.protocol') ?? 'classic'
+  const protocol = typed.trim().toLowerCase()
+  if (protocol !== 'classic' && protocol !== 'consumer')
+    throw new UsageError(`group.protocol is classic or consumer, not "${typed}".`)
+  const foreign = foreignSettings[protocol].filter(name => settings.has(name))
+  if (foreign.length > 0)
+    logLine('WARN', `Without effect with group.protocol=${protocol}: ${foreign.join(', ')}.`)
   return {
+    protocol,
     assignors: settings.get('partition.assignment.strategy')?.split(',').map(assignorOf),
     sessionTimeoutMs: wholeSetting(settings, 'session.timeout.ms'),
+    remoteAssignor: settings.get('group.remote.assignor')?.trim(),
+    onUnsupported: reason => logLine('WARN', `${reason} The member is a classic one.`),
   }
 }

@@ -77,7 +77,9 @@ export function recordSource(
   })
   return groupId !== null
     ? subscription
-    : withShownGroup(subscription, clientOptions, other => topicsOf(other, options, settings)())
+    : withShownGroup(subscription, clientOptions, member, other =>
+        topicsOf(other, options, settings)(),
+      )
 }
 
 export function printGone({ topic, partition, nextOffset }: Readonly<Position>, to: number): void {
@@ -106,7 +108,7 @@ function topicsOf(
 }
 
 /** Returns null if the consumer reads without a group. */
-function groupOf(options: ScriptOptions, settings: Settings): string | null {
+export function groupOf(options: ScriptOptions, settings: Settings): string | null {
   const typed = options.one('group')
   const configured = settings.get('group.id')
   if (typed !== undefined && configured !== undefined && typed !== configured) {

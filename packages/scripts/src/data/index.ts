@@ -1,11 +1,12 @@
 import type { ScriptLoaders } from '../script.ts'
 
-const share = async () => (await import('./share-consumer.ts')).shareConsumer
+const share = async () => (await import('./share-test-tools.ts')).shareTestTool
 
 export const dataScripts: ScriptLoaders = {
   'kafka-console-consumer': async () => (await import('./console-consumer.ts')).consoleConsumer,
   'kafka-console-producer': async () => (await import('./console-producer.ts')).consoleProducer,
-  'kafka-console-share-consumer': share,
+  'kafka-console-share-consumer': async () =>
+    (await import('./console-share-consumer.ts')).consoleShareConsumer,
   'kafka-consumer-perf-test': async () =>
     (await import('./consumer-perf-test.ts')).consumerPerfTest,
   'kafka-e2e-latency': async () => (await import('./e2e-latency.ts')).e2eLatency,

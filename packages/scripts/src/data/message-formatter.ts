@@ -3,8 +3,11 @@ import { deserializerOf, type Deserializer } from './deserializers.ts'
 import { logLine } from './log.ts'
 import { isOn, warnOfOthers } from './settings.ts'
 
+/** Only the records of a share group have a delivery count. */
+type PrintedRecord = ConsumedRecord & { readonly deliveryCount?: number }
+
 /** Returns what is printed for a record; empty if nothing is. */
-export type Formatter = (record: ConsumedRecord) => Uint8Array
+export type Formatter = (record: PrintedRecord) => Uint8Array
 
 export const timestampText = ({ timestampType, timestampMs }: ConsumedRecord): string =>
   timestampMs < 0
@@ -52,11 +55,14 @@ export function messageFormatter(settings: ReadonlyMap<string, string>): Formatt
           Buffer.from(`${key}:`),
           headerBytes(value),
         ])
-  const parts: readonly (readonly [string, (record: ConsumedRecord) => Uint8Array[]])[] = [
+  const parts: readonly (readonly [string, (record: PrintedRecord) => Uint8Array[]])[] = [
     ['print.timestamp', record => [Buffer.from(timestampText(record))]],
     ['print.partition', ({ partition }) => [Buffer.from(`Partition:${partition}`)]],
     ['print.offset', ({ offset }) => [Buffer.from(`Offset:${offset}`)]],
-    ['print.delivery', () => [Buffer.from('Delivery:NOT_PRESENT')]],
+    [
+      'print.delivery',
+      ({ deliveryCount }) => [Buffer.from(`Delivery:${deliveryCount ?? 'NOT_PRESENT'}`)],
+    ],
     [
       'print.epoch',
       ({ leaderEpoch }) => [Buffer.from(`Epoch:${leaderEpoch < 0 ? 'NOT_PRESENT' : leaderEpoch}`)],

@@ -5,6 +5,8 @@ import {
   type ClientOptions,
   type TopicMetadata,
 } from '@trimaran/client'
+import { ConsumerMember } from '@trimaran/client/consumer-member'
+import type { GroupTerms } from '@trimaran/client/subscription'
 import type { RecordSource } from './consumer-source.ts'
 
 /** Nobody looks for the group of a consumer that ends sooner than this. */
@@ -20,17 +22,21 @@ const farewellMs = 500
 export function withShownGroup(
   source: RecordSource,
   options: ClientOptions,
+  { protocol, remoteAssignor }: GroupTerms,
   findTopics: (client: ClusterClient) => Promise<readonly TopicMetadata[]>,
 ): RecordSource {
   const client = new ClusterClient(options)
-  let member: GroupMember | null = null
+  let member: GroupMember | ConsumerMember | null = null
   let joining: Promise<unknown> | null = null
   const join = async (): Promise<void> => {
     const topics = (await findTopics(client)).map(({ name }) => name ?? '')
     if (topics.length === 0) return
     const groupId = `console-consumer-${Math.floor(Math.random() * 100_000)}`
-    member ??= new GroupMember(client, groupId, topics)
-    await member.join()
+    member ??=
+      protocol === 'consumer'
+        ? new ConsumerMember(client, groupId, topics, remoteAssignor)
+        : new GroupMember(client, groupId, topics)
+    await member.join(() => {})
   }
   const timer = setInterval(() => {
     if (joining !== null || member?.needsRejoin === false) return

@@ -21,6 +21,7 @@ const autoCommitMs = 5000
 const settingOptions = {
   'reset-policy': 'auto.offset.reset',
   'group-protocol': 'group.protocol',
+  'group-remote-assignor': 'group.remote.assignor',
   'session-timeout': 'session.timeout.ms',
   'assignment-strategy': 'partition.assignment.strategy',
 }
@@ -41,8 +42,8 @@ export const verifiableConsumer: Script = {
     ),
     'consumer.config': one('A properties file for the consumer.'),
     'group-instance-id': noEffect(one('The member is a dynamic one.')),
-    'group-protocol': one('classic.'),
-    'group-remote-assignor': noEffect(one('The member is a classic one.')),
+    'group-protocol': one('classic (the default) or consumer.'),
+    'group-remote-assignor': one('With the protocol consumer: uniform or range.'),
     'session-timeout': one('Milliseconds after which the group drops a silent member.'),
     'assignment-strategy': one('The class of one of the assignors of Kafka.'),
   },

@@ -1,0 +1,152 @@
+import {
+  type AcknowledgeFailure,
+  type AcknowledgeType,
+  type AcquiredRecord,
+  ClusterClient,
+  partitionName,
+  ShareConsumer,
+} from '@trimaran/client'
+import { UsageError } from '@trimaran/common/tool'
+import { messageOf, writeOut } from '@trimaran/terminal/output'
+import { stopSignal } from '@trimaran/terminal/stop-signal'
+import { clusterFor, clusterOptions, untilReached } from '../cluster.ts'
+import { flag, many, one, type ScriptOptions } from '../options.ts'
+import type { Script } from '../script.ts'
+import { formatterOf, formatterOptions, printAll, printSummary } from './console-consumer.ts'
+import { groupOf } from './consumer-source.ts'
+import { logLine } from './log.ts'
+import type { Formatter } from './message-formatter.ts'
+import { settingsOf, warnOfOthers, wholeSetting } from './settings.ts'
+import { namedTopics } from './topic-search.ts'
+
+const files = ['consumer-config', 'command-config'] as const
+const lines = ['consumer-property', 'command-property'] as const
+const defaultName = 'console-share-consumer'
+/** Kafka's default of `max.poll.records`. */
+const pollRecordsMax = 500
+
+/** kafka-console-share-consumer.sh reads a topic as a queue. */
+export const consoleShareConsumer: Script = {
+  purpose: 'Reads a topic as a member of a share group and prints its records.',
+  options: {
+    ...clusterOptions,
+    topic: one('The topic to read.'),
+    group: one(`The share group; by default ${defaultName}.`),
+    'max-messages': one('End after so many records.'),
+    'timeout-ms': one('End when nothing has come for so long.'),
+    release: flag('Release each record after printing it, so that it is delivered again.'),
+    reject: flag('Reject each record after printing it.'),
+    'reject-message-on-error': flag('Reject a record that cannot be printed, and go on.'),
+    ...formatterOptions,
+    'command-property': many('A setting of the consumer: max.poll.records=1 …'),
+    'consumer-property': many('The same.'),
+    'consumer-config': one('A properties file for the consumer.'),
+    'enable-systest-events': flag('Also print when the consumer has ended.'),
+  },
+  run: async (options, context) => {
+    const topic = options.need('topic')
+    const settings = settingsOf(options, { files, lines })
+    const groupId = groupOf(options, settings) ?? defaultName
+    checkSettings(settings, groupId)
+    const limits = {
+      messages: options.limit('max-messages'),
+      timeoutMs: options.limit('timeout-ms'),
+    }
+    const printer = new QueuePrinter(await formatterOf(options), options)
+    const clientOptions = {
+      ...(await clusterFor(options, context, settings)),
+      clientId: settings.get('client.id') ?? defaultName,
+    }
+    const maxRecords = maxRecordsOf(settings, limits.messages)
+    const consumer = new ShareConsumer({ ...clientOptions, groupId, topics: [topic], maxRecords })
+    const client = new ClusterClient(clientOptions)
+    const stop = stopSignal()
+    const findTopic = namedTopics(client, [topic])
+    let isFound = false
+    const poll = async (waitMs: number): Promise<readonly AcquiredRecord[]> => {
+      isFound ||= (await findTopic()).length > 0
+      return consumer.poll(waitMs)
+    }
+    try {
+      if ((await stop.orDone(untilReached(client, limits.timeoutMs))) !== 'stopped')
+        await printAll({ poll, print: records => printer.print(records, consumer) }, stop, limits)
+    } finally {
+      warnOf(await consumer.close())
+      await client.close()
+      printSummary(options, printer.count)
+    }
+    return stop.exitCode
+  },
+}
+
+/** These settings of other consumers belong to the group in a queue. */
+const groupKeys = {
+  'auto.offset.reset': 'share.auto.offset.reset',
+  'isolation.level': 'share.isolation.level',
+  'session.timeout.ms': 'share.session.timeout.ms',
+  'heartbeat.interval.ms': 'share.heartbeat.interval.ms',
+}
+
+function checkSettings(settings: ReadonlyMap<string, string>, groupId: string): void {
+  for (const [own, ofGroup] of Object.entries(groupKeys)) {
+    const name = [own, ofGroup].find(each => settings.has(each))
+    if (name === undefined) continue
+    throw new UsageError(
+      `${name} cannot be set by a share consumer. Set it for the group: kafka-configs.sh --alter --entity-type groups --entity-name ${groupId} --add-config ${ofGroup}=${settings.get(name)}`,
+    )
+  }
+  warnOfOthers(settings, ['client.id', 'group.id', 'max.poll.records'])
+}
+
+/** A record that is locked and never printed has used up one of its deliveries, so no more are taken than are wanted. */
+function maxRecordsOf(settings: ReadonlyMap<string, string>, messages: number): number | undefined {
+  const set = wholeSetting(settings, 'max.poll.records')
+  if (set === 0) throw new UsageError('max.poll.records must be at least 1.')
+  return messages < (set ?? pollRecordsMax) ? Math.max(1, messages) : set
+}
+
+/** Acknowledges a record only once it is written, since the queue may never deliver it again. */
+class QueuePrinter {
+  readonly #format: Formatter
+  readonly #type: AcknowledgeType
+  readonly #rejectsOnError: boolean
+  count = 0
+
+  constructor(format: Formatter, options: ScriptOptions) {
+    const [type = 'accept', other] = (['reject', 'release'] as const).filter(name =>
+      options.has(name),
+    )
+    if (other !== undefined)
+      throw new UsageError('At most one of --reject and --release may be specified.')
+    this.#format = format
+    this.#type = type
+    this.#rejectsOnError = options.has('reject-message-on-error')
+  }
+
+  async print(records: readonly AcquiredRecord[], consumer: ShareConsumer): Promise<void> {
+    const texts = new Map<AcquiredRecord, Uint8Array>()
+    try {
+      for (const record of records) {
+        this.count++
+        try {
+          texts.set(record, this.#format(record))
+        } catch (error) {
+          if (!this.#rejectsOnError) throw error
+          logLine('ERROR', `Error processing message, rejecting this message: ${messageOf(error)}`)
+          consumer.acknowledge(record, 'reject')
+        }
+      }
+    } finally {
+      if (await writeOut(Buffer.concat([...texts.values()])))
+        for (const record of texts.keys()) consumer.acknowledge(record, this.#type)
+      warnOf(await consumer.commit())
+    }
+  }
+}
+
+function warnOf(failures: readonly AcknowledgeFailure[]): void {
+  for (const { topic, partition, reason } of failures) {
+    const name = partitionName(topic, partition)
+    logLine('WARN', `Records of ${name} were not acknowledged, and may come again: ${reason}`)
+  }
+}
