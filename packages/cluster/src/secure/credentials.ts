@@ -1,4 +1,5 @@
 /** Says one login in the words of each kind of client. It loads no broker, since the workers of a test run use it. */
+import type { ClientSecurity } from '@trimaran/client'
 import { formatJaasConfig } from '@trimaran/security/jaas'
 
 /** A SASL mechanism of a secured cluster. */
@@ -134,4 +135,17 @@ export const propertiesOf = (settings: Readonly<Record<string, string>>): string
 function present<Value>(fields: Record<string, Value | undefined>): Record<string, Value> {
   const entries = Object.entries(fields).filter(([, value]) => value !== undefined)
   return Object.fromEntries(entries) as Record<string, Value>
+}
+
+/** A test may move the cluster's date by years, and the token is to outlast that. */
+const tokenSeconds = 100 * 365 * 24 * 3600
+
+/** Returns the settings for the clients of `trimaran/client`. */
+export function forOwnClient(login: Login): ClientSecurity {
+  const { mechanism, username = '', password = '', ca, certificate: cert, key } = login
+  const tls = ca === undefined ? {} : { tls: { context: { ca, cert, key } } }
+  if (mechanism === undefined) return tls
+  if (mechanism !== 'OAUTHBEARER') return { ...tls, sasl: { mechanism, username, password } }
+  const token = { claims: { sub: username }, lifetimeSeconds: tokenSeconds }
+  return { ...tls, sasl: { mechanism, token } }
 }

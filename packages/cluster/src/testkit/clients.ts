@@ -1,5 +1,10 @@
 import { ClusterError } from '@trimaran/common'
-import { type Credentials, forConfluent, forPlatformatic } from '../secure/credentials.ts'
+import {
+  type Credentials,
+  forConfluent,
+  forOwnClient,
+  forPlatformatic,
+} from '../secure/credentials.ts'
 import { warnOfExtraArguments } from '../warnings.ts'
 import { ConsumerErrors } from './consumer-errors.ts'
 import { silentLog } from './kafkajs-log.ts'
@@ -21,6 +26,14 @@ interface As {
 
 /** Makes a client of any of the usual packages from its class and, if need be, more of its options. */
 export interface Connect {
+  /** This form takes `ShareConsumer` of `trimaran/client`. */
+  <
+    Client extends { readonly acknowledge: unknown },
+    Options extends { readonly bootstrapServers: string },
+  >(
+    Class: new (options: Options) => Client,
+    more: Omit<Options, 'bootstrapServers'> & As,
+  ): Client
   /** This form takes `Producer`, `Consumer` and `Admin` of `@platformatic/kafka`. */
   <Client, Options extends object>(
     Class: new (options: Options & Given) => Client,
@@ -117,6 +130,12 @@ export class Clients {
       // Clients with streams close them only by force. The others take no such argument.
       const isForced = (methods['close'] as Closing).length > 1
       this.#closings.push(() => call(client, 'close', ...(isForced ? [true] : [])))
+      return client
+    }
+    if (hasAll(methods, ['poll', 'acknowledge', 'close'])) {
+      const own = { clientId, bootstrapServers: brokers.join(), security: forOwnClient(login) }
+      const client = new Class({ ...own, maxWaitMs: 50, ...more } as never)
+      this.#closings.push(() => call(client, 'close'))
       return client
     }
     throw new ClusterError(

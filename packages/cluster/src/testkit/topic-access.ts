@@ -8,19 +8,15 @@ import {
   latest,
   listOffsets,
   PartitionReader,
-  type ClientSecurity,
   type ConsumedRecord,
   type Position,
 } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
-import type { Login } from '../secure/credentials.ts'
+import { forOwnClient, type Login } from '../secure/credentials.ts'
 import { inOrder, type EncodedSeed, type RawRecord } from './record.ts'
 
 /** Pause between two looks for new records. */
 const lookAgainMs = 5
-
-/** A test may move the cluster's date by years, and the token is to outlast that. */
-const tokenSeconds = 100 * 365 * 24 * 3600
 
 interface Reading {
   /** Returns true while a partition may still have wanted records. */
@@ -42,7 +38,7 @@ export class TopicAccess {
     const { timeoutMs, login, ...rest } = options
     this.#client = new ClusterClient({
       ...rest,
-      security: securityOf(login),
+      security: forOwnClient(login),
       retryTimeoutMs: timeoutMs,
     })
   }
@@ -189,15 +185,6 @@ export class TopicAccess {
       }
     }
   }
-}
-
-function securityOf(login: Login): ClientSecurity {
-  const { mechanism, username = '', password = '', ca, certificate: cert, key } = login
-  const tls = ca === undefined ? {} : { tls: { context: { ca, cert, key } } }
-  if (mechanism === undefined) return tls
-  if (mechanism !== 'OAUTHBEARER') return { ...tls, sasl: { mechanism, username, password } }
-  const token = { claims: { sub: username }, lifetimeSeconds: tokenSeconds }
-  return { ...tls, sasl: { mechanism, token } }
 }
 
 const toRaw = (record: ConsumedRecord): RawRecord => ({
