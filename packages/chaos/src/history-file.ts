@@ -4,9 +4,14 @@ import { Readable } from 'node:stream'
 import { encodingOf } from '@trimaran/common/text-file'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import {
+  type Assignment,
+  type Delivery,
+  type Drained,
   History,
   HistoryFormatError,
   HistoryReader,
+  type OffsetCommit,
+  type OffsetFetch,
   type Poll,
   type Send,
   type StableEnd,
@@ -35,7 +40,12 @@ export class HistoryFile {
 
   /** Returns the milliseconds since the history began. */
   get now(): number {
-    return Math.round((performance.now() - this.#startedMs) * 1000) / 1000
+    return this.timeOf(performance.now())
+  }
+
+  /** Returns the history's time for a reading of `performance.now()`. */
+  timeOf(ms: number): number {
+    return Math.round((ms - this.#startedMs) * 1000) / 1000
   }
 
   /** Returns the number of the send, which `acknowledged` or `unknown` needs. */
@@ -89,17 +99,44 @@ export class HistoryFile {
     return op
   }
 
-  endTransaction(op: number, type: 'ok' | 'fail' | 'info'): void {
-    this.#write({ f: 'txn', type, op, time: this.now })
+  beginCommit(commit: Omit<OffsetCommit, 'invokedAt' | 'endedAt' | 'status'>): number {
+    const op = this.#nextOp++
+    this.#write({ f: 'commit', type: 'invoke', op, time: this.now, ...commit })
+    return op
+  }
+
+  /** A member of a share group has got these records, and begins to acknowledge them. */
+  beginDelivery(delivery: Omit<Delivery, 'invokedAt' | 'endedAt' | 'status'>): number {
+    const op = this.#nextOp++
+    const { requestedAt: invoked, ...rest } = delivery
+    const records = delivery.records.map(at => [at.offset, at.value, at.deliveryCount, at.outcome])
+    this.#write({ f: 'deliver', type: 'invoke', op, invoked, time: this.now, ...rest, records })
+    return op
+  }
+
+  end(f: 'txn' | 'commit' | 'deliver', op: number, type: 'ok' | 'fail' | 'info'): void {
+    this.#write({ f, type, op, time: this.now })
+  }
+
+  assign({ memberId: member, ...rest }: Omit<Assignment, 'at'>): void {
+    this.#write({ f: 'assign', time: this.now, member, ...rest })
+  }
+
+  offsetFetch({ invokedAt: invoked, endedAt: time, ...rest }: OffsetFetch): void {
+    this.#write({ f: 'offset-fetch', invoked, time, ...rest })
+  }
+
+  drained(drained: Drained): void {
+    this.#write({ f: 'drained', ...drained })
   }
 
   stableEnd(end: StableEnd): void {
     this.#write({ f: 'stable-end', ...end })
   }
 
-  poll({ process, partition, invokedAt: invoked, stream, records }: Omit<Poll, 'endedAt'>): void {
+  poll({ invokedAt: invoked, records, ...rest }: Omit<Poll, 'endedAt'>): void {
     const pairs = records.map(({ offset, value }) => [offset, value])
-    this.#write({ f: 'poll', invoked, time: this.now, process, partition, stream, records: pairs })
+    this.#write({ f: 'poll', invoked, time: this.now, ...rest, records: pairs })
   }
 
   /** With `retentionMs` null, the last record of a key stays however old it is. */

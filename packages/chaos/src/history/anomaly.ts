@@ -40,6 +40,10 @@ export type AnomalyName =
   | 'two-owners'
   | 'older-generation'
   | 'lost-commit'
+  | 'fenced-commit'
+  | 'unconsumed'
+  | 'two-holders'
+  | 'redelivery'
 
 /** Goes through a history and tells every place where one promise was not kept. */
 export type Finder = (history: History) => Iterable<Anomaly>

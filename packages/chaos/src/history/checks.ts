@@ -4,6 +4,7 @@ import { lostCommits } from './committed-offsets.ts'
 import { readCycles } from './cycles.ts'
 import { duplicates } from './duplicate.ts'
 import { endsThatGoBack } from './end-offsets.ts'
+import { fencedCommits } from './fenced-commit.ts'
 import { groupAnomalies } from './group-ownership.ts'
 import { logStartsThatGoBack } from './log-starts.ts'
 import { seenLogs } from './seen-log.ts'
@@ -12,6 +13,7 @@ import { inconsistentOffsets } from './inconsistent-offsets.ts'
 import { lostKeys } from './lost-key.ts'
 import { lostWrites, type LostWriteOptions } from './lost-write.ts'
 import { pollsOutOfOrder } from './nonmonotonic-poll.ts'
+import { repeatedDeliveries, unconsumedRecords, wrongDeliveries } from './queues.ts'
 import { realtimeInversions } from './realtime-inversion.ts'
 import { sendsOutOfOrder } from './send-order.ts'
 import { brokenTransactions, hangingTransactions } from './transactions.ts'
@@ -37,4 +39,8 @@ export function* findAnomalies(
   yield* logStartsThatGoBack(history)
   yield* groupAnomalies(history)
   yield* lostCommits(history)
+  yield* fencedCommits(history)
+  yield* repeatedDeliveries(history)
+  yield* wrongDeliveries(history, logs)
+  yield* unconsumedRecords(history, logs)
 }

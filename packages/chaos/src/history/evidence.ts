@@ -1,5 +1,5 @@
 import type { Anomaly } from './anomaly.ts'
-import type { History, Poll, Send, Transaction } from './history.ts'
+import type { Delivery, History, Poll, Send, Transaction } from './history.ts'
 
 /** An anomaly with the operations that show it, in the order of time. */
 export interface Evidence extends Anomaly {
@@ -42,6 +42,11 @@ export function evidenceOf(history: History, anomaly: Anomaly): Evidence {
     if (poll.partition !== anomaly.partition) continue
     const seen = poll.records.filter(({ offset, value }) => near.has(offset) || values.has(value))
     if (seen.length > 0) operations.push(pollWords(poll, seen))
+  }
+  for (const delivery of history.deliveries) {
+    if (delivery.partition !== anomaly.partition) continue
+    for (const record of delivery.records)
+      if (values.has(record.value)) operations.push(deliveryWords(delivery, record))
   }
   return { ...anomaly, operations: withFaults(history, operations) }
 }
@@ -92,6 +97,15 @@ const pollWords = ({ process, stream, endedAt }: Poll, records: Poll['records'])
   at: endedAt,
   process: stream === process ? process : `${process} (${stream})`,
   what: `reads ${records.map(({ offset, value }) => `${value} at ${offset}`).join(', ')}`,
+})
+
+const deliveryWords = (
+  { process, invokedAt, status }: Delivery,
+  { value, offset, deliveryCount, outcome }: Delivery['records'][number],
+): Operation => ({
+  at: invokedAt,
+  process,
+  what: `${outcome}s ${value} at ${offset} in delivery ${deliveryCount}: ${status === 'acked' ? 'stored' : status === 'failed' ? 'refused' : 'no outcome known'}`,
 })
 
 /** Returns the first operations and the last ones, with the faults from the first to the last. */

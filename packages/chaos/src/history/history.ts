@@ -38,6 +38,8 @@ export interface Poll {
   readonly invokedAt: number
   readonly endedAt: number
   readonly records: readonly { readonly offset: number; readonly value: number }[]
+  /** The group as whose member the consumer has read. */
+  readonly group?: string
   /** The id of the transaction that commits the offsets of these records. */
   readonly transaction?: number
 }
@@ -132,6 +134,34 @@ export interface OffsetFetch {
   readonly endedAt: number
 }
 
+/** Records that a member of a share group was given by one fetch, and how it acknowledged them. */
+export interface Delivery {
+  readonly process: string
+  readonly group: string
+  readonly partition: PartitionName
+  readonly records: readonly {
+    readonly offset: number
+    readonly value: number
+    readonly deliveryCount: number
+    readonly outcome: 'accept' | 'release' | 'reject'
+  }[]
+  /** The fetch was sent at this time or later. The locks last for `lockMs`. */
+  readonly requestedAt: number
+  readonly lockMs: number
+  /** These three are of the acknowledgement. */
+  readonly invokedAt: number
+  endedAt: number
+  status: 'open' | 'acked' | 'failed' | 'unknown'
+}
+
+/** After the last write, the cluster has said that a group which began at the start of a partition is at its end. */
+export interface Drained {
+  readonly group: string
+  readonly partition: PartitionName
+  /** How often a share group delivers a record at most. Other groups have no limit. */
+  readonly deliveryLimit?: number
+}
+
 /** No anomaly depends on a fault, but people want to see the faults among the operations. */
 export interface Fault {
   readonly what: string
@@ -152,6 +182,8 @@ export class History {
   readonly assignments: Assignment[] = []
   readonly commits: OffsetCommit[] = []
   readonly offsetFetches: OffsetFetch[] = []
+  readonly deliveries: Delivery[] = []
+  readonly drained: Drained[] = []
   readonly transactions: Transaction[] = []
   readonly stableEnds: StableEnd[] = []
   readonly faults: Fault[] = []

@@ -4,6 +4,7 @@
  */
 import type {
   Deletion,
+  Delivery,
   Fault,
   History,
   OffsetCommit,
@@ -20,7 +21,7 @@ export class HistoryFormatError extends Error {
 type Line = Readonly<Record<string, unknown>>
 type Outcome = 'ok' | 'fail' | 'info'
 /** An operation that begins in one line and ends in another. */
-type Operation = Send | OffsetCommit | Transaction | Deletion
+type Operation = Send | OffsetCommit | Transaction | Deletion | Delivery
 
 const statuses: Readonly<Record<Outcome, Send['status']>> = {
   ok: 'acked',
@@ -95,6 +96,7 @@ export class HistoryReader {
           ...when(line),
           records: pairs(line, 'records').map(([offset, value]) => ({ offset, value })),
           ...inTransaction(line),
+          ...(line['group'] !== undefined && { group: text(line, 'group') }),
         })
         break
       case 'read-to-end':
@@ -175,6 +177,19 @@ export class HistoryReader {
           group: text(line, 'group'),
           offset: whole(line, 'offset'),
           ...when(line),
+        })
+        break
+      case 'deliver':
+        if (line['type'] === 'invoke') this.#begin(line, deliveryOf(line), history.deliveries)
+        else this.#end(line)
+        break
+      case 'drained':
+        history.drained.push({
+          group: text(line, 'group'),
+          partition: text(line, 'partition'),
+          ...(line['deliveryLimit'] !== undefined && {
+            deliveryLimit: whole(line, 'deliveryLimit'),
+          }),
         })
         break
       default:
@@ -289,6 +304,28 @@ const commitOf = (line: Line): OffsetCommit => ({
   group: text(line, 'group'),
   offset: whole(line, 'offset'),
   generation: whole(line, 'generation'),
+  invokedAt: time(line),
+  ...open,
+})
+
+type Delivered = readonly [number, number, number, Delivery['records'][number]['outcome']]
+const isDelivered = (value: unknown): value is Delivered =>
+  Array.isArray(value) &&
+  value.length === 4 &&
+  value.slice(0, 3).every(isWhole) &&
+  ['accept', 'release', 'reject'].includes(value[3])
+
+const deliveryOf = (line: Line): Delivery => ({
+  ...who(line),
+  group: text(line, 'group'),
+  records: want(
+    line,
+    'records',
+    (value): value is readonly Delivered[] => Array.isArray(value) && value.every(isDelivered),
+    'an array of [offset, value, delivery count, "accept", "release" or "reject"]',
+  ).map(([offset, value, deliveryCount, outcome]) => ({ offset, value, deliveryCount, outcome })),
+  requestedAt: time(line, 'invoked'),
+  lockMs: time(line, 'lockMs'),
   invokedAt: time(line),
   ...open,
 })

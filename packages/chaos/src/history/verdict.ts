@@ -27,6 +27,16 @@ export interface Verdict {
     readonly aborted: number
     readonly unknown: number
   }
+  /** Says what each group has done. */
+  readonly groups: readonly {
+    readonly group: string
+    /** The generations or epochs in which a member has taken an assignment; 0 for a share group. */
+    readonly generations: number
+    /** The records that its members were given, repetitions included. */
+    readonly delivered: number
+    /** The offsets that were committed, or the records whose acknowledgement was stored. */
+    readonly confirmed: number
+  }[]
   /** Says how much compaction had to do, and how much it did. */
   readonly compaction: {
     readonly topics: number
@@ -93,6 +103,7 @@ export function judge(history: History, options: VerdictOptions): Verdict {
     kept: shown.length === 0 && doubts.length === 0,
     records,
     transactions: countTransactions(history),
+    groups: countGroups(history),
     compaction: countKeys(history, keyOutcomes(history, logs, options)),
     lost: losses.reduce((sum, name) => sum + (anomalies[name] ?? 0), 0),
     duplicated: anomalies.duplicate ?? 0,
@@ -114,6 +125,24 @@ function countTransactions({ transactions }: History): Verdict['transactions'] {
   const committed = transactions.filter(({ status }) => status === 'acked').length
   const aborted = transactions.filter(({ status }) => status === 'failed').length
   return { committed, aborted, unknown: transactions.length - committed - aborted }
+}
+
+function countGroups({ assignments, polls, commits, deliveries }: History): Verdict['groups'] {
+  const names = new Set([...assignments, ...deliveries].map(({ group }) => group))
+  const recordsOf = (all: readonly { readonly records: readonly unknown[] }[]): number =>
+    all.reduce((sum, { records }) => sum + records.length, 0)
+  return [...names].toSorted().map(group => {
+    const isOwn = (each: { readonly group?: string }): boolean => each.group === group
+    const isStored = (each: { readonly status: string }): boolean => each.status === 'acked'
+    return {
+      group,
+      generations: new Set(assignments.filter(isOwn).map(({ generation }) => generation)).size,
+      delivered: recordsOf(polls.filter(isOwn)) + recordsOf(deliveries.filter(isOwn)),
+      confirmed:
+        commits.filter(isOwn).filter(isStored).length +
+        recordsOf(deliveries.filter(isOwn).filter(isStored)),
+    }
+  })
 }
 
 function countRecords(history: History): Verdict['records'] {

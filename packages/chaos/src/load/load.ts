@@ -1,7 +1,8 @@
-import { ClusterClient, type ClientSecurity } from '@trimaran/client'
+import { ClusterClient, type ClientOptions, type ClientSecurity } from '@trimaran/client'
 import { Prng } from '@trimaran/common'
 import type { HistoryFile } from '../history-file.ts'
 import { LoadCounters } from './counters.ts'
+import { GroupLoad, type GroupType } from './groups.ts'
 import { writePartition } from './partition-writer.ts'
 import { awaitStableEnds, follow, readAll } from './reading.ts'
 import type { LoadTopic } from './topics.ts'
@@ -18,6 +19,8 @@ export interface LoadOptions {
   readonly recordsPerSecond: number
   /** Half of the records are written in transactions, between the others. */
   readonly transactions: boolean
+  /** A group of each of these types reads the first topic. `prepareGroups` has been called for them. */
+  readonly groups?: readonly GroupType[]
   readonly seed: number
   readonly file: HistoryFile
 }
@@ -38,6 +41,7 @@ export class Load {
   readonly #options: LoadOptions
   readonly #clients: ClusterClient[] = []
   #transactionWriters: readonly TransactionWriter[] = []
+  #groups: GroupLoad | null = null
   #writing: Promise<unknown> = Promise.resolve()
   #reading: Promise<unknown> = Promise.resolve()
   #stopWriting = false
@@ -90,6 +94,7 @@ export class Load {
       return follow({ client, process, topics, file, counters }, () => this.#stopReading)
     })
     if (transactions) this.#transactionWriters = this.#newTransactionWriters(recordsPerSecond)
+    this.#startGroups()
     this.#writing = Promise.all([
       ...writers.flat(),
       ...this.#transactionWriters.map(writer => writer.run()),
@@ -98,6 +103,18 @@ export class Load {
     // `finish` awaits these and gets their errors. Until then nothing else would handle them.
     this.#writing.catch(() => {})
     this.#reading.catch(() => {})
+  }
+
+  #startGroups(): void {
+    const {
+      groups: types = [],
+      topics: [topic],
+      seed,
+      file,
+    } = this.#options
+    if (types.length === 0 || topic === undefined) return
+    const [clientOptions, counters] = [this.#clientOptions, this.counters]
+    this.#groups = new GroupLoad({ clientOptions, types, topic, seed, file, counters })
   }
 
   /** Makes two writers for each plain producer: one for each version of the protocol. */
@@ -135,12 +152,15 @@ export class Load {
     const reading = { client, process: 'final', topics, file, counters: this.counters }
     if (transactions) onWait?.('transactions to end')
     const held = transactions ? await awaitStableEnds(reading, settleMs) : new Set<string>()
+    if (this.#groups !== null) onWait?.('the groups to get to the end')
+    const behind = (await this.#groups?.drain(client)) ?? []
     onWait?.('the last read')
     const unread = await readAll(reading, held)
     this.#stopReading = true
     await this.#reading
     return [
       ...unread.map(partition => `${partition} could not be read to its end`),
+      ...behind,
       ...this.#transactionWriters.flatMap(writer => writer.doubts),
     ]
   }
@@ -149,11 +169,16 @@ export class Load {
     this.#stopWriting = true
     this.#stopReading = true
     for (const client of this.#clients) await client.close()
+    await this.#groups?.close()
+  }
+
+  get #clientOptions(): ClientOptions {
+    const { bootstrapServers, security } = this.#options
+    return { bootstrapServers, security, ...clientTimeouts }
   }
 
   #client(clientId: string): ClusterClient {
-    const { bootstrapServers, security } = this.#options
-    const client = new ClusterClient({ bootstrapServers, security, clientId, ...clientTimeouts })
+    const client = new ClusterClient({ ...this.#clientOptions, clientId })
     this.#clients.push(client)
     return client
   }

@@ -29,23 +29,24 @@ const drainAttempts = 3
 /** After an error a consumer goes back by so many offsets. From the start, each error would add all records to the history. */
 const rereadOffsets = 1000
 
-const logOf = ({ topic, partition }: Pick<Position, 'topic' | 'partition'>): string =>
+export const logOf = ({ topic, partition }: Pick<Position, 'topic' | 'partition'>): string =>
   `${topic}/${partition}`
 
-function note(
-  { file, process, counters }: ReadingOptions,
+export function notePolls(
+  { file, process, counters }: Pick<ReadingOptions, 'file' | 'process' | 'counters'>,
   streamOf: (partition: string) => string,
   invokedAt: number,
   records: readonly ConsumedRecord[],
+  group?: string,
 ): void {
-  const groups = Map.groupBy(records, logOf)
-  for (const [partition, group] of groups) {
+  for (const [partition, polled] of Map.groupBy(records, logOf)) {
     file.poll({
       process,
+      ...(group !== undefined && { group }),
       partition,
       stream: streamOf(partition),
       invokedAt,
-      records: group.map(record => ({ offset: record.offset, value: numberOf(record) })),
+      records: polled.map(record => ({ offset: record.offset, value: numberOf(record) })),
     })
   }
   counters.read += records.length
@@ -103,7 +104,7 @@ export async function follow(options: ReadingOptions, isStopped: () => boolean):
       }
       const invokedAt = file.now
       const name = `${process}#${stream}`
-      note(options, () => name, invokedAt, await reader.poll())
+      notePolls(options, () => name, invokedAt, await reader.poll())
     } catch (error) {
       // The consumer goes back, and what it has read before must still be there.
       counters.failed((error as Error).message)
@@ -186,7 +187,7 @@ async function readOnce(
   reader.assign([...ends.keys()])
   while (positions.some(isBehind) && performance.now() < deadlineMs) {
     const invokedAt = file.now
-    note(options, streamOf, invokedAt, await reader.poll())
+    notePolls(options, streamOf, invokedAt, await reader.poll())
   }
   const isRead = (position: Position): boolean => ends.has(position) && !isBehind(position)
   for (const position of positions.filter(isRead)) {

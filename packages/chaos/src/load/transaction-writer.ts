@@ -134,7 +134,7 @@ export class TransactionWriter {
           this.#idNumber++
       }
     } finally {
-      file.endTransaction(transaction, outcome)
+      file.end('txn', transaction, outcome)
     }
   }
 

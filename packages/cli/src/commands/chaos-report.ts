@@ -36,6 +36,7 @@ export function verdictLines(
     `  duplicated    ${bad(duplicated)}`,
     `  reordered     ${bad(reordered)}`,
     ...transactionLines(verdict),
+    ...groupLines(verdict),
     ...otherLines(verdict),
     ...compactionLines(verdict),
     ...progressLines(verdict),
@@ -94,6 +95,17 @@ function transactionLines(verdict: Verdict): string[] {
     ),
   ]
 }
+
+/** The groups of `chaos run` are named after its topic, and end in their type. */
+const groupLines = ({ groups }: Verdict): string[] =>
+  groups.map(({ group, generations, delivered, confirmed }) => {
+    const label = /^chaos-.*-(classic|consumer|share)$/.exec(group)?.[1] ?? printable(group)
+    const work =
+      generations === 0
+        ? count(confirmed, 'acknowledgement')
+        : `${count(confirmed, 'commit')} in ${count(generations, 'generation')}`
+    return `  ${label.padEnd(13)} ${count(delivered, 'record')} read, ${work}`
+  })
 
 function otherLines(verdict: Verdict): string[] {
   const { anomalies, evidence, doubts } = verdict

@@ -4,6 +4,12 @@ import { pathToFileURL } from 'node:url'
 import { errorCodes } from '@trimaran/protocol'
 import { HistoryFile, readHistory } from '@trimaran/chaos/history-file'
 import { judge, type Verdict } from '@trimaran/chaos/history'
+import {
+  groupTypes,
+  prepareGroups,
+  removeGroups,
+  type GroupType,
+} from '@trimaran/chaos/load/groups'
 import { onlyTopic, topicsWithCompaction, type LoadTopic } from '@trimaran/chaos/load/topics'
 import { FaultEvents } from '@trimaran/chaos/fault-events'
 import { isFault, meansOf } from '@trimaran/chaos/faults'
@@ -86,7 +92,7 @@ export async function runVerb(options: ChaosRunOptions): Promise<void> {
       const cluster = stage
       await progress.waitFor("the run's topics", () => createLoadTopics(cluster, topics))
       outcome = 'evidence'
-      result = await perform(options, {
+      result = await performWithGroups(options, say, {
         scenario,
         seconds,
         seed,
@@ -114,9 +120,10 @@ export async function runVerb(options: ChaosRunOptions): Promise<void> {
 }
 
 function requireJudgeable(
-  { rate, consumers, transactions, acks, report, history }: ChaosRunOptions,
+  { rate, groups, transactions, acks, report, history, ...options }: ChaosRunOptions,
   seconds: number,
 ): void {
+  const consumers = options.consumers + (groups === true ? groupTypes.length : 0)
   if (rate * seconds * (2 + consumers) > mentionsMax) {
     throw new UsageError(
       `${rate} records/s for ${seconds} s, sent and read by ${count(consumers + 1, 'consumer')}, are more than can be judged; --rate times --duration may be ${Math.floor(mentionsMax / (2 + consumers))}.`,
@@ -177,8 +184,33 @@ interface Result {
   readonly report: string | null
 }
 
+/** The groups of a run stay only as evidence, as its topics do. */
+async function performWithGroups(
+  options: ChaosRunOptions,
+  say: (line: string) => void,
+  performance: Performance,
+): Promise<Result> {
+  if (options.groups !== true) return perform(options, [], performance)
+  const { stage, topics, progress } = performance
+  const cluster = { bootstrapServer: stage.bootstrapServers, security: stage.security }
+  const topic = topics[0]?.name ?? ''
+  const types = await progress.waitFor("the run's groups", () =>
+    withClient(cluster, client => prepareGroups(client, topic)),
+  )
+  for (const type of groupTypes.filter(each => !types.includes(each)))
+    say(`This cluster has no ${type} groups, so they are left out.`)
+  const result = await perform(options, types, performance)
+  if (result.verdict.kept) {
+    await withClient(cluster, client => removeGroups(client, topic, types)).catch((error: Error) =>
+      say(`The run's groups could not be deleted: ${error.message}`),
+    )
+  }
+  return result
+}
+
 async function perform(
   options: ChaosRunOptions,
+  groups: readonly GroupType[],
   { scenario, seconds, seed, topics, stage, path, interrupt, progress }: Performance,
 ): Promise<Result> {
   const { acks, rate, partitions, producers, consumers, transactions = false } = options
@@ -188,7 +220,7 @@ async function perform(
   const sinceMs = Date.now()
   const faults = new FaultEvents('chaos')
   const names = topics.map(({ name }) => name)
-  file.note({ scenario: scenario.name, seed, topics: names, acks, rate, transactions })
+  file.note({ scenario: scenario.name, seed, topics: names, acks, rate, transactions, groups })
   let doubts: readonly string[] = []
   try {
     doubts = await runChaos({
@@ -208,6 +240,7 @@ async function perform(
       producers,
       consumers,
       transactions,
+      groups,
       file,
       acks: acks === '1' ? 1 : -1,
       recordsPerSecond: rate,

@@ -8,6 +8,7 @@ import { Prng } from '@trimaran/common'
 import { count, UsageError, parseOverrides } from '@trimaran/common/tool'
 import { ProcessCluster } from '@trimaran/cluster/processes/process-cluster'
 import { isFault, isHarm, meansOf } from '@trimaran/chaos/faults'
+import { groupSettings } from '@trimaran/chaos/load/groups'
 import { cleaningSettings } from '@trimaran/chaos/load/topics'
 import { transactionSettings } from '@trimaran/chaos/load/transaction-writer'
 import type { Progress } from '@trimaran/chaos/progress'
@@ -39,6 +40,7 @@ export interface StageOptions extends PropertyOptions {
   readonly port?: number
   readonly override: readonly string[]
   readonly transactions?: boolean
+  readonly groups?: boolean
   readonly dir?: string
   readonly bootstrapServer?: string
   readonly hooks?: string
@@ -266,6 +268,7 @@ async function temporaryStage(
     ...Object.entries(means.includes('route') ? { 'test.faults': 'true' } : {}),
     ...Object.entries(scenario.compacts === true ? cleaningSettings : {}),
     ...Object.entries(options.transactions === true ? transactionSettings : {}),
+    ...Object.entries(options.groups === true ? groupSettings : {}),
     ...Object.entries(scenario.settings ?? {}),
     ...parseOverrides(options.override),
   ]

@@ -33,6 +33,8 @@ export const chaos = family('chaos', 'inject faults into a cluster, and check it
       ),
       '--transactions':
         'write half of the records in transactions, and look for torn, aborted and hanging ones',
+      '--groups':
+        'also read in a classic, a consumer and a share group, and judge owners, commits and locks',
       '--partitions <count>': withDefault(6, wholeNumber('partitions of the topic under test', 1)),
       '--producers <count>': withDefault(2, wholeNumber('each writes to every partition', 1)),
       '--consumers <count>': withDefault(1, wholeNumber('each reads during the run', 0)),
@@ -57,6 +59,7 @@ export const chaos = family('chaos', 'inject faults into a cluster, and check it
       'trimaran chaos run --scenario pause --here',
       'trimaran chaos run --scenario mix --duration 600 --seed 7',
       'trimaran chaos run --scenario power-loss --transactions',
+      'trimaran chaos run --scenario mix --groups',
       'trimaran chaos run --scenario operator --transactions --duration 300',
       'trimaran chaos run --scenario rolling-restart --dir .trimaran/cluster',
       'trimaran chaos run --scenario partition -b localhost:9092 --hooks deploy/chaos-hooks.sh',

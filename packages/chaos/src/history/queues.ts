@@ -1,0 +1,111 @@
+/**
+ * What share groups promise. A leader that is cut off hands out records until it learns of its successor, but it
+ * cannot store an acknowledgement. So only deliveries whose acknowledgement has succeeded count against each other.
+ */
+import type { Anomaly } from './anomaly.ts'
+import type { Delivery, History } from './history.ts'
+import { seenLogs } from './seen-log.ts'
+
+/** One record of one delivery. */
+type Handling = Delivery['records'][number] & { readonly delivery: Delivery }
+
+const placeOf = (each: { readonly group: string; readonly partition: string }): string =>
+  `${each.group} ${each.partition}`
+
+/** Yields the deliveries of each record that had more than one. */
+function* repeated({ deliveries }: History): Generator<readonly Handling[]> {
+  for (const ofPlace of Map.groupBy(deliveries, placeOf).values()) {
+    const handlings = ofPlace
+      .filter(({ status }) => status === 'acked')
+      .flatMap(delivery => delivery.records.map(record => ({ ...record, delivery })))
+    for (const ofOffset of Map.groupBy(handlings, ({ offset }) => offset).values())
+      if (ofOffset.length > 1) yield ofOffset
+  }
+}
+
+/** Q1: a record is locked by one member at a time. Q2: once accepted or rejected, it is never delivered again. */
+export function* repeatedDeliveries(history: History): Generator<Anomaly> {
+  for (const handlings of repeated(history)) {
+    for (const [at, later] of handlings.entries()) {
+      const { offset, value, delivery } = later
+      const { process, group, partition } = delivery
+      const record = { partition, values: [value], offsets: [offset] }
+      const words = `${group} gave offset ${offset} of ${partition} to ${process}`
+      const before = handlings.slice(0, at)
+      const ending = before.find(
+        other => other.outcome !== 'release' && other.delivery.endedAt < delivery.requestedAt,
+      )
+      const holder = before.find(other => isHeldDuring(other, later))
+      if (ending !== undefined) {
+        const what = `${words}, after ${ending.delivery.process} had ${ending.outcome}ed it`
+        yield { id: 'Q2', name: 'redelivery', what, ...record }
+      } else if (holder !== undefined) {
+        const what = `${words}, while ${holder.delivery.process} held its lock`
+        yield { id: 'Q1', name: 'two-holders', what, ...record }
+      }
+    }
+  }
+}
+
+/**
+ * A leader counts each lock that it gives, so the same count means the same lock. A new leader may repeat a count,
+ * but then the old one stores no acknowledgement; one that comes after the lock has run out proves nothing.
+ */
+const isHeldDuring = (first: Handling, second: Handling): boolean =>
+  first.deliveryCount === second.deliveryCount &&
+  second.delivery.invokedAt < first.delivery.endedAt &&
+  first.delivery.endedAt < first.delivery.requestedAt + first.delivery.lockMs
+
+/** A queue delivers what the log has at that offset, and nothing that read_committed consumers are not given. */
+export function* wrongDeliveries(history: History, logs = seenLogs(history)): Generator<Anomaly> {
+  for (const { process, partition, records } of history.deliveries) {
+    const log = logs.get(partition)
+    if (log === undefined || !history.finallyRead.has(partition)) continue
+    for (const { offset, value } of records) {
+      const isThere = log.offsetOf(value) === offset || log.repeated.get(value)?.has(offset)
+      if (isThere === true || offset < log.deletedBelow || log.keyed !== null) continue
+      yield {
+        id: 'G1a',
+        name: 'aborted-read',
+        what: `${process} was given ${value} at offset ${offset} of ${partition}, where no reader found it`,
+        partition,
+        values: [value],
+        offsets: [offset],
+      }
+    }
+  }
+}
+
+/**
+ * Q3, G11: a group that is at the end of a partition has been given every record. In a share group a member has then
+ * accepted or rejected it, or tried to, unless the record has had its last delivery.
+ */
+export function* unconsumedRecords(history: History, logs = seenLogs(history)): Generator<Anomaly> {
+  for (const { group, partition, deliveryLimit } of history.drained) {
+    const log = logs.get(partition)
+    if (log === undefined || log.keyed !== null || !history.finallyRead.has(partition)) continue
+    const isHere = (each: { group?: string; partition: string }): boolean =>
+      each.group === group && each.partition === partition
+    const done = new Set<number>()
+    for (const { records } of history.polls.filter(isHere))
+      for (const { value } of records) done.add(value)
+    for (const { records, status } of history.deliveries.filter(isHere)) {
+      for (const { value, outcome, deliveryCount } of records) {
+        const isEnded = outcome !== 'release' && status !== 'failed'
+        if (isEnded || deliveryCount >= (deliveryLimit ?? Infinity)) done.add(value)
+      }
+    }
+    for (const value of log.polled) {
+      const offset = log.offsetOf(value) ?? -1
+      if (done.has(value) || offset < log.deletedBelow) continue
+      yield {
+        id: deliveryLimit === undefined ? 'G11' : 'Q3',
+        name: 'unconsumed',
+        what: `${group} is at the end of ${partition}, and no member has handled ${value} at ${offset}`,
+        partition,
+        values: [value],
+        offsets: [offset],
+      }
+    }
+  }
+}

@@ -1,0 +1,161 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import {
+  type AssignedPartition,
+  type ClientOptions,
+  ClusterClient,
+  commitOffsets,
+  earliest,
+  fetchCommitted,
+  GroupMember,
+  type KafkaConnection,
+  PartitionReader,
+  partitionName,
+  type Position,
+} from '@trimaran/client'
+import { ConsumerMember } from '@trimaran/client/consumer-member'
+import type { HistoryFile } from '../history-file.ts'
+import type { LoadCounters } from './counters.ts'
+import { errorPauseMs } from './partition-writer.ts'
+import { logOf, notePolls } from './reading.ts'
+
+export interface MemberOptions {
+  readonly clientOptions: ClientOptions
+  readonly process: string
+  readonly group: string
+  readonly topic: string
+  readonly file: HistoryFile
+  readonly counters: LoadCounters
+}
+
+/** One member of a group of the load, from its join to its leave. */
+export interface LoadMember {
+  /** Reads once, and commits or acknowledges. */
+  step(): Promise<void>
+  leave(): Promise<void>
+  /** Ends the member without a word to the cluster. */
+  close(): Promise<void>
+}
+
+/** Kafka's shortest session of a classic member. Its heartbeats come every third of that. */
+const sessionTimeoutMs = 6000
+const fetchWaitMs = 100
+
+/** Tries each request once, so that each commit of the history is one request, and remembers where the last one went. */
+class OffsetsClient extends ClusterClient {
+  lastCoordinator: KafkaConnection | null = null
+
+  constructor(options: ClientOptions) {
+    super({ ...options, retryTimeoutMs: 0 })
+  }
+
+  override async coordinator(groupId: string): Promise<KafkaConnection> {
+    this.lastCoordinator = await super.coordinator(groupId)
+    return this.lastCoordinator
+  }
+}
+
+/** Reads as a member of a classic or a consumer group, and commits after each poll. */
+export class GroupReader implements LoadMember {
+  readonly #options: MemberOptions
+  readonly #client: ClusterClient
+  readonly #offsets: OffsetsClient
+  readonly #member: GroupMember | ConsumerMember
+  readonly #reader: PartitionReader
+  readonly #committed = new Map<Position, number>()
+  #mustJoin = true
+  /** Each assignment begins a stream of polls, as does a position that is no longer in the log. */
+  #stream = 0
+
+  constructor(protocol: 'classic' | 'consumer', options: MemberOptions) {
+    const { clientOptions, group, topic } = options
+    this.#options = options
+    this.#client = new ClusterClient(clientOptions)
+    this.#offsets = new OffsetsClient(clientOptions)
+    this.#member =
+      protocol === 'classic'
+        ? new GroupMember(this.#client, group, [topic], { sessionTimeoutMs })
+        : new ConsumerMember(this.#client, group, [topic])
+    const whenGone = { to: earliest, tell: () => void this.#stream++ } as const
+    this.#reader = new PartitionReader(this.#client, { readCommitted: true, whenGone })
+  }
+
+  async step(): Promise<void> {
+    if (this.#mustJoin || this.#member.needsRejoin) await this.#join()
+    const { process, file, group } = this.#options
+    const invokedAt = file.now
+    const records = await this.#reader.poll(fetchWaitMs)
+    notePolls(this.#options, () => `${process}#${this.#stream}`, invokedAt, records, group)
+    const moved = this.#reader.positions.filter(at => at.nextOffset !== this.#committed.get(at))
+    if (moved.length > 0) await this.#commit(moved)
+  }
+
+  async leave(): Promise<void> {
+    await this.#member.leave()
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.#client.close(), this.#offsets.close()])
+  }
+
+  /** Every partition begins at its committed offset, also one that the member keeps: that is one more look at the offset. */
+  async #join(): Promise<void> {
+    const { process, group, file } = this.#options
+    this.#mustJoin = true
+    const owned = await this.#member.join(() => {})
+    const { generationId: generation, memberId } = this.#member
+    file.assign({ process, group, generation, memberId, partitions: owned.map(logOf) })
+    this.#committed.clear()
+    this.#stream++
+    this.#reader.assign(owned.length === 0 ? [] : await this.#committedPositions(owned))
+    this.#mustJoin = false
+  }
+
+  /**
+   * A coordinator that is cut off tells old offsets until it learns of its successor, as in Kafka. It cannot take a
+   * commit, though. So the history gets only those offsets whose coordinator takes one right afterwards.
+   */
+  async #committedPositions(owned: readonly AssignedPartition[]): Promise<Position[]> {
+    const { process, group, file } = this.#options
+    const invokedAt = file.now
+    const found = await fetchCommitted(this.#offsets, group, owned)
+    const [endedAt, asked] = [file.now, this.#offsets.lastCoordinator]
+    const offsetOf = (at: AssignedPartition): number =>
+      found.get(partitionName(at.topic, at.partition)) ?? -1
+    const positions = owned.map(at => ({
+      ...at,
+      nextOffset: Math.max(0, offsetOf(at)),
+      highWatermark: -1,
+    }))
+    if ((await this.#commit(positions)) && this.#offsets.lastCoordinator === asked) {
+      for (const at of owned) {
+        const partition = logOf(at)
+        file.offsetFetch({ process, group, partition, offset: offsetOf(at), invokedAt, endedAt })
+      }
+    }
+    return positions
+  }
+
+  /** A member that may have lost its partitions commits all the same. It is for the coordinator to refuse that. */
+  async #commit(positions: readonly Position[]): Promise<boolean> {
+    const { process, group, file, counters } = this.#options
+    const member = this.#member
+    const generation =
+      member instanceof ConsumerMember && member.epoch > 0 ? member.epoch : member.generationId
+    const offsets = positions.map(at => ({ ...at, offset: at.nextOffset }))
+    const ops = offsets.map(({ offset, ...at }) =>
+      file.beginCommit({ process, group, generation, partition: logOf(at), offset }),
+    )
+    try {
+      const { memberId } = member
+      await commitOffsets(this.#offsets, group, offsets, { memberId, generationId: generation })
+    } catch (error) {
+      for (const op of ops) file.end('commit', op, 'info')
+      counters.failed((error as Error).message)
+      await sleep(errorPauseMs)
+      return false
+    }
+    for (const op of ops) file.end('commit', op, 'ok')
+    for (const at of positions) this.#committed.set(at, at.nextOffset)
+    return true
+  }
+}

@@ -1,0 +1,211 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { alterConfigs, toDefault, type ConfigChange } from '@trimaran/admin/configs'
+import {
+  type ClientOptions,
+  type ClusterClient,
+  ClientError,
+  fetchCommitted,
+  latest,
+  listOffsets,
+  outcomeText,
+  PartitionReader,
+  partitionName,
+} from '@trimaran/client'
+import { Prng } from '@trimaran/common'
+import { apis, errorCodes } from '@trimaran/protocol'
+import type { HistoryFile } from '../history-file.ts'
+import type { LoadCounters } from './counters.ts'
+import { GroupReader, type LoadMember } from './group-reader.ts'
+import { errorPauseMs } from './partition-writer.ts'
+import { deliveryLimit, QueueWorker } from './queue-worker.ts'
+import type { LoadTopic } from './topics.ts'
+
+export const groupTypes = ['classic', 'consumer', 'share'] as const
+export type GroupType = (typeof groupTypes)[number]
+
+/** With these settings a temporary cluster drops a silent member as soon as a classic group does. */
+export const groupSettings: Readonly<Record<string, string>> = Object.fromEntries(
+  ['consumer', 'share'].flatMap(type =>
+    ['', 'min.'].flatMap(bound => [
+      [`group.${type}.${bound}session.timeout.ms`, '6000'],
+      [`group.${type}.${bound}heartbeat.interval.ms`, '500'],
+    ]),
+  ),
+)
+
+const queueConfigs: readonly ConfigChange[] = [
+  ['share.auto.offset.reset', 'earliest'],
+  ['share.isolation.level', 'read_committed'],
+  ['share.delivery.count.limit', String(deliveryLimit)],
+]
+const groupResourceType = 32
+
+const membersPerGroup = 3
+/** A member leaves after a time between these two, and a new one joins: groups rebalance while faults strike. */
+const lifeMsMin = 4000
+const lifeMsMax = 20_000
+/** A member that has vanished keeps its partitions for 45 s by default, and a lock lasts 30 s. */
+const drainTimeoutMs = 90_000
+
+const groupOf = (topic: string, type: GroupType): string => `${topic}-${type}`
+
+export interface GroupLoadOptions {
+  readonly clientOptions: ClientOptions
+  readonly types: readonly GroupType[]
+  readonly topic: LoadTopic
+  readonly seed: number
+  readonly file: HistoryFile
+  readonly counters: LoadCounters
+}
+
+/** One group of each wanted type, whose members come and go while they read a topic. */
+export class GroupLoad {
+  readonly #options: GroupLoadOptions
+  readonly #members = new Set<LoadMember>()
+  readonly #running: Promise<unknown>
+  #isDraining = false
+  #isStopped = false
+
+  constructor(options: GroupLoadOptions) {
+    this.#options = options
+    const random = new Prng(options.seed, 0x67)
+    this.#running = Promise.all(
+      options.types.flatMap(type =>
+        Array.from({ length: membersPerGroup }, (_, at) =>
+          this.#keepMember(type, `${type}-${at + 1}`, random.fork(at)),
+        ),
+      ),
+    )
+  }
+
+  /**
+   * Waits until the cluster says of each group that it is done with the topic, and notes that in the history, which
+   * then shows whether it is true. Returns the groups that did not get there.
+   */
+  async drain(client: ClusterClient): Promise<string[]> {
+    const { types, topic, file, counters } = this.#options
+    this.#isDraining = true
+    const deadlineMs = performance.now() + drainTimeoutMs
+    const behind: string[] = []
+    const isDone = (type: GroupType): Promise<boolean> =>
+      hasReadAll(client, topic, type).catch((error: Error) => {
+        counters.failed(error.message)
+        return false
+      })
+    for (const type of types) {
+      const group = groupOf(topic.name, type)
+      let done: boolean
+      while (!(done = await isDone(type)) && performance.now() < deadlineMs)
+        await sleep(errorPauseMs)
+      if (!done) behind.push(`group ${group} did not get to the end`)
+      for (let partition = 0; done && partition < topic.partitions; partition++) {
+        const limit = type === 'share' ? { deliveryLimit } : {}
+        file.drained({ group, partition: `${topic.name}/${partition}`, ...limit })
+      }
+    }
+    this.#isStopped = true
+    await this.#running
+    return behind
+  }
+
+  async close(): Promise<void> {
+    this.#isStopped = true
+    await Promise.all([...this.#members].map(member => member.close()))
+    await this.#running
+  }
+
+  async #keepMember(type: GroupType, name: string, random: Prng): Promise<void> {
+    const { topic, file, counters } = this.#options
+    const failed = (error: Error): Promise<void> => {
+      counters.failed(error.message)
+      return sleep(errorPauseMs)
+    }
+    for (let life = 1; !this.#isStopped; life++) {
+      const process = `${name}.${life}`
+      const clientOptions = { ...this.#options.clientOptions, clientId: `chaos-${process}` }
+      const group = groupOf(topic.name, type)
+      const options = { clientOptions, process, group, topic: topic.name, file, counters }
+      const member =
+        type === 'share' ? new QueueWorker(options, random.fork(1)) : new GroupReader(type, options)
+      this.#members.add(member)
+      const untilMs = performance.now() + random.between(lifeMsMin, lifeMsMax)
+      while (!this.#isStopped && (this.#isDraining || performance.now() < untilMs))
+        await member.step().catch(failed)
+      await member.leave().catch(failed)
+      await member.close()
+      this.#members.delete(member)
+    }
+  }
+}
+
+async function hasReadAll(
+  client: ClusterClient,
+  { name, partitions: length }: LoadTopic,
+  type: GroupType,
+): Promise<boolean> {
+  const groupId = groupOf(name, type)
+  const indexes = Array.from({ length }, (_, partition) => partition)
+  const ends = await listOffsets(client, name, indexes, latest, true)
+  if (type !== 'share') {
+    const all = indexes.map(partition => ({ topic: name, partition }))
+    const committed = await fetchCommitted(client, groupId, all)
+    return [...ends].every(([at, end]) => (committed.get(partitionName(name, at)) ?? 0) >= end)
+  }
+  const coordinator = await client.coordinator(groupId)
+  const { groups } = await coordinator.request(apis.describeShareGroupOffsets, {
+    groups: [{ groupId, topics: [{ topicName: name, partitions: indexes }] }],
+  })
+  const told = groups[0]?.topics[0]?.partitions ?? []
+  const starts = new Map(told.map(each => [each.partitionIndex, each.startOffset]))
+  const rest = [...ends].flatMap(([partition, end]) => {
+    const nextOffset = Math.max(0, starts.get(partition) ?? 0)
+    return nextOffset < end ? { topic: name, partition, nextOffset, highWatermark: end } : []
+  })
+  if (rest.length === 0) return true
+  // A leader passes markers and aborted records, but need not store that before the next acknowledgement.
+  const reader = new PartitionReader(client, { readCommitted: true })
+  reader.assign(rest)
+  return (await reader.poll(0)).length === 0 && reader.isAtEnd
+}
+
+const heartbeatOf = {
+  classic: apis.heartbeat,
+  consumer: apis.consumerGroupHeartbeat,
+  share: apis.shareGroupHeartbeat,
+}
+
+/** Returns the types of groups that the cluster has, and gives the share group its settings. */
+export async function prepareGroups(client: ClusterClient, topic: string): Promise<GroupType[]> {
+  const broker = await client.retry(() => client.anyBroker())
+  const types = groupTypes.filter(type => broker.versionOf(heartbeatOf[type]) !== null)
+  if (types.includes('share')) await configureQueue(client, topic, queueConfigs)
+  return types
+}
+
+/** Removes the groups of a run with their settings. One that still has a vanished member stays. */
+export async function removeGroups(
+  client: ClusterClient,
+  topic: string,
+  types: readonly GroupType[],
+): Promise<void> {
+  for (const groupId of types.map(type => groupOf(topic, type))) {
+    await client.retry(async () =>
+      (await client.coordinator(groupId)).request(apis.deleteGroups, { groupsNames: [groupId] }),
+    )
+  }
+  const defaults = queueConfigs.map(([key]) => toDefault(key))
+  if (types.includes('share')) await configureQueue(client, topic, defaults)
+}
+
+async function configureQueue(
+  client: ClusterClient,
+  topic: string,
+  changes: readonly ConfigChange[],
+): Promise<void> {
+  const resource = { resourceType: groupResourceType, resourceName: groupOf(topic, 'share') }
+  for (const { errorCode, errorMessage } of await alterConfigs(client, [resource], changes)) {
+    if (errorCode === errorCodes.NONE) continue
+    const why = outcomeText(errorCode, errorMessage)
+    throw new ClientError(`The settings of group ${resource.resourceName} were refused: ${why}`)
+  }
+}
