@@ -16,13 +16,19 @@ const assign = (process: string, time: number, generation: number, partitions = 
   f: 'assign',
   group: 'g',
   member: process,
-  ...{ process, time, generation, partitions },
+  process,
+  time,
+  generation,
+  partitions,
 })
 const commit = (process: string, time: number, generation: number, type = 'ok') =>
   operation('commit', time, type, { process, generation, offset: 1 })
 const deliver = (process: string, time: number, record: unknown[], type = 'ok', more = {}) =>
   operation('deliver', time, type, {
-    ...{ process, invoked: time - 1, lockMs: 30, records: [record] },
+    process,
+    invoked: time - 1,
+    lockMs: 30,
+    records: [record],
     ...more,
   })
 const drained = { f: 'drained', group: 'g', partition }

@@ -114,6 +114,8 @@ function adviceFor(problem: ClientProblem): string | null {
       return 'Use --from-beginning or another --offset.'
     case 'securityProtocol':
       return 'Client properties are given with --command-config FILE.'
+    case 'unsupported':
+      return 'Every cluster has classic groups.'
     case 'authentication':
     case 'refused':
     case 'badOption':

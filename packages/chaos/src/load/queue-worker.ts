@@ -9,7 +9,7 @@ import { numberOf } from './records.ts'
 export const deliveryLimit = 10
 /** A record that has been delivered this often is not released again. */
 const releasesMax = 2
-/** Of a hundred records, so many are released, and so many rejected. */
+/** These shares of the records are released and rejected. */
 const percent = { release: 3, reject: 1 }
 const pollWaitMs = 200
 
