@@ -1,7 +1,7 @@
 import {
   array,
-  bytes,
   groupMetadataValue,
+  groupRecordSchemas,
   int16,
   int32,
   int64,
@@ -12,23 +12,13 @@ import {
   struct,
   tagged,
   uint16,
-  uuid,
 } from '@trimaran/protocol'
-import { keyed, keyMessage, type KeyedMessages } from './keyed-messages.ts'
+import { keyed, keyedOf, keyMessage, type KeyedMessages } from './keyed-messages.ts'
 
 const ofGroup = { groupId: string }
 const ofMember = { groupId: string, memberId: string }
-const ofExpression = { groupId: string, regularExpression: string }
 const ofPartition = { group: string, topic: string, partition: int32 }
 const targetAssignment = { assignmentEpoch: int32, assignmentTimestamp: tagged(0, '0+', int64) }
-const partitions = array(struct({ topicId: uuid, partitions: array(int32) }))
-const partitionsWithEpochs = array(
-  struct({
-    topicId: uuid,
-    partitions: array(int32),
-    assignmentEpochs: tagged(0, '0+', nullable(array(int32)), []),
-  }),
-)
 const tasks = array(struct({ subtopologyId: string, partitions: array(int32) }))
 const tasksWithEpochs = array(
   struct({
@@ -37,7 +27,6 @@ const tasksWithEpochs = array(
     assignmentEpochs: tagged(0, '0+', nullable(array(int32)), []),
   }),
 )
-const topics = array(struct({ topicId: uuid, topicName: string, partitions: array(int32) }))
 const internalTopics = array(
   struct({
     name: string,
@@ -74,76 +63,7 @@ export const groupMessages: ReadonlyMap<number, KeyedMessages> = new Map<number,
       value: groupMetadataValue,
     },
   ],
-  keyed(3, 'ConsumerGroupMetadata', ofGroup, {
-    epoch: int32,
-    metadataHash: tagged(0, '0+', int64),
-  }),
-  keyed(4, 'ConsumerGroupPartitionMetadata', ofGroup, {
-    topics: array(
-      struct({
-        topicId: uuid,
-        topicName: string,
-        numPartitions: int32,
-        partitionMetadata: array(struct({ partition: int32, racks: array(string) })),
-      }),
-    ),
-  }),
-  keyed(5, 'ConsumerGroupMemberMetadata', ofMember, {
-    instanceId: nullable(string),
-    rackId: nullable(string),
-    clientId: string,
-    clientHost: string,
-    subscribedTopicNames: array(string),
-    subscribedTopicRegex: nullable(string),
-    rebalanceTimeoutMs: int32,
-    serverAssignor: nullable(string),
-    classicMemberMetadata: tagged(
-      0,
-      '0+',
-      nullable(
-        struct({
-          sessionTimeoutMs: int32,
-          supportedProtocols: array(struct({ name: string, metadata: bytes })),
-        }),
-      ),
-    ),
-  }),
-  keyed(6, 'ConsumerGroupTargetAssignmentMetadata', ofGroup, targetAssignment),
-  keyed(7, 'ConsumerGroupTargetAssignmentMember', ofMember, {
-    topicPartitions: partitions,
-  }),
-  keyed(8, 'ConsumerGroupCurrentMemberAssignment', ofMember, {
-    memberEpoch: int32,
-    previousMemberEpoch: int32,
-    state: int8,
-    assignedPartitions: partitionsWithEpochs,
-    partitionsPendingRevocation: partitionsWithEpochs,
-  }),
-  keyed(10, 'ShareGroupMemberMetadata', ofMember, {
-    rackId: nullable(string),
-    clientId: string,
-    clientHost: string,
-    subscribedTopicNames: array(string),
-  }),
-  keyed(11, 'ShareGroupMetadata', ofGroup, { epoch: int32, metadataHash: int64 }),
-  keyed(12, 'ShareGroupTargetAssignmentMetadata', ofGroup, targetAssignment),
-  keyed(13, 'ShareGroupTargetAssignmentMember', ofMember, { topicPartitions: partitions }),
-  keyed(14, 'ShareGroupCurrentMemberAssignment', ofMember, {
-    memberEpoch: int32,
-    previousMemberEpoch: int32,
-    state: int8,
-    assignedPartitions: partitions,
-  }),
-  keyed(15, 'ShareGroupStatePartitionMetadata', ofGroup, {
-    initializingTopics: topics,
-    initializedTopics: topics,
-    deletingTopics: array(struct({ topicId: uuid, topicName: string })),
-  }),
-  keyed(16, 'ConsumerGroupRegularExpression', ofExpression, {
-    topics: array(string),
-    version: int64,
-    timestamp: int64,
-  }),
+  ...groupRecordSchemas.map(keyedOf),
   keyed(17, 'StreamsGroupMetadata', ofGroup, {
     epoch: int32,
     metadataHash: int64,

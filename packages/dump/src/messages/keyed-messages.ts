@@ -1,4 +1,4 @@
-import type { Message, Struct } from '@trimaran/protocol'
+import type { Message, RecordSchema, Struct } from '@trimaran/protocol'
 
 export interface KeyedMessages {
   readonly key: Message
@@ -30,3 +30,7 @@ export const keyed = (
   type,
   { key: keyMessage(`${name}Key`, key), value: valueMessage(`${name}Value`, value) },
 ]
+
+/** The messages of a type of record that Trimaran writes too. */
+export const keyedOf = ({ type, name, key, value }: RecordSchema): [number, KeyedMessages] =>
+  keyed(type, name, key.fields, value.fields)
