@@ -6,7 +6,11 @@ import {
   decodeOffsetCommitValue,
   decodeTransactionLogKey,
   decodeTransactionLogValue,
+  groupRecordSchemas,
   ProtocolError,
+  Reader,
+  type RecordSchema,
+  shareStateRecordSchemas,
 } from '@trimaran/protocol'
 import { avroToJson, uuidText } from './avro.ts'
 import type { StoredRecord } from './batches.ts'
@@ -16,6 +20,8 @@ import { messageAt, protobufToJson, rawFields, readMessageIndexes } from './prot
 import { schemaText, type Schema, type SchemaName, type Schemas } from './schema-sources.ts'
 
 type Part = 'key' | 'value'
+
+const internalTopics = new Set(['__consumer_offsets', '__transaction_state', '__share_group_state'])
 
 interface Frame {
   readonly name: SchemaName
@@ -87,7 +93,7 @@ export class Decoding {
   #contentOf(record: StoredRecord, part: Part, frame: Frame | null): Content | null {
     const bytes = record[part]
     if (bytes === null) return null
-    if (this.#topic === '__consumer_offsets' || this.#topic === '__transaction_state')
+    if (internalTopics.has(this.#topic))
       return new Content(bytes, () => decodeInternal(this.#topic, record, part))
     const own = this.#ofTopic[part]
     const named = frame && (this.#named.get(frame.name.name) ?? notLookedUp)
@@ -173,12 +179,28 @@ function guessed(frame: Frame): Partial<Decoded> {
   }
 }
 
+/** Returns undefined for the other records of `__consumer_offsets`, such as offsets. */
+function recordSchemaOf(topic: string, key: Uint8Array): RecordSchema | undefined {
+  const keyType = new Reader(key).int16()
+  const isShareState = topic === '__share_group_state'
+  const schemas = isShareState ? shareStateRecordSchemas : groupRecordSchemas
+  const schema = schemas.find(({ type }) => type === keyType)
+  if (isShareState && schema === undefined)
+    throw new ProtocolError(`its key has version ${keyType}`)
+  return schema
+}
+
 function decodeInternal(topic: string, record: StoredRecord, part: Part): Decoded {
   const bytes = record[part] ?? Buffer.of()
   const fields = (): unknown => {
     if (bytes.length > parsedBytesMax) throw new ProtocolError('it is too large')
     if (topic === '__transaction_state')
       return part === 'key' ? decodeTransactionLogKey(bytes) : decodeTransactionLogValue(bytes)
+    const schema = recordSchemaOf(topic, record.key ?? Buffer.of())
+    if (schema !== undefined)
+      return part === 'key'
+        ? { kind: schema.name, ...schema.decodeKey(bytes) }
+        : schema.decodeValue(bytes)
     const key = decodeConsumerOffsetsKey(record.key ?? Buffer.of())
     if (part === 'key') return key
     if (key.kind === 'other') throw new ProtocolError(`its key has version ${key.version}`)

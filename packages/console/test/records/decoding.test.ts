@@ -6,7 +6,11 @@ import { join } from 'node:path'
 import { create, toBinary } from '@bufbuild/protobuf'
 import { BinaryWriter } from '@bufbuild/protobuf/wire'
 import { FileDescriptorProtoSchema, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt'
-import { encodeOffsetCommitKey } from '@trimaran/protocol'
+import {
+  consumerGroupMetadataRecord,
+  encodeOffsetCommitKey,
+  shareUpdateRecord,
+} from '@trimaran/protocol'
 import avsc from 'avsc'
 import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
@@ -362,4 +366,28 @@ test('the records of the offsets topic show their fields', async () => {
   const subject = await decoding.subjectOf(0, { key, value: Buffer.of(0), headers: [] })
   expect(subject.key.tree(false)).toMatchObject({ group: 'billing', partition: 3 })
   expect(subject.value.decoded.problem).toMatch(/^It cannot be read/)
+})
+
+test.each([
+  [
+    '__consumer_offsets',
+    consumerGroupMetadataRecord,
+    { groupId: 'billing' },
+    { epoch: 7, metadataHash: 1 },
+  ],
+  [
+    '__share_group_state',
+    shareUpdateRecord,
+    { groupId: 'jobs', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 2 },
+    { snapshotEpoch: 1, leaderEpoch: 4, startOffset: 9, stateBatches: [] },
+  ],
+])('the records of the new groups in %s show their fields', async (topic, schema, key, value) => {
+  const decoding = await Decoding.open(new Schemas({}), topic)
+  const subject = await decoding.subjectOf(0, {
+    key: Buffer.from(schema.encodeKey(key)),
+    value: Buffer.from(schema.encodeValue(value)),
+    headers: [],
+  })
+  expect(subject.key.tree(false)).toEqual({ kind: schema.name, ...key })
+  expect(subject.value.tree(false)).toMatchObject(value)
 })
