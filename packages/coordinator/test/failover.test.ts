@@ -286,3 +286,30 @@ test('a stored group that has a member twice is not served', async () => {
   await world.start()
   expect(fetched(world)).toBe(errorCodes.NOT_COORDINATOR)
 })
+
+test('a deletion that waits for a stalled commit leaves no request without an answer', async () => {
+  const world = await new World().start()
+  world.log.faults.delayMs = () => null
+  void world.coordinator.commitOffsets(committing(1))
+  const deleted = world.coordinator.deleteGroup('g')
+  const joined = world.sendJoin()
+  const answers = await world.wait(Promise.all([deleted, joined]), 6000)
+  const unavailable = { errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE }
+  expect(answers).toMatchObject([unavailable, unavailable])
+  expect(await world.wait(world.coordinator.deleteGroup('g'), 10)).toEqual(unavailable)
+  world.log.faults.delayMs = () => 0
+  world.log.replicate()
+  await world.clock.run(1)
+  expect(await world.wait(world.coordinator.deleteGroup('g'))).toEqual({
+    errorCode: errorCodes.NONE,
+  })
+})
+
+test('the check for expired offsets holds up no group that has none', async () => {
+  const world = await new World({ config: { offsetsRetentionCheckIntervalMs: 100 } }).start()
+  await world.commit(1)
+  world.log.faults.delayMs = () => null
+  void world.coordinator.commitOffsets(committing(2))
+  await world.clock.run(200)
+  expect((await world.wait(world.sendJoin(), 10)).errorCode).toBe(errorCodes.MEMBER_ID_REQUIRED)
+})

@@ -209,3 +209,16 @@ test('a shard that closes answers what waits for a batch, also for one that is n
   shard.close()
   expect(trace).toEqual(['one', 'two', NOT_COORDINATOR, NOT_COORDINATOR])
 })
+
+test('records that were cut are accepted together or not at all', async () => {
+  const large = 'x'.repeat(400_000)
+  expect(shard.writeAhead('a', ['head', large, large.repeat(3)], () => true)).toBe(
+    MESSAGE_TOO_LARGE,
+  )
+  expect(trace).toEqual([])
+  const refusals = [NONE, NOT_ENOUGH_REPLICAS]
+  log.faults.refuse = () => refusals.shift() ?? NONE
+  shard.writeAhead('a', [large, large, large], () => true)
+  await log.clock.run(1)
+  expect([batchSizes(), trace.at(-1)]).toEqual([[1], 'lost'])
+})

@@ -256,12 +256,16 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
   #onRetentionCheck(): void {
     this.timers.arm(this.#retentionTimer, this.config.offsetsRetentionCheckIntervalMs)
     const retentionMs = this.config.offsetsRetentionMs
+    const expiredOf = (group: ClassicGroup) =>
+      expiredRecords(group, { nowMs: this.wallMs(), retentionMs })
     for (const groupId of this.stored.groupIds()) {
+      // The group stands still while the operation waits for its commits, and most groups have nothing that expires.
+      if (expiredOf(this.peek(groupId)).length === 0) continue
       this.enqueue(groupId, {
         waitsForWrites: true,
         refuse: null,
         run: group => {
-          const records = expiredRecords(group, { nowMs: this.wallMs(), retentionMs })
+          const records = expiredOf(group)
           if (records.length === 0) return
           this.logEvent('info', 'offsets expired', { groupId, records: records.length })
           // The next check finds again whatever the log refuses.

@@ -1,7 +1,7 @@
-import type { TopicId } from '@trimaran/common'
+import type { Assignment } from '../assignors/assignor.ts'
 
-/** Maps a topic to its partitions, which ascend. No list is empty. */
-export type Partitions = ReadonlyMap<TopicId, readonly number[]>
+/** Partitions in the form of an assignor's result: a target, or what a member owns. */
+export type Partitions = Assignment
 
 export const noPartitions: Partitions = new Map()
 

@@ -28,6 +28,9 @@ export interface Cutting<Rec> {
 
 export const emptyBatch = <Rec>(): Batch<Rec> => ({ records: [], encoded: [], bytes: 0 })
 
+export const mayExceed = <Rec>(batch: Batch<Rec>, batchBytesMax: number): boolean =>
+  batch.bytes + batchOverheadBytes > batchBytesMax
+
 /** Tells whether `more` may join `batch`. */
 export const fitsInto = <Rec>(
   batch: Batch<Rec>,

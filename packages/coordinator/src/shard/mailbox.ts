@@ -21,6 +21,7 @@ export class Mailbox<Subject> {
   #isRunning = false
   #isStopped = false
   #concurrentWrites = 0
+  #stalledWrites = 0
 
   constructor(subject: Subject, onIdle: () => void) {
     this.subject = subject
@@ -64,6 +65,10 @@ export class Mailbox<Subject> {
   /** Refuses what waits, and what comes until the release. Operations that cannot be refused stay. */
   stall(errorCode: number): void {
     this.#isStalled = true
+    this.#refuseWaiting(errorCode)
+  }
+
+  #refuseWaiting(errorCode: number): void {
     for (const operation of this.#queue.splice(0)) {
       if (operation.refuse === null) this.#queue.push(operation)
       else operation.refuse(errorCode)
@@ -74,7 +79,14 @@ export class Mailbox<Subject> {
     this.#concurrentWrites++
   }
 
-  endConcurrentWrite(): void {
+  /** The log has not decided in time on a concurrent write, so no request waits for that write any longer. */
+  stallConcurrentWrite(): void {
+    this.#stalledWrites++
+    this.#pump()
+  }
+
+  endConcurrentWrite(wasStalled: boolean): void {
+    if (wasStalled) this.#stalledWrites--
     this.#concurrentWrites--
     this.#pump()
   }
@@ -89,7 +101,11 @@ export class Mailbox<Subject> {
     this.#isRunning = true
     for (let head = this.#queue[0]; head !== undefined; head = this.#queue[0]) {
       if (this.#isHeld || this.#isStopped) break
-      if (head.waitsForWrites === true && this.#concurrentWrites > 0) break
+      if (head.waitsForWrites === true && this.#concurrentWrites > 0) {
+        if (this.#stalledWrites > 0) this.#refuseWaiting(errorCodes.COORDINATOR_NOT_AVAILABLE)
+        if (this.#queue[0] === head) break
+        continue
+      }
       this.#queue.shift()
       if (head.requester?.closed === true) head.refuse?.(errorCodes.COORDINATOR_NOT_AVAILABLE)
       else head.run(this.subject)

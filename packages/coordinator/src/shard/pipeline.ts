@@ -4,13 +4,14 @@
  * the leadership undoes an accepted record, and that ends the shard.
  *
  * The first write of a turn of the event loop is appended at once. The log has just accepted a batch, so the writes
- * that follow in that turn count as accepted and share one. If the log refuses it after all, the shard is loaded anew.
+ * that follow in that turn count as accepted and share one, and so do the later batches of a write that was cut. If the
+ * log refuses such a batch after all, the shard is loaded anew.
  */
 import { type Clock, EndOfTurn } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { pendingCommitsMax } from '../config.ts'
 import type { AppendQueue, WriteOutcome } from './append-queue.ts'
-import { addTo, type Batch, bytesOf, emptyBatch, fitsInto } from './batches.ts'
+import { addTo, type Batch, bytesOf, emptyBatch, fitsInto, mayExceed } from './batches.ts'
 import type { Appending } from './coordinator-log.ts'
 import type { StoredState } from './stored-state.ts'
 
@@ -48,19 +49,24 @@ export class Pipeline<Rec> {
   }
 
   /** Returns NONE if the records are accepted and replayed. With any other code nothing has changed. */
-  write(key: string, batch: Batch<Rec>, batchBytesMax: number): number {
+  write(key: string, batches: readonly Batch<Rec>[], batchBytesMax: number): number {
     const { appends, stored, clock } = this.#options
     if (this.#stalledCount > 0 || appends.size >= pendingCommitsMax)
       return errorCodes.COORDINATOR_NOT_AVAILABLE
-    if (this.#shared !== null && !fitsInto(this.#shared.batch, batch, batchBytesMax)) this.flush()
-    if (appends.isBroken) return errorCodes.NOT_COORDINATOR
-    const mayShare = this.#isSharing && fitsInto(emptyBatch(), batch, batchBytesMax)
-    const flight = mayShare ? this.#share(batch) : this.#appendNow(batch)
-    if (typeof flight === 'number') return flight
-    flight.keys.add(key)
-    this.#lastFlights.set(key, flight)
+    if (batches.length > 1 && batches.some(batch => mayExceed(batch, batchBytesMax)))
+      return errorCodes.MESSAGE_TOO_LARGE
     const timestampMs = clock.wallMs()
-    for (const record of batch.records) stored.replay(record, undefined, timestampMs)
+    for (const batch of batches) {
+      const isFirst = batch === batches[0]
+      if (this.#shared !== null && !fitsInto(this.#shared.batch, batch, batchBytesMax)) this.flush()
+      if (isFirst && appends.isBroken) return errorCodes.NOT_COORDINATOR
+      const countsAsAccepted = !isFirst || (this.#isSharing && !mayExceed(batch, batchBytesMax))
+      const flight = countsAsAccepted ? this.#share(batch) : this.#appendNow(batch)
+      if (typeof flight === 'number') return flight
+      flight.keys.add(key)
+      this.#lastFlights.set(key, flight)
+      for (const record of batch.records) stored.replay(record, undefined, timestampMs)
+    }
     return errorCodes.NONE
   }
 

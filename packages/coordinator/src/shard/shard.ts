@@ -223,8 +223,8 @@ export abstract class Shard<Rec, Subject> {
 
   /**
    * Appends the records as one batch and replays them at once, ahead of their commit. The caller tells nobody of the
-   * key's state before `whenCommitted`. Returns NONE, or the log's refusal. Records that exceed a batch are cut where
-   * `mayCut` allows it, and then a refusal leaves the batches before it in the log and in the stored state.
+   * key's state before `whenCommitted`. Returns NONE, or the log's refusal, after which nothing has changed. Records
+   * that exceed a batch are cut where `mayCut` allows it, and the next leader may find only the first of those batches.
    */
   writeAhead(
     key: string,
@@ -233,11 +233,7 @@ export abstract class Shard<Rec, Subject> {
   ): number {
     if (this.#phase !== 'active') return this.availability
     const cutting = this.#cutting(mayCut)
-    for (const batch of cutIntoBatches(records, cutting)) {
-      const errorCode = this.#pipeline.write(key, batch, cutting.batchBytesMax)
-      if (errorCode !== errorCodes.NONE) return errorCode
-    }
-    return errorCodes.NONE
+    return this.#pipeline.write(key, cutIntoBatches(records, cutting), cutting.batchBytesMax)
   }
 
   /** True if the stored state of the key is ahead of what is committed. */
@@ -291,11 +287,17 @@ export abstract class Shard<Rec, Subject> {
   protected writeConcurrently(key: string, append: Append): void {
     const mailbox = this.#mailboxOf(key)
     mailbox.beginConcurrentWrite()
+    let isStalled = false
     this.appends.add({
       ...append,
+      stalled: errorCode => {
+        isStalled = true
+        append.stalled?.(errorCode)
+        mailbox.stallConcurrentWrite()
+      },
       settled: errorCode => {
         append.settled(errorCode)
-        mailbox.endConcurrentWrite()
+        mailbox.endConcurrentWrite(isStalled)
       },
     })
   }
