@@ -6,7 +6,12 @@ import type { BrokerConfig, TopicToCreate } from './config.ts'
 import { forward } from './forward.ts'
 import { metadataWaitMs } from './image-waiters.ts'
 import type { Propagation } from './propagation.ts'
-import { consumerOffsetsTopic, internalTopics, transactionStateTopic } from './topics.ts'
+import {
+  consumerOffsetsTopic,
+  internalTopics,
+  shareGroupStateTopic,
+  transactionStateTopic,
+} from './topics.ts'
 
 /** Clients may ask for any number of names, so creations in flight are limited. A name has up to 249 characters. */
 const inFlightMax = 1000
@@ -56,7 +61,7 @@ export class TopicAutoCreator {
    * Begins or joins the creation of a topic. Resolves when the live brokers know it, when the controller has refused it,
    * or a moment after the creation began. The result is the error for a client if the topic is still unknown then.
    */
-  create(name: string, asker: Asker, client: MutatingClient | null = null): Promise<number> {
+  create(name: string, asker: Asker | null, client: MutatingClient | null = null): Promise<number> {
     const underWay = this.#inFlight.get(name)
     if (underWay !== undefined) return underWay
     if (this.#inFlight.size >= inFlightMax) return Promise.resolve(LEADER_NOT_AVAILABLE)
@@ -67,7 +72,7 @@ export class TopicAutoCreator {
     return waited
   }
 
-  async #create(name: string, asker: Asker, client: MutatingClient | null): Promise<number> {
+  async #create(name: string, asker: Asker | null, client: MutatingClient | null): Promise<number> {
     const topic = this.#fitted(this.#definition(name))
     const errorCode = await this.#send(topic, asker, internalTopics.has(name) ? null : client)
     if (errorCode !== errorCodes.NONE) {
@@ -82,6 +87,7 @@ export class TopicAutoCreator {
   #definition(name: string): TopicToCreate {
     if (name === consumerOffsetsTopic) return this.#config.consumerOffsetsTopic
     if (name === transactionStateTopic) return this.#config.transactionStateTopic
+    if (name === shareGroupStateTopic) return this.#config.shareGroupStateTopic
     return { name, ...this.#config.autoCreated, configs: [] }
   }
 
@@ -97,7 +103,11 @@ export class TopicAutoCreator {
   }
 
   /** Resolves with NONE if the topic exists now. */
-  async #send(topic: TopicToCreate, asker: Asker, client: MutatingClient | null): Promise<number> {
+  async #send(
+    topic: TopicToCreate,
+    asker: Asker | null,
+    client: MutatingClient | null,
+  ): Promise<number> {
     const response = await forward(
       this.#controller,
       'createTopics',
@@ -120,13 +130,19 @@ export class TopicAutoCreator {
   }
 }
 
+const keyPrefixes: ReadonlyMap<string, string> = new Map([
+  [consumerOffsetsTopic, 'offsets.topic'],
+  [transactionStateTopic, 'transaction.state.log'],
+  [shareGroupStateTopic, 'share.coordinator.state.topic'],
+])
+
 /** Tells the operator which key keeps an internal topic from being created, since clients only see that they wait. */
 function adviceFor(
   { name, replicationFactor }: TopicToCreate,
   errorCode: number,
 ): { advice?: string } {
-  if (!internalTopics.has(name)) return {}
-  const keys = name === consumerOffsetsTopic ? 'offsets.topic' : 'transaction.state.log'
+  const keys = keyPrefixes.get(name)
+  if (keys === undefined) return {}
   switch (errorCode) {
     case errorCodes.INVALID_REPLICATION_FACTOR:
       return {

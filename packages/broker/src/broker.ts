@@ -11,7 +11,7 @@ import {
   type Random,
   type Tell,
 } from '@trimaran/common'
-import type { GroupCoordinator } from '@trimaran/coordinator'
+import { type GroupCoordinator, ShareGroups } from '@trimaran/coordinator'
 import type { LogDirectory } from '@trimaran/log'
 import { emptyImage, type Delta, type Image, type MetadataPublisher } from '@trimaran/metadata'
 import type { CheckStores } from './api/store-changes.ts'
@@ -42,6 +42,7 @@ import { ProducerIds } from './producer-ids.ts'
 import { Propagation } from './propagation.ts'
 import { ReplicaManager } from './replication/replica-manager.ts'
 import type { HostedPartition, ReplicationStatus } from './replication/types.ts'
+import { ShareState } from './share-state/share-state.ts'
 import { Stalls } from './stalls.ts'
 import { ioRates, topicReplicaConfig } from './topic-configs.ts'
 import { Transactions } from './transactions/transactions.ts'
@@ -88,6 +89,7 @@ export interface BrokerStatus {
 export class Broker implements MetadataPublisher {
   readonly metrics: BrokerMetrics
   readonly transactions: Transactions
+  readonly shareState: ShareState
   readonly #options: BrokerOptions
   readonly #lifecycle: BrokerLifecycle
   readonly #replicas: ReplicaManager
@@ -121,11 +123,13 @@ export class Broker implements MetadataPublisher {
       imageWaiters: this.#imageWaiters,
       producerIds: new ProducerIds({ controller, brokerId: nodeId, brokerEpoch }),
     }
-    this.#groups = new Groups(shared)
+    const propagation = new Propagation({ ...shared, controller, peers })
+    const topicCreator = new TopicAutoCreator({ ...shared, controller, propagation })
+    this.shareState = new ShareState({ ...shared, peers, topicCreator })
+    this.#groups = new Groups({ ...shared, persister: this.shareState.persister })
     const groups = this.#groups.coordinator
     this.transactions = new Transactions({ ...shared, groups, peers })
     this.#stalls = new Stalls({ ...shared, groups })
-    const propagation = new Propagation({ ...shared, controller, peers })
     const services: BrokerServices = {
       ...shared,
       clusterId,
@@ -134,13 +138,15 @@ export class Broker implements MetadataPublisher {
       checkStores: ports.checkStores,
       inspection: ports.inspection,
       groups,
+      shareGroups: new ShareGroups(groups, clock),
+      shareState: this.shareState,
       transactions: this.transactions,
       verification: this.transactions.verification,
       consumerSessions: new ConsumerSessions({ clock, random, slots: config.fetchSessionSlots }),
       controller,
       earlyBatches: new EarlyBatches(clock),
       propagation,
-      topicCreator: new TopicAutoCreator({ ...shared, controller, propagation }),
+      topicCreator,
       metrics: this.metrics,
     }
     this.#dispatcher = new Dispatcher(services, handlers)
@@ -202,6 +208,7 @@ export class Broker implements MetadataPublisher {
     this.#image = image
     this.#replicas.onMetadata(delta, image)
     this.#groups.onMetadata(delta, image)
+    this.shareState.onMetadata(delta)
     this.transactions.onMetadata(image)
     for (const topic of delta.removedTopics.values()) {
       if (!image.topicsByName.has(topic.name)) this.metrics.topicDeleted(topic.name)
@@ -270,6 +277,7 @@ export class Broker implements MetadataPublisher {
     this.#imageWaiters.stop()
     this.transactions.stop()
     this.#groups.stop()
+    this.shareState.stop()
     await this.#replicas.shutdown()
   }
 }

@@ -10,6 +10,7 @@ import type {
 import type {
   AddPartitionsRequest,
   SharePartitionKey,
+  ShareStateOperation,
   ShareStateResult,
   StateBatch,
 } from '@trimaran/coordinator'
@@ -107,7 +108,8 @@ export interface AwaitMetadataRequest {
 export const awaitMetadataMaxMs = 10_000
 
 /** Everything that one broker asks of another. */
-export interface BrokerChannel extends ReplicaFetchChannel, TransactionChannel, MetadataChannel {}
+export interface BrokerChannel
+  extends ReplicaFetchChannel, TransactionChannel, MetadataChannel, SharePeerChannel {}
 
 /** A leader asks this before it appends a transaction's first batch to a partition (KIP-890). */
 export type AddOrVerifyRequest = Required<Omit<AddPartitionsRequest, 'connection'>>
@@ -166,4 +168,24 @@ export interface WriteShareStateRequest extends ReadShareStateRequest {
   readonly startOffset: Offset
   /** What has changed, in any order. Batches may overlap. */
   readonly batches: readonly StateBatch[]
+}
+
+/** The calls between brokers for share groups. They reject like those of transactions. */
+export interface SharePeerChannel {
+  shareState(coordinator: BrokerId, request: ShareStateRequest): Promise<ShareStateResponse>
+  endOffsets(leader: BrokerId, request: EndOffsetsRequest): Promise<EndOffsetsResponse>
+}
+export interface ShareStateRequest {
+  readonly operations: readonly ShareStateOperation[]
+}
+export interface ShareStateResponse {
+  /** There is one result per operation, in the same order. */
+  readonly results: readonly ShareStateResult[]
+}
+export interface EndOffsetsRequest {
+  readonly partitions: readonly { readonly topicId: TopicId; readonly partition: number }[]
+}
+export interface EndOffsetsResponse {
+  /** There is one high watermark per partition, in the same order; −1 if the broker does not lead it. */
+  readonly offsets: readonly Offset[]
 }

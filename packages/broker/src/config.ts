@@ -1,5 +1,5 @@
 import { type Uuid } from '@trimaran/common'
-import type { GroupConfig, TransactionConfig } from '@trimaran/coordinator'
+import type { GroupConfig, ShareStateConfig, TransactionConfig } from '@trimaran/coordinator'
 import {
   type Endpoint,
   rackAwareSelector,
@@ -7,7 +7,7 @@ import {
   transactionVersionOf,
 } from '@trimaran/metadata'
 import type { ReplicaConfig } from './replication/types.ts'
-import { consumerOffsetsTopic, transactionStateTopic } from './topics.ts'
+import { consumerOffsetsTopic, shareGroupStateTopic, transactionStateTopic } from './topics.ts'
 
 /** What the node knows of itself, apart from its properties. */
 export interface BrokerIdentity {
@@ -54,11 +54,16 @@ export interface BrokerConfig extends BrokerIdentity {
   readonly producerIdExpirationMs: number
   readonly consumerOffsetsTopic: TopicToCreate
   readonly transactionStateTopic: TopicToCreate
+  readonly shareGroupStateTopic: TopicToCreate
   /** The internal topics that get fewer replicas while there are fewer brokers, and the least that each gets. */
   readonly fewestReplicas: ReadonlyMap<string, number>
   readonly replication: Omit<ReplicaConfig, 'topic'>
-  readonly groups: Omit<GroupConfig, 'offsetsPartitionCount' | 'topicIdOf' | 'topics'>
+  readonly groups: Omit<
+    GroupConfig,
+    'offsetsPartitionCount' | 'topicIdOf' | 'topics' | 'settingsOf' | 'submitShareState'
+  >
   readonly transactions: Omit<TransactionConfig, 'statePartitionCount'>
+  readonly shareState: ShareStateConfig
 }
 
 const minuteMs = 60_000
@@ -101,20 +106,33 @@ export function brokerConfig(
     producerIdExpirationMs: settings.number('producer.id.expiration.ms'),
     consumerOffsetsTopic: offsetsTopic(settings),
     transactionStateTopic: stateTopic(settings),
-    fewestReplicas: fewestReplicas(given, settings.number('internal.topics.replicas.min')),
+    shareGroupStateTopic: shareTopic(settings),
+    fewestReplicas: fewestReplicas(given, settings),
     replication: { ...replicationConfig(settings), ...budgets },
     groups: groupConfig(settings),
     transactions: transactionConfig(settings),
+    shareState: shareStateConfig(settings),
   }
 }
 
-function fewestReplicas(given: ReadonlyMap<string, string>, least: number): Map<string, number> {
+function fewestReplicas(
+  given: ReadonlyMap<string, string>,
+  settings: Settings,
+): Map<string, number> {
+  const least = settings.number('internal.topics.replicas.min')
   const keys = [
     [consumerOffsetsTopic, 'offsets.topic.replication.factor'],
     [transactionStateTopic, 'transaction.state.log.replication.factor'],
   ] as const
   const open = keys.filter(([, key]) => least > 0 && !given.has(key))
-  return new Map(open.map(([name]) => [name, least]))
+  const fewest = new Map<string, number>(open.map(([name]) => [name, least]))
+  // Share groups need no setting of their own: wherever groups can be stored, so can their state.
+  if (!given.has('share.coordinator.state.topic.replication.factor')) {
+    const ofGroups =
+      fewest.get(consumerOffsetsTopic) ?? settings.number('offsets.topic.replication.factor')
+    fewest.set(shareGroupStateTopic, ofGroups)
+  }
+  return fewest
 }
 
 function offsetsTopic(settings: Settings): TopicToCreate {
@@ -144,6 +162,36 @@ function stateTopic(settings: Settings): TopicToCreate {
     ],
   }
 }
+
+function shareTopic(settings: Settings): TopicToCreate {
+  return {
+    name: shareGroupStateTopic,
+    partitionCount: settings.number('share.coordinator.state.topic.num.partitions'),
+    replicationFactor: settings.number('share.coordinator.state.topic.replication.factor'),
+    configs: [
+      // Only the share coordinator knows which records are no longer needed.
+      { name: 'cleanup.policy', value: 'delete' },
+      { name: 'retention.ms', value: '-1' },
+      { name: 'retention.bytes', value: '-1' },
+      { name: 'compression.type', value: 'producer' },
+      {
+        name: 'min.insync.replicas',
+        value: settings.text('share.coordinator.state.topic.min.isr'),
+      },
+      {
+        name: 'segment.bytes',
+        value: settings.text('share.coordinator.state.topic.segment.bytes'),
+      },
+    ],
+  }
+}
+
+const shareStateConfig = (settings: Settings): ShareStateConfig => ({
+  updatesPerSnapshot: settings.number('share.coordinator.snapshot.update.records.per.snapshot'),
+  pruneIntervalMs: settings.number('share.coordinator.state.topic.prune.interval.ms'),
+  writeTimeoutMs: settings.number('share.coordinator.write.timeout.ms'),
+  loadBufferBytes: settings.number('share.coordinator.load.buffer.size'),
+})
 
 const replicationConfig = (settings: Settings): BrokerConfig['replication'] => ({
   replicaLagTimeMaxMs: settings.number('replica.lag.time.max.ms'),

@@ -160,6 +160,16 @@ export class ReplicatedLog implements OffsetsLog {
     return result === undefined || result.errorCode !== errorCodes.NONE ? null : result.records
   }
 
+  async deleteBefore(partition: number, leaderEpoch: LeaderEpoch, offset: Offset): Promise<void> {
+    const topicId = this.#topicId()
+    if (topicId === undefined) return
+    await this.#options.replicas.recordDeletions.deleteReplaced(
+      { topicId, partition },
+      leaderEpoch,
+      offset,
+    )
+  }
+
   bounds(partition: number, leaderEpoch: LeaderEpoch): LogBounds | null {
     const topicId = this.#topicId()
     return topicId === undefined ? null : (this.#led(topicId, partition, leaderEpoch) ?? null)

@@ -1,15 +1,18 @@
-import type { LogEvent, Random, Tell } from '@trimaran/common'
+import type { BrokerId, LogEvent, Random, Tell } from '@trimaran/common'
 import {
   GroupCoordinator,
   outdatesView,
   type TopicsView,
   topicsViewOf,
 } from '@trimaran/coordinator'
-import type { Delta, Image } from '@trimaran/metadata'
+import { type Delta, groupSettingsOf, type Image } from '@trimaran/metadata'
 import { ReplicatedLog, type ReplicatedLogOptions } from './coordinator-log.ts'
+import type { Persister } from './share-state/persister.ts'
 import { consumerOffsetsTopic } from './topics.ts'
 
 export interface GroupsOptions extends ReplicatedLogOptions {
+  readonly nodeId: BrokerId
+  readonly persister: Persister
   readonly random: Random
   readonly logEvent: LogEvent
   readonly tell: Tell
@@ -23,7 +26,7 @@ export class Groups {
   #topics: TopicsView | null = null
 
   constructor(options: GroupsOptions) {
-    const { clock, random, config, image, logEvent, tell } = options
+    const { nodeId, persister, clock, random, config, image, logEvent, tell } = options
     this.#log = new ReplicatedLog(consumerOffsetsTopic, options)
     this.coordinator = new GroupCoordinator({
       clock,
@@ -35,6 +38,8 @@ export class Groups {
         ...config.groups,
         topicIdOf: name => image().topicsByName.get(name)?.id,
         topics: () => (this.#topics ??= topicsViewOf(image())),
+        settingsOf: groupId => groupSettingsOf(image(), config.properties, groupId, nodeId),
+        submitShareState: operation => persister.submit(operation),
         offsetsPartitionCount: () =>
           this.#log.partitionCount ?? config.consumerOffsetsTopic.partitionCount,
       },

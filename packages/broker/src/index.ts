@@ -18,7 +18,12 @@ export { spanSeconds } from './quotas/byte-rates.ts'
 export type { StrayStatus } from './replication/strays.ts'
 export type * from './replication/types.ts'
 export * from './sasl/index.ts'
-export { consumerOffsetsTopic, internalTopics, transactionStateTopic } from './topics.ts'
+export {
+  consumerOffsetsTopic,
+  internalTopics,
+  shareGroupStateTopic,
+  transactionStateTopic,
+} from './topics.ts'
 export { topicReplicaConfig } from './topic-configs.ts'
 export { ReplicaManager, type ReplicaDelta } from './replication/replica-manager.ts'
 export type { CheckStores } from './api/store-changes.ts'

@@ -8,12 +8,14 @@ import {
 
 export const consumerOffsetsTopic = '__consumer_offsets'
 export const transactionStateTopic = '__transaction_state'
+export const shareGroupStateTopic = '__share_group_state'
 /** The quorum's own log: no topic that a client could read or write, but a name that DescribeQuorum knows. */
 export const clusterMetadataTopic = '__cluster_metadata'
 /** Clients may read these topics, but only brokers write them. */
 export const internalTopics: ReadonlySet<string> = new Set([
   consumerOffsetsTopic,
   transactionStateTopic,
+  shareGroupStateTopic,
 ])
 
 const topicNameLengthMax = 249

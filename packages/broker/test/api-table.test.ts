@@ -69,8 +69,13 @@ const kafka: ReadonlyMap<number, readonly [number, number]> = new Map([
   [66, [0, 2]],
   [74, [0, 1]],
   [75, [0, 0]],
+  [76, [1, 1]],
+  [77, [1, 1]],
   [80, [0, 1]],
   [81, [0, 0]],
+  [90, [0, 1]],
+  [91, [0, 0]],
+  [92, [0, 0]],
 ])
 
 test('the broker advertises the versions that Kafka 4.3.1 advertises for the same keys', () => {

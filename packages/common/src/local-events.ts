@@ -23,6 +23,10 @@ export type RebalanceReason =
   | 'sessionExpired'
   /** A member has joined again, as it does when its subscription or the partitions of a topic change. */
   | 'rejoined'
+  /** A member of a consumer group or a share group has subscribed to other topics. */
+  | 'subscriptionChanged'
+  /** A topic that such a group subscribes to was created, grown or deleted. */
+  | 'topicsChanged'
   /** A static member has come back. */
   | 'replaced'
   /** The member did not join again within its rebalance timeout, which is its `max.poll.interval.ms`. */

@@ -1,5 +1,7 @@
 import type { TopicId } from '@trimaran/common'
+import type { GroupSettings } from '@trimaran/metadata'
 import type { TopicsView } from './modern/topics.ts'
+import type { ShareStateOperation, ShareStateResult } from './share-state/operations.ts'
 
 /** The broker's configuration for groups. Each value names its key in Kafka, with the default. */
 export interface GroupConfig {
@@ -7,6 +9,10 @@ export interface GroupConfig {
   readonly topicIdOf: (topic: string) => TopicId | undefined
   /** The topics as they are at the moment. */
   readonly topics: () => TopicsView
+  /** The settings that hold for a consumer group or a share group at the moment. */
+  readonly settingsOf: (groupId: string) => GroupSettings
+  /** Asks the share coordinator, wherever it is, and gives up with COORDINATOR_NOT_AVAILABLE after some seconds. */
+  readonly submitShareState: (operation: ShareStateOperation) => Promise<ShareStateResult>
   /** offsets.topic.num.partitions: the count that the topic was created with, which places every group. */
   readonly offsetsPartitionCount: () => number
   /** group.min.session.timeout.ms (6000) */

@@ -1,3 +1,4 @@
+import { shareGroupStateTopic } from '@trimaran/broker'
 import {
   type BrokerId,
   type LeaderEpoch,
@@ -93,7 +94,8 @@ export function withStoredPartitions(image: Image, adoption: Adoption): Image {
     if (deleted.has(topicId) || (known !== undefined && known.id !== topicId)) continue
     if (known === undefined) {
       delta.replay({ kind: 'topic', topicId, name })
-      const settings = internalCounts.has(name) ? compacted : keptForEver
+      const isCompacted = internalCounts.has(name) && name !== shareGroupStateTopic
+      const settings = isCompacted ? compacted : keptForEver
       for (const [key, value] of Object.entries(settings)) {
         delta.replay({ kind: 'config', resourceType: 'topic', resourceName: name, key, value })
       }

@@ -1,7 +1,7 @@
 /** Plans and carries out `trimaran quorum recover` for the directories of one node. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { consumerOffsetsTopic, transactionStateTopic } from '@trimaran/broker'
+import { consumerOffsetsTopic, shareGroupStateTopic, transactionStateTopic } from '@trimaran/broker'
 import { ClusterError, type Offset, type Voter } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
 import { compareLogs, continues, prevails, unnamedHistory } from '@trimaran/raft'
@@ -151,6 +151,7 @@ const internalCountsOf = (settings: Settings): ReadonlyMap<string, number> =>
   new Map([
     [consumerOffsetsTopic, settings.number('offsets.topic.num.partitions')],
     [transactionStateTopic, settings.number('transaction.state.log.num.partitions')],
+    [shareGroupStateTopic, settings.number('share.coordinator.state.topic.num.partitions')],
   ])
 
 const wrong = (message: string): ClusterError => new ClusterError('WRONG_DIRECTORY', message)

@@ -337,6 +337,59 @@ const groups: readonly Call[] = [
   }),
 ]
 
+const shareGroups: readonly Call[] = [
+  call(apis.shareGroupHeartbeat, {
+    request: asked => ({
+      groupId: asked.groups[0],
+      memberId: 'member',
+      memberEpoch: 1,
+      rackId: null,
+      subscribedTopicNames: namesOf(asked),
+    }),
+    denials: scene =>
+      needsGroup('read')(scene) ||
+      Math.max(0, ...namesOf(scene).map(name => need(scene, 'describe', 'topic', name))),
+  }),
+  call(apis.shareGroupDescribe, {
+    request: asked => ({ groupIds: asked.groups, includeAuthorizedOperations: true }),
+    denials: scene => eachNamed(scene.groups, id => need(scene, 'describe', 'group', id)),
+  }),
+  call(apis.describeShareGroupOffsets, {
+    request: asked => ({
+      groups: asked.groups.map(groupId => ({
+        groupId,
+        topics: namesOf(asked).map(topicName => ({ topicName, partitions })),
+      })),
+    }),
+    denials: scene =>
+      scene.groups.flatMap(groupId => {
+        const errorCode = need(scene, 'describe', 'group', groupId)
+        return errorCode
+          ? [`${groupId} ${errorCode}`]
+          : eachPartition(scene, 'describe').map(path => `${groupId}/${path}`)
+      }),
+  }),
+  call(apis.alterShareGroupOffsets, {
+    request: asked => ({
+      groupId: asked.groups[0],
+      topics: namesOf(asked).map(topicName => ({
+        topicName,
+        partitions: partitions.map(partitionIndex => ({ partitionIndex, startOffset: 0 })),
+      })),
+    }),
+    denials: scene => needsGroup('read')(scene) || eachPartition(scene, 'read'),
+  }),
+  call(apis.deleteShareGroupOffsets, {
+    request: asked => ({
+      groupId: asked.groups[0],
+      topics: namesOf(asked).map(topicName => ({ topicName })),
+    }),
+    denials: scene =>
+      needsGroup('delete')(scene) ||
+      eachNamed(namesOf(scene), name => need(scene, 'read', 'topic', name)),
+  }),
+]
+
 const transactions: readonly Call[] = [
   findCoordinator('transactionalId'),
   call(apis.initProducerId, {
@@ -412,4 +465,10 @@ const transactions: readonly Call[] = [
   }),
 ]
 
-export const dataCalls: readonly Call[] = [...records, ...metadata, ...groups, ...transactions]
+export const dataCalls: readonly Call[] = [
+  ...records,
+  ...metadata,
+  ...groups,
+  ...shareGroups,
+  ...transactions,
+]

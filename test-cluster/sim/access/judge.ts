@@ -13,7 +13,16 @@ export interface KnownNames {
 type Fields = Readonly<Record<string, unknown>>
 
 const denials: ReadonlySet<number> = new Set(Object.values(denialCodes))
-const nameFields = ['topicId', 'name', 'topic', 'groupId', 'key', 'transactionalId', 'resourceName']
+const nameFields = [
+  'topicId',
+  'name',
+  'topic',
+  'topicName',
+  'groupId',
+  'key',
+  'transactionalId',
+  'resourceName',
+]
 const partitionFields = ['partitionIndex', 'partition', 'index']
 
 interface ErrorAt {

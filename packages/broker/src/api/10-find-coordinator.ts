@@ -9,7 +9,7 @@
  *   as with Kafka.
  * - The endpoint is that of the listener the client came in on.
  *
- * Not done: coordinators of share groups (INVALID_REQUEST).
+ * The key type of share coordinators is INVALID_REQUEST: only brokers call those, and they do it over their own links.
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { answered, each } from '../access/rules.ts'

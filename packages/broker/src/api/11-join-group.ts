@@ -9,6 +9,7 @@
  */
 import { apis } from '@trimaran/protocol'
 import { needsGroup } from '../access/rules.ts'
+import { clientHost } from './client-host.ts'
 import { handler } from './handler.ts'
 
 const firstVersionWithRequiredId = 4
@@ -45,6 +46,3 @@ export const joinGroup = handler({
     members: [],
   }),
 })
-
-/** Formats the address as Java prints it, since tools show it. IPv4 within IPv6 is shown as IPv4. */
-const clientHost = (remoteAddress: string): string => `/${remoteAddress.replace(/^::ffff:/i, '')}`

@@ -1,5 +1,5 @@
 import type { BrokerEpoch, BrokerId, Clock, Hashing, LogEvent, Random } from '@trimaran/common'
-import type { GroupCoordinator } from '@trimaran/coordinator'
+import type { GroupCoordinator, ShareGroups } from '@trimaran/coordinator'
 import type { Image } from '@trimaran/metadata'
 import type { Api, RequestOf, ResponseOf } from '@trimaran/protocol'
 import type { Caller } from '../access/caller.ts'
@@ -17,6 +17,7 @@ import type { ProducerIds } from '../producer-ids.ts'
 import type { Propagation } from '../propagation.ts'
 import type { RequestQuota } from '../quotas/client-quotas.ts'
 import type { ReplicaManager } from '../replication/replica-manager.ts'
+import type { ShareState } from '../share-state/share-state.ts'
 import type { Transactions } from '../transactions/transactions.ts'
 import type { Verification } from '../transactions/verification.ts'
 import type { ReadEvents } from './32000-describe-events.ts'
@@ -50,6 +51,8 @@ export interface BrokerServices extends AdminServices {
   brokerEpoch(): BrokerEpoch
   readonly replicas: ReplicaManager
   readonly groups: GroupCoordinator
+  readonly shareGroups: ShareGroups
+  readonly shareState: ShareState
   readonly transactions: Transactions
   readonly verification: Verification
   readonly consumerSessions: ConsumerSessions

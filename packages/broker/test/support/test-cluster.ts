@@ -184,6 +184,8 @@ export class TestCluster {
       fetch: (to, request) => call(to, broker => broker.replicaFetch(request)),
       addOrVerify: (to, request) => call(to, broker => broker.transactions.addOrVerify(request)),
       awaitMetadata: (to, request) => call(to, broker => broker.awaitMetadata(request)),
+      shareState: (to, request) => call(to, broker => broker.shareState.serve(request)),
+      endOffsets: (to, request) => call(to, async broker => broker.shareState.endOffsets(request)),
       writeMarkers: (to, request) => call(to, broker => broker.transactions.writeMarkers(request)),
     }
   }

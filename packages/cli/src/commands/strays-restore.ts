@@ -30,8 +30,15 @@ interface RestoreOptions
   readonly to?: string
 }
 
-/** Clients cannot write to these, and their records name offsets and producers of a past that is gone. */
-const coordinatorTopics = new Set(['__consumer_offsets', '__transaction_state'])
+/** Clients cannot write to these, and their records name offsets and producers of a past that is gone. Each has its remedy. */
+const coordinatorTopics: ReadonlyMap<string, string> = new Map([
+  ['__consumer_offsets', 'trimaran groups reset sets the offsets of a group.'],
+  ['__share_group_state', 'trimaran groups reset sets the offsets of a share group.'],
+  [
+    '__transaction_state',
+    'trimaran transactions list --hanging finds the transactions that they would have ended.',
+  ],
+])
 
 export async function restore(
   paths: string[],
@@ -87,9 +94,7 @@ const nothingChosen =
 
 const internalAdvice = (topic: string): string =>
   `Records of ${topic} cannot be restored. trimaran dump-log FOLDER --print-data shows them; ` +
-  (topic === '__consumer_offsets'
-    ? 'trimaran groups reset sets the offsets of a group.'
-    : 'trimaran transactions list --hanging finds the transactions that they would have ended.')
+  coordinatorTopics.get(topic)
 
 function isChosen({ note, isNamed }: Folder, { all }: RestoreOptions): boolean {
   if (isNamed) return true

@@ -34,6 +34,7 @@ export function memberConfig(
       'offsets.topic.replication.factor': replicas,
       'transaction.state.log.replication.factor': replicas,
       'transaction.state.log.min.isr': options.nodes >= 3 ? '2' : '1',
+      'share.coordinator.state.topic.min.isr': options.nodes >= 3 ? '2' : '1',
       'default.replication.factor': replicas,
       'group.initial.rebalance.delay.ms': '0',
       // Members of the newer groups learn of a change by their next heartbeat, which Kafka has them send every 5 s.
@@ -44,6 +45,7 @@ export function memberConfig(
       // Kafka's default of 50 is for clusters with thousands of groups. The first consumer waits until all are created.
       'offsets.topic.num.partitions': '3',
       'transaction.state.log.num.partitions': '3',
+      'share.coordinator.state.topic.num.partitions': '3',
       ...secured?.settings,
       ...given,
       // The cluster's own client stays a super user.

@@ -36,6 +36,7 @@ export function nodeSettings(state: LocalCluster, node: LocalNode): Map<string, 
     ['offsets.topic.replication.factor', replicas],
     ['transaction.state.log.replication.factor', replicas],
     ['transaction.state.log.min.isr', inSyncMin],
+    ['share.coordinator.state.topic.min.isr', inSyncMin],
     ['min.insync.replicas', inSyncMin],
     ['group.initial.rebalance.delay.ms', '0'],
   ])

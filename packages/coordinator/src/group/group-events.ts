@@ -28,12 +28,12 @@ const textLengthMax = 255
 
 const cut = (text: string): string => text.slice(0, textLengthMax)
 
-const factsOf = ({
+export const factsOf = ({
   memberId,
   clientId,
   clientHost,
   groupInstanceId,
-}: Member): GroupMemberFacts => ({
+}: GroupMemberFacts): GroupMemberFacts => ({
   memberId: cut(memberId),
   clientId: cut(clientId),
   clientHost,

@@ -1,4 +1,4 @@
-import type { LogEvent, Random, Tell, TimerQueue } from '@trimaran/common'
+import type { LeaderEpoch, LogEvent, Random, Tell, TimerQueue } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { GroupConfig } from '../config.ts'
 import type { GroupFace } from '../group/face.ts'
@@ -28,6 +28,7 @@ export class Decisions implements ModernHost {
   readonly logEvent: LogEvent
   readonly tell: Tell
   readonly partition: number
+  readonly leaderEpoch: LeaderEpoch
   readonly timers: TimerQueue
   readonly #shard: GroupShard
   readonly #deadlines: Deadlines
@@ -39,6 +40,7 @@ export class Decisions implements ModernHost {
     this.logEvent = shard.logEvent
     this.tell = shard.tell
     this.partition = shard.partition
+    this.leaderEpoch = shard.leaderEpoch
     this.timers = shard.timers
     this.#deadlines = new Deadlines({
       timers: shard.timers,

@@ -2,7 +2,7 @@
  * How a type of group plugs into the group shard. A *modern* group (consumer, share) has no live object: it is the fold
  * of its records, and functions that decide on that fold. A type is listed in `group-types.ts`.
  */
-import type { LogEvent, Random, Tell, TimerQueue, TopicId } from '@trimaran/common'
+import type { LeaderEpoch, LogEvent, Random, Tell, TimerQueue, TopicId } from '@trimaran/common'
 import type { GroupConfig } from '../config.ts'
 import type { CommitRules, GroupFace, GroupTypeName } from '../group/face.ts'
 import type { ClassicGroup } from '../group/group.ts'
@@ -116,6 +116,7 @@ export interface ModernHost {
   readonly tell: Tell
   /** The partition of `__consumer_offsets`. */
   readonly partition: number
+  readonly leaderEpoch: LeaderEpoch
   /** For pauses of work outside the mailbox, such as between slices. These timers end with the shard. */
   readonly timers: TimerQueue
   /** False once the shard has closed, so that work outside of it can end. */

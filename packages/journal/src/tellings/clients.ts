@@ -29,6 +29,8 @@ function because({ reason, member }: RebalanceFacts): string {
     left: `${who} left`,
     sessionExpired: `${who} sent no heartbeat`,
     rejoined: `${who} joined again`,
+    subscriptionChanged: `${who} changed its subscription`,
+    topicsChanged: 'its topics changed',
     replaced: `${who} was started again`,
     joinTimeout: `${who} did not poll in time`,
     syncTimeout: `${who} did not fetch its assignment`,

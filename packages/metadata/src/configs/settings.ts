@@ -22,6 +22,7 @@ http.token | password | null | R |  | With this token other machines may read /s
 http.token.file | string | null | R |  | A file that holds http.token.
 initial.acls | string | null | R |  | The ACLs that the cluster begins with; they are recorded once.
 initial.scram.credentials | password | null | R |  | The SCRAM users that the cluster begins with, as --add-scram takes them; they are recorded once.
+share.coordinator.state.topic.prune.interval.ms | int | 300000 | R | >=1 | How often a share coordinator deletes the records of its log that it no longer needs.
 internal.topics.replicas.min | int | -1 | R | >=-1 | If positive, an internal topic whose replication factor is not given gets a replica on each registered broker, up to 3, and at least this many.
 journal.stalled.after.ms | long | 120000 | R | >=100 | After this time the journal tells of a group that commits no progress, and of a transaction that stays open.
 log.format | string | json | R |  | How the node's own log is written: json, a line per event, or text for people.

@@ -31,6 +31,7 @@ const promised: readonly string[] = [
   'listener.name.',
   'log.preallocate',
   'offsets.topic.compression.codec',
+  'share.coordinator.state.topic.compression.codec',
   'transaction.two.phase.commit.enable',
 ]
 
@@ -79,7 +80,10 @@ const tuning: readonly string[] = [
   'sasl.oauthbearer.scope',
   'sasl.oauthbearer.scope.claim.name',
   'sasl.oauthbearer.token.endpoint.url',
-  'share.',
+  'share.coordinator.append.linger.ms',
+  'share.coordinator.cached.buffer.max.bytes',
+  'share.coordinator.threads',
+  'share.fetch.',
   'socket.connection.setup.timeout.max.ms',
   'socket.connection.setup.timeout.ms',
   'socket.listen.backlog.size',

@@ -6,8 +6,12 @@ import type {
   AwaitMetadataRequest,
   Broker,
   BrokerChannel,
+  EndOffsetsRequest,
+  EndOffsetsResponse,
   ReplicaFetchRequest,
   ReplicaFetchResponse,
+  ShareStateRequest,
+  ShareStateResponse,
   WriteMarkersRequest,
   WriteMarkersResponse,
 } from '@trimaran/broker'
@@ -19,6 +23,8 @@ import { markerResultsFromWire, markerResultsToWire } from './transaction-codec.
 const fetchMarginMs = 2_000
 /** A coordinator may wait a second for metadata and then has to commit a record. Both calls are repeated afterwards. */
 const transactionCallTimeoutMs = 3_000
+/** This leaves time for another attempt, perhaps at another coordinator, within share.coordinator.write.timeout.ms. */
+const shareCallTimeoutMs = 2_000
 
 export class PeerBrokerChannel implements BrokerChannel {
   readonly #rpc: PeerRpc
@@ -48,6 +54,14 @@ export class PeerBrokerChannel implements BrokerChannel {
   awaitMetadata(broker: BrokerId, request: AwaitMetadataRequest): Promise<unknown> {
     return this.#rpc.request(broker, 'awaitMetadata', request, awaitMetadataMaxMs)
   }
+
+  shareState(coordinator: BrokerId, request: ShareStateRequest): Promise<ShareStateResponse> {
+    return this.#rpc.request(coordinator, 'shareState', request, shareCallTimeoutMs)
+  }
+
+  endOffsets(leader: BrokerId, request: EndOffsetsRequest): Promise<EndOffsetsResponse> {
+    return this.#rpc.request(leader, 'endOffsets', request, shareCallTimeoutMs)
+  }
 }
 
 /** The other end of the channel: how a broker serves each call. */
@@ -62,4 +76,6 @@ export const brokerServers: {
   writeMarkers: (broker, request) =>
     broker.transactions.writeMarkers(request).then(markerResultsToWire),
   awaitMetadata: (broker, request) => broker.awaitMetadata(request).then(() => ({})),
+  shareState: (broker, request) => broker.shareState.serve(request),
+  endOffsets: (broker, request) => Promise.resolve(broker.shareState.endOffsets(request)),
 }

@@ -4,8 +4,12 @@ import type {
   AddOrVerifyRequest,
   AddOrVerifyResponse,
   AwaitMetadataRequest,
+  EndOffsetsRequest,
+  EndOffsetsResponse,
   ReplicaFetchRequest,
   ReplicaFetchResponse,
+  ShareStateRequest,
+  ShareStateResponse,
   WriteMarkersRequest,
 } from '@trimaran/broker'
 import { controllerCalls, type ControllerRequests } from '@trimaran/metadata'
@@ -13,6 +17,7 @@ import type { HistoryName, Message } from '@trimaran/raft'
 import { type ClientRequest, clientRequest, type ClientResponse } from './client-request.ts'
 import { decodeQuorumMessage, encodeQuorumMessage } from './quorum-wire-codec.ts'
 import { replicaFetch } from './replica-codec.ts'
+import { endOffsets, shareState } from './share-codec.ts'
 import { addOrVerify, type WireMarkerResults, writeMarkers } from './transaction-codec.ts'
 import {
   codecOf,
@@ -33,6 +38,8 @@ export interface BrokerRequests {
   addOrVerify: { request: AddOrVerifyRequest; response: AddOrVerifyResponse }
   writeMarkers: { request: WriteMarkersRequest; response: WireMarkerResults }
   awaitMetadata: { request: AwaitMetadataRequest; response: Record<string, never> }
+  shareState: { request: ShareStateRequest; response: ShareStateResponse }
+  endOffsets: { request: EndOffsetsRequest; response: EndOffsetsResponse }
 }
 /** Everything that one node can ask of another's controller or broker. */
 export interface PeerRequests extends ControllerRequests, BrokerRequests {
@@ -101,7 +108,14 @@ export type Envelope =
 /** The answer comes when the broker has applied the metadata up to the offset. */
 const awaitMetadata = { number: 21, request: { metadataOffset: int(1) }, response: {} }
 
-const brokerCalls = { replicaFetch, addOrVerify, writeMarkers, awaitMetadata }
+const brokerCalls = {
+  replicaFetch,
+  addOrVerify,
+  writeMarkers,
+  awaitMetadata,
+  shareState,
+  endOffsets,
+}
 export const isBrokerCall = (call: PeerRequestKind): call is keyof BrokerRequests =>
   call in brokerCalls
 

@@ -1,8 +1,9 @@
+import { ClusterError, type LeaderEpoch, type Offset } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
-import type { DeleteRecordsRequest, DeleteRecordsResult } from '../types.ts'
+import type { DeleteRecordsRequest, DeleteRecordsResult, PartitionName } from '../types.ts'
 import type { LeaderSide } from './leader-side.ts'
 
 /** Serves DeleteRecords: moves the start of the leader's log, and answers when all live followers have moved theirs. */
@@ -26,11 +27,7 @@ export class RecordDeletions {
     const offset = request.offset === -1 ? partition.highWatermark : request.offset
     if (offset < 0 || offset > partition.highWatermark)
       return failed(errorCodes.OFFSET_OUT_OF_RANGE)
-    if (offset > partition.logStartOffset) {
-      partition.log.incrementLogStartOffset(offset)
-      partition.checkOrder()
-      this.#leaderSide.wakeReaders(partition)
-    }
+    this.#moveStart(partition, offset)
     const waiters = partition.ensureWaiters()
     return new Promise(resolve => {
       const timer = timers.at(clock.monotonicMs() + request.timeoutMs, () =>
@@ -47,6 +44,39 @@ export class RecordDeletions {
       waiters.addDeletion(deletion)
       settleDeletions(partition, table.image)
     })
+  }
+
+  /**
+   * Deletes committed records that later ones of the same log have replaced. Those are synced first: a power failure
+   * must not keep the new start and lose them. The followers move their starts with their next fetch.
+   */
+  async deleteReplaced(
+    name: PartitionName,
+    leaderEpoch: LeaderEpoch,
+    offset: Offset,
+  ): Promise<void> {
+    const { table, takeOffline } = this.#context
+    const partition = table.get(name.topicId, name.partition)
+    const isLed = () =>
+      partition?.leading?.leaderEpoch === leaderEpoch &&
+      !partition.failure &&
+      !partition.log.isClosed
+    if (partition === undefined || !isLed()) return
+    try {
+      await partition.log.flush()
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error
+      if (isLed()) takeOffline(partition, error)
+      return
+    }
+    if (isLed()) this.#moveStart(partition, offset)
+  }
+
+  #moveStart(partition: Partition, offset: Offset): void {
+    if (offset <= partition.logStartOffset) return
+    partition.log.incrementLogStartOffset(offset)
+    partition.checkOrder()
+    this.#leaderSide.wakeReaders(partition)
   }
 }
 

@@ -1,0 +1,77 @@
+/**
+ * DescribeShareGroupOffsets v0–1: the start offsets of share groups. v1 has the lag: the records up to the high
+ * watermark that are neither acknowledged nor archived (KIP-1226). It is −1 if the partition's leader does not answer.
+ *
+ * A group, topic or partition without state has the offset −1 and no error. A request for all topics shows those that
+ * the client may describe. A group that is given twice is taken once, with its last list of topics.
+ */
+import { zeroUuid } from '@trimaran/common'
+import type { DescribeShareOffsetsRequest } from '@trimaran/coordinator'
+import { apis, errorCodes } from '@trimaran/protocol'
+import { each } from '../access/rules.ts'
+import { handler, type HandlerContext } from './handler.ts'
+
+const firstVersionWithLag = 1
+
+export const describeShareGroupOffsets = handler({
+  api: apis.describeShareGroupOffsets,
+  versions: { min: 0, max: 1 },
+  access: (request, { caller }) =>
+    each(request, 'groups', 'groups', ({ groupId }) => caller.check('describe', 'group', groupId)),
+  handle: async ({ groups }, context) => {
+    const distinct = new Map(groups.map(group => [group.groupId, group]))
+    return {
+      groups: await Promise.all(Array.from(distinct.values(), group => describe(group, context))),
+    }
+  },
+  errorResponse: ({ groups }, errorCode) => ({
+    groups: groups.map(({ groupId }) => ({ groupId, topics: [], errorCode, errorMessage: null })),
+  }),
+})
+
+async function describe(
+  { groupId, topics: named }: DescribeShareOffsetsRequest,
+  context: HandlerContext,
+) {
+  const { caller, header, shareGroups, shareState } = context
+  const { allowed = [], denied = [] } = Object.groupBy(named ?? [], ({ topicName }) =>
+    caller.check('describe', 'topic', topicName) === errorCodes.NONE ? 'allowed' : 'denied',
+  )
+  const described = await shareGroups.describeOffsets({ groupId, topics: named && allowed })
+  if (described.errorCode !== errorCodes.NONE) return { ...described, groupId, topics: [] }
+  const visible = described.topics.filter(({ topicName }) =>
+    caller.may('describe', 'topic', topicName),
+  )
+  const started = visible.flatMap(({ topicId, partitions }) =>
+    partitions
+      .filter(({ startOffset }) => startOffset >= 0 && header.apiVersion >= firstVersionWithLag)
+      .map(offset => ({ topicId, partition: offset.partitionIndex, offset })),
+  )
+  const ends = await shareState.endOffsetsOf(started)
+  const lags = new Map(
+    started.map(({ offset }, at) => {
+      const end = ends[at] ?? -1
+      return [
+        offset,
+        end < 0 ? -1 : Math.max(0, end - offset.startOffset - offset.deliveryCompleteCount),
+      ]
+    }),
+  )
+  const topics = visible.map(topic => ({
+    ...topic,
+    partitions: topic.partitions.map(offset => ({ ...offset, lag: lags.get(offset) ?? -1 })),
+  }))
+  const refused = denied.map(({ topicName, partitions }) => ({
+    topicName,
+    topicId: zeroUuid,
+    partitions: partitions.map(partitionIndex => ({
+      partitionIndex,
+      startOffset: -1,
+      leaderEpoch: 0,
+      lag: -1,
+      errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED,
+      errorMessage: null,
+    })),
+  }))
+  return { ...described, groupId, topics: [...topics, ...refused] }
+}

@@ -1,0 +1,40 @@
+/**
+ * AlterShareGroupOffsets v0: sets where a share group without members reads next, and forgets what became of its records
+ * in those partitions. A group that does not exist is made. The offset −1 has `share.auto.offset.reset` applied again.
+ *
+ * If a share coordinator does not answer, all partitions of the topic have its error, although some may be set.
+ */
+import { zeroUuid } from '@trimaran/common'
+import { apis, errorCodes } from '@trimaran/protocol'
+import { each } from '../access/rules.ts'
+import { doneOf, logChange } from './audit-log.ts'
+import { handler } from './handler.ts'
+
+export const alterShareGroupOffsets = handler({
+  api: apis.alterShareGroupOffsets,
+  versions: { min: 0, max: 0 },
+  access: (request, { caller }) =>
+    caller.check('read', 'group', request.groupId) ||
+    each(request, 'topics', 'responses', ({ topicName, partitions }) => {
+      const errorCode = caller.check('read', 'topic', topicName)
+      const denied = partitions.map(({ partitionIndex }) => ({
+        partitionIndex,
+        errorCode,
+        errorMessage: null,
+      }))
+      return errorCode === errorCodes.NONE
+        ? errorCode
+        : { topicName, topicId: zeroUuid, partitions: denied }
+    }),
+  handle: async (request, context) => {
+    const response = await context.shareGroups.alterOffsets(request)
+    const altered = response.responses.filter(({ partitions }) => doneOf(partitions).length > 0)
+    logChange(
+      context,
+      'share offsets altered',
+      altered.map(({ topicName }) => `${request.groupId} ${topicName}`),
+    )
+    return response
+  },
+  errorResponse: (_request, errorCode) => ({ errorCode, errorMessage: null, responses: [] }),
+})

@@ -1,0 +1,31 @@
+/**
+ * DeleteShareGroupOffsets v0: makes a share group without members forget topics. A topic that does not exist, or of
+ * which the group has no state, is UNKNOWN_TOPIC_OR_PARTITION.
+ */
+import { zeroUuid } from '@trimaran/common'
+import { apis } from '@trimaran/protocol'
+import { each } from '../access/rules.ts'
+import { doneOf, logChange } from './audit-log.ts'
+import { handler } from './handler.ts'
+
+export const deleteShareGroupOffsets = handler({
+  api: apis.deleteShareGroupOffsets,
+  versions: { min: 0, max: 0 },
+  access: (request, { caller }) =>
+    caller.check('delete', 'group', request.groupId) ||
+    each(request, 'topics', 'responses', ({ topicName }) => {
+      const errorCode = caller.check('read', 'topic', topicName)
+      return errorCode && { topicName, topicId: zeroUuid, errorCode, errorMessage: null }
+    }),
+  handle: async (request, context) => {
+    const response = await context.shareGroups.deleteOffsets(request)
+    const deleted = doneOf(response.responses)
+    logChange(
+      context,
+      'share offsets deleted',
+      deleted.map(({ topicName }) => `${request.groupId} ${topicName}`),
+    )
+    return response
+  },
+  errorResponse: (_request, errorCode) => ({ errorCode, errorMessage: null, responses: [] }),
+})

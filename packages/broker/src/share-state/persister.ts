@@ -1,0 +1,186 @@
+import {
+  backoffMs,
+  type BrokerId,
+  type Clock,
+  EndOfTurn,
+  noLeader,
+  type Timer,
+  TimerQueue,
+} from '@trimaran/common'
+import {
+  partitionFor,
+  sharePartitionName,
+  shareStateError,
+  type ShareStateOperation,
+  type ShareStateResult,
+} from '@trimaran/coordinator'
+import type { Image } from '@trimaran/metadata'
+import { errorCodes } from '@trimaran/protocol'
+import type {
+  ReadShareStateRequest,
+  ShareStateChannel,
+  WriteShareStateRequest,
+} from '../channels.ts'
+import { partitionOf, shareGroupStateTopic } from '../topics.ts'
+
+/** The pauses between the attempts of an operation double between these bounds. */
+const firstPauseMs = 2
+const pauseMsMax = 200
+
+/** A coordinator serves the operations of one call in one turn. This many take a few milliseconds. */
+const operationsPerCallMax = 500
+
+export interface PersisterOptions {
+  readonly clock: Clock
+  readonly image: () => Image
+  /** An operation is answered with COORDINATOR_NOT_AVAILABLE this long after it was submitted. */
+  readonly timeoutMs: number
+  /** Has `__share_group_state` created, unless that is under way. */
+  readonly createStateTopic: () => void
+  /** Resolves with a result for each operation, or with null if the broker does not answer. */
+  readonly send: (
+    coordinator: BrokerId,
+    operations: readonly ShareStateOperation[],
+  ) => Promise<readonly ShareStateResult[] | null>
+}
+
+interface Pending {
+  readonly name: string
+  readonly operation: ShareStateOperation
+  readonly resolve: (result: ShareStateResult) => void
+  readonly deadline: Timer
+  failures: number
+}
+
+/**
+ * Brings operations to the share coordinator, wherever it is. A share partition has one operation under way at a time.
+ * Those of one turn and one partition of `__share_group_state` share a call: they are committed together anyway, and a
+ * partition that lacks replicas holds up no other.
+ */
+export class Persister implements ShareStateChannel {
+  readonly #options: PersisterOptions
+  readonly #timers: TimerQueue
+  readonly #endOfTurn: EndOfTurn
+  /** The unanswered operations of each share partition. The first is under way. */
+  readonly #queues = new Map<string, Pending[]>()
+  #ready: Pending[] = []
+  #isStopped = false
+
+  constructor(options: PersisterOptions) {
+    this.#options = options
+    this.#timers = new TimerQueue(options.clock)
+    this.#endOfTurn = new EndOfTurn(options.clock, () => this.#sendReady())
+  }
+
+  read({
+    groupId,
+    topicId,
+    partition,
+    leaderEpoch,
+  }: ReadShareStateRequest): Promise<ShareStateResult> {
+    const unused = { stateEpoch: -1, startOffset: -1, batches: [] }
+    return this.submit({ kind: 'read', groupId, topicId, partition, leaderEpoch, ...unused })
+  }
+
+  write(request: WriteShareStateRequest): Promise<ShareStateResult> {
+    return this.submit({ ...request, kind: 'write' })
+  }
+
+  submit(operation: ShareStateOperation): Promise<ShareStateResult> {
+    if (this.#isStopped) return Promise.resolve(notAvailable)
+    const { clock, timeoutMs } = this.#options
+    return new Promise(resolve => {
+      const name = sharePartitionName(operation)
+      const expire = () => this.#finish(pending, notAvailable)
+      const deadline = this.#timers.at(clock.monotonicMs() + timeoutMs, expire)
+      const pending: Pending = { name, operation, resolve, deadline, failures: 0 }
+      const queue = this.#queues.get(name)
+      if (queue !== undefined) queue.push(pending)
+      else {
+        this.#queues.set(name, [pending])
+        this.#makeReady(pending)
+      }
+    })
+  }
+
+  stop(): void {
+    this.#isStopped = true
+    this.#timers.stop()
+    this.#endOfTurn.stop()
+    for (const queue of this.#queues.values())
+      for (const { resolve } of queue) resolve(notAvailable)
+    this.#queues.clear()
+  }
+
+  #makeReady(pending: Pending): void {
+    this.#ready.push(pending)
+    this.#endOfTurn.request()
+  }
+
+  #sendReady(): void {
+    const ready = this.#ready.filter(isUnanswered)
+    this.#ready = []
+    const topic = this.#options.image().topicsByName.get(shareGroupStateTopic)
+    if (topic === undefined) return this.#awaitTopic(ready)
+    const { partitions } = topic
+    const byPartition = Map.groupBy(ready, ({ name }) => partitionFor(name, partitions.length))
+    for (const [partition, all] of byPartition) {
+      const leader = partitions[partition]?.leader ?? noLeader
+      for (let at = 0; at < all.length; at += operationsPerCallMax)
+        void this.#call(leader, all.slice(at, at + operationsPerCallMax))
+    }
+  }
+
+  /** A question about state that cannot exist yet does not make the topic. */
+  #awaitTopic(ready: readonly Pending[]): void {
+    const asks = ({ operation }: Pending) => operation.kind === 'summarize'
+    if (!ready.every(asks)) this.#options.createStateTopic()
+    for (const pending of ready) {
+      if (asks(pending)) this.#finish(pending, shareStateError(errorCodes.NONE))
+      else this.#retry(pending)
+    }
+  }
+
+  async #call(leader: BrokerId, carried: readonly Pending[]): Promise<void> {
+    const operations = carried.map(({ operation }) => operation)
+    const results = leader === noLeader ? null : await this.#options.send(leader, operations)
+    for (const [at, pending] of carried.entries()) {
+      if (!isUnanswered(pending)) continue
+      const result = results?.[at] ?? notAvailable
+      if (this.#mayPass(result.errorCode, pending.operation)) this.#retry(pending)
+      else this.#finish(pending, result)
+    }
+  }
+
+  #mayPass(errorCode: number, { topicId, partition }: ShareStateOperation): boolean {
+    switch (errorCode) {
+      case errorCodes.COORDINATOR_LOAD_IN_PROGRESS:
+      case errorCodes.COORDINATOR_NOT_AVAILABLE:
+      case errorCodes.NOT_COORDINATOR:
+        return true
+      case errorCodes.UNKNOWN_TOPIC_OR_PARTITION:
+        // Either broker's metadata is behind, and will catch up.
+        return partitionOf(this.#options.image().topicsById.get(topicId), partition) !== undefined
+      default:
+        return false
+    }
+  }
+
+  #retry(pending: Pending): void {
+    const pauseMs = backoffMs(firstPauseMs, pending.failures++, pauseMsMax)
+    this.#timers.at(this.#options.clock.monotonicMs() + pauseMs, () => this.#makeReady(pending))
+  }
+
+  #finish(pending: Pending, result: ShareStateResult): void {
+    const queue = this.#queues.get(pending.name) ?? []
+    const place = queue.indexOf(pending)
+    queue.splice(place, 1)
+    this.#timers.cancel(pending.deadline)
+    if (queue[0] === undefined) this.#queues.delete(pending.name)
+    else if (place === 0) this.#makeReady(queue[0])
+    pending.resolve(result)
+  }
+}
+
+const notAvailable = shareStateError(errorCodes.COORDINATOR_NOT_AVAILABLE)
+const isUnanswered = ({ deadline }: Pending): boolean => deadline.isArmed

@@ -1,0 +1,121 @@
+import type { BrokerId, LogEvent, Offset } from '@trimaran/common'
+import { partitionFor, ShareCoordinator, type ShareStateOperation } from '@trimaran/coordinator'
+import type { Delta } from '@trimaran/metadata'
+import type { TopicAutoCreator } from '../auto-create.ts'
+import type {
+  EndOffsetsRequest,
+  EndOffsetsResponse,
+  SharePeerChannel,
+  ShareStateRequest,
+  ShareStateResponse,
+} from '../channels.ts'
+import { ReplicatedLog, type ReplicatedLogOptions } from '../coordinator-log.ts'
+import { listOffsetTimestamps, type PartitionName } from '../replication/types.ts'
+import { consumerOffsetsTopic, partitionOf, shareGroupStateTopic } from '../topics.ts'
+import { PeerCalls } from '../transactions/peer-calls.ts'
+import { Persister } from './persister.ts'
+
+export interface ShareStateOptions extends ReplicatedLogOptions {
+  readonly nodeId: BrokerId
+  readonly logEvent: LogEvent
+  readonly peers: SharePeerChannel
+  readonly topicCreator: TopicAutoCreator
+}
+
+/**
+ * Ties the share coordinator to this broker: its log is `__share_group_state`, and it coordinates what is led here. Both
+ * ends of the calls between brokers are here too. A call to this broker itself takes no link.
+ */
+export class ShareState {
+  readonly persister: Persister
+  readonly #options: ShareStateOptions
+  readonly #log: ReplicatedLog
+  readonly #coordinator: ShareCoordinator
+  readonly #calls = new PeerCalls()
+
+  constructor(options: ShareStateOptions) {
+    const { clock, logEvent, config, image, topicCreator } = options
+    this.#options = options
+    this.#log = new ReplicatedLog(shareGroupStateTopic, options)
+    this.#coordinator = new ShareCoordinator({
+      clock,
+      logEvent,
+      config: config.shareState,
+      log: this.#log,
+      metadata: {
+        statePartitionCount: () =>
+          this.#log.partitionCount ?? config.shareGroupStateTopic.partitionCount,
+        partitionCountOf: topicId => image().topicsById.get(topicId)?.partitions.length ?? 0,
+        coordinatorEpochOf: groupId => {
+          const partitions = image().topicsByName.get(consumerOffsetsTopic)?.partitions
+          return partitions?.[partitionFor(groupId, partitions.length)]?.leaderEpoch ?? -1
+        },
+      },
+    })
+    this.persister = new Persister({
+      clock,
+      image,
+      timeoutMs: config.shareState.writeTimeoutMs,
+      createStateTopic: () => void topicCreator.create(shareGroupStateTopic, null),
+      send: async (to, operations) => (await this.#send(to, operations))?.results ?? null,
+    })
+    this.#log.reportLeadershipTo(this.#coordinator)
+  }
+
+  /** Serves the call of a group's coordinator or of a partition's leader. */
+  async serve({ operations }: ShareStateRequest): Promise<ShareStateResponse> {
+    return { results: await Promise.all(operations.map(each => this.#coordinator.serve(each))) }
+  }
+
+  /** Asks the leaders of the partitions for their high watermarks. One that does not answer leaves −1. */
+  async endOffsetsOf(partitions: readonly PartitionName[]): Promise<Offset[]> {
+    const { nodeId, image, peers } = this.#options
+    const offsets = partitions.map(() => -1)
+    const byLeader = Map.groupBy(
+      partitions.entries(),
+      ([, { topicId, partition }]) =>
+        partitionOf(image().topicsById.get(topicId), partition)?.leader ?? -1,
+    )
+    byLeader.delete(-1)
+    const asked = [...byLeader].map(async ([leader, entries]) => {
+      const request = { partitions: entries.map(([, partition]) => partition) }
+      const response =
+        leader === nodeId
+          ? this.endOffsets(request)
+          : await this.#calls.make(leader, () => peers.endOffsets(leader, request))
+      for (const [at, [place]] of entries.entries()) offsets[place] = response?.offsets[at] ?? -1
+    })
+    await Promise.all(asked)
+    return offsets
+  }
+
+  /** Serves the call of a group's coordinator to the partitions that are led here. */
+  endOffsets({ partitions }: EndOffsetsRequest): EndOffsetsResponse {
+    const latest = {
+      timestamp: listOffsetTimestamps.latest,
+      isolation: 'readUncommitted',
+      currentLeaderEpoch: -1,
+    } as const
+    const { reads } = this.#options.replicas
+    return { offsets: partitions.map(name => reads.listOffset({ ...name, ...latest }).offset) }
+  }
+
+  onMetadata({ removedTopics }: Delta): void {
+    if (removedTopics.size > 0) this.#coordinator.topicsDeleted(new Set(removedTopics.keys()))
+  }
+
+  stop(): void {
+    this.persister.stop()
+    this.#coordinator.stop()
+    this.#log.stop()
+  }
+
+  #send(
+    to: BrokerId,
+    operations: readonly ShareStateOperation[],
+  ): Promise<ShareStateResponse | null> {
+    const { nodeId, peers } = this.#options
+    if (to === nodeId) return this.serve({ operations })
+    return this.#calls.make(to, () => peers.shareState(to, { operations }))
+  }
+}

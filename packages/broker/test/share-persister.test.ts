@@ -1,0 +1,100 @@
+import { SimClock } from '@trimaran/common/testing/sim-clock'
+import { shareStateError } from '@trimaran/coordinator'
+import { errorCodes } from '@trimaran/protocol'
+import { expect, test } from 'vitest'
+import { Persister } from '../src/share-state/persister.ts'
+import { shareGroupStateTopic } from '../src/topics.ts'
+
+const { NONE, COORDINATOR_NOT_AVAILABLE, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes
+
+/** A test answers the calls itself. */
+function persisterWithCalls() {
+  const clock = new SimClock()
+  const state = { leader: 1 }
+  const image = {
+    topicsByName: new Map([[shareGroupStateTopic, { partitions: [state] }]]),
+    topicsById: new Map([['jobs', { partitions: [{}, {}] }]]),
+  }
+  const calls = []
+  const persister = new Persister({
+    clock,
+    image: () => image,
+    timeoutMs: 5000,
+    createStateTopic: () => {},
+    send: (to, operations) => new Promise(resolve => calls.push({ to, operations, resolve })),
+  })
+  const codes = []
+  const write = (startOffset: number, partition = 0) =>
+    void persister
+      .write({
+        groupId: 'g',
+        topicId: 'jobs',
+        partition,
+        leaderEpoch: 0,
+        stateEpoch: 2,
+        startOffset,
+        batches: [],
+      })
+      .then(({ errorCode }) => codes.push(errorCode))
+  const answer = async (errorCode: number | null) => {
+    const { operations, resolve } = calls.at(-1)
+    resolve(errorCode === null ? null : operations.map(() => shareStateError(errorCode)))
+    await clock.run(250)
+  }
+  const sent = () =>
+    calls.map(({ to, operations }) => `${operations.map(each => each.startOffset)} to ${to}`)
+  return { clock, state, image, persister, codes, write, answer, sent }
+}
+
+test('share partitions share a call, and the second write of one waits for its first, wherever that must go', async () => {
+  const { clock, state, codes, write, answer, sent } = persisterWithCalls()
+  write(10)
+  write(11)
+  write(20, 1)
+  await clock.run(100)
+  state.leader = 2
+  for (const errorCode of [
+    null,
+    errorCodes.COORDINATOR_LOAD_IN_PROGRESS,
+    NONE,
+    errorCodes.FENCED_STATE_EPOCH,
+  ])
+    await answer(errorCode)
+  expect(sent()).toEqual(['10,20 to 1', '10,20 to 2', '10,20 to 2', '11 to 2'])
+  expect(codes).toEqual([NONE, NONE, errorCodes.FENCED_STATE_EPOCH])
+})
+
+test('a write that has timed out is not sent again', async () => {
+  const { clock, codes, write, answer, sent } = persisterWithCalls()
+  write(10)
+  await clock.run(5000)
+  expect(codes).toEqual([COORDINATOR_NOT_AVAILABLE])
+  await answer(errorCodes.NOT_COORDINATOR)
+  expect([sent(), codes]).toEqual([['10 to 1'], [COORDINATOR_NOT_AVAILABLE]])
+})
+
+test('a topic is unknown only when this broker has seen it deleted', async () => {
+  const { clock, image, codes, write, answer } = persisterWithCalls()
+  write(10)
+  await clock.run(1)
+  await answer(UNKNOWN_TOPIC_OR_PARTITION)
+  expect(codes).toEqual([])
+  image.topicsById.clear()
+  await answer(UNKNOWN_TOPIC_OR_PARTITION)
+  expect(codes).toEqual([UNKNOWN_TOPIC_OR_PARTITION])
+})
+
+test('a stop answers what waits', async () => {
+  const { clock, persister, codes, write } = persisterWithCalls()
+  write(10)
+  write(11)
+  await clock.run(1)
+  persister.stop()
+  write(12)
+  await clock.run(1)
+  expect(codes).toEqual([
+    COORDINATOR_NOT_AVAILABLE,
+    COORDINATOR_NOT_AVAILABLE,
+    COORDINATOR_NOT_AVAILABLE,
+  ])
+})

@@ -1,0 +1,48 @@
+import type { LeaderEpoch, TopicId } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import { Shards } from './shard/shards.ts'
+import {
+  sharePartitionName,
+  shareStateError,
+  type ShareStateOperation,
+  type ShareStateResult,
+} from './share-state/operations.ts'
+import type { ShareCoordinatorOptions } from './share-state/ports.ts'
+import { ShareStateShard } from './share-state/share-state-shard.ts'
+
+/** Keeps what became of the records of all share partitions whose partition of `__share_group_state` this broker leads. */
+export class ShareCoordinator {
+  readonly #shards: Shards<ShareStateShard>
+
+  constructor(options: ShareCoordinatorOptions) {
+    this.#shards = new Shards({
+      partitionCount: () => options.metadata.statePartitionCount(),
+      newShard: place => new ShareStateShard(options, place),
+    })
+  }
+
+  elected(partition: number, leaderEpoch: LeaderEpoch): void {
+    this.#shards.elected(partition, leaderEpoch)
+  }
+
+  resigned(partition: number): void {
+    this.#shards.resigned(partition)
+  }
+
+  stop(): void {
+    this.#shards.stop()
+  }
+
+  /** The operations of one share partition take effect in the order of the calls. Errors are in the result. */
+  serve(operation: ShareStateOperation): Promise<ShareStateResult> {
+    const name = sharePartitionName(operation)
+    return (
+      this.#shards.of(name)?.serve(name, operation) ??
+      Promise.resolve(shareStateError(errorCodes.NOT_COORDINATOR))
+    )
+  }
+
+  topicsDeleted(topicIds: ReadonlySet<TopicId>): void {
+    for (const shard of this.#shards.values()) shard.topicsDeleted(topicIds)
+  }
+}

@@ -1,0 +1,96 @@
+import { type Clock, within } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import type { GroupCoordinator } from './group-coordinator.ts'
+import type { ModernHost } from './modern/group-type.ts'
+import { describedError, describeShareGroup } from './share/describe.ts'
+import {
+  heartbeat,
+  heartbeatError,
+  isStateMissing,
+  resumeHeartbeat,
+  shapeProblem,
+} from './share/heartbeat.ts'
+import { initialize } from './share/initialization.ts'
+import {
+  alterOffsets,
+  changeError,
+  deleteOffsets,
+  describeError,
+  describeOffsets,
+} from './share/offsets.ts'
+import type {
+  AlterShareOffsetsRequest,
+  AlterShareOffsetsResponse,
+  DeleteShareOffsetsRequest,
+  DeleteShareOffsetsResponse,
+  DescribedShareGroup,
+  DescribeShareOffsetsRequest,
+  DescribeShareOffsetsResponse,
+  ShareHeartbeatRequest,
+  ShareHeartbeatResponse,
+} from './share/requests.ts'
+
+/** A heartbeat waits this long at most for the state of its partitions. That includes the making of the state's topic. */
+const heldMsMax = 1000
+
+/** The requests of share groups to the group coordinator. Every promise resolves; errors are in the responses. */
+export class ShareGroups {
+  readonly #coordinator: GroupCoordinator
+  readonly #clock: Clock
+
+  constructor(coordinator: GroupCoordinator, clock: Clock) {
+    this.#coordinator = coordinator
+    this.#clock = clock
+  }
+
+  async heartbeat(request: ShareHeartbeatRequest): Promise<ShareHeartbeatResponse> {
+    const { groupId } = request
+    const problem = shapeProblem(request)
+    if (problem !== null) return heartbeatError(errorCodes.INVALID_REQUEST, problem)
+    const answer = await this.#coordinator.decide(groupId, heartbeatError, host =>
+      heartbeat(host, request),
+    )
+    if (!('heldBy' in answer)) return answer
+    const host = answer.heldBy
+    // An initialization that was under way already may not have known of this member's topics.
+    const initialized = initialize(host, groupId).then(() =>
+      isStateMissing(host, groupId) ? initialize(host, groupId) : undefined,
+    )
+    await within(this.#clock, heldMsMax, initialized)
+    return host.run(groupId, heartbeatError, () => resumeHeartbeat(host, request))
+  }
+
+  describe(groupId: string): Promise<DescribedShareGroup> {
+    const refused = (errorCode: number) => describedError(groupId, errorCode)
+    if (groupId === '') return Promise.resolve(refused(errorCodes.INVALID_GROUP_ID))
+    return this.#coordinator.decide(groupId, refused, host => ({
+      answer: describeShareGroup(host, groupId),
+    }))
+  }
+
+  describeOffsets(request: DescribeShareOffsetsRequest): Promise<DescribeShareOffsetsResponse> {
+    return this.#withHost(request, describeError, describeOffsets)
+  }
+
+  alterOffsets(request: AlterShareOffsetsRequest): Promise<AlterShareOffsetsResponse> {
+    return this.#withHost(request, changeError, alterOffsets)
+  }
+
+  deleteOffsets(request: DeleteShareOffsetsRequest): Promise<DeleteShareOffsetsResponse> {
+    return this.#withHost(request, changeError, deleteOffsets)
+  }
+
+  async #withHost<Request extends { readonly groupId: string }, Response>(
+    request: Request,
+    refused: (errorCode: number) => NoInfer<Response>,
+    serve: (host: ModernHost, request: Request) => Promise<Response>,
+  ): Promise<Response> {
+    if (request.groupId === '') return refused(errorCodes.INVALID_GROUP_ID)
+    const host = await this.#coordinator.decide<ModernHost | number>(
+      request.groupId,
+      code => code,
+      answer => ({ answer }),
+    )
+    return typeof host === 'number' ? refused(host) : serve(host, request)
+  }
+}

@@ -1,0 +1,135 @@
+/** What each operation does to the state of one share partition. */
+import { errorCodes } from '@trimaran/protocol'
+import {
+  type SharePartitionKey,
+  shareStateError,
+  type ShareStateOperation,
+  type ShareStateResult,
+} from './operations.ts'
+import {
+  isStorable,
+  type ShareSnapshot,
+  type ShareStateRecord,
+  type StoredShareState,
+  updated,
+} from './records.ts'
+import { completeCountOf, progressOf } from './state-batches.ts'
+
+/** The result is due when the record, if there is one, is committed. */
+export interface Decision {
+  readonly record: ShareStateRecord | null
+  readonly result: ShareStateResult
+}
+
+interface Circumstances {
+  readonly nowMs: number
+  readonly updatesPerSnapshot: number
+}
+
+const { NONE, INVALID_REQUEST, FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH } = errorCodes
+
+const without = (errorCode: number): Decision => ({
+  record: null,
+  result: shareStateError(errorCode),
+})
+
+export function decide(
+  state: StoredShareState | undefined,
+  operation: ShareStateOperation,
+  circumstances: Circumstances,
+): Decision {
+  const { kind, stateEpoch, leaderEpoch } = operation
+  if (state === undefined) {
+    if (kind === 'initialize' || kind === 'reset') return begin(operation, 0, circumstances)
+    return without(kind === 'read' || kind === 'write' ? INVALID_REQUEST : NONE)
+  }
+  const { key, value } = state
+  const unchanged = { record: null, result: resultOf(value, operation) }
+  switch (kind) {
+    case 'initialize':
+    case 'summarize':
+      return unchanged
+    case 'reset':
+      if (stateEpoch < value.stateEpoch) return without(FENCED_STATE_EPOCH)
+      if (stateEpoch === value.stateEpoch) return unchanged
+      return begin(operation, value.snapshotEpoch + 1, circumstances)
+    case 'delete':
+      return { ...without(NONE), record: { kind: 'snapshot', key, value: null } }
+    case 'read':
+      if (leaderEpoch < value.leaderEpoch) return without(FENCED_LEADER_EPOCH)
+      // Even a known epoch is written: only a commit proves that no other coordinator has newer state.
+      return advance(state, { ...operation, startOffset: -1, batches: [] }, circumstances)
+    case 'write':
+      if (leaderEpoch < value.leaderEpoch) return without(FENCED_LEADER_EPOCH)
+      // A group that is deleted and made again repeats its state epochs, but no leader has read its new state.
+      if (stateEpoch !== value.stateEpoch || leaderEpoch > value.leaderEpoch)
+        return without(FENCED_STATE_EPOCH)
+      if (!operation.batches.every(isStorable)) return without(INVALID_REQUEST)
+      return advance(state, operation, circumstances)
+    default:
+      return kind satisfies never
+  }
+}
+
+export const snapshotOf = (
+  key: SharePartitionKey,
+  value: ShareSnapshot,
+  nowMs: number,
+): ShareStateRecord => ({
+  kind: 'snapshot',
+  key,
+  value: { ...value, snapshotEpoch: (value.snapshotEpoch + 1) & int32Max, writeTimestamp: nowMs },
+})
+
+const int32Max = 0x7fff_ffff
+
+function begin(
+  operation: ShareStateOperation,
+  snapshotEpoch: number,
+  { nowMs }: Circumstances,
+): Decision {
+  const { groupId, topicId, partition, stateEpoch, startOffset } = operation
+  const value = {
+    snapshotEpoch: snapshotEpoch & int32Max,
+    stateEpoch,
+    leaderEpoch: -1,
+    startOffset,
+    deliveryCompleteCount: 0,
+    createTimestamp: nowMs,
+    writeTimestamp: nowMs,
+    stateBatches: [],
+  }
+  const key = { groupId, topicId, partition }
+  return { record: { kind: 'snapshot', key, value }, result: resultOf(value, operation) }
+}
+
+function advance(
+  { key, value: before, updateCount }: StoredShareState,
+  operation: ShareStateOperation,
+  { nowMs, updatesPerSnapshot }: Circumstances,
+): Decision {
+  const startOffset = Math.max(before.startOffset, operation.startOffset)
+  const change = {
+    snapshotEpoch: before.snapshotEpoch,
+    leaderEpoch: operation.leaderEpoch,
+    startOffset,
+    deliveryCompleteCount: 0,
+    stateBatches: progressOf(before.stateBatches, operation.batches, startOffset),
+  }
+  const uncounted = updated(before, change)
+  const deliveryCompleteCount = Math.min(completeCountOf(uncounted.stateBatches), int32Max)
+  const after = { ...uncounted, deliveryCompleteCount }
+  return {
+    record:
+      updateCount >= updatesPerSnapshot
+        ? snapshotOf(key, after, nowMs)
+        : { kind: 'update', key, value: { ...change, deliveryCompleteCount } },
+    result: resultOf(after, operation),
+  }
+}
+
+function resultOf(value: ShareSnapshot, { kind }: ShareStateOperation): ShareStateResult {
+  const { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount } = value
+  const batches = kind === 'read' ? value.stateBatches : []
+  return { errorCode: NONE, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, batches }
+}

@@ -1,0 +1,110 @@
+/** The records of `__share_group_state`, and their fold. */
+import type { LeaderEpoch, Offset } from '@trimaran/common'
+import { ProtocolError, shareSnapshotRecord, shareUpdateRecord } from '@trimaran/protocol'
+import type { RecordCodec, StoredState } from '../shard/stored-state.ts'
+import { type SharePartitionKey, sharePartitionName, type StateBatch } from './operations.ts'
+import { disjoint, overlaid } from './state-batches.ts'
+
+export interface ShareUpdate {
+  readonly snapshotEpoch: number
+  /** Here and in `startOffset`, an update has −1 for what is unchanged. */
+  readonly leaderEpoch: LeaderEpoch
+  readonly startOffset: Offset
+  readonly deliveryCompleteCount: number
+  readonly stateBatches: readonly StateBatch[]
+}
+
+export interface ShareSnapshot extends ShareUpdate {
+  readonly stateEpoch: number
+  readonly createTimestamp: number
+  readonly writeTimestamp: number
+}
+
+/** A snapshot replaces the state of its share partition, and a null value deletes it. */
+export type ShareStateRecord = { readonly key: SharePartitionKey } & (
+  | { readonly kind: 'snapshot'; readonly value: ShareSnapshot | null }
+  | { readonly kind: 'update'; readonly value: ShareUpdate | null }
+)
+
+export const shareStateCodec: RecordCodec<ShareStateRecord> = {
+  encode: ({ kind, key, value }) =>
+    kind === 'snapshot'
+      ? {
+          key: shareSnapshotRecord.encodeKey(key),
+          value: value && shareSnapshotRecord.encodeValue(value),
+        }
+      : {
+          key: shareUpdateRecord.encodeKey(key),
+          value: value && shareUpdateRecord.encodeValue(value),
+        },
+  decode: (key, value) => {
+    if (key[0] !== 0) return null
+    switch (key[1]) {
+      case shareSnapshotRecord.type:
+        return {
+          kind: 'snapshot',
+          key: shareSnapshotRecord.decodeKey(key),
+          value: value && checked(shareSnapshotRecord.decodeValue(value)),
+        }
+      case shareUpdateRecord.type:
+        return {
+          kind: 'update',
+          key: shareUpdateRecord.decodeKey(key),
+          value: value && checked(shareUpdateRecord.decodeValue(value)),
+        }
+      default:
+        return null
+    }
+  },
+}
+
+function checked<V extends ShareUpdate>(value: V): V {
+  if (!value.stateBatches.every(isStorable))
+    throw new ProtocolError('a share partition has a batch with impossible offsets or counts')
+  return { ...value, stateBatches: disjoint(value.stateBatches) }
+}
+
+const deliveryCountMax = 0x7fff
+
+export const isStorable = ({ firstOffset, lastOffset, deliveryCount }: StateBatch): boolean =>
+  firstOffset >= 0 &&
+  firstOffset <= lastOffset &&
+  lastOffset < Number.MAX_SAFE_INTEGER &&
+  deliveryCount >= 0 &&
+  deliveryCount <= deliveryCountMax
+
+export interface StoredShareState {
+  readonly key: SharePartitionKey
+  /** The last snapshot with the updates since. */
+  readonly value: ShareSnapshot
+  readonly updateCount: number
+}
+
+export function updated(state: ShareSnapshot, update: ShareUpdate): ShareSnapshot {
+  const startOffset = update.startOffset < 0 ? state.startOffset : update.startOffset
+  return {
+    ...state,
+    leaderEpoch: update.leaderEpoch < 0 ? state.leaderEpoch : update.leaderEpoch,
+    startOffset,
+    deliveryCompleteCount: update.deliveryCompleteCount,
+    stateBatches: overlaid(state.stateBatches, update.stateBatches, startOffset),
+  }
+}
+
+export class StoredShareStates implements StoredState<ShareStateRecord> {
+  /** The keys are those of `sharePartitionName`. */
+  readonly byName = new Map<string, StoredShareState>()
+
+  replay({ kind, key, value }: ShareStateRecord): void {
+    const name = sharePartitionName(key)
+    if (value === null) this.byName.delete(name)
+    else if (kind === 'snapshot') this.byName.set(name, { key, value, updateCount: 0 })
+    else {
+      // Pruning may have removed the snapshot before this update. Then another one follows, or a tombstone.
+      const state = this.byName.get(name)
+      if (state === undefined) return
+      const updateCount = state.updateCount + 1
+      this.byName.set(name, { key: state.key, value: updated(state.value, value), updateCount })
+    }
+  }
+}

@@ -1,0 +1,199 @@
+import { Timer, type TopicId } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import { coordinatorError } from '../shard/coordinator-log.ts'
+import { Shard } from '../shard/shard.ts'
+import type { ShardPlace } from '../shard/shards.ts'
+import { decide, snapshotOf } from './decisions.ts'
+import { shareStateError, type ShareStateOperation, type ShareStateResult } from './operations.ts'
+import type { ShareCoordinatorOptions } from './ports.ts'
+import {
+  shareStateCodec,
+  type ShareStateRecord,
+  type StoredShareState,
+  StoredShareStates,
+} from './records.ts'
+
+/**
+ * Bounds the share partitions of a cluster. One that is caught up takes about 500 bytes, which makes 250 MB over all
+ * coordinators. Each partition of `__share_group_state` has an equal share.
+ */
+export const sharePartitionsMax = 500_000
+
+/** A busy log is pruned before its interval is over, so that a load replays about this many records: a tenth of a second. */
+const recordsPerPruningMax = 20_000
+
+/** A pass over the share partitions writes this many records, and waits for them before it goes on. */
+const recordsPerStep = 500
+
+/** Returns the record that a pass writes for a share partition, or null to pass it by. */
+type Rewrite = (state: StoredShareState) => ShareStateRecord | null
+
+/** The share partitions of one partition of `__share_group_state`, while this broker leads that partition. */
+export class ShareStateShard extends Shard<ShareStateRecord, string> {
+  readonly stored: StoredShareStates
+  readonly #options: ShareCoordinatorOptions
+  readonly #upkeepTimer = new Timer(() => void this.#keepUp())
+  #isPruning = false
+  #writesSincePruning = 0
+  #wasFull = false
+
+  constructor(options: ShareCoordinatorOptions, place: ShardPlace) {
+    const stored = new StoredShareStates()
+    const { loadBufferBytes, writeTimeoutMs } = options.config
+    super({
+      ...options,
+      ...place,
+      name: 'share coordinator',
+      codec: shareStateCodec,
+      stored,
+      loadBufferBytes,
+      writeTimeoutMs,
+    })
+    this.#options = options
+    this.stored = stored
+  }
+
+  serve(name: string, operation: ShareStateOperation): Promise<ShareStateResult> {
+    return new Promise(resolve => {
+      const refuse = (errorCode: number) => resolve(shareStateError(errorCode))
+      const run = () => {
+        const state = this.stored.byName.get(name)
+        const errorCode = this.#refusal(operation, state)
+        if (errorCode !== errorCodes.NONE) return refuse(errorCode)
+        const { updatesPerSnapshot } = this.#options.config
+        const nowMs = this.wallMs()
+        const { record, result } = decide(state, operation, { nowMs, updatesPerSnapshot })
+        this.#commit(name, record, code =>
+          code === errorCodes.NONE ? resolve(result) : refuse(code),
+        )
+        if (record !== null) this.#onWritten(record, operation)
+      }
+      this.enqueue(name, { run, refuse })
+    })
+  }
+
+  topicsDeleted(topicIds: ReadonlySet<TopicId>): void {
+    if (this.availability === errorCodes.NONE)
+      void this.#deleteWhere(topicId => topicIds.has(topicId))
+  }
+
+  protected override newSubject(name: string): string {
+    return name
+  }
+
+  protected override isResting(): boolean {
+    return true
+  }
+
+  protected override onLoaded(): void {
+    this.timers.arm(this.#upkeepTimer, this.#options.config.pruneIntervalMs)
+  }
+
+  protected override onStalled(): void {
+    // A share partition parks no request.
+  }
+
+  protected override onClosed(): void {
+    // A share partition has nothing under way beside its mailbox.
+  }
+
+  #refusal(operation: ShareStateOperation, state: StoredShareState | undefined): number {
+    const { kind, groupId, topicId, partition, leaderEpoch } = operation
+    const { metadata } = this.#options
+    if (kind === 'initialize' || kind === 'reset' || kind === 'delete') {
+      // A deposed group coordinator must not delete or reset what its successor has made.
+      const coordinatorEpoch = metadata.coordinatorEpochOf(groupId)
+      if (leaderEpoch < coordinatorEpoch) return errorCodes.FENCED_LEADER_EPOCH
+      if (leaderEpoch > coordinatorEpoch) return errorCodes.COORDINATOR_NOT_AVAILABLE
+    }
+    if (kind === 'delete' || kind === 'summarize') return errorCodes.NONE
+    if (partition < 0 || partition >= metadata.partitionCountOf(topicId))
+      return errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+    const isNew = state === undefined && (kind === 'initialize' || kind === 'reset')
+    return isNew && this.#isFull() ? errorCodes.POLICY_VIOLATION : errorCodes.NONE
+  }
+
+  /** Logs when the shard becomes full. */
+  #isFull(): boolean {
+    const { size } = this.stored.byName
+    const isFull = size >= sharePartitionsMax / this.#options.metadata.statePartitionCount()
+    if (isFull && !this.#wasFull) {
+      this.logEvent('warn', 'new share partitions are refused', {
+        partition: this.partition,
+        sharePartitions: size,
+        remedy: 'delete share groups that are no longer used',
+      })
+    }
+    this.#wasFull = isFull
+    return isFull
+  }
+
+  #onWritten({ kind, key }: ShareStateRecord, operation: ShareStateOperation): void {
+    if (kind === 'snapshot' && operation.kind === 'write')
+      this.logEvent('debug', 'state snapshot written', { ...key })
+    const dueAt = Math.max(recordsPerPruningMax, 4 * this.stored.byName.size)
+    if (++this.#writesSincePruning >= dueAt) void this.#prune()
+  }
+
+  /**
+   * This also finds the topics that were deleted while no shard was loaded. The load itself does not look for them,
+   * because a topic may be unknown then only for being newer than this broker's metadata.
+   */
+  async #keepUp(): Promise<void> {
+    const { metadata, config } = this.#options
+    await this.#deleteWhere(topicId => metadata.partitionCountOf(topicId) === 0)
+    await this.#prune()
+    this.timers.arm(this.#upkeepTimer, config.pruneIntervalMs)
+  }
+
+  #deleteWhere(isDeleted: (topicId: TopicId) => boolean): Promise<boolean> {
+    return this.#pass(({ key }) =>
+      isDeleted(key.topicId) ? { kind: 'snapshot', key, value: null } : null,
+    )
+  }
+
+  /** Writes a snapshot of every share partition. Once they are committed, nothing before the first is needed. */
+  async #prune(): Promise<void> {
+    const { partition, leaderEpoch } = this
+    const { log } = this.#options
+    const bounds = log.bounds(partition, leaderEpoch)
+    if (this.#isPruning || bounds === null) return
+    const offset = bounds.highWatermark
+    const { size } = this.stored.byName
+    // The snapshots must not be more than what they replace. So an idle shard writes nothing.
+    if (offset - bounds.logStartOffset <= 2 * size) return
+    this.#isPruning = true
+    this.#writesSincePruning = 0
+    if (await this.#pass(({ key, value }) => snapshotOf(key, value, this.wallMs()))) {
+      await log.deleteBefore(partition, leaderEpoch, offset)
+      this.logEvent('debug', 'share state pruned', { partition, offset, snapshots: size })
+    }
+    this.#isPruning = false
+  }
+
+  /** Resolves with true if all records of the pass are committed. */
+  async #pass(rewrite: Rewrite): Promise<boolean> {
+    const { byName } = this.stored
+    const names = [...byName.keys()]
+    for (let at = 0; at < names.length; at += recordsPerStep) {
+      const step = names.slice(at, at + recordsPerStep).flatMap(name => {
+        const state = byName.get(name)
+        const record = state && rewrite(state)
+        return record ? new Promise<number>(settled => this.#commit(name, record, settled)) : []
+      })
+      if ((await Promise.all(step)).some(errorCode => errorCode !== errorCodes.NONE)) return false
+    }
+    return this.availability === errorCodes.NONE
+  }
+
+  /** Writes the record, if there is one, and settles when the share partition's state is committed. */
+  #commit(
+    name: string,
+    record: ShareStateRecord | null,
+    settled: (errorCode: number) => void,
+  ): void {
+    const errorCode = record === null ? errorCodes.NONE : this.writeAhead(name, [record])
+    if (errorCode !== errorCodes.NONE) settled(coordinatorError(errorCode))
+    else this.whenCommitted(name, { settled, stalled: settled })
+  }
+}

@@ -1,0 +1,101 @@
+/** Arithmetic on the batches of a share partition. Lists ascend and do not overlap, unless a function says otherwise. */
+import type { Offset } from '@trimaran/common'
+import { deliveryStates, type StateBatch } from './operations.ts'
+
+type Delivery = Pick<StateBatch, 'deliveryState' | 'deliveryCount'>
+/** Returns what holds for offsets of which either list, or both, say something; undefined leaves them out. */
+type Choice = (older: Delivery | undefined, newer: Delivery | undefined) => Delivery | undefined
+
+const isComplete = ({ deliveryState }: Delivery): boolean =>
+  deliveryState === deliveryStates.acknowledged || deliveryState === deliveryStates.archived
+
+const isAhead = (newer: Delivery, older: Delivery | undefined): boolean =>
+  older === undefined ||
+  (!isComplete(older) && (isComplete(newer) || newer.deliveryCount > older.deliveryCount))
+
+/** Returns `newer` laid over `older`, from `startOffset` on. */
+export const overlaid = (
+  older: readonly StateBatch[],
+  newer: readonly StateBatch[],
+  startOffset: Offset,
+): StateBatch[] => sweep(older, newer, startOffset, (below, above) => above ?? below)
+
+/**
+ * Returns the part of `written` that takes `stored` forward. So a write that comes twice, or after a later one, undoes
+ * nothing. The written batches may overlap and have any order.
+ */
+export function progressOf(
+  stored: readonly StateBatch[],
+  written: readonly StateBatch[],
+  startOffset: Offset,
+): StateBatch[] {
+  return sweep(stored, disjoint(written), startOffset, (older, newer) =>
+    newer && isAhead(newer, older) ? furthest(older, newer) : undefined,
+  )
+}
+
+export function completeCountOf(batches: readonly StateBatch[]): number {
+  let count = 0
+  for (const batch of batches) {
+    if (isComplete(batch)) count += batch.lastOffset - batch.firstOffset + 1
+  }
+  return count
+}
+
+function furthest(older: Delivery | undefined, newer: Delivery | undefined): Delivery | undefined {
+  if (older === undefined || newer === undefined) return older ?? newer
+  if (!isAhead(newer, older)) return older
+  const deliveryCount = Math.max(older.deliveryCount, newer.deliveryCount)
+  return { deliveryState: newer.deliveryState, deliveryCount }
+}
+
+/** Takes batches in any order. Where they overlap, the one that is furthest holds. */
+export function disjoint(batches: readonly StateBatch[]): readonly StateBatch[] {
+  const isInOrder = batches.every(
+    (batch, at) => batch.firstOffset > (batches[at - 1]?.lastOffset ?? -1),
+  )
+  if (isInOrder || batches.length === 1) return batches
+  const half = batches.length >> 1
+  return sweep(disjoint(batches.slice(0, half)), disjoint(batches.slice(half)), 0, furthest)
+}
+
+/** Walks over both lists at once, a stretch at a time in which neither changes. Equal neighbours are joined. */
+function sweep(
+  older: readonly StateBatch[],
+  newer: readonly StateBatch[],
+  startOffset: Offset,
+  choose: Choice,
+): StateBatch[] {
+  const result: StateBatch[] = []
+  let olderAt = 0
+  let newerAt = 0
+  for (let offset = startOffset; ;) {
+    while ((older[olderAt]?.lastOffset ?? Infinity) < offset) olderAt++
+    while ((newer[newerAt]?.lastOffset ?? Infinity) < offset) newerAt++
+    const end = Math.min(nextBorder(older[olderAt], offset), nextBorder(newer[newerAt], offset))
+    if (end === Infinity) return result
+    const chosen = choose(covering(older[olderAt], offset), covering(newer[newerAt], offset))
+    if (chosen !== undefined) append(result, offset, end - 1, chosen)
+    offset = end
+  }
+}
+
+const covering = (batch: StateBatch | undefined, offset: Offset): StateBatch | undefined =>
+  batch !== undefined && batch.firstOffset <= offset ? batch : undefined
+
+function nextBorder(batch: StateBatch | undefined, offset: Offset): Offset {
+  if (batch === undefined) return Infinity
+  return batch.firstOffset > offset ? batch.firstOffset : batch.lastOffset + 1
+}
+
+function append(batches: StateBatch[], from: Offset, lastOffset: Offset, delivery: Delivery): void {
+  const { deliveryState, deliveryCount } = delivery
+  const last = batches.at(-1)
+  const continues =
+    last?.lastOffset === from - 1 &&
+    last.deliveryState === deliveryState &&
+    last.deliveryCount === deliveryCount
+  if (continues) batches.pop()
+  const firstOffset = continues ? last.firstOffset : from
+  batches.push({ firstOffset, lastOffset, deliveryState, deliveryCount })
+}

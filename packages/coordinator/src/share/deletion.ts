@@ -1,0 +1,78 @@
+/** Deletes what the share coordinators have of a group. A deletion that is cut short is resumed by the next change. */
+import type { TopicId } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import { type Decision, type ModernHost, noDecision } from '../modern/group-type.ts'
+import { type ShareRecord, stateless } from './records.ts'
+import { type ShareGroup, shareGroupOf } from './share-group.ts'
+import { carryOut, failedTopics, inTurn, type Order, step, topicsRecord } from './state-turns.ts'
+
+const { NONE } = errorCodes
+
+/** The records after which none of these topics is assigned, and their state may go. */
+export function markDeleting(
+  host: ModernHost,
+  group: ShareGroup,
+  topicIds: ReadonlySet<TopicId>,
+): ShareRecord[] {
+  const marked = [...group.topics]
+    .filter(([topicId, { isDeleting }]) => topicIds.has(topicId) && !isDeleting)
+    .map(([topicId, { name }]) => [topicId, { ...stateless(name), isDeleting: true }] as const)
+  return marked.length === 0 ? [] : [group.nextEpoch(), topicsRecord(host, group, marked)]
+}
+
+/** Deletes the state of the marked topics. The caller has the group's turn. Resolves with the errors by topic. */
+export async function finishDeleting(
+  host: ModernHost,
+  groupId: string,
+): Promise<ReadonlyMap<TopicId, number>> {
+  const marked = (group: ShareGroup | undefined) =>
+    [...(group?.topics ?? [])]
+      .filter(([, { isDeleting }]) => isDeleting)
+      .map(([topicId]) => topicId)
+  const topicIds = marked(shareGroupOf(host, groupId))
+  const allFail = (errorCode: number) => new Map(topicIds.map(topicId => [topicId, errorCode]))
+  if (topicIds.length === 0) return new Map()
+  // The mark may be one whose commit has timed out. No state goes before it is certain.
+  const errorCode = await step<number>(host, groupId, () => ({ answer: NONE }))
+  if (errorCode !== NONE) return allFail(errorCode)
+  const orders = topicIds.flatMap(topicId => {
+    const length = host.topics().byId(topicId)?.partitionCount ?? 0
+    return Array.from({ length }, (_, partition): Order => ({ kind: 'delete', topicId, partition }))
+  })
+  const failed = failedTopics(orders, await carryOut(host, groupId, orders))
+  const deleted = topicIds
+    .filter(topicId => !failed.has(topicId))
+    .map(topicId => [topicId, null] as const)
+  if (deleted.length === 0) return failed
+  const outcome = await step<number>(host, groupId, group => ({
+    answer: NONE,
+    records: [topicsRecord(host, group, deleted)],
+  }))
+  return outcome === NONE ? failed : allFail(outcome)
+}
+
+/** Deletes all state of a group without members, so that its tombstones can follow. */
+export function deleteAllState(host: ModernHost, groupId: string): Promise<number> {
+  return inTurn(
+    host,
+    groupId,
+    errorCode => errorCode,
+    async () => {
+      const errorCode = await step<number>(host, groupId, group =>
+        group.isEmpty
+          ? { answer: NONE, records: markDeleting(host, group, new Set(group.topics.keys())) }
+          : { answer: errorCodes.NON_EMPTY_GROUP },
+      )
+      if (errorCode !== NONE) return errorCode
+      const [failure = NONE] = (await finishDeleting(host, groupId)).values()
+      return failure
+    },
+  )
+}
+
+/** The share coordinators see for themselves that a topic is deleted, so the group has only to forget it. */
+export function forgetDeletedTopics(host: ModernHost, group: ShareGroup): Decision<void> {
+  const view = host.topics()
+  if ([...group.topics.keys()].every(topicId => view.byId(topicId) !== undefined)) return noDecision
+  return { answer: undefined, records: [topicsRecord(host, group)] }
+}

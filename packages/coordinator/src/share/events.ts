@@ -1,0 +1,58 @@
+/**
+ * Tells the journal why a share group rebalances. A rebalance lasts from the first change to the target that has it, so
+ * members that come together make one. Each function returns an effect, to be run when its decision is committed.
+ */
+import type { RebalanceReason } from '@trimaran/common'
+import { factsOf } from '../group/group-events.ts'
+import type { ModernHost } from '../modern/group-type.ts'
+import type { ShareMember } from './records.ts'
+import { type ShareGroup, shareGroupOf } from './share-group.ts'
+
+interface Change {
+  readonly reason: RebalanceReason
+  readonly member?: ShareMember & { readonly memberId: string }
+}
+
+const type = 'share'
+const removedMax = 5
+
+export function tellChange(host: ModernHost, before: ShareGroup, change: Change): () => void {
+  const { groupId, epoch, size: membersBefore } = before
+  const { reason } = change
+  const isRemoval = reason === 'left' || reason === 'sessionExpired'
+  const members = membersBefore + (reason === 'joined' ? 1 : 0) - (isRemoval ? 1 : 0)
+  return () => {
+    const notes = shareGroupOf(host, groupId)?.notes
+    if (notes === undefined) return
+    const member = change.member ? factsOf({ ...change.member, groupInstanceId: null }) : null
+    if (notes.rebalance === null) {
+      const facts = { type, generation: epoch, members, reason, member, clientReason: null }
+      const eventId = host.tell({ kind: 'group.rebalancing', about: { group: groupId }, facts })
+      notes.rebalance = { eventId, sinceMs: host.monotonicMs(), membersBefore, facts, removed: [] }
+    }
+    const { removed } = notes.rebalance
+    if (isRemoval && member !== null && removed.length < removedMax)
+      removed.push({ ...member, reason })
+    if (members === 0) tellRebalanced(host, groupId, epoch + 1, members)()
+  }
+}
+
+/** The event has no cost, because the members of a share group read on during a rebalance. */
+export const tellRebalanced =
+  (host: ModernHost, groupId: string, generation: number, members: number) => (): void => {
+    const notes = shareGroupOf(host, groupId)?.notes
+    if (!notes?.rebalance) return
+    const { eventId, membersBefore, facts, removed } = notes.rebalance
+    notes.rebalance = null
+    host.tell({
+      kind: 'group.rebalanced',
+      about: { group: groupId },
+      cause: eventId,
+      facts: { ...facts, generation, members, membersBefore, removed },
+    })
+  }
+
+export function tellMoved(host: ModernHost, { groupId, size: members }: ShareGroup): void {
+  const facts = { type, members, partition: host.partition }
+  if (members > 0) host.tell({ kind: 'group.moved', about: { group: groupId }, facts })
+}

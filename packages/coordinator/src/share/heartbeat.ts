@@ -1,0 +1,286 @@
+/** ShareGroupHeartbeat: a member joins, stays or leaves, and learns its partitions. */
+import { assert } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import type { Decision, ModernHost } from '../modern/group-type.ts'
+import { noPartitions, type Partitions, samePartitions } from '../modern/target.ts'
+import { metadataHash } from '../modern/topics.ts'
+import { newTarget, nextTargetInMs, sameNames, subscribedPart } from './assignment.ts'
+import { tellChange, tellRebalanced } from './events.ts'
+import { initializationRetryMs, initialize, lacksState } from './initialization.ts'
+import { removal, sessionOf } from './membership.ts'
+import {
+  type CurrentAssignment,
+  listOf,
+  type ShareMember,
+  type ShareRecord,
+  sortedNames,
+} from './records.ts'
+import type { ShareHeartbeatRequest, ShareHeartbeatResponse } from './requests.ts'
+import { notFoundMessage, ShareGroup, shareGroupOf } from './share-group.ts'
+
+const joinEpoch = 0
+const leaveEpoch = -1
+/** Clients make their ids of a UUID. */
+const memberIdLengthMax = 36
+
+/** The heartbeat is decided once more when the state of its partitions is made, or has taken too long. */
+export interface Held {
+  readonly heldBy: ModernHost
+}
+
+export const heartbeatError = (
+  errorCode: number,
+  errorMessage: string | null = null,
+): ShareHeartbeatResponse => ({
+  errorCode,
+  errorMessage,
+  memberId: null,
+  memberEpoch: 0,
+  heartbeatIntervalMs: 0,
+  assignment: null,
+})
+
+/** Returns what is wrong with a request whatever its group is like, or null. */
+export function shapeProblem(request: ShareHeartbeatRequest): string | null {
+  const { groupId, memberId, memberEpoch, rackId, subscribedTopicNames } = request
+  if (groupId.trim() === '') return "GroupId can't be empty."
+  if (memberId.trim() === '' || memberId.length > memberIdLengthMax)
+    return `MemberId must have 1 to ${memberIdLengthMax} characters.`
+  if (rackId?.trim() === '') return "RackId can't be empty."
+  if (memberEpoch < leaveEpoch) return 'MemberEpoch is invalid.'
+  if (memberEpoch === joinEpoch && (subscribedTopicNames ?? []).length === 0)
+    return 'SubscribedTopicNames must be set in first request.'
+  return null
+}
+
+export function heartbeat(
+  host: ModernHost,
+  request: ShareHeartbeatRequest,
+): Decision<ShareHeartbeatResponse | Held> {
+  const { groupId, memberId, memberEpoch } = request
+  const isNew = memberEpoch === joinEpoch && host.faceOf(groupId) === null
+  const group = isNew ? new ShareGroup(groupId) : shareGroupOf(host, groupId)
+  if (group === undefined)
+    return { answer: heartbeatError(errorCodes.GROUP_ID_NOT_FOUND, notFoundMessage(host, groupId)) }
+  const refusal = refusalOf(host, group, request)
+  if (refusal !== null) return { answer: refusal }
+  if (memberEpoch === leaveEpoch) {
+    const answer = { ...heartbeatError(errorCodes.NONE), memberId, memberEpoch }
+    return { ...removal(host, group, memberId, 'left'), answer }
+  }
+  const beat = new Beat(host, group, request, updatedMember(group, request))
+  return beat.mustWait ? beat.held() : beat.answered()
+}
+
+/** What the member has said is stored already, and a later heartbeat may have changed it since. */
+export function resumeHeartbeat(
+  host: ModernHost,
+  request: ShareHeartbeatRequest,
+): Decision<ShareHeartbeatResponse> {
+  const group = shareGroupOf(host, request.groupId)
+  const member = group?.members.get(request.memberId)
+  if (group === undefined || member === undefined) return { answer: unknownMember(request) }
+  return new Beat(host, group, request, member).answered()
+}
+
+/** True if a held heartbeat would still be answered without some of its group's partitions. */
+export function isStateMissing(host: ModernHost, groupId: string): boolean {
+  const group = shareGroupOf(host, groupId)
+  return group !== undefined && lacksState(host, group, group.subscribedTopics().keys())
+}
+
+const unknownMember = ({ groupId, memberId }: ShareHeartbeatRequest): ShareHeartbeatResponse =>
+  heartbeatError(
+    errorCodes.UNKNOWN_MEMBER_ID,
+    `Member ${memberId} is not a member of group ${groupId}.`,
+  )
+
+const unassigned: CurrentAssignment = {
+  memberEpoch: joinEpoch,
+  previousMemberEpoch: joinEpoch,
+  assigned: noPartitions,
+}
+
+function refusalOf(
+  host: ModernHost,
+  group: ShareGroup,
+  request: ShareHeartbeatRequest,
+): ShareHeartbeatResponse | null {
+  const { groupId, memberId, memberEpoch: epoch } = request
+  if (!group.members.has(memberId)) {
+    if (epoch !== joinEpoch) return unknownMember(request)
+    const { maxSize } = host.config.settingsOf(groupId).share
+    const message = `Group ${groupId} has ${group.size} members, and group.share.max.size is ${maxSize}.`
+    return group.size < maxSize ? null : heartbeatError(errorCodes.GROUP_MAX_SIZE_REACHED, message)
+  }
+  const { memberEpoch, previousMemberEpoch } = group.currents.get(memberId) ?? unassigned
+  // Any of the answers since the previous epoch may be the last that has reached the member.
+  const least =
+    previousMemberEpoch > joinEpoch ? Math.min(previousMemberEpoch, memberEpoch) : memberEpoch
+  if (epoch <= joinEpoch || (epoch >= least && epoch <= memberEpoch)) return null
+  return heartbeatError(
+    errorCodes.FENCED_MEMBER_EPOCH,
+    `Member ${memberId} has sent epoch ${epoch}, but is at epoch ${memberEpoch}. It must join again.`,
+  )
+}
+
+/** Returns the stored object if nothing changes. */
+function updatedMember(group: ShareGroup, request: ShareHeartbeatRequest): ShareMember {
+  const { clientId, clientHost } = request
+  const stored = group.members.get(request.memberId)
+  const rackId = request.rackId ?? stored?.rackId ?? null
+  const subscribedTopicNames =
+    request.subscribedTopicNames === null
+      ? (stored?.subscribedTopicNames ?? [])
+      : sortedNames(request.subscribedTopicNames)
+  const isSame =
+    stored?.rackId === rackId &&
+    stored.clientId === clientId &&
+    stored.clientHost === clientHost &&
+    sameNames(stored.subscribedTopicNames, subscribedTopicNames)
+  return isSame ? stored : { rackId, clientId, clientHost, subscribedTopicNames }
+}
+
+/** The decision on an admitted heartbeat, as it grows. One that changes nothing looks at no other member or topic. */
+class Beat {
+  readonly #host: ModernHost
+  readonly #group: ShareGroup
+  readonly #request: ShareHeartbeatRequest
+  readonly #member: ShareMember
+  readonly #records: ShareRecord[] = []
+  readonly #effects: (() => void)[] = []
+  #groupEpoch: number
+  #isEpochNew = false
+  #lacksState = false
+
+  constructor(
+    host: ModernHost,
+    group: ShareGroup,
+    request: ShareHeartbeatRequest,
+    member: ShareMember,
+  ) {
+    this.#host = host
+    this.#group = group
+    this.#request = request
+    this.#member = member
+    this.#groupEpoch = group.epoch
+    const { groupId, memberId } = request
+    const stored = group.members.get(memberId)
+    if (member !== stored)
+      this.#records.push({ kind: 'shareMember', groupId, memberId, value: member })
+    if (member !== stored || group.notes.settledVersion !== host.topics().version)
+      this.#checkSubscriptions(stored)
+  }
+
+  /** A member that is answered without its partitions would ask again only after a heartbeat interval. */
+  get mustWait(): boolean {
+    const { notes } = this.#group
+    const isJoining = this.#request.memberEpoch === joinEpoch
+    const isNeeded = this.#lacksState || (isJoining && !notes.isStateConfirmed)
+    return isNeeded && this.#host.monotonicMs() >= notes.retryAtMs
+  }
+
+  held(): Decision<Held> {
+    return this.#decision({ heldBy: this.#host })
+  }
+
+  answered(): Decision<ShareHeartbeatResponse> {
+    const host = this.#host
+    const { groupId, memberId, memberEpoch: knownEpoch, subscribedTopicNames } = this.#request
+    let { heartbeatIntervalMs } = host.config.settingsOf(groupId).share
+    const isOutdated = this.#group.assignmentEpoch < this.#groupEpoch
+    const delayMs = isOutdated ? nextTargetInMs(host, this.#group) : 0
+    const before = this.#group.currents.get(memberId) ?? unassigned
+    const current =
+      isOutdated && delayMs === 0
+        ? this.#reconcile(before, this.#groupEpoch, this.#computeTarget())
+        : this.#reconcile(before, this.#group.assignmentEpoch, this.#group.targets.get(memberId))
+    if (delayMs > 0) {
+      heartbeatIntervalMs = Math.min(heartbeatIntervalMs, Math.ceil(delayMs))
+      this.#effects.push(() => host.logEvent('debug', 'target delayed', { groupId, delayMs }))
+    }
+    if (this.#lacksState) heartbeatIntervalMs = Math.min(heartbeatIntervalMs, initializationRetryMs)
+    if (this.#lacksState || !this.#group.notes.isStateConfirmed)
+      this.#effects.push(() => void initialize(host, groupId))
+    // A member that is behind may have missed the answer that had its assignment.
+    const isTold =
+      knownEpoch !== before.memberEpoch ||
+      knownEpoch === joinEpoch ||
+      subscribedTopicNames !== null ||
+      current.assigned !== before.assigned
+    return this.#decision({
+      errorCode: errorCodes.NONE,
+      errorMessage: null,
+      memberId,
+      memberEpoch: current.memberEpoch,
+      heartbeatIntervalMs,
+      assignment: isTold ? { topicPartitions: listOf(current.assigned) } : null,
+    })
+  }
+
+  #checkSubscriptions(stored: ShareMember | undefined): void {
+    const host = this.#host
+    const group = this.#group
+    const member = this.#member
+    const { memberId } = this.#request
+    const names = group.subscribedWith(memberId, member.subscribedTopicNames)
+    const hash = metadataHash(names, host.topics())
+    const hasOtherNames =
+      stored === undefined || !sameNames(stored.subscribedTopicNames, member.subscribedTopicNames)
+    this.#lacksState = lacksState(host, group, names)
+    if (hasOtherNames || hash !== group.metadataHash) {
+      this.#records.push(group.nextEpoch(hash))
+      this.#groupEpoch++
+      this.#isEpochNew = true
+      const reason = stored === undefined ? 'joined' : 'subscriptionChanged'
+      this.#effects.push(
+        tellChange(
+          host,
+          group,
+          hasOtherNames ? { reason, member: { ...member, memberId } } : { reason: 'topicsChanged' },
+        ),
+      )
+    } else if (!this.#lacksState) group.notes.settledVersion = host.topics().version
+  }
+
+  #computeTarget(): Partitions | undefined {
+    const { memberId } = this.#request
+    const members = new Map(this.#group.members).set(memberId, this.#member)
+    const { targets, records } = newTarget(this.#host, this.#group, members, this.#groupEpoch)
+    this.#records.push(...records)
+    this.#effects.push(
+      tellRebalanced(this.#host, this.#group.groupId, this.#groupEpoch, members.size),
+    )
+    return targets.get(memberId)
+  }
+
+  /** Returns `before` if the member keeps its epoch and partitions, and keeps `assigned` if it keeps those. */
+  #reconcile(
+    before: CurrentAssignment,
+    memberEpoch: number,
+    target = noPartitions,
+  ): CurrentAssignment {
+    assert(memberEpoch <= this.#groupEpoch, 'no member is ahead of its share group')
+    const mayDiffer = this.#isEpochNew || this.#request.subscribedTopicNames !== null
+    if (memberEpoch === before.memberEpoch && !mayDiffer) return before
+    const subscribed = subscribedPart(target, this.#member, this.#host.topics())
+    const assigned = samePartitions(subscribed, before.assigned) ? before.assigned : subscribed
+    if (memberEpoch === before.memberEpoch && assigned === before.assigned) return before
+    const { groupId, memberId, memberEpoch: knownEpoch } = this.#request
+    const previousMemberEpoch = knownEpoch === joinEpoch ? before.memberEpoch : knownEpoch
+    const value = { memberEpoch, previousMemberEpoch, assigned }
+    this.#records.push({ kind: 'shareCurrent', groupId, memberId, value })
+    return value
+  }
+
+  #decision<Answer>(answer: Answer): Decision<Answer> {
+    const { groupId, memberId } = this.#request
+    const effects = this.#effects
+    return {
+      answer,
+      deadlines: [sessionOf(this.#host, groupId, memberId)],
+      ...(this.#records.length > 0 && { records: this.#records }),
+      ...(effects.length > 0 && { effects: () => effects.forEach(effect => effect()) }),
+    }
+  }
+}

@@ -1,0 +1,121 @@
+/** Makes the state of the partitions that a group subscribes to. Only a partition with state can be assigned. */
+import type { TopicId } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import type { Decision, ModernHost } from '../modern/group-type.ts'
+import type { TopicFacts } from '../modern/topics.ts'
+import { finishDeleting } from './deletion.ts'
+import { ascending, stateless, type TopicState } from './records.ts'
+import { type ShareGroup, shareGroupOf } from './share-group.ts'
+import { carryOut, failedTopics, inTurn, type Order, step, topicsRecord } from './state-turns.ts'
+
+const { NONE } = errorCodes
+
+/** The pause after a failed initialization. */
+export const initializationRetryMs = 1000
+
+const topicsNamed = (host: ModernHost, names: Iterable<string>): TopicFacts[] =>
+  [...names].flatMap(name => host.topics().byName(name) ?? [])
+
+const isInitialized = (group: ShareGroup, { id, partitionCount }: TopicFacts): boolean =>
+  (group.topics.get(id)?.initialized.length ?? 0) >= partitionCount
+
+export const lacksState = (host: ModernHost, group: ShareGroup, names: Iterable<string>): boolean =>
+  topicsNamed(host, names).some(topic => !isInitialized(group, topic))
+
+/** The topic's entry in record 15, with all partitions that have no state yet as initializing. */
+export function withAllPartitions(group: ShareGroup, topic: TopicFacts): TopicState {
+  const state = group.topics.get(topic.id) ?? stateless(topic.name)
+  const known = new Set(state.initialized)
+  const all = Array.from({ length: topic.partitionCount }, (_, partition) => partition)
+  return { ...state, initializing: all.filter(partition => !known.has(partition)) }
+}
+
+/**
+ * A partition that is added to a topic of the group starts at 0, or `latest` would skip what was produced before the
+ * group has noticed it. The partitions of a topic become initialized all together, so any others are such additions.
+ */
+export function initializeOrders(topicId: TopicId, state: TopicState, stateEpoch: number): Order[] {
+  const startOffset = state.initialized.length > 0 ? 0 : -1
+  return state.initializing.map(partition => ({
+    kind: 'initialize',
+    topicId,
+    partition,
+    stateEpoch,
+    startOffset,
+  }))
+}
+
+/** Records that the initializing partitions of these topics have their state. */
+export function markInitialized(
+  host: ModernHost,
+  group: ShareGroup,
+  topicIds: readonly TopicId[],
+): Decision<number> {
+  const changes = topicIds.flatMap(topicId => {
+    const state = group.topics.get(topicId)
+    if (state === undefined || state.initializing.length === 0) return []
+    const initialized = ascending([...state.initialized, ...state.initializing])
+    return [[topicId, { ...state, initializing: [], initialized }] as const]
+  })
+  if (changes.length === 0) return { answer: NONE }
+  return { answer: NONE, records: [group.nextEpoch(), topicsRecord(host, group, changes)] }
+}
+
+/** Begins an initialization, or joins the one under way. Nothing begins in the pause after a failure. */
+export function initialize(host: ModernHost, groupId: string): Promise<void> {
+  const group = shareGroupOf(host, groupId)
+  if (group === undefined || host.monotonicMs() < group.notes.retryAtMs) return Promise.resolve()
+  const { notes } = group
+  const onEnd = (errorCode: number): void => {
+    const isFirstFailure = errorCode !== NONE && notes.retryAtMs === -Infinity
+    if (isFirstFailure && host.isActive)
+      host.logEvent('warn', 'share state not initialized', { groupId, errorCode })
+    if (errorCode === NONE) notes.isStateConfirmed = !group.isEmpty
+    notes.retryAtMs = errorCode === NONE ? -Infinity : host.monotonicMs() + initializationRetryMs
+    notes.initialization = null
+  }
+  notes.initialization ??= inTurn(
+    host,
+    groupId,
+    code => code,
+    () => initializeAll(host, groupId),
+  ).then(onEnd)
+  return notes.initialization
+}
+
+async function initializeAll(host: ModernHost, groupId: string): Promise<number> {
+  const undeleted = await finishDeleting(host, groupId)
+  const orders = await step(host, groupId, group => plan(host, group))
+  if (typeof orders === 'number') return orders
+  const failed = failedTopics(orders, await carryOut(host, groupId, orders))
+  const done = [...new Set(orders.map(({ topicId }) => topicId))].filter(
+    topicId => !failed.has(topicId),
+  )
+  const errorCode = await step(host, groupId, group => markInitialized(host, group, done))
+  const failures = [...undeleted, ...failed].filter(
+    ([topicId]) => host.topics().byId(topicId) !== undefined,
+  )
+  return errorCode || (failures[0]?.[1] ?? NONE)
+}
+
+function plan(host: ModernHost, group: ShareGroup): Decision<readonly Order[]> {
+  const changes: [TopicId, TopicState][] = []
+  const orders: Order[][] = []
+  for (const topic of topicsNamed(host, group.subscribedTopics().keys())) {
+    const before = group.topics.get(topic.id)
+    if (before?.isDeleting === true) continue
+    const state = withAllPartitions(group, topic)
+    if (state.initializing.length !== before?.initializing.length) changes.push([topic.id, state])
+    orders.push(initializeOrders(topic.id, state, group.epoch))
+    // The two internal topics can lose records independently, as when all nodes lose power. Without this, a partition
+    // whose state is lost would stay assigned and unreadable for ever.
+    if (!group.notes.isStateConfirmed) {
+      const again = { ...state, initializing: state.initialized, initialized: [] }
+      orders.push(initializeOrders(topic.id, again, group.epoch))
+    }
+  }
+  return {
+    answer: orders.flat(),
+    records: changes.length === 0 ? [] : [topicsRecord(host, group, changes)],
+  }
+}

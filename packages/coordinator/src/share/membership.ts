@@ -1,0 +1,42 @@
+/** How the members of a share group stay in it, and how they go. */
+import { type Deadline, type Decision, type ModernHost, noDecision } from '../modern/group-type.ts'
+import { metadataHash } from '../modern/topics.ts'
+import { tellChange } from './events.ts'
+import { type ShareGroup, shareGroupOf } from './share-group.ts'
+
+const sessionName = (memberId: string): string => `session ${memberId}`
+
+export function sessionOf(host: ModernHost, groupId: string, memberId: string): Deadline {
+  return {
+    name: sessionName(memberId),
+    afterMs: host.config.settingsOf(groupId).share.sessionTimeoutMs,
+    expired: () => {
+      const group = shareGroupOf(host, groupId)
+      return group === undefined ? noDecision : removal(host, group, memberId, 'sessionExpired')
+    },
+  }
+}
+
+/** The next heartbeat of another member computes the target without this one. */
+export function removal(
+  host: ModernHost,
+  group: ShareGroup,
+  memberId: string,
+  reason: 'left' | 'sessionExpired',
+): Decision<void> {
+  const { groupId } = group
+  const member = group.members.get(memberId)
+  if (member === undefined) return noDecision
+  const hash = metadataHash(group.subscribedWith(memberId, []), host.topics())
+  const change = tellChange(host, group, { reason, member: { ...member, memberId } })
+  return {
+    answer: undefined,
+    records: [...group.memberTombstones(memberId), group.nextEpoch(hash)],
+    deadlines: [{ name: sessionName(memberId), afterMs: null }],
+    effects: () => {
+      if (reason === 'sessionExpired')
+        host.logEvent('info', 'member fenced', { groupId, memberId, reason: 'session' })
+      change()
+    },
+  }
+}

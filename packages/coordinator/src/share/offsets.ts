@@ -1,0 +1,229 @@
+/** What administrators can do with the offsets of a share group. */
+import { partitionKey, type TopicId, zeroUuid } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import type { Decision, ModernHost } from '../modern/group-type.ts'
+import type { TopicFacts } from '../modern/topics.ts'
+import { shareStateError } from '../share-state/operations.ts'
+import { finishDeleting, markDeleting } from './deletion.ts'
+import { initializeOrders, markInitialized, withAllPartitions } from './initialization.ts'
+import type { TopicState } from './records.ts'
+import {
+  type AlterShareOffsetsRequest,
+  type AlterShareOffsetsResponse,
+  type DeleteShareOffsetsRequest,
+  type DeleteShareOffsetsResponse,
+  type DescribeShareOffsetsRequest,
+  type DescribeShareOffsetsResponse,
+  outcomeOf,
+  type ShareOutcome,
+} from './requests.ts'
+import { notFoundMessage, ShareGroup, shareGroupOf } from './share-group.ts'
+import { carryOut, failedTopics, inTurn, type Order, step, topicsRecord } from './state-turns.ts'
+
+const { NONE, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes
+
+export const describeError = (errorCode: number): DescribeShareOffsetsResponse => ({
+  ...outcomeOf(errorCode),
+  topics: [],
+})
+export const changeError = (errorCode: number, errorMessage: string | null = null) => ({
+  ...outcomeOf(errorCode, errorMessage),
+  responses: [],
+})
+
+/** Whatever has no state, be it a group, a topic or a partition, has the offset −1 and no error. */
+export async function describeOffsets(
+  host: ModernHost,
+  { groupId, topics: named }: DescribeShareOffsetsRequest,
+): Promise<DescribeShareOffsetsResponse> {
+  const states = await step(host, groupId, group => ({ answer: group.topics }))
+  if (typeof states === 'number' && states !== errorCodes.GROUP_ID_NOT_FOUND)
+    return describeError(states)
+  const initialized = [...(typeof states === 'number' ? [] : states)]
+    .map(([topicId, state]) => ({ topicId, topicName: state.name, partitions: state.initialized }))
+    .filter(
+      ({ topicId, partitions }) =>
+        partitions.length > 0 && host.topics().byId(topicId) !== undefined,
+    )
+  const topics =
+    named?.map(topic => ({
+      ...topic,
+      topicId: host.topics().byName(topic.topicName)?.id ?? zeroUuid,
+    })) ?? initialized
+  const asked = new Set(
+    topics.flatMap(({ topicId, partitions }) =>
+      partitions.map(each => partitionKey(topicId, each)),
+    ),
+  )
+  const orders = initialized.flatMap(({ topicId, partitions }) =>
+    partitions
+      .filter(partition => asked.has(partitionKey(topicId, partition)))
+      .map((partition): Order => ({ kind: 'summarize', topicId, partition })),
+  )
+  const results = await carryOut(host, groupId, orders)
+  const byKey = new Map(
+    orders.map(({ topicId, partition }, at) => [partitionKey(topicId, partition), results[at]]),
+  )
+  const described = (topicId: TopicId, partitionIndex: number) => {
+    const { errorCode, startOffset, leaderEpoch, deliveryCompleteCount } =
+      byKey.get(partitionKey(topicId, partitionIndex)) ?? shareStateError(NONE)
+    // Kafka shows epoch 0 for a partition that no leader has read.
+    return {
+      ...outcomeOf(errorCode),
+      partitionIndex,
+      startOffset,
+      leaderEpoch: Math.max(leaderEpoch, 0),
+      deliveryCompleteCount,
+    }
+  }
+  return {
+    ...outcomeOf(NONE),
+    topics: topics.map(topic => ({
+      ...topic,
+      partitions: topic.partitions.map(each => described(topic.topicId, each)),
+    })),
+  }
+}
+
+/** Returns the group if its offsets may be changed, or else why not. */
+function emptyGroup(host: ModernHost, groupId: string): ShareGroup | ShareOutcome {
+  const group = shareGroupOf(host, groupId)
+  if (group === undefined)
+    return outcomeOf(errorCodes.GROUP_ID_NOT_FOUND, notFoundMessage(host, groupId))
+  if (group.isEmpty) return group
+  return outcomeOf(errorCodes.NON_EMPTY_GROUP, `Group ${groupId} has members. Stop them first.`)
+}
+
+const unknownTopic = (topicName: string): ShareOutcome =>
+  outcomeOf(UNKNOWN_TOPIC_OR_PARTITION, `Topic ${topicName} does not exist.`)
+
+function positionRefusal(
+  topic: TopicFacts,
+  partition: number,
+  startOffset: number,
+): ShareOutcome | null {
+  if (partition < 0 || partition >= topic.partitionCount)
+    return outcomeOf(
+      UNKNOWN_TOPIC_OR_PARTITION,
+      `Topic ${topic.name} has no partition ${partition}.`,
+    )
+  if (startOffset >= -1 && startOffset < Number.MAX_SAFE_INTEGER) return null
+  return outcomeOf(
+    errorCodes.INVALID_REQUEST,
+    `${startOffset} is no offset. Give -1 to apply share.auto.offset.reset again.`,
+  )
+}
+
+/** Makes the group if there is none. */
+export function alterOffsets(
+  host: ModernHost,
+  request: AlterShareOffsetsRequest,
+): Promise<AlterShareOffsetsResponse> {
+  const { groupId } = request
+  return inTurn<AlterShareOffsetsResponse>(host, groupId, changeError, async () => {
+    const undeleted = await finishDeleting(host, groupId)
+    const topics = request.topics.map(topic => ({
+      ...topic,
+      facts: host.topics().byName(topic.topicName),
+    }))
+    const starts: Starts = new Map()
+    for (const { facts, partitions } of topics) {
+      if (facts === undefined || undeleted.has(facts.id)) continue
+      const entry = starts.get(facts.id) ?? { facts, offsets: new Map<number, number>() }
+      for (const { partitionIndex, startOffset } of partitions) {
+        if (positionRefusal(facts, partitionIndex, startOffset) === null)
+          entry.offsets.set(partitionIndex, startOffset)
+      }
+      if (entry.offsets.size > 0) starts.set(facts.id, entry)
+    }
+    const orders = await host.run(
+      groupId,
+      code => outcomeOf(code),
+      () => planReset(host, groupId, starts),
+    )
+    if ('errorCode' in orders) return changeError(orders.errorCode, orders.errorMessage)
+    const failed = failedTopics(orders, await carryOut(host, groupId, orders))
+    const done = [...starts.keys()].filter(topicId => !failed.has(topicId))
+    const errorCode = await step(host, groupId, group => markInitialized(host, group, done))
+    if (errorCode !== NONE) return changeError(errorCode)
+    const responses = topics.map(({ topicName, facts, partitions }) => ({
+      topicName,
+      topicId: facts?.id ?? zeroUuid,
+      partitions: partitions.map(({ partitionIndex, startOffset }) => ({
+        partitionIndex,
+        ...(facts === undefined
+          ? unknownTopic(topicName)
+          : (positionRefusal(facts, partitionIndex, startOffset) ??
+            outcomeOf(undeleted.get(facts.id) ?? failed.get(facts.id) ?? NONE))),
+      })),
+    }))
+    return { ...outcomeOf(NONE), responses }
+  })
+}
+
+/** The new start offsets by topic and partition. */
+type Starts = Map<TopicId, { readonly facts: TopicFacts; readonly offsets: Map<number, number> }>
+
+/** The state gets a new epoch, so that a leader that still has the old one is fenced with its next write. */
+function planReset(
+  host: ModernHost,
+  groupId: string,
+  starts: Starts,
+): Decision<readonly Order[] | ShareOutcome> {
+  const group = host.faceOf(groupId) === null ? new ShareGroup(groupId) : emptyGroup(host, groupId)
+  if ('errorCode' in group) return { answer: group }
+  const stateEpoch = group.epoch + 1
+  const changes: [TopicId, TopicState][] = []
+  const orders = [...starts].flatMap(([topicId, { facts, offsets }]) => {
+    const state = withAllPartitions(group, facts)
+    changes.push([topicId, state])
+    const resets = Array.from(offsets, ([partition, startOffset]): Order => ({
+      kind: 'reset',
+      topicId,
+      partition,
+      stateEpoch,
+      startOffset,
+    }))
+    const others = initializeOrders(topicId, state, stateEpoch).filter(
+      ({ partition }) => !offsets.has(partition),
+    )
+    return [...resets, ...others]
+  })
+  return { answer: orders, records: [group.nextEpoch(), topicsRecord(host, group, changes)] }
+}
+
+export function deleteOffsets(
+  host: ModernHost,
+  request: DeleteShareOffsetsRequest,
+): Promise<DeleteShareOffsetsResponse> {
+  const { groupId } = request
+  return inTurn<DeleteShareOffsetsResponse>(host, groupId, changeError, async () => {
+    const topics = request.topics.map(({ topicName }) => ({
+      topicName,
+      topicId: host.topics().byName(topicName)?.id ?? zeroUuid,
+    }))
+    const decide = (): Decision<ReadonlySet<TopicId> | ShareOutcome> => {
+      const group = emptyGroup(host, groupId)
+      if ('errorCode' in group) return { answer: group }
+      const topicIds = new Set(
+        topics.map(({ topicId }) => topicId).filter(topicId => group.topics.has(topicId)),
+      )
+      return { answer: topicIds, records: markDeleting(host, group, topicIds) }
+    }
+    const marked = await host.run(groupId, code => outcomeOf(code), decide)
+    if ('errorCode' in marked) return changeError(marked.errorCode, marked.errorMessage)
+    const failed = await finishDeleting(host, groupId)
+    const outcome = (topicId: TopicId, topicName: string): ShareOutcome => {
+      if (topicId === zeroUuid) return unknownTopic(topicName)
+      if (marked.has(topicId)) return outcomeOf(failed.get(topicId) ?? NONE)
+      return outcomeOf(
+        UNKNOWN_TOPIC_OR_PARTITION,
+        `Group ${groupId} has no offsets of topic ${topicName}.`,
+      )
+    }
+    return {
+      ...outcomeOf(NONE),
+      responses: topics.map(topic => ({ ...topic, ...outcome(topic.topicId, topic.topicName) })),
+    }
+  })
+}

@@ -1,0 +1,232 @@
+/** The records 10 to 15 of `__consumer_offsets`. A null value is a tombstone. */
+import type { TopicId } from '@trimaran/common'
+import {
+  type RecordSchema,
+  shareGroupCurrentMemberAssignmentRecord as currentSchema,
+  shareGroupMemberMetadataRecord as memberSchema,
+  shareGroupMetadataRecord as epochSchema,
+  shareGroupStatePartitionMetadataRecord as stateSchema,
+  shareGroupTargetAssignmentMemberRecord as targetSchema,
+  shareGroupTargetAssignmentMetadataRecord as targetEpochSchema,
+} from '@trimaran/protocol'
+import type { Partitions } from '../modern/target.ts'
+import type { EncodedRecord } from '../shard/stored-state.ts'
+
+export interface ShareMember {
+  readonly rackId: string | null
+  readonly clientId: string
+  readonly clientHost: string
+  /** The names are sorted, and none is there twice. */
+  readonly subscribedTopicNames: readonly string[]
+}
+
+export interface GroupEpoch {
+  readonly epoch: number
+  readonly metadataHash: number
+}
+
+export interface TargetEpoch {
+  readonly assignmentEpoch: number
+  readonly assignmentTimestamp: number
+}
+
+/** What a member was last told. */
+export interface CurrentAssignment {
+  readonly memberEpoch: number
+  /** The last epoch that the member is known to have received; 0 if there is none. */
+  readonly previousMemberEpoch: number
+  readonly assigned: Partitions
+}
+
+/** The partitions of one topic for which the share coordinator has state of the group, or may have. */
+export interface TopicState {
+  readonly name: string
+  readonly initializing: readonly number[]
+  /** Only these partitions are assigned. */
+  readonly initialized: readonly number[]
+  /** A topic that is being deleted has no partitions in either list. */
+  readonly isDeleting: boolean
+}
+export type TopicStates = ReadonlyMap<TopicId, TopicState>
+
+interface OfGroup<Kind, Value> {
+  readonly kind: Kind
+  readonly groupId: string
+  readonly value: Value | null
+}
+interface OfMember<Kind, Value> extends OfGroup<Kind, Value> {
+  readonly memberId: string
+}
+
+export type ShareRecord =
+  | OfMember<'shareMember', ShareMember>
+  | OfGroup<'shareEpoch', GroupEpoch>
+  | OfGroup<'shareTargetEpoch', TargetEpoch>
+  | OfMember<'shareTarget', Partitions>
+  | OfMember<'shareCurrent', CurrentAssignment>
+  | OfGroup<'shareTopics', TopicStates>
+
+const schemas: readonly RecordSchema[] = [
+  memberSchema,
+  epochSchema,
+  targetEpochSchema,
+  targetSchema,
+  currentSchema,
+  stateSchema,
+]
+export const shareKeyTypes = schemas.map(({ type }) => type)
+
+/** A member of a share group has nothing to revoke or to wait for, so its state is always this one. */
+const stable = 0
+
+export interface TopicPartitions {
+  readonly topicId: TopicId
+  readonly partitions: readonly number[]
+}
+
+export const listOf = (partitions: Partitions): TopicPartitions[] =>
+  Array.from(partitions, ([topicId, each]) => ({ topicId, partitions: each }))
+
+export const ascending = (numbers: Iterable<number>): number[] =>
+  [...new Set(numbers)].sort((a, b) => a - b)
+
+export const sortedNames = (names: readonly string[]): string[] => [...new Set(names)].sort()
+
+const partitionsOf = (list: readonly TopicPartitions[]): Partitions =>
+  new Map(
+    list
+      .filter(({ partitions }) => partitions.length > 0)
+      .map(({ topicId, partitions }) => [topicId, ascending(partitions)]),
+  )
+
+export function encodeShareRecord(record: ShareRecord): EncodedRecord {
+  switch (record.kind) {
+    case 'shareMember':
+      return {
+        key: memberSchema.encodeKey(record),
+        value: record.value && memberSchema.encodeValue(record.value),
+      }
+    case 'shareEpoch':
+      return {
+        key: epochSchema.encodeKey(record),
+        value: record.value && epochSchema.encodeValue(record.value),
+      }
+    case 'shareTargetEpoch':
+      return {
+        key: targetEpochSchema.encodeKey(record),
+        value: record.value && targetEpochSchema.encodeValue(record.value),
+      }
+    case 'shareTarget':
+      return {
+        key: targetSchema.encodeKey(record),
+        value: record.value && targetSchema.encodeValue({ topicPartitions: listOf(record.value) }),
+      }
+    case 'shareCurrent':
+      return {
+        key: currentSchema.encodeKey(record),
+        value: record.value && encodeCurrent(record.value),
+      }
+    case 'shareTopics':
+      return {
+        key: stateSchema.encodeKey(record),
+        value: record.value && encodeTopics(record.value),
+      }
+    default:
+      return record satisfies never
+  }
+}
+
+const encodeCurrent = ({ assigned, ...epochs }: CurrentAssignment): Uint8Array =>
+  currentSchema.encodeValue({ ...epochs, state: stable, assignedPartitions: listOf(assigned) })
+
+function encodeTopics(topics: TopicStates): Uint8Array {
+  const all = Array.from(topics, ([topicId, topic]) => ({
+    ...topic,
+    topicId,
+    topicName: topic.name,
+  }))
+  const having = (list: 'initializing' | 'initialized') =>
+    all
+      .filter(topic => topic[list].length > 0)
+      .map(topic => ({ ...topic, partitions: topic[list] }))
+  return stateSchema.encodeValue({
+    initializingTopics: having('initializing'),
+    initializedTopics: having('initialized'),
+    deletingTopics: all.filter(({ isDeleting }) => isDeleting),
+  })
+}
+
+/** Throws ProtocolError. */
+export function decodeShareRecord(key: Uint8Array, value: Uint8Array | null): ShareRecord | null {
+  switch (key[1]) {
+    case memberSchema.type:
+      return {
+        kind: 'shareMember',
+        ...memberSchema.decodeKey(key),
+        value: value && decodeMember(value),
+      }
+    case epochSchema.type:
+      return {
+        kind: 'shareEpoch',
+        ...epochSchema.decodeKey(key),
+        value: value && epochSchema.decodeValue(value),
+      }
+    case targetEpochSchema.type:
+      return {
+        kind: 'shareTargetEpoch',
+        ...targetEpochSchema.decodeKey(key),
+        value: value && targetEpochSchema.decodeValue(value),
+      }
+    case targetSchema.type:
+      return {
+        kind: 'shareTarget',
+        ...targetSchema.decodeKey(key),
+        value: value && partitionsOf(targetSchema.decodeValue(value).topicPartitions),
+      }
+    case currentSchema.type:
+      return {
+        kind: 'shareCurrent',
+        ...currentSchema.decodeKey(key),
+        value: value && decodeCurrent(value),
+      }
+    case stateSchema.type:
+      return {
+        kind: 'shareTopics',
+        ...stateSchema.decodeKey(key),
+        value: value && decodeTopics(value),
+      }
+    default:
+      return null
+  }
+}
+
+function decodeMember(bytes: Uint8Array): ShareMember {
+  const member = memberSchema.decodeValue(bytes)
+  return { ...member, subscribedTopicNames: sortedNames(member.subscribedTopicNames) }
+}
+
+function decodeCurrent(bytes: Uint8Array): CurrentAssignment {
+  const { memberEpoch, previousMemberEpoch, assignedPartitions } = currentSchema.decodeValue(bytes)
+  return { memberEpoch, previousMemberEpoch, assigned: partitionsOf(assignedPartitions) }
+}
+
+export const stateless = (name: string): TopicState => ({
+  name,
+  initializing: [],
+  initialized: [],
+  isDeleting: false,
+})
+
+function decodeTopics(bytes: Uint8Array): TopicStates {
+  const { initializingTopics, initializedTopics, deletingTopics } = stateSchema.decodeValue(bytes)
+  const topics = new Map<TopicId, TopicState>()
+  for (const { topicId, topicName, partitions } of initializingTopics)
+    topics.set(topicId, { ...stateless(topicName), initializing: ascending(partitions) })
+  for (const { topicId, topicName, partitions } of initializedTopics) {
+    const topic = topics.get(topicId) ?? stateless(topicName)
+    topics.set(topicId, { ...topic, initialized: ascending(partitions) })
+  }
+  for (const { topicId, topicName } of deletingTopics)
+    topics.set(topicId, { ...stateless(topicName), isDeleting: true })
+  return topics
+}

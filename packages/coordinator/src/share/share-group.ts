@@ -1,0 +1,192 @@
+import type { TopicNames } from '../group/face.ts'
+import type { Rebalance } from '../group/group-events.ts'
+import type { ModernGroup, ModernHost } from '../modern/group-type.ts'
+import type { Partitions } from '../modern/target.ts'
+import type {
+  CurrentAssignment,
+  GroupEpoch,
+  ShareMember,
+  ShareRecord,
+  TargetEpoch,
+  TopicStates,
+} from './records.ts'
+
+/** A new group has this epoch, and an empty target for it. */
+const firstEpoch = 1
+const noTopics: TopicStates = new Map()
+
+/** What this coordinator remembers of a group beside its records. A load begins without it, and loses only time. */
+export interface Notes {
+  /** The version of the topics with which the hash and the state were last found complete; −1 if they must be checked. */
+  settledVersion: number
+  /** The share coordinator has confirmed its state since the load, and since the group was last empty. */
+  isStateConfirmed: boolean
+  /** The initialization that is under way. */
+  initialization: Promise<void> | null
+  /** After a failure, no initialization begins before this time of the monotonic clock. */
+  retryAtMs: number
+  rebalance: Rebalance | null
+}
+
+/** The fold of one share group's records. Each kind has a map of its own, since compaction leaves any of them. */
+export class ShareGroup implements ModernGroup<ShareRecord> {
+  readonly type = 'share'
+  readonly protocolType = 'share'
+  readonly commitRules = null
+  readonly groupId: string
+  readonly members = new Map<string, ShareMember>()
+  readonly targets = new Map<string, Partitions>()
+  readonly currents = new Map<string, CurrentAssignment>()
+  readonly notes: Notes = {
+    settledVersion: -1,
+    isStateConfirmed: false,
+    initialization: null,
+    retryAtMs: -Infinity,
+    rebalance: null,
+  }
+  readonly #subscriberCounts = new Map<string, number>()
+  #epoch: GroupEpoch | null = null
+  #targetEpoch: TargetEpoch | null = null
+  #topics: TopicStates | null = null
+
+  constructor(groupId: string) {
+    this.groupId = groupId
+  }
+
+  get epoch(): number {
+    return Math.max(this.#epoch?.epoch ?? firstEpoch, this.assignmentEpoch)
+  }
+
+  get metadataHash(): number {
+    return this.#epoch?.metadataHash ?? 0
+  }
+
+  get assignmentEpoch(): number {
+    return this.#targetEpoch?.assignmentEpoch ?? firstEpoch
+  }
+
+  get assignmentTimestampMs(): number {
+    return this.#targetEpoch?.assignmentTimestamp ?? 0
+  }
+
+  get topics(): TopicStates {
+    return this.#topics ?? noTopics
+  }
+
+  get size(): number {
+    return this.members.size
+  }
+
+  get isEmpty(): boolean {
+    return this.members.size === 0
+  }
+
+  get state(): 'Empty' | 'Stable' {
+    return this.isEmpty ? 'Empty' : 'Stable'
+  }
+
+  get isVacant(): boolean {
+    const ofMembers = this.members.size + this.targets.size + this.currents.size
+    return ofMembers === 0 && (this.#epoch ?? this.#targetEpoch ?? this.#topics) === null
+  }
+
+  subscribedTopics(): TopicNames {
+    return this.#subscriberCounts
+  }
+
+  /** The names that the group subscribes to once the member has these. */
+  subscribedWith(memberId: string, names: readonly string[]): Set<string> {
+    const all = new Set(this.#subscriberCounts.keys())
+    for (const name of this.members.get(memberId)?.subscribedTopicNames ?? []) {
+      if (this.#subscriberCounts.get(name) === 1) all.delete(name)
+    }
+    for (const name of names) all.add(name)
+    return all
+  }
+
+  /** The record of the next epoch. */
+  nextEpoch(metadataHash: number = this.metadataHash): ShareRecord {
+    return {
+      kind: 'shareEpoch',
+      groupId: this.groupId,
+      value: { epoch: this.epoch + 1, metadataHash },
+    }
+  }
+
+  replay(record: ShareRecord): void {
+    switch (record.kind) {
+      case 'shareMember':
+        this.#count(this.members.get(record.memberId), -1)
+        this.#count(record.value, 1)
+        put(this.members, record.memberId, record.value)
+        if (this.isEmpty) this.notes.isStateConfirmed = false
+        this.notes.settledVersion = -1
+        break
+      case 'shareEpoch':
+        this.#epoch = record.value
+        break
+      case 'shareTargetEpoch':
+        this.#targetEpoch = record.value
+        break
+      case 'shareTarget':
+        put(this.targets, record.memberId, record.value)
+        break
+      case 'shareCurrent':
+        put(this.currents, record.memberId, record.value)
+        break
+      case 'shareTopics':
+        this.#topics = record.value
+        this.notes.settledVersion = -1
+        break
+      default:
+        record satisfies never
+    }
+  }
+
+  memberTombstones(memberId: string): ShareRecord[] {
+    const ended = { groupId: this.groupId, memberId, value: null }
+    const records: ShareRecord[] = []
+    if (this.currents.has(memberId)) records.push({ kind: 'shareCurrent', ...ended })
+    if (this.targets.has(memberId)) records.push({ kind: 'shareTarget', ...ended })
+    if (this.members.has(memberId)) records.push({ kind: 'shareMember', ...ended })
+    return records
+  }
+
+  tombstones(): ShareRecord[] {
+    const memberIds = new Set([
+      ...this.members.keys(),
+      ...this.targets.keys(),
+      ...this.currents.keys(),
+    ])
+    const records = [...memberIds].flatMap(memberId => this.memberTombstones(memberId))
+    const ended = { groupId: this.groupId, value: null }
+    if (this.#targetEpoch !== null) records.push({ kind: 'shareTargetEpoch', ...ended })
+    if (this.#topics !== null) records.push({ kind: 'shareTopics', ...ended })
+    if (this.#epoch !== null) records.push({ kind: 'shareEpoch', ...ended })
+    return records
+  }
+
+  #count(member: ShareMember | null | undefined, change: number): void {
+    for (const name of member?.subscribedTopicNames ?? []) {
+      const count = (this.#subscriberCounts.get(name) ?? 0) + change
+      put(this.#subscriberCounts, name, count === 0 ? null : count)
+    }
+  }
+}
+
+function put<Value>(map: Map<string, Value>, key: string, value: Value | null): void {
+  if (value === null) map.delete(key)
+  else map.set(key, value)
+}
+
+/** Returns undefined if the id is free, or if a group of another type has it. */
+export function shareGroupOf(host: ModernHost, groupId: string): ShareGroup | undefined {
+  const face = host.faceOf(groupId)
+  return face instanceof ShareGroup ? face : undefined
+}
+
+/** Says why `shareGroupOf` has found none. */
+export const notFoundMessage = (host: ModernHost, groupId: string): string =>
+  host.faceOf(groupId) === null
+    ? `Group ${groupId} not found.`
+    : `Group ${groupId} is not a share group.`

@@ -1,0 +1,30 @@
+import type { GroupType } from '../modern/group-type.ts'
+import { deleteAllState, forgetDeletedTopics } from './deletion.ts'
+import { tellMoved } from './events.ts'
+import { sessionOf } from './membership.ts'
+import { decodeShareRecord, encodeShareRecord, shareKeyTypes, type ShareRecord } from './records.ts'
+import { ShareGroup } from './share-group.ts'
+import { step } from './state-turns.ts'
+
+/** How share groups plug into the group shard. */
+export const shareType: GroupType<ShareRecord, ShareGroup> = {
+  name: 'share',
+  keyTypes: shareKeyTypes,
+  targetKind: 'shareTarget',
+  encode: encodeShareRecord,
+  decode: decodeShareRecord,
+  newGroup: groupId => new ShareGroup(groupId),
+  onLoaded: (host, group) => ({
+    answer: undefined,
+    deadlines: Array.from(group.members.keys(), memberId =>
+      sessionOf(host, group.groupId, memberId),
+    ),
+    effects: () => {
+      tellMoved(host, group)
+      // This is a decision of its own, so that a write that the log refuses does not take the sessions with it.
+      void step(host, group.groupId, loaded => forgetDeletedTopics(host, loaded))
+    },
+  }),
+  onTopicDeleted: forgetDeletedTopics,
+  deletion: { prepare: deleteAllState, isPrepared: group => group.topics.size === 0 },
+}

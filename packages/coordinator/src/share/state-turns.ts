@@ -1,0 +1,114 @@
+/**
+ * Whatever changes a group's state at the share coordinators takes several steps outside the mailbox: record 15 says
+ * what is about to happen, the share coordinators do it, and record 15 says that it is done. One group has one such
+ * change under way at a time.
+ */
+import type { Offset, TopicId } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import type { Decision, ModernHost } from '../modern/group-type.ts'
+import type { ShareStateOperation, ShareStateResult } from '../share-state/operations.ts'
+import type { ShareRecord, TopicState } from './records.ts'
+import { type ShareGroup, shareGroupOf } from './share-group.ts'
+
+/** The end of each group's last change. It is not kept in the group, which a change may create or outlive. */
+const lastTurns = new WeakMap<ModernHost, Map<string, Promise<unknown>>>()
+
+/** Runs the change after the group's earlier ones. It is refused if it has waited as long as a commit may take. */
+export function inTurn<Result>(
+  host: ModernHost,
+  groupId: string,
+  refused: (errorCode: number) => Result,
+  change: () => Promise<Result>,
+): Promise<Result> {
+  const turns = lastTurns.get(host) ?? new Map<string, Promise<unknown>>()
+  lastTurns.set(host, turns)
+  const lateAtMs = host.monotonicMs() + host.config.offsetsCommitTimeoutMs
+  const run = () =>
+    host.monotonicMs() < lateAtMs ? change() : refused(errorCodes.COORDINATOR_NOT_AVAILABLE)
+  const turn: Promise<Result> = Promise.resolve(turns.get(groupId))
+    .then(run)
+    .finally(() => {
+      if (turns.get(groupId) === turn) turns.delete(groupId)
+    })
+  turns.set(groupId, turn)
+  return turn
+}
+
+/** Decides one step in the group's mailbox. Resolves with its answer once that is committed, or with an error code. */
+export function step<Answer>(
+  host: ModernHost,
+  groupId: string,
+  decide: (group: ShareGroup) => Decision<Answer | number>,
+): Promise<Answer | number> {
+  return host.run<Answer | number>(
+    groupId,
+    errorCode => errorCode,
+    () => {
+      const group = shareGroupOf(host, groupId)
+      return group === undefined ? { answer: errorCodes.GROUP_ID_NOT_FOUND } : decide(group)
+    },
+  )
+}
+
+/** Record 15 with these topics changed, or left out for null. Topics that no longer exist are left out too. */
+export function topicsRecord(
+  host: ModernHost,
+  group: ShareGroup,
+  changes: Iterable<readonly [TopicId, TopicState | null]> = [],
+): ShareRecord {
+  const view = host.topics()
+  const topics = new Map<TopicId, TopicState>()
+  for (const [topicId, topic] of new Map([...group.topics, ...changes])) {
+    if (topic !== null && view.byId(topicId) !== undefined) topics.set(topicId, topic)
+  }
+  return { kind: 'shareTopics', groupId: group.groupId, value: topics }
+}
+
+export interface Order {
+  readonly kind: Exclude<ShareStateOperation['kind'], 'read' | 'write'>
+  readonly topicId: TopicId
+  readonly partition: number
+  readonly stateEpoch?: number
+  readonly startOffset?: Offset
+}
+
+/** A group may have any number of partitions, so their orders go out this many at a time: a millisecond's work. */
+const ordersAtOnce = 2000
+
+/** Resolves with a result for each order, with the error code that an administrator gets. */
+export async function carryOut(
+  host: ModernHost,
+  groupId: string,
+  orders: readonly Order[],
+): Promise<ShareStateResult[]> {
+  const { leaderEpoch, config } = host
+  const defaults = { groupId, leaderEpoch, stateEpoch: -1, startOffset: -1, batches: [] }
+  const results: ShareStateResult[] = []
+  let unavailable: ShareStateResult | undefined
+  for (let at = 0; at < orders.length; at += ordersAtOnce) {
+    const some = orders.slice(at, at + ordersAtOnce)
+    // After one timeout the rest is not tried, so that the whole takes no longer than that.
+    const answers = some.map(
+      async order => unavailable ?? config.submitShareState({ ...defaults, ...order }),
+    )
+    for (const result of await Promise.all(answers)) {
+      if (result.errorCode === errorCodes.COORDINATOR_NOT_AVAILABLE) unavailable = result
+      const isDeposed = result.errorCode === errorCodes.FENCED_LEADER_EPOCH
+      results.push(isDeposed ? { ...result, errorCode: errorCodes.NOT_COORDINATOR } : result)
+    }
+  }
+  return results
+}
+
+/** Returns the first error of each topic that has one. */
+export function failedTopics(
+  orders: readonly Order[],
+  results: readonly ShareStateResult[],
+): Map<TopicId, number> {
+  const failed = new Map<TopicId, number>()
+  for (const [at, { topicId }] of orders.entries()) {
+    const errorCode = results[at]?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR
+    if (errorCode !== errorCodes.NONE && !failed.has(topicId)) failed.set(topicId, errorCode)
+  }
+  return failed
+}

@@ -1,0 +1,226 @@
+import { pause } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import { expect, test } from 'vitest'
+import { stableGroup } from '../world.ts'
+import { ShareWorld } from './share-world.ts'
+
+const { NONE, COORDINATOR_NOT_AVAILABLE, GROUP_ID_NOT_FOUND, UNKNOWN_MEMBER_ID } = errorCodes
+const allJobs = ['jobs-0', 'jobs-1', 'jobs-2']
+
+test('the answer to the first join has the partitions, and a heartbeat that changes nothing writes nothing', async () => {
+  const share = await ShareWorld.start({ assignmentIntervalMs: 1000 })
+  expect(await share.beat('a')).toMatchObject({
+    errorCode: NONE,
+    heartbeatIntervalMs: 5000,
+    partitions: allJobs,
+  })
+  expect(await share.startOffsets()).toEqual([-1, -1, -1])
+  const ends = () => [share.world.log.endOffset(), share.state.log.endOffset()]
+  const before = ends()
+  expect(await share.beat('a')).toMatchObject({ errorCode: NONE, assignment: null })
+  expect(ends()).toEqual(before)
+})
+
+test.each([
+  [{ groupId: '' }, errorCodes.INVALID_REQUEST],
+  [{ memberId: '' }, errorCodes.INVALID_REQUEST],
+  [{ memberId: 'x'.repeat(37) }, errorCodes.INVALID_REQUEST],
+  [{ rackId: '' }, errorCodes.INVALID_REQUEST],
+  [{ memberEpoch: -2 }, errorCodes.INVALID_REQUEST],
+  [{ subscribedTopicNames: null }, errorCodes.INVALID_REQUEST],
+  [{ subscribedTopicNames: [] }, errorCodes.INVALID_REQUEST],
+  [{ groupId: 'g'.repeat(40_000) }, errorCodes.INVALID_GROUP_ID],
+  [{ memberEpoch: 5 }, GROUP_ID_NOT_FOUND],
+  [{ memberEpoch: -1 }, GROUP_ID_NOT_FOUND],
+  [{ subscribedTopicNames: ['x'.repeat(2 << 20)] }, errorCodes.UNKNOWN_SERVER_ERROR],
+])('bad heartbeat %# makes no group', async (change, errorCode) => {
+  const share = await ShareWorld.start()
+  expect((await share.beat('a', change)).errorCode).toBe(errorCode)
+  expect(share.world.log.records()).toEqual([])
+})
+
+test('epochs of the past and the future are fenced, and the member may join again', async () => {
+  const share = await ShareWorld.start()
+  const { memberEpoch } = await share.beat('a')
+  for (const wrong of [1, memberEpoch + 1])
+    expect((await share.beat('a', { memberEpoch: wrong })).errorCode).toBe(
+      errorCodes.FENCED_MEMBER_EPOCH,
+    )
+  expect((await share.beat('b', { memberEpoch })).errorCode).toBe(UNKNOWN_MEMBER_ID)
+  share.members.clear()
+  expect(await share.beat('a')).toMatchObject({ memberEpoch, partitions: allJobs })
+})
+
+test('a member that loses several answers in a row is not fenced, and learns its partitions (KAFKA-19222)', async () => {
+  const share = await ShareWorld.start()
+  await share.beat('a')
+  for (const other of ['b', 'c']) {
+    await share.beat(other)
+    await share.world.wait(share.send('a'))
+  }
+  expect((await share.beat('a')).partitions).toHaveLength(1)
+})
+
+test('a full group refuses a new member and lets its own join again', async () => {
+  const share = await ShareWorld.start({ maxSize: 1 })
+  await share.beat('a')
+  expect((await share.beat('b')).errorCode).toBe(errorCodes.GROUP_MAX_SIZE_REACHED)
+  share.members.clear()
+  expect((await share.beat('a')).errorCode).toBe(NONE)
+})
+
+test('an id has one type', async () => {
+  const share = await (await ShareWorld.start()).used()
+  const { world } = share
+  await stableGroup(world, 1, { groupId: 'classic' })
+  expect(await share.beat('a', { groupId: 'classic' })).toMatchObject({
+    errorCode: GROUP_ID_NOT_FOUND,
+    errorMessage: 'Group classic is not a share group.',
+  })
+  expect((await world.join()).errorCode).toBe(errorCodes.INCONSISTENT_GROUP_PROTOCOL)
+  expect((await share.describe()).groupState).toBe('Empty')
+})
+
+test('a silent member is removed after its session, which begins anew at the next coordinator', async () => {
+  const share = await ShareWorld.start()
+  await share.beat('a')
+  await share.beat('b')
+  await share.world.clock.run(40_000)
+  const before = await share.describe()
+  await share.failOver()
+  await share.world.clock.run(40_000)
+  expect(await share.describe()).toEqual(before)
+  await share.beat('b')
+  await share.world.clock.run(6000)
+  expect((await share.beat('b')).partitions).toEqual(allJobs)
+  expect((await share.describe()).members.map(({ memberId }) => memberId)).toEqual(['b'])
+  expect(share.world.events.filter(({ phrase }) => phrase === 'member fenced')).toHaveLength(1)
+})
+
+test('within the assignment interval a member is told to ask again when that ends, and loses a dropped topic at once', async () => {
+  const share = await ShareWorld.start({ assignmentIntervalMs: 2000 })
+  share.world.topics.set('more', 1)
+  await share.beat('a', { subscribedTopicNames: ['jobs', 'more'] })
+  const { heartbeatIntervalMs, partitions } = await share.beat('b')
+  expect([heartbeatIntervalMs <= 2000, partitions]).toEqual([true, []])
+  expect((await share.beat('a', { subscribedTopicNames: ['jobs'] })).partitions).toEqual(allJobs)
+  await share.world.clock.run(heartbeatIntervalMs)
+  expect((await share.beat('b')).partitions).not.toEqual([])
+})
+
+test('the first member of an emptied group does not wait for the assignment interval (KAFKA-20442)', async () => {
+  const share = await (await ShareWorld.start({ assignmentIntervalMs: 15_000 })).used()
+  expect((await share.beat('b')).partitions).toEqual(allJobs)
+})
+
+test('partitions that are added to a topic start at 0, and those of a new topic by the policy (KAFKA-20742)', async () => {
+  const share = await ShareWorld.start()
+  await share.beat('a', { subscribedTopicNames: ['jobs', 'later'] })
+  share.world.topics.set('jobs', 5)
+  const later = share.world.topics.set('later', 1)
+  expect((await share.beat('a')).partitions).toHaveLength(6)
+  expect([await share.startOffsets(), await share.startOffsets(later)]).toEqual([
+    [-1, -1, -1, 0, 0],
+    [-1],
+  ])
+})
+
+test('a partition whose first initialization has failed is not taken for an added one', async () => {
+  const share = await ShareWorld.start()
+  share.intercept = ({ partition }) => (partition === 1 ? COORDINATOR_NOT_AVAILABLE : NONE)
+  expect(await share.beat('a')).toMatchObject({
+    errorCode: NONE,
+    heartbeatIntervalMs: 1000,
+    partitions: [],
+  })
+  share.intercept = () => NONE
+  await share.failOver()
+  expect((await share.beat('a')).partitions).toEqual(allJobs)
+  expect(await share.startOffsets()).toEqual([-1, -1, -1])
+})
+
+test('a join waits a second at most for a slow share coordinator', async () => {
+  const share = await ShareWorld.start()
+  const { clock } = share.world
+  share.intercept = () => pause(clock, 3000)
+  const startedMs = clock.monotonicMs()
+  expect((await share.beat('a')).partitions).toEqual([])
+  expect(clock.monotonicMs() - startedMs).toBeLessThan(1100)
+  await clock.run(3000)
+  expect((await share.beat('a')).partitions).toEqual(allJobs)
+})
+
+test('a member that joins during the initialization of other topics gets its own with its first answer', async () => {
+  const share = await ShareWorld.start()
+  share.world.topics.set('more', 1)
+  share.intercept = () => pause(share.world.clock, 100)
+  void share.send('a')
+  await share.world.clock.run(50)
+  expect((await share.beat('b', { subscribedTopicNames: ['more'] })).partitions).toEqual(['more-0'])
+})
+
+test('a member that leaves while its join is held stays out', async () => {
+  const share = await ShareWorld.start()
+  share.intercept = () => pause(share.world.clock, 100)
+  const joined = share.send('a')
+  await share.beat('a', { memberEpoch: -1 })
+  expect((await share.world.wait(joined)).errorCode).toBe(UNKNOWN_MEMBER_ID)
+  expect((await share.describe()).groupState).toBe('Empty')
+})
+
+test.each(['before', 'after'])(
+  'a topic that is deleted %s its state is made leaves no trace (KAFKA-19198)',
+  async when => {
+    const share = await ShareWorld.start()
+    const doomed = share.world.topics.set('doomed', 1)
+    share.intercept = ({ topicId }) => {
+      if (topicId === doomed.id && when === 'before') share.deleteTopic('doomed')
+      if (topicId === doomed.id && when === 'after')
+        void pause(share.world.clock, 1).then(() => share.deleteTopic('doomed'))
+    }
+    share.state.log.faults.delayMs = () => 5
+    expect(
+      (await share.beat('a', { subscribedTopicNames: ['jobs', 'doomed'] })).partitions,
+    ).toEqual(allJobs)
+    expect(share.storedTopics.map(({ name }) => name)).toEqual(['jobs'])
+    expect(await share.startOffsets(doomed)).toEqual([null])
+  },
+)
+
+test('a topic that is made again while the coordinator moves is a new one to the group', async () => {
+  const share = await ShareWorld.start()
+  await share.beat('a')
+  share.world.topics.delete('jobs')
+  const { id } = share.world.topics.set('jobs', 2)
+  await share.failOver()
+  expect(share.storedTopics).toEqual([])
+  expect((await share.beat('a')).assignment.topicPartitions).toEqual([
+    { topicId: id, partitions: [0, 1] },
+  ])
+  expect(await share.startOffsets()).toEqual([-1, -1])
+})
+
+test('state that the share coordinator has lost is made again, and other state stays', async () => {
+  const share = await ShareWorld.start()
+  await share.alter({ 0: 7, 1: 8 })
+  await share.beat('a')
+  await share.world.wait(
+    share.state.serve({ kind: 'delete', topicId: share.jobs.id, partition: 1 }),
+  )
+  await share.failOver()
+  await share.beat('a')
+  await share.world.clock.run(10)
+  expect(await share.startOffsets()).toEqual([7, -1, -1])
+})
+
+test('1,000 members that join at once over 5,000 partitions share one initialization and one target', async () => {
+  const share = await ShareWorld.start({ maxSize: 1000 })
+  share.world.topics.set('jobs', 5000)
+  const joins = Array.from({ length: 1000 }, (_, at) => share.note(`m${at}`, share.send(`m${at}`)))
+  const answers = await share.world.wait(Promise.all(joins))
+  expect(new Set(answers.map(({ partitions }) => partitions.length))).toEqual(new Set([5]))
+  expect(share.world.log.records().filter(({ kind }) => kind === 'shareTargetEpoch')).toHaveLength(
+    1,
+  )
+  expect(share.world.told.length).toBeLessThan(5)
+})

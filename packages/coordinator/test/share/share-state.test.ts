@@ -1,0 +1,189 @@
+import { errorCodes } from '@trimaran/protocol'
+import { expect, test } from 'vitest'
+import { sharePartitionsMax } from '../../src/share-state/share-state-shard.ts'
+import { World } from '../world.ts'
+import { batches, StateWorld } from './state-world.ts'
+
+const { NONE, FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH, INVALID_REQUEST } = errorCodes
+
+/** Partition 0 of the topic has state, which its leader has read. */
+async function started(config = {}) {
+  const world = await new World().start()
+  const topicId = world.topics.set('jobs', 2000).id
+  const state = new StateWorld(world, config)
+  await world.clock.run(10)
+  const ask = (kind: string, more = {}) => world.wait(state.serve({ kind, topicId, ...more }))
+  const code = async (kind: string, more = {}) => (await ask(kind, more)).errorCode
+  const reload = async () => {
+    state.reload()
+    await world.clock.run(10)
+  }
+  await ask('initialize')
+  await ask('read')
+  return { world, state, topicId, ask, code, reload }
+}
+
+test.each([0, 2, 500])(
+  'uneven writes are the same after a load, with %i updates per snapshot',
+  async updatesPerSnapshot => {
+    const { state, ask, reload } = await started({ updatesPerSnapshot })
+    await ask('write', { startOffset: 10, batches: batches([12, 19, 0, 1]) })
+    await ask('write', { batches: batches([15, 16, 2, 2], [30, 34, 4, 5]) })
+    await ask('write', { startOffset: 13, batches: batches([17, 17, 2, 2]) })
+    const expected = {
+      errorCode: NONE,
+      stateEpoch: 2,
+      startOffset: 13,
+      deliveryCompleteCount: 8,
+      batches: batches([13, 14, 0, 1], [15, 17, 2, 2], [18, 19, 0, 1], [30, 34, 4, 5]),
+    }
+    expect(state.phrases.includes('state snapshot written')).toBe(updatesPerSnapshot < 500)
+    await reload()
+    expect(await ask('read')).toMatchObject(expected)
+  },
+)
+
+test('a write that comes after a later one takes neither the start offset nor a record back', async () => {
+  const { ask } = await started()
+  await ask('write', { startOffset: 20, batches: batches([25, 25, 2, 2]) })
+  await ask('write', { startOffset: 10, batches: batches([25, 26, 0, 1]) })
+  expect(await ask('read')).toMatchObject({
+    startOffset: 20,
+    batches: batches([25, 25, 2, 2], [26, 26, 0, 1]),
+  })
+})
+
+test('the read of a new leader fences the old one, also at the next coordinator', async () => {
+  const { code, reload } = await started()
+  expect(await code('read', { leaderEpoch: 2 })).toBe(NONE)
+  await reload()
+  expect([await code('write'), await code('read')]).toEqual([
+    FENCED_LEADER_EPOCH,
+    FENCED_LEADER_EPOCH,
+  ])
+})
+
+test('a reset fences a leader with old state, and neither its repetition nor an initialization undoes progress (KAFKA-20694)', async () => {
+  const { ask, code } = await started()
+  await ask('write', { startOffset: 50, batches: batches([60, 60, 2, 1]) })
+  await ask('reset', { stateEpoch: 5, startOffset: 7 })
+  expect(await code('write', { startOffset: 51 })).toBe(FENCED_STATE_EPOCH)
+  expect(await ask('read')).toMatchObject({ stateEpoch: 5, startOffset: 7, batches: [] })
+  await ask('write', { stateEpoch: 5, startOffset: 9 })
+  expect(await code('reset', { stateEpoch: 5, startOffset: 7 })).toBe(NONE)
+  expect(await code('reset', { stateEpoch: 4, startOffset: 7 })).toBe(FENCED_STATE_EPOCH)
+  expect(await code('initialize', { stateEpoch: 9 })).toBe(NONE)
+  expect(await ask('summarize')).toMatchObject({ stateEpoch: 5, startOffset: 9 })
+})
+
+test('deleted state is gone, and its leader cannot write into new state of the same epoch', async () => {
+  const { code, reload } = await started()
+  expect([await code('delete'), await code('delete')]).toEqual([NONE, NONE])
+  await reload()
+  expect([await code('read'), await code('write')]).toEqual([INVALID_REQUEST, INVALID_REQUEST])
+  await code('initialize')
+  expect(await code('write', { startOffset: 99 })).toBe(FENCED_STATE_EPOCH)
+})
+
+test('a deposed group coordinator deletes and resets nothing', async () => {
+  const { world, code } = await started()
+  world.elect(0)
+  expect([await code('delete'), await code('reset', { stateEpoch: 9 })]).toEqual([
+    FENCED_LEADER_EPOCH,
+    FENCED_LEADER_EPOCH,
+  ])
+  expect(await code('delete', { leaderEpoch: 3 })).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
+  expect(await code('write')).toBe(NONE)
+})
+
+test('impossible batches and unknown partitions are refused', async () => {
+  const { code } = await started()
+  for (const row of [
+    [5, 4, 2, 1],
+    [-1, 4, 2, 1],
+    [1, 4, 2, 40_000],
+  ])
+    expect(await code('write', { batches: batches(row) })).toBe(INVALID_REQUEST)
+  expect(await code('initialize', { partition: 2000 })).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+})
+
+test('no answer shows what is not committed, and a refused write changes nothing', async () => {
+  const { state, ask, code } = await started()
+  state.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
+  expect(await code('write', { startOffset: 5 })).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
+  expect(await ask('summarize')).toMatchObject({ errorCode: NONE, startOffset: -1 })
+  Object.assign(state.log.faults, { refuse: () => NONE, delayMs: () => null })
+  const answers = await Promise.all([code('write', { startOffset: 6 }), code('summarize')])
+  expect(answers).toEqual([
+    errorCodes.COORDINATOR_NOT_AVAILABLE,
+    errorCodes.COORDINATOR_NOT_AVAILABLE,
+  ])
+})
+
+test('pruning keeps a cold share partition, passes a deleted topic, and then rests (KAFKA-19695)', async () => {
+  const { world, state, ask, reload } = await started()
+  await ask('write', { startOffset: 3, batches: batches([5, 6, 2, 1]) })
+  const gone = { topicId: world.topics.set('gone', 1).id }
+  for (const kind of ['initialize', 'read', 'write', 'write']) await ask(kind, gone)
+  world.topics.delete('gone')
+  const endOffset = state.log.endOffset()
+  await world.clock.run(900_100)
+  expect(state.logStartOffset).toBeGreaterThanOrEqual(endOffset)
+  expect(state.log.endOffset() - endOffset).toBe(2)
+  await reload()
+  expect(await ask('read')).toMatchObject({ startOffset: 3, batches: batches([5, 6, 2, 1]) })
+  expect(await ask('summarize', gone)).toMatchObject({ stateEpoch: -1 })
+})
+
+test('nothing is pruned unless the snapshots are committed', async () => {
+  const { world, state, ask } = await started()
+  await ask('write', { startOffset: 3 })
+  state.log.faults.delayMs = () => null
+  await world.clock.run(400_000)
+  expect(state.records().at(-1).kind).toBe('snapshot')
+  expect(state.logStartOffset).toBe(0)
+})
+
+test('a busy log is pruned while 2,000 share partitions write, and loses none of their state', async () => {
+  const { world, state, topicId, reload } = await started()
+  const all = (kind: string, more = {}) =>
+    world.wait(
+      Promise.all(
+        Array.from({ length: 2000 }, (_, partition) =>
+          state.serve({ kind, topicId, partition, ...more }),
+        ),
+      ),
+    )
+  await all('initialize')
+  await all('read')
+  for (let startOffset = 1; startOffset <= 9; startOffset++) await all('write', { startOffset })
+  await world.clock.run(10)
+  expect(state.logStartOffset).toBeGreaterThan(15_000)
+  expect(state.log.batches.length).toBeLessThan(100)
+  await reload()
+  expect(new Set((await all('summarize')).map(({ startOffset }) => startOffset))).toEqual(
+    new Set([9]),
+  )
+})
+
+test('a full coordinator refuses new share partitions and serves the others (bound: share partitions)', async () => {
+  const { state, topicId, code } = await started()
+  const key = partition => ({ groupId: 'g', topicId, partition })
+  // Keys are placed in the only partition of the log, and the limit is divided as if there were many.
+  const initialize = partition => {
+    const counts = [1, sharePartitionsMax / 3]
+    state.partitionCount = () => counts.shift()
+    return code('initialize', key(partition))
+  }
+  const answers = [
+    await initialize(1),
+    await initialize(2),
+    await initialize(3),
+    await initialize(4),
+  ]
+  expect(answers).toEqual([NONE, NONE, errorCodes.POLICY_VIOLATION, errorCodes.POLICY_VIOLATION])
+  expect(await initialize(1)).toBe(NONE)
+  expect(
+    state.phrases.filter(phrase => phrase === 'new share partitions are refused'),
+  ).toHaveLength(1)
+})

@@ -1,0 +1,49 @@
+import type {
+  EndOffsetsRequest,
+  EndOffsetsResponse,
+  ShareStateRequest,
+  ShareStateResponse,
+} from '@trimaran/broker'
+import { type FieldsOf, int, ints, list, text, word } from '@trimaran/common/message-fields'
+
+const batch = {
+  firstOffset: int(1),
+  lastOffset: int(2),
+  deliveryState: int(3),
+  deliveryCount: int(4),
+}
+
+const stateRequest: FieldsOf<ShareStateRequest> = {
+  operations: list(1, {
+    kind: word(1, ['initialize', 'reset', 'delete', 'summarize', 'read', 'write']),
+    groupId: text(2),
+    topicId: text(3),
+    partition: int(4),
+    leaderEpoch: int(5),
+    stateEpoch: int(6),
+    startOffset: int(7),
+    batches: list(8, batch),
+  }),
+}
+
+const stateResponse: FieldsOf<ShareStateResponse> = {
+  results: list(1, {
+    errorCode: int(1),
+    stateEpoch: int(2),
+    leaderEpoch: int(3),
+    startOffset: int(4),
+    deliveryCompleteCount: int(5),
+    batches: list(6, batch),
+  }),
+}
+
+/** The coordinators of groups and the leaders of partitions ask a share coordinator. */
+export const shareState = { number: 41, request: stateRequest, response: stateResponse }
+
+const endsRequest: FieldsOf<EndOffsetsRequest> = {
+  partitions: list(1, { topicId: text(1), partition: int(2) }),
+}
+const endsResponse: FieldsOf<EndOffsetsResponse> = { offsets: ints(1) }
+
+/** A group's coordinator asks the leader of partitions where they end, for the lag of a share group. */
+export const endOffsets = { number: 42, request: endsRequest, response: endsResponse }
