@@ -42,6 +42,7 @@ import { ProducerIds } from './producer-ids.ts'
 import { Propagation } from './propagation.ts'
 import { ReplicaManager } from './replication/replica-manager.ts'
 import type { HostedPartition, ReplicationStatus } from './replication/types.ts'
+import { ShareLeader } from './share/share-leader.ts'
 import { ShareState } from './share-state/share-state.ts'
 import { Stalls } from './stalls.ts'
 import { ioRates, topicReplicaConfig } from './topic-configs.ts'
@@ -90,6 +91,7 @@ export class Broker implements MetadataPublisher {
   readonly metrics: BrokerMetrics
   readonly transactions: Transactions
   readonly shareState: ShareState
+  readonly shares: ShareLeader
   readonly #options: BrokerOptions
   readonly #lifecycle: BrokerLifecycle
   readonly #replicas: ReplicaManager
@@ -126,7 +128,9 @@ export class Broker implements MetadataPublisher {
     const propagation = new Propagation({ ...shared, controller, peers })
     const topicCreator = new TopicAutoCreator({ ...shared, controller, propagation })
     this.shareState = new ShareState({ ...shared, peers, topicCreator })
-    this.#groups = new Groups({ ...shared, persister: this.shareState.persister })
+    const { persister } = this.shareState
+    this.shares = new ShareLeader({ ...shared, state: persister, registry: this.metrics.registry })
+    this.#groups = new Groups({ ...shared, persister })
     const groups = this.#groups.coordinator
     this.transactions = new Transactions({ ...shared, groups, peers })
     this.#stalls = new Stalls({ ...shared, groups })
@@ -140,6 +144,7 @@ export class Broker implements MetadataPublisher {
       groups,
       shareGroups: new ShareGroups(groups, clock),
       shareState: this.shareState,
+      shares: this.shares,
       transactions: this.transactions,
       verification: this.transactions.verification,
       consumerSessions: new ConsumerSessions({ clock, random, slots: config.fetchSessionSlots }),
@@ -277,6 +282,7 @@ export class Broker implements MetadataPublisher {
     this.#imageWaiters.stop()
     this.transactions.stop()
     this.#groups.stop()
+    this.shares.stop()
     this.shareState.stop()
     await this.#replicas.shutdown()
   }

@@ -40,6 +40,7 @@ export interface BrokerConfig extends BrokerIdentity {
   readonly autoCreated: { readonly partitionCount: number; readonly replicationFactor: number }
   readonly inspectCompressed: boolean
   readonly fetchSessionSlots: number
+  readonly shareSessionsMax: number
   /** Consumers are sent to a replica in their own rack. */
   readonly readsByRack: boolean
   readonly fetchMaxBytes: number
@@ -93,6 +94,7 @@ export function brokerConfig(
     },
     inspectCompressed: settings.boolean('compressed.batches.inspect'),
     fetchSessionSlots: settings.number('max.incremental.fetch.session.cache.slots'),
+    shareSessionsMax: settings.number('group.share.max.share.sessions'),
     readsByRack: settings.text('replica.selector.class') === rackAwareSelector,
     fetchMaxBytes: settings.number('fetch.max.bytes'),
     servesConsumerProtocol: settings

@@ -71,6 +71,8 @@ const kafka: ReadonlyMap<number, readonly [number, number]> = new Map([
   [75, [0, 0]],
   [76, [1, 1]],
   [77, [1, 1]],
+  [78, [1, 2]],
+  [79, [1, 2]],
   [80, [0, 1]],
   [81, [0, 0]],
   [90, [0, 1]],

@@ -152,6 +152,14 @@ export interface LocalFacts extends QuorumFacts {
     readonly idleMs: number
   }
   'group.resumed': { readonly type: string; readonly reason: 'committed' | 'empty' | 'moved' }
+  /** A share group has given up on records of a partition: each was delivered `deliveryCount` times, and never accepted. */
+  'share.archived': {
+    readonly partition: number
+    /** The offset of one of the records. */
+    readonly offset: Offset
+    readonly records: number
+    readonly deliveryCount: number
+  }
 
   /** The coordinator has aborted a transaction. */
   'transaction.aborted': { readonly reason: 'timeout' | 'fenced'; readonly producerId: ProducerId }

@@ -94,6 +94,7 @@ const wordsOf: {
   'group.rebalanced': ({ members }) => ['info', members > 0 ? 'group is stable' : 'group is empty'],
   'group.stalled': ['warn', 'group commits no progress'],
   'group.resumed': ['info', 'group is no longer stalled'],
+  'share.archived': ['warn', 'poison archived'],
   'transaction.aborted': ({ reason }) => [
     'info',
     reason === 'timeout' ? 'transaction timed out' : 'transaction fenced',

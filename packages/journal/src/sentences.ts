@@ -38,7 +38,7 @@ export function tellingOf(event: StoryEvent): Telling {
 }
 
 const isSummed = ({ kind }: StoryEvent): boolean =>
-  kind === 'writes.refused' || kind === 'segments.deleted'
+  kind === 'writes.refused' || kind === 'segments.deleted' || kind === 'share.archived'
 
 /** A later release adds kinds and reasons, and a file may have been edited. Such an event is told by its kind. */
 function toldOf(event: StoryEvent): Told {

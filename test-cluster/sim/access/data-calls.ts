@@ -52,6 +52,19 @@ const fetchRequest = ({ topics }: Asked) => ({
   })),
 })
 
+const shareRequest = ({ groups, topics }: Asked, shareSessionEpoch: number) => ({
+  groupId: groups[0],
+  memberId: member.memberId,
+  shareSessionEpoch,
+  topics: topics.map(({ id }) => ({
+    topicId: id,
+    partitions: partitions.map(partitionIndex => ({ partitionIndex, acknowledgementBatches: [] })),
+  })),
+})
+
+const shareDenials = (scene: Scene) =>
+  needsGroup('read')(scene) || eachPartition(scene, 'read', true)
+
 const offsetsOf = ({ topics }: Asked) =>
   topics.map(({ name, id }) => ({
     name,
@@ -133,6 +146,19 @@ const records: readonly Call[] = [
     // Followers have links of their own, so this is refused even with CLUSTER_ACTION.
     denials: () => denialCodes.topic,
   }),
+  call(apis.shareFetch, {
+    request: asked => ({
+      ...shareRequest(asked, 0),
+      maxWaitMs: 0,
+      minBytes: 0,
+      maxBytes: 0,
+      maxRecords: 0,
+      batchSize: 0,
+      forgottenTopicsData: [],
+    }),
+    denials: shareDenials,
+  }),
+  call(apis.shareAcknowledge, { request: asked => shareRequest(asked, -1), denials: shareDenials }),
   call(apis.listOffsets, {
     request: asked => ({
       replicaId: -1,

@@ -31,12 +31,12 @@ type Response = ResponseOf<typeof apis.fetch>
 type PartitionResponse = Response['responses'][number]['partitions'][number]
 
 /** Longer waits end after this time, because a connection that is silent for ten minutes is closed. */
-const waitMaxMs = 5 * 60_000
+export const waitMaxMs = 5 * 60_000
 /**
  * Bytes of records in one answer, whatever the client asks for. Reading 55 MiB (`fetch.max.bytes`) in one go would
  * block the event loop. The next fetch goes on where this answer ends.
  */
-const responseMaxBytes = 4 * 1024 * 1024
+export const responseMaxBytes = 4 * 1024 * 1024
 
 interface Slot {
   readonly partitionIndex: number
@@ -201,7 +201,7 @@ function answer(plan: Plan, results: readonly FetchResult[], context: HandlerCon
     topicId: request.topicId,
     partitions: slots.map(slot => {
       const partition = partitionResponse(slot, plan, results, hints)
-      count(slot.topicName, partition, context)
+      countFetched(slot.topicName, partition, context)
       return partition
     }),
   }))
@@ -294,9 +294,9 @@ function describe(
   return { ...partition, currentLeader: leader }
 }
 
-function count(
+export function countFetched(
   topicName: string | null,
-  partition: PartitionResponse,
+  partition: Pick<PartitionResponse, 'records' | 'errorCode'>,
   { metrics }: HandlerContext,
 ): void {
   const ofTopic = topicName === null ? undefined : metrics.ofTopic(topicName)

@@ -17,6 +17,7 @@ import type { ProducerIds } from '../producer-ids.ts'
 import type { Propagation } from '../propagation.ts'
 import type { RequestQuota } from '../quotas/client-quotas.ts'
 import type { ReplicaManager } from '../replication/replica-manager.ts'
+import type { ShareLeader } from '../share/share-leader.ts'
 import type { ShareState } from '../share-state/share-state.ts'
 import type { Transactions } from '../transactions/transactions.ts'
 import type { Verification } from '../transactions/verification.ts'
@@ -53,6 +54,7 @@ export interface BrokerServices extends AdminServices {
   readonly groups: GroupCoordinator
   readonly shareGroups: ShareGroups
   readonly shareState: ShareState
+  readonly shares: ShareLeader
   readonly transactions: Transactions
   readonly verification: Verification
   readonly consumerSessions: ConsumerSessions

@@ -160,8 +160,9 @@ export class RequestQuota {
 
   /** Encodes the response with its throttle time. */
   respond<T>(body: unknown, encode: (body: unknown) => T): T {
-    if (this.#header.apiKey === apis.fetch.key)
-      this.#count('fetch', recordBytesOf(body as ResponseOf<typeof apis.fetch>))
+    const { apiKey } = this.#header
+    if (apiKey === apis.fetch.key || apiKey === apis.shareFetch.key)
+      this.#count('fetch', recordBytesOf(body as FetchResponse))
     const startMs = this.#nowMs
     const throttleTimeMs = Math.min(Math.ceil(this.#client.mutedUntilMs - startMs), int32Max)
     const response = encode(throttleTimeMs > 0 ? { ...(body as object), throttleTimeMs } : body)
@@ -198,7 +199,9 @@ export class RequestQuota {
   }
 }
 
-function recordBytesOf({ responses }: ResponseOf<typeof apis.fetch>): number {
+type FetchResponse = ResponseOf<typeof apis.fetch> | ResponseOf<typeof apis.shareFetch>
+
+function recordBytesOf({ responses }: FetchResponse): number {
   let bytes = 0
   for (const { partitions } of responses)
     for (const { records } of partitions) bytes += records?.length ?? 0

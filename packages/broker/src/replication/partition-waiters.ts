@@ -36,6 +36,8 @@ export interface ParkedDeletion {
  */
 export class PartitionWaiters {
   fetches: Set<ParkedFetch> | null = null
+  /** Each share partition that is loaded has one of these. */
+  watchers: Set<() => void> | null = null
   deletions: Set<ParkedDeletion> | null = null
   #untilCommitted: OffsetWaiters<ProducePart> | null = null
   #untilDurable: OffsetWaiters<ProducePart> | null = null

@@ -68,7 +68,7 @@ function refused({ about, facts, cost }: EventOfKind<'writes.refused'>): Told {
   }
 }
 
-export const clientTellers: Tellers<KindsOf<'writes' | 'group' | 'transaction'>> = {
+export const clientTellers: Tellers<KindsOf<'writes' | 'group' | 'share' | 'transaction'>> = {
   'writes.refused': refused,
   'writes.resumed': ({ node, about, facts }) =>
     facts.reason === 'leaderMoved'
@@ -106,6 +106,13 @@ export const clientTellers: Tellers<KindsOf<'writes' | 'group' | 'transaction'>>
   'group.resumed': event => ({
     sentence: `${group(event)} ${{ committed: 'moves again', empty: 'has no members any more', moved: 'has left its coordinator' }[event.facts.reason]}`,
     severity: event.facts.reason === 'committed' ? 'good' : 'plain',
+  }),
+  'share.archived': event => ({
+    sentence: `${group(event)} gave up on ${counted(event.facts.records, 'record')} of ${partitions(event.about.topics)}`,
+    detail: `${event.facts.records === 1 ? 'at' : 'among them'} offset ${figure(event.facts.offset)} of partition ${event.facts.partition}`,
+    severity: 'warn',
+    rule: `A record that has been delivered ${event.facts.deliveryCount} times (share.delivery.count.limit) is archived when it is released once more, or when its lock runs out.`,
+    loss: 'No member has accepted these records. They stay in the topic, where any consumer can read them.',
   }),
 
   'transaction.aborted': event => ({

@@ -26,7 +26,6 @@ const promised: readonly string[] = [
   'config.providers',
   'controlled.shutdown.enable',
   'controller.quorum.auto.join.enable',
-  'group.share.max.share.sessions',
   'group.streams.',
   'listener.name.',
   'log.preallocate',

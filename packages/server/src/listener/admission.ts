@@ -31,11 +31,15 @@ const progressBytes = 64 * 1024
 const privilegedSilenceMs = 50
 /** Produce responses are always small, and Produce is the only request that clients pipeline for speed. */
 const produceKey = apis.produce.key
-const fetchKey = apis.fetch.key
+/** These take records, for which a connection has one reservation. So they take turns as if they were one api. */
+const isFetch = (apiKey: number): boolean =>
+  apiKey === apis.fetch.key || apiKey === apis.shareFetch.key
 /** These never wait for room. A response is about as large as its request, and a fetch reserves for its records. */
 const neverWaitingKeys: ReadonlySet<number> = new Set(
   [
     apis.fetch,
+    apis.shareFetch,
+    apis.shareAcknowledge,
     apis.apiVersions,
     apis.heartbeat,
     apis.leaveGroup,
@@ -215,7 +219,10 @@ export class Admission {
     }
     if (apiKey === produceKey) return true
     if (inFlight.some(request => request.apiKey === apiKey)) return false
-    if (apiKey === fetchKey && !this.#mayFetch && this.#waitsForAccepts()) return false
+    if (isFetch(apiKey)) {
+      if (inFlight.some(request => isFetch(request.apiKey))) return false
+      if (!this.#mayFetch && this.#waitsForAccepts()) return false
+    }
     // While room is short, a client gets no further response before it has read those that it has.
     if (!responses.hasRoomForRecords && this.#socket.writableNeedDrain) return false
     if (responses.hasRoom || neverWaitingKeys.has(apiKey)) return true
@@ -270,7 +277,7 @@ export class Admission {
     if (this.#hasLeft) return
     this.#unwrittenBytes += responseBytes
     this.#shared.responses.change(responseBytes)
-    if (request.apiKey === fetchKey) this.recordRoom.keep(0)
+    if (isFetch(request.apiKey)) this.recordRoom.keep(0)
     this.#inFlightBytes -= request.heldBytes
     this.#heldBytes -= request.heldBytes
     this.#wholeBytes -= request.heldBytes

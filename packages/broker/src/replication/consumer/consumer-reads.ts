@@ -99,6 +99,18 @@ export class ConsumerReads {
     return this.purgatory.park({ request, requester, parkedAt }, triesParked)
   }
 
+  /**
+   * Calls `changed` whenever parked fetches of the replica are woken: its high watermark, its start or its role has
+   * changed. That is in the middle of the change. Returns a function that ends the calls.
+   */
+  watch(topicId: TopicId, partition: number, changed: () => void): () => void {
+    const waiters = this.#context.table.get(topicId, partition)?.ensureWaiters()
+    if (waiters === undefined) return nothing
+    const watchers = (waiters.watchers ??= new Set())
+    watchers.add(changed)
+    return () => void watchers.delete(changed)
+  }
+
   /** Lists the parts that have records to give which are not in memory. */
   #inFiles(request: FetchRequest): InFile[] {
     const inFiles: InFile[] = []
@@ -331,7 +343,7 @@ const noOffset: Offset = -1
 /** An answer may wait in its socket for long, and a view keeps its whole buffer: beyond this ratio it is copied. */
 const wasteFactorMax = 4
 
-function withoutWaste(view: Uint8Array): Uint8Array {
+export function withoutWaste(view: Uint8Array): Uint8Array {
   if (view.buffer.byteLength <= view.length * wasteFactorMax) return view
   const own = new Uint8Array(view)
   free(view)

@@ -58,6 +58,8 @@ export class FetchPurgatory {
   }
 
   wake(partition: Partition): void {
+    const watchers = partition.waiters?.watchers
+    if (watchers) for (const changed of watchers) changed()
     const fetches = partition.waiters?.fetches
     if (!fetches) return
     for (const fetch of fetches) this.#woken.add(fetch)

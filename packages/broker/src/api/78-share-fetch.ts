@@ -1,0 +1,226 @@
+/**
+ * ShareFetch v1–2: a member of a share group acknowledges records, and gets others locked for it (KIP-932).
+ *
+ * - The acknowledgements are stored first, so no lock runs while the response waits for the share coordinator.
+ * - The response has the batches with acquired records, whole and as they are stored. Its bytes are limited as those
+ *   of Fetch. `maxRecords` ends at a border between batches, or with `shareAcquireMode` 1 exactly (v2, KIP-1206).
+ * - A session remembers the partitions. After its first response only those with records, an error or
+ *   acknowledgements are named. Each fetch needs READ on the group, and on all topics of the session anew.
+ * - With `isRenewAck` (v2, KIP-1222), and with the epoch −1 that ends the session, nothing is acquired.
+ */
+import { ByPartition } from '@trimaran/common'
+import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import type { PartitionName } from '../replication/types.ts'
+import { type Delivery, nothingDelivered, type ShareFetchLimits } from '../share/share-fetch.ts'
+import { closingEpoch, openingEpoch } from '../share/share-leader.ts'
+import { refusal } from '../share/share-partition.ts'
+import type { SessionPartition, ShareSession } from '../share/share-session.ts'
+import { type Outcome, success } from '../share/window.ts'
+import { topicConfig } from '../topic-configs.ts'
+import { LeaderHints } from '../topics.ts'
+import { countFetched, responseMaxBytes, waitMaxMs } from './01-fetch.ts'
+import { handler, type HandlerContext } from './handler.ts'
+import {
+  acknowledge,
+  type Acknowledged,
+  byTopic,
+  currentLeaderOf,
+  failedRequest,
+  type NamedPartition,
+  namedPartitions,
+  namesMember,
+  needsShareGroup,
+  noMember,
+  partitionError,
+} from './share-requests.ts'
+
+type Request = RequestOf<typeof apis.shareFetch>
+type Response = ResponseOf<typeof apis.shareFetch>
+
+const acquireModes = { batchOptimized: 0, recordLimit: 1 } as const
+
+interface Told extends PartitionName {
+  readonly delivery: Delivery
+  readonly acknowledged: Outcome
+}
+
+interface Plan {
+  readonly served: readonly SessionPartition[]
+  readonly refused: readonly Told[]
+  readonly deadlineMs: number
+}
+
+export const shareFetch = handler({
+  api: apis.shareFetch,
+  versions: { min: 1, max: 2 },
+  access: needsShareGroup,
+  handle: async (request, context) => {
+    const { shares, connection, clock } = context
+    if (!namesMember(request)) return noMember
+    const named = namedPartitions(request)
+    const acknowledging = named.filter(({ batches }) => batches.length > 0)
+    const problem = problemOf(request, acknowledging)
+    if (problem !== null) return failedRequest(errorCodes.INVALID_REQUEST, problem)
+    const deadlineMs = clock.monotonicMs() + Math.min(request.maxWaitMs, waitMaxMs)
+    const session = shares.enter(request, connection)
+    if (session === errorCodes.SHARE_SESSION_LIMIT_REACHED) return noRoom(deadlineMs, context)
+    if (typeof session === 'number') return failedRequest(session)
+    const isClosing = request.shareSessionEpoch === closingEpoch
+    if (!isClosing && !shares.update(session, named, forgottenIn(request)))
+      return noRoom(deadlineMs, context)
+    const { turn } = session
+    const storing = acknowledge(session, acknowledging, request.isRenewAck, context)
+    if (isClosing) shares.close(session)
+    const plan = planOf(request.isRenewAck ? [] : session.partitions, deadlineMs, context)
+    const joining = session.join(plan.served)
+    session.tidy()
+    const [acknowledged] = await Promise.all([storing, joining])
+    // The session may have ended, or gone on with another request.
+    const fetched = session.turn === turn ? await fetch(request, session, plan, context) : []
+    return answer(session, [...plan.refused, ...fetched], acknowledged, context)
+  },
+  errorResponse: (_request, errorCode) => failedRequest(errorCode),
+})
+
+function problemOf(request: Request, acknowledging: readonly NamedPartition[]): string | null {
+  const { shareSessionEpoch, shareAcquireMode, isRenewAck } = request
+  if (shareSessionEpoch === openingEpoch && acknowledging.length > 0)
+    return 'The request that opens a session cannot acknowledge records.'
+  if (
+    shareAcquireMode !== acquireModes.batchOptimized &&
+    shareAcquireMode !== acquireModes.recordLimit
+  )
+    return `shareAcquireMode is ${shareAcquireMode}, and must be 0 (whole batches) or 1 (record limit).`
+  if (!isRenewAck) return null
+  const limits = ['maxBytes', 'minBytes', 'maxRecords', 'maxWaitMs'] as const
+  const given = limits.filter(name => request[name] !== 0)
+  return given.length === 0 ? null : `With isRenewAck, ${given.join(', ')} must be 0.`
+}
+
+const forgottenIn = ({ forgottenTopicsData }: Request): PartitionName[] =>
+  forgottenTopicsData.flatMap(({ topicId, partitions }) =>
+    partitions.map(partition => ({ topicId, partition })),
+  )
+
+/** The error comes after `maxWaitMs`, because clients ask again at once. */
+function noRoom(deadlineMs: number, { shares, connection }: HandlerContext): Promise<Response> {
+  const message =
+    'The broker has as many share sessions as group.share.max.share.sessions allows, or they have too many partitions.'
+  return shares
+    .wait(deadlineMs, connection)
+    .then(() => failedRequest(errorCodes.SHARE_SESSION_LIMIT_REACHED, message))
+}
+
+const toldOf = ({ topicId, partition }: PartitionName, delivery: Delivery): Told => ({
+  topicId,
+  partition,
+  delivery,
+  acknowledged: success,
+})
+
+function planOf(
+  partitions: readonly SessionPartition[],
+  deadlineMs: number,
+  context: HandlerContext,
+): Plan {
+  const served: SessionPartition[] = []
+  const refused: Told[] = []
+  let hasMoved = false
+  for (const each of partitions) {
+    const errorCode = partitionError(each, context)
+    if (errorCode === errorCodes.NONE) served.push(each)
+    else refused.push(toldOf(each, nothingDelivered(refusal(errorCode))))
+    hasMoved ||= errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER
+  }
+  // Other errors last until a heartbeat or an administrator ends them, so they do not cut the wait short.
+  return { served, refused, deadlineMs: hasMoved ? -Infinity : deadlineMs }
+}
+
+async function fetch(
+  request: Request,
+  session: ShareSession,
+  plan: Plan,
+  context: HandlerContext,
+): Promise<Told[]> {
+  const limits = limitsOf(request, session, plan, context)
+  const deliveries = limits && (await session.fetch(plan.served, limits, context.connection))
+  const otherwise = request.shareSessionEpoch === openingEpoch ? nothingDelivered(success) : null
+  return plan.served.flatMap((each, at) => {
+    const delivery = deliveries?.[at] ?? otherwise
+    return delivery === null ? [] : toldOf(each, delivery)
+  })
+}
+
+/** Returns null if the response can have no records. */
+function limitsOf(
+  request: Request,
+  { groupId }: ShareSession,
+  { served: partitions, deadlineMs }: Plan,
+  { image, config, nodeId, quota, shares }: HandlerContext,
+): ShareFetchLimits | null {
+  const { maxRecords, batchSize } = request
+  const quotaBytes = quota?.fetchBytes() ?? Infinity
+  if (partitions.length === 0 || maxRecords <= 0 || quotaBytes === 0) return null
+  const maxBytes = Math.min(
+    Math.max(request.maxBytes, 0),
+    config.fetchMaxBytes,
+    responseMaxBytes,
+    quotaBytes,
+  )
+  let batchBytesMax = 0
+  for (const topicId of new Set(partitions.map(each => each.topicId))) {
+    const name = image().topicsById.get(topicId)?.name ?? ''
+    batchBytesMax = Math.max(
+      batchBytesMax,
+      topicConfig(image(), config, nodeId, name).maxMessageBytes,
+    )
+  }
+  const isCommitted = shares.settingsOf(groupId).isolationLevel === 'read_committed'
+  return {
+    deadlineMs,
+    minBytes: Math.min(request.minBytes, maxBytes),
+    maxBytes,
+    batchBytesMax,
+    maxRecords,
+    isStrict: request.shareAcquireMode === acquireModes.recordLimit,
+    batchSize,
+    isolation: isCommitted ? 'readCommitted' : 'readUncommitted',
+  }
+}
+
+function answer(
+  { groupId }: ShareSession,
+  fetched: readonly Told[],
+  acknowledged: readonly Acknowledged[],
+  context: HandlerContext,
+): Response {
+  const image = context.image()
+  const told = new ByPartition<Told>()
+  for (const each of fetched) {
+    told.set(each.topicId, each.partition, each)
+    countFetched(image.topicsById.get(each.topicId)?.name ?? null, each.delivery, context)
+  }
+  for (const { topicId, partition, outcome } of acknowledged) {
+    const delivery = told.get(topicId, partition)?.delivery ?? nothingDelivered(success)
+    told.set(topicId, partition, { topicId, partition, delivery, acknowledged: outcome })
+  }
+  const hints = new LeaderHints(image, context.connection.listenerName)
+  const responses = byTopic(told.values(), each => ({
+    partitionIndex: each.partition,
+    ...each.delivery,
+    acknowledgeErrorCode: each.acknowledged.errorCode,
+    acknowledgeErrorMessage: each.acknowledged.errorMessage,
+    currentLeader: currentLeaderOf(
+      each,
+      each.delivery.errorCode || each.acknowledged.errorCode,
+      hints,
+    ),
+  }))
+  return {
+    errorCode: errorCodes.NONE,
+    errorMessage: null,
+    acquisitionLockTimeoutMs: context.shares.settingsOf(groupId).recordLockDurationMs,
+    responses,
+    nodeEndpoints: hints.nodes,
+  }
+}

@@ -1,0 +1,56 @@
+/**
+ * ShareAcknowledge v1–2: a member of a share group accepts, releases or rejects records that it holds (KIP-932). From
+ * v2 on it may renew their locks (KIP-1222).
+ *
+ * - The acknowledgements of one partition apply all or not at all, and are answered when they are stored.
+ * - The request is a step of the session that ShareFetch has opened. The epoch −1 ends the session and its locks.
+ */
+import { apis, errorCodes } from '@trimaran/protocol'
+import { closingEpoch, openingEpoch } from '../share/share-leader.ts'
+import { LeaderHints } from '../topics.ts'
+import { handler } from './handler.ts'
+import {
+  acknowledge,
+  byTopic,
+  currentLeaderOf,
+  failedRequest,
+  namedPartitions,
+  namesMember,
+  needsShareGroup,
+  noMember,
+} from './share-requests.ts'
+
+export const shareAcknowledge = handler({
+  api: apis.shareAcknowledge,
+  versions: { min: 1, max: 2 },
+  access: needsShareGroup,
+  handle: async (request, context) => {
+    const { shares, connection } = context
+    if (!namesMember(request)) return noMember
+    if (request.shareSessionEpoch === openingEpoch)
+      return failedRequest(
+        errorCodes.INVALID_SHARE_SESSION_EPOCH,
+        'Only ShareFetch opens a session.',
+      )
+    const session = shares.enter(request, connection)
+    if (typeof session === 'number') return failedRequest(session)
+    const storing = acknowledge(session, namedPartitions(request), request.isRenewAck, context)
+    if (request.shareSessionEpoch === closingEpoch) shares.close(session)
+    else session.tidy()
+    const acknowledged = await storing
+    const hints = new LeaderHints(context.image(), connection.listenerName)
+    const responses = byTopic(acknowledged, each => ({
+      partitionIndex: each.partition,
+      ...each.outcome,
+      currentLeader: currentLeaderOf(each, each.outcome.errorCode, hints),
+    }))
+    return {
+      errorCode: errorCodes.NONE,
+      errorMessage: null,
+      acquisitionLockTimeoutMs: shares.settingsOf(session.groupId).recordLockDurationMs,
+      responses,
+      nodeEndpoints: hints.nodes,
+    }
+  },
+  errorResponse: (_request, errorCode) => failedRequest(errorCode),
+})

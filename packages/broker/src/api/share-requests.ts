@@ -1,0 +1,113 @@
+/** What ShareFetch and ShareAcknowledge have in common. */
+import { ByPartition, type TopicId } from '@trimaran/common'
+import { type apis, errorCodes, type RequestOf } from '@trimaran/protocol'
+import type { CurrentLeader, PartitionName } from '../replication/types.ts'
+import { type AcknowledgementBatch, acknowledgementsOf } from '../share/acknowledgements.ts'
+import type { SessionRequest } from '../share/share-leader.ts'
+import { noLocks, refusal } from '../share/share-partition.ts'
+import type { ShareSession } from '../share/share-session.ts'
+import { type Outcome, success } from '../share/window.ts'
+import { type LeaderHints, partitionOf } from '../topics.ts'
+import type { AdminContext, HandlerContext } from './handler.ts'
+
+type Request = RequestOf<typeof apis.shareAcknowledge>
+
+/** A member's id is a UUID, in either spelling. */
+const memberIdLengthMax = 36
+
+/** The handlers check READ on each topic themselves, since a session has topics that the request does not name. */
+export const needsShareGroup = ({ groupId }: Request, { caller }: AdminContext): number =>
+  groupId === null ? errorCodes.INVALID_REQUEST : caller.check('read', 'group', groupId)
+
+export const namesMember = <R extends Request>(request: R): request is R & SessionRequest =>
+  request.groupId !== null &&
+  request.memberId !== null &&
+  request.memberId !== '' &&
+  request.memberId.length <= memberIdLengthMax
+
+export const failedRequest = (errorCode: number, errorMessage: string | null = null) => ({
+  errorCode,
+  errorMessage,
+  acquisitionLockTimeoutMs: 0,
+  responses: [],
+  nodeEndpoints: [],
+})
+
+export const noMember = failedRequest(
+  errorCodes.INVALID_REQUEST,
+  `The request needs a group id, and a member id of 1 to ${memberIdLengthMax} characters.`,
+)
+
+export interface NamedPartition extends PartitionName {
+  readonly batches: AcknowledgementBatch[]
+}
+
+/** Lists each partition once, however often the request names it. */
+export function namedPartitions({ topics }: Request): NamedPartition[] {
+  const named = new ByPartition<NamedPartition>()
+  for (const { topicId, partitions } of topics) {
+    for (const { partitionIndex: partition, acknowledgementBatches } of partitions) {
+      const known = named.get(topicId, partition) ?? { topicId, partition, batches: [] }
+      named.set(topicId, partition, known)
+      for (const batch of acknowledgementBatches) known.batches.push(batch)
+    }
+  }
+  return [...named.values()]
+}
+
+/** Returns why this broker does not serve the partition to the caller, or NONE. */
+export function partitionError(
+  { topicId, partition }: PartitionName,
+  context: HandlerContext,
+): number {
+  const topic = context.image().topicsById.get(topicId)
+  if (topic === undefined) return errorCodes.UNKNOWN_TOPIC_ID
+  const denial = context.caller.check('read', 'topic', topic.name)
+  if (denial !== errorCodes.NONE) return denial
+  if (partitionOf(topic, partition) === undefined) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+  const isLeader = context.replicas.partition(topicId, partition)?.role === 'leader'
+  return isLeader ? errorCodes.NONE : errorCodes.NOT_LEADER_OR_FOLLOWER
+}
+
+export interface Acknowledged extends PartitionName {
+  readonly outcome: Outcome
+}
+
+/** The acknowledgements take effect within the call. It resolves when they are stored. */
+export function acknowledge(
+  { groupId, memberId }: ShareSession,
+  named: readonly NamedPartition[],
+  isRenewAck: boolean,
+  context: HandlerContext,
+): Promise<Acknowledged[]> {
+  const outcomeOf = (each: NamedPartition): Outcome | Promise<Outcome> => {
+    const errorCode = partitionError(each, context)
+    if (errorCode !== errorCodes.NONE) return refusal(errorCode)
+    const ranges = acknowledgementsOf(each.batches, isRenewAck)
+    if (typeof ranges === 'string')
+      return { errorCode: errorCodes.INVALID_REQUEST, errorMessage: ranges }
+    if (ranges.length === 0) return success
+    return context.shares.partition(groupId, each)?.acknowledge(memberId, ranges) ?? noLocks
+  }
+  return Promise.all(named.map(async each => ({ ...each, outcome: await outcomeOf(each) })))
+}
+
+/** Kafka fills this field with zeroes unless the error sends the client elsewhere. */
+export function currentLeaderOf(
+  { topicId, partition }: PartitionName,
+  errorCode: number,
+  hints: LeaderHints,
+): CurrentLeader {
+  if (errorCode !== errorCodes.NOT_LEADER_OR_FOLLOWER) return { leaderId: 0, leaderEpoch: 0 }
+  const leader = hints.leaderOf(topicId, partition) ?? { leaderId: -1, leaderEpoch: -1 }
+  hints.add(leader)
+  return leader
+}
+
+export function byTopic<Item extends PartitionName, Told>(
+  items: Iterable<Item>,
+  tell: (item: Item) => Told,
+): { topicId: TopicId; partitions: Told[] }[] {
+  const topics = Map.groupBy(items, ({ topicId }) => topicId)
+  return Array.from(topics, ([topicId, ofTopic]) => ({ topicId, partitions: ofTopic.map(tell) }))
+}

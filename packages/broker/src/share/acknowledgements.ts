@@ -1,0 +1,58 @@
+/** What a member says about the records that it holds. */
+import type { Offset } from '@trimaran/common'
+
+/** With `gap` the client says that the log has no record at the offset. */
+export const acknowledgeTypes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
+
+/** A range of offsets, both ends included, with one type for all of them or one for each. */
+export interface AcknowledgementBatch {
+  readonly firstOffset: Offset
+  readonly lastOffset: Offset
+  readonly acknowledgeTypes: readonly number[]
+}
+
+/** A range of offsets with one type. */
+export interface Acknowledgement {
+  readonly first: Offset
+  readonly last: Offset
+  readonly type: number
+}
+
+/** Returns ascending ranges that do not overlap, or a text that says what is wrong with the batches. */
+export function acknowledgementsOf(
+  batches: readonly AcknowledgementBatch[],
+  isRenewAck: boolean,
+): Acknowledgement[] | string {
+  const ranges: Acknowledgement[] = []
+  for (const batch of batches) {
+    const { firstOffset, lastOffset, acknowledgeTypes: types } = batch
+    const problem = problemOf(batch, ranges.at(-1)?.last ?? -1, isRenewAck)
+    if (problem !== null) return `The acknowledgement of ${firstOffset}–${lastOffset} ${problem}.`
+    let from = 0
+    for (let at = 1; at <= types.length; at++) {
+      const type = types[from] as number
+      if (types[at] === type) continue
+      const last = at === types.length ? lastOffset : firstOffset + at - 1
+      ranges.push({ first: firstOffset + from, last, type })
+      from = at
+    }
+  }
+  return ranges
+}
+
+function problemOf(
+  { firstOffset, lastOffset, acknowledgeTypes: types }: AcknowledgementBatch,
+  previousOffset: Offset,
+  isRenewAck: boolean,
+): string | null {
+  if (firstOffset < 0 || lastOffset < firstOffset) return 'names no range of offsets'
+  if (firstOffset <= previousOffset) return `must begin after ${previousOffset}: batches ascend`
+  if (types.length !== 1 && types.length !== lastOffset - firstOffset + 1)
+    return `has ${types.length} types: give one, or one for each offset`
+  const typeMax = isRenewAck ? acknowledgeTypes.renew : acknowledgeTypes.reject
+  const wrong = types.find(type => type < 0 || type > typeMax)
+  if (wrong === undefined) return null
+  return wrong === acknowledgeTypes.renew
+    ? 'renews a lock, which needs a request of version 2 with isRenewAck'
+    : `has the unknown type ${wrong}`
+}

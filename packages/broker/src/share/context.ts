@@ -1,0 +1,18 @@
+import type { Clock, LogEvent, TimerQueue } from '@trimaran/common'
+import type { ShareGroupSettings } from '@trimaran/metadata'
+import type { ShareStateChannel } from '../channels.ts'
+import type { ReplicaManager } from '../replication/replica-manager.ts'
+import type { PoisonEvents } from './poison-events.ts'
+import type { ShareMetrics } from './share-metrics.ts'
+
+/** All share partitions and sessions of one broker have this object in common. */
+export interface ShareContext {
+  readonly clock: Clock
+  readonly timers: TimerQueue
+  readonly replicas: Pick<ReplicaManager, 'partition' | 'reads'>
+  readonly state: ShareStateChannel
+  readonly settingsOf: (groupId: string) => ShareGroupSettings
+  readonly logEvent: LogEvent
+  readonly metrics: ShareMetrics
+  readonly poison: PoisonEvents
+}

@@ -1,0 +1,60 @@
+/** Looks at the headers of batches that were read for a share fetch. No record is decoded. */
+import { concatBytes, emptyBytes, free, lend } from '@trimaran/common'
+import { forEachBatch } from '@trimaran/protocol'
+import { withoutWaste } from '../replication/consumer/consumer-reads.ts'
+import type { FetchResult } from '../replication/types.ts'
+import type { AcquiredRange, LogBatch } from './selection.ts'
+
+export interface ReadBatch extends LogBatch {
+  /** The position of the batch in the bytes that were read. */
+  readonly at: number
+  readonly sizeBytes: number
+}
+
+/** A share consumer gets no list of aborted transactions, so the leader leaves their batches out. */
+export function batchesOf({
+  records,
+  abortedTransactions,
+}: Pick<FetchResult, 'records' | 'abortedTransactions'>): ReadBatch[] {
+  const batches: ReadBatch[] = []
+  const aborting = new Set<number>()
+  let next = 0
+  forEachBatch(records, (header, at) => {
+    const { baseOffset: first, lastOffset: last, producerId, isControl, sizeBytes } = header
+    for (
+      let aborted;
+      (aborted = abortedTransactions?.[next]) && aborted.firstOffset <= last;
+      next++
+    )
+      aborting.add(aborted.producerId)
+    if (isControl) aborting.delete(producerId)
+    const isAborted = header.isTransactional && aborting.has(producerId)
+    const isDeliverable = !isControl && !isAborted && header.recordCount > 0
+    batches.push({ first, last, isDeliverable, at, sizeBytes })
+  })
+  return batches
+}
+
+/** Returns the batches that have acquired records. `records` must not be used afterwards. */
+export function recordsOf(
+  records: Uint8Array,
+  batches: readonly ReadBatch[],
+  ranges: readonly AcquiredRange[],
+): Uint8Array {
+  const pieces: { readonly from: number; to: number }[] = []
+  let next = 0
+  for (const { first, last, at, sizeBytes } of batches) {
+    let range = ranges[next]
+    while (range !== undefined && range.lastOffset < first) range = ranges[++next]
+    if (range === undefined) break
+    if (range.firstOffset > last) continue
+    const piece = pieces.at(-1)
+    if (piece?.to === at) piece.to += sizeBytes
+    else pieces.push({ from: at, to: at + sizeBytes })
+  }
+  const [view = emptyBytes, ...more] = pieces.map(({ from, to }) => records.subarray(from, to))
+  if (view.length === records.length) return records
+  const kept = more.length === 0 ? withoutWaste(lend(view)) : concatBytes([view, ...more])
+  free(records)
+  return kept
+}

@@ -1,0 +1,56 @@
+import { type Clock, type Offset, type Tell, Timer, type TimerQueue } from '@trimaran/common'
+import type { Counter } from '@trimaran/common/metrics'
+import type { SharePartitionKey } from '@trimaran/coordinator'
+import { lengthOf, type Run } from './runs.ts'
+
+/** A consumer that fails on every record archives thousands a second. Each share partition tells once in this time. */
+const intervalMs = 1000
+
+interface Options {
+  readonly clock: Clock
+  readonly timers: TimerQueue
+  readonly tell: Tell
+  readonly records: Counter
+}
+
+interface Untold {
+  readonly topicName: string
+  readonly offset: Offset
+  readonly deliveryCount: number
+  records: number
+}
+
+/** Tells the journal of records that no member has accepted before they reached the limit of deliveries. */
+export class PoisonEvents {
+  readonly #options: Options
+  readonly #untold = new Map<SharePartitionKey, Untold>()
+  readonly #timer = new Timer(() => this.flush())
+  #toldMs = -Infinity
+
+  constructor(options: Options) {
+    this.#options = options
+  }
+
+  add(key: SharePartitionKey, topicName: string, run: Run): void {
+    const { clock, timers, records } = this.#options
+    const { first: offset, deliveryCount } = run
+    const untold = this.#untold.get(key) ?? { topicName, offset, deliveryCount, records: 0 }
+    this.#untold.set(key, untold)
+    untold.records += lengthOf(run)
+    records.add(lengthOf(run))
+    if (this.#timer.isArmed) return
+    timers.arm(this.#timer, Math.max(this.#toldMs + intervalMs - clock.monotonicMs(), 0))
+  }
+
+  flush(): void {
+    this.#toldMs = this.#options.clock.monotonicMs()
+    for (const [{ groupId, partition }, { topicName: name, ...facts }] of this.#untold) {
+      this.#options.tell({
+        kind: 'share.archived',
+        about: { group: groupId, topics: [{ name, partitions: [[partition, partition]] }] },
+        facts: { partition, ...facts },
+      })
+    }
+    this.#untold.clear()
+  }
+}

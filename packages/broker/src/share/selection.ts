@@ -1,0 +1,150 @@
+/** Chooses which of the records that were read one member gets. */
+import type { Offset } from '@trimaran/common'
+import { deliveryStates } from '@trimaran/coordinator'
+import { indexOf, type Run } from './runs.ts'
+
+/** The offsets of one batch of the log, both ends included. */
+export interface LogBatch {
+  readonly first: Offset
+  readonly last: Offset
+  /** False for a marker, for an aborted batch under `read_committed`, and for one that compaction has emptied. */
+  readonly isDeliverable: boolean
+}
+
+export interface Demand {
+  readonly maxRecords: number
+  /** Whether `maxRecords` holds even within a batch (KIP-1206). Otherwise a batch that is begun is finished. */
+  readonly isStrict: boolean
+  /** A range ends at the first border between batches at which it has this many offsets. */
+  readonly batchSize: number
+  /** The response has records of another partition already, so it gets no suspects. */
+  readonly hasRecords: boolean
+}
+
+export interface AcquiredRange {
+  readonly firstOffset: Offset
+  lastOffset: Offset
+  readonly deliveryCount: number
+}
+
+/** A range of available offsets, and whether they are delivered or have no record. */
+export interface Choice {
+  readonly first: Offset
+  last: Offset
+  readonly isDelivered: boolean
+}
+
+/**
+ * A batch is delivered whole although that exceeds the limit of locks, but by no more offsets than this. Each may come
+ * to need a run of 100 bytes, so a share partition holds 2 MB at the very worst.
+ */
+export const excessLocksMax = 16_384
+
+/**
+ * Records that have come back often are suspects: one of them may crash its consumer, and would take all that are
+ * delivered with it to the limit. So they are delivered in halves, and the last time one by one. Returns how many
+ * records a delivery that begins with this run may have, or null if they are no suspects.
+ */
+function suspectsMax({ deliveryCount, deliverySize }: Run, countLimit: number): number | null {
+  if (deliveryCount < Math.max(2, Math.ceil(countLimit / 2))) return null
+  return deliveryCount === countLimit - 1 ? 1 : Math.max(1, Math.floor(deliverySize / 2))
+}
+
+/** One walk over the runs of a window and the batches of a read. It changes neither. */
+export class Selection {
+  readonly choices: Choice[] = []
+  readonly ranges: AcquiredRange[] = []
+  recordCount = 0
+  /** The delivery count of the suspects, if this is a delivery of suspects. */
+  suspectCount: number | null = null
+  readonly #runs: readonly Run[]
+  readonly #demand: Demand
+  readonly #countLimit: number
+  #recordsMax: number
+  /** How many more offsets the window may get at its end. */
+  #room: number
+  #at = 0
+
+  constructor(runs: readonly Run[], demand: Demand, countLimit: number, room: number) {
+    this.#runs = runs
+    this.#demand = demand
+    this.#countLimit = countLimit
+    this.#room = room
+    this.#recordsMax = demand.isStrict ? demand.maxRecords : Infinity
+  }
+
+  /** The batches were read from `offset` on, so the log has nothing between that and the first of them. */
+  walk(offset: Offset, batches: readonly LogBatch[]): void {
+    let next = offset
+    for (const { first, last, isDeliverable } of batches) {
+      const gapEnd = isDeliverable ? first : last + 1
+      if (next < gapEnd) this.#skip(next, gapEnd - 1)
+      if (isDeliverable && !this.#take(Math.max(next, first), last)) return
+      next = Math.max(next, last + 1)
+    }
+  }
+
+  #skip(from: Offset, to: Offset): void {
+    for (let first = from; first <= to;) {
+      const run = this.#runAt(first)
+      const last = Math.min(run.last, to)
+      if (run.state === deliveryStates.available) this.#choose(first, last, false)
+      first = last + 1
+    }
+  }
+
+  /** Takes what is available of one batch. Returns false if the walk ends here. */
+  #take(from: Offset, to: Offset): boolean {
+    if (this.recordCount >= this.#demand.maxRecords) return false
+    for (let first = from; first <= to;) {
+      const run = this.#runAt(first)
+      const last = Math.min(run.last, to)
+      if (run.state === deliveryStates.available) {
+        const count = Math.min(last - first + 1, this.#allowanceFor(run))
+        if (count > 0) this.#deliver(run, first, first + count - 1)
+        if (first + count <= last) return false
+      }
+      first = last + 1
+    }
+    return true
+  }
+
+  /** Returns how many records of the run may be added. */
+  #allowanceFor(run: Run): number {
+    const limit = suspectsMax(run, this.#countLimit)
+    if (limit !== null && this.recordCount === 0 && !this.#demand.hasRecords) {
+      this.suspectCount = run.deliveryCount
+      this.#recordsMax = Math.min(this.#recordsMax, limit)
+    }
+    if (this.suspectCount !== (limit === null ? null : run.deliveryCount)) return 0
+    const left = this.#recordsMax - this.recordCount
+    if (run.last !== Infinity) return left
+    if (this.#room <= 0) return 0
+    return Math.min(left, this.#demand.isStrict ? this.#room : this.#room + excessLocksMax)
+  }
+
+  #deliver(run: Run, first: Offset, last: Offset): void {
+    const count = last - first + 1
+    this.recordCount += count
+    if (run.last === Infinity) this.#room -= count
+    this.#choose(first, last, true)
+    const deliveryCount = run.deliveryCount + 1
+    const { isStrict, batchSize } = this.#demand
+    const range = this.ranges.at(-1)
+    const goesOn = range?.lastOffset === first - 1 && range.deliveryCount === deliveryCount
+    const isCut = goesOn && !isStrict && first > run.first && first - range.firstOffset >= batchSize
+    if (goesOn && !isCut) range.lastOffset = last
+    else this.ranges.push({ firstOffset: first, lastOffset: last, deliveryCount })
+  }
+
+  #choose(first: Offset, last: Offset, isDelivered: boolean): void {
+    const before = this.choices.at(-1)
+    if (before?.last === first - 1 && before.isDelivered === isDelivered) before.last = last
+    else this.choices.push({ first, last, isDelivered })
+  }
+
+  #runAt(offset: Offset): Run {
+    this.#at = indexOf(this.#runs, offset, this.#at)
+    return this.#runs[this.#at] as Run
+  }
+}

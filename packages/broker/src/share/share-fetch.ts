@@ -1,0 +1,261 @@
+import { emptyBytes, free, type Timer } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import { roomWaitMinMs } from '../replication/consumer/fetch-room.ts'
+import type { FetchPartition, FetchResult, Isolation, Requester } from '../replication/types.ts'
+import type { ShareContext } from './context.ts'
+import { batchesOf, type ReadBatch, recordsOf } from './log-batches.ts'
+import type { AcquiredRange } from './selection.ts'
+import {
+  notLeader,
+  type Offer,
+  refusal,
+  type SharePartition,
+  type Waiter,
+} from './share-partition.ts'
+import { type Outcome, success } from './window.ts'
+
+/** A read takes a quarter more than the sizes of the last one suggest, and at least 16 KiB. */
+const readMargin = 1.25
+const readBytesMin = 16 * 1024
+const firstReadBytes = 1024 * 1024
+
+export interface ShareFetchLimits {
+  /** The fetch waits until this time of the monotonic clock. */
+  readonly deadlineMs: number
+  readonly minBytes: number
+  readonly maxBytes: number
+  /** The largest `max.message.bytes` of the topics. */
+  readonly batchBytesMax: number
+  readonly maxRecords: number
+  readonly isStrict: boolean
+  readonly batchSize: number
+  readonly isolation: Isolation
+}
+
+export interface Delivery extends Outcome {
+  /** The batches that have acquired records, whole and as they are stored. */
+  readonly records: Uint8Array
+  readonly acquiredRecords: readonly AcquiredRange[]
+}
+export const nothingDelivered = (outcome: Outcome): Delivery => ({
+  ...outcome,
+  records: emptyBytes,
+  acquiredRecords: [],
+})
+
+interface Read {
+  readonly partition: SharePartition
+  readonly offer: Offer
+}
+
+/** True if nothing has changed between the two offers of a partition. */
+const isSame = (a: Offer | undefined, b: Offer): boolean =>
+  a?.window === b.window && a.version === b.version && a.visibleEnd === b.visibleEnd
+
+/** One share fetch, from its first attempt until it has records, an error, or no time left. */
+export class ShareFetch implements Waiter {
+  readonly #context: ShareContext
+  readonly #memberId: string
+  readonly #limits: ShareFetchLimits
+  readonly #requester: Requester
+  readonly #partitions: readonly SharePartition[]
+  readonly #deliveries = new Map<SharePartition, Delivery>()
+  /** The partitions whose last read gave too little, with their offers. They are read again after a change. */
+  readonly #tried = new Map<SharePartition, Offer>()
+  readonly #answer = Promise.withResolvers<ReadonlyMap<SharePartition, Delivery>>()
+  #timer: Timer | null = null
+  #phase: 'waiting' | 'reading' | 'answered' = 'waiting'
+  #isDue = false
+  #isCancelled = false
+
+  /** The partitions are served in their order. */
+  constructor(
+    context: ShareContext,
+    asker: { readonly memberId: string; readonly requester: Requester },
+    partitions: readonly SharePartition[],
+    limits: ShareFetchLimits,
+  ) {
+    this.#context = context
+    this.#memberId = asker.memberId
+    this.#requester = asker.requester
+    this.#partitions = partitions
+    this.#limits = limits
+  }
+
+  /** Resolves with the partitions that have records or an error. Never rejects. */
+  run(): Promise<ReadonlyMap<SharePartition, Delivery>> {
+    const { clock, timers } = this.#context
+    const { deadlineMs } = this.#limits
+    for (const partition of this.#partitions) partition.waiters.add(this)
+    this.#isDue = deadlineMs <= clock.monotonicMs()
+    this.wake()
+    if (this.#phase !== 'answered' && !this.#isDue)
+      this.#timer = timers.at(deadlineMs, () => this.#end())
+    return this.#answer.promise
+  }
+
+  /** The fetch is answered without locking anything more. */
+  cancel(): void {
+    this.#isCancelled = true
+    this.#end()
+  }
+
+  fail(partition: SharePartition, outcome: Outcome): void {
+    this.#deliveries.set(partition, nothingDelivered(outcome))
+    this.#end()
+  }
+
+  wake(): void {
+    if (this.#phase !== 'waiting') return
+    const reads = this.#isUnwanted ? [] : this.#plan()
+    if (reads.length > 0) void this.#read(reads)
+    else if (this.#mustAnswer) this.#finish()
+  }
+
+  get #isUnwanted(): boolean {
+    return this.#isCancelled || this.#requester.closed
+  }
+
+  get #mustAnswer(): boolean {
+    return this.#isDue || this.#isUnwanted || this.#deliveries.size > 0
+  }
+
+  #end(): void {
+    this.#isDue = true
+    this.wake()
+  }
+
+  /** Chooses no more partitions than `maxRecords` needs, and none if nothing has changed since the last attempt. */
+  #plan(): Read[] {
+    const reads: Read[] = []
+    let wantedCount = this.#limits.maxRecords
+    for (const partition of this.#partitions) {
+      if (!partition.refresh()) this.#deliveries.set(partition, nothingDelivered(notLeader))
+      const offer = wantedCount > 0 ? partition.offer(wantedCount) : null
+      if (offer === null || this.#deliveries.has(partition)) continue
+      reads.push({ partition, offer })
+      if (!isSame(this.#tried.get(partition), offer)) wantedCount -= offer.recordCount
+    }
+    const hasNews = wantedCount < this.#limits.maxRecords
+    return hasNews || this.#mustAnswer ? reads : []
+  }
+
+  async #read(reads: readonly Read[]): Promise<void> {
+    const { maxBytes, batchBytesMax, isolation } = this.#limits
+    const { clock, replicas } = this.#context
+    const sinceMs = clock.monotonicMs()
+    this.#phase = 'reading'
+    for (const { partition } of reads) partition.isBeingRead = true
+    const partitions = reads.map(read => this.#partOf(read))
+    const results = await replicas.reads.fetch(
+      {
+        maxWaitMs: 0,
+        minBytes: 1,
+        maxBytes,
+        batchBytesMax,
+        isolation,
+        allowFollower: false,
+        partitions,
+      },
+      this.#requester,
+    )
+    const keptBytes = this.#take(reads, results)
+    // A read that has waited in vain for memory says nothing about the partitions.
+    if (clock.monotonicMs() - sinceMs >= roomWaitMinMs) this.#tried.clear()
+    this.#requester.recordRoom?.keep(keptBytes)
+    this.#phase = 'waiting'
+    for (const { partition } of reads) partition.isBeingRead = false
+    if (this.#mustAnswer) this.#finish()
+    else this.wake()
+    for (const { partition } of reads) partition.wake()
+  }
+
+  #partOf({ partition, offer }: Read): FetchPartition {
+    const { key, lastRead } = partition
+    const { minBytes, maxBytes } = this.#limits
+    const offsetCount = offer.endOffset - offer.offset
+    const neededBytes =
+      lastRead === null
+        ? firstReadBytes
+        : Math.ceil(offsetCount * lastRead.bytesPerOffset * readMargin) + lastRead.batchBytesMax
+    return {
+      topicId: key.topicId,
+      partition: key.partition,
+      fetchOffset: offer.offset,
+      currentLeaderEpoch: -1,
+      lastFetchedEpoch: -1,
+      maxBytes:
+        offer.endOffset === offer.visibleEnd
+          ? maxBytes
+          : Math.max(neededBytes, readBytesMin, minBytes),
+    }
+  }
+
+  /** Acquires what was read, unless the fetch waits for more. Returns the bytes that the response has. */
+  #take(reads: readonly Read[], results: readonly FetchResult[]): number {
+    const { maxRecords, isStrict, batchSize } = this.#limits
+    const allBatches = results.map(batchesOf)
+    let wantedCount =
+      !this.#isUnwanted && this.#isEnough(reads, results, allBatches) ? maxRecords : 0
+    let keptBytes = 0
+    for (const [at, { partition, offer }] of reads.entries()) {
+      const { errorCode, records } = results[at] as FetchResult
+      const batches = allBatches[at] as ReadBatch[]
+      this.#tried.set(partition, offer)
+      // If the log's start has passed the offset, the window follows it at the next attempt.
+      if (errorCode !== errorCodes.NONE && errorCode !== errorCodes.OFFSET_OUT_OF_RANGE)
+        this.#deliveries.set(partition, nothingDelivered(refusal(errorCode)))
+      if (batches.length > 0) partition.lastRead = sizesOf(batches)
+      const demand = { maxRecords: wantedCount, isStrict, batchSize, hasRecords: keptBytes > 0 }
+      const acquired =
+        wantedCount > 0 && batches.length > 0
+          ? partition.acquire(this.#memberId, offer, batches, demand)
+          : null
+      if (acquired === null || acquired.recordCount === 0) {
+        free(records)
+        continue
+      }
+      const kept = recordsOf(records, batches, acquired.ranges)
+      this.#deliveries.set(partition, {
+        ...success,
+        records: kept,
+        acquiredRecords: acquired.ranges,
+      })
+      keptBytes += kept.length
+      wantedCount = acquired.isIsolated ? 0 : wantedCount - acquired.recordCount
+    }
+    return keptBytes
+  }
+
+  /** No wait can add to a response whose reads have left records behind. */
+  #isEnough(
+    reads: readonly Read[],
+    results: readonly FetchResult[],
+    allBatches: readonly (readonly ReadBatch[])[],
+  ): boolean {
+    let sizeBytes = 0
+    for (const { records } of results) sizeBytes += records.length
+    if (this.#mustAnswer || sizeBytes >= this.#limits.minBytes) return true
+    return reads.some(
+      ({ offer }, at) => (allBatches[at]?.at(-1)?.last ?? Infinity) < offer.endOffset - 1,
+    )
+  }
+
+  #finish(): void {
+    this.#phase = 'answered'
+    if (this.#timer !== null) this.#context.timers.cancel(this.#timer)
+    for (const partition of this.#partitions) partition.waiters.delete(this)
+    this.#answer.resolve(this.#deliveries)
+  }
+}
+
+function sizesOf(batches: readonly ReadBatch[]): SharePartition['lastRead'] {
+  let sizeBytes = 0
+  let batchBytesMax = 0
+  for (const batch of batches) {
+    sizeBytes += batch.sizeBytes
+    batchBytesMax = Math.max(batchBytesMax, batch.sizeBytes)
+  }
+  const offsetCount = (batches.at(-1) as ReadBatch).last - (batches[0] as ReadBatch).first + 1
+  return { bytesPerOffset: sizeBytes / offsetCount, batchBytesMax }
+}

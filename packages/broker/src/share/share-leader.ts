@@ -1,0 +1,214 @@
+import {
+  type BrokerId,
+  ByPartition,
+  type Clock,
+  type LogEvent,
+  type Tell,
+  TimerQueue,
+} from '@trimaran/common'
+import type { MetricsRegistry } from '@trimaran/common/metrics'
+import { groupSettingsOf, type Image, type ShareGroupSettings } from '@trimaran/metadata'
+import { errorCodes } from '@trimaran/protocol'
+import type { ShareStateChannel } from '../channels.ts'
+import type { BrokerConfig } from '../config.ts'
+import type { PartitionName, Requester } from '../replication/types.ts'
+import type { ShareContext } from './context.ts'
+import { PoisonEvents } from './poison-events.ts'
+import { ShareMetrics, type ShareStatus } from './share-metrics.ts'
+import { SharePartition } from './share-partition.ts'
+import { ShareSession } from './share-session.ts'
+
+/** All sessions together remember no more partitions than this. With its share partition each takes 2 kB at most: 100 MB. */
+export const sessionPartitionsMax = 50_000
+
+export const openingEpoch = 0
+export const closingEpoch = -1
+
+export interface ShareLeaderOptions {
+  readonly nodeId: BrokerId
+  readonly config: Pick<BrokerConfig, 'properties' | 'shareSessionsMax'>
+  readonly clock: Clock
+  readonly image: () => Image
+  readonly replicas: ShareContext['replicas']
+  readonly state: ShareStateChannel
+  readonly registry: MetricsRegistry
+  readonly logEvent: LogEvent
+  readonly tell: Tell
+}
+
+export interface SessionRequest {
+  readonly groupId: string
+  readonly memberId: string
+  readonly shareSessionEpoch: number
+}
+
+interface Group {
+  readonly groupId: string
+  readonly sessions: Map<string, ShareSession>
+  readonly partitions: ByPartition<SharePartition>
+}
+
+/** The sessions of share consumers on this broker, and the share partitions that they use. */
+export class ShareLeader {
+  readonly #context: ShareContext
+  readonly #sessionsMax: number
+  readonly #groups = new Map<string, Group>()
+  readonly #waits = new Set<() => void>()
+  #sessionCount = 0
+  #sessionPartitionCount = 0
+  #isStopped = false
+
+  constructor(options: ShareLeaderOptions) {
+    const { nodeId, config, clock, image, replicas, state, logEvent, tell } = options
+    const timers = new TimerQueue(clock)
+    const metrics = new ShareMetrics(options.registry, () => this.status())
+    this.#sessionsMax = config.shareSessionsMax
+    this.#context = {
+      clock,
+      timers,
+      replicas,
+      state,
+      settingsOf: groupId => groupSettingsOf(image(), config.properties, groupId, nodeId).share,
+      logEvent,
+      metrics,
+      poison: new PoisonEvents({ clock, timers, tell, records: metrics.poisonRecords }),
+    }
+  }
+
+  settingsOf(groupId: string): ShareGroupSettings {
+    return this.#context.settingsOf(groupId)
+  }
+
+  /** Returns undefined if no session uses the share partition. */
+  partition(groupId: string, { topicId, partition }: PartitionName): SharePartition | undefined {
+    return this.#groups.get(groupId)?.partitions.get(topicId, partition)
+  }
+
+  /**
+   * Returns the session that the request opens or continues, or an error code. A session that replaces another keeps
+   * the member's locks: the member may still be at work on their records.
+   */
+  enter(request: SessionRequest, connection: Requester): ShareSession | number {
+    const { groupId, memberId, shareSessionEpoch: epoch } = request
+    let session = this.#groups.get(groupId)?.sessions.get(memberId)
+    if (epoch === openingEpoch) {
+      if (this.#isStopped || connection.closed) return errorCodes.SHARE_SESSION_NOT_FOUND
+      if (session === undefined && this.#sessionCount >= this.#sessionsMax)
+        return errorCodes.SHARE_SESSION_LIMIT_REACHED
+      session ??= this.#open(request)
+      this.update(session, [], session.partitions)
+      this.#bind(session, connection)
+    } else if (session === undefined) return errorCodes.SHARE_SESSION_NOT_FOUND
+    else if (epoch !== closingEpoch && epoch !== session.nextEpoch)
+      return errorCodes.INVALID_SHARE_SESSION_EPOCH
+    session.advance(epoch)
+    return session
+  }
+
+  /** Returns false, and closes the session, if the broker has no room for its partitions. */
+  update(
+    session: ShareSession,
+    added: readonly PartitionName[],
+    forgotten: readonly PartitionName[],
+  ): boolean {
+    const before = session.size
+    for (const name of added) session.add(name)
+    for (const name of forgotten) session.forget(name)
+    this.#sessionPartitionCount += session.size - before
+    if (this.#sessionPartitionCount <= sessionPartitionsMax) return true
+    this.close(session)
+    return false
+  }
+
+  close(session: ShareSession): void {
+    const group = this.#groups.get(session.groupId)
+    if (group?.sessions.get(session.memberId) !== session) return
+    group.sessions.delete(session.memberId)
+    this.#sessionCount--
+    this.#sessionPartitionCount -= session.size
+    session.close()
+    this.#dropIfEmpty(group)
+  }
+
+  /** Resolves at the deadline, or when the connection or the broker ends. */
+  wait(deadlineMs: number, connection: Requester): Promise<void> {
+    if (this.#isStopped || connection.closed) return Promise.resolve()
+    const { timers } = this.#context
+    return new Promise(resolve => {
+      const end = (): void => {
+        timers.cancel(timer)
+        unsubscribe()
+        this.#waits.delete(end)
+        resolve()
+      }
+      const timer = timers.at(deadlineMs, end)
+      const unsubscribe = connection.onClose(end)
+      this.#waits.add(end)
+    })
+  }
+
+  status(): ShareStatus {
+    let parkedFetches = 0
+    let lockedRecords = 0
+    for (const { sessions, partitions } of this.#groups.values()) {
+      for (const { isParked } of sessions.values()) if (isParked) parkedFetches++
+      for (const { window } of partitions.values()) lockedRecords += window?.lockCount ?? 0
+    }
+    const sessionPartitions = this.#sessionPartitionCount
+    return { sessions: this.#sessionCount, sessionPartitions, parkedFetches, lockedRecords }
+  }
+
+  /** Answers everything that waits. The locks are not released: a stop is no attempt of a member. */
+  stop(): void {
+    this.#isStopped = true
+    for (const { sessions, partitions } of this.#groups.values()) {
+      for (const partition of partitions.values()) partition.close()
+      for (const session of sessions.values()) this.close(session)
+    }
+    for (const end of this.#waits) end()
+    this.#context.poison.flush()
+    this.#context.timers.stop()
+  }
+
+  #open({ groupId, memberId }: SessionRequest): ShareSession {
+    const group = this.#groups.get(groupId) ?? {
+      groupId,
+      sessions: new Map(),
+      partitions: new ByPartition(),
+    }
+    this.#groups.set(groupId, group)
+    const key = { groupId: group.groupId, memberId }
+    const session = new ShareSession(this.#context, key, name => this.#partitionOf(group, name))
+    group.sessions.set(memberId, session)
+    this.#sessionCount++
+    return session
+  }
+
+  /** Only the connection that has opened the session last can end it by closing. */
+  #bind(session: ShareSession, connection: Requester): void {
+    session.unbind()
+    session.unbind = connection.onClose(() => {
+      const { groupId, memberId } = session
+      this.#context.metrics.evictions.add()
+      this.#context.logEvent('debug', 'share session evicted', { groupId, memberId })
+      this.close(session)
+    })
+  }
+
+  #partitionOf(group: Group, { topicId, partition }: PartitionName): SharePartition {
+    const known = group.partitions.get(topicId, partition)
+    if (known !== undefined) return known
+    const key = { groupId: group.groupId, topicId, partition }
+    const made: SharePartition = new SharePartition(this.#context, key, () => {
+      if (group.partitions.get(topicId, partition) !== made) return
+      group.partitions.delete(topicId, partition)
+      this.#dropIfEmpty(group)
+    })
+    group.partitions.set(topicId, partition, made)
+    return made
+  }
+
+  #dropIfEmpty({ groupId, sessions, partitions }: Group): void {
+    if (sessions.size === 0 && partitions.size === 0) this.#groups.delete(groupId)
+  }
+}

@@ -1,0 +1,88 @@
+import {
+  bean,
+  type Counter,
+  type Histogram,
+  type MetricsRegistry,
+  timeBounds,
+} from '@trimaran/common/metrics'
+import type { Acknowledgement } from './acknowledgements.ts'
+import { lengthOf } from './runs.ts'
+
+export interface ShareStatus {
+  readonly sessions: number
+  readonly sessionPartitions: number
+  readonly parkedFetches: number
+  readonly lockedRecords: number
+}
+
+const gauges = [
+  ['ShareSessionCache', 'ShareSessionsCount', 'sessions', 'Share consumers that fetch from here'],
+  [
+    'ShareSessionCache',
+    'SharePartitionsCount',
+    'sessionPartitions',
+    'Partitions in their sessions',
+  ],
+  ['SharePartitionMetrics', 'InFlightMessageCount', 'lockedRecords', 'Records that members hold'],
+] as const
+
+/** These are sums over all share groups, so that clients cannot make up labels. */
+export class ShareMetrics {
+  readonly loadTime: Histogram
+  readonly lockTimeouts: Counter
+  readonly poisonRecords: Counter
+  readonly evictions: Counter
+  /** The counters have the order of the acknowledge types. Gaps are not counted. */
+  readonly #acknowledged: readonly (Counter | null)[]
+
+  constructor(registry: MetricsRegistry, status: () => ShareStatus) {
+    const name = (type: string, metric: string, help: string): ReturnType<typeof bean> =>
+      bean('kafka.server', type, metric, help)
+    const counter = (type: string, metric: string, help: string): Counter =>
+      registry.counter(name(type, metric, help))
+    const acknowledged = name(
+      'ShareGroupMetrics',
+      'RecordAcknowledgementsPerSec',
+      'Records acknowledged',
+    )
+    const types = ['Accept', 'Release', 'Reject', 'Renew']
+    this.#acknowledged = [
+      null,
+      ...types.map(ackType => registry.counter(acknowledged, { ackType })),
+    ]
+    this.loadTime = registry.histogram(
+      name(
+        'ShareGroupMetrics',
+        'PartitionLoadTimeMs',
+        'Read of the state of a share partition, ms',
+      ),
+      timeBounds,
+    )
+    this.lockTimeouts = counter(
+      'SharePartitionMetrics',
+      'AcquisitionLockTimeoutPerSec',
+      'Records whose lock has run out',
+    )
+    this.poisonRecords = counter(
+      'SharePartitionMetrics',
+      'PoisonRecordsPerSec',
+      'Records archived at the limit of deliveries',
+    )
+    this.evictions = counter(
+      'ShareSessionCache',
+      'ShareSessionEvictionsPerSec',
+      'Share sessions that ended with their connection',
+    )
+    for (const [type, metric, count, help] of gauges)
+      registry.gauge(name(type, metric, help), () => status()[count])
+    registry.gauge(
+      name('DelayedOperationPurgatory', 'PurgatorySize', 'Requests that wait'),
+      () => status().parkedFetches,
+      { delayedOperation: 'ShareFetch' },
+    )
+  }
+
+  countAcknowledged(ranges: readonly Acknowledgement[]): void {
+    for (const range of ranges) this.#acknowledged[range.type]?.add(lengthOf(range))
+  }
+}

@@ -1,0 +1,361 @@
+import { backoffMs, type LeaderEpoch, type Offset, Timer } from '@trimaran/common'
+import type { SharePartitionKey, ShareStateResult } from '@trimaran/coordinator'
+import type { ShareGroupSettings } from '@trimaran/metadata'
+import { errorCodes } from '@trimaran/protocol'
+import {
+  type HostedPartition,
+  type ListOffsetRequest,
+  listOffsetTimestamps,
+} from '../replication/types.ts'
+import { type Acknowledgement, acknowledgeTypes } from './acknowledgements.ts'
+import type { ShareContext } from './context.ts'
+import type { Demand, LogBatch } from './selection.ts'
+import { StateWriter } from './state-writer.ts'
+import { type Acquired, type Outcome, ShareWindow, success } from './window.ts'
+
+/** After a load has failed, fetches wait for the next one instead of getting the error again at once. */
+const firstPauseMs = 50
+const pauseMaxMs = 1000
+
+/** A share fetch that waits for the partition. */
+export interface Waiter {
+  wake(): void
+  fail(partition: SharePartition, outcome: Outcome): void
+}
+
+/** What the share partition has in one leader epoch. It has no window while the state is being read. */
+interface Term {
+  readonly leaderEpoch: LeaderEpoch
+  readonly topicName: string
+  readonly unwatch: () => void
+  active: { readonly window: ShareWindow; readonly writer: StateWriter } | null
+}
+
+/** A read of the log for one fetch. */
+export interface Offer {
+  readonly window: ShareWindow
+  readonly version: number
+  readonly offset: Offset
+  readonly recordCount: number
+  /** The records that the fetch could get end here. */
+  readonly endOffset: Offset
+  readonly visibleEnd: Offset
+}
+
+/**
+ * One partition that this broker leads, as one share group sees it. This class gives the window what it lacks: the
+ * stored state, the log's bounds, a timer for its locks, and the fetches that wait for it.
+ */
+export class SharePartition {
+  readonly key: SharePartitionKey
+  /** The fetches are served in the order in which they came. */
+  readonly waiters = new Set<Waiter>()
+  /** One fetch reads at a time, because a second one would read the same records and get none of them. */
+  isBeingRead = false
+  /** The sizes in the last read, by which the next one reads little more than it needs. */
+  lastRead: { readonly bytesPerOffset: number; readonly batchBytesMax: number } | null = null
+  readonly #context: ShareContext
+  readonly #onUnused: () => void
+  /** The members that have the partition in their session, or locks in it. */
+  readonly #members = new Set<string>()
+  /** The members that were told that an acknowledgement has failed, although it stands. */
+  readonly #mayRepeat = new Set<string>()
+  readonly #lockTimer = new Timer(() => this.#expire())
+  readonly #wakeTimer = new Timer(() => this.wake())
+  readonly #loadTimer = new Timer(() => this.wake())
+  #term: Term | null = null
+  #loadFailures = 0
+  /** The end of the log when the present attempts to load began, or −1. */
+  #firstEnd: Offset = -1
+
+  constructor(context: ShareContext, key: SharePartitionKey, onUnused: () => void) {
+    this.#context = context
+    this.key = key
+    this.#onUnused = onUnused
+  }
+
+  get window(): ShareWindow | null {
+    return this.#term?.active?.window ?? null
+  }
+
+  get #settings(): ShareGroupSettings {
+    return this.#context.settingsOf(this.key.groupId)
+  }
+
+  get #led(): HostedPartition | undefined {
+    const hosted = this.#context.replicas.partition(this.key.topicId, this.key.partition)
+    return hosted?.role === 'leader' ? hosted : undefined
+  }
+
+  /** The offset up to which the group may read. */
+  get visibleEnd(): Offset {
+    const isCommitted = this.#settings.isolationLevel === 'read_committed'
+    return (isCommitted ? this.#led?.lastStableOffset : this.#led?.highWatermark) ?? 0
+  }
+
+  get isReady(): boolean {
+    const active = this.#term?.active
+    if (!active || this.isBeingRead || active.writer.isFailing) return false
+    return active.window.nextOffset < this.visibleEnd
+  }
+
+  /**
+   * An administrator may have reset or deleted the state while an earlier member's session kept it in memory. Only a
+   * write tells, so the member fetches after this has resolved.
+   */
+  async join(memberId: string): Promise<void> {
+    this.#members.add(memberId)
+    await this.#term?.active?.writer.confirm()
+  }
+
+  /** Ends the member's locks. */
+  leave(memberId: string): void {
+    this.#members.delete(memberId)
+    this.#mayRepeat.delete(memberId)
+    this.window?.release(memberId)
+    this.#afterChange()
+    this.#closeIfUnused()
+  }
+
+  /** Follows the log's leadership and start, and begins to load if a fetch waits. Returns false if another broker leads. */
+  refresh(): boolean {
+    const led = this.#led
+    if (this.#term !== null && this.#term.leaderEpoch !== led?.leaderEpoch) this.#unload()
+    if (led === undefined) return false
+    if (this.#term === null) {
+      if (this.waiters.size > 0 && !this.#loadTimer.isArmed) void this.#load(led)
+    } else if (this.window !== null && led.logStartOffset > this.window.startOffset) {
+      this.window.moveStart(led.logStartOffset)
+      this.#afterChange()
+    }
+    return true
+  }
+
+  /** Lets the fetches that wait try, as long as there is something in it for them. */
+  wake(): void {
+    const isLed = this.refresh()
+    for (const waiter of this.waiters) {
+      if (isLed && !this.isReady) return
+      waiter.wake()
+    }
+  }
+
+  /** Returns null if a fetch could get nothing now. */
+  offer(maxRecords: number): Offer | null {
+    const { window, visibleEnd } = this
+    if (window === null || !this.isReady) return null
+    const { count: recordCount, endOffset } = window.offer(maxRecords, visibleEnd)
+    const { version, nextOffset: offset } = window
+    return { window, version, offset, recordCount, endOffset, visibleEnd }
+  }
+
+  /** Returns null if the window of the offer is gone. */
+  acquire(
+    memberId: string,
+    { window, offset }: Offer,
+    batches: readonly LogBatch[],
+    demand: Demand,
+  ): Acquired | null {
+    this.refresh()
+    if (window !== this.window) return null
+    const nowMs = this.#context.clock.monotonicMs()
+    const acquired = window.acquire(memberId, { offset, batches }, demand, nowMs)
+    this.#afterChange()
+    return acquired
+  }
+
+  /** Takes effect at once, and resolves when that is stored. */
+  async acknowledge(memberId: string, ranges: readonly Acknowledgement[]): Promise<Outcome> {
+    if (!this.refresh()) return notLeader
+    const active = this.#term?.active
+    if (!active) return noLocks
+    const { clock, metrics } = this.#context
+    const mayRepeat = this.#mayRepeat.has(memberId)
+    const outcome = active.window.acknowledge(memberId, ranges, mayRepeat, clock.monotonicMs())
+    if (outcome !== success) return outcome
+    metrics.countAcknowledged(ranges)
+    this.#afterChange()
+    if (ranges.every(({ type }) => type === acknowledgeTypes.renew)) return success
+    const errorCode = await active.writer.stored()
+    if (errorCode === errorCodes.NONE) this.#mayRepeat.delete(memberId)
+    else if (this.#members.has(memberId)) this.#mayRepeat.add(memberId)
+    return outcomeOfWrite(errorCode)
+  }
+
+  close(): void {
+    this.#unload()
+    this.#context.timers.cancel(this.#wakeTimer)
+    this.#context.timers.cancel(this.#loadTimer)
+  }
+
+  async #load({ leaderEpoch, topicName }: HostedPartition): Promise<void> {
+    const { clock, replicas, state, metrics, logEvent } = this.#context
+    const { topicId, partition } = this.key
+    const unwatch = replicas.reads.watch(topicId, partition, () => this.#wakeSoon())
+    const term: Term = { leaderEpoch, topicName, unwatch, active: null }
+    this.#term = term
+    const sinceMs = clock.monotonicMs()
+    // What is produced while the state is being read comes after the first fetch, and must not be skipped.
+    if (this.#firstEnd < 0)
+      this.#firstEnd = replicas.reads.listOffset(this.#listing(listOffsetTimestamps.latest)).offset
+    let stored = await state.read({ ...this.key, leaderEpoch })
+    const isNew = stored.errorCode === errorCodes.NONE && stored.startOffset < 0
+    if (isNew && this.#term === term) stored = await this.#begin(term, stored)
+    if (this.#term !== term) return
+    const { errorCode, startOffset } = stored
+    if (errorCode !== errorCodes.NONE) return this.#failLoad(errorCode)
+    term.active = this.#activate(term, stored)
+    this.#loadFailures = 0
+    this.#firstEnd = -1
+    metrics.loadTime.record(clock.monotonicMs() - sinceMs)
+    logEvent('debug', 'share partition loaded', { ...this.#fieldsOf(term), startOffset })
+    this.wake()
+  }
+
+  #activate(term: Term, stored: ShareStateResult): NonNullable<Term['active']> {
+    const { timers, state, poison } = this.#context
+    const { leaderEpoch, topicName } = term
+    const window = new ShareWindow(
+      stored,
+      () => this.#settings,
+      run => poison.add(this.key, topicName, run),
+    )
+    const writer = new StateWriter({
+      window,
+      timers,
+      write: changes =>
+        state.write({ ...this.key, leaderEpoch, stateEpoch: stored.stateEpoch, ...changes }),
+      onAnswer: errorCode => this.#onWritten(term, errorCode),
+    })
+    return { window, writer }
+  }
+
+  /** Stores where the group begins before any record is delivered: another leader would find another end of the log. */
+  async #begin(term: Term, stored: ShareStateResult): Promise<ShareStateResult> {
+    const startOffset = await this.#resetOffset(this.#firstEnd)
+    if (startOffset < 0 || this.#term !== term)
+      return { ...stored, errorCode: errorCodes.OFFSET_NOT_AVAILABLE }
+    const epochs = { leaderEpoch: term.leaderEpoch, stateEpoch: stored.stateEpoch }
+    const request = { ...this.key, ...epochs, startOffset, batches: [] }
+    const { errorCode } = await this.#context.state.write(request)
+    return { ...stored, startOffset, errorCode }
+  }
+
+  /** Applies `share.auto.offset.reset`. Returns −1 while the leader does not know the end of its log. */
+  async #resetOffset(latest: Offset): Promise<Offset> {
+    const reset = this.#settings.autoOffsetReset
+    const { clock, replicas } = this.#context
+    if (reset.kind !== 'byDuration')
+      return reset.kind === 'latest' ? latest : (this.#led?.logStartOffset ?? -1)
+    const timestamp = Math.max(clock.wallMs() - reset.durationMs, 0)
+    const { errorCode, offset } = await replicas.reads.listOffsetAsync(this.#listing(timestamp))
+    return errorCode === errorCodes.NONE && offset < 0 ? latest : offset
+  }
+
+  #listing(timestamp: number): ListOffsetRequest {
+    return { ...this.key, timestamp, isolation: 'readUncommitted', currentLeaderEpoch: -1 }
+  }
+
+  #failLoad(errorCode: number): void {
+    this.#unload()
+    const pauseMs = backoffMs(firstPauseMs, this.#loadFailures++, pauseMaxMs)
+    this.#context.timers.arm(this.#loadTimer, pauseMs)
+    const outcome = outcomesOfLoad.get(errorCode)
+    if (outcome === undefined) return
+    this.#firstEnd = -1
+    for (const waiter of this.waiters) waiter.fail(this, outcome)
+  }
+
+  #onWritten(term: Term, errorCode: number): void {
+    if (errorCode !== errorCodes.NONE) {
+      this.#context.logEvent('info', 'share partition fenced', {
+        ...this.#fieldsOf(term),
+        errorCode,
+      })
+      this.#unload()
+    }
+    this.#wakeSoon()
+    this.#closeIfUnused()
+  }
+
+  #expire(): void {
+    const term = this.#term
+    const { clock, metrics, logEvent } = this.#context
+    const records = term?.active?.window.expire(clock.monotonicMs()) ?? 0
+    if (term !== null && records > 0) {
+      metrics.lockTimeouts.add(records)
+      logEvent('debug', 'share lock expired', { ...this.#fieldsOf(term), records })
+    }
+    this.#afterChange()
+  }
+
+  #afterChange(): void {
+    const active = this.#term?.active
+    if (!active) return
+    const { clock, timers } = this.#context
+    const { nextExpiryMs } = active.window
+    // A timer that is too early finds nothing and is armed again, which is cheaper than moving it for each request.
+    const isInTime = this.#lockTimer.isArmed && this.#lockTimer.deadlineMs <= nextExpiryMs
+    if (!isInTime && nextExpiryMs !== Infinity)
+      timers.arm(this.#lockTimer, nextExpiryMs - clock.monotonicMs())
+    active.writer.flush()
+    if (this.waiters.size > 0) this.#wakeSoon()
+  }
+
+  /** The caller is in the middle of a change, so the fetches try at the end of the turn. */
+  #wakeSoon(): void {
+    if (!this.#wakeTimer.isArmed) this.#context.timers.arm(this.#wakeTimer, 0)
+  }
+
+  /** All locks end. They were never stored, so the next load finds their records available. */
+  #unload(): void {
+    const term = this.#term
+    if (term === null) return
+    this.#term = null
+    term.unwatch()
+    term.active?.writer.stop()
+    this.#context.timers.cancel(this.#lockTimer)
+    this.#closeIfUnused()
+  }
+
+  #closeIfUnused(): void {
+    if (this.#members.size > 0 || this.#term?.active?.writer.isIdle === false) return
+    this.close()
+    this.#onUnused()
+  }
+
+  #fieldsOf({ topicName: topic, leaderEpoch }: Term): Record<string, unknown> {
+    return { groupId: this.key.groupId, topic, partition: this.key.partition, leaderEpoch }
+  }
+}
+
+export const refusal = (errorCode: number): Outcome => ({ errorCode, errorMessage: null })
+export const notLeader = refusal(errorCodes.NOT_LEADER_OR_FOLLOWER)
+/** The code is Kafka's for a share partition that is not in memory. */
+export const noLocks: Outcome = {
+  errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+  errorMessage: 'This leader has delivered no record of the partition to the group.',
+}
+
+/** A fetch is not told of other errors, and waits on. Java's client would end at COORDINATOR_NOT_AVAILABLE. */
+const outcomesOfLoad: ReadonlyMap<number, Outcome> = new Map([
+  [errorCodes.FENCED_LEADER_EPOCH, notLeader],
+  [errorCodes.UNKNOWN_TOPIC_OR_PARTITION, refusal(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)],
+  [
+    errorCodes.INVALID_REQUEST,
+    {
+      errorCode: errorCodes.UNKNOWN_SERVER_ERROR,
+      errorMessage:
+        'The group has no state for the partition. Join it with ShareGroupHeartbeat first.',
+    },
+  ],
+])
+
+function outcomeOfWrite(errorCode: number): Outcome {
+  if (errorCode === errorCodes.NONE) return success
+  if (errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) return refusal(errorCode)
+  if (errorCode !== errorCodes.COORDINATOR_NOT_AVAILABLE) return notLeader
+  const errorMessage =
+    'The acknowledgement is not stored yet, since __share_group_state has no leader or too few replicas in sync. The records may be delivered again.'
+  return { errorCode, errorMessage }
+}

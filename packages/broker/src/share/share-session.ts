@@ -1,0 +1,128 @@
+import { ByPartition, must } from '@trimaran/common'
+import type { PartitionName, Requester } from '../replication/types.ts'
+import type { ShareContext } from './context.ts'
+import { type Delivery, ShareFetch, type ShareFetchLimits } from './share-fetch.ts'
+import type { SharePartition } from './share-partition.ts'
+
+const epochMax = 2 ** 31 - 1
+
+export interface SessionPartition extends PartitionName {
+  /** This is null until the member has fetched the partition from this broker as its leader. */
+  joined: SharePartition | null
+}
+
+/** What one member of a share group reads from this broker. Its locks end with it. */
+export class ShareSession {
+  readonly groupId: string
+  readonly memberId: string
+  /** The next request must have this epoch. */
+  nextEpoch = 1
+  /** Ends the watch for the close of the session's connection. */
+  unbind: () => void = () => {}
+  readonly #context: ShareContext
+  readonly #partitionOf: (name: PartitionName) => SharePartition
+  readonly #partitions = new ByPartition<SessionPartition>()
+  /** The member no longer fetches these, but may still have locks in them. */
+  readonly #leaving = new Set<SharePartition>()
+  #fetch: ShareFetch | null = null
+  #turn = 0
+
+  constructor(
+    context: ShareContext,
+    { groupId, memberId }: { readonly groupId: string; readonly memberId: string },
+    partitionOf: (name: PartitionName) => SharePartition,
+  ) {
+    this.#context = context
+    this.groupId = groupId
+    this.memberId = memberId
+    this.#partitionOf = partitionOf
+  }
+
+  get size(): number {
+    return this.#partitions.size
+  }
+
+  get isParked(): boolean {
+    return this.#fetch !== null
+  }
+
+  /** The number grows with every request, and when the session ends. */
+  get turn(): number {
+    return this.#turn
+  }
+
+  /** The list begins further on with each request, so that every partition has its turn to be served first. */
+  get partitions(): SessionPartition[] {
+    const all = [...this.#partitions.values()]
+    return all.concat(all.splice(0, (this.#turn - 1) % all.length))
+  }
+
+  /** A request has come with this epoch. An earlier fetch that still waits is answered. */
+  advance(epoch: number): void {
+    this.nextEpoch = epoch === epochMax ? 1 : epoch + 1
+    this.#turn++
+    this.#fetch?.cancel()
+    this.#fetch = null
+  }
+
+  add({ topicId, partition }: PartitionName): void {
+    if (this.#partitions.get(topicId, partition) !== undefined) return
+    this.#partitions.set(topicId, partition, { topicId, partition, joined: null })
+  }
+
+  forget({ topicId, partition }: PartitionName): void {
+    const joined = this.#partitions.get(topicId, partition)?.joined
+    if (joined) this.#leaving.add(joined)
+    this.#partitions.delete(topicId, partition)
+  }
+
+  /** Lets go of the forgotten partitions in which the member has no lock left. */
+  tidy(): void {
+    for (const partition of this.#leaving) {
+      if (partition.window?.holdsLocks(this.memberId) === true) continue
+      this.#leaving.delete(partition)
+      partition.leave(this.memberId)
+    }
+  }
+
+  /** Resolves when the partitions may be fetched. */
+  async join(partitions: readonly SessionPartition[]): Promise<void> {
+    const joining = partitions.filter(({ joined }) => joined === null)
+    await Promise.all(
+      joining.map(each => {
+        each.joined = this.#partitionOf(each)
+        this.#leaving.delete(each.joined)
+        return each.joined.join(this.memberId)
+      }),
+    )
+  }
+
+  /** Resolves with a delivery for each of the partitions, or with undefined where there is nothing to tell. */
+  async fetch(
+    partitions: readonly SessionPartition[],
+    limits: ShareFetchLimits,
+    requester: Requester,
+  ): Promise<(Delivery | undefined)[]> {
+    const joined = partitions.map(each =>
+      must(each.joined, 'a partition is joined before it is fetched'),
+    )
+    const fetch = new ShareFetch(
+      this.#context,
+      { memberId: this.memberId, requester },
+      joined,
+      limits,
+    )
+    this.#fetch = fetch
+    const deliveries = await fetch.run()
+    if (this.#fetch === fetch) this.#fetch = null
+    return joined.map(partition => deliveries.get(partition))
+  }
+
+  close(): void {
+    this.advance(-1)
+    this.unbind()
+    for (const each of this.partitions) this.forget(each)
+    for (const partition of this.#leaving) partition.leave(this.memberId)
+    this.#leaving.clear()
+  }
+}

@@ -1,0 +1,333 @@
+/**
+ * The state machine of one share partition. It has no clock and does no I/O.
+ *
+ *   available ──acquire──▶ acquired ──accept──▶ acknowledged
+ *       ▲                   │    └────reject──▶ archived
+ *       └── release, timeout┘ (at the limit of deliveries: archived)
+ *
+ * A change holds at once, and `takeChanges` hands it to the writer. Nothing is rolled back: a write that has failed may
+ * still have taken effect, so the writer repeats it instead.
+ */
+import { assert, type Offset } from '@trimaran/common'
+import { deliveryStates, type StateBatch } from '@trimaran/coordinator'
+import { errorCodes } from '@trimaran/protocol'
+import { type Acknowledgement, acknowledgeTypes } from './acknowledgements.ts'
+import {
+  append,
+  type Edit,
+  edited,
+  freshRun,
+  indexOf,
+  isDone,
+  isGap,
+  lengthOf,
+  type Run,
+} from './runs.ts'
+import { type AcquiredRange, type Demand, type LogBatch, Selection } from './selection.ts'
+
+const { available, acquired, acknowledged, archived } = deliveryStates
+
+/** The settings of the group. They may change between any two calls. */
+export interface WindowSettings {
+  readonly recordLockDurationMs: number
+  readonly deliveryCountLimit: number
+  readonly partitionMaxRecordLocks: number
+  readonly renewAcknowledgeEnable: boolean
+}
+
+export interface StoredWindow {
+  readonly startOffset: Offset
+  readonly batches: readonly StateBatch[]
+}
+
+export interface Outcome {
+  readonly errorCode: number
+  readonly errorMessage: string | null
+}
+export const success: Outcome = { errorCode: errorCodes.NONE, errorMessage: null }
+
+export interface Acquired {
+  readonly ranges: readonly AcquiredRange[]
+  readonly recordCount: number
+  /** The records are suspects, and the response must have no others. */
+  readonly isIsolated: boolean
+}
+
+/** Records that were archived because they have reached the limit of deliveries. */
+export type OnPoison = (run: Run) => void
+
+export class ShareWindow {
+  readonly #settings: () => WindowSettings
+  readonly #onPoison: OnPoison
+  /** The runs follow each other without holes. The first is not done, and the last has all offsets never delivered. */
+  #runs: Run[] = []
+  #sentStartOffset: Offset
+  /** These follow from the runs. */
+  #size = 0
+  #lockCount = 0
+  #nextExpiryMs = Infinity
+  #firstAvailable = 0
+  #hasChangedRuns = false
+  #version = 0
+
+  /** Offsets between the stored batches were locked, or not reached, when the last leader ended. They are available. */
+  constructor(stored: StoredWindow, settings: () => WindowSettings, onPoison: OnPoison) {
+    this.#settings = settings
+    this.#onPoison = onPoison
+    this.#sentStartOffset = stored.startOffset
+    const edits = stored.batches.map((batch): Edit => {
+      const { firstOffset: first, lastOffset: last, deliveryState: state, deliveryCount } = batch
+      const deliverySize = state === available && deliveryCount > 0 ? last - first + 1 : 0
+      return { first, last, change: run => ({ ...run, state, deliveryCount, deliverySize }) }
+    })
+    this.#set(edited([freshRun(stored.startOffset, Infinity)], edits))
+  }
+
+  /** Every record below is done with. */
+  get startOffset(): Offset {
+    return (this.#runs[0] as Run).first
+  }
+
+  /** No record from here on has been delivered. */
+  get endOffset(): Offset {
+    return (this.#runs.at(-1) as Run).first
+  }
+
+  get runs(): readonly Run[] {
+    return this.#runs
+  }
+
+  get lockCount(): number {
+    return this.#lockCount
+  }
+
+  /** The end of the earliest lock, or Infinity. */
+  get nextExpiryMs(): number {
+    return this.#nextExpiryMs
+  }
+
+  /** The number grows with every change. */
+  get version(): number {
+    return this.#version
+  }
+
+  get hasChanges(): boolean {
+    return this.#hasChangedRuns || this.startOffset !== this.#sentStartOffset
+  }
+
+  /** The first offset that a member could get. It is Infinity while the window is full and has nothing available. */
+  get nextOffset(): Offset {
+    const { first, last } = this.#runs[this.#firstAvailable] as Run
+    return last === Infinity && this.#room <= 0 ? Infinity : first
+  }
+
+  get #room(): number {
+    return this.#settings().partitionMaxRecordLocks - this.#size
+  }
+
+  /** Tells how many of the offsets below `endOffset` a member could get, and where the last of them ends. */
+  offer(maxRecords: number, endOffset: Offset): { count: number; endOffset: Offset } {
+    const offer = { count: 0, endOffset: this.startOffset }
+    for (let at = this.#firstAvailable; at < this.#runs.length && offer.count < maxRecords; at++) {
+      const { first, last, state } = this.#runs[at] as Run
+      const length = last === Infinity ? this.#room : last - first + 1
+      const count = Math.min(length, endOffset - first, maxRecords - offer.count)
+      if (state !== available || count <= 0) continue
+      offer.count += count
+      offer.endOffset = first + count
+    }
+    return offer
+  }
+
+  holdsLocks(memberId: string): boolean {
+    return this.#runs.some(run => run.state === acquired && run.memberId === memberId)
+  }
+
+  /** Locks records of the batches, which were read from `offset` on, and archives the offsets that have no record. */
+  acquire(
+    memberId: string,
+    read: { readonly offset: Offset; readonly batches: readonly LogBatch[] },
+    demand: Demand,
+    nowMs: number,
+  ): Acquired {
+    const { deliveryCountLimit: limit, recordLockDurationMs } = this.#settings()
+    // The limit may have been lowered since these came back.
+    this.#giveBack(run => run.state === available && run.deliveryCount >= limit)
+    const selection = new Selection(this.#runs, demand, limit, this.#room)
+    selection.walk(Math.max(read.offset, this.startOffset), read.batches)
+    const { choices, ranges, recordCount, suspectCount } = selection
+    const lock = (run: Run): Run => {
+      assert(run.state === available, 'an offset is locked by one member at most')
+      assert(run.deliveryCount < limit, 'no record is delivered more often than the limit allows')
+      return {
+        ...run,
+        state: acquired,
+        deliveryCount: run.deliveryCount + 1,
+        memberId,
+        lockedUntilMs: nowMs + recordLockDurationMs,
+        deliverySize: recordCount,
+      }
+    }
+    const skip = (run: Run): Run => finished(run, archived, null)
+    this.#edit(
+      choices.map(({ first, last, isDelivered }) => ({
+        first,
+        last,
+        change: isDelivered ? lock : skip,
+      })),
+    )
+    return { ranges, recordCount, isIsolated: suspectCount !== null }
+  }
+
+  /**
+   * Applies all of the acknowledgements or none. With `mayRepeat` the member has been told that its last ones failed,
+   * so what it has accepted or rejected already is no mistake.
+   */
+  acknowledge(
+    memberId: string,
+    acknowledgements: readonly Acknowledgement[],
+    mayRepeat: boolean,
+    nowMs: number,
+  ): Outcome {
+    const { renewAcknowledgeEnable, recordLockDurationMs } = this.#settings()
+    const runs = this.#runs
+    const edits: Edit[] = []
+    let at = 0
+    for (const { first, last, type } of acknowledgements) {
+      if (last < this.startOffset) continue
+      if (last >= this.endOffset) return this.#neverDelivered(Math.max(first, this.endOffset))
+      if (type === acknowledgeTypes.renew && !renewAcknowledgeEnable)
+        return invalidState('The group renews no locks: share.renew.acknowledge.enable is false.')
+      for (let offset = Math.max(first, this.startOffset); offset <= last;) {
+        at = indexOf(runs, offset, at)
+        const run = runs[at] as Run
+        const isOwn = run.memberId === memberId
+        const isRepeated = mayRepeat && isOwn && run.state === stateAfter(type)
+        if (!(isOwn && run.state === acquired) && !isRepeated && !isGap(run))
+          return notHeld(run, offset)
+        offset = run.last + 1
+      }
+      const change = (run: Run): Run => {
+        if (run.state !== acquired) return run
+        if (type === acknowledgeTypes.release) return this.#returned(run)
+        if (type !== acknowledgeTypes.renew) return finished(run, stateAfter(type), memberId)
+        return { ...run, lockedUntilMs: nowMs + recordLockDurationMs }
+      }
+      edits.push({ first, last, change })
+    }
+    this.#edit(edits)
+    return success
+  }
+
+  /** Ends the locks of a member whose session has ended. */
+  release(memberId: string): void {
+    this.#giveBack(run => run.state === acquired && run.memberId === memberId)
+  }
+
+  /** Ends the locks that have run out, and returns the number of their records. */
+  expire(nowMs: number): number {
+    const before = this.#lockCount
+    this.#giveBack(run => run.lockedUntilMs <= nowMs)
+    return before - this.#lockCount
+  }
+
+  /** The records below the log's start are gone. A member that holds some may acknowledge them without effect. */
+  moveStart(logStartOffset: Offset): void {
+    if (logStartOffset <= this.startOffset) return
+    const change = (run: Run): Run => finished(run, archived, null)
+    this.#edit([{ first: this.startOffset, last: logStartOffset - 1, change }])
+  }
+
+  /** Returns what has changed since the last call, or with `isWhole` everything. Locks are never stored. */
+  takeChanges(isWhole: boolean): StoredWindow {
+    const batches: StateBatch[] = []
+    for (const [at, run] of this.#runs.entries()) {
+      if (!run.isChanged && !isWhole) continue
+      this.#runs[at] = { ...run, isChanged: false }
+      const isLocked = run.state === acquired
+      const deliveryCount = isLocked ? run.deliveryCount - 1 : run.deliveryCount
+      if (deliveryCount === 0 && !isDone(run)) continue
+      const deliveryState = isLocked ? available : run.state
+      batches.push({ firstOffset: run.first, lastOffset: run.last, deliveryState, deliveryCount })
+    }
+    this.#hasChangedRuns = false
+    this.#sentStartOffset = this.startOffset
+    return { startOffset: this.startOffset, batches }
+  }
+
+  /** Kafka has one code for a window without records, and another for an offset beyond them. */
+  #neverDelivered(offset: Offset): Outcome {
+    const errorMessage = `The offset ${offset} has not been delivered by this leader.`
+    if (this.#runs.length === 1) return invalidState(errorMessage)
+    return { errorCode: errorCodes.INVALID_REQUEST, errorMessage }
+  }
+
+  #giveBack(isMeant: (run: Run) => boolean): void {
+    if (!this.#runs.some(isMeant)) return
+    const runs: Run[] = []
+    for (const run of this.#runs) append(runs, isMeant(run) ? this.#returned(run) : run)
+    this.#set(runs)
+  }
+
+  #returned(run: Run): Run {
+    if (run.deliveryCount < this.#settings().deliveryCountLimit)
+      return { ...run, state: available, memberId: null, lockedUntilMs: Infinity, isChanged: true }
+    this.#onPoison(run)
+    return finished(run, archived, null)
+  }
+
+  #edit(edits: readonly Edit[]): void {
+    if (edits.length > 0) this.#set(edited(this.#runs, edits))
+  }
+
+  /** Moves the start over the runs that are done, and sums up the others. */
+  #set(runs: Run[]): void {
+    const doneCount = runs.findIndex(run => !isDone(run))
+    const before = this.#runs[0]?.first ?? 0
+    this.#runs = doneCount === 0 ? runs : runs.slice(doneCount)
+    assert(this.startOffset >= before, 'the start offset of a share partition never falls')
+    this.#version++
+    this.#size = 0
+    this.#lockCount = 0
+    this.#nextExpiryMs = Infinity
+    this.#firstAvailable = this.#runs.findIndex(run => run.state === available)
+    this.#hasChangedRuns = false
+    let next = this.startOffset
+    for (const run of this.#runs) {
+      assert(run.first === next && run.last >= next, 'runs are in order, without holes or overlaps')
+      if (run.last === Infinity) break
+      next = run.last + 1
+      if (!isGap(run)) this.#size += lengthOf(run)
+      if (run.state === acquired) this.#lockCount += lengthOf(run)
+      this.#nextExpiryMs = Math.min(this.#nextExpiryMs, run.lockedUntilMs)
+      this.#hasChangedRuns ||= run.isChanged
+    }
+  }
+}
+
+const stateAfter = (type: number): number => {
+  if (type === acknowledgeTypes.accept) return acknowledged
+  return type === acknowledgeTypes.reject || type === acknowledgeTypes.gap ? archived : available
+}
+
+const finished = (run: Run, state: number, memberId: string | null): Run => ({
+  ...run,
+  state,
+  memberId,
+  lockedUntilMs: Infinity,
+  deliverySize: 0,
+  isChanged: true,
+})
+
+const invalidState = (errorMessage: string): Outcome => ({
+  errorCode: errorCodes.INVALID_RECORD_STATE,
+  errorMessage,
+})
+
+function notHeld(run: Run, offset: Offset): Outcome {
+  if (isDone(run)) return invalidState(`The offset ${offset} is acknowledged or archived already.`)
+  const now = run.state === acquired ? 'another member holds it' : 'it will be delivered again'
+  return invalidState(
+    `The member holds no lock on offset ${offset}, and ${now}. If its lock has run out, renew locks or raise share.record.lock.duration.ms.`,
+  )
+}

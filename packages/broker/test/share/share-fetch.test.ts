@@ -1,0 +1,546 @@
+import { uuidFromBytes } from '@trimaran/common'
+import {
+  aclOperations,
+  aclPermissions,
+  apis,
+  errorCodes,
+  patternTypes,
+  readBatchHeader,
+  resourceTypes,
+} from '@trimaran/protocol'
+import { describe, expect, test, vi } from 'vitest'
+import { type RecordRoom, standardAuthorizer } from '../../src/index.ts'
+import { acknowledgeTypes } from '../../src/share/acknowledgements.ts'
+import { sessionPartitionsMax } from '../../src/share/share-leader.ts'
+import { groupId, partitionsOf, rangesOf, shareCluster } from '../support/share-cluster.ts'
+import { deletionRecords } from '../support/stand-in-controller.ts'
+import { batchOf } from '../support/test-cluster.ts'
+
+const { accept, release, reject, renew } = acknowledgeTypes
+const {
+  NONE,
+  INVALID_RECORD_STATE,
+  INVALID_REQUEST,
+  NOT_LEADER_OR_FOLLOWER,
+  COORDINATOR_NOT_AVAILABLE,
+} = errorCodes
+const { SHARE_SESSION_NOT_FOUND, INVALID_SHARE_SESSION_EPOCH, SHARE_SESSION_LIMIT_REACHED } =
+  errorCodes
+const lockMs = 30_000
+const one = { maxRecords: 1, shareAcquireMode: 1 }
+
+describe('delivery', () => {
+  test('members share a partition, and what one releases comes again with the next records', async () => {
+    const share = await shareCluster()
+    const [a, b] = [share.member('a'), share.member('b')]
+    for (const count of [3, 3, 3]) await share.produce(count)
+    expect(await a.take({ maxRecords: 2, version: 1 })).toEqual([[0, 2, 1]])
+    expect(await b.take({ maxRecords: 3 })).toEqual([[3, 5, 1]])
+    expect(await b.acknowledge([[0, 0, accept]])).toBe(INVALID_RECORD_STATE)
+    expect(await a.take({ acks: [[0, 2, accept, release, reject]] })).toEqual([
+      [1, 1, 2],
+      [6, 8, 1],
+    ])
+    expect(await share.administer('summarize')).toMatchObject({
+      startOffset: 1,
+      deliveryCompleteCount: 1,
+    })
+  })
+
+  test('parked fetches get new records at once, in their order, with one read each', async () => {
+    const share = await shareCluster()
+    const members = Array.from({ length: 200 }, (_, at) => share.member(`m${at}`))
+    const parked = members.map(member => member.send({ ...one, maxWaitMs: 60_000 }))
+    await share.cluster.clock.run(100)
+    const reads = vi.spyOn(share.cluster.broker(1).replicas.reads, 'fetch')
+    await share.produce(200)
+    const responses = await share.answer(Promise.all(parked))
+    expect(responses.flatMap(rangesOf)).toEqual(members.map((_, at) => [at, at, 1]))
+    expect(reads).toHaveBeenCalledTimes(200)
+  })
+
+  test('a fetch waits for minBytes without locks, and takes what there is at its deadline', async () => {
+    const share = await shareCluster()
+    await share.produce(1)
+    const waiting = share.member('a').send({ minBytes: 1000, maxWaitMs: 5000 })
+    await share.cluster.clock.run(1000)
+    expect(await share.member('b').take()).toEqual([[0, 0, 1]])
+    await share.produce(1)
+    await share.produce(1, { value: 'x'.repeat(1000) })
+    expect(rangesOf(await share.answer(waiting))).toEqual([[1, 2, 1]])
+    await share.produce(1)
+    expect(await share.member('c').take({ minBytes: 1000 })).toEqual([[3, 3, 1]])
+  })
+
+  test('partitions take turns, and maxRecords and maxBytes hold for all together', async () => {
+    const share = await shareCluster({ partitionCount: 3 })
+    for (const index of [0, 0, 1, 1, 2, 2]) await share.produce(2, { index })
+    const a = share.member('a')
+    await a.fetch({ maxRecords: 0 })
+    await a.fetch({ minBytes: 1e6, maxRecords: 1, shareAcquireMode: 1 })
+    const served = async request =>
+      partitionsOf(await a.fetch(request)).map(each => [
+        each.partitionIndex,
+        each.acquiredRecords[0].lastOffset,
+      ])
+    expect(await served({ maxBytes: 1 })).toEqual([[2, 1]])
+    expect(await served({ maxRecords: 2 })).toEqual([[0, 1]])
+    expect((await served({})).map(([index]) => index)).toEqual([1, 2, 0])
+  })
+
+  test('a backlog is read once, and each write of the state is a few numbers', async () => {
+    const share = await shareCluster()
+    for (let count = 0; count < 60; count++) await share.produce(250, { value: 'x'.repeat(200) })
+    const { reads } = share.cluster.broker(1).replicas
+    const [fetches, writes] = [vi.spyOn(reads, 'fetch'), vi.spyOn(share.persister, 'write')]
+    const a = share.member('a')
+    let ranges = await a.take()
+    for (let first = 0; first < 15_000; first += 500) {
+      expect(ranges).toEqual([[first, first + 499, 1]])
+      ranges = await a.take({ acks: [[first, first + 499, accept]] })
+    }
+    const askedBytes = fetches.mock.calls
+      .slice(1, -1)
+      .map(([{ partitions }]) => partitions[0].maxBytes)
+    expect(Math.max(...askedBytes)).toBeLessThan(2 * 500 * 210)
+    expect(writes.mock.calls.flatMap(([{ batches }]) => batches)).toEqual([])
+  })
+
+  test.each([
+    ['read_committed', [[3, 3, 1]]],
+    [
+      'read_uncommitted',
+      [
+        [0, 0, 1],
+        [2, 3, 1],
+        [6, 6, 1],
+      ],
+    ],
+  ])('under %s no marker is delivered', async (level, ranges) => {
+    const share = await shareCluster({ settings: { 'share.isolation.level': level } })
+    const { produces, markers } = share.cluster.broker(1).replicas
+    const topicId = share.topic.id
+    const write = (producerId: number, baseSequence: number) => {
+      const batch = batchOf(['a'], {
+        producerId,
+        producerEpoch: 0,
+        baseSequence,
+        isTransactional: true,
+      })
+      const partitions = [{ topicId, partition: 0, batch, header: readBatchHeader(batch, 0) }]
+      return share.answer(produces.append({ acks: -1, timeoutMs: 1000, partitions }))
+    }
+    const end = (producerId: number, isCommit: boolean) =>
+      share.answer(
+        markers.append(topicId, 0, {
+          producerId,
+          producerEpoch: 0,
+          coordinatorEpoch: 0,
+          isCommit,
+          transactionVersion: 0,
+        }),
+      )
+    await write(1, 0)
+    await end(1, false)
+    await write(2, 0)
+    await write(1, 1)
+    await end(1, true)
+    await end(2, false)
+    await write(2, 1)
+    const a = share.member('a')
+    expect(await a.take()).toEqual(ranges)
+    expect(await a.acknowledge(ranges.map(([first, last]) => [first, last, accept]))).toBe(NONE)
+    expect((await share.administer('summarize')).startOffset).toBe(
+      level === 'read_committed' ? 6 : 7,
+    )
+  })
+
+  test('a lock runs out unless it is renewed, and the journal tells of a record that is given up', async () => {
+    const share = await shareCluster({ settings: { 'share.delivery.count.limit': '2' } })
+    await share.produce(2)
+    const [a, b] = [share.member('a'), share.member('b')]
+    expect((await a.fetch()).acquisitionLockTimeoutMs).toBe(lockMs)
+    await share.cluster.clock.run(lockMs / 2)
+    const renewal = { isRenewAck: true, maxWaitMs: 0, minBytes: 0, maxBytes: 0, maxRecords: 0 }
+    expect(await a.take({ ...renewal, acks: [[1, 1, renew]] })).toEqual([])
+    expect(rangesOf(await b.fetch({ maxWaitMs: lockMs }, lockMs / 2 + 1000))).toEqual([[0, 0, 2]])
+    expect(await a.acknowledge([[0, 0, accept]])).toBe(INVALID_RECORD_STATE)
+    expect(await a.acknowledge([[1, 1, accept]])).toBe(NONE)
+    await share.cluster.clock.run(lockMs)
+    expect(share.logged('share lock expired')).toMatchObject([{ records: 1 }, { records: 1 }])
+    expect(share.cluster.told.filter(({ kind }) => kind === 'share.archived')).toMatchObject([
+      {
+        about: { group: groupId, topics: [{ name: 'jobs' }] },
+        facts: { offset: 0, records: 1, deliveryCount: 2 },
+      },
+    ])
+    expect((await share.administer('summarize')).startOffset).toBe(2)
+  })
+
+  test('records that are deleted while they are delivered may be acknowledged (KAFKA-19859)', async () => {
+    const share = await shareCluster()
+    for (const count of [4, 4]) await share.produce(count)
+    const a = share.member('a')
+    await a.take({ maxRecords: 1 })
+    const topics = [{ name: 'jobs', partitions: [{ partitionIndex: 0, offset: 6 }] }]
+    await share.answer(
+      share.cluster.client().call(apis.deleteRecords, 2, { topics, timeoutMs: 1000 }),
+      1000,
+    )
+    expect(await a.acknowledge([[0, 3, release]])).toBe(NONE)
+    expect(await a.take()).toEqual([[6, 7, 1]])
+  })
+})
+
+describe('the first offset', () => {
+  test('latest is the end at the first fetch, however long the state takes, and is stored at once', async () => {
+    const share = await shareCluster({ settings: { 'share.auto.offset.reset': 'latest' } })
+    await share.produce(2)
+    const read = vi.spyOn(share.persister, 'read')
+    for (const _ of [1, 2, 3]) read.mockResolvedValueOnce({ errorCode: COORDINATOR_NOT_AVAILABLE })
+    const parked = share.member('a').send({ maxWaitMs: 5000 })
+    await share.produce(1)
+    expect(rangesOf(await share.answer(parked, 1000))).toEqual([[2, 2, 1]])
+    expect((await share.administer('summarize')).startOffset).toBe(2)
+  })
+
+  test.each([
+    ['P36500D', 0],
+    ['PT0S', 2],
+  ])('by_duration:%s begins at %i', async (duration, first) => {
+    const share = await shareCluster({
+      settings: { 'share.auto.offset.reset': `by_duration:${duration}` },
+    })
+    await share.cluster.clock.run(2000)
+    await share.produce(2)
+    await share.member('a').fetch()
+    expect((await share.administer('summarize')).startOffset).toBe(first)
+  })
+
+  test('a reset reaches a leader that has the old state in memory (KAFKA-20694)', async () => {
+    const share = await shareCluster()
+    await share.produce(3)
+    const a = share.member('a')
+    await a.take()
+    await a.acknowledge([[0, 2, accept]])
+    await share.administer('reset', { stateEpoch: 2, startOffset: 1 })
+    expect(await share.member('b').take()).toEqual([[1, 2, 1]])
+    expect(share.logged('share partition fenced')).toHaveLength(1)
+  })
+
+  test('a group without state is told so once, and its next fetches wait', async () => {
+    const share = await shareCluster()
+    const a = share.member('a')
+    const [told] = partitionsOf(await a.fetch({ groupId: 'nobody' }))
+    expect(told).toMatchObject({
+      errorCode: errorCodes.UNKNOWN_SERVER_ERROR,
+      errorMessage: expect.stringContaining('no state'),
+    })
+    expect(partitionsOf(await a.fetch({ groupId: 'nobody', maxWaitMs: 20 }))).toEqual([])
+  })
+})
+
+describe('the stored state', () => {
+  test('a new leader delivers exactly what was not acknowledged (KAFKA-18494, KAFKA-20330)', async () => {
+    const share = await shareCluster()
+    await share.produce(8)
+    const a = share.member('a')
+    await a.take()
+    await a.acknowledge([
+      [0, 0, accept],
+      [2, 4, accept, release, reject],
+      [6, 6, accept],
+    ])
+    await a.take()
+    const parked = a.send({ maxWaitMs: 60_000 })
+    await share.cluster.clock.run(10)
+    share.cluster.changePartition(share.topic, 0, { leader: 2 })
+    const moved = await share.answer(parked)
+    expect(partitionsOf(moved)).toMatchObject([
+      { errorCode: NOT_LEADER_OR_FOLLOWER, currentLeader: { leaderId: 2 } },
+    ])
+    expect(moved.nodeEndpoints).toMatchObject([{ nodeId: 2, host: 'host2' }])
+    expect(await a.acknowledge([[1, 1, accept]])).toBe(NOT_LEADER_OR_FOLLOWER)
+    const there = share.member('a', 2)
+    expect((await share.member('a', 2).fetch({ shareSessionEpoch: 5 })).errorCode).toBe(
+      SHARE_SESSION_NOT_FOUND,
+    )
+    expect(await there.take()).toEqual([
+      [1, 1, 1],
+      [3, 3, 2],
+      [5, 5, 1],
+      [7, 7, 1],
+    ])
+  })
+
+  test('an acknowledgement is answered when it is stored, and writes do not overtake each other', async () => {
+    const share = await shareCluster()
+    await share.produce(3)
+    const members = ['a', 'b', 'c'].map(id => share.member(id))
+    for (const member of members) await member.take(one)
+    const delayed = Promise.withResolvers()
+    const write = vi.spyOn(share.persister, 'write').mockReturnValueOnce(delayed.promise)
+    const answered = vi.fn<() => void>()
+    const acks = members.map((member, at) => member.sendAcks([[at, at, accept]]).then(answered))
+    await share.cluster.clock.run(1000)
+    expect([write.mock.calls.length, answered.mock.calls.length]).toEqual([1, 0])
+    delayed.resolve({ errorCode: NONE })
+    await share.answer(Promise.all(acks))
+    expect(write.mock.calls.map(([{ startOffset }]) => startOffset)).toEqual([1, 3])
+  })
+
+  test('while the coordinator is away nothing is delivered, and a failed acknowledgement may be repeated', async () => {
+    const share = await shareCluster()
+    for (const count of [2, 1]) await share.produce(count)
+    const a = share.member('a')
+    await a.take({ maxRecords: 1 })
+    const write = vi
+      .spyOn(share.persister, 'write')
+      .mockResolvedValue({ errorCode: COORDINATOR_NOT_AVAILABLE })
+    expect(await a.acknowledge([[1, 1, accept]])).toBe(COORDINATOR_NOT_AVAILABLE)
+    expect(await a.take()).toEqual([])
+    write.mockRestore()
+    expect(await a.acknowledge([[1, 1, accept]], {}, 2000)).toBe(NONE)
+    expect(await share.administer('summarize')).toMatchObject({ deliveryCompleteCount: 1 })
+    expect(await a.acknowledge([[1, 1, accept]])).toBe(INVALID_RECORD_STATE)
+    expect(await a.take()).toEqual([[2, 2, 1]])
+  })
+
+  test('a lock that runs out during a failing write ends all the same (KAFKA-19476)', async () => {
+    const share = await shareCluster()
+    await share.produce(2)
+    const a = share.member('a')
+    await a.take()
+    const delayed = Promise.withResolvers()
+    vi.spyOn(share.persister, 'write').mockReturnValueOnce(delayed.promise)
+    const failing = a.sendAcks([[1, 1, release]])
+    await share.cluster.clock.run(lockMs)
+    delayed.resolve({ errorCode: COORDINATOR_NOT_AVAILABLE })
+    await share.answer(failing)
+    expect(rangesOf(await a.fetch({ maxWaitMs: 1000 }, 1000))).toEqual([[0, 1, 2]])
+  })
+
+  test('a leader that a later one has fenced fails the acknowledgement, and delivers no more', async () => {
+    const share = await shareCluster()
+    for (const count of [1, 1]) await share.produce(count)
+    const a = share.member('a')
+    await a.take(one)
+    await share.administer('read', { leaderEpoch: 9 })
+    expect(partitionsOf(await a.fetch({ acks: [[0, 0, accept]] }))).toMatchObject([
+      {
+        acknowledgeErrorCode: NOT_LEADER_OR_FOLLOWER,
+        errorCode: NOT_LEADER_OR_FOLLOWER,
+        acquiredRecords: [],
+      },
+    ])
+  })
+})
+
+describe('sessions', () => {
+  test('epochs follow each other over both apis, and the last request frees what is left', async () => {
+    const share = await shareCluster()
+    await share.produce(2)
+    const a = share.member('a')
+    await a.take()
+    const stranger = share.member('a')
+    for (const shareSessionEpoch of [0, 2, -2])
+      expect(await stranger.acknowledge([], { shareSessionEpoch })).toBe(
+        INVALID_SHARE_SESSION_EPOCH,
+      )
+    expect(await a.acknowledge([[0, 0, accept]], { shareSessionEpoch: -1 })).toBe(NONE)
+    expect((await a.fetch()).errorCode).toBe(SHARE_SESSION_NOT_FOUND)
+    expect(await share.member('b').take()).toEqual([[1, 1, 2]])
+  })
+
+  test('the epoch wraps to 1', async () => {
+    const share = await shareCluster()
+    const a = share.member('a')
+    await a.fetch()
+    const { shares } = share.cluster.broker(1)
+    shares.enter({ groupId, memberId: 'a', shareSessionEpoch: 1 }, a.client.connection).nextEpoch =
+      2 ** 31 - 1
+    for (const shareSessionEpoch of [2 ** 31 - 1, 1])
+      expect(await a.acknowledge([], { shareSessionEpoch })).toBe(NONE)
+  })
+
+  test.each([
+    [{ groupId: null }],
+    [{ memberId: null }],
+    [{ memberId: '' }],
+    [{ memberId: 'x'.repeat(37) }],
+    [{ acks: [[0, 0, accept]] }],
+    [{ shareAcquireMode: 2 }],
+    [{ isRenewAck: true }],
+  ])('%j is an invalid request, and opens no session', async request => {
+    const share = await shareCluster()
+    expect((await share.member('a').fetch(request)).errorCode).toBe(INVALID_REQUEST)
+    expect(share.cluster.broker(1).shares.status().sessions).toBe(0)
+  })
+
+  test('only the close of its newest connection frees the locks of a member (KAFKA-19950)', async () => {
+    const share = await shareCluster()
+    await share.produce(2)
+    const [old, renewed, b] = ['a', 'a', 'b'].map(id => share.member(id))
+    await old.take(one)
+    expect(await renewed.take(one)).toEqual([[1, 1, 1]])
+    old.client.connection.close()
+    expect(await b.take()).toEqual([])
+    const parked = renewed.send({ maxWaitMs: 60_000 })
+    await share.cluster.clock.run(10)
+    renewed.client.connection.close()
+    expect(rangesOf(await share.answer(parked))).toEqual([])
+    expect(await b.take()).toEqual([[0, 1, 2]])
+    expect(share.logged('share session evicted')).toHaveLength(1)
+  })
+
+  test('a fetch that waits is answered by the next request of its session, and by a stop', async () => {
+    const share = await shareCluster()
+    const a = share.member('a')
+    for (const end of [() => a.acknowledge([]), () => share.cluster.broker(1).stop()]) {
+      const parked = a.send({ maxWaitMs: 60_000 })
+      await share.cluster.clock.run(10)
+      await end()
+      expect(rangesOf(await share.answer(parked))).toEqual([])
+    }
+  })
+
+  test('a partition that is named for its acknowledgements enters the session, and can be forgotten', async () => {
+    const share = await shareCluster()
+    await share.produce(2)
+    const a = share.member('a')
+    const forgottenTopicsData = [{ topicId: share.topic.id, partitions: [0] }]
+    await a.take()
+    await share.produce(2)
+    expect(await a.take({ forgottenTopicsData })).toEqual([])
+    expect(await a.take({ ...one, acks: [[0, 0, accept]] })).toEqual([[2, 2, 1]])
+    expect(await a.take({ forgottenTopicsData, acks: [[1, 2, accept]] })).toEqual([])
+    expect(
+      share.cluster.broker(1).shares.partition(groupId, { topicId: share.topic.id, partition: 0 }),
+    ).toBeUndefined()
+    expect(await share.member('b').take()).toEqual([[3, 3, 1]])
+  })
+
+  test('unknown and deleted partitions have errors of their own', async () => {
+    const share = await shareCluster()
+    const named = (topicId: string, partitionIndex: number) => ({
+      topicId,
+      partitions: [{ partitionIndex, acknowledgementBatches: [] }],
+    })
+    const topics = [
+      named(share.topic.id, 0),
+      named(share.topic.id, -1),
+      named(uuidFromBytes(new Uint8Array(16).fill(7)), 0),
+    ]
+    const a = share.member('a')
+    const codes = async request =>
+      partitionsOf(await a.fetch(request))
+        .map(({ errorCode }) => errorCode)
+        .toSorted((x, y) => x - y)
+    expect(await codes({ topics })).toEqual([
+      NONE,
+      errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+      errorCodes.UNKNOWN_TOPIC_ID,
+    ])
+    share.cluster.controller.commit([
+      { kind: 'removeTopic', topicId: share.topic.id },
+      ...deletionRecords(share.topic),
+    ])
+    expect(await codes({ maxWaitMs: 60_000 })).toEqual(Array(3).fill(errorCodes.UNKNOWN_TOPIC_ID))
+  })
+
+  test('a member beyond the limits is refused after its maxWaitMs (bound: share sessions)', async () => {
+    const share = await shareCluster({ properties: { 'group.share.max.share.sessions': '1' } })
+    const a = share.member('a')
+    await a.fetch()
+    const { clock } = share.cluster
+    const sinceMs = clock.monotonicMs()
+    expect((await share.member('b').fetch({ maxWaitMs: 500 }, 1000)).errorCode).toBe(
+      SHARE_SESSION_LIMIT_REACHED,
+    )
+    expect(clock.monotonicMs() - sinceMs).toBeGreaterThanOrEqual(500)
+    const partitions = Array.from({ length: sessionPartitionsMax + 1 }, (_, partitionIndex) => ({
+      partitionIndex,
+      acknowledgementBatches: [],
+    }))
+    expect((await a.fetch({ topics: [{ topicId: share.topic.id, partitions }] })).errorCode).toBe(
+      SHARE_SESSION_LIMIT_REACHED,
+    )
+    expect(share.cluster.broker(1).shares.status()).toMatchObject({
+      sessions: 0,
+      sessionPartitions: 0,
+    })
+  })
+})
+
+describe('limits of a client', () => {
+  test('each request needs READ on the group and on the topics of the session', async () => {
+    const properties = { 'authorizer.class.name': standardAuthorizer, 'super.users': 'User:admin' }
+    const share = await shareCluster({ properties })
+    await share.produce(2)
+    const allow = (type: string, resourceName: string) => {
+      const id = uuidFromBytes(new Uint8Array(16).fill(resourceTypes[type]))
+      const who = {
+        principal: 'User:ANONYMOUS',
+        host: '*',
+        operation: aclOperations.read,
+        permissionType: aclPermissions.allow,
+      }
+      share.cluster.controller.commit([
+        {
+          kind: 'acl',
+          id,
+          resourceType: resourceTypes[type],
+          resourceName,
+          patternType: patternTypes.literal,
+          ...who,
+        },
+      ])
+      return id
+    }
+    expect((await share.member('a').fetch()).errorCode).toBe(errorCodes.GROUP_AUTHORIZATION_FAILED)
+    allow('group', groupId)
+    const id = allow('topic', 'jobs')
+    const a = share.member('a')
+    expect(await a.take(one)).toEqual([[0, 0, 1]])
+    share.cluster.controller.commit([{ kind: 'removeAcl', id }])
+    expect(partitionsOf(await a.fetch())).toMatchObject([
+      { errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED, acquiredRecords: [] },
+    ])
+    expect(await a.acknowledge([[0, 0, accept]])).toBe(errorCodes.TOPIC_AUTHORIZATION_FAILED)
+  })
+
+  test('records count against consumer_byte_rate', async () => {
+    const share = await shareCluster()
+    for (const _ of [1, 2]) await share.produce(1, { value: 'x'.repeat(50_000) })
+    const entity = { clientId: 'test' }
+    share.cluster.controller.commit([
+      { kind: 'clientQuota', entity, key: 'consumer_byte_rate', value: 1000 },
+    ])
+    const response = await share.member('a').fetch()
+    expect(rangesOf(response)).toEqual([[0, 0, 1]])
+    expect(response.throttleTimeMs).toBeGreaterThan(10_000)
+    expect(await share.member('b').take()).toEqual([])
+  })
+
+  test('a fetch locks nothing while the node has no memory for its response, and keeps only what it sends', async () => {
+    const share = await shareCluster()
+    for (const _ of [1, 2]) await share.produce(1, { value: 'x'.repeat(50_000) })
+    const a = share.member('a')
+    const room = {
+      reserve: vi.fn<RecordRoom['reserve']>(() => 0),
+      keep: vi.fn<RecordRoom['keep']>(),
+    }
+    a.client.connection.recordRoom = room
+    const parked = a.send({ ...one, maxWaitMs: 60_000 })
+    await share.cluster.clock.run(2200)
+    expect(share.cluster.broker(1).shares.status()).toMatchObject({
+      lockedRecords: 0,
+      parkedFetches: 1,
+    })
+    room.reserve.mockReturnValue(1e6)
+    room.reserve.mock.lastCall[2]()
+    const [{ records }] = partitionsOf(await share.answer(parked))
+    expect(room.keep).toHaveBeenLastCalledWith(records.length)
+    expect(records.length).toBeLessThan(60_000)
+  })
+})
