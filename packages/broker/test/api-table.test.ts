@@ -67,6 +67,8 @@ const kafka: ReadonlyMap<number, readonly [number, number]> = new Map([
   [64, [0, 0]],
   [65, [0, 0]],
   [66, [0, 2]],
+  [68, [0, 1]],
+  [69, [0, 1]],
   [74, [0, 1]],
   [75, [0, 0]],
   [76, [1, 1]],

@@ -27,6 +27,12 @@ export type RebalanceReason =
   | 'subscriptionChanged'
   /** A topic that such a group subscribes to was created, grown or deleted. */
   | 'topicsChanged'
+  /** Most members of a consumer group now ask for another assignor. */
+  | 'assignorChanged'
+  /** A member of a consumer group did not give partitions up within its `max.poll.interval.ms`. */
+  | 'revocationTimeout'
+  /** The group has changed its type while its partitions were on the move. */
+  | 'converted'
   /** A static member has come back. */
   | 'replaced'
   /** The member did not join again within its rebalance timeout, which is its `max.poll.interval.ms`. */
@@ -144,6 +150,8 @@ export interface LocalFacts extends QuorumFacts {
   }
   /** This node has taken over a group with members. `partition` is the group's one of `__consumer_offsets`. */
   'group.moved': { readonly type: string; readonly members: number; readonly partition: number }
+  /** A group with members has changed its type: from `classic` to `consumer`, or back. */
+  'group.converted': { readonly from: string; readonly to: string; readonly members: number }
   /** A group with members has committed no progress for `idleMs`, although `lag` records of the topic wait. */
   'group.stalled': {
     readonly type: string

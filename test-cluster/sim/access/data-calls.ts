@@ -363,6 +363,30 @@ const groups: readonly Call[] = [
   }),
 ]
 
+const consumerGroups: readonly Call[] = [
+  call(apis.consumerGroupHeartbeat, {
+    request: asked => ({
+      groupId: asked.groups[0],
+      memberId: 'member',
+      memberEpoch: 1,
+      instanceId: null,
+      rackId: null,
+      rebalanceTimeoutMs: -1,
+      subscribedTopicNames: namesOf(asked),
+      subscribedTopicRegex: null,
+      serverAssignor: null,
+      topicPartitions: null,
+    }),
+    denials: scene =>
+      needsGroup('read')(scene) ||
+      Math.max(0, ...namesOf(scene).map(name => need(scene, 'describe', 'topic', name))),
+  }),
+  call(apis.consumerGroupDescribe, {
+    request: asked => ({ groupIds: asked.groups, includeAuthorizedOperations: true }),
+    denials: scene => eachNamed(scene.groups, id => need(scene, 'describe', 'group', id)),
+  }),
+]
+
 const shareGroups: readonly Call[] = [
   call(apis.shareGroupHeartbeat, {
     request: asked => ({
@@ -495,6 +519,7 @@ export const dataCalls: readonly Call[] = [
   ...records,
   ...metadata,
   ...groups,
+  ...consumerGroups,
   ...shareGroups,
   ...transactions,
 ]

@@ -45,6 +45,16 @@ export const needsGroup =
   ({ groupId }: { readonly groupId: string }, { caller }: AdminContext): number =>
     caller.check(operation, 'group', groupId)
 
+/** For the heartbeat of a consumer group or a share group, whose answer tells of the topics that it subscribes to. */
+export const needsGroupAndSubscription = (
+  request: { readonly groupId: string; readonly subscribedTopicNames: readonly string[] | null },
+  { caller }: AdminContext,
+): number =>
+  (request.subscribedTopicNames ?? []).reduce(
+    (errorCode, name) => errorCode || caller.check('describe', 'topic', name),
+    caller.check('read', 'group', request.groupId),
+  )
+
 /** Refuses a request with a response of the rule's own making. */
 export const answered =
   <Request, Response>(response: NoInfer<Response>): Restriction<Request, Response> =>

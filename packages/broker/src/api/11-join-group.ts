@@ -5,7 +5,7 @@
  *   null protocol with an error (KIP-559) · v8 reason (KIP-800) · v9 skipAssignment (KIP-814).
  * - v0 is served because old librdkafka takes it for the sign of a broker with groups (KAFKA-19444).
  *
- * Not done: groups of the new protocol (KIP-848); their apis are not advertised, so clients use this one.
+ * In a consumer group (KIP-848) the answer comes at once, and no member leads.
  */
 import { apis } from '@trimaran/protocol'
 import { needsGroup } from '../access/rules.ts'

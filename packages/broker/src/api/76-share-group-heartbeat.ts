@@ -4,19 +4,15 @@
  * A heartbeat that finds partitions without state is answered when that is made, after a second at the latest. So a
  * member has its partitions with the answer to its join, where Kafka's has them a heartbeat later.
  */
-import { apis, errorCodes } from '@trimaran/protocol'
+import { apis } from '@trimaran/protocol'
+import { needsGroupAndSubscription } from '../access/rules.ts'
 import { clientHost } from './client-host.ts'
 import { handler } from './handler.ts'
 
 export const shareGroupHeartbeat = handler({
   api: apis.shareGroupHeartbeat,
   versions: { min: 1, max: 1 },
-  access: ({ groupId, subscribedTopicNames }, { caller }) =>
-    caller.check('read', 'group', groupId) ||
-    (subscribedTopicNames ?? []).reduce<number>(
-      (errorCode, name) => errorCode || caller.check('describe', 'topic', name),
-      errorCodes.NONE,
-    ),
+  access: needsGroupAndSubscription,
   handle: (request, { shareGroups, header, connection }) =>
     shareGroups.heartbeat({
       ...request,

@@ -6,7 +6,7 @@ import type { Member } from './member.ts'
 
 export interface RebalanceCause {
   readonly reason: RebalanceReason
-  readonly member?: Member | undefined
+  readonly member?: GroupMemberFacts | undefined
   /** The client's own words (KIP-800). */
   readonly clientReason?: string | null | undefined
   readonly eventId?: EventId
@@ -22,11 +22,11 @@ export interface Rebalance {
 }
 
 const type = 'classic'
-const removedMax = 5
+export const removedMax = 5
 /** Clients choose these texts, of up to 32 kB each. Java's client cuts its reason at the same length. */
 const textLengthMax = 255
 
-const cut = (text: string): string => text.slice(0, textLengthMax)
+export const cut = (text: string): string => text.slice(0, textLengthMax)
 
 export const factsOf = ({
   memberId,

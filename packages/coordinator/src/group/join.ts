@@ -154,7 +154,7 @@ function joinNew(host: GroupHost, group: ClassicGroup, joining: Joining): void {
 }
 
 /** Tools show member ids, so an id begins with the name of the instance or client. A random UUID follows. */
-function newMemberId(host: GroupHost, request: JoinGroupRequest): string {
+export function newMemberId(host: Pick<GroupHost, 'random'>, request: JoinGroupRequest): string {
   const bytes = host.random.bytes(16)
   // These bits make it a version 4 UUID (RFC 9562), like those of Java.
   bytes[6] = ((bytes[6] ?? 0) & 0x0f) | 0x40

@@ -9,12 +9,12 @@ import type { GroupMetadata } from './records.ts'
 /**
  * Restores a group with members after a load. If it has assignments it is stable, and its members go on with their
  * heartbeats. If it has none, the last coordinator died between the beginning of the generation and its assignment, and
- * the members are asked to join again.
+ * the members are asked to join again. So are those of a group without a leader, which a downgrade leaves.
  */
 export function restoreGroup(host: GroupHost, group: ClassicGroup, metadata: GroupMetadata): void {
   restoreMembers(host, group, metadata)
   const eventId = tellMoved(host, group)
-  if (metadata.members.some(member => member.assignment.length > 0)) {
+  if (metadata.leader !== null && metadata.members.some(member => member.assignment.length > 0)) {
     group.restore('Stable')
     if (group.size > host.config.maxSize)
       prepareRebalance(host, group, { reason: 'groupFull', eventId })

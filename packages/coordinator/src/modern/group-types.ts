@@ -1,10 +1,11 @@
 import { must } from '@trimaran/common'
+import { consumerType } from '../consumer/type.ts'
 import type { GroupRecord } from '../group/records.ts'
 import { shareType } from '../share/share-type.ts'
 import type { GroupType, ModernRecord, ModernTypeName } from './group-type.ts'
 
 /** The types of groups beside the classic one. The records of any other type are left alone. */
-const groupTypes: readonly GroupType[] = [shareType]
+const groupTypes: readonly GroupType[] = [consumerType, shareType]
 
 export const typeNamed = (name: ModernTypeName): GroupType =>
   must(

@@ -31,6 +31,9 @@ function because({ reason, member }: RebalanceFacts): string {
     rejoined: `${who} joined again`,
     subscriptionChanged: `${who} changed its subscription`,
     topicsChanged: 'its topics changed',
+    assignorChanged: `${who} asked for another assignor`,
+    revocationTimeout: `${who} did not give up its partitions in time`,
+    converted: 'it changed its protocol',
     replaced: `${who} was started again`,
     joinTimeout: `${who} did not poll in time`,
     syncTimeout: `${who} did not fetch its assignment`,
@@ -41,7 +44,13 @@ function because({ reason, member }: RebalanceFacts): string {
 }
 
 const reasonLengthMax = 200
-const failures = new Set(['sessionExpired', 'joinTimeout', 'syncTimeout', 'notStored'])
+const failures = new Set([
+  'sessionExpired',
+  'joinTimeout',
+  'syncTimeout',
+  'revocationTimeout',
+  'notStored',
+])
 
 function rebalance(facts: RebalanceFacts): Pick<Told, 'rule' | 'severity'> {
   const { member, clientReason, reason } = facts
@@ -95,6 +104,11 @@ export const clientTellers: Tellers<KindsOf<'writes' | 'group' | 'share' | 'tran
   'group.moved': event => ({
     sentence: `${group(event)} has a new coordinator, node ${event.node}`,
     rule: `The leader of __consumer_offsets-${event.facts.partition} coordinates it.`,
+  }),
+  'group.converted': event => ({
+    sentence: `${group(event)} is now a ${named(event.facts.to)} group`,
+    detail: counted(event.facts.members, 'member'),
+    rule: 'A group is a consumer group while one of its members has group.protocol=consumer, and a classic one otherwise.',
   }),
   'group.stalled': event => ({
     sentence: `${group(event)} does not move on ${topicNames(event.about.topics)}`,

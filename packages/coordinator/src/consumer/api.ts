@@ -1,0 +1,34 @@
+/** The requests of the consumer protocol to the group coordinator. Every promise resolves; errors are in the responses. */
+import { errorCodes } from '@trimaran/protocol'
+import type { GroupCoordinator } from '../group-coordinator.ts'
+import { describe } from './describe.ts'
+import { heartbeat } from './heartbeat.ts'
+import {
+  consumerGroupError,
+  consumerHeartbeatError,
+  type ConsumerHeartbeatRequest,
+  type ConsumerHeartbeatResponse,
+  type DescribeConsumerGroupResponse,
+} from './requests.ts'
+import { requestProblem } from './validation.ts'
+
+export function consumerHeartbeat(
+  coordinator: GroupCoordinator,
+  request: ConsumerHeartbeatRequest,
+): Promise<ConsumerHeartbeatResponse> {
+  const problem = requestProblem(request)
+  if (problem !== null)
+    return Promise.resolve(consumerHeartbeatError(errorCodes.INVALID_REQUEST, problem))
+  return coordinator.decide(request.groupId, consumerHeartbeatError, host =>
+    heartbeat(host, request),
+  )
+}
+
+export function describeConsumerGroup(
+  coordinator: GroupCoordinator,
+  groupId: string,
+): Promise<DescribeConsumerGroupResponse> {
+  const refused = (errorCode: number) => consumerGroupError(groupId, errorCode)
+  if (groupId === '') return Promise.resolve(refused(errorCodes.INVALID_GROUP_ID))
+  return coordinator.decide(groupId, refused, host => ({ answer: describe(host, groupId) }))
+}

@@ -1,0 +1,111 @@
+/** Translates between a consumer group's terms and the bytes that classic members put into JoinGroup and SyncGroup. */
+import { emptyBytes } from '@trimaran/common'
+import {
+  type ConsumerAssignment,
+  type ConsumerSubscription,
+  decodeConsumerAssignment,
+  decodeConsumerSubscription,
+  encodeConsumerAssignment,
+  ProtocolError,
+  Reader,
+} from '@trimaran/protocol'
+import { storedStringLengthMax } from '../config.ts'
+import type { Member } from '../group/member.ts'
+import type { Partitions } from '../modern/target.ts'
+import type { TopicsView } from '../modern/topics.ts'
+import { type Profile, sortedNames, type TopicPartitions } from './member.ts'
+
+const assignmentVersionMax = 3
+
+function readable<T>(decode: (bytes: Uint8Array) => T, bytes: Uint8Array): T | null {
+  try {
+    return decode(bytes)
+  } catch (error) {
+    if (error instanceof ProtocolError) return null
+    throw error
+  }
+}
+
+/** Leaves out the topics and partitions that do not exist. */
+export const byTopicId = (
+  named: ConsumerSubscription['ownedPartitions'],
+  topics: TopicsView,
+): TopicPartitions =>
+  named.flatMap(({ topic: name, partitions }) => {
+    const topic = topics.byName(name)
+    if (topic === undefined) return []
+    return [
+      {
+        topicId: topic.id,
+        partitions: partitions.filter(each => each >= 0 && each < topic.partitionCount),
+      },
+    ]
+  })
+
+type ClassicMember = Pick<
+  Member,
+  | 'groupInstanceId'
+  | 'clientId'
+  | 'clientHost'
+  | 'sessionTimeoutMs'
+  | 'rebalanceTimeoutMs'
+  | 'protocols'
+>
+
+/** Reads the subscription of the member's first protocol. Returns null if that is none, or cannot be stored. */
+export function readClassicMember(
+  member: ClassicMember,
+  topics: TopicsView,
+): { readonly profile: Profile; readonly reported: TopicPartitions } | null {
+  const {
+    groupInstanceId: instanceId,
+    clientId,
+    clientHost,
+    sessionTimeoutMs,
+    rebalanceTimeoutMs,
+    protocols,
+  } = member
+  const subscription = readable(decodeConsumerSubscription, protocols[0]?.metadata ?? emptyBytes)
+  if (subscription === null) return null
+  const rackId = subscription.rackId || null
+  if ([rackId ?? '', ...subscription.topics].some(text => text.length > storedStringLengthMax))
+    return null
+  return {
+    profile: {
+      instanceId,
+      rackId,
+      clientId,
+      clientHost,
+      topicNames: sortedNames(subscription.topics),
+      pattern: '',
+      rebalanceTimeoutMs,
+      assignor: null,
+      classic: { sessionTimeoutMs, protocols },
+    },
+    reported: byTopicId(subscription.ownedPartitions, topics),
+  }
+}
+
+/** A leader may give a member no bytes at all. Returns null if they are no assignment. */
+export const readAssignment = (bytes: Uint8Array): ConsumerAssignment | null =>
+  bytes.length === 0
+    ? { assignedPartitions: [], userData: null }
+    : readable(decodeConsumerAssignment, bytes)
+
+/** Encodes the partitions in the version of the member's own subscription. */
+export function assignmentFor(
+  { classic }: Profile,
+  partitions: Partitions,
+  topics: TopicsView,
+): Uint8Array {
+  const assignedPartitions = [...partitions].flatMap(([topicId, each]) => {
+    const topic = topics.byId(topicId)?.name
+    return topic === undefined ? [] : [{ topic, partitions: each }]
+  })
+  const version =
+    readable(bytes => new Reader(bytes).int16(), classic?.protocols[0]?.metadata ?? emptyBytes) ?? 0
+  return encodeConsumerAssignment(
+    { assignedPartitions, userData: null },
+    Math.max(0, Math.min(version, assignmentVersionMax)),
+  )
+}

@@ -1,0 +1,191 @@
+/**
+ * Members of the classic protocol inside a consumer group. The coordinator assigns, so none of them leads and no request
+ * is parked. A JoinGroup is a step towards the member's target, and its generation is the member's epoch.
+ */
+import { must } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import { storedStringLengthMax } from '../config.ts'
+import { newMemberId } from '../group/join.ts'
+import { ownProtocols, rebalanceTimeoutOf } from '../group/member.ts'
+import { joinError, syncError } from '../group/rebalance.ts'
+import type { ClassicMembers, Decision, ModernHost } from '../modern/group-type.ts'
+import type {
+  HeartbeatRequest,
+  JoinGroupRequest,
+  JoinGroupResponse,
+  LeaveGroupRequest,
+  LeaveGroupResponse,
+  SyncGroupRequest,
+  SyncGroupResponse,
+} from '../requests.ts'
+import { assignmentFor, readClassicMember } from './classic-format.ts'
+import { endOrDowngrade } from './downgrade.ts'
+import { Draft } from './draft.ts'
+import type { ConsumerGroup } from './group.ts'
+import { partitionsOf } from './member.ts'
+import {
+  armRebalanceDeadline,
+  armSession,
+  endRebalanceDeadline,
+  enrol,
+  hasRebalanceDeadline,
+  hasRoomFor,
+  identityRefusal,
+  remove,
+} from './membership.ts'
+import { reconcile } from './reconcile.ts'
+import { refreshTarget } from './targets.ts'
+
+export const classicMembers: ClassicMembers<ConsumerGroup> = { join, sync, heartbeat, leave }
+
+function joinErrorCode({ group, settings }: Draft, request: JoinGroupRequest): number {
+  const { memberId, groupInstanceId, protocolType, protocols } = request
+  const isSupported =
+    protocolType === 'consumer' && protocols.some(({ name }) => group.allClassicOffer(name))
+  if (!isSupported || settings.migrationPolicy === 'disabled')
+    return errorCodes.INCONSISTENT_GROUP_PROTOCOL
+  if (!hasRoomFor(group, settings.maxSize, memberId, groupInstanceId))
+    return errorCodes.GROUP_MAX_SIZE_REACHED
+  // The ids that were given out are not stored, so a dynamic member may join under any id that is free.
+  const isNew = memberId === '' || (groupInstanceId === null && !group.profiles.has(memberId))
+  if (isNew)
+    return memberId.length > storedStringLengthMax + uuidSuffixLength
+      ? errorCodes.UNKNOWN_MEMBER_ID
+      : errorCodes.NONE
+  return memberErrorCode(group, request)
+}
+
+/** The coordinator makes a member id of the client's id and this many characters. */
+const uuidSuffixLength = 37
+
+function memberErrorCode(
+  group: ConsumerGroup,
+  { memberId, groupInstanceId }: Pick<HeartbeatRequest, 'memberId' | 'groupInstanceId'>,
+): number {
+  const refusal = identityRefusal(group, memberId, groupInstanceId)
+  if (refusal !== null) return refusal.errorCode
+  return group.profiles.get(memberId)?.classic === null
+    ? errorCodes.UNKNOWN_MEMBER_ID
+    : errorCodes.NONE
+}
+
+function generationErrorCode(group: ConsumerGroup, request: HeartbeatRequest): number {
+  const isCurrent = request.generationId === group.progressOf(request.memberId).epoch
+  return (
+    memberErrorCode(group, request) || (isCurrent ? errorCodes.NONE : errorCodes.ILLEGAL_GENERATION)
+  )
+}
+
+function join(
+  host: ModernHost,
+  group: ConsumerGroup,
+  request: JoinGroupRequest,
+): Decision<JoinGroupResponse> {
+  const draft = new Draft(host, group)
+  const groupInstanceId =
+    request.groupInstanceId ?? group.profiles.get(request.memberId)?.instanceId ?? null
+  const protocols = ownProtocols(request)
+  const read = readClassicMember(
+    { ...request, groupInstanceId, protocols, rebalanceTimeoutMs: rebalanceTimeoutOf(request) },
+    draft.topics,
+  )
+  const errorCode =
+    read === null ? errorCodes.INCONSISTENT_GROUP_PROTOCOL : joinErrorCode(draft, request)
+  if (read === null || errorCode !== errorCodes.NONE)
+    return { answer: joinError(errorCode, request.memberId) }
+  const memberId = request.memberId || newMemberId(host, request)
+  if (request.memberId === '' && groupInstanceId === null && request.requireKnownMemberId)
+    return { answer: joinError(errorCodes.MEMBER_ID_REQUIRED, memberId) }
+  const isReplacing = (group.holderOf(groupInstanceId) ?? memberId) !== memberId
+  const hasNewSubscription = enrol(draft, memberId, read.profile, request.reason)
+  refreshTarget(draft)
+  const next = reconcile(group, { memberId, ...read, hasNewSubscription }, draft.topics)
+  if (next !== null) draft.advance(memberId, next)
+  armSession(draft, memberId)
+  armRebalanceDeadline(draft, memberId, 'sync')
+  const answer: JoinGroupResponse = {
+    ...joinError(errorCodes.NONE, memberId),
+    generationId: group.progressOf(memberId).epoch,
+    protocolType: group.protocolType,
+    protocolName: must(protocols[0], 'a subscription was read').name,
+  }
+  if (!isReplacing) return draft.end(answer)
+  return endOrDowngrade(draft, answer, ({ generation, protocolName }) => ({
+    ...answer,
+    generationId: generation,
+    protocolName,
+  }))
+}
+
+function sync(
+  host: ModernHost,
+  group: ConsumerGroup,
+  request: SyncGroupRequest,
+): Decision<SyncGroupResponse> {
+  const { memberId } = request
+  const errorCode = generationErrorCode(group, request)
+  if (errorCode !== errorCodes.NONE) return { answer: syncError(errorCode) }
+  const profile = must(group.profiles.get(memberId), 'the member is known')
+  const { protocolType } = group
+  const protocols = profile.classic?.protocols ?? []
+  // A member that joined before the group was converted names the protocol that the classic group had selected.
+  const protocolName = request.protocolName ?? protocols[0]?.name ?? null
+  if (
+    (request.protocolType ?? protocolType) !== protocolType ||
+    !protocols.some(({ name }) => name === protocolName)
+  )
+    return { answer: syncError(errorCodes.INCONSISTENT_GROUP_PROTOCOL) }
+  const { epoch, state, assigned } = group.progressOf(memberId)
+  const draft = new Draft(host, group)
+  armSession(draft, memberId)
+  const isOutdated = epoch < group.targetEpoch && state !== 'unrevoked'
+  if (isOutdated || state === 'unrevoked') armRebalanceDeadline(draft, memberId, 'join')
+  else endRebalanceDeadline(draft, memberId)
+  if (isOutdated) return draft.end(syncError(errorCodes.REBALANCE_IN_PROGRESS))
+  const assignment = assignmentFor(profile, partitionsOf(assigned), draft.topics)
+  return draft.end({ errorCode, protocolType, protocolName, assignment })
+}
+
+function heartbeat(
+  host: ModernHost,
+  group: ConsumerGroup,
+  request: HeartbeatRequest,
+): Decision<{ readonly errorCode: number }> {
+  const { memberId } = request
+  const errorCode = generationErrorCode(group, request)
+  if (errorCode !== errorCodes.NONE) return { answer: { errorCode } }
+  const draft = new Draft(host, group)
+  refreshTarget(draft)
+  armSession(draft, memberId)
+  if (!mustRejoin(draft, memberId)) return draft.end({ errorCode })
+  if (!hasRebalanceDeadline(draft, memberId)) armRebalanceDeadline(draft, memberId, 'join')
+  return draft.end({ errorCode: errorCodes.REBALANCE_IN_PROGRESS })
+}
+
+/** A member that waits joins again only if that gets it something, since a join may stop its reading (KAFKA-20272). */
+function mustRejoin({ group, topics }: Draft, memberId: string): boolean {
+  const { epoch, state } = group.progressOf(memberId)
+  if (epoch < group.targetEpoch || state === 'unrevoked') return true
+  const profile = must(group.profiles.get(memberId), 'the member is known')
+  return (
+    reconcile(group, { memberId, profile, reported: null, hasNewSubscription: false }, topics) !==
+    null
+  )
+}
+
+/** Administrators remove members of either protocol this way. */
+function leave(
+  host: ModernHost,
+  group: ConsumerGroup,
+  request: LeaveGroupRequest,
+): Decision<LeaveGroupResponse> {
+  const draft = new Draft(host, group)
+  const members = request.members.map(({ memberId, groupInstanceId, reason }) => {
+    const leaving = memberId || (group.holderOf(groupInstanceId) ?? '')
+    const errorCode = identityRefusal(group, leaving, groupInstanceId)?.errorCode ?? errorCodes.NONE
+    if (errorCode === errorCodes.NONE) remove(draft, leaving, 'left', reason)
+    return { memberId, groupInstanceId, errorCode }
+  })
+  const answer = { errorCode: errorCodes.NONE, members }
+  return draft.isBumped ? endOrDowngrade(draft, answer) : draft.end(answer)
+}

@@ -1,0 +1,58 @@
+import { errorCodes } from '@trimaran/protocol'
+import type { CommitRules } from '../group/face.ts'
+import type { TopicsView } from '../modern/topics.ts'
+import type { CommitOffsetsRequest } from '../requests.ts'
+import type { ConsumerGroup } from './group.ts'
+import { ownedSince, type Profile } from './member.ts'
+
+type Commit = Pick<CommitOffsetsRequest, 'memberId' | 'generationId' | 'topics'>
+
+/**
+ * A member may commit any partition with its present epoch. With an earlier one it may commit those that it has owned
+ * ever since, so that a commit does not fail merely because it crossed a heartbeat (KIP-1251).
+ */
+function mayCommit(group: ConsumerGroup, commit: Commit, topics: TopicsView): boolean {
+  const progress = group.progressOf(commit.memberId)
+  const epoch = commit.generationId
+  if (epoch >= progress.epoch) return epoch === progress.epoch
+  return commit.topics.every(({ name, topicId = topics.byName(name)?.id, partitions }) =>
+    partitions.every(({ partition }) => {
+      const since = topicId === undefined ? undefined : ownedSince(progress, topicId, partition)
+      return since !== undefined && since <= epoch
+    }),
+  )
+}
+
+const staleEpochError = ({ classic }: Profile): number =>
+  classic === null ? errorCodes.STALE_MEMBER_EPOCH : errorCodes.ILLEGAL_GENERATION
+
+export const commitRulesOf = (group: ConsumerGroup): CommitRules => ({
+  admitCommit(request, topics) {
+    // An administrator may commit only if there are no members that it could disturb.
+    if (request.generationId < 0 && group.isEmpty) return errorCodes.NONE
+    const profile = group.profiles.get(request.memberId)
+    if (profile === undefined) return errorCodes.UNKNOWN_MEMBER_ID
+    if (profile.classic === null && !request.knowsGroupIdNotFound)
+      return errorCodes.UNSUPPORTED_VERSION
+    return mayCommit(group, request, topics) ? errorCodes.NONE : staleEpochError(profile)
+  },
+
+  admitTransactionalCommit(request, topics) {
+    const { generationId, memberId, groupInstanceId } = request
+    // Before v3 a producer cannot name a member, even though the group has some (KAFKA-18060).
+    const namesNoMember = memberId === '' && groupInstanceId === null
+    if (generationId < 0 && (namesNoMember || group.isEmpty)) return errorCodes.NONE
+    if (!group.profiles.has(memberId)) return errorCodes.UNKNOWN_MEMBER_ID
+    // Producers do not know STALE_MEMBER_EPOCH.
+    return mayCommit(group, request, topics) ? errorCodes.NONE : errorCodes.ILLEGAL_GENERATION
+  },
+
+  admitFetch({ memberId, memberEpoch = -1 }) {
+    if (!memberId && memberEpoch < 0) return errorCodes.NONE
+    const profile = group.profiles.get(memberId ?? '')
+    if (profile === undefined) return errorCodes.UNKNOWN_MEMBER_ID
+    return memberEpoch === group.progressOf(memberId ?? '').epoch
+      ? errorCodes.NONE
+      : staleEpochError(profile)
+  },
+})

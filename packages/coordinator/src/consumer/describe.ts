@@ -1,0 +1,57 @@
+import { errorCodes } from '@trimaran/protocol'
+import type { ModernHost } from '../modern/group-type.ts'
+import { noPartitions, type Partitions } from '../modern/target.ts'
+import { consumerGroupOf } from './group.ts'
+import { partitionsOf } from './member.ts'
+import {
+  consumerGroupError,
+  type DescribeConsumerGroupResponse,
+  type DescribedAssignment,
+} from './requests.ts'
+
+const memberTypes = { classic: 0, consumer: 1 } as const
+
+export function describe(host: ModernHost, groupId: string): DescribeConsumerGroupResponse {
+  const group = consumerGroupOf(host, groupId)
+  if (group === undefined) {
+    const problem = host.faceOf(groupId) === null ? 'not found' : 'is not a consumer group'
+    return consumerGroupError(
+      groupId,
+      errorCodes.GROUP_ID_NOT_FOUND,
+      `Group ${groupId} ${problem}.`,
+    )
+  }
+  const topics = host.topics()
+  const named = (all: Partitions): DescribedAssignment => ({
+    topicPartitions: [...all].flatMap(([topicId, partitions]) => {
+      const topicName = topics.byId(topicId)?.name
+      return topicName === undefined ? [] : [{ topicId, topicName, partitions }]
+    }),
+  })
+  return {
+    errorCode: errorCodes.NONE,
+    errorMessage: null,
+    groupId,
+    groupState: group.state,
+    groupEpoch: group.epoch,
+    assignmentEpoch: group.targetEpoch,
+    assignorName: group.preferredAssignor(host.config.settingsOf(groupId).consumer.assignors),
+    members: Array.from(group.profiles, ([memberId, profile]) => {
+      const { instanceId, rackId, clientId, clientHost, topicNames, pattern, classic } = profile
+      const { epoch, assigned, revoking } = group.progressOf(memberId)
+      return {
+        memberId,
+        instanceId,
+        rackId,
+        memberEpoch: epoch,
+        clientId,
+        clientHost,
+        subscribedTopicNames: topicNames,
+        subscribedTopicRegex: pattern,
+        assignment: named(partitionsOf(assigned, revoking)),
+        targetAssignment: named(group.targets.get(memberId) ?? noPartitions),
+        memberType: classic === null ? memberTypes.consumer : memberTypes.classic,
+      }
+    }),
+  }
+}

@@ -1,0 +1,87 @@
+/** A consumer group whose last member of the new protocol is gone becomes a classic group again. */
+import { emptyBytes } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import type { RebalanceCause } from '../group/group-events.ts'
+import type { GroupMetadata } from '../group/records.ts'
+import type { Decision } from '../modern/group-type.ts'
+import { assignmentFor } from './classic-format.ts'
+import type { Draft } from './draft.ts'
+import { memberFactsOf, tellConverted } from './events.ts'
+import { partitionsOf } from './member.ts'
+
+/** Ends a decision that has removed a member. `asClassic` makes the answer if the group is a classic one after it. */
+export function endOrDowngrade<Answer>(
+  draft: Draft,
+  answer: Answer,
+  asClassic: (metadata: GroupMetadata) => Answer = () => answer,
+): Decision<Answer> {
+  const { host, group } = draft
+  const { groupId } = group
+  const value = classicMetadataOf(draft)
+  const decision = draft.end(answer)
+  // The tombstones of a very large group may not fit into one batch. It then serves its classic members as it is.
+  if (
+    value === null ||
+    host.apply(groupId, [{ kind: 'group', groupId, value }]) !== errorCodes.NONE
+  )
+    return decision
+  const { reason = 'converted', member, clientReason } = draft.causes[0] ?? {}
+  const classicRebalance: RebalanceCause = {
+    reason,
+    member: member && memberFactsOf(member),
+    clientReason,
+  }
+  return {
+    answer: asClassic(value),
+    effects: () => {
+      draft.writeLog()
+      tellConverted(host, groupId, 'down', value.members.length)
+    },
+    ...(value.leader === null && { classicRebalance }),
+  }
+}
+
+/** Returns null if the group stays a consumer group. */
+function classicMetadataOf(draft: Draft): GroupMetadata | null {
+  const { host, group, topics } = draft
+  const { migrationPolicy } = draft.settings
+  if (group.isEmpty || group.classicSize < group.size || group.size > host.config.maxSize)
+    return null
+  if (migrationPolicy !== 'bidirectional' && migrationPolicy !== 'downgrade') return null
+  const [first] = group.profiles
+  const protocolName = first?.[1].classic?.protocols.find(({ name }) =>
+    group.allClassicOffer(name),
+  )?.name
+  if (first === undefined || protocolName === undefined) return null
+  const isSettled = group.state === 'Stable' && !draft.isBumped
+  return {
+    protocolType: 'consumer',
+    // Members that are at their targets have the epoch from before this decision.
+    generation: draft.isBumped ? group.epoch - 1 : group.epoch,
+    protocolName,
+    // Without a leader the record tells a load that the group must rebalance.
+    leader: isSettled ? first[0] : null,
+    currentStateTimestampMs: host.wallMs(),
+    members: Array.from(group.profiles, ([memberId, profile]) => {
+      const {
+        instanceId: groupInstanceId,
+        clientId,
+        clientHost,
+        rebalanceTimeoutMs,
+        classic,
+      } = profile
+      const { assigned, revoking } = group.progressOf(memberId)
+      return {
+        memberId,
+        groupInstanceId,
+        clientId,
+        clientHost,
+        rebalanceTimeoutMs,
+        sessionTimeoutMs: classic?.sessionTimeoutMs ?? 0,
+        subscription:
+          classic?.protocols.find(({ name }) => name === protocolName)?.metadata ?? emptyBytes,
+        assignment: assignmentFor(profile, partitionsOf(assigned, revoking), topics),
+      }
+    }),
+  }
+}

@@ -1,0 +1,121 @@
+import { assert, type LogEvent } from '@trimaran/common'
+import type { ConsumerGroupSettings } from '@trimaran/metadata'
+import { type Deadline, type Decision, type ModernHost, noDecision } from '../modern/group-type.ts'
+import type { TopicsView } from '../modern/topics.ts'
+import { type Cause, eventsOf } from './events.ts'
+import { type ConsumerGroup, consumerGroupOf } from './group.ts'
+import { forEachHeld, type Progress } from './member.ts'
+import type { ConsumerKind, ConsumerRecord, ValueOf } from './records.ts'
+
+/**
+ * A decision while it is made. Each step must see the result of the one before, and all must be one batch, so a draft
+ * replays its records into the group at once and undoes them when it ends. The group changes for good only when the
+ * log has accepted them. A draft ends within the operation that began it.
+ */
+export class Draft {
+  readonly host: ModernHost
+  readonly group: ConsumerGroup
+  readonly topics: TopicsView
+  readonly settings: ConsumerGroupSettings
+  readonly deadlines: Deadline[] = []
+  /** These run once the records are committed. */
+  readonly effects: (() => void)[] = []
+  /** What the decision has done to the group, for the journal. */
+  readonly causes: Cause[] = []
+  readonly #lines: Parameters<LogEvent>[] = []
+  readonly #records: ConsumerRecord[] = []
+  readonly #overwritten: ConsumerRecord[] = []
+  readonly #hadLooseTargets: boolean
+  readonly #sizeBefore: number
+  #isBumped = false
+
+  constructor(host: ModernHost, group: ConsumerGroup) {
+    this.host = host
+    this.group = group
+    this.topics = host.topics()
+    this.settings = host.config.settingsOf(group.groupId).consumer
+    this.#hadLooseTargets = group.hasLooseTargets
+    this.#sizeBefore = group.size
+  }
+
+  /** A tombstone for what is not there is left out. */
+  write<Kind extends ConsumerKind>(kind: Kind, key: string, value: ValueOf<Kind>): void {
+    const before = this.group.recordAt(kind, key)
+    if (value === null && before.value === null) return
+    const record = { ...before, value } as ConsumerRecord
+    this.#overwritten.push(before)
+    this.#records.push(record)
+    this.group.replay(record)
+  }
+
+  /** Writes a member's progress, and holds it to the invariants of ownership and epochs. */
+  advance(memberId: string, progress: Progress): void {
+    const { group } = this
+    assert(
+      progress.epoch <= group.targetEpoch && group.targetEpoch <= group.epoch,
+      'no member is ahead of its target, and no target ahead of its group',
+    )
+    const before = group.progressOf(memberId)
+    forEachHeld(progress.assigned, (topicId, partition, since) => {
+      const owner = group.ownerOf(topicId, partition)
+      const isKept = before.assigned.get(topicId)?.has(partition) === true
+      assert(isKept || (owner ?? memberId) === memberId, 'a partition has one owner')
+      assert(since <= group.targetEpoch, 'no partition was given in an epoch that is yet to come')
+    })
+    this.write('consumerProgress', memberId, progress)
+  }
+
+  /** The input of the assignor has changed. One decision adds one to the group epoch, however many causes it has. */
+  bump(cause: Cause): void {
+    const { epoch, metadataHash } = this.group
+    this.causes.push(cause)
+    if (!this.#isBumped) this.write('consumerEpoch', '', { epoch: epoch + 1, metadataHash })
+    this.#isBumped = true
+  }
+
+  get isBumped(): boolean {
+    return this.#isBumped
+  }
+
+  /** Starts work right after this decision, with the group as the log's acceptance or refusal has left it. */
+  afterwards(start: (group: ConsumerGroup) => void): void {
+    const { host } = this
+    const { groupId } = this.group
+    const decide = () => {
+      const group = consumerGroupOf(host, groupId)
+      if (group !== undefined) start(group)
+      return noDecision
+    }
+    void host.run(groupId, () => {}, decide)
+  }
+
+  /** The line is written once the records are committed. */
+  log(
+    level: 'debug' | 'info' | 'warn',
+    phrase: string,
+    fields: Readonly<Record<string, string | number | null>> = {},
+  ): void {
+    this.#lines.push([level, phrase, { groupId: this.group.groupId, ...fields }])
+  }
+
+  writeLog(): void {
+    for (const line of this.#lines) this.host.logEvent(...line)
+  }
+
+  end<Answer>(answer: Answer): Decision<Answer> {
+    const { group, deadlines, effects } = this
+    const records = this.#records
+    const isChanged = records.length > 0
+    if (this.#lines.length > 0) effects.push(() => this.writeLog())
+    if (isChanged || this.causes.length > 0)
+      effects.push(eventsOf(this.host, group, this.causes, this.#sizeBefore))
+    for (const record of this.#overwritten.toReversed()) group.replay(record)
+    group.hasLooseTargets = this.#hadLooseTargets
+    return {
+      answer,
+      deadlines,
+      ...(isChanged && { records }),
+      ...(effects.length > 0 && { effects: () => effects.forEach(effect => effect()) }),
+    }
+  }
+}

@@ -1,0 +1,96 @@
+/**
+ * Tells the journal why a consumer group rebalances. A rebalance lasts from a change of the group epoch until all
+ * members are at their targets, and is two events however many members come and go meanwhile.
+ */
+import type { EventId, RebalanceReason } from '@trimaran/common'
+import { cut, factsOf, removedMax } from '../group/group-events.ts'
+import type { ModernHost } from '../modern/group-type.ts'
+import { type ConsumerGroup, consumerGroupOf } from './group.ts'
+import type { Profile } from './member.ts'
+
+export interface Cause {
+  readonly reason: RebalanceReason
+  readonly member?: { readonly memberId: string; readonly profile: Profile }
+  /** The member is no longer in the group. */
+  readonly isRemoval?: boolean
+  /** The client's own words (KIP-800). */
+  readonly clientReason?: string | null
+  readonly eventId?: EventId
+}
+
+const type = 'consumer'
+
+export const memberFactsOf = ({ memberId, profile }: NonNullable<Cause['member']>) =>
+  factsOf({ ...profile, memberId, groupInstanceId: profile.instanceId })
+
+/** Looks at the group as a decision leaves it, and returns what tells of that once the decision is committed. */
+export function eventsOf(
+  host: ModernHost,
+  group: ConsumerGroup,
+  causes: readonly Cause[],
+  membersBefore: number,
+): () => void {
+  const { groupId, epoch, state, size: members } = group
+  const about = { group: groupId }
+  return () => {
+    // The first decision of a group was drafted on a stand-in.
+    const { notes } = consumerGroupOf(host, groupId) ?? group
+    for (const { reason, member, isRemoval, clientReason, eventId: cause = null } of causes) {
+      const who = member === undefined ? null : memberFactsOf(member)
+      if (notes.rebalance === null) {
+        const facts = {
+          type,
+          generation: epoch - 1,
+          members,
+          reason,
+          member: who,
+          clientReason: clientReason ? cut(clientReason) : null,
+        }
+        const eventId = host.tell({ kind: 'group.rebalancing', about, cause, facts })
+        notes.rebalance = {
+          eventId,
+          sinceMs: host.monotonicMs(),
+          membersBefore,
+          facts,
+          removed: [],
+        }
+      } else if (isRemoval === true && who !== null && notes.rebalance.removed.length < removedMax)
+        notes.rebalance.removed.push({ ...who, reason })
+    }
+    const { rebalance } = notes
+    if (rebalance === null || (state !== 'Stable' && state !== 'Empty')) return
+    notes.rebalance = null
+    host.tell({
+      kind: 'group.rebalanced',
+      about,
+      cause: rebalance.eventId,
+      facts: {
+        ...rebalance.facts,
+        generation: epoch,
+        members,
+        membersBefore: rebalance.membersBefore,
+        removed: rebalance.removed,
+      },
+      cost: { pauseMs: Math.round(host.monotonicMs() - rebalance.sinceMs) },
+    })
+  }
+}
+
+export const tellMoved = (host: ModernHost, { groupId, size }: ConsumerGroup): EventId =>
+  host.tell({
+    kind: 'group.moved',
+    about: { group: groupId },
+    facts: { type, members: size, partition: host.partition },
+  })
+
+export function tellConverted(
+  host: ModernHost,
+  groupId: string,
+  direction: 'up' | 'down' | 'empty',
+  members: number,
+): void {
+  const [from, to] = direction === 'down' ? [type, 'classic'] : ['classic', type]
+  host.logEvent('info', 'group converted', { groupId, direction, type: to })
+  if (direction !== 'empty')
+    host.tell({ kind: 'group.converted', about: { group: groupId }, facts: { from, to, members } })
+}

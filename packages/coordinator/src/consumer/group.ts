@@ -1,0 +1,322 @@
+import type { TopicId } from '@trimaran/common'
+import type { CommitRules, TopicNames } from '../group/face.ts'
+import type { Rebalance } from '../group/group-events.ts'
+import type { ModernGroup, ModernHost } from '../modern/group-type.ts'
+import type { Partitions } from '../modern/target.ts'
+import { commitRulesOf } from './commit-rules.ts'
+import {
+  forEachHeld,
+  hasName,
+  noProgress,
+  type Profile,
+  type Progress,
+  sameNames,
+} from './member.ts'
+import type { ConsumerKind, ConsumerRecord, GroupEpoch, Matches, TargetEpoch } from './records.ts'
+
+/** A new group is at this epoch with an empty target, so its first member gets epoch 2. */
+export const firstEpoch = 1
+
+/** The last time that a pattern was matched against the topics. */
+export interface Matching {
+  /** The version is −1 until a result is stored. */
+  topicsVersion: number
+  /** On the monotonic clock; Infinity while the matching is under way. */
+  endedMs: number
+  tookMs: number
+  /** Why the pattern cannot be matched, for its members. */
+  problem: string | null
+}
+
+/** What a coordinator remembers of a group beside its records. Losing it costs only work that is done again. */
+export class Notes {
+  /** The metadata hash was found to be right for this version of the topics at this group epoch. */
+  checked = { topicsVersion: -1, epoch: -1 }
+  /** No target is begun before this time of the monotonic clock. It is Infinity while one is computed in slices. */
+  nextTargetMs = -Infinity
+  readonly matchings: Map<string, Matching> = new Map()
+  /** The group's patterns are matched one after the other. */
+  lastMatching: Promise<void> = Promise.resolve()
+  rebalance: Rebalance | null = null
+}
+
+class Counts<Key> extends Map<Key, number> {
+  add(key: Key, by: number): void {
+    const count = (this.get(key) ?? 0) + by
+    if (count === 0) this.delete(key)
+    else this.set(key, count)
+  }
+}
+
+function put<Value>(map: Map<string, Value>, key: string, value: Value | null): void {
+  if (value === null) map.delete(key)
+  else map.set(key, value)
+}
+
+/**
+ * The fold of a consumer group's records (KIP-848). Each record is kept by itself, since compaction may have removed
+ * any other; a member is whatever has a profile. The indexes let a heartbeat decide without a look at other members.
+ */
+export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
+  readonly type = 'consumer'
+  readonly protocolType = 'consumer'
+  readonly groupId: string
+  readonly commitRules: CommitRules = commitRulesOf(this)
+  readonly notes: Notes = new Notes()
+  /** True if a member's target was written after the last target epoch. A draft restores it when it undoes records. */
+  hasLooseTargets = false
+
+  #epoch: GroupEpoch | null = null
+  #targetEpoch: TargetEpoch | null = null
+  #legacy: Uint8Array | null = null
+  readonly #profiles = new Map<string, Profile>()
+  readonly #targets = new Map<string, Partitions>()
+  readonly #progress = new Map<string, Progress>()
+  readonly #matches = new Map<string, Matches>()
+
+  readonly #owners = new Map<TopicId, Map<number, string>>()
+  readonly #memberIdByInstance = new Map<string, string>()
+  /** Counts the members that name a topic, and the patterns that match it. */
+  readonly #topics = new Counts<string>()
+  readonly #patterns = new Counts<string>()
+  readonly #assignors = new Counts<string>()
+  readonly #classicProtocols = new Counts<string>()
+  readonly #stableByEpoch = new Counts<number>()
+  #classicSize = 0
+  #lastNames: readonly string[] = []
+
+  constructor(groupId: string) {
+    this.groupId = groupId
+  }
+
+  /** Grows with every change of what the assignor is given. */
+  get epoch(): number {
+    return this.#epoch?.epoch ?? firstEpoch
+  }
+
+  get metadataHash(): number {
+    return this.#epoch?.metadataHash ?? 0
+  }
+
+  /** The group epoch that the target was computed for. */
+  get targetEpoch(): number {
+    return this.#targetEpoch?.epoch ?? firstEpoch
+  }
+
+  get targetTimestampMs(): number {
+    return this.#targetEpoch?.timestampMs ?? 0
+  }
+
+  get needsTarget(): boolean {
+    return this.targetEpoch < this.epoch
+  }
+
+  /** True if the log may end within a large target, so that members' targets are of two epochs. */
+  get mayBeTorn(): boolean {
+    return this.hasLooseTargets && this.needsTarget
+  }
+
+  get profiles(): ReadonlyMap<string, Profile> {
+    return this.#profiles
+  }
+
+  get targets(): ReadonlyMap<string, Partitions> {
+    return this.#targets
+  }
+
+  get matches(): ReadonlyMap<string, Matches> {
+    return this.#matches
+  }
+
+  get size(): number {
+    return this.#profiles.size
+  }
+
+  get classicSize(): number {
+    return this.#classicSize
+  }
+
+  get isEmpty(): boolean {
+    return this.size === 0
+  }
+
+  get isVacant(): boolean {
+    const entries = this.size + this.#targets.size + this.#progress.size + this.#matches.size
+    return entries === 0 && (this.#epoch ?? this.#targetEpoch ?? this.#legacy) === null
+  }
+
+  get state(): 'Empty' | 'Assigning' | 'Reconciling' | 'Stable' {
+    if (this.isEmpty) return 'Empty'
+    if (this.needsTarget) return 'Assigning'
+    return this.#stableByEpoch.get(this.targetEpoch) === this.size ? 'Stable' : 'Reconciling'
+  }
+
+  progressOf(memberId: string): Progress {
+    return this.#progress.get(memberId) ?? noProgress
+  }
+
+  ownerOf(topicId: TopicId, partition: number): string | undefined {
+    return this.#owners.get(topicId)?.get(partition)
+  }
+
+  holderOf(instanceId: string | null): string | undefined {
+    return instanceId === null ? undefined : this.#memberIdByInstance.get(instanceId)
+  }
+
+  usesPattern(pattern: string): boolean {
+    return this.#patterns.has(pattern)
+  }
+
+  /** A pattern subscribes to nothing until it is resolved. */
+  subscribes({ topicNames, pattern }: Profile, name: string): boolean {
+    return hasName(topicNames, name) || hasName(this.#matches.get(pattern)?.topicNames ?? [], name)
+  }
+
+  /** The topics that are known to have subscribers. */
+  topicNames(): Iterable<string> {
+    return this.#topics.keys()
+  }
+
+  subscribedTopics(): TopicNames | null {
+    return this.#patterns.size > this.#matches.size ? null : this.#topics
+  }
+
+  /** The assignor that most members ask for. Among equals, the earlier one wins. */
+  preferredAssignor(offered: readonly string[]): string {
+    const votes = (name: string) => this.#assignors.get(name) ?? 0
+    return offered.reduce((best, name) => (votes(name) > votes(best) ? name : best))
+  }
+
+  allClassicOffer(protocolName: string): boolean {
+    return (this.#classicProtocols.get(protocolName) ?? 0) === this.#classicSize
+  }
+
+  /** The record that stands for this key, or its tombstone. */
+  recordAt(kind: ConsumerKind, key: string): ConsumerRecord {
+    return {
+      kind,
+      groupId: this.groupId,
+      key,
+      value: this.#valueAt(kind, key) ?? null,
+    } as ConsumerRecord
+  }
+
+  #valueAt(kind: ConsumerKind, key: string): ConsumerRecord['value'] | undefined {
+    switch (kind) {
+      case 'consumerEpoch':
+        return this.#epoch
+      case 'consumerTargetEpoch':
+        return this.#targetEpoch
+      case 'consumerProfile':
+        return this.#profiles.get(key)
+      case 'consumerTarget':
+        return this.#targets.get(key)
+      case 'consumerProgress':
+        return this.#progress.get(key)
+      case 'consumerPattern':
+        return this.#matches.get(key)
+      case 'consumerLegacy':
+        return this.#legacy
+      default:
+        return kind satisfies never
+    }
+  }
+
+  tombstones(): ConsumerRecord[] {
+    const { groupId } = this
+    const ending = (kind: ConsumerKind, keys: Iterable<string>) =>
+      Array.from(keys, (key): ConsumerRecord => ({ kind, groupId, key, value: null }))
+    return [
+      ...ending('consumerProgress', this.#progress.keys()),
+      ...ending('consumerTarget', this.#targets.keys()),
+      ...ending('consumerTargetEpoch', this.#targetEpoch === null ? [] : ['']),
+      ...ending('consumerProfile', this.#profiles.keys()),
+      ...ending('consumerPattern', this.#matches.keys()),
+      ...ending('consumerLegacy', this.#legacy === null ? [] : ['']),
+      ...ending('consumerEpoch', ['']),
+    ]
+  }
+
+  replay({ kind, key, value }: ConsumerRecord): void {
+    switch (kind) {
+      case 'consumerEpoch':
+        this.#epoch = value
+        break
+      case 'consumerTargetEpoch':
+        this.#targetEpoch = value
+        this.hasLooseTargets = false
+        break
+      case 'consumerProfile':
+        this.#indexProfile(key, -1)
+        put(this.#profiles, key, value && this.#sharingNames(value))
+        this.#indexProfile(key, 1)
+        break
+      case 'consumerTarget':
+        put(this.#targets, key, value)
+        this.hasLooseTargets ||= value !== null
+        break
+      case 'consumerProgress':
+        this.#indexProgress(key, -1)
+        put(this.#progress, key, value)
+        this.#indexProgress(key, 1)
+        break
+      case 'consumerPattern':
+        for (const name of this.#matches.get(key)?.topicNames ?? []) this.#topics.add(name, -1)
+        put(this.#matches, key, value)
+        for (const name of value?.topicNames ?? []) this.#topics.add(name, 1)
+        break
+      case 'consumerLegacy':
+        this.#legacy = value
+        break
+      default:
+        kind satisfies never
+    }
+  }
+
+  /** Most members of a group subscribe alike. One list for all saves memory, and the assignor's comparisons. */
+  #sharingNames(profile: Profile): Profile {
+    if (!sameNames(profile.topicNames, this.#lastNames)) this.#lastNames = profile.topicNames
+    return { ...profile, topicNames: this.#lastNames }
+  }
+
+  #indexProfile(memberId: string, by: 1 | -1): void {
+    const profile = this.#profiles.get(memberId)
+    if (profile === undefined) return
+    const { instanceId, topicNames, pattern, assignor, classic } = profile
+    // A load may meet the successor before the tombstone of the member that it has replaced (KAFKA-20747).
+    if (instanceId !== null && (by === 1 || this.holderOf(instanceId) === memberId))
+      put(this.#memberIdByInstance, instanceId, by === 1 ? memberId : null)
+    for (const name of topicNames) this.#topics.add(name, by)
+    if (pattern !== '') this.#patterns.add(pattern, by)
+    if (assignor !== null) this.#assignors.add(assignor, by)
+    if (classic === null) return
+    this.#classicSize += by
+    for (const name of new Set(classic.protocols.map(protocol => protocol.name)))
+      this.#classicProtocols.add(name, by)
+  }
+
+  #indexProgress(memberId: string, by: 1 | -1): void {
+    const progress = this.#progress.get(memberId)
+    if (progress === undefined) return
+    if (progress.state === 'stable') this.#stableByEpoch.add(progress.epoch, by)
+    const index = (topicId: TopicId, partition: number) => {
+      const owners = this.#owners.get(topicId)
+      if (by === 1) {
+        if (owners === undefined) this.#owners.set(topicId, new Map([[partition, memberId]]))
+        else owners.set(partition, memberId)
+      } else if (owners?.get(partition) === memberId) {
+        // A load may meet the next owner first, if compaction has removed the record that gave the partition up.
+        owners.delete(partition)
+        if (owners.size === 0) this.#owners.delete(topicId)
+      }
+    }
+    forEachHeld(progress.assigned, index)
+    forEachHeld(progress.revoking, index)
+  }
+}
+
+/** Returns undefined if the id is free, or if a group of another type has it. */
+export function consumerGroupOf(host: ModernHost, groupId: string): ConsumerGroup | undefined {
+  const face = host.faceOf(groupId)
+  return face instanceof ConsumerGroup ? face : undefined
+}

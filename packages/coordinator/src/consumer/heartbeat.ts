@@ -1,0 +1,261 @@
+/** ConsumerGroupHeartbeat. One that changes nothing writes nothing, and none looks at the other members. */
+import { randomUuid } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import type { Decision, ModernHost } from '../modern/group-type.ts'
+import { patternProblem } from '../patterns/pattern.ts'
+import { endOrDowngrade } from './downgrade.ts'
+import { Draft } from './draft.ts'
+import { ConsumerGroup, consumerGroupOf } from './group.ts'
+import {
+  awayEpoch,
+  forEachHeld,
+  Holding,
+  joinEpoch,
+  leaveEpoch,
+  listOf,
+  nothingHeld,
+  ownedSince,
+  partitionsOf,
+  type Profile,
+  sameHeld,
+  sortedNames,
+} from './member.ts'
+import {
+  armRebalanceDeadline,
+  armSession,
+  endRebalanceDeadline,
+  enrol,
+  hasRoomFor,
+  identityRefusal,
+  type Refusal,
+  remove,
+  unknownMember,
+} from './membership.ts'
+import { refreshPattern } from './patterns.ts'
+import { reconcile } from './reconcile.ts'
+import {
+  consumerHeartbeatError,
+  type ConsumerHeartbeatRequest as Request,
+  type ConsumerHeartbeatResponse as Response,
+} from './requests.ts'
+import { refreshTarget } from './targets.ts'
+import { found } from './upgrade.ts'
+
+/**
+ * The shortest heartbeat interval that a member is given, and what each member of the group adds to it. So a group that
+ * rebalances sends at most 1,000 heartbeats a second, unless its settings ask for more.
+ */
+const briskIntervalMinMs = 100
+const briskIntervalMsPerMember = 1
+
+const refuse = ({ errorCode, message }: Refusal): Decision<Response> => ({
+  answer: consumerHeartbeatError(errorCode, message),
+})
+
+/** Decides on a request that `requestProblem` has let pass. */
+export function heartbeat(host: ModernHost, given: Request): Decision<Response> {
+  const request = given.memberId === '' ? { ...given, memberId: randomUuid(host.random) } : given
+  const { groupId, memberEpoch, serverAssignor } = request
+  const assignors: readonly string[] = host.config.settingsOf(groupId).consumer.assignors
+  if (serverAssignor !== null && !assignors.includes(serverAssignor)) {
+    const message = `ServerAssignor ${serverAssignor} is not supported. Supported assignors: ${assignors.join(', ')}.`
+    return refuse({ errorCode: errorCodes.UNSUPPORTED_ASSIGNOR, message })
+  }
+  const group = consumerGroupOf(host, groupId)
+  if (group === undefined && memberEpoch !== joinEpoch) return refuse(missingGroup(host, request))
+  const draft = new Draft(host, group ?? new ConsumerGroup(groupId))
+  const refusal =
+    memberEpoch < joinEpoch
+      ? identityRefusal(draft.group, request.memberId, request.instanceId)
+      : (patternRefusal(draft.group, request) ??
+        (group === undefined ? found(draft) : null) ??
+        memberRefusal(draft, request))
+  if (refusal === null)
+    return memberEpoch < joinEpoch ? leave(draft, request) : draft.end(stay(draft, request))
+  // Only the stand-in of a group that does not exist yet can have been written to, so there is nothing to undo.
+  return refuse(refusal)
+}
+
+function missingGroup(host: ModernHost, { groupId, memberId, memberEpoch }: Request): Refusal {
+  const other = host.faceOf(groupId)
+  // The group may have become a classic one because this member was silent. Clients join again after this error only.
+  if (memberEpoch > joinEpoch && other?.type === 'classic' && other.protocolType === 'consumer')
+    return unknownMember(groupId, memberId)
+  const message =
+    other === null ? `Group ${groupId} not found.` : `Group ${groupId} is not a consumer group.`
+  return { errorCode: errorCodes.GROUP_ID_NOT_FOUND, message }
+}
+
+function patternRefusal(group: ConsumerGroup, request: Request): Refusal | null {
+  const pattern =
+    request.subscribedTopicRegex ?? group.profiles.get(request.memberId)?.pattern ?? ''
+  if (pattern === '') return null
+  const problem = group.usesPattern(pattern)
+    ? (group.notes.matchings.get(pattern)?.problem ?? null)
+    : patternProblem(pattern)
+  if (problem === null) return null
+  return {
+    errorCode: errorCodes.INVALID_REGULAR_EXPRESSION,
+    message: `SubscribedTopicRegex \`${pattern}\` is not a valid regular expression: ${problem}.`,
+  }
+}
+
+function memberRefusal({ group, settings }: Draft, request: Request): Refusal | null {
+  const { memberId, instanceId } = request
+  if (request.memberEpoch !== joinEpoch)
+    return identityRefusal(group, memberId, instanceId) ?? epochRefusal(group, request)
+  if (!hasRoomFor(group, settings.maxSize, memberId, instanceId)) {
+    const message = `Group ${group.groupId} has reached its maximum of ${settings.maxSize} members, which is group.consumer.max.size.`
+    return { errorCode: errorCodes.GROUP_MAX_SIZE_REACHED, message }
+  }
+  const holder = group.holderOf(instanceId) ?? memberId
+  // A classic member cannot say that it is away.
+  if (
+    holder === memberId ||
+    group.progressOf(holder).epoch === awayEpoch ||
+    group.profiles.get(holder)?.classic !== null
+  )
+    return null
+  const message = `Static member ${memberId} with instance id ${instanceId} cannot join the group because the instance id is owned by member ${holder}.`
+  return { errorCode: errorCodes.UNRELEASED_INSTANCE_ID, message }
+}
+
+function epochRefusal(
+  group: ConsumerGroup,
+  { memberId, memberEpoch, topicPartitions }: Request,
+): Refusal | null {
+  if (group.profiles.get(memberId)?.classic !== null) return unknownMember(group.groupId, memberId)
+  const progress = group.progressOf(memberId)
+  const fenced = (why: string): Refusal => ({
+    errorCode: errorCodes.FENCED_MEMBER_EPOCH,
+    message: `${why} The member must abandon all its partitions and rejoin.`,
+  })
+  if (progress.state === 'unknown' && topicPartitions?.length !== 0)
+    return fenced('The member is in a state that this release does not know.')
+  if (memberEpoch === progress.epoch) return null
+  const hasLostAnswer =
+    memberEpoch < progress.epoch &&
+    memberEpoch === progress.previousEpoch &&
+    (topicPartitions ?? []).every(({ topicId, partitions }) =>
+      partitions.every(partition => ownedSince(progress, topicId, partition) !== undefined),
+    )
+  if (hasLostAnswer) return null
+  const relation = memberEpoch > progress.epoch ? 'greater' : 'smaller'
+  return fenced(
+    `The member has a ${relation} epoch (${memberEpoch}) than the one known by the group coordinator (${progress.epoch}).`,
+  )
+}
+
+function leave(draft: Draft, { memberId, memberEpoch }: Request): Decision<Response> {
+  const answer = { ...consumerHeartbeatError(errorCodes.NONE), memberId, memberEpoch }
+  if (memberEpoch === leaveEpoch) {
+    remove(draft, memberId, 'left')
+    return endOrDowngrade(draft, answer)
+  }
+  const before = draft.group.progressOf(memberId)
+  if (before.epoch === awayEpoch) return draft.end(answer)
+  // The partitions stay reserved until the session ends. The successor begins at epoch 0.
+  const assigned = new Holding()
+  forEachHeld(before.assigned, (topicId, partition) => assigned.put(topicId, partition, joinEpoch))
+  draft.advance(memberId, {
+    epoch: awayEpoch,
+    previousEpoch: before.epoch,
+    state: 'stable',
+    assigned,
+    revoking: nothingHeld,
+  })
+  endRebalanceDeadline(draft, memberId)
+  return draft.end(answer)
+}
+
+function stay(draft: Draft, request: Request): Response {
+  const { group, topics } = draft
+  const { memberId, memberEpoch, topicPartitions: reported } = request
+  const profile = profileOf(group, request)
+  const hasNewSubscription = enrol(draft, memberId, profile)
+  const awaitsPattern = refreshPattern(draft, {
+    pattern: profile.pattern,
+    mayDescribe: request.mayDescribe,
+  })
+  refreshTarget(draft)
+  const before = group.progressOf(memberId)
+  // A client that has lost an answer gets it again. With another step it would be two epochs behind if this is lost too.
+  const isBehind = memberEpoch !== joinEpoch && memberEpoch !== before.epoch
+  const next = isBehind
+    ? null
+    : reconcile(group, { memberId, profile, reported, hasNewSubscription }, topics)
+  if (next !== null) draft.advance(memberId, next)
+  if (next?.state === 'unrevoked') armRebalanceDeadline(draft, memberId, 'revocation')
+  else if (next !== null || memberEpoch === joinEpoch) endRebalanceDeadline(draft, memberId)
+  if (next?.state === 'unreleased' && before.state !== 'unreleased')
+    draft.log('debug', 'member waits for a partition', { memberId })
+  armSession(draft, memberId)
+  const { epoch, state, assigned } = next ?? before
+  const hasChanged = next !== null && !sameHeld(before.assigned, assigned)
+  return {
+    errorCode: errorCodes.NONE,
+    errorMessage: null,
+    memberId,
+    memberEpoch: epoch,
+    heartbeatIntervalMs: intervalOf(draft, state === 'unreleased', awaitsPattern || isBehind),
+    assignment:
+      hasChanged || isBehind || isFull(request)
+        ? { topicPartitions: listOf(partitionsOf(assigned)) }
+        : null,
+  }
+}
+
+/** Clients send all fields when they join, and after a request has failed. */
+const isFull = (request: Request): boolean =>
+  request.rebalanceTimeoutMs !== -1 &&
+  request.topicPartitions !== null &&
+  (request.subscribedTopicNames ?? request.subscribedTopicRegex) !== null
+
+function profileOf(group: ConsumerGroup, request: Request): Profile {
+  const {
+    instanceId,
+    rackId,
+    clientId,
+    clientHost,
+    rebalanceTimeoutMs,
+    subscribedTopicNames: names,
+  } = request
+  const own = group.profiles.get(request.memberId)
+  // A join says all there is to say, so nothing of an earlier life of the member lingers but its instance id.
+  const before = request.memberEpoch === joinEpoch ? undefined : own
+  return {
+    instanceId: instanceId ?? own?.instanceId ?? null,
+    rackId: rackId ?? before?.rackId ?? null,
+    clientId,
+    clientHost,
+    topicNames: names === null ? (before?.topicNames ?? []) : sortedNames(names),
+    pattern: request.subscribedTopicRegex ?? before?.pattern ?? '',
+    rebalanceTimeoutMs:
+      rebalanceTimeoutMs === -1 ? (before?.rebalanceTimeoutMs ?? 0) : rebalanceTimeoutMs,
+    assignor: request.serverAssignor ?? before?.assignor ?? null,
+    classic: null,
+  }
+}
+
+/**
+ * Members learn of a change only by asking, so the configured interval is that of a group at rest. A member that expects
+ * something asks briskly. The others slow down as the last target recedes, because members tend to come in waves.
+ */
+function intervalOf(
+  { host, group, settings }: Draft,
+  awaitsOwner: boolean,
+  awaitsCoordinator: boolean,
+): number {
+  const configuredMs = settings.heartbeatIntervalMs
+  const briskMs = Math.min(
+    configuredMs,
+    Math.max(briskIntervalMinMs, group.size * briskIntervalMsPerMember),
+  )
+  if (awaitsCoordinator || group.needsTarget) return briskMs
+  const calmMs = Math.abs(host.wallMs() - group.targetTimestampMs)
+  // An owner learns within one interval that it must give a partition up. One that takes much longer is stuck.
+  if (awaitsOwner && calmMs < 2 * configuredMs) return briskMs
+  return group.size === 1
+    ? configuredMs
+    : Math.min(configuredMs, Math.max(briskMs, Math.floor(calmMs / 2)))
+}

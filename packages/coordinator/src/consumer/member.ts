@@ -1,0 +1,125 @@
+/** What is stored about a member of a consumer group. No value changes once it is made. */
+import type { TopicId } from '@trimaran/common'
+import type { Partitions } from '../modern/target.ts'
+import type { GroupProtocol } from '../requests.ts'
+
+/** What a member has said about itself. */
+export interface Profile {
+  readonly instanceId: string | null
+  readonly rackId: string | null
+  readonly clientId: string
+  readonly clientHost: string
+  /** The names ascend, and none comes twice. */
+  readonly topicNames: readonly string[]
+  /** The empty string stands for no pattern. */
+  readonly pattern: string
+  readonly rebalanceTimeoutMs: number
+  readonly assignor: string | null
+  /** Null unless the member speaks the classic protocol. */
+  readonly classic: {
+    readonly sessionTimeoutMs: number
+    readonly protocols: readonly GroupProtocol[]
+  } | null
+}
+
+/** Maps topic → partition → the epoch at which the member got it (KIP-1251). No inner map is empty. */
+export type Held = ReadonlyMap<TopicId, ReadonlyMap<number, number>>
+
+/** `unknown` is a state that a later release has written. */
+export type MemberState = 'stable' | 'unrevoked' | 'unreleased' | 'unknown'
+
+/** How far a member has come on its way to its target. It owns both `assigned` and `revoking`. */
+export interface Progress {
+  readonly epoch: number
+  /** The epoch that the client still has if the answer with the present one was lost. */
+  readonly previousEpoch: number
+  readonly state: MemberState
+  readonly assigned: Held
+  readonly revoking: Held
+}
+
+export type TopicPartitions = readonly {
+  readonly topicId: TopicId
+  readonly partitions: readonly number[]
+}[]
+
+export const joinEpoch = 0
+export const leaveEpoch = -1
+/** A static member has left and will be back. */
+export const awayEpoch = -2
+
+export const nothingHeld: Held = new Map()
+
+export const noProgress: Progress = {
+  epoch: joinEpoch,
+  previousEpoch: leaveEpoch,
+  state: 'stable',
+  assigned: nothingHeld,
+  revoking: nothingHeld,
+}
+
+/** Collects a `Held`. */
+export class Holding extends Map<TopicId, Map<number, number>> {
+  put(topicId: TopicId, partition: number, epoch: number): void {
+    const partitions = this.get(topicId)
+    if (partitions === undefined) this.set(topicId, new Map([[partition, epoch]]))
+    else partitions.set(partition, epoch)
+  }
+}
+
+export function forEachHeld(
+  held: Held,
+  visit: (topicId: TopicId, partition: number, epoch: number) => void,
+): void {
+  for (const [topicId, partitions] of held) {
+    for (const [partition, epoch] of partitions) visit(topicId, partition, epoch)
+  }
+}
+
+/** The epoch at which the member got the partition; undefined if it does not own it. */
+export const ownedSince = (
+  { assigned, revoking }: Progress,
+  topicId: TopicId,
+  partition: number,
+): number | undefined =>
+  assigned.get(topicId)?.get(partition) ?? revoking.get(topicId)?.get(partition)
+
+export function partitionsOf(...parts: readonly Held[]): Partitions {
+  const all = new Map<TopicId, number[]>()
+  for (const held of parts) {
+    for (const [topicId, partitions] of held)
+      all.set(topicId, [...(all.get(topicId) ?? []), ...partitions.keys()])
+  }
+  for (const partitions of all.values()) partitions.sort((a, b) => a - b)
+  return all
+}
+
+export const listOf = (partitions: Partitions): TopicPartitions =>
+  Array.from(partitions, ([topicId, each]) => ({ topicId, partitions: each }))
+
+export function sameHeld(a: Held, b: Held): boolean {
+  if (a.size !== b.size) return false
+  for (const [topicId, mine] of a) {
+    const theirs = b.get(topicId)
+    if (theirs?.size !== mine.size) return false
+    for (const [partition, epoch] of mine) if (theirs.get(partition) !== epoch) return false
+  }
+  return true
+}
+
+export const sortedNames = (names: readonly string[]): readonly string[] =>
+  [...new Set(names)].sort()
+
+export const sameNames = (a: readonly string[], b: readonly string[]): boolean =>
+  a === b || (a.length === b.length && a.every((name, at) => name === b[at]))
+
+/** Searches names that ascend. */
+export function hasName(names: readonly string[], name: string): boolean {
+  let [low, high] = [0, names.length]
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if ((names[middle] ?? '') < name) low = middle + 1
+    else high = middle
+  }
+  return names[low] === name
+}

@@ -1,0 +1,228 @@
+/** How members of either protocol enter, change and leave a consumer group, and the deadlines that remove them. */
+import { equalBytes, must, type RebalanceReason } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import { type Decision, type ModernHost, noDecision } from '../modern/group-type.ts'
+import { Draft } from './draft.ts'
+import { type ConsumerGroup, consumerGroupOf } from './group.ts'
+import { noProgress, type Profile, sameNames } from './member.ts'
+import { endOrDowngrade } from './downgrade.ts'
+
+export interface Refusal {
+  readonly errorCode: number
+  readonly message: string
+}
+
+export const unknownMember = (groupId: string, memberId: string): Refusal => ({
+  errorCode: errorCodes.UNKNOWN_MEMBER_ID,
+  message: `Member ${memberId} is not a member of group ${groupId}.`,
+})
+
+/** Returns null if the request is from a member, and from the one that has its instance id. */
+export function identityRefusal(
+  group: ConsumerGroup,
+  memberId: string,
+  instanceId: string | null,
+): Refusal | null {
+  if (instanceId === null)
+    return group.profiles.has(memberId) ? null : unknownMember(group.groupId, memberId)
+  const holder = group.holderOf(instanceId)
+  if (holder === undefined)
+    return {
+      errorCode: errorCodes.UNKNOWN_MEMBER_ID,
+      message: `Instance id ${instanceId} is unknown.`,
+    }
+  if (holder === memberId) return null
+  return {
+    errorCode: errorCodes.FENCED_INSTANCE_ID,
+    message: `Static member ${memberId} with instance id ${instanceId} was fenced by member ${holder}.`,
+  }
+}
+
+/** A full group still takes the successor of a static member (KAFKA-20601). */
+export const hasRoomFor = (
+  group: ConsumerGroup,
+  maxSize: number,
+  memberId: string,
+  instanceId: string | null,
+): boolean =>
+  group.size < maxSize || group.profiles.has(memberId) || group.holderOf(instanceId) !== undefined
+
+const noSubscription = { topicNames: [], pattern: '' }
+
+/**
+ * Stores the profile of a member, which may be new, and may replace the one that has its instance id. Returns true if
+ * its subscription has changed.
+ */
+export function enrol(
+  draft: Draft,
+  memberId: string,
+  profile: Profile,
+  clientReason: string | null = null,
+): boolean {
+  const { group, settings } = draft
+  const predecessor = group.holderOf(profile.instanceId) ?? memberId
+  const before = group.profiles.get(predecessor)
+  if (predecessor === memberId && before !== undefined && sameProfile(before, profile)) return false
+  const assignorBefore = group.preferredAssignor(settings.assignors)
+  if (predecessor === memberId) draft.write('consumerProfile', memberId, profile)
+  else succeed(draft, predecessor, memberId, profile)
+  const { topicNames, pattern } = before ?? noSubscription
+  releasePattern(draft, pattern)
+  const hasNewNames = !sameNames(topicNames, profile.topicNames)
+  const hasNewPattern = pattern !== profile.pattern
+  // A pattern that is not resolved yet changes the group epoch when it is.
+  const isResolved = profile.pattern === '' || group.matches.has(profile.pattern)
+  const bump = (reason: RebalanceReason) =>
+    draft.bump({
+      reason: before === undefined ? 'joined' : reason,
+      member: { memberId, profile },
+      clientReason,
+    })
+  if (hasNewNames || (hasNewPattern && isResolved)) bump('subscriptionChanged')
+  else if (group.preferredAssignor(settings.assignors) !== assignorBefore) bump('assignorChanged')
+  return hasNewNames || hasNewPattern
+}
+
+function sameProfile(a: Profile, b: Profile): boolean {
+  const fields = [
+    'instanceId',
+    'rackId',
+    'clientId',
+    'clientHost',
+    'pattern',
+    'rebalanceTimeoutMs',
+    'assignor',
+  ] as const
+  const [mine = [], theirs = []] = [a.classic?.protocols, b.classic?.protocols]
+  return (
+    fields.every(field => a[field] === b[field]) &&
+    sameNames(a.topicNames, b.topicNames) &&
+    a.classic?.sessionTimeoutMs === b.classic?.sessionTimeoutMs &&
+    mine.length === theirs.length &&
+    mine.every(
+      ({ name, metadata }, at) =>
+        name === theirs[at]?.name && equalBytes(metadata, theirs[at].metadata),
+    )
+  )
+}
+
+/** A static member has come back under a new id. It inherits the target and the partitions of the old one. */
+function succeed(draft: Draft, oldMemberId: string, memberId: string, profile: Profile): void {
+  const { group } = draft
+  if (group.profiles.has(memberId)) remove(draft, memberId, 'replaced')
+  const target = group.targets.get(oldMemberId) ?? null
+  const { assigned } = group.progressOf(oldMemberId)
+  erase(draft, oldMemberId)
+  draft.write('consumerProfile', memberId, profile)
+  draft.write('consumerTarget', memberId, target)
+  draft.advance(memberId, { ...noProgress, assigned })
+  draft.log('info', 'static member replaced', {
+    instanceId: profile.instanceId,
+    oldMemberId,
+    memberId,
+  })
+}
+
+function erase(draft: Draft, memberId: string): void {
+  draft.write('consumerProgress', memberId, null)
+  draft.write('consumerTarget', memberId, null)
+  draft.write('consumerProfile', memberId, null)
+  draft.deadlines.push({ name: sessionName(memberId), afterMs: null })
+  endRebalanceDeadline(draft, memberId)
+}
+
+function releasePattern(draft: Draft, pattern: string): void {
+  if (pattern === '' || draft.group.usesPattern(pattern)) return
+  draft.write('consumerPattern', pattern, null)
+  draft.group.notes.matchings.delete(pattern)
+}
+
+/** Takes a member out, which frees its partitions. The decision must end with `endOrDowngrade`. */
+export function remove(
+  draft: Draft,
+  memberId: string,
+  reason: RebalanceReason,
+  clientReason: string | null = null,
+): void {
+  const { group } = draft
+  const profile = must(group.profiles.get(memberId), 'a member is removed once')
+  erase(draft, memberId)
+  releasePattern(draft, profile.pattern)
+  draft.bump({ reason, member: { memberId, profile }, isRemoval: true, clientReason })
+  // No heartbeat would come to compute the target of an empty group, and its next member must not wait (KAFKA-20442).
+  if (group.isEmpty) {
+    draft.write('consumerEpoch', '', { epoch: group.epoch, metadataHash: 0 })
+    draft.write('consumerTargetEpoch', '', { epoch: group.epoch, timestampMs: 0 })
+  }
+}
+
+// Deadlines
+
+/** What a member may fail to do within its rebalance timeout. The last two are duties of classic members. */
+type Duty = 'revocation' | 'join' | 'sync'
+
+const reasons = {
+  session: 'sessionExpired',
+  revocation: 'revocationTimeout',
+  join: 'joinTimeout',
+  sync: 'syncTimeout',
+} as const satisfies Record<Duty | 'session', RebalanceReason>
+
+const sessionName = (memberId: string): string => `session ${memberId}`
+const rebalanceName = (memberId: string): string => `rebalance ${memberId}`
+
+function fence(
+  host: ModernHost,
+  groupId: string,
+  memberId: string,
+  missed: keyof typeof reasons,
+): Decision<void> {
+  const group = consumerGroupOf(host, groupId)
+  if (group?.profiles.has(memberId) !== true) return noDecision
+  const draft = new Draft(host, group)
+  remove(draft, memberId, reasons[missed])
+  draft.log('info', 'member fenced', { memberId, reason: missed })
+  return endOrDowngrade(draft, undefined)
+}
+
+function arm(draft: Draft, memberId: string, missed: keyof typeof reasons, afterMs: number): void {
+  const { host } = draft
+  const { groupId } = draft.group
+  const expired = () => fence(host, groupId, memberId, missed)
+  draft.deadlines.push({
+    name: (missed === 'session' ? sessionName : rebalanceName)(memberId),
+    afterMs,
+    expired,
+  })
+}
+
+export function armSession(draft: Draft, memberId: string): void {
+  const classic = draft.group.profiles.get(memberId)?.classic
+  arm(draft, memberId, 'session', (classic ?? draft.settings).sessionTimeoutMs)
+}
+
+/** A member has one duty at a time, so this deadline replaces that of another. */
+export function armRebalanceDeadline(draft: Draft, memberId: string, duty: Duty): void {
+  const { rebalanceTimeoutMs } = must(
+    draft.group.profiles.get(memberId),
+    'only a member has duties',
+  )
+  arm(draft, memberId, duty, rebalanceTimeoutMs)
+}
+
+export const hasRebalanceDeadline = ({ host, group }: Draft, memberId: string): boolean =>
+  host.isArmed(group.groupId, rebalanceName(memberId))
+
+export function endRebalanceDeadline(draft: Draft, memberId: string): void {
+  draft.deadlines.push({ name: rebalanceName(memberId), afterMs: null })
+}
+
+/** Gives the members their deadlines after a load or a conversion. */
+export function armAllDeadlines(draft: Draft): void {
+  const { group } = draft
+  for (const [memberId, { classic }] of group.profiles) {
+    armSession(draft, memberId)
+    if (group.progressOf(memberId).state === 'unrevoked')
+      armRebalanceDeadline(draft, memberId, classic === null ? 'revocation' : 'join')
+  }
+}

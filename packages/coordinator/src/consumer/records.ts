@@ -1,0 +1,272 @@
+/** The records of a consumer group in `__consumer_offsets`, in Kafka's format. A null value is a tombstone. */
+import {
+  consumerGroupCurrentMemberAssignmentRecord as progressSchema,
+  consumerGroupMemberMetadataRecord as profileSchema,
+  consumerGroupMetadataRecord as epochSchema,
+  consumerGroupPartitionMetadataRecord as legacySchema,
+  consumerGroupRegularExpressionRecord as patternSchema,
+  consumerGroupTargetAssignmentMemberRecord as targetSchema,
+  consumerGroupTargetAssignmentMetadataRecord as targetEpochSchema,
+  Reader,
+  type RecordValueOf,
+} from '@trimaran/protocol'
+import type { Partitions } from '../modern/target.ts'
+import type { EncodedRecord } from '../shard/stored-state.ts'
+import {
+  type Held,
+  Holding,
+  listOf,
+  type MemberState,
+  type Profile,
+  type Progress,
+  sortedNames,
+} from './member.ts'
+
+export interface GroupEpoch {
+  readonly epoch: number
+  /** The hash of the topics from which the last target was computed. */
+  readonly metadataHash: number
+}
+
+export interface TargetEpoch {
+  readonly epoch: number
+  /** When the target was computed, or 0 if the next one need not wait. */
+  readonly timestampMs: number
+}
+
+export interface Matches {
+  /** The names ascend. */
+  readonly topicNames: readonly string[]
+  readonly version: number
+  readonly timestampMs: number
+}
+
+interface Keyed<Kind, Value> {
+  readonly kind: Kind
+  readonly groupId: string
+  /** A member id or a pattern. It is empty in a record of the whole group. */
+  readonly key: string
+  readonly value: Value | null
+}
+
+export type ConsumerRecord =
+  | Keyed<'consumerEpoch', GroupEpoch>
+  | Keyed<'consumerTargetEpoch', TargetEpoch>
+  | Keyed<'consumerProfile', Profile>
+  | Keyed<'consumerTarget', Partitions>
+  | Keyed<'consumerProgress', Progress>
+  | Keyed<'consumerPattern', Matches>
+  /** Kafka wrote this record before 4.1. It is kept only so that it is deleted with its group. */
+  | Keyed<'consumerLegacy', Uint8Array>
+
+export type ConsumerKind = ConsumerRecord['kind']
+export type ValueOf<Kind extends ConsumerKind> = Extract<ConsumerRecord, { kind: Kind }>['value']
+
+export const consumerKeyTypes: readonly number[] = [
+  epochSchema,
+  legacySchema,
+  profileSchema,
+  targetEpochSchema,
+  targetSchema,
+  progressSchema,
+  patternSchema,
+].map(schema => schema.type)
+
+const states: readonly MemberState[] = ['stable', 'unrevoked', 'unreleased']
+const unknownStateCode = 127
+
+export function encodeConsumerRecord(record: ConsumerRecord): EncodedRecord {
+  const { kind, groupId, key: memberId, value } = record
+  switch (kind) {
+    case 'consumerEpoch':
+      return {
+        key: epochSchema.encodeKey({ groupId }),
+        value: value && epochSchema.encodeValue(value),
+      }
+    case 'consumerTargetEpoch':
+      return {
+        key: targetEpochSchema.encodeKey({ groupId }),
+        value:
+          value &&
+          targetEpochSchema.encodeValue({
+            assignmentEpoch: value.epoch,
+            assignmentTimestamp: value.timestampMs,
+          }),
+      }
+    case 'consumerProfile':
+      return {
+        key: profileSchema.encodeKey({ groupId, memberId }),
+        value: value && encodeProfile(value),
+      }
+    case 'consumerTarget':
+      return {
+        key: targetSchema.encodeKey({ groupId, memberId }),
+        value: value && targetSchema.encodeValue({ topicPartitions: listOf(value) }),
+      }
+    case 'consumerProgress':
+      return {
+        key: progressSchema.encodeKey({ groupId, memberId }),
+        value: value && encodeProgress(value),
+      }
+    case 'consumerPattern':
+      return {
+        key: patternSchema.encodeKey({ groupId, regularExpression: record.key }),
+        value:
+          value &&
+          patternSchema.encodeValue({
+            topics: value.topicNames,
+            version: value.version,
+            timestamp: value.timestampMs,
+          }),
+      }
+    case 'consumerLegacy':
+      return { key: legacySchema.encodeKey({ groupId }), value }
+    default:
+      return kind satisfies never
+  }
+}
+
+/** Throws ProtocolError. */
+export function decodeConsumerRecord(
+  key: Uint8Array,
+  bytes: Uint8Array | null,
+): ConsumerRecord | null {
+  const ofGroup = (schema: { decodeKey(key: Uint8Array): { groupId: string } }) => ({
+    groupId: schema.decodeKey(key).groupId,
+    key: '',
+  })
+  const ofMember = (schema: {
+    decodeKey(key: Uint8Array): { groupId: string; memberId: string }
+  }) => {
+    const { groupId, memberId } = schema.decodeKey(key)
+    return { groupId, key: memberId }
+  }
+  switch (new Reader(key).int16()) {
+    case epochSchema.type:
+      return {
+        kind: 'consumerEpoch',
+        ...ofGroup(epochSchema),
+        value: bytes && epochSchema.decodeValue(bytes),
+      }
+    case targetEpochSchema.type: {
+      const stored = bytes && targetEpochSchema.decodeValue(bytes)
+      const value = stored && {
+        epoch: stored.assignmentEpoch,
+        timestampMs: stored.assignmentTimestamp,
+      }
+      return { kind: 'consumerTargetEpoch', ...ofGroup(targetEpochSchema), value }
+    }
+    case profileSchema.type:
+      return {
+        kind: 'consumerProfile',
+        ...ofMember(profileSchema),
+        value: bytes && decodeProfile(bytes),
+      }
+    case targetSchema.type:
+      return {
+        kind: 'consumerTarget',
+        ...ofMember(targetSchema),
+        value: bytes && decodeTarget(bytes),
+      }
+    case progressSchema.type:
+      return {
+        kind: 'consumerProgress',
+        ...ofMember(progressSchema),
+        value: bytes && decodeProgress(bytes),
+      }
+    case patternSchema.type: {
+      const { groupId, regularExpression } = patternSchema.decodeKey(key)
+      const stored = bytes && patternSchema.decodeValue(bytes)
+      const value = stored && {
+        topicNames: sortedNames(stored.topics),
+        version: stored.version,
+        timestampMs: stored.timestamp,
+      }
+      return { kind: 'consumerPattern', groupId, key: regularExpression, value }
+    }
+    case legacySchema.type:
+      return { kind: 'consumerLegacy', ...ofGroup(legacySchema), value: bytes && bytes.slice() }
+    default:
+      return null
+  }
+}
+
+const encodeProfile = ({ topicNames, pattern, assignor, classic, ...rest }: Profile): Uint8Array =>
+  profileSchema.encodeValue({
+    ...rest,
+    subscribedTopicNames: topicNames,
+    subscribedTopicRegex: pattern,
+    serverAssignor: assignor,
+    classicMemberMetadata: classic && {
+      sessionTimeoutMs: classic.sessionTimeoutMs,
+      supportedProtocols: classic.protocols,
+    },
+  })
+
+function decodeProfile(bytes: Uint8Array): Profile {
+  const stored = profileSchema.decodeValue(bytes)
+  const { instanceId, rackId, clientId, clientHost, rebalanceTimeoutMs } = stored
+  const classic = stored.classicMemberMetadata
+  return {
+    instanceId,
+    rackId,
+    clientId,
+    clientHost,
+    topicNames: sortedNames(stored.subscribedTopicNames),
+    pattern: stored.subscribedTopicRegex ?? '',
+    rebalanceTimeoutMs,
+    assignor: stored.serverAssignor,
+    classic: classic && {
+      sessionTimeoutMs: classic.sessionTimeoutMs,
+      // These are copies, because a view would keep the whole buffer that was read.
+      protocols: classic.supportedProtocols.map(({ name, metadata }) => ({
+        name,
+        metadata: metadata.slice(),
+      })),
+    },
+  }
+}
+
+const decodeTarget = (bytes: Uint8Array): Partitions =>
+  new Map(
+    targetSchema
+      .decodeValue(bytes)
+      .topicPartitions.filter(({ partitions }) => partitions.length > 0)
+      .map(({ topicId, partitions }) => [topicId, partitions.toSorted((a, b) => a - b)]),
+  )
+
+function encodeProgress({ epoch, previousEpoch, state, assigned, revoking }: Progress): Uint8Array {
+  const listed = (held: Held) =>
+    Array.from(held, ([topicId, epochs]) => ({
+      topicId,
+      partitions: [...epochs.keys()],
+      assignmentEpochs: [...epochs.values()],
+    }))
+  return progressSchema.encodeValue({
+    memberEpoch: epoch,
+    previousMemberEpoch: previousEpoch,
+    state: state === 'unknown' ? unknownStateCode : states.indexOf(state),
+    assignedPartitions: listed(assigned),
+    partitionsPendingRevocation: listed(revoking),
+  })
+}
+
+function decodeProgress(bytes: Uint8Array): Progress {
+  const stored = progressSchema.decodeValue(bytes)
+  const held = (listed: RecordValueOf<typeof progressSchema>['assignedPartitions']): Held => {
+    const holding = new Holding()
+    for (const { topicId, partitions, assignmentEpochs } of listed) {
+      // A record from before KIP-1251 has no epochs, so only the member's present one may commit.
+      for (const [at, partition] of partitions.entries())
+        holding.put(topicId, partition, assignmentEpochs?.[at] ?? Math.max(stored.memberEpoch, 0))
+    }
+    return holding
+  }
+  return {
+    epoch: stored.memberEpoch,
+    previousEpoch: stored.previousMemberEpoch,
+    state: states[stored.state] ?? 'unknown',
+    assigned: held(stored.assignedPartitions),
+    revoking: held(stored.partitionsPendingRevocation),
+  }
+}

@@ -1,0 +1,173 @@
+/** When the target assignment of a consumer group is computed, and how it is stored. */
+import { assert, must, type TopicId } from '@trimaran/common'
+import { type AssignorMember, consumerAssignors, type Targets } from '../assignors/index.ts'
+import { type Decision, type ModernHost, noDecision } from '../modern/group-type.ts'
+import { inSlices } from '../modern/slices.ts'
+import { changedTargets, noPartitions, type Partitions, targetDelayMs } from '../modern/target.ts'
+import { metadataHash } from '../modern/topics.ts'
+import { Steps, type Work } from '../work.ts'
+import { Draft } from './draft.ts'
+import { type ConsumerGroup, consumerGroupOf } from './group.ts'
+import type { Profile } from './member.ts'
+
+/** The target of a larger group takes more than one slice, so a heartbeat does not try to compute it. */
+const smallGroupSizeMax = 200
+
+/**
+ * A larger group leaves this much time per member between two targets, whatever its settings say. A target takes some
+ * microseconds per member, so members that keep joining cannot make it more than a few percent of the processor.
+ */
+const intervalMsPerMember = 0.2
+
+/** The pause before a target that the log has refused is computed again. */
+const retryMs = 1000
+
+interface Computed {
+  readonly epoch: number
+  readonly metadataHash: number
+  readonly assignor: string
+  readonly members: readonly AssignorMember[]
+  readonly targets: Targets
+}
+
+/** Brings the target up to date with the members and the topics, or starts to, unless the last one is too recent. */
+export function refreshTarget(draft: Draft): void {
+  const { host, group, settings } = draft
+  noticeTopics(draft)
+  if (!group.needsTarget) return
+  const isSmall = group.size <= smallGroupSizeMax
+  const intervalMs = Math.max(
+    settings.assignmentIntervalMs,
+    isSmall ? 0 : group.size * intervalMsPerMember,
+  )
+  const delayMs = targetDelayMs(group.targetTimestampMs, intervalMs, host.wallMs())
+  if (delayMs > 0 || host.monotonicMs() < group.notes.nextTargetMs) {
+    if (draft.isBumped) draft.log('debug', 'target delayed', { epoch: group.epoch, delayMs })
+    return
+  }
+  const first = isSmall ? compute(host, group).next() : undefined
+  if (first?.done === true) store(draft, first.value)
+  else draft.afterwards(stored => void computeInSlices(host, stored))
+}
+
+/** The hash is that of the last target's topics. A target that is still to come will see the topics anyway. */
+function noticeTopics(draft: Draft): void {
+  const { group, topics } = draft
+  const { checked } = group.notes
+  if (
+    group.needsTarget ||
+    (checked.topicsVersion === topics.version && checked.epoch === group.epoch)
+  )
+    return
+  if (metadataHash(group.topicNames(), topics) !== group.metadataHash)
+    draft.bump({ reason: 'topicsChanged' })
+  else group.notes.checked = { topicsVersion: topics.version, epoch: group.epoch }
+}
+
+/** Takes what it needs of the group in its first slice, so the group may change during the others. */
+function* compute(host: ModernHost, group: ConsumerGroup): Work<Computed> {
+  const topics = host.topics()
+  const { epoch } = group
+  const hash = metadataHash(group.topicNames(), topics)
+  const assignor = group.preferredAssignor(host.config.settingsOf(group.groupId).consumer.assignors)
+  const [profiles, before, matches] = [
+    new Map(group.profiles),
+    new Map(group.targets),
+    new Map(group.matches),
+  ]
+  const steps = new Steps()
+  const partitionCounts = new Map<TopicId, number>()
+  const members: AssignorMember[] = []
+  let last: { readonly profile: Profile; readonly topicIds: Set<TopicId> } | undefined
+  for (const [memberId, profile] of profiles) {
+    const { topicNames, pattern, instanceId } = profile
+    if (last?.profile.topicNames !== topicNames || last.profile.pattern !== pattern) {
+      last = { profile, topicIds: new Set() }
+      for (const name of [...topicNames, ...(matches.get(pattern)?.topicNames ?? [])]) {
+        const topic = topics.byName(name)
+        if (topic === undefined) continue
+        last.topicIds.add(topic.id)
+        partitionCounts.set(topic.id, topic.partitionCount)
+        if (steps.endSlice(stepsPerEntry)) yield
+      }
+    }
+    members.push({
+      memberId,
+      instanceId,
+      topics: last.topicIds,
+      target: before.get(memberId) ?? noPartitions,
+    })
+    if (steps.endSlice(stepsPerEntry)) yield
+  }
+  const targets = yield* must(
+    consumerAssignors.get(assignor),
+    'an assignor of the settings exists',
+  )(members, partitionCounts)
+  yield* assertCovers(members, targets, partitionCounts)
+  return { epoch, metadataHash: hash, assignor, members, targets }
+}
+
+const stepsPerEntry = 5
+
+/** A target has each subscribed partition exactly once, and only with a subscriber. */
+function* assertCovers(
+  members: readonly AssignorMember[],
+  targets: Targets,
+  partitionCounts: ReadonlyMap<TopicId, number>,
+): Work<void> {
+  const steps = new Steps()
+  const seen = new Map(
+    Array.from(partitionCounts, ([topicId, count]) => [topicId, new Uint8Array(count)]),
+  )
+  for (const { memberId, topics } of members) {
+    for (const [topicId, partitions] of targets.get(memberId) ?? noPartitions) {
+      const flags = seen.get(topicId)
+      assert(flags !== undefined && topics.has(topicId), 'a target has only topics of its member')
+      for (const partition of partitions) {
+        assert(flags[partition] === 0, 'a target has no partition twice')
+        flags[partition] = 1
+      }
+      if (steps.endSlice(stepsPerEntry + partitions.length)) yield
+    }
+  }
+  for (const flags of seen.values()) assert(!flags.includes(0), 'a target has every partition')
+}
+
+/** The result counts even if the group epoch has moved on, or a group whose members keep changing would get none. */
+async function computeInSlices(host: ModernHost, group: ConsumerGroup): Promise<void> {
+  const { groupId, notes } = group
+  if (notes.nextTargetMs === Infinity) return
+  notes.nextTargetMs = Infinity
+  const computed = await inSlices(host, compute(host, group))
+  const decide = (): Decision<void> => {
+    if (group !== consumerGroupOf(host, groupId) || computed.epoch <= group.targetEpoch)
+      return noDecision
+    const draft = new Draft(host, group)
+    store(draft, computed)
+    return draft.end(undefined)
+  }
+  let pauseMs = 0
+  await host.run(groupId, () => void (pauseMs = retryMs), decide)
+  notes.nextTargetMs = host.monotonicMs() + pauseMs
+}
+
+/** The target epoch goes last: if the log ends among the members' targets, the next coordinator computes them again. */
+function store(draft: Draft, computed: Computed): void {
+  const { group, host } = draft
+  const { epoch, metadataHash: hash, assignor } = computed
+  if (hash !== group.metadataHash)
+    draft.write('consumerEpoch', '', { epoch: group.epoch, metadataHash: hash })
+  const next = new Map<string, Partitions>()
+  for (const { memberId, instanceId } of computed.members) {
+    // A static member may have been replaced while the target was computed.
+    const heir = group.profiles.has(memberId) ? memberId : group.holderOf(instanceId)
+    if (heir !== undefined) next.set(heir, computed.targets.get(memberId) ?? noPartitions)
+  }
+  let changed = 0
+  for (const [memberId, target] of changedTargets(next, id => group.targets.get(id))) {
+    draft.write('consumerTarget', memberId, target)
+    changed++
+  }
+  draft.write('consumerTargetEpoch', '', { epoch, timestampMs: host.wallMs() })
+  draft.log('info', 'target computed', { assignor, epoch, members: next.size, changed })
+}

@@ -1,0 +1,114 @@
+/** How a consumer group comes to be: under a free id, in place of an empty classic group, or out of a running one. */
+import { errorCodes } from '@trimaran/protocol'
+import type { ClassicGroup } from '../group/group.ts'
+import type { Member } from '../group/member.ts'
+import { metadataHash } from '../modern/topics.ts'
+import { byTopicId, readAssignment, readClassicMember } from './classic-format.ts'
+import type { Draft } from './draft.ts'
+import { tellConverted } from './events.ts'
+import { firstEpoch } from './group.ts'
+import { Holding, noProgress, partitionsOf, type Profile, type TopicPartitions } from './member.ts'
+import { armAllDeadlines, type Refusal } from './membership.ts'
+
+/** Writes the first records of the draft's group. Returns null, or why the id cannot become a consumer group. */
+export function found(draft: Draft): Refusal | null {
+  const { host } = draft
+  const { groupId } = draft.group
+  const refusal = (message: string) => ({ errorCode: errorCodes.GROUP_ID_NOT_FOUND, message })
+  const classic = host.classicOf(groupId)
+  if (classic === undefined && host.faceOf(groupId) !== null)
+    return refusal(`Group ${groupId} is not a consumer group.`)
+  const members = classic?.size ?? 0
+  if (classic === undefined || members === 0)
+    draft.write('consumerEpoch', '', { epoch: firstEpoch, metadataHash: 0 })
+  else {
+    const problem = upgradeProblem(draft, classic) ?? takeOver(draft, classic)
+    if (problem !== null)
+      return refusal(`Classic group ${groupId} cannot become a consumer group: ${problem}.`)
+  }
+  if (classic !== undefined)
+    draft.effects.push(() => tellConverted(host, groupId, members === 0 ? 'empty' : 'up', members))
+  return null
+}
+
+function upgradeProblem({ settings }: Draft, { protocolType, size }: ClassicGroup): string | null {
+  const { migrationPolicy, maxSize } = settings
+  if (migrationPolicy !== 'bidirectional' && migrationPolicy !== 'upgrade')
+    return `it has members, and group.consumer.migration.policy is ${migrationPolicy}`
+  if (protocolType !== 'consumer')
+    return `its members are not consumers, but of the protocol type ${protocolType}`
+  return size > maxSize
+    ? `it has more members than group.consumer.max.size, which is ${maxSize}`
+    : null
+}
+
+interface Heir {
+  readonly memberId: string
+  readonly profile: Profile
+  readonly assigned: TopicPartitions
+  /** What the member held when it last joined. */
+  readonly reported: TopicPartitions
+}
+
+function heirOf({ topics }: Draft, member: Member): Heir | string {
+  const { memberId } = member
+  const read = readClassicMember(member, topics)
+  const assignment = readAssignment(member.assignment)
+  if (read === null || assignment === null)
+    return `the subscription or assignment of member ${memberId} cannot be read`
+  if ((assignment.userData?.length ?? 0) > 0)
+    return 'its assignor sends data to members, which the coordinator cannot do; change to one that does not, or stop all members first'
+  return { memberId, ...read, assigned: byTopicId(assignment.assignedPartitions, topics) }
+}
+
+/** The members go on with their partitions, and their generation becomes their epoch. Returns why not, or null. */
+function takeOver(draft: Draft, classic: ClassicGroup): string | null {
+  const { group, topics } = draft
+  const heirs: Heir[] = []
+  for (const member of classic.members()) {
+    // A member in its first join owns nothing, and may not know its id. It is told to join again.
+    const heir = member.isNew ? null : heirOf(draft, member)
+    if (typeof heir === 'string') return heir
+    if (heir !== null) heirs.push(heir)
+  }
+  const epoch = Math.max(classic.generation, firstEpoch)
+  const owned = new Holding()
+  const claim = (listed: TopicPartitions) => {
+    const claimed = new Holding()
+    let isContested = false
+    for (const { topicId, partitions } of listed) {
+      for (const partition of new Set(partitions)) {
+        if (owned.get(topicId)?.has(partition) === true) isContested = true
+        else for (const held of [owned, claimed]) held.put(topicId, partition, epoch)
+      }
+    }
+    return { claimed, isContested }
+  }
+  const claims = heirs.map(heir => ({ ...heir, ...claim(heir.assigned) }))
+  if (claims.some(({ isContested }) => isContested))
+    return 'its assignor gives a partition to several members'
+  let isSettled = classic.state === 'Stable'
+  for (const { memberId, profile, reported, claimed: assigned } of claims) {
+    // A cooperative member holds what its assignment has left out until it joins again.
+    const revoking = claim(reported).claimed
+    const state = revoking.size > 0 ? 'unrevoked' : 'stable'
+    isSettled &&= state === 'stable'
+    // In this order no two targets are neighbours, so the batch is not cut.
+    draft.write('consumerProfile', memberId, profile)
+    draft.write('consumerTarget', memberId, partitionsOf(assigned))
+    draft.write('consumerProgress', memberId, { ...noProgress, epoch, state, assigned, revoking })
+  }
+  // The classic leader may not have noticed a new partition yet.
+  for (const name of group.topicNames()) {
+    const topic = topics.byName(name)
+    isSettled &&= topic === undefined || owned.get(topic.id)?.size === topic.partitionCount
+  }
+  draft.write('consumerEpoch', '', {
+    epoch,
+    metadataHash: metadataHash(group.topicNames(), topics),
+  })
+  draft.write('consumerTargetEpoch', '', { epoch, timestampMs: 0 })
+  if (!isSettled) draft.bump({ reason: 'converted' })
+  armAllDeadlines(draft)
+  return null
+}

@@ -1,0 +1,58 @@
+import { instanceIdLengthMax, storedStringLengthMax } from '../config.ts'
+import { awayEpoch, joinEpoch } from './member.ts'
+import type { ConsumerHeartbeatRequest } from './requests.ts'
+
+/** Three records have the member id in their keys. Clients send 22 or 36 characters. */
+const memberIdLengthMax = 1000
+
+/** Bounds a subscription, which must fit into one record (max.message.bytes is 1 MiB) beside the member's others. */
+const topicNamesLengthMax = 512 << 10
+
+/** Returns null, or why no group can serve the heartbeat. */
+export const requestProblem = (request: ConsumerHeartbeatRequest): string | null =>
+  shapeProblem(request) ?? lengthProblem(request)
+
+const isBlank = (text: string | null): boolean => text?.trim() === ''
+
+function shapeProblem(request: ConsumerHeartbeatRequest): string | null {
+  const { memberEpoch, rebalanceTimeoutMs } = request
+  const needsMemberId = request.choosesMemberId || memberEpoch !== joinEpoch
+  if (needsMemberId && isBlank(request.memberId)) return "MemberId can't be empty."
+  if (isBlank(request.groupId)) return "GroupId can't be empty."
+  if (isBlank(request.instanceId)) return "InstanceId can't be empty."
+  if (isBlank(request.rackId)) return "RackId can't be empty."
+  if (memberEpoch < awayEpoch) return 'MemberEpoch is invalid.'
+  if (memberEpoch === awayEpoch && request.instanceId === null) return "InstanceId can't be null."
+  if (rebalanceTimeoutMs < -1) return "RebalanceTimeoutMs can't be negative."
+  if (memberEpoch !== joinEpoch) return null
+  if (rebalanceTimeoutMs === -1) return 'RebalanceTimeoutMs must be provided in first request.'
+  if (request.topicPartitions?.length !== 0)
+    return 'TopicPartitions must be empty when (re-)joining.'
+  if ((request.subscribedTopicNames ?? request.subscribedTopicRegex) === null)
+    return 'Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining.'
+  return null
+}
+
+function lengthProblem(request: ConsumerHeartbeatRequest): string | null {
+  const names = request.subscribedTopicNames ?? []
+  const over = (field: string, length = 0, max = storedStringLengthMax) =>
+    length > max ? `${field} has ${length} characters, and at most ${max} can be stored.` : null
+  return (
+    over('GroupId', request.groupId.length) ??
+    over('MemberId', request.memberId.length, memberIdLengthMax) ??
+    over('InstanceId', request.instanceId?.length, instanceIdLengthMax) ??
+    over('RackId', request.rackId?.length) ??
+    over('ServerAssignor', request.serverAssignor?.length) ??
+    over('ClientId', request.clientId.length) ??
+    over('SubscribedTopicRegex', request.subscribedTopicRegex?.length) ??
+    over(
+      'A name in SubscribedTopicNames',
+      names.reduce((longest, name) => Math.max(longest, name.length), 0),
+    ) ??
+    over(
+      'SubscribedTopicNames',
+      names.reduce((sum, name) => sum + name.length + 1, 0),
+      topicNamesLengthMax,
+    )
+  )
+}

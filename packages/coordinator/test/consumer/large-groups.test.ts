@@ -1,0 +1,80 @@
+import { expect, test } from 'vitest'
+import { Consumer, start } from './support.ts'
+
+/** All members send a heartbeat at once. Returns how long the last answer took. */
+async function round(world, members) {
+  const sentMs = world.clock.monotonicMs()
+  const codes = await world.wait(
+    Promise.all(
+      members.map(async member => member.take(await world.sendBeat(member.request())).errorCode),
+    ),
+  )
+  expect(new Set(codes)).toEqual(new Set([0]))
+  return world.clock.monotonicMs() - sentMs
+}
+
+const membersOf = (world, count) =>
+  Array.from({ length: count }, (_, at) => new Consumer(world, `member-${at}`))
+
+test('5,000 members that join at once are answered at once, with few targets, batches and events', async () => {
+  const world = await start({ partitions: 5000, assignmentIntervalMs: 1000 })
+  world.log.faults.delayMs = () => 5
+  const members = membersOf(world, 5000)
+  expect(await round(world, members)).toBeLessThan(100)
+  while (world.face !== 'consumer Stable 5000') {
+    await world.clock.run(1000)
+    await round(world, members)
+  }
+  expect(members.every(({ held }) => held[0].partitions.length === 1)).toBe(true)
+  expect(world.logged('target computed').length).toBeLessThan(4)
+  expect(world.log.batches.length).toBeLessThan(60)
+  expect(world.told.length).toBeLessThan(6)
+})
+
+test('a target that the log has only half of moves nothing, and is computed again', async () => {
+  const world = await start({ partitions: 1500, assignmentIntervalMs: 1000 })
+  const members = membersOf(world, 1500)
+  await round(world, members)
+  await world.clock.run(100)
+  await round(world, members.slice(0, 1))
+  await world.clock.run(1000)
+  const [{ epoch }] = members
+  const ownersBefore = members.map(member => member.owns)
+  world.log.faults.delayMs = () => null
+  await round(world, members.slice(0, 1))
+  await world.clock.run(100)
+  const [first, second] = world.log.waiting
+  expect(second).toBeDefined()
+  world.log.advance(first.endOffset)
+  world.log.faults.delayMs = () => 0
+  await world.failOver({ keepTo: first.endOffset })
+  // Joining again lets a member look at its target.
+  const rejoined = members.slice(0, 300)
+  for (const member of rejoined) member.epoch = 0
+  for (const member of rejoined) member.held = []
+  await round(world, rejoined)
+  expect(rejoined.map(member => member.owns)).toEqual(ownersBefore.slice(0, 300))
+  expect(members[0].epoch).toBe(epoch)
+  await world.clock.run(100)
+  for (let count = 0; count < 3; count++) await round(world, members)
+  expect(world.face).toBe('consumer Stable 1500')
+})
+
+test('a target that is computed in slices counts although members have come and gone meanwhile', async () => {
+  const world = await start({ partitions: 30_000 })
+  const a = new Consumer(world, 'a', { instanceId: 'one' })
+  const successor = new Consumer(world, 'a2', { instanceId: 'one' })
+  void world.sendBeat(a.request())
+  await world.clock.run(1)
+  for (const request of [
+    a.request({ memberEpoch: -2 }),
+    new Consumer(world, 'b').request(),
+    successor.request(),
+  ])
+    void world.sendBeat(request)
+  await world.clock.run(100)
+  const { groupEpoch, assignmentEpoch, members } = await world.describe()
+  expect([groupEpoch, assignmentEpoch]).toEqual([3, 2])
+  const heir = members.find(({ memberId }) => memberId === 'a2')
+  expect(heir.targetAssignment.topicPartitions[0].partitions).toHaveLength(30_000)
+})
