@@ -466,3 +466,22 @@ test('a commit that the replicas do not get in time is answered, stays invisible
   await cluster.clock.run(5000)
   expect(await consumer.committed()).toBe(2)
 })
+
+test('a commit that the ISR shrinks under counts when it has grown again, and later ones are refused', async () => {
+  const cluster = await replicated(2, {
+    'replica.lag.time.max.ms': '2000',
+    'min.insync.replicas': '2',
+  })
+  await cluster.addTopic('orders')
+  const leader = await new GroupClient(cluster, cluster.client(1)).ready()
+  const consumer = new GroupClient(cluster, cluster.client(leader))
+  await consumer.commit(9, 1)
+  cluster.unreachable.add(leader === 1 ? 2 : 1)
+  expect(firstCode(await consumer.commit(9, 2))).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
+  expect(cluster.topic(consumerOffsetsTopic).partitions[0]?.isr).toEqual([leader])
+  expect(firstCode(await consumer.commit(9, 3))).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
+  expect(await consumer.committed()).toBe(1)
+  cluster.unreachable.clear()
+  await cluster.clock.run(5000)
+  expect(await consumer.committed()).toBe(2)
+})
