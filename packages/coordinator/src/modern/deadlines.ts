@@ -6,6 +6,7 @@ const retryMs = 1000
 
 interface Entry {
   readonly timer: Timer
+  afterMs: number
   expired: () => Decision<void>
 }
 
@@ -36,17 +37,19 @@ export class Deadlines {
       this.#remove(groupId, name)
       return
     }
-    const entry =
-      this.#byGroup.get(groupId)?.get(name) ?? this.#add(groupId, name, deadline.expired)
+    const entry = this.#byGroup.get(groupId)?.get(name) ?? this.#add(groupId, name, deadline)
+    entry.afterMs = deadline.afterMs
     entry.expired = deadline.expired
     this.#options.timers.arm(entry.timer, deadline.afterMs)
   }
 
-  /** A member whose heartbeat could not be written is alive all the same. */
-  putOff(groupId: string, { name, afterMs }: Deadline): void {
-    const { timers } = this.#options
+  /**
+   * Begins the time of an armed deadline anew, because the log has failed a decision that would have moved or ended it,
+   * or has kept the member from hearing of it. No member is removed for the fault of the log.
+   */
+  putOff(groupId: string, { name }: Deadline): void {
     const entry = this.#byGroup.get(groupId)?.get(name)
-    if (entry !== undefined && afterMs !== null) timers.arm(entry.timer, afterMs)
+    if (entry !== undefined) this.#options.timers.arm(entry.timer, entry.afterMs)
   }
 
   endAll(groupId: string): void {
@@ -55,11 +58,11 @@ export class Deadlines {
     this.#byGroup.delete(groupId)
   }
 
-  #add(groupId: string, name: string, expired: Entry['expired']): Entry {
+  #add(groupId: string, name: string, what: Omit<Entry, 'timer'>): Entry {
     const timer = new Timer(() =>
       this.#options.enqueue(groupId, () => this.#expire(groupId, name, entry)),
     )
-    const entry: Entry = { timer, expired }
+    const entry: Entry = { timer, afterMs: what.afterMs, expired: what.expired }
     const entries = this.#byGroup.get(groupId) ?? new Map<string, Entry>()
     this.#byGroup.set(groupId, entries.set(name, entry))
     return entry
@@ -78,8 +81,8 @@ export class Deadlines {
     // An earlier operation in the mailbox may have moved or ended the deadline.
     if (entry.timer.isArmed || this.#byGroup.get(groupId)?.get(name) !== entry) return
     this.#remove(groupId, name)
-    const { expired } = entry
-    if (!this.#options.carryOut(groupId, expired()))
-      this.set(groupId, { name, afterMs: retryMs, expired })
+    const { afterMs, expired } = entry
+    if (this.#options.carryOut(groupId, expired())) return
+    this.#options.timers.arm(this.#add(groupId, name, { afterMs, expired }).timer, retryMs)
   }
 }

@@ -133,21 +133,27 @@ export class Decisions implements ModernHost {
     const shard = this.#shard
     const isModern = shard.stored.get(groupId).modern !== null
     if (isModern) for (const deadline of deadlines) this.#deadlines.set(groupId, deadline)
+    let isLate = false
+    const stalled = (code: number) => {
+      isLate = true
+      refuse(code)
+    }
     const settled = (code: number) => {
       if (code !== errorCodes.NONE) {
         refuse(code)
         return
       }
+      if (isLate) for (const deadline of deadlines) this.#deadlines.putOff(groupId, deadline)
       effects?.()
       reply(decision.answer)
     }
     if (isModern || !shard.isAhead(groupId)) {
-      shard.whenCommitted(groupId, { settled, stalled: refuse }, effects !== undefined)
+      shard.whenCommitted(groupId, { settled, stalled }, effects !== undefined)
       return true
     }
     // A classic group answers without a look at the log, so it waits until the record that made it is committed.
     shard.holdUntilCommitted(groupId, {
-      stalled: refuse,
+      stalled,
       settled: code => {
         settled(code)
         const group = shard.peek(groupId)
