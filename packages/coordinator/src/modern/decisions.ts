@@ -10,7 +10,7 @@ import type { GroupRecord } from '../group/records.ts'
 import { dissolveGroup, restoreConverted } from '../group/restore.ts'
 import { coordinatorError } from '../shard/coordinator-log.ts'
 import { Deadlines } from './deadlines.ts'
-import type { Decision, GroupType, ModernGroup, ModernHost, ModernRecord } from './group-type.ts'
+import type { Decision, ModernHost } from './group-type.ts'
 import { isModernRecord, typeOfRecord } from './group-types.ts'
 import type { TopicsView } from './topics.ts'
 
@@ -67,14 +67,6 @@ export class Decisions implements ModernHost {
 
   faceOf(groupId: string): GroupFace | null {
     return this.#shard.stored.get(groupId).modern ?? this.classicOf(groupId) ?? null
-  }
-
-  groupOf<Rec extends ModernRecord, Group extends ModernGroup<Rec>>(
-    type: GroupType<Rec, Group>,
-    groupId: string,
-  ): Group | undefined {
-    const { modern } = this.#shard.stored.get(groupId)
-    return modern?.type === type.name ? (modern as Group) : undefined
   }
 
   classicOf(groupId: string): ClassicGroup | undefined {

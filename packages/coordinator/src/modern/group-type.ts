@@ -126,11 +126,6 @@ export interface ModernHost {
   topics(): TopicsView
   /** The group of any type that has this id. Offsets alone make an empty classic group. */
   faceOf(groupId: string): GroupFace | null
-  /** Returns undefined if the id is free, or if a group of another type has it. */
-  groupOf<Rec extends ModernRecord, Group extends ModernGroup<Rec>>(
-    type: GroupType<Rec, Group>,
-    groupId: string,
-  ): Group | undefined
   /** The group with this id if it is a classic one. The caller must neither change nor keep it. */
   classicOf(groupId: string): ClassicGroup | undefined
   isArmed(groupId: string, deadlineName: string): boolean
