@@ -3,6 +3,8 @@ import { errorCodes } from '@trimaran/protocol'
 import { Shards } from './shard/shards.ts'
 import {
   sharePartitionName,
+  type SharePartitionKey,
+  type ShareProgress,
   shareStateError,
   type ShareStateOperation,
   type ShareStateResult,
@@ -40,6 +42,14 @@ export class ShareCoordinator {
       this.#shards.of(name)?.serve(name, operation) ??
       Promise.resolve(shareStateError(errorCodes.NOT_COORDINATOR))
     )
+  }
+
+  /** Returns the stored state without waiting for its commit; null if it is not coordinated here at the moment. */
+  progressOf(key: SharePartitionKey): ShareProgress | null {
+    const name = sharePartitionName(key)
+    const shard = this.#shards.of(name)
+    if (shard?.availability !== errorCodes.NONE) return null
+    return shard.stored.byName.get(name)?.value ?? { startOffset: -1, stateBatches: [] }
   }
 
   topicsDeleted(topicIds: ReadonlySet<TopicId>): void {

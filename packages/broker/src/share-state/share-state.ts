@@ -1,5 +1,12 @@
 import type { BrokerId, LogEvent, Offset } from '@trimaran/common'
-import { partitionFor, ShareCoordinator, type ShareStateOperation } from '@trimaran/coordinator'
+import {
+  partitionFor,
+  ShareCoordinator,
+  type SharePartitionKey,
+  sharePartitionName,
+  type ShareProgress,
+  type ShareStateOperation,
+} from '@trimaran/coordinator'
 import type { Delta } from '@trimaran/metadata'
 import type { TopicAutoCreator } from '../auto-create.ts'
 import type {
@@ -98,6 +105,16 @@ export class ShareState {
     } as const
     const { reads } = this.#options.replicas
     return { offsets: partitions.map(name => reads.listOffset({ ...name, ...latest }).offset) }
+  }
+
+  /** Returns the broker that keeps a share partition's state: −1 during an election, and null before the first share group. */
+  coordinatorOf(key: SharePartitionKey): BrokerId | null {
+    const partitions = this.#options.image().topicsByName.get(shareGroupStateTopic)?.partitions
+    return partitions?.[partitionFor(sharePartitionName(key), partitions.length)]?.leader ?? null
+  }
+
+  progressOf(key: SharePartitionKey): ShareProgress | null {
+    return this.#coordinator.progressOf(key)
   }
 
   onMetadata({ removedTopics }: Delta): void {

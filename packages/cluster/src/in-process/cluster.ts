@@ -38,7 +38,7 @@ import {
   checkNewTopic,
   checkStart,
 } from './option-rules.ts'
-import type { NewTopicOptions, OneWayCut, StartClusterOptions } from './options.ts'
+import type { ConfigValues, NewTopicOptions, OneWayCut, StartClusterOptions } from './options.ts'
 import { Refusals } from './refusals.ts'
 import { type Failure, RequestFaults, testkitClientId } from './request-faults.ts'
 import { ClusterSecurity, type User } from './security.ts'
@@ -83,6 +83,7 @@ const argumentCounts = {
   transactionCoordinatorOf: 1,
   membersOf: 1,
   deleteGroup: 1,
+  configureGroup: 2,
   leaderOf: 2,
   lagOf: 2,
 }
@@ -538,14 +539,19 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Returns how many records the group has not committed yet, in one topic or in all that it reads. `Infinity` while
-   * that is unknown: the group's coordinator or a leader is down, the topic does not exist, or the group has neither
+   * Returns how many records the group has yet to commit or acknowledge, in one topic or in all that it reads. `Infinity`
+   * while that is unknown: the group's coordinator or a leader is down, the topic does not exist, or the group has neither
    * offsets nor subscriptions yet.
    */
   lagOf(group: string, topic?: string): number {
     checkName('lagOf', 'group', group)
     if (topic !== undefined) checkName('lagOf', 'topic', topic)
     return this.#groups.lagOf(group, topic)
+  }
+
+  /** Sets keys of a consumer group or a share group, which need not exist yet. Resolves when the nodes know them. */
+  configureGroup(group: string, settings: ConfigValues): Promise<void> {
+    return this.#settings.configureGroup(group, settings)
   }
 
   /** Removes a group with its offsets. Its members are removed first. */

@@ -1,20 +1,15 @@
-import { type Broker, consumerOffsetsTopic } from '@trimaran/broker'
-import { skippedOffsets } from '@trimaran/client/fetched-records'
+import { consumerOffsetsTopic, internalTopics } from '@trimaran/broker'
 import type { NodeId } from '@trimaran/common'
-import { type GroupCoordinator, partitionFor } from '@trimaran/coordinator'
+import { type GroupCoordinator, partitionFor, ShareGroups } from '@trimaran/coordinator'
 import type { TopicImage } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
+import { systemClock } from '@trimaran/server/ports/clock'
 import { mustSucceed } from './admin.ts'
+import { committedLag, mayHaveBegun, queueLag } from './lag.ts'
 import type { Members } from './members.ts'
 import type { Waits } from './waits.ts'
 
-/** The timestamps with which Kafka's ListOffsets names the two ends of a partition. */
-const latestTimestamp = -1
-const earliestTimestamp = -2
-/** A log is searched for markers in pieces of this size. */
-const pieceBytes = 1024 * 1024
-
-/** The consumer groups of a cluster, as their coordinators report them to clients. */
+/** The groups of a cluster, of all types, as their coordinators report them to clients. */
 export class Groups {
   readonly #members: Members
   readonly #waits: Waits
@@ -48,14 +43,14 @@ export class Groups {
   }
 
   membersOf(groupId: string): number {
-    return this.#coordinator(groupId)?.describeGroup(groupId).members.length ?? 0
+    return this.#coordinator(groupId)?.faceOf(groupId)?.size ?? 0
   }
 
   lagOf(groupId: string, topic?: string): number {
     const coordinator = this.#coordinator(groupId)
     // Before the first group exists, there is no topic for offsets and no committed offset.
     if (coordinator === null && this.#offsetsTopic !== undefined) return Infinity
-    const names = topic === undefined ? [...(coordinator?.topicsOf(groupId) ?? [])] : [topic]
+    const names = topic === undefined ? this.#topicsOf(coordinator, groupId) : [topic]
     if (names.length === 0) return Infinity
     return names.reduce((sum, name) => sum + this.#lag(coordinator, groupId, name), 0)
   }
@@ -81,14 +76,7 @@ export class Groups {
       if (coordinator === null) {
         return this.#offsetsTopic === undefined ? errorCodes.GROUP_ID_NOT_FOUND : null
       }
-      const members = coordinator
-        .describeGroup(groupId)
-        .members.map(({ memberId, groupInstanceId }) => ({
-          memberId,
-          groupInstanceId,
-          reason: 'the group is deleted',
-        }))
-      if (members.length > 0) await coordinator.leaveGroup({ groupId, members })
+      await removeMembers(coordinator, groupId)
       const outcome = await coordinator.deleteGroup(groupId)
       return isOwned(outcome.errorCode) ? null : outcome.errorCode
     }, `group ${groupId} was not deleted`)
@@ -118,9 +106,19 @@ export class Groups {
     return isServing ? (groups ?? null) : null
   }
 
+  #topicsOf(coordinator: GroupCoordinator | null, groupId: string): string[] {
+    const names = coordinator?.topicsOf(groupId) ?? new Set()
+    if (!isQueue(coordinator, groupId)) return [...names]
+    const begun = [...(this.#members.image?.topicsByName.values() ?? [])].filter(
+      topic => !internalTopics.has(topic.name) && mayHaveBegun(this.#members, groupId, topic),
+    )
+    return [...new Set([...names, ...begun.map(({ name }) => name)])]
+  }
+
   #lag(coordinator: GroupCoordinator | null, groupId: string, name: string): number {
     const topic = this.#members.image?.topicsByName.get(name)
     if (topic === undefined) return Infinity
+    if (isQueue(coordinator, groupId)) return queueLag(this.#members, groupId, topic)
     const partitions = topic.partitions.map(({ partition }) => partition)
     const fetched = coordinator?.fetchOffsets({
       groupId,
@@ -130,59 +128,28 @@ export class Groups {
     const committed = new Map(
       fetched?.topics[0]?.partitions.map(({ partition, offset }) => [partition, offset]),
     )
-    return topic.partitions.reduce((sum, { partition, leader }) => {
-      const broker = this.#members.liveNode(leader)?.broker
-      const at = { topicId: topic.id, partition }
-      const [start, end] = [
-        endOf(broker, at, earliestTimestamp),
-        endOf(broker, at, latestTimestamp),
-      ]
-      if (!broker || start === null || end === null) return Infinity
-      const from = Math.max(start, committed.get(partition) ?? -1)
-      return sum + Math.max(0, end - from - skippedFrom(broker, at, from))
-    }, 0)
+    return committedLag(this.#members, topic, committed)
   }
 }
 
-/** Returns null if the leader cannot answer at the moment. */
-function endOf(
-  broker: Broker | null | undefined,
-  at: { readonly topicId: string; readonly partition: number },
-  timestamp: number,
-): number | null {
-  const isolation = 'readUncommitted'
-  const found = broker?.replicas.reads.listOffset({
-    ...at,
-    timestamp,
-    isolation,
-    currentLeaderEpoch: -1,
-  })
-  return found?.errorCode === errorCodes.NONE ? found.offset : null
-}
+const isQueue = (coordinator: GroupCoordinator | null, groupId: string): boolean =>
+  coordinator?.faceOf(groupId)?.type === 'share'
 
-/** Counts markers and aborted records. Consumers are not given them, so most never commit past the last ones. */
-function skippedFrom(
-  { replicas: { reads } }: Broker,
-  at: { readonly topicId: string; readonly partition: number },
-  from: number,
-): number {
-  const { producers } = reads.producers(at.topicId, at.partition)
-  const hasMarkers = [...producers].some(({ coordinatorEpoch }) => coordinatorEpoch >= 0)
-  if (!hasMarkers) return 0
-  const part = { ...at, currentLeaderEpoch: -1, lastFetchedEpoch: -1, maxBytes: pieceBytes }
-  for (let fetchOffset = from, total = 0; ;) {
-    const [read] = reads.peek({
-      maxWaitMs: 0,
-      minBytes: 0,
-      maxBytes: pieceBytes,
-      isolation: 'readCommitted',
-      allowFollower: false,
-      partitions: [{ ...part, fetchOffset }],
-    })
-    const skipped = read && skippedOffsets(read.records, fetchOffset, read.abortedTransactions)
-    if (skipped === undefined || skipped.nextOffset <= fetchOffset) return total
-    total += skipped.count
-    fetchOffset = skipped.nextOffset
+/** LeaveGroup removes members of both consumer protocols. One of a share group can leave only by its own heartbeat. */
+async function removeMembers(coordinator: GroupCoordinator, groupId: string): Promise<void> {
+  const memberIds = [...(coordinator.faceOf(groupId)?.memberIds() ?? [])]
+  if (isQueue(coordinator, groupId)) {
+    const groups = new ShareGroups(coordinator, systemClock)
+    const unchanged = { rackId: null, subscribedTopicNames: null, clientId: '', clientHost: '' }
+    await Promise.all(
+      memberIds.map(memberId =>
+        groups.heartbeat({ ...unchanged, groupId, memberId, memberEpoch: -1 }),
+      ),
+    )
+  } else if (memberIds.length > 0) {
+    const reason = 'the group is deleted'
+    const members = memberIds.map(memberId => ({ memberId, groupInstanceId: null, reason }))
+    await coordinator.leaveGroup({ groupId, members })
   }
 }
 

@@ -1,6 +1,6 @@
 import { types } from 'node:util'
 import type { LogLevel } from '@trimaran/common'
-import { parseConfigValue, topicConfigs } from '@trimaran/metadata'
+import { groupConfigs, parseConfigValue, topicConfigs } from '@trimaran/metadata'
 import { kindOfKey, nearestKey } from '@trimaran/server/config/known-keys'
 import { shown, warn } from '../warnings.ts'
 import {
@@ -174,6 +174,16 @@ export function checkName(
   name: string,
 ): void {
   report(verb, must(text(`name of a ${what}`))(name, what))
+}
+
+/** The controller checks the values, since their bounds are settings of the cluster. */
+export function checkGroupSettings(group: string, settings: unknown): void {
+  checkName('configureGroup', 'group', group)
+  const known = each((key, value) => {
+    if (!groupConfigs.has(key)) return unknownName(key, groupConfigs.keys())
+    return isValue(value) ? null : `${key}: ${shown(value)} is no value`
+  })
+  report('configureGroup', must(known)(settings, 'settings'))
 }
 
 /** A number that means an earlier date is most likely a duration. */

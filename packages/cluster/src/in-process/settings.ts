@@ -6,11 +6,13 @@ import {
   switchedFeatures,
 } from '@trimaran/metadata'
 import { type Admin, mustSucceed } from './admin.ts'
+import { checkGroupSettings } from './option-rules.ts'
+import { asText, type ConfigValues } from './options.ts'
 
 /** A group has a dozen keys, and one request may write 10,000 records. */
 const resourcesPerRequest = 500
 
-/** Undoes what was changed while the cluster ran: the settings of brokers and groups, and the levels of features. */
+/** Sets the settings of groups, and undoes what was changed while the cluster ran: the settings of brokers and groups, and the levels of features. */
 export class Settings {
   readonly #admin: Admin
   #atStart: Image | undefined
@@ -21,6 +23,22 @@ export class Settings {
 
   remember(): void {
     this.#atStart = this.#admin.members.image ?? undefined
+  }
+
+  async configureGroup(groupId: string, settings: ConfigValues): Promise<void> {
+    checkGroupSettings(groupId, settings)
+    const wanted = new Map(Object.entries(asText(settings)))
+    const resource = { resourceType: 'group', resourceName: groupId } as const
+    const { resources } = await this.#admin.ask('alterConfigs', {
+      validateOnly: false,
+      resources: [{ ...resource, changes: changes(undefined, wanted) }],
+    })
+    mustSucceed(`group ${groupId}`, resources[0])
+    const key = configKey('group', groupId)
+    await this.#admin.known(
+      ({ configs }) => [...wanted].every(([name, value]) => configs.get(key)?.get(name) === value),
+      `not every node learned the settings of group ${groupId}`,
+    )
   }
 
   async restore(): Promise<void> {

@@ -17,8 +17,13 @@ const defaultWaitMs = 4000
 /** A late wait still has time to find what is there already. */
 const waitMsMin = 100
 
-/** Allows clients of `connect` short sessions: a group waits for a dead member until its session ends. */
-const testConfig = { 'group.min.session.timeout.ms': 1000 }
+/** Allows short sessions and locks: a group waits for a dead member until they end. */
+const testConfig = {
+  'group.min.session.timeout.ms': 1000,
+  'group.consumer.min.session.timeout.ms': 1000,
+  'group.share.min.session.timeout.ms': 1000,
+  'group.share.min.record.lock.duration.ms': 1000,
+}
 
 function withTestConfig(options: StartClusterOptions): StartClusterOptions {
   // Spreading what is no object would hide the mistake.

@@ -136,6 +136,7 @@ export class RemoteCluster implements TestCluster {
   readonly deleteTopic = this.#later('deleteTopic')
   readonly compact = this.#later('compact')
   readonly expire = this.#later('expire')
+  readonly configureGroup = this.#later('configureGroup')
   readonly deleteGroup = this.#later('deleteGroup')
 
   readonly clock: TestCluster['clock'] = {

@@ -34,6 +34,7 @@ type Shared = Pick<
   | 'compact'
   | 'expire'
   | 'topicNames'
+  | 'configureGroup'
   | 'deleteGroup'
   | 'groupIds'
   | 'membersOf'
@@ -95,7 +96,7 @@ export interface Until {
     count: number,
     options?: WaitOptions,
   ): Promise<StoredRecord<Value>[]>
-  /** Waits until the group has committed everything that is stored in the topic, or in all topics that it reads. */
+  /** Waits until the group has committed or acknowledged everything in the topic, or in all topics that it reads. */
   consumed(group: string, topic?: string, options?: WaitOptions): Promise<void>
   /** Waits until the group has exactly so many members. */
   members(group: string, count: number, options?: WaitOptions): Promise<void>

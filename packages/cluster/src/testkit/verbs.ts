@@ -11,6 +11,7 @@ export const plainVerbs = [
   'clock.jump',
   'clock.nowMs',
   'compact',
+  'configureGroup',
   'controller',
   'coordinatorOf',
   'createTopic',

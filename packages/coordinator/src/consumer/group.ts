@@ -128,6 +128,10 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
     return this.#matches
   }
 
+  memberIds(): Iterable<string> {
+    return this.profiles.keys()
+  }
+
   get size(): number {
     return this.#profiles.size
   }

@@ -23,6 +23,7 @@ export interface GroupFace {
   readonly state: string
   readonly isEmpty: boolean
   readonly size: number
+  memberIds(): Iterable<string>
   /** The topics that members read, by name or by pattern. Null if they cannot be known, so that any may be in use. */
   subscribedTopics(): TopicNames | null
 }

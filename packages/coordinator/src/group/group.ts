@@ -117,6 +117,10 @@ export class ClassicGroup implements GroupFace {
     this.#state = state
   }
 
+  memberIds(): Iterable<string> {
+    return this.#members.keys()
+  }
+
   members(): IterableIterator<Member> {
     return this.#members.values()
   }

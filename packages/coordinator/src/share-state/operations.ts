@@ -47,6 +47,12 @@ export interface ShareStateResult {
   readonly batches: readonly StateBatch[]
 }
 
+/** Says how far a group is in a share partition. The start offset is −1 until a leader has delivered from it. */
+export interface ShareProgress {
+  readonly startOffset: Offset
+  readonly stateBatches: readonly StateBatch[]
+}
+
 export const shareStateError = (errorCode: number): ShareStateResult => ({
   errorCode,
   stateEpoch: -1,

@@ -90,6 +90,10 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
     return ofMembers === 0 && (this.#epoch ?? this.#targetEpoch ?? this.#topics) === null
   }
 
+  memberIds(): Iterable<string> {
+    return this.members.keys()
+  }
+
   subscribedTopics(): TopicNames {
     return this.#subscriberCounts
   }

@@ -1,0 +1,127 @@
+/** Counts what groups have yet to read, from the logs and the coordinators' state and without a request. */
+import type { Broker } from '@trimaran/broker'
+import { skippedOffsets } from '@trimaran/client/fetched-records'
+import { deliveryStates, type SharePartitionKey, type ShareProgress } from '@trimaran/coordinator'
+import { groupSettingsOf, type TopicImage } from '@trimaran/metadata'
+import { errorCodes } from '@trimaran/protocol'
+import type { Members } from './members.ts'
+
+/** The timestamps with which Kafka's ListOffsets names the two ends of a partition. */
+const latestTimestamp = -1
+const earliestTimestamp = -2
+/** A log is searched for markers in pieces of this size. */
+const pieceBytes = 1024 * 1024
+/** The two settings that count here are a group's alone, and no broker has a key for them. */
+const noProperties: ReadonlyMap<string, string> = new Map()
+
+type Place = Omit<SharePartitionKey, 'groupId'>
+
+/** A partition at its leader. */
+interface Log extends Place {
+  readonly broker: Broker
+  readonly start: number
+  readonly end: number
+}
+
+/** Returns the records behind the committed offsets, which are given by partition; Infinity while a leader is away. */
+export const committedLag = (
+  members: Members,
+  topic: TopicImage,
+  committed: ReadonlyMap<number, number>,
+): number =>
+  sumOver(members, topic, log =>
+    recordsFrom(log, Math.max(log.start, committed.get(log.partition) ?? -1), true),
+  )
+
+/** Returns the records that a share group has neither acknowledged nor archived; Infinity while that is unknown. */
+export function queueLag(members: Members, groupId: string, topic: TopicImage): number {
+  const { image } = members
+  if (!image) return Infinity
+  const { autoOffsetReset, isolationLevel } = groupSettingsOf(image, noProperties, groupId).share
+  return sumOver(members, topic, log => {
+    const { topicId, partition } = log
+    const progress = progressOf(members, { groupId, topicId, partition })
+    // Other policies than `earliest` fix the start only with the first fetch.
+    if (progress === null || (progress.startOffset < 0 && autoOffsetReset.kind !== 'earliest'))
+      return Infinity
+    const from = (offset: number): number =>
+      recordsFrom(log, Math.max(log.start, offset), isolationLevel === 'read_committed')
+    return progress.stateBatches
+      .filter(({ deliveryState }) => deliveryState !== deliveryStates.available)
+      .reduce(
+        (left, done) => left - (from(done.firstOffset) - from(done.lastOffset + 1)),
+        from(progress.startOffset),
+      )
+  })
+}
+
+/** Returns false only if it is known that no leader has delivered from the topic to the share group. */
+export const mayHaveBegun = (members: Members, groupId: string, topic: TopicImage): boolean =>
+  topic.partitions.some(
+    ({ partition }) =>
+      progressOf(members, { groupId, topicId: topic.id, partition })?.startOffset !== -1,
+  )
+
+/** Returns null while the share partition's coordinator is away. */
+function progressOf(members: Members, key: SharePartitionKey): ShareProgress | null {
+  const nodeId = members.live[0]?.broker?.shareState.coordinatorOf(key)
+  if (nodeId === null) return { startOffset: -1, stateBatches: [] }
+  return members.liveNode(nodeId ?? -1)?.broker?.shareState.progressOf(key) ?? null
+}
+
+const sumOver = (members: Members, topic: TopicImage, lagOf: (log: Log) => number): number =>
+  topic.partitions.reduce((sum, { partition, leader }) => {
+    const broker = members.liveNode(leader)?.broker
+    if (!broker) return Infinity
+    const at = { topicId: topic.id, partition }
+    const [start, end] = [endOf(broker, at, earliestTimestamp), endOf(broker, at, latestTimestamp)]
+    return start === null || end === null ? Infinity : sum + lagOf({ ...at, broker, start, end })
+  }, 0)
+
+/** Returns null if the leader cannot answer at the moment. */
+function endOf(broker: Broker, at: Place, timestamp: number): number | null {
+  const isolation = 'readUncommitted'
+  const found = broker.replicas.reads.listOffset({
+    ...at,
+    timestamp,
+    isolation,
+    currentLeaderEpoch: -1,
+  })
+  return found.errorCode === errorCodes.NONE ? found.offset : null
+}
+
+const recordsFrom = (log: Log, from: number, skipsAborted: boolean): number =>
+  Math.max(0, log.end - from - skippedFrom(log, from, skipsAborted))
+
+/** Counts markers and aborted records. Consumers are not given them, so most never commit past the last ones. */
+function skippedFrom(
+  { broker, topicId, partition }: Log,
+  from: number,
+  skipsAborted: boolean,
+): number {
+  const { reads } = broker.replicas
+  const { producers } = reads.producers(topicId, partition)
+  const hasMarkers = [...producers].some(({ coordinatorEpoch }) => coordinatorEpoch >= 0)
+  if (!hasMarkers) return 0
+  const part = {
+    topicId,
+    partition,
+    currentLeaderEpoch: -1,
+    lastFetchedEpoch: -1,
+    maxBytes: pieceBytes,
+  }
+  for (let fetchOffset = from, total = 0; ;) {
+    const [read] = reads.peek({
+      maxWaitMs: 0,
+      minBytes: 0,
+      maxBytes: pieceBytes,
+      isolation: skipsAborted ? 'readCommitted' : 'readUncommitted',
+      allowFollower: false,
+      partitions: [{ ...part, fetchOffset }],
+    })
+    const skipped = read && skippedOffsets(read.records, fetchOffset, read.abortedTransactions)
+    if (skipped === undefined || skipped.nextOffset <= fetchOffset) return total
+    total += skipped.count
+    fetchOffset = skipped.nextOffset
+  }
+}
