@@ -63,6 +63,7 @@ test('the lag monitor sees a stuck consumer, and that it catches up', async ({ c
   await cluster.createTopic({ name: 'orders', partitions: 1, records: orders(50) })
   const consumer = cluster.connect(Consumer, {
     groupId: 'billing',
+    groupProtocol: 'consumer',
     deserializers: stringDeserializers,
   })
   const stream = await consumer.consume({ topics: ['orders'], mode: 'earliest', autocommit: false })
