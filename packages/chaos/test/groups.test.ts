@@ -41,11 +41,11 @@ test('an owner commits nothing once its partition has a new owner (G3)', () => {
   expect(found(handedOn, assign('a', 25, 2, []), commit('a', 30, 2))).toEqual([])
 })
 
-test('a group that is at the end has been given every record (G11)', () => {
+test('a group that is at the end has been given every record (G14)', () => {
   const first = { ...poll(10, [0, 7]), process: 'a', group: 'g' }
   const second = { ...poll(11, [1, 8]), process: 'b', group: 'g' }
   expect(found(first)).toEqual([])
-  expect(found(first, drained)).toEqual(['G11 unconsumed'])
+  expect(found(first, drained)).toEqual(['G14 unconsumed'])
   expect(found(first, second, drained)).toEqual([])
 })
 

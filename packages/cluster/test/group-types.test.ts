@@ -24,7 +24,10 @@ function consumer(groupId = 'billing') {
     void told.push(`${what} ${partitions.map(({ partition }) => partition).toSorted()}`)
   const subscription = new Subscription(client, {
     findTopics: async () => [await client.topic('orders')],
-    ...{ groupId, readCommitted: false, startAt: earliest, autoCommitMs: 600_000 },
+    groupId,
+    readCommitted: false,
+    startAt: earliest,
+    autoCommitMs: 600_000,
     member: { protocol: 'consumer', remoteAssignor: 'uniform' },
     onGone: () => {},
     onAssigned: tell('assigned'),

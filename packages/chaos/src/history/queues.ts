@@ -77,7 +77,7 @@ export function* wrongDeliveries(history: History, logs = seenLogs(history)): Ge
 }
 
 /**
- * Q3, G11: a group that is at the end of a partition has been given every record. In a share group a member has then
+ * Q3, G14: a group that is at the end of a partition has been given every record. In a share group a member has then
  * accepted or rejected it, or tried to, unless the record has had its last delivery.
  */
 export function* unconsumedRecords(history: History, logs = seenLogs(history)): Generator<Anomaly> {
@@ -99,7 +99,7 @@ export function* unconsumedRecords(history: History, logs = seenLogs(history)): 
       const offset = log.offsetOf(value) ?? -1
       if (done.has(value) || offset < log.deletedBelow) continue
       yield {
-        id: deliveryLimit === undefined ? 'G11' : 'Q3',
+        id: deliveryLimit === undefined ? 'G14' : 'Q3',
         name: 'unconsumed',
         what: `${group} is at the end of ${partition}, and no member has handled ${value} at ${offset}`,
         partition,

@@ -106,7 +106,7 @@ function checkOptions(topics: readonly string[], options: ConsumeOptions, comman
 function checkQueueOptions(options: ConsumeOptions, group: string, command: Command): void {
   const ofGroup = (option: string, setting: string): UsageError =>
     new UsageError(
-      `A share group has a setting in the place of ${option}: trimaran groups config ${group} --set ${setting}`,
+      `A share group has a setting in the place of ${option}: trimaran configs alter group ${group} --set ${setting}`,
     )
   if (options.fromBeginning === true)
     throw ofGroup('--from-beginning', 'share.auto.offset.reset=earliest')
