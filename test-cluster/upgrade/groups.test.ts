@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -69,7 +70,7 @@ class Ledger {
     let next = this.#committed.get(groupId) ?? 0
     while (next < this.endOffset) {
       for (const record of await subscription.poll(100)) {
-        expect(record.offset).toBe(next++)
+        assert.equal(record.offset, next++)
         subscription.done(record)
       }
     }
@@ -83,7 +84,7 @@ class Ledger {
       const [offset] = (await fetchCommitted(this.#client, groupId, null)).values()
       found.set(groupId, offset)
     }
-    expect(found).toEqual(this.#committed)
+    assert.deepEqual(found, this.#committed)
   }
 }
 

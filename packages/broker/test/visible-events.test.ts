@@ -28,12 +28,13 @@ test.each([
 
 test.each([
   ['config.changed', ofA, 'changes', 'describeConfigs topic a'],
+  ['config.changed', { group: 'g' }, 'changes', 'describeConfigs group g'],
   ['config.changed', {}, 'changes', 'describeConfigs cluster'],
   ['node.started', {}, 'changedSettings', 'describeConfigs cluster'],
   ['writes.refused', ofA, 'required', 'describeConfigs topic a'],
   ['node.died', {}, 'error', 'alter cluster'],
 ])('of %s about %j the fact %s needs %s', (kind, about, fact, right) => {
-  const rights = ['describe cluster', 'describe topic a']
+  const rights = ['describe cluster', 'describe topic a', 'describe group g']
   const event = { kind, about, facts: { [fact]: 'told' } }
   expect(seenWith(rights, event).facts[fact]).toBeNull()
   expect(seenWith([...rights, right], event).facts[fact]).toBe('told')

@@ -71,3 +71,53 @@ test('every broker has the level of a feature when its change is answered, and r
   await cluster.reset()
   expect(await levels()).toEqual([1, 1, 1])
 })
+
+test.for([
+  ['consumer', 'group.version', apis.consumerGroupHeartbeat],
+  ['share', 'share.version', apis.shareGroupHeartbeat],
+] as const)(
+  'the next heartbeat of a %s group meets its new interval, and the level of %s',
+  async ([type, feature, api]) => {
+    const cluster = await start({ nodes: 1 })
+    const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
+    onTestFinished(() => client.close())
+    const member = {
+      groupId: group.resourceName,
+      memberId: 'm',
+      memberEpoch: 0,
+      rackId: null,
+      subscribedTopicNames: ['a'],
+    }
+    const asConsumer = {
+      instanceId: null,
+      rebalanceTimeoutMs: 1000,
+      serverAssignor: null,
+      topicPartitions: [],
+    }
+    const coordinator = await client.coordinator(group.resourceName)
+    const heartbeat = () => coordinator.request(api, { ...member, ...asConsumer })
+    const setLevel = (maxVersionLevel: number) =>
+      client.request(apis.updateFeatures, {
+        timeoutMs: 5000,
+        featureUpdates: [{ feature, maxVersionLevel, upgradeType: 2 }],
+      })
+    await expect
+      .poll(heartbeat, { interval: 5 })
+      .toMatchObject({ errorCode: errorCodes.NONE, heartbeatIntervalMs: 200 })
+
+    const configs = [{ name: `${type}.heartbeat.interval.ms`, value: '7000', configOperation: 0 }]
+    await client.request(apis.incrementalAlterConfigs, {
+      resources: [{ ...group, configs }],
+      validateOnly: false,
+    })
+    expect(await heartbeat()).toMatchObject({ heartbeatIntervalMs: 7000 })
+
+    await setLevel(0)
+    expect(await heartbeat()).toMatchObject({
+      errorCode: errorCodes.UNSUPPORTED_VERSION,
+      errorMessage: expect.stringContaining(`${feature}=1`),
+    })
+    await setLevel(1)
+    expect(await heartbeat()).toMatchObject({ errorCode: errorCodes.NONE })
+  },
+)
