@@ -82,20 +82,20 @@ function join(
   request: JoinGroupRequest,
 ): Decision<JoinGroupResponse> {
   const draft = new Draft(host, group)
+  const errorCode = joinErrorCode(draft, request)
+  if (errorCode !== errorCodes.NONE) return { answer: joinError(errorCode, request.memberId) }
+  const memberId = request.memberId || newMemberId(host, request)
   const groupInstanceId =
-    request.groupInstanceId ?? group.profiles.get(request.memberId)?.instanceId ?? null
+    request.groupInstanceId ?? group.profiles.get(memberId)?.instanceId ?? null
+  if (request.memberId === '' && groupInstanceId === null && request.requireKnownMemberId)
+    return { answer: joinError(errorCodes.MEMBER_ID_REQUIRED, memberId) }
   const protocols = ownProtocols(request)
   const read = readClassicMember(
     { ...request, groupInstanceId, protocols, rebalanceTimeoutMs: rebalanceTimeoutOf(request) },
     draft.topics,
   )
-  const errorCode =
-    read === null ? errorCodes.INCONSISTENT_GROUP_PROTOCOL : joinErrorCode(draft, request)
-  if (read === null || errorCode !== errorCodes.NONE)
-    return { answer: joinError(errorCode, request.memberId) }
-  const memberId = request.memberId || newMemberId(host, request)
-  if (request.memberId === '' && groupInstanceId === null && request.requireKnownMemberId)
-    return { answer: joinError(errorCodes.MEMBER_ID_REQUIRED, memberId) }
+  if (read === null)
+    return { answer: joinError(errorCodes.INCONSISTENT_GROUP_PROTOCOL, request.memberId) }
   const isReplacing = (group.holderOf(groupInstanceId) ?? memberId) !== memberId
   const hasNewSubscription = enrol(draft, memberId, read.profile, request.reason)
   refreshTarget(draft)

@@ -45,8 +45,7 @@ export function endOrDowngrade<Answer>(
 function classicMetadataOf(draft: Draft): GroupMetadata | null {
   const { host, group, topics } = draft
   const { migrationPolicy } = draft.settings
-  if (group.isEmpty || group.classicSize < group.size || group.size > host.config.maxSize)
-    return null
+  if (!draft.leavesOnlyClassic || group.size > host.config.maxSize) return null
   if (migrationPolicy !== 'bidirectional' && migrationPolicy !== 'downgrade') return null
   const [first] = group.profiles
   const protocolName = first?.[1].classic?.protocols.find(({ name }) =>

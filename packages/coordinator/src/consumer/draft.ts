@@ -27,6 +27,7 @@ export class Draft {
   readonly #overwritten: ConsumerRecord[] = []
   readonly #hadLooseTargets: boolean
   readonly #sizeBefore: number
+  readonly #wasAllClassic: boolean
   #isBumped = false
 
   constructor(host: ModernHost, group: ConsumerGroup) {
@@ -36,6 +37,7 @@ export class Draft {
     this.settings = host.config.settingsOf(group.groupId).consumer
     this.#hadLooseTargets = group.hasLooseTargets
     this.#sizeBefore = group.size
+    this.#wasAllClassic = group.classicSize === group.size
   }
 
   /** A tombstone for what is not there is left out. */
@@ -51,16 +53,15 @@ export class Draft {
   /** Writes a member's progress, and holds it to the invariants of ownership and epochs. */
   advance(memberId: string, progress: Progress): void {
     const { group } = this
-    assert(
-      progress.epoch <= group.targetEpoch && group.targetEpoch <= group.epoch,
-      'no member is ahead of its target, and no target ahead of its group',
-    )
     const before = group.progressOf(memberId)
-    forEachHeld(progress.assigned, (topicId, partition, since) => {
+    assert(
+      progress.epoch <= Math.max(group.targetEpoch, before.epoch),
+      'no member passes its target',
+    )
+    forEachHeld(progress.assigned, (topicId, partition) => {
       const owner = group.ownerOf(topicId, partition)
       const isKept = before.assigned.get(topicId)?.has(partition) === true
       assert(isKept || (owner ?? memberId) === memberId, 'a partition has one owner')
-      assert(since <= group.targetEpoch, 'no partition was given in an epoch that is yet to come')
     })
     this.write('consumerProgress', memberId, progress)
   }
@@ -71,6 +72,12 @@ export class Draft {
     this.causes.push(cause)
     if (!this.#isBumped) this.write('consumerEpoch', '', { epoch: epoch + 1, metadataHash })
     this.#isBumped = true
+  }
+
+  /** True if this decision has taken the last member of the consumer protocol from among classic ones. */
+  get leavesOnlyClassic(): boolean {
+    const { classicSize, size } = this.group
+    return !this.#wasAllClassic && size > 0 && classicSize === size
   }
 
   get isBumped(): boolean {

@@ -38,7 +38,7 @@ import {
   type ConsumerHeartbeatRequest as Request,
   type ConsumerHeartbeatResponse as Response,
 } from './requests.ts'
-import { refreshTarget } from './targets.ts'
+import { nextTargetInMs, refreshTarget } from './targets.ts'
 import { found } from './upgrade.ts'
 
 /**
@@ -174,6 +174,7 @@ function stay(draft: Draft, request: Request): Response {
   const profile = profileOf(group, request)
   const hasNewSubscription = enrol(draft, memberId, profile)
   const awaitsPattern = refreshPattern(draft, {
+    memberId,
     pattern: profile.pattern,
     mayDescribe: request.mayDescribe,
   })
@@ -241,21 +242,14 @@ function profileOf(group: ConsumerGroup, request: Request): Profile {
  * Members learn of a change only by asking, so the configured interval is that of a group at rest. A member that expects
  * something asks briskly. The others slow down as the last target recedes, because members tend to come in waves.
  */
-function intervalOf(
-  { host, group, settings }: Draft,
-  awaitsOwner: boolean,
-  awaitsCoordinator: boolean,
-): number {
+function intervalOf(draft: Draft, awaitsOwner: boolean, awaitsCoordinator: boolean): number {
+  const { host, group, settings } = draft
   const configuredMs = settings.heartbeatIntervalMs
-  const briskMs = Math.min(
-    configuredMs,
-    Math.max(briskIntervalMinMs, group.size * briskIntervalMsPerMember),
-  )
-  if (awaitsCoordinator || group.needsTarget) return briskMs
+  const briskMs = Math.max(briskIntervalMinMs, group.size * briskIntervalMsPerMember)
+  const bounded = (ms: number) => Math.min(configuredMs, Math.max(briskMs, Math.ceil(ms)))
   const calmMs = Math.abs(host.wallMs() - group.targetTimestampMs)
   // An owner learns within one interval that it must give a partition up. One that takes much longer is stuck.
-  if (awaitsOwner && calmMs < 2 * configuredMs) return briskMs
-  return group.size === 1
-    ? configuredMs
-    : Math.min(configuredMs, Math.max(briskMs, Math.floor(calmMs / 2)))
+  if (awaitsCoordinator || (awaitsOwner && calmMs < 2 * configuredMs)) return bounded(0)
+  if (group.needsTarget) return bounded(nextTargetInMs(draft))
+  return group.size === 1 ? configuredMs : bounded(calmMs / 2)
 }

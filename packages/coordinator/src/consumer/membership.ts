@@ -70,15 +70,15 @@ export function enrol(
   releasePattern(draft, pattern)
   const hasNewNames = !sameNames(topicNames, profile.topicNames)
   const hasNewPattern = pattern !== profile.pattern
-  // A pattern that is not resolved yet changes the group epoch when it is.
-  const isResolved = profile.pattern === '' || group.matches.has(profile.pattern)
+  // A first pattern that is not resolved yet changes the group epoch when it is.
+  const isKnown = pattern !== '' || group.matches.has(profile.pattern)
   const bump = (reason: RebalanceReason) =>
     draft.bump({
       reason: before === undefined ? 'joined' : reason,
       member: { memberId, profile },
       clientReason,
     })
-  if (hasNewNames || (hasNewPattern && isResolved)) bump('subscriptionChanged')
+  if (hasNewNames || (hasNewPattern && isKnown)) bump('subscriptionChanged')
   else if (group.preferredAssignor(settings.assignors) !== assignorBefore) bump('assignorChanged')
   return hasNewNames || hasNewPattern
 }

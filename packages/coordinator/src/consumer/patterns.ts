@@ -5,8 +5,9 @@ import { inSlices } from '../modern/slices.ts'
 import { namesMatching, PatternError } from '../patterns/pattern.ts'
 import { Steps, type Work } from '../work.ts'
 import { Draft } from './draft.ts'
+import type { Cause } from './events.ts'
 import { type ConsumerGroup, consumerGroupOf, type Matching } from './group.ts'
-import { sameNames, sortedNames } from './member.ts'
+import { joinEpoch, sameNames, sortedNames } from './member.ts'
 
 /** A pattern is matched again after this time even if no topic has changed, because the ACLs may have. */
 const refreshMs = 10 * 60_000
@@ -19,6 +20,7 @@ const pauseFactor = 10
 const stepsPerCheck = 50
 
 export interface Subscriber {
+  readonly memberId: string
   readonly pattern: string
   readonly mayDescribe: (topic: string) => boolean
 }
@@ -72,7 +74,7 @@ async function resolve(
       version: topics.version,
       timestampMs: host.wallMs(),
     })
-    draft.bump({ reason: before === undefined ? 'subscriptionChanged' : 'topicsChanged' })
+    draft.bump(before === undefined ? firstCause(group, subscriber) : { reason: 'topicsChanged' })
     draft.log('info', 'regex resolved', { topics: topicNames.length })
     return draft.end(errorCodes.NONE)
   }
@@ -94,6 +96,16 @@ async function resolve(
         () => decide(result),
       )
       .then(end)
+}
+
+/** A member that has only a pattern changes the group epoch now, and not with its join. */
+function firstCause(group: ConsumerGroup, { memberId }: Subscriber): Cause {
+  const profile = group.profiles.get(memberId)
+  const isNew = group.progressOf(memberId).previousEpoch === joinEpoch
+  return {
+    reason: isNew ? 'joined' : 'subscriptionChanged',
+    ...(profile && { member: { memberId, profile } }),
+  }
 }
 
 function* visibleMatches(

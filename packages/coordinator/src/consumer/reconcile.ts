@@ -87,7 +87,7 @@ function stepOf(group: ConsumerGroup, member: Reconciling, topics: TopicsView): 
 }
 
 /** The member's target, less the topics that it has dropped or that were deleted since the target was computed. */
-export function wantedBy(
+function wantedBy(
   group: ConsumerGroup,
   { memberId, profile }: Pick<Reconciling, 'memberId' | 'profile'>,
   topics: TopicsView,

@@ -30,22 +30,23 @@ interface Computed {
   readonly targets: Targets
 }
 
+export function nextTargetInMs({ host, group, settings }: Draft): number {
+  const floorMs = group.size <= smallGroupSizeMax ? 0 : Math.ceil(group.size * intervalMsPerMember)
+  const intervalMs = Math.max(settings.assignmentIntervalMs, floorMs)
+  return targetDelayMs(group.targetTimestampMs, intervalMs, host.wallMs())
+}
+
 /** Brings the target up to date with the members and the topics, or starts to, unless the last one is too recent. */
 export function refreshTarget(draft: Draft): void {
-  const { host, group, settings } = draft
+  const { host, group } = draft
   noticeTopics(draft)
   if (!group.needsTarget) return
-  const isSmall = group.size <= smallGroupSizeMax
-  const intervalMs = Math.max(
-    settings.assignmentIntervalMs,
-    isSmall ? 0 : group.size * intervalMsPerMember,
-  )
-  const delayMs = targetDelayMs(group.targetTimestampMs, intervalMs, host.wallMs())
+  const delayMs = nextTargetInMs(draft)
   if (delayMs > 0 || host.monotonicMs() < group.notes.nextTargetMs) {
     if (draft.isBumped) draft.log('debug', 'target delayed', { epoch: group.epoch, delayMs })
     return
   }
-  const first = isSmall ? compute(host, group).next() : undefined
+  const first = group.size <= smallGroupSizeMax ? compute(host, group).next() : undefined
   if (first?.done === true) store(draft, first.value)
   else draft.afterwards(stored => void computeInSlices(host, stored))
 }
@@ -155,6 +156,10 @@ async function computeInSlices(host: ModernHost, group: ConsumerGroup): Promise<
 function store(draft: Draft, computed: Computed): void {
   const { group, host } = draft
   const { epoch, metadataHash: hash, assignor } = computed
+  assert(
+    group.targetEpoch < epoch && epoch <= group.epoch,
+    'the target epoch grows, up to the group epoch',
+  )
   if (hash !== group.metadataHash)
     draft.write('consumerEpoch', '', { epoch: group.epoch, metadataHash: hash })
   const next = new Map<string, Partitions>()

@@ -1,8 +1,8 @@
-import type { Decision, GroupType, ModernHost } from '../modern/group-type.ts'
+import { type Decision, type GroupType, type ModernHost, noDecision } from '../modern/group-type.ts'
 import { classicMembers } from './classic-members.ts'
 import { Draft } from './draft.ts'
 import { tellMoved } from './events.ts'
-import { ConsumerGroup } from './group.ts'
+import { ConsumerGroup, consumerGroupOf } from './group.ts'
 import { armAllDeadlines } from './membership.ts'
 import {
   consumerKeyTypes,
@@ -28,5 +28,33 @@ function onLoaded(host: ModernHost, group: ConsumerGroup): Decision<void> {
   if (eventId !== undefined && group.state !== 'Stable')
     draft.causes.push({ reason: 'coordinatorMoved', eventId })
   armAllDeadlines(draft)
+  draft.deadlines.push({ name: 'mend', afterMs: 0, expired: () => mend(host, group.groupId) })
+  return draft.end(undefined)
+}
+
+/**
+ * A load that takes longer than `delete.retention.ms` may miss tombstones, and a repaired log may lack any record. Then
+ * a member that is gone would own its partitions for ever, and epochs could go back.
+ */
+function mend(host: ModernHost, groupId: string): Decision<void> {
+  const group = consumerGroupOf(host, groupId)
+  if (group === undefined) return noDecision
+  const draft = new Draft(host, group)
+  const leftovers = group
+    .tombstones()
+    .filter(({ kind, key }) =>
+      kind === 'consumerPattern'
+        ? !group.usesPattern(key)
+        : (kind === 'consumerTarget' || kind === 'consumerProgress') && !group.profiles.has(key),
+    )
+  for (const { kind, key } of leftovers) draft.write(kind, key, null)
+  let epoch = group.targetEpoch
+  for (const memberId of group.profiles.keys())
+    epoch = Math.max(epoch, group.progressOf(memberId).epoch)
+  if (leftovers.length > 0 || epoch > group.targetEpoch || epoch > group.epoch) {
+    draft.write('consumerEpoch', '', { epoch: Math.max(epoch, group.epoch) + 1, metadataHash: 0 })
+    draft.write('consumerTargetEpoch', '', { epoch, timestampMs: 0 })
+    draft.log('warn', 'group with missing records mended', { leftovers: leftovers.length })
+  }
   return draft.end(undefined)
 }

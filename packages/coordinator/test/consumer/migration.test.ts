@@ -201,6 +201,10 @@ test('the requests of classic members are checked as in a classic group', async 
   expect(
     (await world.join({ protocols: [{ name: 'sticky', metadata: new Uint8Array(10) }] })).errorCode,
   ).toBe(INCONSISTENT_GROUP_PROTOCOL)
+  // As in Kafka, the subscription is read only once the member has an id.
+  expect(
+    (await world.join({ protocols: [{ name: 'range', metadata: text('?') }] })).errorCode,
+  ).toBe(errorCodes.MEMBER_ID_REQUIRED)
   expect((await world.join({ memberId: 'a' })).errorCode).toBe(UNKNOWN_MEMBER_ID)
   expect((await world.sync({ ...identity, protocolName: 'sticky' })).errorCode).toBe(
     INCONSISTENT_GROUP_PROTOCOL,

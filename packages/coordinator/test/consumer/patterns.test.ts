@@ -23,6 +23,7 @@ test('a pattern matches whole names, follows the topics, and may end up with non
   const a = await world.joined('a', by('[a-z]+'))
   expect([a.epoch, a.owns]).toEqual([1, []])
   expect(await later(world, a, 0)).toEqual(['orders-0'])
+  expect(world.told[0].facts).toMatchObject({ reason: 'joined', member: { memberId: 'a' } })
   world.topics.set('bills', 1)
   expect(await later(world, a)).toEqual(['bills-0', 'orders-0'])
   await world.failOver()
