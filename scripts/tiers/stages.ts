@@ -55,6 +55,7 @@ const runNode = 'packages/server/test/run-node'
 const slowCli = 'packages/cli/test/{cluster-here,find-cluster,perf-verbs,scripts-server}'
 const slowBadInput = 'test-cluster/hostile/{quorum-damage,start,transactions,transaction-settings}'
 const measuring = 'packages/{cluster,server}/test/{leaks,idle-replicas,heap-memory,slow-disk}'
+const largeGroups = 'packages/coordinator/test/consumer/large-groups'
 const leaderKill = 'test-cluster/chaos/leader-kill'
 const everyFault = 'test-cluster/chaos/{faults,verb,operator}'
 const operator = 'test-cluster/chaos/operator-at-length'
@@ -96,6 +97,7 @@ export const stages: readonly Stage[] = [
     name: 'cores',
     about: 'the pure packages, and the tools of the repository',
     files: [purePackages, 'scripts/test/*'],
+    except: [largeGroups],
     sharesModules: true,
   },
   {
@@ -133,8 +135,8 @@ export const stages: readonly Stage[] = [
   {
     tier: 'ci',
     name: 'measuring',
-    about: 'slow tests of memory and of the event loop',
-    files: [measuring],
+    about: 'slow tests of memory, of the event loop and of large groups',
+    files: [measuring, largeGroups],
     triesTwice: true,
   },
   {

@@ -87,12 +87,13 @@ class Trial {
     const named = ({ topicPartitions }) => this.world.names(topicPartitions)
     return {
       ...rest,
-      members: new Set(
+      members: Object.groupBy(
         members.map(each => ({
           ...each,
           assignment: named(each.assignment),
           targetAssignment: named(each.targetAssignment),
         })),
+        ({ memberId }) => memberId,
       ),
     }
   }
