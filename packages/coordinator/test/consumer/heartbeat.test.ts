@@ -343,8 +343,38 @@ test.each([
     world.log.put(encodeGroupRecords([{ kind, groupId: 'g', key, value: null }], 1))
     world.log.replicate()
     await world.failOver()
-    await world.settle(b, a)
-    expect([...a.owns, ...b.owns].sort()).toEqual(ofOrders(0, 1, 2, 3))
-    expect(b.epoch).toBeGreaterThanOrEqual(epoch)
+    await a.beat({ memberEpoch: -1 })
+    await world.settle(b)
+    expect(b.owns).toEqual(ofOrders(0, 1, 2, 3))
+    expect(b.epoch).toBeGreaterThan(epoch)
   },
 )
+
+test('half of a target moves no partition, since that would give it a second owner in the old epoch', async () => {
+  const { world, a, b } = await revoking()
+  await world.settle(a, b)
+  const c = await world.joined('c')
+  world.settings.assignmentIntervalMs = 15_000
+  const [{ topicId }] = a.held
+  const { groupEpoch } = await world.describe()
+  const torn = [
+    { kind: 'consumerEpoch', key: '', value: { epoch: groupEpoch + 1, metadataHash: 0 } },
+    { kind: 'consumerTarget', key: 'a', value: new Map() },
+    { kind: 'consumerTarget', key: 'c', value: new Map([[topicId, [0, 1, 2, 3]]]) },
+  ]
+  world.log.put(
+    encodeGroupRecords(
+      torn.map(record => ({ ...record, groupId: 'g' })),
+      1,
+    ),
+  )
+  world.log.replicate()
+  await world.failOver()
+  const counts = async () => {
+    await world.settle(a, b, c)
+    return [a, b, c].map(member => member.owns.length)
+  }
+  expect(await counts()).toEqual([2, 2, 0])
+  await world.clock.run(15_000)
+  expect((await counts()).sort()).toEqual([1, 1, 2])
+})
