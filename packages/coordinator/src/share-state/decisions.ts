@@ -1,4 +1,5 @@
 /** What each operation does to the state of one share partition. */
+import { assert } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import {
   type SharePartitionKey,
@@ -83,6 +84,12 @@ export const snapshotOf = (
 
 const int32Max = 0x7fff_ffff
 
+/**
+ * A batch takes 20 bytes, so this many fit the default max.message.bytes. Only a far raised limit of locks allows more.
+ * Then the snapshot is put off, since a write that the log refuses would leave the share partition stuck.
+ */
+const batchesPerSnapshotMax = 50_000
+
 function begin(
   operation: ShareStateOperation,
   snapshotEpoch: number,
@@ -117,11 +124,18 @@ function advance(
     stateBatches: progressOf(before.stateBatches, operation.batches, startOffset),
   }
   const uncounted = updated(before, change)
-  const deliveryCompleteCount = Math.min(completeCountOf(uncounted.stateBatches), int32Max)
+  const { stateBatches } = uncounted
+  assert(
+    stateBatches.every(
+      ({ firstOffset }, at) => firstOffset > (stateBatches[at - 1]?.lastOffset ?? startOffset - 1),
+    ),
+    'the batches of a share partition ascend from its start offset on',
+  )
+  const deliveryCompleteCount = Math.min(completeCountOf(stateBatches), int32Max)
   const after = { ...uncounted, deliveryCompleteCount }
   return {
     record:
-      updateCount >= updatesPerSnapshot
+      updateCount >= updatesPerSnapshot && stateBatches.length <= batchesPerSnapshotMax
         ? snapshotOf(key, after, nowMs)
         : { kind: 'update', key, value: { ...change, deliveryCompleteCount } },
     result: resultOf(after, operation),

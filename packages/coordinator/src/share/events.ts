@@ -1,9 +1,9 @@
 /**
  * Tells the journal why a share group rebalances. A rebalance lasts from the first change to the target that has it, so
- * members that come together make one. Each function returns an effect, to be run when its decision is committed.
+ * members that come together make one.
  */
 import type { RebalanceReason } from '@trimaran/common'
-import { factsOf } from '../group/group-events.ts'
+import { factsOf, removedMax } from '../group/group-events.ts'
 import type { ModernHost } from '../modern/group-type.ts'
 import type { ShareMember } from './records.ts'
 import { type ShareGroup, shareGroupOf } from './share-group.ts'
@@ -14,8 +14,8 @@ interface Change {
 }
 
 const type = 'share'
-const removedMax = 5
 
+/** Looks at the group before a decision, and returns what tells of the change once that is committed. */
 export function tellChange(host: ModernHost, before: ShareGroup, change: Change): () => void {
   const { groupId, epoch, size: membersBefore } = before
   const { reason } = change
@@ -29,28 +29,30 @@ export function tellChange(host: ModernHost, before: ShareGroup, change: Change)
       const facts = { type, generation: epoch, members, reason, member, clientReason: null }
       const eventId = host.tell({ kind: 'group.rebalancing', about: { group: groupId }, facts })
       notes.rebalance = { eventId, sinceMs: host.monotonicMs(), membersBefore, facts, removed: [] }
-    }
-    const { removed } = notes.rebalance
-    if (isRemoval && member !== null && removed.length < removedMax)
-      removed.push({ ...member, reason })
-    if (members === 0) tellRebalanced(host, groupId, epoch + 1, members)()
+    } else if (isRemoval && member !== null && notes.rebalance.removed.length < removedMax)
+      notes.rebalance.removed.push({ ...member, reason })
+    if (members === 0) tellRebalanced(host, groupId, epoch + 1, members)
   }
 }
 
 /** The event has no cost, because the members of a share group read on during a rebalance. */
-export const tellRebalanced =
-  (host: ModernHost, groupId: string, generation: number, members: number) => (): void => {
-    const notes = shareGroupOf(host, groupId)?.notes
-    if (!notes?.rebalance) return
-    const { eventId, membersBefore, facts, removed } = notes.rebalance
-    notes.rebalance = null
-    host.tell({
-      kind: 'group.rebalanced',
-      about: { group: groupId },
-      cause: eventId,
-      facts: { ...facts, generation, members, membersBefore, removed },
-    })
-  }
+export function tellRebalanced(
+  host: ModernHost,
+  groupId: string,
+  generation: number,
+  members: number,
+): void {
+  const notes = shareGroupOf(host, groupId)?.notes
+  if (!notes?.rebalance) return
+  const { eventId, membersBefore, facts, removed } = notes.rebalance
+  notes.rebalance = null
+  host.tell({
+    kind: 'group.rebalanced',
+    about: { group: groupId },
+    cause: eventId,
+    facts: { ...facts, generation, members, membersBefore, removed },
+  })
+}
 
 export function tellMoved(host: ModernHost, { groupId, size: members }: ShareGroup): void {
   const facts = { type, members, partition: host.partition }

@@ -2,11 +2,24 @@
 import { assert } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernHost } from '../modern/group-type.ts'
-import { noPartitions, type Partitions, samePartitions } from '../modern/target.ts'
+import { noPartitions, samePartitions } from '../modern/target.ts'
 import { metadataHash } from '../modern/topics.ts'
-import { newTarget, nextTargetInMs, sameNames, subscribedPart } from './assignment.ts'
-import { tellChange, tellRebalanced } from './events.ts'
-import { initializationRetryMs, initialize, lacksState } from './initialization.ts'
+import {
+  computeTarget,
+  finishTarget,
+  nextTargetInMs,
+  sameNames,
+  storeTarget,
+  subscribedPart,
+  type Target,
+} from './assignment.ts'
+import { tellChange } from './events.ts'
+import {
+  initializationRetryMs,
+  initialize,
+  isStateConfirmed,
+  lacksState,
+} from './initialization.ts'
 import { removal, sessionOf } from './membership.ts'
 import {
   type CurrentAssignment,
@@ -22,6 +35,8 @@ const joinEpoch = 0
 const leaveEpoch = -1
 /** Clients make their ids of a UUID. */
 const memberIdLengthMax = 36
+/** A member asks again after this time while its group's target is computed in slices. */
+const slicedTargetMs = 100
 
 /** The heartbeat is decided once more when the state of its partitions is made, or has taken too long. */
 export interface Held {
@@ -150,6 +165,7 @@ class Beat {
   readonly #records: ShareRecord[] = []
   readonly #effects: (() => void)[] = []
   #groupEpoch: number
+  #heartbeatIntervalMs: number
   #isEpochNew = false
   #lacksState = false
 
@@ -165,6 +181,7 @@ class Beat {
     this.#member = member
     this.#groupEpoch = group.epoch
     const { groupId, memberId } = request
+    this.#heartbeatIntervalMs = host.config.settingsOf(groupId).share.heartbeatIntervalMs
     const stored = group.members.get(memberId)
     if (member !== stored)
       this.#records.push({ kind: 'shareMember', groupId, memberId, value: member })
@@ -176,7 +193,7 @@ class Beat {
   get mustWait(): boolean {
     const { notes } = this.#group
     const isJoining = this.#request.memberEpoch === joinEpoch
-    const isNeeded = this.#lacksState || (isJoining && !notes.isStateConfirmed)
+    const isNeeded = this.#lacksState || (isJoining && !isStateConfirmed(this.#host, this.#group))
     return isNeeded && this.#host.monotonicMs() >= notes.retryAtMs
   }
 
@@ -187,20 +204,14 @@ class Beat {
   answered(): Decision<ShareHeartbeatResponse> {
     const host = this.#host
     const { groupId, memberId, memberEpoch: knownEpoch, subscribedTopicNames } = this.#request
-    let { heartbeatIntervalMs } = host.config.settingsOf(groupId).share
-    const isOutdated = this.#group.assignmentEpoch < this.#groupEpoch
-    const delayMs = isOutdated ? nextTargetInMs(host, this.#group) : 0
     const before = this.#group.currents.get(memberId) ?? unassigned
+    const target = this.#refreshTarget()
     const current =
-      isOutdated && delayMs === 0
-        ? this.#reconcile(before, this.#groupEpoch, this.#computeTarget())
-        : this.#reconcile(before, this.#group.assignmentEpoch, this.#group.targets.get(memberId))
-    if (delayMs > 0) {
-      heartbeatIntervalMs = Math.min(heartbeatIntervalMs, Math.ceil(delayMs))
-      this.#effects.push(() => host.logEvent('debug', 'target delayed', { groupId, delayMs }))
-    }
-    if (this.#lacksState) heartbeatIntervalMs = Math.min(heartbeatIntervalMs, initializationRetryMs)
-    if (this.#lacksState || !this.#group.notes.isStateConfirmed)
+      target === null
+        ? this.#reconcile(before, this.#group.assignmentEpoch, this.#group.targets.get(memberId))
+        : this.#reconcile(before, target.epoch, target.byMember.get(memberId))
+    if (this.#lacksState) this.#returnWithin(initializationRetryMs)
+    if (this.#lacksState || !isStateConfirmed(host, this.#group))
       this.#effects.push(() => void initialize(host, groupId))
     // A member that is behind may have missed the answer that had its assignment.
     const isTold =
@@ -213,7 +224,7 @@ class Beat {
       errorMessage: null,
       memberId,
       memberEpoch: current.memberEpoch,
-      heartbeatIntervalMs,
+      heartbeatIntervalMs: this.#heartbeatIntervalMs,
       assignment: isTold ? { topicPartitions: listOf(current.assigned) } : null,
     })
   }
@@ -243,15 +254,39 @@ class Beat {
     } else if (!this.#lacksState) group.notes.settledVersion = host.topics().version
   }
 
-  #computeTarget(): Partitions | undefined {
-    const { memberId } = this.#request
-    const members = new Map(this.#group.members).set(memberId, this.#member)
-    const { targets, records } = newTarget(this.#host, this.#group, members, this.#groupEpoch)
+  /** Returns the new target, or null if the stored one stays for now. */
+  #refreshTarget(): Target | null {
+    const host = this.#host
+    const group = this.#group
+    const { groupId, memberId } = this.#request
+    if (group.assignmentEpoch === this.#groupEpoch) return null
+    const nowMs = host.monotonicMs()
+    const delayMs = nowMs < group.notes.nextTargetMs ? slicedTargetMs : nextTargetInMs(host, group)
+    if (delayMs > 0) {
+      this.#returnWithin(Math.ceil(delayMs))
+      if (this.#isEpochNew)
+        this.#effects.push(() => host.logEvent('debug', 'target delayed', { groupId, delayMs }))
+      return null
+    }
+    const members = new Map(group.members).set(memberId, this.#member)
+    const work = computeTarget(host, group, members, this.#groupEpoch)
+    const first = work.next()
+    if (first.done !== true) {
+      // The rest waits for the commit of its epoch, which the log may yet refuse.
+      group.notes.nextTargetMs = nowMs + slicedTargetMs
+      this.#returnWithin(slicedTargetMs)
+      this.#effects.push(() => void finishTarget(host, groupId, work))
+      return null
+    }
+    const { records, effects } = storeTarget(host, group, first.value)
     this.#records.push(...records)
-    this.#effects.push(
-      tellRebalanced(this.#host, this.#group.groupId, this.#groupEpoch, members.size),
-    )
-    return targets.get(memberId)
+    this.#effects.push(effects)
+    return first.value
+  }
+
+  /** A member that waits for something is not left to wait a whole heartbeat interval. */
+  #returnWithin(waitMs: number): void {
+    this.#heartbeatIntervalMs = Math.min(this.#heartbeatIntervalMs, waitMs)
   }
 
   /** Returns `before` if the member keeps its epoch and partitions, and keeps `assigned` if it keeps those. */

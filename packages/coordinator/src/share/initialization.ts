@@ -13,6 +13,16 @@ const { NONE } = errorCodes
 /** The pause after a failed initialization. */
 export const initializationRetryMs = 1000
 
+/**
+ * The two internal topics can lose records independently, as when all nodes lose power. A partition whose state is lost
+ * would stay assigned and unreadable. So a group with members initializes all its partitions again after this time, after
+ * a load, and when it gets its first member.
+ */
+const confirmationIntervalMs = 300_000
+
+export const isStateConfirmed = (host: ModernHost, { notes }: ShareGroup): boolean =>
+  host.monotonicMs() < notes.confirmedMs + confirmationIntervalMs
+
 const topicsNamed = (host: ModernHost, names: Iterable<string>): TopicFacts[] =>
   [...names].flatMap(name => host.topics().byName(name) ?? [])
 
@@ -66,11 +76,12 @@ export function initialize(host: ModernHost, groupId: string): Promise<void> {
   const group = shareGroupOf(host, groupId)
   if (group === undefined || host.monotonicMs() < group.notes.retryAtMs) return Promise.resolve()
   const { notes } = group
+  const confirms = !isStateConfirmed(host, group)
   const onEnd = (errorCode: number): void => {
     const isFirstFailure = errorCode !== NONE && notes.retryAtMs === -Infinity
     if (isFirstFailure && host.isActive)
       host.logEvent('warn', 'share state not initialized', { groupId, errorCode })
-    if (errorCode === NONE) notes.isStateConfirmed = !group.isEmpty
+    if (errorCode === NONE && confirms && !group.isEmpty) notes.confirmedMs = host.monotonicMs()
     notes.retryAtMs = errorCode === NONE ? -Infinity : host.monotonicMs() + initializationRetryMs
     notes.initialization = null
   }
@@ -78,16 +89,34 @@ export function initialize(host: ModernHost, groupId: string): Promise<void> {
     host,
     groupId,
     code => code,
-    () => initializeAll(host, groupId),
+    () => initializeAll(host, groupId, confirms),
   ).then(onEnd)
   return notes.initialization
 }
 
-async function initializeAll(host: ModernHost, groupId: string): Promise<number> {
+async function initializeAll(
+  host: ModernHost,
+  groupId: string,
+  confirms: boolean,
+): Promise<number> {
   const undeleted = await finishDeleting(host, groupId)
-  const orders = await step(host, groupId, group => plan(host, group))
-  if (typeof orders === 'number') return orders
-  const failed = failedTopics(orders, await carryOut(host, groupId, orders))
+  const planned = await step(host, groupId, group => plan(host, group, confirms))
+  if (typeof planned === 'number') return planned
+  const { orders, confirmationCount } = planned
+  const results = await carryOut(host, groupId, orders)
+  // State that was there is older than the epoch of the plan.
+  const lost = orders.filter(
+    ({ stateEpoch }, at) => at < confirmationCount && results[at]?.stateEpoch === stateEpoch,
+  )
+  if (lost.length > 0) {
+    const consequence = 'they begin again by share.auto.offset.reset'
+    host.logEvent('warn', 'share partitions had lost their state', {
+      groupId,
+      partitions: lost.length,
+      consequence,
+    })
+  }
+  const failed = failedTopics(orders, results)
   const done = [...new Set(orders.map(({ topicId }) => topicId))].filter(
     topicId => !failed.has(topicId),
   )
@@ -98,24 +127,32 @@ async function initializeAll(host: ModernHost, groupId: string): Promise<number>
   return errorCode || (failures[0]?.[1] ?? NONE)
 }
 
-function plan(host: ModernHost, group: ShareGroup): Decision<readonly Order[]> {
+interface Plan {
+  /** The first `confirmationCount` orders are for partitions that should have state already. */
+  readonly orders: readonly Order[]
+  readonly confirmationCount: number
+}
+
+function plan(host: ModernHost, group: ShareGroup, confirms: boolean): Decision<Plan> {
   const changes: [TopicId, TopicState][] = []
   const orders: Order[][] = []
+  const confirmations: Order[][] = []
   for (const topic of topicsNamed(host, group.subscribedTopics().keys())) {
     const before = group.topics.get(topic.id)
     if (before?.isDeleting === true) continue
     const state = withAllPartitions(group, topic)
     if (state.initializing.length !== before?.initializing.length) changes.push([topic.id, state])
     orders.push(initializeOrders(topic.id, state, group.epoch))
-    // The two internal topics can lose records independently, as when all nodes lose power. Without this, a partition
-    // whose state is lost would stay assigned and unreadable for ever.
-    if (!group.notes.isStateConfirmed) {
+    if (confirms) {
       const again = { ...state, initializing: state.initialized, initialized: [] }
-      orders.push(initializeOrders(topic.id, again, group.epoch))
+      confirmations.push(initializeOrders(topic.id, again, group.epoch))
     }
   }
   return {
-    answer: orders.flat(),
+    answer: {
+      orders: [...confirmations, ...orders].flat(),
+      confirmationCount: confirmations.flat().length,
+    },
     records: changes.length === 0 ? [] : [topicsRecord(host, group, changes)],
   }
 }

@@ -19,8 +19,10 @@ const noTopics: TopicStates = new Map()
 export interface Notes {
   /** The version of the topics with which the hash and the state were last found complete; −1 if they must be checked. */
   settledVersion: number
-  /** The share coordinator has confirmed its state since the load, and since the group was last empty. */
-  isStateConfirmed: boolean
+  /** When the share coordinators last confirmed that they have the state, by the monotonic clock. */
+  confirmedMs: number
+  /** No target is begun before this time, because one is handed over to slices. It is infinite while they run. */
+  nextTargetMs: number
   /** The initialization that is under way. */
   initialization: Promise<void> | null
   /** After a failure, no initialization begins before this time of the monotonic clock. */
@@ -39,7 +41,8 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
   readonly currents = new Map<string, CurrentAssignment>()
   readonly notes: Notes = {
     settledVersion: -1,
-    isStateConfirmed: false,
+    confirmedMs: -Infinity,
+    nextTargetMs: -Infinity,
     initialization: null,
     retryAtMs: -Infinity,
     rebalance: null,
@@ -123,7 +126,7 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
         this.#count(this.members.get(record.memberId), -1)
         this.#count(record.value, 1)
         put(this.members, record.memberId, record.value)
-        if (this.isEmpty) this.notes.isStateConfirmed = false
+        if (this.isEmpty) this.notes.confirmedMs = -Infinity
         this.notes.settledVersion = -1
         break
       case 'shareEpoch':

@@ -200,27 +200,73 @@ test('a topic that is made again while the coordinator moves is a new one to the
   expect(await share.startOffsets()).toEqual([-1, -1])
 })
 
-test('state that the share coordinator has lost is made again, and other state stays', async () => {
+test.each([
+  ['after a load', (share: ShareWorld) => share.failOver()],
+  ['after five minutes', (share: ShareWorld) => share.world.clock.run(300_000)],
+  ['for the first member', (share: ShareWorld) => share.beat('a', { memberEpoch: -1 })],
+])(
+  'state that the share coordinator has lost is made again %s, and other state stays',
+  async (_when, pass) => {
+    const share = await ShareWorld.start({ sessionTimeoutMs: 600_000 })
+    await share.alter({ 0: 7, 1: 8 })
+    await share.beat('a')
+    await share.world.wait(
+      share.state.serve({ kind: 'delete', topicId: share.jobs.id, partition: 1 }),
+    )
+    await pass(share)
+    await share.beat('a')
+    await share.world.clock.run(10)
+    expect(await share.startOffsets()).toEqual([7, -1, -1])
+    expect(share.world.events.filter(({ level }) => level === 'warn')).toMatchObject([
+      { phrase: 'share partitions had lost their state', fields: { partitions: 1 } },
+    ])
+  },
+)
+
+test('the journal has one rebalance for the members that come together, and one for each that goes', async () => {
   const share = await ShareWorld.start()
-  await share.alter({ 0: 7, 1: 8 })
-  await share.beat('a')
-  await share.world.wait(
-    share.state.serve({ kind: 'delete', topicId: share.jobs.id, partition: 1 }),
-  )
-  await share.failOver()
-  await share.beat('a')
-  await share.world.clock.run(10)
-  expect(await share.startOffsets()).toEqual([7, -1, -1])
+  await Promise.all(['a', 'b'].map(memberId => share.beat(memberId)))
+  await share.beat('a', { memberEpoch: -1 })
+  await share.beat('b')
+  await share.world.clock.run(46_000)
+  expect(
+    share.world.told.map(({ kind, facts }) => `${kind} ${facts.reason} ${facts.members}`),
+  ).toEqual([
+    'group.rebalancing joined 1',
+    'group.rebalanced joined 2',
+    'group.rebalancing left 1',
+    'group.rebalanced left 1',
+    'group.rebalancing sessionExpired 0',
+    'group.rebalanced sessionExpired 0',
+  ])
 })
 
-test('1,000 members that join at once over 5,000 partitions share one initialization and one target', async () => {
+test('1,000 members that join at once over 5,000 partitions share one target, which is computed in slices', async () => {
   const share = await ShareWorld.start({ maxSize: 1000 })
-  share.world.topics.set('jobs', 5000)
-  const joins = Array.from({ length: 1000 }, (_, at) => share.note(`m${at}`, share.send(`m${at}`)))
-  const answers = await share.world.wait(Promise.all(joins))
-  expect(new Set(answers.map(({ partitions }) => partitions.length))).toEqual(new Set([5]))
-  expect(share.world.log.records().filter(({ kind }) => kind === 'shareTargetEpoch')).toHaveLength(
-    1,
+  const { world } = share
+  world.topics.set('jobs', 5000)
+  const memberIds = Array.from({ length: 1000 }, (_, at) => `m${at}`)
+  const allBeat = () => world.wait(Promise.all(memberIds.map(id => share.note(id, share.send(id)))))
+  const [first] = await allBeat()
+  expect(first).toMatchObject({ heartbeatIntervalMs: 100, partitions: [] })
+  await world.clock.run(first.heartbeatIntervalMs)
+  expect(new Set((await allBeat()).map(({ partitions }) => partitions.length))).toEqual(
+    new Set([5]),
   )
-  expect(share.world.told.length).toBeLessThan(5)
+  expect(world.log.records().filter(({ kind }) => kind === 'shareTargetEpoch')).toHaveLength(1)
+  expect(world.told).toHaveLength(2)
+})
+
+test('a target that is computed in slices has nothing for a member that has left meanwhile', async () => {
+  const share = await ShareWorld.start()
+  const { world } = share
+  // Names take steps whether or not their topics exist.
+  const subscribedTopicNames = ['jobs', ...Array.from({ length: 20_000 }, (_, at) => `t${at}`)]
+  await share.beat('a')
+  void share.send('b', { subscribedTopicNames })
+  await share.beat('b', { memberEpoch: -1 })
+  await world.clock.run(100)
+  expect([...world.coordinator.faceOf('g').targets.keys()]).toEqual(['a'])
+  expect(await share.describe()).toMatchObject({ groupEpoch: 5, assignmentEpoch: 4 })
+  expect((await share.beat('a')).partitions).toEqual(allJobs)
 })

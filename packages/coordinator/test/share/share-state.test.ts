@@ -96,6 +96,16 @@ test('a deposed group coordinator deletes and resets nothing', async () => {
   expect(await code('write')).toBe(NONE)
 })
 
+test('a state that is too large for a snapshot still takes writes', async () => {
+  const { code } = await started({ updatesPerSnapshot: 0 })
+  const everyOther = (from: number) =>
+    batches(...Array.from({ length: 27_000 }, (_, at) => [from + 2 * at, from + 2 * at, 2, 1]))
+  expect([
+    await code('write', { batches: everyOther(0) }),
+    await code('write', { batches: everyOther(60_000) }),
+  ]).toEqual([NONE, NONE])
+})
+
 test('impossible batches and unknown partitions are refused', async () => {
   const { code } = await started()
   for (const row of [
