@@ -1,5 +1,14 @@
-import { apis, errorCodes } from '@trimaran/protocol'
+import { zeroUuid } from '@trimaran/common'
+import {
+  aclOperations,
+  aclPermissions,
+  apis,
+  errorCodes,
+  patternTypes,
+  resourceTypes,
+} from '@trimaran/protocol'
 import { expect, test } from 'vitest'
+import { standardAuthorizer } from '../src/index.ts'
 import { shareGroupStateTopic } from '../src/topics.ts'
 import { GroupClient, settles } from './support/group-client.ts'
 import { batchOf, TestCluster } from './support/test-cluster.ts'
@@ -128,7 +137,37 @@ test('state outlives the pruning of its log and the move of its coordinator', as
   const topic = cluster.topic(shareGroupStateTopic)
   const leader = topic.partitions[0].replicas[1]
   expect(cluster.broker(leader).replicas.partition(topic.id, 0).logStartOffset).toBeGreaterThan(6)
+  // The snapshots must be on the disk before the new start is.
+  const { log } = cluster.broker(topic.partitions[0].leader).replicas.partition(topic.id, 0)
+  expect(log.recoveryPoint).toBe(log.logEndOffset)
   cluster.changePartition(topic, 0, { leader })
   expect(await group.write(0, { startOffset: 8 })).toBe(NONE)
   expect((await group.offsets()).map(([startOffset]) => startOffset)).toEqual([8, 3, -1])
+})
+
+test('a client that may describe the group but not its topic learns nothing of the topic', async () => {
+  await using group = await joined(1, {
+    'authorizer.class.name': standardAuthorizer,
+    'allow.everyone.if.no.acl.found': 'true',
+  })
+  expect(await group.offsets()).toHaveLength(1)
+  const resource = {
+    resourceType: resourceTypes.topic,
+    resourceName: 'jobs',
+    patternType: patternTypes.literal,
+  }
+  const right = {
+    principal: 'User:other',
+    host: '*',
+    operation: aclOperations.all,
+    permissionType: aclPermissions.allow,
+  }
+  group.cluster.controller.commit([{ kind: 'acl', id: zeroUuid, ...resource, ...right }])
+  await group.cluster.clock.run(10)
+  const { groups } = await group.client.call(apis.shareGroupDescribe, 1, {
+    groupIds: ['g'],
+    includeAuthorizedOperations: false,
+  })
+  expect(groups).toMatchObject([{ errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED, members: [] }])
+  expect(await group.offsets()).toEqual([])
 })
