@@ -13,7 +13,7 @@ import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/pro
 import type { PartitionName } from '../replication/types.ts'
 import { type Delivery, nothingDelivered, type ShareFetchLimits } from '../share/share-fetch.ts'
 import { closingEpoch, openingEpoch } from '../share/share-leader.ts'
-import { refusal } from '../share/share-partition.ts'
+import { noState, refusal } from '../share/share-partition.ts'
 import type { SessionPartition, ShareSession } from '../share/share-session.ts'
 import { type Outcome, success } from '../share/window.ts'
 import { topicConfig } from '../topic-configs.ts'
@@ -71,7 +71,7 @@ export const shareFetch = handler({
     const { turn } = session
     const storing = acknowledge(session, acknowledging, request.isRenewAck, context)
     if (isClosing) shares.close(session)
-    const plan = planOf(request.isRenewAck ? [] : session.partitions, deadlineMs, context)
+    const plan = planOf(request, session, deadlineMs, context)
     const joining = session.join(plan.served)
     session.tidy()
     const [acknowledged] = await Promise.all([storing, joining])
@@ -119,17 +119,20 @@ const toldOf = ({ topicId, partition }: PartitionName, delivery: Delivery): Told
 })
 
 function planOf(
-  partitions: readonly SessionPartition[],
+  { isRenewAck }: Request,
+  { groupId, partitions }: ShareSession,
   deadlineMs: number,
   context: HandlerContext,
 ): Plan {
   const served: SessionPartition[] = []
   const refused: Told[] = []
   let hasMoved = false
-  for (const each of partitions) {
+  for (const each of isRenewAck ? [] : partitions) {
     const errorCode = partitionError(each, context)
-    if (errorCode === errorCodes.NONE) served.push(each)
-    else refused.push(toldOf(each, nothingDelivered(refusal(errorCode))))
+    if (errorCode !== errorCodes.NONE)
+      refused.push(toldOf(each, nothingDelivered(refusal(errorCode))))
+    else if (groupId === '') refused.push(toldOf(each, nothingDelivered(noState)))
+    else served.push(each)
     hasMoved ||= errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER
   }
   // Other errors last until a heartbeat or an administrator ends them, so they do not cut the wait short.

@@ -23,10 +23,12 @@ export interface Waiter {
   fail(partition: SharePartition, outcome: Outcome): void
 }
 
-/** What the share partition has in one leader epoch. It has no window while the state is being read. */
+/** What the share partition has while this broker leads without a break. It has no window while the state is being read. */
 interface Term {
+  readonly replica: HostedPartition
+  /** The share coordinator knows this leader by the epoch in which the term began. */
   readonly leaderEpoch: LeaderEpoch
-  readonly topicName: string
+  lastEpoch: LeaderEpoch
   readonly unwatch: () => void
   active: { readonly window: ShareWindow; readonly writer: StateWriter } | null
 }
@@ -120,7 +122,13 @@ export class SharePartition {
   /** Follows the log's leadership and start, and begins to load if a fetch waits. Returns false if another broker leads. */
   refresh(): boolean {
     const led = this.#led
-    if (this.#term !== null && this.#term.leaderEpoch !== led?.leaderEpoch) this.#unload()
+    const term = this.#term
+    if (term !== null) {
+      // No other broker has led between two epochs that follow each other, so the locks stay.
+      if (led === term.replica && led.leaderEpoch <= term.lastEpoch + 1)
+        term.lastEpoch = led.leaderEpoch
+      else this.#unload()
+    }
     if (led === undefined) return false
     if (this.#term === null) {
       if (this.waiters.size > 0 && !this.#loadTimer.isArmed) void this.#load(led)
@@ -188,11 +196,12 @@ export class SharePartition {
     this.#context.timers.cancel(this.#loadTimer)
   }
 
-  async #load({ leaderEpoch, topicName }: HostedPartition): Promise<void> {
+  async #load(replica: HostedPartition): Promise<void> {
+    const { leaderEpoch } = replica
     const { clock, replicas, state, metrics, logEvent } = this.#context
     const { topicId, partition } = this.key
     const unwatch = replicas.reads.watch(topicId, partition, () => this.#wakeSoon())
-    const term: Term = { leaderEpoch, topicName, unwatch, active: null }
+    const term: Term = { replica, leaderEpoch, lastEpoch: leaderEpoch, unwatch, active: null }
     this.#term = term
     const sinceMs = clock.monotonicMs()
     // What is produced while the state is being read comes after the first fetch, and must not be skipped.
@@ -214,11 +223,11 @@ export class SharePartition {
 
   #activate(term: Term, stored: ShareStateResult): NonNullable<Term['active']> {
     const { timers, state, poison } = this.#context
-    const { leaderEpoch, topicName } = term
+    const { leaderEpoch, replica } = term
     const window = new ShareWindow(
       stored,
       () => this.#settings,
-      run => poison.add(this.key, topicName, run),
+      run => poison.add(this.key, replica.topicName, run),
     )
     const writer = new StateWriter({
       window,
@@ -324,8 +333,9 @@ export class SharePartition {
     this.#onUnused()
   }
 
-  #fieldsOf({ topicName: topic, leaderEpoch }: Term): Record<string, unknown> {
-    return { groupId: this.key.groupId, topic, partition: this.key.partition, leaderEpoch }
+  #fieldsOf({ replica, leaderEpoch }: Term): Record<string, unknown> {
+    const { topicName: topic, partition } = replica
+    return { groupId: this.key.groupId, topic, partition, leaderEpoch }
   }
 }
 
@@ -336,19 +346,16 @@ export const noLocks: Outcome = {
   errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
   errorMessage: 'This leader has delivered no record of the partition to the group.',
 }
+export const noState: Outcome = {
+  errorCode: errorCodes.UNKNOWN_SERVER_ERROR,
+  errorMessage: 'The group has no state for the partition. Join it with ShareGroupHeartbeat first.',
+}
 
 /** A fetch is not told of other errors, and waits on. Java's client would end at COORDINATOR_NOT_AVAILABLE. */
 const outcomesOfLoad: ReadonlyMap<number, Outcome> = new Map([
   [errorCodes.FENCED_LEADER_EPOCH, notLeader],
   [errorCodes.UNKNOWN_TOPIC_OR_PARTITION, refusal(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)],
-  [
-    errorCodes.INVALID_REQUEST,
-    {
-      errorCode: errorCodes.UNKNOWN_SERVER_ERROR,
-      errorMessage:
-        'The group has no state for the partition. Join it with ShareGroupHeartbeat first.',
-    },
-  ],
+  [errorCodes.INVALID_REQUEST, noState],
 ])
 
 function outcomeOfWrite(errorCode: number): Outcome {

@@ -25,6 +25,7 @@ export class ShareSession {
   /** The member no longer fetches these, but may still have locks in them. */
   readonly #leaving = new Set<SharePartition>()
   #fetch: ShareFetch | null = null
+  #fetchCount = 0
   #turn = 0
 
   constructor(
@@ -51,10 +52,10 @@ export class ShareSession {
     return this.#turn
   }
 
-  /** The list begins further on with each request, so that every partition has its turn to be served first. */
+  /** The list begins further on with each fetch, so that every partition has its turn to be served first. */
   get partitions(): SessionPartition[] {
     const all = [...this.#partitions.values()]
-    return all.concat(all.splice(0, (this.#turn - 1) % all.length))
+    return all.concat(all.splice(0, this.#fetchCount % all.length))
   }
 
   /** A request has come with this epoch. An earlier fetch that still waits is answered. */
@@ -113,6 +114,7 @@ export class ShareSession {
       limits,
     )
     this.#fetch = fetch
+    this.#fetchCount++
     const deliveries = await fetch.run()
     if (this.#fetch === fetch) this.#fetch = null
     return joined.map(partition => deliveries.get(partition))

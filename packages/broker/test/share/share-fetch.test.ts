@@ -76,16 +76,28 @@ describe('delivery', () => {
     const share = await shareCluster({ partitionCount: 3 })
     for (const index of [0, 0, 1, 1, 2, 2]) await share.produce(2, { index })
     const a = share.member('a')
-    await a.fetch({ maxRecords: 0 })
-    await a.fetch({ minBytes: 1e6, maxRecords: 1, shareAcquireMode: 1 })
+    await a.fetch({ ...one, minBytes: 1e6 })
     const served = async request =>
       partitionsOf(await a.fetch(request)).map(each => [
         each.partitionIndex,
         each.acquiredRecords[0].lastOffset,
       ])
-    expect(await served({ maxBytes: 1 })).toEqual([[2, 1]])
-    expect(await served({ maxRecords: 2 })).toEqual([[0, 1]])
-    expect((await served({})).map(([index]) => index)).toEqual([1, 2, 0])
+    expect(await served({ maxBytes: 1 })).toEqual([[1, 1]])
+    expect(await served({ maxRecords: 2 })).toEqual([[2, 1]])
+    expect((await served({})).map(([index]) => index)).toEqual([0, 1, 2])
+  })
+
+  test('requests that only acknowledge take no turn from a partition', async () => {
+    const share = await shareCluster({ partitionCount: 2 })
+    for (const index of [0, 1]) await share.produce(9, { index })
+    const a = share.member('a')
+    await a.fetch({ ...one, minBytes: 1e6 })
+    const served = []
+    for (const _ of [1, 2]) {
+      await a.acknowledge([])
+      served.push(partitionsOf(await a.fetch(one))[0].partitionIndex)
+    }
+    expect(served).toEqual([1, 0])
   })
 
   test('a backlog is read once, and each write of the state is a few numbers', async () => {
@@ -240,6 +252,13 @@ describe('the first offset', () => {
   })
 })
 
+test('the empty group id is refused without a call to the share coordinator', async () => {
+  const share = await shareCluster()
+  const read = vi.spyOn(share.persister, 'read')
+  const [{ errorCode }] = partitionsOf(await share.member('a').fetch({ groupId: '' }))
+  expect([errorCode, read.mock.calls]).toEqual([errorCodes.UNKNOWN_SERVER_ERROR, []])
+})
+
 describe('the stored state', () => {
   test('a new leader delivers exactly what was not acknowledged (KAFKA-18494, KAFKA-20330)', async () => {
     const share = await shareCluster()
@@ -271,6 +290,16 @@ describe('the stored state', () => {
       [5, 5, 1],
       [7, 7, 1],
     ])
+  })
+
+  test('locks outlast a new epoch of the same leader, as at the end of a reassignment', async () => {
+    const share = await shareCluster()
+    await share.produce(1)
+    const a = share.member('a')
+    await a.take()
+    share.cluster.changePartition(share.topic, 0, { leader: 1 })
+    expect(await share.member('b').take()).toEqual([])
+    expect(await a.acknowledge([[0, 0, accept]])).toBe(NONE)
   })
 
   test('an acknowledgement is answered when it is stored, and writes do not overtake each other', async () => {
