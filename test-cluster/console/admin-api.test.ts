@@ -1,6 +1,8 @@
 import { deleteRecordsBefore } from '@trimaran/admin/records'
+import { alterShareOffsets } from '@trimaran/admin/share-offsets'
 import { apis } from '@trimaran/protocol'
 import { beforeEach, describe, expect, test } from 'vitest'
+import { handOver, joinShareGroup } from '../../packages/cli/test/support/modern-groups.ts'
 import { begin, hang, hangingProducerId } from '../../packages/cluster/test/support/transactions.ts'
 import { adminCluster, commit, fill, join, withAuthorizer } from './support/admin-cluster.ts'
 
@@ -30,6 +32,25 @@ describe('with a topic', { timeout: 30_000 }, () => {
   const replicasOf = async (partition: number) =>
     (await client.topic('orders')).partitions.find(each => each.partitionIndex === partition)!
       .replicaNodes
+
+  test('a consumer group shows its hand-over, and a share group its lag', async () => {
+    await fill(client, 'orders', { count: 100, firstMs: Date.now() })
+    await alterShareOffsets(client, 'idle', [60, 0].map((offset, partition) => ({ topic: 'orders', partition, offset })))
+    await joinShareGroup(client, 'workers', 'orders')
+    await handOver(client, 'billing', 'orders')
+    expect((await api.ask('groups?order=name')).rows).toMatchObject([
+      { id: 'billing', type: 'consumer', members: 2, owned: 2 },
+      { id: 'idle', type: 'share', members: 0, lag: 40 },
+      { id: 'workers', type: 'share', members: 1, owned: 2 },
+    ])
+    const { members } = await api.ask('group?id=billing')
+    expect(members.toSorted((a, b) => a.epoch - b.epoch)).toMatchObject([
+      { owns: 'orders:0,1', givesUp: 'orders:1', waitsFor: '' },
+      { owns: '', givesUp: '', waitsFor: 'orders:1' },
+    ])
+    await api.run('reset-group', { group: 'idle', by: 15 })
+    expect((await api.ask('group?id=idle')).group.lag).toBe(25)
+  })
 
   test('a group is behind by its unread records, and by the age of the first', async () => {
     await fill(client, 'orders', { count: 100, firstMs: Date.now() - 600_000 })

@@ -6,15 +6,20 @@ import type { Metadata } from '@trimaran/client'
 import { isDenial } from '@trimaran/client/outcome'
 import { nameOf, partitionName } from '@trimaran/client/partition-name'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { membersOf, type DescribedMember, type ListedGroup } from './groups.ts'
+import { describeMemberships, groupTypes, type DescribedMember } from './group-members.ts'
+import type { ListedGroup } from './groups.ts'
 import { chunksOf, type NodeRound } from './node-round.ts'
 import { distinct, ledPartitionsOf, logBounds, type LedPartition } from './partition-survey.ts'
 import { byPartition } from './partitions.ts'
+import { describeShareOffsets } from './share-offsets.ts'
 
 export interface GroupPartition extends LedPartition {
   /** The offset is null if the group has committed none. */
   readonly offset: number | null
+  /** In a share group this is one of its readers. */
   readonly member: DescribedMember | null
+  /** A share group is done with records behind its offset too, so its coordinator tells the lag. */
+  readonly shareLag?: number | null
   /** The high watermark; null if no leader tells it. */
   readonly end: number | null
   /** The log start offset and the last stable offset are looked up only where the group is behind. */
@@ -26,7 +31,7 @@ export interface SurveyedGroup extends ListedGroup {
   /** DESCRIBE on the cluster lists a group, but only DESCRIBE on the group shows its members and offsets. */
   readonly isDenied: boolean
   readonly assignor: string
-  /** The members are null if DescribeGroups does not tell them, as for a group that is not classic. */
+  /** The members are null if the coordinator does not tell them, as for a streams group. */
   readonly members: readonly DescribedMember[] | null
   /** The partitions that it has committed to or been assigned; null if its coordinator did not tell the offsets. */
   readonly partitions: readonly GroupPartition[] | null
@@ -44,8 +49,15 @@ const firstVersionWithGroups = 8
 /** Later versions of OffsetFetch name topics by their ids. */
 const offsetsByNameVersion = 9
 
+type Position = Pick<GroupPartition, 'offset' | 'shareLag'>
+
+interface Fetched {
+  readonly errorCode: number
+  readonly offsets: ReadonlyMap<string, Position>
+}
+
 interface Told extends Omit<SurveyedGroup, 'partitions'> {
-  readonly offsets: ReadonlyMap<string, number> | null
+  readonly offsets: Fetched['offsets'] | null
 }
 
 /** Looks at all groups, or at the one that is named. */
@@ -87,8 +99,8 @@ function placesOf({ offsets, members }: Told, known: ReadonlyMap<string, LedPart
   return [...new Set([...offsets.keys(), ...owners.keys()])]
     .flatMap(name => {
       const place = known.get(name)
-      const [offset = null, member = null] = [offsets.get(name), owners.get(name)]
-      return place === undefined ? [] : [{ ...place, offset, member }]
+      const member = owners.get(name) ?? null
+      return place === undefined ? [] : [{ ...place, offset: null, ...offsets.get(name), member }]
     })
     .toSorted(byPartition)
 }
@@ -101,25 +113,29 @@ async function groupsOf(round: NodeRound, nodeId: number, only?: string): Promis
   const wanted = listed.groups.filter(({ groupId }) => only === undefined || groupId === only)
   const told: Told[] = []
   for (const chunk of chunksOf(wanted, groupsPerRequest)) {
-    const ids = chunk.map(each => each.groupId)
-    const active = chunk.filter(each => each.groupState !== 'Empty').map(each => each.groupId)
-    const [described, fetched] = await Promise.all([
-      describe(round, nodeId, active),
-      fetchOffsets(round, nodeId, ids),
+    const byType = Map.groupBy(chunk, ({ groupType }) => typeOf(groupType))
+    const idsOf = (groups: typeof chunk = []): string[] => groups.map(each => each.groupId)
+    const [described, fetched, shared] = await Promise.all([
+      describe(round, nodeId, byType),
+      fetchOffsets(round, nodeId, idsOf(chunk.filter(each => typeOf(each.groupType) !== 'share'))),
+      fetchShareOffsets(round, nodeId, idsOf(byType.get('share'))),
     ])
     for (const { groupId, protocolType, groupState, groupType } of chunk) {
-      const [group, committed] = [described.get(groupId), fetched.get(groupId)]
-      const isDescribed = group?.errorCode === errorCodes.NONE && group.groupState !== 'Dead'
+      const [group, committed] = [
+        described.get(groupId),
+        fetched.get(groupId) ?? shared.get(groupId),
+      ]
+      const isDescribed = group?.errorCode === errorCodes.NONE && group.state !== 'Dead'
       const isDenied = isDenial(committed?.errorCode ?? errorCodes.NONE)
       told.push({
         groupId,
         protocolType,
-        state: isDescribed ? group.groupState : groupState,
-        type: groupType === '' ? 'classic' : groupType.toLowerCase(),
+        state: isDescribed ? group.state : groupState,
+        type: typeOf(groupType),
         coordinatorId: nodeId,
         isDenied,
-        assignor: isDescribed ? group.protocolData : '',
-        members: isDescribed ? membersOf(group) : groupState === 'Empty' ? [] : null,
+        assignor: isDescribed ? group.assignor : '',
+        members: isDescribed ? group.members : groupState === 'Empty' ? [] : null,
         offsets: committed?.errorCode === errorCodes.NONE ? committed.offsets : null,
       })
     }
@@ -127,15 +143,46 @@ async function groupsOf(round: NodeRound, nodeId: number, only?: string): Promis
   return told
 }
 
-async function describe(round: NodeRound, nodeId: number, groups: readonly string[]) {
-  const response =
-    groups.length === 0
-      ? null
-      : await round.ask(nodeId, node => node.request(apis.describeGroups, { groups }))
-  return new Map(response?.groups.map(each => [each.groupId, each]))
+/** Brokers before Kafka 3.8 tell no type. */
+const typeOf = (groupType: string): string => groupType.toLowerCase() || 'classic'
+
+async function describe(
+  round: NodeRound,
+  nodeId: number,
+  byType: ReadonlyMap<string, readonly { groupId: string; groupState: string }[]>,
+) {
+  const lists = groupTypes.map(type => {
+    const active = byType.get(type)?.filter(each => each.groupState !== 'Empty') ?? []
+    const ids = active.map(each => each.groupId)
+    return ids.length === 0 ? null : round.ask(nodeId, node => describeMemberships(node, type, ids))
+  })
+  const groups = (await Promise.all(lists)).flatMap(list => list ?? [])
+  return new Map(groups.map(each => [each.groupId, each]))
 }
 
-async function fetchOffsets(round: NodeRound, nodeId: number, ids: readonly string[]) {
+async function fetchShareOffsets(
+  round: NodeRound,
+  nodeId: number,
+  ids: readonly string[],
+): Promise<Map<string, Fetched>> {
+  const groups =
+    ids.length === 0 ? null : await round.ask(nodeId, node => describeShareOffsets(node, ids))
+  return new Map(
+    groups?.map(({ groupId, errorCode, offsets }) => {
+      const positions = offsets.map(
+        each => [nameOf(each), { offset: each.offset, shareLag: each.lag }] as const,
+      )
+      return [groupId, { errorCode, offsets: new Map(positions) }]
+    }),
+  )
+}
+
+async function fetchOffsets(
+  round: NodeRound,
+  nodeId: number,
+  ids: readonly string[],
+): Promise<Map<string, Fetched>> {
+  if (ids.length === 0) return new Map()
   const groups = await round.ask(nodeId, async node => {
     const ask = (groupId: string, others: readonly string[]) =>
       node.requestUpTo(apis.offsetFetch, offsetsByNameVersion, {
@@ -149,11 +196,11 @@ async function fetchOffsets(round: NodeRound, nodeId: number, ids: readonly stri
   })
   return new Map(
     groups?.map(({ groupId, errorCode, topics }) => {
-      const offsets = new Map<string, number>()
+      const offsets = new Map<string, Position>()
       for (const { name, partitions } of topics)
         for (const { partitionIndex, committedOffset } of partitions)
           if (committedOffset >= 0)
-            offsets.set(partitionName(name, partitionIndex), committedOffset)
+            offsets.set(partitionName(name, partitionIndex), { offset: committedOffset })
       return [groupId, { errorCode, offsets }]
     }),
   )

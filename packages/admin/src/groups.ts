@@ -1,14 +1,8 @@
-import {
-  apis,
-  errorCodes,
-  decodeVersioned,
-  consumerProtocolAssignment,
-  ProtocolError,
-  type IncomingResponseOf,
-} from '@trimaran/protocol'
+import { apis, errorCodes } from '@trimaran/protocol'
 import type { ClusterClient, AssignedPartition } from '@trimaran/client'
 import { requireSuccess, retryUnlessSuccess, type ResponseStatus } from './client.ts'
-import { byPartition, byTopic, type PartitionOutcome } from './partitions.ts'
+import { describeMemberships, groupTypes, type Membership } from './group-members.ts'
+import { byTopic, type PartitionOutcome } from './partitions.ts'
 
 export interface ListedGroup {
   readonly groupId: string
@@ -19,26 +13,9 @@ export interface ListedGroup {
   readonly coordinatorId: number
 }
 
-export interface DescribedMember {
-  readonly memberId: string
-  readonly instanceId: string | null
-  readonly clientId: string
-  readonly host: string
-  readonly assignment: readonly AssignedPartition[]
-}
-
-export interface DescribedGroup {
-  readonly groupId: string
-  readonly protocolType: string
-  readonly state: string
-  readonly assignor: string
+export interface DescribedGroup extends Membership {
   readonly coordinator: { readonly nodeId: number; readonly address: string }
-  readonly members: readonly DescribedMember[]
 }
-
-/** Groups that only store offsets count too. Those of Connect, Schema Registry and others assign no partitions. */
-export const isOfConsumers = ({ protocolType }: { readonly protocolType: string }): boolean =>
-  protocolType === 'consumer' || protocolType === ''
 
 /** Returns every group of every coordinator, by name. */
 export const listGroups = (client: ClusterClient): Promise<ListedGroup[]> =>
@@ -60,7 +37,7 @@ export const listGroups = (client: ClusterClient): Promise<ListedGroup[]> =>
     return lists.flat().toSorted((a, b) => (a.groupId < b.groupId ? -1 : 1))
   })
 
-/** Returns null if there is no such group. */
+/** Describes a group of any type; returns null if there is none. */
 export const describeGroup = (
   client: ClusterClient,
   groupId: string,
@@ -68,46 +45,15 @@ export const describeGroup = (
   client.retry(async () => {
     const nodeId = await client.findCoordinator('group', groupId)
     const coordinator = await client.broker(nodeId)
-    const { groups } = await coordinator.request(apis.describeGroups, { groups: [groupId] })
-    const [group] = groups
-    if (group === undefined || group.errorCode === errorCodes.GROUP_ID_NOT_FOUND) return null
-    retryUnlessSuccess(group)
-    if (group.groupState === 'Dead') return null
-    return {
-      groupId,
-      protocolType: group.protocolType,
-      state: group.groupState,
-      assignor: group.protocolData,
-      coordinator: { nodeId, address: `${coordinator.host}:${coordinator.port}` },
-      members: membersOf(group),
+    const address = `${coordinator.host}:${coordinator.port}`
+    for (const type of groupTypes) {
+      const [group] = await describeMemberships(coordinator, type, [groupId])
+      if (group === undefined || group.errorCode === errorCodes.GROUP_ID_NOT_FOUND) continue
+      retryUnlessSuccess(group)
+      if (group.state !== 'Dead') return { ...group, coordinator: { nodeId, address } }
     }
+    return null
   })
-
-export const membersOf = (
-  group: IncomingResponseOf<typeof apis.describeGroups>['groups'][number],
-): DescribedMember[] =>
-  group.members.map(member => ({
-    memberId: member.memberId,
-    instanceId: member.groupInstanceId,
-    clientId: member.clientId,
-    host: member.clientHost,
-    assignment: isOfConsumers(group) ? assignmentOf(member.memberAssignment) : [],
-  }))
-
-/** A group's leader may assign any bytes, and one such group must not end the list of all. */
-function assignmentOf(encoded: Uint8Array): AssignedPartition[] {
-  if (encoded.length === 0) return []
-  try {
-    return decodeVersioned(consumerProtocolAssignment, encoded)
-      .assignedPartitions.flatMap(({ topic, partitions }) =>
-        partitions.map(partition => ({ topic, partition })),
-      )
-      .toSorted(byPartition)
-  } catch (error) {
-    if (error instanceof ProtocolError) return []
-    throw error
-  }
-}
 
 /** Resolves to the error code. */
 export async function deleteGroup(client: ClusterClient, groupId: string): Promise<number> {

@@ -6,9 +6,10 @@ import {
   type ClusterClient,
 } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
-import type { DescribedMember } from './groups.ts'
+import type { DescribedMember } from './group-members.ts'
 import { logOffsetsOfLed } from './log-offsets.ts'
 import { byPartition } from './partitions.ts'
+import { fetchShareOffsets } from './share-offsets.ts'
 
 export interface Lag {
   /** The lag is null if the group has committed no offset, or the partition has no leader. */
@@ -30,8 +31,9 @@ export interface PartitionLag extends AssignedPartition, Lag {
 export async function groupLags(
   client: ClusterClient,
   groupId: string,
-  members: readonly DescribedMember[] = [],
+  { type, members = [] }: { readonly type: string; readonly members?: readonly DescribedMember[] },
 ): Promise<PartitionLag[]> {
+  if (type.toLowerCase() === 'share') return shareGroupLags(client, groupId)
   const committed = await fetchCommittedOffsets(client, groupId, null)
   const commits = new Map(committed.map(each => [nameOf(each), each]))
   const owned = members.flatMap(member => member.assignment.map(each => ({ ...each, member })))
@@ -57,6 +59,19 @@ export async function groupLags(
       lagMax,
       member,
     }
+  })
+}
+
+/** A partition of a share group has no single member. Until the group has stored an offset, its lag is unknown. */
+async function shareGroupLags(client: ClusterClient, groupId: string): Promise<PartitionLag[]> {
+  const offsets = await fetchShareOffsets(client, groupId)
+  const unread = offsets.filter(each => each.offset === null)
+  const starts = await logOffsetsOfLed(client, unread, earliest)
+  const ends = await logOffsetsOfLed(client, offsets, latest)
+  return offsets.map(each => {
+    const end = ends.get(nameOf(each)) ?? null
+    const unknownMax = end === null ? null : end - (each.offset ?? starts.get(nameOf(each)) ?? 0)
+    return { ...each, end, lagMax: each.lag ?? unknownMax, member: null }
   })
 }
 

@@ -1,14 +1,17 @@
 import {
   commitOffsets,
   earliest,
+  fetchCommitted,
   latest,
   type AssignedPartition,
   type ClusterClient,
 } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
+import type { GroupType } from './group-members.ts'
 import { logOffsets } from './log-offsets.ts'
 import { byPartition, leadersOf } from './partitions.ts'
+import { alterShareOffsets, fetchShareOffsets } from './share-offsets.ts'
 
 /** Where a group is to go on. A time may also be `earliest` or `latest`. */
 export type ResetTarget =
@@ -104,7 +107,22 @@ export async function executeReset(
   client: ClusterClient,
   groupId: string,
   offsets: readonly NewOffset[],
+  type: GroupType = 'classic',
 ): Promise<void> {
-  if (offsets.length > 0)
-    await commitOffsets(client, groupId, offsets, { memberId: '', generationId: -1 })
+  if (offsets.length === 0) return
+  if (type === 'share') await alterShareOffsets(client, groupId, offsets)
+  else await commitOffsets(client, groupId, offsets, { memberId: '', generationId: -1 })
+}
+
+/** Returns the committed offsets of a group, or the start offsets of a share group, by `topic-partition`. */
+export async function offsetsOf(
+  client: ClusterClient,
+  groupId: string,
+  type: GroupType,
+): Promise<ReadonlyMap<string, number>> {
+  if (type !== 'share') return fetchCommitted(client, groupId, null)
+  const offsets = await fetchShareOffsets(client, groupId)
+  return new Map(
+    offsets.flatMap(each => (each.offset === null ? [] : [[nameOf(each), each.offset]])),
+  )
 }

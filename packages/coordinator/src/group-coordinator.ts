@@ -3,6 +3,7 @@ import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran
 import { type GroupConfig, storedStringLengthMax } from './config.ts'
 import { describeGroup, groupError, listed, listFilter } from './group/describe.ts'
 import type { GroupFace, GroupTypeName } from './group/face.ts'
+import { type Holding, holdingsOf } from './holdings.ts'
 import type { ClassicGroup } from './group/group.ts'
 import { GroupShard } from './group/group-shard.ts'
 import { join, joinRequestError, takePending } from './group/join.ts'
@@ -315,6 +316,11 @@ export class GroupCoordinator {
   faceOf(groupId: string): GroupFace | null {
     const shard = this.#shards.of(groupId)
     return shard?.availability === errorCodes.NONE ? shard.decisions.faceOf(groupId) : null
+  }
+
+  holdingsOf(groupId: string): Holding[] {
+    const shard = this.#shards.of(groupId)
+    return shard?.availability === errorCodes.NONE ? holdingsOf(shard, groupId) : []
   }
 
   /** The topics that a group has offsets for, and those that its members subscribe to. */

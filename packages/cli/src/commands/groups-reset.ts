@@ -1,4 +1,3 @@
-import { fetchCommitted } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
 import { count, CliError, UsageError } from '@trimaran/common/tool'
 import { printJson, printLine, table } from '@trimaran/terminal/output'
@@ -7,6 +6,7 @@ import type { ClientVerbOptions } from '../program/options.ts'
 import { describeGroup } from '@trimaran/admin/groups'
 import {
   executeReset,
+  offsetsOf,
   planReset,
   resetTargetOf,
   type NewOffset,
@@ -32,7 +32,9 @@ export async function reset(groupId: string, options: ResetOptions): Promise<voi
     throw new UsageError('--partition needs --topic.')
   const target = targetOf(options)
   await withClient(options, async client => {
-    const committed = await fetchCommitted(client, groupId, null)
+    const group = await describeGroup(client, groupId)
+    const type = group?.type ?? 'classic'
+    const committed = await offsetsOf(client, groupId, type)
     const topics =
       options.topic === undefined
         ? new Set([...committed.keys()].map(name => partitionOf(name).topic))
@@ -45,14 +47,14 @@ export async function reset(groupId: string, options: ResetOptions): Promise<voi
       })),
     )
     const offsets = await planReset(client, { partitions, committed, target })
-    const memberCount = (await describeGroup(client, groupId))?.members.length ?? 0
+    const memberCount = group?.members.length ?? 0
     const problem =
       memberCount === 0
         ? null
         : `"${printable(groupId)}" has ${count(memberCount, 'member')}; offsets are set only while it has none. Stop its consumers first.`
     if (options.execute === true) {
       if (problem !== null) throw new CliError(problem)
-      await executeReset(client, groupId, offsets)
+      await executeReset(client, groupId, offsets, type)
     }
     printResult(groupId, offsets, options)
     if (target.kind === 'offset') warnOfOthers(target.offset, offsets)

@@ -1,14 +1,14 @@
+import type { ClusterClient } from '@trimaran/client'
 import { count, CliError } from '@trimaran/common/tool'
 import { printable } from '@trimaran/common/printable'
+import { tellingOf } from '@trimaran/journal/sentences'
+import { duration } from '@trimaran/journal/words'
 import { dim, printJson, printLine, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
-import {
-  deleteGroup,
-  describeGroup,
-  listGroups,
-  type DescribedMember,
-} from '@trimaran/admin/groups'
-import { groupLags, totalLag, type Lag } from '@trimaran/admin/lag'
+import { describeEvents } from '@trimaran/admin/events'
+import { assignmentText, stepsOf, type DescribedMember } from '@trimaran/admin/group-members'
+import { deleteGroup, describeGroup, listGroups, type DescribedGroup } from '@trimaran/admin/groups'
+import { groupLags, totalLag, type Lag, type PartitionLag } from '@trimaran/admin/lag'
 import type { ClientVerbOptions } from '../program/options.ts'
 import { reportOutcomes } from './outcomes.ts'
 
@@ -28,7 +28,8 @@ export async function list(options: ClientVerbOptions & { readonly lag?: boolean
         type,
         coordinatorId: coordinator,
       } = each
-      const lag: Partial<Lag> = options.lag === true ? totalLag(await groupLags(client, group)) : {}
+      const lag: Partial<Lag> =
+        options.lag === true ? totalLag(await groupLags(client, group, each)) : {}
       groups.push({ group, protocol, state, type, coordinator, ...lag })
     }
     const lagTitle = options.lag === true ? ['LAG'] : []
@@ -54,51 +55,115 @@ export async function describe(groupId: string, options: ClientVerbOptions): Pro
   await withClient(options, async client => {
     const group = await describeGroup(client, groupId)
     if (group === null) throw new CliError(`There is no group "${groupId}".`)
-    const rows = await groupLags(client, groupId, group.members)
-    if (options.json === true) {
-      printJson({
-        group: groupId,
-        state: group.state,
-        protocol: group.assignor,
-        members: group.members.map(({ memberId, clientId, host }) => ({
-          memberId,
-          clientId,
-          host,
-        })),
-        offsets: rows.map(({ topic, partition, offset, end, lag, lagMax, member }) => ({
-          topic,
-          partition,
-          offset,
-          end,
-          lag,
-          lagMax,
-          member: member?.memberId ?? null,
-        })),
-      })
-      return
-    }
+    const [rows, rebalance] = await Promise.all([
+      groupLags(client, groupId, group),
+      lastRebalanceOf(client, group),
+    ])
+    if (options.json === true) return printJson(jsonOf(group, rows, rebalance))
     const behind = rows.length === 0 ? '' : `, ${lagText(totalLag(rows))} records behind`
+    const type = group.type === 'classic' ? '' : ` (${group.type} group, epoch ${group.epoch})`
     printLine(
-      `${printable(groupId)}: ${group.state || 'Empty'}, ${count(group.members.length, 'member')}${behind}`,
+      `${printable(groupId)}: ${group.state || 'Empty'}, ${count(group.members.length, 'member')}${behind}${type}`,
     )
+    printOffsets(group, rows)
+    if (group.type !== 'classic' && group.members.length > 0) printLine(`\n${memberTable(group)}`)
+    if (rebalance !== null) {
+      const ago = duration(Math.max(1, Date.now() - rebalance.timeMs))
+      printLine(dim(`${printable(rebalance.sentence)}, ${ago} ago.`))
+    }
+  })
+}
+
+interface Rebalance {
+  readonly timeMs: number
+  readonly sentence: string
+}
+
+/** Returns null if the journal of the group's coordinator has none, as on another Kafka. */
+async function lastRebalanceOf(
+  client: ClusterClient,
+  { groupId, coordinator }: DescribedGroup,
+): Promise<Rebalance | null> {
+  const { brokers } = await client.metadata([])
+  const nodes = brokers.filter(({ nodeId }) => nodeId === coordinator.nodeId)
+  const { events } = await describeEvents(client, { nodes, streams: ['clients'] })
+  const last = events.findLast(
+    ({ kind, about }) => kind.startsWith('group.rebalanc') && about.group === groupId,
+  )
+  return last === undefined ? null : { timeMs: last.time, sentence: tellingOf(last).sentence }
+}
+
+function jsonOf(group: DescribedGroup, rows: readonly PartitionLag[], rebalance: Rebalance | null) {
+  return {
+    group: group.groupId,
+    type: group.type,
+    state: group.state,
+    protocol: group.assignor,
+    epoch: group.epoch,
+    members: group.members.map(member => {
+      const { memberId, clientId, host, epoch, assignment: owns } = member
+      return { memberId, clientId, host, epoch, owns, ...stepsOf(member) }
+    }),
+    offsets: rows.map(({ topic, partition, offset, end, lag, lagMax, member }) => ({
+      topic,
+      partition,
+      offset,
+      end,
+      lag,
+      lagMax,
+      member: member?.memberId ?? null,
+    })),
+    lastRebalance: rebalance,
+  }
+}
+
+function printOffsets({ type }: DescribedGroup, rows: readonly PartitionLag[]): void {
+  const isShare = type === 'share'
+  printLine(
+    table(
+      [
+        'TOPIC',
+        'PARTITION',
+        isShare ? 'START' : 'OFFSET',
+        'END',
+        'LAG',
+        ...(isShare ? [] : ['MEMBER']),
+      ],
+      rows.map(row => [
+        row.topic,
+        row.partition,
+        row.offset ?? '-',
+        row.end ?? '?',
+        lagText(row),
+        ...(isShare ? [] : [memberText(row.member)]),
+      ]),
+    ),
+  )
+  if (rows.some(({ offset }) => offset === null))
     printLine(
-      table(
-        ['TOPIC', 'PARTITION', 'OFFSET', 'END', 'LAG', 'MEMBER'],
-        rows.map(row => [
-          row.topic,
-          row.partition,
-          row.offset ?? '-',
-          row.end ?? '?',
-          lagText(row),
-          memberText(row.member),
-        ]),
+      dim(
+        `≤: nothing was ${isShare ? 'acknowledged' : 'committed'} there yet; every record that is there may wait.`,
       ),
     )
-    if (rows.some(({ offset }) => offset === null))
-      printLine(dim('≤: nothing was committed there yet; every record that is there may wait.'))
-    if (rows.some(({ end }) => end === null))
-      printLine(dim('?: the partition has no leader; trimaran topics describe says why.'))
-  })
+  if (rows.some(({ end }) => end === null))
+    printLine(dim('?: the partition has no leader; trimaran topics describe says why.'))
+}
+
+function memberTable({ type, members }: DescribedGroup): string {
+  const hasSteps = type === 'consumer'
+  return table(
+    ['MEMBER', 'CLIENT', 'EPOCH', ...(hasSteps ? ['OWNS', 'GIVES UP', 'WAITS FOR'] : ['READS'])],
+    members.map(member => {
+      const { givesUp, waitsFor } = stepsOf(member)
+      const lists = hasSteps ? [member.assignment, givesUp, waitsFor] : [member.assignment]
+      return [
+        memberText(member),
+        `${member.instanceId ?? member.clientId}${member.isMigrating ? ' (classic)' : ''}`,
+        member.epoch ?? '-',
+        ...lists.map(partitions => assignmentText(partitions) || '-'),
+      ]
+    }),
+  )
 }
 
 /** This much of an id tells members apart; a whole one takes half a line. */

@@ -1,14 +1,14 @@
 import { clientOptions } from './options.ts'
 import { family, suggesting, verb, wholeNumber, withDefault } from './verb.ts'
 
-export const groups = family('groups|group', 'consumer groups: members, offsets, lag', [
+export const groups = family('groups|group', 'consumer and share groups: members, offsets, lag', [
   verb('list|ls', {
     description: 'show the groups with their states',
     options: { '--lag': 'also show how many records each group is behind', ...clientOptions },
     load: async () => (await import('../commands/groups.ts')).list,
   }),
   verb('describe', {
-    description: 'show the offsets, the lag and the members of a group',
+    description: "show a group's offsets, lag and members, and why it last rebalanced",
     arguments: ['<group>'],
     options: clientOptions,
     examples: ['trimaran groups describe billing'],

@@ -30,6 +30,7 @@ const preparations = [
   'kafka-topics --create --topic payments',
   'kafka-topics --create --topic billing-sums-changelog',
   'kafka-consumer-groups --reset-offsets --group billing --topic orders --to-earliest --execute',
+  'kafka-share-groups --reset-offsets --group workers --topic orders --to-earliest --execute',
   'kafka-transactions forceTerminateTransaction --transactionalId till',
 ]
 

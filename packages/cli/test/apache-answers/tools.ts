@@ -27,6 +27,7 @@ const text = 'org.apache.kafka.common.serialization.StringDeserializer'
 const newTopic = 'kafka-topics --create --topic old%'
 const newGroup =
   'kafka-consumer-groups --reset-offsets --group old% --topic orders --to-earliest --execute'
+const newShareGroup = newGroup.replace('consumer', 'share')
 
 export const tools: Readonly<Record<string, Tool>> = {
   'kafka-acls': {
@@ -86,6 +87,19 @@ export const tools: Readonly<Record<string, Tool>> = {
       '--reset-offsets --group billing --from-file @offsets --dry-run',
       ['--delete --group old%', newGroup],
       ['--delete-offsets --group old% --topic orders', newGroup],
+    ],
+  },
+  'kafka-share-groups': {
+    mainClass: `${java}.consumer.group.ShareGroupCommand`,
+    options: `${cluster} --list --describe --delete --reset-offsets --delete-offsets --group workers --all-groups --topic orders
+      --all-topics --members --offsets --state Empty --verbose --to-earliest --to-latest --to-datetime 2020-01-01T00:00:00.000
+      --execute --dry-run --timeout 5000`,
+    actions: [
+      '--list',
+      '--describe --group workers',
+      '--reset-offsets --group workers --topic orders --to-earliest --execute',
+      ['--delete --group old%', newShareGroup],
+      ['--delete-offsets --group old% --topic orders', newShareGroup],
     ],
   },
   'kafka-delete-records': {

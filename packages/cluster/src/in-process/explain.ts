@@ -13,6 +13,7 @@ import type { Cut } from './link-faults.ts'
 import type { MemberState } from './member.ts'
 import type { Members } from './members.ts'
 import { type Refusal, refusalText } from './refusals.ts'
+import { groupColumns, groupRows } from './group-rows.ts'
 import type { RequestFaults } from './request-faults.ts'
 import { openTransactionsIn, transactionsOf } from './transactions.ts'
 import type { OpenTransactionReport, TransactionReport } from './transactions.ts'
@@ -125,7 +126,10 @@ export function explain(sources: {
     clockAheadMs,
   }
   const paused = nodes.filter(({ state }) => state === 'paused').map(({ nodeId }) => nodeId)
-  return { ...report, toString: () => textOf(report) + storyText(sources.events, paused) }
+  const groups = table(groupColumns, groupRows(members))
+  const groupsText = groups.length === 0 ? '' : `\n\n${groups.join('\n')}`
+  const toString = (): string => textOf(report) + groupsText + storyText(sources.events, paused)
+  return { ...report, toString }
 }
 
 function storyText(events: readonly ClusterEvent[], paused: readonly NodeId[]): string {

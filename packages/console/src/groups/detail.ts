@@ -1,6 +1,14 @@
+import {
+  assignmentText,
+  describeMemberships,
+  groupTypes,
+  stepsOf,
+} from '@trimaran/admin/group-members'
 import type { SurveyedGroup } from '@trimaran/admin/group-survey'
+import type { AssignedPartition } from '@trimaran/client'
+import { nameOf } from '@trimaran/client/partition-name'
 import { nodes as nodesText } from '@trimaran/journal/words'
-import { aclOperations, apis } from '@trimaran/protocol'
+import { aclOperations } from '@trimaran/protocol'
 import { pageOf } from '../input.ts'
 import { Refusal, denied } from '../refusal.ts'
 import type { Visit } from '../route.ts'
@@ -9,6 +17,7 @@ import { GroupReading, topicsOf, withinTopic } from './rows.ts'
 import { watchGroups, type Look } from './watch.ts'
 
 const membersShownMax = 500
+const partitionsShownMax = 12
 const curveSteps = 120
 
 /** Looks at one group with the visitor's client, and refuses if it cannot be seen in full. */
@@ -26,12 +35,12 @@ export async function lookAtGroup(visit: Visit, id: string): Promise<[SurveyedGr
 
 /** Says why the visitor may not reset the group, and why not delete it. */
 async function whyNotChange(visit: Visit, { round }: Look, group: SurveyedGroup) {
-  const request = { groups: [group.groupId], includeAuthorizedOperations: true }
+  const type = groupTypes.find(each => each === group.type) ?? 'classic'
   const told = await round.ask(group.coordinatorId, node =>
-    node.request(apis.describeGroups, request),
+    describeMemberships(node, type, [group.groupId], true),
   )
   // Where the operations are not told, the number is negative.
-  const bits = told?.groups[0]?.authorizedOperations ?? -1
+  const bits = told?.[0]?.authorizedOperations ?? -1
   return Promise.all(
     (['read', 'delete'] as const).map(async operation => {
       const need = [operation, 'group', group.groupId] as const
@@ -50,7 +59,10 @@ export async function groupDetail(
   const places = group.partitions ?? []
   await reading.lookUpAges([group], 500)
   const [whyNotReset = null, whyNotDelete = null] = await whyNotChange(visit, look, group)
-  const byMember = Map.groupBy(places, each => each.member)
+  const byName = new Map(places.map(each => [nameOf(each), each]))
+  // A classic group names topics that the visitor may not describe.
+  const seen = (partitions: readonly AssignedPartition[]) =>
+    partitions.flatMap(each => byName.get(nameOf(each)) ?? [])
   const shown = pageOf(places, page)
   return {
     atMs: look.atMs,
@@ -67,10 +79,22 @@ export async function groupDetail(
       }),
     ),
     members: (group.members ?? []).slice(0, membersShownMax).map(member => {
-      const own = byMember.get(member) ?? []
-      const { memberId, instanceId, clientId, host } = member
-      const lag = sumOf(own.map(lagMaxOf))
-      return { memberId, instanceId, clientId, host: plainHost(host), partitions: own.length, lag }
+      const own = seen(member.assignment)
+      const { memberId, instanceId, clientId, host, epoch, isMigrating } = member
+      const { givesUp, waitsFor } = stepsOf(member)
+      return {
+        memberId,
+        instanceId,
+        clientId,
+        host: plainHost(host),
+        epoch,
+        isMigrating,
+        partitions: own.length,
+        lag: sumOf(own.map(lagMaxOf)),
+        owns: shortText(own),
+        givesUp: shortText(seen(givesUp)),
+        waitsFor: shortText(seen(waitsFor)),
+      }
     }),
     partitions: {
       ...shown,
@@ -85,6 +109,13 @@ export async function groupDetail(
       })),
     },
   }
+}
+
+function shortText(partitions: readonly AssignedPartition[]): string {
+  const more = partitions.length - partitionsShownMax
+  return (
+    assignmentText(partitions.slice(0, partitionsShownMax)) + (more > 0 ? ` and ${more} more` : '')
+  )
 }
 
 /** Coordinators write an address as Java does, after a slash. */

@@ -33,8 +33,10 @@ const trendWindowMs = 60_000
 const trendWindowMinMs = 10_000
 
 /** Counts the records that the group can still read; null if the end is unknown or nothing is committed. */
-export const lagOf = ({ offset, start, end }: GroupPartition): number | null =>
-  end === null || offset === null ? null : Math.max(0, end - Math.max(offset, start ?? 0))
+export function lagOf({ offset, start, end, shareLag }: GroupPartition): number | null {
+  if (end === null || offset === null) return null
+  return Math.min(shareLag ?? Infinity, Math.max(0, end - Math.max(offset, start ?? 0)))
+}
 
 /** Works like `lagOf`, but without a committed offset every record of the partition may wait. */
 export const lagMaxOf = (place: GroupPartition): number | null =>

@@ -1,5 +1,5 @@
 import type { SurveyedGroup } from '@trimaran/admin/group-survey'
-import { isOfConsumers } from '@trimaran/admin/groups'
+import { isOfConsumers } from '@trimaran/admin/group-members'
 import type { Trend } from './lag-history.ts'
 import type { Age } from './unread-ages.ts'
 
@@ -58,7 +58,8 @@ export function outlookOf(
   if (group.isDenied) return { kind: 'denied' }
   if (group.partitions === null) return { kind: 'unknown' }
   if (group.state.endsWith('Rebalance')) return { kind: 'rebalancing' }
-  if (places.length === 0 || !isOfConsumers(group)) return { kind: 'noOffsets' }
+  if (places.length === 0 || !(isOfConsumers(group) || group.type === 'share'))
+    return { kind: 'noOffsets' }
   const hasMembers = group.members === null ? group.state !== 'Empty' : group.members.length > 0
   // Consumers that assign partitions to themselves commit without being members.
   if (!hasMembers && (trend?.readPerSecond ?? 0) === 0) return { kind: 'idle' }

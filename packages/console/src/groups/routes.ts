@@ -109,11 +109,12 @@ const resetGroup = action({
       }),
       offsets,
       blocked,
+      isShare: group.type === 'share',
     }
   },
-  async run(visit, { group }, { offsets, blocked }) {
+  async run(visit, { group }, { offsets, blocked, isShare }) {
     if (blocked !== null) throw new Refusal(409, blocked)
-    await executeReset(visit.client, group, offsets)
+    await executeReset(visit.client, group, offsets, isShare ? 'share' : 'classic')
     visit.shared(watchGroups).forgetLooks()
     return { sentence: `${group} has new offsets in ${counted(offsets.length, 'partition')}.` }
   },
@@ -131,7 +132,9 @@ const removeGroup = action({
       sentences: [
         `${id} is deleted${topics.length === 0 ? '' : `, with its offsets in ${someOf(topics)}`}.`,
       ],
-      warnings: ['A consumer that joins it again begins where its auto.offset.reset says.'],
+      warnings: [
+        `A consumer that joins it again begins where ${group.type === 'share' ? "the group's share." : 'its '}auto.offset.reset says.`,
+      ],
       command: equalCommand(visit, 'groups delete', [id]),
       // Nobody could type a name that has control characters.
       ...(printable(id) === id && { confirm: id }),

@@ -10,7 +10,7 @@ import { watchGroups, type GroupWatch, type Look } from './watch.ts'
 
 export interface GroupRow {
   readonly id: string
-  /** `classic`; another Kafka also has `consumer`, `share` and `streams`. */
+  /** `classic`, `consumer` or `share`; another Kafka also has `streams`. */
   readonly type: string
   readonly protocolType: string
   readonly state: string

@@ -17,6 +17,18 @@ export const widthsFor = (
       : rows.reduce((most, row) => Math.max(most, shown(row[at] ?? '').length), width),
   )
 
+export type Row = readonly (string | number)[]
+
+/** Returns the lines of a table whose columns have at least these widths. */
+export function paddedTable(least: readonly number[], rows: readonly Row[]): string[] {
+  const widths = widthsFor(least, rows)
+  return rows.map(row => columns(widths, row))
+}
+
+/** Leaves out the columns `extra`, such as those for --verbose only. */
+export const without = (rows: readonly Row[], ...extra: readonly number[]): Row[] =>
+  rows.map(row => row.filter((_, at) => !extra.includes(at)))
+
 /** Returns a table as Kafka's newer tools print it: each cell fills its column, and a tab follows it. */
 export function tabbedTable(rows: readonly (readonly (string | number)[])[]): string {
   const widths = widthsFor(rows[0]?.map(() => 1) ?? [], rows)

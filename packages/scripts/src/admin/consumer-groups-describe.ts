@@ -2,14 +2,13 @@ import type { ClusterClient } from '@trimaran/client'
 import { errorCodes } from '@trimaran/protocol'
 import { printable } from '@trimaran/common/printable'
 import { printLine } from '@trimaran/terminal/output'
-import type { DescribedGroup, DescribedMember } from '@trimaran/admin/groups'
+import { assignmentText } from '@trimaran/admin/group-members'
+import type { DescribedGroup } from '@trimaran/admin/groups'
 import { groupLags } from '@trimaran/admin/lag'
 import { Refusal } from '../errors.ts'
 import type { ScriptOptions } from '../options.ts'
-import { columns, missing, widthsFor } from './columns.ts'
+import { missing, paddedTable, without, type Row } from './columns.ts'
 import { consumerGroup } from './groups.ts'
-
-type Row = readonly (string | number)[]
 
 /** Prints a table for each group, after an empty line: its partitions, its members or its state. */
 export async function describeGroups(
@@ -44,22 +43,13 @@ function printState({ groupId: name, state }: DescribedGroup): void {
     process.stderr.write(`\nWarning: Consumer group '${groupId}' is rebalancing.\n`)
 }
 
-const table = (least: readonly number[], rows: readonly Row[]): string[] => {
-  const widths = widthsFor(least, rows)
-  return rows.map(row => columns(widths, row))
-}
-
-/** Leaves out the columns `extra`, such as those for --verbose only. */
-const without = (rows: readonly Row[], ...extra: readonly number[]): Row[] =>
-  rows.map(row => row.filter((_, at) => !extra.includes(at)))
-
 /** The table is empty if the group has neither committed anything nor a member with partitions. */
 async function offsetTable(
   client: ClusterClient,
   group: DescribedGroup,
   isVerbose: boolean,
 ): Promise<string[]> {
-  const lags = await groupLags(client, group.groupId, group.members)
+  const lags = await groupLags(client, group.groupId, group)
   if (lags.length === 0) return []
   // The member with the most partitions comes first, and partitions without a member last.
   const members = group.members.toSorted((a, b) => b.assignment.length - a.assignment.length)
@@ -84,51 +74,57 @@ async function offsetTable(
     'GROUP TOPIC PARTITION LEADER-EPOCH CURRENT-OFFSET LOG-END-OFFSET LAG CONSUMER-ID HOST CLIENT-ID'
   const all = [head.split(' '), ...rows]
   return isVerbose
-    ? table([15, 15, 10, 15, 15, 15, 15, 15, 15, 0], all)
-    : table([15, 15, 10, 15, 15, 15, 15, 15, 0], without(all, 3))
+    ? paddedTable([15, 15, 10, 15, 15, 15, 15, 15, 15, 0], all)
+    : paddedTable([15, 15, 10, 15, 15, 15, 15, 15, 0], without(all, 3))
 }
 
-function memberTable({ groupId, members }: DescribedGroup, isVerbose: boolean): string[] {
-  const rows = members.map(({ memberId, instanceId, host, clientId, assignment }): Row => [
+function memberTable(group: DescribedGroup, isVerbose: boolean): string[] {
+  const { groupId, members, assignmentEpoch } = group
+  const rows = members.map((member): Row => [
     groupId,
-    memberId,
-    instanceId ?? '',
-    host,
-    clientId,
-    assignment.length,
-    missing,
-    assignmentText(assignment) || missing,
-    missing,
-    missing,
+    member.memberId,
+    member.instanceId ?? '',
+    member.host,
+    member.clientId,
+    member.assignment.length,
+    member.epoch ?? missing,
+    assignmentText(member.assignment) || missing,
+    assignmentEpoch ?? missing,
+    assignmentText(member.target ?? []) || missing,
+    String(!member.isMigrating),
   ])
   const head =
-    'GROUP CONSUMER-ID GROUP-INSTANCE-ID HOST CLIENT-ID #PARTITIONS CURRENT-EPOCH CURRENT-ASSIGNMENT TARGET-EPOCH TARGET-ASSIGNMENT'
-  const widths = [15, 15, 17, 15, 15, 15, 15, 20, 15, 20]
+    'GROUP CONSUMER-ID GROUP-INSTANCE-ID HOST CLIENT-ID #PARTITIONS CURRENT-EPOCH CURRENT-ASSIGNMENT TARGET-EPOCH TARGET-ASSIGNMENT UPGRADED'
+  const widths = [15, 15, 17, 15, 15, 15, 15, 20, 15, 20, 0]
+  const isMixed = new Set(members.map(({ isMigrating }) => isMigrating)).size > 1
   const hidden = [
     ...(members.some(({ instanceId }) => instanceId !== null) ? [] : [2]),
     ...(isVerbose ? [] : [6, 7, 8, 9]),
+    ...(isVerbose && isMixed ? [] : [10]),
   ]
   const [shown = []] = without([widths], ...hidden)
-  const lines = table(shown.map(Number), without([head.split(' '), ...rows], ...hidden))
+  const lines = paddedTable(shown.map(Number), without([head.split(' '), ...rows], ...hidden))
   return isVerbose ? lines : lines.map(line => `${line} `)
 }
 
-/** Writes an assignment as `orders:0,1;payments:3`. */
-const assignmentText = (assignment: DescribedMember['assignment']): string =>
-  [...Map.groupBy(assignment, ({ topic }) => topic)]
-    .map(([topic, group]) => `${topic}:${group.map(({ partition }) => partition).join(',')}`)
-    .join(';')
-
 function stateTable(group: DescribedGroup, isVerbose: boolean): string[] {
-  const { groupId, state, assignor, coordinator, members } = group
+  const { groupId, state, assignor, coordinator, members, epoch, assignmentEpoch } = group
   const place = `${coordinator.address}  (${coordinator.nodeId})`
   const head =
     'GROUP,COORDINATOR (ID),ASSIGNMENT-STRATEGY,STATE,GROUP-EPOCH,TARGET-ASSIGNMENT-EPOCH,#MEMBERS'
   const rows = [
     head.split(','),
-    [groupId, place, assignor || missing, state, missing, missing, members.length],
+    [
+      groupId,
+      place,
+      assignor || missing,
+      state,
+      epoch ?? missing,
+      assignmentEpoch ?? missing,
+      members.length,
+    ],
   ]
   return isVerbose
-    ? table([15, 25, 20, 20, 15, 25, 0], rows)
-    : table([15, 25, 20, 20, 0], without(rows, 4, 5))
+    ? paddedTable([15, 25, 20, 20, 15, 25, 0], rows)
+    : paddedTable([15, 25, 20, 20, 0], without(rows, 4, 5))
 }

@@ -4,7 +4,8 @@ import { nameOf } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
 import { CliError, UsageError, exitCodes } from '@trimaran/common/tool'
 import { printLine, messageOf } from '@trimaran/terminal/output'
-import { deleteGroup, deleteOffsets, isOfConsumers } from '@trimaran/admin/groups'
+import { isOfConsumers } from '@trimaran/admin/group-members'
+import { deleteGroup, deleteOffsets } from '@trimaran/admin/groups'
 import { byPartition } from '@trimaran/admin/partitions'
 import { actionOf, atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
@@ -14,7 +15,7 @@ import type { Script } from '../script.ts'
 import { columns, missing } from './columns.ts'
 import { describeGroups } from './consumer-groups-describe.ts'
 import { resetChoice, resetOffsets } from './consumer-groups-reset.ts'
-import { listedGroups, partitionsNamed } from './groups.ts'
+import { filterOf, listedGroups, partitionsNamed, printDeletions, quoted } from './groups.ts'
 import { scenarioOptions, scenarios } from './new-offsets.ts'
 
 const groupScope = ['group', 'all-groups']
@@ -137,19 +138,6 @@ function regexVerdict(text: string): string {
 const states = 'PreparingRebalance,CompletingRebalance,Stable,Dead,Empty,Assigning,Reconciling'
 const types = 'Consumer,Classic'
 
-/** Returns the words of a filter in the spelling of `known`, or null if there is no filter. */
-function filterOf(options: ScriptOptions, name: string, known: string): readonly string[] | null {
-  const text = options.one(name)
-  if (text === undefined || text === '') return null
-  return text.split(',').map(word => {
-    const found = known.split(',').find(each => each.toLowerCase() === word.trim().toLowerCase())
-    if (found !== undefined) return found
-    throw new UsageError(
-      `Invalid ${name} list '${text}'. Valid ${name}s are: ${known.replaceAll(',', ', ')}`,
-    )
-  })
-}
-
 async function list(client: ClusterClient, options: ScriptOptions): Promise<void> {
   const wantedStates = filterOf(options, 'state', states)
   const wantedTypes = filterOf(options, 'type', types)
@@ -174,8 +162,6 @@ async function list(client: ClusterClient, options: ScriptOptions): Promise<void
   for (const row of rows) printLine(columns([width, 20, 20], row))
 }
 
-const quoted = (groupIds: readonly string[]): string => `'${groupIds.map(printable).join("', '")}'`
-
 async function remove(
   client: ClusterClient,
   groupIds: readonly string[],
@@ -185,23 +171,12 @@ async function remove(
     return printLine(
       `Without --dry-run these consumer groups would be deleted: ${quoted(groupIds)}`,
     )
-  const outcomes = await Promise.all(
-    groupIds.map(async groupId => ({ groupId, errorCode: await deleteGroup(client, groupId) })),
-  )
-  const isDone = ({ errorCode }: { errorCode: number }): boolean => errorCode === errorCodes.NONE
-  const deleted = outcomes.filter(isDone).map(({ groupId }) => groupId)
-  const failed = outcomes.filter(outcome => !isDone(outcome))
-  if (failed.length === 0) {
-    printLine(`Deletion of requested consumer groups (${quoted(deleted)}) was successful.`)
-    return
-  }
-  printLine('\nError: Deletion of some consumer groups failed:')
-  for (const { groupId, errorCode } of failed)
-    printLine(
-      `* Group ${quoted([groupId])} could not be deleted due to: ${new Refusal(errorCode).asException}`,
-    )
-  if (deleted.length > 0)
-    printLine(`\nThese consumer groups were deleted successfully: ${quoted(deleted)}`)
+  const outcomes = groupIds.map(async groupId => {
+    const errorCode = await deleteGroup(client, groupId)
+    const failure = errorCode === errorCodes.NONE ? null : new Refusal(errorCode).asException
+    return { groupId, failure }
+  })
+  printDeletions('consumer', await Promise.all(outcomes))
 }
 
 async function removeOffsets(

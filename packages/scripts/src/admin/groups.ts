@@ -1,15 +1,18 @@
 import { errorCodes } from '@trimaran/protocol'
 import type { ClusterClient, TopicMetadata, AssignedPartition } from '@trimaran/client'
+import { printable } from '@trimaran/common/printable'
 import { UsageError } from '@trimaran/common/tool'
+import { printLine } from '@trimaran/terminal/output'
+import { isOfConsumers } from '@trimaran/admin/group-members'
 import {
   describeGroup,
-  isOfConsumers,
   listGroups,
   type DescribedGroup,
   type ListedGroup,
 } from '@trimaran/admin/groups'
 import { partitionsOfTopics } from '@trimaran/admin/partitions'
 import { Refusal, throwIfRefused } from '../errors.ts'
+import type { ScriptOptions } from '../options.ts'
 
 /** Returns every group, with its state and its type as Kafka's tools spell them. */
 export const listedGroups = async (client: ClusterClient): Promise<ListedGroup[]> =>
@@ -26,6 +29,8 @@ export async function consumerGroup(
 ): Promise<DescribedGroup | null> {
   const group = await describeGroup(client, groupId)
   if (group === null || isOfConsumers(group)) return group
+  if (group.type === 'share')
+    throw new Refusal(errorCodes.GROUP_ID_NOT_FOUND, `Group ${groupId} is not a consumer group.`)
   throw new Error(`GroupId ${groupId} is not a consumer group (${group.protocolType}).`)
 }
 
@@ -52,4 +57,39 @@ export async function partitionsNamed(
     })
   }
   return partitionsOfTopics([await knownTopic(client, topic)])
+}
+
+/** Returns the words of a filter in the spelling of `known`, or null if there is no filter. */
+export function filterOf(
+  options: ScriptOptions,
+  name: string,
+  known: string,
+): readonly string[] | null {
+  const text = options.one(name)
+  if (text === undefined || text === '') return null
+  return text.split(',').map(word => {
+    const found = known.split(',').find(each => each.toLowerCase() === word.trim().toLowerCase())
+    if (found !== undefined) return found
+    throw new UsageError(
+      `Invalid ${name} list '${text}'. Valid ${name}s are: ${known.replaceAll(',', ', ')}`,
+    )
+  })
+}
+
+export const quoted = (groupIds: readonly string[]): string =>
+  `'${groupIds.map(printable).join("', '")}'`
+
+export function printDeletions(
+  kind: 'consumer' | 'share',
+  outcomes: readonly { readonly groupId: string; readonly failure: string | null }[],
+): void {
+  const deleted = outcomes.filter(each => each.failure === null).map(({ groupId }) => groupId)
+  if (deleted.length === outcomes.length)
+    return printLine(`Deletion of requested ${kind} groups (${quoted(deleted)}) was successful.`)
+  printLine(`\nError: Deletion of some ${kind} groups failed:`)
+  for (const { groupId, failure } of outcomes)
+    if (failure !== null)
+      printLine(`* Group ${quoted([groupId])} could not be deleted due to: ${printable(failure)}`)
+  if (deleted.length > 0)
+    printLine(`\nThese ${kind} groups were deleted successfully: ${quoted(deleted)}`)
 }

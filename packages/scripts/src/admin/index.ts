@@ -22,7 +22,7 @@ export const adminScripts: ScriptLoaders = {
   'kafka-preferred-replica-election': async () => (await elections()).preferredReplicaElection,
   'kafka-reassign-partitions': async () =>
     (await import('./reassign-partitions.ts')).reassignPartitions,
-  'kafka-share-groups': async () => (await notSupported()).shareGroups,
+  'kafka-share-groups': async () => (await import('./share-groups.ts')).shareGroups,
   'kafka-streams-application-reset': async () => (await import('./streams-reset.ts')).streamsReset,
   'kafka-streams-groups': async () => (await notSupported()).streamsGroups,
   'kafka-topics': async () => (await import('./topics.ts')).topics,

@@ -60,15 +60,18 @@ export const clientMetrics = absent({
 })
 
 /** Trimaran has no such groups, but another Kafka cluster may, and any cluster can list them. */
-const groupsOf = (type: 'Share' | 'Streams', why: string): Script => ({
-  purpose: `Lists ${type.toLowerCase()} groups.`,
+export const streamsGroups: Script = {
+  purpose: 'Lists streams groups.',
   takesAnything: true,
   options: clusterOptions,
   run: async (_, context) => {
     const { args } = context
-    if (!args.includes('--list') || args.some(isChange)) throw new CliError(why)
+    if (!args.includes('--list') || args.some(isChange))
+      throw new CliError(
+        'Streams groups are not supported. Applications of Kafka Streams run as consumer groups: kafka-consumer-groups.sh.',
+      )
     await withCluster(placeIn(args), context, async client => {
-      const groups = (await listedGroups(client)).filter(group => group.type === type)
+      const groups = (await listedGroups(client)).filter(group => group.type === 'Streams')
       const hasState = args.includes('--state')
       const width = Math.max(15, ...groups.map(({ groupId }) => groupId.length)) + 10
       if (hasState) printLine(columns([width, 20], ['GROUP', 'STATE']))
@@ -76,14 +79,4 @@ const groupsOf = (type: 'Share' | 'Streams', why: string): Script => ({
         printLine(hasState ? columns([width, 20], [groupId, state]) : printable(groupId))
     })
   },
-})
-
-export const shareGroups = groupsOf(
-  'Share',
-  'Share groups are not supported. Consumer groups are: kafka-consumer-groups.sh.',
-)
-
-export const streamsGroups = groupsOf(
-  'Streams',
-  'Streams groups are not supported. Applications of Kafka Streams run as consumer groups: kafka-consumer-groups.sh.',
-)
+}

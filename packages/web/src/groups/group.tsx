@@ -59,10 +59,11 @@ const topicLink = (topic: string, text = topic): VNode => (
   </a>
 )
 
-const placeColumns: Column<Place>[] = [
+/** A partition of a share group has many readers, and is done with all records before its offset. */
+const placeColumns = (isShare: boolean): (Column<Place> | false)[] => [
   { title: 'Partition', cell: row => topicLink(row.topic, `${row.topic}-${row.partition}`) },
   { title: 'State', cell: row => <PlaceState place={row} /> },
-  { title: 'Offset', isNumber: true, cell: row => count(row.offset) },
+  { title: isShare ? 'Start offset' : 'Offset', isNumber: true, cell: row => count(row.offset) },
   { title: 'End', isNumber: true, cell: row => count(row.end) },
   { title: 'Records', isNumber: true, cell: lagText, sortBy: row => row.lagMax },
   {
@@ -76,8 +77,8 @@ const placeColumns: Column<Place>[] = [
           : duration(age === 'none' ? 0 : age),
     sortBy: ({ age }) => (typeof age === 'number' ? age : null),
   },
-  { title: 'Client id', cell: row => row.member?.clientId ?? unknown },
-  { title: 'Host', cell: row => row.member?.host ?? unknown },
+  !isShare && { title: 'Client id', cell: row => row.member?.clientId ?? unknown },
+  !isShare && { title: 'Host', cell: row => row.member?.host ?? unknown },
 ]
 
 const Lag = ({ group, curve }: Detail): VNode => (
@@ -118,6 +119,10 @@ const Members = ({ group, members }: Detail): VNode => (
         rowKey={row => row.memberId}
         columns={[
           { title: 'Client id', cell: row => row.clientId },
+          members.some(row => row.isMigrating) && {
+            title: 'Protocol',
+            cell: row => (row.isMigrating ? 'classic' : 'consumer'),
+          },
           members.some(row => row.instanceId !== null) && {
             title: 'Instance',
             cell: row => row.instanceId,
@@ -125,6 +130,16 @@ const Members = ({ group, members }: Detail): VNode => (
           { title: 'Host', cell: row => row.host },
           { title: 'Partitions', isNumber: true, cell: row => count(row.partitions) },
           { title: 'Records', isNumber: true, cell: row => count(row.lag), sortBy: row => row.lag },
+          { title: group.type === 'share' ? 'Reads' : 'Owns', cell: row => row.owns },
+          members.some(row => row.givesUp !== '') && {
+            title: 'Gives up',
+            cell: row => row.givesUp,
+          },
+          members.some(row => row.waitsFor !== '') && {
+            title: 'Waits for',
+            hint: 'It gets these partitions once their owners have given them up',
+            cell: row => row.waitsFor,
+          },
         ]}
         empty={
           group.members === null ? (
@@ -216,7 +231,7 @@ export function Group({ id }: { readonly id: string }): VNode {
                 label="Partitions"
                 rows={detail.partitions.rows}
                 rowKey={row => `${row.topic}-${row.partition}`}
-                columns={placeColumns}
+                columns={placeColumns(detail.group.type === 'share')}
                 empty={
                   <Empty title="No offsets">
                     It has committed none in a topic that you may describe.

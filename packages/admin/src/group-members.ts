@@ -1,0 +1,168 @@
+/** The members of a group, as the three apis that describe groups tell them. */
+import type { AssignedPartition, KafkaConnection } from '@trimaran/client'
+import { nameOf } from '@trimaran/client/partition-name'
+import {
+  apis,
+  consumerProtocolAssignment,
+  decodeVersioned,
+  errorCodes,
+  ProtocolError,
+  type IncomingResponseOf,
+} from '@trimaran/protocol'
+import { byPartition } from './partitions.ts'
+
+export const groupTypes = ['classic', 'consumer', 'share'] as const
+export type GroupType = (typeof groupTypes)[number]
+
+export interface DescribedMember {
+  readonly memberId: string
+  readonly instanceId: string | null
+  readonly clientId: string
+  readonly host: string
+  /** The partitions that it owns, with those that it has yet to give up. In a share group others may read them too. */
+  readonly assignment: readonly AssignedPartition[]
+  /** A member of a classic group has no epoch. */
+  readonly epoch: number | null
+  /** What it is to own in the end; null outside of consumer groups, where a member gets that at once. */
+  readonly target: readonly AssignedPartition[] | null
+  /** True for a member of a consumer group that still speaks the classic protocol. */
+  readonly isMigrating: boolean
+}
+
+export interface Membership {
+  readonly groupId: string
+  readonly errorCode: number
+  readonly type: GroupType
+  readonly protocolType: string
+  readonly state: string
+  readonly assignor: string
+  /** The epoch of the group, and the one for which its target was computed; null for a classic group. */
+  readonly epoch: number | null
+  readonly assignmentEpoch: number | null
+  readonly members: readonly DescribedMember[]
+  /** Bits of ACL operations; negative if they are not told. */
+  readonly authorizedOperations: number
+}
+
+type Told<Name extends keyof typeof apis> = IncomingResponseOf<(typeof apis)[Name]>
+type ModernGroup = Told<'consumerGroupDescribe' | 'shareGroupDescribe'>['groups'][number]
+
+/** Groups that only store offsets count too. Those of Connect, Schema Registry and others assign no partitions. */
+export const isOfConsumers = ({ protocolType }: { readonly protocolType: string }): boolean =>
+  protocolType === 'consumer' || protocolType === ''
+
+/** Describes the groups that are of this type. The others have GROUP_ID_NOT_FOUND or the state Dead, or are left out. */
+export async function describeMemberships(
+  coordinator: KafkaConnection,
+  type: GroupType,
+  groupIds: readonly string[],
+  includeAuthorizedOperations = false,
+): Promise<Membership[]> {
+  if (type === 'classic') {
+    const request = { groups: groupIds, includeAuthorizedOperations }
+    return (await coordinator.request(apis.describeGroups, request)).groups.map(classicMembership)
+  }
+  const api = type === 'share' ? apis.shareGroupDescribe : apis.consumerGroupDescribe
+  if (coordinator.versionOf(api) === null) return []
+  const request = { groupIds, includeAuthorizedOperations }
+  const { groups } = await (type === 'share'
+    ? coordinator.request(apis.shareGroupDescribe, request)
+    : coordinator.request(apis.consumerGroupDescribe, request))
+  // There are no such groups where their protocol is off, and only a classic group may have an empty id.
+  return groups
+    .filter(
+      ({ errorCode }) =>
+        errorCode !== errorCodes.UNSUPPORTED_VERSION && errorCode !== errorCodes.INVALID_GROUP_ID,
+    )
+    .map(group => modernMembership(type, group))
+}
+
+function classicMembership(group: Told<'describeGroups'>['groups'][number]): Membership {
+  return {
+    groupId: group.groupId,
+    errorCode: group.errorCode,
+    type: 'classic',
+    protocolType: group.protocolType,
+    state: group.groupState,
+    assignor: group.protocolData,
+    epoch: null,
+    assignmentEpoch: null,
+    authorizedOperations: group.authorizedOperations,
+    members: group.members.map(member => ({
+      memberId: member.memberId,
+      instanceId: member.groupInstanceId,
+      clientId: member.clientId,
+      host: member.clientHost,
+      assignment: isOfConsumers(group) ? decodeAssignment(member.memberAssignment) : [],
+      epoch: null,
+      target: null,
+      isMigrating: false,
+    })),
+  }
+}
+
+/** A group's leader may assign any bytes, and one such group must not end the list of all. */
+function decodeAssignment(encoded: Uint8Array): AssignedPartition[] {
+  if (encoded.length === 0) return []
+  try {
+    return decodeVersioned(consumerProtocolAssignment, encoded)
+      .assignedPartitions.flatMap(({ topic, partitions }) =>
+        partitions.map(partition => ({ topic, partition })),
+      )
+      .toSorted(byPartition)
+  } catch (error) {
+    if (error instanceof ProtocolError) return []
+    throw error
+  }
+}
+
+const classicMemberType = 0
+
+function modernMembership(type: GroupType, group: ModernGroup): Membership {
+  return {
+    groupId: group.groupId,
+    errorCode: group.errorCode,
+    type,
+    protocolType: type,
+    state: group.groupState,
+    assignor: group.assignorName,
+    epoch: group.groupEpoch,
+    assignmentEpoch: group.assignmentEpoch,
+    authorizedOperations: group.authorizedOperations,
+    members: group.members.map(member => ({
+      memberId: member.memberId,
+      instanceId: 'instanceId' in member ? member.instanceId : null,
+      clientId: member.clientId,
+      host: member.clientHost,
+      assignment: partitionsOf(member.assignment),
+      epoch: member.memberEpoch,
+      target: 'targetAssignment' in member ? partitionsOf(member.targetAssignment) : null,
+      isMigrating: 'memberType' in member && member.memberType === classicMemberType,
+    })),
+  }
+}
+
+const partitionsOf = (assignment: ModernGroup['members'][number]['assignment']) =>
+  assignment.topicPartitions
+    .flatMap(({ topicName: topic, partitions }) =>
+      partitions.map(partition => ({ topic, partition })),
+    )
+    .toSorted(byPartition)
+
+/** Returns what stands between a member and its target. */
+export function stepsOf({
+  assignment,
+  target,
+}: DescribedMember): Record<'givesUp' | 'waitsFor', AssignedPartition[]> {
+  const [owned, wanted] = [assignment, target ?? assignment].map(each => new Set(each.map(nameOf)))
+  return {
+    givesUp: assignment.filter(each => !wanted?.has(nameOf(each))),
+    waitsFor: (target ?? []).filter(each => !owned?.has(nameOf(each))),
+  }
+}
+
+/** Writes partitions as `orders:0,1;payments:3`, as Kafka's tools do. */
+export const assignmentText = (partitions: readonly AssignedPartition[]): string =>
+  [...Map.groupBy(partitions, ({ topic }) => topic)]
+    .map(([topic, own]) => `${topic}:${own.map(({ partition }) => partition).join(',')}`)
+    .join(';')

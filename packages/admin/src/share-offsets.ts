@@ -1,0 +1,102 @@
+/** How far share groups have come. Every record before a start offset is done with, and later ones may be. */
+import type { AssignedPartition, ClusterClient, KafkaConnection } from '@trimaran/client'
+import { apis, errorCodes } from '@trimaran/protocol'
+import { requireSuccess, retryUnlessSuccess, type ResponseStatus } from './client.ts'
+import { byPartition, byTopic } from './partitions.ts'
+
+export interface ShareOffset extends AssignedPartition {
+  /** These are null until the group has stored where it is. */
+  readonly offset: number | null
+  readonly leaderEpoch: number | null
+  /** The records that are neither accepted nor archived. */
+  readonly lag: number | null
+}
+
+export interface ShareOffsets extends ResponseStatus {
+  readonly groupId: string
+  readonly offsets: readonly ShareOffset[]
+}
+
+const known = (value: number): number | null => (value < 0 ? null : value)
+
+export async function describeShareOffsets(
+  coordinator: KafkaConnection,
+  groupIds: readonly string[],
+): Promise<ShareOffsets[]> {
+  const request = { groups: groupIds.map(groupId => ({ groupId, topics: null })) }
+  const { groups } = await coordinator.request(apis.describeShareGroupOffsets, request)
+  return groups.map(({ groupId, errorCode, errorMessage, topics }) => ({
+    groupId,
+    errorMessage,
+    // An offset that is not told must not look like one that does not exist.
+    errorCode:
+      errorCode ||
+      (topics.flatMap(each => each.partitions).find(isPassingFailure)?.errorCode ??
+        errorCodes.NONE),
+    offsets: topics
+      .flatMap(({ topicName: topic, partitions }) =>
+        partitions.map(each => ({
+          topic,
+          partition: each.partitionIndex,
+          offset: known(each.startOffset),
+          leaderEpoch: known(each.leaderEpoch),
+          lag: known(each.lag),
+        })),
+      )
+      .toSorted(byPartition),
+  }))
+}
+
+const isPassingFailure = ({ errorCode }: ResponseStatus): boolean =>
+  errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS ||
+  errorCode === errorCodes.COORDINATOR_NOT_AVAILABLE ||
+  errorCode === errorCodes.NOT_COORDINATOR
+
+/** Returns every partition that the group has state of. */
+export const fetchShareOffsets = (
+  client: ClusterClient,
+  groupId: string,
+): Promise<readonly ShareOffset[]> =>
+  client.retry(async () => {
+    const [group] = await describeShareOffsets(await client.coordinator(groupId), [groupId])
+    if (group === undefined || group.errorCode === errorCodes.GROUP_ID_NOT_FOUND) return []
+    retryUnlessSuccess(group)
+    return group.offsets
+  })
+
+/** Sets the start offsets, and makes the group if there is none. Its coordinator refuses that while it has members. */
+export const alterShareOffsets = (
+  client: ClusterClient,
+  groupId: string,
+  offsets: readonly (AssignedPartition & { readonly offset: number })[],
+): Promise<void> =>
+  client.retry(async () => {
+    const topics = byTopic(offsets, ({ partition, offset }) => ({
+      partitionIndex: partition,
+      startOffset: offset,
+    })).map(({ name, partitions }) => ({ topicName: name, partitions }))
+    const coordinator = await client.coordinator(groupId)
+    const response = await coordinator.request(apis.alterShareGroupOffsets, { groupId, topics })
+    retryUnlessSuccess({ ...response, groupId })
+    for (const { topicName: topic, partitions } of response.responses)
+      for (const each of partitions)
+        (isPassingFailure(each) ? retryUnlessSuccess : requireSuccess)({ ...each, topic })
+  })
+
+/** Makes the group forget topics. If the group as a whole is refused, so is each of them. */
+export async function deleteShareOffsets(
+  client: ClusterClient,
+  groupId: string,
+  topics: readonly string[],
+): Promise<{ errorCode: number; outcomes: { topic: string; errorCode: number }[] }> {
+  const coordinator = await client.coordinator(groupId)
+  const { errorCode, responses } = await coordinator.request(apis.deleteShareGroupOffsets, {
+    groupId,
+    topics: topics.map(topicName => ({ topicName })),
+  })
+  const outcomes =
+    errorCode === errorCodes.NONE
+      ? responses.map(each => ({ topic: each.topicName, errorCode: each.errorCode }))
+      : topics.map(topic => ({ topic, errorCode }))
+  return { errorCode, outcomes }
+}

@@ -1,0 +1,35 @@
+import type { Holding } from '@trimaran/coordinator'
+import type { Members } from './members.ts'
+
+export const groupColumns = ['GROUP', 'TYPE', 'STATE', 'MEMBER', 'OWNS', 'GIVES UP', 'WAITS FOR']
+
+/** A failing test's message has room for so many members. */
+const rowsMax = 30
+
+/** Returns a row of `explain()` for each member of a group. */
+export function groupRows(members: Members): string[][] {
+  const rows: string[][] = []
+  for (const { node } of members.all) {
+    const coordinator = node?.broker?.groups
+    if (coordinator === undefined) continue
+    const { groups } = coordinator.listGroups({ statesFilter: [], typesFilter: [] })
+    for (const { groupId, groupType, groupState } of groups) {
+      for (const { memberId, assigned, target } of coordinator.holdingsOf(groupId)) {
+        if (rows.length === rowsMax) return [...rows, groupColumns.map(() => '…')]
+        const lists = [textOf(assigned, []), textOf(assigned, target), textOf(target, assigned)]
+        rows.push([groupId, groupType, groupState, memberId, ...lists])
+      }
+    }
+  }
+  return rows
+}
+
+/** Writes the partitions as `orders:0,1;payments:3`. */
+function textOf(topics: Holding['assigned'], except: Holding['assigned']): string {
+  const texts = topics.flatMap(({ topicName, partitions }) => {
+    const excepted = new Set(except.find(each => each.topicName === topicName)?.partitions)
+    const left = partitions.filter(each => !excepted.has(each))
+    return left.length === 0 ? [] : `${topicName}:${left.join(',')}`
+  })
+  return texts.join(';') || '-'
+}

@@ -1,0 +1,42 @@
+/** What the members of a group of any type hold at this moment, for diagnosis. Clients get only what is committed. */
+import { readAssignment } from './consumer/classic-format.ts'
+import { describe } from './consumer/describe.ts'
+import { describeGroup } from './group/describe.ts'
+import type { GroupShard } from './group/group-shard.ts'
+import { describeShareGroup } from './share/describe.ts'
+
+type Topics = readonly { readonly topicName: string; readonly partitions: readonly number[] }[]
+
+export interface Holding {
+  readonly memberId: string
+  readonly assigned: Topics
+  /** Only in a consumer group does this differ from what is assigned. */
+  readonly target: Topics
+}
+
+export function holdingsOf(shard: GroupShard, groupId: string): Holding[] {
+  const host = shard.decisions
+  const face = host.faceOf(groupId)
+  if (face?.type === 'consumer')
+    return describe(host, groupId).members.map(({ memberId, assignment, targetAssignment }) => ({
+      memberId,
+      assigned: assignment.topicPartitions,
+      target: targetAssignment.topicPartitions,
+    }))
+  if (face?.type === 'share')
+    return describeShareGroup(host, groupId).members.map(({ memberId, assignment }) =>
+      settled(memberId, assignment.topicPartitions),
+    )
+  return describeGroup(shard.peek(groupId)).members.map(({ memberId, memberAssignment }) =>
+    settled(memberId, face?.protocolType === 'consumer' ? decoded(memberAssignment) : []),
+  )
+}
+
+const settled = (memberId: string, assigned: Topics): Holding => ({
+  memberId,
+  assigned,
+  target: assigned,
+})
+
+const decoded = (assignment: Uint8Array): Topics =>
+  readAssignment(assignment)?.assignedPartitions.map(({ topic, partitions }) => ({ topicName: topic, partitions })) ?? []

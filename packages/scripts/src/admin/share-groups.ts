@@ -1,0 +1,266 @@
+import type { ClusterClient } from '@trimaran/client'
+import { errorCodes } from '@trimaran/protocol'
+import { printable } from '@trimaran/common/printable'
+import { CliError, UsageError, exitCodes } from '@trimaran/common/tool'
+import { messageOf, printLine } from '@trimaran/terminal/output'
+import { assignmentText } from '@trimaran/admin/group-members'
+import { deleteGroup, describeGroup, type DescribedGroup } from '@trimaran/admin/groups'
+import { executeReset } from '@trimaran/admin/offset-reset'
+import { deleteShareOffsets, fetchShareOffsets } from '@trimaran/admin/share-offsets'
+import { actionOf, atMostOneOf } from '../actions.ts'
+import { clusterOptions, withCluster } from '../cluster.ts'
+import { exceptionText, Refusal } from '../errors.ts'
+import { flag, many, one, optional, printNotice, type ScriptOptions } from '../options.ts'
+import type { Script } from '../script.ts'
+import { missing, paddedTable, without, type Row } from './columns.ts'
+import { filterOf, listedGroups, partitionsNamed, printDeletions, quoted } from './groups.ts'
+import { choiceOf, fallbackWarnings, newOffsets, scenarioOptions } from './new-offsets.ts'
+
+const groupScope = ['group', 'all-groups']
+const scenarios = ['to-earliest', 'to-latest', 'to-datetime'] as const
+const ofReset = ['all-topics', ...scenarios, 'execute']
+
+/** Kafka's tool deletes in spite of --dry-run. Here that option means what it says. */
+const actions = {
+  list: { takes: ['state', 'timeout'], ignores: ['all-groups', 'dry-run', ...ofReset] },
+  describe: {
+    takes: [...groupScope, 'timeout', 'members', 'offsets', 'state', 'verbose'],
+    ignores: ['dry-run', ...ofReset],
+  },
+  delete: { takes: [...groupScope, 'timeout', 'dry-run'], ignores: ofReset },
+  'reset-offsets': { needs: ['group'], takes: ['timeout', 'topic', 'dry-run', ...ofReset] },
+  'delete-offsets': { needs: ['group', 'topic'], takes: ['dry-run', 'timeout'], ignores: ofReset },
+}
+type Work = (client: ClusterClient) => Promise<void>
+
+/** kafka-share-groups.sh shows and manages the members and offsets of share groups. */
+export const shareGroups: Script = {
+  purpose: 'Lists, describes and deletes share groups, and sets their offsets.',
+  actions,
+  options: {
+    ...clusterOptions,
+    list: flag('List the share groups.'),
+    describe: flag('Show how far a group is in each partition.'),
+    delete: flag('Delete groups that have no members.'),
+    'reset-offsets': flag('Set where a group without members goes on.'),
+    'delete-offsets': flag('Forget how far a group is in a topic.'),
+    group: many('The group; --describe and --delete take several.'),
+    'all-groups': flag('Every share group.'),
+    topic: many('A topic; with --reset-offsets also some of its partitions: jobs:0,1.'),
+    'all-topics': flag('Every topic of which the group has offsets.'),
+    members: flag('With --describe: its members.'),
+    offsets: flag('With --describe: its offsets, which is the default.'),
+    state: optional('With --describe: its state. With --list: their states, or only these.'),
+    verbose: flag('With --describe: more columns.'),
+    ...Object.fromEntries(scenarios.map(name => [name, scenarioOptions[name]])),
+    execute: flag('Do it.'),
+    'dry-run': flag('Only say what would be done.'),
+    timeout: one('How long to wait for the cluster, in milliseconds.'),
+  },
+  run: async (options, context) => {
+    const action = actionOf(options, actions)
+    const work = workOf(action, options)
+    const waitMs = options.wholeNumber('timeout')
+    try {
+      await withCluster(options, context, work, waitMs === undefined ? {} : { waitMs })
+    } catch (error) {
+      if (error instanceof UsageError) throw error
+      if (error instanceof CliError && error.exitCode === exitCodes.unreachable) throw error
+      // Kafka's tool ends with 0 here, and scripts that clean up count on it.
+      const why = action === 'reset-offsets' ? messageOf(error) : exceptionText(error)
+      printLine(`\nError: Executing share group command failed due to ${printable(why)}`)
+    }
+    return 0
+  },
+}
+
+const listedShareGroups = async (client: ClusterClient) =>
+  (await listedGroups(client)).filter(({ type }) => type === 'Share')
+
+/** Checks the options before a broker is asked, and returns what is to be done with one. */
+function workOf(action: keyof typeof actions, options: ScriptOptions): Work {
+  if (action === 'list') return listing(options)
+  if (action === 'reset-offsets' || action === 'delete-offsets') {
+    if (options.all('group').length > 1) throw new UsageError(`--${action} takes only one --group.`)
+    const groupId = options.need('group')
+    return action === 'reset-offsets'
+      ? resetting(groupId, options)
+      : client => removeOffsets(client, groupId, options)
+  }
+  if (atMostOneOf(options, groupScope) === undefined)
+    throw new UsageError(`Option [${action}] takes one of these options: [all-groups], [group]`)
+  const groupIds = async (client: ClusterClient): Promise<string[]> =>
+    options.has('all-groups')
+      ? (await listedShareGroups(client)).map(({ groupId }) => groupId)
+      : [...new Set(options.all('group'))]
+  if (action === 'delete') return async client => remove(client, await groupIds(client), options)
+  atMostOneOf(options, ['members', 'offsets', 'state'])
+  if (options.one('state'))
+    throw new UsageError('Option [describe] does not take a value for [state]')
+  return async client => describe(client, await groupIds(client), options)
+}
+
+function listing(options: ScriptOptions): Work {
+  const wanted = filterOf(options, 'state', 'Stable,Dead,Empty')
+  return async client => {
+    const groups = (await listedShareGroups(client)).filter(
+      ({ state }) => wanted?.includes(state) ?? true,
+    )
+    const rows = [['GROUP', 'STATE'], ...groups.map(({ groupId, state }) => [groupId, state])]
+    const lines = options.has('state')
+      ? paddedTable([15, 0], rows)
+      : groups.map(({ groupId }) => printable(groupId))
+    for (const line of lines) printLine(line)
+  }
+}
+
+/** Returns null if there is no such group, and throws for one of another type. */
+async function shareGroup(client: ClusterClient, groupId: string): Promise<DescribedGroup | null> {
+  const group = await describeGroup(client, groupId)
+  if (group === null || group.type === 'share') return group
+  throw new Refusal(errorCodes.GROUP_ID_NOT_FOUND, `Group ${groupId} is not a share group.`)
+}
+
+async function describe(
+  client: ClusterClient,
+  groupIds: readonly string[],
+  options: ScriptOptions,
+): Promise<void> {
+  const isVerbose = options.has('verbose')
+  for (const groupId of groupIds.toSorted()) {
+    const group = await shareGroup(client, groupId)
+    if (group === null)
+      throw new Refusal(errorCodes.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`)
+    const isOfOffsets = !options.has('members') && !options.has('state')
+    if (group.state === 'Empty' && !isOfOffsets)
+      process.stderr.write(`\nShare group '${printable(groupId)}' has no active members.\n`)
+    const { head, widths, verbose, rows } = isOfOffsets
+      ? await offsetTable(client, groupId)
+      : (options.has('members') ? memberTable : stateTable)(group)
+    if (rows.length === 0) {
+      if (isOfOffsets)
+        process.stderr.write(`\nShare group '${printable(groupId)}' has no offset information.\n`)
+      continue
+    }
+    const [least = [], ...shown] = without([widths, head, ...rows], ...(isVerbose ? [] : verbose))
+    printLine(`\n${paddedTable(least.map(Number), shown).join('\n')}`)
+  }
+}
+
+interface Table {
+  readonly head: readonly string[]
+  readonly widths: readonly number[]
+  /** The columns that only --verbose shows. */
+  readonly verbose: readonly number[]
+  readonly rows: readonly Row[]
+}
+
+const offsetTable = async (client: ClusterClient, groupId: string): Promise<Table> => ({
+  head: 'GROUP TOPIC PARTITION LEADER-EPOCH START-OFFSET LAG'.split(' '),
+  widths: [15, 15, 10, 13, 13, 0],
+  verbose: [3],
+  rows: (await fetchShareOffsets(client, groupId)).map(each =>
+    [groupId, each.topic, each.partition, each.leaderEpoch, each.offset, each.lag].map(
+      cell => cell ?? missing,
+    ),
+  ),
+})
+
+const memberTable = ({ groupId, members }: DescribedGroup): Table => ({
+  head: 'GROUP CONSUMER-ID HOST CLIENT-ID #PARTITIONS MEMBER-EPOCH ASSIGNMENT'.split(' '),
+  widths: [15, 15, 15, 15, 12, 13, 0],
+  verbose: [5],
+  rows: members
+    .toSorted((a, b) => (a.memberId < b.memberId ? -1 : 1))
+    .map(({ memberId, host, clientId, assignment, epoch }) => [
+      groupId,
+      memberId,
+      host,
+      clientId,
+      assignment.length,
+      epoch ?? missing,
+      assignmentText(assignment),
+    ]),
+})
+
+function stateTable(group: DescribedGroup): Table {
+  const { groupId, coordinator, state, epoch, assignmentEpoch, members } = group
+  const place = `${coordinator.address}  (${coordinator.nodeId})`
+  return {
+    head: 'GROUP,COORDINATOR (ID),STATE,GROUP-EPOCH,ASSIGNMENT-EPOCH,#MEMBERS'.split(','),
+    widths: [15, 25, 15, 12, 17, 0],
+    verbose: [3, 4],
+    rows: [[groupId, place, state, epoch ?? missing, assignmentEpoch ?? missing, members.length]],
+  }
+}
+
+/** DeleteGroups takes groups of every type, so the type is looked at first. */
+async function remove(
+  client: ClusterClient,
+  groupIds: readonly string[],
+  options: ScriptOptions,
+): Promise<void> {
+  if (options.has('dry-run'))
+    return printLine(`Without --dry-run these share groups would be deleted: ${quoted(groupIds)}`)
+  const known = new Set((await listedShareGroups(client)).map(({ groupId }) => groupId))
+  const failureOf = async (groupId: string): Promise<string | null> => {
+    if (!known.has(groupId))
+      return `java.lang.IllegalArgumentException: Group '${groupId}' is not a share group.`
+    const errorCode = await deleteGroup(client, groupId)
+    const isInUse = errorCode === errorCodes.NON_EMPTY_GROUP
+    const message = isInUse ? `Share group '${groupId}' is not EMPTY.` : undefined
+    return errorCode === errorCodes.NONE ? null : new Refusal(errorCode, message).asException
+  }
+  const outcomes = groupIds.map(async groupId => ({ groupId, failure: await failureOf(groupId) }))
+  printDeletions('share', await Promise.all(outcomes))
+}
+
+function resetting(groupId: string, options: ScriptOptions): Work {
+  if (atMostOneOf(options, ['execute', 'dry-run']) === undefined)
+    throw new UsageError('Option [reset-offsets] takes the option: [execute] or [dry-run]')
+  const scenario = atMostOneOf(options, scenarios)
+  const target = scenario && choiceOf(options, scenario)
+  if (target === undefined || target.kind === 'file')
+    throw new UsageError(
+      'Option [reset-offsets] takes one of these options: [to-datetime], [to-earliest], [to-latest]',
+    )
+  if (!options.has('topic') && !options.has('all-topics'))
+    throw new UsageError('Option [reset-offsets] takes one of these options: [all-topics], [topic]')
+  if (options.has('topic') && options.has('all-topics'))
+    printNotice('--all-topics has no effect with --topic.')
+  return async client => {
+    // A group that does not exist can be given offsets before its first member joins.
+    if (((await shareGroup(client, groupId))?.state ?? 'Empty') !== 'Empty')
+      throw new UsageError(`Share group '${printable(groupId)}' is not empty.`)
+    const partitions = options.has('topic')
+      ? (await Promise.all(options.all('topic').map(text => partitionsNamed(client, text)))).flat()
+      : await fetchShareOffsets(client, groupId)
+    const offsets = await newOffsets(client, { partitions, target, committed: new Map() })
+    process.stdout.write(fallbackWarnings(offsets))
+    if (options.has('execute')) await executeReset(client, groupId, offsets, 'share')
+    const rows = offsets.map(({ topic, partition, offset }) => [groupId, topic, partition, offset])
+    const head = ['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET']
+    printLine(`\n${paddedTable([15, 15, 10, 0], [head, ...rows]).join('\n')}`)
+  }
+}
+
+async function removeOffsets(
+  client: ClusterClient,
+  groupId: string,
+  options: ScriptOptions,
+): Promise<void> {
+  const topics = [...new Set(options.all('topic'))].toSorted()
+  if (options.has('dry-run'))
+    return printLine(
+      `Without --dry-run the offsets of these topics would be deleted: ${printable(topics.join(', '))}`,
+    )
+  const { errorCode, outcomes } = await deleteShareOffsets(client, groupId, topics)
+  if (errorCode !== errorCodes.NONE) printLine(`\nError: ${new Refusal(errorCode).message}`)
+  const rows = outcomes
+    .toSorted((a, b) => (a.topic < b.topic ? -1 : 1))
+    .map(({ topic, errorCode: code }) => [
+      topic,
+      code === errorCodes.NONE ? 'Successful' : `Error: ${new Refusal(code).message}`,
+    ])
+  printLine(`\n${paddedTable([15, 0], [['TOPIC', 'STATUS'], ...rows]).join('\n')}`)
+}
