@@ -35,7 +35,11 @@ describe('with a topic', { timeout: 30_000 }, () => {
 
   test('a consumer group shows its hand-over, and a share group its lag', async () => {
     await fill(client, 'orders', { count: 100, firstMs: Date.now() })
-    await alterShareOffsets(client, 'idle', [60, 0].map((offset, partition) => ({ topic: 'orders', partition, offset })))
+    await alterShareOffsets(
+      client,
+      'idle',
+      [60, 0].map((offset, partition) => ({ topic: 'orders', partition, offset })),
+    )
     await joinShareGroup(client, 'workers', 'orders')
     await handOver(client, 'billing', 'orders')
     expect((await api.ask('groups?order=name')).rows).toMatchObject([

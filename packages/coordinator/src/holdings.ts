@@ -39,4 +39,7 @@ const settled = (memberId: string, assigned: Topics): Holding => ({
 })
 
 const decoded = (assignment: Uint8Array): Topics =>
-  readAssignment(assignment)?.assignedPartitions.map(({ topic, partitions }) => ({ topicName: topic, partitions })) ?? []
+  readAssignment(assignment)?.assignedPartitions.map(({ topic, partitions }) => ({
+    topicName: topic,
+    partitions,
+  })) ?? []
