@@ -258,7 +258,10 @@ export class GroupCoordinator {
     const operate: Operate<CommitOffsetsResponse> = (shard, group, reply) => {
       const errorCode = admit(shard, group)
       if (errorCode !== errorCodes.NONE) {
-        reply(refused(errorCode))
+        const refuse = (code: number) => reply(refused(code || errorCode))
+        // A modern group is ahead of its log, and a member must not be fenced by a record that may yet be lost.
+        if (group.stored.modern === null) refuse(errorCode)
+        else shard.whenCommitted(group.groupId, { settled: refuse, stalled: refuse })
         return
       }
       const { records, topics } = commitRecords(request, config, clock.wallMs())

@@ -255,6 +255,14 @@ test('a commit with an earlier epoch counts for kept partitions only (KIP-1251)'
   expect(await transactional({})).toBe(NONE)
 })
 
+test('a commit is not refused for a removal that the next coordinator will not know', async () => {
+  const world = await start({ sessionTimeoutMs: 1000 })
+  const a = await world.joined('a')
+  world.log.faults.delayMs = () => null
+  await world.clock.run(1100)
+  expect(await a.commit(0)).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
+})
+
 test('50 members that join at once go through few epochs, and each reads the committed offsets (platformatic/kafka#267)', async () => {
   const world = await start({ partitions: 50, assignmentIntervalMs: 1000 })
   await world.commit(41)
