@@ -4,6 +4,7 @@ import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernHost } from '../modern/group-type.ts'
 import type { TopicFacts } from '../modern/topics.ts'
 import { finishDeleting } from './deletion.ts'
+import { tellChange } from './events.ts'
 import { ascending, stateless, type TopicState } from './records.ts'
 import { type ShareGroup, shareGroupOf } from './share-group.ts'
 import { carryOut, failedTopics, inTurn, type Order, step, topicsRecord } from './state-turns.ts'
@@ -68,7 +69,9 @@ export function markInitialized(
     return [[topicId, { ...state, initializing: [], initialized }] as const]
   })
   if (changes.length === 0) return { answer: NONE }
-  return { answer: NONE, records: [group.nextEpoch(), topicsRecord(host, group, changes)] }
+  const records = [group.nextEpoch(), topicsRecord(host, group, changes)]
+  if (group.isEmpty) return { answer: NONE, records }
+  return { answer: NONE, records, effects: tellChange(host, group, { reason: 'topicsChanged' }) }
 }
 
 /** Begins an initialization, or joins the one under way. Nothing begins in the pause after a failure. */

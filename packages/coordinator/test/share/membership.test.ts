@@ -150,6 +150,23 @@ test('a join waits a second at most for a slow share coordinator', async () => {
   expect((await share.beat('a')).partitions).toEqual(allJobs)
 })
 
+test('partitions whose state comes late are a rebalance of their own, in the journal too', async () => {
+  const share = await ShareWorld.start()
+  const { clock, told, events } = share.world
+  share.intercept = () => pause(clock, 3000)
+  await share.beat('a')
+  await clock.run(3000)
+  const { memberEpoch } = await share.beat('a')
+  expect(told.at(-1)).toMatchObject({
+    kind: 'group.rebalanced',
+    facts: { generation: memberEpoch, reason: 'topicsChanged' },
+  })
+  expect(events.findLast(({ phrase }) => phrase === 'target computed').fields).toMatchObject({
+    assignor: 'simple',
+    epoch: memberEpoch,
+  })
+})
+
 test('a member that joins during the initialization of other topics gets its own with its first answer', async () => {
   const share = await ShareWorld.start()
   share.world.topics.set('more', 1)
