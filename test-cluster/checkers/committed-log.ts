@@ -39,7 +39,7 @@ export class CommittedLog {
   /** True if the topic has, or ever had, cleanup.policy=compact. */
   isCompacted = false
   readonly spans = new Spans()
-  readonly #watch: LogWatch | null
+  readonly #watches: readonly LogWatch[]
   readonly #stored = new Map<number, StoredBatch>()
   readonly #storedAt = new Map<Offset, StoredBatch[]>()
   readonly batches: StoredBatch[] = []
@@ -63,9 +63,9 @@ export class CommittedLog {
     of: { readonly topicId: TopicId; readonly topicName: string; readonly partition: number },
     readValue: ((record: DecodedRecord) => number) | null,
     compacts: boolean,
-    watch: LogWatch | null,
+    watches: readonly LogWatch[],
   ) {
-    this.#watch = watch
+    this.#watches = watches
     this.topicName = of.topicName
     this.name = `${of.topicName}-${of.partition}`
     this.compaction = compacts ? new Compaction(this.name) : null
@@ -111,7 +111,7 @@ export class CommittedLog {
     const others = this.#storedAt.get(baseOffset)
     if (others) others.push(batch)
     else this.#storedAt.set(baseOffset, [batch])
-    this.#watch?.stored(this, batch)
+    for (const watch of this.#watches) watch.stored(this, batch)
     return batch
   }
 
@@ -136,7 +136,7 @@ export class CommittedLog {
     })
     const span = batch.isTransactional ? this.spans.commit(batch) : null
     this.compaction?.commit(batch, span)
-    this.#watch?.committed(this, batch)
+    for (const watch of this.#watches) watch.committed(this, batch)
   }
 
   committedAt(baseOffset: Offset): StoredBatch | undefined {
@@ -179,7 +179,7 @@ export class CommittedLog {
     bytes: Uint8Array,
   ): Pick<StoredBatch, 'values' | 'keyed' | 'marker' | 'records'> {
     const readValue = this.#readValue
-    const isKept = readValue === null && this.#watch !== null
+    const isKept = readValue === null && this.#watches.length > 0
     const isRead = isKept || readValue !== null || this.compaction !== null
     // Records that are kept must not point into the log's memory.
     const records = isRead ? decodeBatch(isKept ? Buffer.from(bytes) : bytes, 0).records : []

@@ -22,8 +22,8 @@ export class ReplicatedLogs {
   readonly changed = new Set<CommittedLog>()
   readonly starts = new LogStarts()
   truncations = 0
-  /** This is null in a cluster without transactions. */
-  watch: LogWatch | null = null
+  /** The checkers of coordinators, in a cluster with transactions or the new types of groups. */
+  readonly watches: LogWatch[] = []
   /** Counts how often logs with gaps were met, for marks.ts. */
   readonly gaps = { opened: 0, copied: 0, copiedWithoutCompaction: 0 }
   /** This map saves the lookup by partition, which would be most of the work of a look. */
@@ -83,8 +83,12 @@ export class ReplicatedLogs {
 
   #update(mirror: Mirror, node: NodeView, replica: ReplicaView): void {
     const { logEndOffset, logStartOffset, highWatermark } = replica
-    // Records that were committed and deleted within one event have to be committed here first.
-    const isCommittedFirst = logStartOffset > mirror.log.end && highWatermark <= mirror.end
+    const { log } = mirror
+    // What one event has committed comes first if it has also deleted those records, or others that they make needless.
+    const isCommittedFirst =
+      highWatermark > log.end &&
+      highWatermark <= mirror.end &&
+      logStartOffset > Math.min(log.end, log.mayBeginAt)
     if (isCommittedFirst && replica.failure === null) this.#moved(mirror, replica)
     if (logStartOffset !== mirror.start) this.#begins(mirror, node, replica)
     const isSame = logEndOffset === mirror.end && highWatermark === mirror.highWatermark
@@ -116,7 +120,7 @@ export class ReplicatedLogs {
     let log = this.logs.get(topicId, partition)
     if (log === undefined) {
       const readValue = topicName.startsWith('__') ? null : this.#readValue
-      log = new CommittedLog(replica, readValue, this.#compacts, this.watch)
+      log = new CommittedLog(replica, readValue, this.#compacts, this.watches)
       log.isCompacted = this.#compactedTopics.has(topicId)
       this.logs.set(topicId, partition, log)
     }

@@ -16,7 +16,7 @@ export interface StoredBatch {
   readonly isTransactional: boolean
   /** This is null unless the batch is a control batch. */
   readonly marker: Marker | null
-  /** The records of an internal topic, in a cluster with transactions; empty otherwise. */
+  /** The records of an internal topic, if a checker watches the logs; empty otherwise. */
   readonly records: readonly DecodedRecord[]
   /** The numbers that clients have put into the records; null in internal topics and control batches. */
   readonly values: readonly number[] | null

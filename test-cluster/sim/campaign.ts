@@ -38,7 +38,7 @@ export class Campaign {
   }
 
   async #work(worker: SimulatorProcess, hasNext: () => boolean): Promise<void> {
-    const { nodes, seconds, transactions, operators, focus } = this.#options
+    const { nodes, seconds, transactions, operators, groups, focus } = this.#options
     while (!this.#isOver && hasNext()) {
       const outcome = await worker.run({
         seed: this.#next++,
@@ -46,6 +46,7 @@ export class Campaign {
         seconds,
         transactions,
         operators,
+        groups,
         focus,
       })
       if (!this.#isOver) this.#onOutcome(outcome)

@@ -107,7 +107,8 @@ export class ClientPort {
     const { node } = this.#server
     if (node === null || this.#context.closed) return
     if (this.#server.isForeign) return this.#refuse()
-    const isFetch = frame[0] === 0 && frame[1] === apis.fetch.key
+    const isFetch =
+      frame[0] === 0 && (frame[1] === apis.fetch.key || frame[1] === apis.shareFetch.key)
     if (isFetch) this.#context.recordRoom ??= this.#server.newRecordRoom()
     const slot: Slot = { answer: undefined, closes: false, isFetch }
     this.#slots.push(slot)

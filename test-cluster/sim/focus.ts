@@ -107,6 +107,17 @@ const focuses = {
     ],
   }),
 
+  /** Groups of every type lose members, coordinators and leaders, while their topics grow, vanish and return. */
+  groups: swarm => ({
+    ...hurried(swarm),
+    topics: swarm.topics.slice(0, 2),
+    producers: Math.min(swarm.producers, 2),
+    consumers: 0,
+    members: swarm.transactions === null ? 2 : 0,
+    hasAdmin: true,
+    faults: [series(['kill', 'stop', 'cut', 'pause', 'bridge', 'cut-clients'], 500, 3_000)],
+  }),
+
   /** Volumes fill up, by the load and by other programs, and little else happens. */
   volumes: swarm => ({
     ...hurried(busy(swarm)),

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { runBank } from './bank/bank-run.ts'
-import { type BugName, operatorsOf, transactionsOf } from './bank/mutations.ts'
+import { type BugName, groupsOf, operatorsOf, transactionsOf } from './bank/mutations.ts'
 import { Campaign } from './campaign.ts'
 import { parseOptions, type RunOptions } from './options.ts'
 import { exitCodes, failureText, summaryText, Tally } from './report.ts'
@@ -23,7 +23,18 @@ async function simulate(bug: BugName | null, options: SimulationOptions): Promis
 }
 
 async function runOne(options: RunOptions): Promise<number> {
-  const { from: seed, nodes, seconds, bug, trace, json, transactions, operators, focus } = options
+  const {
+    from: seed,
+    nodes,
+    seconds,
+    bug,
+    trace,
+    json,
+    transactions,
+    operators,
+    groups,
+    focus,
+  } = options
   const startedMs = performance.now()
   const outcome = await simulate(bug, {
     seed,
@@ -31,6 +42,7 @@ async function runOne(options: RunOptions): Promise<number> {
     seconds,
     transactions,
     operators,
+    groups,
     focus,
     trace: trace ? 'print' : 'keep',
   })
@@ -91,15 +103,15 @@ async function lastMoments(
   options: RunOptions,
 ): Promise<string> {
   if (failure === null || simulatedMs === 0) return ''
-  const { nodes, seconds, transactions, operators, focus } = options
-  const settings = { nodes, seconds, transactions, operators, focus }
+  const { nodes, seconds, transactions, operators, groups, focus } = options
+  const settings = { nodes, seconds, transactions, operators, groups, focus }
   const outcome = await runSeed({ seed, ...settings, trace: 'keep' })
   return failureText(outcome, options)
 }
 
 /** Finds the smallest part of a seed that still fails. */
 async function runShrink(options: RunOptions): Promise<number> {
-  const { from: seed, nodes, seconds, bug, transactions, operators, focus } = options
+  const { from: seed, nodes, seconds, bug, transactions, operators, groups, focus } = options
   const scenario = await shrink(
     {
       seed,
@@ -108,6 +120,7 @@ async function runShrink(options: RunOptions): Promise<number> {
       bug,
       transactions: transactions ?? transactionsOf(bug),
       operators: operators ?? operatorsOf(bug),
+      groups: groups ?? groupsOf(bug),
       focus,
     },
     console.log,

@@ -55,8 +55,23 @@ export class Marks {
   }
 }
 
+const groupPhrases = [
+  'target delayed',
+  'member waits for a partition',
+  'static member replaced',
+  'regex resolved',
+  'share coordinator loaded',
+  'share lock expired',
+  'share partition loaded',
+  'share partition fenced',
+  'share session evicted',
+  'state snapshot written',
+  'share state pruned',
+  'poison archived',
+]
+
 /** The phrases that are counted, with the fields whose values are told apart. */
-const namesByPhrase: ReadonlyMap<string, readonly string[]> = new Map([
+const namesByPhrase = new Map<string, readonly string[]>([
   ['controller active', []],
   ['controller resigned', []],
   ['controller stood still', []],
@@ -83,6 +98,10 @@ const namesByPhrase: ReadonlyMap<string, readonly string[]> = new Map([
   ['group coordinator loaded', []],
   ['group coordinator lost its partition', []],
   ['group member removed', ['reason']],
+  ['member fenced', ['reason']],
+  ['target computed', ['assignor']],
+  ['group converted', ['direction']],
+  ...groupPhrases.map(phrase => [phrase, []] as const),
 ])
 
 /** The situations of transactions that only the log of a node tells, by its phrase. */
@@ -103,6 +122,39 @@ const transactionMarks: ReadonlyMap<string, string> = new Map([
 
 const ofRoles = (kind: string): string[] =>
   ['the controller', 'a leader', 'another'].map(role => `${kind} of ${role}`)
+
+const each = (what: string, cases: readonly string[]): string[] =>
+  cases.map(one => `${what}: ${one}`)
+
+const ofNewGroups: readonly string[] = [
+  ...groupPhrases,
+  ...each('member fenced', ['session', 'revocation', 'join', 'sync']),
+  ...each('target computed', ['uniform', 'range', 'simple']),
+  ...each('group converted', ['up', 'down', 'empty']),
+  ...['consumer', 'share'].flatMap(type =>
+    each(`${type} heartbeat`, [
+      'UNKNOWN_MEMBER_ID',
+      'FENCED_MEMBER_EPOCH',
+      'GROUP_MAX_SIZE_REACHED',
+    ]),
+  ),
+  ...each('consumer heartbeat', ['FENCED_INSTANCE_ID', 'UNRELEASED_INSTANCE_ID']),
+  ...each('commit', ['STALE_MEMBER_EPOCH', 'UNKNOWN_MEMBER_ID']),
+  ...each('share', [
+    'INVALID_RECORD_STATE',
+    'SHARE_SESSION_NOT_FOUND',
+    'INVALID_SHARE_SESSION_EPOCH',
+    'SHARE_SESSION_LIMIT_REACHED',
+    'COORDINATOR_NOT_AVAILABLE',
+    'leader lost with locks held',
+    'locks renewed',
+    'offsets altered',
+    'offsets deleted',
+    'group deleted',
+  ]),
+  'group coordinator loaded: a member revokes',
+  ...['grown', 'deleted', 'remade'].map(what => `topic ${what} under a group`),
+]
 
 /** Every campaign of some hundred seeds must hit these marks. */
 export const marksWanted: readonly string[] = [
@@ -183,6 +235,7 @@ export const marksWanted: readonly string[] = [
   'group: REBALANCE_IN_PROGRESS',
   'group: UNKNOWN_MEMBER_ID',
   'group: MEMBER_ID_REQUIRED',
+  ...ofNewGroups,
   ...transactionMarks.values(),
   'transaction coordinator loaded: PrepareCommit',
   'transaction coordinator loaded: PrepareAbort',

@@ -12,6 +12,8 @@ export interface RunOptions {
   readonly transactions: boolean | undefined
   /** Does the same for what operators do to machines. */
   readonly operators: boolean | undefined
+  /** Does the same for consumer groups and share groups. */
+  readonly groups: boolean | undefined
   /** The focus that was asked for, or that of the bug. */
   readonly focus: FocusName | undefined
   /** True if one seed is run and reported in full. */
@@ -44,6 +46,7 @@ export const usage = `Simulates the whole cluster, seed by seed.
   --workers N    processes (2)
   --transactions, --no-transactions   in all seeds or in none (in a third of them)
   --operators, --no-operators         what operators do to machines, in all seeds or in none (in half of them)
+  --groups, --no-groups               consumer groups and share groups, in all seeds or in none (in a quarter of them)
   --focus NAME   bends every seed towards one kind of trouble: ${focusNames.join(', ')}
   --bug NAME     breaks a rule of the product on purpose and stops at the first seed that notices:
                  ${bugNames.join(' ')}
@@ -78,6 +81,7 @@ function parsed(args: readonly string[]): RunOptions {
       workers: { type: 'string', default: '2' },
       transactions: { type: 'boolean' },
       operators: { type: 'boolean' },
+      groups: { type: 'boolean' },
       trace: { type: 'boolean', default: false },
       bank: { type: 'boolean', default: false },
       missing: { type: 'boolean', default: false },
@@ -114,6 +118,7 @@ function parsed(args: readonly string[]): RunOptions {
     workers: whole('--workers', values.workers, 1),
     transactions: values.transactions,
     operators: values.operators,
+    groups: values.groups,
     focus,
     isSingle,
     trace: values.trace,

@@ -1,6 +1,7 @@
 import type { ClusterEvent, NodeId } from '@trimaran/common'
 import { offsetOf } from '@trimaran/journal/file-format'
 import { emptyImage, effectiveTopicConfig } from '@trimaran/metadata'
+import { GroupChecker, type GroupWatch } from '../checkers/groups/group-checker.ts'
 import { Histories } from '../checkers/histories.ts'
 import { checkIsrCompleteness, ReplicationQuorum } from '../checkers/isr-completeness.ts'
 import { JournalChecker } from '../checkers/journal.ts'
@@ -31,6 +32,8 @@ export class Oracle {
   readonly clients: ToldClients
   /** This is null in a cluster without transactions. */
   readonly transactions: TransactionChecker | null
+  /** This is null in a cluster without consumer groups and share groups. */
+  readonly groups: GroupChecker | null
   readonly #replicationQuorum = new ReplicationQuorum()
   readonly #world: World
   readonly #nodes: readonly SimNode[]
@@ -53,6 +56,7 @@ export class Oracle {
     /** True if cleaners run in this cluster. */
     readonly compacts: boolean
     readonly transactions: Omit<TransactionWatch, 'newProducerId'> | null
+    readonly groups: GroupWatch | null
   }) {
     const { world, nodes, fetchTimeoutMs, properties, compacts } = options
     this.#properties = properties
@@ -68,7 +72,8 @@ export class Oracle {
         ...options.transactions,
         newProducerId: producerId => this.clients.producerId(producerId),
       })
-    this.logs.watch = this.transactions
+    this.groups = options.groups && new GroupChecker(this.logs, options.groups)
+    this.logs.watches.push(...[this.transactions, this.groups].filter(watch => watch !== null))
     this.#world = world
     this.#nodes = nodes
     this.quorum = new QuorumProperties({ fetchTimeoutMs, nowMs: () => world.nowMs })
@@ -102,6 +107,7 @@ export class Oracle {
   /** A node that is outside may be in a quorum of its own, whose offsets mean other events. */
   told(nodeId: NodeId, event: ClusterEvent): void {
     if (this.#isBeyondBudget) return
+    this.groups?.rebalances.told(event)
     if (!this.quorum.isOutside(nodeId)) this.journal.told(event)
     else if (offsetOf(event.id) === null)
       this.journal.told(offsetOf(event.cause ?? '') === null ? event : { ...event, cause: null })
@@ -174,6 +180,7 @@ export class Oracle {
     const isNews = this.metadata.look(view)
     if (isNews && this.#compacts) this.#notePolicies()
     if (isNews) this.transactions?.onImage(this.metadata.latest)
+    if (isNews) this.groups?.onImage(this.metadata.latest)
     this.logs.look(view)
     this.transactions?.stableOffsets.look(view)
     const image = this.metadata.latest
@@ -270,5 +277,6 @@ export class Oracle {
     checkStoredSequences(this.logs)
     this.checkLastCopies()
     this.transactions?.atEnd()
+    this.groups?.deliveries.atEnd()
   }
 }

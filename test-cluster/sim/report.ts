@@ -103,18 +103,19 @@ export function noticedBy({ kind, message }: Failure): string {
 /** Everything but the seed and the bug that decides what happens in a run. */
 export type SeedSettings = Pick<
   RunOptions,
-  'nodes' | 'seconds' | 'transactions' | 'operators' | 'focus'
+  'nodes' | 'seconds' | 'transactions' | 'operators' | 'groups' | 'focus'
 >
 
 /** Returns the command that repeats a run. */
 export function againText(seed: number, settings: SeedSettings, bug: BugName | null): string {
-  const { nodes, seconds, transactions, operators, focus } = settings
+  const { nodes, seconds, transactions, operators, groups, focus } = settings
   return (
     `node test-cluster/sim/main.ts --seed ${seed}` +
     (nodes === 3 ? '' : ` --nodes ${nodes}`) +
     (seconds === 12 ? '' : ` --seconds ${seconds}`) +
     (transactions === undefined ? '' : ` --${transactions ? '' : 'no-'}transactions`) +
     (operators === undefined ? '' : ` --${operators ? '' : 'no-'}operators`) +
+    (groups === undefined ? '' : ` --${groups ? '' : 'no-'}groups`) +
     (focus === undefined ? '' : ` --focus ${focus}`) +
     (bug === null ? '' : ` --bug ${bug}`)
   )

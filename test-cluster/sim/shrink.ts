@@ -13,9 +13,10 @@ export interface Scenario {
   readonly nodes: number
   readonly seconds: number
   readonly bug: BugName | null
-  /** These turn transactions and operators on or off. If one is left out, the seed decides. */
+  /** These turn transactions, operators and the new types of groups on or off. If one is left out, the seed decides. */
   readonly transactions?: boolean | undefined
   readonly operators?: boolean | undefined
+  readonly groups?: boolean | undefined
   readonly focus?: FocusName | undefined
   /** The features and clients that the scenario leaves out. */
   readonly trims: readonly TrimName[]
@@ -34,7 +35,7 @@ const usualRunsMax = 250
 export async function shrink(
   from: Pick<
     Scenario,
-    'seed' | 'nodes' | 'seconds' | 'bug' | 'transactions' | 'operators' | 'focus'
+    'seed' | 'nodes' | 'seconds' | 'bug' | 'transactions' | 'operators' | 'groups' | 'focus'
   >,
   say: (line: string) => void,
   runsMax: number = usualRunsMax,

@@ -8,6 +8,7 @@ import { NodeDisks } from './disk.ts'
 import { ExpectedErrors } from './expected-errors.ts'
 import { Nemesis } from './faults.ts'
 import { focused, type FocusName } from './focus.ts'
+import { withGroups } from './group-profile.ts'
 import { isSettled, watchReaders } from './liveness.ts'
 import { Marks } from './marks.ts'
 import { waitedForRoom, withSmallBudgets } from './small-budgets.ts'
@@ -43,6 +44,8 @@ export interface SimulationOptions {
   readonly transactions?: boolean | undefined
   /** Does the same for what operators do to machines. */
   readonly operators?: boolean | undefined
+  /** Does the same for consumer groups and share groups. */
+  readonly groups?: boolean | undefined
   /** Bends the seed's cluster towards one kind of trouble. */
   readonly focus?: FocusName | undefined
   /** This plan replaces the one that is drawn from the seed. */
@@ -145,20 +148,23 @@ export class Simulation {
       },
     })
     this.#voterChanges = new VoterChanges(world, this.#nodes, this.#swarm.operators !== null)
+    const watch = {
+      mark: (name: string) => this.#marks.hit(name),
+      deciding: () => {
+        const node = this.#nodes[world.current.id - 1]
+        if (node !== undefined) this.#nemesis.deciding(node)
+      },
+      trace: this.#trace && ((what: string) => this.#note(world.current.id, what)),
+    }
+    const rules = this.#swarm.groups
     this.#oracle = new Oracle({
       world,
       nodes: this.#nodes,
       fetchTimeoutMs: this.#swarm.fetchTimeoutMs,
       properties: this.#swarm.properties,
       compacts: this.#swarm.compaction !== null,
-      transactions: this.#swarm.transactions && {
-        mark: name => this.#marks.hit(name),
-        deciding: () => {
-          const node = this.#nodes[world.current.id - 1]
-          if (node !== undefined) this.#nemesis.deciding(node)
-        },
-        trace: this.#trace && (what => this.#note(world.current.id, what)),
-      },
+      transactions: this.#swarm.transactions && watch,
+      groups: rules && { ...watch, rules, nowMs: () => world.nowMs },
     })
     const { machines } = streams
     for (let id = 1; id <= this.#swarm.nodeCount; id++) this.#addNode(id, machines.fork(id))
@@ -181,6 +187,7 @@ export class Simulation {
 
   #newWorkload(streams: Streams): Workload {
     const [profile, checker] = [this.#swarm.transactions, this.#oracle.transactions]
+    const [groups, ofGroups] = [this.#swarm.groups, this.#oracle.groups]
     return new Workload(
       {
         world: this.#world,
@@ -198,6 +205,7 @@ export class Simulation {
       this.#swarm,
       streams.clients,
       profile && checker && { profile, checker, random: streams.transactionClients },
+      groups && ofGroups && { profile: groups, checker: ofGroups, random: streams.groupClients },
     )
   }
 
@@ -258,6 +266,7 @@ export class Simulation {
     const busy = (): string => `busy: ${this.#workload.busy.join(', ')}`
     this.#runUntil('drain', recoveryMaxMs, () => this.#workload.isIdle, busy)
     this.#endTransactions()
+    this.#settleGroups()
     this.#note(0, '== final reads')
     // A batch whose producer has given up may still be committed, so the history is judged before any further event.
     this.#finish('final reads', finalReadsMaxMs, this.#workload.readAll(endOf))
@@ -310,6 +319,16 @@ export class Simulation {
       () => open() === null,
       open,
     )
+  }
+
+  /** G6, G7, Q5: the groups become stable and deal with every record. Then their members leave. */
+  #settleGroups(): void {
+    const { groups } = this.#workload
+    if (groups === null) return
+    const missing = (): string | null => groups.unsettled()
+    this.#runUntil('the work of groups', finalReadsMaxMs, () => missing() === null, missing, 64)
+    groups.stop()
+    this.#runUntil('the end of groups', recoveryMaxMs, () => groups.isIdle)
   }
 
   #addNode(id: NodeId, random: Prng): void {
@@ -371,6 +390,7 @@ export class Simulation {
   ): void {
     this.#world.note(phrase.length)
     this.#marks.logged(phrase, fields)
+    this.#oracle.groups?.logged(node.id, phrase, fields)
     if (phrase === 'segment compacted') {
       this.#oracle.compacted(node.id, String(fields['directory']))
     }
@@ -508,6 +528,7 @@ export class Simulation {
         offsetCommits: sum(members.map(({ commits }) => commits)),
         ...admin.counts,
         ...this.#oracle.transactions?.counts,
+        ...this.#oracle.groups?.counts,
         deletions: this.#marks.counts['deleteRecords: done'] ?? 0,
         batchesRetained: this.#oracle.logs.starts.retained,
         quorumElections: this.#oracle.quorum.elections,
@@ -526,10 +547,13 @@ export class Simulation {
   }
 }
 
-/** Half of the seeds have operators, unless the options or a focus decide it. */
+/** Half of the seeds have operators and a quarter the new types of groups, unless the options or a focus decide it. */
 function swarmOf(streams: Streams, options: SimulationOptions): Swarm {
   const { nodes, transactions, operators, focus, trims = [] } = options
-  const drawn = focused(drawSwarm(streams, nodes, transactions), focus)
+  const plain = focused(drawSwarm(streams, nodes, transactions), focus)
+  const areGroupsDrawn = streams.groups.chance(1, 4)
+  const hasGroups = options.groups ?? (focus === undefined ? areGroupsDrawn : focus === 'groups')
+  const drawn = hasGroups ? withGroups(plain, streams.groups, focus === 'groups') : plain
   const isSmall = focus === undefined && streams.budgets.chance(1, 5)
   const swarm = isSmall ? withSmallBudgets(drawn, streams.budgets) : drawn
   const isDrawn = streams.operators.chance(1, 2)

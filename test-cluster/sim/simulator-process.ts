@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { tmpdir } from 'node:os'
-import { type BugName, operatorsOf, transactionsOf } from './bank/mutations.ts'
+import { type BugName, groupsOf, operatorsOf, transactionsOf } from './bank/mutations.ts'
 import type { Outcome, SimulationOptions } from './simulation.ts'
 
 /** A seed takes a second or two; one that takes this long has an endless loop in it. */
@@ -50,10 +50,11 @@ export class SimulatorProcess {
       }
       const transactions = options.transactions ?? transactionsOf(this.#bug)
       const operators = options.operators ?? operatorsOf(this.#bug)
+      const groups = options.groups ?? groupsOf(this.#bug)
       child
         .on('message', settle)
         .on('exit', onExit)
-        .send({ ...options, transactions, operators })
+        .send({ ...options, transactions, operators, groups })
     })
   }
 

@@ -5,6 +5,7 @@
 import { Prng } from '@trimaran/common'
 import type { KeyProfile } from './clients/values.ts'
 import type { DiskProfile } from './disk.ts'
+import type { GroupProfile } from './group-profile.ts'
 import type { NetworkProfile } from './network.ts'
 import type { OperatorProfile } from './operators/profile.ts'
 import type { SmallBudgets } from './small-budgets.ts'
@@ -38,6 +39,8 @@ export function streamsOf(seed: number) {
     bandwidth: new Prng(seed, 500_035),
     volumes: new Prng(seed, 500_014),
     volumeFaults: new Prng(seed, 500_015),
+    groups: new Prng(seed, 600_848),
+    groupClients: new Prng(seed, 600_932),
   }
 }
 
@@ -124,6 +127,8 @@ export interface Swarm {
   readonly compaction: CompactionProfile | null
   /** This is null if no client uses transactions. */
   readonly transactions: TransactionProfile | null
+  /** This is null if no client speaks the protocols of consumer groups and share groups. */
+  readonly groups: GroupProfile | null
   /** This is null if no operator touches the machines. */
   readonly operators: OperatorProfile | null
 }
@@ -267,6 +272,7 @@ function drawCluster(random: Prng, nodeCount: number): Swarm {
     giantBytes: 0,
     compaction: null,
     transactions: null,
+    groups: null,
     operators: null,
   }
 }
@@ -282,7 +288,7 @@ function drawCommonFaults(random: Prng, fsyncs: boolean): FaultSeries[] {
 }
 
 /** Adds a series of faults, unless this is a seed without faults. */
-function withFaults(
+export function withFaults(
   swarm: Swarm,
   stream: FaultGroup,
   [gapMinMs, gapMaxMs]: readonly [number, number],

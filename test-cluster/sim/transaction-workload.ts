@@ -3,6 +3,8 @@ import { copierGroup } from '../checkers/transactions/copies.ts'
 import type { TransactionChecker } from '../checkers/transactions/transaction-checker.ts'
 import { Consumer } from './clients/consumer.ts'
 import { GroupMember } from './clients/group-member.ts'
+import { ConsumerMember } from './clients/groups/consumer-member.ts'
+import type { GroupScene } from './clients/groups/scene.ts'
 import { type ClientWorld, KafkaClient } from './clients/kafka-client.ts'
 import { Copier, copiesTopic } from './clients/transactions/copier.ts'
 import { HangingTransactions } from './clients/transactions/hanging.ts'
@@ -27,6 +29,7 @@ export class TransactionWorkload {
     values: Values,
     topics: readonly string[],
     setting: TransactionSetting,
+    groups: GroupScene | null,
   ) {
     const { profile, checker, random } = setting
     const { versions, timeoutMs, pauseMaxMs } = profile
@@ -59,7 +62,13 @@ export class TransactionWorkload {
       lifeMs: 0,
     }
     for (let at = 0; at < profile.copiers; at++) {
-      add(`copier-${at}`, client => new GroupMember(client, member, new Copier(client, scene)))
+      add(`copier-${at}`, client => {
+        const processor = new Copier(client, scene)
+        if (groups === null) return new GroupMember(client, member, processor)
+        const seat = { ...member, topics: [member.topic], instanceId: null, hasPatterns: false }
+        const copier = new ConsumerMember(client, groups, { ...seat, processor })
+        return { run: () => copier.run(() => shared.isDraining) }
+      })
     }
     if (profile.hangs) {
       add('stray', client => new HangingTransactions(client, scene))

@@ -1,3 +1,4 @@
+import type { GroupProfile } from './group-profile.ts'
 import type { OperatorProfile } from './operators/profile.ts'
 import { withUsualBudgets } from './small-budgets.ts'
 import { calmNetwork, type Swarm, type TransactionProfile } from './swarm.ts'
@@ -8,6 +9,10 @@ const ofTransactions =
     ...swarm,
     transactions: swarm.transactions && { ...swarm.transactions, ...change },
   })
+
+const ofGroups =
+  (change: Partial<GroupProfile>) =>
+  (swarm: Swarm): Swarm => ({ ...swarm, groups: swarm.groups && { ...swarm.groups, ...change } })
 
 const ofOperators =
   (change: Partial<OperatorProfile>) =>
@@ -55,6 +60,13 @@ const trims = {
   rival: ofTransactions({ hasRival: false }),
   copiers: ofTransactions({ copiers: 0 }),
   allButOneWriter: ofTransactions({ writers: 1 }),
+  consumerGroup: ofGroups({ consumers: 0 }),
+  shareGroup: ofGroups({ workers: 0 }),
+  restartsOfMembers: ofGroups({ lifeMs: 0 }),
+  staticMembers: ofGroups({ hasStaticMembers: false }),
+  patterns: ofGroups({ hasPatterns: false }),
+  migration: ofGroups({ migrates: false }),
+  resets: ofGroups({ resets: false }),
   disaster: ofOperators({ disaster: null }),
   lateStart: ofOperators({ lateMs: 0 }),
   growth: ofOperators({ founding: 'together' }),

@@ -1,4 +1,5 @@
 import type { Prng } from '@trimaran/common'
+import { shareStateTopic } from '../checkers/groups/records.ts'
 import { offsetsTopic, stateTopic } from '../checkers/transactions/records.ts'
 import { Admin, churnTopic } from './clients/admin.ts'
 import { Consumer } from './clients/consumer.ts'
@@ -11,6 +12,7 @@ import { Reader } from './clients/reader.ts'
 import { copiesTopic } from './clients/transactions/copier.ts'
 import { Values } from './clients/values.ts'
 import { Witness } from './clients/witness.ts'
+import { type GroupSetting, GroupWorkload } from './group-workload.ts'
 import { votersOf } from './operators/founding.ts'
 import { shuffled } from './shuffled.ts'
 import { cleanupPolicies, type Swarm } from './swarm.ts'
@@ -43,6 +45,7 @@ export class Workload {
   readonly members: GroupMember[] = []
   readonly admin: Admin
   readonly topics: readonly string[]
+  readonly groups: GroupWorkload | null
   /** True once all topics exist and the clients have started. */
   isReady = false
   readonly #shared: ClientWorld
@@ -58,6 +61,7 @@ export class Workload {
     swarm: Swarm,
     random: Prng,
     transactions: TransactionSetting | null,
+    groups: GroupSetting | null,
   ) {
     this.#shared = shared
     this.#swarm = swarm
@@ -66,9 +70,16 @@ export class Workload {
     this.topics = swarm.topics.map(({ name }) => name)
     this.#adminClient = this.#client('admin')
     this.admin = new Admin(this.#adminClient)
+    this.groups = groups && new GroupWorkload(shared, this.#writtenTopics, groups)
     this.#transactions =
       transactions &&
-      new TransactionWorkload(shared, this.#values, this.#writtenTopics, transactions)
+      new TransactionWorkload(
+        shared,
+        this.#values,
+        this.#writtenTopics,
+        transactions,
+        this.groups?.scene ?? null,
+      )
   }
 
   get #writtenTopics(): readonly string[] {
@@ -103,6 +114,8 @@ export class Workload {
   }
 
   async #begin(): Promise<void> {
+    // A leader that knows a topic then also knows where the share group begins.
+    if (this.groups !== null) await this.groups.admin.configure()
     for (const topic of this.#swarm.topics) await this.admin.create(topic)
     if ((this.#swarm.operators?.founding ?? 'together') !== 'together') {
       for (const nodeId of votersOf(this.#swarm)) await this.admin.makeVoter(nodeId)
@@ -146,6 +159,7 @@ export class Workload {
       this.members.push(member)
       this.#spawn(`member-${at}`, member.run())
     }
+    this.groups?.start()
     if (this.#swarm.hasAdmin) this.#spawn('admin', this.#administer())
     if (this.#swarm.hasReassignments) this.#spawn('reassigner', this.#reassign())
     if (this.#swarm.deletesRecords) this.#spawn('deleter', this.#deleteRecords())
@@ -228,6 +242,7 @@ export class Workload {
     const client = this.#client('reassigner', streams.reassigner)
     const topics = [...this.topics, ...this.topics, churnTopic, offsetsTopic]
     if (this.#transactions !== null) topics.push(stateTopic, stateTopic)
+    if (this.groups !== null) topics.push(shareStateTopic)
     const nodeIds = [...this.#shared.nodes.keys()]
     while (!this.#shared.isDraining) {
       // On narrow links a move takes seconds, so a recovery would never see all replicas in sync.

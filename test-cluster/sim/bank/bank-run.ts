@@ -8,6 +8,7 @@ import { mutatedSources } from './mutation.ts'
 import {
   type BugName,
   bugNames,
+  groupsOf,
   isRaftBug,
   mutations,
   operatorsOf,
@@ -69,12 +70,14 @@ class Searches {
 
   async search(bug: BugName): Promise<Finding> {
     const mutation = mutations[bug]
-    const { from, bankSeeds, nodes, seconds, transactions, operators, focus } = this.#options
+    const { from, bankSeeds, nodes, seconds, transactions, operators, groups, focus } =
+      this.#options
     const settings = {
       nodes,
       seconds,
       transactions: transactions ?? transactionsOf(bug),
       operators: operators ?? operatorsOf(bug),
+      groups: groups ?? groupsOf(bug),
       focus: focus ?? mutation.focus,
     }
     try {

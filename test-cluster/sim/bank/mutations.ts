@@ -36,6 +36,10 @@ export const isRaftBug = (bug: BugName): boolean => Object.hasOwn(raftMutations,
 export const transactionsOf = (bug: BugName | null): boolean | undefined =>
   bug === null ? undefined : Object.hasOwn(transactionMutations, bug)
 
+/** Likewise, only the bugs in the focus `groups` run with consumer groups and share groups. */
+export const groupsOf = (bug: BugName | null): boolean | undefined =>
+  bug === null ? undefined : mutations[bug].focus === 'groups'
+
 /** The bugs that only operators bring out have their focus. Any other bug runs without operators. */
 export const operatorsOf = (bug: BugName | null): boolean | undefined =>
   bug === null ? undefined : mutations[bug].focus === 'operators'

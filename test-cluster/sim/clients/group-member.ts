@@ -19,6 +19,9 @@ export interface MemberProfile {
   readonly heartbeatIntervalMs: number
   /** After this time the member leaves or falls silent, and a new one replaces it. With 0 it stays to the end. */
   readonly lifeMs: number
+  readonly instanceId?: string | null
+  /** True if the group may change its type. Generations begin anew then, so its log is checked and not a history. */
+  readonly isConvertible?: boolean
 }
 
 /** Takes the records that a member reads, and keeps the member's offsets in its place. */
@@ -54,6 +57,10 @@ export class GroupMember {
     this.#processor = processor
     this.#client = client
     this.#profile = profile
+    if (profile.instanceId) {
+      client.version(apis.joinGroup, 5)
+      for (const api of [apis.syncGroup, apis.heartbeat, apis.leaveGroup]) client.version(api, 3)
+    }
     this.#reader = new Reader(client, {
       maxWaitMs: 50,
       maxBytes: 20_000,
@@ -66,6 +73,10 @@ export class GroupMember {
     return this.#reader
   }
 
+  get memberId(): string {
+    return this.#memberId
+  }
+
   get generation(): number {
     return this.#generation
   }
@@ -74,22 +85,23 @@ export class GroupMember {
     return this.#reader.records
   }
 
-  async run(): Promise<void> {
-    const { shared, random } = this.#client
+  async run(isOver = (): boolean => this.#client.shared.isDraining): Promise<void> {
+    const { random } = this.#client
     let bornUs = this.#client.nowUs
-    while (!shared.isDraining) {
+    while (!isOver()) {
       await this.#client.sleep(random.between(10, 50))
       const { lifeMs } = this.#profile
       if (lifeMs > 0 && this.#client.nowUs - bornUs > lifeMs * 1000) {
         bornUs = this.#client.nowUs
-        await this.#die()
+        await this.die()
       }
       if (!this.isStable) await this.#join()
-      else await this.#live()
+      else await this.#live(isOver)
     }
   }
 
-  async #die(): Promise<void> {
+  /** Leaves the group, or just falls silent. */
+  async die(): Promise<void> {
     const leaves = this.#client.random.chance(1, 2)
     const memberId = this.#memberId
     this.#memberId = ''
@@ -98,7 +110,7 @@ export class GroupMember {
     await this.#ask(apis.leaveGroup, {
       groupId: this.#profile.group,
       memberId,
-      members: [{ memberId, groupInstanceId: null, reason: null }],
+      members: [{ memberId, groupInstanceId: this.#profile.instanceId ?? null, reason: null }],
     } as never)
   }
 
@@ -113,7 +125,7 @@ export class GroupMember {
         sessionTimeoutMs,
         rebalanceTimeoutMs: sessionTimeoutMs,
         memberId: this.#memberId,
-        groupInstanceId: null,
+        groupInstanceId: this.#profile.instanceId ?? null,
         protocolType: 'consumer',
         protocols: [
           {
@@ -142,7 +154,7 @@ export class GroupMember {
         groupId: group,
         generationId: this.#generation,
         memberId: this.#memberId,
-        groupInstanceId: null,
+        groupInstanceId: this.#profile.instanceId ?? null,
         protocolType: 'consumer',
         protocolName: 'range',
         assignments: isLeader ? await this.#assign(members) : [],
@@ -181,16 +193,17 @@ export class GroupMember {
     if (!this.#client.topics.has(topic)) await this.#client.refresh([topic])
     const address = this.#client.topics.get(topic)
     if (address === undefined) return
-    const partitions = assigned.flatMap(one => one.partitions)
+    const partitions = assigned.flatMap(one => (one.topic === topic ? one.partitions : []))
     this.generations++
-    this.#client.shared.history.assignments.push({
-      process: this.#client.name,
-      group,
-      generation: this.#generation,
-      memberId: this.#memberId,
-      partitions: partitions.map(partition => `${address.topicId}/${partition}`),
-      at: this.#client.nowUs,
-    })
+    if (!this.#profile.isConvertible)
+      this.#client.shared.history.assignments.push({
+        process: this.#client.name,
+        group,
+        generation: this.#generation,
+        memberId: this.#memberId,
+        partitions: partitions.map(partition => `${address.topicId}/${partition}`),
+        at: this.#client.nowUs,
+      })
     const positions = await this.#committedPositions(address.topicId, partitions)
     if (positions === null) return
     this.#reader.seek(positions)
@@ -251,10 +264,10 @@ export class GroupMember {
     return positions
   }
 
-  async #live(): Promise<void> {
+  async #live(isOver: () => boolean): Promise<void> {
     const { group, heartbeatIntervalMs } = this.#profile
     const untilUs = this.#client.nowUs + heartbeatIntervalMs * 1000
-    while (this.#client.nowUs < untilUs && !this.#client.shared.isDraining) {
+    while (this.#client.nowUs < untilUs && !isOver()) {
       if (!(await this.#reader.poll())) await this.#client.sleep(30)
       await this.#client.sleep(this.#client.random.between(1, 80))
     }
@@ -264,7 +277,7 @@ export class GroupMember {
       groupId: group,
       generationId: this.#generation,
       memberId: this.#memberId,
-      groupInstanceId: null,
+      groupInstanceId: this.#profile.instanceId ?? null,
     })
     if (response !== null) this.#failed(response.errorCode)
   }
@@ -278,7 +291,12 @@ export class GroupMember {
     if (first === undefined) return
     if (this.#processor !== null) {
       const member = { generationId: this.#generation, memberId: this.#memberId }
-      this.isStable = await this.#processor.commit({ ...member, topic, positions: moved })
+      this.isStable = await this.#processor.commit({
+        ...member,
+        topic,
+        topicId: first.topicId,
+        positions: moved,
+      })
       for (const { partition, offset } of moved) this.#committed.set(String(partition), offset)
       return
     }
@@ -336,6 +354,7 @@ export class GroupMember {
       case errorCodes.NONE:
         return false
       case errorCodes.UNKNOWN_MEMBER_ID:
+      case errorCodes.FENCED_INSTANCE_ID:
         this.#memberId = ''
         this.isStable = false
         return true

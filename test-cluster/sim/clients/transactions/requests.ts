@@ -1,5 +1,6 @@
 import type { Prng } from '@trimaran/common'
 import { apis, encodeBatch, errorCodes } from '@trimaran/protocol'
+import { signatureText } from '../../../checkers/groups/records.ts'
 import type { Identity } from '../../../checkers/transactions/records.ts'
 import type { Values } from '../values.ts'
 import { firstError, type Request, type Told } from './coordinators.ts'
@@ -20,16 +21,19 @@ export interface Offsets {
   readonly generationId: number
   readonly memberId: string
   readonly topic: string
+  /** A member names the topic's id, and signs its offsets with it. */
+  readonly topicId?: string
   readonly positions: readonly { readonly partition: number; readonly offset: number }[]
 }
 
-export const offsetTopics = ({ topic, positions }: Offsets) => [
+export const offsetTopics = ({ topic, topicId, memberId, generationId, positions }: Offsets) => [
   {
     name: topic,
     partitions: positions.map(({ partition, offset }) => ({
       partitionIndex: partition,
       committedOffset: offset,
-      committedMetadata: null,
+      committedMetadata:
+        topicId === undefined ? null : signatureText({ memberId, epoch: generationId, topicId }),
     })),
   },
 ]

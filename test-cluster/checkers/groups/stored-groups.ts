@@ -1,0 +1,254 @@
+import type { NodeId, Offset } from '@trimaran/common'
+import type { CommittedLog } from '../committed-log.ts'
+import { Timeline } from '../transactions/timeline.ts'
+import { violated } from '../violation.ts'
+import type {
+  Commit,
+  Current,
+  GroupType,
+  MembershipRecord,
+  OffsetRecord,
+  PartitionName,
+  Signature,
+} from './records.ts'
+import { partitionName } from './records.ts'
+
+export interface Member extends Current {
+  readonly instanceId: string | null
+  readonly target: readonly PartitionName[]
+  /** The assigned partitions and those in revocation, each with the member epoch from which its commits count. */
+  readonly owned: ReadonlyMap<PartitionName, number>
+}
+
+export interface Group {
+  /** This is null if there is no such group, or a classic one. */
+  readonly type: GroupType | null
+  readonly epoch: number
+  readonly targetEpoch: number
+  readonly members: ReadonlyMap<string, Member>
+}
+
+/** The states that may explain the response to one request. */
+export interface Truths {
+  /** All states from what the node knew when it was asked. A deposed coordinator knows an old one. */
+  known(): Group[]
+  /** All states from what was committed when it was asked. */
+  current(): Group[]
+}
+
+export interface MemberWatch {
+  /** A committed record has changed a member. `after` is null if it has removed it. */
+  changed(change: {
+    readonly group: string
+    readonly memberId: string
+    readonly before: Member
+    readonly after: Member | null
+    readonly leaderEpoch: number
+  }): void
+}
+
+/** A consumer group begins at epoch 1, without a record of that. */
+const noGroup: Group = { type: null, epoch: 0, targetEpoch: 1, members: new Map() }
+
+const newMember: Member = {
+  instanceId: null,
+  epoch: 0,
+  previousEpoch: -1,
+  isStable: true,
+  target: [],
+  assigned: [],
+  revoking: [],
+  owned: new Map(),
+}
+
+/** KIP-1251: an older epoch may commit the partitions that the member has had since then. */
+export function mayCommit(group: Group, by: Signature, partition: number): boolean {
+  const member = group.members.get(by.memberId)
+  if (member === undefined) return false
+  const since = member.owned.get(partitionName({ topicId: by.topicId, partition })) ?? Infinity
+  return by.epoch === member.epoch || (since <= by.epoch && by.epoch < member.epoch)
+}
+
+export const memberText = (member: Member | undefined): string =>
+  member === undefined
+    ? 'no member'
+    : `epoch ${member.epoch} with [${member.assigned.join(' ')}], revoking [${member.revoking.join(' ')}]`
+
+/** The last owner of a partition. A static member owns by its instance id, so that its successor inherits. */
+interface Grant {
+  readonly owner: string
+  readonly epoch: number
+}
+
+/**
+ * Folds the committed records of consumer groups and share groups.
+ *
+ * G1: a partition has one owner at a time, and each new owner gets it in a later epoch. G2: member epoch ≤ assignment
+ * epoch ≤ group epoch, and none falls. G3: an offset is stored only for an epoch that may commit it. G4: it never goes
+ * back. G7: a target has a partition once.
+ */
+export class StoredGroups {
+  readonly #groups = new Map<string, Timeline<Group>>()
+  readonly #grants = new Map<string, Map<PartitionName, Grant>>()
+  readonly #commits = new Map<string, Commit | null>()
+  readonly #watch: MemberWatch
+
+  constructor(watch: MemberWatch) {
+    this.#watch = watch
+  }
+
+  get(name: string): Group {
+    return this.#groups.get(name)?.last ?? noGroup
+  }
+
+  history(name: string): Group[] {
+    return this.#groups.get(name)?.since(0) ?? []
+  }
+
+  /** Returns the groups of one partition of `__consumer_offsets`, or of all. */
+  all(partition?: number): Group[] {
+    return [...this.#groups.values()]
+      .filter(({ log }) => partition === undefined || log.partition === partition)
+      .map(({ last }) => last)
+  }
+
+  /** The leader epoch in which the node coordinates the group, or -1. */
+  leaderEpochOf(nodeId: NodeId, name: string): number {
+    return this.#groups.get(name)?.log.mirrors.get(nodeId)?.leading?.leaderEpoch ?? -1
+  }
+
+  asking(nodeId: NodeId, name: string): Truths {
+    const known = this.#groups.get(name)
+    const since = (offset: Offset) => () => this.#groups.get(name)?.since(offset) ?? [noGroup]
+    return { known: since(known?.knownTo(nodeId) ?? 0), current: since(known?.log.end ?? 0) }
+  }
+
+  commit(
+    log: CommittedLog,
+    { offset, leaderEpoch }: { readonly offset: Offset; readonly leaderEpoch: number },
+    record: MembershipRecord,
+  ): void {
+    const timeline = this.#groups.get(record.group) ?? new Timeline(log, noGroup)
+    this.#groups.set(record.group, timeline)
+    const before = timeline.last
+    if (record.value !== null && (before.type ?? record.type) !== record.type)
+      violated('G9', `the ${before.type} group ${record.group} gets a record of another type`)
+    const next = this.#next(before, record)
+    timeline.add(offset, record.value === null ? next : { ...next, type: record.type })
+    if (!('memberId' in record)) return
+    const { group, memberId } = record
+    const member = before.members.get(memberId)
+    const isRemoved = record.value === null && record.kind !== 'target'
+    if (member === undefined || (record.kind !== 'current' && !isRemoved)) return
+    const after = isRemoved ? null : (next.members.get(memberId) ?? null)
+    this.#watch.changed({ group, memberId, before: member, after, leaderEpoch })
+  }
+
+  /** One decision is one batch, so the rules that tie several records together hold at the end of each. */
+  checkWhole(name: string): void {
+    const { type, epoch, targetEpoch, members } = this.get(name)
+    if (type === null) return
+    if (targetEpoch > Math.max(1, epoch))
+      violated('G2', `${name} is at epoch ${epoch}, and its target at ${targetEpoch}`)
+    const targeted = new Set<PartitionName>()
+    for (const [memberId, member] of members) {
+      if (member.epoch > targetEpoch)
+        violated('G2', `${memberId} is at epoch ${member.epoch}, its target at ${targetEpoch}`)
+      for (const partition of type === 'consumer' ? member.target : []) {
+        if (targeted.has(partition)) violated('G7', `the target of ${name} has ${partition} twice`)
+        targeted.add(partition)
+      }
+    }
+  }
+
+  offset({ group, topic, partition, value }: OffsetRecord, isTransactional: boolean): void {
+    const place = `${group}'s offset of ${topic}-${partition}`
+    const by = value?.signature ?? null
+    const state = this.get(group)
+    // The log does not have every generation of a classic group.
+    if (by !== null && state.type === 'consumer' && !mayCommit(state, by, partition)) {
+      const member = memberText(state.members.get(by.memberId))
+      violated('G3', `${by.memberId} commits ${place} in epoch ${by.epoch}, and is ${member}`)
+    }
+    if (isTransactional) return
+    const last = this.#commits.get(place)
+    this.#commits.set(place, value)
+    if (by === null || !value || last?.signature?.topicId !== by.topicId) return
+    if (value.offset < last.offset)
+      violated('G4', `${by.memberId} takes ${place} back from ${last.offset} to ${value.offset}`)
+  }
+
+  #next(group: Group, record: MembershipRecord): Group {
+    if (record.kind === 'epoch' && record.value === null) {
+      if (group.members.size > 0) violated('G9', `${record.group} ends, and its members do not`)
+      this.#grants.delete(record.group)
+      return noGroup
+    }
+    if (record.kind === 'epoch' || record.kind === 'targetEpoch') {
+      const { kind, value } = record
+      if (value !== null && value > 0 && value < group[kind])
+        violated('G2', `the ${kind} of ${record.group} falls from ${group[kind]} to ${value}`)
+      return value === null ? group : { ...group, [kind]: value }
+    }
+    const members = new Map(group.members)
+    const known = members.get(record.memberId)
+    if (record.value === null && known === undefined) return group
+    const member = known ?? newMember
+    if (record.kind === 'member' && record.value === null) members.delete(record.memberId)
+    else if (record.kind === 'member') members.set(record.memberId, { ...member, ...record.value })
+    else if (known === undefined) violated('G9', `${record.memberId} is assigned, and no member`)
+    else if (record.kind === 'target')
+      members.set(record.memberId, { ...member, target: record.value ?? [] })
+    else if (record.value === null)
+      members.set(record.memberId, { ...member, assigned: [], revoking: [], owned: new Map() })
+    else members.set(record.memberId, this.#reconciled(group, record, member, record.value))
+    return { ...group, members }
+  }
+
+  #reconciled(
+    group: Group,
+    { type, group: name, memberId }: { type: GroupType; group: string; memberId: string },
+    before: Member,
+    current: Current,
+  ): Member {
+    const { epoch, assigned, revoking } = current
+    // A static member is at -2 while it is away, and at 0 when it returns.
+    if (epoch > 0 && epoch < before.epoch)
+      violated('G2', `the epoch of ${memberId} falls from ${before.epoch} to ${epoch}`)
+    if (type === 'share') return { ...before, ...current }
+    if (revoking.length > 0 && before.epoch > 0 && epoch !== before.epoch)
+      violated('G1', `${memberId} gets epoch ${epoch} before it has revoked ${revoking.join(' ')}`)
+    const owned = new Map<PartitionName, number>()
+    for (const partition of [...assigned, ...revoking]) {
+      for (const [other, member] of group.members) {
+        if (other !== memberId && member.owned.has(partition))
+          violated('G1', `${partition} goes to ${memberId} while ${other} has it`)
+      }
+      const since =
+        before.owned.get(partition) ?? this.#grant(name, partition, before, memberId, epoch)
+      owned.set(partition, epoch < 0 ? 0 : since)
+    }
+    return { ...before, ...current, owned }
+  }
+
+  /** Returns the epoch from which the new owner's commits count. */
+  #grant(
+    name: string,
+    partition: PartitionName,
+    member: Member,
+    memberId: string,
+    epoch: number,
+  ): number {
+    const grants = this.#grants.get(name) ?? new Map<PartitionName, Grant>()
+    this.#grants.set(name, grants)
+    const owner = member.instanceId ?? memberId
+    const former = grants.get(partition)
+    if (former !== undefined && former.owner !== owner && former.epoch >= epoch)
+      violated(
+        'G1',
+        `${partition} goes to ${owner} in epoch ${epoch}, and ${former.owner} got it in ${former.epoch}`,
+      )
+    grants.set(partition, { owner, epoch: Math.max(epoch, former?.epoch ?? 0) })
+    return epoch
+  }
+}

@@ -1,0 +1,195 @@
+import type { NodeId } from '@trimaran/common'
+import { errorCodes, errorInfo } from '@trimaran/protocol'
+import { violated } from '../violation.ts'
+import type { GroupType, PartitionName, Signature } from './records.ts'
+import type { Group, Member, MemberWatch } from './stored-groups.ts'
+import { mayCommit, memberText, StoredGroups } from './stored-groups.ts'
+
+/** A client of the new protocols, as it sees itself. */
+export interface Participant {
+  readonly type: GroupType
+  readonly group: string
+  readonly memberId: string
+  readonly instanceId: string | null
+  /** The partitions that it may be reading. It is empty for a member of a share group, which revokes nothing. */
+  readonly held: readonly PartitionName[]
+}
+
+export interface HeartbeatSent {
+  readonly epoch: number
+  /** This is null if the request does not list partitions. */
+  readonly owned: readonly PartitionName[] | null
+}
+
+export interface HeartbeatTold {
+  readonly errorCode: number
+  readonly epoch: number
+  /** The assignment of the response or, if it has none, the one that the member keeps. */
+  readonly assigned: readonly PartitionName[]
+}
+
+interface Session {
+  readonly participant: Participant
+  /** The last heartbeat that a coordinator has accepted: its leader epoch, and when it was sent. */
+  heard: { readonly leaderEpoch: number; readonly atMs: number } | null
+}
+
+/** These errors say nothing about the group, and a client tries again. */
+const passing: ReadonlySet<number> = new Set([
+  errorCodes.COORDINATOR_LOAD_IN_PROGRESS,
+  errorCodes.COORDINATOR_NOT_AVAILABLE,
+  errorCodes.NOT_COORDINATOR,
+])
+
+const isSame = (a: readonly string[], b: readonly string[]): boolean => a.join() === b.join()
+
+/**
+ * Checks the responses to members of consumer groups and share groups against the committed log.
+ *
+ * G9: each response is true of a committed state. G11: an error has its reason in one. G12: a partition is not taken from
+ * a member that still holds it, unless the member is removed. G13: a member keeps its place for its session.
+ */
+export class ToldMembers implements MemberWatch {
+  readonly stored = new StoredGroups(this)
+  readonly #sessions = new Map<string, Session>()
+  readonly #sessionTimeoutMs: number
+  readonly #nowMs: () => number
+
+  constructor(sessionTimeoutMs: number, nowMs: () => number) {
+    this.#sessionTimeoutMs = sessionTimeoutMs
+    this.#nowMs = nowMs
+  }
+
+  changed(change: Parameters<MemberWatch['changed']>[0]): void {
+    const { memberId, before, after, leaderEpoch } = change
+    const session = this.#sessions.get(memberId)
+    if (session === undefined) return
+    if (after !== null) {
+      const isTaken = (one: string): boolean => before.owned.has(one) && !after.owned.has(one)
+      const taken = session.participant.held.find(isTaken)
+      if (taken !== undefined) violated('G12', `${memberId} loses ${taken}, which it still reads`)
+      return
+    }
+    const { heard } = session
+    session.heard = null
+    if (heard?.leaderEpoch !== leaderEpoch || before.revoking.length > 0) return
+    const silentMs = this.#nowMs() - heard.atMs
+    if (before.instanceId === null && silentMs < this.#sessionTimeoutMs)
+      violated('G13', `${memberId} is removed ${silentMs} ms after it sent a heartbeat`)
+  }
+
+  /**
+   * A member sends a heartbeat. The returned function checks the response, and returns false if it is an outdated
+   * assignment: as in Kafka, a deposed coordinator tells those until it learns of its successor.
+   */
+  heartbeat(
+    nodeId: NodeId,
+    participant: Participant,
+    sent: HeartbeatSent,
+  ): (told: HeartbeatTold) => boolean {
+    const { group, memberId } = participant
+    const session = this.#sessions.get(memberId) ?? { participant, heard: null }
+    this.#sessions.set(memberId, session)
+    if (sent.epoch < 0) session.heard = null
+    const truths = this.stored.asking(nodeId, group)
+    const heard = { leaderEpoch: this.stored.leaderEpochOf(nodeId, group), atMs: this.#nowMs() }
+    return told => {
+      const { errorCode } = told
+      if (passing.has(errorCode) || (errorCode === errorCodes.NONE && sent.epoch === -1))
+        return true
+      const explains = (state: Group): boolean => isExplained(state, participant, sent, told)
+      if (!truths.known().some(explains)) {
+        const what =
+          errorCode === errorCodes.NONE
+            ? `epoch ${told.epoch} with [${told.assigned.join(' ')}]`
+            : errorInfo(errorCode).name
+        const states = new Set(truths.known().map(one => memberText(one.members.get(memberId))))
+        violated(
+          errorCode === errorCodes.NONE ? 'G9' : 'G11',
+          `node ${nodeId} answers epoch ${sent.epoch} of ${memberId} in ${group} with ${what}; by the log it is ${[...states].join(', then ')}`,
+        )
+      }
+      if (errorCode !== errorCodes.NONE || sent.epoch < 0) return true
+      session.heard = this.stored.get(group).members.has(memberId) ? heard : null
+      return truths.current().some(explains)
+    }
+  }
+
+  /** A member of a consumer group commits offsets. The returned function checks the error of each partition. */
+  commit(
+    nodeId: NodeId,
+    group: string,
+    by: Signature,
+    partitions: readonly number[],
+  ): (errorCode: number) => void {
+    const truths = this.stored.asking(nodeId, group)
+    return errorCode => {
+      if (errorCode !== errorCodes.STALE_MEMBER_EPOCH && errorCode !== errorCodes.UNKNOWN_MEMBER_ID)
+        return
+      if (truths.known().some(state => partitions.some(one => !mayCommit(state, by, one)))) return
+      violated(
+        'G11',
+        `node ${nodeId} answers a commit of ${by.memberId} in epoch ${by.epoch} with ${errorInfo(errorCode).name}`,
+      )
+    }
+  }
+
+  /** An administrator describes a group. The returned function checks the epochs of the group and of its members. */
+  describing(
+    nodeId: NodeId,
+    group: string,
+  ): (told: {
+    readonly groupEpoch: number
+    readonly members: readonly { readonly memberId: string; readonly memberEpoch: number }[]
+  }) => void {
+    const truths = this.stored.asking(nodeId, group)
+    return ({ groupEpoch, members }) => {
+      const explains = (state: Group): boolean =>
+        state.epoch === groupEpoch &&
+        state.members.size === members.length &&
+        members.every(one => state.members.get(one.memberId)?.epoch === one.memberEpoch)
+      if (truths.known().some(explains)) return
+      const told = members.map(({ memberId, memberEpoch }) => `${memberId} at ${memberEpoch}`)
+      violated('G9', `node ${nodeId} describes ${group} at ${groupEpoch} with ${told.join(', ')}`)
+    }
+  }
+}
+
+function isExplained(
+  state: Group,
+  { type, memberId, instanceId }: Participant,
+  sent: HeartbeatSent,
+  told: HeartbeatTold,
+): boolean {
+  const member = state.members.get(memberId)
+  switch (told.errorCode) {
+    case errorCodes.NONE:
+      // A static member that leaves for a moment keeps its place.
+      if (sent.epoch < 0) return member?.epoch === sent.epoch
+      return member?.epoch === told.epoch && isSame(member.assigned, told.assigned)
+    case errorCodes.FENCED_MEMBER_EPOCH:
+      return member !== undefined && isFenced(member, sent, type)
+    case errorCodes.UNKNOWN_MEMBER_ID:
+      // The join of a share group waits for the state of its partitions, and the session may end meanwhile.
+      return member === undefined && (sent.epoch !== 0 || type === 'share')
+    case errorCodes.GROUP_ID_NOT_FOUND:
+      return state.type !== type && (sent.epoch !== 0 || type === 'consumer')
+    case errorCodes.GROUP_MAX_SIZE_REACHED:
+      return member === undefined
+    case errorCodes.FENCED_INSTANCE_ID:
+    case errorCodes.UNRELEASED_INSTANCE_ID:
+      return [...state.members].some(
+        ([other, one]) =>
+          other !== memberId && instanceId !== null && one.instanceId === instanceId,
+      )
+    default:
+      return false
+  }
+}
+
+/** The previous epoch stands for a lost response, if the member holds nothing that it should not. */
+function isFenced(member: Member, { epoch, owned }: HeartbeatSent, type: GroupType): boolean {
+  if (epoch <= 0 || epoch === member.epoch) return false
+  if (epoch > member.epoch || epoch !== member.previousEpoch) return true
+  return type === 'consumer' && owned?.every(one => member.assigned.includes(one)) !== true
+}

@@ -1,0 +1,47 @@
+import type { ClusterEvent } from '@trimaran/common'
+import { violated } from '../violation.ts'
+import type { StoredGroups } from './stored-groups.ts'
+
+type Rebalanced = Extract<ClusterEvent, { kind: 'group.rebalanced' }>
+
+/**
+ * J1 for consumer groups and share groups, whose rebalances may span many epochs: each one that the journal tells has
+ * ended in a committed state, and the state in which a group settles is told.
+ */
+export class ToldRebalances {
+  readonly #stored: StoredGroups
+  readonly #rebalances: Rebalanced[] = []
+  /** The groups whose coordinator has moved since their last rebalance. The former one may not have told its last. */
+  readonly #moved = new Set<string | undefined>()
+
+  constructor(stored: StoredGroups) {
+    this.#stored = stored
+  }
+
+  told(event: ClusterEvent): void {
+    if (event.kind === 'group.moved') this.#moved.add(event.about.group)
+    if (event.kind !== 'group.rebalanced' || event.facts.type === 'classic') return
+    this.#moved.delete(event.about.group)
+    this.#rebalances.push(event)
+  }
+
+  settled(name: string): void {
+    const { epoch, members } = this.#stored.get(name)
+    const told = this.#rebalances
+      .filter(({ about }) => about.group === name)
+      .map(({ facts }) => facts)
+    const states = new Set(
+      this.#stored.history(name).map(one => `${one.epoch} ${one.members.size}`),
+    )
+    for (const { generation, members: size } of told) {
+      if (!states.has(`${generation} ${size}`))
+        violated(
+          'J1',
+          `an event tells epoch ${generation} of ${name} with ${size} members, which it never had`,
+        )
+    }
+    const isTold = told.some(one => one.generation === epoch && one.members === members.size)
+    if (!isTold && !this.#moved.has(name))
+      violated('J1', `no event tells that ${name} is stable in epoch ${epoch}`)
+  }
+}

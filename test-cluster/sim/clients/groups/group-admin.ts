@@ -1,0 +1,94 @@
+import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
+import { violated } from '../../../checkers/violation.ts'
+import { answerTo, type KafkaClient } from '../kafka-client.ts'
+import { Coordinator, firstError, type Request } from '../transactions/coordinators.ts'
+import type { GroupScene } from './scene.ts'
+import { shareGroup } from './share-member.ts'
+
+const groupResourceType = 32
+
+/** A member may not have left yet, the group may be gone already, and a broker may not know the topic yet. */
+const refusals: ReadonlySet<number> = new Set([
+  errorCodes.NONE,
+  errorCodes.NON_EMPTY_GROUP,
+  errorCodes.GROUP_ID_NOT_FOUND,
+  errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+  errorCodes.REQUEST_TIMED_OUT,
+])
+
+/** Configures and describes groups, and resets or deletes the offsets of the share group. */
+export class GroupAdmin {
+  readonly #client: KafkaClient
+  readonly #scene: GroupScene
+  readonly #queue: Coordinator
+
+  constructor(client: KafkaClient, scene: GroupScene) {
+    this.#client = client
+    this.#scene = scene
+    this.#queue = new Coordinator(client, 'group', shareGroup)
+  }
+
+  /** Repeats the request until the share group has its settings. */
+  async configure(): Promise<void> {
+    const client = this.#client
+    const isolation = this.#scene.profile.readsCommitted ? 'read_committed' : 'read_uncommitted'
+    const configs = [
+      { name: 'share.auto.offset.reset', value: 'earliest', configOperation: 0 },
+      { name: 'share.isolation.level', value: isolation, configOperation: 0 },
+    ]
+    const resources = [{ resourceType: groupResourceType, resourceName: shareGroup, configs }]
+    for (;;) {
+      const body = { resources, validateOnly: false }
+      const response = await answerTo(
+        client.call(client.anyNode(), apis.incrementalAlterConfigs, body),
+      )
+      if (response?.responses[0]?.errorCode === errorCodes.NONE) return
+      await client.sleep(client.random.between(50, 200))
+    }
+  }
+
+  async describe(groupId: string): Promise<void> {
+    await new Coordinator(this.#client, 'group', groupId).ask(async (client, nodeId) => {
+      const check = this.#scene.checker.members.describing(nodeId, groupId)
+      const body = { groupIds: [groupId], includeAuthorizedOperations: false }
+      const { groups } =
+        groupId === shareGroup
+          ? await client.call(nodeId, apis.shareGroupDescribe, body)
+          : await client.call(nodeId, apis.consumerGroupDescribe, body)
+      const told = groups[0] ?? violated('G9', `node ${nodeId} does not describe ${groupId}`)
+      if (told.errorCode === errorCodes.NONE) check(told)
+      return told
+    })
+  }
+
+  /** Takes the share group back in one of three ways. Its members have closed their sessions. */
+  async reset(): Promise<void> {
+    const { random, shared } = this.#client
+    const topicName = random.pick(this.#scene.topics)
+    const requests: Record<string, Request> = {
+      'offsets altered': async (client, nodeId) => {
+        const topics = [{ topicName, partitions: [{ partitionIndex: 0, startOffset: 0 }] }]
+        const told = await client.call(nodeId, apis.alterShareGroupOffsets, {
+          groupId: shareGroup,
+          topics,
+        })
+        return firstError([told.errorCode, told.responses[0]?.partitions[0]?.errorCode ?? 0])
+      },
+      'offsets deleted': async (client, nodeId) => {
+        const body = { groupId: shareGroup, topics: [{ topicName }] }
+        const told = await client.call(nodeId, apis.deleteShareGroupOffsets, body)
+        return firstError([told.errorCode, told.responses[0]?.errorCode ?? 0])
+      },
+      'group deleted': async (client, nodeId) => {
+        const told = await client.call(nodeId, apis.deleteGroups, { groupsNames: [shareGroup] })
+        return firstError(told.results.map(({ errorCode }) => errorCode))
+      },
+    }
+    const [what, request] = random.pick(Object.entries(requests))
+    this.#scene.checker.deliveries.states.mayBeReset = true
+    const { errorCode } = await this.#queue.ask(request)
+    if (!refusals.has(errorCode))
+      violated('G11', `${what}: an administrator is answered with ${errorInfo(errorCode).name}`)
+    if (errorCode === errorCodes.NONE) shared.marks.hit(`share: ${what}`)
+  }
+}

@@ -1,0 +1,42 @@
+import { uuidFromBytes } from '@trimaran/common'
+import type { GroupChecker, Subscriber } from '../../../checkers/groups/group-checker.ts'
+import type { GroupProfile } from '../../group-profile.ts'
+import type { KafkaClient } from '../kafka-client.ts'
+
+/** What all members of consumer groups and share groups share. */
+export interface GroupScene {
+  readonly checker: GroupChecker
+  readonly profile: GroupProfile
+  /** The topics that members may subscribe to. Some may not exist. */
+  readonly topics: readonly string[]
+}
+
+/** One process that is a member of a group. */
+export interface Life extends Subscriber {
+  /** Runs until the process ends, with or without a word to the group. */
+  run(isOver: () => boolean): Promise<void>
+}
+
+export const newMemberId = ({ random }: KafkaClient): string => uuidFromBytes(random.bytes(16))
+
+/** Decides whether a member misbehaves now. None does once the clients drain, so that the groups settle. */
+export const slips = ({ random, shared }: KafkaClient, oneIn: number): boolean =>
+  !shared.isDraining && random.chance(1, oneIn)
+
+/** Returns at least one of the topics. */
+export function drawTopics({ random }: KafkaClient, topics: readonly string[]): string[] {
+  const first = random.pick(topics)
+  return topics.filter(topic => topic === first || random.chance(1, 2))
+}
+
+/** Returns the name of a topic that the client is assigned, or null if it cannot learn that yet. */
+export async function topicNameOf(
+  client: KafkaClient,
+  topicId: string,
+  topics: readonly string[],
+): Promise<string | null> {
+  const find = (): string | undefined =>
+    [...client.topics.values()].find(one => one.topicId === topicId)?.name
+  if (find() === undefined) await client.refresh(topics)
+  return find() ?? null
+}

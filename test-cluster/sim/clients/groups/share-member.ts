@@ -1,0 +1,102 @@
+import type { NodeId } from '@trimaran/common'
+import { apis } from '@trimaran/protocol'
+import { type PartitionName, partitionOf } from '../../../checkers/groups/records.ts'
+import { KafkaClient } from '../kafka-client.ts'
+import {
+  type Heartbeat,
+  type Heartbeater,
+  type HeartbeatResponse,
+  Heartbeats,
+} from './heartbeats.ts'
+import { drawTopics, type GroupScene, type Life, newMemberId, slips, topicNameOf } from './scene.ts'
+import { ShareSession } from './share-session.ts'
+
+export const shareGroup = 'queue'
+
+/** One process in a share group (KIP-932), with a share session at each leader of its partitions. */
+export class ShareMember implements Life, Heartbeater {
+  readonly type = 'share'
+  readonly group = shareGroup
+  readonly memberId: string
+  readonly instanceId = null
+  readonly held = []
+  readonly #client: KafkaClient
+  /** Sessions have connections of their own: a lock ends with its connection, and the checker must know when. */
+  readonly #fetcher: KafkaClient
+  readonly #scene: GroupScene
+  readonly #heartbeats: Heartbeats
+  readonly #sessions = new Map<NodeId, ShareSession>()
+  #names: readonly string[]
+  #isStale = false
+
+  constructor(client: KafkaClient, scene: GroupScene) {
+    this.#client = client
+    this.#scene = scene
+    this.memberId = newMemberId(client)
+    this.#fetcher = new KafkaClient(client.shared, client.name, client.random.fork(1))
+    this.#heartbeats = new Heartbeats(client, scene, this)
+    this.#names = drawTopics(client, scene.topics)
+  }
+
+  readonly subscribes = (topic: string): boolean => this.#names.includes(topic)
+
+  async run(isOver: () => boolean): Promise<void> {
+    const client = this.#client
+    await Promise.all([this.#work(isOver), this.#heartbeats.run(isOver)])
+    const isClean = !slips(client, 3)
+    await Promise.all([...this.#sessions.values()].map(session => session.close(isClean)))
+    this.#fetcher.close()
+    if (isClean && this.#heartbeats.epoch > 0) await this.#heartbeats.sendLast(-1)
+    client.close()
+  }
+
+  send(
+    client: KafkaClient,
+    nodeId: NodeId,
+    { epoch, isFull }: Heartbeat,
+  ): Promise<HeartbeatResponse> {
+    return client.call(nodeId, apis.shareGroupHeartbeat, {
+      groupId: this.group,
+      memberId: this.memberId,
+      memberEpoch: epoch,
+      rackId: null,
+      subscribedTopicNames: isFull && epoch >= 0 ? this.#names : null,
+    })
+  }
+
+  async #work(isOver: () => boolean): Promise<void> {
+    const client = this.#client
+    while (!isOver()) {
+      await client.sleep(client.random.between(10, client.shared.isDraining ? 40 : 250))
+      if (client.nowUs < this.#heartbeats.pausedUntilUs) continue
+      if (slips(client, 80)) {
+        this.#names = drawTopics(client, this.#scene.topics)
+        this.#heartbeats.sendAll()
+      }
+      const byLeader = await this.#assignedByLeader()
+      for (const nodeId of byLeader.keys()) {
+        if (this.#sessions.get(nodeId)?.isOpen !== true)
+          this.#sessions.set(nodeId, new ShareSession(this.#fetcher, this.#scene, this, nodeId))
+      }
+      const steps = [...this.#sessions].map(([nodeId, session]) =>
+        session.step(byLeader.get(nodeId) ?? []),
+      )
+      if ((await Promise.all(steps)).includes(false)) this.#isStale = true
+    }
+  }
+
+  async #assignedByLeader(): Promise<Map<NodeId, PartitionName[]>> {
+    const client = this.#client
+    if (this.#isStale) await client.refresh(this.#scene.topics)
+    this.#isStale = false
+    const byLeader = new Map<NodeId, PartitionName[]>()
+    for (const name of this.#heartbeats.assigned) {
+      const { topicId, partition } = partitionOf(name)
+      const topic = await topicNameOf(client, topicId, this.#scene.topics)
+      const leader = client.topics.get(topic ?? '')?.partitions[partition]?.leader ?? -1
+      if (leader < 0) this.#isStale = true
+      else byLeader.set(leader, [...(byLeader.get(leader) ?? []), name])
+    }
+    return byLeader
+  }
+}

@@ -1,0 +1,163 @@
+import type { Prng } from '@trimaran/common'
+import type { GroupChecker } from '../checkers/groups/group-checker.ts'
+import { GroupMember } from './clients/group-member.ts'
+import { ConsumerMember } from './clients/groups/consumer-member.ts'
+import { GroupAdmin } from './clients/groups/group-admin.ts'
+import { OffsetKeeper } from './clients/groups/offset-keeper.ts'
+import type { GroupScene, Life } from './clients/groups/scene.ts'
+import { shareGroup, ShareMember } from './clients/groups/share-member.ts'
+import { type ClientWorld, KafkaClient } from './clients/kafka-client.ts'
+import type { GroupProfile } from './group-profile.ts'
+
+export interface GroupSetting {
+  readonly profile: GroupProfile
+  readonly checker: GroupChecker
+  readonly random: Prng
+}
+
+const consumerGroup = 'consumers'
+
+/**
+ * The members of a consumer group and of a share group. Each has a seat, on which one process follows the other. They
+ * go on when all other clients have ended, until both groups have dealt with every record.
+ */
+export class GroupWorkload {
+  readonly scene: GroupScene
+  readonly admin: GroupAdmin
+  readonly #shared: ClientWorld
+  readonly #random: Prng
+  /** The process on each seat of each group. A seat is empty between two processes. */
+  readonly #seats = new Map<string, (Life | null)[]>()
+  #streams = 0
+  #running = 0
+  /** True while the share group's members stay away for an administrator. */
+  #isQueueClosed = false
+  #isOver = false
+
+  constructor(shared: ClientWorld, topics: readonly string[], setting: GroupSetting) {
+    const { profile, checker, random } = setting
+    this.#shared = shared
+    this.#random = random
+    this.scene = { profile, checker, topics }
+    this.admin = new GroupAdmin(this.#client('group admin'), this.scene)
+  }
+
+  get isIdle(): boolean {
+    return this.#running === 0
+  }
+
+  start(): void {
+    const { consumers, workers } = this.scene.profile
+    for (let at = 0; at < consumers; at++) this.#spawn(this.#sit(consumerGroup, at))
+    for (let at = 0; at < workers; at++) this.#spawn(this.#sit(shareGroup, at))
+    if (this.#seats.size > 0) this.#spawn(this.#administer())
+  }
+
+  /** The groups have settled, and their members leave. */
+  stop(): void {
+    for (const group of this.#seats.keys()) this.scene.checker.rebalances.settled(group)
+    this.#isOver = true
+  }
+
+  /** Returns what a group lacks to be settled, or null. */
+  unsettled(): string | null {
+    for (const [group, seats] of this.#seats) {
+      const lives = seats.filter(life => life !== null)
+      if (lives.length < seats.length) return `a seat of ${group} is empty`
+      const missing = this.scene.checker.unsettled(group, lives)
+      if (missing !== null) return missing
+    }
+    return null
+  }
+
+  async #sit(group: string, at: number): Promise<void> {
+    const shared = this.#shared
+    const { lifeMs } = this.scene.profile
+    const seats = this.#seats.get(group) ?? []
+    this.#seats.set(group, seats)
+    const isShare = group === shareGroup
+    const isClosed = (): boolean => this.#isOver || (isShare && this.#isQueueClosed)
+    while (!this.#isOver) {
+      const client = this.#client(`${isShare ? 'worker' : 'reader'}-${at}.${this.#streams}`)
+      const isClassic = !isShare && this.#isClassicTurn(at)
+      const life = isShare
+        ? new ShareMember(client, this.scene)
+        : this.#consumer(client, at, isClassic)
+      const endUs =
+        client.nowUs + (lifeMs === 0 ? Infinity : client.random.between(500, 1_500) * lifeMs)
+      // In the end the first seat speaks the new protocol, since a classic leader would not notice new partitions.
+      const isOld = (): boolean =>
+        shared.isDraining ? isClassic && at === 0 : client.nowUs >= endUs
+      let hasEnded = false
+      seats[at] = life
+      await life.run(() => (hasEnded ||= isClosed() || isOld()))
+      seats[at] = null
+      do await client.sleep(client.random.pick([1, 50, 400]))
+      while (isClosed() && !this.#isOver)
+    }
+  }
+
+  /** Each protocol has its turn for somewhat longer than a process lives, so that the group converts both ways. */
+  #isClassicTurn(at: number): boolean {
+    const { migrates, lifeMs } = this.scene.profile
+    if (!migrates || this.#shared.isDraining) return false
+    return lifeMs === 0 ? at > 0 : Math.floor(this.#shared.world.nowMs / (1.5 * lifeMs)) % 2 === 0
+  }
+
+  #consumer(client: KafkaClient, at: number, isClassic: boolean): Life {
+    const { profile, topics } = this.scene
+    const group = consumerGroup
+    const instanceId = profile.hasStaticMembers && at !== 1 ? `instance-${at}` : null
+    if (!isClassic)
+      return new ConsumerMember(client, this.scene, { ...profile, group, instanceId, topics })
+    const [topic = ''] = topics
+    const member = new GroupMember(
+      client,
+      {
+        ...profile,
+        group,
+        topic,
+        instanceId,
+        heartbeatIntervalMs: 200,
+        lifeMs: 0,
+        isConvertible: true,
+      },
+      new OffsetKeeper(client, this.scene, group, () => null),
+    )
+    return {
+      get memberId() {
+        return member.memberId
+      },
+      subscribes: name => name === topic,
+      run: async isOver => {
+        await member.run(isOver)
+        await member.die()
+        client.close()
+      },
+    }
+  }
+
+  async #administer(): Promise<void> {
+    const client = this.#client('group operator')
+    const { resets, workers, sessionTimeoutMs } = this.scene.profile
+    while (!this.#shared.isDraining) {
+      await client.sleep(client.random.between(200, 1_500))
+      await this.admin.describe(client.random.pick([...this.#seats.keys()]))
+      if (!resets || workers === 0 || !client.random.chance(1, 4)) continue
+      this.#isQueueClosed = true
+      while (this.#seats.get(shareGroup)?.some(life => life !== null)) await client.sleep(20)
+      await client.sleep(client.random.pick([0, 0, sessionTimeoutMs]))
+      await this.admin.reset()
+      this.#isQueueClosed = false
+    }
+  }
+
+  #client(name: string): KafkaClient {
+    return new KafkaClient(this.#shared, name, this.#random.fork(++this.#streams))
+  }
+
+  #spawn(task: Promise<void>): void {
+    this.#running++
+    task.then(() => this.#running--, this.#shared.fail)
+  }
+}
