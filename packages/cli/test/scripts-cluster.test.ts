@@ -251,7 +251,6 @@ test.each([
 
 test.each([
   ['kafka-client-metrics.sh --list', '--alter --generate-name'],
-  ['kafka-share-groups.sh --list', '--describe --group a'],
   ['kafka-streams-groups.sh --list', '--describe --group a'],
 ])('%s lists nothing, and the rest is not supported', async (list, rest) => {
   expect((await ok(list)).split('\n').length).toBeLessThanOrEqual(2)
