@@ -3,6 +3,7 @@ import { assets } from '@trimaran/console/assets'
 import { serveConsole } from '@trimaran/console/serve'
 import { startCluster } from 'trimaran'
 import { expect, onTestFinished } from 'vitest'
+import { handOver } from '../../../packages/cli/test/support/modern-groups.ts'
 import { allowsHanging, begin, hang } from '../../../packages/cluster/test/support/transactions.ts'
 import { hostileText } from '../sample.ts'
 import { commit, fill, join, withAuthorizer } from '../support/admin-cluster.ts'
@@ -35,6 +36,14 @@ walk('a group is reset, and one with a hostile name is shown', async ({ cluster,
   expect(await viewer.faults('reset')).toEqual([])
   await viewer.confirm()
   expect(cluster.lagOf('refunder')).toBe(50)
+})
+
+walk('a consumer group shows who waits for whom', async ({ cluster, viewer }) => {
+  await cluster.createTopic({ name: 'invoices', partitions: 2 })
+  await handOver(clientOf(cluster), 'invoicing', 'invoices')
+  await viewer.open('#/groups/invoicing')
+  await viewer.sees('Waits for')
+  expect(await viewer.faults('hand-over')).toEqual([])
 })
 
 walk('a partition is moved, at first under a throttle', async ({ cluster, viewer }) => {
