@@ -39,12 +39,8 @@ const leaveEpoch = -1
  */
 const pauseMsMin = 20
 
-/** These errors mean that the coordinator has dropped the member, or its whole group. */
-const fencings: readonly number[] = [
-  errorCodes.UNKNOWN_MEMBER_ID,
-  errorCodes.FENCED_MEMBER_EPOCH,
-  errorCodes.GROUP_ID_NOT_FOUND,
-]
+/** These errors mean that the coordinator has dropped the member, which may also happen while it holds a join. */
+const fencings: readonly number[] = [errorCodes.UNKNOWN_MEMBER_ID, errorCodes.FENCED_MEMBER_EPOCH]
 
 /** Keeps a member in a consumer group (KIP-848) or a share group (KIP-932), and knows what is assigned to it. */
 export class Heartbeats {
@@ -149,11 +145,14 @@ export class Heartbeats {
 
   /** The member's next `join` either succeeds or throws the reason, also if nobody has waited for this heartbeat. */
   #refused(answer: Answer): void {
-    const isFenced = this.isMember && fencings.includes(answer.errorCode)
+    const { isMember } = this
+    const isDeleted = isMember && answer.errorCode === errorCodes.GROUP_ID_NOT_FOUND
+    const isFenced = isDeleted || fencings.includes(answer.errorCode)
     this.#state = 'outside'
     this.#epoch = joinEpoch
     this.#assignment = []
-    if (isFenced) return
+    if (isFenced && isMember) return
+    if (isFenced) throw new RetriableError(this.#textOf(answer), true)
     const isOff = answer.errorCode === errorCodes.UNSUPPORTED_VERSION
     throw new ClientError(this.#textOf(answer), { kind: isOff ? 'unsupported' : 'refused' })
   }

@@ -197,6 +197,12 @@ describe('a share group', () => {
     expect(deliveries(await polled)).toEqual(['1×1'])
   })
 
+  test('is joined again by a member that it drops during the join', async () => {
+    await queue(1)
+    cluster.failNext({ api: 'shareGroupHeartbeat', error: 'UNKNOWN_MEMBER_ID' })
+    expect(deliveries(await worker().poll(soon.timeout))).toEqual(['0×1'])
+  })
+
   test('says what is wrong with a call', async () => {
     expect(() => worker({ topics: 'jobs' })).toThrow("needs topics, as in topics: ['jobs']")
     expect(() => worker({ maxRecords: 0 })).toThrow('maxRecords is a whole number from 1')
