@@ -78,6 +78,9 @@ catalogs:
     protobufjs:
       specifier: 8.8.1
       version: 8.8.1
+    re2js:
+      specifier: 2.10.0
+      version: 2.10.0
     rolldown:
       specifier: 1.5.1
       version: 1.5.1
@@ -427,6 +430,9 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      re2js:
+        specifier: 'catalog:'
+        version: 2.10.0
 
   packages/dump:
     dependencies:
@@ -2645,6 +2651,10 @@ packages:
   quick-format-unescaped@4.0.4:
     resolution: {integrity: sha512-tYC1Q1hgyRuHgloV/YXs2w15unPVh8qfu/qCTfhTYamaw7fyhumKa2yGpdSo87vY32rIclj+4fWYQXUMs9EHvg==}
 
+  re2js@2.10.0:
+    resolution: {integrity: sha512-/P6FNnLbHjXJMRF1dPoZoVTyHvFcuVhbDpzml9DPMlbeErYlZ18GueAaG9GhYhAm/9AN7i7Y6crmDrLX0DeJ4Q==}
+    engines: {node: '>=20.0.0'}
+
   readable-stream@2.3.8:
     resolution: {integrity: sha512-8p0AUk4XODgIewSi0l8Epjs+EVnWiK7NoDIEGU0HhE7+ZyY8D1IMY7odu5lRrFXGg71L15KG8QrPmum45RTtdA==}
 
@@ -4393,6 +4403,8 @@ snapshots:
   pure-rand@8.4.2: {}
 
   quick-format-unescaped@4.0.4: {}
+
+  re2js@2.10.0: {}
 
   readable-stream@2.3.8:
     dependencies:

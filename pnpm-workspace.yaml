@@ -32,6 +32,7 @@ catalog:
   playwright-core: 1.66.1
   preact: 10.29.8
   protobufjs: 8.8.1
+  re2js: 2.10.0
   rolldown: 1.5.1
   rolldown-plugin-dts: 0.31.0
   snappy: 7.4.3

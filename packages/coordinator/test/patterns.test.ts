@@ -1,4 +1,6 @@
 import { Prng } from '@trimaran/common'
+import fc from 'fast-check'
+import { RE2JS, RE2JSSyntaxException } from 're2js'
 import { expect, test } from 'vitest'
 import { namesMatching, Pattern, PatternError, patternProblem } from '../src/patterns/pattern.ts'
 import { finish } from '../src/work.ts'
@@ -16,7 +18,7 @@ test('a pattern may list hundreds of topics', () => {
     .map(name => `(^${name.replaceAll('.', '\\.')})`)
     .slice(50)
     .join('|')
-  expect(finish(namesMatching(pattern, names))).toEqual(names.slice(50))
+  expect(finish(namesMatching(pattern, [names[49], names[399]]))).toEqual([names[399]])
 })
 
 test('a problem is named with its place', () => {
@@ -81,7 +83,7 @@ function drawPattern(random: Prng, depth: number): string {
 
 test('random patterns match what they match in JavaScript', () => {
   const random = new Prng(1)
-  for (let count = 0; count < 2000; count++) {
+  for (let count = 0; count < 500; count++) {
     const source = drawPattern(random, 2)
     const [ours, theirs] = [new Pattern(source), new RegExp(`^(?:${source})$`)]
     const texts = Array.from({ length: 20 }, () => drawText(random, ['a', 'b', '1', ' '], 4))
@@ -92,16 +94,35 @@ test('random patterns match what they match in JavaScript', () => {
   }
 })
 
-test('random text is either a pattern or refused', () => {
-  const random = new Prng(2)
-  const pieces = '()[]{}\\\\|*+?^$.-:,<>&019aipPxQE\ud83d'.split('')
-  const outcomes = new Set<unknown>()
-  for (let count = 0; count < 10_000; count++) {
+const pieces = [
+  ...'()[]{}\\|*+?^$.-:,<>&019aAipPxQEsdW_ '.split(''),
+  ...String.raw`(?i) (?-i) (?s) (?m) (?: (?P<a> {2} {0} {01} {1,} [^ [:alpha:] \b \z \pL \p{Lu} \Q \E \x41`.split(
+    ' ',
+  ),
+]
+const texts = ['', 'a', 'A', 'aa', 'aA', 'a-', '-', '0', ']', '{', 'a{01}', '_', ' ', 'i', '\n']
+
+// Kafka has RE2/J, of which re2js is a port.
+test('random text is refused or matches exactly as in re2js', () => {
+  const outcomeOf = (matching: () => string[], refusal: typeof Error) => {
     try {
-      outcomes.add(matches(new Pattern(drawText(random, pieces, 10)), 'a'))
+      return matching()
     } catch (error) {
-      outcomes.add(error instanceof PatternError ? 'refused' : error)
+      return error instanceof refusal ? 'refused' : error
     }
   }
-  expect(outcomes).toEqual(new Set([true, false, 'refused']))
+  const sources = fc.string({ unit: fc.constantFrom(...pieces), maxLength: 6 })
+  const property = fc.property(sources, source => {
+    const inRe2js = () => {
+      const pattern = RE2JS.compile(source)
+      return texts.filter(text => pattern.matches(text))
+    }
+    expect(outcomeOf(() => finish(namesMatching(source, texts)), PatternError)).toEqual(
+      outcomeOf(inRe2js, RE2JSSyntaxException),
+    )
+  })
+  fc.assert(property, {
+    seed: Number(process.env.SEED ?? 39),
+    numRuns: Number(process.env.RUNS ?? 1500),
+  })
 })

@@ -50,7 +50,8 @@ const posixClasses = new Map(
     xdigit: '0-9A-Fa-f',
   }),
 )
-const quantifier = /(?:([*+?])|\{(\d+)(?:,(\d*))?\})\??/y
+/** Braces around a count with a leading zero are plain text. */
+const quantifier = /(?:([*+?])|\{(0|[1-9]\d*)(?:,(0|[1-9]\d*|))?\})\??/y
 
 const escaped = (codePoint: number): string => `\\u{${codePoint.toString(16)}}`
 
@@ -98,16 +99,18 @@ class Parser {
 
   #sequence(): Expression {
     const parts: Expression[] = []
+    let isRepeated = false
     while (!this.#take(/$|(?=[|)])/y)) {
       const match = this.#take(quantifier)
       if (match === null) parts.push(...this.#atoms())
-      else parts.push(this.#repeat(parts.pop(), match))
+      else parts.push(this.#repeat(isRepeated ? undefined : parts.pop(), match))
+      isRepeated = match !== null
     }
     return { kind: 'sequence', parts }
   }
 
   #repeat(part: Expression | undefined, [, sign, from, to = from]: RegExpExecArray): Expression {
-    if (part === undefined || part.kind === 'repeat') this.#fail('there is nothing to repeat')
+    if (part === undefined) this.#fail('there is nothing to repeat')
     if (sign !== undefined)
       return { kind: 'repeat', part, min: sign === '+' ? 1 : 0, max: sign === '?' ? 1 : Infinity }
     const min = Number(from)
