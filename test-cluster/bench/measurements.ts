@@ -3,6 +3,7 @@ import { consoleRows } from './console.ts'
 import { endurance } from './endurance.ts'
 import { failover } from './failover.ts'
 import { fsync } from './fsync.ts'
+import { groups } from './groups.ts'
 import { hostile } from './hostile.ts'
 import { idle } from './idle.ts'
 import { latency } from './latency.ts'
@@ -43,6 +44,7 @@ export const measurements: readonly Measurement[] = [
   singleNode,
   security,
   transactions,
+  groups,
   topics,
   trickle,
   consoleRows,

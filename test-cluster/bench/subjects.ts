@@ -42,6 +42,7 @@ export const subjects: readonly Subject[] = [
   { title: 'Security', measurements: ['security'] },
   { title: 'Latency', measurements: ['latency'] },
   { title: 'Transactions', measurements: ['transactions'] },
+  { title: 'Groups and queues', measurements: ['groups'] },
   { title: 'Many partitions', measurements: ['topics', 'trickle'] },
   { title: 'Clients that misbehave', measurements: ['hostile'] },
   { title: 'Quotas', measurements: ['quotas'] },
