@@ -15,7 +15,7 @@ if (tool === '') {
 
 /** Cases of requests that are not served, and one that ends early because it begins with such a request. */
 const notServed = [
-  '^share/',
+  '^share/streams-',
   '^admin/(move-dirs|telemetry)',
   '^configs/list',
   '^frames/cut/GetTelemetrySubscriptions',
