@@ -163,7 +163,7 @@ export const stages: readonly Stage[] = [
     tier: 'ci',
     name: 'clients',
     about: 'the newest clients in JavaScript, C, Go, Python and Java',
-    files: [compat('**/*')],
+    files: [compat('**/*'), 'test-cluster/groups/{clients,history}'],
     except: [kafkajs, apacheTools, images, zookeeper, streams, wire],
     triesTwice: true,
   },
@@ -274,6 +274,13 @@ export const stages: readonly Stage[] = [
     files: [apacheTools],
     workers: 1,
     triesTwice: true,
+  },
+  {
+    tier: 'campaign',
+    name: 'groups',
+    about: 'consumer groups and share groups of real clients, while their coordinators are killed',
+    files: ['test-cluster/groups/*'],
+    workers: 1,
   },
   {
     tier: 'campaign',

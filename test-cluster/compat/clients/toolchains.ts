@@ -34,6 +34,12 @@ const suites = {
     python: { confluent: 'transactions' },
     java: [],
   },
+  groups: {
+    go: { 'franz-go': 'group-member' },
+    // To install a client of Python takes longer than the tests of groups may in CI.
+    python: isCiTier ? {} : { confluent: 'group_member' },
+    java: [],
+  },
 }
 type Suite = keyof typeof suites
 
@@ -54,6 +60,7 @@ const toolchains: readonly Toolchain[] = [
   {
     needs: [['python3', '-m', 'venv', '--help']],
     build: async (directory, suite) => {
+      if (Object.keys(suites[suite].python).length === 0) return []
       const python = join(directory, 'bin', 'python')
       const install = ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check']
       const requirements = join(own, 'python', 'requirements.txt')

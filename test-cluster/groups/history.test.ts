@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest'
+import { faultsOf, unread } from './history.ts'
+
+const at = (timestamp: number, member: string, name: string, more = {}) => ({
+  timestamp,
+  member,
+  name,
+  success: true,
+  partitions: [{ partition: 0, offsets: [1] }],
+  ...more,
+})
+
+test('two owners are a fault, and a hand-over within one millisecond is none', () => {
+  const both = [at(1, 'a', 'partitions_assigned'), at(2, 'b', 'partitions_assigned')]
+  expect(faultsOf([...both, at(2, 'a', 'partitions_revoked')])).toEqual([])
+  expect(faultsOf([...both, at(3, 'a', 'partitions_revoked')])).toEqual(['a and b owned 0 at once'])
+})
+
+test('a record may come again only if its commit has failed', () => {
+  const commit = at(1, 'a', 'offsets_committed', { offsets: [{ partition: 0, offset: 2 }] })
+  const again = at(2, 'b', 'records_consumed')
+  expect(faultsOf([{ ...commit, success: false }, again])).toEqual([])
+  expect(faultsOf([commit, again])).toEqual(['b got 0@1, which was committed'])
+})
+
+test('a record is accepted once', () => {
+  const [first, second] = ['a', 'b'].map(member => at(1, member, 'offsets_acknowledged'))
+  expect(faultsOf([{ ...first, success: false }, second])).toEqual([])
+  expect(faultsOf([first, second])).toEqual(['0@1 was accepted again, by b'])
+})
+
+test('records that nobody has read are named', () => {
+  const range = { partitions: [{ partition: 0, minOffset: 1, maxOffset: 2 }] }
+  expect(unread([at(1, 'a', 'records_consumed', range)], [4, 1])).toEqual(['0@0', '0@3', '1@0'])
+})
