@@ -135,15 +135,15 @@ export const stages: readonly Stage[] = [
   {
     tier: 'ci',
     name: 'measuring',
-    about: 'slow tests of memory, of the event loop and of large groups',
-    files: [measuring, largeGroups],
+    about: 'slow tests of memory and of the event loop',
+    files: [measuring],
     triesTwice: true,
   },
   {
     tier: 'ci',
     name: 'simulator',
-    about: 'its own tests, and its regressions',
-    files: ['test-cluster/{sim,checkers,soak}/**/*'],
+    about: 'its own tests, its regressions, and groups of thousands in virtual time',
+    files: ['test-cluster/{sim,checkers,soak}/**/*', largeGroups],
   },
   {
     tier: 'ci',
