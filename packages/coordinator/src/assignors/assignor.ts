@@ -12,6 +12,8 @@ export interface AssignorMember {
   readonly topics: ReadonlySet<TopicId>
   /** The previous target. It may name what no longer exists and, if it was written in part, what others have too. */
   readonly target: Assignment
+  /** Orders members by their next heartbeat, which is the soonest that they can learn to give a partition up. */
+  readonly turn?: number
 }
 
 /** The new target of every member, by its id. A target that stays as it was is the same object as before. */

@@ -68,10 +68,22 @@ function heldBy({ member }: Seat, byTopic: ReadonlyMap<TopicId, Partition[]>): P
   return held.sort((a, b) => a.rank - b.rank)
 }
 
+/**
+ * Members with little come first, since the others have more to choose from. Among equals, those that would be the last to
+ * hear of a loss keep the extras: a new member of a large group then waits for a fraction of a heartbeat interval.
+ */
+function byClaim(a: Hand, b: Hand): number {
+  const turnOfA = a.seat.member.turn ?? 0
+  const turnOfB = b.seat.member.turn ?? 0
+  return (
+    a.partitions.length - b.partitions.length ||
+    Number(turnOfA < turnOfB) - Number(turnOfA > turnOfB)
+  )
+}
+
 /** Leaves each hand its quota, and `extras` of them one more. */
 function* keep(hands: readonly Hand[], quota: number, extras: number, steps: Steps): Work<void> {
-  // Members with little come first: the others have more to choose from.
-  for (const hand of hands.toSorted((a, b) => a.partitions.length - b.partitions.length)) {
+  for (const hand of hands.toSorted(byClaim)) {
     const held = hand.partitions.filter(({ room }) => room > 0)
     const count = held.length > quota && extras-- > 0 ? quota + 1 : Math.min(quota, held.length)
     // What is kept is spread over what was held, so that a member does not give up one topic as a whole.

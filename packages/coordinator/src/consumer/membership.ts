@@ -168,7 +168,7 @@ const reasons = {
   sync: 'syncTimeout',
 } as const satisfies Record<Duty | 'session', RebalanceReason>
 
-const sessionName = (memberId: string): string => `session ${memberId}`
+export const sessionName = (memberId: string): string => `session ${memberId}`
 const rebalanceName = (memberId: string): string => `rebalance ${memberId}`
 
 function fence(

@@ -9,6 +9,7 @@ import { Steps, type Work } from '../work.ts'
 import { Draft } from './draft.ts'
 import { type ConsumerGroup, consumerGroupOf } from './group.ts'
 import type { Profile } from './member.ts'
+import { sessionName } from './membership.ts'
 
 /** The target of a larger group takes more than one slice, so a heartbeat does not try to compute it. */
 const smallGroupSizeMax = 200
@@ -97,6 +98,8 @@ function* compute(host: ModernHost, group: ConsumerGroup): Work<Computed> {
       instanceId,
       topics: last.topicIds,
       target: before.get(memberId) ?? noPartitions,
+      // The member whose session would end first was heard from longest ago.
+      turn: host.deadlineMs(group.groupId, sessionName(memberId)),
     })
     if (steps.endSlice(stepsPerEntry)) yield
   }

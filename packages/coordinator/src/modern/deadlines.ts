@@ -31,6 +31,11 @@ export class Deadlines {
     return this.#byGroup.get(groupId)?.has(name) === true
   }
 
+  /** Returns the monotonic time of the deadline, or Infinity if there is none. */
+  timeOf(groupId: string, name: string): number {
+    return this.#byGroup.get(groupId)?.get(name)?.timer.deadlineMs ?? Infinity
+  }
+
   set(groupId: string, deadline: Deadline): void {
     const { name } = deadline
     if (deadline.afterMs === null) {

@@ -74,6 +74,10 @@ export class Decisions implements ModernHost {
     return group.isVacant || group.stored.modern !== null ? undefined : group
   }
 
+  deadlineMs(groupId: string, deadlineName: string): number {
+    return this.#deadlines.timeOf(groupId, deadlineName)
+  }
+
   isArmed(groupId: string, deadlineName: string): boolean {
     return this.#deadlines.has(groupId, deadlineName)
   }

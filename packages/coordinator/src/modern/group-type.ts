@@ -129,6 +129,8 @@ export interface ModernHost {
   /** The group with this id if it is a classic one. The caller must neither change nor keep it. */
   classicOf(groupId: string): ClassicGroup | undefined
   isArmed(groupId: string, deadlineName: string): boolean
+  /** The monotonic time of a deadline, or Infinity if there is none. */
+  deadlineMs(groupId: string, deadlineName: string): number
   /** Decides in the group's mailbox. `refused` makes the answer for an error code. The promise never rejects. */
   run<Answer>(
     groupId: string,

@@ -386,3 +386,16 @@ test('half of a target moves no partition, since that would give it a second own
   await world.clock.run(15_000)
   expect((await counts()).sort()).toEqual([1, 1, 2])
 })
+
+test('of members that own equally many, the one whose heartbeat is due first gives a partition to a new one', async () => {
+  const world = await start({ partitions: 6 })
+  const [a, b, c] = [await world.joined('a'), await world.joined('b'), await world.joined('c')]
+  await world.settle(a, b, c)
+  for (const member of [b, a, c]) {
+    await member.beat()
+    await world.clock.run(1000)
+  }
+  const d = await world.joined('d')
+  for (const member of [b, b, d]) await member.beat()
+  expect([b.owns.length, d.owns.length]).toEqual([1, 1])
+})
