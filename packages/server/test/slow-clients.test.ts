@@ -128,6 +128,24 @@ test('long polls that wake together are answered as far as there is room, and al
   }
 })
 
+test('a share fetch takes turns with a fetch for the room of its connection, and gives it back', async () => {
+  const held = []
+  const { dial, listener } = await listening(async (from, frame) => {
+    held.push(listener.unreadBytes)
+    from.recordRoom.keep(MiB)
+    await nextTurn()
+    return echo(from, frame)
+  })
+  const frames = Buffer.concat(
+    [apis.fetch, apis.shareFetch].map(({ key }) => Uint8Array.of(0, 0, 0, 2, 0, key)),
+  )
+  const consumer = dial()
+  consumer.send(frames)
+  await consumer.receive(frames.length)
+  expect(held.map(bytes => bytes >= MiB)).toEqual([false, false])
+  await expect.poll(() => listener.unreadBytes).toBe(0)
+})
+
 test('a fetch reserves room for a whole batch, and fetches get less as the room fills', () => {
   const budget = new ResponseBudget(64 * MiB)
   const reserve = batchBytes => new Reservation(budget).reserve(4 * MiB, batchBytes, () => {})

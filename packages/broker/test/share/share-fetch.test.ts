@@ -189,6 +189,38 @@ describe('delivery', () => {
     expect((await share.administer('summarize')).startOffset).toBe(2)
   })
 
+  test('a released record that compaction has removed does not hold up the start', async () => {
+    const share = await shareCluster()
+    const { cluster, topic } = share
+    cluster.setTopicConfig('jobs', 'cleanup.policy', 'compact')
+    for (const key of ['a', 'b', 'a'])
+      await share.answer(cluster.client().produce('jobs', batchOf(['job'], { key }), { acks: -1 }))
+    const a = share.member('a')
+    await a.take(one)
+    await a.acknowledge([[0, 0, release]])
+    await share.answer(cluster.broker(1).replicas.compact(topic.id, 0, 3), 60_000)
+    expect(await a.take()).toEqual([[1, 2, 1]])
+    expect((await share.administer('summarize')).startOffset).toBe(1)
+  })
+
+  test('the metrics count sessions, locks and acknowledgements', async () => {
+    const share = await shareCluster()
+    await share.produce(6)
+    const a = share.member('a')
+    await a.take()
+    await a.acknowledge([[0, 3, accept, accept, accept, reject]])
+    const lines = share.cluster.broker(1).metrics.registry.prometheusText().split('\n')
+    const expected = [
+      'kafka_server_sharegroupmetrics_recordacknowledgements_total{ackType="Accept"} 3',
+      'kafka_server_sharegroupmetrics_recordacknowledgements_total{ackType="Reject"} 1',
+      'kafka_server_sharegroupmetrics_partitionloadtimems_count 1',
+      'kafka_server_sharepartitionmetrics_inflightmessagecount 2',
+      'kafka_server_sharepartitionmetrics_poisonrecords_total 0',
+      'kafka_server_sharesessioncache_sharesessionscount 1',
+    ]
+    expect(expected.filter(line => !lines.includes(line))).toEqual([])
+  })
+
   test('records that are deleted while they are delivered may be acknowledged (KAFKA-19859)', async () => {
     const share = await shareCluster()
     for (const count of [4, 4]) await share.produce(count)
