@@ -146,6 +146,26 @@ test('a share fetch takes turns with a fetch for the room of its connection, and
   await expect.poll(() => listener.unreadBytes).toBe(0)
 })
 
+test('the heartbeats of all types of groups are answered while the node has no room', async () => {
+  const { dial } = await listening(
+    (from, frame) => {
+      if (frame[1] !== apis.fetch.key) return echo(from, frame)
+      from.recordRoom.keep(2 * MiB)
+      filled.resolve()
+      return new Promise(() => {})
+    },
+    { unreadMaxBytes: MiB },
+  )
+  const filled = Promise.withResolvers()
+  dial().send(frameOf(apis.fetch, 4, fetchOf('busy', 0)))
+  await filled.promise
+  for (const { key } of [apis.heartbeat, apis.consumerGroupHeartbeat, apis.shareGroupHeartbeat]) {
+    const member = dial()
+    member.send(Uint8Array.of(0, 0, 0, 2, 0, key))
+    expect((await member.receive(6))[5]).toBe(key)
+  }
+})
+
 test('a fetch reserves room for a whole batch, and fetches get less as the room fills', () => {
   const budget = new ResponseBudget(64 * MiB)
   const reserve = batchBytes => new Reservation(budget).reserve(4 * MiB, batchBytes, () => {})

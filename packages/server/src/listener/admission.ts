@@ -42,6 +42,8 @@ const neverWaitingKeys: ReadonlySet<number> = new Set(
     apis.shareAcknowledge,
     apis.apiVersions,
     apis.heartbeat,
+    apis.consumerGroupHeartbeat,
+    apis.shareGroupHeartbeat,
     apis.leaveGroup,
     apis.offsetCommit,
     apis.findCoordinator,
