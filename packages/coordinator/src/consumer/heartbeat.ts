@@ -184,7 +184,11 @@ function stay(draft: Draft, request: Request): Response {
   const isBehind = memberEpoch !== joinEpoch && memberEpoch !== before.epoch
   const next = isBehind
     ? null
-    : reconcile(group, { memberId, profile, reported, hasNewSubscription }, topics)
+    : reconcile(
+        group,
+        { memberId, profile, reported, mayBeTaking: memberEpoch !== joinEpoch, hasNewSubscription },
+        topics,
+      )
   if (next !== null) draft.advance(memberId, next)
   if (next?.state === 'unrevoked') armRebalanceDeadline(draft, memberId, 'revocation')
   else if (next !== null || memberEpoch === joinEpoch) endRebalanceDeadline(draft, memberId)
@@ -192,6 +196,8 @@ function stay(draft: Draft, request: Request): Response {
     draft.log('debug', 'member waits for a partition', { memberId })
   armSession(draft, memberId)
   const { epoch, state, assigned } = next ?? before
+  // librdkafka may follow a lost answer with an acknowledgement that is no full request.
+  const mayHaveMissed = state === 'unrevoked' && reported !== null
   const hasChanged = next !== null && !sameHeld(before.assigned, assigned)
   return {
     errorCode: errorCodes.NONE,
@@ -200,7 +206,7 @@ function stay(draft: Draft, request: Request): Response {
     memberEpoch: epoch,
     heartbeatIntervalMs: intervalOf(draft, state === 'unreleased', awaitsPattern || isBehind),
     assignment:
-      hasChanged || isBehind || isFull(request)
+      hasChanged || isBehind || mayHaveMissed || isFull(request)
         ? { topicPartitions: listOf(partitionsOf(assigned)) }
         : null,
   }

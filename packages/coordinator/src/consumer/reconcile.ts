@@ -23,6 +23,8 @@ export interface Reconciling {
   readonly profile: Profile
   /** What the client says that it holds; null if it has not said. */
   readonly reported: TopicPartitions | null
+  /** True if the client may be about to take partitions that it was given, and does not report yet. */
+  readonly mayBeTaking?: boolean
   readonly hasNewSubscription: boolean
 }
 
@@ -53,7 +55,7 @@ export function reconcile(
 }
 
 function stepOf(group: ConsumerGroup, member: Reconciling, topics: TopicsView): Progress {
-  const { memberId, reported } = member
+  const { memberId, reported, mayBeTaking = false } = member
   const now = group.progressOf(memberId)
   const { targetEpoch } = group
   const kept = new Holding()
@@ -74,7 +76,7 @@ function stepOf(group: ConsumerGroup, member: Reconciling, topics: TopicsView): 
     if (kept.get(topicId)?.has(partition) !== true) revoking.put(topicId, partition, since)
   })
   // The epoch stays while the member holds what the target gives to another, or that epoch would have two owners.
-  if (mayHoldAny(reported, revoking))
+  if (mayHoldAny(mayBeTaking ? null : reported, revoking))
     return { ...now, state: 'unrevoked', assigned: kept, revoking }
   for (const [topicId, partition] of free) kept.put(topicId, partition, targetEpoch)
   return {

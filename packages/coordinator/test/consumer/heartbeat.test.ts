@@ -399,3 +399,22 @@ test('of members that own equally many, the one whose heartbeat is due first giv
   for (const member of [b, b, d]) await member.beat()
   expect([b.owns.length, d.owns.length]).toEqual([1, 1])
 })
+
+// librdkafka reports nothing while it looks up the topic of its first assignment, and then takes all of that.
+test('a member that has not yet taken up a partition is told to give it up before another gets it', async () => {
+  const world = await start()
+  const a = await world.joined('a')
+  const b = await world.joined('b')
+  expect(await a.beat({ topicPartitions: [] })).toMatchObject({ memberEpoch: 2 })
+  await b.beat()
+  expect([a.owns.length, b.owns.length]).toEqual([2, 0])
+  await a.beat()
+  await b.beat()
+  expect(b.owns).toHaveLength(2)
+})
+
+test('a member that still reports what it must give up is told again', async () => {
+  const { world, a, all } = await revoking()
+  const { assignment } = await world.beat(a.request({ topicPartitions: all }))
+  expect(assignment).toEqual({ topicPartitions: a.held })
+})
