@@ -203,6 +203,12 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'campaign',
+    name: 'group-seeds',
+    about: 'consumer groups and share groups in every seed',
+    command: sim('--seeds', '500', '--focus', 'groups'),
+  },
+  {
+    tier: 'campaign',
     name: 'acls',
     about: 'random ACLs against a slow oracle',
     command: sim('--seeds', '1000', '--focus', 'access'),

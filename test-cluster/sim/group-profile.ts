@@ -63,7 +63,7 @@ function drawSettings(groups: GroupProfile, random: Prng): (readonly [string, st
   return Object.entries({
     ...ofBoth('consumer'),
     ...ofBoth('share'),
-    'group.share.max.share.sessions': isTight ? 3 : 2_000,
+    'group.share.max.share.sessions': random.pick([3, 2_000]),
     'group.share.record.lock.duration.ms': groups.lockMs,
     'group.share.delivery.count.limit': groups.deliveryLimit,
     'group.share.partition.max.record.locks': random.pick([100, 2_000]),

@@ -39,7 +39,7 @@ test('clusters keep every promise under faults and are well again afterwards', s
   expect(await unmet({}, { ackedRecords: 500, faults: 10 })).toEqual([])
 })
 
-test.for(focusNames.filter(name => name !== 'access'))(
+test.for(focusNames.filter(name => name !== 'access' && name !== 'groups'))(
   'clusters keep every promise in the focus %s',
   slow,
   async focus => {
@@ -66,6 +66,18 @@ test('transactions commit, abort and fail over, the same way each time', slow, a
   }
   expect(await unmet(options, wanted)).toEqual([])
   expect((await simulate(1, options)).hash).toBe((await simulate(1, options)).hash)
+})
+
+test('consumer groups and share groups settle, the same way each time', slow, async () => {
+  const options = { focus: 'groups', transactions: false } as const
+  const wanted = {
+    'group converted: up': 1,
+    'member waits for a partition': 1,
+    shareRedeliveries: 1,
+  }
+  expect(await unmet(options, wanted)).toEqual([])
+  const short = { ...options, seconds: 2 }
+  expect((await simulate(2, short)).hash).toBe((await simulate(2, short)).hash)
 })
 
 test(

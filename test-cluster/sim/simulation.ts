@@ -321,12 +321,17 @@ export class Simulation {
     )
   }
 
-  /** G6, G7, Q5: the groups become stable and deal with every record. Then their members leave. */
+  /** G6, G7, Q5: the groups become stable and deal with every record. A partition that is added then is noticed without another reason. */
   #settleGroups(): void {
     const { groups } = this.#workload
     if (groups === null) return
     const missing = (): string | null => groups.unsettled()
-    this.#runUntil('the work of groups', finalReadsMaxMs, () => missing() === null, missing, 64)
+    const settle = (): void =>
+      this.#runUntil('the work of groups', finalReadsMaxMs, () => missing() === null, missing, 64)
+    settle()
+    const { admin, topics } = this.#workload
+    this.#finish('a new partition', recoveryMaxMs, admin.addPartition(topics[0] ?? ''))
+    settle()
     groups.stop()
     this.#runUntil('the end of groups', recoveryMaxMs, () => groups.isIdle)
   }

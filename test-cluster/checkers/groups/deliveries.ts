@@ -65,6 +65,8 @@ export class Deliveries implements ShareWatch {
   readonly #unexplained = new Map<Fate, readonly [StoredShare, Offset]>()
   /** The times at which fetches of each partition were given up. Each may have raised delivery counts. */
   readonly #lostFetches = new Map<PartitionName, number[]>()
+  /** The node that led a partition in an epoch, by `partition epoch`, as far as fetches have met it. */
+  readonly #leaders = new Map<string, NodeId>()
   /** How often each node has loaded a share partition, which forgets the locks. */
   readonly #loads = new Map<NodeId, number>()
 
@@ -103,6 +105,7 @@ export class Deliveries implements ShareWatch {
     const share = this.states.get(name)
     const reign = this.#reign(holder.nodeId, name)
     const leaderEpoch = this.#leaderEpoch(holder.nodeId, name)
+    if (leaderEpoch >= 0) this.#leaders.set(`${name} ${leaderEpoch}`, holder.nodeId)
     return {
       lost: (): void => {
         this.#lostFetches.set(name, [...(this.#lostFetches.get(name) ?? []), this.#nowMs()])
@@ -115,7 +118,10 @@ export class Deliveries implements ShareWatch {
           now === share &&
           leaderEpoch === this.#leaderEpoch(holder.nodeId, name) &&
           leaderEpoch >= Math.max(0, now.leaderEpoch)
-        if (isCurrent && leaderEpoch > now.leaderEpoch && !this.states.mayBeReset)
+        // A node that has led all the time may go on with the epoch that it has stored.
+        const storedBy = this.#leaders.get(`${name} ${now.leaderEpoch}`) ?? holder.nodeId
+        const isUnfenced = now.leaderEpoch < 0 || storedBy !== holder.nodeId
+        if (isCurrent && isUnfenced && !this.states.mayBeReset)
           violated(
             'Q4',
             `${name} is served in epoch ${leaderEpoch}, and ${now.leaderEpoch} is stored`,

@@ -5,6 +5,7 @@ import { groupMutations } from './group-mutations.ts'
 import { journalMutations } from './journal-mutations.ts'
 import { logMutations } from './log-mutations.ts'
 import type { Mutation } from './mutation.ts'
+import { newGroupMutations } from './new-group-mutations.ts'
 import { operatorMutations } from './operator-mutations.ts'
 import { quotaMutations } from './quota-mutations.ts'
 import { raftMutations } from './raft-mutations.ts'
@@ -18,6 +19,7 @@ const all = {
   ...compactionMutations,
   ...controlMutations,
   ...groupMutations,
+  ...newGroupMutations,
   ...transactionMutations,
   ...operatorMutations,
   ...accessMutations,

@@ -8,6 +8,7 @@ import {
 } from '@trimaran/protocol'
 import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
 import type { OffsetCommit } from 'trimaran/history'
+import { slips } from './groups/scene.ts'
 import { type KafkaClient, NoResponse } from './kafka-client.ts'
 import { type Position, Reader, type ReaderOptions } from './reader.ts'
 import type { Offsets } from './transactions/requests.ts'
@@ -16,6 +17,8 @@ export interface MemberProfile {
   readonly group: string
   readonly topic: string
   readonly sessionTimeoutMs: number
+  /** Without it, the member has as long for a rebalance as for its session. */
+  readonly rebalanceTimeoutMs?: number
   readonly heartbeatIntervalMs: number
   /** After this time the member leaves or falls silent, and a new one replaces it. With 0 it stays to the end. */
   readonly lifeMs: number
@@ -35,6 +38,9 @@ export interface Processor extends Pick<ReaderOptions, 'shown'> {
   /** Returns false if the member has to join again and go back to the committed offsets. */
   commit(offsets: Offsets): Promise<boolean>
 }
+
+/** This is longer than the shortest rebalance timeout, and shorter than any session. */
+const lateSyncMs = 700
 
 /** One member of a classic consumer group: joins, reads what it is assigned, commits what it has read. */
 export class GroupMember {
@@ -123,7 +129,7 @@ export class GroupMember {
       {
         groupId: group,
         sessionTimeoutMs,
-        rebalanceTimeoutMs: sessionTimeoutMs,
+        rebalanceTimeoutMs: this.#profile.rebalanceTimeoutMs ?? sessionTimeoutMs,
         memberId: this.#memberId,
         groupInstanceId: this.#profile.instanceId ?? null,
         protocolType: 'consumer',
@@ -148,6 +154,7 @@ export class GroupMember {
     this.#generation = joined.generationId
     const isLeader = joined.leader === joined.memberId
     const members = joined.members.map(({ memberId }) => memberId).toSorted()
+    if (this.#profile.isConvertible && slips(this.#client, 15)) await this.#client.sleep(lateSyncMs)
     const synced = await this.#ask(
       apis.syncGroup,
       {

@@ -170,9 +170,11 @@ export class ConsumerMember implements Life, Heartbeater {
   async #revoke(): Promise<void> {
     const client = this.#client
     const heartbeats = this.#heartbeats
-    if (slips(client, 8)) {
+    if (slips(client, 5)) {
       // The application hangs while heartbeats go on, so only the deadline of the revocation can end this.
+      heartbeats.isSteady = true
       while (heartbeats.epoch > 0 && this.#revoked.length > 0) await client.sleep(100)
+      heartbeats.isSteady = false
       return
     }
     const { epoch } = heartbeats

@@ -61,7 +61,7 @@ export class GroupAdmin {
     })
   }
 
-  /** Takes the share group back in one of three ways. Its members have closed their sessions. */
+  /** Takes the share group back in one of three ways. Its members have ended, and a leader may still have their sessions. */
   async reset(): Promise<void> {
     const { random, shared } = this.#client
     const topicName = random.pick(this.#scene.topics)

@@ -38,6 +38,8 @@ export class Heartbeats {
   assigned: readonly PartitionName[] = []
   /** Until then the whole process stands still. */
   pausedUntilUs = 0
+  /** While this is true, the member does nothing that would have it fenced. */
+  isSteady = false
   readonly #client: KafkaClient
   readonly #scene: GroupScene
   readonly #member: Heartbeater
@@ -78,13 +80,13 @@ export class Heartbeats {
 
   async #beat(): Promise<void> {
     const client = this.#client
-    if (slips(client, 120)) {
+    if (!this.isSteady && slips(client, 120)) {
       const forMs = client.random.between(0, 2 * this.#scene.profile.sessionTimeoutMs)
       this.pausedUntilUs = client.nowUs + forMs * 1000
       return
     }
     const told = await this.#ask(
-      this.epoch + (this.epoch > 0 && slips(client, 150) ? futureEpochs : 0),
+      this.epoch + (this.epoch > 0 && !this.isSteady && slips(client, 150) ? futureEpochs : 0),
     )
     // The response is lost, so the member repeats its request with the epoch that it had.
     if (told.isOutdated || (told.errorCode === errorCodes.NONE && slips(client, 10))) return

@@ -45,7 +45,9 @@ export class ShareMember implements Life, Heartbeater {
     await Promise.all([this.#work(isOver), this.#heartbeats.run(isOver)])
     const isClean = !slips(client, 3)
     await Promise.all([...this.#sessions.values()].map(session => session.close(isClean)))
-    this.#fetcher.close()
+    // If the process has died with its machine, the leaders keep its sessions until they notice.
+    const noticedMs = isClean ? 0 : client.random.pick([0, 1_500])
+    void client.sleep(noticedMs).then(() => this.#fetcher.close())
     if (isClean && this.#heartbeats.epoch > 0) await this.#heartbeats.sendLast(-1)
     client.close()
   }

@@ -1,0 +1,126 @@
+/** Bugs of consumer groups (KIP-848) and share groups (KIP-932). */
+import { at, type Edit, type Mutation, testIn } from './mutation.ts'
+
+const group = at('coordinator/src/consumer/group.ts')
+const reconcile = at('coordinator/src/consumer/reconcile.ts')
+const commitRules = at('coordinator/src/consumer/commit-rules.ts')
+const membership = at('coordinator/src/consumer/membership.ts')
+const heartbeat = at('coordinator/src/consumer/heartbeat.ts')
+const targets = at('coordinator/src/consumer/targets.ts')
+const shareState = at('coordinator/src/share-state/decisions.ts')
+const sharePartition = at('broker/src/share/share-partition.ts')
+const window = at('broker/src/share/window.ts')
+
+const heartbeatTest = testIn('coordinator/test/consumer/heartbeat.test.ts')
+const fetchTest = testIn('broker/test/share/share-fetch.test.ts')
+const windowTest = testIn('broker/test/share/window.test.ts')
+
+const bug = (rule: string, ...edits: Edit[]): Mutation => ({
+  row: null,
+  rule,
+  edits,
+  focus: 'groups',
+})
+
+export const newGroupMutations = {
+  revokingIsFree: bug(
+    'a partition that is being revoked has no owner, and goes to the next member',
+    group('    forEachHeld(progress.revoking, index)\n', ''),
+  ),
+  epochBeforeRevocation: bug(
+    'a member gets the epoch of its target while it still revokes (KAFKA-19974)',
+    reconcile("{ ...now, state: 'unrevoked',", "{ ...now, epoch: targetEpoch, state: 'unrevoked',"),
+  ),
+  revokesUnasked: bug(
+    'a heartbeat that lists no partitions counts as a revocation',
+    reconcile(
+      'if (mayHoldAny(member.reported, now.revoking))',
+      'if (mayHoldAny(member.reported ?? [], now.revoking))',
+    ),
+  ),
+  oldEpochCommitsAll: bug(
+    'an older epoch of a member commits partitions that have moved since',
+    commitRules('return since !== undefined && since <= epoch', 'return true'),
+  ),
+  oldEpochCommitsNothing: bug(
+    'a commit that crosses a heartbeat fails also for the partitions that stay (node-rdkafka#1146)',
+    commitRules('return since !== undefined && since <= epoch', 'return false'),
+  ),
+  lostAnswerFences: bug(
+    'a member that has lost a response is fenced (KAFKA-19222)',
+    heartbeat('  if (hasLostAnswer) return null\n', ''),
+  ),
+  loadForgetsRevocations: {
+    ...bug(
+      'a new coordinator gives no deadline to a member that has to revoke',
+      membership("if (group.progressOf(memberId).state === 'unrevoked')", 'if (classic !== null)'),
+    ),
+    test: heartbeatTest(
+      'a silent member and one that does not revoke are removed (after a failover: %s)',
+    ),
+  },
+  hashStays: bug(
+    'a consumer group does not notice new partitions',
+    targets('  noticeTopics(draft)\n', ''),
+  ),
+  targetWithoutEpoch: bug(
+    'the targets of the members are written without their epoch',
+    targets(
+      "  draft.write('consumerTargetEpoch', '', { epoch, timestampMs: host.wallMs() })\n",
+      '',
+    ),
+  ),
+  awayIsGone: bug(
+    'a static member that leaves for a moment is removed',
+    heartbeat('if (memberEpoch === leaveEpoch) {', 'if (memberEpoch <= leaveEpoch) {'),
+  ),
+  lockOutlivesWrite: {
+    ...bug(
+      'a lock that runs out during a write is kept for ever (KAFKA-19476)',
+      sharePartition(
+        '.expire(clock.monotonicMs())',
+        '.expire(clock.monotonicMs(), !term.active.writer.isIdle)',
+      ),
+      window(
+        '  expire(nowMs: number): number {\n',
+        `  expire(nowMs, isWriting) {
+    const kept = run => (run.lockedUntilMs <= nowMs ? { ...run, lockedUntilMs: Infinity } : run)
+    if (isWriting) this.#set(this.#runs.map(kept))\n`,
+      ),
+    ),
+    test: fetchTest('a lock that runs out during a failing write ends all the same (KAFKA-19476)'),
+  },
+  startPassesLocks: bug(
+    'the start offset of a share partition moves over records that are locked',
+    window('runs.findIndex(run => !isDone(run))', 'runs.findIndex(run => run.state === available)'),
+  ),
+  anyoneAcknowledges: {
+    ...bug(
+      'a member acknowledges records that another one has locked',
+      window('const isOwn = run.memberId === memberId', 'const isOwn = true'),
+    ),
+    test: windowTest('nothing applies if one offset is held by another member'),
+  },
+  releasesAllLocks: bug(
+    'a session that ends releases the locks of other members too (KAFKA-19953)',
+    window(
+      'this.#giveBack(run => run.state === acquired && run.memberId === memberId)',
+      'this.#giveBack(run => run.state === acquired)',
+    ),
+  ),
+  confirmsBeforeStored: bug(
+    'an acknowledgement is confirmed before it is stored',
+    sharePartition(
+      'const errorCode = await active.writer.stored()',
+      'const errorCode = errorCodes.NONE',
+    ),
+  ),
+  readLeavesEpoch: bug(
+    'a new leader reads the state of a share partition without storing its epoch, so the old one is not fenced',
+    shareState(
+      'return advance(state, { ...operation, startOffset: -1, batches: [] }, circumstances)',
+      'return unchanged',
+    ),
+    shareState(' || leaderEpoch > value.leaderEpoch', ''),
+  ),
+} as const satisfies Record<string, Mutation>
