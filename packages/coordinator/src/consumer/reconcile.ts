@@ -78,7 +78,9 @@ function stepOf(group: ConsumerGroup, member: Reconciling, topics: TopicsView): 
   // The epoch stays while the member holds what the target gives to another, or that epoch would have two owners.
   if (mayHoldAny(mayBeTaking ? null : reported, revoking))
     return { ...now, state: 'unrevoked', assigned: kept, revoking }
-  for (const [topicId, partition] of free) kept.put(topicId, partition, targetEpoch)
+  // A partition that comes back has had no other owner, so a commit that is under way still counts.
+  for (const [topicId, partition] of free)
+    kept.put(topicId, partition, now.revoking.get(topicId)?.get(partition) ?? targetEpoch)
   return {
     epoch: targetEpoch,
     previousEpoch: now.epoch === targetEpoch ? now.previousEpoch : now.epoch,

@@ -94,6 +94,8 @@ test('a member gets back at once what it was giving up (KAFKA-19449)', async () 
   await b.beat({ memberEpoch: -1 })
   await a.beat()
   expect([a.owns.length, world.face]).toEqual([4, 'consumer Stable 1'])
+  for (const partition of [0, 1, 2, 3])
+    expect(await a.commit(partition, { generationId: 2 })).toBe(NONE)
 })
 
 test('a dropped topic is revoked in the same heartbeat, before the next target (KAFKA-19431)', async () => {
