@@ -127,6 +127,12 @@ export class Trial {
         each => each.hasReadSince(sinceMs) && (this.#isShare || hasShare(each)),
       ),
     )
+    const request = { groupIds: [this.name], includeAuthorizedOperations: false }
+    // A group of another type has no such state.
+    await this.#until('every member has the epoch of the group', async () => {
+      const { groups } = await this.#ask(apis.consumerGroupDescribe, request)
+      return !['Assigning', 'Reconciling'].includes(groups[0]?.groupState)
+    })
   }
 
   /** Kills the group's coordinator, and starts it again when `meanwhile` is done and the group has settled. */
@@ -232,8 +238,11 @@ export async function migrate(nodes: Nodes, classic: Client, modern: Client): Pr
     await trial.settle()
     assert.equal(await trial.type(), 'consumer')
     await trial.withoutCoordinator(() => successors.push(trial.join(client, protocol)))
-    for (const member of members) await trial.leave(member)
-    await trial.settle()
+    // As in Kafka, a classic member loses its partitions if it is an epoch behind when the group becomes classic again.
+    for (const member of members) {
+      await trial.leave(member)
+      await trial.settle()
+    }
     assert.equal(await trial.type(), protocol)
     members = successors
   }
