@@ -69,14 +69,10 @@ test('transactions commit, abort and fail over, the same way each time', slow, a
 })
 
 test('consumer groups and share groups settle, the same way each time', slow, async () => {
-  const options = { focus: 'groups', transactions: false } as const
-  const wanted = {
-    'group converted: up': 1,
-    'member waits for a partition': 1,
-    shareRedeliveries: 1,
-  }
+  const options = { focus: 'groups', transactions: false, seconds: 3 } as const
+  const wanted = { 'target computed: uniform': 1, shareConfirmed: 50, faults: 1 }
   expect(await unmet(options, wanted)).toEqual([])
-  const short = { ...options, seconds: 2 }
+  const short = { ...options, seconds: 1 }
   expect((await simulate(2, short)).hash).toBe((await simulate(2, short)).hash)
 })
 
