@@ -21,6 +21,7 @@ export const consumerGroupHeartbeat = handler({
       ...request,
       clientId: header.clientId ?? '',
       clientHost: clientHost(connection.remoteAddress),
+      clientSoftware: Object.values(connection.clientSoftware ?? {}).join(' '),
       choosesMemberId: header.apiVersion >= firstVersionWithOwnId,
       mayDescribe: topic => caller.may('describe', 'topic', topic),
     }),

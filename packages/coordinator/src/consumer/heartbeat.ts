@@ -47,6 +47,9 @@ import { found } from './upgrade.ts'
  */
 const briskIntervalMinMs = 100
 const briskIntervalMsPerMember = 1
+/** librdkafka drops its connection if a heartbeat is not answered within one interval, which must outlast a far network. */
+const impatientSoftware = /rdkafka|confluent-kafka/i
+const impatientIntervalMinMs = 1000
 
 const refuse = ({ errorCode, message }: Refusal): Decision<Response> => ({
   answer: consumerHeartbeatError(errorCode, message),
@@ -204,7 +207,12 @@ function stay(draft: Draft, request: Request): Response {
     errorMessage: null,
     memberId,
     memberEpoch: epoch,
-    heartbeatIntervalMs: intervalOf(draft, state === 'unreleased', awaitsPattern || isBehind),
+    heartbeatIntervalMs: intervalOf(
+      draft,
+      request,
+      state === 'unreleased',
+      awaitsPattern || isBehind,
+    ),
     assignment:
       hasChanged || isBehind || mayHaveMissed || isFull(request)
         ? { topicPartitions: listOf(partitionsOf(assigned)) }
@@ -248,10 +256,16 @@ function profileOf(group: ConsumerGroup, request: Request): Profile {
  * Members learn of a change only by asking, so the configured interval is that of a group at rest. A member that expects
  * something asks briskly. The others slow down as the last target recedes, because members tend to come in waves.
  */
-function intervalOf(draft: Draft, awaitsOwner: boolean, awaitsCoordinator: boolean): number {
+function intervalOf(
+  draft: Draft,
+  { clientSoftware = '' }: Request,
+  awaitsOwner: boolean,
+  awaitsCoordinator: boolean,
+): number {
   const { host, group, settings } = draft
   const configuredMs = settings.heartbeatIntervalMs
-  const briskMs = Math.max(briskIntervalMinMs, group.size * briskIntervalMsPerMember)
+  const minMs = impatientSoftware.test(clientSoftware) ? impatientIntervalMinMs : briskIntervalMinMs
+  const briskMs = Math.max(minMs, group.size * briskIntervalMsPerMember)
   const bounded = (ms: number) => Math.min(configuredMs, Math.max(briskMs, Math.ceil(ms)))
   const calmMs = Math.abs(host.wallMs() - group.targetTimestampMs)
   // An owner learns within one interval that it must give a partition up. One that takes much longer is stuck.

@@ -12,6 +12,8 @@ export interface ConsumerHeartbeatRequest {
   readonly rackId: string | null
   readonly clientId: string
   readonly clientHost: string
+  /** The name and the version of the client's library, if it has told them. */
+  readonly clientSoftware?: string
   readonly rebalanceTimeoutMs: number
   readonly subscribedTopicNames: readonly string[] | null
   /** The empty string clears the pattern. */

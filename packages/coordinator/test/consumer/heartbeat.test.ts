@@ -233,6 +233,16 @@ test('members that expect something are asked back briskly, and all slow down to
   expect((await b.beat()).heartbeatIntervalMs).toBe(5000)
 })
 
+test('librdkafka, which waits for an answer only one interval, is given a second at least', async () => {
+  const world = await start({ assignmentIntervalMs: 0 })
+  await world.joined('a')
+  const waiting = (clientSoftware: string) =>
+    new Consumer(world, clientSoftware, { clientSoftware }).beat()
+  expect((await waiting('apache-kafka-java 4.3.1')).heartbeatIntervalMs).toBe(100)
+  for (const software of ['librdkafka 2.16.0', 'confluent-kafka-python 2.16.0-rdkafka-2.16.0'])
+    expect((await waiting(software)).heartbeatIntervalMs).toBe(1000)
+})
+
 test('a commit with an earlier epoch counts for kept partitions only (KIP-1251)', async () => {
   const { world, a, b } = await revoking()
   const kept = a.held[0].partitions[0]
