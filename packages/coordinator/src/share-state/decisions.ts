@@ -42,7 +42,13 @@ export function decide(
   const { kind, stateEpoch, leaderEpoch } = operation
   if (state === undefined) {
     if (kind === 'initialize' || kind === 'reset') return begin(operation, 0, circumstances)
-    return without(kind === 'read' || kind === 'write' ? INVALID_REQUEST : NONE)
+    // A deposed coordinator may not know of the state. Only the commit of this tombstone proves that there is none.
+    if (kind === 'read') {
+      const { groupId, topicId, partition } = operation
+      const key = { groupId, topicId, partition }
+      return { ...without(INVALID_REQUEST), record: { kind: 'snapshot', key, value: null } }
+    }
+    return without(kind === 'write' ? INVALID_REQUEST : NONE)
   }
   const { key, value } = state
   const unchanged = { record: null, result: resultOf(value, operation) }

@@ -85,6 +85,13 @@ test('deleted state is gone, and its leader cannot write into new state of the s
   expect(await code('write', { startOffset: 99 })).toBe(FENCED_STATE_EPOCH)
 })
 
+test('that a partition has no state is told only by a coordinator whose log still commits', async () => {
+  const { state, code } = await started()
+  expect(await code('read', { partition: 1 })).toBe(INVALID_REQUEST)
+  state.log.faults.delayMs = () => 60_000
+  expect(await code('read', { partition: 1 })).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
+})
+
 test('a deposed group coordinator deletes and resets nothing', async () => {
   const { world, code } = await started()
   world.elect(0)
