@@ -224,10 +224,9 @@ export class StoredGroups {
         if (other !== memberId && member.owned.has(partition))
           violated('G1', `${partition} goes to ${memberId} while ${other} has it`)
       }
-      // A member that has revoked a partition and gets it back is a new owner.
-      const isBack = before.revoking.includes(partition) && assigned.includes(partition)
-      const kept = isBack ? undefined : before.owned.get(partition)
-      const since = kept ?? this.#grant(name, partition, before, memberId, epoch)
+      // A partition that a member gets back while it revokes it has had no other owner.
+      const since =
+        before.owned.get(partition) ?? this.#grant(name, partition, before, memberId, epoch)
       owned.set(partition, epoch < 0 ? 0 : since)
     }
     return { ...before, ...current, owned }

@@ -45,6 +45,8 @@ export class Heartbeats {
   readonly #member: Heartbeater
   readonly #coordinator: Coordinator
   #isFull = true
+  /** The subscription has changed since the last request was built. */
+  #hasNews = false
   #reported = ''
   #dueUs = 0
 
@@ -57,7 +59,7 @@ export class Heartbeats {
 
   /** The subscription has changed. */
   sendAll(): void {
-    this.#isFull = true
+    this.#hasNews = true
   }
 
   async run(isOver: () => boolean): Promise<void> {
@@ -102,7 +104,8 @@ export class Heartbeats {
   #ask(epoch: number) {
     const member = this.#member
     return this.#coordinator.ask(async (client, nodeId) => {
-      const isFull = this.#isFull || epoch <= 0
+      const isFull = this.#isFull || this.#hasNews || epoch <= 0
+      this.#hasNews = false
       const owned = isFull || member.held.join() !== this.#reported ? member.held : null
       this.#reported = member.held.join()
       this.#isFull = true
