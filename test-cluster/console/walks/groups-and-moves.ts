@@ -72,6 +72,8 @@ walk('a partition is moved, at first under a throttle', async ({ cluster, viewer
   await viewer.confirm()
   await viewer.sees('Nothing is moving')
   expect(cluster.leaderOf('archive', 0)).toBe(target)
+  // A later walk kills a node, which may have this topic's only replica.
+  await cluster.deleteTopic('archive')
 })
 
 walk(
