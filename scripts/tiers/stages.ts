@@ -51,9 +51,11 @@ const compat = (names: string): string => `test-cluster/compat/${names}`
 const purePackages =
   'packages/{common,protocol,raft,security,log,metadata,controller,coordinator,journal,broker}/test/**/*'
 const cli = 'packages/{cli,dump,perf,scripts}/test/**/*'
-const runNode = 'packages/server/test/run-node'
-const slowCli = 'packages/cli/test/{cluster-here,find-cluster,perf-verbs,scripts-server}'
-const slowBadInput = 'test-cluster/hostile/{quorum-damage,start,transactions,transaction-settings}'
+const slowServer = 'packages/server/test/{run-node,dashboards,jolokia,logger,zookeeper-absent}'
+const slowCli =
+  'packages/{cli,perf}/test/{cluster-here,cluster-operations,find-cluster,perf,perf-verbs,scripts-server,secure-tools}'
+const slowBadInput =
+  'test-cluster/hostile/{large-requests,quorum-damage,start,transactions,transaction-settings}'
 const measuring = 'packages/{cluster,server}/test/{leaks,idle-replicas,heap-memory,slow-disk}'
 const largeGroups = 'packages/coordinator/test/consumer/large-groups'
 const leaderKill = 'test-cluster/chaos/leader-kill'
@@ -105,7 +107,7 @@ export const stages: readonly Stage[] = [
     name: 'packages',
     about: 'the packages with sockets, files and processes',
     files: ['packages/*/test/**/*'],
-    except: [purePackages, cli, runNode, measuring],
+    except: [purePackages, cli, slowServer, measuring],
     workers: 3,
     triesTwice: true,
   },
@@ -113,7 +115,7 @@ export const stages: readonly Stage[] = [
     tier: 'test',
     name: 'seeds',
     about: 'whole clusters under faults, in virtual time',
-    command: sim('--seeds', '20'),
+    command: sim('--seeds', '10'),
   },
   { tier: 'test', name: 'kafkajs', about: 'a real client', files: [kafkajs], triesTwice: true },
   {
@@ -126,8 +128,8 @@ export const stages: readonly Stage[] = [
   {
     tier: 'ci',
     name: 'cli',
-    about: "commands, Kafka's scripts, examples, the benchmark's own tests",
-    files: [cli, runNode, 'examples/**/*', 'test-cluster/bench/test/*'],
+    about: "commands, Kafka's scripts, a node's process, examples, the benchmark's own tests",
+    files: [cli, slowServer, 'examples/**/*', 'test-cluster/bench/test/*'],
     except: [slowCli],
     workers: 3,
     triesTwice: true,
@@ -149,7 +151,7 @@ export const stages: readonly Stage[] = [
     tier: 'ci',
     name: 'more-seeds',
     about: 'more clusters under faults',
-    command: sim('--from', '21', '--seeds', '30'),
+    command: sim('--from', '11', '--seeds', '30'),
   },
   {
     tier: 'ci',
@@ -223,7 +225,8 @@ export const stages: readonly Stage[] = [
   {
     tier: 'campaign',
     name: 'more-bad-input',
-    about: "bad settings, damage to the quorum's store, and bad requests of transactions",
+    about:
+      "bad settings, damage to the quorum's store, large requests, and bad ones of transactions",
     files: [slowBadInput],
     triesTwice: true,
   },
