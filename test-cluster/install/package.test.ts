@@ -147,7 +147,8 @@ describe.each([
   const onNode = source === url ? onOldest : ''
 
   test.skipIf(released === '').concurrent.each([
-    ['a script against the commands of a release', `${onNode} '${released}/program.sh'`],
+    // The stored clusters have the ports that this script would take by default.
+    ['a script against the commands of a release', `${onNode} PORT=28400 '${released}/program.sh'`],
     [
       'a program against its exports',
       `${onNode} cp '${released}/program.mjs' . && node program.mjs`,
