@@ -162,6 +162,8 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
     const { size } = this.stored.byName
     // The snapshots must not be more than what they replace. So an idle shard writes nothing.
     if (offset - bounds.logStartOffset <= 2 * size) return
+    // Without a snapshot to wait for, a tombstone could still be lost after the state that it ends is gone.
+    if (size === 0 && offset < bounds.logEndOffset) return
     this.#isPruning = true
     this.#writesSincePruning = 0
     if (await this.#pass(({ key, value }) => snapshotOf(key, value, this.wallMs()))) {
@@ -178,8 +180,10 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
     for (let at = 0; at < names.length; at += recordsPerStep) {
       const step = names.slice(at, at + recordsPerStep).flatMap(name => {
         const state = byName.get(name)
-        const record = state && rewrite(state)
-        return record ? new Promise<number>(settled => this.#commit(name, record, settled)) : []
+        const record = state === undefined ? null : rewrite(state)
+        // A share partition that has been deleted during the pass counts once its tombstone is committed.
+        if (state !== undefined && record === null) return []
+        return new Promise<number>(settled => this.#commit(name, record, settled))
       })
       if ((await Promise.all(step)).some(errorCode => errorCode !== errorCodes.NONE)) return false
     }

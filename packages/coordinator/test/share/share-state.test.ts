@@ -92,6 +92,16 @@ test('that a partition has no state is told only by a coordinator whose log stil
   expect(await code('read', { partition: 1 })).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
 })
 
+test('the last snapshot of a share partition is not pruned before its tombstone is committed', async () => {
+  const { world, state, topicId } = await started({ pruneIntervalMs: 1000 })
+  state.log.faults.delayMs = () => 2500
+  void state.serve({ kind: 'delete', topicId })
+  await world.clock.run(2000)
+  expect(state.logStartOffset).toBe(0)
+  await world.clock.run(2000)
+  expect(state.logStartOffset).toBe(3)
+})
+
 test('a deposed group coordinator deletes and resets nothing', async () => {
   const { world, code } = await started()
   world.elect(0)
