@@ -146,9 +146,8 @@ describe.each([
   // CI comes here once, with the oldest Node. The campaign runs the other ways with the pinned one.
   const onNode = source === url ? onOldest : ''
 
-  test.skipIf(released === '').concurrent.each([
-    // The stored clusters have the ports that this script would take by default.
-    ['a script against the commands of a release', `${onNode} PORT=28400 '${released}/program.sh'`],
+  test.skipIf(released === '').each([
+    ['a script against the commands of a release', `${onNode} '${released}/program.sh'`],
     [
       'a program against its exports',
       `${onNode} cp '${released}/program.mjs' . && node program.mjs`,
