@@ -61,9 +61,11 @@ test('after a kill, Overview has the worst topic first, and Why opens on the inc
   await expect
     .poll(async () => (await api.ask('verdict')).chain[0]?.sentence, patiently)
     .toMatch(/^Node 3/)
+  await expect
+    .poll(async () => (await api.ask('overview')).nodes.map(({ state }) => state.health), patiently)
+    .toEqual(['up', 'up', 'down'])
   await cluster.createTopic({ name: 'later', replicationFactor: 1 })
-  const { verdict, nodes } = await api.ask('overview')
-  expect(nodes.map(({ state }) => state.health)).toEqual(['up', 'up', 'down'])
+  const { verdict } = await api.ask('overview')
   const why = await api.ask('why')
   expect(why.incidents[0].title).toContain('later')
   expect(why).toMatchObject({
