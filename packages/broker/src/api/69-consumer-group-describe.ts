@@ -6,9 +6,10 @@
  * that is given twice is taken once.
  */
 import { consumerGroupError, describeConsumerGroup } from '@trimaran/coordinator'
-import { apis, errorCodes } from '@trimaran/protocol'
-import { authorizedOperations, notAsked } from '../access/caller.ts'
+import { apis } from '@trimaran/protocol'
+import { notAsked } from '../access/caller.ts'
 import { each } from '../access/rules.ts'
+import { describedGroups } from './described-groups.ts'
 import { handler } from './handler.ts'
 
 const failed = (...error: Parameters<typeof consumerGroupError>) => ({
@@ -21,28 +22,8 @@ export const consumerGroupDescribe = handler({
   versions: { min: 0, max: 1 },
   access: (request, { caller }) =>
     each(request, 'groupIds', 'groups', groupId => caller.check('describe', 'group', groupId)),
-  handle: async ({ groupIds, includeAuthorizedOperations }, { groups, caller }) => {
-    const describe = async (groupId: string) => {
-      const group = await describeConsumerGroup(groups, groupId)
-      const topics = group.members.flatMap(({ assignment, targetAssignment }) => [
-        ...assignment.topicPartitions,
-        ...targetAssignment.topicPartitions,
-      ])
-      const names = [...new Set(topics.map(({ topicName }) => topicName))]
-      if (names.some(name => caller.check('describe', 'topic', name) !== errorCodes.NONE))
-        return failed(
-          groupId,
-          errorCodes.TOPIC_AUTHORIZATION_FAILED,
-          'The group reads a topic that the client may not describe.',
-        )
-      const isAsked = includeAuthorizedOperations && group.errorCode === errorCodes.NONE
-      return {
-        ...group,
-        authorizedOperations: isAsked ? authorizedOperations(caller, 'group', groupId) : notAsked,
-      }
-    }
-    return { groups: await Promise.all([...new Set(groupIds)].map(describe)) }
-  },
+  handle: (request, { groups, caller }) =>
+    describedGroups(request, caller, groupId => describeConsumerGroup(groups, groupId), failed),
   errorResponse: ({ groupIds }, errorCode) => ({
     groups: groupIds.map(groupId => failed(groupId, errorCode)),
   }),

@@ -4,9 +4,10 @@
  *
  * A group whose members are assigned a topic that the client may not describe is TOPIC_AUTHORIZATION_FAILED as a whole.
  */
-import { apis, errorCodes } from '@trimaran/protocol'
-import { authorizedOperations, notAsked } from '../access/caller.ts'
+import { apis } from '@trimaran/protocol'
+import { notAsked } from '../access/caller.ts'
 import { each } from '../access/rules.ts'
+import { describedGroups } from './described-groups.ts'
 import { handler } from './handler.ts'
 
 export const shareGroupDescribe = handler({
@@ -14,25 +15,8 @@ export const shareGroupDescribe = handler({
   versions: { min: 1, max: 1 },
   access: (request, { caller }) =>
     each(request, 'groupIds', 'groups', groupId => caller.check('describe', 'group', groupId)),
-  handle: async ({ groupIds, includeAuthorizedOperations }, { shareGroups, caller }) => {
-    const describe = async (groupId: string) => {
-      const group = await shareGroups.describe(groupId)
-      const assigned = group.members.flatMap(({ assignment }) => assignment.topicPartitions)
-      const names = new Set(assigned.map(({ topicName }) => topicName))
-      if ([...names].some(name => caller.check('describe', 'topic', name) !== errorCodes.NONE))
-        return failed(
-          groupId,
-          errorCodes.TOPIC_AUTHORIZATION_FAILED,
-          'The group reads a topic that the client may not describe.',
-        )
-      const isAsked = includeAuthorizedOperations && group.errorCode === errorCodes.NONE
-      return {
-        ...group,
-        authorizedOperations: isAsked ? authorizedOperations(caller, 'group', groupId) : notAsked,
-      }
-    }
-    return { groups: await Promise.all([...new Set(groupIds)].map(describe)) }
-  },
+  handle: (request, { shareGroups, caller }) =>
+    describedGroups(request, caller, groupId => shareGroups.describe(groupId), failed),
   errorResponse: ({ groupIds }, errorCode) => ({
     groups: groupIds.map(groupId => failed(groupId, errorCode, null)),
   }),

@@ -11,7 +11,7 @@ import type { Profile } from './member.ts'
 export interface Cause {
   readonly reason: RebalanceReason
   readonly member?: { readonly memberId: string; readonly profile: Profile }
-  /** The member is no longer in the group. */
+  /** The change removes the member from the group. */
   readonly isRemoval?: boolean
   /** The client's own words (KIP-800). */
   readonly clientReason?: string | null

@@ -1,0 +1,44 @@
+/** What ConsumerGroupDescribe and ShareGroupDescribe share: who may see a group, and its authorized operations. */
+import { errorCodes } from '@trimaran/protocol'
+import { authorizedOperations, type Caller, notAsked } from '../access/caller.ts'
+
+interface Assignment {
+  readonly topicPartitions: readonly { readonly topicName: string }[]
+}
+
+interface Described {
+  readonly errorCode: number
+  readonly members: readonly {
+    readonly assignment: Assignment
+    readonly targetAssignment?: Assignment
+  }[]
+}
+
+/** Describes each group once. One with partitions of a topic that the caller may not describe fails as a whole. */
+export async function describedGroups<Group extends Described, Failed>(
+  request: { readonly groupIds: readonly string[]; readonly includeAuthorizedOperations: boolean },
+  caller: Caller,
+  describe: (groupId: string) => Promise<Group>,
+  failed: (groupId: string, errorCode: number, errorMessage: string) => Failed,
+): Promise<{ groups: (Failed | (Group & { authorizedOperations: number }))[] }> {
+  const visible = async (groupId: string) => {
+    const group = await describe(groupId)
+    const topics = group.members.flatMap(({ assignment, targetAssignment }) => [
+      ...assignment.topicPartitions,
+      ...(targetAssignment?.topicPartitions ?? []),
+    ])
+    const names = [...new Set(topics.map(({ topicName }) => topicName))]
+    if (names.some(name => caller.check('describe', 'topic', name) !== errorCodes.NONE))
+      return failed(
+        groupId,
+        errorCodes.TOPIC_AUTHORIZATION_FAILED,
+        'The group reads a topic that the client may not describe.',
+      )
+    const isAsked = request.includeAuthorizedOperations && group.errorCode === errorCodes.NONE
+    return {
+      ...group,
+      authorizedOperations: isAsked ? authorizedOperations(caller, 'group', groupId) : notAsked,
+    }
+  }
+  return { groups: await Promise.all([...new Set(request.groupIds)].map(visible)) }
+}
