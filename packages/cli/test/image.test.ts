@@ -168,14 +168,15 @@ describe.runIf(isRoot)('root gives the data', () => {
 })
 
 test.each([
-  ['EACCES', /^user \d+ cannot write to .* leave `user:` out/],
-  ['EROFS', /data is read-only here; mount a volume/],
-])('without the right to write (%s), a node says what to do', (code, says) => {
+  ['EACCES', true, /^user \d+ cannot write to .* set `fsGroup: 1001`/],
+  ['EACCES', false, /^user \d+ cannot write to .* leave `user:` out/],
+  ['EROFS', false, /data is read-only here; mount a volume/],
+])('without the right to write (%s, in a pod: %s), a node says what to do', (code, isPod, says) => {
   // Tests may run as root, which may write everywhere. So this is what the system answers to another user.
   const refuse = () => {
     throw Object.assign(new Error(code), { code })
   }
-  expect(() => requireRights([join(scratch, 'data')], refuse)).toThrow(says)
+  expect(() => requireRights([join(scratch, 'data')], refuse, isPod)).toThrow(says)
 })
 
 describe('stores for TLS', () => {

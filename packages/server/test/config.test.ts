@@ -374,7 +374,7 @@ test.each<[Record<string, string>, RegExp]>([
   [
     {
       'node.id': '4',
-      'process.roles': 'broker,controller',
+      'process.roles': 'controller',
       'controller.quorum.voters': '1@a:9093,2@b:9093,3@c:9093',
     },
     /controller\.quorum\.bootstrap\.servers/,

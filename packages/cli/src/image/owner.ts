@@ -80,6 +80,7 @@ export function stopBeingRoot(directories: readonly string[]): void {
 export function requireRights(
   directories: readonly string[],
   access: (path: string, mode: number) => void = accessSync,
+  isPod = process.env['KUBERNETES_SERVICE_HOST'] !== undefined,
 ): void {
   for (const directory of directories) {
     const above = existing(resolve(directory))
@@ -89,11 +90,14 @@ export function requireRights(
       const { uid, gid, mode } = statSync(above)
       const own = process.getuid?.() ?? uid
       const isReadOnly = (error as NodeJS.ErrnoException).code === 'EROFS'
+      const advice = isPod
+        ? `set \`fsGroup: ${imageOwner.gid}\` in the pod's securityContext`
+        : 'leave `user:` out, and the container gives its volume to itself'
       throw new CliError(
         isReadOnly
           ? `${directory} is read-only here; mount a volume there that can be written`
           : `user ${own} cannot write to ${above}, which belongs to ${uid}:${gid} with mode ${(mode & 0o777).toString(8)}; ` +
-              `leave \`user:\` out, and the container gives its volume to itself, or say \`chown -R ${own}\` where the volume is`,
+              `${advice}, or say \`chown -R ${own}\` where the volume is`,
       )
     }
   }

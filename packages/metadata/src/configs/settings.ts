@@ -6,6 +6,7 @@ import { brokerConfigDef } from './config-tables.ts'
 export const ownConfigs: ReadonlyMap<string, ConfigDef> = parseTable(
   `
 allow.everyone.if.no.acl.found | string | false | R |  | If true, the authorizer allows everything on a resource that no ACL matches.
+broker.rack.file | string | null | R |  | A file that holds broker.rack.
 compressed.batches.inspect | boolean | true | R |  | Whether compressed batches are unpacked and checked even if their topic does not need their content.
 console.always.on | boolean | false | R |  | Whether the console runs from the node's start, so that its curves do not begin with the first visit.
 console.enable | boolean | true | R |  | Whether http.listener serves the console.
@@ -29,11 +30,13 @@ log.format | string | json | R |  | How the node's own log is written: json, a l
 log.level | string | info | R |  | The least severe level that is logged, or silent.
 memory.limit.bytes | long | -1 | R | >=-1 | The memory that the process may have, from which the sizes of its buffers follow; -1 is the limit of its container, 0 is none.
 node.advertised.listener | string | null | R |  | The host:port that other nodes are told; by default it follows from the voters or node.listener.
+node.id.offset | int | 0 | R | >=0 | The id of a node is its node.ordinal plus this number.
 node.link.principals | string | null | R |  | The principals that count as nodes beside this node's own, as User:a;User:b; by default those of super.users.
 node.link.secret | password | null | R |  | The secret that nodes prove to each other; by default the password with which Kafka's brokers log in.
 node.link.secret.file | string | null | R |  | A file that holds node.link.secret. Further lines are secrets that are accepted, too.
 node.link.security | string | auto | R |  | Whether nodes authenticate each other: auto, none, accept or require.
 node.listener | string | null | R |  | The host:port where other nodes connect; by default that of the controller listener.
+node.ordinal | string | null | R |  | The number of this pod in its StatefulSet, or the pod's name, which ends in it.
 producer.id.expiration.check.interval.ms | int | 600000 | R | >=1 | How often a broker looks for producers that have been silent for producer.id.expiration.ms.
 super.users | string | null | R |  | The principals to which the authorizer allows everything, separated by semicolons: User:a;User:b.
 test.faults | boolean | false | R |  | Lets any process on this machine fail the node through its http.listener. For chaos tests only.

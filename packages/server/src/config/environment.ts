@@ -12,6 +12,9 @@ const notSettings = new Set(
 /** Variables with these prefixes are not for the broker either. */
 const notSettingPrefixes = ['LOG4J_', 'TLS_', 'ZOOKEEPER_TLS_', 'PORT_', 'SERVICE_', 'CMD_']
 
+/** Kubernetes sets these for each service whose name begins with kafka, such as kafka-0 or kafka-bootstrap. */
+const serviceLink = /_SERVICE_(?:HOST$|PORT(?:$|_))|_PORT_\d+_(?:TCP|UDP|SCTP)(?:$|_)/
+
 export type Environment = Readonly<Record<string, string | undefined>>
 
 export interface FromEnvironment {
@@ -108,7 +111,8 @@ function asAdvertised(plain: ReadonlyMap<string, string>): string | null {
 
 function isSetting(rest: string, value: string): boolean {
   // Kubernetes sets KAFKA_PORT=tcp://… for a service that is called kafka.
-  if (notSettings.has(rest) || value.startsWith('tcp://')) return false
+  if (notSettings.has(rest) || /^(?:tcp|udp|sctp):\/\//.test(value)) return false
+  if (serviceLink.test(rest)) return false
   return !notSettingPrefixes.some(prefix => rest.startsWith(prefix))
 }
 

@@ -16,10 +16,12 @@ import { itemsOf, nodeIdMax, optionalAddress, parseVoters, type VoterAddress } f
 import { fitToMemory, type MemoryBudgets, memoryBudgets } from './memory-budgets.ts'
 import { addressesOf, type NodeAddresses, withReleasedPort } from './node-addresses.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
+import { applyOrdinal } from './ordinal.ts'
 import { dropPlaceholders } from './placeholders.ts'
 import { parseProperties } from './properties-file.ts'
 import { type MeetingConfig, meetingOf, zookeeperNotices } from './zookeeper.ts'
 import { type QuorumConfig, quorumOf } from './quorum-config.ts'
+import { readRackFile } from './rack-file.ts'
 import { type SaslListenerConfig, saslListenersOf } from './sasl.ts'
 
 export interface ServerConfig extends NodeAddresses {
@@ -97,11 +99,10 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
 }
 
 function configOf(sources: ConfigSources): ServerConfig {
-  const { given, fromEnvironment, isDerived, notices } = readSources(sources)
-  const givenId = nodeIdOf(given)
+  const { given, fromEnvironment, isDerived, givenId, notices } = readSources(sources)
   const nodeId = givenId ?? 1
   const { voters, joins } = quorumOf(given, nodeId, fromEnvironment.formatArguments)
-  const roles = rolesOf(given, nodeId, { voters, joins })
+  const roles = rolesOf(given, nodeId, { voters, joins }, notices)
   const isAlone = voters === null && joins.length === 0
   const addresses = addressesOf(given, { nodeId, roles, voters, isAlone }, notices)
   const sasl = saslListenersOf(given, fromEnvironment.variables, addresses, notices)
@@ -170,13 +171,15 @@ function readSources(sources: ConfigSources) {
     ...fromEnvironment.properties,
     ...Object.entries(overrides ?? {}),
   ])
-  const placeholders = dropPlaceholders(given)
   const ofEmpty = settleEmptyValues(given, defaults)
   const isDerived = fromEnvironment.listeners !== null && !given.has('listeners')
   if (isDerived) given.set('listeners', fromEnvironment.listeners)
+  const givenId = applyOrdinal(given, nodeIdOf(given))
+  const placeholders = dropPlaceholders(given)
   setDefaults(given, defaults)
   const notices = [...fromEnvironment.notices, ...placeholders, ...ofEmpty, ...checkKeys(given)]
-  return { given, fromEnvironment, isDerived, notices }
+  notices.push(...readRackFile(given))
+  return { given, fromEnvironment, isDerived, givenId, notices }
 }
 
 function setDefaults(given: Map<string, string>, defaults: Readonly<Record<string, string>>): void {
@@ -209,6 +212,7 @@ function rolesOf(
   given: ReadonlyMap<string, string>,
   nodeId: NodeId,
   { voters, joins }: QuorumConfig,
+  notices: ConfigNotice[],
 ): ServerConfig['roles'] {
   const isVoter =
     voters === null ? joins.length === 0 : voters.some(voter => voter.nodeId === nodeId)
@@ -218,6 +222,17 @@ function rolesOf(
   const roles = { broker: words.includes('broker'), controller: words.includes('controller') }
   // A node that joins is an observer. With the role controller it can be made a voter.
   if (joins.length > 0) return roles
+  // All pods of a StatefulSet have the same settings, also those beyond the voters.
+  if (roles.controller && roles.broker && !isVoter) {
+    notices.push({
+      level: given.has('node.ordinal') ? 'info' : 'warn',
+      phrase: 'controller.quorum.voters does not name this node, so it is a broker only',
+      fields: {
+        hint: 'a node that shall become a voter needs controller.quorum.bootstrap.servers instead',
+      },
+    })
+    return { broker: true, controller: false }
+  }
   if (roles.controller && !isVoter) {
     throw badConfig(
       `node ${nodeId} has the role controller, but controller.quorum.voters does not name it; add ${nodeId}@host:port, or, if it joins a quorum that runs already, give it controller.quorum.bootstrap.servers=host:port,… instead`,

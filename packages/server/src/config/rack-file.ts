@@ -1,0 +1,28 @@
+import { readFileSync } from 'node:fs'
+import { textOfFile } from '@trimaran/common/text-file'
+import { badConfig, type ConfigNotice } from './notices.ts'
+
+const key = 'broker.rack.file'
+
+/** Sets `broker.rack` to what `broker.rack.file` holds. */
+export function readRackFile(given: Map<string, string>): ConfigNotice[] {
+  const path = given.get(key) ?? ''
+  if (path === '') return []
+  if ((given.get('broker.rack') ?? '') !== '')
+    throw badConfig(`broker.rack and ${key} are both set; keep one of them`)
+  const rack = read(path)
+  if (rack.includes('\n')) throw badConfig(`${key}: ${path} has several lines; keep only the rack`)
+  // Kubernetes writes an empty file for a label that is missing.
+  if (rack === '')
+    return [{ level: 'warn', phrase: `${key} is empty, so the node has no rack`, fields: { path } }]
+  given.set('broker.rack', rack)
+  return []
+}
+
+function read(path: string): string {
+  try {
+    return textOfFile(readFileSync(path)).trim()
+  } catch (error) {
+    throw badConfig(`${key}: cannot read ${path} (${(error as NodeJS.ErrnoException).code})`)
+  }
+}
