@@ -1,5 +1,5 @@
 #!/bin/bash
-# Asks the node of this container whether it lives (/livez), or what else is named, as /healthz: whether it serves clients. By
+# Asks the node of this container whether it lives (/livez), or what else is named: /healthz or /readyz. By
 # the shell itself: a Node of its own for each question costs more than the idle broker, and on a busy machine they pile up.
 read -r host port 2>/dev/null </run/trimaran/health || { host=127.0.0.1 port=8080; }
 exec 3<>"/dev/tcp/$host/$port" || exit 1

@@ -295,6 +295,8 @@ describe.skipIf(!apacheIsThere)("Apache's administration tools", { timeout: time
     await cluster.createTopic('elected', 3)
     const [first] = await cluster.partitionsOf('elected')
     const preferred = first?.replicas[0] ?? -1
+    // After a clean stop the node would take its leaderships back by itself.
+    await cluster.one('kill', preferred)
     await cluster.one('restart', preferred)
     await cluster.whenHealed()
     expect(await cluster.leaderOf('elected', 0)).not.toBe(preferred)

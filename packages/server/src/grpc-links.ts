@@ -197,6 +197,14 @@ export class GrpcLinks implements PeerLinks {
     }
   }
 
+  /** Returns true if there is a link to the node. Otherwise the node is dialled. */
+  reach(nodeId: NodeId): boolean {
+    const peer = this.#peer(nodeId)
+    peer.wantedUntilMs = this.#options.clock.monotonicMs() + interestMs
+    if (peer.links.length === 0 && (peer.cancelRedial === null || peer.isIdle)) this.#dial(peer)
+    return peer.links.length > 0
+  }
+
   /** Takes the connection of a node that has come to a listener for clients. */
   inject(socket: Socket): void {
     this.#transport.inject(socket)
@@ -217,12 +225,9 @@ export class GrpcLinks implements PeerLinks {
 
   send(to: NodeId, frame: readonly Uint8Array[], lane: Lane = 'quorum'): boolean {
     if (this.#closed) return false
-    const peer = this.#peer(to)
-    peer.wantedUntilMs = this.#options.clock.monotonicMs() + interestMs
-    const link = peer.links[0]
+    const link = this.reach(to) ? this.#peer(to).links[0] : undefined
     if (link === undefined) {
       this.#troubles.droppedWithoutLink(to)
-      if (peer.cancelRedial === null || peer.isIdle) this.#dial(peer)
       return false
     }
     const refusal =

@@ -3,7 +3,7 @@ import type { ConnectionContext } from '@trimaran/broker'
 import { randomUuid } from '@trimaran/common'
 import type { Clock, Disk, HostPort, LogEvent, Random } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
-import { emptyImage, type Endpoint } from '@trimaran/metadata'
+import { emptyImage, type Endpoint, Settings } from '@trimaran/metadata'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
 import { authorizerDigest } from './authorizer-digest.ts'
 import { connectionRules } from './config/connection-rules.ts'
@@ -22,6 +22,7 @@ import { offerInitialSecurity } from './node/initial-security.ts'
 import { ClusterNode } from './node.ts'
 import type { Ballast } from './node/disk-space.ts'
 import { openFileLimit, openSegmentFiles } from './ports/open-file-limit.ts'
+import { Readiness } from './readiness/readiness.ts'
 import type { PeerLinks } from './rpc/peer-links.ts'
 
 /** The opened storage of a node. `close` makes all of it durable; `abandon` leaves it as a killed process would. */
@@ -63,6 +64,8 @@ export interface NodeHostOptions {
   readonly faults?: PortFaults
   /** See NodeConfig. */
   readonly foundingDelayMs?: number
+  /** After a clean stop the broker takes its leaderships back as soon as it is in sync. The test kit's nodes do not. */
+  readonly takesLeadershipBack?: boolean
 }
 
 /**
@@ -82,6 +85,7 @@ export class NodeHost {
   readonly #metrics = new MetricsRegistry()
   readonly #unwatch: () => void
   #node: ClusterNode | null = null
+  #readiness: Readiness | null = null
 
   static async open(options: NodeHostOptions): Promise<NodeHost> {
     const { config, clusterId, clock, random, logEvent } = options
@@ -255,10 +259,12 @@ export class NodeHost {
       metrics: this.#metrics,
       clients: this.#listener,
       consolePort: () => this.consolePort,
+      waits: () => this.#readiness?.waits ?? [],
       checkStores: tls?.check.bind(tls),
       openFileCountMax: openSegmentFiles(openFileLimit()),
     })
     this.#node = node
+    this.#readiness = this.#watchReadiness(node)
     node.start()
     void offerInitialSecurity(node, initial, logEvent)
     for (const stores of [tls, this.#links.guard])
@@ -269,6 +275,7 @@ export class NodeHost {
 
   /** Stops in order: hands over leaderships, closes the logs, answers clients, closes the links and the storage. */
   async shutdown(options: { readonly handOver?: boolean } = {}): Promise<void> {
+    this.#readiness?.stop()
     await this.#node?.shutdown(options)
     // Responses that are being written get a moment. Clients that do not read them do not hold up the stop.
     this.#listener.destroyAfter(lastResponsesMs)
@@ -280,6 +287,7 @@ export class NodeHost {
 
   /** Ends the node within the process as `kill -9` would: no other node is told, and unsynced data may be lost. */
   async kill(): Promise<void> {
+    this.#readiness?.stop()
     this.#node?.halt()
     this.#links.close()
     this.#listener.destroy()
@@ -287,6 +295,20 @@ export class NodeHost {
     // The next start must not meet writes of this node.
     await this.#node?.diskSettled()
     await this.#storage.abandon()
+  }
+
+  #watchReadiness(node: ClusterNode): Readiness {
+    const { config, clock, faults, logEvent, takesLeadershipBack = false } = this.#options
+    const isBalanced = new Settings(config.properties).boolean('auto.leader.rebalance.enable')
+    return new Readiness({
+      nodeId: config.nodeId,
+      node,
+      clock: faults?.clock ?? clock,
+      logEvent,
+      reach: nodeId => this.#links.reach(nodeId),
+      // A node that has crashed may do so again, and each crash of a leader holds its clients up.
+      takesLeadershipBack: takesLeadershipBack && isBalanced && node.hadStoppedCleanly,
+    })
   }
 }
 

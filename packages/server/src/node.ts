@@ -1,6 +1,7 @@
 import {
   ClusterError,
   type ClusterEvent,
+  type DiskState,
   type Hashing,
   type HostPort,
   type NodeId,
@@ -13,22 +14,14 @@ import {
   CloseConnection,
   ControllerEndpoint,
   ImageWaiters,
-  topicReplicaConfig,
 } from '@trimaran/broker'
-import type {
-  BrokerConfig,
-  ConnectionContext,
-  ControllerChannel,
-  Inspection,
-  ReadEvents,
-} from '@trimaran/broker'
+import type { ConnectionContext, ControllerChannel, Inspection, ReadEvents } from '@trimaran/broker'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { Controller } from '@trimaran/controller'
-import { LogDirectory } from '@trimaran/log'
-import { type Delta, emptyImage, type Image, MetadataLoader, Settings } from '@trimaran/metadata'
+import type { LogDirectory } from '@trimaran/log'
+import { type Delta, type Image, MetadataLoader, Settings } from '@trimaran/metadata'
 import { RaftDriver, type RaftListener } from '@trimaran/raft'
-import { compactionKeyBytes } from './config/compaction-keys.ts'
-import { type MemoryBudgets, memoryBudgets } from './config/memory-budgets.ts'
+import { memoryBudgets } from './config/memory-budgets.ts'
 import { Journal } from './journal/journal.ts'
 import { NodeEvents } from './journal/node-events.ts'
 import type { DiskSpace } from './node/disk-space.ts'
@@ -48,12 +41,14 @@ import { Activation } from './node/activation.ts'
 import { AddressBook } from './node/address-book.ts'
 import { FailStop } from './node/fail-stop.ts'
 import { QuorumMetadataLog } from './node/metadata-log.ts'
+import { openLogs } from './node/open-logs.ts'
 import { QuorumCheckpointWriter, recordedBeside } from './node/quorum-checkpoint.ts'
 import { QuorumWatch } from './node/quorum-watch.ts'
 import { raftConfigOf } from './node/raft-config.ts'
 import { ReplicatedEvents } from './node/replicated-events.ts'
 import { StartGate } from './node/start-gate.ts'
 import { hashingWith } from './ports/hashing.ts'
+import type { Wait } from './readiness/waits.ts'
 import { brokerServers, PeerBrokerChannel } from './rpc/broker-channel.ts'
 import { checkSender } from './rpc/check-sender.ts'
 import {
@@ -160,7 +155,8 @@ export class ClusterNode {
     const budgets = { unwrittenBytesMax: memory.unwrittenBytes }
     const own = config.roles.broker ? brokerConfig(config.properties, config, budgets) : null
     const metrics = new BrokerMetrics()
-    this.#logs = own === null ? null : this.#openLogs(own, metrics, memory)
+    const parts = { disk: guarded, room: space, image: () => this.image, metrics, memory }
+    this.#logs = own === null ? null : openLogs(options, own, { ...this.#ports, ...parts })
     if (own === null) this.#disk.makeDirectory(config.logDirectory)
     this.#writeBehindDisk?.startWriteBehind()
     this.broker =
@@ -199,6 +195,19 @@ export class ClusterNode {
   /** The nodes that this one has not reached for some seconds. */
   get unreachable(): readonly UnreachablePeer[] {
     return this.#options.links.unreachable?.() ?? []
+  }
+
+  /** What keeps the node from being ready. Only a node with sockets looks into that. */
+  get waits(): readonly Wait[] {
+    return this.#options.waits?.() ?? []
+  }
+
+  get diskState(): DiskState {
+    return this.#space.state
+  }
+
+  get hadStoppedCleanly(): boolean {
+    return this.#logs?.wasCleanShutdown ?? false
   }
 
   /** Resolves as soon as the metadata that this node has applied fulfil the condition; never after a halt. */
@@ -311,6 +320,7 @@ export class ClusterNode {
         ...(this.#options.links.warnings?.() ?? []),
       ],
       unreachable: this.unreachable,
+      waits: this.waits,
       diskWaitMs: this.#writeBehindDisk?.waitMs ?? 0,
     }
   }
@@ -468,33 +478,6 @@ export class ClusterNode {
       image: () => this.image,
       quorum: () => this.raft.status,
       knowsMetadata: () => this.raft.status.hasCaughtUp,
-    })
-  }
-
-  #openLogs(own: BrokerConfig, metrics: BrokerMetrics, memory: MemoryBudgets): LogDirectory {
-    const { config, warmLogBytes, indexBytesMax, openFileCountMax, birthsPerTurn } = this.#options
-    // The configurations of topics come with the metadata. Until then every log has the broker's own values.
-    const { log } = topicReplicaConfig(emptyImage, own, config.nodeId, '')
-    return LogDirectory.open({
-      disk: this.#disk,
-      directory: config.logDirectory,
-      clock: this.#ports.clock,
-      random: this.#ports.random,
-      logEvent: this.#ports.logEvent,
-      configFor: () => log,
-      compactionKeyBytesMax: compactionKeyBytes({
-        nodeId: config.nodeId,
-        properties: config.properties,
-        image: () => this.image,
-        logEvent: this.#ports.logEvent,
-      }),
-      room: this.#space,
-      flushed: elapsedMs => metrics.flushTime.record(elapsedMs),
-      ...(warmLogBytes !== undefined && { warmBytes: warmLogBytes }),
-      indexBytesMax: indexBytesMax ?? memory.indexBytes,
-      tailBytesMax: memory.tailBytes,
-      ...(birthsPerTurn !== undefined && { newLogsPerTurn: birthsPerTurn }),
-      ...(openFileCountMax !== undefined && { openFileCountMax }),
     })
   }
 

@@ -243,6 +243,7 @@ async function open(given: ServerConfig, logger: Logger, options: OpenOptions): 
       return faults?.wrap(storage) ?? storage
     },
     onFatal: die,
+    takesLeadershipBack: true,
     // A cluster id that is drawn now cannot be that of other nodes.
     foundingDelayMs: given.clusterId === null && stored?.isNew !== false ? 0 : foundingDelayMs,
   })

@@ -114,6 +114,9 @@ export class Partition implements HostedPartition {
   get sizeBytes(): number {
     return this.log.sizeBytes
   }
+  get lag(): number {
+    return this.following?.lag ?? 0
+  }
   get followers(): HostedPartition['followers'] {
     return this.leading?.progress ?? []
   }

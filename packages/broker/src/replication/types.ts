@@ -110,6 +110,8 @@ export interface HostedPartition {
   readonly lastStableOffset: Offset
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
+  /** By this many records a follower was behind its leader's high watermark at the last answer. */
+  readonly lag: number
   readonly sizeBytes: number
   /** A leader knows the other replicas' ends. An end is −1 until the replica has fetched in this leader epoch. */
   readonly followers: readonly { readonly brokerId: BrokerId; readonly logEndOffset: Offset }[]

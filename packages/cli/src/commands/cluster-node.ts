@@ -84,21 +84,30 @@ async function rollingRestart(cluster: ManagedCluster, options: ClusterVerbOptio
 const lookEveryMs = 200
 const reportEveryMs = 2_000
 
-/** Waits until the node is in sync wherever there is a leader, so that another node can be stopped without loss. */
+/** Waits until the node is ready, so that another node can be stopped without loss. */
 async function caughtUp(cluster: ManagedCluster, id: number): Promise<void> {
   let toldMs = performance.now()
   for (;;) {
     const view = await look(cluster)
-    const left = behind(view, id)
-    if (left === 0) return
+    const waits = waitsOf(view, id)
+    if (waits.length === 0) return
     if ((await cluster.stateOf(id)).state !== 'running')
       throw new CliError(`Node ${id} has stopped again.`)
     if (performance.now() - toldMs > reportEveryMs) {
       toldMs = performance.now()
-      process.stderr.write(`Node ${id} runs; it catches up on ${count(left, 'partition')}…\n`)
+      process.stderr.write(`Node ${id} runs; it waits for ${waits.join('; ')}\n`)
     }
     await sleep(lookEveryMs)
   }
+}
+
+function waitsOf(view: ClusterView, id: number): readonly string[] {
+  const node = view.nodes.find(each => each.id === id)
+  if (node === undefined || node.state === 'unresponsive') return ['its HTTP port to answer']
+  if (node.waitsFor.length > 0) return node.waitsFor
+  // A container may run 0.1.0, which does not tell its readiness.
+  const left = node.isReady === true ? 0 : behind(view, id)
+  return left === 0 ? [] : [`${count(left, 'replica')} to get in sync`]
 }
 
 const behind = (view: ClusterView, id: number): number =>

@@ -187,6 +187,9 @@ function draw(view: ClusterView, cluster: FoundCluster): readonly string[] {
       ? faults
       : [green(`${count(partitions.length, 'partition')}, every replica in sync`)]),
     ...unreachableLines(view.nodes).map(yellow),
+    ...view.nodes.flatMap(({ id, waitsFor }) =>
+      waitsFor.map(what => yellow(`node ${id} is not ready: it waits for ${what}`)),
+    ),
     `cluster ${bold(view.clusterId)} · controller ${controller} (epoch ${view.epoch})`,
     ...(cluster instanceof ComposeCluster
       ? [dim(`containers of the compose project "${cluster.project}"`)]

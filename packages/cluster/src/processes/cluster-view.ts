@@ -20,6 +20,10 @@ export interface NodeView {
   readonly warnings: readonly string[]
   /** The nodes that this one does not reach. */
   readonly unreachable: NodeStatus['unreachable']
+  /** This is null if the node does not answer, or is of 0.1.0. */
+  readonly isReady: boolean | null
+  /** What keeps the node from being ready since its start. */
+  readonly waitsFor: readonly string[]
   /** The copies of logs that the node has set aside. */
   readonly strays: NodeStatus['strays']
 }
@@ -115,6 +119,8 @@ function nodeView(node: NodeObservation, newest: NodeStatus | null): NodeView {
     lastWords: node.lastWords,
     warnings: own?.warnings ?? [],
     unreachable: own?.unreachable ?? [],
+    isReady: own?.readiness?.isReady ?? null,
+    waitsFor: own?.readiness?.waitsFor ?? [],
     strays: own?.strays ?? [],
   }
 }

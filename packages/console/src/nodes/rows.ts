@@ -22,6 +22,7 @@ export interface ReplicaCounts {
 export type NodeHealth =
   | 'up'
   | 'starting'
+  | 'notReady'
   | 'stopping'
   | 'diskFull'
   | 'cutOff'
@@ -57,6 +58,7 @@ export interface NodeRow {
 const states: Readonly<Record<NodeHealth, State>> = {
   up: { tone: 'good', text: 'Up' },
   starting: { tone: 'warn', text: 'Starting' },
+  notReady: { tone: 'warn', text: 'Not ready yet' },
   stopping: { tone: 'warn', text: 'Stopping' },
   diskFull: { tone: 'bad', text: 'Disk is full' },
   cutOff: { tone: 'bad', text: 'Cut off' },
@@ -96,8 +98,10 @@ function rowOf(
   const facts = node?.isSilent === false ? node.facts : null
   const isBroker = broker !== undefined || replicas !== undefined
   const isSilent = sight.silent.includes(nodeId)
+  const waitsFor = facts?.waitsFor ?? []
+  const running = waitsFor.length > 0 ? 'notReady' : 'up'
   const healthOf = (): NodeHealth => {
-    if (!isBroker) return voter?.isWithLeader ? 'up' : 'silent'
+    if (!isBroker) return voter?.isWithLeader ? running : 'silent'
     if (broker === undefined) return 'down'
     if (broker.isFenced && isSilent) return 'down'
     if (sight.missing.includes(nodeId)) return 'silent'
@@ -111,7 +115,7 @@ function rowOf(
             each => each.nodeId !== nodeId && !sight.silent.includes(each.nodeId),
           ),
         )) ??
-      (broker.isFenced ? 'fenced' : 'up')
+      (broker.isFenced ? 'fenced' : running)
     )
   }
   const health = healthOf()
@@ -135,7 +139,10 @@ function rowOf(
       : null,
     connectionCount: facts?.connectionCount ?? null,
     unreachable: facts?.unreachable ?? [],
-    warnings: facts?.warnings ?? [],
+    warnings: [
+      ...(facts?.warnings ?? []),
+      ...(health === 'notReady' ? waitsFor.map(what => `It waits for ${what}.`) : []),
+    ],
   }
 }
 

@@ -68,6 +68,8 @@ const node = struct({
   /** The HTTP port at which the node serves the console, or −1. */
   consolePort: int32,
   warnings: array(string),
+  /** What keeps the node from being ready since its start, without the names of topics. */
+  waitsFor: array(string),
 })
 
 const replica = struct({

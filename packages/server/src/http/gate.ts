@@ -48,7 +48,7 @@ export function admit(request: IncomingMessage, access: HttpAccess, boundAddress
   const maySeeNames = !isForeignSite && (isTrusted || !access.isSecured)
   const visit = { path, isTrusted, maySeeNames, refusal: null }
   const refuse = (status: number, text: string): Visit => ({ ...visit, refusal: { status, text } })
-  if (path === '/healthz' || path === '/livez' || path === '/api/health') return visit
+  if (['/healthz', '/livez', '/readyz', '/api/health'].includes(path)) return visit
   // Monitors find a node under names that it cannot know.
   const isForMonitors = (path === '/metrics' || isJolokiaPath(path)) && !isLoopback(boundAddress)
   if (!isKnownHost && !isForMonitors)

@@ -17,6 +17,7 @@ import type { ConsoleDoor } from '../console/door.ts'
 import type { ClusterNode } from '../node.ts'
 import { processMetricsText } from '../metrics.ts'
 import { addressesOf } from '../ports/addresses.ts'
+import { waitText } from '../readiness/waits.ts'
 import { unreachableText } from '../warning-lines.ts'
 import { answerProfile } from './profile.ts'
 
@@ -33,10 +34,10 @@ export interface HttpServer {
 type Answerer = (request: IncomingMessage, response: ServerResponse) => boolean
 
 /**
- * Serves /healthz for load balancers, /livez for supervisors that restart what hangs, /metrics for Prometheus, /jolokia
- * for monitors of Kafka's JMX, /status for the CLI and for people, and /profile for viewers of CPU profiles. All of
- * these only read. `faults` answers the commands that make a node under test fail. `door` leads to the console, once
- * the node has started; a node without a console has none.
+ * Serves /healthz for load balancers, /livez for supervisors that restart what hangs, /readyz for rolling restarts,
+ * /metrics for Prometheus, /jolokia for monitors of Kafka's JMX, /status for the CLI and for people, and /profile for
+ * viewers of CPU profiles. All of these only read. `faults` answers the commands that make a node under test fail.
+ * `door` leads to the console, once the node has started; a node without a console has none.
  */
 export async function serveHttp(
   address: HostPort,
@@ -121,6 +122,12 @@ function answer(
     const lines = [ill ?? 'ok', ...(isVerbose ? peers : [])]
     send(ill === null ? 200 : 503, textType, `${lines.join('\n')}\n`)
   }
+  // The answer is false only until the node is ready for the first time, and at its stop.
+  else if (path === '/readyz') {
+    const waits = node?.waits ?? [{ what: 'its ports and logs to open' }]
+    const lines = waits.map(wait => `waits for ${waitText(wait, maySeeNames)}\n`)
+    send(waits.length === 0 ? 200 : 503, textType, lines.join('') || 'ok\n')
+  }
   // A restart would not bring a missing quorum back, and would lose the node's memory. So /livez does not look at it.
   else if (path === '/livez') send(200, textType, 'ok\n')
   // This is CMAK's path and word.
@@ -130,7 +137,8 @@ function answer(
   else if (path === '/metrics') send(200, prometheusType, metricsText(node))
   else if (isJolokia) answerJolokia(request, response, node)
   else if (path === '/status') send(200, jsonType, JSON.stringify(node.status()))
-  else send(404, textType, 'try /healthz, /livez, /metrics, /jolokia, /status or /profile\n')
+  else
+    send(404, textType, 'try /healthz, /livez, /readyz, /metrics, /jolokia, /status or /profile\n')
 }
 
 /** A header takes only printable ASCII, and clients limit its length. */

@@ -2,6 +2,7 @@ import type { NodeFacts } from '@trimaran/broker'
 import type { Clock } from '@trimaran/common'
 import { productVersion } from '@trimaran/common/tool'
 import type { RaftStatus } from '@trimaran/raft'
+import { waitText } from '../readiness/waits.ts'
 import type { DiskSpace } from './disk-space.ts'
 import { stateNames, type StatusSources } from './node-status.ts'
 
@@ -31,6 +32,7 @@ export function nodeFacts(sources: FactSources): NodeFacts {
     connectionCount: sources.connectionCount,
     consolePort: sources.consolePort,
     warnings: sources.warnings,
+    waitsFor: sources.waits.map(wait => waitText(wait, false)),
   }
 }
 

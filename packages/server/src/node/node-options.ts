@@ -5,6 +5,7 @@ import type { Endpoint, InitialSecurity } from '@trimaran/metadata'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
 import type { MemoryBudgets } from '../config/memory-budgets.ts'
 import type { Journal } from '../journal/journal.ts'
+import type { Wait } from '../readiness/waits.ts'
 import type { PeerAddress, PeerLinks } from '../rpc/peer-links.ts'
 import type { ClientRequest, ClientResponse } from '../rpc/client-request.ts'
 import type { Ballast } from './disk-space.ts'
@@ -53,6 +54,7 @@ export interface ClusterNodeOptions {
   readonly checkStores?: CheckStores | undefined
   /** The port of the node's console, so that the page of another node can lead here. */
   readonly consolePort?: () => number | null
+  readonly waits?: () => readonly Wait[]
   /** The connections of clients, if the node has sockets. */
   readonly clients?: { readonly connectionCount: number; connections(): Iterable<OpenConnection> }
   /** Answers a request that another node's console has relayed. Without it such requests are refused. */

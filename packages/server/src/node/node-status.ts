@@ -12,6 +12,7 @@ import type { ControllerRequests, Image, QuorumReplica } from '@trimaran/metadat
 import { errorCodes } from '@trimaran/protocol'
 import type { RaftDriver, RaftStatus } from '@trimaran/raft'
 import { explainDamagedLeader, leaderlessLines } from '../leaderless.ts'
+import { type Wait, waitText } from '../readiness/waits.ts'
 import type { UnreachablePeer } from '../rpc/peer-links.ts'
 import type { NodeConfig } from './node-options.ts'
 
@@ -32,6 +33,8 @@ export interface NodeStatus {
   readonly warnings: readonly string[]
   /** The nodes that this one has not reached for some seconds, and why. */
   readonly unreachable: readonly UnreachablePeer[]
+  /** What `/readyz` says. Nodes of 0.1.0 do not report it. */
+  readonly readiness?: { readonly isReady: boolean; readonly waitsFor: readonly string[] }
   readonly quorum: {
     /** Names the founding that this quorum comes from; null until the node has joined one. */
     readonly history: string | null
@@ -118,6 +121,7 @@ const damageWarningsMax = 10
 
 export interface StatusSources {
   readonly unreachable: readonly UnreachablePeer[]
+  readonly waits: readonly Wait[]
   readonly config: NodeConfig
   readonly raft: RaftDriver
   readonly image: Image
@@ -127,7 +131,7 @@ export interface StatusSources {
 }
 
 export function nodeStatus(sources: StatusSources): NodeStatus {
-  const { config, raft, image, broker } = sources
+  const { config, raft, image, broker, waits } = sources
   const { epoch, leaderId, role, highWatermark, logStartOffset, logEndOffset, voters } = raft.status
   const partitions = partitionParts(image, broker)
   return {
@@ -140,6 +144,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     formatVersion: image.formatVersion,
     warnings: [...sources.warnings, ...damageWarnings(config.nodeId, partitions)],
     unreachable: sources.unreachable,
+    readiness: { isReady: waits.length === 0, waitsFor: waits.map(wait => waitText(wait)) },
     quorum: {
       history: raft.status.history,
       epoch,

@@ -1,0 +1,43 @@
+import { type BrokerConfig, type BrokerMetrics, topicReplicaConfig } from '@trimaran/broker'
+import { LogDirectory } from '@trimaran/log'
+import { emptyImage, type Image } from '@trimaran/metadata'
+import { compactionKeyBytes } from '../config/compaction-keys.ts'
+import type { MemoryBudgets } from '../config/memory-budgets.ts'
+import type { DiskSpace } from './disk-space.ts'
+import type { GuardedDisk } from './guarded-disk.ts'
+import type { ClusterNodeOptions } from './node-options.ts'
+
+interface LogParts extends Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEvent'> {
+  readonly disk: GuardedDisk
+  readonly room: DiskSpace
+  readonly image: () => Image
+  readonly metrics: BrokerMetrics
+  readonly memory: MemoryBudgets
+}
+
+export function openLogs(
+  options: ClusterNodeOptions,
+  own: BrokerConfig,
+  { disk, room, image, metrics, memory, clock, random, logEvent }: LogParts,
+): LogDirectory {
+  const { config, warmLogBytes, indexBytesMax, openFileCountMax, birthsPerTurn } = options
+  const { nodeId, properties } = config
+  // The configurations of topics come with the metadata. Until then every log has the broker's own values.
+  const { log } = topicReplicaConfig(emptyImage, own, nodeId, '')
+  return LogDirectory.open({
+    disk,
+    directory: config.logDirectory,
+    clock,
+    random,
+    logEvent,
+    configFor: () => log,
+    compactionKeyBytesMax: compactionKeyBytes({ nodeId, properties, image, logEvent }),
+    room,
+    flushed: elapsedMs => metrics.flushTime.record(elapsedMs),
+    ...(warmLogBytes !== undefined && { warmBytes: warmLogBytes }),
+    indexBytesMax: indexBytesMax ?? memory.indexBytes,
+    tailBytesMax: memory.tailBytes,
+    ...(birthsPerTurn !== undefined && { newLogsPerTurn: birthsPerTurn }),
+    ...(openFileCountMax !== undefined && { openFileCountMax }),
+  })
+}

@@ -1,0 +1,185 @@
+import { type Clock, ClusterError, type LogEvent, type NodeId } from '@trimaran/common'
+import { count } from '@trimaran/common/tool'
+import type { Broker } from '@trimaran/broker'
+import { isBrokerActive, type PartitionImage } from '@trimaran/metadata'
+import type { ClusterNode } from '../node.ts'
+import {
+  isBehind,
+  quorumWait,
+  type Replica,
+  replicasWait,
+  replicasWhere,
+  stillWhere,
+  type Wait,
+  waitText,
+} from './waits.ts'
+
+export interface ReadinessOptions {
+  readonly nodeId: NodeId
+  readonly node: ClusterNode
+  readonly clock: Clock
+  readonly logEvent: LogEvent
+  /** Returns true if there is a link to the node, and dials it otherwise. */
+  readonly reach: (nodeId: NodeId) => boolean
+  /** Once it is in sync, the broker asks to lead the partitions whose first replica it is. */
+  readonly takesLeadershipBack: boolean
+}
+
+/** The pause between two looks is a tenth of the time since the start, within these bounds. */
+const lookMinMs = 25
+const lookMaxMs = 1_000
+const reportEveryMs = 10_000
+/** When the last replica of a partition is back, its election takes milliseconds unless it needs an operator. */
+const electionsMaxMs = 5_000
+/** A voter that runs fetches twice a second. */
+const voterSilenceMaxMs = 3_000
+const askTimeoutMs = 5_000
+/** The controller's own rebalance moves as many at a time: each move makes clients look for the new leader. */
+const electionsPerRequest = 1_000
+
+/**
+ * Finds the moment after a start from which another node may be stopped: this one is in the quorum, has links to all
+ * live nodes and is in its ISRs. From then on it looks no more, so the loss of other nodes changes nothing.
+ */
+export class Readiness {
+  readonly #options: ReadinessOptions
+  readonly #startedMs: number
+  #waits: readonly Wait[] = [{ what: 'a leader of the quorum' }]
+  #reportedMs: number
+  #admittedMs: number | null = null
+  #behind: readonly Replica[] = []
+  #behindCountMax = 0
+  #hasAskedToLead = false
+  #isStopped = false
+  #cancelLook: () => void = () => {}
+
+  constructor(options: ReadinessOptions) {
+    this.#options = options
+    this.#startedMs = options.clock.monotonicMs()
+    this.#reportedMs = this.#startedMs
+    this.#lookSoon()
+  }
+
+  /** The list is empty if the node is ready. */
+  get waits(): readonly Wait[] {
+    if (this.#isStopped) return [{ what: 'its stop to end' }]
+    if (!this.#options.node.raft.standsAside) return this.#waits
+    return [{ what: 'an operator, since it takes no part in the quorum' }]
+  }
+
+  stop(): void {
+    this.#isStopped = true
+    this.#cancelLook()
+  }
+
+  #lookSoon(): void {
+    const { clock } = this.#options
+    const nowMs = clock.monotonicMs()
+    const pauseMs = Math.min(Math.max((nowMs - this.#startedMs) / 10, lookMinMs), lookMaxMs)
+    this.#cancelLook = clock.wakeAt(nowMs + pauseMs, () => void this.#look())
+  }
+
+  async #look(): Promise<void> {
+    const { clock, logEvent } = this.#options
+    try {
+      this.#waits = await this.#findWaits()
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error
+      this.#waits = [{ what: 'an answer of the controller' }]
+    }
+    if (this.#isStopped) return
+    const nowMs = clock.monotonicMs()
+    const elapsedMs = Math.round(nowMs - this.#startedMs)
+    if (this.#waits.length === 0) return logEvent('info', 'node is ready', { elapsedMs })
+    // A wait of hours gets a line in ten minutes.
+    const quietMs = Math.min(Math.max(elapsedMs / 5, reportEveryMs), 60 * reportEveryMs)
+    if (nowMs - this.#reportedMs >= quietMs) {
+      this.#reportedMs = nowMs
+      const waitsFor = this.#waits.map(wait => waitText(wait))
+      logEvent('info', 'node is not ready yet', { elapsedMs, waitsFor })
+    }
+    this.#lookSoon()
+  }
+
+  async #findWaits(): Promise<readonly Wait[]> {
+    const { node, nodeId } = this.#options
+    const { broker } = node
+    const ofQuorum = quorumWait(node.raft.status, nodeId, node.controller !== null)
+    if (ofQuorum !== null) return [ofQuorum]
+    if (broker?.isAdmitted === false) return [{ what: 'the controller to unfence it' }]
+    const ofLinks = await this.#linksWait()
+    const waits = [ofLinks, broker && this.#replicasWait(broker)].filter(wait => wait !== null)
+    if (waits.length > 0 || broker === null) return waits
+    await this.#takeLeadershipBack()
+    return []
+  }
+
+  async #linksWait(): Promise<Wait | null> {
+    const { node, nodeId, reach } = this.#options
+    const { brokers } = node.image
+    const isMissed = (id: NodeId): boolean => id !== nodeId && !reach(id)
+    const live = [...brokers.values()].filter(isBrokerActive).map(({ id }) => id)
+    const controllers = node.raft.status.voters
+      .map(voter => voter.nodeId)
+      .filter(id => !brokers.has(id) && isMissed(id))
+    const missed = [...live.filter(isMissed), ...(await this.#liveAmong(controllers))]
+    if (missed.length === 0) return null
+    const reasons = new Map(node.unreachable.map(peer => [peer.nodeId, peer]))
+    const names = missed.map(id => {
+      const peer = reasons.get(id)
+      return peer === undefined ? `node ${id}` : `node ${id} at ${peer.address} (${peer.reason})`
+    })
+    return { what: `links to ${count(missed.length, 'live node')}`, names }
+  }
+
+  /** The metadata do not say whether a voter without the broker role lives. The quorum's leader knows. */
+  async #liveAmong(voterIds: readonly NodeId[]): Promise<readonly NodeId[]> {
+    if (voterIds.length === 0) return []
+    const { controllerChannel } = this.#options.node
+    const { voters } = await controllerChannel.request('describeQuorum', {}, askTimeoutMs)
+    // The times are of the leader's clock.
+    const latestMs = Math.max(...voters.map(voter => voter.lastFetchTimestampMs))
+    return voters
+      .filter(({ lastFetchTimestampMs: atMs }) => atMs >= 0 && latestMs - atMs < voterSilenceMaxMs)
+      .map(voter => voter.nodeId)
+      .filter(id => voterIds.includes(id))
+  }
+
+  /** It walks through all partitions only when those that it knows as behind have caught up. */
+  #replicasWait({ replicas }: Broker): Wait | null {
+    const { node, nodeId, clock } = this.#options
+    const { image } = node
+    const nowMs = clock.monotonicMs()
+    this.#admittedMs ??= nowMs
+    const expectsElections = nowMs - this.#admittedMs < electionsMaxMs
+    const lags = (partition: PartitionImage): boolean =>
+      isBehind(image, nodeId, partition, expectsElections)
+    const left = stillWhere(image, this.#behind, lags)
+    this.#behind = left.length > 0 ? left : replicasWhere(image, nodeId, lags)
+    if (this.#behind.length === 0) return null
+    this.#behindCountMax = Math.max(this.#behindCountMax, this.#behind.length)
+    let lag = 0
+    for (const { topicId, partition } of this.#behind)
+      lag += replicas.partition(topicId, partition)?.lag ?? 0
+    const isDiskFull = node.diskState !== 'hasRoom'
+    return replicasWait(this.#behind, { of: this.#behindCountMax, lag, isDiskFull })
+  }
+
+  /** It asks once. What that does not move is left to the controller's periodic rebalance. */
+  async #takeLeadershipBack(): Promise<void> {
+    const { node, nodeId, takesLeadershipBack } = this.#options
+    if (!takesLeadershipBack || this.#hasAskedToLead || node.diskState !== 'hasRoom') return
+    this.#hasAskedToLead = true
+    const isLent = ({ replicas, leader, isr }: PartitionImage): boolean =>
+      replicas[0] === nodeId && leader !== nodeId && isr.includes(nodeId)
+    const lent = replicasWhere(node.image, nodeId, isLent)
+    for (let at = 0; at < lent.length && !this.#isStopped; at += electionsPerRequest) {
+      this.#waits = [{ what: `the leadership of ${count(lent.length - at, 'partition')}` }]
+      const partitions = lent
+        .slice(at, at + electionsPerRequest)
+        .map(({ topic, partition }) => ({ topic, partition }))
+      const request = { kind: 'preferred', partitions } as const
+      await node.controllerChannel.request('electLeaders', request, askTimeoutMs)
+    }
+  }
+}

@@ -1,0 +1,92 @@
+/** Says what keeps a node that has started from being ready. */
+import { type BrokerId, noLeader, type NodeId, type TopicId } from '@trimaran/common'
+import { count } from '@trimaran/common/tool'
+import { type Image, isBrokerActive, type PartitionImage, partitionOf } from '@trimaran/metadata'
+import type { RaftStatus } from '@trimaran/raft'
+
+export interface Wait {
+  /** It completes "waits for", and names no topic, node or address: a secured node tells it to anybody. */
+  readonly what: string
+  readonly names?: readonly string[]
+}
+
+export interface Replica {
+  readonly topicId: TopicId
+  readonly topic: string
+  readonly partition: number
+}
+
+const namesMax = 5
+
+export function waitText({ what, names = [] }: Wait, maySeeNames = true): string {
+  if (!maySeeNames || names.length === 0) return what
+  return `${what}: ${names.slice(0, namesMax).join(', ')}${names.length > namesMax ? ', …' : ''}`
+}
+
+export const nameOf = ({ topic, partition }: Replica): string => `${topic}-${partition}`
+
+export function quorumWait(status: RaftStatus, nodeId: NodeId, isController: boolean): Wait | null {
+  const { leaderId, role, hasCaughtUp, isVoter, voters, lostVoters } = status
+  if (leaderId === null || role === 'prospective' || role === 'candidate')
+    return { what: 'a leader of the quorum' }
+  if (!hasCaughtUp) return { what: `the metadata, of which it has ${status.logEndOffset} entries` }
+  // The quorum bears no further loss until a voter with a new disk has its place again.
+  const hadVote = [...voters, ...lostVoters].some(voter => voter.nodeId === nodeId)
+  return isController && hadVote && !isVoter ? { what: 'its vote in the quorum' } : null
+}
+
+/** Returns the replicas of the broker whose partitions fulfil the condition. It walks through all partitions. */
+export function replicasWhere(
+  image: Image,
+  brokerId: BrokerId,
+  holds: (partition: PartitionImage) => boolean,
+): Replica[] {
+  const found: Replica[] = []
+  for (const { id: topicId, name: topic, partitions } of image.topicsById.values()) {
+    for (const each of partitions) {
+      if (each.replicas.includes(brokerId) && holds(each))
+        found.push({ topicId, topic, partition: each.partition })
+    }
+  }
+  return found
+}
+
+/**
+ * Returns true if the broker must get into this ISR before another node may stop. No partition counts on a replica that
+ * a reassignment is still adding, and a throttle may stretch that to days. A partition without a leader may wait for a
+ * node that is down or for an operator, so it counts only while `expectsElections` and all its brokers are up.
+ */
+export function isBehind(
+  { brokers }: Image,
+  brokerId: BrokerId,
+  partition: PartitionImage,
+  expectsElections: boolean,
+): boolean {
+  const { leader, replicas, isr, addingReplicas } = partition
+  if (!replicas.includes(brokerId) || addingReplicas.includes(brokerId)) return false
+  if (leader !== noLeader) return !isr.includes(brokerId)
+  return expectsElections && replicas.every(id => isBrokerActive(brokers.get(id)))
+}
+
+export const stillWhere = (
+  image: Image,
+  replicas: readonly Replica[],
+  holds: (partition: PartitionImage) => boolean,
+): Replica[] =>
+  replicas.filter(({ topicId, partition }) => {
+    const now = partitionOf(image, topicId, partition)
+    return now !== undefined && holds(now)
+  })
+
+export function replicasWait(
+  behind: readonly Replica[],
+  progress: { readonly of: number; readonly lag: number; readonly isDiskFull: boolean },
+): Wait {
+  const { of, lag, isDiskFull } = progress
+  const records = lag > 0 ? `, ${count(lag, 'record')} behind` : ''
+  const replicas = `${behind.length} of ${count(of, 'replica')} to get in sync${records}`
+  return {
+    what: isDiskFull ? `room on its full disk, and ${replicas}` : replicas,
+    names: behind.slice(0, namesMax + 1).map(nameOf),
+  }
+}

@@ -1,0 +1,127 @@
+import { expect, onTestFinished, test } from 'vitest'
+import { serveHttp } from '../src/http/http-server.ts'
+import { openAccess } from '../src/http/gate.ts'
+import { Readiness } from '../src/readiness/readiness.ts'
+import { isBehind, replicasWait, waitText } from '../src/readiness/waits.ts'
+import { decodeEnvelope } from '../src/rpc/envelope.ts'
+import { Nodes } from './support/nodes.ts'
+
+const voters = [1, 2, 3]
+const controllerOnly = { roles: { broker: false, controller: true } }
+
+/** Starts the node, and returns a function that says what it waits for. */
+function watch(nodes, nodeId, { more = {}, ...options } = {}) {
+  const readiness = new Readiness({
+    nodeId,
+    node: nodes.start(nodeId, voters, more),
+    clock: nodes.clock,
+    logEvent: () => {},
+    reach: id => nodes.running.has(id),
+    takesLeadershipBack: false,
+    ...options,
+  })
+  return () => readiness.waits.map(wait => waitText(wait))
+}
+
+/** Node 3 is the first replica of orders-0, and is down. */
+async function withoutNode3() {
+  const nodes = new Nodes()
+  for (const id of voters) nodes.start(id, voters)
+  await nodes.run(2000)
+  const assignments = [{ partition: 0, brokerIds: [3, 1, 2] }]
+  const topic = { name: 'orders', partitionCount: -1, replicationFactor: -1, configs: [] }
+  await nodes.ask(1, 'createTopics', { validateOnly: false, topics: [{ ...topic, assignments }] })
+  nodes.kill(3)
+  await nodes.run(2000)
+  return nodes
+}
+
+const dropping = word => (from, _to, frame) =>
+  from === 3 && JSON.stringify(decodeEnvelope(frame)).includes(word) ? null : frame
+
+test('a cold start needs a majority and no more, and no later loss makes a node unready', async () => {
+  const nodes = new Nodes()
+  const first = watch(nodes, 1)
+  await nodes.run(1000)
+  expect(first()).toEqual(['a leader of the quorum'])
+  const second = watch(nodes, 2)
+  await nodes.run(8000)
+  nodes.kill(2)
+  await nodes.run(3000)
+  expect([first(), second()]).toEqual([[], []])
+})
+
+test('a node that is back waits for its ISRs, and then leads again', async () => {
+  const nodes = await withoutNode3()
+  nodes.onTheWay = dropping('replicaFetch')
+  const waits = watch(nodes, 3, { takesLeadershipBack: true })
+  await nodes.run(2000)
+  expect(waits()).toEqual(['1 of 1 replica to get in sync: orders-0'])
+  nodes.onTheWay = (_from, _to, frame) => frame
+  await nodes.run(5000)
+  expect(waits()).toEqual([])
+  expect(nodes.status(1).partitions[0].leader).toBe(3)
+})
+
+test('a node waits for a link to a live broker, and not to one that is fenced', async () => {
+  const nodes = await withoutNode3()
+  const waits = watch(nodes, 3, { reach: id => id !== 2 })
+  await nodes.run(2000)
+  expect(waits()).toEqual(['links to 1 live node: node 2'])
+  nodes.kill(2)
+  await nodes.run(3000)
+  expect(waits()).toEqual([])
+})
+
+test('a broker waits for a link to a controller that lives, and not to one that is down', async () => {
+  const nodes = new Nodes()
+  const ofControllers = voters.map(id => watch(nodes, id, { more: controllerOnly }))
+  await nodes.run(2000)
+  expect(ofControllers.flatMap(waits => waits())).toEqual([])
+  const follower = voters.find(id => id !== nodes.status(1).controllerId)
+  const more = { roles: { broker: true, controller: false } }
+  const waits = watch(nodes, 4, { more, reach: id => id !== follower })
+  await nodes.run(2000)
+  expect(waits()).toEqual([`links to 1 live node: node ${follower}`])
+  nodes.kill(follower)
+  await nodes.run(5000)
+  expect(waits()).toEqual([])
+})
+
+test('a voter with a new disk is not ready before it has its vote again', async () => {
+  const nodes = await withoutNode3()
+  nodes.wipe(3)
+  const waits = watch(nodes, 3)
+  for (let step = 0; step < 2000 && waits().length > 0; step++) await nodes.run(5)
+  expect([waits(), nodes.running.get(3).raft.status.isVoter]).toEqual([[], true])
+})
+
+test.each([
+  ['is out of the ISR', {}, false, true],
+  ['is being added by a reassignment', { addingReplicas: [3] }, false, false],
+  ['is about to get a leader', { leader: -1 }, true, true],
+  ['has long been without a leader', { leader: -1 }, false, false],
+  ['waits for a node that is down', { leader: -1, replicas: [2, 3] }, true, false],
+])('a replica that %s', (_name, more, expectsElections, holdsUp) => {
+  const brokers = new Map(voters.map(id => [id, { fenced: id === 2, inControlledShutdown: false }]))
+  const partition = { leader: 1, replicas: [1, 3], isr: [1], addingReplicas: [], ...more }
+  expect(isBehind({ brokers }, 3, partition, expectsElections)).toBe(holdsUp)
+})
+
+test('/readyz tells the progress to anybody, and names only to those that may see them', async () => {
+  const behind = [{ topic: 'orders', partition: 0 }]
+  const node = { waits: [replicasWait(behind, { of: 4, lag: 70, isDiskFull: true })] }
+  const access = { ...openAccess, isSecured: true }
+  const server = await serveHttp({ host: '127.0.0.1', port: 0 }, () => node, null, access)
+  onTestFinished(() => server.close())
+  const ask = async headers => {
+    const response = await fetch(`http://127.0.0.1:${server.port}/readyz`, { headers })
+    return `${response.status} ${await response.text()}`
+  }
+  const text =
+    '503 waits for room on its full disk, and 1 of 4 replicas to get in sync, 70 records behind'
+  expect(await ask()).toBe(`${text}: orders-0\n`)
+  expect(await ask({ 'x-forwarded-for': '192.0.2.1' })).toBe(`${text}\n`)
+  node.waits = []
+  expect(await ask()).toBe('200 ok\n')
+})
