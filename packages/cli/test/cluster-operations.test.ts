@@ -97,6 +97,8 @@ test('all nodes are restarted in turn, and none while another one is away', asyn
   expect(rolled.code).toBe(0)
   expect(rolled.stdout.trimEnd().split('\n')).toHaveLength(3)
   expect(rolled.stdout).toContain('3/3')
+  const { nodes } = JSON.parse((await cluster('status', '--json')).stdout)
+  expect(nodes).toMatchObject(Array(3).fill({ isReady: true, leaderOf: 1 }))
   await cluster('kill', '2')
   const refused = await cluster('restart', '--rolling')
   expect(refused.code).toBe(1)

@@ -47,6 +47,30 @@ test('a quorum that works is left alone, and one without a majority goes on from
   expect(await consume()).toBe('a\nb\nc\n')
 }, 120_000)
 
+test('a survivor that runs, as in a pod, founds the quorum anew without a restart', async () => {
+  await local('cluster', 'up', '-d', '-p', String(port))
+  await produce('a\nb\n')
+  const status = async () => JSON.parse((await local('cluster', 'status', '--json')).stdout)
+  const { pid } = (await status()).nodes[1]
+  for (const id of [1, 3]) await local('cluster', 'kill', String(id))
+  for (const id of [1, 3]) rmSync(dataOf(id), { recursive: true })
+  const empty = [1, 3].map(id => local('cluster', 'restart', String(id)))
+  const readyz = id =>
+    fetch(`http://127.0.0.1:${port + 1999 + id}/readyz`).then(each => each.text())
+  const soon = { timeout: 30_000 }
+  await expect.poll(() => readyz(1), soon).toBe('waits for a leader of the quorum\n')
+  expect(await readyz(2)).toBe('ok\n')
+  expect(await trimaran('quorum', 'recover', dataOf(2))).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('founded anew. Node 2 leads it.'),
+  })
+  await Promise.all(empty)
+  await expect.poll(() => Promise.all([1, 2, 3].map(readyz)), soon).toEqual(Array(3).fill('ok\n'))
+  const { nodes, quorum } = await status()
+  expect([nodes[1].pid, quorum.voters.toSorted()]).toEqual([pid, [1, 2, 3]])
+  expect(await consume()).toBe('a\nb\n')
+}, 120_000)
+
 test('a single node whose metadata log is destroyed goes on with the topics of its folders', async () => {
   await local('cluster', 'up', '-d', '-n', '1', '-p', String(port))
   await produce('a\nb\n')

@@ -113,15 +113,15 @@ export async function runConfiguredNode(
       process.exit(1)
     },
   )
-  const host = await Promise.race([opening, asked.then(() => sleep(openingGraceMs, null))])
-  if (host === null) {
+  const shutdown = await Promise.race([opening, asked.then(() => sleep(openingGraceMs, null))])
+  if (shutdown === null) {
     // The node still recovers its logs, which the next start does from the beginning.
     logger.logEvent('info', 'node stopped before it had started')
     logger.flush()
     process.exit(0)
   }
   await asked
-  await host.shutdown()
+  await shutdown()
   logger.logEvent('info', 'node stopped')
   // A write to a pipe that nobody reads holds a thread, for which `process.exit` would wait.
   if (!(await logger.drained())) endAtOnce(0)
@@ -190,80 +190,108 @@ interface OpenOptions extends Pick<RunNodeOptions, 'onHttp' | 'onStarted' | 'sta
   readonly stored: StoredMeeting | null
 }
 
-async function open(given: ServerConfig, logger: Logger, options: OpenOptions): Promise<NodeHost> {
-  const { die, stored, onHttp } = options
-  const startMs = performance.now()
-  const { logEvent } = logger
-  for (const { level, phrase, fields } of given.notices) logEvent(level, phrase, fields)
-  // Most of a start is loading gRPC and the database. So both are loaded at once, before they are needed.
-  const [
-    { NodeHost: Host },
-    { openDiskStorage },
-    { systemClock },
-    { systemRandom },
-    { StartRoom: Room },
-  ] = await Promise.all([
+/** Most of a start is loading gRPC and the database. So both are loaded at once, before they are needed. */
+async function loadParts() {
+  const [host, storage, clock, random, room, recovery] = await Promise.all([
     import('./node-host.ts'),
     import('./node-storage.ts'),
     import('./ports/clock.ts'),
     import('./ports/random.ts'),
     import('./start-room.ts'),
+    import('./recovery-request.ts'),
     import('@grpc/grpc-js'),
     import('./quorum-store/load-level.ts').then(({ loadLevel }) => loadLevel()),
   ])
-  const random = systemRandom()
-  const room = new Room(given, logEvent)
+  return { ...host, ...storage, ...clock, ...random, ...room, ...recovery }
+}
+
+/** Resolves with the function that stops the node in order. */
+async function open(
+  given: ServerConfig,
+  logger: Logger,
+  options: OpenOptions,
+): Promise<() => Promise<void>> {
+  const { stored, onHttp } = options
+  const startMs = performance.now()
+  const { logEvent } = logger
+  for (const { level, phrase, fields } of given.notices) logEvent(level, phrase, fields)
+  const parts = await loadParts()
+  const random = parts.systemRandom()
+  const room = new parts.StartRoom(given, logEvent)
   const faults = given.testFaults ? await openFaults(logger, random) : null
   let host: NodeHost | null = null
   let door: ConsoleDoor | null = null
+  const node = (): ClusterNode | null => host?.node ?? null
   // This comes first: a supervisor that restarts what hangs must hear from a node that waits, or recovers its logs.
-  const httpPort = await answerHttp(given, {
-    faults,
-    node: () => host?.node ?? null,
-    door: () => door,
-    logEvent,
-    onHttp,
+  const httpPort = await answerHttp(given, { faults, node, door: () => door, logEvent, onHttp })
+  const ports = { random, logEvent, host: () => host }
+  const { config, clusterId } = await claim(given, stored, room, ports)
+  // A cluster id that is drawn now cannot be that of other nodes.
+  const isAlone = given.clusterId === null && stored?.isNew !== false
+  const start = async (): Promise<readonly [NodeHost, ClusterNode]> => {
+    const place = { config, clusterId, random, logEvent, room, faults, isAlone }
+    host = await openHost(parts, place, options)
+    // The key is written before the node serves, since `cluster up` reads it then.
+    const openDoor = await prepareConsole(config, logEvent, options.startedBy)
+    const started = host.start(config.voters)
+    door = openDoor(host, httpPort)
+    return [host, started]
+  }
+  const [{ endpoints, boundPorts }, first] = await start()
+  if (config.tunesV8) await tuneV8(random, config.memory)
+  logEvent('info', 'node started', {
+    clusterId,
+    endpoints: endpoints.map(({ listener, host: name, port }) => `${listener}://${name}:${port}`),
+    nodePort: boundPorts.nodes,
+    dataDirectory: config.dataDirectory,
+    elapsedMs: Math.round(performance.now() - startMs),
+    metadataOffset: first.image.endOffset,
   })
-  const { config, clusterId } = await claim(given, stored, room, {
-    random,
-    logEvent,
-    host: () => host,
-  })
-  host = await Host.open({
+  afterStart(first, { config, clusterId, endpoints, logEvent }, options)
+  const whileClosed = async (work: () => Promise<void>): Promise<void> => {
+    const closing = [door?.close(), host?.shutdown({ handOver: false })]
+    host = door = null
+    await Promise.all(closing)
+    await work()
+    await start()
+  }
+  const endRequests = parts.takeRecoveryRequests({ config, logEvent, node, whileClosed })
+  return async () => {
+    await endRequests()
+    await host?.shutdown()
+  }
+}
+
+interface HostPlace extends Pick<StartedNode, 'config' | 'clusterId' | 'logEvent'> {
+  readonly random: Random
+  readonly room: StartRoom
+  readonly faults: FaultSwitches | null
+  readonly isAlone: boolean
+}
+
+function openHost(
+  parts: Awaited<ReturnType<typeof loadParts>>,
+  { config, clusterId, random, logEvent, room, faults, isAlone }: HostPlace,
+  { die, lastWords }: OpenOptions,
+): Promise<NodeHost> {
+  return parts.NodeHost.open({
     config,
     clusterId,
-    clock: systemClock,
+    clock: parts.systemClock,
     random,
     logEvent,
     openStorage: async () => {
       const whenFull = { ballast: room.ofQuorum, logEvent }
       const wishes = { ...config, clusterId, random, onFailure: die, whenFull, logEvent }
-      const storage = { ...(await room.with(() => openDiskStorage(wishes))), ballast: room.ofLogs }
-      options.lastWords.write = storage.writeLastWords
+      const opened = await room.with(() => parts.openDiskStorage(wishes))
+      const storage = { ...opened, ballast: room.ofLogs }
+      lastWords.write = storage.writeLastWords
       return faults?.wrap(storage) ?? storage
     },
     onFatal: die,
     takesLeadershipBack: true,
-    // A cluster id that is drawn now cannot be that of other nodes.
-    foundingDelayMs: given.clusterId === null && stored?.isNew !== false ? 0 : foundingDelayMs,
+    foundingDelayMs: isAlone ? 0 : foundingDelayMs,
   })
-  // The key is written before the node serves, since `cluster up` reads it then.
-  const openDoor = await prepareConsole(config, logEvent, options.startedBy)
-  const node = host.start(config.voters)
-  door = openDoor(host, httpPort)
-  if (config.tunesV8) await tuneV8(random, config.memory)
-  logEvent('info', 'node started', {
-    clusterId,
-    endpoints: host.endpoints.map(
-      ({ listener, host: name, port }) => `${listener}://${name}:${port}`,
-    ),
-    nodePort: host.boundPorts.nodes,
-    dataDirectory: config.dataDirectory,
-    elapsedMs: Math.round(performance.now() - startMs),
-    metadataOffset: node.image.endOffset,
-  })
-  afterStart(node, { config, clusterId, endpoints: host.endpoints, logEvent }, options)
-  return host
 }
 
 function afterStart(

@@ -1,4 +1,4 @@
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { ClusterClient, type ClientSecurity } from '@trimaran/client'
 import { isSecurityError } from '@trimaran/client/errors'
 import { isDenial, outcomeText } from '@trimaran/client/outcome'
@@ -15,6 +15,7 @@ import {
   planRecovery,
   type RecoveryPlan,
 } from '@trimaran/server/recovery-plan'
+import { askForRecovery } from '@trimaran/server/recovery-request'
 import { readConfigFile } from '@trimaran/server/run-node'
 import { confirmed } from '@trimaran/terminal/confirm'
 import { requireLocalNodes, securityFor } from '../find-cluster.ts'
@@ -67,16 +68,33 @@ export async function recover(
     // The node may have fetched more since it was read.
     plan = await bestOf(local, { ...options, id: nodeId })
   }
+  let runs = local !== null
   const former = await carryOut(plan).catch((error: unknown) => {
     if (!(error instanceof ClusterError) || error.code !== 'WRONG_DIRECTORY') throw error
-    throw new CliError(`Node ${nodeId} runs. Stop it first; nothing was changed.`)
+    runs = true
+    return recoverRunning(plan, options.from)
   })
   if (former !== null) say(`Its former metadata log is in ${former}.`)
   await local?.restart(nodeId)
-  const next =
-    local === null ? `Start node ${nodeId} with the role controller.` : `Node ${nodeId} leads it.`
+  const next = runs ? `Node ${nodeId} leads it.` : `Start node ${nodeId} with the role controller.`
   say(`${bold('The quorum is founded anew.')} ${next} The other nodes follow it by themselves.`)
   if (options.json === true) printJson({ ...jsonOf(plan), isDone: true, formerLog: former })
+}
+
+/** Has the node do the work itself, and returns where its former log is. */
+async function recoverRunning(
+  { place, identity: { nodeId } }: RecoveryPlan,
+  from: string | undefined,
+): Promise<string | null> {
+  const outcome = await askForRecovery(place.metadataDirectory, from && resolve(from))
+  if (outcome === null) {
+    throw new CliError(
+      `Node ${nodeId} runs. Stop it first; nothing was changed. A node recovers while it runs only if it knows no leader of the quorum.`,
+    )
+  }
+  if ('failure' in outcome)
+    throw new CliError(`Node ${nodeId} has not recovered: ${outcome.failure}`)
+  return outcome.formerLog
 }
 
 const localCluster = ({ dir }: RecoverOptions): Promise<LocalNodes> =>

@@ -98,7 +98,7 @@ export const quorum = family('quorum', 'show the metadata quorum, change its vot
     arguments: [
       [
         '[directory]',
-        'data directory of the stopped survivor; by default the best node of the local cluster',
+        'data directory of the survivor; by default the best node of the local cluster',
       ],
     ],
     options: {
