@@ -11,7 +11,10 @@ const steadyMs = 500
 const topic = 'silent'
 
 async function round(): Promise<SilentRound> {
-  await using cluster = await startCluster({ nodes: 3 })
+  await using cluster = await startCluster({
+    nodes: 3,
+    config: { 'silence.detection.enable': true },
+  })
   const addresses = parseBootstrap(cluster.bootstrapServers)
   const cutOff = cluster.controller()
   if (cutOff === null) throw new Error('the cluster has no controller')

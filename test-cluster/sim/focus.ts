@@ -8,6 +8,7 @@ import {
   type FaultSeries,
   type Swarm,
   withNarrowLinks,
+  withoutTimeouts,
 } from './swarm.ts'
 
 const series = (kinds: readonly FaultKind[], gapMinMs: number, gapMaxMs: number): FaultSeries => ({
@@ -148,6 +149,28 @@ const focuses = {
     }),
     network: calmNetwork,
     disk: { ...swarm.disk, stallOneIn: 0 },
+  }),
+
+  /** No time-out is named, and nodes and links fall silent for about as long as the others wait for them. */
+  silence: swarm => ({
+    ...withoutTimeouts(hurried(busy(swarm))),
+    downMaxMs: 4_000,
+    faults: [
+      series(
+        [
+          'pause',
+          'pause',
+          'cut',
+          'mute-or-deafen',
+          'bridge',
+          'slow-links',
+          'jump-clock',
+          'cut-power',
+        ],
+        500,
+        3_000,
+      ),
+    ],
   }),
 
   /** Batches need seconds on links with a bandwidth. The seed keeps its time-outs, clients and faults. */

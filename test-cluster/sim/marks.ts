@@ -164,6 +164,7 @@ export const marksWanted: readonly string[] = [
   'controller resigned',
   'broker fenced: peerGone',
   'broker fenced: sessionTimeout',
+  'broker fenced: silent',
   'broker fenced: controlledShutdown',
   'controlled shutdown ends: nothing is led here any more',
   'follower truncated its log',

@@ -29,6 +29,7 @@ import {
   streamsOf,
   type Swarm,
   withNarrowLinks,
+  withoutTimeouts,
 } from './swarm.ts'
 import { fieldsText, Trace } from './trace.ts'
 import { trimmed, type TrimName } from './trims.ts'
@@ -555,7 +556,9 @@ export class Simulation {
 /** Half of the seeds have operators and a quarter the new types of groups, unless the options or a focus decide it. */
 function swarmOf(streams: Streams, options: SimulationOptions): Swarm {
   const { nodes, transactions, operators, focus, trims = [] } = options
-  const plain = focused(drawSwarm(streams, nodes, transactions), focus)
+  const timed = focused(drawSwarm(streams, nodes, transactions), focus)
+  const plain =
+    focus === undefined && streams.timeouts.chance(1, 4) ? withoutTimeouts(timed) : timed
   const areGroupsDrawn = streams.groups.chance(1, 4)
   const hasGroups = options.groups ?? (focus === undefined ? areGroupsDrawn : focus === 'groups')
   const drawn = hasGroups ? withGroups(plain, streams.groups, focus === 'groups') : plain

@@ -41,6 +41,7 @@ export function streamsOf(seed: number) {
     volumeFaults: new Prng(seed, 500_015),
     groups: new Prng(seed, 600_848),
     groupClients: new Prng(seed, 600_932),
+    timeouts: new Prng(seed, 700_040),
   }
 }
 
@@ -196,6 +197,14 @@ export function withNarrowLinks(swarm: Swarm): Swarm {
     ),
     giantBytes,
   }
+}
+
+/** Takes the time-outs out of the settings, so that nodes suspect each other by what their links have shown. */
+export function withoutTimeouts(swarm: Swarm): Swarm {
+  const properties = new Map(swarm.properties)
+  properties.delete('broker.session.timeout.ms')
+  properties.delete('controller.quorum.fetch.timeout.ms')
+  return { ...swarm, properties, fetchTimeoutMs: 2_000 }
 }
 
 function drawCluster(random: Prng, nodeCount: number): Swarm {

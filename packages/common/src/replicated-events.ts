@@ -47,6 +47,8 @@ export type QuorumLeaderReason =
 export type FenceReason =
   | 'linkBroken'
   | 'sessionTimeout'
+  /** Nothing came from it for much longer than usual, and it did not answer a probe. */
+  | 'silent'
   | 'controlledShutdown'
   /** A new process of the broker has registered before the old one was missed. */
   | 'restarted'
@@ -141,6 +143,8 @@ export interface ReplicatedFacts {
   'broker.fenced': ReplicaStates & {
     readonly reason: FenceReason
     readonly silentMs: number | null
+    /** The silence that it was allowed, if the reason is `silent`. `silentMs` then counts from its last message. */
+    readonly patienceMs?: number
   }
   'broker.unregistered': Asked
 

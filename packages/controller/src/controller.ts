@@ -59,7 +59,7 @@ import { allocateProducerIds } from './producer-ids.ts'
 import { addRaftVoter, removeRaftVoter } from './raft-voters.ts'
 import { alterPartitionReassignments } from './reassignments.ts'
 import { decideSecurity, securityOperations } from './security.ts'
-import { type Occasion, type StampedLog, Stamper, Witness } from './stamps/stamper.ts'
+import { type HowLost, type Occasion, type StampedLog, Stamper, Witness } from './stamps/stamper.ts'
 import { createPartitions, createTopics, deleteTopics } from './topics.ts'
 
 /** Each of these operations of users is written in one entry, all or nothing. */
@@ -321,6 +321,12 @@ export class Controller {
     this.#fence(nodeId, 'peerGone')
   }
 
+  /** These are all nodes that this one suspects of silence. They are fenced without waiting for their sessions' ends. */
+  peersSilent(suspects: Witness['suspects']): void {
+    this.#witness.suspects = new Map(suspects)
+    if (this.#term?.hasTakenOver) for (const id of suspects.keys()) this.#fence(id, 'peerSilent')
+  }
+
   peerReachable(nodeId: NodeId): void {
     this.#gone.delete(nodeId)
   }
@@ -334,7 +340,7 @@ export class Controller {
       wallMs: () => this.#clock.wallMs(),
       nextOffset: this.#log.nextOffset,
       copies: term.copies,
-      isGone: id => this.#gone.has(id) || term.expired.has(id),
+      isGone: id => this.#gone.has(id) || this.#witness.suspects.has(id) || term.expired.has(id),
       wasHeard: id => term.sessions.wasHeard(id, term.view.brokers.get(id)?.epoch),
     }
   }
@@ -437,7 +443,7 @@ export class Controller {
     if (this.#wake === null || this.#wake.atMs > endsMs) this.#wakeAt(endsMs)
   }
 
-  #fence(brokerId: BrokerId, why: 'peerGone' | 'sessionTimeout'): void {
+  #fence(brokerId: BrokerId, why: HowLost): void {
     const term = this.#term
     if (term === null) return
     term.sessions.end(brokerId)
@@ -455,7 +461,7 @@ export class Controller {
     if (this.#term !== term || term.hasTakenOver) return
     const { brokers } = term.view
     const isAwaited = ({ id, epoch, fenced }: BrokerImage): boolean =>
-      !fenced && !this.#gone.has(id) && !term.sessions.wasHeard(id, epoch)
+      !fenced && !this.#cluster(term).isGone(id) && !term.sessions.wasHeard(id, epoch)
     const nowMs = this.#clock.monotonicMs()
     if (nowMs < term.takeOverAtMs && [...brokers.values()].some(isAwaited)) {
       term.cancelTakeOverTimer ??= this.#clock.wakeAt(term.takeOverAtMs, () => this.#takeOver(term))
@@ -464,6 +470,7 @@ export class Controller {
     term.hasTakenOver = true
     term.cancelTakeOverTimer?.()
     for (const nodeId of this.#gone) this.#fence(nodeId, 'peerGone')
+    this.peersSilent(this.#witness.suspects)
     this.#writePart(term, takeOver, electLeaderless(this.#cluster(term)))
   }
 

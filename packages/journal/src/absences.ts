@@ -329,6 +329,7 @@ function mannerOf(sign: ClusterEvent): 'shutDown' | 'killed' | 'silent' | null {
       const { reason, silentMs } = sign.facts
       if (reason === 'controlledShutdown') return 'shutDown'
       if (reason === 'restarted') return 'killed'
+      if (reason === 'silent') return 'silent'
       return reason === 'sessionTimeout' || (silentMs ?? 0) > silenceMs ? 'silent' : 'killed'
     }
     default:

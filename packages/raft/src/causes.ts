@@ -50,6 +50,8 @@ export class LeaderWatch {
     if (leader === null) return
     if (input.kind === 'peerGone' && input.nodeId === leader.id) {
       this.#loss ??= { reason: 'linkBroken', atMs: q.nowMs }
+    } else if (input.kind === 'peerSilent' && input.nodeId === leader.id) {
+      this.#loss ??= { reason: 'silent', atMs: leader.heardMs }
     }
     if (this.#loss !== null || before.kind !== 'follower' || q.role === before) return
     if (input.kind === 'message' && input.from === leader.id) {

@@ -151,6 +151,10 @@ export class RaftDriver {
     this.#feed({ kind: 'peerGone', nodeId })
   }
 
+  peerSilent(nodeId: NodeId): void {
+    this.#feed({ kind: 'peerSilent', nodeId })
+  }
+
   peerReachable(nodeId: NodeId): void {
     this.#feed({ kind: 'peerReachable', nodeId })
   }

@@ -11,6 +11,8 @@ export type Input =
   /** The write of this id, and every earlier one, survives power loss. */
   | { readonly kind: 'persisted'; readonly writeId: number }
   | { readonly kind: 'peerGone'; readonly nodeId: NodeId }
+  /** The peer has been silent for much longer than usual, although its link has not broken. */
+  | { readonly kind: 'peerSilent'; readonly nodeId: NodeId }
   | { readonly kind: 'peerReachable'; readonly nodeId: NodeId }
   /** The peer has refused the link, because it has another cluster id. */
   | { readonly kind: 'peerOfOtherCluster'; readonly nodeId: NodeId }

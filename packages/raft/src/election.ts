@@ -85,10 +85,14 @@ export function onEndQuorumEpoch(q: Quorum, from: NodeId, message: EndQuorumEpoc
   standAsSuccessor(q, message.preferredSuccessors)
 }
 
-/** A broken link usually means a dead peer, so a follower of that peer asks for pre-votes without waiting for a timeout. */
 export function onPeerGone(q: Quorum, nodeId: NodeId): void {
-  q.unreachable.add(nodeId)
   q.linked.delete(nodeId)
+  onPeerLost(q, nodeId)
+}
+
+/** The peer is probably dead, so a follower of that peer asks for pre-votes without waiting for a timeout. */
+export function onPeerLost(q: Quorum, nodeId: NodeId): void {
+  q.unreachable.add(nodeId)
   const { role } = q
   if (role.kind === 'follower' && role.leaderId === nodeId) {
     if (!q.mayStand) becomeUnattached(q)

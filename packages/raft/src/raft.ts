@@ -6,6 +6,7 @@ import {
   onElectionTime,
   onEndQuorumEpoch,
   onPeerGone,
+  onPeerLost,
   onPeerReachable,
   onVoteRequest,
   onVoteResponse,
@@ -142,6 +143,9 @@ export class Raft {
         break
       case 'peerGone':
         onPeerGone(q, input.nodeId)
+        break
+      case 'peerSilent':
+        onPeerLost(q, input.nodeId)
         break
       case 'peerReachable':
         onPeerReachable(q, input.nodeId)

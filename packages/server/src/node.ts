@@ -31,14 +31,10 @@ import type { WriteBehindDisk } from './write-behind/write-behind-disk.ts'
 import { nodeFacts } from './node/node-facts.ts'
 import { registerNodeGauges } from './node/node-gauges.ts'
 import type { ClusterNodeOptions } from './node/node-options.ts'
-import {
-  describeQuorum,
-  nodeStatus,
-  type NodeStatus,
-  type StatusSources,
-} from './node/node-status.ts'
+import { nodeStatus, type NodeStatus, type StatusSources } from './node/node-status.ts'
 import { Activation } from './node/activation.ts'
 import { AddressBook } from './node/address-book.ts'
+import { controllerConfigOf } from './node/controller-config.ts'
 import { FailStop } from './node/fail-stop.ts'
 import { QuorumMetadataLog } from './node/metadata-log.ts'
 import { openLogs } from './node/open-logs.ts'
@@ -46,6 +42,7 @@ import { QuorumCheckpointWriter, recordedBeside } from './node/quorum-checkpoint
 import { QuorumWatch } from './node/quorum-watch.ts'
 import { raftConfigOf } from './node/raft-config.ts'
 import { ReplicatedEvents } from './node/replicated-events.ts'
+import { SilenceWatch } from './node/silence-watch.ts'
 import { StartGate } from './node/start-gate.ts'
 import { hashingWith } from './ports/hashing.ts'
 import type { Wait } from './readiness/waits.ts'
@@ -107,6 +104,7 @@ export class ClusterNode {
   readonly #addresses: AddressBook
   readonly #checkpoint: QuorumCheckpointWriter
   readonly #watch: QuorumWatch
+  readonly #silence: SilenceWatch
   readonly #gate: StartGate
   readonly #gone = new Set<NodeId>()
   #abandonHandOver: () => void = () => {}
@@ -150,6 +148,7 @@ export class ClusterNode {
     this.#activation = new Activation(config.nodeId, this.raft, this.controller)
     registerNodeGauges(this.metrics, this.raft, this.controller, () => this.image)
     this.#rpc = this.#makeRpc(settings)
+    this.#silence = new SilenceWatch(options, this.#ports, this, this.#rpc)
     this.#channel = this.#makeChannel()
     const memory = { ...memoryBudgets(settings), ...options.budgets }
     const budgets = { unwrittenBytesMax: memory.unwrittenBytes }
@@ -434,35 +433,9 @@ export class ClusterNode {
   }
 
   #makeController(settings: Settings): Controller {
-    const { config } = this.#options
-    return new Controller({
-      ...this.#ports,
-      log: this.#metadataLog,
-      config: {
-        clusterId: config.clusterId,
-        sessionTimeoutMs: settings.number('broker.session.timeout.ms'),
-        defaultPartitionCount: settings.number('num.partitions'),
-        defaultReplicationFactor: settings.number('default.replication.factor'),
-        staticBrokerConfig: config.properties,
-        autoLeaderRebalanceEnable: settings.boolean('auto.leader.rebalance.enable'),
-        leaderImbalanceCheckIntervalMs:
-          settings.number('leader.imbalance.check.interval.seconds') * 1000,
-        deleteTopicEnable: settings.boolean('delete.topic.enable'),
-        initialSecurity: config.initialSecurity,
-        describeQuorum: () =>
-          describeQuorum(this.raft.status, this.#ports.clock, nodeId =>
-            this.#addresses.addressOf(nodeId),
-          ),
-        changeVoters: change => this.raft.changeVoters(change),
-        formatVersions: () =>
-          new Map(
-            this.raft.status.replicas.map(each => [
-              each.nodeId,
-              each.hasFetched ? each.formatVersion : null,
-            ]),
-          ),
-      },
-    })
+    const parts = { raft: this.raft, clock: this.#ports.clock, addresses: this.#addresses }
+    const config = controllerConfigOf(this.#options.config, settings, parts)
+    return new Controller({ ...this.#ports, log: this.#metadataLog, config })
   }
 
   #makeEndpoint(settings: Settings, metrics: BrokerMetrics): ControllerEndpoint {
@@ -525,6 +498,7 @@ export class ClusterNode {
   }
 
   #frame(from: NodeId, frame: Uint8Array): void {
+    this.#silence.heard(from)
     let envelope
     try {
       envelope = decodeEnvelope(frame)
@@ -543,6 +517,7 @@ export class ClusterNode {
   #peerGone(nodeId: NodeId, isRefused = false): void {
     this.#events.peerGone(nodeId, isRefused)
     this.#gone.add(nodeId)
+    this.#silence.gone(nodeId)
     this.#rpc.gone(nodeId)
     this.raft.peerGone(nodeId)
     this.controller?.peerGone(nodeId)
@@ -552,6 +527,7 @@ export class ClusterNode {
   #peerReachable(nodeId: NodeId): void {
     this.#events.peerReachable(nodeId)
     this.#gone.delete(nodeId)
+    this.#silence.heard(nodeId)
     this.controller?.peerReachable(nodeId)
     this.raft.peerReachable(nodeId)
     this.#rpc.reachable(nodeId)

@@ -8,9 +8,11 @@ const quorum = at('raft/src/quorum.ts')
 const view = at('raft/src/log-view.ts')
 const leading = at('raft/src/replication.ts')
 const following = at('raft/src/following.ts')
+const silence = at('raft/src/silence.ts')
 const transitions = at('raft/src/transitions.ts')
 
 const alterPartitionTest = testIn('controller/test/alter-partition.test.ts')
+const silenceTest = testIn('raft/test/silence.test.ts')
 const scenariosTest = testIn('raft/test/scenarios.test.ts')
 
 /** These mutations break the rules of the controller and of the metadata log below it. */
@@ -38,6 +40,22 @@ export const controlMutations = {
         'assignment: { replicas, addingReplicas: [], removingReplicas: [] }, isr: replicas',
       ),
     ],
+  },
+  suspectsAfterOwnPause: {
+    row: null,
+    rule: 'the time in which a node stood still counts as the silence of its peers',
+    edits: [silence('this.#stoodMs += lateMs', '')],
+    test: silenceTest('a process that stands still %i ms into a silence suspects nobody for it'),
+    isBeyondSeeds: true,
+  },
+  suspectsWhenCutOff: {
+    row: null,
+    rule: 'a controller that is cut off fences all the others',
+    edits: [silence('if (this.#missesMost())', 'if (false)')],
+    test: silenceTest(
+      'a node that misses most of its peers suspects none, also while they return one by one',
+    ),
+    isBeyondSeeds: true,
   },
   B07: {
     row: 'B07',

@@ -46,6 +46,8 @@ export function memberConfig(
       'offsets.topic.num.partitions': '3',
       'transaction.state.log.num.partitions': '3',
       'share.coordinator.state.topic.num.partitions': '3',
+      // Here a node is silent only on command, and tests count on the time that Kafka's time-outs leave them.
+      'silence.detection.enable': 'false',
       ...secured?.settings,
       ...given,
       // The cluster's own client stays a super user.

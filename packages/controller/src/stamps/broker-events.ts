@@ -21,15 +21,16 @@ export function tellFenced(
     readonly reason: FenceReason
     readonly cause: EventId | null
     readonly heardMs?: number | undefined
+    readonly patienceMs?: number | undefined
   },
 ): Motive {
-  const { reason, cause, heardMs } = why
+  const { reason, cause, heardMs, patienceMs } = why
   const silentMs = heardMs === undefined ? null : Math.round(telling.nowMs - heardMs)
   const replicaStates = isBrokerActive(broker)
     ? (['online', 'offline'] as const)
     : (['offline'] as const)
   const about = aboutNode(broker.id)
-  const facts = { reason, silentMs, replicaStates }
+  const facts = { reason, silentMs, replicaStates, ...(patienceMs !== undefined && { patienceMs }) }
   return { reason: 'fenced', cause: telling.tell({ kind: 'broker.fenced', about, facts, cause }) }
 }
 

@@ -22,10 +22,12 @@ import { tellQuorumChanges } from './quorum-events.ts'
 import { RecentEvents } from './recent-events.ts'
 import { aboutNode, type Loss, Telling, tellLoss } from './telling.ts'
 
+export type HowLost = 'peerGone' | 'peerSilent' | 'sessionTimeout'
+
 /** What makes the controller write. */
 export type Occasion =
   | Command
-  | { readonly kind: 'peerGone' | 'sessionTimeout'; readonly brokerId: BrokerId }
+  | { readonly kind: HowLost; readonly brokerId: BrokerId }
   | { readonly kind: 'nextPart'; readonly change: UnfinishedChange }
   | { readonly kind: 'takeOver' | 'rebalance' | 'upkeep' }
 
@@ -46,6 +48,9 @@ export class Witness {
   readonly committed = new RecentEvents()
   /** When the link to each node broke last, in monotonic time. */
   readonly goneAtMs = new Map<NodeId, number>()
+  /** The nodes that are suspected of silence: when each was last heard, and how long it was waited for. */
+  suspects: ReadonlyMap<NodeId, { readonly sinceMs: number; readonly patienceMs: number }> =
+    new Map()
 }
 
 /** A change that is written in several turns. */
@@ -162,6 +167,7 @@ export class Stamper {
     const { by, facts } = telling.asked
     switch (occasion.kind) {
       case 'peerGone':
+      case 'peerSilent':
       case 'sessionTimeout':
         return this.#tellLost(telling, image.brokers.get(occasion.brokerId), occasion.kind)
       case 'heartbeat':
@@ -212,22 +218,24 @@ export class Stamper {
     return this.#recent.last('controller.active', this.#log.nodeId)?.id ?? null
   }
 
-  #tellLost(
-    telling: Telling,
-    broker: BrokerImage | undefined,
-    how: 'peerGone' | 'sessionTimeout',
-  ): Motive {
+  #tellLost(telling: Telling, broker: BrokerImage | undefined, how: HowLost): Motive {
     if (broker === undefined) return {}
     const { id } = broker
-    const heardMs = this.#heardMs.get(id)
+    const suspicion = how === 'peerSilent' ? this.#witness.suspects.get(id) : undefined
+    const heardMs = suspicion?.sinceMs ?? this.#heardMs.get(id)
     const isGone = how === 'peerGone'
     const atMs = isGone ? this.#witness.goneAtMs.get(id) : (heardMs ?? this.#activeAtMs)
     const loss =
       this.#losses.get(id) ??
       tellLoss(telling, id, isGone ? 'linkBroken' : 'silent', atMs ?? telling.nowMs)
-    const reason = isGone ? 'linkBroken' : 'sessionTimeout'
+    const reason = isGone ? 'linkBroken' : how === 'peerSilent' ? 'silent' : how
     return {
-      ...tellFenced(telling, broker, { reason, cause: loss.id, heardMs }),
+      ...tellFenced(telling, broker, {
+        reason,
+        cause: loss.id,
+        heardMs,
+        patienceMs: suspicion?.patienceMs,
+      }),
       lostAt: loss.time,
     }
   }

@@ -90,6 +90,7 @@ function started(event: EventOfKind<'node.started'>): Told {
 const fencedBecause = {
   linkBroken: 'its link is gone',
   sessionTimeout: 'its heartbeats stay out',
+  silent: 'it does not answer',
   controlledShutdown: 'it shuts down',
   restarted: 'a new process has taken its place',
   asked: 'it has asked for that',
@@ -101,7 +102,7 @@ function quorumLeader({ facts, cost }: EventOfKind<'quorum.leader'>): Told {
     founded: 'The quorum is new.',
     started: 'It had heard of no leader since its start.',
     linkBroken: `${former} led before, and its link broke.`,
-    silent: `${former} led before, and did not answer within controller.quorum.fetch.timeout.ms.`,
+    silent: `${former} led before, and did not answer for much longer than usual, or for controller.quorum.fetch.timeout.ms.`,
     handedOver: `${former} handed over before it stopped.`,
     removed: `${former} is no voter any more.`,
     resigned: `${former} gave up, or was started again.`,
@@ -192,12 +193,19 @@ export const nodeTellers: Tellers<
   }),
   'broker.stopping': event => ({ sentence: `${node(event)} hands its partitions over` }),
   'broker.fenced': event => {
-    const { reason, silentMs } = event.facts
-    const isSilent = reason === 'sessionTimeout' && silentMs !== null
+    const { reason, silentMs, patienceMs } = event.facts
+    const isSilent = reason === 'sessionTimeout' || reason === 'silent'
+    const when =
+      patienceMs === undefined
+        ? 'A broker is fenced when its link breaks, or after broker.session.timeout.ms without a heartbeat.'
+        : `By what its link had shown, it was allowed ${duration(patienceMs)} of silence; broker.session.timeout.ms sets a fixed time.`
     return {
       sentence: `${node(event)} is fenced, because ${fencedBecause[reason]}`,
-      detail: isSilent ? `none for ${duration(silentMs)}` : null,
-      rule: 'A broker is fenced when its link breaks, or after broker.session.timeout.ms without a heartbeat. It then may not lead or be in sync.',
+      detail:
+        isSilent && silentMs !== null
+          ? `${reason === 'silent' ? 'silent' : 'none'} for ${duration(silentMs)}`
+          : null,
+      rule: `${when} It then may not lead or be in sync.`,
     }
   },
   'broker.unregistered': event => ({

@@ -38,6 +38,7 @@ node.link.security | string | auto | R |  | Whether nodes authenticate each othe
 node.listener | string | null | R |  | The host:port where other nodes connect; by default that of the controller listener.
 node.ordinal | string | null | R |  | The number of this pod in its StatefulSet, or the pod's name, which ends in it.
 producer.id.expiration.check.interval.ms | int | 600000 | R | >=1 | How often a broker looks for producers that have been silent for producer.id.expiration.ms.
+silence.detection.enable | boolean | true | R |  | Whether a node that is silent for much longer than usual counts as lost before the default time-outs end.
 super.users | string | null | R |  | The principals to which the authorizer allows everything, separated by semicolons: User:a;User:b.
 test.faults | boolean | false | R |  | Lets any process on this machine fail the node through its http.listener. For chaos tests only.
 test.peer.addresses | string | null | R |  | Where other nodes are dialled (id@host:port,…), so that a proxy can cut links. Needs test.faults.

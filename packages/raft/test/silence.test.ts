@@ -1,0 +1,142 @@
+import { expect, test } from 'vitest'
+import { SilenceDetector } from '../src/silence.ts'
+
+/** A node that hears each of its peers every 500 ms, as a leader does, unless that peer is `silent`. */
+class Watcher {
+  detector = new SilenceDetector()
+  nowMs = 0
+  silent = new Set()
+  probed = []
+  suspected = []
+
+  constructor(...peers) {
+    this.peers = new Set(peers)
+    this.detector.look(this.peers, 0)
+    this.run(2000)
+  }
+
+  run(forMs) {
+    for (const endMs = this.nowMs + forMs; this.nowMs < endMs;) {
+      this.nowMs += 5
+      if (this.nowMs >= this.detector.deadlineMs) {
+        const { probe, suspected } = this.detector.look(this.peers, this.nowMs)
+        this.probed.push(...probe)
+        this.suspected.push(...suspected)
+      }
+      if (this.nowMs % 500 !== 0) continue
+      for (const id of this.peers) if (!this.silent.has(id)) this.detector.heard(id, this.nowMs)
+    }
+  }
+
+  hush(ids, forMs) {
+    this.silent = new Set(ids)
+    this.run(forMs - 5)
+    this.silent.clear()
+    this.run(5)
+  }
+
+  /** Returns how long the peer has to be silent until it is suspected, to the next look. */
+  patienceFor(id) {
+    const fromMs = this.nowMs
+    this.silent = new Set([id])
+    while (!this.detector.suspects.has(id) && this.nowMs - fromMs < 60_000) this.run(5)
+    return this.nowMs - fromMs
+  }
+}
+
+test('peers that are well are neither probed nor suspected', () => {
+  const node = new Watcher(2, 3)
+  node.run(60_000)
+  expect([node.probed, node.suspected]).toEqual([[], []])
+})
+
+test('a silent peer is probed once, suspected after 1.5 s, and cleared by its next word', () => {
+  const node = new Watcher(2, 3)
+  expect(node.patienceFor(2)).toBe(1500)
+  node.run(5000)
+  expect([node.probed, node.suspected]).toEqual([[2], [2]])
+  expect([...node.detector.suspects]).toEqual([[2, { sinceMs: 2000, patienceMs: 1500 }]])
+  expect(node.detector.heard(2, node.nowMs)).toBe(true)
+  expect(node.detector.suspects.size).toBe(0)
+})
+
+test.each([0, 800, 1400])(
+  'a process that stands still %i ms into a silence suspects nobody for it',
+  intoMs => {
+    const node = new Watcher(2, 3)
+    node.silent.add(2)
+    node.run(intoMs)
+    node.nowMs += 3_600_000
+    node.run(intoMs === 1400 ? 0 : 200)
+    node.detector.heard(2, node.nowMs)
+    node.silent.clear()
+    node.run(5000)
+    expect(node.suspected).toEqual([])
+    node.run(500 - (node.nowMs % 500))
+    expect(node.patienceFor(3)).toBe(1500)
+  },
+)
+
+test('a link that has been slow gets twice its longest silence, and only for a while', () => {
+  const patienceAfter = (calmMs, id) => {
+    const node = new Watcher(2, 3)
+    node.hush([2], 1000)
+    node.hush([2], 1500)
+    node.run(calmMs)
+    return node.patienceFor(id)
+  }
+  expect(patienceAfter(0, 2)).toBe(2000)
+  expect(patienceAfter(0, 3)).toBe(1500)
+  expect(patienceAfter(60_000, 2)).toBe(1500)
+})
+
+test('a peer that stands still again and again is suspected twice, and then no more', () => {
+  const node = new Watcher(2, 3)
+  for (let round = 0; round < 20; round++) {
+    node.hush([2], 3000)
+    node.run(20_000)
+  }
+  expect(node.suspected).toEqual([2, 2])
+})
+
+test('outages, broken links and a single accident do not slow the next fail-over', () => {
+  const node = new Watcher(2, 3)
+  node.hush([2], 5000)
+  for (let round = 0; round < 3; round++) {
+    node.hush([2], 10_000)
+    node.detector.gone(2)
+    node.hush([2], 4000)
+  }
+  expect(node.patienceFor(2)).toBe(1500)
+})
+
+test('a machine on which the own process often stands still makes it patient with all peers', () => {
+  const node = new Watcher(2, 3)
+  for (let round = 0; round < 2; round++) {
+    node.nowMs += 2500
+    node.run(2000)
+  }
+  expect(node.patienceFor(2)).toBeGreaterThan(3000)
+})
+
+test('a node that misses most of its peers suspects none, also while they return one by one', () => {
+  const node = new Watcher(2, 3)
+  node.silent = new Set([2, 3])
+  node.run(2500)
+  node.hush([3], 1500)
+  expect(node.suspected).toEqual([])
+})
+
+test('two of four peers that fall silent are suspected side by side', () => {
+  const node = new Watcher(2, 3, 4, 5)
+  node.hush([2, 3], 2000)
+  expect(node.suspected).toEqual([2, 3])
+})
+
+test('a peer that is not watched any more is not suspected, and no look is due without peers', () => {
+  const node = new Watcher(2)
+  node.patienceFor(2)
+  node.peers.clear()
+  node.run(1000)
+  expect([node.detector.suspects.size, node.detector.deadlineMs]).toEqual([0, Infinity])
+})

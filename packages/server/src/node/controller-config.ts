@@ -1,0 +1,35 @@
+import type { Clock } from '@trimaran/common'
+import type { ControllerConfig } from '@trimaran/controller'
+import type { Settings } from '@trimaran/metadata'
+import type { RaftDriver } from '@trimaran/raft'
+import type { AddressBook } from './address-book.ts'
+import type { NodeConfig } from './node-options.ts'
+import { describeQuorum } from './node-status.ts'
+
+export function controllerConfigOf(
+  config: NodeConfig,
+  settings: Settings,
+  { raft, clock, addresses }: { raft: RaftDriver; clock: Clock; addresses: AddressBook },
+): ControllerConfig {
+  return {
+    clusterId: config.clusterId,
+    sessionTimeoutMs: settings.number('broker.session.timeout.ms'),
+    defaultPartitionCount: settings.number('num.partitions'),
+    defaultReplicationFactor: settings.number('default.replication.factor'),
+    staticBrokerConfig: config.properties,
+    autoLeaderRebalanceEnable: settings.boolean('auto.leader.rebalance.enable'),
+    leaderImbalanceCheckIntervalMs:
+      settings.number('leader.imbalance.check.interval.seconds') * 1000,
+    deleteTopicEnable: settings.boolean('delete.topic.enable'),
+    initialSecurity: config.initialSecurity,
+    describeQuorum: () => describeQuorum(raft.status, clock, nodeId => addresses.addressOf(nodeId)),
+    changeVoters: change => raft.changeVoters(change),
+    formatVersions: () =>
+      new Map(
+        raft.status.replicas.map(each => [
+          each.nodeId,
+          each.hasFetched ? each.formatVersion : null,
+        ]),
+      ),
+  }
+}

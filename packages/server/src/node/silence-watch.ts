@@ -1,0 +1,110 @@
+import { type Clock, ClusterError, type LogEvent, type NodeId } from '@trimaran/common'
+import type { Controller } from '@trimaran/controller'
+import { type Image, Settings } from '@trimaran/metadata'
+import { type RaftDriver, SilenceDetector } from '@trimaran/raft'
+import { lanes } from '../rpc/peer-links.ts'
+import type { PeerRpc } from '../rpc/peer-rpc.ts'
+import type { ClusterNodeOptions } from './node-options.ts'
+
+/** This is longer than a silent link lasts, so that no answer counts as unexpected. */
+const probeTimeoutMs = 30_000
+
+interface Node {
+  readonly raft: RaftDriver
+  readonly controller: Controller | null
+  readonly image: Image
+}
+
+interface Ports {
+  readonly clock: Clock
+  readonly logEvent: LogEvent
+}
+
+/**
+ * Drives the detector of silent peers. The quorum's leader watches the voters and the brokers, and every other node
+ * watches the leader. The quorum and the controller hear of a suspicion unless the settings name their time-out.
+ */
+export class SilenceWatch {
+  readonly #detector = new SilenceDetector()
+  readonly #options: Pick<ClusterNodeOptions, 'config' | 'links'>
+  readonly #ports: Ports
+  readonly #node: Node
+  readonly #rpc: PeerRpc
+  readonly #deposes: boolean
+  readonly #fences: boolean
+  #watched: ReadonlySet<NodeId> = new Set()
+  #lookedMs = -Infinity
+
+  constructor(options: ClusterNodeOptions, ports: Ports, node: Node, rpc: PeerRpc) {
+    const { properties } = options.config
+    const isEnabled = new Settings(properties).boolean('silence.detection.enable')
+    this.#deposes = isEnabled && !properties.has('controller.quorum.fetch.timeout.ms')
+    this.#fences = isEnabled && !properties.has('broker.session.timeout.ms')
+    this.#options = options
+    this.#ports = ports
+    this.#node = node
+    this.#rpc = rpc
+  }
+
+  heard(nodeId: NodeId): void {
+    if (!this.#deposes && !this.#fences) return
+    if (this.#detector.heard(nodeId, this.#ports.clock.monotonicMs())) this.#tellController()
+    else if (this.#detector.deadlineMs === Infinity) this.#look()
+  }
+
+  gone(nodeId: NodeId): void {
+    this.#detector.gone(nodeId)
+  }
+
+  #look(): void {
+    const { clock, logEvent } = this.#ports
+    const detector = this.#detector
+    const nowMs = clock.monotonicMs()
+    const suspectCount = detector.suspects.size
+    for (const nodeId of this.#watched) if (this.#isReceiving(nodeId)) detector.heard(nodeId, nowMs)
+    this.#lookedMs = nowMs
+    this.#watched = this.#expectedPeers() ?? this.#watched
+    const { probe, suspected } = detector.look(this.#watched, nowMs)
+    if (detector.deadlineMs < Infinity) clock.wakeAt(detector.deadlineMs, () => this.#look())
+    for (const nodeId of probe) this.#probe(nodeId)
+    for (const nodeId of suspected) {
+      const patienceMs = detector.suspects.get(nodeId)?.patienceMs
+      logEvent('info', 'peer is silent', { peer: nodeId, patienceMs })
+      if (this.#deposes) this.#node.raft.peerSilent(nodeId)
+    }
+    if (suspected.length > 0 || detector.suspects.size !== suspectCount) this.#tellController()
+  }
+
+  /** Returns null during an election. The watch goes on then, so that its winner knows who is silent. */
+  #expectedPeers(): ReadonlySet<NodeId> | null {
+    const { role, leaderId, voters } = this.#node.raft.status
+    if (role === 'follower' && leaderId !== null) return new Set([leaderId])
+    if (role !== 'leader') return null
+    const peers = new Set(voters.map(({ nodeId }) => nodeId))
+    // A broker stays when it is fenced, so that what its link has shown is not forgotten.
+    for (const { id, fenced } of this.#node.image.brokers.values())
+      if (!fenced || this.#watched.has(id)) peers.add(id)
+    peers.delete(this.#options.config.nodeId)
+    return peers
+  }
+
+  /** On a slow link one frame may take seconds. */
+  #isReceiving(nodeId: NodeId): boolean {
+    const { links } = this.#options
+    return lanes.some(lane => {
+      const transfer = links.transfer?.(nodeId, lane, 'incoming')
+      return transfer?.isUnfinished === true && transfer.movedMs > this.#lookedMs
+    })
+  }
+
+  /** Every release answers this call, and a refusal is as good as an answer. */
+  #probe(nodeId: NodeId): void {
+    this.#rpc.request(nodeId, 'describeQuorum', {}, probeTimeoutMs).catch((error: unknown) => {
+      if (!(error instanceof ClusterError)) throw error
+    })
+  }
+
+  #tellController(): void {
+    if (this.#fences) this.#node.controller?.peersSilent(this.#detector.suspects)
+  }
+}

@@ -1,0 +1,96 @@
+import { expect, test } from 'vitest'
+import { loadConfig } from '../src/config/server-config.ts'
+import { decodeEnvelope } from '../src/rpc/envelope.ts'
+import { Nodes } from './support/nodes.ts'
+
+const ids = [1, 2, 3]
+
+async function cluster(overrides = {}) {
+  const nodes = new Nodes()
+  const { properties } = loadConfig({ overrides })
+  for (const id of ids) nodes.start(id, ids, { properties })
+  await nodes.run(1000)
+  await nodes.createTopic(1, 'orders', 3)
+  await nodes.run(1000)
+  const leaderAt = id => nodes.running.get(id).raft.status.leaderId
+  const leader = leaderAt(1)
+  const [follower, witness] = ids.filter(id => id !== leader)
+  const [fences, elections] = [[], []]
+  const { journal } = nodes.running.get(witness)
+  journal.subscribe(({ kind, about, facts }) => {
+    if (kind === 'broker.fenced') fences.push({ node: about.nodes[0], ...facts })
+    if (kind === 'quorum.leader') elections.push(facts)
+  })
+  return {
+    nodes,
+    leader,
+    follower,
+    fences,
+    elections,
+    leaderNow: () => leaderAt(witness),
+    isr: () => nodes.running.get(witness).image.topicsByName.get('orders').partitions[0].isr,
+    cut: id => (nodes.onTheWay = (from, to, frame) => (from === id || to === id ? null : frame)),
+    heal: () => (nodes.onTheWay = (_from, _to, frame) => frame),
+  }
+}
+
+test('a silent follower is out of the ISR within 1.7 s, and returns when it is heard again', async () => {
+  const { nodes, follower, fences, isr, cut, heal } = await cluster()
+  cut(follower)
+  await nodes.run(1700)
+  expect(isr()).not.toContain(follower)
+  expect(fences).toMatchObject([{ node: follower, reason: 'silent', patienceMs: 1500 }])
+  heal()
+  await nodes.run(6000)
+  expect(isr()).toContain(follower)
+  expect(fences).toHaveLength(1)
+})
+
+test('a silent leader of the quorum is replaced and fenced side by side, and fences nobody itself', async () => {
+  const { nodes, leader, leaderNow, fences, elections, isr, cut } = await cluster()
+  const { logEndOffset } = nodes.running.get(leader).raft.status
+  cut(leader)
+  await nodes.run(1800)
+  expect(leaderNow()).not.toBe(leader)
+  expect(isr()).not.toContain(leader)
+  expect(fences).toMatchObject([{ node: leader, reason: 'silent' }])
+  expect(elections).toMatchObject([{ former: leader, reason: 'silent' }])
+  expect(nodes.running.get(leader).raft.status.logEndOffset).toBe(logEndOffset)
+})
+
+test('a node that sends nothing of its own, as behind a disk that hangs, stays because it answers probes', async () => {
+  const { nodes, follower, fences } = await cluster()
+  nodes.onTheWay = (from, _to, frame) =>
+    from === follower && decodeEnvelope(frame).kind !== 'failure' ? null : frame
+  await nodes.run(5000)
+  expect(fences).toEqual([])
+})
+
+test.each([{ 'broker.session.timeout.ms': '9000' }, { 'silence.detection.enable': 'false' }])(
+  'with %o a silent broker has its whole session',
+  async settings => {
+    const { nodes, follower, fences, cut } = await cluster(settings)
+    cut(follower)
+    await nodes.run(8000)
+    expect(fences).toEqual([])
+    await nodes.run(1200)
+    expect(fences).toMatchObject([{ node: follower, reason: 'sessionTimeout' }])
+  },
+)
+
+test('a fetch time-out in the settings is what the voters wait for their leader', async () => {
+  const settings = { 'controller.quorum.fetch.timeout.ms': '4000' }
+  const { nodes, leader, leaderNow, fences, cut } = await cluster(settings)
+  cut(leader)
+  await nodes.run(3400)
+  expect(leaderNow()).toBe(leader)
+  await nodes.run(1500)
+  expect(fences).toMatchObject([{ node: leader, reason: 'silent' }])
+})
+
+test('nodes that sleep together, as in a laptop, fence nobody when they wake', async () => {
+  const { nodes, fences } = await cluster()
+  nodes.clock.nowMs += 3_600_000
+  await nodes.run(5000)
+  expect(fences).toEqual([])
+})
