@@ -4,8 +4,9 @@ import { ClusterClient, clientSecurityOf, softwareOf } from '@trimaran/client'
 import { apis, privateApis } from '@trimaran/protocol'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { describeNode as handler } from '../../broker/src/api/32001-describe-node.ts'
-import { nodeRows } from '../src/nodes/rows.ts'
+import { nodeRows, nodeRowsOf } from '../src/nodes/rows.ts'
 import { samplerOf } from '../src/sampler.ts'
+import { sightOf } from '../src/sight.ts'
 import { topicRows } from '../src/topics/rows.ts'
 
 const password = 'a password'
@@ -101,6 +102,19 @@ test('the shared sample is filtered for each viewer', async () => {
   ])
   expect(await nodeRows(shop)).toMatchObject([
     { isVoter: false, uptimeMs: null, disk: null, curve: [], replicas: { leads: 1 } },
+  ])
+})
+
+test('a node that is not ready yet is shown so, with what it waits for', async () => {
+  const ended = new AbortController()
+  onTestFinished(() => ended.abort())
+  const client = await clientOf()
+  const sampler = samplerOf({ client, signal: ended.signal })
+  const sight = await sightOf({ client, shared: () => sampler })
+  const told = sight.node(1)
+  sight.node = () => ({ ...told, facts: { ...told.facts, waitsFor: ['its vote in the quorum'] } })
+  expect(nodeRowsOf(sight)).toMatchObject([
+    { state: { text: 'Not ready yet' }, warnings: ['It waits for its vote in the quorum.'] },
   ])
 })
 

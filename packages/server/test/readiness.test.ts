@@ -89,9 +89,13 @@ test('a broker waits for a link to a controller that lives, and not to one that 
 })
 
 test('a voter with a new disk is not ready before it has its vote again', async () => {
-  const nodes = await withoutNode3()
+  const nodes = new Nodes()
+  for (const id of voters) nodes.start(id, voters, controllerOnly)
+  await nodes.run(2000)
+  nodes.kill(3)
   nodes.wipe(3)
-  const waits = watch(nodes, 3)
+  nodes.delayMs = 100
+  const waits = watch(nodes, 3, { more: controllerOnly })
   for (let step = 0; step < 2000 && waits().length > 0; step++) await nodes.run(5)
   expect([waits(), nodes.running.get(3).raft.status.isVoter]).toEqual([[], true])
 })

@@ -29,7 +29,10 @@ export function quorumWait(status: RaftStatus, nodeId: NodeId, isController: boo
   const { leaderId, role, hasCaughtUp, isVoter, voters, lostVoters } = status
   if (leaderId === null || role === 'prospective' || role === 'candidate')
     return { what: 'a leader of the quorum' }
-  if (!hasCaughtUp) return { what: `the metadata, of which it has ${status.logEndOffset} entries` }
+  if (!hasCaughtUp)
+    return {
+      what: `the metadata, of which it has ${count(status.logEndOffset, 'entry', 'entries')}`,
+    }
   // The quorum bears no further loss until a voter with a new disk has its place again.
   const hadVote = [...voters, ...lostVoters].some(voter => voter.nodeId === nodeId)
   return isController && hadVote && !isVoter ? { what: 'its vote in the quorum' } : null
@@ -84,7 +87,7 @@ export function replicasWait(
 ): Wait {
   const { of, lag, isDiskFull } = progress
   const records = lag > 0 ? `, ${count(lag, 'record')} behind` : ''
-  const replicas = `${behind.length} of ${count(of, 'replica')} to get in sync${records}`
+  const replicas = `${behind.length.toLocaleString('en-US')} of ${count(of, 'replica')} to get in sync${records}`
   return {
     what: isDiskFull ? `room on its full disk, and ${replicas}` : replicas,
     names: behind.slice(0, namesMax + 1).map(nameOf),
