@@ -7,6 +7,8 @@ import {
   configKey,
   connectionLimitProblem,
   type ControllerRequests,
+  cordonKey,
+  cordonProblem,
   Delta,
   dynamicSecurityProblem,
   effectiveBrokerConfig,
@@ -180,6 +182,8 @@ function checkBrokerKey(
     const problem = checkAdvertised(value, image.brokers.get(Number(resource.resourceName)))
     return problem === null ? success : refuse(`${name}: ${problem}`)
   }
+  const badCordon = name === cordonKey ? cordonProblem(value) : null
+  if (badCordon !== null) return refuse(`${name}: ${badCordon}`)
   const parsed = parseConfigValue(def, value)
   return parsed.ok ? success : refuse(parsed.error)
 }

@@ -1,5 +1,5 @@
 import type { BrokerId, Random } from '@trimaran/common'
-import { type Image, isBrokerActive } from '@trimaran/metadata'
+import { type Image, isBrokerActive, isCordoned } from '@trimaran/metadata'
 
 export interface PlacementRequest {
   readonly partitionCount: number
@@ -28,6 +28,7 @@ function ring(image: Image, random: Random): Candidate[] {
   const racks = new Map<string | null, Candidate[]>()
   for (const broker of [...image.brokers.values()].toSorted((a, b) => a.id - b.id)) {
     const { id, rack } = broker
+    if (isCordoned(image, id)) continue
     const candidate = {
       id,
       rack,
@@ -87,7 +88,7 @@ function placeOne(
 }
 
 /**
- * Spreads new partitions over brokers and racks.
+ * Spreads new partitions over the brokers that are not cordoned, and over their racks.
  *
  * Invariants: replicas of a partition are on different brokers, and in different racks while
  * there are racks left with brokers that are up; if racks are of equal size, leaderships per broker differ by one at most
@@ -98,13 +99,15 @@ function placeOne(
 export function place(image: Image, random: Random, request: PlacementRequest): Placement {
   const { partitionCount, replicationFactor } = request
   const brokers = ring(image, random)
+  const hasCordoned = brokers.length < image.brokers.size
   if (!brokers.some(broker => broker.isActive)) {
-    return { ok: false, error: 'All brokers are currently fenced or in controlled shutdown.' }
+    const fenced = hasCordoned ? 'cordoned, fenced' : 'fenced'
+    return { ok: false, error: `All brokers are currently ${fenced} or in controlled shutdown.` }
   }
   if (replicationFactor > brokers.length) {
     const error =
       `The target replication factor of ${replicationFactor} cannot be reached because only ` +
-      `${brokers.length} broker(s) are registered.`
+      `${brokers.length} broker(s) are registered${hasCordoned ? ' and not cordoned' : ''}.`
     return { ok: false, error }
   }
   const byId = new Map(brokers.map(broker => [broker.id, broker]))

@@ -2,8 +2,9 @@
  * DescribeLogDirs v1–5: the content of this broker's data directory, replica by replica (KIP-113). Null topics ask for
  * everything. v3+ has an error for the whole.
  *
- * v4+ tells the size of the volume (KIP-827). No directory is ever cordoned (v5).
+ * v4+ tells the size of the volume (KIP-827). v5 tells whether the broker is cordoned (KIP-1066).
  */
+import { isCordoned } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { answered } from '../access/rules.ts'
 import { partitionsByTopic } from './duplicates.ts'
@@ -44,6 +45,7 @@ export const describeLogDirs = handler({
           topics,
           totalBytes: directory.volume?.totalBytes ?? -1,
           usableBytes: directory.volume?.usableBytes ?? -1,
+          isCordoned: isCordoned(context.image(), context.nodeId),
         },
       ],
     }

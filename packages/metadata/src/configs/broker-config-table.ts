@@ -46,7 +46,7 @@ controller.quorum.voters | list |  | R |  | The voters, as id@host:port.
 controller.quota.window.num | int | 11 | R | >=1 | Samples kept for the quota of topic changes.
 controller.quota.window.size.seconds | int | 1 | R | >=1 | Length of one such sample.
 controller.socket.timeout.ms | int | 30000 | R |  | Longest wait on a connection to the controller.
-cordoned.log.dirs | list |  | R |  | Log directories that get no new replicas.
+cordoned.log.dirs | list |  | B |  | With *, set in the running cluster, the broker gets no new partitions.
 create.topic.policy.class.name | class | null | R |  | Java class that judges new topics; not supported.
 default.replication.factor | int | 1 | R |  | Replicas of a topic that is created without a number.
 delete.records.purgatory.purge.interval.requests | int | 1 | R |  | Finished DeleteRecords requests after which the waiting list is cleaned.
