@@ -1,5 +1,5 @@
 import { apis } from '@trimaran/protocol'
-import type { ClusterClient } from '@trimaran/client'
+import { ConnectionError, type ClusterClient } from '@trimaran/client'
 import type { ResponseStatus } from './client.ts'
 
 export const resourceTypes = { topics: 2, brokers: 4, groups: 32 } as const
@@ -66,19 +66,59 @@ export async function describeConfigs(
   return results
 }
 
-export async function alterConfigs(
+export const alterConfigs = (
   broker: Pick<ClusterClient, 'request'>,
   resources: readonly Resource[],
   changes: readonly ConfigChange[],
+  options: { readonly validateOnly?: boolean } = {},
+): Promise<readonly ResponseStatus[]> =>
+  alterEach(
+    broker,
+    resources.map(resource => [resource, changes]),
+    options,
+  )
+
+/** One request may cause 10,000 records, and a resource has few changes. */
+const resourcesPerRequestMax = 1000
+
+/** Makes other changes to each resource. */
+export async function alterEach(
+  broker: Pick<ClusterClient, 'request'>,
+  alterations: readonly (readonly [Resource, readonly ConfigChange[]])[],
   { validateOnly = false } = {},
 ): Promise<readonly ResponseStatus[]> {
-  const configs = changes.map(([name, value]) => ({
-    name,
-    value,
-    configOperation: value === null ? operations.delete : operations.set,
+  const all = alterations.map(([resource, changes]) => ({
+    ...resource,
+    configs: changes.map(([name, value]) => ({
+      name,
+      value,
+      configOperation: value === null ? operations.delete : operations.set,
+    })),
   }))
-  const request = { resources: resources.map(each => ({ ...each, configs })), validateOnly }
-  return (await broker.request(apis.incrementalAlterConfigs, request)).responses
+  const responses: ResponseStatus[] = []
+  for (let at = 0; at < all.length; at += resourcesPerRequestMax) {
+    const request = { resources: all.slice(at, at + resourcesPerRequestMax), validateOnly }
+    responses.push(...(await broker.request(apis.incrementalAlterConfigs, request)).responses)
+  }
+  return responses
+}
+
+/** Kafka takes the settings of a broker only from that broker. For one that is down, any other is asked. */
+export async function alterBrokerConfigs(
+  client: ClusterClient,
+  ids: readonly number[],
+  changes: readonly ConfigChange[],
+): Promise<readonly ResponseStatus[]> {
+  const alter = async (id: number): Promise<readonly ResponseStatus[]> => {
+    const resources = [brokerResource(String(id))]
+    try {
+      return await alterConfigs(await client.broker(id), resources, changes)
+    } catch (error) {
+      if (!(error instanceof ConnectionError)) throw error
+      return alterConfigs(client, resources, changes)
+    }
+  }
+  return (await Promise.all(ids.map(alter))).flat()
 }
 
 export const toDefault = (key: string): ConfigChange => [key, null]

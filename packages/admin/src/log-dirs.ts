@@ -16,6 +16,8 @@ export interface LogDir {
   /** These two are null if the broker does not report them. */
   readonly freeBytes: number | null
   readonly totalBytes: number | null
+  /** The directory gets no new partitions (KIP-1066). */
+  readonly isCordoned: boolean
   readonly replicas: readonly StoredReplica[]
 }
 
@@ -36,6 +38,7 @@ export async function describeLogDirs(
     errorCode: directory.errorCode,
     freeBytes: known(directory.usableBytes),
     totalBytes: known(directory.totalBytes),
+    isCordoned: directory.isCordoned,
     replicas: directory.topics
       .flatMap(({ name, partitions }) =>
         partitions.map(each => ({

@@ -145,38 +145,3 @@ export function propose(
     return { ...move, replicas }
   })
 }
-
-/**
- * Plans how all partitions leave a broker, each to the broker that has the fewest by then. A partition that all others
- * have already loses a replica if `mayShrink` is true; otherwise it is an error.
- */
-export function evacuate(
-  current: readonly Move[],
-  leaving: number,
-  others: readonly number[],
-  mayShrink: boolean,
-): Move[] {
-  const loads = new Map(others.map(id => [id, 0]))
-  const count = (id: number): number => loads.get(id) ?? 0
-  for (const id of current.flatMap(({ replicas }) => replicas)) {
-    if (loads.has(id)) loads.set(id, count(id) + 1)
-  }
-  const moves: Move[] = []
-  for (const move of current) {
-    if (!move.replicas.includes(leaving)) continue
-    const [next] = others
-      .filter(id => !move.replicas.includes(id))
-      .toSorted((a, b) => count(a) - count(b) || a - b)
-    if (next === undefined && (!mayShrink || move.replicas.length === 1)) {
-      throw new CliError(
-        move.replicas.length === 1
-          ? `No other node runs that could take ${nameOf(move)}.`
-          : `Every other node that runs has a copy of ${nameOf(move)}. With --fewer-copies it keeps those.`,
-      )
-    }
-    if (next !== undefined) loads.set(next, count(next) + 1)
-    const replicas = move.replicas.flatMap(id => (id === leaving ? (next ?? []) : id))
-    moves.push({ ...move, replicas })
-  }
-  return moves
-}

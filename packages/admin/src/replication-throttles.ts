@@ -4,8 +4,9 @@ import { nameOf } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
 import type { ResponseStatus } from './client.ts'
 import {
+  alterBrokerConfigs,
   alterConfigs,
-  brokerResource,
+  alterEach,
   describeConfigs,
   toDefault,
   topicResource,
@@ -31,6 +32,25 @@ export async function setThrottles(
   plan: readonly Move[],
   bytesPerSecond: number,
 ): Promise<void> {
+  await setRates(client, bytesPerSecond, await setThrottledReplicas(client, plan))
+}
+
+/** Sets the rates of these brokers, by default of all live ones. Null removes them. */
+export async function setRates(
+  client: ClusterClient,
+  bytesPerSecond: number | null,
+  ids?: readonly number[],
+): Promise<void> {
+  const brokers = ids ?? (await client.metadata([])).brokers.map(({ nodeId }) => nodeId)
+  const rates = rateKeys.map(key => [key, bytesPerSecond?.toString() ?? null] as const)
+  check('set', await alterBrokerConfigs(client, brokers, rates))
+}
+
+/** Lists the replicas of a plan, and of the moves under way, in their topics' settings. Returns their brokers. */
+export async function setThrottledReplicas(
+  client: ClusterClient,
+  plan: readonly Move[],
+): Promise<readonly number[]> {
   const { brokers, topics } = await client.metadata(topicsOf(plan))
   const copyings = new Map<string, Copying>()
   for (const [name, { replicas, adding, ...place }] of await listReassignments(client, null))
@@ -41,7 +61,8 @@ export async function setThrottles(
     if (from !== undefined)
       copyings.set(nameOf(move), { ...move, from, to: without(move.replicas, from) })
   }
-  for (const [topic, ofTopic] of Map.groupBy(copyings.values(), each => each.topic)) {
+  const byTopic = [...Map.groupBy(copyings.values(), each => each.topic)]
+  const lists = byTopic.map(([topic, ofTopic]) => {
     const list = (side: 'from' | 'to'): string =>
       ofTopic
         .flatMap(each => each[side].map(id => `${each.partition}:${id}`))
@@ -51,16 +72,16 @@ export async function setThrottles(
       [leadersKey, list('from')],
       [followersKey, list('to')],
     ] as const
-    check('set', await alterConfigs(client, [topicResource(topic)], changes))
-  }
+    return [topicResource(topic), changes] as const
+  })
+  check('set', (await alterEach(client, lists)).filter(isThere))
   // A target that is no broker is refused with the move itself.
   const live = brokers.map(({ nodeId }) => nodeId)
   const ids = [...copyings.values()].flatMap(({ from, to }) => [
     ...from,
     ...to.filter(id => live.includes(id)),
   ])
-  const rates = rateKeys.map(key => [key, String(bytesPerSecond)] as const)
-  check('set', await alterConfigs(client, [...new Set(ids)].map(String).map(brokerResource), rates))
+  return [...new Set(ids)]
 }
 
 /** Removes the rates of all live brokers and the lists of these topics. Returns the brokers. */
@@ -71,18 +92,12 @@ export async function clearThrottles(
   const { brokers } = await client.metadata([])
   const ids = brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
   const keys = [...rateKeys, 'replica.alter.log.dirs.io.max.bytes.per.second']
-  const ofBrokers = await alterConfigs(
-    client,
-    ids.map(String).map(brokerResource),
-    keys.map(toDefault),
-  )
+  const ofBrokers = await alterBrokerConfigs(client, ids, keys.map(toDefault))
   const ofTopics = await alterConfigs(
     client,
     topics.map(topicResource),
     [leadersKey, followersKey].map(toDefault),
   )
-  const isThere = ({ errorCode }: ResponseStatus): boolean =>
-    errorCode !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION
   check('removed', [...ofBrokers, ...ofTopics.filter(isThere)])
   return ids
 }
@@ -123,6 +138,10 @@ export const topicsOf = (moves: readonly { readonly topic: string }[]): string[]
 
 const without = (ids: readonly number[], others: readonly number[]): number[] =>
   ids.filter(id => !others.includes(id))
+
+/** A topic may be deleted at any time. */
+const isThere = ({ errorCode }: ResponseStatus): boolean =>
+  errorCode !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION
 
 function check(verb: string, responses: readonly ResponseStatus[]): void {
   const failed = responses.find(({ errorCode }) => errorCode !== errorCodes.NONE)

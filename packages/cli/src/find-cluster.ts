@@ -14,7 +14,14 @@ import {
   requireState,
 } from '@trimaran/cluster/processes/state'
 import { UsageError } from '@trimaran/common/tool'
+import type { AnyClusterOptions } from './program/options.ts'
 import type { PropertyOptions } from './program/typed-properties.ts'
+import {
+  bootstrapVariable,
+  chooseBrokers,
+  clusterVariable,
+  contextVariable,
+} from './program/which-cluster.ts'
 
 export type FoundCluster = LocalNodes | ComposeCluster
 
@@ -80,6 +87,42 @@ export async function requireCluster(directory: string | undefined): Promise<Fou
   if (doubt !== null) process.stderr.write(`${doubt}\n`)
   if (cluster !== null) return cluster
   throw new UsageError(`There is no cluster in ${resolve(defaultDirectory)}. ${howToStart()}`)
+}
+
+/** A cluster of which only brokers are known. */
+export interface RemoteCluster {
+  readonly bootstrapServer: string
+  readonly security: ClientSecurity | undefined
+}
+
+/** The variables that name brokers count only if there is no cluster here, as in a pod. */
+export async function requireAnyCluster(
+  options: AnyClusterOptions,
+): Promise<FoundCluster | RemoteCluster> {
+  const { bootstrapServer, context, dir, commandConfig, commandProperty } = options
+  const { env } = process
+  const { typedProperties } = await import('./program/typed-properties.ts')
+  const isListed = dir === undefined && typedProperties(options).has('bootstrap.servers')
+  if ((bootstrapServer ?? context) === undefined && !isListed) {
+    const { cluster, doubt } = await searchCluster(dir)
+    if (doubt !== null) process.stderr.write(`${doubt}\n`)
+    if (cluster !== null) return cluster
+    if (!env[bootstrapVariable] && !env[contextVariable]) {
+      throw new UsageError(
+        `There is no cluster in ${resolve(defaultDirectory)}. ${howToStart()}\nAny other cluster is named with --bootstrap-server.`,
+      )
+    }
+  }
+  const found = await chooseBrokers({
+    bootstrapServer,
+    context,
+    dir: dir === env[clusterVariable] ? undefined : dir,
+    commandConfig,
+    commandProperty,
+  })
+  if (found.warning !== undefined) process.stderr.write(`${found.warning}\n`)
+  const brokers = found.value ?? bootstrapServer ?? env[bootstrapVariable] ?? ''
+  return { bootstrapServer: brokers, security: found.security }
 }
 
 export const howToStart = (): string =>

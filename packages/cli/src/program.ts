@@ -11,7 +11,7 @@ import { firstHelp } from './program/first-help.ts'
 import { groups } from './program/groups.ts'
 import { lab } from './program/lab.ts'
 import { perf } from './program/perf.ts'
-import { reassign } from './program/reassign.ts'
+import { reassign, rebalance } from './program/reassign.ts'
 import { completion, script, scripts } from './program/scripts.ts'
 import { acls, quotas, users } from './program/security.ts'
 import { strays } from './program/strays.ts'
@@ -45,6 +45,7 @@ const verbs: readonly Verb[] = [
   quotas,
   quorum,
   elect,
+  rebalance,
   reassign,
   strays,
   dumpLog,

@@ -155,7 +155,7 @@ test('a terminal stops the cluster that it started, and no other', async () => {
 
 test('a node is added and taken out again, with all that it had', async () => {
   await up('-n', '2')
-  expect((await cluster('add')).stdout).toContain('reassign --generate')
+  expect((await cluster('add')).stdout).toContain('trimaran rebalance')
   const node3 = `127.0.0.1:${port + 2}`
   await trimaran('quorum', 'add', '--id', '3', '-b', node3)
   const create = ['topics', 'create', 'orders', '--replica-assignment', '3:1,2:3,1:2'] as const

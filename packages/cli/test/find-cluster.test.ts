@@ -89,7 +89,6 @@ test.each([
   ],
   ['cluster bundle', { name: 'own', project: 'second' }, 'docker-compose -p second logs'],
   ['cluster add', { name: 'own' }, 'a service of the compose file'],
-  ['cluster remove 1', { name: 'own' }, 'trimaran reassign'],
   [
     'chaos run --here -s power-loss',
     { name: 'own' },

@@ -4,7 +4,6 @@ import { expect, test, vi } from 'vitest'
 import { startTrimaran, type Outcome } from './support/local-cli.ts'
 import {
   currentMoves,
-  evacuate,
   parseBrokers,
   planJson,
   propose,
@@ -164,14 +163,6 @@ test.each([
   const file = join(directory, 'bad.json')
   writeFileSync(file, text)
   expect(() => readPlan(file)).toThrow(why)
-})
-
-test('replicas move to the broker with the fewest, and a copy is dropped only if that was allowed', () => {
-  const at = (partition: number, ...replicas: number[]) => ({ topic: 'a', partition, replicas })
-  const current = [at(0, 1, 4), at(1, 4, 2), at(2, 1, 2), at(3, 1, 2, 3, 4)]
-  expect(() => evacuate(current, 4, [1, 2, 3], false)).toThrow('--fewer-copies')
-  expect(evacuate(current, 4, [1, 2, 3], true)).toEqual([at(0, 1, 3), at(1, 3, 2), at(3, 1, 2, 3)])
-  expect(() => evacuate([at(0, 4)], 4, [], true)).toThrow('No other node runs that could take a-0.')
 })
 
 test('a plan without topics and brokers is for all of them', async () => {

@@ -16,7 +16,7 @@ export function warningLines(
 }
 
 const nameOf = ({ nodeId, address }: UnreachablePeer): string =>
-  nodeId === null ? `bootstrap server ${address}` : `node ${nodeId} at ${address}`
+  nodeId === null ? `bootstrap server ${address}` : `node ${nodeId}${address && ` at ${address}`}`
 
 export const unreachableText = (peer: UnreachablePeer): string =>
   `${nameOf(peer)} is unreachable: ${peer.reason}`

@@ -1,6 +1,17 @@
 import { rm } from 'node:fs/promises'
-import { apis, errorCodes } from '@trimaran/protocol'
-import { outcomeText, type ClusterClient } from '@trimaran/client'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { ClusterClient } from '@trimaran/client'
+import { readLayout, type Layout } from '@trimaran/admin/balance/layout'
+import { callOff } from '@trimaran/admin/balance/mover'
+import {
+  drainOf,
+  setCordon,
+  takeVotes,
+  unregister,
+  votersOf,
+} from '@trimaran/admin/balance/removal'
+import { registeredBrokers } from '@trimaran/admin/every-node'
+import { LocalNodes } from '@trimaran/cluster/processes/local-nodes'
 import { stopNodes } from '@trimaran/cluster/processes/processes'
 import {
   bootstrapServersOf,
@@ -9,82 +20,177 @@ import {
   requireNode,
   writeState,
 } from '@trimaran/cluster/processes/state'
-import { count, CliError } from '@trimaran/common/tool'
-import { requireLocalNodes, securityFor } from '../find-cluster.ts'
-import { bold, printJson, printLine } from '@trimaran/terminal/output'
-import { currentMoves, evacuate } from '@trimaran/admin/reassign-plan'
-import { moveAll } from './reassign.ts'
+import { count, CliError, exitCodes, UsageError } from '@trimaran/common/tool'
+import { bold, printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
-import type { ClusterVerbOptions } from '../program/options.ts'
-import { describedQuorum, removeVoter } from '@trimaran/admin/quorum'
+import { requireAnyCluster, securityFor } from '../find-cluster.ts'
+import type { AnyClusterOptions } from '../program/options.ts'
+import { moveShowingProgress, planText, reportOf, type ThrottleOptions } from './moving.ts'
 
-interface RemoveOptions extends ClusterVerbOptions {
+interface RemoveOptions extends AnyClusterOptions, ThrottleOptions {
+  readonly above?: number
   readonly fewerCopies?: boolean
+  readonly dryRun?: boolean
+  readonly check?: boolean
+  readonly drainOnly?: boolean
+  readonly wait?: number
+  readonly cancel?: boolean
 }
+
+interface Removal {
+  readonly client: ClusterClient
+  readonly ids: readonly number[]
+  readonly options: RemoveOptions
+  readonly say: (text: string) => void
+}
+
+const pollEveryMs = 250
+
+const nodes = (ids: readonly number[]): string =>
+  ids.length === 1 ? `Node ${ids[0]}` : `Nodes ${ids.join(', ')}`
+const are = (ids: readonly number[]): string => `${nodes(ids)} ${ids.length === 1 ? 'is' : 'are'}`
 
 /**
- * Takes a node out for good: its partitions, its vote, its process, its registration and its data, in this order. A
- * step that is already done changes nothing, so an interrupted command can be given again.
+ * Takes nodes out for good: their partitions, their votes and their registrations, in this order. In a local cluster
+ * their processes and data go too. A step that is done changes nothing, so an interrupted command can be given again.
  */
-export async function removeNode(id: number, options: RemoveOptions): Promise<void> {
-  const local = await requireLocalNodes(
-    options.dir,
-    () =>
-      'Move its partitions with `trimaran reassign`, take its vote with `trimaran quorum remove`, then remove its service from the compose file.',
+export async function removeNodes(named: readonly number[], options: RemoveOptions): Promise<void> {
+  if (named.length === 0 && options.above === undefined)
+    throw new UsageError('Say which nodes go: their ids, or --above ID.')
+  const onlyLooks = options.dryRun === true || options.check === true
+  if (options.cancel && onlyLooks)
+    throw new UsageError('--cancel goes with neither --dry-run nor --check.')
+  const cluster = await requireAnyCluster(options)
+  const local = cluster instanceof LocalNodes ? cluster : null
+  if (local !== null) {
+    for (const id of named) requireNode(local.state, id)
+    if (options.wait !== undefined)
+      printWarning('--wait has no effect on a local cluster, whose nodes the command stops.')
+  }
+  const brokers =
+    'bootstrapServer' in cluster
+      ? cluster
+      : { bootstrapServer: cluster.bootstrapServers, security: await securityFor(cluster, options) }
+  await withClient(brokers, async client => {
+    const layout = await readLayout(client)
+    const higher = layout.brokers.map(({ id }) => id).filter(id => id > (options.above ?? Infinity))
+    const ids = [...new Set([...named, ...higher])].toSorted((a, b) => a - b)
+    const removal = { client, ids, options, say: options.json === true ? () => {} : printLine }
+    if (options.cancel) return cancel(removal)
+    if (local !== null) requireOthers(local, ids)
+    const report = await plan(removal, layout)
+    const result = onlyLooks ? judge(removal, report) : await remove(removal, layout, local)
+    if (options.json === true) printJson({ ...result, nodes: ids, ...report })
+  })
+}
+
+function requireOthers({ directory, state }: LocalNodes, ids: readonly number[]): void {
+  if (state.nodes.some(({ id }) => !ids.includes(id) && readPid(directory, id) !== null)) return
+  throw new CliError(
+    `No other node runs that could take what node ${ids.join(', ')} has. The whole cluster goes with: trimaran cluster down --wipe`,
   )
-  const { directory: dir, state } = local
-  requireNode(state, id)
-  const others = state.nodes.filter(node => node.id !== id)
-  if (others.every(node => readPid(dir, node.id) === null)) {
+}
+
+async function cancel({ client, ids, options, say }: Removal): Promise<void> {
+  await setCordon(client, ids, false)
+  const cancelledPartitions = await callOff(client, ids)
+  if (options.json === true) printJson({ nodes: ids, cancelledPartitions })
+  const open = ids.length === 0 ? '' : ` ${are(ids)} not cordoned.`
+  say(`Cancelled ${count(cancelledPartitions, 'move')}.${open}`)
+}
+
+/** Shows what would happen. It throws, before anything has changed, if the nodes cannot go. */
+async function plan({ client, ids, options, say }: Removal, layout: Layout) {
+  const voters = (await votersOf(client)).map(({ id }) => id)
+  if (voters.length > 0 && voters.every(id => ids.includes(id))) {
     throw new CliError(
-      `No other node runs that could take what node ${id} has. The whole cluster goes with: trimaran cluster down --wipe`,
+      `${are(voters)} all that the quorum has. First give a vote to a node that stays: trimaran quorum add --id ID`,
     )
   }
-  const say = (text: string): void => {
-    if (options.json !== true) printLine(text)
+  if (layout.brokers.every(({ id, isUp }) => !isUp || ids.includes(id)))
+    throw new CliError('No broker would be left that runs.')
+  const report = reportOf(layout, drainOf(layout, ids, options.fewerCopies === true))
+  if (report.partitions.length > 0) say(planText(report, options))
+  return { ...report, leavingVoters: voters.filter(id => ids.includes(id)) }
+}
+
+function judge(
+  { options, say }: Removal,
+  { partitions, leavingVoters }: Awaited<ReturnType<typeof plan>>,
+): { readonly isDrained: boolean } {
+  const isDrained = partitions.length + leavingVoters.length === 0
+  if (leavingVoters.length > 0) say(`${nodes(leavingVoters)} would leave the voters.`)
+  say(isDrained ? 'No replica and no vote is left to take away.' : 'Nothing was changed.')
+  if (options.check && !isDrained) process.exitCode = exitCodes.partly
+  return { isDrained }
+}
+
+async function remove(removal: Removal, layout: Layout, local: LocalNodes | null) {
+  const { client, ids, options, say } = removal
+  const movedPartitions = await drain(removal, layout)
+  say(`${count(movedPartitions, 'partition')} moved to the other nodes.`)
+  const voters = await takeVotes(client, ids)
+  if (voters.length > 0) say(`${ids.length === 1 ? 'It is' : are(voters)} removed from the voters.`)
+  if (options.drainOnly || ids.length === 0) return { movedPartitions, gone: [] }
+  if (local === null) return { movedPartitions, gone: await forgetStopped(removal) }
+  await deleteLocal(removal, local)
+  return { ...(ids.length === 1 && { removed: ids[0] }), movedPartitions, gone: ids }
+}
+
+/** Plans again until the nodes are empty, because a topic may name them even when they are cordoned. */
+async function drain({ client, ids, options }: Removal, { brokers }: Layout): Promise<number> {
+  const live = brokers.filter(({ id, isUp }) => isUp && ids.includes(id)).map(({ id }) => id)
+  const refusal = await setCordon(client, live, true)
+  if (refusal !== null)
+    printWarning(
+      `This cluster cannot cordon a node, so new topics may still come to it: ${refusal}`,
+    )
+  for (let moved = 0; ;) {
+    const moves = drainOf(await readLayout(client), ids, options.fewerCopies === true)
+    await moveShowingProgress(client, moves, options)
+    if (moves.length === 0) return moved
+    moved += moves.length
   }
-  let moved = 0
-  const security = await securityFor(local)
-  await withClient({ bootstrapServer: bootstrapServersOf(others), security }, async client => {
-    moved = await moveAway(client, id, options)
-    say(`${count(moved, 'partition')} moved to the other nodes.`)
-    if (await takeVote(client, id)) say('It is removed from the voters.')
-    await stopNodes(dir, [id])
-    say('It is stopped.')
-    await unregister(client, id)
-  })
-  writeState(dir, { ...state, nodes: others })
-  await rm(nodeDirectory(dir, id), { recursive: true, force: true })
-  if (options.json === true) printJson({ removed: id, movedPartitions: moved })
-  else {
-    const left = others.map(node => node.id).join(', ')
-    printLine(`${bold(`Node ${id} is gone`)}, with its data; the cluster has ${left}.`)
+}
+
+/** Unregisters the nodes that are down. One that runs would register again, so it stays cordoned. */
+async function forgetStopped({ client, ids, options, say }: Removal): Promise<number[]> {
+  const deadlineMs = performance.now() + 1000 * (options.wait ?? 0)
+  const look = async (): Promise<number[]> =>
+    (await registeredBrokers(client))
+      .filter(({ nodeId, isFenced }) => !isFenced && ids.includes(nodeId))
+      .map(({ nodeId }) => nodeId)
+  let running = await look()
+  while (running.length > 0 && performance.now() < deadlineMs) {
+    await sleep(pollEveryMs)
+    running = await look()
   }
+  const gone = ids.filter(id => !running.includes(id))
+  if (gone.length > 0) {
+    await unregister(client, gone)
+    say(bold(`${are(gone)} out of the cluster.`))
+  }
+  if (running.length > 0) {
+    const them = running.length === 1 ? 'it' : 'them'
+    say(
+      `${are(running)} empty and still running. Stop ${them}; the same command then unregisters ${them}.`,
+    )
+    if (options.wait !== undefined) process.exitCode = exitCodes.partly
+  }
+  return gone
 }
 
-async function moveAway(
-  client: ClusterClient,
-  id: number,
-  options: RemoveOptions,
-): Promise<number> {
-  const { topics, brokers } = await client.metadata(null)
-  const others = brokers.map(({ nodeId }) => nodeId).filter(nodeId => nodeId !== id)
-  const moves = evacuate(currentMoves(topics), id, others, options.fewerCopies === true)
-  await moveAll(client, moves)
-  return moves.length
-}
-
-/** Returns false if the node had no vote. */
-async function takeVote(client: ClusterClient, id: number): Promise<boolean> {
-  const { voters } = await describedQuorum(client)
-  const voter = voters.find(each => each.id === id)
-  if (voter === undefined) return false
-  await removeVoter(client, id, voter.directoryId)
-  return true
-}
-
-async function unregister(client: ClusterClient, id: number): Promise<void> {
-  const { errorCode, errorMessage } = await client.request(apis.unregisterBroker, { brokerId: id })
-  if (errorCode === errorCodes.NONE || errorCode === errorCodes.BROKER_ID_NOT_REGISTERED) return
-  throw new CliError(outcomeText(errorCode, errorMessage))
+async function deleteLocal({ client, ids, say }: Removal, local: LocalNodes): Promise<void> {
+  const { directory, state } = local
+  const others = state.nodes.filter(({ id }) => !ids.includes(id))
+  await stopNodes(directory, ids)
+  say(ids.length === 1 ? 'It is stopped.' : 'They are stopped.')
+  const staying = { bootstrapServer: bootstrapServersOf(others), security: client.security }
+  await withClient(staying, rest => unregister(rest, ids))
+  writeState(directory, { ...state, nodes: others })
+  for (const id of ids) await rm(nodeDirectory(directory, id), { recursive: true, force: true })
+  const left = others.map(({ id }) => id).join(', ')
+  say(
+    `${bold(`${are(ids)} gone`)}, with ${ids.length === 1 ? 'its' : 'their'} data; the cluster has ${left}.`,
+  )
 }

@@ -15,7 +15,12 @@ import {
 import { isInternal } from '@trimaran/cluster/processes/node-status'
 import { quorumFault } from '@trimaran/cluster/processes/quorum-view'
 import { count, exitCodes } from '@trimaran/common/tool'
-import { dirOption, requireCluster, type FoundCluster } from '../find-cluster.ts'
+import {
+  dirOption,
+  requireAnyCluster,
+  type FoundCluster,
+  type RemoteCluster,
+} from '../find-cluster.ts'
 import {
   bold,
   dim,
@@ -29,9 +34,9 @@ import {
   table,
   yellow,
 } from '@trimaran/terminal/output'
-import type { ClusterVerbOptions } from '../program/options.ts'
+import type { AnyClusterOptions } from '../program/options.ts'
 
-interface StatusOptions extends ClusterVerbOptions {
+interface StatusOptions extends AnyClusterOptions {
   readonly watch?: boolean | string
   readonly excludeInternal?: boolean
   readonly check?: boolean
@@ -45,9 +50,29 @@ const diskWaitMsMax = 3_000
 const namesMax = 5
 
 export async function status(options: StatusOptions): Promise<void> {
-  const cluster = await requireCluster(options.dir)
-  const see = (): Promise<ClusterView> =>
-    look(cluster, topic => options.excludeInternal !== true || !isInternal(topic))
+  const cluster = await requireAnyCluster(options)
+  const isAsked = (topic: string): boolean => options.excludeInternal !== true || !isInternal(topic)
+  if (!isRemote(cluster)) {
+    if (options.commandConfig !== undefined || options.commandProperty.length > 0)
+      printWarning('Client properties have no effect on the status of a local cluster.')
+    return show(() => look(cluster, isAsked), cluster, options)
+  }
+  const { withClient } = await import('@trimaran/client')
+  const { lookFromAfar } = await import('./remote-view.ts')
+  await withClient(cluster, client =>
+    show(() => lookFromAfar(client, cluster.bootstrapServer, isAsked), cluster, options),
+  )
+}
+
+type AnyCluster = FoundCluster | RemoteCluster
+
+const isRemote = (cluster: AnyCluster): cluster is RemoteCluster => 'bootstrapServer' in cluster
+
+async function show(
+  see: () => Promise<ClusterView>,
+  cluster: AnyCluster,
+  options: StatusOptions,
+): Promise<void> {
   if (options.watch === undefined) {
     const view = await see()
     if (options.json === true) printJson(view)
@@ -85,7 +110,7 @@ function fitted(lines: readonly string[]): readonly string[] {
 }
 
 /** Returns what is wrong with the cluster, the worst first. */
-function faultsOf(view: ClusterView, cluster: FoundCluster): readonly string[] {
+function faultsOf(view: ClusterView, cluster: AnyCluster): readonly string[] {
   const partitions = view.topics.flatMap(topic => topic.partitions)
   const stateOf = (id: number): string => view.nodes.find(node => node.id === id)?.state ?? 'gone'
   const quorum = quorumFault(view.quorum, stateOf)
@@ -115,9 +140,9 @@ function faultsOf(view: ClusterView, cluster: FoundCluster): readonly string[] {
   ]
 }
 
-function lossFaults({ nodes }: ClusterView, cluster: FoundCluster): readonly string[] {
+function lossFaults({ nodes }: ClusterView, cluster: AnyCluster): readonly string[] {
   const [heading, ...folders] = lossLines(nodes)
-  if (heading === undefined) return []
+  if (heading === undefined || isRemote(cluster)) return []
   const commands =
     cluster instanceof ComposeCluster
       ? nodes.flatMap(node => {
@@ -153,15 +178,24 @@ function lastWordsText({ lastWords }: NodeView): string {
   return line.length > lastWordsLengthMax ? `${line.slice(0, lastWordsLengthMax - 1)}…` : line
 }
 
-function draw(view: ClusterView, cluster: FoundCluster): readonly string[] {
+function draw(view: ClusterView, cluster: AnyCluster): readonly string[] {
   const nodes = table(
-    ['NODE', 'STATE', 'ROLES', 'PORT', 'PID', 'LEADS', 'REPLICAS', ''],
+    [
+      'NODE',
+      'STATE',
+      'ROLES',
+      ...(isRemote(cluster) ? ['HOST', 'PORT'] : ['PORT', 'PID']),
+      'LEADS',
+      'REPLICAS',
+      '',
+    ],
     view.nodes.map(node => [
       node.id,
-      stateText(node.state),
+      node.isCordoned === true ? painted(yellow, `${node.state}, cordoned`) : stateText(node.state),
       node.roles.join('+') || '-',
-      node.port,
-      node.pid ?? '-',
+      ...(isRemote(cluster)
+        ? [node.host ?? '-', node.port < 0 ? '-' : node.port]
+        : [node.port, node.pid ?? '-']),
       node.leaderOf,
       node.replicaOf,
       node.id === view.controller ? painted(bold, 'active controller') : lastWordsText(node),
@@ -180,7 +214,7 @@ function draw(view: ClusterView, cluster: FoundCluster): readonly string[] {
       : drawPartitions(partitions)
   const leaderless = leaderlessLines(
     partitions.flatMap(partition => partition.leaderless ?? []),
-    cluster.bootstrapServers,
+    isRemote(cluster) ? cluster.bootstrapServer : cluster.bootstrapServers,
   )
   return [
     ...(faults.length > 0

@@ -164,11 +164,7 @@ export async function add(
   else {
     printLine(`${bold(`Node ${id} is running`)} on 127.0.0.1:${port}, a broker like the others.`)
     printLine(dim(`It votes once it is added: trimaran quorum add --id ${id}${reach}`))
-    printLine(
-      dim(
-        `It takes its share of the partitions with: trimaran reassign --generate${reach} > plan.json, and reassign --file plan.json`,
-      ),
-    )
+    printLine(dim(`It takes its share of the partitions with: trimaran rebalance${reach}`))
   }
 }
 

@@ -229,25 +229,11 @@ async function changeThrottle(
   else printLine(`Moves are throttled to ${throttle} bytes per second, until --unthrottle.`)
 }
 
-/** Moves partitions for other commands, and waits until all have arrived. Throws the first error. */
-export async function moveAll(client: ClusterClient, moves: readonly Move[]): Promise<void> {
-  if (moves.length === 0) return
-  const refused = (await alterReassignments(client, moves)).find(
-    ({ errorCode }) => errorCode !== errorCodes.NONE,
-  )
-  if (refused !== undefined) {
-    const why = outcomeText(refused.errorCode, refused.errorMessage)
-    throw new CliError(`${nameOf(refused)} cannot be moved: ${why}`)
-  }
-  const lost = (await waited(client, moves)).find(({ error }) => error !== null)
-  if (lost !== undefined) throw new CliError(`${nameOf(lost)}: ${lost.error}`)
-}
-
 /** Waits until none of the partitions moves any more. Ctrl-C ends only the waiting. */
 async function waited(
   client: ClusterClient,
   moves: readonly Move[],
-  options: Pick<ReassignOptions, 'json'> = {},
+  options: Pick<ReassignOptions, 'json'>,
 ): Promise<readonly Progress[]> {
   process.once('SIGINT', leave)
   try {

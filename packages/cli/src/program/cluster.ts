@@ -1,5 +1,11 @@
 import type { NodeAction } from '@trimaran/cluster/processes/managed-cluster'
-import { clusterOptions, jsonOption, localOptions } from './options.ts'
+import {
+  anyClusterOptions,
+  clusterOptions,
+  jsonOption,
+  localOptions,
+  throttleOptions,
+} from './options.ts'
 import { family, parseWholeNumber, repeatable, verb, wholeNumber, withDefault } from './verb.ts'
 
 const nodeId = (text: string): number => parseWholeNumber('the node id', text, 0)
@@ -66,14 +72,38 @@ export const cluster = family('cluster', 'a local cluster: processes, or contain
     load: async () => (await import('../commands/cluster.ts')).add,
   }),
   verb('remove', {
-    description: "move a node's partitions to the others, then remove its vote, process and data",
-    arguments: [['<id>', 'node id', nodeId]],
+    description:
+      "move nodes' partitions to the others, then remove their votes and registrations; in a local cluster also their processes and data",
+    summary: "move nodes' partitions to the others, and take the nodes out; also with -b",
+    arguments: [['[id...]', 'node ids', nodeId]],
     options: {
-      '--fewer-copies': 'where every other node has a copy already, keep one less',
-      ...clusterOptions,
+      '--above <id>': wholeNumber('every broker with a higher id', 0),
+      '--dry-run': 'show the plan, and change nothing',
+      '--check': 'the same, with exit code 4 while the nodes have a replica or a vote',
+      '--drain-only': 'take replicas and votes away, and leave the nodes registered and cordoned',
+      '--wait <seconds>': wholeNumber('wait for the nodes to be stopped; then exit code 4', 0),
+      '--fewer-copies': 'where every other node has a copy already, keep fewer',
+      ...throttleOptions,
+      '--cancel': 'call a removal off: cancel its moves, and uncordon the nodes',
+      ...anyClusterOptions,
     },
-    examples: ['trimaran cluster remove 4'],
-    load: async () => (await import('../commands/cluster-remove.ts')).removeNode,
+    noEffect: ({ cancel, dryRun, check, drainOnly, unthrottled }) => {
+      const cancels = cancel === true && 'with --cancel'
+      const changesNothing = cancels || ((dryRun ?? check) === true && 'with --dry-run or --check')
+      return {
+        drainOnly: changesNothing,
+        wait: changesNothing || (drainOnly === true && 'with --drain-only'),
+        fewerCopies: cancels,
+        throttle: cancels || (unthrottled === true && 'with --unthrottled'),
+        unthrottled: cancels,
+      }
+    },
+    examples: [
+      'trimaran cluster remove 4',
+      'trimaran cluster remove 4 5 -b kafka-1:9092 --dry-run',
+      'trimaran cluster remove --above 3 -b kafka-1:9092 --wait 120',
+    ],
+    load: async () => (await import('../commands/cluster-remove.ts')).removeNodes,
   }),
   verb('status', {
     description: 'nodes, controller, partitions with leader, ISR, HW and LEO, and what is offline',
@@ -81,12 +111,13 @@ export const cluster = family('cluster', 'a local cluster: processes, or contain
       '-w, --watch [seconds]': 'draw it again every second, or at this interval',
       '--exclude-internal': 'leave out topics such as __consumer_offsets',
       '--check': 'exit code 4 unless every partition serves and has all its replicas in sync',
-      ...clusterOptions,
+      ...anyClusterOptions,
     },
     noEffect: ({ watch }) => ({ check: watch !== undefined && 'with --watch' }),
     examples: [
       'trimaran cluster status',
       'trimaran cluster status --watch',
+      'trimaran cluster status -b kafka-1:9092 --check',
       'trimaran cluster status --json | jq .controller',
     ],
     load: async () => (await import('../commands/cluster-status.ts')).status,

@@ -1,7 +1,14 @@
 import type { ClientSecurity } from '@trimaran/client'
 import { bootstrapOf } from '@trimaran/cluster/processes/local-bootstrap'
 import { defaultDirectory } from '@trimaran/cluster/processes/state'
-import { orVariable, repeatable, withVariable, type TypedOptions } from './verb.ts'
+import {
+  orVariable,
+  repeatable,
+  wholeNumber,
+  withDefault,
+  withVariable,
+  type TypedOptions,
+} from './verb.ts'
 import {
   bootstrapVariable,
   chooseBrokers,
@@ -55,6 +62,28 @@ export const clusterOptions = {
 export interface ClusterVerbOptions {
   readonly dir?: string
   readonly json?: boolean
+}
+
+/** These are for a verb of `cluster` that works on any other cluster, too. */
+export const anyClusterOptions = {
+  '-b, --bootstrap-server <host:port,…>': 'brokers of any cluster, in the place of a local one',
+  '--context <context>': 'the cluster that has this name, in the place of a local one',
+  ...propertyOptions,
+  ...clusterOptions,
+}
+export interface AnyClusterOptions extends ClusterVerbOptions {
+  readonly bootstrapServer?: string
+  readonly context?: string
+  readonly commandConfig?: string
+  readonly commandProperty: readonly string[]
+}
+
+export const throttleOptions = {
+  '--throttle <bytes>': withDefault(
+    50_000_000,
+    wholeNumber('bytes per second that each broker may send, and fetch, for the moves', 1),
+  ),
+  '--unthrottled': 'copy as fast as the brokers can',
 }
 
 /** `cluster up` has these options. */

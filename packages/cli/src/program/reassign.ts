@@ -1,5 +1,26 @@
-import { clientOptions } from './options.ts'
+import { clientOptions, throttleOptions } from './options.ts'
 import { verb, wholeNumber } from './verb.ts'
+
+export const rebalance = verb('rebalance', {
+  description:
+    'spread replicas and leaders over the brokers by size and rack, with few moves. Broken off, it can be given again',
+  options: {
+    '--dry-run': 'show the plan, and change nothing',
+    ...throttleOptions,
+    '--cancel': 'cancel the moves under way, and remove their throttle',
+    ...clientOptions,
+  },
+  noEffect: ({ cancel, unthrottled }) => ({
+    throttle: cancel ? 'with --cancel' : unthrottled === true && 'with --unthrottled',
+    unthrottled: cancel === true && 'with --cancel',
+  }),
+  examples: [
+    'trimaran rebalance --dry-run',
+    'trimaran rebalance --throttle 200000000',
+    'trimaran rebalance --dry-run --json > plan.json    # a file for reassign --file',
+  ],
+  load: async () => (await import('../commands/rebalance.ts')).rebalance,
+})
 
 export const reassign = verb('reassign', {
   description:

@@ -9,6 +9,9 @@ export interface NodeView {
   readonly pid: number | null
   readonly state: ProcessState | 'starting' | 'fenced' | 'unresponsive' | 'stopping'
   readonly roles: readonly string[]
+  /** Only a view through Kafka's protocol has these two. The host is null for a node that is no broker. */
+  readonly host?: string | null
+  readonly isCordoned?: boolean
   readonly port: number
   readonly leaderOf: number
   readonly replicaOf: number
@@ -78,16 +81,25 @@ export async function look(
     )[0] ?? null
   const known = newest === null ? [] : topicViews(newest, statuses, cluster.bootstrapServers)
   const topics = known.filter(({ name }) => isAsked(name))
-  const partitions = topics.flatMap(topic => topic.partitions)
   const nodes = asked.map(node => nodeView(node, newest))
   const quorum = quorumView(nodes, statuses)
-  return {
+  return withTotals({
     clusterId: cluster.clusterId,
     controller: quorum.leader,
     epoch: newest?.quorum.epoch ?? -1,
     quorum,
     nodes,
     topics,
+  })
+}
+
+type Totals = 'offlinePartitions' | 'partitionsThatRefuseWrites' | 'underReplicatedPartitions'
+
+export function withTotals(view: Omit<ClusterView, Totals>): ClusterView {
+  const { nodes, topics } = view
+  const partitions = topics.flatMap(topic => topic.partitions)
+  return {
+    ...view,
     offlinePartitions: partitions.filter(partition => !isLed(partition, nodes)).length,
     partitionsThatRefuseWrites: partitions.filter(partition => partition.refusesWrites).length,
     underReplicatedPartitions: partitions.filter(

@@ -37,7 +37,8 @@ export function quorumFault(
   if (canDecide) return null
   const effect = 'No topic, config or leader can change.'
   const silent = voters.filter(id => !answering.includes(id))
-  if (answering.length * 2 > voters.length) return `NO CONTROLLER: the voters elect one. ${effect}`
+  if (voters.length === 0 || answering.length * 2 > voters.length)
+    return `NO CONTROLLER: the voters elect one. ${effect}`
   const why = silent.map(id => `node ${id} is ${stateOf(id)}`).join(', ')
   const verb = answering.length === 1 ? 'answers' : 'answer'
   return `NO QUORUM: ${answering.length} of ${count(voters.length, 'voter')} ${verb} (${why}). ${effect}`

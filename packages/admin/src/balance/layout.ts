@@ -1,0 +1,140 @@
+/** Reads what a plan is made from: the brokers with their racks and room, and the partitions with their sizes. */
+import type { AssignedPartition, ClusterClient } from '@trimaran/client'
+import { nameOf, partitionName } from '@trimaran/client/partition-name'
+import { permittedTopics } from '../client.ts'
+import { registeredBrokers } from '../every-node.ts'
+import { describeLogDirs, type LogDir } from '../log-dirs.ts'
+import { listReassignments } from '../reassignments.ts'
+import { addedBy, type PlanInput, type PlannedMove, type Target } from './planner.ts'
+
+export interface LaidBroker extends Target {
+  readonly isUp: boolean
+  readonly isCordoned: boolean
+}
+
+/** For a partition that is moving, `replicas` is its target. Otherwise they are equal to `from`. */
+export interface LaidPartition extends PlannedMove {
+  /** All its replicas, those that come and those that go. */
+  readonly holders: readonly number[]
+  readonly leader: number
+  readonly isMoving: boolean
+}
+
+export interface Layout {
+  /** The registered brokers, and those that only partitions still name. */
+  readonly brokers: readonly LaidBroker[]
+  readonly partitions: readonly LaidPartition[]
+}
+
+/** A plan leaves an eighth of a volume free, and at most this much. A node's default reserve is never larger. */
+const keptFreeBytesMax = 512 * 1024 * 1024
+
+export async function readLayout(client: ClusterClient): Promise<Layout> {
+  const { registered, directories } = await client.retry(async () => {
+    const brokers = await registeredBrokers(client)
+    const live = brokers.filter(({ isFenced }) => !isFenced).map(({ nodeId }) => nodeId)
+    return { registered: brokers, directories: await logDirsOf(client, live, null) }
+  })
+  const stored = [...directories.values()].flat().flatMap(({ replicas }) => replicas)
+  const sizes = new Map<string, number>()
+  for (const each of stored)
+    sizes.set(nameOf(each), Math.max(each.sizeBytes, sizes.get(nameOf(each)) ?? 0))
+  const partitions = await readPartitions(client, null, sizes)
+  // Metadata leaves out the topics that the user may not describe, and a node with those would seem to be empty.
+  const seen = new Set(partitions.map(({ topic }) => topic))
+  const unseen = new Set(stored.map(({ topic }) => topic).filter(topic => !seen.has(topic)))
+  if (unseen.size > 0) await permittedTopics(client, [...unseen])
+  const racks = new Map(registered.map(({ nodeId, rack }) => [nodeId, rack]))
+  const ids = new Set([...racks.keys(), ...partitions.flatMap(({ holders }) => holders)])
+  const brokers = [...ids]
+    .toSorted((a, b) => a - b)
+    .map(id => ({
+      id,
+      rack: racks.get(id) ?? null,
+      isUp: directories.has(id),
+      isCordoned: isCordoned(directories.get(id) ?? []),
+      roomBytes: roomOf(directories.get(id) ?? []),
+    }))
+  return { brokers, partitions }
+}
+
+export const isCordoned = (directories: readonly LogDir[]): boolean =>
+  directories.length > 0 && directories.every(each => each.isCordoned)
+
+function roomOf(directories: readonly LogDir[]): number {
+  const rooms = directories.map(({ freeBytes, totalBytes }) =>
+    freeBytes === null ? Infinity : freeBytes - Math.min(keptFreeBytesMax, (totalBytes ?? 0) / 8),
+  )
+  return rooms.reduce((sum, room) => sum + room, 0)
+}
+
+export async function logDirsOf(
+  client: ClusterClient,
+  ids: readonly number[],
+  wanted: readonly AssignedPartition[] | null,
+  timeoutMs?: number,
+): Promise<ReadonlyMap<number, LogDir[]>> {
+  const ask = async (id: number) =>
+    [id, await describeLogDirs(await client.broker(id), wanted, timeoutMs)] as const
+  return new Map(await Promise.all(ids.map(ask)))
+}
+
+/** Reads the partitions of these topics, or of all. One that `sizes` lacks counts as empty. */
+export async function readPartitions(
+  client: ClusterClient,
+  names: readonly string[] | null,
+  sizes: ReadonlyMap<string, number> = new Map(),
+): Promise<LaidPartition[]> {
+  // In the other order, a move that ends between the two answers would seem to have kept its old replicas.
+  const moving = await listReassignments(client, null)
+  return (await permittedTopics(client, names)).flatMap(({ name, partitions }) =>
+    partitions.map(({ partitionIndex: partition, replicaNodes, leaderId }) => {
+      const topic = name ?? ''
+      const key = partitionName(topic, partition)
+      const move = moving.get(key)
+      const holders = move?.replicas ?? replicaNodes
+      return {
+        topic,
+        partition,
+        holders,
+        from: holders.filter(id => move?.adding.includes(id) !== true),
+        replicas: holders.filter(id => move?.removing.includes(id) !== true),
+        sizeBytes: sizes.get(key) ?? 0,
+        leader: leaderId,
+        isMoving: move !== undefined,
+      }
+    }),
+  )
+}
+
+export function planInputOf({ brokers, partitions }: Layout): PlanInput {
+  const coming = new Map<number, number>()
+  for (const each of partitions)
+    for (const id of addedBy(each)) coming.set(id, (coming.get(id) ?? 0) + each.sizeBytes)
+  return {
+    partitions,
+    targets: brokers
+      .filter(broker => broker.isUp && !broker.isCordoned)
+      .map(({ id, rack, roomBytes }) => ({
+        id,
+        rack,
+        roomBytes: roomBytes - (coming.get(id) ?? 0),
+      })),
+    otherRacks: new Map(brokers.map(({ id, rack }) => [id, rack])),
+  }
+}
+
+/** Joins a plan with the moves that are under way, which an earlier run may have left. */
+export function withMovesUnderWay(
+  { partitions }: Layout,
+  planned: readonly PlannedMove[],
+): PlannedMove[] {
+  const moves = new Map(planned.map(move => [nameOf(move), move]))
+  for (const { topic, partition, sizeBytes, from, replicas, isMoving } of partitions) {
+    if (!isMoving) continue
+    const name = partitionName(topic, partition)
+    const target = moves.get(name)?.replicas ?? replicas
+    moves.set(name, { topic, partition, sizeBytes, from, replicas: target })
+  }
+  return [...moves.values()]
+}

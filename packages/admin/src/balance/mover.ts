@@ -1,0 +1,252 @@
+/**
+ * Carries out a plan, some moves at a time. It keeps no state outside of the cluster: after an interruption, a new plan
+ * takes over the moves that are under way.
+ */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { ConnectionError, outcomeText, type ClusterClient } from '@trimaran/client'
+import { nameOf } from '@trimaran/client/partition-name'
+import { CliError } from '@trimaran/common/tool'
+import { errorCodes } from '@trimaran/protocol'
+import { electLeaders } from '../partitions.ts'
+import { alterReassignments, listReassignments } from '../reassignments.ts'
+import { endThrottle, setRates, setThrottledReplicas, topicsOf } from '../replication-throttles.ts'
+import { logDirsOf, readPartitions, type LaidPartition } from './layout.ts'
+import { addedBy, bytesToCopy, type PlannedMove } from './planner.ts'
+
+export interface MoveProgress {
+  readonly doneCount: number
+  readonly totalCount: number
+  readonly copiedBytes: number
+  /** This grows while producers write to the partitions that move. */
+  readonly totalBytes: number
+  /** The brokers that are down, and that moves under way need. */
+  readonly down: readonly number[]
+}
+
+export interface MoveOptions {
+  /** Bytes per second that each broker may send, and fetch; null for no limit. */
+  readonly throttle: number | null
+  readonly onProgress: (progress: MoveProgress) => void
+}
+
+/** A partition has an additional replica while it moves, and an interruption leaves these moves running. */
+const movesMax = 1000
+const copiesPerBrokerMax = 100
+/** A broker is given a further copy while it has less than this to fetch. */
+const bytesPerBrokerMax = 1024 ** 3
+const pauseMsMin = 50
+const pauseMsMax = 1000
+const sizesTimeoutMs = 3000
+/** The broker that is asked may be behind the controller, so a move that seems to have vanished gets this long. */
+const doubtMsMax = 5000
+
+/** Resolves when all partitions have arrived, and their first replicas lead if they can. */
+export async function carryOut(
+  client: ClusterClient,
+  moves: readonly PlannedMove[],
+  options: MoveOptions,
+): Promise<void> {
+  if (options.throttle === null) await setRates(client, null)
+  try {
+    await new Mover(client, moves, options).run()
+  } catch (error) {
+    // If the cluster is out of reach, the first error says so, and the next run removes the throttle.
+    await endAnyThrottle(client).catch(() => {})
+    throw error
+  }
+  await endAnyThrottle(client)
+}
+
+/** Removes the throttle unless something moves, also one that a killed run has left. */
+async function endAnyThrottle(client: ClusterClient): Promise<void> {
+  const { topics } = await client.metadata(null)
+  await endThrottle(
+    client,
+    topics.map(({ name }) => name ?? ''),
+  )
+}
+
+/** Cancels the moves under way that take a replica from one of these brokers, or all moves. Returns their number. */
+export async function callOff(
+  client: ClusterClient,
+  ids: readonly number[] | null,
+): Promise<number> {
+  const moves = [...(await listReassignments(client, null)).values()]
+    .filter(({ removing }) => ids === null || removing.some(id => ids.includes(id)))
+    .map(({ topic, partition }) => ({ topic, partition, replicas: null }))
+  await alter(client, moves, 'moved back')
+  await endAnyThrottle(client)
+  return moves.length
+}
+
+/** Lets first replicas lead. One that is not in sync is left to the controller's own rebalancing. */
+export async function electPreferred(
+  client: ClusterClient,
+  partitions: readonly LaidPartition[],
+): Promise<number> {
+  const wanted = partitions.filter(({ leader, replicas }) => leader !== replicas[0])
+  let elected = 0
+  for (let at = 0; at < wanted.length; at += movesMax) {
+    const { outcomes } = await electLeaders(client, false, wanted.slice(at, at + movesMax))
+    elected += outcomes.filter(({ errorCode }) => errorCode === errorCodes.NONE).length
+  }
+  return elected
+}
+
+/** A topic may have been deleted, and a move that is to be cancelled may have ended. */
+const harmless: readonly number[] = [
+  errorCodes.NONE,
+  errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+  errorCodes.NO_REASSIGNMENT_IN_PROGRESS,
+]
+
+async function alter(
+  client: ClusterClient,
+  moves: Parameters<typeof alterReassignments>[1],
+  verb: string,
+): Promise<void> {
+  if (moves.length === 0) return
+  const outcomes = await alterReassignments(client, moves)
+  const refused = outcomes.find(({ errorCode }) => !harmless.includes(errorCode))
+  if (refused === undefined) return
+  const why = outcomeText(refused.errorCode, refused.errorMessage)
+  throw new CliError(`${nameOf(refused)} cannot be ${verb}: ${why}`)
+}
+
+class Mover {
+  readonly #client: ClusterClient
+  readonly #options: MoveOptions
+  readonly #totalCount: number
+  #waiting: readonly PlannedMove[]
+  /** The moves under way, each with the time at which the cluster last showed it. */
+  readonly #running = new Map<PlannedMove, number>()
+  #doneBytes = 0
+  #hasSetRates = false
+
+  constructor(client: ClusterClient, moves: readonly PlannedMove[], options: MoveOptions) {
+    this.#client = client
+    this.#options = options
+    this.#totalCount = moves.length
+    this.#waiting = moves
+  }
+
+  async run(): Promise<void> {
+    let pauseMs = pauseMsMin
+    while (this.#waiting.length + this.#running.size > 0) {
+      await this.#begin(this.#nextMoves())
+      await sleep(pauseMs)
+      pauseMs = (await this.#collect()) ? pauseMsMin : Math.min(pauseMsMax, 2 * pauseMs)
+      this.#options.onProgress(await this.#progress())
+    }
+  }
+
+  #nextMoves(): PlannedMove[] {
+    const fetching = new Map<number, { count: number; bytes: number }>()
+    const note = (move: PlannedMove): void => {
+      for (const id of addedBy(move)) {
+        const { count = 0, bytes = 0 } = fetching.get(id) ?? {}
+        fetching.set(id, { count: count + 1, bytes: bytes + move.sizeBytes })
+      }
+    }
+    const isFree = (id: number): boolean => {
+      const { count = 0, bytes = 0 } = fetching.get(id) ?? {}
+      return count < copiesPerBrokerMax && bytes < bytesPerBrokerMax
+    }
+    for (const move of this.#running.keys()) note(move)
+    const next: PlannedMove[] = []
+    this.#waiting = this.#waiting.filter(move => {
+      if (this.#running.size + next.length >= movesMax || !addedBy(move).every(isFree)) return true
+      note(move)
+      next.push(move)
+      return false
+    })
+    return next
+  }
+
+  async #begin(planned: readonly PlannedMove[]): Promise<void> {
+    if (planned.length === 0) return
+    const now = await this.#look(planned)
+    // A partition that has changed since the plan was made is left alone: its topic may be a new one.
+    const moves = planned.filter(move => isSameSet(now.get(nameOf(move))?.from ?? [], move.from))
+    const { throttle } = this.#options
+    if (throttle !== null && bytesToCopy(moves) > 0) {
+      await setThrottledReplicas(this.#client, moves)
+      // The rates are set once, so that `reassign --throttle` can change them meanwhile.
+      if (!this.#hasSetRates) await setRates(this.#client, throttle)
+      this.#hasSetRates = true
+    }
+    await alter(this.#client, moves, 'moved')
+    for (const move of moves) this.#running.set(move, performance.now())
+  }
+
+  async #look(moves: readonly PlannedMove[]): Promise<ReadonlyMap<string, LaidPartition>> {
+    const partitions = await readPartitions(this.#client, topicsOf(moves))
+    return new Map(partitions.map(each => [nameOf(each), each]))
+  }
+
+  /** Returns true if a move has ended. */
+  async #collect(): Promise<boolean> {
+    const moves = [...this.#running.keys()]
+    const now = await this.#look(moves)
+    const arrived: LaidPartition[] = []
+    for (const [move, seenMs] of this.#running) {
+      const partition = now.get(nameOf(move))
+      if (partition?.isMoving === true) this.#running.set(move, performance.now())
+      else if (partition === undefined || partition.replicas.join() === move.replicas.join()) {
+        this.#running.delete(move)
+        this.#doneBytes += bytesToCopy([move])
+        if (partition !== undefined) arrived.push(partition)
+      } else if (performance.now() - seenMs > doubtMsMax) {
+        throw new CliError(
+          `Somebody has cancelled or changed the move of ${nameOf(move)}, so no further moves begin. Give the command again to go on.`,
+        )
+      }
+    }
+    await electPreferred(this.#client, arrived)
+    return this.#running.size < moves.length
+  }
+
+  async #progress(): Promise<MoveProgress> {
+    const moves = [...this.#running.keys()]
+    const live = new Set((await this.#client.metadata([])).brokers.map(({ nodeId }) => nodeId))
+    const needed = new Set(moves.flatMap(({ replicas }) => replicas))
+    const involved = new Set([...needed, ...moves.flatMap(({ from }) => from)])
+    const sizes = await this.#sizesOn(
+      [...involved].filter(id => live.has(id)),
+      moves,
+    )
+    let copiedBytes = this.#doneBytes
+    let totalBytes = this.#doneBytes + bytesToCopy(this.#waiting)
+    for (const move of moves) {
+      const sizeOn = (id: number): number => sizes.get(`${id} ${nameOf(move)}`) ?? 0
+      const whole = Math.max(...move.from.map(sizeOn)) || move.sizeBytes
+      for (const id of addedBy(move)) {
+        copiedBytes += Math.min(whole, sizeOn(id))
+        totalBytes += whole
+      }
+    }
+    return {
+      doneCount: this.#totalCount - this.#waiting.length - moves.length,
+      totalCount: this.#totalCount,
+      copiedBytes,
+      totalBytes,
+      down: [...needed].filter(id => !live.has(id)).toSorted((a, b) => a - b),
+    }
+  }
+
+  /** Returns sizes by `broker topic-partition`. They are only shown, so a broker that dies meanwhile ends nothing. */
+  async #sizesOn(ids: number[], moves: PlannedMove[]): Promise<ReadonlyMap<string, number>> {
+    const sizes = new Map<string, number>()
+    try {
+      for (const [id, directories] of await logDirsOf(this.#client, ids, moves, sizesTimeoutMs))
+        for (const each of directories.flatMap(({ replicas }) => replicas))
+          sizes.set(`${id} ${nameOf(each)}`, each.sizeBytes)
+    } catch (error) {
+      if (!(error instanceof ConnectionError)) throw error
+    }
+    return sizes
+  }
+}
+
+const isSameSet = (a: readonly number[], b: readonly number[]): boolean =>
+  a.length === b.length && a.every(id => b.includes(id))
