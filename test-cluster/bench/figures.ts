@@ -9,6 +9,7 @@ export type Unit =
   | 'records/s'
   | 'per s'
   | 'cores'
+  | 'count'
   | 'times'
   | 'share'
   | 'simulated s per s'
@@ -92,6 +93,7 @@ const isMoreBetter: Readonly<Record<Unit, boolean>> = {
   'records/s': true,
   'per s': true,
   cores: false,
+  count: false,
   times: false,
   share: true,
   'simulated s per s': true,

@@ -9,6 +9,7 @@ import { idle } from './idle.ts'
 import { latency } from './latency.ts'
 import type { Measurement } from './measurement.ts'
 import { memory } from './memory.ts'
+import { mistakenFences } from './mistaken-fences.ts'
 import { mixed } from './mixed.ts'
 import { quotas } from './quotas.ts'
 import { security } from './security.ts'
@@ -53,4 +54,5 @@ export const measurements: readonly Measurement[] = [
   simulator,
   hostile,
   endurance,
+  mistakenFences,
 ]

@@ -50,6 +50,8 @@ export function withUnit(value: number, unit: Unit): string {
       return `${whole(value)}/s`
     case 'cores':
       return value.toFixed(value < 0.1 ? 3 : 2)
+    case 'count':
+      return whole(value)
     case 'times':
       return `${value.toFixed(1)} ×`
     case 'share':

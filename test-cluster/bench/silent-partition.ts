@@ -1,40 +1,83 @@
-import { linesOfChild } from './child-lines.ts'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { must } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import { brokersOf, createTopic, layoutOf, prepareBatch, produce, untilGiven, withConnection } from './client.ts'
+import { untilHealthy, type Cluster } from './cluster.ts'
+import type { Figure } from './figures.ts'
 import type { Measurement } from './measurement.ts'
+import { processesAt } from './processes.ts'
+import { inTurns, pairOf } from './turns.ts'
 
-const usualRounds = 2
+const turnOptions = { besideRounds: 2, needsControl: true, needsProcesses: true }
+const usualRounds = 5
+/** Records flow for so long before a node is stopped, and for up to a heartbeat of Kafka's more. */
+const steadyMs = 2_000
+const kafkaHeartbeatMs = 2_000
 
-export interface SilentRound {
-  readonly cutOff: number
-  readonly tookMs: number
+const roles = {
+  follower: 'a follower goes silent → its partitions acknowledge again',
+  controller: 'the same if it is the active controller',
 }
+type Role = keyof typeof roles
 
-/** Measures the loss of a node that falls silent. No connection breaks, so time-outs bound what it costs. */
+/** Measures the loss of a node that falls silent. No connection breaks, so the others have to notice the silence. */
 export const silentPartition: Measurement = {
   name: 'silent-partition',
-  title: 'leader and active controller cut off without a word → next acked record',
+  title: 'SIGSTOP of a follower, and of the active controller → next acked record',
   async measure(context) {
-    const rounds = context.rounds(usualRounds)
-    const samples: number[] = []
-    const args = [String(rounds)]
-    for await (const { cutOff, tookMs } of linesOfChild<SilentRound>(
-      context,
-      'silent-partition-child.ts',
-      args,
-    )) {
-      samples.push(tookMs)
-      context.progress(`${samples.length}/${rounds}: node ${cutOff}, ${Math.round(tookMs)} ms`)
-    }
+    const options = { ...turnOptions, rounds: context.rounds(usualRounds) }
+    const turns = await inTurns(context, options, async (cluster, at) => {
+      await cluster.launch()
+      const follower = await silence(cluster, 'follower', at)
+      const controller = await silence(cluster, 'controller', at)
+      await cluster.stop()
+      context.progress(`${at}/${options.rounds}${cluster.label}: ${follower?.toFixed(0)} and ${controller?.toFixed(0)} ms`)
+      return { follower, controller }
+    })
+    const figure = (role: Role): Figure => ({
+      name: roles[role],
+      unit: 'ms',
+      ...pairOf(turns, round => round[role]),
+      must: [{ of: 'max', below: 3_000 }],
+      ratioMust: { below: 0.4 },
+    })
     return {
-      figures: [
-        {
-          name: 'leader and active controller cut off silently → next acked record',
-          unit: 'ms',
-          samples,
-          must: [{ of: 'max', below: 13_000 }],
-        },
-      ],
-      settings:
-        'a cluster in a process of its own (RF 3, min.insync.replicas 2), its links cut so that nothing arrives and no connection breaks; the time runs from the cut to the first record that another leader acknowledges. Kafka’s default time-outs bound it: 2 s without the quorum’s leader (controller.quorum.fetch.timeout.ms, and up to as much for the election), then 9 s without the broker (broker.session.timeout.ms), which a new controller begins to count anew.',
+      figures: [figure('follower'), figure('controller')],
+      settings: `a client writes one record after another with acks=all (RF 3, min.insync.replicas 2); a node that follows the partition gets SIGSTOP, and the time runs until the next record is acknowledged. Each round has a new cluster with default time-outs.${turns.note}`,
     }
   },
+}
+
+/** Returns how long a producer waits, or null if the node's process cannot be found. */
+async function silence(cluster: Cluster, role: Role, round: number): Promise<number | null> {
+  const controller = await untilHealthy(cluster.addresses)
+  const brokers = await brokersOf(cluster.addresses)
+  const [leader = -1, follower = -1] = [...brokers.keys()].filter(id => id !== controller)
+  const addressOf = (id: number) => [must(brokers.get(id), 'the cluster has three brokers')]
+  const processes = await processesAt(addressOf(role === 'follower' ? follower : controller))
+  const [pid] = 'pids' in processes ? processes.pids : []
+  if (pid === undefined) return null
+  return withConnection(addressOf(leader), async connection => {
+    const name = `silent-${role}`
+    await createTopic(connection, { name, replicas: [leader, follower, controller] })
+    const topic = await untilGiven(`${name} is in sync`, () => layoutOf(connection, name, { inSync: true }))
+    const batch = prepareBatch(1, 100)
+    const write = (): Promise<true> =>
+      untilGiven('a record is acknowledged', async () =>
+        (await produce(connection, topic, 0, batch)) === errorCodes.NONE ? true : null,
+      )
+    await write()
+    const untilMs = performance.now() + steadyMs + ((round * 733) % kafkaHeartbeatMs)
+    while (performance.now() < untilMs) await write()
+    process.kill(pid, 'SIGSTOP')
+    try {
+      const stoppedMs = performance.now()
+      // A signal takes a moment, in which the node could still copy a record.
+      await sleep(50)
+      await write()
+      return performance.now() - stoppedMs
+    } finally {
+      process.kill(pid, 'SIGCONT')
+    }
+  })
 }
