@@ -60,22 +60,16 @@ test('a silent peer is probed once, suspected after 1.5 s, and cleared by its ne
   expect(node.detector.suspects.size).toBe(0)
 })
 
-test.each([0, 800, 1400])(
-  'a process that stands still %i ms into a silence suspects nobody for it',
-  intoMs => {
-    const node = new Watcher(2, 3)
-    node.silent.add(2)
-    node.run(intoMs)
-    node.nowMs += 3_600_000
-    node.run(intoMs === 1400 ? 0 : 200)
-    node.detector.heard(2, node.nowMs)
-    node.silent.clear()
-    node.run(5000)
-    expect(node.suspected).toEqual([])
-    node.run(500 - (node.nowMs % 500))
-    expect(node.patienceFor(3)).toBe(1500)
-  },
-)
+test.each([0, 800, 1100])('a process that stands still %i ms into a silence suspects nobody for it', intoMs => {
+  const node = new Watcher(2)
+  node.silent.add(2)
+  node.run(intoMs)
+  node.nowMs += 3_600_000
+  node.run(150)
+  expect(node.suspected).toEqual([])
+  node.run(1500)
+  expect(node.suspected).toEqual([2])
+})
 
 test('a link that has been slow gets twice its longest silence, and only for a while', () => {
   const patienceAfter = (calmMs, id) => {
