@@ -34,7 +34,9 @@ export const mistakenFences: Measurement = {
     const run = async (): Promise<void> => {
       for (let at = 1; at <= minutes; at++) {
         const rate = megabytesPerSecond(await produceTo(cluster.addresses, topic, load))
-        context.progress(`${at}/${minutes}: ${rate.toFixed(0)} MB/s, ${count('peer is silent')} suspicions so far`)
+        context.progress(
+          `${at}/${minutes}: ${rate.toFixed(0)} MB/s, ${count('peer is silent')} suspicions so far`,
+        )
       }
     }
     await withTopic(cluster.addresses, topic, run, topicSettings)

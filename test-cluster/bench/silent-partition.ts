@@ -1,7 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { must } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import { brokersOf, createTopic, layoutOf, prepareBatch, produce, untilGiven, withConnection } from './client.ts'
+import {
+  brokersOf,
+  createTopic,
+  layoutOf,
+  prepareBatch,
+  produce,
+  untilGiven,
+  withConnection,
+} from './client.ts'
 import { untilHealthy, type Cluster } from './cluster.ts'
 import type { Figure } from './figures.ts'
 import type { Measurement } from './measurement.ts'
@@ -31,7 +39,9 @@ export const silentPartition: Measurement = {
       const follower = await silence(cluster, 'follower', at)
       const controller = await silence(cluster, 'controller', at)
       await cluster.stop()
-      context.progress(`${at}/${options.rounds}${cluster.label}: ${follower?.toFixed(0)} and ${controller?.toFixed(0)} ms`)
+      context.progress(
+        `${at}/${options.rounds}${cluster.label}: ${follower?.toFixed(0)} and ${controller?.toFixed(0)} ms`,
+      )
       return { follower, controller }
     })
     const figure = (role: Role): Figure => ({
@@ -60,7 +70,9 @@ async function silence(cluster: Cluster, role: Role, round: number): Promise<num
   return withConnection(addressOf(leader), async connection => {
     const name = `silent-${role}`
     await createTopic(connection, { name, replicas: [leader, follower, controller] })
-    const topic = await untilGiven(`${name} is in sync`, () => layoutOf(connection, name, { inSync: true }))
+    const topic = await untilGiven(`${name} is in sync`, () =>
+      layoutOf(connection, name, { inSync: true }),
+    )
     const batch = prepareBatch(1, 100)
     const write = (): Promise<true> =>
       untilGiven('a record is acknowledged', async () =>

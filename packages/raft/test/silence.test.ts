@@ -60,16 +60,19 @@ test('a silent peer is probed once, suspected after 1.5 s, and cleared by its ne
   expect(node.detector.suspects.size).toBe(0)
 })
 
-test.each([0, 800, 1100])('a process that stands still %i ms into a silence suspects nobody for it', intoMs => {
-  const node = new Watcher(2)
-  node.silent.add(2)
-  node.run(intoMs)
-  node.nowMs += 3_600_000
-  node.run(150)
-  expect(node.suspected).toEqual([])
-  node.run(1500)
-  expect(node.suspected).toEqual([2])
-})
+test.each([0, 800, 1100])(
+  'a process that stands still %i ms into a silence suspects nobody for it',
+  intoMs => {
+    const node = new Watcher(2)
+    node.silent.add(2)
+    node.run(intoMs)
+    node.nowMs += 3_600_000
+    node.run(150)
+    expect(node.suspected).toEqual([])
+    node.run(1500)
+    expect(node.suspected).toEqual([2])
+  },
+)
 
 test('a link that has been slow gets twice its longest silence, and only for a while', () => {
   const patienceAfter = (calmMs, id) => {

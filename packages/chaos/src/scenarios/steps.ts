@@ -17,7 +17,7 @@ export function shuffled<T>(random: Prng, items: readonly T[]): T[] {
 export const anyLeader = ({ torture: nemesis, random, partitions }: Scene): Promise<number> =>
   nemesis.leader(random.between(0, partitions - 1))
 
-/** Half of the times the wait is longer than a broker's session of 9 s, so that other nodes take over. */
+/** The short waits end about when a silent node is suspected, and the long ones after a broker's session of 9 s. */
 export const waitAroundSession = ({ random, wait }: Scene): Promise<void> =>
   random.chance(1, 2) ? wait(200, 2500) : wait(10_000, 13_000)
 

@@ -18,7 +18,7 @@ interface Wanted {
   readonly partition: number | null
 }
 
-/** A node that vanishes without a refused connection is fenced when its session of 9 s has ended. */
+/** A node that vanishes without a refused connection is fenced after its session of 9 s at the latest. */
 const takeoverTimeoutMs = 20_000
 const lookEveryMs = 100
 /** A longer wait is announced. */
