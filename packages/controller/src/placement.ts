@@ -21,6 +21,19 @@ interface Candidate {
 }
 
 /**
+ * Followers are the leader's neighbours in the ring. With one ring for all topics, a single neighbour would inherit all
+ * that a dead broker has led. In a cluster of up to this many brokers that is a large share in any order.
+ */
+const fixedRingBrokersMax = 6
+
+function shuffle(items: unknown[], random: Random): void {
+  for (let at = items.length - 1; at > 0; at--) {
+    const other = random.between(0, at)
+    ;[items[at], items[other]] = [items[other], items[at]]
+  }
+}
+
+/**
  * Lists the brokers in an order that alternates between racks, so that neighbours are in different ones; where it
  * begins is random, so that topics of one partition do not all land on the same broker.
  */
@@ -41,6 +54,7 @@ function ring(image: Image, random: Random): Candidate[] {
     else others.push(candidate)
   }
   const byRack = [...racks.values()]
+  if (image.brokers.size > fixedRingBrokersMax) for (const rack of byRack) shuffle(rack, random)
   const longest = Math.max(0, ...byRack.map(rack => rack.length))
   const alternating = Array.from({ length: longest }, (_, at) =>
     byRack.flatMap(rack => rack[at] ?? []),
@@ -69,13 +83,15 @@ function placeOne(
     let bestScore = Infinity
     for (let step = 0; step < brokers.length; step++) {
       const candidate = brokers[(turn + step) % brokers.length] as Candidate
-      if (chosen.has(candidate)) continue
       // The criteria are digits of one number, the most significant first. No digit overflows, because no broker has
       // more replicas of a topic than the topic has partitions.
       const isDown = candidate.isActive ? 0 : 1
+      const leaderCount = replica === 0 ? candidate.leaderCount : 0
+      const byLoad = leaderCount * (partitionsMax + 1) + candidate.replicaCount
+      // Most candidates lose by their load alone, which takes no look-up.
+      if (byLoad >= bestScore || chosen.has(candidate)) continue
       const byRack = isDown * (replicationFactor + 1) + (chosenPerRack.get(candidate.rack) ?? 0)
-      const byLeader = byRack * (partitionsMax + 1) + (replica === 0 ? candidate.leaderCount : 0)
-      const score = byLeader * (partitionsMax + 1) + candidate.replicaCount
+      const score = byRack * (partitionsMax + 1) ** 2 + byLoad
       if (score >= bestScore) continue
       best = candidate
       bestScore = score
