@@ -7,7 +7,12 @@ import type {
   ReplicaDeletionImage,
   TopicImage,
 } from './image-types.ts'
-import { type MapEditor, type MapKey, PersistentMap } from './persistent-map.ts'
+import {
+  type DifferenceListener,
+  type MapEditor,
+  type MapKey,
+  PersistentMap,
+} from './persistent-map.ts'
 import type { ConfigResourceType } from './records.ts'
 
 export const emptyImage: Image = Object.freeze({
@@ -60,6 +65,18 @@ export const partitionOf = (
   partition: number,
 ): PartitionImage | undefined => image.topicsById.get(topicId)?.partitions[partition]
 
-/** Returns an editor on a map of an image. The map is a PersistentMap, unless the image was built by hand. */
+/** A map of an image is a PersistentMap, unless the image was built by hand. */
+const persistent = <K extends MapKey, V>(map: ImageMap<K, V>): PersistentMap<K, V> =>
+  map instanceof PersistentMap ? (map as PersistentMap<K, V>) : PersistentMap.from(map)
+
 export const editorOf = <K extends MapKey, V>(map: ImageMap<K, V>): MapEditor<K, V> =>
-  (map instanceof PersistentMap ? (map as PersistentMap<K, V>) : PersistentMap.from(map)).edit()
+  persistent(map).edit()
+
+/** Reports the values that differ. If the maps have a common ancestor, that costs as much as has changed since. */
+export function compareMaps<K extends MapKey, V>(
+  before: ImageMap<K, V>,
+  after: ImageMap<K, V>,
+  listener: DifferenceListener<V>,
+): void {
+  if (before !== after) persistent(before).compare(persistent(after), listener)
+}

@@ -5,6 +5,7 @@ export { Delta } from './delta.ts'
 export * from './features.ts'
 export * from './image-types.ts'
 export {
+  compareMaps,
   configKey,
   configResourceOf,
   emptyImage,
@@ -21,7 +22,12 @@ export * from './records.ts'
 export * from './replica-states.ts'
 export * from './security-records.ts'
 export * from './security-rules.ts'
-export { decodeSnapshot, encodeSnapshot, snapshotRecords } from './snapshot.ts'
+export {
+  decodeSnapshot,
+  encodeSnapshot,
+  encodeSnapshotInSlices,
+  snapshotRecords,
+} from './snapshot.ts'
 export { type Motive, replicatedEventId, type Stamp, type StampedEvent } from './stamp.ts'
 export type { Transition, TransitionListener } from './state-change-log.ts'
 export type { TransitionTable } from './transitions.ts'

@@ -73,6 +73,34 @@ function* leavesOf<K, V>(slot: Slot<K, V>): IterableIterator<Leaf<K, V>> {
   }
 }
 
+const slotAt = <K, V>({ bitmap, slots }: Branch<K, V>, bit: number): Slot<K, V> | undefined =>
+  (bitmap & bit) === 0 ? undefined : slots[rank(bitmap, bit)]
+
+/** The value of a key that is missing in one of the maps is undefined. */
+export type DifferenceListener<V> = (before: V | undefined, after: V | undefined) => void
+
+function compareSlots<K, V>(
+  before: Slot<K, V> | undefined,
+  after: Slot<K, V> | undefined,
+  listener: DifferenceListener<V>,
+): void {
+  if (before === after) return
+  if (before?.kind === 'branch' && after?.kind === 'branch') {
+    for (let bits = before.bitmap | after.bitmap; bits !== 0; bits &= bits - 1) {
+      const bit = bits & -bits
+      compareSlots(slotAt(before, bit), slotAt(after, bit), listener)
+    }
+    return
+  }
+  const unmatched = new Map<K, V>()
+  for (const { key, value } of before ? leavesOf(before) : []) unmatched.set(key, value)
+  for (const { key, value } of after ? leavesOf(after) : []) {
+    if (unmatched.get(key) !== value) listener(unmatched.get(key), value)
+    unmatched.delete(key)
+  }
+  for (const value of unmatched.values()) listener(value, undefined)
+}
+
 const emptyBranch: Branch<never, never> = { kind: 'branch', owner: null, bitmap: 0, slots: [] }
 
 abstract class TrieMap<K extends MapKey, V> implements ImageMap<K, V> {
@@ -135,6 +163,11 @@ export class PersistentMap<K extends MapKey, V> extends TrieMap<K, V> {
     const editor = PersistentMap.empty<K, V>().edit()
     for (const [key, value] of entries) editor.set(key, value)
     return editor.freeze()
+  }
+
+  /** Reports each key whose value is another object in `other`. Branches that the two maps share are not entered. */
+  compare(other: PersistentMap<K, V>, listener: DifferenceListener<V>): void {
+    compareSlots(this.root, other.root, listener)
   }
 
   edit(): MapEditor<K, V> {

@@ -295,30 +295,38 @@ function unknown(what: string): never {
 
 /** Returns the payload of one committed entry of the quorum's log: applied whole or not at all. */
 export function encodeRecords(records: readonly MetadataRecord[]): Uint8Array {
-  const writer = new Writer()
-  writer.uvarint(frameVersion)
-  writer.uvarint(records.length)
-  for (const record of records) {
-    const codecOfKind = codecs[record.kind]
-    writer.uvarint(codecOfKind.key)
-    writer.uvarint(recordVersion)
-    codecOfKind.encode(writer, record)
-  }
+  const writer = beginFrame(records.length)
+  for (const record of records) encodeRecord(writer, record)
   return writer.finishOne()
 }
 
+export function beginFrame(recordCount: number): Writer {
+  const writer = new Writer()
+  writer.uvarint(frameVersion)
+  writer.uvarint(recordCount)
+  return writer
+}
+
+export function encodeRecord(writer: Writer, record: MetadataRecord): void {
+  const codecOfKind = codecs[record.kind]
+  writer.uvarint(codecOfKind.key)
+  writer.uvarint(recordVersion)
+  codecOfKind.encode(writer, record)
+}
+
 /** Throws ClusterError CORRUPT for anything that `encodeRecords` does not write, and for a later format. */
-export function decodeRecords(payload: Uint8Array): MetadataRecord[] {
+export const decodeRecords = (payload: Uint8Array): MetadataRecord[] => [...recordsIn(payload)]
+
+/** Works like `decodeRecords`, but holds one record at a time. */
+export function* recordsIn(payload: Uint8Array): Generator<MetadataRecord, void> {
   // No element takes less than a byte, so the payload's size bounds their number.
   const reader = new Reader(payload, 0, payload.length, payload.length)
   try {
     if (reader.uvarint() !== frameVersion) throw new ProtocolError('unknown version of the frame')
     const count = reader.uvarint()
     if (count > reader.remaining) throw new ProtocolError(`${count} records do not fit`)
-    const records: MetadataRecord[] = []
-    for (let at = 0; at < count; at++) records.push(ofKnownFormat(decodeRecord(reader)))
+    for (let at = 0; at < count; at++) yield ofKnownFormat(decodeRecord(reader))
     if (reader.remaining > 0) throw new ProtocolError(`${reader.remaining} bytes too many`)
-    return records
   } catch (error) {
     if (error instanceof AssertionError || error instanceof ClusterError) throw error
     throw new ClusterError('CORRUPT', 'a metadata entry cannot be read', { cause: error })

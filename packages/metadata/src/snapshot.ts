@@ -1,9 +1,10 @@
 import { ClusterError, type Offset } from '@trimaran/common'
+import { Writer } from '@trimaran/protocol'
 import { Delta } from './delta.ts'
 import { configResourceOf, emptyImage } from './image.ts'
 import type { BrokerImage, Image, ReplicaDeletionImage, TopicImage } from './image-types.ts'
 import { PersistentMap } from './persistent-map.ts'
-import { decodeRecords, encodeRecords } from './record-codec.ts'
+import { beginFrame, encodeRecord, recordsIn } from './record-codec.ts'
 import type { MetadataRecord, ReplicaDeletionRecord } from './records.ts'
 import { deletionKey } from './replica-states.ts'
 import { securityRecords } from './security-image.ts'
@@ -41,27 +42,40 @@ export function* snapshotRecords(image: Image): Iterable<MetadataRecord> {
   for (const [name, level] of levels) yield { kind: 'featureLevel', name, level }
   const brokers = [...image.brokers.values()].toSorted((a, b) => a.id - b.id)
   for (const broker of brokers) yield* brokerRecords(broker)
-  const topics = [...image.topicsById.values()].toSorted((a, b) => byText(a.id, b.id))
-  for (const topic of topics) yield* topicRecords(topic)
-  const configs = [...image.configs].toSorted(([a], [b]) => byText(a, b))
-  for (const [key, overrides] of configs) yield* configRecords(key, overrides)
+  // The large maps keep their own order, which follows from their content. Sorting could not be done in slices.
+  for (const topic of image.topicsById.values()) yield* topicRecords(topic)
+  for (const [key, overrides] of image.configs) yield* configRecords(key, overrides)
   if (image.nextProducerId > 0) {
     yield { kind: 'producerIds', brokerId: -1, nextProducerId: image.nextProducerId }
   }
-  const deletions = [...image.deletions].toSorted(([a], [b]) => byText(a, b))
-  for (const [, deletion] of deletions) yield { kind: 'replicaDeletion', ...deletion }
+  for (const deletion of image.deletions.values()) yield { kind: 'replicaDeletion', ...deletion }
   yield* securityRecords(image)
 }
 
-/** Equal images give equal bytes. */
+/** Each step encodes `sliceRecords` records, and the last one returns the snapshot. Equal images give equal bytes. */
+export function* encodeSnapshotInSlices(
+  image: Image,
+  sliceRecords: number,
+): Generator<void, Uint8Array> {
+  const body = new Writer()
+  let count = 0
+  for (const record of snapshotRecords(image)) {
+    encodeRecord(body, record)
+    if (++count % sliceRecords === 0) yield
+  }
+  const frame = beginFrame(count)
+  for (const chunk of body.finish()) frame.raw(chunk)
+  return frame.finishOne()
+}
+
 export const encodeSnapshot = (image: Image): Uint8Array =>
-  encodeRecords([...snapshotRecords(image)])
+  encodeSnapshotInSlices(image, Infinity).next().value as Uint8Array
 
 /** Throws ClusterError CORRUPT, or AssertionError if the records do not fit together. */
 export function decodeSnapshot(bytes: Uint8Array, endOffset: Offset): Image {
   const delta = new Delta(emptyImage)
   const deletions: [string, ReplicaDeletionImage][] = []
-  for (const record of decodeRecords(bytes)) {
+  for (const record of recordsIn(bytes)) {
     // The topic of a deletion is gone, so there is no transition to replay: the state is all there is.
     if (record.kind === 'replicaDeletion') deletions.push(deletionEntry(record))
     else delta.replay(record)

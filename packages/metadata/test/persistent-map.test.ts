@@ -75,3 +75,24 @@ test('a version without changes is the version it came from', () => {
   expect(next.get('a')).toBe(2)
   expect(editor.get('a')).toBe(3)
 })
+
+test('comparing two maps reports exactly the values that differ', () => {
+  const random = new Prng(1)
+  const maps = [PersistentMap.empty<string, string>()]
+  for (let round = 0; round < 200; round++) {
+    const editor = maps.at(-1).edit()
+    for (let change = random.between(0, 20); change > 0; change--) {
+      const key = random.chance(1, 8) ? random.pick(colliding) : `key-${random.between(0, 300)}`
+      if (random.chance(2, 5)) editor.delete(key)
+      else editor.set(key, `${key}=${random.between(0, 2)}`)
+    }
+    maps.push(editor.freeze())
+    const [before, after] = [random.pick(maps), maps.at(-1)]
+    const reported = []
+    before.compare(after, (old, now) => reported.push(`${old} ${now}`))
+    const differing = [...new Set([...before.keys(), ...after.keys()])]
+      .filter(key => before.get(key) !== after.get(key))
+      .map(key => `${before.get(key)} ${after.get(key)}`)
+    expect(reported.toSorted()).toEqual(differing.toSorted())
+  }
+})

@@ -142,7 +142,7 @@ export class ClusterNode {
     this.raft = this.#makeRaft(settings)
     const observer = new ReplicatedEvents(this.#record, logEvent)
     this.#loader = new MetadataLoader({ publishers: [{ onMetadata: this.#publish }], observer })
-    this.#metadataLog = new QuorumMetadataLog(this.raft, this.#loader, observer, settings)
+    this.#metadataLog = new QuorumMetadataLog(this.raft, this.#loader, observer, settings, clock)
     this.#imageWaiters = new ImageWaiters(clock, () => this.image)
     this.controller = config.roles.controller ? this.#makeController(settings) : null
     this.#activation = new Activation(config.nodeId, this.raft, this.controller)

@@ -1,29 +1,32 @@
 import { expect, test } from 'vitest'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { MetricsRegistry } from '@trimaran/common/metrics'
-import { encodeRecords, MetadataLoader, Settings } from '@trimaran/metadata'
+import { decodeSnapshot, encodeRecords, MetadataLoader, Settings } from '@trimaran/metadata'
 import { DiskSpace } from '../src/node/disk-space.ts'
-import { QuorumMetadataLog } from '../src/node/metadata-log.ts'
+import { QuorumMetadataLog, snapshotSliceRecords } from '../src/node/metadata-log.ts'
 import { ReplicatedEvents } from '../src/node/replicated-events.ts'
 import { DiskWatch } from '../src/write-behind/disk-watch.ts'
 
 /** A metadata log whose every commit is due for a snapshot. */
 function rig() {
-  const [events, lines, snapshots] = [[], [], []]
+  const [events, lines, snapshots, states] = [[], [], [], []]
+  const clock = new SimClock()
   const observer = new ReplicatedEvents(
     event => events.push(event),
     (_level, phrase) => lines.push(phrase),
   )
   const loader = new MetadataLoader({ publishers: [], observer })
-  const raft = { saveSnapshot: (_state, endOffset) => snapshots.push(endOffset) }
+  const raft = {
+    saveSnapshot: (state, endOffset) => states.push(state) && snapshots.push(endOffset),
+  }
   const settings = new Settings(new Map([['metadata.log.max.record.bytes.between.snapshots', '1']]))
-  const log = new QuorumMetadataLog(raft, loader, observer, settings)
+  const log = new QuorumMetadataLog(raft, loader, observer, settings, clock)
   const commit = (stamp, records = [], ownEntries = 0) => {
     const offset = loader.image.endOffset
     const noOp = { kind: 'noOp', ...(stamp && { stamp: { time: 5, node: 1, epoch: 1, ...stamp } }) }
     log.committed([{ offset, payload: encodeRecords([noOp, ...records]) }], offset + 1 + ownEntries)
   }
-  return { events, lines, snapshots, loader, commit }
+  return { events, lines, snapshots, states, clock, log, loader, commit }
 }
 
 const format = version => ({ kind: 'formatVersion', version })
@@ -54,6 +57,35 @@ test('a snapshot waits for the end of a change and for the stamp of an election,
   expect(snapshots).toEqual([4])
   for (let count = 0; count < 1001; count++) commit({ goesOn: true, first: 4 })
   expect(snapshots).toEqual([4, 1005])
+})
+
+const settingsOfGroups = count =>
+  Array.from({ length: count }, (_, at) => ({
+    kind: 'config',
+    resourceType: 'group',
+    resourceName: `g${at}`,
+    key: 'k',
+    value: 'v',
+  }))
+
+test('a large snapshot is encoded in slices, and has nothing that was committed between them', () => {
+  const { snapshots, states, clock, commit } = rig()
+  commit({}, settingsOfGroups(2.5 * snapshotSliceRecords))
+  commit({}, [format(2)])
+  clock.step()
+  expect(snapshots).toEqual([])
+  clock.step()
+  expect(snapshots).toEqual([1])
+  const { configs, formatVersion } = decodeSnapshot(states[0], 1)
+  expect([configs.size, formatVersion]).toEqual([2.5 * snapshotSliceRecords, 1])
+})
+
+test("the leader's snapshot ends the encoding of the node's own", () => {
+  const { snapshots, clock, log, commit } = rig()
+  commit({}, settingsOfGroups(snapshotSliceRecords))
+  log.snapshotLoaded({ state: encodeRecords([]), id: { endOffset: 9, epoch: 1 } })
+  clock.advance(1000)
+  expect(snapshots).toEqual([])
 })
 
 const [mebibyte, gibibyte] = [2 ** 20, 2 ** 30]

@@ -1,8 +1,8 @@
-import type { NodeId, Offset, QuorumChange } from '@trimaran/common'
+import type { Clock, NodeId, Offset, QuorumChange } from '@trimaran/common'
 import type { MetadataLog } from '@trimaran/controller'
 import {
   encodeRecords,
-  encodeSnapshot,
+  encodeSnapshotInSlices,
   type MetadataEntry,
   type MetadataLoader,
   type MetadataRecord,
@@ -16,6 +16,13 @@ import type { ReplicatedEvents } from './replicated-events.ts'
 const snapshotEntryCount = 50_000
 /** A snapshot waits for a better place during at most this many commits. A fencing of 100,000 partitions has 200. */
 const snapshotDelayMax = 1000
+/** One turn of the event loop encodes this many records of a snapshot, at about 1 µs each. */
+export const snapshotSliceRecords = 5_000
+/**
+ * The pause between two slices. A snapshot ends the log before it, and a node that is still reading there has to load
+ * the whole snapshot. So the larger the snapshot, the longer the others get to pass its offset: 2 s for a million records.
+ */
+const snapshotSlicePauseMs = 10
 
 /**
  * The quorum's log as a log of metadata records. The controller appends to it, committed entries go to the loader, and
@@ -26,6 +33,9 @@ export class QuorumMetadataLog implements MetadataLog {
   readonly #loader: MetadataLoader
   readonly #events: ReplicatedEvents
   readonly #snapshotBytes: number
+  readonly #clock: Clock
+  /** Cancels the next slice of the snapshot that is being encoded; null if there is none. */
+  #cancelSlice: (() => void) | null = null
   #sinceSnapshot = { bytes: 0, entries: 0, delays: 0 }
 
   constructor(
@@ -33,7 +43,9 @@ export class QuorumMetadataLog implements MetadataLog {
     loader: MetadataLoader,
     events: ReplicatedEvents,
     settings: Settings,
+    clock: Clock,
   ) {
+    this.#clock = clock
     this.#raft = raft
     this.#loader = loader
     this.#events = events
@@ -66,16 +78,28 @@ export class QuorumMetadataLog implements MetadataLog {
     const since = this.#sinceSnapshot
     for (const { payload } of entries) since.bytes += payload.length
     since.entries += entries.length
+    if (this.#cancelSlice !== null) return
     if (since.bytes < this.#snapshotBytes && since.entries < snapshotEntryCount) return
     // A snapshot would hide the first parts of a change, or an election that no stamp has told yet.
     const isUntold = this.#events.isInChange || entries.at(-1)?.offset !== endOffset - 1
     if (isUntold && since.delays++ < snapshotDelayMax) return
     this.#sinceSnapshot = { bytes: 0, entries: 0, delays: 0 }
     const { image } = this.#loader
-    this.#raft.saveSnapshot(encodeSnapshot(image), image.endOffset)
+    this.#encodeSlice(encodeSnapshotInSlices(image, snapshotSliceRecords), image.endOffset)
+  }
+
+  /** An image never changes, so later entries may be applied between its slices. */
+  #encodeSlice(slices: Iterator<void, Uint8Array>, endOffset: Offset): void {
+    this.#cancelSlice = null
+    const slice = slices.next()
+    if (slice.done === true) return this.#raft.saveSnapshot(slice.value, endOffset)
+    const atMs = this.#clock.monotonicMs() + snapshotSlicePauseMs
+    this.#cancelSlice = this.#clock.wakeAt(atMs, () => this.#encodeSlice(slices, endOffset))
   }
 
   snapshotLoaded({ state, id }: Pick<Snapshot, 'state' | 'id'>): void {
+    this.#cancelSlice?.()
+    this.#cancelSlice = null
     this.#events.reset()
     this.#loader.snapshotLoaded(state, id.endOffset)
     this.#sinceSnapshot = { bytes: 0, entries: 0, delays: 0 }
