@@ -55,6 +55,9 @@ function check(
   // A leader that was elected uncleanly is alone in the ISR until it has recovered. A leader can end `recovering`, but
   // not begin it.
   if (item.recovering && (isr.length > 1 || !partition.recovering)) return 'INVALID_REQUEST'
+  // A broker that stops still fetches, so its leaders would bring it back as fast as the turns take it out.
+  if (isr.some(id => cluster.isLeaving(id) && !partition.isr.includes(id)))
+    return 'INELIGIBLE_REPLICA'
   return item.newIsr.every(member => isEligible(cluster, member)) ? 'NONE' : 'INELIGIBLE_REPLICA'
 }
 

@@ -19,7 +19,7 @@ import {
 } from './cluster.ts'
 import { abandonDeletions, resumeDeletions, suspendDeletions } from './deletion.ts'
 import type { BrokerSessions } from './broker-sessions.ts'
-import { electLeaderless, withBroker, withoutBroker } from './partition-changes.ts'
+import { electForOneTurn, withBroker, withoutBroker } from './partition-changes.ts'
 
 type Registration = ControllerRequests['registerBroker']
 type Heartbeat = ControllerRequests['heartbeat']
@@ -171,7 +171,7 @@ function beginShutdown(cluster: Cluster, brokerId: BrokerId): Part {
 
 /** Decides the next part of an unfinished change. A new incarnation of the broker ends the change. */
 export function nextPart(cluster: Cluster, unfinished: UnfinishedChange): Part {
-  if (unfinished.kind === 'elect') return electLeaderless(cluster)
+  if (unfinished.kind === 'elect') return electForOneTurn(cluster, unfinished.turns)
   const { brokerId, brokerEpoch } = unfinished
   if (cluster.image.brokers.get(brokerId)?.epoch !== brokerEpoch) return { records: [] }
   return unfinished.kind === 'fence'

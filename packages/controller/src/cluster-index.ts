@@ -1,94 +1,95 @@
 import { type BrokerId, noLeader, type TopicId } from '@trimaran/common'
-import type { Delta, Image, PartitionImage } from '@trimaran/metadata'
+import {
+  compareMaps,
+  emptyImage,
+  type Image,
+  type PartitionImage,
+  type TopicImage,
+} from '@trimaran/metadata'
 
-/** Maps topic ids to partition numbers. */
-export type PartitionSet = ReadonlyMap<TopicId, ReadonlySet<number>>
-
-const noPartitions: PartitionSet = new Map()
-
-class MutablePartitionSet {
-  readonly #topics = new Map<TopicId, Set<number>>()
-  #count = 0
-
-  get count(): number {
-    return this.#count
-  }
-  get partitions(): PartitionSet {
-    return this.#topics
-  }
-
-  toggle(topicId: TopicId, partition: number, isMember: boolean): void {
-    const numbers = this.#topics.get(topicId)
-    if (isMember) {
-      if (numbers?.has(partition) === true) return
-      if (numbers === undefined) this.#topics.set(topicId, new Set([partition]))
-      else numbers.add(partition)
-      this.#count++
-    } else if (numbers?.delete(partition) === true) {
-      if (numbers.size === 0) this.#topics.delete(topicId)
-      this.#count--
-    }
-  }
+/** The index has one such object for each partition, which all of its sets share. */
+export interface PartitionRef {
+  readonly topicId: TopicId
+  readonly partition: number
 }
+
+export type PartitionSet = ReadonlySet<PartitionRef>
+
+/**
+ * A replica leads, or follows in the ISR of a leader, or is passive: out of sync, or in a partition without a leader. A
+ * broker that leaves moves its replicas to `passive`, so each turn finds the remaining ones at once.
+ */
+export type ReplicaRole = 'leading' | 'following' | 'passive'
+
+function roleOf(partition: PartitionImage | undefined, brokerId: BrokerId): ReplicaRole | null {
+  if (partition?.replicas.includes(brokerId) !== true) return null
+  if (partition.leader === brokerId) return 'leading'
+  return partition.leader !== noLeader && partition.isr.includes(brokerId) ? 'following' : 'passive'
+}
+
+type State = 'leaderless' | 'imbalanced' | 'returnable' | 'withElr'
+
+const stateRules: readonly (readonly [State, (partition: PartitionImage) => boolean])[] = [
+  ['leaderless', ({ leader }) => leader === noLeader],
+  ['imbalanced', ({ leader, replicas }) => leader !== replicas[0]],
+  ['returnable', partition => roleOf(partition, partition.replicas[0] ?? noLeader) === 'following'],
+  ['withElr', ({ elr }) => elr !== undefined],
+]
 
 /** `a.b` and `a_b` have the same metric name, so only one of them may exist (as in Kafka). */
 export const collisionKey = (topicName: string): string => topicName.replaceAll('.', '_')
 
 /**
- * Finds partitions by broker and by state, deletions, and similar topic names. The index is derived from the image and
- * kept up to date by deltas, so that the cost of a broker that comes or goes depends on its own partitions alone.
+ * Finds partitions by broker and by state, deletions, and similar topic names, so that the cost of a broker that comes
+ * or goes depends on its own partitions alone. A controller keeps its index also while it is not active, because
+ * building one takes seconds for a million partitions.
  *
- * Invariant: equal to a fresh index of the same image.
+ * Invariant: its sets have the members of a fresh index of the same image.
  */
 export class ClusterIndex {
-  readonly #hosted = new Map<BrokerId, MutablePartitionSet>()
-  readonly #leaderships = new Map<BrokerId, number>()
-  readonly #leaderless = new MutablePartitionSet()
-  readonly #imbalanced = new MutablePartitionSet()
-  readonly #withElr = new MutablePartitionSet()
+  #image: Image = emptyImage
+  readonly #refs = new Map<TopicId, PartitionRef[]>()
+  readonly #byRole = new Map<BrokerId, Record<ReplicaRole, Set<PartitionRef>>>()
+  readonly #byState: Record<State, Set<PartitionRef>> = {
+    leaderless: new Set(),
+    imbalanced: new Set(),
+    returnable: new Set(),
+    withElr: new Set(),
+  }
   readonly #collisions = new Map<string, Set<string>>()
   readonly #deletionsByTopic = new Map<TopicId, Set<BrokerId>>()
   readonly #deletionsByBroker = new Map<BrokerId, Set<TopicId>>()
   #partitionCount = 0
 
-  constructor(image: Image) {
-    for (const topic of image.topicsById.values()) {
-      this.#indexName(topic.name, true)
-      for (const partition of topic.partitions) this.#indexPartition(topic.id, undefined, partition)
-    }
-    for (const { topicId, brokerId } of image.deletions.values()) {
-      this.#indexDeletion(topicId, brokerId, true)
-    }
-  }
-
-  /** Partitions with a replica on the broker. */
-  hosted(brokerId: BrokerId): PartitionSet {
-    return this.#hosted.get(brokerId)?.partitions ?? noPartitions
+  /** Partitions in which the broker's replica has this role. */
+  hosted(brokerId: BrokerId, role: ReplicaRole): PartitionSet {
+    return this.#byRole.get(brokerId)?.[role] ?? new Set()
   }
   leadershipCount(brokerId: BrokerId): number {
-    return this.#leaderships.get(brokerId) ?? 0
+    return this.hosted(brokerId, 'leading').size
   }
   get leaderless(): PartitionSet {
-    return this.#leaderless.partitions
-  }
-  get leaderlessCount(): number {
-    return this.#leaderless.count
+    return this.#byState.leaderless
   }
   /** Partitions that their first replica does not lead. */
   get imbalanced(): PartitionSet {
-    return this.#imbalanced.partitions
+    return this.#byState.imbalanced
   }
-  get imbalancedCount(): number {
-    return this.#imbalanced.count
+  /** Partitions whose first replica follows in sync, and so can take the leadership back. */
+  get returnable(): PartitionSet {
+    return this.#byState.returnable
   }
   get withElr(): PartitionSet {
-    return this.#withElr.partitions
+    return this.#byState.withElr
   }
   get partitionCount(): number {
     return this.#partitionCount
   }
   get deletingTopicCount(): number {
     return this.#deletionsByTopic.size
+  }
+  ofTopic(topicId: TopicId): readonly PartitionRef[] {
+    return this.#refs.get(topicId) ?? []
   }
   /** Brokers whose deletion of the removed topic is not yet forgotten. */
   deletionsOfTopic(topicId: TopicId): ReadonlySet<BrokerId> {
@@ -102,67 +103,67 @@ export class ClusterIndex {
     return this.#collisions.get(collisionKey(topicName)) ?? new Set()
   }
 
-  /** `delta` leads from the image that this index stands for to the next one. */
-  update(delta: Delta): void {
-    const { base, view } = delta
-    for (const [topicId, topic] of delta.removedTopics) {
-      this.#indexName(topic.name, false)
-      for (const partition of topic.partitions) this.#indexPartition(topicId, partition)
+  /**
+   * Makes this the index of `image`, at the cost of the topics that differ. The image may lack changes that the last one
+   * had, as it does when a controller has resigned with entries that were not committed.
+   */
+  moveTo(image: Image): void {
+    const former = this.#image
+    this.#image = image
+    compareMaps(former.topicsByName, image.topicsByName, (before, after) => {
+      if (before && !after)
+        toggleIn(this.#collisions, collisionKey(before.name), before.name, false)
+      if (after && !before) toggleIn(this.#collisions, collisionKey(after.name), after.name, true)
+    })
+    compareMaps(former.topicsById, image.topicsById, (before, after) =>
+      this.#indexTopic(before, after),
+    )
+    compareMaps(former.deletions, image.deletions, (before, after) => {
+      const deletion = after ?? before
+      if (deletion === undefined) return
+      const { topicId, brokerId } = deletion
+      toggleIn(this.#deletionsByTopic, topicId, brokerId, after !== undefined)
+      toggleIn(this.#deletionsByBroker, brokerId, topicId, after !== undefined)
+    })
+  }
+
+  #indexTopic(before: TopicImage | undefined, after: TopicImage | undefined): void {
+    const topicId = (after ?? before)?.id
+    if (topicId === undefined) return
+    const [old, now] = [before?.partitions ?? [], after?.partitions ?? []]
+    let refs = this.#refs.get(topicId) ?? []
+    if (now.length > refs.length) refs = now.map((_, at) => refs[at] ?? { topicId, partition: at })
+    for (let at = 0; at < refs.length; at++) {
+      if (old[at] !== now[at]) this.#indexPartition(refs[at] as PartitionRef, old[at], now[at])
     }
-    for (const [topicId, partitions] of delta.changedPartitions) {
-      const before = base.topicsById.get(topicId)
-      const after = view.topicsById.get(topicId)
-      if (after === undefined) continue
-      for (const at of partitions)
-        this.#indexPartition(topicId, before?.partitions[at], after.partitions[at])
+    refs.length = now.length
+    this.#partitionCount += now.length - old.length
+    if (after === undefined) this.#refs.delete(topicId)
+    else this.#refs.set(topicId, refs)
+  }
+
+  #indexPartition(ref: PartitionRef, before?: PartitionImage, after?: PartitionImage): void {
+    for (const brokerId of before?.replicas ?? []) {
+      const role = roleOf(before, brokerId)
+      if (role && role !== roleOf(after, brokerId)) this.#rolesOf(brokerId)[role].delete(ref)
     }
-    for (const topicId of delta.changedTopics) {
-      const topic = view.topicsById.get(topicId)
-      if (topic !== undefined && !base.topicsById.has(topicId)) this.#indexName(topic.name, true)
+    for (const brokerId of after?.replicas ?? []) {
+      const role = roleOf(after, brokerId)
+      if (role && role !== roleOf(before, brokerId)) this.#rolesOf(brokerId)[role].add(ref)
     }
-    for (const key of delta.changedDeletions) {
-      const deletion = view.deletions.get(key) ?? base.deletions.get(key)
-      if (deletion === undefined) continue
-      this.#indexDeletion(deletion.topicId, deletion.brokerId, view.deletions.has(key))
+    for (const [state, holds] of stateRules) {
+      if (after !== undefined && holds(after)) this.#byState[state].add(ref)
+      else if (before !== undefined && holds(before)) this.#byState[state].delete(ref)
     }
   }
 
-  #indexPartition(id: TopicId, before?: PartitionImage, after?: PartitionImage): void {
-    const at = (after ?? before)?.partition ?? 0
-    if (before === undefined && after !== undefined) this.#partitionCount++
-    if (before !== undefined && after === undefined) this.#partitionCount--
-    if (before?.replicas !== after?.replicas) {
-      for (const brokerId of before?.replicas ?? []) this.#host(brokerId).toggle(id, at, false)
-      for (const brokerId of after?.replicas ?? []) this.#host(brokerId).toggle(id, at, true)
+  #rolesOf(brokerId: BrokerId): Record<ReplicaRole, Set<PartitionRef>> {
+    let roles = this.#byRole.get(brokerId)
+    if (roles === undefined) {
+      roles = { leading: new Set(), following: new Set(), passive: new Set() }
+      this.#byRole.set(brokerId, roles)
     }
-    if (before !== undefined) this.#countLeader(before.leader, -1)
-    if (after !== undefined) this.#countLeader(after.leader, 1)
-    this.#leaderless.toggle(id, at, after !== undefined && after.leader === noLeader)
-    this.#imbalanced.toggle(id, at, after !== undefined && after.leader !== after.replicas[0])
-    this.#withElr.toggle(id, at, after?.elr !== undefined)
-  }
-
-  #host(brokerId: BrokerId): MutablePartitionSet {
-    let hosted = this.#hosted.get(brokerId)
-    if (hosted === undefined) {
-      hosted = new MutablePartitionSet()
-      this.#hosted.set(brokerId, hosted)
-    }
-    return hosted
-  }
-
-  #countLeader(leader: BrokerId, change: number): void {
-    if (leader === noLeader) return
-    this.#leaderships.set(leader, this.leadershipCount(leader) + change)
-  }
-
-  #indexName(topicName: string, exists: boolean): void {
-    toggleIn(this.#collisions, collisionKey(topicName), topicName, exists)
-  }
-
-  #indexDeletion(topicId: TopicId, brokerId: BrokerId, exists: boolean): void {
-    toggleIn(this.#deletionsByTopic, topicId, brokerId, exists)
-    toggleIn(this.#deletionsByBroker, brokerId, topicId, exists)
+    return roles
   }
 }
 

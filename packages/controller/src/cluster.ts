@@ -19,7 +19,7 @@ import {
   type PartitionImage,
   type TopicConfig,
 } from '@trimaran/metadata'
-import type { ClusterIndex } from './cluster-index.ts'
+import type { ClusterIndex, PartitionRef } from './cluster-index.ts'
 import type { ReportedCopies } from './reported-copies.ts'
 
 export interface ControllerConfig {
@@ -67,6 +67,8 @@ export interface Cluster {
    * have died.
    */
   readonly wasHeard: (brokerId: BrokerId) => boolean
+  /** The broker is being taken out of its ISRs, turn by turn. The metadata names it as active until the last turn. */
+  readonly isLeaving: (brokerId: BrokerId) => boolean
 }
 
 /** The part of a change that one turn of the event loop writes. For most changes that is all of it. */
@@ -99,8 +101,11 @@ export type UnfinishedChange =
       readonly brokerId: BrokerId
       readonly brokerEpoch: number
     }
-  /** Elects leaders for partitions without one. */
-  | { readonly kind: 'elect'; readonly brokerEpoch?: never }
+  | {
+      readonly kind: 'elect'
+      /** The partitions that each further turn tries to give a leader. */
+      readonly turns: readonly (readonly PartitionRef[])[]
+    }
 
 /**
  * One entry, and so one user operation, has at most this many records. An entry is replicated, kept in memory and

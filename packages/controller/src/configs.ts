@@ -258,10 +258,9 @@ function* concernedBy(
       return
     }
     const topic = cluster.image.topicsByName.get(record.resourceName)
-    const numbers = topic === undefined ? undefined : candidates.get(topic.id)
-    if (topic !== undefined && numbers !== undefined) {
-      yield* partitionsOf(cluster, new Map([[topic.id, numbers]]))
-    }
+    if (topic === undefined) continue
+    const ofTopic = cluster.index.ofTopic(topic.id).filter(ref => candidates.has(ref))
+    yield* partitionsOf(cluster, ofTopic)
   }
 }
 

@@ -61,6 +61,7 @@ import { alterPartitionReassignments } from './reassignments.ts'
 import { decideSecurity, securityOperations } from './security.ts'
 import { type HowLost, type Occasion, type StampedLog, Stamper, Witness } from './stamps/stamper.ts'
 import { createPartitions, createTopics, deleteTopics } from './topics.ts'
+import { UnfinishedChanges } from './unfinished-changes.ts'
 
 /** Each of these operations of users is written in one entry, all or nothing. */
 const userOperations: ReadonlySet<Kind> = new Set([
@@ -102,7 +103,6 @@ interface Term {
   view: Image
   /** This controller is the first of the cluster. */
   readonly isFounding: boolean
-  readonly index: ClusterIndex
   readonly sessions: BrokerSessions
   readonly copies: ReportedCopies
   readonly stamper: Stamper
@@ -120,8 +120,6 @@ interface Term {
   nextRebalanceMs: number
   /** The first heartbeat after this time removes the delegation tokens that have expired. */
   nextSweepMs: number
-  /** Unfinished large changes, each at most once. A turn writes one part of the first, which then goes to the back. */
-  readonly unfinishedChanges: UnfinishedChange[]
 }
 
 /** At most this many responses, of about 1 kB each, wait for the quorum. With more, the quorum is stuck. */
@@ -138,10 +136,6 @@ const stallPartOfSession = 1 / 4
  * clients to notice.
  */
 const firstHeartbeatsMaxMs = 100
-
-/** A broker epoch is an offset of the log, so it identifies the broker as well. */
-const isSameChange = (a: UnfinishedChange, b: UnfinishedChange): boolean =>
-  a.kind === b.kind && a.brokerEpoch === b.brokerEpoch
 
 const upkeep: Occasion = { kind: 'upkeep' }
 const takeOver: Occasion = { kind: 'takeOver' }
@@ -179,11 +173,12 @@ export class Controller {
   readonly #gone = new Set<NodeId>()
   readonly #witness = new Witness()
   readonly #mutations: MutationQuotas
+  /** This is the index of the term's view, and between terms that of the committed image. */
+  readonly #index = new ClusterIndex()
+  readonly #unfinished: UnfinishedChanges
   #term: Term | null = null
   /** The timer for the next end of a session or the next rebalance of leaders. */
   #wake: { readonly atMs: number; readonly cancel: () => void } | null = null
-  /** Cancels the next turn for unfinished large changes; null if none is due. */
-  #cancelTurn: (() => void) | null = null
 
   constructor(options: {
     readonly clock: Clock
@@ -194,6 +189,7 @@ export class Controller {
   }) {
     this.#clock = options.clock
     this.#mutations = new MutationQuotas(options.clock)
+    this.#unfinished = new UnfinishedChanges(options.clock, change => this.#writeNextPart(change))
     this.#random = options.random
     this.#log = options.log
     this.#config = options.config
@@ -208,12 +204,13 @@ export class Controller {
     const term = this.#term
     return term === null
       ? metricsWhenInactive
-      : metricsOf(term.view, term.index, term.waiters.count)
+      : metricsOf(term.view, this.#index, term.waiters.count)
   }
 
   /** This node leads the quorum in `epoch`, and `image` has everything that was committed before. */
   activate(epoch: QuorumEpoch, image: Image): void {
     this.resign()
+    this.#index.moveTo(image)
     const nowMs = this.#clock.monotonicMs()
     const sessions = new BrokerSessions(this.#config.sessionTimeoutMs)
     for (const broker of image.brokers.values()) {
@@ -223,7 +220,6 @@ export class Controller {
       epoch,
       view: image,
       isFounding: isNewCluster(image),
-      index: new ClusterIndex(image),
       sessions,
       copies: new ReportedCopies(),
       stamper: new Stamper(this.#clock, this.#log, this.#witness, epoch),
@@ -241,7 +237,6 @@ export class Controller {
         ? nowMs + this.#config.leaderImbalanceCheckIntervalMs
         : Infinity,
       nextSweepMs: nowMs,
-      unfinishedChanges: [],
     }
     this.#term = term
     const records = foundingSecurity(this.#cluster(term))
@@ -257,8 +252,7 @@ export class Controller {
     this.#term = null
     this.#wake?.cancel()
     this.#wake = null
-    this.#cancelTurn?.()
-    this.#cancelTurn = null
+    this.#unfinished.clear()
     if (term === null) return
     term.cancelTakeOverTimer?.()
     term.waiters.failAll()
@@ -271,10 +265,11 @@ export class Controller {
   /** Entries were committed and applied. */
   committed(image: Image): void {
     const term = this.#term
-    if (term === null) return
+    if (term === null) return this.#index.moveTo(image)
     term.committedEnd = Math.max(term.committedEnd, image.endOffset)
     // The image equals the view. Taking it shares its memory with the rest of the node.
     if (image.endOffset >= term.pendingEnd) term.view = image
+    this.#index.moveTo(term.view)
     term.waiters.advance(term.committedEnd)
   }
 
@@ -334,7 +329,7 @@ export class Controller {
   #cluster(term: Term): Cluster {
     return {
       image: term.view,
-      index: term.index,
+      index: this.#index,
       config: this.#config,
       random: this.#random,
       wallMs: () => this.#clock.wallMs(),
@@ -342,6 +337,7 @@ export class Controller {
       copies: term.copies,
       isGone: id => this.#gone.has(id) || this.#witness.suspects.has(id) || term.expired.has(id),
       wasHeard: id => term.sessions.wasHeard(id, term.view.brokers.get(id)?.epoch),
+      isLeaving: id => this.#unfinished.isLeaving(id, term.view.brokers.get(id)?.epoch),
     }
   }
 
@@ -477,23 +473,14 @@ export class Controller {
   /** Writes the first part and schedules the rest, one part per turn. */
   #writePart(term: Term, occasion: Occasion, part: Part, entryMax?: number): boolean {
     if (!this.#write(term, occasion, part, entryMax)) return false
-    const { unfinished } = part
-    const queue = term.unfinishedChanges
-    if (unfinished && !queue.some(other => isSameChange(other, unfinished))) queue.push(unfinished)
-    if (queue.length > 0) {
-      this.#cancelTurn ??= this.#clock.wakeAt(this.#clock.monotonicMs(), () =>
-        this.#writeNextPart(),
-      )
-    }
+    if (part.unfinished !== undefined) this.#unfinished.add(part.unfinished)
     return true
   }
 
-  #writeNextPart(): void {
-    this.#cancelTurn = null
+  #writeNextPart(change: UnfinishedChange): void {
     const term = this.#term
-    const next = term?.unfinishedChanges.shift()
-    if (term === null || next === undefined) return
-    this.#writePart(term, { kind: 'nextPart', change: next }, nextPart(this.#cluster(term), next))
+    if (term === null) return
+    this.#writePart(term, { kind: 'nextPart', change }, nextPart(this.#cluster(term), change))
   }
 
   /**
@@ -504,6 +491,7 @@ export class Controller {
     if (this.#term !== term) return false
     const { records } = part
     if (records.length === 0) {
+      if (occasion.kind === 'nextPart' && part.unfinished !== undefined) return true
       // An entry that is only a stamp changes no metadata, so no response waits for it.
       const stamp = term.stamper.bareStamp(term.view, occasion)
       if (stamp !== null) this.#log.append([], stamp)
@@ -527,7 +515,7 @@ export class Controller {
       endOffset = appended.endOffset
     }
     term.view = delta.apply(endOffset)
-    term.index.update(delta)
+    this.#index.moveTo(term.view)
     term.pendingEnd = endOffset
     return true
   }

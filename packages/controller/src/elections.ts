@@ -1,7 +1,6 @@
 import { noLeader, type TopicId } from '@trimaran/common'
 import {
   type ControllerRequests,
-  isBrokerActive,
   type MetadataRecord,
   type Outcome,
   type PartitionImage,
@@ -38,9 +37,8 @@ function* needingElection(cluster: Cluster, kind: Kind): IterableIterator<NamedP
   const { imbalanced, leaderless } = cluster.index
   yield* partitionsOf(cluster, kind === 'preferred' ? imbalanced : leaderless)
   if (kind === 'preferred') return
-  for (const { topicId, partition } of cluster.copies.damagedLeaders()) {
-    for (const named of partitionsOf(cluster, new Map([[topicId, new Set([partition])]])))
-      if (isLedByDamagedCopy(cluster, topicId, named.partition)) yield named
+  for (const named of partitionsOf(cluster, cluster.copies.damagedLeaders())) {
+    if (isLedByDamagedCopy(cluster, named.topicId, named.partition)) yield named
   }
 }
 
@@ -135,10 +133,7 @@ const rebalancedPerRoundMax = 1000
 /** Gives leadership back to first replicas that can take it. */
 export function rebalanceLeaders(cluster: Cluster): MetadataRecord[] {
   const records: MetadataRecord[] = []
-  for (const named of partitionsOf(cluster, cluster.index.imbalanced)) {
-    const first = named.partition.replicas[0] ?? -1
-    // Most of these partitions are imbalanced because that broker is down, and no change need be built to find out.
-    if (!isBrokerActive(cluster.image.brokers.get(first))) continue
+  for (const named of partitionsOf(cluster, cluster.index.returnable)) {
     const { record } = elect(cluster, 'preferred', named)
     if (record !== null) records.push(record)
     if (records.length === rebalancedPerRoundMax) break

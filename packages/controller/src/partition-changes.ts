@@ -8,7 +8,7 @@ import {
   partitionsPerTurnMax,
   topicConfigIn,
 } from './cluster.ts'
-import type { PartitionSet } from './cluster-index.ts'
+import type { PartitionRef } from './cluster-index.ts'
 import { standingOf } from './compared-copies.ts'
 import { electLeader } from './partition-state-machine.ts'
 import type { Copy } from './reported-copies.ts'
@@ -243,15 +243,12 @@ export function changePartition(
 
 export function* partitionsOf(
   cluster: Pick<Cluster, 'image'>,
-  set: PartitionSet,
+  refs: Iterable<PartitionRef>,
 ): IterableIterator<NamedPartition> {
-  for (const [topicId, numbers] of set) {
+  for (const { topicId, partition: number } of refs) {
     const topic = cluster.image.topicsById.get(topicId)
-    if (topic === undefined) continue
-    for (const number of numbers) {
-      const partition = topic.partitions[number]
-      if (partition !== undefined) yield { topicId, topicName: topic.name, partition }
-    }
+    const partition = topic?.partitions[number]
+    if (topic && partition) yield { topicId, topicName: topic.name, partition }
   }
 }
 
@@ -290,16 +287,16 @@ export function withoutBroker(
   const isAlive = isAliveIn(cluster)
   const isActive = (id: BrokerId): boolean => id !== brokerId && isAlive(id)
   const records: MetadataRecord[] = []
-  for (const isLed of [true, false]) {
+  for (const role of ['leading', 'following', 'passive'] as const) {
     for (const { topicId, topicName, partition } of partitionsOf(
       cluster,
-      cluster.index.hosted(brokerId),
+      cluster.index.hosted(brokerId, role),
     )) {
       if (records.length >= max) return records
       const how = isAffected?.(topicId, partition.partition) === false ? undefined : options.how
       const isConcerned =
         partition.isr.includes(brokerId) || (how !== undefined && isInAnyElr(partition, brokerId))
-      if (!isConcerned || isLed !== (partition.leader === brokerId)) continue
+      if (!isConcerned) continue
       const record = changePartition(topicId, partition, {
         ...targetIn(cluster, topicName, isActive),
         ...(how === undefined ? {} : { [how]: brokerId, hasNewDisk }),
@@ -320,29 +317,19 @@ const isInAnyElr = ({ elr = [], lastKnownElr = [] }: PartitionImage, id: BrokerI
 export function withBroker(cluster: Cluster, brokerId: BrokerId): Part {
   const isAlive = isAliveIn(cluster)
   const isActive = (id: BrokerId): boolean => id === brokerId || isAlive(id)
-  return electForOneTurn(cluster, leaderlessOn(cluster, brokerId), isActive)
+  const { index } = cluster
+  const leaderless = [...index.hosted(brokerId, 'passive')].filter(ref => index.leaderless.has(ref))
+  return electForOneTurn(cluster, inTurns(leaderless), isActive)
 }
 
-function* leaderlessOn(cluster: Cluster, brokerId: BrokerId): IterableIterator<NamedPartition> {
-  const hosted = cluster.index.hosted(brokerId)
-  const { leaderless } = cluster.index
-  const [fewer, other] = hosted.size < leaderless.size ? [hosted, leaderless] : [leaderless, hosted]
-  for (const [topicId, numbers] of fewer) {
-    const both = [...numbers].filter(number => other.get(topicId)?.has(number) === true)
-    if (both.length > 0) yield* partitionsOf(cluster, new Map([[topicId, new Set(both)]]))
-  }
-}
-
-/** Elects leaders for partitions that have none and can have one now, at most `max` of them. */
+/** Elects leaders for partitions that have none and can have one now. */
 export function electionsFor(
   cluster: Cluster,
   partitions: Iterable<NamedPartition>,
-  options: { readonly isActive?: (brokerId: BrokerId) => boolean; readonly max?: number } = {},
+  isActive = isAliveIn(cluster),
 ): MetadataRecord[] {
-  const { isActive = isAliveIn(cluster), max = Infinity } = options
   const records: MetadataRecord[] = []
   for (const { topicId, topicName, partition } of partitions) {
-    if (records.length >= max) break
     const record = changePartition(topicId, partition, targetIn(cluster, topicName, isActive))
     if (record !== null) records.push(record)
   }
@@ -351,16 +338,23 @@ export function electionsFor(
 
 /** Elects leaders for all partitions that have none and can have one now, as many as one turn decides about. */
 export function electLeaderless(cluster: Cluster): Part {
-  return electForOneTurn(cluster, partitionsOf(cluster, cluster.index.leaderless))
+  return electForOneTurn(cluster, inTurns([...cluster.index.leaderless]))
 }
 
-function electForOneTurn(
+const inTurns = (refs: readonly PartitionRef[]): PartitionRef[][] =>
+  Array.from({ length: Math.ceil(refs.length / partitionsPerTurnMax) }, (_, turn) =>
+    refs.slice(turn * partitionsPerTurnMax, (turn + 1) * partitionsPerTurnMax),
+  )
+
+/** Tries each partition of the first turn once, so those that must wait cost later turns nothing. */
+export function electForOneTurn(
   cluster: Cluster,
-  partitions: Iterable<NamedPartition>,
+  [first = [], ...turns]: readonly (readonly PartitionRef[])[],
   isActive = isAliveIn(cluster),
 ): Part {
-  const records = electionsFor(cluster, partitions, { isActive, max: partitionsPerTurnMax })
-  return records.length < partitionsPerTurnMax
-    ? { records }
-    : { records, unfinished: { kind: 'elect' } }
+  const leaderless = [...partitionsOf(cluster, first)].filter(
+    ({ partition }) => partition.leader === noLeader,
+  )
+  const records = electionsFor(cluster, leaderless, isActive)
+  return turns.length === 0 ? { records } : { records, unfinished: { kind: 'elect', turns } }
 }

@@ -230,6 +230,32 @@ test('a broker that returns is elected in turns; a new controller goes on with w
   expect(next.partition('b', 1_199)).toMatchObject({ leader: 2 })
 })
 
+test('a broker that is handing over does not get back into the ISRs that it has left', async () => {
+  const cluster = await largeCluster()
+  await cluster.topic('followed', [[1, 2]])
+  await cluster.topic('led', [[2, 1]])
+  await cluster.beat(2, { wantShutDown: true })
+  expect(cluster.describe('led')).toBe('1/1')
+  expect(await cluster.alterIsr('led', [1, 2])).toBe('INELIGIBLE_REPLICA')
+  expect(await cluster.alterIsr('followed', [1, 2])).toBe('NONE')
+})
+
+test('brokers that return together are both elected in turns', async () => {
+  const cluster = await TestCluster.of([1, 2, 3])
+  for (const brokerId of [3, 1, 2]) {
+    await cluster.topic(
+      `on-${brokerId}`,
+      Array.from({ length: 2_500 }, () => [brokerId]),
+    )
+    cluster.kill(brokerId)
+    recordsByTurn(cluster)
+  }
+  for (const brokerId of [1, 2])
+    await cluster.start(brokerId, { previousBrokerEpoch: cluster.epoch(brokerId) })
+  expect(Math.max(...recordsByTurn(cluster).slice(1))).toBe(partitionsPerTurnMax)
+  expect(cluster.controller.metrics.offlinePartitionsCount).toBe(2_500)
+})
+
 test('an unfinished change for a broker does not affect its next incarnation', async () => {
   const cluster = await largeCluster()
   cluster.controller.peerGone(1)

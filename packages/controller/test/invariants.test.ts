@@ -118,16 +118,16 @@ function regressions(before: Image, after: Image, epochsOfLeaders: Map<string, n
   return broken
 }
 
-const partitionSet = (set: ReadonlyMap<string, ReadonlySet<number>>): string[] =>
-  [...set].flatMap(([id, numbers]) => [...numbers].map(number => `${id}/${number}`)).toSorted()
+const partitionSet = (set): string[] =>
+  [...set].map(({ topicId, partition }) => `${topicId}/${partition}`).toSorted()
 
 const describeIndex = (index: ClusterIndex, image: Image): unknown => ({
-  hosted: [1, 2, 3, 4].map(id => partitionSet(index.hosted(id))),
-  leaderships: [1, 2, 3, 4].map(id => index.leadershipCount(id)),
+  hosted: [1, 2, 3, 4].map(id =>
+    ['leading', 'following', 'passive'].map(role => partitionSet(index.hosted(id, role))),
+  ),
   leaderless: partitionSet(index.leaderless),
-  leaderlessCount: index.leaderlessCount,
   imbalanced: partitionSet(index.imbalanced),
-  imbalancedCount: index.imbalancedCount,
+  returnable: partitionSet(index.returnable),
   withElr: partitionSet(index.withElr),
   partitionCount: index.partitionCount,
   deletions: [1, 2, 3, 4].map(id => [...index.deletionsOfBroker(id)].toSorted()),
@@ -282,20 +282,19 @@ test('every change of state that nodes see is in the tables of legal transitions
   }
 })
 
-test('the index is always that of the image', async () => {
+test('the index is always that of the image, also when it goes back to an earlier one', async () => {
   for (let seed = 200; seed <= 215; seed++) {
     const random = new Prng(seed)
     const cluster = await TestCluster.of([1, 2, 3], { seed })
-    const follower = new MetadataLoader({
-      publishers: [{ onMetadata: delta => index.update(delta) }],
-    })
-    const index = new ClusterIndex(emptyImage)
+    const images = [emptyImage]
+    const index = new ClusterIndex()
     for (let step = 0; step < 120; step++) {
       await happen(cluster, random)
-      const fresh = cluster.log.entries.filter(each => each.offset >= follower.image.endOffset)
-      follower.committed(fresh, cluster.log.nextOffset)
-      const wanted = new ClusterIndex(follower.image)
-      expect(describeIndex(index, follower.image)).toEqual(describeIndex(wanted, follower.image))
+      images.push(cluster.image)
+      const image = random.chance(1, 5) ? random.pick(images) : cluster.image
+      const fresh = new ClusterIndex()
+      for (const each of [index, fresh]) each.moveTo(image)
+      expect(describeIndex(index, image)).toEqual(describeIndex(fresh, image))
     }
   }
 })

@@ -94,8 +94,8 @@ export const controlMutations = {
     rule: 'a controller that loses its leadership keeps what it had decided (KAFKA-13114)',
     edits: [
       controller(
-        '  #cancelTurn: (() => void) | null = null\n',
-        '  #cancelTurn: (() => void) | null = null\n  kept: Image | null = null\n',
+        '  #term: Term | null = null\n',
+        '  #term: Term | null = null\n  kept: Image | null = null\n',
       ),
       controller(
         '    this.#term = null\n    this.#wake?.cancel()',

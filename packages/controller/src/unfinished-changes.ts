@@ -1,0 +1,55 @@
+import type { BrokerEpoch, BrokerId, Clock } from '@trimaran/common'
+import type { UnfinishedChange } from './cluster.ts'
+
+/** The queue of large changes, each at most once. A turn of the event loop writes one part of the first. */
+export class UnfinishedChanges {
+  readonly #clock: Clock
+  readonly #writeNextPart: (change: UnfinishedChange) => void
+  readonly #queue = new Map<string, UnfinishedChange>()
+  /** Cancels the next turn; null if none is due. */
+  #cancelTurn: (() => void) | null = null
+
+  /** `writeNextPart` adds what is left of the change again, which so goes to the back. */
+  constructor(clock: Clock, writeNextPart: (change: UnfinishedChange) => void) {
+    this.#clock = clock
+    this.#writeNextPart = writeNextPart
+  }
+
+  add(change: UnfinishedChange): void {
+    if (change.kind === 'elect') {
+      const known = this.#queue.get(change.kind)
+      const earlier = known?.kind === 'elect' ? known.turns : []
+      this.#queue.set(change.kind, { ...change, turns: [...earlier, ...change.turns] })
+    } else this.#queue.set(keyOf(change.kind, change.brokerId, change.brokerEpoch), change)
+    this.#scheduleTurn()
+  }
+
+  isLeaving(brokerId: BrokerId, epoch: BrokerEpoch | undefined): boolean {
+    if (this.#queue.size === 0 || epoch === undefined) return false
+    return ['fence', 'shutdown'].some(kind => this.#queue.has(keyOf(kind, brokerId, epoch)))
+  }
+
+  clear(): void {
+    this.#queue.clear()
+    this.#cancelTurn?.()
+    this.#cancelTurn = null
+  }
+
+  #scheduleTurn(): void {
+    if (this.#queue.size === 0) return
+    this.#cancelTurn ??= this.#clock.wakeAt(this.#clock.monotonicMs(), () => this.#turn())
+  }
+
+  #turn(): void {
+    this.#cancelTurn = null
+    const [first] = this.#queue
+    if (first === undefined) return
+    const [key, change] = first
+    this.#queue.delete(key)
+    this.#writeNextPart(change)
+    this.#scheduleTurn()
+  }
+}
+
+const keyOf = (kind: string, brokerId: BrokerId, epoch: BrokerEpoch): string =>
+  `${kind}/${brokerId}/${epoch}`
