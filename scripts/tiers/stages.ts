@@ -144,8 +144,8 @@ export const stages: readonly Stage[] = [
   {
     tier: 'ci',
     name: 'simulator',
-    about: 'its own tests, its regressions, and groups of thousands in virtual time',
-    files: ['test-cluster/{sim,checkers,soak}/**/*', largeGroups],
+    about: 'its own tests, its regressions, and large groups and clusters in virtual time',
+    files: ['test-cluster/{sim,scale,checkers,soak}/**/*', largeGroups],
   },
   {
     tier: 'ci',
@@ -214,6 +214,13 @@ export const stages: readonly Stage[] = [
     name: 'acls',
     about: 'random ACLs against a slow oracle',
     command: sim('--seeds', '1000', '--focus', 'access'),
+  },
+  {
+    tier: 'campaign',
+    name: 'scale',
+    about:
+      'the controllers of 100 brokers and 1,000,000 partitions work in proportion to what changes',
+    files: ['test-cluster/scale/*'],
   },
   {
     tier: 'campaign',

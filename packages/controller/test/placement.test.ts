@@ -139,7 +139,9 @@ test('the largest request is placed in a moment', () => {
 })
 
 test('in a large cluster, many brokers follow the partitions that one broker leads', () => {
-  const image = imageOf(Array.from({ length: 30 }, (_, id) => ({ id, rack: `${id % 3}`, isUp: true })))
+  const image = imageOf(
+    Array.from({ length: 30 }, (_, id) => ({ id, rack: `${id % 3}`, isUp: true })),
+  )
   const assignments = Array.from({ length: 200 }, (_, seed) => placed(image, seed, 10, 3)).flat()
   const heirs = assignments.filter(([leader]) => leader === 0).map(([, heir]) => heir)
   expect(new Set(heirs).size).toBeGreaterThanOrEqual(10)
