@@ -34,7 +34,8 @@ test('every key is read by a part of the node, or is on the list of those withou
   const sources = globSync('{broker,controller,coordinator,metadata,security,server}/src/**/*.ts', {
     cwd: packages,
   })
-    .filter(path => !/(?:-table|inert-keys|topic-config|empty-values)\.ts$/.test(path))
+    // A cordon counts only if it is set in the running cluster, so its key is inert in a node's properties.
+    .filter(path => !/(?:-table|inert-keys|topic-config|empty-values|cordon)\.ts$/.test(path))
     .map(path => readFileSync(join(packages, path), 'utf8'))
     .join()
   const topicKeysRead = [...topicConfigs.values()].filter(({ name }) => {
