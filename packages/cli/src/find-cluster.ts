@@ -109,7 +109,7 @@ export async function requireAnyCluster(
     if (cluster !== null) return cluster
     if (!env[bootstrapVariable] && !env[contextVariable]) {
       throw new UsageError(
-        `There is no cluster in ${resolve(defaultDirectory)}. ${howToStart()}\nAny other cluster is named with --bootstrap-server.`,
+        `There is no cluster in ${resolve(defaultDirectory)}. Name another with --bootstrap-server. ${howToStart()}`,
       )
     }
   }

@@ -47,6 +47,7 @@ test('a dry run shows the plan and changes nothing', async () => {
 test('a rebalance that was killed is finished by the next, which removes the throttle', async () => {
   await killedWhileMoving('rebalance', 'SIGKILL')
   expect(await rates()).toContain('leader.replication.throttled.rate')
+  expect(await json('cluster remove 1 2 3 --cancel')).toMatchObject({ cancelledPartitions: 0 })
   expect(await run('rebalance')).toMatchObject({ code: 0 })
   expect(await column('replicaOf')).toEqual([9, 9, 9, 9, 9])
   expect(await column('leaderOf')).toEqual([3, 3, 3, 3, 3])

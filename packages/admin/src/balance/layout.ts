@@ -124,17 +124,17 @@ export function planInputOf({ brokers, partitions }: Layout): PlanInput {
   }
 }
 
-/** Joins a plan with the moves that are under way, which an earlier run may have left. */
+/** Joins a plan with the moves that are under way, which an earlier run may have left. Those come first. */
 export function withMovesUnderWay(
   { partitions }: Layout,
   planned: readonly PlannedMove[],
 ): PlannedMove[] {
-  const moves = new Map(planned.map(move => [nameOf(move), move]))
+  const moves = new Map<string, PlannedMove>()
   for (const { topic, partition, sizeBytes, from, replicas, isMoving } of partitions) {
-    if (!isMoving) continue
-    const name = partitionName(topic, partition)
-    const target = moves.get(name)?.replicas ?? replicas
-    moves.set(name, { topic, partition, sizeBytes, from, replicas: target })
+    if (isMoving)
+      moves.set(partitionName(topic, partition), { topic, partition, sizeBytes, from, replicas })
   }
+  for (const move of planned)
+    moves.set(nameOf(move), { ...move, from: moves.get(nameOf(move))?.from ?? move.from })
   return [...moves.values()]
 }

@@ -32,7 +32,7 @@ const meanBytesMin = 1_000_000
 /** The best of this many items is handed over, so that the work for one does not grow with the cluster. */
 const choicesMax = 48
 /** Two brokers count as unable to trade if the rules allow none of this many items, as between most racks. */
-const looksMax = 256
+const looksMax = 128
 /** A prime stride visits each item of a range once, and spreads the first visits over all sizes. */
 const stride = 1_000_003
 
@@ -165,11 +165,12 @@ export class Loads<T extends Item> {
     for (let step = 0; step < looks && (step < choicesMax || best === null); step++) {
       at = (at + hop) % (end - start)
       const item = from.items[start + at] as T
-      if (!rules.allows(item, from.id, to.id)) continue
+      const fit = 1 / (2 + Math.abs(item.sizeBytes - idealBytes) / this.#itemBytes)
+      const known = (rules.isFree(item, from.id, to.id) ? 2 : 0) + fit
+      if (known + 1 <= bestScore || !rules.allows(item, from.id, to.id)) continue
       const surplus =
         (from.countByTopic.get(item.topic) ?? 0) - (to.countByTopic.get(item.topic) ?? 0)
-      const fit = 1 / (2 + Math.abs(item.sizeBytes - idealBytes) / this.#itemBytes)
-      const score = (rules.isFree(item, from.id, to.id) ? 2 : 0) + (surplus > 1 ? 1 : 0) + fit
+      const score = known + (surplus > 1 ? 1 : 0)
       if (score <= bestScore) continue
       best = item
       bestScore = score

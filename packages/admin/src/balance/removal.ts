@@ -70,7 +70,10 @@ export async function takeVotes(client: ClusterClient, ids: readonly number[]): 
         await removeVoter(client, id, directoryId)
       } catch (error) {
         if (!(error instanceof ResponseError)) throw error
-        if (error.status.errorCode !== errorCodes.VOTER_NOT_FOUND) retryUnlessSuccess(error.status)
+        const { errorCode, errorMessage } = error.status
+        if (errorCode === errorCodes.VOTER_NOT_FOUND) return
+        const why = `Node ${id} is drained, but the quorum does not let it go: ${errorMessage ?? ''}`
+        retryUnlessSuccess({ errorCode, errorMessage: why })
       }
     })
   }

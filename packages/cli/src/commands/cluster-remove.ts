@@ -64,6 +64,7 @@ export async function removeNodes(named: readonly number[], options: RemoveOptio
   const local = cluster instanceof LocalNodes ? cluster : null
   if (local !== null) {
     for (const id of named) requireNode(local.state, id)
+    requireOthers(local, named)
     if (options.wait !== undefined)
       printWarning('--wait has no effect on a local cluster, whose nodes the command stops.')
   }
@@ -76,8 +77,7 @@ export async function removeNodes(named: readonly number[], options: RemoveOptio
     const higher = layout.brokers.map(({ id }) => id).filter(id => id > (options.above ?? Infinity))
     const ids = [...new Set([...named, ...higher])].toSorted((a, b) => a - b)
     const removal = { client, ids, options, say: options.json === true ? () => {} : printLine }
-    if (options.cancel) return cancel(removal)
-    if (local !== null) requireOthers(local, ids)
+    if (options.cancel) return cancel(removal, layout)
     const report = await plan(removal, layout)
     const result = onlyLooks ? judge(removal, report) : await remove(removal, layout, local)
     if (options.json === true) printJson({ ...result, nodes: ids, ...report })
@@ -91,9 +91,13 @@ function requireOthers({ directory, state }: LocalNodes, ids: readonly number[])
   )
 }
 
-async function cancel({ client, ids, options, say }: Removal): Promise<void> {
-  await setCordon(client, ids, false)
-  const cancelledPartitions = await callOff(client, ids)
+async function cancel({ client, ids, options, say }: Removal, { brokers }: Layout): Promise<void> {
+  const canCordon = (await setCordon(client, ids, false)) === null
+  // A node that runs without a cordon is not being removed, so its moves are those of a rebalance.
+  const leaving = brokers
+    .filter(({ id, isUp, isCordoned }) => ids.includes(id) && (isCordoned || !isUp || !canCordon))
+    .map(({ id }) => id)
+  const cancelledPartitions = await callOff(client, leaving)
   if (options.json === true) printJson({ nodes: ids, cancelledPartitions })
   const open = ids.length === 0 ? '' : ` ${are(ids)} not cordoned.`
   say(`Cancelled ${count(cancelledPartitions, 'move')}.${open}`)
