@@ -474,3 +474,13 @@ test('a configuration for JMX gets a notice that says where the same beans are s
     })
   }
 })
+
+test('a node that is only a controller may advertise its listener', () => {
+  const config = load({
+    'process.roles': 'controller',
+    'controller.quorum.bootstrap.servers': 'node1:9093,node2:9093',
+    listeners: 'CONTROLLER://:9093',
+    'advertised.listeners': 'CONTROLLER://node4:9093',
+  })
+  expect(config).toMatchObject({ advertised: [], nodeAdvertised: { host: 'node4', port: 9093 } })
+})

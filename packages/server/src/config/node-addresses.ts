@@ -143,10 +143,11 @@ function advertisedOf(
     }
   }
   // A listener that is not advertised can still serve a probe, or a tool on this machine.
-  if (!listeners.some(({ name }) => advertised.some(other => other.name === name))) {
-    const [first] = listeners
+  const [first] = listeners
+  const isAnyAdvertised = listeners.some(({ name }) => advertised.some(each => each.name === name))
+  if (first !== undefined && !isAnyAdvertised) {
     throw badConfig(
-      `advertised.listeners names none of the listeners for clients; add ${first?.name}://host:port`,
+      `advertised.listeners names none of the listeners for clients; add ${first.name}://host:port`,
     )
   }
   return advertised.map(address => withHost(address, ownHost))
