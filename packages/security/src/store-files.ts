@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
-import { readFile, stat } from 'node:fs/promises'
+import { readFile, realpath, stat } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
 import { badSetting, type Setting } from './settings.ts'
 
 /** A bundle of all public authorities has a quarter of a megabyte. */
@@ -24,6 +25,8 @@ export async function readStoreFile(location: Setting): Promise<Buffer> {
     throw badSetting(location, `${path} ${advice[code] ?? `cannot be read (${code})`}`)
   }
   const status = await stat(path).catch(fail)
+  const pair = status.isDirectory() ? await readPair(location) : null
+  if (pair !== null) return pair
   if (!status.isFile()) {
     const hint = status.isDirectory() ? '; Docker mounts a directory where a file is missing' : ''
     throw badSetting(location, `${path} is not a file${hint}`)
@@ -35,6 +38,17 @@ export async function readStoreFile(location: Setting): Promise<Buffer> {
     )
   }
   return readFile(path).catch(fail)
+}
+
+/** Reads `tls.key` and `tls.crt`, as Kubernetes mounts a TLS secret. Returns null if the directory has no such key. */
+async function readPair(location: Setting): Promise<Buffer | null> {
+  const key = await realpath(join(location.value, 'tls.key')).catch(() => null)
+  if (key === null) return null
+  // Kubernetes renews both by turning a link, so the certificate beside the key's real file is of the same moment.
+  const beside = join(dirname(key), 'tls.crt')
+  const certificate = await realpath(beside).catch(() => join(location.value, 'tls.crt'))
+  const read = (value: string): Promise<Buffer> => readStoreFile({ ...location, value })
+  return Buffer.concat([await read(key), Buffer.from('\n'), await read(certificate)])
 }
 
 export const digestOf = (bytes: Uint8Array): string =>
