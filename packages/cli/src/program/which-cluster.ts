@@ -12,6 +12,8 @@ import {
 import type { Discovery, TypedOptions } from './verb.ts'
 
 export const bootstrapVariable = 'TRIMARAN_BOOTSTRAP_SERVER'
+/** This names the client properties for the brokers of `bootstrapVariable`, and for no others. */
+const propertiesVariable = 'TRIMARAN_COMMAND_CONFIG'
 export const contextVariable = 'TRIMARAN_CONTEXT'
 export const clusterVariable = 'TRIMARAN_CLUSTER_DIR'
 
@@ -94,7 +96,8 @@ function ofContext(file: ContextFile, name: string): Found {
 async function unnamedBrokers(): Promise<Found> {
   const { env } = process
   const source = 'default'
-  if (env[bootstrapVariable] !== undefined) return { source }
+  if (env[bootstrapVariable] !== undefined)
+    return { source, properties: env[propertiesVariable] || null }
   const ofShell = env[contextVariable] ?? ''
   if (ofShell !== '') return ofContext(readContexts(), ofShell)
   const directory = env[clusterVariable]
