@@ -183,6 +183,12 @@ export const stages: readonly Stage[] = [
     about: 'the recipe that takes back what was set aside',
     files: ['test-cluster/recipes/take-back'],
   },
+  {
+    tier: 'ci',
+    name: 'chart',
+    about: 'the Helm chart is linted, and rendered with every example of its page',
+    files: ['test-cluster/kubernetes/chart'],
+  },
   // These two share a stage because each keeps only one core busy.
   {
     tier: 'ci',
@@ -331,6 +337,12 @@ export const stages: readonly Stage[] = [
     name: 'containers',
     about: 'containers under every fault',
     files: [containers],
+  },
+  {
+    tier: 'campaign',
+    name: 'kubernetes',
+    about: 'a release of the Helm chart on three real nodes, under clients that count',
+    files: ['test-cluster/kubernetes/acceptance'],
   },
   {
     tier: 'campaign',

@@ -10,7 +10,7 @@ const variable = /^([A-Za-z_][A-Za-z0-9_]*)=(.*)$/s
 /**
  * The entry point of the container image. It can be called like those of the usual Kafka images: with nothing, with
  * variables for the environment, with Kafka's start script and a file, or with any other program, which then replaces
- * this process. It also runs the commands of `trimaran`, and the console in the place of CMAK.
+ * this process. It also runs the commands of `trimaran`, the steps of the Helm chart, and the console in the place of CMAK.
  */
 export async function runContainer(
   args: readonly string[],
@@ -23,6 +23,11 @@ export async function runContainer(
   if (name === 'console' || (name === undefined && standsForCmak({ ...environment, ...given }))) {
     prepareImageConsole(given)
     return run(['node', 'trimaran', 'console', ...rest.slice(1)])
+  }
+  if (name === 'chart') {
+    const { runChartStep } = await import('../chart/steps.ts')
+    await runChartStep(rest.slice(1))
+    return 0
   }
   if (name === undefined || name === 'start' || kafkaStart.test(name)) {
     const { startContainer } = await import('./start.ts')

@@ -1,0 +1,142 @@
+{{/* The pod template of a pool. It takes the root and the pool. */}}
+{{- define "trimaran.pod" -}}
+{{- $ := first . -}}
+{{- $pool := last . -}}
+{{- $name := include "trimaran.name" $ -}}
+{{- $isBroker := eq $pool.component "broker" -}}
+{{- $hasRack := and $isBroker $.Values.rack.enabled -}}
+metadata:
+  labels:
+    {{- include "trimaran.selector" $ | nindent 4 }}
+    app.kubernetes.io/component: {{ $pool.component }}
+    {{- with $.Values.podLabels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+  annotations:
+    checksum/config: {{ include "trimaran.properties" . | sha256sum | quote }}
+    kubectl.kubernetes.io/default-container: trimaran
+    {{- with $.Values.podAnnotations }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  {{- include "trimaran.podBasics" $ | nindent 2 }}
+  serviceAccountName: {{ quote $name }}
+  automountServiceAccountToken: false
+  terminationGracePeriodSeconds: {{ int $.Values.terminationGracePeriodSeconds }}
+  nodeSelector: {{ toJson $pool.nodeSelector }}
+  tolerations: {{ toJson $pool.tolerations }}
+  affinity: {{ toJson $pool.affinity }}
+  topologySpreadConstraints:
+    {{- with $pool.topologySpreadConstraints }}
+    {{- toYaml . | nindent 4 }}
+    {{- else }}
+    {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
+    - topologyKey: {{ . }}
+      maxSkew: 1
+      whenUnsatisfiable: ScheduleAnyway
+      labelSelector:
+        matchLabels:
+          {{- include "trimaran.selector" $ | nindent 10 }}
+          app.kubernetes.io/component: {{ $pool.component }}
+    {{- end }}
+    {{- end }}
+  {{- if $hasRack }}
+  initContainers:
+    - name: rack
+      {{- include "trimaran.containerBasics" $ | nindent 6 }}
+      args: [chart, rack, {{ quote $.Values.rack.nodeLabel }}, /etc/trimaran/rack/rack]
+      env:
+        - name: NODE_NAME
+          valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
+      resources: {{ toJson $pool.resources }}
+      volumeMounts:
+        - { name: rack, mountPath: /etc/trimaran/rack }
+        - { name: api, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true }
+  {{- end }}
+  containers:
+    - name: trimaran
+      {{- include "trimaran.containerBasics" $ | nindent 6 }}
+      args: [start, --config, /etc/trimaran/config/server.properties]
+      env:
+        - name: KAFKA_NODE_ORDINAL
+          valueFrom: { fieldRef: { fieldPath: metadata.name } }
+        {{- if $.Values.auth.enabled }}
+        - name: KAFKA_CFG_INITIAL_SCRAM_CREDENTIALS_FILE
+          value: /etc/trimaran/nodes/first-users
+        {{- end }}
+        {{- include "trimaran.clientEnv" $ | nindent 8 }}
+        {{- with $.Values.extraEnv }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+      ports:
+        {{- if $isBroker }}
+        - { name: tcp-kafka, containerPort: 9092 }
+        {{- if $.Values.external.enabled }}
+        - { name: tcp-external, containerPort: 9094 }
+        {{- end }}
+        {{- end }}
+        - { name: tcp-nodes, containerPort: 9093 }
+        - { name: http, containerPort: 8080 }
+      startupProbe:
+        httpGet: { path: /livez, port: http }
+        periodSeconds: 1
+        timeoutSeconds: 5
+        failureThreshold: 600
+      livenessProbe:
+        httpGet: { path: /livez, port: http }
+        periodSeconds: 10
+        timeoutSeconds: 5
+        failureThreshold: 6
+      readinessProbe:
+        httpGet: { path: /readyz, port: http }
+        periodSeconds: 2
+        timeoutSeconds: 5
+      resources: {{ toJson $pool.resources }}
+      volumeMounts:
+        - { name: data, mountPath: /var/lib/trimaran }
+        - { name: tmp, mountPath: /tmp }
+        - { name: run, mountPath: /run/trimaran }
+        - { name: config, mountPath: /etc/trimaran/config, readOnly: true }
+        {{- if include "trimaran.isSecured" $ }}
+        - { name: nodes, mountPath: /etc/trimaran/nodes, readOnly: true }
+        - { name: metrics, mountPath: /etc/trimaran/metrics, readOnly: true }
+        - { name: admin, mountPath: /etc/trimaran/admin, readOnly: true }
+        {{- end }}
+        {{- if $.Values.tls.enabled }}
+        - { name: tls, mountPath: /etc/trimaran/tls, readOnly: true }
+        {{- end }}
+        {{- if $hasRack }}
+        - { name: rack, mountPath: /etc/trimaran/rack, readOnly: true }
+        {{- end }}
+        {{- with $.Values.extraVolumeMounts }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+  volumes:
+    - { name: tmp, emptyDir: {} }
+    - { name: run, emptyDir: {} }
+    - name: config
+      configMap: { name: {{ $pool.name }}-config }
+    {{- if include "trimaran.isSecured" $ }}
+    - name: nodes
+      secret: { secretName: {{ $name }}-nodes, defaultMode: 0440 }
+    - name: metrics
+      secret: { secretName: {{ $name }}-metrics, defaultMode: 0440 }
+    {{- include "trimaran.adminVolume" $ | nindent 4 }}
+    {{- end }}
+    {{- if $.Values.tls.enabled }}
+    - name: tls
+      secret: { secretName: {{ include "trimaran.tlsSecret" $ | quote }}, defaultMode: 0440 }
+    {{- end }}
+    {{- if $hasRack }}
+    - { name: rack, emptyDir: {} }
+    {{- /* Only the init container gets a token for Kubernetes. */}}
+    - name: api
+      projected:
+        sources:
+          - serviceAccountToken: { path: token, expirationSeconds: 600 }
+          - configMap: { name: kube-root-ca.crt }
+    {{- end }}
+    {{- with $.Values.extraVolumes }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+{{- end }}

@@ -1,0 +1,102 @@
+{{/* The server.properties of a pool. They do not name the number of its pods, so scaling restarts none. */}}
+{{- define "trimaran.properties" -}}
+{{- $ := first . -}}
+{{- $pool := last . -}}
+{{- $domain := include "trimaran.domain" $ -}}
+{{- $protocol := include "trimaran.protocol" $ -}}
+{{- $isBroker := eq $pool.component "broker" -}}
+{{- $host := printf "%s-{ordinal}.%s" $pool.name $domain -}}
+
+{{- $voting := include "trimaran.pools" $ | fromJsonArray | last -}}
+{{- $voters := list -}}
+{{- range until (include "trimaran.voters" $ | int) -}}
+  {{- $voters = append $voters (printf "%d@%s-%d.%s:9093" (add $voting.firstId .) $voting.name . $domain) -}}
+{{- end -}}
+
+{{- $listeners := list "CONTROLLER://:9093" -}}
+{{- $advertised := list (printf "CONTROLLER://%s:9093" $host) -}}
+{{- if $isBroker -}}
+  {{- $listeners = append $listeners "INTERNAL://:9092" -}}
+  {{- $advertised = append $advertised (printf "INTERNAL://%s:9092" $host) -}}
+{{- end -}}
+{{- with $.Values.external -}}
+  {{- if and .enabled $isBroker -}}
+    {{- $outside := .host | default (printf "{ordinal:%s}" (join "|" .hosts)) -}}
+    {{- $port := ternary (printf "{ordinal+%d}" (int .firstNodePort)) (toString (int .port)) (eq .type "NodePort") -}}
+    {{- $listeners = append $listeners "EXTERNAL://:9094" -}}
+    {{- $advertised = append $advertised (printf "EXTERNAL://%s:%s" $outside $port) -}}
+  {{- end -}}
+{{- end -}}
+
+{{- $own := dict
+  "cluster.id" (include "trimaran.clusterId" $)
+  "node.id.offset" $pool.firstId
+  "process.roles" (ternary $pool.component "broker,controller" (gt (int $.Values.controllers.replicas) 0))
+  "controller.quorum.voters" (join "," $voters)
+  "controller.listener.names" "CONTROLLER"
+  "inter.broker.listener.name" "INTERNAL"
+  "listeners" (join "," $listeners)
+  "advertised.listeners" (join "," $advertised)
+  "listener.security.protocol.map" (printf "CONTROLLER:%[1]s,INTERNAL:%[1]s,EXTERNAL:%[1]s" $protocol)
+  "log.dirs" "/var/lib/trimaran/data"
+  "http.listener" "0.0.0.0:8080"
+  "console.enable" (and $isBroker $.Values.console.enabled)
+-}}
+
+{{- $copies := min 3 $.Values.replicas -}}
+{{- $inSync := ternary 2 1 (eq $copies 3) -}}
+{{- $volumeBytes := include "trimaran.bytes" $.Values.persistence.size | int64 -}}
+{{- $defaults := dict
+  "default.replication.factor" $copies
+  "offsets.topic.replication.factor" $copies
+  "transaction.state.log.replication.factor" $copies
+  "min.insync.replicas" $inSync
+  "transaction.state.log.min.isr" $inSync
+  "share.coordinator.state.topic.min.isr" $inSync
+  "log.retention.bytes" (div $volumeBytes 16)
+  "log.segment.bytes" (div $volumeBytes 64 | min 1073741824 | max 1048576)
+-}}
+
+{{- if and $isBroker $.Values.console.enabled -}}
+  {{- $_ := set $own "console.read.only" $.Values.console.readOnly -}}
+  {{- if $.Values.console.ingress.enabled -}}
+    {{- $_ := set $own "http.allowed.hosts" $.Values.console.ingress.host -}}
+  {{- end -}}
+{{- end -}}
+{{- if and $isBroker $.Values.rack.enabled -}}
+  {{- $_ := set $own "broker.rack.file" "/etc/trimaran/rack/rack" -}}
+{{- end -}}
+{{- if include "trimaran.isSecured" $ -}}
+  {{- $_ := set $own "node.link.secret.file" "/etc/trimaran/nodes/link-secret" -}}
+  {{- $_ := set $own "http.token.file" "/etc/trimaran/metrics/token" -}}
+{{- end -}}
+{{- if $.Values.tls.enabled -}}
+  {{- $_ := set $own "ssl.keystore.location" "/etc/trimaran/tls" -}}
+  {{- /* The names in a renewed certificate follow the replicas and the values. */ -}}
+  {{- $_ := set $defaults "ssl.allow.san.changes" true -}}
+  {{- $_ := set $defaults "ssl.allow.dn.changes" true -}}
+{{- end -}}
+{{- if $.Values.auth.enabled -}}
+  {{- $superUsers := list "User:admin" -}}
+  {{- range $user, $wanted := $.Values.users -}}
+    {{- if get ($wanted | default dict) "superUser" -}}
+      {{- $superUsers = append $superUsers (printf "User:%s" $user) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- $_ := set $own "super.users" (uniq $superUsers | join ";") -}}
+  {{- $_ := set $own "authorizer.class.name" "org.apache.kafka.metadata.authorizer.StandardAuthorizer" -}}
+  {{- $_ := set $defaults "sasl.enabled.mechanisms" "SCRAM-SHA-512" -}}
+{{- end -}}
+
+{{- $all := deepCopy $own -}}
+{{- range $key, $value := $defaults }}{{ $_ := set $all $key $value }}{{ end -}}
+{{- range $key, $value := $.Values.config -}}
+  {{- if or (hasKey $own $key) (has $key (list "node.id" "broker.id" "node.ordinal" "log.dir" "metadata.log.dir" "initial.scram.credentials")) -}}
+    {{- fail (printf "config: the chart sets %s by itself, from its other values; leave it out" $key) -}}
+  {{- end -}}
+  {{- if not (kindIs "invalid" $value) }}{{ $_ := set $all $key $value }}{{ end -}}
+{{- end -}}
+{{- range $key, $value := $all }}
+{{ $key }}={{ include "trimaran.text" $value | replace "\\" "\\\\" | replace "\n" "\\n" | replace "\r" "\\r" }}
+{{- end }}
+{{- end }}

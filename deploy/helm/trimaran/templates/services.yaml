@@ -1,0 +1,78 @@
+{{- $name := include "trimaran.name" . }}
+# Clients begin here, at a broker that is ready.
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "trimaran.metadata" (list . $name) | nindent 2 }}
+spec:
+  selector:
+    {{- include "trimaran.selector" . | nindent 4 }}
+    app.kubernetes.io/component: broker
+  ports:
+    - { name: tcp-kafka, port: 9092, targetPort: tcp-kafka }
+---
+# Monitors find every node here.
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "trimaran.metadata" (list . (printf "%s-pods" $name)) | nindent 2 }}
+    app.kubernetes.io/component: metrics
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "trimaran.selector" . | nindent 4 }}
+  ports:
+    - { name: http, port: 8080, targetPort: http }
+{{- range $pool := include "trimaran.pools" . | fromJsonArray }}
+{{- range $ordinal := until (int $pool.replicas) }}
+{{- $pod := printf "%s-%d" $pool.name $ordinal }}
+{{- $isBroker := eq $pool.component "broker" }}
+---
+# This address outlives the pod, so no cache of DNS can hold an old one.
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "trimaran.metadata" (list $ $pod) | nindent 2 }}
+spec:
+  publishNotReadyAddresses: true
+  selector:
+    statefulset.kubernetes.io/pod-name: {{ $pod }}
+  ports:
+    {{- if $isBroker }}
+    - { name: tcp-kafka, port: 9092, targetPort: tcp-kafka }
+    {{- end }}
+    - { name: tcp-nodes, port: 9093, targetPort: tcp-nodes }
+    - { name: http, port: 8080, targetPort: http }
+{{- if and $isBroker $.Values.external.enabled }}
+{{- $external := $.Values.external }}
+{{- $host := include "trimaran.externalHost" (list $ $ordinal) }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "trimaran.metadata" (list $ (printf "%s-external" $pod)) | nindent 2 }}
+  {{- with $external.annotations }}
+  annotations:
+    {{- range $key, $value := . }}
+    {{ quote $key }}: {{ $value | replace "{ordinal}" (toString $ordinal) | replace "{host}" $host | quote }}
+    {{- end }}
+  {{- end }}
+spec:
+  type: {{ $external.type }}
+  publishNotReadyAddresses: true
+  {{- with $external.loadBalancerSourceRanges }}
+  loadBalancerSourceRanges: {{ toJson . }}
+  {{- end }}
+  selector:
+    statefulset.kubernetes.io/pod-name: {{ $pod }}
+  ports:
+    - name: tcp-external
+      port: {{ int $external.port }}
+      targetPort: tcp-external
+      {{- if eq $external.type "NodePort" }}
+      nodePort: {{ include "trimaran.externalPort" (list $ $ordinal) }}
+      {{- end }}
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,116 @@
+/** The few calls to Kubernetes that the chart's pods make. Its own client would be larger than all of Trimaran. */
+import { readFileSync } from 'node:fs'
+import type { IncomingMessage } from 'node:http'
+import { request } from 'node:https'
+import { text } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { CliError } from '@trimaran/common/tool'
+
+export type Texts = Readonly<Record<string, string>>
+export type Kind = 'secrets' | 'configmaps'
+
+export interface Listed {
+  readonly name: string
+  readonly isReady: boolean
+}
+
+/** The objects of one namespace. */
+export interface Namespace {
+  /** Returns null if there is no such object. */
+  read(kind: Kind, name: string): Promise<Texts | null>
+  /** Creates the object, or sets these keys of it. */
+  write(kind: Kind, name: string, data: Texts): Promise<void>
+  /** Returns Trimaran's objects, without those that are being deleted. */
+  list(kind: 'pods' | 'persistentvolumeclaims'): Promise<Listed[]>
+}
+
+interface Item {
+  readonly metadata: {
+    readonly name: string
+    readonly labels?: Texts
+    readonly deletionTimestamp?: string
+  }
+  readonly data?: Texts
+  readonly status?: { readonly conditions?: readonly { type: string; status: string }[] }
+}
+
+const account = '/var/run/secrets/kubernetes.io/serviceaccount'
+const callTimeoutMs = 15_000
+/** A role that has just been bound may be unknown for a moment, and an API server may restart. */
+const attemptsMax = 10
+const retryPauseMs = 1000
+
+async function send(method: string, path: string, body: object | undefined) {
+  const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = process.env
+  const options = {
+    host,
+    port,
+    method,
+    path: `/api/v1/${path}`,
+    ca: readFileSync(`${account}/ca.crt`),
+    signal: AbortSignal.timeout(callTimeoutMs),
+    headers: {
+      authorization: `Bearer ${readFileSync(`${account}/token`, 'utf8').trim()}`,
+      'content-type': method === 'PATCH' ? 'application/merge-patch+json' : 'application/json',
+    },
+  }
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    request(options, resolve).on('error', reject).end(JSON.stringify(body))
+  })
+  return { status: response.statusCode ?? 0, answer: await text(response) }
+}
+
+/** Returns null if there is nothing at the path. */
+async function call<T = Item>(method: string, path: string, body?: object): Promise<T | null> {
+  if (process.env['KUBERNETES_SERVICE_HOST'] === undefined)
+    throw new CliError("This is a step of Trimaran's Helm chart, and runs only in its pods.")
+  for (let attempt = 1; ; attempt++) {
+    const { status, answer } = await send(method, path, body).catch((error: Error) => ({
+      status: 0,
+      answer: error.message,
+    }))
+    if (status >= 200 && status < 300) return JSON.parse(answer) as T
+    if (status === 404 && method !== 'POST') return null
+    const mayPass = [0, 401, 403, 429].includes(status) || status >= 500
+    if (!mayPass || attempt === attemptsMax)
+      throw new CliError(`Kubernetes did not ${method} ${path}: ${answer}`)
+    await sleep(retryPauseMs)
+  }
+}
+
+const recoded = (data: Texts, from: BufferEncoding, to: BufferEncoding): Texts =>
+  Object.fromEntries(
+    Object.entries(data).map(([key, value]) => [key, Buffer.from(value, from).toString(to)]),
+  )
+
+/** What is written is part of `owner`. It lacks the label of Helm's release, for which Argo CD would prune it. */
+export function namespaceOf(namespace: string, owner: string): Namespace {
+  const base = `namespaces/${namespace}`
+  const labels = { 'app.kubernetes.io/name': 'trimaran', 'app.kubernetes.io/part-of': owner }
+  return {
+    async read(kind, name) {
+      const found = await call('GET', `${base}/${kind}/${encodeURIComponent(name)}`)
+      if (found === null) return null
+      return kind === 'secrets' ? recoded(found.data ?? {}, 'base64', 'utf8') : (found.data ?? {})
+    },
+    async write(kind, name, texts) {
+      const data = kind === 'secrets' ? recoded(texts, 'utf8', 'base64') : texts
+      if ((await call('PATCH', `${base}/${kind}/${name}`, { data })) === null)
+        await call('POST', `${base}/${kind}`, { metadata: { name, labels }, data })
+    },
+    async list(kind) {
+      const path = `${base}/${kind}?labelSelector=app.kubernetes.io%2Fname%3Dtrimaran`
+      const { items = [] } = (await call<{ items: Item[] }>('GET', path)) ?? {}
+      return items
+        .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+        .map(({ metadata, status }) => ({
+          name: metadata.name,
+          isReady: status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True',
+        }))
+    },
+  }
+}
+
+export async function labelsOfNode(name: string): Promise<Texts> {
+  return (await call('GET', `nodes/${name}`))?.metadata.labels ?? {}
+}

@@ -1,0 +1,32 @@
+/** What the pods of the Helm chart run beside the nodes, as `chart STEP …` of the image. Only the chart calls these. */
+import { writeFileSync } from 'node:fs'
+import { CliError, UsageError } from '@trimaran/common/tool'
+import { readText } from '@trimaran/terminal/read-text'
+import { withClient } from '@trimaran/terminal/with-client'
+import { bootstrapVariable, chooseBrokers } from '../program/which-cluster.ts'
+import { labelsOfNode, namespaceOf } from './kubernetes.ts'
+import type { Plan } from './plan.ts'
+import { prepare } from './prepare.ts'
+import { provision } from './provision.ts'
+import { roundTrip } from './round-trip.ts'
+
+export async function runChartStep([step, first = '', second = '']: readonly string[]) {
+  if (step === 'rack') return writeRack(first, second)
+  if (step === 'test') {
+    const { security } = await chooseBrokers({})
+    const bootstrapServer = process.env[bootstrapVariable] ?? ''
+    return withClient({ bootstrapServer, security }, client => roundTrip(client, Number(first)))
+  }
+  if (step !== 'prepare' && step !== 'provision')
+    throw new UsageError(`This image has no step "${step}"; use the chart of its own release.`)
+  const plan = JSON.parse(readText(first)) as Plan
+  return { prepare, provision }[step](namespaceOf(plan.namespace, plan.name), plan)
+}
+
+async function writeRack(label: string, file: string): Promise<void> {
+  const machine = process.env['NODE_NAME'] ?? ''
+  const rack = (await labelsOfNode(machine))[label]
+  if (rack === undefined)
+    throw new CliError(`${machine} has no label ${label}. Label it, or change rack.nodeLabel.`)
+  writeFileSync(file, rack)
+}

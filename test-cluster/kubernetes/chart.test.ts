@@ -1,0 +1,125 @@
+/** Renders the chart without a Kubernetes, and gives the settings that come out to the node's own reader. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { parseProperties } from '@trimaran/server/config/properties-file'
+import { loadConfig } from '@trimaran/server/config/server-config'
+import { describe, expect, test } from 'vitest'
+import { installed, run, runOk } from '../support/run.ts'
+import { chart, examples, root } from './manual.ts'
+
+const helmIsThere = installed('helm', ['version'], 'conda-forge has it as kubernetes-helm')
+
+const template = (values, ...args) =>
+  run('helm', ['template', 'kafka', chart, '--namespace', 'shop', '-f', '-', ...args], {
+    input: typeof values === 'string' ? values : JSON.stringify(values),
+  })
+
+async function render(values, ...args) {
+  const { code, stdout, stderr } = await template(values, ...args)
+  expect({ code, stderr }).toEqual({ code: 0, stderr: '' })
+  return stdout
+}
+
+const propertiesIn = text =>
+  Array.from(text.matchAll(/^ {2}server\.properties: \|\n((?: {4}.*\n)+)/gm), ([, file]) => file)
+const planIn = text => JSON.parse(JSON.parse(/^ {2}plan\.json: (.*)$/m.exec(text)[1]))
+
+/** The file of the rack exists only in a pod. */
+const configOf = (file, pod) =>
+  loadConfig({
+    file: file.replace(/broker\.rack\.file=.*/, ''),
+    environment: { KAFKA_NODE_ORDINAL: pod },
+  })
+
+function expectGoodSettings(text) {
+  const files = propertiesIn(text)
+  expect(files).not.toEqual([])
+  for (const file of files)
+    expect(configOf(file, 'kafka-0').notices.filter(({ level }) => level === 'warn')).toEqual([])
+}
+
+test('the chart has the version of the product', () => {
+  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+  expect(readFileSync(join(chart, 'Chart.yaml'), 'utf8')).toContain(
+    `version: ${version}\nappVersion: ${version}\n`,
+  )
+})
+
+describe.skipIf(!helmIsThere)('the chart', () => {
+  test('passes helm lint', async () => {
+    expect((await runOk('helm', ['lint', '--strict', chart])).stdout).toContain('0 chart(s) failed')
+  })
+
+  test.each(examples('yaml'))('renders the values of "$heading"', async ({ text }) => {
+    expectGoodSettings(await render(text))
+  })
+
+  const commands = examples('sh').flatMap(({ text }) => text.match(/^helm .*--set.*/gm) ?? [])
+  test.each(commands.map(line => line.match(/--set \S+/g).join(' ')))('renders %s', async sets => {
+    expectGoodSettings(await render({}, ...sets.split(' ')))
+  })
+
+  test('renders the same text each time, and no secret', async () => {
+    const values = { users: { shop: null } }
+    const text = await render(values)
+    expect(await render(values, '--is-upgrade')).toBe(text)
+    expect(text).not.toMatch(/^kind: Secret/m)
+  })
+
+  test('restarts pods for a setting, and not for replicas, users or topics', async () => {
+    const checksumOf = async values => planIn(await render(values)).podsChecksum
+    const usual = await checksumOf({})
+    expect(await checksumOf({ replicas: 30, users: { a: {} }, topics: { b: {} } })).toBe(usual)
+    expect(await checksumOf({ config: { 'num.partitions': 2 } })).not.toBe(usual)
+  })
+
+  test('gives each pod its id, its roles and its addresses', async () => {
+    const external = { enabled: true, hosts: ['a', 'b', 'c', 'd', '10.0.0.5'] }
+    const [together] = propertiesIn(await render({ replicas: 5, external }))
+    expect(configOf(together, 'kafka-2').roles).toEqual({ broker: true, controller: true })
+    expect(configOf(together, 'kafka-4')).toMatchObject({
+      nodeId: 4,
+      roles: { broker: true, controller: false },
+      advertised: [
+        { host: 'kafka-4.shop.svc.cluster.local', port: 9092 },
+        { host: '10.0.0.5', port: 30_094 },
+      ],
+    })
+    const [broker, controller] = propertiesIn(await render({ controllers: { replicas: 3 } }))
+    expect(configOf(broker, 'kafka-0').roles).toEqual({ broker: true, controller: false })
+    expect(configOf(controller, 'kafka-controller-2')).toMatchObject({
+      nodeId: 9002,
+      roles: { broker: false, controller: true },
+    })
+  })
+
+  test('keeps text and numbers as they are', async () => {
+    const text = 'a\\b\n{{ .Values }} $(HOME) "ü": #'
+    const config = { 'log.retention.ms': 604_800_000_000, 'sasl.jaas.config': text }
+    const users = { shop: { acls: [{ allow: 'read', group: text }] } }
+    const rendered = await render({ config: { ...config, 'min.insync.replicas': 1 }, users })
+    expect(Object.fromEntries(parseProperties(propertiesIn(rendered)[0]))).toMatchObject({
+      'log.retention.ms': '604800000000',
+      'sasl.jaas.config': text,
+      'min.insync.replicas': '1',
+    })
+    expect(planIn(rendered).users).toEqual(users)
+  })
+
+  test.each([
+    [{ replica: 5 }, 'replica'],
+    [{ users: { shop: { acls: [{ allow: 'raed', topic: 'a' }] } } }, 'acls'],
+    [{ replicas: 2, voters: 3 }, 'are voters and must stay'],
+    [{ resources: { limits: { memory: '0.25Gi' } } }, '512Mi or more'],
+    [{ config: { listeners: 'PLAINTEXT://:1' } }, 'the chart sets listeners'],
+    [{ auth: { enabled: false }, users: { shop: {} } }, 'users need auth.enabled'],
+    [{ external: { enabled: true } }, 'say where clients reach'],
+    [{ external: { enabled: true, type: 'LoadBalancer', host: 'a' } }, 'its own name'],
+    [{ topics: { a: { replicationFactor: 4 } } }, 'only 3 replicas'],
+  ])('refuses %j', async (values, words) => {
+    expect(await template(values)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining(words),
+    })
+  })
+})

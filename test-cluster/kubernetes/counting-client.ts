@@ -1,0 +1,68 @@
+/**
+ * A producer with acks=all that counts, and a member of a group that reads along. It runs where the cluster's names
+ * resolve, and prints a line for each record. The producer stops at the end of standard input.
+ */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { ClusterClient, clientSecurityOf, earliest, Producer } from '@trimaran/client'
+import { Subscription } from '@trimaran/client/subscription'
+import { parseProperties } from '@trimaran/server/config/properties-file'
+
+const [bootstrapServers = '', topic = '', run = ''] = process.argv.slice(2)
+const security = await clientSecurityOf(parseProperties(process.env['CLIENT_PROPERTIES'] ?? ''))
+const sendIntervalMs = 20
+/** This outlasts every outage of the test. */
+const patienceMs = 600_000
+
+const connect = (): ClusterClient =>
+  new ClusterClient({ bootstrapServers, security, retryTimeoutMs: patienceMs })
+const say = (...words: readonly unknown[]): void =>
+  void process.stdout.write(`${words.join(' ')}\n`)
+const textOf = (value: Uint8Array | null): string => Buffer.from(value ?? []).toString()
+
+async function produce(client: ClusterClient): Promise<void> {
+  const sentMs = new Map<string, number>()
+  const producer = new Producer(client, {
+    topic,
+    acks: -1,
+    deliveryTimeoutMs: patienceMs,
+    requestTimeoutMs: 5000,
+    onDelivery({ records, error }) {
+      for (const value of records.map(each => textOf(each.value))) {
+        const waitMs = Math.round(performance.now() - (sentMs.get(value) ?? 0))
+        say(...(error === null ? ['acknowledged', value, waitMs] : ['failed', value, error]))
+        sentMs.delete(value)
+      }
+    },
+  })
+  await producer.open()
+  const { partitions } = await client.topic(topic)
+  process.stdin.resume()
+  for (let number = 0; !process.stdin.readableEnded; number++) {
+    const value = `${run}-${number}`
+    sentMs.set(value, performance.now())
+    await producer.send({ key: null, value: Buffer.from(value) }, number % partitions.length)
+    void producer.flush()
+    await sleep(sendIntervalMs)
+  }
+  await producer.flush()
+  say('flushed')
+}
+
+async function consume(client: ClusterClient): Promise<void> {
+  const subscription = new Subscription(client, {
+    findTopics: async () => [await client.topic(topic)],
+    groupId: `counter-${run}`,
+    readCommitted: false,
+    startAt: earliest,
+    autoCommitMs: 1000,
+    onGone: ({ partition, nextOffset }) => say('gone', partition, nextOffset),
+  })
+  for (;;) {
+    for (const record of await subscription.poll()) {
+      say('read', textOf(record.value), `${record.partition}:${record.offset}`)
+      subscription.done(record)
+    }
+  }
+}
+
+await Promise.all([produce(connect()), consume(connect())])
