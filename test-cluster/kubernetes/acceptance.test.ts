@@ -46,7 +46,7 @@ let counter = null
 async function change(more) {
   values = { ...values, ...more }
   const { code, stdout, stderr } = await deploy(values)
-  expect(code, stdout + stderr).toBe(0)
+  if (code !== 0) throw new Error(`helm has failed:\n${stdout}${stderr}`)
 }
 
 async function expectRefusal(more, pattern) {

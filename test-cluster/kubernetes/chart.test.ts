@@ -31,11 +31,11 @@ const configOf = (file, pod) =>
     environment: { KAFKA_NODE_ORDINAL: pod },
   })
 
-function expectGoodSettings(text) {
+function warningsOf(text) {
   const files = propertiesIn(text)
   expect(files).not.toEqual([])
-  for (const file of files)
-    expect(configOf(file, 'kafka-0').notices.filter(({ level }) => level === 'warn')).toEqual([])
+  const notices = files.flatMap(file => configOf(file, 'kafka-0').notices)
+  return notices.filter(({ level }) => level === 'warn')
 }
 
 test('the chart has the version of the product', () => {
@@ -51,12 +51,12 @@ describe.skipIf(!helmIsThere)('the chart', () => {
   })
 
   test.each(examples('yaml'))('renders the values of "$heading"', async ({ text }) => {
-    expectGoodSettings(await render(text))
+    expect(warningsOf(await render(text))).toEqual([])
   })
 
   const commands = examples('sh').flatMap(({ text }) => text.match(/^helm .*--set.*/gm) ?? [])
   test.each(commands.map(line => line.match(/--set \S+/g).join(' ')))('renders %s', async sets => {
-    expectGoodSettings(await render({}, ...sets.split(' ')))
+    expect(warningsOf(await render({}, ...sets.split(' ')))).toEqual([])
   })
 
   test('renders the same text each time, and no secret', async () => {
