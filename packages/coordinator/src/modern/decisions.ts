@@ -21,6 +21,13 @@ const isBetweenTargets = (before: GroupRecord, after: GroupRecord): boolean =>
   before.value !== null &&
   after.value !== null
 
+/**
+ * In a rebalance every member writes at its next heartbeat, and a replicated batch costs ten times as much as a record in
+ * it. So a group's writes wait for one another the longer, the more members it has: a rebalance takes about as many
+ * batches for 5,000 as for 500. The wait stays far below any heartbeat interval of such a group.
+ */
+const lingerMsOf = (size: number): number => Math.min(100, Math.floor(size / 50))
+
 /** Carries out the decisions of one shard's modern groups: records, deadlines, effects, answer. */
 export class Decisions implements ModernHost {
   readonly config: GroupConfig
@@ -102,7 +109,7 @@ export class Decisions implements ModernHost {
     const superseded = shard.stored.supersededBy(groupId, records)
     const all = superseded.length === 0 ? records : [...superseded, ...records]
     if (all.length === 0) return errorCodes.NONE
-    const errorCode = shard.writeAhead(groupId, all, isBetweenTargets)
+    const errorCode = shard.writeAhead(groupId, all, isBetweenTargets, lingerMsOf(before?.size ?? 0))
     const { modern, metadata } = shard.stored.get(groupId)
     if (modern !== before) {
       if (before !== null) this.#deadlines.endAll(groupId)

@@ -6,8 +6,11 @@
  * The first write of a turn of the event loop is appended at once. The log has just accepted a batch, so the writes
  * that follow in that turn count as accepted and share one, and so do the later batches of a write that was cut. If the
  * log refuses such a batch after all, the shard is loaded anew.
+ *
+ * Writes that come one by one share no turn. If they may linger, the sharing lasts that long instead, or until a write
+ * comes that may not.
  */
-import { type Clock, EndOfTurn } from '@trimaran/common'
+import { type Clock, EndOfTurn, type Timer, type TimerQueue } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { pendingCommitsMax } from '../config.ts'
 import type { AppendQueue, WriteOutcome } from './append-queue.ts'
@@ -24,6 +27,7 @@ interface Flight {
 
 interface PipelineOptions<Rec> {
   readonly clock: Clock
+  readonly timers: TimerQueue
   readonly appends: AppendQueue
   readonly stored: StoredState<Rec>
   readonly append: (batch: Uint8Array) => Appending
@@ -38,18 +42,16 @@ export class Pipeline<Rec> {
   readonly #endOfTurn: EndOfTurn
   #shared: { readonly batch: Batch<Rec>; readonly flight: Flight } | null = null
   #isSharing = false
+  #linger: Timer | null = null
   #stalledCount = 0
 
   constructor(options: PipelineOptions<Rec>) {
     this.#options = options
-    this.#endOfTurn = new EndOfTurn(options.clock, () => {
-      this.#isSharing = false
-      this.flush()
-    })
+    this.#endOfTurn = new EndOfTurn(options.clock, () => this.#endSharing())
   }
 
   /** Returns NONE if the records are accepted and replayed. With any other code nothing has changed. */
-  write(key: string, batches: readonly Batch<Rec>[], batchBytesMax: number): number {
+  write(key: string, batches: readonly Batch<Rec>[], batchBytesMax: number, lingerMs: number): number {
     const { appends, stored, clock } = this.#options
     if (this.#stalledCount > 0 || appends.size >= pendingCommitsMax)
       return errorCodes.COORDINATOR_NOT_AVAILABLE
@@ -63,6 +65,7 @@ export class Pipeline<Rec> {
       const countsAsAccepted = !isFirst || (this.#isSharing && !mayExceed(batch, batchBytesMax))
       const flight = countsAsAccepted ? this.#share(batch) : this.#appendNow(batch)
       if (typeof flight === 'number') return flight
+      this.#shareFor(lingerMs)
       flight.keys.add(key)
       this.#lastFlights.set(key, flight)
       for (const record of batch.records) stored.replay(record, undefined, timestampMs)
@@ -104,6 +107,20 @@ export class Pipeline<Rec> {
     if (shared !== null) this.#settle(shared.flight, errorCodes.NOT_COORDINATOR)
   }
 
+  #shareFor(lingerMs: number): void {
+    const { timers, clock } = this.#options
+    this.#isSharing = true
+    if (lingerMs === 0) this.#endOfTurn.request()
+    else this.#linger ??= timers.at(clock.monotonicMs() + lingerMs, () => this.#endSharing())
+  }
+
+  #endSharing(): void {
+    if (this.#linger !== null) this.#options.timers.cancel(this.#linger)
+    this.#linger = null
+    this.#isSharing = false
+    this.flush()
+  }
+
   #share(batch: Batch<Rec>): Flight {
     this.#shared ??= { batch: emptyBatch(), flight: newFlight() }
     addTo(this.#shared.batch, batch)
@@ -116,10 +133,7 @@ export class Pipeline<Rec> {
     if ('kind' in appending && appending.kind === 'refused') return appending.errorCode
     const flight = newFlight()
     this.#follow(flight, () => appending)
-    if (this.#options.appends.isBroken) return errorCodes.NOT_COORDINATOR
-    this.#isSharing = true
-    this.#endOfTurn.request()
-    return flight
+    return this.#options.appends.isBroken ? errorCodes.NOT_COORDINATOR : flight
   }
 
   #append(batch: Batch<Rec>): Appending {

@@ -69,6 +69,7 @@ export abstract class Shard<Rec, Subject> {
     })
     this.#pipeline = new Pipeline({
       clock,
+      timers: this.timers,
       appends: this.appends,
       stored: options.stored,
       append: batch => options.log.append(partition, this.leaderEpoch, batch),
@@ -225,15 +226,17 @@ export abstract class Shard<Rec, Subject> {
    * Appends the records as one batch and replays them at once, ahead of their commit. The caller tells nobody of the
    * key's state before `whenCommitted`. Returns NONE, or the log's refusal, after which nothing has changed. Records
    * that exceed a batch are cut where `mayCut` allows it, and the next leader may find only the first of those batches.
+   * The records may wait for `lingerMs` to share a batch with later ones.
    */
   writeAhead(
     key: string,
     records: readonly Rec[],
     mayCut: Cutting<Rec>['mayCut'] = () => false,
+    lingerMs = 0,
   ): number {
     if (this.#phase !== 'active') return this.availability
     const cutting = this.#cutting(mayCut)
-    return this.#pipeline.write(key, cutIntoBatches(records, cutting), cutting.batchBytesMax)
+    return this.#pipeline.write(key, cutIntoBatches(records, cutting), cutting.batchBytesMax, lingerMs)
   }
 
   /** True if the stored state of the key is ahead of what is committed. */

@@ -1,3 +1,4 @@
+import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { Consumer, start } from './support.ts'
 
@@ -29,6 +30,54 @@ test('5,000 members that join at once are answered at once, with few targets, ba
   expect(world.logged('target computed').length).toBeLessThan(4)
   expect(world.log.batches.length).toBeLessThan(60)
   expect(world.told.length).toBeLessThan(6)
+})
+
+/** A stable group of 1,000, whose members have a new epoch to learn. */
+async function beforeNewEpoch() {
+  const world = await start({ partitions: 10, assignmentIntervalMs: 1000 })
+  const members = membersOf(world, 1001)
+  const stable = members.slice(0, -1)
+  while (world.coordinator.faceOf('g')?.state !== 'Stable') {
+    await world.clock.run(1000)
+    await round(world, stable)
+  }
+  await world.clock.run(1000)
+  await round(world, members.slice(-1))
+  await world.clock.run(100)
+  return { world, members: stable }
+}
+
+test('heartbeats of a large group that come one by one share batches', async () => {
+  const { world, members } = await beforeNewEpoch()
+  const before = world.log.batches.length
+  const waits = []
+  for (const member of members) {
+    const sentMs = world.clock.monotonicMs()
+    waits.push(world.sendBeat(member.request()).then(() => world.clock.monotonicMs() - sentMs))
+    await world.clock.run(1)
+  }
+  expect(Math.max(...(await world.wait(Promise.all(waits))))).toBeLessThan(25)
+  expect(world.log.batches.length - before).toBeGreaterThan(10)
+  expect(world.log.batches.length - before).toBeLessThan(110)
+})
+
+test('a small group does not wait for the batch of a large one', async () => {
+  const { world, members } = await beforeNewEpoch()
+  for (const member of members.slice(0, 2)) void world.sendBeat(member.request())
+  await world.clock.run(2)
+  const before = world.log.batches.length
+  void world.sendBeat({ ...new Consumer(world, 'alone').request(), groupId: 'small' })
+  await world.clock.run(1)
+  expect(world.log.batches.length).toBe(before + 1)
+})
+
+test('a member whose write still lingers when the coordinator goes is not told of it', async () => {
+  const { world, members } = await beforeNewEpoch()
+  const [, lingering] = members.slice(0, 2).map(member => world.sendBeat(member.request()))
+  await world.clock.run(2)
+  await world.failOver()
+  expect((await lingering).errorCode).toBe(errorCodes.NOT_COORDINATOR)
+  await round(world, members)
 })
 
 test('a target that the log has only half of is computed again', async () => {
