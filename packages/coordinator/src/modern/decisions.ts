@@ -109,7 +109,12 @@ export class Decisions implements ModernHost {
     const superseded = shard.stored.supersededBy(groupId, records)
     const all = superseded.length === 0 ? records : [...superseded, ...records]
     if (all.length === 0) return errorCodes.NONE
-    const errorCode = shard.writeAhead(groupId, all, isBetweenTargets, lingerMsOf(before?.size ?? 0))
+    const errorCode = shard.writeAhead(
+      groupId,
+      all,
+      isBetweenTargets,
+      lingerMsOf(before?.size ?? 0),
+    )
     const { modern, metadata } = shard.stored.get(groupId)
     if (modern !== before) {
       if (before !== null) this.#deadlines.endAll(groupId)

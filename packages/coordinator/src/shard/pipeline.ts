@@ -51,7 +51,12 @@ export class Pipeline<Rec> {
   }
 
   /** Returns NONE if the records are accepted and replayed. With any other code nothing has changed. */
-  write(key: string, batches: readonly Batch<Rec>[], batchBytesMax: number, lingerMs: number): number {
+  write(
+    key: string,
+    batches: readonly Batch<Rec>[],
+    batchBytesMax: number,
+    lingerMs: number,
+  ): number {
     const { appends, stored, clock } = this.#options
     if (this.#stalledCount > 0 || appends.size >= pendingCommitsMax)
       return errorCodes.COORDINATOR_NOT_AVAILABLE

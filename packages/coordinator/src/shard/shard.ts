@@ -236,7 +236,12 @@ export abstract class Shard<Rec, Subject> {
   ): number {
     if (this.#phase !== 'active') return this.availability
     const cutting = this.#cutting(mayCut)
-    return this.#pipeline.write(key, cutIntoBatches(records, cutting), cutting.batchBytesMax, lingerMs)
+    return this.#pipeline.write(
+      key,
+      cutIntoBatches(records, cutting),
+      cutting.batchBytesMax,
+      lingerMs,
+    )
   }
 
   /** True if the stored state of the key is ahead of what is committed. */
