@@ -55,6 +55,17 @@ test.each(intact)('a segment shortened by compaction is whole: %s', (_, arrange)
   expect(bench.readAll()).toHaveLength(600)
 })
 
+test('such a segment is still whole when a crash interrupts its compaction after the upgrade', () => {
+  const bench = shortened()
+  snapshotSays(bench, { baseOffset: 0, sizeBytes: 100 })
+  bench.checkpointHighWatermark(10)
+  bench.kill('process')
+  snapshotSays(bench, null)
+  bench.kill('process')
+  expect([...bench.directory.damaged()]).toEqual([])
+  expect(bench.readAll()).toHaveLength(600)
+})
+
 test('a segment that lost its end is damaged, compacted topic or not', () => {
   const bench = shortened()
   bench.config = { ...bench.config, cleanupCompact: true }

@@ -253,6 +253,22 @@ test('a segment whose compaction was interrupted is vouched for again, and misse
   expect(findings(bench)).toEqual(holed('5 from 5'))
 })
 
+test.each([
+  [
+    'vouches for no segment',
+    encodeProducerSnapshot(new ProducerStates(), { summary: null, epochsCrc: null }),
+  ],
+  ['is torn', new Uint8Array(7)],
+])('a cut segment is noticed when a crash has left a snapshot that %s', async (_, snapshot) => {
+  const bench = await fourSegments()
+  await stops['a clean stop'](bench)
+  bench.disk.writeFileAtomic('data/cleaner-offset-checkpoint', Buffer.from('0\n1\norders 0 15\n'))
+  bench.disk.writeFileAtomic(bench.path(10, 'snapshot'), snapshot)
+  shorten(bench, 5, 200)
+  bench.open()
+  expect(findings(bench)).toEqual(holed('3 from 7'))
+})
+
 describe('in a directory of an earlier release', () => {
   async function earlier(): Promise<Bench> {
     const bench = await fourSegments()

@@ -17,6 +17,8 @@ export const truncatingFileName = '.trimaran_truncating'
 export const inventoryFileName = '.trimaran_logs'
 /** The name of this empty file ends with the base offset of a log's first segment: see start-marker.ts. */
 export const startMarkerPrefix = '.trimaran_start_'
+/** This empty file is in a log whose sealed segments an earlier release may have compacted. */
+export const upgradedFileName = '.trimaran_upgraded'
 export const deletedSuffix = '.deleted'
 export const cleanedSuffix = '.cleaned'
 export const swapSuffix = '.swap'

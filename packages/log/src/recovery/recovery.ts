@@ -29,6 +29,7 @@ import {
   checkSealed,
   isShortenedByCompaction,
   isVouchedFor,
+  markIfUpgraded,
 } from './sealed-segments.ts'
 import { DamagedLogError, survey } from './survey.ts'
 import { syncInterruptedTruncation, whileMarked } from './truncation-marker.ts'
@@ -113,6 +114,7 @@ function stateOf(segments: Segments, checkpoints: LogCheckpoints): LogState {
   epochs.truncateFromStart(logStartOffset)
   removeSnapshots(options.context.disk, options.directory, offset => offset > logEndOffset)
   producers.expire(options.context.clock.wallMs(), options.config.producerIdExpirationMs)
+  markIfUpgraded(segments)
   segments.markStart()
   prepareForAppends(segments)
   const firstDirtyOffset = Math.min(options.firstDirtyOffset, logEndOffset)

@@ -1,5 +1,5 @@
 import { ClusterError, type Offset } from '@trimaran/common'
-import { parseSegmentFileName } from '../directory/file-names.ts'
+import { parseSegmentFileName, upgradedFileName } from '../directory/file-names.ts'
 import { readSnapshot } from '../producers/snapshots.ts'
 import { scanBatches } from '../segment/batch-scan.ts'
 import { readNow } from '../segment/reading.ts'
@@ -85,11 +85,17 @@ export function isVouchedFor(segments: Segments, number: number): boolean {
   return summary !== null && matches(summary, segments.at(number))
 }
 
+/** Notes a log with sealed segments of an earlier release, before it gets the marker that it lacks as such. */
+export function markIfUpgraded({ context, directory, startMarker, all }: Segments): void {
+  if (startMarker.offset === null && all.length > 1)
+    context.disk.open(`${directory}/${upgradedFileName}`, { create: true }).close()
+}
+
 /**
  * The first build of 0.1.0 compacted without closing batches, so its segments may end before the next one begins. Such
  * a segment is whole if the snapshot at its end vouches for its size, or for no segment, because a compacted one was
  * about to take this one's place. The checkpoint of compaction counts where there is no snapshot, and against one only
- * until this release has opened the log.
+ * until this release has opened the log. A log that this release has written never has such a segment.
  */
 export function isShortenedByCompaction(
   segments: Segments,
@@ -99,6 +105,8 @@ export function isShortenedByCompaction(
   const segment = segments.at(number)
   const summary = summaryOf(segments, number)
   const isOfEarlierRelease = segments.startMarker.offset === null
+  const { context, directory } = segments
+  if (!isOfEarlierRelease && !context.disk.exists(`${directory}/${upgradedFileName}`)) return false
   // A crash during compaction leaves such a snapshot behind. This release never compacts a segment to nothing.
   if (summary === null) return isOfEarlierRelease || !segment.isEmpty
   if (summary !== undefined && matches(summary, segment)) return true
