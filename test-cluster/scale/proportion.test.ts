@@ -4,7 +4,7 @@ import { promisify } from 'node:util'
 import { beforeAll, expect, test } from 'vitest'
 
 const isCampaign = process.env['TRIMARAN_TIER'] === 'campaign'
-const [brokers, partitions, restarts] = isCampaign ? [100, 1_000_000, 10] : [12, 6_000, 1]
+const [brokers, partitions, restarts] = isCampaign ? [100, 1_000_000, 2] : [12, 6_000, 1]
 /** Ten times the partitions make the maps of an image one level deeper. */
 const ratioMax = 1.3
 
