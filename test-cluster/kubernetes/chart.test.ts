@@ -21,7 +21,7 @@ async function render(values, ...args) {
 }
 
 const propertiesIn = text =>
-  Array.from(text.matchAll(/^ {2}server\.properties: \|\n((?: {4}.*\n)+)/gm), ([, file]) => file)
+  Array.from(text.matchAll(/^ {8}server\.properties: \|\n((?: {10}.*\n)+)/gm), ([, file]) => file)
 const planIn = text => JSON.parse(JSON.parse(/^ {2}plan\.json: (.*)$/m.exec(text)[1]))
 
 /** The file of the rack exists only in a pod. */

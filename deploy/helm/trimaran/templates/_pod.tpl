@@ -13,7 +13,9 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
   annotations:
-    checksum/config: {{ include "trimaran.properties" . | sha256sum | quote }}
+    {{- /* In a config map, a bad setting would also reach the old pods, when their containers restart. */}}
+    server.properties: |
+      {{- include "trimaran.properties" . | trim | nindent 6 }}
     kubectl.kubernetes.io/default-container: trimaran
     {{- with $.Values.podAnnotations }}
     {{- toYaml . | nindent 4 }}
@@ -115,7 +117,10 @@ spec:
     - { name: tmp, emptyDir: {} }
     - { name: run, emptyDir: {} }
     - name: config
-      configMap: { name: {{ $pool.name }}-config }
+      downwardAPI:
+        items:
+          - path: server.properties
+            fieldRef: { fieldPath: "metadata.annotations['server.properties']" }
     {{- if include "trimaran.isSecured" $ }}
     - name: nodes
       secret: { secretName: {{ $name }}-nodes, defaultMode: 0440 }

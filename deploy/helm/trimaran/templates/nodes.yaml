@@ -2,14 +2,6 @@
 {{- $name := include "trimaran.name" . }}
 {{- range $pool := include "trimaran.pools" . | fromJsonArray }}
 ---
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  {{- include "trimaran.metadata" (list $ (printf "%s-config" $pool.name)) | nindent 2 }}
-data:
-  server.properties: |
-    {{- include "trimaran.properties" (list $ $pool) | trim | nindent 4 }}
----
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

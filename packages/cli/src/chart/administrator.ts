@@ -62,7 +62,8 @@ export async function patiently<T>(attempt: () => Promise<T>): Promise<T> {
       if (isSecurityError(error)) refusedSinceMs = Math.min(refusedSinceMs, nowMs)
       else if (!mayPass(error)) throw error
       if (nowMs > Math.min(startedMs + patienceMs, refusedSinceMs + loginPatienceMs)) throw error
-      if (said !== messageOf(error)) printLine(`Waiting: ${(said = messageOf(error))}`)
+      if (said !== messageOf(error)) printLine(`Waiting: ${messageOf(error)}`)
+      said = messageOf(error)
     }
   }
 }

@@ -1,3 +1,4 @@
+import { gunzipSync, gzipSync } from 'node:zlib'
 import type { Login } from '@trimaran/cluster/secure/credentials'
 import type { Acl } from '@trimaran/protocol'
 import type { Namespace } from './kubernetes.ts'
@@ -69,12 +70,22 @@ export interface State extends Shape {
 }
 
 export async function readState(namespace: Namespace, { name }: Plan): Promise<State | null> {
-  const text = (await namespace.read('configmaps', `${name}-state`))?.['state.json']
-  return text === undefined ? null : (JSON.parse(text) as State)
+  const { state, managed } = (await namespace.read('configmaps', `${name}-state`)) ?? {}
+  if (state === undefined || managed === undefined) return null
+  const unpacked = gunzipSync(Buffer.from(managed, 'base64')).toString()
+  return { ...(JSON.parse(state) as State), managed: JSON.parse(unpacked) as Managed }
 }
 
-export const writeState = (namespace: Namespace, { name }: Plan, state: State): Promise<void> =>
-  namespace.write('configmaps', `${name}-state`, { 'state.json': JSON.stringify(state) })
+/** A config map takes 1 MiB, which 7,000 ACLs would fill if they were not packed. */
+export const writeState = (
+  namespace: Namespace,
+  { name }: Plan,
+  { managed, ...state }: State,
+): Promise<void> =>
+  namespace.write('configmaps', `${name}-state`, {
+    state: JSON.stringify(state),
+    managed: gzipSync(JSON.stringify(managed)).toString('base64'),
+  })
 
 export function shapeOf(plan: Plan): Shape {
   const { protocol, clusterId, voters, controllers, replicas, volumeBytes, podsChecksum } = plan

@@ -18,6 +18,7 @@ export async function prepare(
   plan: Plan,
   patienceMs = readyPatienceMs,
 ): Promise<void> {
+  // An ACL that could never apply is refused before anything changes.
   managedBy(plan)
   const own = new RegExp(`^(data-)?${plan.name}(-controller)?-\\d+$`)
   const listOwn = async (kind: Parameters<Namespace['list']>[0]): Promise<Listed[]> =>

@@ -130,14 +130,16 @@ export async function reconcileAccess(
 
 /** Prints what is done, or returns the refusal. Throws if another attempt may succeed. */
 function settled(statuses: readonly ItemStatus[], done: string): string[] {
-  return statuses.flatMap(status => {
-    const { errorCode } = status
-    const text = outcomeText(errorCode, reasonOf(status))
-    if (errorCode === errorCodes.NONE) printLine(printable(done))
-    else if (errorInfo(errorCode).retriable || errorCode === errorCodes.TOPIC_ALREADY_EXISTS)
-      throw new RetriableError(text, true)
-    return errorCode === errorCodes.NONE ? [] : [text]
-  })
+  const failed = statuses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
+  if (failed === undefined) {
+    printLine(printable(done))
+    return []
+  }
+  const { errorCode } = failed
+  const text = outcomeText(errorCode, reasonOf(failed))
+  if (errorInfo(errorCode).retriable || errorCode === errorCodes.TOPIC_ALREADY_EXISTS)
+    throw new RetriableError(text, true)
+  return [text]
 }
 
 async function reshape(
