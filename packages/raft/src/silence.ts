@@ -165,6 +165,7 @@ export class SilenceDetector {
       else if (state === 'heard')
         inMs = Math.min(inMs, Math.ceil(quietFromMs + probeAfterMs - runningMs))
     }
-    return inMs
+    // Rounding can leave a peer unprobed that is due now, and a look that is due at once would repeat for ever.
+    return Math.max(1, inMs)
   }
 }

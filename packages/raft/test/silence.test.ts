@@ -137,3 +137,12 @@ test('a peer that is not watched any more is not suspected, and no look is due w
   node.run(1000)
   expect([node.detector.suspects.size, node.detector.deadlineMs]).toEqual([0, Infinity])
 })
+
+test('the next look lies in the future, also where times are rounded', () => {
+  const detector = new SilenceDetector()
+  // The sum of this time and 750 ms, less this time, is a little under 750.
+  detector.look(new Set([2]), 7442.014)
+  const nowMs = detector.deadlineMs
+  detector.look(new Set([2]), nowMs)
+  expect(detector.deadlineMs).toBeGreaterThan(nowMs)
+})
