@@ -47,6 +47,19 @@ const candidates = (ids: readonly BrokerId[], copyOf: CopyOf): Candidate[] =>
   })
 
 /**
+ * Returns true if `copy` has records of a later epoch where a copy in doubt has others. That one had every committed
+ * record, and a crash takes only from its end, so those records were never committed: their leader was not followed.
+ * A later leader may commit older records without writing any, so the later epoch proves nothing (Raft's figure 8).
+ */
+function partsFrom(copy: Copy, inDoubt: Copy): boolean {
+  if (!hasRecords(inDoubt) || isShort(inDoubt) || inDoubt.latestEpoch < 0) return false
+  const later = copy.epochStarts.find(({ epoch }) => epoch > inDoubt.latestEpoch)
+  if (later === undefined) return false
+  // If the records are known to be committed, the copy in doubt is from a backup.
+  return copy.highWatermark <= later.startOffset && later.startOffset < inDoubt.logEndOffset
+}
+
+/**
  * Returns the first of the best undamaged copies. Only committed records are ever deleted, so a copy that ends before
  * the start of a copy in doubt lacks committed records. Epochs do not show that, because a log without records has none.
  * A copy that ends at that start adds nothing, and its last records may be ones that were never committed.
@@ -58,6 +71,8 @@ function bestWhole(all: readonly Candidate[], inDoubt: readonly Candidate[]): Ca
   for (const each of all) {
     const { isDamaged, logStartOffset, logEndOffset } = each.copy
     if (isDamaged || (logEndOffset <= startOffset && logStartOffset < startOffset)) continue
+    const isOutOfSync = !inDoubt.some(({ id }) => id === each.id)
+    if (isOutOfSync && inDoubt.some(({ copy }) => partsFrom(each.copy, copy))) continue
     if (found === null || compareEnds(each.copy, found.copy) > 0) found = each
   }
   return found

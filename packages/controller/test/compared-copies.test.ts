@@ -63,6 +63,27 @@ test('a copy with less than it had waits for every replica, and the longest lead
   expect(cluster.describe('orders')).toBe('3/3 last 1')
 })
 
+/** Broker 1 was the last in sync, and has 100 offsets of epoch 2. Broker 2 has led in epoch 3, from `startOffset` on. */
+test.each([
+  ['is passed over if it has other records than that one', { startOffset: 90 }, '1/1'],
+  ['leads if it goes on from that one', { startOffset: 100 }, '2/2 last 1'],
+  ['leads if its own are committed', { startOffset: 90, highWatermark: 95 }, '2/2 last 1'],
+  ['leads if that one has lost records', { startOffset: 90, formerEndOffset: 120 }, '2/2 last 1'],
+])('a copy with a later epoch than the last in sync %s', async (_, given, outcome) => {
+  const { startOffset, highWatermark = 0, formerEndOffset = 0 } = given
+  const epochStarts = [
+    { epoch: 2, startOffset: 50 },
+    { epoch: 3, startOffset },
+    { epoch: 4, startOffset: 110 },
+  ]
+  const cluster = await afterReports(
+    2,
+    { latestEpoch: 2, formerEndOffset },
+    { latestEpoch: 4, logEndOffset: 120, highWatermark, epochStarts },
+  )
+  expect(cluster.describe('orders')).toBe(outcome)
+})
+
 test('the only copy leads with less than it had', async () => {
   const cluster = await afterReports(1, { latestEpoch: -1, logEndOffset: 0, formerEndOffset: 100 })
   expect(cluster.describe('orders')).toBe('1/1')

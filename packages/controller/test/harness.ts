@@ -236,6 +236,7 @@ export class TestCluster {
           highWatermark: 0,
           formerEndOffset: 0,
           gaps: null,
+          epochStarts: [],
           ...copy,
         })),
     )

@@ -93,6 +93,8 @@ const replicaReport = {
       needsUncleanElection: bool(3),
     }),
   ),
+  /** Where the last few leader epochs of the copy begin, the oldest first. Earlier releases name none. */
+  epochStarts: list(11, { epoch: int<LeaderEpoch>(1), startOffset: int<Offset>(2) }),
 }
 export type ReplicaReport = MessageOf<typeof replicaReport>
 

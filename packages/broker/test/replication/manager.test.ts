@@ -478,6 +478,23 @@ test('a broker reports its copy of a leaderless partition at once, and again unt
   expect(isTold()).toHaveLength(3)
 })
 
+test('the report of a copy says where its leader epochs begin', async () => {
+  const cluster = await startedCluster()
+  for (const leader of [2, 3, 1]) {
+    cluster.elect(leader)
+    await cluster.clock.run(200)
+    if (leader !== 3) void cluster.append(leader, { records: 3 })
+    await cluster.clock.run(200)
+  }
+  cluster.elect(-1)
+  await cluster.clock.run(1)
+  const { request } = cluster.controller.log.findLast(({ kind }) => kind === 'reportReplicas')
+  expect(request.partitions[0].epochStarts).toEqual([
+    { epoch: 1, startOffset: 0 },
+    { epoch: 3, startOffset: 3 },
+  ])
+})
+
 test('a removed topic leaves the disk, and the controller hears of it even when it was away', async () => {
   const cluster = await clusterWithRecord()
   cluster.controller.log.length = 0

@@ -1,5 +1,5 @@
 import { ClusterError, EndOfTurn, noLeader, partitionKey, type TopicId } from '@trimaran/common'
-import type { LogDirectory } from '@trimaran/log'
+import type { LogDirectory, PartitionLog } from '@trimaran/log'
 import type { ControllerRequests, PartitionImage } from '@trimaran/metadata'
 import type { ReplicationContext } from '../context.ts'
 import type { PartitionName } from '../types.ts'
@@ -9,6 +9,8 @@ const timeoutMs = 5_000
 const repeatMs = 1_000
 /** One request names no more partitions than this; the rest follows when it is answered. */
 const partitionsPerRequestMax = 1_000
+/** A copy parts from the others within its last epochs: those in which it led and was not followed. */
+const epochStartsMax = 16
 
 type Report = ControllerRequests['reportReplicas']['request']['partitions'][number]
 
@@ -101,7 +103,7 @@ export class LeaderlessCopies {
       const { remains, formerEndOffset = 0 } = this.#logs.damagedLog(topicId, number) ?? {}
       const { latestEpoch = -1, logStartOffset = 0, logEndOffset = -1, gaps = null } = remains ?? {}
       const extent = { latestEpoch, logStartOffset, logEndOffset, formerEndOffset }
-      return { ...name, ...extent, highWatermark: 0, isDamaged: true, gaps }
+      return { ...name, ...extent, highWatermark: 0, isDamaged: true, gaps, epochStarts: [] }
     }
     const { log, highWatermark, failure } = partition
     const { latestEpoch, logStartOffset, logEndOffset } = log
@@ -117,6 +119,18 @@ export class LeaderlessCopies {
       formerEndOffset: this.#logs.lossOf(log)?.formerEndOffset ?? 0,
       isDamaged: isDamaged || failure !== null,
       gaps: isDamaged && failure === null ? gaps : null,
+      epochStarts: lastEpochStarts(log),
     }
   }
+}
+
+function lastEpochStarts(log: PartitionLog): Report['epochStarts'] {
+  const starts = []
+  for (let epoch = log.latestEpoch; epoch > 0 && starts.length < epochStartsMax;) {
+    const before = log.endOffsetForEpoch(epoch - 1)
+    starts.unshift({ epoch, startOffset: before.endOffset })
+    if (before.endOffset <= log.logStartOffset) break
+    epoch = before.epoch
+  }
+  return starts
 }
