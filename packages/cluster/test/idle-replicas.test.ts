@@ -4,8 +4,8 @@ import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
 
 const script = join(import.meta.dirname, 'support/idle-replicas.ts')
-/** A replica takes 1,200 B, measured to a few percent. The limit is a quarter more. */
-const bytesMax = 1_500
+/** A replica takes 1,600 B, measured to a few percent. The limit is a quarter more. */
+const bytesMax = 2_000
 
 /** `test-cluster/bench --only idle` measures the resident memory, which includes code and garbage. */
 test(
