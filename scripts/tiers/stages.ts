@@ -53,9 +53,9 @@ const purePackages =
 const cli = 'packages/{cli,dump,perf,scripts}/test/**/*'
 const slowServer = 'packages/server/test/{run-node,dashboards,jolokia,logger,zookeeper-absent}'
 const slowCli =
-  'packages/{cli,perf}/test/{cluster-here,cluster-operations,find-cluster,perf,perf-verbs,scripts-server,secure-tools}'
+  'packages/{cli,perf}/test/{cluster-here,cluster-operations,find-cluster,perf,perf-verbs,quorum-recover,scripts-server,secure-tools}'
 const slowBadInput =
-  'test-cluster/hostile/{large-requests,quorum-damage,start,transactions,transaction-settings}'
+  'test-cluster/hostile/{damage,large-requests,quorum-damage,start,transactions,transaction-settings}'
 const measuring = 'packages/{cluster,server}/test/{leaks,idle-replicas,heap-memory,slow-disk}'
 const largeGroups = 'packages/coordinator/test/consumer/large-groups'
 const leaderKill = 'test-cluster/chaos/leader-kill'
@@ -239,7 +239,7 @@ export const stages: readonly Stage[] = [
     tier: 'campaign',
     name: 'more-bad-input',
     about:
-      "bad settings, damage to the quorum's store, large requests, and bad ones of transactions",
+      "bad settings, damage to logs and to the quorum's store, large requests, and bad ones of transactions",
     files: [slowBadInput],
     triesTwice: true,
   },
