@@ -12,6 +12,7 @@ import { type NodeDisks, noFault } from './disk.ts'
 import { type Host, SimLinks, type SimNetwork } from './network.ts'
 import { SimClock } from './ports.ts'
 import { type SmallBudgets, WatchedReservation } from './small-budgets.ts'
+import { simThreads, type ThreadProfile } from './threads.ts'
 import { freeBallast } from './volumes.ts'
 import type { Owner, World } from './world.ts'
 
@@ -21,6 +22,7 @@ export interface NodeSpec {
   readonly voters: readonly NodeId[]
   readonly properties: ReadonlyMap<string, string>
   readonly budgets?: SmallBudgets | undefined
+  readonly threads?: ThreadProfile | undefined
   /** A sole voter with an empty store listens this long for a quorum, before it founds one. */
   readonly foundingDelayMs: number
   readonly wallSkewMs: number
@@ -151,7 +153,7 @@ export class SimNode {
       this.disks.logs.writeBack()
     }
     const properties = this.#properties
-    const { budgets } = this.spec
+    const { budgets, threads } = this.spec
     this.#responses = budgets === undefined ? null : new ResponseBudget(budgets.responseBytes)
     try {
       this.node = new ClusterNode({
@@ -178,6 +180,7 @@ export class SimNode {
         },
         clock: this.#clock,
         random: this.#random.fork(this.owner.incarnation),
+        threads: threads && simThreads(this.#world, this.owner, this.#random.fork(0), threads),
         disk: this.disks.logs,
         replicasPerTurn: 2,
         birthsPerTurn: 1,

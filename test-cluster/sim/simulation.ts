@@ -30,6 +30,7 @@ import {
   type Swarm,
   withNarrowLinks,
   withoutTimeouts,
+  withThreads,
 } from './swarm.ts'
 import { fieldsText, Trace } from './trace.ts'
 import { trimmed, type TrimName } from './trims.ts'
@@ -347,6 +348,7 @@ export class Simulation {
         ...settingsOf(this.#swarm, id),
         properties,
         budgets: this.#swarm.budgets,
+        threads: this.#swarm.threads,
         wallSkewMs: random.between(0, wallSkewMaxMs),
         turnUs: this.#swarm.compaction?.turnUs ?? 0,
       },
@@ -556,7 +558,9 @@ export class Simulation {
 /** Half of the seeds have operators and a quarter the new types of groups, unless the options or a focus decide it. */
 function swarmOf(streams: Streams, options: SimulationOptions): Swarm {
   const { nodes, transactions, operators, focus, trims = [] } = options
-  const timed = focused(drawSwarm(streams, nodes, transactions), focus)
+  const onLoop = focused(drawSwarm(streams, nodes, transactions), focus)
+  const hasThreads = focus === undefined && streams.threads.chance(1, 3)
+  const timed = hasThreads ? withThreads(onLoop, streams.threads) : onLoop
   const plain =
     focus === undefined && streams.timeouts.chance(1, 4) ? withoutTimeouts(timed) : timed
   const areGroupsDrawn = streams.groups.chance(1, 4)

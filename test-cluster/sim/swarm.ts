@@ -9,6 +9,7 @@ import type { GroupProfile } from './group-profile.ts'
 import type { NetworkProfile } from './network.ts'
 import type { OperatorProfile } from './operators/profile.ts'
 import type { SmallBudgets } from './small-budgets.ts'
+import type { ThreadProfile } from './threads.ts'
 
 /**
  * Each concern has a random stream of its own, so that one more draw in it leaves the others as they are. The scenarios
@@ -42,6 +43,7 @@ export function streamsOf(seed: number) {
     groups: new Prng(seed, 600_848),
     groupClients: new Prng(seed, 600_932),
     timeouts: new Prng(seed, 700_040),
+    threads: new Prng(seed, 800_041),
   }
 }
 
@@ -98,6 +100,8 @@ export interface Swarm {
   readonly network: NetworkProfile
   readonly disk: DiskProfile
   readonly budgets?: SmallBudgets | undefined
+  /** Without this every job runs on the event loop. */
+  readonly threads?: ThreadProfile | undefined
   readonly properties: ReadonlyMap<string, string>
   /** True if nodes fsync before they acknowledge (log.flush.interval.messages=1), so a blackout loses nothing. */
   readonly fsyncs: boolean
@@ -205,6 +209,15 @@ export function withoutTimeouts(swarm: Swarm): Swarm {
   properties.delete('broker.session.timeout.ms')
   properties.delete('controller.quorum.fetch.timeout.ms')
   return { ...swarm, properties, fetchTimeoutMs: 2_000 }
+}
+
+/** Lets some jobs, or all, run in threads that take a while. */
+export function withThreads(swarm: Swarm, random: Prng): Swarm {
+  const threads = {
+    lateOneIn: random.pick([1, 2, 5]),
+    delayMaxUs: random.pick([500, 10 * ms, 100 * ms]),
+  }
+  return { ...swarm, threads }
 }
 
 function drawCluster(random: Prng, nodeCount: number): Swarm {

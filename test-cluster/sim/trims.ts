@@ -29,6 +29,7 @@ const trims = {
     disk: { ...disk, syncMaxUs: Math.min(disk.syncMaxUs, 300), stallOneIn: 0 },
   }),
   smallBudgets: withUsualBudgets,
+  threads: swarm => ({ ...swarm, threads: undefined }),
   wrongClocks: swarm => ({ ...swarm, wallSkewMaxMs: 0 }),
   reassignments: swarm => ({ ...swarm, hasReassignments: false }),
   deletions: swarm => ({ ...swarm, deletesRecords: false }),

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net'
+import { availableParallelism } from 'node:os'
 import type { ConnectionContext } from '@trimaran/broker'
 import { randomUuid } from '@trimaran/common'
 import type { Clock, Disk, HostPort, LogEvent, Random } from '@trimaran/common'
@@ -10,6 +11,7 @@ import { connectionRules } from './config/connection-rules.ts'
 import type { DirectoryIdentity } from './config/data-directory.ts'
 import type { ServerConfig } from './config/server-config.ts'
 import type { NamedAddress, VoterAddress } from './config/listeners.ts'
+import { threadCountMax } from './config/thread-count.ts'
 import { InnerRequests } from './console/inner-requests.ts'
 import { GrpcLinks } from './grpc-links.ts'
 import type { Journal } from './journal/journal.ts'
@@ -24,6 +26,7 @@ import type { Ballast } from './node/disk-space.ts'
 import { openFileLimit, openSegmentFiles } from './ports/open-file-limit.ts'
 import { Readiness } from './readiness/readiness.ts'
 import type { PeerLinks } from './rpc/peer-links.ts'
+import { ThreadPool } from './threads/thread-pool.ts'
 
 /** The opened storage of a node. `close` makes all of it durable; `abandon` leaves it as a killed process would. */
 export interface NodeStorage {
@@ -83,6 +86,7 @@ export class NodeHost {
   readonly #bound: readonly NamedAddress[]
   readonly #started: PromiseWithResolvers<ClusterNode>
   readonly #metrics = new MetricsRegistry()
+  readonly #threads: ThreadPool
   readonly #unwatch: () => void
   #node: ClusterNode | null = null
   #readiness: Readiness | null = null
@@ -174,6 +178,12 @@ export class NodeHost {
     this.#storage = opened.storage
     this.#bound = opened.bound
     this.#started = opened.started
+    const image = () => this.#node?.image ?? emptyImage
+    this.#threads = new ThreadPool({
+      clock: options.clock,
+      logEvent: options.logEvent,
+      threadCountMax: threadCountMax(options.config, image, availableParallelism()),
+    })
     registerProcessGauges(this.#metrics)
     const unwatch = watchNode(this.#metrics, opened.listener)
     // Without an HTTP listener no client can read the rates.
@@ -247,6 +257,7 @@ export class NodeHost {
       },
       clock: faults?.clock ?? clock,
       random,
+      threads: this.#threads,
       disk,
       ...(ballast && { ballast }),
       durable,
@@ -277,6 +288,7 @@ export class NodeHost {
   async shutdown(options: { readonly handOver?: boolean } = {}): Promise<void> {
     this.#readiness?.stop()
     await this.#node?.shutdown(options)
+    this.#threads.close()
     // Responses that are being written get a moment. Clients that do not read them do not hold up the stop.
     this.#listener.destroyAfter(lastResponsesMs)
     await this.#listener.close()
@@ -289,6 +301,7 @@ export class NodeHost {
   async kill(): Promise<void> {
     this.#readiness?.stop()
     this.#node?.halt()
+    this.#threads.close()
     this.#links.close()
     this.#listener.destroy()
     this.#unwatch()

@@ -5,7 +5,9 @@ import {
   type Hashing,
   type HostPort,
   type NodeId,
+  noThreads,
   type Tell,
+  type Threads,
 } from '@trimaran/common'
 import {
   Broker,
@@ -86,6 +88,7 @@ export class ClusterNode {
   /** The ports that the parts get. They fall silent when the node halts. */
   readonly #ports: Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEvent' | 'checkStores'> & {
     readonly hashing: Hashing
+    readonly threads: Threads
     readonly tell: Tell
     readonly readEvents: ReadEvents
     readonly inspection: Inspection
@@ -124,6 +127,7 @@ export class ClusterNode {
       clock,
       random,
       hashing: hashingWith(random),
+      threads: this.#failStop.threads(options.threads ?? noThreads),
       logEvent,
       tell,
       readEvents: query => this.journal.read(query),

@@ -72,7 +72,7 @@ log.cleaner.io.max.bytes.per.second | double | 1.7976931348623157E308 | C |  | B
 log.cleaner.max.compaction.lag.ms | long | 9223372036854775807 | C | >=1 | Longest time a record of a compacted log stays uncompacted.
 log.cleaner.min.cleanable.ratio | double | 0.5 | C | 0..1 | Share of not yet compacted bytes from which a log is worth compacting.
 log.cleaner.min.compaction.lag.ms | long | 0 | C | >=0 | Shortest time a record stays uncompacted.
-log.cleaner.threads | int | 1 | C | >=0 | Logs that are compacted at a time.
+log.cleaner.threads | int | 1 | C | >=0 | Accepted for compatibility; one log is compacted at a time.
 log.cleanup.policy | list | delete | C | [delete,compact] | What happens to old segments: delete, compact, or both.
 log.dir | list | /tmp/kafka-logs | R |  | Where data is stored, if log.dirs is not set.
 log.dir.failure.timeout.ms | long | 30000 | R | >=1 | How long a broker with a failed log directory tries to tell the controller before it stops.
@@ -122,7 +122,7 @@ metrics.recording.level | string | INFO | R | {INFO,DEBUG,TRACE} | How fine metr
 metrics.sample.window.ms | long | 30000 | R | >=1 | Length of one sample.
 min.insync.replicas | int | 1 | C | >=1 | In-sync replicas that a write with acks=all needs.
 node.id | int | null | R | >=0 | Number of the node in the cluster.
-num.io.threads | int | 8 | C | >=1 | Request threads; accepted for compatibility.
+num.io.threads | int | 8 | C | >=1 | The most threads that unpack and pack batches.
 num.network.threads | int | 3 | C | >=1 | Network threads; accepted for compatibility.
 num.partitions | int | 1 | R | >=1 | Partitions of a topic that is created without a number.
 num.recovery.threads.per.data.dir | int | 2 | C | >=1 | Logs of a directory that are recovered at a time.

@@ -62,7 +62,6 @@ const tuning: readonly string[] = [
   'metadata.max.',
   'metric.reporters',
   'metrics.',
-  'num.io.threads',
   'num.network.threads',
   'num.recovery.threads.per.data.dir',
   'num.replica.alter.log.dirs.threads',

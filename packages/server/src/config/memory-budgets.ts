@@ -29,6 +29,8 @@ const ranges = {
 const baseBytes = 128 * MiB
 /** From this limit on all budgets have their full size. They add up to half of it; the rest is for garbage and state. */
 const ampleBytes = 2048 * MiB
+/** A thread takes 15 MiB, and up to 80 MiB while it packs the largest batch anew. Half of the memory is for the budgets. */
+const spareBytesPerThread = 256 * MiB
 /** The smallest limit under which a node has held a full load (test-cluster/bounds). */
 const limitBytesMin = 192 * MiB
 
@@ -41,6 +43,8 @@ export type MemoryBudgets = Readonly<Record<keyof typeof ranges, number>> & {
   readonly garbageBytes: number
   /** How much V8's old generation may grow beyond what survives a collection; docs/performance.md compares values. */
   readonly heapGrowthPercent: number
+  /** The threads of the pool for which there is room. */
+  readonly threadCount: number
 }
 
 export function memoryBudgets(settings: Settings): MemoryBudgets {
@@ -63,6 +67,7 @@ export function memoryBudgets(settings: Settings): MemoryBudgets {
     garbageBytes: Math.max(Math.floor(spareBytes / 6), 4 * MiB),
     // A heap of 25 MiB may grow by an eighth of the spare memory.
     heapGrowthPercent: Math.round(Math.min(Math.max(spareBytes / MiB / 2, 25), 250)),
+    threadCount: Math.floor(spareBytes / spareBytesPerThread),
   }
 }
 

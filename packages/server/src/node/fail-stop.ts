@@ -1,4 +1,4 @@
-import type { Clock, LogEvent, NodeId, Tell } from '@trimaran/common'
+import type { Clock, LogEvent, NodeId, Tell, Threads } from '@trimaran/common'
 import { deathOf } from '../journal/node-events.ts'
 import type { ClusterNodeOptions } from './node-options.ts'
 
@@ -51,6 +51,18 @@ export class FailStop {
 
   get isHalted(): boolean {
     return this.#isHalted
+  }
+
+  /** Returns threads whose jobs never settle once the node has halted. */
+  threads(threads: Threads): Threads {
+    const unlessHalted = (): Promise<never> | null =>
+      this.#isHalted ? new Promise(() => {}) : null
+    return {
+      run: (job, input) => {
+        const result = threads.run(job, input)
+        return result instanceof Promise ? result.finally(unlessHalted) : result
+      },
+    }
   }
 
   /** Timers, frames of peers and completed quorum writes enter the node through this. */

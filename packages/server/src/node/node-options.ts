@@ -1,5 +1,14 @@
 import type { CheckStores, OpenConnection } from '@trimaran/broker'
-import type { Clock, Disk, HostPort, LogEvent, NodeId, Random, Uuid } from '@trimaran/common'
+import type {
+  Clock,
+  Disk,
+  HostPort,
+  LogEvent,
+  NodeId,
+  Random,
+  Threads,
+  Uuid,
+} from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
 import type { Endpoint, InitialSecurity } from '@trimaran/metadata'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
@@ -39,6 +48,8 @@ export interface ClusterNodeOptions {
   readonly config: NodeConfig
   readonly clock: Clock
   readonly random: Random
+  /** Without them every job runs on the event loop. */
+  readonly threads?: Threads | undefined
   /** The disk of the partition logs, and of one small file that every node keeps beside them. */
   readonly disk: Disk | FormerDisk
   /** Room on the volume of `disk` that the node gives up when nothing else is left. */

@@ -1,0 +1,83 @@
+import module from 'node:module'
+import { Worker } from 'node:worker_threads'
+import type { Job, LateResult, Parcel } from '@trimaran/common'
+import { type Message, type Order, type Outcome, parcelsOf, post, ready } from './messages.ts'
+
+/** A job that waits for a thread, or for its outcome. */
+export interface Task extends PromiseWithResolvers<LateResult<unknown>> {
+  readonly job: Job<unknown, unknown>
+  readonly input: Parcel<unknown>
+}
+
+export interface ThreadEvents {
+  hasRoom(): void
+  finished(task: Task, outcome: Parcel<Outcome>): void
+  /** The thread has ended, by itself if there is an error. */
+  ended(unfinished: readonly Task[], error: unknown): void
+}
+
+/** Jobs keep nothing, so little survives in a heap. V8 would let the young generation grow to 48 MB. */
+const resourceLimits = { maxYoungGenerationSizeMb: 4 }
+
+/** One worker thread, with the messages that it has not answered. It ends itself when it has been idle for `idleMs`. */
+export class JobThread {
+  readonly #worker: Worker
+  readonly #events: ThreadEvents
+  readonly #unanswered: (readonly Task[])[] = []
+  readonly #idle: NodeJS.Timeout
+  #isReady = false
+  #hasEnded = false
+
+  constructor(entry: URL, idleMs: number, events: ThreadEvents) {
+    this.#events = events
+    // A thread does not inherit the compile cache, without which it would strip the types of the sources again.
+    const cache = module.getCompileCacheDir()
+    const env = { ...process.env, ...(cache !== undefined && { NODE_COMPILE_CACHE: cache }) }
+    this.#worker = new Worker(entry, { name: 'jobs', execArgv: [], env, resourceLimits })
+    this.#worker.on('message', message => this.#hear(message as Message<Outcome> | typeof ready))
+    this.#worker.on('error', error => this.end(error))
+    this.#worker.on('exit', code => this.end(new Error(`the thread has exited with ${code}`)))
+    this.#worker.unref()
+    this.#idle = setTimeout(() => {
+      if (this.#isReady && this.#unanswered.length === 0) this.end()
+    }, idleMs).unref()
+  }
+
+  get isReady(): boolean {
+    return this.#isReady
+  }
+
+  get messageCount(): number {
+    return this.#unanswered.length
+  }
+
+  send(tasks: readonly Task[]): void {
+    const orders = tasks.map(({ job, input }) => ({
+      data: { name: job.name, input: input.data },
+      bytes: input.bytes,
+    }))
+    post<Order>(this.#worker, orders)
+    this.#unanswered.push(tasks)
+  }
+
+  /** Does not wait for the job that runs. */
+  end(error: unknown = null): void {
+    if (this.#hasEnded) return
+    this.#hasEnded = true
+    clearTimeout(this.#idle)
+    void this.#worker.terminate()
+    this.#events.ended(this.#unanswered.splice(0).flat(), error)
+  }
+
+  #hear(message: Message<Outcome> | typeof ready): void {
+    if (this.#hasEnded) return
+    this.#idle.refresh()
+    if (message === ready) this.#isReady = true
+    else {
+      const tasks = this.#unanswered.shift() as readonly Task[]
+      for (const [at, outcome] of parcelsOf(message).entries())
+        this.#events.finished(tasks[at] as Task, outcome)
+    }
+    this.#events.hasRoom()
+  }
+}

@@ -1,0 +1,51 @@
+/** What the pool and its threads say to each other. A message has many jobs, and one buffer with the bytes of all. */
+import type { MessagePort } from 'node:worker_threads'
+import type { Parcel } from '@trimaran/common'
+
+export interface Message<T> {
+  readonly parcels: readonly { readonly data: T; readonly sizes: readonly number[] }[]
+  readonly buffer: ArrayBuffer
+}
+
+export interface Order {
+  readonly name: string
+  readonly input: unknown
+}
+
+/** This is null if the job has thrown. */
+export type Outcome = { readonly output: unknown; readonly elapsedMs: number } | null
+
+/** The first message of a thread. */
+export const ready = 'ready'
+
+export const sizeOf = ({ bytes }: Parcel<unknown>): number =>
+  bytes.reduce((sum, part) => sum + part.length, 0)
+
+/** Copies the bytes once and moves the copy. A clone of a view would have the whole buffer behind the view. */
+export function post<T>(
+  port: Pick<MessagePort, 'postMessage'>,
+  parcels: readonly Parcel<T>[],
+): void {
+  const joined = Buffer.allocUnsafeSlow(parcels.reduce((sum, each) => sum + sizeOf(each), 0))
+  let at = 0
+  for (const { bytes } of parcels) {
+    for (const part of bytes) {
+      joined.set(part, at)
+      at += part.length
+    }
+  }
+  const message: Message<T> = {
+    parcels: parcels.map(({ data, bytes }) => ({ data, sizes: bytes.map(part => part.length) })),
+    buffer: joined.buffer,
+  }
+  port.postMessage(message, [joined.buffer])
+}
+
+export function parcelsOf<T>({ parcels, buffer }: Message<T>): Parcel<T>[] {
+  let at = 0
+  const take = (size: number): Uint8Array => {
+    at += size
+    return new Uint8Array(buffer, at - size, size)
+  }
+  return parcels.map(({ data, sizes }) => ({ data, bytes: sizes.map(take) }))
+}

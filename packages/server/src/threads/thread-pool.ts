@@ -1,0 +1,169 @@
+import { beside } from '@trimaran/common'
+import type { Clock, Job, LateResult, LogEvent, Parcel, Threads } from '@trimaran/common'
+import { Demand } from './demand.ts'
+import { JobThread, type Task } from './job-thread.ts'
+import { type Outcome, sizeOf } from './messages.ts'
+
+export interface ThreadPoolOptions {
+  readonly clock: Pick<Clock, 'monotonicMs'>
+  readonly logEvent: LogEvent
+  /** It is asked again while there is work, since a setting may change. With 0 every job runs on the loop. */
+  readonly threadCountMax: () => number
+  /** Tests have jobs of their own, and do not wait as long for an idle thread to end. */
+  readonly entry?: URL
+  readonly idleMs?: number
+}
+
+const defaultIdleMs = 30_000
+/** What has ended one thread may end the next, and each start costs a tenth of a second. */
+const restartMs = 10_000
+/** A thread finds its next message waiting when it has answered one. */
+const messagesPerThread = 2
+/** A message takes no further job from this size on. That is about 2 ms of work, and its first job waits for the last. */
+const messageBytes = 256 * 1024
+
+/**
+ * The port `Threads` of a real node. Jobs run on the loop until they are worth a thread, and while that starts. Then
+ * those of one turn of the loop are handed over together. Whatever a thread cannot finish is done on the loop, so no
+ * caller learns of its death.
+ *
+ * The queue needs no limit: the input of a job is held, and counted, by its caller.
+ */
+export class ThreadPool implements Threads {
+  readonly #options: ThreadPoolOptions
+  readonly #demand = new Demand()
+  /** The oldest come first and get the work, so that the others end when there is less of it. */
+  readonly #threads: JobThread[] = []
+  #waiting: Task[] = []
+  /** These run on the loop, one in each turn. */
+  #returned: Task[] = []
+  #isTurnPlanned = false
+  #startsAgainMs = -Infinity
+  #isClosed = false
+
+  constructor(options: ThreadPoolOptions) {
+    this.#options = options
+  }
+
+  get threadCount(): number {
+    return this.#threads.length
+  }
+
+  run<Input, Output>(
+    job: Job<Input, Output>,
+    input: Parcel<Input>,
+  ): Parcel<Output> | Promise<LateResult<Output>> {
+    const startMs = this.#nowMs
+    if (this.#threadsInUse(this.#demand.threadCount(startMs))[0]?.isReady !== true) {
+      const result = job.runBriefly === undefined ? job.run(input) : job.runBriefly(input)
+      const nowMs = this.#nowMs
+      this.#demand.ran(nowMs - startMs, nowMs)
+      if (result !== null) return result
+      this.#demand.needsThread(nowMs)
+    }
+    const task: Task = { ...Promise.withResolvers(), job, input }
+    this.#waiting.push(task)
+    this.#planTurn()
+    return task.promise as Promise<LateResult<Output>>
+  }
+
+  /** Ends the threads without waiting for them. Unfinished jobs never settle. */
+  close(): void {
+    this.#isClosed = true
+    for (const thread of this.#threads.slice()) thread.end()
+    this.#waiting = []
+    this.#returned = []
+  }
+
+  get #nowMs(): number {
+    return this.#options.clock.monotonicMs()
+  }
+
+  /** Starts a thread if one is missing. */
+  #threadsInUse(wantedCount: number): readonly JobThread[] {
+    if (wantedCount === 0) return []
+    const count = Math.min(wantedCount, this.#options.threadCountMax())
+    if (this.#threads.length < count && !this.#isClosed && this.#nowMs >= this.#startsAgainMs)
+      this.#start()
+    return this.#threads.slice(0, count)
+  }
+
+  #start(): void {
+    const { entry = new URL(beside(import.meta, 'jobs')), idleMs = defaultIdleMs } = this.#options
+    try {
+      const thread: JobThread = new JobThread(entry, idleMs, {
+        hasRoom: () => this.#planTurn(),
+        finished: (task, outcome) => this.#finished(task, outcome),
+        ended: (unfinished, error) => {
+          this.#threads.splice(this.#threads.indexOf(thread), 1)
+          this.#returned = this.#returned.concat(unfinished)
+          if (error !== null) this.#failed(error)
+          this.#planTurn()
+        },
+      })
+      this.#threads.push(thread)
+      this.#options.logEvent('debug', 'thread started', { threadCount: this.threadCount })
+    } catch (error) {
+      this.#failed(error)
+    }
+  }
+
+  #failed(err: unknown): void {
+    this.#startsAgainMs = this.#nowMs + restartMs
+    this.#options.logEvent('warn', 'thread failed, the event loop does its work', { err })
+  }
+
+  #finished(task: Task, { data, bytes }: Parcel<Outcome>): void {
+    if (data === null) this.#returned.push(task)
+    else {
+      this.#demand.ran(data.elapsedMs, this.#nowMs)
+      task.resolve({ data: data.output, bytes, elapsedMs: data.elapsedMs })
+    }
+  }
+
+  #planTurn(): void {
+    if (this.#isTurnPlanned || this.#waiting.length + this.#returned.length === 0) return
+    this.#isTurnPlanned = true
+    setImmediate(() => {
+      this.#isTurnPlanned = false
+      if (this.#isClosed) return
+      if (this.#waiting.length > 0) this.#handOver()
+      const task = this.#returned.shift()
+      if (task !== undefined) this.#runOnLoop(task)
+      if (this.#returned.length > 0) this.#planTurn()
+    })
+  }
+
+  #handOver(): void {
+    const threads = this.#threadsInUse(Math.max(this.#demand.threadCount(this.#nowMs), 1))
+    if (threads.length === 0) this.#returned = this.#returned.concat(this.#waiting.splice(0))
+    const started = threads.filter(thread => thread.isReady)
+    const jobCountMax = Math.ceil(this.#waiting.length / started.length)
+    for (let held = 0; held < messagesPerThread; held++) {
+      for (const thread of started) {
+        if (thread.messageCount === held && this.#waiting.length > 0)
+          thread.send(this.#takeMessage(jobCountMax))
+      }
+    }
+  }
+
+  #takeMessage(jobCountMax: number): Task[] {
+    let count = 0
+    let sizeBytes = 0
+    for (const { input } of this.#waiting) {
+      sizeBytes += sizeOf(input)
+      if (++count === jobCountMax || sizeBytes >= messageBytes) break
+    }
+    return this.#waiting.splice(0, count)
+  }
+
+  #runOnLoop({ job, input, resolve, reject }: Task): void {
+    const startMs = this.#nowMs
+    try {
+      const result = job.run(input)
+      resolve({ ...result, elapsedMs: this.#nowMs - startMs })
+    } catch (error) {
+      reject(error)
+    }
+  }
+}

@@ -1,0 +1,17 @@
+import { isMainThread, threadId } from 'node:worker_threads'
+import { serveJobs } from '../../src/threads/serve-jobs.ts'
+
+export class Refusal extends Error {}
+
+/** Reverses each part, and says in which thread. `data` may ask for a mishap. */
+export const reverse = {
+  name: 'reverse',
+  run({ data, bytes }) {
+    if (data === 'throw') throw new Refusal()
+    if (data === 'die' && !isMainThread) process.exit(7)
+    if (data === 'hang') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)
+    return { data: threadId, bytes: bytes.map(part => part.toReversed()) }
+  },
+}
+
+if (!isMainThread) serveJobs([reverse])
