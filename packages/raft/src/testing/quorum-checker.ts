@@ -387,6 +387,7 @@ export class QuorumChecker {
     const end = state.highWatermark
     if (end < node.highWatermark) violated('R9', `node ${node.nodeId} goes back to ${end}`)
     const from = Math.max(1, state.log.startOffset, node.highWatermark)
+    const hasAdvanced = end > node.highWatermark
     node.highWatermark = end
     for (let offset = from; offset <= end; offset++) {
       const hash = node.memory.hashAt(offset)
@@ -402,6 +403,8 @@ export class QuorumChecker {
     if (node.memory.epochBefore(end) !== state.epoch) {
       violated('R8', `leader ${node.nodeId} commits an entry of an older epoch at ${end - 1}`)
     }
+    // The voters may have changed since an earlier commit, which was judged by those of its time.
+    if (!hasAdvanced) return
     const voters = votersOf(node)
     const durable = voters.filter(voter => {
       const watched = this.#nodes.get(voter)
