@@ -203,11 +203,16 @@ export function withNarrowLinks(swarm: Swarm): Swarm {
   }
 }
 
-/** Takes the time-outs out of the settings, so that nodes suspect each other by what their links have shown. */
+/**
+ * Takes the time-outs out of the settings, so that nodes suspect each other by what their links have shown. They also
+ * choose their own intervals, which grow while they are idle.
+ */
 export function withoutTimeouts(swarm: Swarm): Swarm {
   const properties = new Map(swarm.properties)
   properties.delete('broker.session.timeout.ms')
   properties.delete('controller.quorum.fetch.timeout.ms')
+  properties.delete('broker.heartbeat.interval.ms')
+  properties.delete('replica.fetch.wait.max.ms')
   return { ...swarm, properties, fetchTimeoutMs: 2_000 }
 }
 

@@ -352,6 +352,7 @@ function lifecycleOptions({
     diskReport,
     onRegistered: brokerEpoch => logs.beginLife(brokerEpoch),
     heartbeatIntervalMs,
+    idleHeartbeatIntervalMs: config.idleHeartbeatIntervalMs,
     sessionTimeoutMs,
     logEvent: ports.logEvent,
     onFatal,

@@ -51,6 +51,7 @@ export interface BrokerConfig extends BrokerIdentity {
   /** A group without progress and an open transaction are told after this time. */
   readonly stalledAfterMs: number
   readonly heartbeatIntervalMs: number
+  readonly idleHeartbeatIntervalMs?: number
   readonly sessionTimeoutMs: number
   readonly producerIdExpirationMs: number
   readonly consumerOffsetsTopic: TopicToCreate
@@ -103,7 +104,7 @@ export function brokerConfig(
     stalledAfterMs: settings.number('journal.stalled.after.ms'),
     requestTimeoutMs: settings.number('request.timeout.ms'),
     maxRequestPartitionSizeLimit: settings.number('max.request.partition.size.limit'),
-    heartbeatIntervalMs: settings.number('broker.heartbeat.interval.ms'),
+    ...heartbeatIntervals(settings),
     sessionTimeoutMs: settings.number('broker.session.timeout.ms'),
     producerIdExpirationMs: settings.number('producer.id.expiration.ms'),
     consumerOffsetsTopic: offsetsTopic(settings),
@@ -188,6 +189,32 @@ function shareTopic(settings: Settings): TopicToCreate {
   }
 }
 
+/** A heartbeat is one small frame on an open stream, so a broker that has no setting sends more of them than Kafka's. */
+const ownHeartbeatIntervalMs = 500
+
+function heartbeatIntervals(
+  settings: Settings,
+): Pick<BrokerConfig, 'heartbeatIntervalMs' | 'idleHeartbeatIntervalMs'> {
+  const key = 'broker.heartbeat.interval.ms'
+  const intervalMs = settings.number(key)
+  if (settings.isGiven(key)) return { heartbeatIntervalMs: intervalMs }
+  return { heartbeatIntervalMs: ownHeartbeatIntervalMs, idleHeartbeatIntervalMs: intervalMs }
+}
+
+const idleFetchWaitMaxMs = 10_000
+
+/**
+ * A leader answers a parked fetch as soon as it has news, so a long wait only delays the notice of a lost answer. That
+ * must come before the replica leaves the ISR. Fewer records than a minimum of bytes would wait for the end, too.
+ */
+function idleFetchWaitMs(settings: Settings): number {
+  const key = 'replica.fetch.wait.max.ms'
+  const waitMs = settings.number(key)
+  if (settings.isGiven(key) || settings.number('replica.fetch.min.bytes') > 1) return waitMs
+  const partOfLagMs = Math.floor(settings.number('replica.lag.time.max.ms') / 3)
+  return Math.max(waitMs, Math.min(partOfLagMs, idleFetchWaitMaxMs))
+}
+
 const shareStateConfig = (settings: Settings): ShareStateConfig => ({
   updatesPerSnapshot: settings.number('share.coordinator.snapshot.update.records.per.snapshot'),
   pruneIntervalMs: settings.number('share.coordinator.state.topic.prune.interval.ms'),
@@ -198,6 +225,7 @@ const shareStateConfig = (settings: Settings): ShareStateConfig => ({
 const replicationConfig = (settings: Settings): BrokerConfig['replication'] => ({
   replicaLagTimeMaxMs: settings.number('replica.lag.time.max.ms'),
   replicaFetchWaitMaxMs: settings.number('replica.fetch.wait.max.ms'),
+  replicaFetchIdleWaitMs: idleFetchWaitMs(settings),
   replicaFetchMinBytes: settings.number('replica.fetch.min.bytes'),
   replicaFetchMaxBytes: settings.number('replica.fetch.max.bytes'),
   replicaFetchResponseMaxBytes: settings.number('replica.fetch.response.max.bytes'),

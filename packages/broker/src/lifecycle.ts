@@ -4,8 +4,10 @@ import {
   type Clock,
   ClusterError,
   type LogEvent,
+  nextRunMs,
   noEpoch,
   type Random,
+  tickMs,
   type Uuid,
 } from '@trimaran/common'
 import type { ControllerRequests, DiskReport, Image } from '@trimaran/metadata'
@@ -42,6 +44,8 @@ export interface LifecycleOptions {
   /** The broker epoch of the process before this one, if nothing that it wrote can be lost, and otherwise −1. */
   readonly previousBrokerEpoch: BrokerEpoch
   readonly heartbeatIntervalMs: number
+  /** The interval of a running broker that has nothing to report, if the controller allows it. */
+  readonly idleHeartbeatIntervalMs?: number | undefined
   readonly sessionTimeoutMs: number
   readonly logEvent: LogEvent
   readonly diskReport?: (() => DiskReport | null) | undefined
@@ -78,6 +82,8 @@ export class BrokerLifecycle {
   /** Something has happened while a request was under way, so the next one follows at once. */
   #isNextDue = false
   #failures = 0
+  /** The next heartbeat may wait until this time, unless there is something to report. */
+  #idleUntilMs = 0
   #cancelTimer: (() => void) | null = null
   #leaving: { readonly settle: () => void; readonly promise: Promise<void> } | null = null
   #cancelDeadline: (() => void) | null = null
@@ -207,7 +213,22 @@ export class BrokerLifecycle {
     }
     this.#failures = 0
     if (this.#isNextDue) this.#sendNext()
+    else if (this.#isIdle()) this.#idle()
     else this.#wakeIn(this.#intervalMs())
+  }
+
+  #isIdle(): boolean {
+    const { clock, diskReport } = this.#options
+    const isWell = this.#state === 'running' && !this.#fenced && (diskReport?.() ?? null) === null
+    return isWell && clock.monotonicMs() < this.#idleUntilMs
+  }
+
+  #idle(): void {
+    const { clock } = this.#options
+    this.#cancelTimer = clock.wakeAt(nextRunMs(clock.monotonicMs(), tickMs), () => {
+      if (this.#isIdle()) this.#idle()
+      else this.#sendNext()
+    })
   }
 
   #lost(error: unknown): void {
@@ -278,6 +299,10 @@ export class BrokerLifecycle {
       return false
     }
     this.#fenced = response.isFenced
+    const { clock, idleHeartbeatIntervalMs = 0 } = this.#options
+    this.#idleUntilMs = response.mayBeRare
+      ? nextRunMs(clock.monotonicMs(), idleHeartbeatIntervalMs)
+      : 0
     this.#followResponse(response)
     return true
   }

@@ -99,7 +99,7 @@ test('the configuration has the defaults of Kafka and refuses invalid values', (
     autoCreateTopicsEnable: true,
     fetchMaxBytes: 57_671_680,
     requestTimeoutMs: 30_000,
-    heartbeatIntervalMs: 2000,
+    idleHeartbeatIntervalMs: 2000,
     rack: null,
     logDir: '/tmp/kafka-logs',
     replication: { replicaLagTimeMaxMs: 30_000, replicaFetchMaxBytes: 1_048_576 },

@@ -23,6 +23,8 @@ export interface DiskRoom {
   readonly segmentBytesMax: number
   /** Returns the bytes that this use may still take; negative if it has taken too many. */
   spareBytes(use: RoomUse): number
+  /** The listener may be called in the middle of a write. */
+  onStateChange?(listener: () => void): void
 }
 
 /** The room of a disk that nothing watches. */

@@ -1,6 +1,15 @@
 import { Heap, type HeapItem } from './heap.ts'
 import type { Clock } from './ports.ts'
 
+/** Periodic jobs run at whole seconds of the monotonic clock, so that one wake-up of an idle process serves them all. */
+export const tickMs = 1000
+
+/** Returns when a periodic job is next due. An interval of whole seconds ends at a tick, which may shorten the first. */
+export function nextRunMs(nowMs: number, intervalMs: number): number {
+  const fromMs = intervalMs % tickMs === 0 ? Math.floor(nowMs / tickMs) * tickMs : nowMs
+  return fromMs + intervalMs
+}
+
 /** A deadline. Arming it again moves it. */
 export class Timer implements HeapItem {
   readonly fire: () => void

@@ -196,11 +196,12 @@ export function heartbeat(
   cluster: Cluster,
   sessions: BrokerSessions,
   request: Heartbeat['request'],
+  mayBeRare: boolean,
 ): Decision<Heartbeat['response']> {
   const epoch = checkBrokerEpoch(cluster.image, request.brokerId, request.brokerEpoch)
   const broker = cluster.image.brokers.get(request.brokerId)
   if (isFailure(epoch) || broker === undefined) {
-    const unknown = { isCaughtUp: false, isFenced: true, shouldShutDown: false }
+    const unknown = { isCaughtUp: false, isFenced: true, shouldShutDown: false, mayBeRare: false }
     return { records: [], response: { ...epoch, ...unknown } }
   }
   const isCaughtUp = request.metadataOffset > broker.epoch
@@ -210,7 +211,7 @@ export function heartbeat(
     shouldShutDown = false,
   ): Decision<Heartbeat['response']> => ({
     ...part,
-    response: { ...success, isCaughtUp, isFenced, shouldShutDown },
+    response: { ...success, isCaughtUp, isFenced, shouldShutDown, mayBeRare },
   })
   /** Fencing may take several turns. The broker asks again until it is fenced. */
   const decidedFence = (shouldShutDown: boolean): Decision<Heartbeat['response']> => {

@@ -26,6 +26,8 @@ export interface ControllerConfig {
   readonly clusterId: string
   /** A broker is fenced after it has been silent for this long. */
   readonly sessionTimeoutMs: number
+  /** The controller is told of silent peers long before their sessions end. */
+  readonly detectsSilence?: boolean
   readonly defaultPartitionCount: number
   readonly defaultReplicationFactor: number
   /** The configuration in the node's own file, which is in force where nothing is set dynamically. */

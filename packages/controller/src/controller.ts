@@ -419,7 +419,12 @@ export class Controller {
     }
     this.#write(term, upkeep, { records: raiseFormatVersion(this.#cluster(term), term.isFounding) })
     this.#sweepTokens(term)
-    return heartbeat(this.#cluster(term), term.sessions, request)
+    return heartbeat(
+      this.#cluster(term),
+      term.sessions,
+      request,
+      this.#config.detectsSilence === true,
+    )
   }
 
   #sweepTokens(term: Term): void {

@@ -181,6 +181,8 @@ export const controllerCalls = {
       isCaughtUp: bool(3),
       isFenced: bool(4),
       shouldShutDown: bool(5),
+      /** The controller notices silence without heartbeats, and its sessions have Kafka's length. */
+      mayBeRare: bool(6),
     },
   },
   alterPartition: {

@@ -1,4 +1,4 @@
-import type { NodeId, Offset, VoterChange } from '@trimaran/common'
+import { nextRunMs, type NodeId, type Offset, type VoterChange } from '@trimaran/common'
 import { checkQuorumFactor, observerSessionMs, parkedFetchMaxMs } from './limits.ts'
 import { majorityReached } from './majority.ts'
 import { appendVoters, votersAfter, changeVotersIfDue, refusalOf } from './membership.ts'
@@ -65,7 +65,9 @@ export function onFetchRequest(q: Quorum, from: NodeId, request: FetchRequest): 
   if (fetchOffset < visibleEnd || request.highWatermark < q.highWatermark) {
     respondEntries(q, from, fetchId, fetchOffset)
   } else {
-    const deadlineMs = q.nowMs + parkedFetchMs(q.config)
+    // All parked fetches end together, so that an idle leader wakes once for them.
+    const periodMs = parkedFetchMs(q.config)
+    const deadlineMs = (Math.floor(q.nowMs / periodMs) + 1) * periodMs
     role.parked.set(from, { fetchId, fetchOffset, deadlineMs })
   }
 }
@@ -244,7 +246,7 @@ function respond(
  */
 function remindVoters(q: Quorum, role: Leader): void {
   const silentMs = q.config.fetchTimeoutMs / 2
-  role.remindsVotersAtMs = q.nowMs + silentMs
+  role.remindsVotersAtMs = nextRunMs(q.nowMs, silentMs)
   for (const peer of [...q.peers, ...q.lostPeers]) {
     const replica = role.replicas.get(peer)
     if (replica?.hasFetched && q.nowMs - replica.lastFetchMs < silentMs) continue

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os'
 import { performance } from 'node:perf_hooks'
-import type { Clock } from '@trimaran/common'
+import { type Clock, nextRunMs, tickMs } from '@trimaran/common'
 import {
   bean,
   Histogram,
@@ -21,11 +21,19 @@ const msPerSecond = 1000
  * as often as it would delay a request that comes at any time. More samples cost noticeable CPU (docs/performance.md).
  */
 const sampleIntervalMs = 100
+/** A node without clients whose loop is less busy than this has no request to delay, and is measured once per tick. */
+const busyShareMin = 0.05
 /** Kafka updates the rates of its beans as often. */
 const ratesIntervalMs = 5_000
 const idleWindowMs = 60_000
 /** The buckets are in seconds and range from 1 ms to 16 s. */
 const delayBounds = { smallest: 0.001, count: 15 }
+
+interface LoopWatcher {
+  /** It is called with each measurement, and must be cheap. */
+  sample(): void
+  hasClients(): boolean
+}
 
 /**
  * Measures how late the event loop is, which delays every request. It runs while the process has a node. All nodes of a
@@ -38,29 +46,35 @@ class LoopDelay {
   /** The part of the last minute in which the loop waited for events. It is 1 if the loop had nothing to do. */
   idleShare = 1
   #utilization = performance.eventLoopUtilization()
-  readonly #samples = new Set<() => void>()
+  readonly #watchers = new Set<LoopWatcher>()
   #timer: NodeJS.Timeout | undefined
   #lastMs = 0
+  #dueMs = 0
 
-  /** `sample` is called with each measurement and must be cheap. The result ends the watch. */
-  watch(sample: () => void): () => void {
-    this.#samples.add(sample)
+  /** The result ends the watch. */
+  watch(watcher: LoopWatcher): () => void {
+    this.#watchers.add(watcher)
     if (this.#timer === undefined) {
       this.#lastMs = performance.now()
-      this.#timer = setInterval(() => this.#look(), sampleIntervalMs).unref()
+      this.#lookAt(this.#lastMs + sampleIntervalMs)
     }
     return () => {
-      this.#samples.delete(sample)
-      if (this.#samples.size > 0) return
-      clearInterval(this.#timer)
+      this.#watchers.delete(watcher)
+      if (this.#watchers.size > 0) return
+      clearTimeout(this.#timer)
       this.#timer = undefined
     }
+  }
+
+  #lookAt(dueMs: number): void {
+    this.#dueMs = dueMs
+    this.#timer = setTimeout(() => this.#look(), Math.ceil(dueMs - this.#lastMs)).unref()
   }
 
   #look(): void {
     const nowMs = performance.now()
     const elapsedMs = nowMs - this.#lastMs
-    const lateMs = Math.max(0, elapsedMs - sampleIntervalMs)
+    const lateMs = Math.max(0, nowMs - this.#dueMs)
     this.#lastMs = nowMs
     const utilization = performance.eventLoopUtilization()
     const busy = performance.eventLoopUtilization(utilization, this.#utilization).utilization
@@ -69,7 +83,12 @@ class LoopDelay {
     this.seconds.record(lateMs / msPerSecond)
     this.maxSeconds = Math.max(this.maxSeconds, lateMs / msPerSecond)
     this.lastMinute.record(lateMs / msPerSecond, nowMs)
-    for (const sample of this.#samples) sample()
+    let isIdle = busy < busyShareMin
+    for (const watcher of this.#watchers) {
+      watcher.sample()
+      isIdle &&= !watcher.hasClients()
+    }
+    this.#lookAt(nextRunMs(Math.max(nowMs, this.#dueMs), isIdle ? tickMs : sampleIntervalMs))
   }
 }
 
@@ -121,9 +140,12 @@ export function watchNode(registry: MetricsRegistry, listener: KafkaListener): (
   const inFlight = server('BytesInFlight', 'Bytes held for clients, looked at every 100 ms')
   const requests = registry.histogram(inFlight, sizeBounds, { of: 'requests' })
   const responses = registry.histogram(inFlight, sizeBounds, { of: 'unreadResponses' })
-  return loopDelay.watch(() => {
-    requests.record(listener.requestBytes)
-    responses.record(listener.unreadBytes)
+  return loopDelay.watch({
+    sample() {
+      requests.record(listener.requestBytes)
+      responses.record(listener.unreadBytes)
+    },
+    hasClients: () => listener.connectionCount > 0,
   })
 }
 
@@ -165,7 +187,7 @@ export function keepRates(clock: Clock, registries: () => readonly MetricsRegist
     const { user, system } = process.cpuUsage()
     cpuMicroseconds.look(nowMs, user + system)
     for (const registry of registries()) registry.look(nowMs)
-    cancel = clock.wakeAt(nowMs + ratesIntervalMs, look)
+    cancel = clock.wakeAt(nextRunMs(nowMs, ratesIntervalMs), look)
   }
   look()
   return () => cancel()

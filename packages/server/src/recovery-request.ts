@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { LogEvent } from '@trimaran/common'
 import type { ServerConfig } from './config/server-config.ts'
 import type { ClusterNode } from './node.ts'
+import { repeat } from './ports/clock.ts'
 
 interface Request {
   readonly from?: string | undefined
@@ -70,12 +71,12 @@ export interface RunningNode {
 /** Looks for requests while the node has no leader. The returned function ends that, and waits for a recovery under way. */
 export function takeRecoveryRequests(running: RunningNode): () => Promise<void> {
   let busy: Promise<void> | null = null
-  const timer = setInterval(() => {
+  const stopLooking = repeat(lookEveryMs, () => {
     if (!lacksLeader(running.node())) return
     busy ??= serve(running).finally(() => (busy = null))
-  }, lookEveryMs).unref()
+  })
   return async () => {
-    clearInterval(timer)
+    stopLooking()
     await busy
   }
 }

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { expect, test } from 'vitest'
-import { systemClock } from '../src/ports/clock.ts'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { repeat, systemClock } from '../src/ports/clock.ts'
 
 test('a wake that is due already runs in the next turn of the event loop, not in the call and not a timer later', async () => {
   let isAwake = false
@@ -22,4 +22,18 @@ test('a wake is never early, and one that was cancelled never comes', async () =
   await new Promise<void>(settle => systemClock.wakeAt(deadlineMs, settle))
   expect(systemClock.monotonicMs()).toBeGreaterThanOrEqual(deadlineMs)
   expect(cancelledCame).toBe(false)
+})
+
+test('repeated jobs run together at whole seconds, whenever they began', () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const runs: number[] = []
+  vi.advanceTimersByTime(300)
+  const stop = repeat(1000, () => runs.push(performance.now()))
+  vi.advanceTimersByTime(400)
+  repeat(2000, () => runs.push(performance.now()))
+  vi.advanceTimersByTime(1400)
+  stop()
+  vi.advanceTimersByTime(2000)
+  expect(runs).toEqual([1000, 2000, 2000, 4000])
 })

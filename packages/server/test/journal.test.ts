@@ -210,7 +210,7 @@ test('a process that stood still says so', () => {
   new NodeEvents(1, journal, {}, { clock, tell }).started(new Map(), following)
   for (nowMs of [1200, 9200]) look()
   expect(journal.events().slice(1)).toMatchObject([
-    { kind: 'node.paused', cost: { pauseMs: 7000 } },
+    { kind: 'node.paused', cost: { pauseMs: 7200 } },
   ])
 })
 

@@ -44,6 +44,8 @@ export interface ReplicaConfig {
   readonly replicaLagTimeMaxMs: number
   /** replica.fetch.wait.max.ms (500) */
   readonly replicaFetchWaitMaxMs: number
+  /** The wait of a fetch that follows an empty answer and has no news itself. Without it all fetches wait alike. */
+  readonly replicaFetchIdleWaitMs?: number
   /** replica.fetch.min.bytes (1) */
   readonly replicaFetchMinBytes: number
   /** replica.fetch.max.bytes (1048576), which applies to each partition */

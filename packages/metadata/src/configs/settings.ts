@@ -64,6 +64,10 @@ export class Settings {
     this.#given = given
   }
 
+  isGiven(key: string): boolean {
+    return this.#given.has(key)
+  }
+
   /** Returns null if the key is not given and has no default. */
   text(key: string): string | null {
     return this.#given.get(key)?.trim() ?? defOf(key).defaultValue

@@ -84,11 +84,6 @@ export interface ConfigSources {
 const defaultDataDirectory = 'data'
 /** With less, the small requests of long polls could fill the budget. */
 const queuedBytesMin = 1024 * 1024
-/**
- * Kafka's default is 2 s. Here a heartbeat is one small frame on an open stream, so it can be sent more often, and the
- * controller notices a stall sooner.
- */
-const defaultHeartbeatIntervalMs = 500
 
 /** Later sources win: defaults, file, environment, overrides. Throws BAD_CONFIG with the key and its valid values. */
 export function loadConfig(sources: ConfigSources): ServerConfig {
@@ -260,11 +255,7 @@ const loneKeys = [
 
 function withOwnDefaults(given: ReadonlyMap<string, string>, isOnly: boolean): Map<string, string> {
   const properties = new Map([...given].filter(([key]) => settingDef(key) !== undefined))
-  const setUnlessGiven = (key: string, value: number): void => {
-    if (!properties.has(key)) properties.set(key, String(value))
-  }
-  setUnlessGiven('broker.heartbeat.interval.ms', defaultHeartbeatIntervalMs)
-  if (isOnly) for (const key of loneKeys) setUnlessGiven(key, 1)
+  if (isOnly) for (const key of loneKeys) if (!properties.has(key)) properties.set(key, '1')
   return properties
 }
 

@@ -1,10 +1,11 @@
 import {
-  ClusterError,
   type Clock,
+  ClusterError,
   type EventId,
+  nextRunMs,
   type NodeId,
-  type Tell,
   type Offset,
+  type Tell,
 } from '@trimaran/common'
 import type { ChangedSetting, LocalFacts, NewEvent } from '@trimaran/common'
 import { productVersion } from '@trimaran/common/tool'
@@ -110,7 +111,7 @@ export class NodeEvents {
   }
 
   #lookAgain(quorum: () => QuorumState): void {
-    const dueMs = this.#clock.monotonicMs() + lookEveryMs
+    const dueMs = nextRunMs(this.#clock.monotonicMs(), lookEveryMs)
     this.#clock.wakeAt(dueMs, () => {
       const pauseMs = Math.round(this.#clock.monotonicMs() - dueMs)
       if (pauseMs >= pausedFromMs) {

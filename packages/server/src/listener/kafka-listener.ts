@@ -16,7 +16,7 @@ import { FirstFetches } from './first-fetches.ts'
 import { Reservation, ResponseBudget } from './response-budget.ts'
 import { ClosableContext, KafkaConnection } from './kafka-connection.ts'
 import type { ConnectionHost, ConnectionLimits } from './kafka-connection.ts'
-import { systemClock } from '../ports/clock.ts'
+import { repeat, systemClock } from '../ports/clock.ts'
 import { eventLoopBusyShare } from '../ports/event-loop.ts'
 import { NodePort } from './node-port.ts'
 import { RareLines } from './rare-lines.ts'
@@ -67,7 +67,7 @@ export class KafkaListener {
   readonly #rareLines: RareLines
   readonly #gate: ConnectionGate
   #nextId = 1
-  #sweep: NodeJS.Timeout | undefined
+  #stopSweeping = (): void => {}
   #isClosed = false
   /** Resolves when the last connection is closed after `close`. */
   readonly #emptied = Promise.withResolvers<void>()
@@ -165,8 +165,7 @@ export class KafkaListener {
         this.#options.logEvent('info', 'port not served, it is taken', { host, port, err })
       })
     }
-    this.#sweep = setInterval(() => this.#closeStalled(), sweepIntervalMs)
-    this.#sweep.unref()
+    this.#stopSweeping = repeat(sweepIntervalMs, () => this.#closeStalled())
     return bound
   }
 
@@ -189,7 +188,7 @@ export class KafkaListener {
 
   #stopAccepting(): void {
     this.#isClosed = true
-    clearInterval(this.#sweep)
+    this.#stopSweeping()
     this.#ports.close()
     this.#gate.close()
     this.#nodePort?.close()

@@ -1,4 +1,4 @@
-import { diskStates, pause } from '@trimaran/common'
+import { diskStates, nextRunMs, pause } from '@trimaran/common'
 import type {
   Clock,
   DiskFacts,
@@ -16,6 +16,9 @@ import { DiskEvents } from '../journal/disk-events.ts'
 const mebibyte = 1024 * 1024
 /** Other programs write to the volume too. The node's own writes are counted, and bring the next look forward. */
 const lookEveryMs = 1000
+/** No program writes this much beyond the reserve between two of the rare looks. */
+const ampleBytes = 8 * 1024 * mebibyte
+const rareLookEveryMs = 5000
 /** How often a write that has found no room is tried again. */
 const retryEveryMs = 250
 /** A volume holds at least this many segments. */
@@ -71,6 +74,7 @@ export class DiskSpace implements DiskRoom {
   #isStopping = false
   #isHalted = false
   readonly #stopWaiters = new Set<() => void>()
+  readonly #listeners: (() => void)[] = []
 
   constructor(options: DiskSpaceOptions) {
     this.#options = options
@@ -148,6 +152,10 @@ export class DiskSpace implements DiskRoom {
     return this.#usableBytes - this.#keptBytes(use)
   }
 
+  onStateChange(listener: () => void): void {
+    this.#listeners.push(listener)
+  }
+
   #keptBytes(use: RoomUse): number {
     if (use !== 'compaction') return this.#reserveBytes / 2
     // Compaction must not be what makes a disk full. Once it is full, compaction may be the only way out.
@@ -166,7 +174,9 @@ export class DiskSpace implements DiskRoom {
   start(): void {
     const { clock } = this.#options
     void this.look()
-    clock.wakeAt(clock.monotonicMs() + lookEveryMs, () => this.start())
+    const isAmple = this.#size !== null && this.#usableBytes > 2 * this.#reserveBytes + ampleBytes
+    const intervalMs = isAmple ? rareLookEveryMs : lookEveryMs
+    clock.wakeAt(nextRunMs(clock.monotonicMs(), intervalMs), () => this.start())
   }
 
   /** No write is tried again: the next process may have the directory by then. */
@@ -254,6 +264,7 @@ export class DiskSpace implements DiskRoom {
     if (state === this.state) return
     this.state = state
     this.#events.stateChanged(state, this.#facts())
+    for (const listener of this.#listeners) listener()
   }
 
   #stateNow(): DiskState {

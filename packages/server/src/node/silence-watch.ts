@@ -9,6 +9,12 @@ import type { ClusterNodeOptions } from './node-options.ts'
 /** This is longer than a silent link lasts, so that no answer counts as unexpected. */
 const probeTimeoutMs = 30_000
 
+const replaces = (timeoutKey: string, settings: Settings): boolean =>
+  settings.boolean('silence.detection.enable') && !settings.isGiven(timeoutKey)
+
+export const fencesSilent = (settings: Settings): boolean =>
+  replaces('broker.session.timeout.ms', settings)
+
 interface Node {
   readonly raft: RaftDriver
   readonly controller: Controller | null
@@ -36,10 +42,9 @@ export class SilenceWatch {
   #lookedMs = -Infinity
 
   constructor(options: ClusterNodeOptions, ports: Ports, node: Node, rpc: PeerRpc) {
-    const { properties } = options.config
-    const isEnabled = new Settings(properties).boolean('silence.detection.enable')
-    this.#deposes = isEnabled && !properties.has('controller.quorum.fetch.timeout.ms')
-    this.#fences = isEnabled && !properties.has('broker.session.timeout.ms')
+    const settings = new Settings(options.config.properties)
+    this.#deposes = replaces('controller.quorum.fetch.timeout.ms', settings)
+    this.#fences = fencesSilent(settings)
     this.#options = options
     this.#ports = ports
     this.#node = node

@@ -1,4 +1,4 @@
-import type { Clock } from '@trimaran/common'
+import { type Clock, nextRunMs } from '@trimaran/common'
 
 /** A Node timer above 2^31 − 1 ms fires at once, so longer waits are made of several timers. */
 const longestTimerMs = 2 ** 31 - 1
@@ -28,4 +28,22 @@ export const systemClock: Clock = {
     arm()
     return () => clearTimeout(timer)
   },
+}
+
+/** Works like a `setInterval` that keeps no process alive, and fires with the other periodic jobs. The result ends it. */
+export function repeat(intervalMs: number, job: () => void): () => void {
+  let timer: NodeJS.Timeout
+  let dueMs = 0
+  const arm = (): void => {
+    const nowMs = performance.now()
+    // A timer that has fired a little early must not be due at the same tick again.
+    dueMs = nextRunMs(Math.max(nowMs, dueMs), intervalMs)
+    timer = setTimeout(ring, Math.ceil(dueMs - nowMs)).unref()
+  }
+  const ring = (): void => {
+    arm()
+    job()
+  }
+  arm()
+  return () => clearTimeout(timer)
 }

@@ -120,8 +120,8 @@ export class Nodes {
     return response
   }
 
-  async createTopic(nodeId, name, replicationFactor = 1) {
-    const topics = [{ name, partitionCount: 1, replicationFactor, assignments: [], configs: [] }]
+  async createTopic(nodeId, name, replicationFactor = 1, partitionCount = 1) {
+    const topics = [{ name, partitionCount, replicationFactor, assignments: [], configs: [] }]
     const response = await this.ask(nodeId, 'createTopics', { validateOnly: false, topics })
     if (response.topics[0].errorCode !== 0) throw new Error(response.topics[0].errorMessage)
   }

@@ -96,6 +96,8 @@ export class ReplicaFetcher {
   /** The session epoch of the next request. */
   #sessionEpoch = 0
   #inFlight = 0
+  /** The latest fetch has got an empty answer, or has gone out with the long wait that follows one. */
+  #isIdle = false
   #failures = 0
   #backOff: Timer | null = null
   #isStopped = false
@@ -185,13 +187,17 @@ export class ReplicaFetcher {
       this.#unwrittenBytes > (this.#context.config.unwrittenBytesMax ?? unwrittenBytesMax)
     )
       return
-    if (this.#inFlight > 1 || (this.#inFlight === 1 && this.#changed.size === 0)) return
-    if (this.#followed.size === 0 && (this.#forgotten.size === 0 || this.#inFlight > 0)) return
     const { brokerId, brokerEpoch, config, disks } = this.#context
+    // The leader must hear of a full disk before it takes records that this replica cannot.
+    const hasNews = this.#changed.size > 0 || (this.#isIdle && disks.own.state !== 'hasRoom')
+    if (this.#inFlight > 1 || (this.#inFlight === 1 && !hasNews)) return
+    if (this.#followed.size === 0 && (this.#forgotten.size === 0 || this.#inFlight > 0)) return
     const { peers, leader } = this.#options
     const held = this.#inFlight === 1 && peers.isResponseArriving?.(leader) ? this.#unmoved() : none
     if (held.size > 0 && held.size === this.#changed.size) return
     if (this.#sessionEpoch > sessionEpochMax) this.#beginAnew()
+    this.#isIdle &&= !hasNews
+    const waitMs = (this.#isIdle && config.replicaFetchIdleWaitMs) || config.replicaFetchWaitMaxMs
     const sessionId = this.#sessionId
     const sessionEpoch = this.#sessionEpoch++
     const partitions = this.#nameChanged(sessionEpoch, held)
@@ -201,7 +207,7 @@ export class ReplicaFetcher {
       sessionId,
       sessionEpoch,
       // If nothing is followed, the fetch only tells the leader what to forget.
-      maxWaitMs: this.#followed.size === 0 ? 0 : config.replicaFetchWaitMaxMs,
+      maxWaitMs: this.#followed.size === 0 ? 0 : waitMs,
       minBytes: config.replicaFetchMinBytes,
       maxBytes: config.replicaFetchResponseMaxBytes,
       partitions,
@@ -290,6 +296,7 @@ export class ReplicaFetcher {
       return
     }
     this.#failures = 0
+    this.#isIdle = response.partitions.length === 0 && sessionEpoch === this.#sessionEpoch - 1
     for (const result of response.partitions) this.#apply(result, sessionEpoch)
     // The log has taken the records, or does not want them.
     for (const { records } of response.partitions) free(records)
@@ -381,6 +388,7 @@ export class ReplicaFetcher {
     this.#sessionId = this.#context.random.between(1, sessionEpochMax)
     this.#sessionEpoch = 0
     this.#inFlight = 0
+    this.#isIdle = false
   }
 
   #detach(partition: Partition): Followed | undefined {

@@ -1,4 +1,4 @@
-import { type BrokerId, ClusterError } from '@trimaran/common'
+import { type BrokerId, ClusterError, EndOfTurn } from '@trimaran/common'
 import { batchBaseOffset, errorCodes } from '@trimaran/protocol'
 import type { ReplicaFetchChannel, ReplicaFetchResult } from '../../channels.ts'
 import type { FetchPurgatory } from '../consumer/fetch-purgatory.ts'
@@ -30,6 +30,8 @@ export class FollowerSide {
     this.#flusher = flusher
     this.#peers = peers
     this.#cuts = new LogCuts(context, partition => this.renew(partition))
+    const tellLeaders = new EndOfTurn(context.clock, () => this.send())
+    context.disks.own.onStateChange?.(() => tellLeaders.request())
   }
 
   /** Follows the leader that `partition.image` names. The caller calls `send` after the last partition. */

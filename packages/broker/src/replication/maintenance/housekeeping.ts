@@ -1,4 +1,4 @@
-import { ClusterError, type Timer } from '@trimaran/common'
+import { ClusterError, nextRunMs, type Timer } from '@trimaran/common'
 import type { CheckpointEntry, LogDirectory } from '@trimaran/log'
 import type { ReplicationContext } from '../context.ts'
 import type { Flusher } from '../flusher.ts'
@@ -186,7 +186,7 @@ export class Housekeeping {
           this.#failed(partition, error)
         }
       }
-      if (next < partitions.length) this.#after(0, () => runFrom(next))
+      if (next < partitions.length) this.#at(this.#nowMs, () => runFrom(next))
       else done?.()
     }
     runFrom(0)
@@ -198,16 +198,19 @@ export class Housekeeping {
   }
 
   #every(intervalMs: number, job: () => void): void {
-    this.#after(intervalMs, () => {
+    this.#at(nextRunMs(this.#nowMs, intervalMs), () => {
       job()
       this.#every(intervalMs, job)
     })
   }
 
-  #after(delayMs: number, job: () => void): void {
+  get #nowMs(): number {
+    return this.#options.context.clock.monotonicMs()
+  }
+
+  #at(dueMs: number, job: () => void): void {
     if (this.#isStopped) return
-    const { clock, timers } = this.#options.context
-    const timer = timers.at(clock.monotonicMs() + delayMs, () => {
+    const timer = this.#options.context.timers.at(dueMs, () => {
       this.#timers.delete(timer)
       job()
     })
