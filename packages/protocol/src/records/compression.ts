@@ -10,12 +10,19 @@ import { int32At, setInt32 } from '../big-endian.ts'
 import { OutputTooLargeError, ProtocolError } from '../errors.ts'
 import type { Compression } from './batch.ts'
 import { decompressLz4Frame } from './lz4.ts'
+import { hasDecoder, ZlibDecoder } from './zlib-decoder.ts'
 
 /**
  * Window of a zstd frame: 2^27 is what level 22 of Kafka's own clients uses. The decoder touches only as much of it as
  * it puts out, which `maxBytes` bounds; what is reserved beyond that is address space, and freed when the call ends.
  */
 const zstdWindowLogMax = 27
+const zstdParams = () => ({ [zlib.constants.ZSTD_d_windowLogMax]: zstdWindowLogMax })
+
+const decoders = {
+  gzip: new ZlibDecoder('gzip', () => zlib.createGunzip()),
+  zstd: new ZlibDecoder('zstd', () => zlib.createZstdDecompress({ params: zstdParams() })),
+}
 
 /** What snappy-java puts around raw snappy: a magic, two versions, then blocks each with its size (int32). */
 const xerialMagic = Uint8Array.of(0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0)
@@ -73,16 +80,40 @@ export function decompress(
       if (packed.length > maxBytes) throw new OutputTooLargeError(maxBytes)
       return packed
     case 'gzip':
-      return byZlib(codec, maxBytes, maxOutputLength =>
-        zlib.gunzipSync(packed, { maxOutputLength }),
-      )
+    case 'zstd':
+      return hasDecoder
+        ? byDecoder(codec, packed, maxBytes, isTransient)
+        : decompressByFunctions(codec, packed, maxBytes)
     case 'snappy':
       return decompressSnappy(packed, maxBytes)
     case 'lz4':
       return decompressLz4Frame(packed, maxBytes, isTransient)
-    case 'zstd':
-      return decompressZstd(packed, maxBytes)
   }
+}
+
+function byDecoder(
+  codec: 'gzip' | 'zstd',
+  packed: Uint8Array,
+  maxBytes: number,
+  isTransient: boolean,
+): Uint8Array {
+  try {
+    const content = decoders[codec].decode(packed, maxBytes)
+    return isTransient ? content : content.slice()
+  } catch (cause) {
+    if (cause instanceof OutputTooLargeError) throw cause
+    throw new ProtocolError(`${codec}: the data cannot be read`, { cause })
+  }
+}
+
+/** Unpacks by the documented functions of node:zlib. It is exported for the test that compares both ways. */
+export function decompressByFunctions(
+  codec: 'gzip' | 'zstd',
+  packed: Uint8Array,
+  maxBytes: number,
+): Uint8Array {
+  if (codec === 'zstd') return decompressZstd(packed, maxBytes)
+  return byZlib(codec, maxBytes, maxOutputLength => zlib.gunzipSync(packed, { maxOutputLength }))
 }
 
 function byZlib(
@@ -106,7 +137,7 @@ function byZlib(
 
 /** Zstd data may have several frames (RFC 8878, section 3), but Node's function returns only the first one. */
 function decompressZstd(packed: Uint8Array, maxBytes: number): Uint8Array {
-  const params = { [zlib.constants.ZSTD_d_windowLogMax]: zstdWindowLogMax }
+  const params = zstdParams()
   const frames: Uint8Array[] = []
   let readBytes = 0
   let left = maxBytes

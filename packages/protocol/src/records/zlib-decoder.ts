@@ -1,0 +1,99 @@
+/**
+ * Unpacks gzip and zstd with one decoder and one buffer for all batches. The functions of node:zlib make a stream and a
+ * buffer for every 16 KiB anew for each call, which takes three times as long as the decoding. The only synchronous way
+ * around them is the handle that they use themselves. It is not documented, so it is used only where it is known.
+ */
+import zlib from 'node:zlib'
+import { OutputTooLargeError } from '../errors.ts'
+
+/** The newest major version of Node whose handle is known to be as below. A wrong call would abort the process. */
+const nodeMajorMax = 26
+// oxlint-disable-next-line no-restricted-globals -- the version chooses between two ways with the same result
+export const hasDecoder = Number.parseInt(process.versions.node, 10) <= nodeMajorMax
+
+interface Engine {
+  readonly errored: Error | null
+  /** After a write: the bytes that are left of the output, and of the input. */
+  readonly _writeState: Uint32Array
+  readonly _handle: {
+    writeSync(
+      flush: number,
+      input: Uint8Array,
+      inputAt: number,
+      inputBytes: number,
+      output: Uint8Array,
+      outputAt: number,
+      outputBytes: number,
+    ): void
+  }
+  reset(): void
+  close(): void
+}
+
+/** Most clients put no more than 1 MB into a batch. A larger buffer is not kept. */
+const scratchBytes = 1024 * 1024
+const growthFactor = 4
+const zstdSingleSegmentBit = 0x20
+let scratch: Uint8Array | undefined
+
+const bufferOf = (sizeBytes: number): Uint8Array =>
+  new Uint8Array(Buffer.allocUnsafeSlow(sizeBytes).buffer)
+
+export class ZlibDecoder {
+  readonly #isZstd: boolean
+  readonly #create: () => NodeJS.EventEmitter
+  #engine: Engine | null = null
+
+  constructor(codec: 'gzip' | 'zstd', create: () => NodeJS.EventEmitter) {
+    this.#isZstd = codec === 'zstd'
+    this.#create = create
+  }
+
+  /**
+   * The result is valid until the next call of any decoder.
+   * @throws OutputTooLargeError, or the error of node:zlib
+   */
+  decode(packed: Uint8Array, maxBytes: number): Uint8Array {
+    // An error is read from `errored`. Without a listener its event would end the process.
+    const engine = (this.#engine ??= this.#create().on('error', () => {}) as unknown as Engine)
+    try {
+      return this.#decode(engine, packed, maxBytes)
+    } catch (error) {
+      this.#engine = null
+      engine.close()
+      throw error
+    }
+  }
+
+  #decode(engine: Engine, packed: Uint8Array, maxBytes: number): Uint8Array {
+    const finish = this.#isZstd ? zlib.constants.ZSTD_e_end : zlib.constants.Z_FINISH
+    let output = (scratch ??= bufferOf(scratchBytes))
+    let size = 0
+    let at = 0
+    /** Returns true if the output is full. */
+    const write = (flush: number, inputBytes: number): boolean => {
+      const roomBytes = Math.min(output.length, maxBytes + 1) - size
+      engine._handle.writeSync(flush, packed, at, inputBytes, output, size, roomBytes)
+      if (engine.errored !== null) throw engine.errored
+      size += roomBytes - engine._writeState[0]!
+      at += inputBytes - engine._writeState[1]!
+      if (size > maxBytes) throw new OutputTooLargeError(maxBytes)
+      return size === output.length
+    }
+    // Zstd data may have several frames (RFC 8878, section 3), and a write ends with one.
+    do {
+      const frameAt = at
+      // Given a whole frame at once, zstd ignores the window that the frame names. Consumers stream, and would fail.
+      if (this.#isZstd && at < packed.length && !(packed[at + 4]! & zstdSingleSegmentBit))
+        write(zlib.constants.ZSTD_e_continue, 1)
+      while (write(finish, packed.length - at)) {
+        const grown = bufferOf(Math.min(size * growthFactor, maxBytes + 1))
+        grown.set(output)
+        output = grown
+      }
+      if (this.#isZstd && at === frameAt) throw new Error('nothing was read')
+      engine.reset()
+    } while (this.#isZstd && at < packed.length)
+    return output.subarray(0, size)
+  }
+}
