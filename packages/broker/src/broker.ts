@@ -10,6 +10,7 @@ import {
   type Offset,
   type Random,
   type Tell,
+  type Threads,
 } from '@trimaran/common'
 import { type GroupCoordinator, ShareGroups } from '@trimaran/coordinator'
 import type { LogDirectory } from '@trimaran/log'
@@ -56,6 +57,7 @@ export interface BrokerOptions {
     readonly clock: Clock
     readonly random: Random
     readonly hashing: Hashing
+    readonly threads: Threads
     readonly checkStores?: CheckStores | undefined
     readonly inspection: Inspection
     readonly logEvent: LogEvent
@@ -138,6 +140,7 @@ export class Broker implements MetadataPublisher {
       ...shared,
       clusterId,
       hashing: ports.hashing,
+      threads: ports.threads,
       readEvents: ports.readEvents,
       checkStores: ports.checkStores,
       inspection: ports.inspection,

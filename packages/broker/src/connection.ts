@@ -43,7 +43,7 @@ export interface ConnectionContext {
   clientSoftware?: { readonly name: string; readonly version: string }
   /** The client id of the last request. */
   clientId?: string | null
-  /** This is set while produces of the connection wait for a transaction coordinator: see `inConnectionOrder`. */
+  /** This is set while produces of the connection wait for a thread or a transaction coordinator: see `inConnectionOrder`. */
   pendingProduce?: Promise<void> | undefined
 }
 

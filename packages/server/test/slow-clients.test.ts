@@ -239,3 +239,36 @@ test('large requests wait while the connection or the node has enough of them (b
     }
   }
 })
+
+/** Starts a listener whose produces are not in the log before `append` is called. */
+async function withWaitingProduce() {
+  const handled = []
+  const { promise, resolve: append } = Promise.withResolvers<void>()
+  const { dial, listener } = await listening((connection, frame) => {
+    handled.push(frame[1])
+    if (frame[1] !== 0) return echo(connection, frame)
+    connection.pendingProduce = promise.then(() => (connection.pendingProduce = undefined))
+    return connection.pendingProduce.then(() => echo(connection, frame))
+  })
+  const client = dial()
+  client.send(Buffer.concat([0, 0, 2].map(apiKey => framed(Buffer.from([0, apiKey])))))
+  await expect.poll(() => handled.length).toBeGreaterThan(0)
+  return { listener, client, handled, append }
+}
+
+test('of the requests behind a produce that is not in the log yet, only produces are handled', async () => {
+  const { client, handled, append } = await withWaitingProduce()
+  expect(handled).toEqual([0, 0])
+  append()
+  await client.receive(18)
+  expect(handled).toEqual([0, 0, 2])
+})
+
+test('produces that are not in the log yet count against the memory after their connection is gone', async () => {
+  const { listener, client, append } = await withWaitingProduce()
+  client.socket.resetAndDestroy()
+  await expect.poll(() => listener.connectionCount).toBe(0)
+  expect(listener.requestBytes).toBe(12)
+  append()
+  await expect.poll(() => listener.requestBytes).toBe(0)
+})

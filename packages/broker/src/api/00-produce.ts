@@ -6,7 +6,8 @@
  * - Validation before anything is appended, per partition (protocol's validateProduceBatch): one batch, magic 2, CRC,
  *   size, offsets, keys of compacted topics, timestamps, zstd from v7; v8+ lists the records at fault (KIP-467).
  *   compressed.batches.inspect=false stores compressed records unseen, unless their topic wants them checked.
- * - Without a transaction the append happens before this function first waits, so a connection's order holds.
+ * - A request is checked when it arrives, by the metadata of that moment (`produce-checks.ts`). It is appended at once,
+ *   unless another thread has its batches; later produces of the connection then wait behind it.
  * - With NOT_LEADER_OR_FOLLOWER, v10+ names the present leader and its endpoint (KIP-951). v13 names topics by id
  *   (KIP-516).
  * - Internal topics refuse clients with INVALID_TOPIC_EXCEPTION, whatever the client calls itself.
@@ -18,26 +19,18 @@
  */
 import { free, type TopicId } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
-import {
-  apis,
-  errorCodes,
-  type RequestOf,
-  type ResponseOf,
-  validateProduceBatch,
-} from '@trimaran/protocol'
+import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { checkTopicId, each, type Verdict } from '../access/rules.ts'
 import { CloseConnection } from '../connection.ts'
-import { recompress } from '../recompress.ts'
+import { type BatchOutcome, checkProduce, type TopicCheck } from '../produce-checks.ts'
 import type { Acks, AppendPartition, AppendResult } from '../replication/types.ts'
-import { topicConfig } from '../topic-configs.ts'
-import { internalTopics, LeaderHints, partitionOf } from '../topics.ts'
+import { LeaderHints, partitionOf } from '../topics.ts'
 import { type Appended, inConnectionOrder } from '../transactions/connection-order.ts'
 import { withVerifiedBatches } from '../transactions/verified-batches.ts'
 import { handler, type AdminContext, type HandlerContext } from './handler.ts'
 
 type Request = RequestOf<typeof apis.produce>
 type TopicRequest = Request['topicData'][number]
-type PartitionRequest = TopicRequest['partitionData'][number]
 type Response = ResponseOf<typeof apis.produce>
 type TopicResponse = Response['responses'][number]
 type PartitionResponse = TopicResponse['partitionResponses'][number]
@@ -61,25 +54,17 @@ interface CheckedPartition {
   readonly outcome: PartitionResponse | number
 }
 
-/**
- * All batches of one request unpack to no more than this: at 2 ms a MB the event loop is held for half a second. Java's
- * producer sends 1 MiB in a request, packed.
- */
-const unpackedBytesMax = 256 * 1024 * 1024
-
-interface Unpacking {
-  leftBytes: number
-}
-
 export const produce = handler({
   api: apis.produce,
   versions: { min: 3, max: 13 },
   access,
   handle: (request, context) => {
+    const checks = checkProduce(request, context)
+    if (checks instanceof Promise) return appendWhenChecked(request, checks, context)
     if (request.transactionalId !== null || context.connection.pendingProduce !== undefined) {
-      return inConnectionOrder(context.connection, () => verifyAndAppend(request, context))
+      return inConnectionOrder(context.connection, () => verifyAndAppend(request, checks, context))
     }
-    const { topics, batches } = checkRequest(request, context)
+    const { topics, batches } = admit(checks, context)
     return append(request, topics, batches, context)
   },
   errorResponse: ({ topicData }, errorCode) => ({
@@ -107,20 +92,32 @@ function access(request: Request, context: AdminContext): Verdict<Request, Respo
 function checkTopic({ name, topicId }: TopicRequest, context: AdminContext): number {
   if (context.header.apiVersion < 13) return context.caller.check('write', 'topic', name)
   const errorCode = checkTopicId('write', topicId, context)
-  // The handler notes the batches of an unknown topic as early. If it ran later, it might know the topic by then.
-  const isHandledAtOnce = context.connection.pendingProduce === undefined
-  return errorCode === errorCodes.UNKNOWN_TOPIC_ID && isHandledAtOnce ? errorCodes.NONE : errorCode
+  // The handler goes by the same metadata: it refuses the batches of an unknown topic, and notes them as early.
+  return errorCode === errorCodes.UNKNOWN_TOPIC_ID ? errorCodes.NONE : errorCode
 }
 
 function closeDenied(): never {
   throw new CloseConnection('produce with acks 0 was denied')
 }
 
+function appendWhenChecked(
+  request: Request,
+  checking: Promise<readonly TopicCheck[]>,
+  context: HandlerContext,
+): Promise<Response | null> {
+  // A failure is reported when it is this request's turn. Until then it must not count as unhandled.
+  checking.catch(() => {})
+  return inConnectionOrder(context.connection, () =>
+    checking.then(checks => verifyAndAppend(request, checks, context)),
+  )
+}
+
 function verifyAndAppend(
   request: Request,
+  checks: readonly TopicCheck[],
   context: HandlerContext,
 ): Appended<Response | null> | Promise<Appended<Response | null>> {
-  const { topics, batches } = checkRequest(request, context)
+  const { topics, batches } = admit(checks, context)
   const { transactionalId } = request
   if (transactionalId === null) return { response: append(request, topics, batches, context) }
   const { verification, connection, header } = context
@@ -155,26 +152,27 @@ function freeRecords({ topicData }: Request): void {
   }
 }
 
-function checkRequest(
-  request: Request,
+/** Returns the batches that are to be appended. It is called in the order of the connection's requests. */
+function admit(
+  checks: readonly TopicCheck[],
   context: HandlerContext,
 ): { readonly topics: readonly CheckedTopic[]; readonly batches: readonly AppendPartition[] } {
-  const image = context.image()
   const byId = context.header.apiVersion >= 13
   const batches: AppendPartition[] = []
-  const unpacking = { leftBytes: unpackedBytesMax }
-  const topics = request.topicData.map(({ name, topicId, partitionData }) => {
-    const topic = byId ? image.topicsById.get(topicId) : image.topicsByName.get(name)
+  const topics = checks.map(({ name, topicId, topic, partitionData, outcomes }) => {
     const asked = byId ? topicId : name
-    const partitions = partitionData.map((partition): CheckedPartition => {
-      const { index, records } = partition
+    const partitions = partitionData.map(({ index, records }, at): CheckedPartition => {
       const sizeBytes = records?.length ?? 0
-      const hosted = topic && context.replicas.partition(topic.id, index)
+      // A partition that was made after the request's check has refused its batch all the same.
+      const hosted =
+        topic && partitionOf(topic, index) && context.replicas.partition(topic.id, index)
       const isLeader = hosted?.role === 'leader'
       if (!isLeader) context.earlyBatches.note(asked, index, records)
-      const checked = checkPartition(request, topic, partition, unpacking, context)
-      if ('errorCode' in checked)
-        return { topic, index, sizeBytes, recordCount: 0, outcome: checked }
+      const checked = outcomes[at] as BatchOutcome
+      if ('errorCode' in checked) {
+        const outcome = failed(index, checked.errorCode, checked.errorMessage, checked.recordErrors)
+        return { topic, index, sizeBytes, recordCount: 0, outcome }
+      }
       batches.push(isLeader ? context.earlyBatches.inOrder(asked, checked, hosted) : checked)
       const { recordCount } = checked.header
       return { topic, index, sizeBytes, recordCount, outcome: batches.length - 1 }
@@ -182,66 +180,6 @@ function checkRequest(
     return { name, topicId, partitions }
   })
   return { topics, batches }
-}
-
-/** Returns the batch as it is to be appended, or the answer that refuses it. */
-function checkPartition(
-  request: Request,
-  topic: TopicImage | undefined,
-  partition: PartitionRequest,
-  unpacking: Unpacking,
-  context: HandlerContext,
-): AppendPartition | PartitionResponse {
-  const { index } = partition
-  if (request.acks !== 0 && request.acks !== 1 && request.acks !== -1) {
-    return failed(index, errorCodes.INVALID_REQUIRED_ACKS)
-  }
-  if (topic === undefined) {
-    const byId = context.header.apiVersion >= 13
-    return failed(index, byId ? errorCodes.UNKNOWN_TOPIC_ID : errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
-  }
-  if (internalTopics.has(topic.name)) {
-    return failed(
-      index,
-      errorCodes.INVALID_TOPIC_EXCEPTION,
-      `${topic.name} is written by brokers alone`,
-    )
-  }
-  if (partitionOf(topic, index) === undefined)
-    return failed(index, errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
-  return checkBatch(request, topic, partition, unpacking, context)
-}
-
-function checkBatch(
-  request: Request,
-  topic: TopicImage,
-  { index, records }: PartitionRequest,
-  unpacking: Unpacking,
-  context: HandlerContext,
-): AppendPartition | PartitionResponse {
-  const config = topicConfig(context.image(), context.config, context.nodeId, topic.name)
-  const nowMs = context.clock.wallMs()
-  const checked = validateProduceBatch(records, {
-    apiVersion: context.header.apiVersion,
-    maxMessageBytes: config.maxMessageBytes,
-    compactedTopic: config.cleanupPolicy.includes('compact'),
-    timestampBeforeMaxMs: config.messageTimestampBeforeMaxMs,
-    timestampAfterMaxMs: config.messageTimestampAfterMaxMs,
-    timestampType: config.messageTimestampType === 'LogAppendTime' ? 'logAppendTime' : 'createTime',
-    nowMs,
-    unpacking,
-    // Encoding a batch anew unpacks it without a bound, so it has to be inspected first.
-    inspectCompressed: context.config.inspectCompressed || config.compressionType !== 'producer',
-  })
-  if (!checked.ok)
-    return failed(index, checked.errorCode, checked.errorMessage, checked.recordErrors)
-  if (checked.header.isTransactional && request.transactionalId === null) {
-    return failed(index, errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
-  }
-  const stored = recompress(records as Uint8Array, checked.header, config)
-  if (stored.kind === 'refused') return failed(index, stored.errorCode, stored.errorMessage)
-  const { batch, header } = stored
-  return { topicId: topic.id, partition: index, batch, header }
 }
 
 const failed = (

@@ -1,4 +1,12 @@
-import type { BrokerEpoch, BrokerId, Clock, Hashing, LogEvent, Random } from '@trimaran/common'
+import type {
+  BrokerEpoch,
+  BrokerId,
+  Clock,
+  Hashing,
+  LogEvent,
+  Random,
+  Threads,
+} from '@trimaran/common'
 import type { GroupCoordinator, ShareGroups } from '@trimaran/coordinator'
 import type { Image } from '@trimaran/metadata'
 import type { Api, RequestOf, ResponseOf } from '@trimaran/protocol'
@@ -48,6 +56,7 @@ export interface AdminServices {
 export interface BrokerServices extends AdminServices {
   readonly config: BrokerConfig
   readonly random: Random
+  readonly threads: Threads
   /** Returns −1 until the registration is answered. */
   brokerEpoch(): BrokerEpoch
   readonly replicas: ReplicaManager

@@ -158,6 +158,11 @@ export class RequestQuota {
     this.#count('request', this.#nowMs - startMs + unmeasuredMs)
   }
 
+  /** Another thread has worked so long for the request. */
+  ranInThread(elapsedMs: number): void {
+    this.#count('request', elapsedMs)
+  }
+
   /** Encodes the response with its throttle time. */
   respond<T>(body: unknown, encode: (body: unknown) => T): T {
     const { apiKey } = this.#header

@@ -6,7 +6,7 @@ export interface Appended<T> {
 }
 
 /**
- * Keeps the produces of one connection in order. While one waits for a coordinator, the later ones wait behind it.
+ * Keeps the produces of one connection in order. While one waits for a thread or a coordinator, the later ones wait behind it.
  * `append` is called at once if none waits. The listener's limits per connection bound what can wait here.
  */
 export function inConnectionOrder<T>(

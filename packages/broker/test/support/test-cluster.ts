@@ -3,6 +3,8 @@ import {
   ClusterError,
   type LogEvent,
   must,
+  noThreads,
+  type Threads,
   Prng,
   writeThrough,
 } from '@trimaran/common'
@@ -26,6 +28,7 @@ export interface TestClusterOptions {
   readonly brokerCount?: number
   readonly properties?: Readonly<Record<string, string>>
   readonly clusterId?: string
+  readonly threads?: Threads
 }
 
 /** Brokers on simulated disks, one controller, no sockets; time moves when a test says so. */
@@ -108,7 +111,12 @@ export class TestCluster {
 
   #addBroker(
     nodeId: BrokerId,
-    { properties = {}, racks = [], clusterId = 'cluster-of-the-test' }: TestClusterOptions,
+    {
+      properties = {},
+      racks = [],
+      clusterId = 'cluster-of-the-test',
+      threads = noThreads,
+    }: TestClusterOptions,
   ): void {
     const logEvent: LogEvent = (_level, phrase, fields) => this.events.push({ phrase, fields })
     const { clock, controller } = this
@@ -156,6 +164,7 @@ export class TestCluster {
         clock,
         random: new Prng(nodeId),
         hashing: hashingWith(new Prng(nodeId)),
+        threads,
         logEvent,
         tell: tellTo(logEvent, this.told),
       },

@@ -22,7 +22,7 @@ export const MAGIC = 2
 export const MAGIC_AT = 16
 export const attributesAt = 21
 const leaderEpochAt = 12
-const crcAt = 17
+export const crcAt = 17
 const maxTimestampAt = 35
 
 /** Attribute bits 0–2 hold the number of the codec; 5 to 7 have no meaning. */

@@ -72,7 +72,7 @@ export type ProduceValidation =
       readonly recordErrors?: readonly RecordError[]
     }
 
-type Refusal = Extract<ProduceValidation, { ok: false }>
+export type Refusal = Extract<ProduceValidation, { ok: false }>
 
 const refuse = (errorCode: ErrorCode, errorMessage: string): Refusal => ({
   ok: false,
@@ -200,10 +200,11 @@ function checkRecords(
     isPlausible(header, unpackedBytesMax)
   if (unseen) return checkTimestampOfHeader(header, rules) ?? { ok: true, header }
   try {
+    const unpacking = header.compression === 'none' ? undefined : rules.unpacking
+    // A batch that fails to unpack may have taken all that it was allowed.
+    if (unpacking !== undefined) unpacking.leftBytes -= unpackedBytesMax
     const cursor = recordCursor(bytes, 0, header, unpackedBytesMax, true)
-    if (rules.unpacking !== undefined && header.compression !== 'none') {
-      rules.unpacking.leftBytes -= cursor.remaining
-    }
+    if (unpacking !== undefined) unpacking.leftBytes += unpackedBytesMax - cursor.remaining
     return walk(bytes, header, cursor, rules)
   } catch (error) {
     if (error instanceof OutputTooLargeError)

@@ -286,14 +286,16 @@ export class Admission {
     this.#shared.requests.release(request.heldBytes, request.heldBytes)
   }
 
-  /** The socket is closed. What is still being handled ends later. */
-  leave(): void {
+  /** The socket is closed. What is still being handled ends later, and holds its records until `pendingProduce`. */
+  leave(pendingProduce?: Promise<void>): void {
     this.#hasLeft = true
     if (this.#pause !== null) clearTimeout(this.#pause)
     const { requests, responses, firstFetches } = this.#shared
     firstFetches.leave(this)
     requests.leave(this)
-    requests.release(this.#heldBytes, this.#wholeBytes)
+    const keptBytes = pendingProduce === undefined ? 0 : this.#inFlightBytes
+    requests.release(this.#heldBytes - keptBytes, this.#wholeBytes - keptBytes)
+    void pendingProduce?.then(() => requests.release(keptBytes, keptBytes))
     responses.leave(this)
     this.recordRoom.close()
     this.countUnread(this.#unwrittenBytes)

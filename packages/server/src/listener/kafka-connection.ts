@@ -15,7 +15,7 @@ import {
   type SecurityProtocol,
   usesSasl,
 } from '@trimaran/common'
-import { FrameReader, FramingError, tlsOnPlaintext } from '@trimaran/protocol'
+import { apis, FrameReader, FramingError, tlsOnPlaintext } from '@trimaran/protocol'
 import { Admission, type RequestInFlight, type SharedLimits } from './admission.ts'
 import { Login, type LoginRules, waitsForSasl } from './login.ts'
 import type { RareLines } from './rare-lines.ts'
@@ -194,6 +194,7 @@ export class KafkaConnection {
       const apiKey = apiKeyOf(frame)
       isFull =
         waitsForSasl(this.context, apiKey, this.#slots) ||
+        wouldOvertake(this.context, apiKey) ||
         !this.#admission.mayHandle(apiKey, this.#slots)
       if (isFull) this.#waitsSinceMs ??= this.#lastActiveMs
       else this.#handle(frame)
@@ -377,7 +378,7 @@ export class KafkaConnection {
 
   #gone(): void {
     this.#closing = true
-    this.#admission.leave()
+    this.#admission.leave(this.context.pendingProduce)
     this.#mute.stop()
     this.#slots.length = 0
     for (const part of this.#unsent.splice(0)) free(part)
@@ -395,6 +396,10 @@ export class KafkaConnection {
 const apiKeyOf = (frame: Uint8Array): number =>
   frame.length < 2 ? -1 : ((frame[0] as number) << 8) | (frame[1] as number)
 
+/** Produces queue behind one that is not in the log yet. Any other request waits here, and then finds its records. */
+const wouldOvertake = ({ pendingProduce }: ConnectionContext, apiKey: number): boolean =>
+  pendingProduce !== undefined && apiKey !== apis.produce.key
+
 /** What handlers see of a connection. They can ask to be called when it closes. */
 export class ClosableContext implements ConnectionContext {
   readonly id: number
@@ -408,6 +413,7 @@ export class ClosableContext implements ConnectionContext {
   mutedForMs: (() => number) | undefined = undefined
   recordRoom: RecordRoom | undefined = undefined
   sasl: SaslSession | undefined = undefined
+  pendingProduce: Promise<void> | undefined = undefined
   readonly #listeners = new Set<() => void>()
 
   constructor(

@@ -1,4 +1,5 @@
 /** The module that each thread of the pool runs. It lists all kinds of jobs, and should load little else. */
+import { checkBatches } from '@trimaran/protocol/check-batches'
 import { serveJobs } from './serve-jobs.ts'
 
-serveJobs([])
+serveJobs([checkBatches])

@@ -1,0 +1,164 @@
+/** What a Produce request must pass before it is appended. The batches that need a codec are one job for `Threads`. */
+import type { Parcel, TopicId } from '@trimaran/common'
+import type { TopicImage } from '@trimaran/metadata'
+import {
+  type apis,
+  type BatchHeader,
+  type BatchRules,
+  type BatchVerdict,
+  checkBatches,
+  errorCodes,
+  needsCodec,
+  readBatchHeader,
+  type RecordError,
+  type RequestOf,
+  validateProduceBatch,
+} from '@trimaran/protocol'
+import type { HandlerContext } from './api/handler.ts'
+import type { AppendPartition } from './replication/types.ts'
+import { topicConfig } from './topic-configs.ts'
+import { internalTopics, partitionOf } from './topics.ts'
+
+type Request = RequestOf<typeof apis.produce>
+type Partitions = Request['topicData'][number]['partitionData']
+
+interface Refused {
+  readonly errorCode: number
+  readonly errorMessage?: string
+  readonly recordErrors?: readonly RecordError[]
+}
+
+export type BatchOutcome = AppendPartition | Refused
+
+/** A topic of the request, with an outcome for each of its partitions. */
+export interface TopicCheck {
+  readonly name: string
+  readonly topicId: TopicId
+  readonly topic: TopicImage | undefined
+  readonly partitionData: Partitions
+  readonly outcomes: readonly BatchOutcome[]
+}
+
+/** A batch for the job, and the place of its outcome. */
+interface Deferred {
+  readonly batch: Uint8Array
+  readonly rules: BatchRules
+  readonly topicId: TopicId
+  readonly partition: number
+  readonly outcomes: BatchOutcome[]
+  readonly at: number
+}
+
+/** The result is a promise only if another thread has taken the job. */
+export function checkProduce(
+  request: Request,
+  context: HandlerContext,
+): readonly TopicCheck[] | Promise<readonly TopicCheck[]> {
+  const deferred: Deferred[] = []
+  const checks = request.topicData.map(each => checkTopic(request, each, deferred, context))
+  if (deferred.length === 0) return checks
+  const result = context.threads.run(checkBatches, {
+    data: deferred.map(({ rules }) => rules),
+    bytes: deferred.map(({ batch }) => batch),
+  })
+  if (!(result instanceof Promise)) {
+    enterVerdicts(request, deferred, result)
+    return checks
+  }
+  return result.then(late => {
+    context.quota?.ranInThread(late.elapsedMs)
+    enterVerdicts(request, deferred, late)
+    return checks
+  })
+}
+
+function checkTopic(
+  request: Request,
+  { name, topicId, partitionData }: Request['topicData'][number],
+  deferred: Deferred[],
+  context: HandlerContext,
+): TopicCheck {
+  const image = context.image()
+  const byId = context.header.apiVersion >= 13
+  const topic = byId ? image.topicsById.get(topicId) : image.topicsByName.get(name)
+  const refusal = refusalOf(request, topic)
+  if (refusal !== null || topic === undefined) {
+    const outcome = refusal ?? (byId ? unknownTopicId : unknownPartition)
+    return { name, topicId, topic, partitionData, outcomes: partitionData.map(() => outcome) }
+  }
+  const outcomes: BatchOutcome[] = []
+  const rules = rulesOf(topic, context)
+  for (const { index: partition, records: batch } of partitionData) {
+    if (partitionOf(topic, partition) === undefined) outcomes.push(unknownPartition)
+    else if (batch !== null && needsCodec(batch, rules)) {
+      deferred.push({ batch, rules, topicId: topic.id, partition, outcomes, at: outcomes.length })
+      outcomes.push(unchecked)
+    } else {
+      const valid = validateProduceBatch(batch, rules)
+      outcomes.push(
+        valid.ok
+          ? accepted(request, topic.id, partition, batch as Uint8Array, valid.header)
+          : valid,
+      )
+    }
+  }
+  return { name, topicId, topic, partitionData, outcomes }
+}
+
+const unknownTopicId: Refused = { errorCode: errorCodes.UNKNOWN_TOPIC_ID }
+const unknownPartition: Refused = { errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION }
+/** This holds the place of a verdict. */
+const unchecked: Refused = { errorCode: errorCodes.UNKNOWN_SERVER_ERROR }
+
+function refusalOf({ acks }: Request, topic: TopicImage | undefined): Refused | null {
+  if (acks !== 0 && acks !== 1 && acks !== -1)
+    return { errorCode: errorCodes.INVALID_REQUIRED_ACKS }
+  if (topic === undefined || !internalTopics.has(topic.name)) return null
+  const errorMessage = `${topic.name} is written by brokers alone`
+  return { errorCode: errorCodes.INVALID_TOPIC_EXCEPTION, errorMessage }
+}
+
+function rulesOf(topic: TopicImage, context: HandlerContext): BatchRules {
+  const config = topicConfig(context.image(), context.config, context.nodeId, topic.name)
+  const type = config.compressionType
+  return {
+    apiVersion: context.header.apiVersion,
+    maxMessageBytes: config.maxMessageBytes,
+    compactedTopic: config.cleanupPolicy.includes('compact'),
+    timestampBeforeMaxMs: config.messageTimestampBeforeMaxMs,
+    timestampAfterMaxMs: config.messageTimestampAfterMaxMs,
+    timestampType: config.messageTimestampType === 'LogAppendTime' ? 'logAppendTime' : 'createTime',
+    nowMs: context.clock.wallMs(),
+    // Encoding a batch anew unpacks it without a bound, so it has to be inspected first.
+    inspectCompressed: context.config.inspectCompressed || type !== 'producer',
+    codec: type === 'producer' ? null : type === 'uncompressed' ? 'none' : type,
+    level: type === 'gzip' ? config.compressionGzipLevel : config.compressionZstdLevel,
+  }
+}
+
+function enterVerdicts(
+  request: Request,
+  deferred: readonly Deferred[],
+  { data, bytes }: Parcel<readonly BatchVerdict[]>,
+): void {
+  let changedCount = 0
+  for (const [index, { batch: sent, topicId, partition, outcomes, at }] of deferred.entries()) {
+    const verdict = data[index] as BatchVerdict
+    if (typeof verdict !== 'string') outcomes[at] = verdict
+    else {
+      const batch = verdict === 'same' ? sent : (bytes[changedCount++] as Uint8Array)
+      outcomes[at] = accepted(request, topicId, partition, batch, readBatchHeader(batch, 0))
+    }
+  }
+}
+
+const accepted = (
+  request: Request,
+  topicId: TopicId,
+  partition: number,
+  batch: Uint8Array,
+  header: BatchHeader,
+): BatchOutcome =>
+  header.isTransactional && request.transactionalId === null
+    ? { errorCode: errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED }
+    : { topicId, partition, batch, header }

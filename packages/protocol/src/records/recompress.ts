@@ -1,0 +1,39 @@
+import { setInt16, setInt32 } from '../big-endian.ts'
+import {
+  attributesAt,
+  BATCH_OVERHEAD,
+  type BatchHeader,
+  type Compression,
+  compressions,
+  LOG_OVERHEAD,
+  renewCrc,
+  transactionalBit,
+} from './batch.ts'
+import { compress, decompress } from './compression.ts'
+
+const batchLengthAt = 8
+/** No bound is needed here: the batch was unpacked before, within the bounds of its topic. */
+const unpackedBytesMax = 2 ** 31 - 1
+
+/** Returns a batch that has passed `validateProduceBatch` in another codec. Its records stay byte for byte. */
+export function recompress(
+  batch: Uint8Array,
+  header: BatchHeader,
+  codec: Compression,
+  level?: number,
+): Uint8Array {
+  const body = batch.subarray(BATCH_OVERHEAD, header.sizeBytes)
+  const records = decompress(header.compression as Compression, body, unpackedBytesMax, true)
+  const packed = compress(codec, records, level)
+  const bytes = new Uint8Array(BATCH_OVERHEAD + packed.length)
+  bytes.set(batch.subarray(0, BATCH_OVERHEAD))
+  bytes.set(packed, BATCH_OVERHEAD)
+  setInt32(bytes, batchLengthAt, bytes.length - LOG_OVERHEAD)
+  setInt16(
+    bytes,
+    attributesAt,
+    compressions.indexOf(codec) | (header.attributes & transactionalBit),
+  )
+  renewCrc(bytes, 0, bytes.length)
+  return bytes
+}
