@@ -216,13 +216,18 @@ export function withoutTimeouts(swarm: Swarm): Swarm {
   return { ...swarm, properties, fetchTimeoutMs: 2_000 }
 }
 
-/** Lets some jobs, or all, run in threads that take a while. */
+/**
+ * Lets some jobs, or all, run in threads that take a while. Topics that encode anew make a job of every batch, also of
+ * a transactional one. The first topic does not, because its largest batches must keep their size.
+ */
 export function withThreads(swarm: Swarm, random: Prng): Swarm {
   const threads = {
     lateOneIn: random.pick([1, 2, 5]),
     delayMaxUs: random.pick([500, 10 * ms, 100 * ms]),
   }
-  return { ...swarm, threads }
+  const packs = [{ name: 'compression.type', value: 'snappy' }]
+  const topics = swarm.topics.map((topic, at) => (at === 0 ? topic : withConfigs(topic, packs)))
+  return { ...swarm, threads, topics }
 }
 
 function drawCluster(random: Prng, nodeCount: number): Swarm {

@@ -29,7 +29,14 @@ const trims = {
     disk: { ...disk, syncMaxUs: Math.min(disk.syncMaxUs, 300), stallOneIn: 0 },
   }),
   smallBudgets: withUsualBudgets,
-  threads: swarm => ({ ...swarm, threads: undefined }),
+  threads: ({ topics, ...swarm }) => ({
+    ...swarm,
+    topics: topics.map(({ configs, ...topic }) => ({
+      ...topic,
+      configs: configs.filter(({ name }) => name !== 'compression.type'),
+    })),
+    threads: undefined,
+  }),
   wrongClocks: swarm => ({ ...swarm, wallSkewMaxMs: 0 }),
   reassignments: swarm => ({ ...swarm, hasReassignments: false }),
   deletions: swarm => ({ ...swarm, deletesRecords: false }),

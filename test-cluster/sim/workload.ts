@@ -25,6 +25,7 @@ const easeEveryMs = 7_500
 /** Some load always remains, because a replica must be able to join while records arrive. */
 const pauseFactorMax = 16
 const compressions = ['none', 'none', 'none', 'none', 'none', 'none', 'snappy', 'snappy'] as const
+const mostlyCompressed = ['none', 'snappy', 'snappy', 'snappy'] as const
 
 /** The random streams of clients that only some seeds have. Producers and consumers count theirs from 1. */
 const streams = {
@@ -187,7 +188,7 @@ export class Workload {
         pauseMaxMs: this.#swarm.pauseMaxMs,
         recordsMax: this.#random.pick([1, 5, 20]),
         fillerBytesMax: this.#random.pick([10, 200]),
-        compression: this.#random.pick(compressions),
+        compression: this.#random.pick(this.#swarm.threads ? mostlyCompressed : compressions),
         deliveryTimeoutMs: this.#random.pick([4_000, 15_000]),
       },
       this.#values,
