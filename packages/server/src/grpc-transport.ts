@@ -1,11 +1,18 @@
 import { randomUUID } from 'node:crypto'
-import { subscribe, unsubscribe } from 'node:diagnostics_channel'
-import type { Http2Session, ServerHttp2Stream } from 'node:http2'
 import type { Socket } from 'node:net'
 import type * as Grpc from '@grpc/grpc-js'
-import { assert, emptyBytes, free, markOwned, must } from '@trimaran/common'
+import { must } from '@trimaran/common'
 import type { HostPort, LogEvent } from '@trimaran/common'
-import { noteDeadBuffers } from './heap-memory.ts'
+import { CallStream } from './grpc/call-stream.ts'
+import {
+  acceptedStream,
+  linkIdKey,
+  onDialledStream,
+  servicePath,
+  watchStreams,
+  windowBytes,
+} from './grpc/http2-streams.ts'
+import type { Gathered } from './grpc/message-framing.ts'
 import { type Secure, securedCredentials } from './link-security/credentials.ts'
 import type { Dial, LinkGuard } from './link-security/link-guard.ts'
 import { declineOffer } from './link-security/messages.ts'
@@ -13,10 +20,7 @@ import { joinStreams, type LinkStream, StreamPairs } from './link-stream.ts'
 import { NodePort, securedPreface } from './listener/node-port.ts'
 import { helloIn } from './rpc/envelope.ts'
 import type { Claim } from './rpc/objections.ts'
-import { sizeOf } from './rpc/wire.ts'
 
-/** The HTTP/2 window of each stream and connection. With Node's 64 KiB, a message of that size is 3 times slower. */
-const windowBytes = 4 * 1024 * 1024
 /** Parts and chunks have 1 MiB at most (rpc/frame-assembler.ts); nothing larger is ever sent, so nothing larger is taken. */
 const messageBytesMax = 2 * 1024 * 1024
 /** A node that is refused for dialling in plaintext is heard only for its hello. */
@@ -30,10 +34,8 @@ const streamsPerConnectionMax = 16
 const sessionMemoryMbMax = 64
 
 /** The dialling node writes to the first stream, and the accepting node to the second (link-stream.ts says why). */
-const linkPath = '/trimaran.Peer/Link'
-const linkBackPath = '/trimaran.Peer/LinkBack'
-/** Both streams of a link carry the same value under this key of their metadata. */
-const linkIdKey = 'trimaran-link-id'
+const linkPath = `${servicePath}Link`
+const linkBackPath = `${servicePath}LinkBack`
 
 type ServerCall = Grpc.ServerDuplexStream<Buffer, Gathered>
 
@@ -60,6 +62,7 @@ export class GrpcTransport {
   readonly #guard: LinkGuard | null
   readonly #servers: Grpc.Server[] = []
   readonly #secured = new WeakSet<LinkStream>()
+  readonly #stopWatching = watchStreams()
   #nodePort: NodePort | null = null
   #serve: ((socket: Socket) => void) | null = null
   #port = 0
@@ -73,7 +76,6 @@ export class GrpcTransport {
   private constructor(grpc: typeof Grpc, guard: LinkGuard | null) {
     this.#grpc = grpc
     this.#guard = guard
-    raiseServerWindows()
   }
 
   get port(): number {
@@ -143,9 +145,12 @@ export class GrpcTransport {
     const pairs = new StreamPairs()
     const serve = (direction: 'incoming' | 'outgoing') => (call: ServerCall) => {
       const [linkId] = call.metadata.get(linkIdKey)
-      // The client of grpc-js keeps what it has sent, for a retry, until it gets the headers of the response.
+      // A client writes to its stream directly from these headers on. One of 0.1.0 keeps what it has sent until they come.
       call.sendMetadata(new grpc.Metadata())
-      const stream = serverStream(call)
+      const stream = serverStream(call, receivedBytesMax)
+      const http2Stream = typeof linkId === 'string' ? acceptedStream(call.getPath(), linkId) : null
+      if (http2Stream !== null) stream.takeOver(http2Stream)
+      stream.begun()
       // The first build of 0.1.0 sends no id, and uses one stream for both directions.
       const link = typeof linkId === 'string' ? pairs.add(linkId, stream, direction) : stream
       if (link !== null) accept(link, call.getPeer().replace(/:\d+$/, ''))
@@ -196,6 +201,8 @@ export class GrpcTransport {
       'grpc.keepalive_permit_without_calls': 1,
       'grpc.enable_http_proxy': 0,
       'grpc.enable_retries': 0,
+      // With room to keep a message for another attempt, grpc-js calls its write done before it is.
+      'grpc.per_rpc_retry_buffer_size': 0,
       'grpc.use_local_subchannel_pool': 1,
       'grpc.service_config_disable_resolution': 1,
       'grpc-node.flow_control_window': windowBytes,
@@ -204,11 +211,18 @@ export class GrpcTransport {
     this.#clients.add(client)
     const metadata = new this.#grpc.Metadata()
     metadata.set(linkIdKey, linkId)
+    const stopWaiting = onDialledStream(path, linkId, created => stream.takeOver(created))
     const call = client.makeBidiStreamRequest<Gathered, Buffer>(path, asBuffer, asIs, metadata)
-    const stream = linkStream(call, () => call.cancel(), false)
+    const stream = new CallStream({
+      call,
+      receivedBytesMax: messageBytesMax,
+      end: () => call.cancel(),
+    })
+    call.on('metadata', () => stream.begun())
     // A status follows every error and says the same.
     call.on('error', () => {})
     call.on('status', ({ code, details }) => {
+      stopWaiting()
       client.close()
       securing?.abort()
       this.#clients.delete(client)
@@ -224,7 +238,7 @@ export class GrpcTransport {
   close(): void {
     if (this.#closed) return
     this.#closed = true
-    stopRaisingServerWindows()
+    this.#stopWatching()
     this.#nodePort?.close()
     this.#guard?.close()
     for (const server of this.#servers) server.forceShutdown()
@@ -241,43 +255,7 @@ function isSecuredOffer(socket: Socket): boolean {
 
 const asIs = (message: Buffer): Buffer => message
 
-/**
- * A message in pieces, in place of a buffer. grpc-js copies every message behind its five bytes of framing, and uses
- * only its `length` and `copy`. So the pieces are copied once, and not a second time to join them.
- */
-class Gathered {
-  readonly length: number
-  readonly #pieces: readonly Uint8Array[]
-  #framed: Uint8Array = emptyBytes
-
-  constructor(pieces: readonly Uint8Array[]) {
-    this.#pieces = pieces
-    this.length = sizeOf(pieces)
-  }
-
-  get byteLength(): number {
-    return this.length
-  }
-
-  copy(target: Uint8Array, targetStart: number): number {
-    let at = targetStart
-    for (const piece of this.#pieces) {
-      target.set(piece, at)
-      at += piece.length
-    }
-    // grpc-js copies a message once, and keeps that copy in case it has to send it again.
-    assert(at === targetStart + this.length, 'a piece of a message was freed before it was sent')
-    for (const piece of this.#pieces) free(piece)
-    this.#framed = target
-    return this.length
-  }
-
-  /** The connection has taken every byte. */
-  sent(): void {
-    free(markOwned(this.#framed))
-  }
-}
-
+/** grpc-js copies every message behind its prefix. So the pieces are copied once, and not a second time to join them. */
 const asBuffer = (message: Gathered): Buffer => message as unknown as Buffer
 
 export const authority = (host: string, port: number): string =>
@@ -293,105 +271,18 @@ const methodAt = (path: string) => ({
   responseDeserialize: asIs,
 })
 
-function serverStream(call: ServerCall): LinkStream {
-  const destroy = (reason?: string): void => {
+function serverStream(call: ServerCall, receivedBytesMax: number): CallStream {
+  const end = (reason?: string): void => {
     if (reason === undefined) call.end()
     else call.emit('error', { code: failedPrecondition, details: reason })
     stream.finish(null)
   }
-  const stream = linkStream(call, destroy, true)
+  const stream = new CallStream({ call, receivedBytesMax, end })
   call.on('error', (error: Error) => stream.finish(error.message))
   call.on('cancelled', () => stream.finish(null))
-  call.on('end', () => {
-    call.end()
-    stream.finish(null)
-  })
+  call.on('end', () => stream.destroy())
   return stream
 }
 
 /** gRPC's status of a refusal by name: it holds as long as the peer belongs to another cluster or is another node. */
 const failedPrecondition = 9
-
-/**
- * What grpc-js's streams of servers and clients have in common. `tellsWhenSent` is true for a server: its write is done
- * when the connection has taken the bytes. A client's write is done when grpc-js has the message, which it may still
- * repeat on another connection.
- */
-interface MessageStream {
-  write(message: Gathered, done: () => void): unknown
-  on(event: 'data', receive: (message: Buffer) => void): unknown
-}
-
-function linkStream(
-  call: MessageStream,
-  destroy: (reason?: string) => void,
-  tellsWhenSent: boolean,
-): LinkStream & { finish(reason: string | null): void } {
-  let closed: (reason: string | null) => void = () => {}
-  let receive: ((message: Buffer) => void) | null = null
-  let finished = false
-  let queuedBytes = 0
-  return {
-    write(pieces) {
-      if (finished) return
-      const message = new Gathered(pieces)
-      queuedBytes += message.length
-      call.write(message, () => {
-        queuedBytes -= message.length
-        if (tellsWhenSent) message.sent()
-      })
-    },
-    get queuedBytes() {
-      return queuedBytes
-    },
-    destroy(reason) {
-      if (!finished) destroy(reason)
-    },
-    onMessage(listener) {
-      if (receive === null) {
-        call.on('data', (message: Buffer) => {
-          // grpc-js has copied the message out of the buffers that HTTP/2 has read.
-          noteDeadBuffers(message.length)
-          if (!finished) receive?.(markOwned(message))
-        })
-      }
-      receive = listener
-    },
-    onClose(listener) {
-      closed = listener
-    },
-    finish(reason) {
-      if (finished) return
-      finished = true
-      closed(reason)
-    },
-  }
-}
-
-let windowUsers = 0
-
-/**
- * grpc-js has an option for the windows of a client but none for those of a server. Node announces each server stream on
- * a diagnostics channel; the windows of the session are raised when its first link opens.
- */
-function raiseServerWindows(): void {
-  if (windowUsers++ === 0) subscribe('http2.server.stream.created', onServerStream)
-}
-
-function stopRaisingServerWindows(): void {
-  if (--windowUsers === 0) unsubscribe('http2.server.stream.created', onServerStream)
-}
-
-const raised = new WeakSet<Http2Session>()
-
-function onServerStream(message: unknown): void {
-  const { stream, headers } = message as {
-    stream: ServerHttp2Stream
-    headers: Record<string, unknown>
-  }
-  const { session } = stream
-  if (headers[':path'] !== linkPath || session === undefined || raised.has(session)) return
-  raised.add(session)
-  session.settings({ initialWindowSize: windowBytes })
-  session.setLocalWindowSize(windowBytes)
-}

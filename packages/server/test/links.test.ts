@@ -8,7 +8,7 @@ import {
   ServerCredentials,
   type ServerDuplexStream,
 } from '@grpc/grpc-js'
-import { afterEach, expect, test } from 'vitest'
+import { afterEach, expect, test, vi } from 'vitest'
 import { free, isOwned, markOwned } from '@trimaran/common'
 import { GrpcTransport } from '../src/grpc-transport.ts'
 import { systemClock } from '../src/ports/clock.ts'
@@ -303,6 +303,27 @@ test('both windows of a link are raised from HTTP/2’s 64 KiB: a megabyte does 
     session.destroy()
   }
 })
+
+test.skipIf(process.versions.node.startsWith('22.'))(
+  'the frames of one event share a write to the HTTP/2 stream, whichever side has dialled',
+  async () => {
+    const streams = []
+    const channels = ['client', 'server'].map(side => channel(`http2.${side}.stream.created`))
+    const created = ({ stream }) => streams.push(stream)
+    for (const each of channels) each.subscribe(created)
+    const [a, b] = await linkedPair()
+    for (const each of channels) each.unsubscribe(created)
+    for (const [from, to, fromId, toId] of [
+      [a, b, 1, 2],
+      [b, a, 2, 1],
+    ]) {
+      const writes = streams.map(stream => vi.spyOn(stream, 'write').mockClear())
+      for (let epoch = 1; epoch <= 10; epoch++) from.links.send(toId, frame(epoch))
+      while (to.frames.length < 10) await to.next(`frame ${fromId}`)
+      expect(writes.flatMap(({ mock }) => mock.calls)).toHaveLength(1)
+    }
+  },
+)
 
 test('links that cannot listen leave nothing behind', async () => {
   const taken = createServer()

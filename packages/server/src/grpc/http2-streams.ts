@@ -1,0 +1,81 @@
+/**
+ * Finds the HTTP/2 streams of gRPC calls, which grpc-js does not show. Node announces each new stream on a diagnostics
+ * channel. Node 22.15 does not, and its links are slower.
+ */
+import { subscribe, unsubscribe } from 'node:diagnostics_channel'
+import type { Http2Session, Http2Stream } from 'node:http2'
+
+/** The HTTP/2 window of each stream and connection. With Node's 64 KiB, a message of that size is 3 times slower. */
+export const windowBytes = 4 * 1024 * 1024
+export const servicePath = '/trimaran.Peer/'
+/** Both calls of a link carry the same value under this key of their metadata. */
+export const linkIdKey = 'trimaran-link-id'
+
+interface Created {
+  readonly stream: Http2Stream
+  readonly headers: Readonly<Record<string, unknown>>
+}
+
+const keyOf = (path: unknown, linkId: unknown): string => `${String(path)} ${String(linkId)}`
+
+/** Streams that a server has not asked for yet; null where two have the same key, and nothing tells which is whose. */
+const accepted = new Map<string, Http2Stream | null>()
+const dialled = new Map<string, (stream: Http2Stream) => void>()
+const raised = new WeakSet<Http2Session>()
+let userCount = 0
+
+/** The channels are those of the process, so all its nodes share one subscription. Returns the function that leaves it. */
+export function watchStreams(): () => void {
+  if (userCount++ === 0) for (const [name, listener] of channels) subscribe(name, listener)
+  return () => {
+    if (--userCount === 0) for (const [name, listener] of channels) unsubscribe(name, listener)
+  }
+}
+
+export function acceptedStream(path: string, linkId: string): Http2Stream | null {
+  return accepted.get(keyOf(path, linkId)) ?? null
+}
+
+/**
+ * `created` gets each stream on which grpc-js tries the call, before any byte of it has been read. Returns the function
+ * that ends the wait.
+ */
+export function onDialledStream(
+  path: string,
+  linkId: string,
+  created: (stream: Http2Stream) => void,
+): () => void {
+  const key = keyOf(path, linkId)
+  dialled.set(key, created)
+  return () => dialled.delete(key)
+}
+
+function onServerStream(message: unknown): void {
+  const { stream, headers } = message as Created
+  if (!String(headers[':path']).startsWith(servicePath)) return
+  const key = keyOf(headers[':path'], headers[linkIdKey])
+  accepted.set(key, accepted.has(key) ? null : stream)
+  // grpc-js calls the handler within this turn of the event loop.
+  setImmediate(() => accepted.delete(key))
+  raiseWindows(stream.session)
+}
+
+function onClientStream(message: unknown): void {
+  const { stream, headers } = message as Created
+  const created = dialled.get(keyOf(headers[':path'], headers[linkIdKey]))
+  // grpc-js adds its listeners when the stream has been made.
+  if (created !== undefined) queueMicrotask(() => created(stream))
+}
+
+/** grpc-js has an option for the windows of a client but none for those of a server. */
+function raiseWindows(session: Http2Session | undefined): void {
+  if (session === undefined || raised.has(session)) return
+  raised.add(session)
+  session.settings({ initialWindowSize: windowBytes })
+  session.setLocalWindowSize(windowBytes)
+}
+
+const channels = [
+  ['http2.server.stream.created', onServerStream],
+  ['http2.client.stream.created', onClientStream],
+] as const

@@ -1,0 +1,36 @@
+import { expect, test } from 'vitest'
+import { Prng } from '@trimaran/common'
+import { frameMessages, Gathered, MessageReader } from '../src/grpc/message-framing.ts'
+
+test('a message stands behind a zero and its length, as gRPC has it', () => {
+  const message = new Gathered([Buffer.from('ab'), Buffer.from('c')])
+  expect(frameMessages([message, new Gathered([])]).toString('hex')).toBe(
+    '00000000036162630000000000',
+  )
+})
+
+test('messages come out as they went in, wherever the stream is cut', () => {
+  for (let seed = 0; seed < 300; seed++) {
+    const random = new Prng(seed)
+    const sent = Array.from({ length: random.between(1, 6) }, () =>
+      Buffer.from(random.bytes(random.between(0, seed % 2 === 0 ? 3 : 600))),
+    )
+    const framed = frameMessages(sent.map(message => new Gathered([message])))
+    const reader = new MessageReader(600)
+    const received = []
+    for (let at = 0, end = 0; at < framed.length; at = end) {
+      end = at + random.between(1, seed % 3 === 0 ? 4 : 900)
+      received.push(...reader.add(framed.subarray(at, end)))
+    }
+    const asText = messages => messages.map(message => message.toString('hex'))
+    expect(asText(received), `seed ${seed}`).toEqual(asText(sent))
+  }
+})
+
+test('a message above the limit is refused at its prefix, and so is a compressed one', () => {
+  const read = hex => new MessageReader(256).add(Buffer.from(hex, 'hex'))
+  expect(read('0000000100')).toEqual([])
+  expect(() => read('0000000101')).toThrow('a message has 257 bytes, and may have 256')
+  expect(() => read('00ffffffff')).toThrow('a message has 4294967295 bytes')
+  expect(() => read('01')).toThrow('compressed')
+})
