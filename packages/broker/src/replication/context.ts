@@ -11,6 +11,7 @@ import type {
 import type { ControllerChannel } from '../channels.ts'
 import type { ReplicationMetrics } from '../metrics.ts'
 import type { ReplicationThrottle, ThrottleSide } from '../quotas/replication-throttle.ts'
+import type { DueFetches } from './due-fetches.ts'
 import type { FullDisks } from './full-disks.ts'
 import type { PartitionEvents } from './partition-events.ts'
 import type { PartitionTable } from './partition-table.ts'
@@ -25,6 +26,7 @@ export interface ReplicationContext {
   readonly timers: TimerQueue
   readonly table: PartitionTable
   readonly disks: FullDisks
+  readonly dueFetches: DueFetches
   readonly throttles: Readonly<Record<ThrottleSide, ReplicationThrottle>>
   readonly config: ReplicaConfig
   readonly logEvent: LogEvent

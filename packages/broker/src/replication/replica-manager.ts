@@ -29,6 +29,7 @@ import { LostReplicas } from './damage/lost-replicas.ts'
 import { MissingRecords } from './damage/missing-records.ts'
 import { Flusher } from './flusher.ts'
 import { FollowerSide } from './follower/follower-side.ts'
+import { DueFetches } from './due-fetches.ts'
 import { FullDisks } from './full-disks.ts'
 import { isInIsrOrElr } from './isr.ts'
 import { RecordDeletions } from './leader/delete-records.ts'
@@ -111,6 +112,7 @@ export class ReplicaManager {
       tell: options.tell,
       table: this.#table,
       disks: new FullDisks(brokerId, logs.room),
+      dueFetches: new DueFetches(leader => this.#leaderSide.sessions.answerIfReady(leader)),
       throttles: {
         leader: new ReplicationThrottle(base, 'leader', metrics.throttledBytesOut),
         follower: new ReplicationThrottle(base, 'follower', metrics.throttledBytesIn),

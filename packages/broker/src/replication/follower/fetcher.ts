@@ -71,6 +71,8 @@ const backOffFirstMs = 20
  * then one fetch claims all of them. If a disk is slow, the other partitions go on after this time.
  */
 const writeWaitMaxMs = 20
+/** The kernel takes this many bytes in less time than it takes to wake the thread that writes them. */
+const quickWriteBytesMax = 32 * 1024
 /** While more bytes than this from one leader wait in memory for the disk, that leader gets no more fetches. */
 export const unwrittenBytesMax = 16 * 1024 * 1024
 /** The session epoch is an int32 on the wire. */
@@ -158,22 +160,31 @@ export class ReplicaFetcher {
 
   /** Sends the next fetch when all records of the last answer are written, so that one fetch claims them all. */
   #sendWhenWritten(): void {
-    const { timers, clock } = this.#context
+    const { timers, clock, dueFetches } = this.#context
     if (this.#beingWritten.size > 0) {
       this.#writeTimer ??= timers.at(clock.monotonicMs() + writeWaitMaxMs, () => {
         this.#writeTimer = null
         this.#beingWritten.clear()
-        this.send()
+        this.#sendWhenWritten()
       })
       return
     }
     if (this.#writeTimer) timers.cancel(this.#writeTimer)
     this.#writeTimer = null
     this.send()
+    dueFetches.settle(this.#options.leader)
+  }
+
+  /** Returns whether the next fetch waits only for writes that take as long as a system call does. */
+  #isFetchDue(): boolean {
+    if (this.#beingWritten.size === 0 || this.#unwrittenBytes > quickWriteBytesMax) return false
+    for (const { partition } of this.#beingWritten) if (partition.fsyncsBeforeAck) return false
+    return true
   }
 
   stop(): void {
     this.#isStopped = true
+    this.#context.dueFetches.settle(this.#options.leader)
     if (this.#writeTimer) this.#context.timers.cancel(this.#writeTimer)
     if (this.#backOff) this.#context.timers.cancel(this.#backOff)
     for (const { partition } of this.#followed.values()) this.#detach(partition)
@@ -300,6 +311,7 @@ export class ReplicaFetcher {
     for (const result of response.partitions) this.#apply(result, sessionEpoch)
     // The log has taken the records, or does not want them.
     for (const { records } of response.partitions) free(records)
+    if (this.#isFetchDue()) this.#context.dueFetches.announce(this.#options.leader)
     this.#sendWhenWritten()
   }
 

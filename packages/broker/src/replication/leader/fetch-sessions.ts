@@ -40,7 +40,7 @@ interface Found {
  * `maxWaitMs`.
  *
  * A fetch is answered at the end of the turn in which there is something to say, so that all appends of a turn travel
- * together. There is one session per follower: a new one replaces the old.
+ * together, or a moment later with a fetch that is due (`DueFetches`). There is one session per follower: a new one replaces the old.
  */
 export class FetchSessions {
   readonly #context: ReplicationContext
@@ -120,6 +120,12 @@ export class FetchSessions {
       this.#enqueue(position)
       if (position.isQueued) this.#linger(position.session)
     }
+  }
+
+  /** Answers the follower at once, if it would be answered at the end of this turn or has waited for a due fetch. */
+  answerIfReady(replicaId: BrokerId): void {
+    const session = this.#sessions.get(replicaId)
+    if (session && this.#ready.delete(session)) this.#tryAnswer(session, 'endOfTurn')
   }
 
   /** This broker hosts the partition from now on. The partition takes the positions that waited for it. */
@@ -244,12 +250,13 @@ export class FetchSessions {
   #answerAtEndOfTurn(session: FetchSession): void {
     if (!session.parked) return
     this.#ready.add(session)
-    this.#endOfTurn.request()
+    if (!this.#context.dueFetches.has(session.replicaId)) this.#endOfTurn.request()
   }
 
   #answerReady(): void {
-    const ready = [...this.#ready]
-    this.#ready.clear()
+    const { dueFetches } = this.#context
+    const ready = [...this.#ready].filter(({ replicaId }) => !dueFetches.has(replicaId))
+    for (const session of ready) this.#ready.delete(session)
     for (const session of ready) this.#tryAnswer(session, 'endOfTurn')
   }
 
