@@ -10,18 +10,29 @@ export class Slots {
   }
 
   async run<T>(work: () => Promise<T>): Promise<T> {
-    if (this.#free > 0) this.#free--
-    else await new Promise<void>(go => this.#arrived.push(go))
+    const wait = this.take()
+    if (wait !== null) await wait
     try {
       return await work()
     } finally {
-      if (this.#leaving.length === 0 && this.#arrived.length > 0) {
-        this.#leaving = this.#arrived.reverse()
-        this.#arrived = []
-      }
-      const next = this.#leaving.pop()
-      if (next === undefined) this.#free++
-      else next()
+      this.giveBack()
     }
+  }
+
+  /** Returns null if the caller has a slot at once, and otherwise a promise of one. */
+  take(): Promise<void> | null {
+    if (this.#free === 0) return new Promise(go => this.#arrived.push(go))
+    this.#free--
+    return null
+  }
+
+  giveBack(): void {
+    if (this.#leaving.length === 0 && this.#arrived.length > 0) {
+      this.#leaving = this.#arrived.reverse()
+      this.#arrived = []
+    }
+    const next = this.#leaving.pop()
+    if (next === undefined) this.#free++
+    else next()
   }
 }

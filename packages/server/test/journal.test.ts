@@ -251,10 +251,9 @@ test('a disk that fills is told at each halving, with the time that is left', as
 test('a slow disk is told without its path, and so is its end', async () => {
   const { journal, clock, lines, tell } = begun()
   const watch = new DiskWatch({ nodeId: 1, clock, tell, metrics: new MetricsRegistry() })
-  const work = Promise.withResolvers()
-  void watch.time('append', 'payroll-0/0.log', () => work.promise)
+  const work = watch.begin('append', 'payroll-0/0.log')
   await clock.run(3000)
-  work.resolve()
+  watch.end(work)
   await clock.run(12_000)
   const [slow, recovered] = journal.events()
   expect(slow.facts).toEqual({ doing: 'append', waitMs: 1000 })

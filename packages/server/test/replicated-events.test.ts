@@ -115,10 +115,12 @@ test.each([
   expect(Number.isSafeInteger(report?.usableBytes ?? 0)).toBe(true)
 })
 
-test('a slow change is still reported by the heartbeats after it', async () => {
+test('a slow change is still reported by the heartbeats after it', () => {
   const options = ports()
   const watch = new DiskWatch(options)
-  await watch.time('fsync', 'a', async () => options.clock.advance(1200))
+  const work = watch.begin('fsync', 'a')
+  options.clock.advance(1200)
+  watch.end(work)
   options.clock.advance(3000)
   expect(watch.slowWaitMs).toBe(1200)
   options.clock.advance(8000)

@@ -300,7 +300,8 @@ export class KafkaConnection {
   }
 
   #write(response: readonly Uint8Array[]): void {
-    if (this.#socket.writableCorked === 0) this.#socket.cork()
+    const isAlone = response.length === 1 && this.#slots.length === 1
+    if (!isAlone && this.#socket.writableCorked === 0) this.#socket.cork()
     for (const part of response) {
       if (isOwned(part)) this.#socket.write(part, error => this.#giveBack(part, error))
       else this.#socket.write(part)

@@ -100,7 +100,7 @@ export type Envelope =
       readonly call: PeerRequestKind
       readonly body: unknown
       /** The history of a request's sender. It is absent while the sender has none, and from nodes of format 1. */
-      readonly history?: HistoryName
+      readonly history?: HistoryName | undefined
     }
   | { readonly kind: 'failure'; readonly failure: Failure }
   | { readonly kind: 'chunk'; readonly chunk: Chunk }
@@ -261,9 +261,9 @@ export function decodeEnvelope(frame: Uint8Array): Envelope {
       case numbers.quorum:
         return { kind: 'quorum', message: decodeQuorumMessage(reader, end) }
       case numbers.request:
-        return { kind: 'request', ...decodeCall(reader, end, 'request') }
+        return decodeCall(reader, end, 'request')
       case numbers.response:
-        return { kind: 'response', ...decodeCall(reader, end, 'response') }
+        return decodeCall(reader, end, 'response')
       case numbers.failure:
         return { kind: 'failure', failure: failureCodec.decode(reader, end) }
       case numbers.chunk:
@@ -274,11 +274,7 @@ export function decodeEnvelope(frame: Uint8Array): Envelope {
   })
 }
 
-function decodeCall(
-  reader: Reader,
-  end: number,
-  direction: 'request' | 'response',
-): { id: number; call: PeerRequestKind; body: unknown; history?: HistoryName } {
+function decodeCall(reader: Reader, end: number, kind: 'request' | 'response'): Envelope {
   let id = 0
   let history: HistoryName | undefined
   let call: PeerRequestKind | undefined
@@ -290,11 +286,11 @@ function decodeCall(
     else if (tag === historyTag) history = reader.string()
     else if (codecs !== undefined) {
       ;({ call } = codecs)
-      body = readMessage(reader, codecs[direction])
+      body = readMessage(reader, codecs[kind])
     } else reader.skipType(tag & 7)
   }
   if (call === undefined) throw new RangeError('a call of no known kind')
-  return history === undefined ? { id, call, body } : { id, call, body, history }
+  return history === undefined ? { kind, id, call, body } : { kind, id, call, body, history }
 }
 
 /** Returns null if the message is anything else, or invalid. */

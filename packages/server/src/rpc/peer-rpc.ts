@@ -1,4 +1,4 @@
-import { ClusterError, clusterErrorCodes } from '@trimaran/common'
+import { ClusterError, clusterErrorCodes, type Timer, TimerQueue } from '@trimaran/common'
 import type { Clock, ClusterErrorCode, LogEvent, NodeId, Random } from '@trimaran/common'
 import type { HistoryName } from '@trimaran/raft'
 import { encodeEnvelope, isBrokerCall } from './envelope.ts'
@@ -46,7 +46,7 @@ interface Pending {
   readonly resolve: (response: never) => void
   readonly reject: (error: ClusterError) => void
   readonly timeoutMs: number
-  cancelTimeout: () => void
+  readonly timer: Timer
 }
 
 const requestLane = (call: PeerRequestKind): Lane =>
@@ -65,11 +65,13 @@ export class PeerRpc {
   readonly #countByPeer = new Map<NodeId, number>()
   /** The highest id that each peer has answered, for each kind of call. */
   readonly #answered = new Map<NodeId, Map<PeerRequestKind, number>>()
+  readonly #timers: TimerQueue
   #nextId: number
   #stopped = false
 
   constructor(options: PeerRpcOptions) {
     this.#options = options
+    this.#timers = new TimerQueue(options.clock)
     this.#nextId = options.random.between(0, idRangeCount - 1) * idsPerRange
   }
 
@@ -90,9 +92,9 @@ export class PeerRpc {
     return new Promise((resolve, reject) => {
       const id = this.#nextId++
       const { clock } = this.#options
-      const cancelTimeout = clock.wakeAt(clock.monotonicMs() + timeoutMs, () => this.#expire(id))
-      const history = this.#options.history()
-      const frame = encodeEnvelope({ kind: 'request', id, call, body, ...(history && { history }) })
+      const timer = this.#timers.at(clock.monotonicMs() + timeoutMs, () => this.#expire(id))
+      const history = this.#options.history() ?? undefined
+      const frame = encodeEnvelope({ kind: 'request', id, call, body, history })
       const sent = this.#options.send(to, frame, requestLane(call))
       this.#pending.set(id, {
         to,
@@ -101,7 +103,7 @@ export class PeerRpc {
         resolve,
         reject,
         timeoutMs,
-        cancelTimeout,
+        timer,
       })
     })
   }
@@ -170,6 +172,7 @@ export class PeerRpc {
 
   stop(): void {
     this.#stopped = true
+    this.#timers.stop()
     for (const id of this.#pending.keys()) {
       this.#take(id)?.reject(new ClusterError('STOPPING', 'the node is stopping'))
     }
@@ -178,7 +181,7 @@ export class PeerRpc {
   /** Stops as a killed process does: no caller is told anything any more. */
   halt(): void {
     this.#stopped = true
-    for (const { cancelTimeout } of this.#pending.values()) cancelTimeout()
+    this.#timers.stop()
     this.#pending.clear()
   }
 
@@ -206,8 +209,7 @@ export class PeerRpc {
     const isOvertaken = id < (this.#answered.get(to)?.get(call) ?? -1)
     const deadlineMs = isOvertaken ? nowMs : this.transferDeadlineMs(to, call)
     if (deadlineMs > nowMs) {
-      const wakeMs = Math.min(deadlineMs, nowMs + afterTransferMs)
-      pending.cancelTimeout = clock.wakeAt(wakeMs, () => this.#expire(id))
+      this.#timers.arm(pending.timer, Math.min(deadlineMs - nowMs, afterTransferMs))
       return
     }
     let text = `node ${to} has not answered ${call} within ${timeoutMs} ms`
@@ -232,7 +234,7 @@ export class PeerRpc {
     const pending = this.#pending.get(id)
     if (pending === undefined) return undefined
     this.#pending.delete(id)
-    pending.cancelTimeout()
+    this.#timers.cancel(pending.timer)
     const count = (this.#countByPeer.get(pending.to) ?? 1) - 1
     if (count === 0) this.#countByPeer.delete(pending.to)
     else this.#countByPeer.set(pending.to, count)

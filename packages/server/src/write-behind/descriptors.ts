@@ -51,13 +51,21 @@ export class Descriptors {
 
   /** The file keeps the descriptor that it has or gets, until `call` has ended. */
   async using<T>(file: WriteBehindFile, call: () => Promise<T>): Promise<T> {
-    file.callsUnderWay++
-    this.#idle.delete(file)
+    this.callBegins(file)
     try {
       return await call()
     } finally {
-      if (--file.callsUnderWay === 0 && file.real !== null) this.#idle.add(file)
+      this.callEnded(file)
     }
+  }
+
+  callBegins(file: WriteBehindFile): void {
+    file.callsUnderWay++
+    this.#idle.delete(file)
+  }
+
+  callEnded(file: WriteBehindFile): void {
+    if (--file.callsUnderWay === 0 && file.real !== null) this.#idle.add(file)
   }
 
   close(file: WriteBehindFile): void {

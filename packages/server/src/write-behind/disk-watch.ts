@@ -60,11 +60,15 @@ export class DiskWatch {
     return longestMs >= slowMs ? Math.round(longestMs) : null
   }
 
-  async time(doing: string, path: string, work: () => Promise<void>): Promise<void> {
+  /** A change that fails is never ended. */
+  begin(doing: string, path: string): Work {
     const mine: Work = { doing, path, startedMs: this.#clock.monotonicMs() }
     this.#underWay.add(mine)
     this.#arm()
-    await work()
+    return mine
+  }
+
+  end(mine: Work): void {
     this.#underWay.delete(mine)
     const nowMs = this.#clock.monotonicMs()
     this.#time.record(nowMs - mine.startedMs)

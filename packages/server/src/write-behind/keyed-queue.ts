@@ -56,8 +56,7 @@ export class KeyedQueue {
     before: readonly Promise<void>[],
     work: () => Promise<void>,
   ): Promise<void> {
-    const begun = before.length === 0 ? this.#begin(work) : this.#after(before, work)
-    const ended: Promise<void> = begun.then(() => {
+    const ended: Promise<void> = this.#perform(before, work, () => {
       this.#recent.delete(ended)
       for (const key of keys) if (this.#last.get(key) === ended) this.#last.delete(key)
     })
@@ -66,16 +65,16 @@ export class KeyedQueue {
     return ended
   }
 
-  async #after(before: readonly Promise<void>[], work: () => Promise<void>): Promise<void> {
-    await (before.length === 1 ? before[0] : Promise.all(before))
-    await this.#begin(work)
-  }
-
-  async #begin(work: () => Promise<void>): Promise<void> {
+  async #perform(
+    before: readonly Promise<void>[],
+    work: () => Promise<void>,
+    forget: () => void,
+  ): Promise<void> {
+    if (before.length > 0) await (before.length === 1 ? before[0] : Promise.all(before))
     if (!this.#hasFailed) {
       try {
         await work()
-        return
+        return forget()
       } catch (error) {
         this.#hasFailed = true
         for (const wake of this.#waiters) wake()

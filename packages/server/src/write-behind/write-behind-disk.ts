@@ -395,12 +395,10 @@ export class WriteBehindDisk implements ServingDisk {
   ): Promise<void> {
     file.useCount++
     const { path } = file
-    const done = this.#queue.run([this.#keyOf(path)], () =>
-      // When the work begins, the disk has the file at this path, even if it has been renamed here since.
-      this.#timed(doing, path, () => this.#descriptors.using(file, () => work(path))),
+    // When the work begins, the disk has the file at this path, even if it has been renamed here since.
+    return this.#queue.run([this.#keyOf(path)], () =>
+      this.#timed(doing, path, work, this.#descriptors.changes, file),
     )
-    void done.then(() => this.release(file))
-    return done
   }
 
   #run(
@@ -413,23 +411,34 @@ export class WriteBehindDisk implements ServingDisk {
     return this.#queue.run([...keys], () => this.#timed(doing, paths[0] ?? '', work, slots))
   }
 
-  /** Does the work when it has a slot, and measures it from then on. */
-  #timed(
+  /**
+   * Does the work when it has a slot, and measures it from then on. `file` keeps its descriptor meanwhile, and is released
+   * afterwards. Each append passes here, so this is one function and not a promise for each concern.
+   */
+  async #timed(
     doing: string,
     path: string,
-    work: () => Promise<void>,
+    work: (path: string) => Promise<void>,
     slots = this.#descriptors.changes,
+    file: WriteBehindFile | null = null,
   ): Promise<void> {
-    return slots.run(async () => {
-      // As in the queue, no work begins after a failure. The queue learns of it only after the slot is given on.
-      if (this.#hasFailed) await new Promise(() => {})
-      try {
-        await (this.#watch?.time(doing, path, work) ?? work())
-      } catch (error) {
-        this.#hasFailed = true
-        throw error
-      }
-    })
+    const wait = slots.take()
+    if (wait !== null) await wait
+    // As in the queue, no work begins after a failure. The queue learns of it only after the slot is given on.
+    if (this.#hasFailed) await new Promise(() => {})
+    const watched = this.#watch?.begin(doing, path)
+    if (file !== null) this.#descriptors.callBegins(file)
+    try {
+      await work(path)
+    } catch (error) {
+      this.#hasFailed = true
+      throw error
+    } finally {
+      if (file !== null) this.#descriptors.callEnded(file)
+      slots.giveBack()
+    }
+    if (watched !== undefined) this.#watch?.end(watched)
+    if (file !== null) this.release(file)
   }
 
   #keyOf(path: string): string {
