@@ -10,6 +10,7 @@ import { LevelQuorumStore, type WhenFull } from './quorum-store/level-quorum-sto
 import { MemoryDisk } from './ports/memory-disk.ts'
 import { MemoryQuorumStore } from './quorum-store/memory-quorum-store.ts'
 import { NodeDisk } from './ports/node-disk.ts'
+import { SmallWrites } from './small-writes/small-writes.ts'
 
 export interface StorageOnDisk extends NodeStorage {
   readonly disk: AsyncDisk
@@ -25,6 +26,8 @@ export interface DiskStorageOptions {
   readonly random: Random
   readonly onFailure: (error: ClusterError) => void
   readonly whenFull?: WhenFull
+  /** The node has memory for a thread that makes small writes. */
+  readonly hasRoomForThread?: boolean
   readonly logEvent?: LogEvent
 }
 
@@ -64,7 +67,7 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
           journal.tellDeath(deathOf(options.nodeId, error))
           files.writeLastWords()
         },
-        disk: new NodeDisk(dataDirectory),
+        disk: new NodeDisk(dataDirectory, options.hasRoomForThread ? new SmallWrites() : undefined),
         logDirectory: dataDirectory,
         durable: store.durable,
         store,

@@ -283,7 +283,8 @@ function openHost(
     openStorage: async () => {
       const whenFull = { ballast: room.ofQuorum, logEvent }
       const wishes = { ...config, clusterId, random, onFailure: die, whenFull, logEvent }
-      const opened = await room.with(() => parts.openDiskStorage(wishes))
+      const hasRoomForThread = config.memory.threadCount > 0
+      const opened = await room.with(() => parts.openDiskStorage({ ...wishes, hasRoomForThread }))
       const storage = { ...opened, ballast: room.ofLogs }
       lastWords.write = storage.writeLastWords
       return faults?.wrap(storage) ?? storage

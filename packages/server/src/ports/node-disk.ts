@@ -4,6 +4,8 @@ import { dirname, isAbsolute, join } from 'node:path'
 import { promisify } from 'node:util'
 import { assert, markOwned } from '@trimaran/common'
 import type { AsyncDisk, AsyncFile, OpenOptions, VolumeSize } from '@trimaran/common'
+import type { SmallWrites } from '../small-writes/small-writes.ts'
+import { type Write, writeInPool } from '../small-writes/write-thread.ts'
 import { diskError } from './disk-errors.ts'
 import { syncDirectoryAsyncAt, syncDirectoryAt } from './sync-directory.ts'
 
@@ -35,16 +37,19 @@ function currentBootId(): string | null {
 
 export class NodeDisk implements AsyncDisk {
   readonly #root: string
+  readonly #write: (write: Write) => void
 
-  constructor(root: string) {
+  /** Without `smallWrites`, Node's pool makes every write. */
+  constructor(root: string, smallWrites?: SmallWrites) {
     this.#root = root
+    this.#write = smallWrites === undefined ? writeInPool : write => smallWrites.write(write)
   }
 
   open(path: string, options?: OpenOptions): AsyncFile {
     const full = this.#resolve(path)
     return attempt('open', full, () => {
       const fd = fs.openSync(full, openFlags(options), fileMode)
-      return new NodeDiskFile(path, full, fd, fs.fstatSync(fd).size)
+      return new NodeDiskFile(path, full, fd, fs.fstatSync(fd).size, this.#write)
     })
   }
 
@@ -52,7 +57,7 @@ export class NodeDisk implements AsyncDisk {
     const full = this.#resolve(path)
     return attemptAsync('open', full, async () => {
       const fd = await later.open(full, openFlags(options), fileMode)
-      return new NodeDiskFile(path, full, fd, (await later.fstat(fd)).size)
+      return new NodeDiskFile(path, full, fd, (await later.fstat(fd)).size, this.#write)
     })
   }
 
@@ -203,12 +208,20 @@ class NodeDiskFile implements AsyncFile {
   readonly path: string
   readonly #full: string
   readonly #fd: number
+  readonly #write: (write: Write) => void
   #sizeBytes: number
   /** Operations under way. They need the descriptor: if it was closed now, another file could get its number. */
   #busy = 0
   #closed = false
 
-  constructor(path: string, full: string, fd: number, sizeBytes: number) {
+  constructor(
+    path: string,
+    full: string,
+    fd: number,
+    sizeBytes: number,
+    write: (write: Write) => void,
+  ) {
+    this.#write = write
     this.path = path
     this.#full = full
     this.#fd = fd
@@ -275,7 +288,7 @@ class NodeDiskFile implements AsyncFile {
       const writeOn = (pending: readonly Uint8Array[]): void => {
         const some =
           pending.length > partsPerWriteMax ? pending.slice(0, partsPerWriteMax) : pending
-        fs.writev(this.#fd, some, this.#sizeBytes, (error, written) => {
+        const done: Write['done'] = (error, written) => {
           if (error === null) {
             this.#sizeBytes += written
             const left = after(pending, written)
@@ -289,7 +302,10 @@ class NodeDiskFile implements AsyncFile {
           this.#idle()
           if (error === null) resolve()
           else reject(diskError('append to', this.#full, error))
-        })
+        }
+        const sizeBytes = some.reduce((sum, part) => sum + part.length, 0)
+        const position = this.#sizeBytes
+        this.#write({ fd: this.#fd, parts: some, sizeBytes, position, done })
       }
       writeOn(parts)
     })

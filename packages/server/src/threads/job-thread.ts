@@ -1,6 +1,6 @@
-import module from 'node:module'
 import { Worker } from 'node:worker_threads'
 import type { Job, LateResult, Parcel } from '@trimaran/common'
+import { lightThread } from './light-thread.ts'
 import { type Message, type Order, type Outcome, parcelsOf, post, ready } from './messages.ts'
 
 /** A job that waits for a thread, or for its outcome. */
@@ -16,9 +16,6 @@ export interface ThreadEvents {
   ended(unfinished: readonly Task[], error: unknown): void
 }
 
-/** Jobs keep nothing, so little survives in a heap. V8 would let the young generation grow to 48 MB. */
-const resourceLimits = { maxYoungGenerationSizeMb: 4 }
-
 /** One worker thread, with the messages that it has not answered. It ends itself when it has been idle for `idleMs`. */
 export class JobThread {
   readonly #worker: Worker
@@ -30,10 +27,7 @@ export class JobThread {
 
   constructor(entry: URL, idleMs: number, events: ThreadEvents) {
     this.#events = events
-    // A thread does not inherit the compile cache, without which it would strip the types of the sources again.
-    const cache = module.getCompileCacheDir()
-    const env = { ...process.env, ...(cache !== undefined && { NODE_COMPILE_CACHE: cache }) }
-    this.#worker = new Worker(entry, { name: 'jobs', execArgv: [], env, resourceLimits })
+    this.#worker = new Worker(entry, { ...lightThread(), name: 'jobs' })
     this.#worker.on('message', message => this.#hear(message as Message<Outcome> | typeof ready))
     this.#worker.on('error', error => this.end(error))
     this.#worker.on('exit', code => this.end(new Error(`the thread has exited with ${code}`)))

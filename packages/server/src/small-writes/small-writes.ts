@@ -1,0 +1,55 @@
+import { type Write, writeInPool, WriteThread } from './write-thread.ts'
+
+/** A larger write takes longer than its hand-over, and would hold up the others of its batch. */
+export const smallWriteBytesMax = 32 * 1024
+const lookEveryMs = 2_000
+/** So many small writes between two looks must begin beside another one for a thread to start, and a tenth for it to stay. */
+export const crowdedWritesMin = 1_000
+
+/**
+ * Decides who makes a write. Node's pool takes each by itself, which wakes a thread and then the event loop, and costs
+ * several times what the kernel needs for a few records. While many small writes overlap, one thread takes them in
+ * batches instead. Each file has one write under way at most, so no order depends on the choice.
+ */
+export class SmallWrites {
+  #thread: WriteThread | null = null
+  #look: NodeJS.Timeout | null = null
+  #underWayCount = 0
+  #crowdedCount = 0
+
+  get hasThread(): boolean {
+    return this.#thread?.isReady === true
+  }
+
+  write(write: Write): void {
+    if (write.sizeBytes > smallWriteBytesMax) return writeInPool(write)
+    if (this.#underWayCount++ > 0) this.#noteCrowded()
+    const { fd, parts, sizeBytes, position } = write
+    const counted: Write = {
+      fd,
+      parts,
+      sizeBytes,
+      position,
+      done: (error, writtenBytes) => {
+        this.#underWayCount--
+        write.done(error, writtenBytes)
+      },
+    }
+    if (this.#thread?.isReady === true) this.#thread.write(counted)
+    else writeInPool(counted)
+  }
+
+  #noteCrowded(): void {
+    if (++this.#crowdedCount === crowdedWritesMin) this.#thread ??= WriteThread.start()
+    this.#look ??= setTimeout(() => this.#judge(), lookEveryMs).unref()
+  }
+
+  #judge(): void {
+    const isWanted = this.#thread !== null && this.#crowdedCount >= crowdedWritesMin / 10
+    this.#crowdedCount = 0
+    if (isWanted) return void this.#look?.refresh()
+    this.#thread?.end()
+    this.#thread = null
+    this.#look = null
+  }
+}

@@ -1,0 +1,27 @@
+/** The memory that the event loop shares with its writing thread: one batch of writes, and whose turn it is. */
+export const writesMax = 256
+export const batchBytesMax = 256 * 1024
+
+export const turns = { loop: 0, thread: 1 } as const
+
+export interface WriteBatch {
+  /** One of `turns`, and the number of writes. */
+  readonly control: Int32Array
+  readonly descriptors: Int32Array
+  readonly positions: Float64Array
+  /** The thread replaces each size with the bytes that it has written, which are 0 after an error. */
+  readonly sizes: Int32Array
+  /** The bytes of the writes, one after the other. */
+  readonly bytes: Uint8Array
+}
+
+export const turnAt = 0
+export const countAt = 1
+
+export const newWriteBatch = (): WriteBatch => ({
+  control: new Int32Array(new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT)),
+  descriptors: new Int32Array(new SharedArrayBuffer(writesMax * Int32Array.BYTES_PER_ELEMENT)),
+  positions: new Float64Array(new SharedArrayBuffer(writesMax * Float64Array.BYTES_PER_ELEMENT)),
+  sizes: new Int32Array(new SharedArrayBuffer(writesMax * Int32Array.BYTES_PER_ELEMENT)),
+  bytes: new Uint8Array(new SharedArrayBuffer(batchBytesMax)),
+})

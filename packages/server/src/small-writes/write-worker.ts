@@ -1,0 +1,27 @@
+/** The thread that makes the writes of a batch, one batch after the other, until it is terminated. */
+import { writeSync } from 'node:fs'
+import { parentPort, workerData } from 'node:worker_threads'
+import { countAt, turnAt, turns, type WriteBatch } from './write-batch.ts'
+
+const { control, descriptors, positions, sizes, bytes } = workerData as WriteBatch
+
+function write(index: number, at: number, sizeBytes: number): number {
+  try {
+    return writeSync(descriptors[index] as number, bytes, at, sizeBytes, positions[index])
+  } catch {
+    // The event loop repeats the write in the usual way, and so gets the error.
+    return 0
+  }
+}
+
+parentPort?.postMessage('ready')
+for (;;) {
+  while (Atomics.load(control, turnAt) === turns.loop) Atomics.wait(control, turnAt, turns.loop)
+  for (let index = 0, at = 0; index < (control[countAt] as number); index++) {
+    const sizeBytes = sizes[index] as number
+    sizes[index] = write(index, at, sizeBytes)
+    at += sizeBytes
+  }
+  Atomics.store(control, turnAt, turns.loop)
+  Atomics.notify(control, turnAt)
+}
