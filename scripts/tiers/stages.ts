@@ -390,4 +390,15 @@ export const stages: readonly Stage[] = [
     about: 'the benchmark, without another cluster beside it',
     command: ['node', 'test-cluster/bench/main.ts'],
   },
+  {
+    tier: 'campaign',
+    name: 'more-bench',
+    about: 'the measurements for which a whole run of the benchmark has no time',
+    command: [
+      'node',
+      'test-cluster/bench/main.ts',
+      '--only',
+      'secured-start,security,quotas,groups,console,silent-partition',
+    ],
+  },
 ]

@@ -18,6 +18,8 @@ export interface BenchOptions {
   readonly besideControl: string | null
   /** The software of that cluster, for the conditions; null means that it is not said. */
   readonly besideName: string | null
+  /** The commit or the checkout of an earlier release to measure in the same run, or null if there is none. */
+  readonly release: string | null
   /** A shell command that runs kafka-producer-perf-test; null means that there is none. */
   readonly perfTest: string | null
   /** The loads of `sustained`. */
@@ -57,6 +59,8 @@ export function parseOptions(args: readonly string[], names: readonly string[]):
     throw new UsageError(
       '--pages measures nothing, so it goes without --readme, --only and --again.',
     )
+  if (pages && values.release !== undefined)
+    throw new UsageError('--pages measures nothing, so it goes without --release.')
   const besideControl = values['beside-control'] ?? null
   if (besideControl !== null && values.beside === undefined)
     throw new UsageError(
@@ -73,6 +77,7 @@ export function parseOptions(args: readonly string[], names: readonly string[]):
     beside: values.beside === undefined ? null : values.beside.split(',').map(addressOf),
     besideControl,
     besideName: values['beside-name'] ?? null,
+    release: values.release ?? null,
     perfTest: values['perf-test'] ?? null,
     loads: values.loads?.split(',').map(loadNamed) ?? loadNames,
     json: values.json ?? false,
@@ -140,6 +145,7 @@ function parse(args: readonly string[]) {
         beside: { type: 'string' },
         'beside-control': { type: 'string' },
         'beside-name': { type: 'string' },
+        release: { type: 'string' },
         'perf-test': { type: 'string' },
         loads: { type: 'string' },
         json: { type: 'boolean' },
@@ -154,16 +160,20 @@ function parse(args: readonly string[]) {
 }
 
 export function usage(
-  measurements: readonly { readonly name: string; readonly title: string }[],
+  measurements: readonly {
+    readonly name: string
+    readonly title: string
+    readonly isOnDemand?: boolean
+  }[],
 ): string {
   const width = Math.max(...measurements.map(({ name }) => name.length))
   return `Measures Trimaran from outside, over its own raw Kafka connections, on a cluster that it starts itself.
 
   node test-cluster/bench/main.ts [--only NAME,…] [--rounds N,NAME=N,…] [--beside HOST:PORT,… [--beside-control COMMAND]]
-                           [--beside-name TEXT] [--perf-test COMMAND] [--loads NAME,…] [--json]
+                           [--beside-name TEXT] [--release COMMIT|FOLDER] [--perf-test COMMAND] [--loads NAME,…] [--json]
                            [--readme] [--again NAME,…] [--pages] [--samples FILE]
 
-  --only NAME,…    some of the measurements instead of all
+  --only NAME,…    these measurements instead of a whole run, which leaves out those with a *
   --loads NAME,…   some of the loads of sustained: ${loadNames.join(', ')}
   --rounds N,NAME=N,…
                    instead of each measurement's own number of rounds; N of all, NAME=N of one
@@ -182,12 +192,15 @@ export function usage(
                    the beginning is refused. Without it the cluster has to run, and those figures are ours alone
   --beside-name TEXT
                    the software of that cluster, as the conditions name it: 'Apache Kafka 4.3.1'
+  --release COMMIT|FOLDER
+                   an earlier release, as a commit of this clone or a checkout: installed, and measured in turns with
+                   ours in start, failover, memory, throughput, awaited and single-node
   --perf-test COMMAND
                    how kafka-producer-perf-test is called here, for a second opinion on produce; kcat gives another if it
                    is installed
   --json           one JSON document instead of the table, with every sample
   --readme         a whole run that saves its samples and rewrites the figures of docs/benchmarks.md and README.md
-                   (about 22 minutes, with --beside 50)
+                   (about 22 minutes, with --beside and --release 55)
   --again NAME,…   repeats these measurements into the saved samples, which must be of this commit and machine
   --pages          rewrites the two pages from the saved samples, and measures nothing
   --samples FILE   where samples are saved after each measurement (test-cluster/bench/samples.json for the three
@@ -195,12 +208,13 @@ export function usage(
   --ratios         another benchmark: how time and memory grow with the job; see --ratios --help
 
 Measurements:
-${measurements.map(({ name, title }) => `  ${name.padEnd(width)}  ${title}`).join('\n')}
+${measurements.map(({ name, title, isOnDemand = false }) => `  ${name.padEnd(width)} ${isOnDemand ? '*' : ' '} ${title}`).join('\n')}
 
 Examples:
   $ npm run bench
   $ npm run bench -- --only failover --rounds 5
   $ npm run bench -- --rounds 1,hostile=3
+  $ npm run bench -- --only awaited,memory --release HEAD~10
   $ npm run bench -- --readme --again latency
   $ npm run bench -- --only throughput --beside localhost:19092,localhost:19093,localhost:19094
   $ npm run bench -- --beside localhost:19092,localhost:19093,localhost:19094 \\

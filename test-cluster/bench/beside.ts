@@ -4,6 +4,7 @@ import { printableWord } from '@trimaran/common/printable'
 import { brokersOf, type Address } from './client.ts'
 import { factsOf, topicNames, untilHealthy, type Cluster, type ClusterFacts } from './cluster.ts'
 import { ageMsOf, pidsOf, processesAt, type Processes } from './processes.ts'
+import { labelOfSide } from './sides.ts'
 import { warmUp } from './warm-up.ts'
 
 const verbPlace = '{}'
@@ -15,7 +16,8 @@ export const withVerb = (command: string, verb: string): string =>
   command.includes(verbPlace) ? command.replaceAll(verbPlace, verb) : `${command} ${verb}`
 
 export class BesideCluster implements Cluster {
-  readonly label = ' beside'
+  readonly side = 'beside'
+  readonly label = labelOfSide(this.side)
   readonly addresses: readonly Address[]
   readonly #control: string | null
   #whyHidden: string | null = null

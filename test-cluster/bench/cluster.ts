@@ -1,13 +1,15 @@
-/** A measured cluster: ours or the one beside it. The bench observes both through the Kafka protocol. */
+/** A measured cluster: ours, an earlier release or the one beside them. The bench observes all through the Kafka protocol. */
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { KafkaConnection } from 'trimaran/client'
 import { productVersion } from '@trimaran/common/tool'
 import { connect, withConnection, untilGiven, type Address } from './client.ts'
 import type { Processes } from './processes.ts'
+import type { Side } from './sides.ts'
 
 export interface Cluster {
+  readonly side: Side
   /** The progress output prints this after the name of a round. */
-  readonly label: '' | ' beside'
+  readonly label: string
   readonly addresses: readonly Address[]
   /** True if the cluster runs before and after a round. The round has to remove what it creates there. */
   readonly isLasting: boolean

@@ -17,6 +17,8 @@ export interface Conditions {
   readonly beside?: ClusterFacts
   /** What --beside-name says that it runs. */
   readonly besideName?: string
+  /** The commit of the earlier release; absent means that none was measured. */
+  readonly release?: string
 }
 
 export function readConditions(root: string): Conditions {
@@ -33,7 +35,7 @@ export function readConditions(root: string): Conditions {
 }
 
 /** Returns the commit, with a + if the sources differ from it. */
-function commitOf(root: string): string {
+export function commitOf(root: string): string {
   try {
     const git = (...args: readonly string[]): string =>
       execFileSync('git', args, {

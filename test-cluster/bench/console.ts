@@ -31,6 +31,7 @@ const durationMs = 5000
 export const consoleRows: Measurement = {
   name: 'console',
   title: 'searches beside produce, and the lists of a large cluster with a paused node',
+  isOnDemand: true,
   async measure(context) {
     const figures: Figure[] = []
     for (const part of [searchesBesideProduce, listsWithPausedNode]) {

@@ -12,8 +12,11 @@ import {
   type Address,
 } from './client.ts'
 import { untilHealthy, type Cluster } from './cluster.ts'
+import { costIsKept } from './figures.ts'
 import type { BenchContext, Measurement } from './measurement.ts'
-import { OwnCluster } from './own-cluster.ts'
+import { ownClusters } from './own-cluster.ts'
+import { inRunningTurns } from './running.ts'
+import { samplesOf, type Turns } from './sides.ts'
 import { noteOf } from './turns.ts'
 
 const usualRounds = 15
@@ -33,11 +36,11 @@ export const failover: Measurement = {
   async measure(context) {
     const rounds = context.rounds(usualRounds)
     const { besideCluster } = context
-    const samples = await measureCluster(context, new OwnCluster(context), rounds)
+    const own = await measureClusters(context, ownClusters(context), rounds)
     const beside =
       besideCluster?.isControlled === true
-        ? await measureCluster(context, besideCluster, Math.min(rounds, besideRounds))
-        : null
+        ? await measureClusters(context, [besideCluster], Math.min(rounds, besideRounds))
+        : {}
     const needs = { needsControl: true, needsProcesses: false }
     return {
       figures: [
@@ -45,13 +48,13 @@ export const failover: Measurement = {
           name: 'kill -9 of leader and active controller → next acked record',
           headline: 'failover',
           unit: 'ms',
-          samples,
-          ...(beside !== null && { beside }),
+          ...samplesOf({ ...own, ...beside }, tookMs => tookMs),
           must: [
             { of: 'median', below: 300 },
             { of: 'max', below: 1000 },
           ],
           ratioMust: { below: 0.06 },
+          releaseMust: costIsKept,
         },
       ],
       settings: `one node leads the quorum and the partition; a client writes one record after another with acks=all (RF 3, min.insync.replicas 2); the time runs from SIGKILL to the first acknowledgement by another node. The client asks for the new leader every ${retryPauseMs} ms; one with Kafka's defaults waits up to 100 ms more. Trimaran notices the broken connections, while Kafka waits for the end of the broker's session.${noteOf(besideCluster, needs)}`,
@@ -59,31 +62,39 @@ export const failover: Measurement = {
   },
 }
 
-async function measureCluster(
+/** The clusters all run meanwhile, so they must be ones that cost little while idle. */
+async function measureClusters(
   context: BenchContext,
-  cluster: Cluster,
+  clusters: readonly Cluster[],
   rounds: number,
-): Promise<number[]> {
-  const samples: number[] = []
-  await cluster.launch()
-  for (let at = 1; at <= rounds; at++) {
-    const target = await untilHealthy(cluster.addresses)
-    const brokers = await brokersOf(cluster.addresses)
-    const others = [...brokers.keys()].filter(nodeId => nodeId !== target)
-    const address = brokers.get(target)
-    if (address === undefined) throw new Error(`node ${target} leads the quorum and is no broker`)
-    const topic = `failover-${at}`
-    const admin = await connect(address)
-    await createTopic(admin, { name: topic, replicas: [target, ...others] })
-    admin.close()
-    await untilHealthy(cluster.addresses)
-    const tookMs = await killUnderLoad(cluster, new Writer(brokers, topic), target, at)
-    samples.push(tookMs)
+): Promise<Turns<number>> {
+  for (const cluster of clusters) await cluster.launch()
+  return inRunningTurns(clusters, rounds, async (cluster, at) => {
+    const { target, tookMs } = await failOver(cluster, at)
     context.progress(`${at}/${rounds}${cluster.label}: node ${target}, ${Math.round(tookMs)} ms`)
-    await cluster.restart(target)
-  }
-  await cluster.stop()
-  return samples
+    if (at < rounds) {
+      await cluster.restart(target)
+      await untilHealthy(cluster.addresses)
+    } else await cluster.stop()
+    return tookMs
+  })
+}
+
+async function failOver(
+  cluster: Cluster,
+  round: number,
+): Promise<{ readonly target: number; readonly tookMs: number }> {
+  const target = await untilHealthy(cluster.addresses)
+  const brokers = await brokersOf(cluster.addresses)
+  const others = [...brokers.keys()].filter(nodeId => nodeId !== target)
+  const address = brokers.get(target)
+  if (address === undefined) throw new Error(`node ${target} leads the quorum and is no broker`)
+  const topic = `failover-${round}`
+  const admin = await connect(address)
+  await createTopic(admin, { name: topic, replicas: [target, ...others] })
+  admin.close()
+  await untilHealthy(cluster.addresses)
+  return { target, tookMs: await killUnderLoad(cluster, new Writer(brokers, topic), target, round) }
 }
 
 async function killUnderLoad(

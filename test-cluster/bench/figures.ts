@@ -1,7 +1,9 @@
 /** A figure has the samples of a measurement, their unit, and the bounds that they must keep. */
+import type { OtherSide } from './sides.ts'
 import type { HeadlineKey } from './subjects.ts'
 
 export type Unit =
+  | 'µs'
   | 'ms'
   | 'KB'
   | 'MB'
@@ -19,8 +21,12 @@ export type Must =
   | { readonly of: Statistic; readonly below: number }
   | { readonly of: Statistic; readonly atLeast: number }
 
-/** Bounds our median divided by that of the cluster beside. */
+/** Bounds our median divided by that of another side. */
 export type RatioMust = { readonly below: number } | { readonly atLeast: number }
+
+/** A rate, or a cost, is at most a tenth worse than that of the earlier release. */
+export const rateIsKept: RatioMust = { atLeast: 0.9 }
+export const costIsKept: RatioMust = { below: 1.1 }
 
 export type Statistic = 'median' | 'max' | 'min'
 
@@ -35,10 +41,16 @@ export interface Figure {
   readonly samples: readonly number[]
   /** The samples of the cluster beside ours; absent means that it was not measured. */
   readonly beside?: readonly number[]
+  /** The same of an earlier release. */
+  readonly release?: readonly number[]
+  /** The same of the floor: bare processes that only pass the messages and write the files. */
+  readonly floor?: readonly number[]
   /** The list is empty if nothing is promised about the figure. */
   readonly must: readonly Must[]
   /** This bound applies only if a second cluster was measured. */
   readonly ratioMust?: RatioMust
+  /** This bound applies only if an earlier release was measured. */
+  readonly releaseMust?: RatioMust
 }
 
 /** Returns the name that tells a figure from all others of its measurement. */
@@ -80,12 +92,14 @@ export function holds(must: Must, summary: Summary): boolean {
   return 'below' in must ? value < must.below : value >= must.atLeast
 }
 
-/** Returns our median divided by that of the cluster beside, or null if there is no such cluster. */
-export function ratio({ samples, beside }: Figure): number | null {
-  return beside === undefined ? null : median(samples) / median(beside)
+/** Returns our median divided by that of another side, or null if that was not measured. */
+export function ratio(figure: Figure, side: OtherSide = 'beside'): number | null {
+  const theirs = figure[side]
+  return theirs === undefined ? null : median(figure.samples) / median(theirs)
 }
 
 const isMoreBetter: Readonly<Record<Unit, boolean>> = {
+  µs: false,
   ms: false,
   KB: false,
   MB: false,
@@ -106,10 +120,14 @@ export function advantage(figure: Figure): number | null {
   return isMoreBetter[figure.unit] ? value : 1 / value
 }
 
-/** Returns whether the ratio keeps its bound, or null if there is no bound or no second cluster. */
-export function ratioVerdict(figure: Figure): boolean | null {
-  const value = ratio(figure)
-  const { ratioMust: must } = figure
+/** Returns the bound of the ratio to a side. Nothing is promised about the floor. */
+export const boundOf = (figure: Figure, side: OtherSide): RatioMust | undefined =>
+  ({ beside: figure.ratioMust, release: figure.releaseMust, floor: undefined })[side]
+
+/** Returns whether the ratio to a side keeps its bound, or null if there is no bound or no such side. */
+export function ratioVerdict(figure: Figure, side: OtherSide = 'beside'): boolean | null {
+  const value = ratio(figure, side)
+  const must = boundOf(figure, side)
   if (value === null || must === undefined) return null
   return 'below' in must ? value < must.below : value >= must.atLeast
 }

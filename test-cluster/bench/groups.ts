@@ -12,8 +12,9 @@ import { deleteTopics } from './many-topics.ts'
 import type { BenchContext, Measurement } from './measurement.ts'
 import { untilWrittenBack } from './page-cache.ts'
 import { busyCores, pidsOf, processorMs } from './processes.ts'
-import { figureOf, type RunningTurns } from './running.ts'
-import { inTurns, pairOf } from './turns.ts'
+import { figureOf } from './running.ts'
+import { samplesOf, type Turns } from './sides.ts'
+import { inTurns } from './turns.ts'
 
 const usualRounds = 3
 const recordBytes = 100
@@ -55,6 +56,7 @@ interface Taken {
 export const groups: Measurement = {
   name: 'groups',
   title: 'consumer groups that form and grow, and records through a share group',
+  isOnDemand: true,
   async measure(context) {
     if (!(await isThere('go', 'version')))
       return { figures: [], settings: 'not measured, because its client needs Go.' }
@@ -79,8 +81,8 @@ export const groups: Measurement = {
   },
 }
 
-function figuresOf({ ours, beside }: RunningTurns<Taken>): Figure[] {
-  const of = <T>(pick: (taken: Taken) => readonly T[]): RunningTurns<T> => ({
+function figuresOf({ ours = [], beside = [] }: Turns<Taken>): Figure[] {
+  const of = <T>(pick: (taken: Taken) => readonly T[]): Turns<T> => ({
     ours: ours.flatMap(pick),
     beside: beside.flatMap(pick),
   })
@@ -109,7 +111,7 @@ function figuresOf({ ours, beside }: RunningTurns<Taken>): Figure[] {
     {
       name: `${join}: partitions that move, beside the ${mustMove} that must`,
       unit: 'times',
-      ...pairOf(joined, ({ moved }) => moved / mustMove),
+      ...samplesOf(joined, ({ moved }) => moved / mustMove),
       must: [{ of: 'max', below: 1.1 }],
     },
     figureOf(
@@ -121,11 +123,11 @@ function figuresOf({ ours, beside }: RunningTurns<Taken>): Figure[] {
       },
       ({ elapsedMs }) => (queue.records * 1000) / elapsedMs,
     ),
-    { name: `${cost} 5,000`, unit: 'ms', ...pairOf(costs, each => each.largeMs), must: [] },
+    { name: `${cost} 5,000`, unit: 'ms', ...samplesOf(costs, each => each.largeMs), must: [] },
     {
       name: `${cost} 5,000, beside one of 500`,
       unit: 'times',
-      ...pairOf(costs, ({ smallMs, largeMs }) => smallMs && largeMs && largeMs / smallMs),
+      ...samplesOf(costs, ({ smallMs, largeMs }) => smallMs && largeMs && largeMs / smallMs),
       must: [{ of: 'median', below: 13 }],
     },
   ]
@@ -165,7 +167,7 @@ class GroupLoads {
   async #rounds<T>(
     what: string,
     round: (at: number) => Promise<T>,
-    uncounted: number = this.#cluster.label === '' ? warmUpRounds.ours : warmUpRounds.beside,
+    uncounted: number = this.#cluster.side === 'ours' ? warmUpRounds.ours : warmUpRounds.beside,
   ): Promise<T[]> {
     const rounds = this.#context.rounds(usualRounds)
     const all: T[] = []

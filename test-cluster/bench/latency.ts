@@ -4,8 +4,7 @@ import { bootstrapOf, partitionCount, withTopic } from './load.ts'
 import type { Measurement } from './measurement.ts'
 import { besideNote, figureOf, inRunningTurns, withRunning, type FigureRow } from './running.ts'
 
-/** The rate that the first table shows gets one round more. */
-const usualRounds = 2
+const usualRounds = { headline: 3, other: 1 } as const
 const rates = [100, 1_000, 10_000] as const
 const headlineRate = 1_000
 const valueBytes = 200
@@ -21,7 +20,9 @@ export const latency: Measurement = {
     const figures = await withRunning(context, async clusters => {
       const all: Figure[] = []
       for (const rate of rates) {
-        const rounds = context.rounds(usualRounds + (rate === headlineRate ? 1 : 0))
+        const rounds = context.rounds(
+          rate === headlineRate ? usualRounds.headline : usualRounds.other,
+        )
         const turns = await inRunningTurns(clusters, rounds, async ({ addresses, label }, at) => {
           const topic = `latency-${rate}-${at}-${process.pid}`
           const report = await withTopic(addresses, topic, () =>

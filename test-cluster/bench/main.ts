@@ -7,6 +7,7 @@ import { readConditions } from './conditions.ts'
 import { measurements } from './measurements.ts'
 import { writePages } from './page.ts'
 import { runRatios } from './ratios/main.ts'
+import { findRelease, type Release } from './release.ts'
 import { allHold, jsonReport, textReport, type Results } from './report.ts'
 import { Run } from './run.ts'
 import { assertSameRun, readSamples, saveSamples, setAside, withAttempt } from './samples.ts'
@@ -29,9 +30,16 @@ async function describeBeside(cluster: BesideCluster): Promise<ClusterFacts> {
 }
 
 /** Returns what the run begins with: the saved samples for --again, else only the conditions of this moment. */
-async function firstResults(options: BenchOptions, beside: BesideCluster | null): Promise<Results> {
+async function firstResults(
+  options: BenchOptions,
+  beside: BesideCluster | null,
+  release: Release | null,
+): Promise<Results> {
   const { samples, isRepeat, besideName } = options
-  const conditions = readConditions(root)
+  const conditions = {
+    ...readConditions(root),
+    ...(release !== null && { release: release.commit }),
+  }
   const saved = isRepeat && samples !== null ? readSamples(samples) : null
   if (saved !== null) assertSameRun(saved.conditions, conditions, beside !== null)
   const facts = beside === null ? null : await describeBeside(beside)
@@ -44,6 +52,7 @@ async function firstResults(options: BenchOptions, beside: BesideCluster | null)
 async function measureAll(options: BenchOptions): Promise<Results> {
   const { beside, besideControl, only, samples } = options
   const besideCluster = beside === null ? null : new BesideCluster(beside, besideControl)
+  const release = options.release === null ? null : findRelease(root, options.release)
   const run = new Run({ ...options, root, besideCluster, say })
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.once(signal, () => {
@@ -57,7 +66,8 @@ async function measureAll(options: BenchOptions): Promise<Results> {
     only.length === 0 ? !isOnDemand : only.includes(name),
   )
   try {
-    let results = await firstResults(options, besideCluster)
+    if (release !== null) await run.addRelease(release)
+    let results = await firstResults(options, besideCluster, release)
     if (samples !== null) {
       saveSamples(samples, results)
       say(`Samples go to ${samples}.`)

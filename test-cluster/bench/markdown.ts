@@ -1,6 +1,7 @@
 /** Sets the figures of a run as the tables of docs/benchmarks.md and README.md. */
 import {
   advantage,
+  labelOf,
   ratio,
   ratioVerdict,
   summarize,
@@ -18,6 +19,7 @@ import {
   type Outcome,
   type Results,
 } from './report.ts'
+import type { OtherSide } from './sides.ts'
 import { headlineRows, headlines, subjects, type HeadlineKey } from './subjects.ts'
 
 interface Column {
@@ -46,12 +48,15 @@ function winnerOf(figure: Figure): 'ours' | 'beside' | null {
   return 1 / factor >= advantageMin ? 'beside' : null
 }
 
+const medianText = (samples: readonly number[], unit: Unit): string =>
+  withUnit(summarize(samples).median, unit)
+
 /** Returns the medians of both clusters, the better one in bold. */
 function medianCells(figure: Figure): [ours: string, beside: string] {
   const winner = winnerOf(figure)
   const cell = (samples: readonly number[] | undefined, isBetter: boolean): string => {
     if (samples === undefined) return ''
-    const text = withUnit(summarize(samples).median, figure.unit)
+    const text = medianText(samples, figure.unit)
     return isBetter ? `**${text}**` : text
   }
   return [cell(figure.samples, winner === 'ours'), cell(figure.beside, winner === 'beside')]
@@ -139,31 +144,69 @@ const roundsText = ({ samples, beside }: Figure): string =>
     ? String(samples.length)
     : `${samples.length}, ${beside.length}`
 
-function detailTable(title: string, figures: readonly Figure[]): string {
+const withRange = (median: string, samples: readonly number[], unit: Unit): string =>
+  samples.length < 2 ? median : `${median} (${rangeText(samples, unit)})`
+
+function ratioCell(figure: Figure, side: OtherSide): string {
+  const value = ratio(figure, side)
+  return value === null ? '' : ratioText(value)
+}
+
+function detailTable(title: string, figures: readonly Figure[], release: string): string {
   const columns = [
     { title, isText: true },
     { title: 'Trimaran' },
     { title: 'Kafka' },
     { title: 'ratio' },
+    { title: `${release} (ratio)` },
+    { title: 'floor (ratio)' },
     { title: 'rounds' },
     { title: 'target', isText: true },
   ]
   const rows = figures.map(figure => {
     const { name, samples, beside = [], unit } = figure
     const [ours, theirs] = medianCells(figure)
-    const withRange = (median: string, some: readonly number[]): string =>
-      some.length < 2 ? median : `${median} (${rangeText(some, unit)})`
-    const value = ratio(figure)
+    const brief = (side: OtherSide): string => {
+      const some = figure[side]
+      return some === undefined ? '' : `${medianText(some, unit)} (${ratioCell(figure, side)})`
+    }
     return [
       name,
-      withRange(ours, samples),
-      withRange(theirs, beside),
-      value === null ? '' : ratioText(value),
+      withRange(ours, samples, unit),
+      withRange(theirs, beside, unit),
+      ratioCell(figure, 'beside'),
+      brief('release'),
+      brief('floor'),
       roundsText(figure),
       targetText(figure),
     ]
   })
   return table(columns, rows)
+}
+
+/** Returns the section with the rows that have a target beside the earlier release, or are in the first table. */
+function releaseParts({ conditions, outcomes }: Results): string[] {
+  if (conditions.release === undefined) return []
+  const columns = [
+    { title: 'what', isText: true },
+    { title: 'Trimaran' },
+    { title: conditions.release },
+    { title: 'ratio' },
+    { title: 'target', isText: true },
+  ]
+  const rows = outcomes
+    .flatMap(({ figures }) => figures)
+    .flatMap(figure => {
+      const { samples, release, releaseMust, headline, unit } = figure
+      if (release === undefined || (releaseMust ?? headline) === undefined) return []
+      const cells = [samples, release].map(some => withRange(medianText(some, unit), some, unit))
+      const target =
+        releaseMust === undefined
+          ? ''
+          : `ratio ${ratioMustText(releaseMust)} ${mark(ratioVerdict(figure, 'release'))}`
+      return [[labelOf(figure), ...cells, ratioCell(figure, 'release'), target]]
+    })
+  return ['### Beside an earlier release', table(columns, rows)]
 }
 
 /** Returns what the first table leaves out of one of its rows: the spread and the target. */
@@ -176,15 +219,20 @@ function headlineNote(figure: Figure, key: HeadlineKey): string {
   return `- [Above](#at-a-glance), *${headlines[key].words}*: Trimaran ${spread(samples)}${theirs}.${target === '' ? '' : ` Target: ${target}`}`
 }
 
-function outcomeParts({ name, figures, settings }: Outcome): string[] {
-  const notes = figures.flatMap(figure =>
-    figure.headline === undefined ? [] : [headlineNote(figure, figure.headline)],
+/** A row of the first table is repeated only if it has a floor, for which that table has no column. */
+function outcomeParts({ name, figures, settings }: Outcome, release = 'release'): string[] {
+  const others = figures.filter(
+    ({ headline, floor }) => headline === undefined || floor !== undefined,
   )
-  const others = figures.filter(({ headline }) => headline === undefined)
+  const notes = figures.flatMap(figure =>
+    figure.headline === undefined || others.includes(figure)
+      ? []
+      : [headlineNote(figure, figure.headline)],
+  )
   const groups = Map.groupBy(others, ({ group = 'what' }) => group)
   return [
     ...(notes.length > 0 ? [notes.join('\n')] : []),
-    ...[...groups].map(([title, some]) => detailTable(title, some)),
+    ...[...groups].map(([title, some]) => detailTable(title, some, release)),
     `Method of \`${name}\`: ${settings}`,
   ]
 }
@@ -206,9 +254,11 @@ export function detailsMarkdown(results: Results): string {
     const outcome = results.outcomes.find(each => each.name === name)
     if (outcome === undefined) return [`\`${name}\` was not measured in this run.`]
     const gap = missing.includes(name) ? [`An attempt at \`${name}\` failed in this run.`] : []
-    return [...outcomeParts(outcome), ...gap]
+    return [...outcomeParts(outcome, results.conditions.release), ...gap]
   }
-  return subjects
-    .flatMap(({ title, measurements }) => [`### ${title}`, ...measurements.flatMap(partsOf)])
-    .join('\n\n')
+  const bySubject = subjects.flatMap(({ title, measurements }) => [
+    `### ${title}`,
+    ...measurements.flatMap(partsOf),
+  ])
+  return [...bySubject, ...releaseParts(results)].join('\n\n')
 }

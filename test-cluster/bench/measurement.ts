@@ -12,6 +12,8 @@ export interface BenchContext extends ClusterContext {
   readonly besideCluster: BesideCluster | null
   /** Our cluster, for measurements that need a running one. */
   readonly ownCluster: WarmCluster
+  /** The same of the earlier release, or null if none is measured. */
+  readonly releaseCluster: WarmCluster | null
   /** The command that runs kafka-producer-perf-test, or null if there is none. */
   readonly perfTest: string | null
   readonly loads: readonly LoadName[]
@@ -28,7 +30,7 @@ export interface Measurement {
   readonly title: string
   /** True if both clusters have to run, warm, all the time. Otherwise the measurement starts one when it needs it. */
   readonly areRunning?: boolean
-  /** True if it takes so long that it is not part of a whole run. */
+  /** True if it is a run of its own, for which a whole run has no time. */
   readonly isOnDemand?: boolean
   measure(context: BenchContext): Promise<Omit<Outcome, 'name'>>
 }

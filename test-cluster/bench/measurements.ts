@@ -1,3 +1,4 @@
+import { awaited } from './awaited.ts'
 import { compression } from './compression.ts'
 import { consoleRows } from './console.ts'
 import { endurance } from './endurance.ts'
@@ -27,32 +28,33 @@ import { trickle } from './trickle.ts'
 
 /**
  * The order of a run. Those with a row in the first table come first, so that an interrupted run has them. Those that
- * share the warm clusters follow one another, the longest load first: it leaves a JVM warmer for the short ones.
+ * share the warm clusters follow one another, and those with small requests last, for which a JVM needs longest.
  */
 export const measurements: readonly Measurement[] = [
   startProcesses,
   startInProcess,
-  startSecured,
   failover,
   memory,
   sustained,
   throughput,
   compression,
   mixed,
-  latency,
   fsync,
+  awaited,
+  latency,
+  transactions,
   quotas,
   singleNode,
-  security,
-  transactions,
-  groups,
   topics,
   trickle,
-  consoleRows,
-  silentPartition,
   idle,
   simulator,
   hostile,
+  startSecured,
+  security,
+  groups,
+  consoleRows,
+  silentPartition,
   endurance,
   mistakenFences,
 ]

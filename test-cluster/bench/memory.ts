@@ -1,39 +1,50 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { connect, createTopic, layoutOf, prepareBatch, produce, untilGiven } from './client.ts'
 import { untilHealthy, type Cluster } from './cluster.ts'
+import { costIsKept } from './figures.ts'
 import { makeTopic, produceTo } from './load.ts'
 import type { BenchContext, Measurement } from './measurement.ts'
-import { fillCompileCache } from './own-cluster.ts'
-import { pidsOf, residentMegabytes } from './processes.ts'
-import { inTurns, pairOf } from './turns.ts'
+import { fillCompileCache, ownClusters } from './own-cluster.ts'
+import { busyCores, pidsOf, residentMegabytes } from './processes.ts'
+import { samplesOf } from './sides.ts'
+import { inTurns } from './turns.ts'
 
 const usualRounds = 1
 const besideRounds = 2
 const idlePartitions = 100
 /** Nothing happens for so long before idle memory is read. */
 const settleMs = 20_000
+/** Processor time is counted in ticks of 10 ms, of which an idle node uses few. */
+const idleMs = 20_000
 /** A JVM takes tens of seconds to touch its heap. A longer load could only raise its peak. */
 const loadMs = 30_000
 const sampleEveryMs = 100
 
 interface Resident {
   readonly idle: number | null
+  readonly idleCores: number | null
   readonly busy: number | null
 }
 
 /** Measures all three nodes together, so the shared pages of the executable count three times. */
 export const memory: Measurement = {
   name: 'memory',
-  title: `resident memory of the three nodes: idle with ${idlePartitions} partitions, and under load`,
+  title: `resident memory of the three nodes: idle with ${idlePartitions} partitions, and under load; their idle processor time`,
   async measure(context) {
     const rounds = context.rounds(usualRounds)
-    await fillCompileCache(context)
-    const options = { rounds, besideRounds, needsControl: true, needsProcesses: true }
+    await fillCompileCache(context, ownClusters(context))
+    const options = {
+      rounds,
+      besideRounds,
+      needsControl: true,
+      needsProcesses: true,
+      hasRelease: true,
+    }
     const turns = await inTurns(context, options, async (cluster, at) => {
       const resident = await residentOf(context, cluster)
-      const { idle, busy } = resident
+      const { idle, idleCores, busy } = resident
       context.progress(
-        `${at}/${rounds}${cluster.label}: idle ${idle?.toFixed(0) ?? '?'} MB, under load ${busy?.toFixed(0) ?? '?'} MB`,
+        `${at}/${rounds}${cluster.label}: idle ${idle?.toFixed(0) ?? '?'} MB and ${idleCores?.toFixed(4) ?? '?'} cores, under load ${busy?.toFixed(0) ?? '?'} MB`,
       )
       return resident
     })
@@ -43,20 +54,29 @@ export const memory: Measurement = {
           name: `RSS of three nodes, idle, ${idlePartitions} partitions`,
           headline: 'idleMemory',
           unit: 'MB',
-          ...pairOf(turns, ({ idle }) => idle),
+          ...samplesOf(turns, ({ idle }) => idle),
           must: [{ of: 'median', below: 300 }],
           ratioMust: { below: 0.27 },
+          releaseMust: costIsKept,
         },
         {
           name: 'RSS of three nodes, under load, peak',
           headline: 'busyMemory',
           unit: 'MB',
-          ...pairOf(turns, ({ busy }) => busy),
+          ...samplesOf(turns, ({ busy }) => busy),
           must: [{ of: 'median', below: 700 }],
           ratioMust: { below: 0.4 },
+          releaseMust: costIsKept,
+        },
+        {
+          name: `cores that three idle nodes with ${idlePartitions} partitions keep busy`,
+          unit: 'cores',
+          ...samplesOf(turns, ({ idleCores }) => idleCores),
+          must: [],
+          releaseMust: { below: 0.5 },
         },
       ],
-      settings: `resident memory (RSS) of the three nodes together. RF 3, so ${idlePartitions * 3} replicas, a record in each; idle is read ${settleMs / 1000} s after the last record, the peak every ${sampleEveryMs} ms during ${loadMs / 1000} s of producing 1 KiB records as fast as it goes. RSS counts what the nodes share (the executable) once for each. Kafka's figures depend on the heap that it is given.${turns.note}`,
+      settings: `resident memory (RSS) of the three nodes together. RF 3, so ${idlePartitions * 3} replicas, a record in each; idle is read ${settleMs / 1000} s after the last record, the processor time (user and kernel) over the next ${idleMs / 1000} s, and the peak every ${sampleEveryMs} ms during ${loadMs / 1000} s of producing 1 KiB records as fast as it goes. RSS counts what the nodes share (the executable) once for each. Kafka's figures depend on the heap that it is given.${turns.note}`,
     }
   },
 }
@@ -65,11 +85,12 @@ async function residentOf(context: BenchContext, cluster: Cluster): Promise<Resi
   await cluster.launch()
   const pids = pidsOf(await cluster.processes())
   try {
-    if (pids === null) return { idle: null, busy: null }
+    if (pids === null) return { idle: null, idleCores: null, busy: null }
     await fillIdleTopic(cluster)
     await sleep(settleMs)
     const idle = residentMegabytes(pids)
-    return { idle, busy: await busyMegabytes(context, cluster, pids) }
+    const idleCores = await busyCores(pids, idleMs)
+    return { idle, idleCores, busy: await busyMegabytes(context, cluster, pids) }
   } finally {
     await cluster.stop()
   }

@@ -2,9 +2,11 @@ import { join } from 'node:path'
 import { CliCluster, type CliClusterOptions } from '../support/cli-cluster.ts'
 import type { Address } from './client.ts'
 import { untilHealthy, type Cluster } from './cluster.ts'
+import { mainPath } from './release.ts'
+import { labelOfSide } from './sides.ts'
 import { warmUp } from './warm-up.ts'
 
-const main = join(import.meta.dirname, '../../packages/cli/bin/trimaran.mjs')
+const ownMain = join(import.meta.dirname, '../..', mainPath)
 const portMin = 25_000
 const portStep = 10
 const portMax = 25_900
@@ -17,6 +19,8 @@ let nextPort = portMin + (process.pid % ((portMax - portMin) / portStep)) * port
 export interface ClusterContext {
   /** This directory is empty at first, and is removed at the end. */
   readonly directory: string
+  /** Node runs this file as the command of the earlier release. It is absent if none is measured. */
+  readonly releaseMain?: string | undefined
   /** `clean` runs at the end, whether the measurement is done, has failed or was interrupted with Ctrl-C. */
   onEnd(clean: () => Promise<void>): void
 }
@@ -27,24 +31,27 @@ export interface ClusterContext {
  */
 const deletesSoon = { 'log.segment.delete.delay.ms': '1000' }
 
+interface OwnOptions extends Pick<CliClusterOptions, 'env' | 'settings' | 'nodes'> {
+  readonly port?: number | undefined
+  /** The command of the earlier release, if the cluster is to be of that. */
+  readonly releaseMain?: string | undefined
+}
+
 /** Our cluster as a user has it: three processes that the command line starts. */
 export class OwnCluster extends CliCluster implements Cluster {
-  readonly label = ''
+  readonly side: 'ours' | 'release'
+  readonly label: string
   readonly isLasting = false
 
   constructor(
     context: ClusterContext,
-    {
-      env = process.env,
-      settings,
-      nodes = 3,
-      port = nextPort,
-    }: Pick<CliClusterOptions, 'env' | 'settings' | 'nodes'> & {
-      readonly port?: number | undefined
-    } = {},
+    { env = process.env, settings, nodes = 3, port = nextPort, releaseMain }: OwnOptions = {},
   ) {
     const parent = context.directory
+    const main = releaseMain ?? ownMain
     super({ port, nodes, parent, main, env, settings: { ...deletesSoon, ...settings } })
+    this.side = releaseMain === undefined ? 'ours' : 'release'
+    this.label = labelOfSide(this.side)
     nextPort = nextPort + portStep > portMax ? portMin : nextPort + portStep
     context.onEnd(async () => this.destroy())
   }
@@ -80,26 +87,41 @@ export class OwnCluster extends CliCluster implements Cluster {
   }
 }
 
-/** Starts and stops a cluster, so that no later start compiles sources, which takes time and 30 MB a node. */
-export async function fillCompileCache(context: ClusterContext): Promise<void> {
-  const cluster = new OwnCluster(context)
-  await cluster.launch()
-  await cluster.stop()
+/** Returns a cluster of these sources and, if one is measured, one of the earlier release. Neither runs yet. */
+export function ownClusters(context: ClusterContext, options: OwnOptions = {}): OwnCluster[] {
+  const { releaseMain } = context
+  const ours = new OwnCluster(context, options)
+  if (releaseMain === undefined) return [ours]
+  return [ours, new OwnCluster(context, { ...options, releaseMain })]
 }
 
-/** Starts and warms up our cluster, like the one beside, on first use, and keeps it for later measurements. */
+/** Starts and stops the clusters, so that no later start compiles sources, which takes time and 30 MB a node. */
+export async function fillCompileCache(
+  context: ClusterContext,
+  clusters: readonly OwnCluster[] = [new OwnCluster(context)],
+): Promise<void> {
+  for (const cluster of clusters) {
+    await cluster.launch()
+    await cluster.stop()
+  }
+}
+
+/** Starts and warms up our cluster or the release's, like the one beside, on first use, and keeps it for later measurements. */
 export class WarmCluster {
   readonly #directory: string
+  readonly #releaseMain: string | undefined
   #cluster: OwnCluster | null = null
 
-  constructor(directory: string) {
+  constructor(directory: string, releaseMain?: string) {
     this.#directory = directory
+    this.#releaseMain = releaseMain
   }
 
   async ensureWarm(): Promise<readonly Address[]> {
     if (this.#cluster === null) {
       // The cluster outlives the measurement that it was started for.
-      this.#cluster = new OwnCluster({ directory: this.#directory, onEnd: () => {} })
+      const context = { directory: this.#directory, onEnd: () => {} }
+      this.#cluster = new OwnCluster(context, { releaseMain: this.#releaseMain })
       await this.#cluster.launch()
       await untilHealthy(this.#cluster.addresses)
       await warmUp(this.#cluster.addresses, 'ours')

@@ -20,6 +20,7 @@ const settleMs = 500
 export const quotas: Measurement = {
   name: 'quotas',
   title: 'what a throttled client gets in its first ten seconds, of its quota',
+  isOnDemand: true,
   areRunning: true,
   async measure(context) {
     const rounds = context.rounds(usualRounds)

@@ -1,6 +1,7 @@
 import { textTable } from '@trimaran/common/text-table'
 import type { Conditions } from './conditions.ts'
 import {
+  boundOf,
   labelOf,
   ratio,
   ratioVerdict,
@@ -11,6 +12,7 @@ import {
   type RatioMust,
   type Unit,
 } from './figures.ts'
+import { otherSides, type OtherSide } from './sides.ts'
 
 export interface Outcome {
   /** The measurement, as --only names it. */
@@ -36,9 +38,11 @@ const whole = (value: number): string => Math.round(value).toLocaleString('en-US
 /** Returns a value with its unit, and with the digits that the noise leaves meaningful. */
 export function withUnit(value: number, unit: Unit): string {
   switch (unit) {
+    case 'µs':
+      return `${whole(Number(value.toPrecision(3)))} µs`
     case 'ms':
       if (value >= 2_000) return `${(value / 1000).toFixed(1)} s`
-      return value >= 10 ? `${whole(value)} ms` : `${value.toFixed(1)} ms`
+      return value >= 10 ? `${whole(value)} ms` : `${value.toFixed(value < 1 ? 2 : 1)} ms`
     case 'KB':
       return `${value.toFixed(1)} KB`
     case 'MB':
@@ -47,7 +51,7 @@ export function withUnit(value: number, unit: Unit): string {
     case 'records/s':
       return `${whole(Number(value.toPrecision(3)))} records/s`
     case 'per s':
-      return `${whole(value)}/s`
+      return `${whole(Number(value.toPrecision(3)))}/s`
     case 'cores':
       return value.toFixed(value < 0.1 ? 3 : 2)
     case 'count':
@@ -76,34 +80,37 @@ export const ratioMustText = (must: RatioMust): string =>
 export const mark = (passed: boolean | null): string => (passed === null ? '' : passed ? '✓' : '✗')
 
 const head = ['figure', 'median', 'range', 'rounds', 'must', ''] as const
-const headBeside = ['beside', 'range', 'ratio', 'must', ''] as const
+const headOfSide = (side: OtherSide): readonly string[] => [side, 'range', 'ratio', 'must', '']
 
-const hasBeside = ({ outcomes }: Results): boolean =>
-  outcomes.some(({ figures }) => figures.some(({ beside }) => beside !== undefined))
+const measuredSides = ({ outcomes }: Results): readonly OtherSide[] =>
+  otherSides.filter(side =>
+    outcomes.some(({ figures }) => figures.some(figure => figure[side] !== undefined)),
+  )
 
-const headOf = (results: Results): readonly string[] =>
-  hasBeside(results) ? [...head, ...headBeside] : head
+const headOf = (results: Results): readonly string[] => [
+  ...head,
+  ...measuredSides(results).flatMap(headOfSide),
+]
 
-/** Returns the cells of the cluster beside. They are empty if it was not measured. */
-function besideCells(figure: Figure): readonly string[] {
-  const { unit, beside, ratioMust } = figure
-  if (beside === undefined) return headBeside.map(() => '')
-  const { median, min, max, count } = summarize(beside)
+/** Returns the cells of another side. They are empty if it was not measured. */
+function sideCells(figure: Figure, side: OtherSide): readonly string[] {
+  const { unit, [side]: samples } = figure
+  if (samples === undefined) return headOfSide(side).map(() => '')
+  const { median, min, max, count } = summarize(samples)
+  const bound = boundOf(figure, side)
   return [
     withUnit(median, unit),
     count === 1 ? '' : `${withUnit(min, unit)} – ${withUnit(max, unit)}`,
-    ratioText(ratio(figure) ?? Number.NaN),
-    ratioMust === undefined ? '' : ratioMustText(ratioMust),
-    mark(ratioVerdict(figure)),
+    ratioText(ratio(figure, side) ?? Number.NaN),
+    bound === undefined ? '' : ratioMustText(bound),
+    mark(ratioVerdict(figure, side)),
   ]
 }
 
 const rowsOf = (results: Results): readonly (readonly string[])[] => {
-  const withBeside = hasBeside(results)
+  const sides = measuredSides(results)
   return results.outcomes.flatMap(({ figures }) =>
-    figures.map(figure =>
-      withBeside ? [...rowOf(figure), ...besideCells(figure)] : rowOf(figure),
-    ),
+    figures.map(figure => [...rowOf(figure), ...sides.flatMap(side => sideCells(figure, side))]),
   )
 }
 
@@ -121,8 +128,10 @@ function rowOf(figure: Figure): readonly string[] {
 }
 
 export const conditionsText = ({ conditions }: Results): string => {
-  const { date, commit, cpu, cores, memoryGib, system, node, loadBefore, beside } = conditions
-  const taken = `${date}, commit ${commit}, Node ${node.replace(/^v/, '')}, ${cores} cores (${cpu}), ${memoryGib} GiB, ${system}, load before ${loadBefore}`
+  const { date, commit, cpu, cores, memoryGib, system, node, loadBefore, beside, release } =
+    conditions
+  const earlier = release === undefined ? '' : `; earlier release: ${release}`
+  const taken = `${date}, commit ${commit}, Node ${node.replace(/^v/, '')}, ${cores} cores (${cpu}), ${memoryGib} GiB, ${system}, load before ${loadBefore}${earlier}`
   if (beside === undefined) return taken
   const { clusterId, brokerCount, metadataVersion } = beside
   const level = metadataVersion === null ? '' : `, metadata.version ${metadataVersion}`
@@ -154,6 +163,8 @@ export function jsonReport(results: Results): unknown {
         ratio: ratio(figure),
         holds: verdict(figure),
         ratioHolds: ratioVerdict(figure),
+        releaseRatio: ratio(figure, 'release'),
+        releaseHolds: ratioVerdict(figure, 'release'),
       })),
     })),
     failures: results.failures,
@@ -165,7 +176,11 @@ export function allHold({ outcomes, failures }: Results): boolean {
   return (
     failures.length === 0 &&
     outcomes.every(({ figures }) =>
-      figures.every(figure => verdict(figure) !== false && ratioVerdict(figure) !== false),
+      figures.every(
+        figure =>
+          verdict(figure) !== false &&
+          otherSides.every(side => ratioVerdict(figure, side) !== false),
+      ),
     )
   )
 }

@@ -7,6 +7,7 @@ import type { BenchOptions } from './arguments.ts'
 import type { BesideCluster } from './beside.ts'
 import type { BenchContext, Measurement } from './measurement.ts'
 import { WarmCluster } from './own-cluster.ts'
+import { installRelease, type Release } from './release.ts'
 import type { Outcome } from './report.ts'
 import type { Attempt } from './samples.ts'
 
@@ -25,10 +26,19 @@ export class Run {
   readonly #ownCluster = new WarmCluster(this.#directory)
   readonly #cleanUps: (() => Promise<void>)[] = []
   readonly #startMs = performance.now()
+  #release: { readonly main: string; readonly cluster: WarmCluster } | null = null
   #ending: Promise<void> | null = null
 
   constructor(options: RunOptions) {
     this.#options = options
+  }
+
+  /** Installs the earlier release, which the measurements then take in turns with ours. */
+  async addRelease(release: Release): Promise<void> {
+    const { root, say } = this.#options
+    say(`— release: installing ${release.commit}`)
+    const main = await installRelease(root, release, this.#directory)
+    this.#release = { main, cluster: new WarmCluster(this.#directory, main) }
   }
 
   /** Yields each attempt as soon as it is over. One that `end` has interrupted is not yielded. */
@@ -43,7 +53,7 @@ export class Run {
   /** Stops and removes everything that the run has started or made. */
   end(): Promise<void> {
     this.#ending ??= this.#cleanUp()
-      .then(() => this.#stopBoth())
+      .then(() => this.#stopAll())
       .then(() => rm(this.#directory, { recursive: true, force: true, maxRetries: 5 }))
     return this.#ending
   }
@@ -61,7 +71,7 @@ export class Run {
     say(`— ${name}: ${title}`)
     try {
       if (areRunning) await besideCluster?.ensureWarm()
-      else await this.#stopBoth()
+      else await this.#stopAll()
       outcome = { name, ...(await measurement.measure(this.#contextOf(name, fail))) }
     } catch (error) {
       fail(error)
@@ -80,6 +90,8 @@ export class Run {
       beside,
       besideCluster,
       ownCluster: this.#ownCluster,
+      releaseMain: this.#release?.main,
+      releaseCluster: this.#release?.cluster ?? null,
       perfTest,
       loads,
       rounds: usual => rounds.of.get(name) ?? rounds.ofAll ?? usual,
@@ -95,10 +107,10 @@ export class Run {
     await Promise.allSettled(tasks.map(clean => clean()))
   }
 
-  /** A cluster that cannot be stopped is reported, and does not keep the other one running. */
-  async #stopBoth(): Promise<void> {
+  /** A cluster that cannot be stopped is reported, and does not keep the others running. */
+  async #stopAll(): Promise<void> {
     const { say, besideCluster } = this.#options
-    for (const cluster of [this.#ownCluster, besideCluster])
+    for (const cluster of [this.#ownCluster, this.#release?.cluster, besideCluster])
       await cluster?.stop().catch((error: unknown) => say(`    ${messageOf(error)}`))
   }
 }

@@ -1,69 +1,79 @@
-/** Measures our cluster and the one beside it in turns, while both run, warm, all the time. */
+/** Measures our cluster and those beside it in turns, while all of them run, warm, all the time. */
 import type { Address } from './client.ts'
 import type { Figure } from './figures.ts'
 import type { BenchContext } from './measurement.ts'
 import { untilWrittenBack } from './page-cache.ts'
+import {
+  inOrderOf,
+  labelOfSide,
+  samplesOf,
+  type OtherSide,
+  type Side,
+  type Turns,
+} from './sides.ts'
 
 export interface RunningCluster {
-  readonly label: '' | ' beside'
+  readonly side: Side
+  readonly label: string
   readonly addresses: readonly Address[]
 }
 
-/** Holds the results of the rounds in order. `beside` is empty if there is no cluster beside. */
-export interface RunningTurns<T> {
-  readonly ours: readonly T[]
-  readonly beside: readonly T[]
-}
+export const running = (side: Side, addresses: readonly Address[]): RunningCluster => ({
+  side,
+  label: labelOfSide(side),
+  addresses,
+})
 
-/** Measures both clusters, or ours alone. If a measurement fails, the next one gets a new cluster of ours. */
+/**
+ * Measures our cluster, which comes first, and the one beside it. With `hasRelease` the earlier release is among them.
+ * If a measurement fails, the next one gets new clusters of ours.
+ */
 export async function withRunning<T>(
   context: BenchContext,
   measure: (clusters: readonly RunningCluster[]) => Promise<T>,
+  { hasRelease = false }: { readonly hasRelease?: boolean } = {},
 ): Promise<T> {
-  const { ownCluster, beside } = context
+  const { ownCluster, releaseCluster, beside } = context
   try {
-    const ours: RunningCluster = { label: '', addresses: await ownCluster.ensureWarm() }
-    return await measure(beside === null ? [ours] : [ours, { label: ' beside', addresses: beside }])
+    const clusters = [running('ours', await ownCluster.ensureWarm())]
+    if (hasRelease && releaseCluster !== null)
+      clusters.push(running('release', await releaseCluster.ensureWarm()))
+    if (beside !== null) clusters.push(running('beside', beside))
+    return await measure(clusters)
   } catch (error) {
     await ownCluster.stop()
+    await releaseCluster?.stop()
     throw error
   }
 }
 
 /**
- * Measures our cluster and the other one in turns, so that whatever changes on the machine affects both. The disk
- * catches up between the rounds, unless the measurement wants a busy one.
+ * Measures the clusters in turns, so that whatever changes on the machine affects all. The disk catches up between the
+ * rounds, unless the measurement wants a busy one.
  */
-export async function inRunningTurns<T>(
-  clusters: readonly RunningCluster[],
+export async function inRunningTurns<C extends RunningCluster, T>(
+  clusters: readonly C[],
   rounds: number,
-  round: (cluster: RunningCluster, at: number) => Promise<T>,
+  round: (cluster: C, at: number) => Promise<T>,
   { hasBusyDisk = false }: { readonly hasBusyDisk?: boolean } = {},
-): Promise<RunningTurns<T>> {
-  const taken: T[][] = clusters.map(() => [])
+): Promise<Turns<T>> {
+  const turns: { [side in Side]?: T[] } = {}
   for (let at = 1; at <= rounds; at++)
-    for (const [which, cluster] of clusters.entries()) {
+    for (const cluster of inOrderOf(at, clusters)) {
       if (!hasBusyDisk) await untilWrittenBack()
-      taken[which]?.push(await round(cluster, at))
+      const taken = (turns[cluster.side] ??= [])
+      taken.push(await round(cluster, at))
     }
-  return { ours: taken[0] ?? [], beside: taken[1] ?? [] }
+  return turns
 }
 
-export type FigureRow = Omit<Figure, 'samples' | 'beside' | 'must'>
+export type FigureRow = Omit<Figure, 'samples' | OtherSide | 'must'>
 
-export function figureOf<T>(
-  turns: RunningTurns<T>,
+export const figureOf = <T>(
+  turns: Turns<T>,
   row: FigureRow,
-  pick: (taken: T) => number,
-): Figure {
-  const beside = turns.beside.map(pick)
-  return {
-    ...row,
-    samples: turns.ours.map(pick),
-    ...(beside.length > 0 && { beside }),
-    must: [],
-  }
-}
+  pick: (taken: T) => number | null,
+): Figure => ({ ...row, ...samplesOf(turns, pick), must: [] })
 
 /** Returns a sentence for the settings under the table. docs/benchmarks.md explains it once. */
 export const besideNote = ({ beside }: BenchContext): string =>

@@ -48,6 +48,10 @@ export function assertSameRun(saved: Conditions, now: Conditions, hasBeside: boo
       `The saved samples are of ${key} ${saved[key]}, and this is ${now[key]}. The figures of a page are of one run.`,
     )
   }
+  if (saved.release !== now.release)
+    throw new UsageError(
+      `The saved samples were taken ${saved.release === undefined ? 'without --release' : `with --release ${saved.release}`}; repeat a measurement in the same way.`,
+    )
   if ((saved.beside !== undefined) !== hasBeside)
     throw new UsageError(
       `The saved samples were taken ${hasBeside ? 'without' : 'with'} --beside; repeat a measurement in the same way.`,

@@ -43,6 +43,7 @@ interface Rates {
 export const security: Measurement = {
   name: 'security',
   title: 'ACLs beside none, and TLS beside the other cluster over TLS',
+  isOnDemand: true,
   async measure(context) {
     const rounds = context.rounds(usualRounds)
     const figures = [

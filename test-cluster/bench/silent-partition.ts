@@ -14,7 +14,8 @@ import { untilHealthy, type Cluster } from './cluster.ts'
 import type { Figure } from './figures.ts'
 import type { Measurement } from './measurement.ts'
 import { processesAt } from './processes.ts'
-import { inTurns, pairOf } from './turns.ts'
+import { samplesOf } from './sides.ts'
+import { inTurns } from './turns.ts'
 
 const turnOptions = { besideRounds: 2, needsControl: true, needsProcesses: true }
 const usualRounds = 5
@@ -32,6 +33,7 @@ type Role = keyof typeof roles
 export const silentPartition: Measurement = {
   name: 'silent-partition',
   title: 'SIGSTOP of a follower, and of the active controller → next acked record',
+  isOnDemand: true,
   async measure(context) {
     const options = { ...turnOptions, rounds: context.rounds(usualRounds) }
     const turns = await inTurns(context, options, async (cluster, at) => {
@@ -47,7 +49,7 @@ export const silentPartition: Measurement = {
     const figure = (role: Role): Figure => ({
       name: roles[role],
       unit: 'ms',
-      ...pairOf(turns, round => round[role]),
+      ...samplesOf(turns, round => round[role]),
       must: [{ of: 'max', below: 3_000 }],
       ratioMust: { below: 0.4 },
     })

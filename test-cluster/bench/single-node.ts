@@ -1,62 +1,100 @@
-import type { Address } from './client.ts'
+import { measureAwaited, type AwaitedRows } from './awaited/rows.ts'
 import { untilHealthy } from './cluster.ts'
 import { compressedRate, writePayload } from './compression.ts'
+import type { Figure } from './figures.ts'
 import type { BenchContext, Measurement } from './measurement.ts'
-import { OwnCluster } from './own-cluster.ts'
-import { figureOf, inRunningTurns, type RunningCluster } from './running.ts'
+import { ownClusters } from './own-cluster.ts'
+import type { Outcome } from './report.ts'
+import { figureOf, inRunningTurns, running, type RunningCluster } from './running.ts'
+import { warmUntilSteady } from './steady.ts'
 import { noteOf } from './turns.ts'
 
 const usualRounds = 3
-/** The warm-up is a row of loads like the measured one, so that no log grows large. A JVM gets more of them. */
-const warmUpLoads = { ours: 1, beside: 4 } as const
-const warmUpLoadMs = 15_000
-const times = { warmUpMs: 1_000, durationMs: 5_000 }
+const codecs = ['zstd', 'gzip'] as const
+const warmUpMs = 500
+const roundMs = 3_000
+/** A stretch has both codecs. Each load has a topic of its own, so that no log grows large. */
+const paces = {
+  own: { stretchMs: 2_000, limitMs: 20_000 },
+  beside: { stretchMs: 6_000, limitMs: 60_000 },
+}
+
+const awaitedRows: AwaitedRows = {
+  nodeCount: 1,
+  besidePace: { stretchMs: 8_000, limitMs: 96_000 },
+  rateOfMany: { headline: 'awaitedSingleNode', ratioMust: { atLeast: 1 } },
+  p50OfOne: {},
+}
 
 /**
  * Three JVMs on a small machine take the cores from each other, and three of our nodes spread their work over them. A
- * single node shows what a server with cores to spare would see: Kafka uses them all, and our node unpacks on one.
+ * single node shows what a server with cores to spare would see.
  */
 export const singleNode: Measurement = {
   name: 'single-node',
-  title: 'produce zstd batches to a single node that has the machine to itself',
+  title: 'compressed batches and awaited records to a single node that has the machine to itself',
   async measure(context) {
-    const rounds = context.rounds(usualRounds)
-    const payloadFile = writePayload(context)
-    const load = { compression: 'zstd', payloadFile } as const
-    let loads = 0
-    const rate = (addresses: readonly Address[], lasting: typeof times): Promise<number> =>
-      compressedRate(addresses, `single-node-${++loads}-${process.pid}`, { ...load, ...lasting })
-    const clusters = await launchBoth(context)
-    for (const { addresses, label } of clusters) {
-      for (let at = 0; at < warmUpLoads[label === '' ? 'ours' : 'beside']; at++) {
-        const megabytes = await rate(addresses, { warmUpMs: 0, durationMs: warmUpLoadMs })
-        context.progress(`warm-up${label}: ${megabytes.toFixed(0)} MB/s`)
-      }
-    }
-    const turns = await inRunningTurns(clusters, rounds, async ({ addresses, label }, at) => {
-      const megabytes = await rate(addresses, times)
-      context.progress(`${at}/${rounds}${label}: ${megabytes.toFixed(0)} MB/s`)
-      return megabytes
-    })
-    const row = {
-      name: 'produce, zstd, one node',
-      headline: 'singleNode',
-      unit: 'MB/s',
-      ratioMust: { atLeast: 0.8 },
-    } as const
-    const seconds = (count: number): number => (count * warmUpLoadMs) / 1000
+    const clusters = await launchAll(context)
+    const compressed = await measureCompressed(context, clusters)
+    const awaited = await measureAwaited(context, clusters, awaitedRows)
+    const note = noteOf(context.besideCluster, { needsControl: true, needsProcesses: true })
     return {
-      figures: [figureOf(turns, row, megabytes => megabytes)],
-      settings: `one node of each kind, replication factor 1, and the zstd load of \`compression\`: MB of values before compression. ${times.durationMs / 1000} s after ${times.warmUpMs / 1000} s, in turns. The same load has warmed ours up for ${seconds(warmUpLoads.ours)} s, and Kafka for ${seconds(warmUpLoads.beside)} s.${noteOf(context.besideCluster, { needsControl: true, needsProcesses: false })}`,
+      figures: [...compressed.figures, ...awaited.figures],
+      settings: `one node of each kind, replication factor 1. Compressed batches: ${compressed.settings} Awaited records, afterwards: ${awaited.settings}${note}`,
     }
   },
 }
 
-async function launchBoth(context: BenchContext): Promise<readonly RunningCluster[]> {
-  const own = new OwnCluster(context, { nodes: 1 })
-  await own.launch()
-  await untilHealthy(own.addresses)
+async function launchAll(context: BenchContext): Promise<readonly RunningCluster[]> {
+  const own = ownClusters(context, { nodes: 1 })
+  for (const cluster of own) {
+    await cluster.launch()
+    await untilHealthy(cluster.addresses)
+  }
   const { besideCluster } = context
-  if (besideCluster?.isControlled !== true) return [own]
-  return [own, { label: besideCluster.label, addresses: await besideCluster.launchSingleNode() }]
+  if (besideCluster?.isControlled !== true) return own
+  return [...own, running('beside', await besideCluster.launchSingleNode())]
+}
+
+async function measureCompressed(
+  context: BenchContext,
+  clusters: readonly RunningCluster[],
+): Promise<Omit<Outcome, 'name'>> {
+  const rounds = context.rounds(usualRounds)
+  const payloadFile = writePayload(context)
+  let loads = 0
+  const rate = (
+    { addresses }: RunningCluster,
+    compression: (typeof codecs)[number],
+    times: { readonly warmUpMs: number; readonly durationMs: number },
+  ): Promise<number> => {
+    const topic = `single-node-${++loads}-${process.pid}`
+    return compressedRate(addresses, topic, { compression, payloadFile, ...times })
+  }
+  const warmed = await warmUntilSteady(context, clusters, paces, async (cluster, stretchMs) => {
+    const times = { warmUpMs: 0, durationMs: stretchMs / codecs.length }
+    let sum = 0
+    for (const codec of codecs) sum += await rate(cluster, codec, times)
+    return sum / codecs.length
+  })
+  const figures: Figure[] = []
+  for (const codec of codecs) {
+    const turns = await inRunningTurns(clusters, rounds, async (cluster, at) => {
+      const megabytes = await rate(cluster, codec, { warmUpMs, durationMs: roundMs })
+      context.progress(`${codec} ${at}/${rounds}${cluster.label}: ${megabytes.toFixed(0)} MB/s`)
+      return megabytes
+    })
+    const row = {
+      group: 'one node, compressed batches',
+      name: `produce, ${codec}`,
+      ...(codec === 'zstd' && ({ headline: 'singleNode' } as const)),
+      unit: 'MB/s',
+      ratioMust: { atLeast: 0.8 },
+    } as const
+    figures.push(figureOf(turns, row, megabytes => megabytes))
+  }
+  return {
+    figures,
+    settings: `the load of \`compression\`, in MB of values before compression, ${roundMs / 1000} s after ${warmUpMs / 1000} s, in turns. Both codecs have ${warmed}`,
+  }
 }

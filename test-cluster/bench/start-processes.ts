@@ -2,9 +2,11 @@ import { mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
 import { untilFirstAck } from './client.ts'
 import type { Cluster } from './cluster.ts'
+import { costIsKept } from './figures.ts'
 import type { Measurement } from './measurement.ts'
-import { fillCompileCache, OwnCluster } from './own-cluster.ts'
-import { inTurns, pairOf } from './turns.ts'
+import { fillCompileCache, OwnCluster, ownClusters } from './own-cluster.ts'
+import { samplesOf } from './sides.ts'
+import { inTurns } from './turns.ts'
 
 const usualRounds = 7
 const besideRounds = 2
@@ -19,8 +21,14 @@ export const startProcesses: Measurement = {
     const env = { ...process.env, NODE_COMPILE_CACHE: cache }
     const firstMs = await untilAcked(new OwnCluster(context, { env }))
     context.progress(`without a compile cache ${Math.round(firstMs)} ms`)
-    await fillCompileCache(context)
-    const options = { rounds, besideRounds, needsControl: true, needsProcesses: false }
+    await fillCompileCache(context, ownClusters(context))
+    const options = {
+      rounds,
+      besideRounds,
+      needsControl: true,
+      needsProcesses: false,
+      hasRelease: true,
+    }
     const turns = await inTurns(context, options, async (cluster, at) => {
       const tookMs = await untilAcked(cluster)
       context.progress(`${at}/${rounds}${cluster.label}: ${Math.round(tookMs)} ms`)
@@ -32,9 +40,10 @@ export const startProcesses: Measurement = {
           name: 'three processes: launch → first acked record',
           headline: 'start',
           unit: 'ms',
-          ...pairOf(turns, tookMs => tookMs),
+          ...samplesOf(turns, tookMs => tookMs),
           must: [{ of: 'median', below: 1200 }],
           ratioMust: { below: 0.1 },
+          releaseMust: costIsKept,
         },
         {
           name: 'the very first launch: sources not compiled yet',

@@ -18,6 +18,7 @@ export interface PairOfStarts {
 export const startSecured: Measurement = {
   name: 'secured-start',
   title: '`startCluster({ security: true })` beside a plain `startCluster()`',
+  isOnDemand: true,
   async measure(context) {
     const rounds = context.rounds(usualRounds)
     const pairs: PairOfStarts[] = []

@@ -13,6 +13,9 @@ export const headlines = {
   idleMemory: { words: 'memory, idle, 100 partitions', isInReadme: true },
   busyMemory: { words: 'memory at full load' },
   idleCores: { words: 'cores that 10,000 idle partitions keep busy' },
+  awaited: { words: 'records of 32 clients that each await one after the other', isInReadme: true },
+  awaitedSingleNode: { words: 'records of 32 such clients to a single node', isInReadme: true },
+  awaitedP50: { words: 'acknowledgement for one such client, p50', isInReadme: true },
   franzGo: { words: 'produce by franz-go, 1 KiB records', isInReadme: true },
   apache: { words: "produce by Apache's Java client, 1 KiB records" },
   singleNode: { words: 'produce zstd batches to a single node', isInReadme: true },
@@ -33,19 +36,16 @@ export interface Subject {
 }
 
 export const subjects: readonly Subject[] = [
-  { title: 'Start', measurements: ['start', 'in-process', 'secured-start'] },
-  { title: 'Fail-over', measurements: ['failover', 'silent-partition'] },
-  { title: 'Memory', measurements: ['memory', 'idle'] },
+  { title: 'Start', measurements: ['start', 'in-process'] },
+  { title: 'Fail-over', measurements: ['failover'] },
+  { title: 'Memory and idle processor time', measurements: ['memory', 'idle'] },
+  { title: 'Awaited records', measurements: ['awaited'] },
   { title: 'Load without a rest', measurements: ['sustained'] },
   { title: 'Throughput', measurements: ['throughput', 'compression', 'mixed', 'fsync'] },
   { title: 'A single node', measurements: ['single-node'] },
-  { title: 'Security', measurements: ['security'] },
   { title: 'Latency', measurements: ['latency'] },
   { title: 'Transactions', measurements: ['transactions'] },
-  { title: 'Groups and queues', measurements: ['groups'] },
   { title: 'Many partitions', measurements: ['topics', 'trickle'] },
   { title: 'Clients that misbehave', measurements: ['hostile'] },
-  { title: 'Quotas', measurements: ['quotas'] },
-  { title: 'The console', measurements: ['console'] },
   { title: 'Simulator', measurements: ['simulator'] },
 ]

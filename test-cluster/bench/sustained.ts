@@ -7,9 +7,9 @@ import { loadsOf, recordBytes, stretchCount, stretchMs, type Load } from './load
 import { withMachinePause } from './machine-pauses.ts'
 import type { BenchContext, Measurement } from './measurement.ts'
 import { pidsOf, processesAt, processorMs } from './processes.ts'
-import { besideNote, inRunningTurns, withRunning, type RunningTurns } from './running.ts'
+import { besideNote, inRunningTurns, withRunning } from './running.ts'
+import { samplesOf, type Turns } from './sides.ts'
 import { withStandstill } from './standstills.ts'
-import { pairOf } from './turns.ts'
 import { warmUpText } from './warm-up.ts'
 
 /** Records per second of another client, which sends little and wants it acknowledged soon. */
@@ -56,7 +56,7 @@ export const sustained: Measurement = {
   },
 }
 
-function measureLoad(context: BenchContext, load: Load): Promise<RunningTurns<Round>> {
+function measureLoad(context: BenchContext, load: Load): Promise<Turns<Round>> {
   const rounds = context.rounds(load.usualRounds)
   return withRunning(context, clusters =>
     inRunningTurns(
@@ -72,7 +72,7 @@ function measureLoad(context: BenchContext, load: Load): Promise<RunningTurns<Ro
   )
 }
 
-function figuresOf(load: Load, turns: RunningTurns<Round>): Figure[] {
+function figuresOf(load: Load, turns: Turns<Round>): Figure[] {
   const { name: group, headline, ratioMin } = load
   return [
     {
@@ -80,7 +80,7 @@ function figuresOf(load: Load, turns: RunningTurns<Round>): Figure[] {
       name: 'rate',
       ...(headline !== undefined && { headline }),
       unit: 'MB/s',
-      ...pairOf(turns, ({ rate }) => rate),
+      ...samplesOf(turns, ({ rate }) => rate),
       must: [],
       ratioMust: { atLeast: ratioMin },
     },
@@ -88,14 +88,14 @@ function figuresOf(load: Load, turns: RunningTurns<Round>): Figure[] {
       group,
       name: 'slowest ten seconds, of the mean',
       unit: 'share',
-      ...pairOf(turns, ({ lowest }) => lowest),
+      ...samplesOf(turns, ({ lowest }) => lowest),
       must: [{ of: 'min', atLeast: 0.7 }],
     },
     {
       group,
       name: `p99 of another client at ${modestRate} records/s`,
       unit: 'ms',
-      ...pairOf(turns, ({ modestP99Ms }) => modestP99Ms),
+      ...samplesOf(turns, ({ modestP99Ms }) => modestP99Ms),
       must: [],
       ratioMust: { below: 0.5 },
     },
@@ -103,21 +103,21 @@ function figuresOf(load: Load, turns: RunningTurns<Round>): Figure[] {
       group,
       name: 'processor time of the nodes per MB',
       unit: 'ms',
-      ...pairOf(turns, ({ cpuMsPerMegabyte }) => cpuMsPerMegabyte),
+      ...samplesOf(turns, ({ cpuMsPerMegabyte }) => cpuMsPerMegabyte),
       must: [{ of: 'median', below: 20 }],
     },
     {
       group,
       name: 'longest standstill of an event loop',
       unit: 'ms',
-      ...pairOf(turns, ({ standstillMs }) => standstillMs),
+      ...samplesOf(turns, ({ standstillMs }) => standstillMs),
       must: [{ of: 'max', below: 100 }],
     },
     {
       group,
       name: 'longest standstill of a thread that only sleeps',
       unit: 'ms',
-      ...pairOf(turns, ({ machinePauseMs }) => machinePauseMs),
+      ...samplesOf(turns, ({ machinePauseMs }) => machinePauseMs),
       must: [],
     },
   ]

@@ -8,7 +8,7 @@ import {
   withTopic,
   type RecordSize,
 } from './load.ts'
-import type { Figure } from './figures.ts'
+import { rateIsKept, type Figure } from './figures.ts'
 import type { BenchContext, Measurement } from './measurement.ts'
 import { untilWrittenBack } from './page-cache.ts'
 import {
@@ -19,8 +19,8 @@ import {
   type RunningCluster,
 } from './running.ts'
 
-/** The first table has a row of large records. */
-const usualRounds = { large: 2, small: 1 } as const
+/** Large records have a row in the first table, and only they are compared with the earlier release. */
+const usualRounds = { large: 3, small: 1 } as const
 const warmUpMs = 2_000
 const durationMs = 6_000
 const consumeMs = 3_000
@@ -40,11 +40,15 @@ export const throughput: Measurement = {
   title: 'produce, consume by one and by a group of three; 1 KiB and 100 B records, RF 3, acks=all',
   areRunning: true,
   async measure(context) {
-    const figures = await withRunning(context, async clusters => {
-      const all: Figure[] = []
-      for (const size of recordSizes) all.push(...(await measureSize(context, clusters, size)))
-      return all
-    })
+    const figures = await withRunning(
+      context,
+      async clusters => {
+        const all: Figure[] = []
+        for (const size of recordSizes) all.push(...(await measureSize(context, clusters, size)))
+        return all
+      },
+      { hasRelease: true },
+    )
     const batches = recordSizes
       .map(({ label, batchBytes }) => `${batchBytes / 1024} KiB of ${label}`)
       .join(', ')
@@ -64,14 +68,15 @@ async function measureSize(
   const group = `records of ${label}`
   const isLarge = size === recordSizes[0]
   const rounds = context.rounds(isLarge ? usualRounds.large : usualRounds.small)
-  const turns = await inRunningTurns(clusters, rounds, async (cluster, at) => {
+  const measured = clusters.filter(({ side }) => isLarge || side !== 'release')
+  const turns = await inRunningTurns(measured, rounds, async (cluster, at) => {
     const round = await measureRound(cluster, size, at)
     context.progress(
       `${label} ${at}/${rounds}${cluster.label}: produce ${round.producedMegabytes.toFixed(0)} MB/s, consume ${round.consumedMegabytes.toFixed(0)}, group of three ${round.groupMegabytes.toFixed(0)} MB/s after ${round.groupFormedMs.toFixed(0)} ms`,
     )
     return round
   })
-  const produce = { group, name: 'produce', ratioMust: { atLeast: 1.2 } }
+  const produce = { group, name: 'produce', ratioMust: { atLeast: 1.2 }, releaseMust: rateIsKept }
   return [
     isLarge
       ? figureOf(turns, { ...produce, unit: 'MB/s' }, round => round.producedMegabytes)
@@ -84,12 +89,19 @@ async function measureSize(
         ...(isLarge && { headline: 'consume' }),
         unit: 'MB/s',
         ratioMust: { atLeast: 0.8 },
+        releaseMust: rateIsKept,
       },
       ({ consumedMegabytes }) => consumedMegabytes,
     ),
     figureOf(
       turns,
-      { group, name: 'consume, group of three', unit: 'MB/s', ratioMust: { atLeast: 1 } },
+      {
+        group,
+        name: 'consume, group of three',
+        unit: 'MB/s',
+        ratioMust: { atLeast: 1 },
+        releaseMust: rateIsKept,
+      },
       ({ groupMegabytes }) => groupMegabytes,
     ),
     figureOf(

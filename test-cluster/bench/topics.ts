@@ -5,7 +5,8 @@ import { createTopics, deleteTopics, topicsOf, untilAllLed } from './many-topics
 import type { Measurement } from './measurement.ts'
 import { fillCompileCache } from './own-cluster.ts'
 import { busyCores, pidsOf, residentMegabytes } from './processes.ts'
-import { inTurns, pairOf } from './turns.ts'
+import { samplesOf } from './sides.ts'
+import { inTurns } from './turns.ts'
 import { warmUpMetadata } from './warm-up.ts'
 
 const usualRounds = 1
@@ -44,14 +45,14 @@ export const topics: Measurement = {
           group,
           name: 'created',
           unit: 'ms',
-          ...pairOf(turns, each => each.createdMs),
+          ...samplesOf(turns, each => each.createdMs),
           must: [],
         },
         {
           group,
           name: 'all led',
           unit: 'ms',
-          ...pairOf(turns, each => each.ledMs),
+          ...samplesOf(turns, each => each.ledMs),
           must: [],
           ratioMust: { below: 0.7 },
         },
@@ -60,7 +61,7 @@ export const topics: Measurement = {
           name: 'processors busy while idle',
           headline: 'idleCores',
           unit: 'cores',
-          ...pairOf(turns, each => each.idleCores),
+          ...samplesOf(turns, each => each.idleCores),
           must: [],
           ratioMust: { below: 0.1 },
         },
@@ -68,7 +69,7 @@ export const topics: Measurement = {
           group,
           name: 'RSS of three nodes',
           unit: 'MB',
-          ...pairOf(turns, each => each.megabytes),
+          ...samplesOf(turns, each => each.megabytes),
           must: [],
         },
       ],

@@ -1,16 +1,20 @@
 /** Measures transactions as an application has them, with franz-go. */
 import { runOk } from '../support/run.ts'
 import { createTopic, layoutOf, untilGiven, withConnection } from './client.ts'
-import { untilHealthy, type Cluster } from './cluster.ts'
 import { median, quantile, type Figure } from './figures.ts'
 import { buildGoProgram } from './go-program.ts'
 import { bootstrapOf } from './load.ts'
 import { isThere } from './loads.ts'
 import { deleteTopics } from './many-topics.ts'
 import type { BenchContext, Measurement } from './measurement.ts'
-import { untilWrittenBack } from './page-cache.ts'
-import { figureOf, type RunningTurns } from './running.ts'
-import { inTurns } from './turns.ts'
+import {
+  besideNote,
+  figureOf,
+  inRunningTurns,
+  withRunning,
+  type RunningCluster,
+} from './running.ts'
+import type { Turns } from './sides.ts'
 
 const usualRounds = 2
 const partitions = 3
@@ -23,7 +27,7 @@ const seconds = { write: 6, paused: 2, copy: 4 } as const
 /** After this pause the markers of the transaction before are written, so the next one does not wait for them. */
 const pauseMs = 30
 /** A JVM compiles a method after thousands of calls. Many producers make them sooner than one, and it gets more time. */
-const warmUp = { clientsOfMode: 6, seconds: 15, besideSeconds: 110 } as const
+const warmUp = { clientsOfMode: 6, seconds: 10, besideSeconds: 50 } as const
 const loadTimeoutMs = 300_000
 
 const topic = `transactions-${process.pid}`
@@ -48,22 +52,22 @@ interface Taken {
 export const transactions: Measurement = {
   name: 'transactions',
   title: 'transactions of one producer per second, their latency, and a copy with its offsets',
+  areRunning: true,
   async measure(context) {
     if (!(await isThere('go', 'version')))
       return { figures: [], settings: 'not measured, because its client needs Go.' }
     const program = await buildGoProgram(context, 'transaction-load')
-    const once = { rounds: 1, besideRounds: 1, needsControl: false, needsProcesses: false }
-    const { ours, beside } = await inTurns(context, once, cluster =>
-      measureCluster(context, cluster, loadOf(program, cluster)),
+    const turns = await withRunning(context, clusters =>
+      measureClusters(context, clusters, program),
     )
     return {
-      figures: figuresOf({ ours: ours.flat(), beside: beside.flat() }),
-      settings: `franz-go without compression, RF 3, min.insync.replicas=2. One producer commits ${writtenRecords} records of ${recordBytes} B over ${partitions} partitions, again and again for ${seconds.write} s, so a transaction may have to wait for the markers of the one before; the row with a pause leaves that out. Kafka backs off for 20 ms then, and also when two leaders add their partitions at once. That is probably most of its time, so the ratios say little about many producers. The copy reads up to ${copiedRecords} records as a member of a group, reverses them, and commits them with its offsets, for ${seconds.copy} s. Each cluster is measured alone, after ${2 * warmUp.clientsOfMode} such clients have warmed it up: ours for ${warmUp.seconds} s, Kafka for ${warmUp.besideSeconds} s.`,
+      figures: figuresOf(turns),
+      settings: `franz-go without compression, RF 3, min.insync.replicas=2. One producer commits ${writtenRecords} records of ${recordBytes} B over ${partitions} partitions, again and again for ${seconds.write} s, so a transaction may have to wait for the markers of the one before; the row with a pause leaves that out. Kafka backs off for 20 ms then, and also when two leaders add their partitions at once. That is probably most of its time, so the ratios say little about many producers. The copy reads up to ${copiedRecords} records as a member of a group, reverses them, and commits them with its offsets, for ${seconds.copy} s. After the loads before, ${2 * warmUp.clientsOfMode} such clients have warmed the clusters up: ours for ${warmUp.seconds} s, Kafka for ${warmUp.besideSeconds} s.${besideNote(context)}`,
     }
   },
 }
 
-function figuresOf(turns: RunningTurns<Taken>): Figure[] {
+function figuresOf(turns: Turns<Taken>): Figure[] {
   const latency = 'begin → commit answered'
   const half = { unit: 'ms', ratioMust: { below: 0.5 } } as const
   const rate = `transactions of one producer, ${writtenRecords} records each`
@@ -90,7 +94,7 @@ function figuresOf(turns: RunningTurns<Taken>): Figure[] {
 }
 
 /** Each run has a transactional id and a group of its own, so a copy begins at the start of the source. */
-function loadOf(program: string, { addresses }: Cluster): Load {
+function loadOf(program: string, { addresses }: RunningCluster): Load {
   const servers = bootstrapOf(addresses)
   const common = { servers, topic, source, 'source-records': sourceRecords, bytes: recordBytes }
   let runs = 0
@@ -102,35 +106,34 @@ function loadOf(program: string, { addresses }: Cluster): Load {
   }
 }
 
-async function measureCluster(
+async function measureClusters(
   context: BenchContext,
-  cluster: Cluster,
-  load: Load,
-): Promise<Taken[]> {
+  clusters: readonly RunningCluster[],
+  program: string,
+): Promise<Turns<Taken>> {
   const rounds = context.rounds(usualRounds)
-  const all: Taken[] = []
+  const loaded = clusters.map(cluster => ({ ...cluster, load: loadOf(program, cluster) }))
   try {
-    await cluster.launch()
-    await prepare(cluster, load)
-    for (let at = 1; at <= rounds; at++) {
-      await untilWrittenBack()
+    for (const cluster of loaded) {
+      context.progress(`warm-up${cluster.label}`)
+      await prepare(cluster, cluster.load)
+    }
+    return await inRunningTurns(loaded, rounds, async ({ load, label }, at) => {
       const taken = await measureRound(load)
       context.progress(
-        `${at}/${rounds}${cluster.label}: ${Math.round(taken.perSecond)}/s, p50 ${taken.p50Ms.toFixed(1)} p99 ${taken.p99Ms.toFixed(1)} ms, copy ${Math.round(taken.copiedPerSecond)} records/s`,
+        `${at}/${rounds}${label}: ${Math.round(taken.perSecond)}/s, p50 ${taken.p50Ms.toFixed(1)} p99 ${taken.p99Ms.toFixed(1)} ms, copy ${Math.round(taken.copiedPerSecond)} records/s`,
       )
-      all.push(taken)
-    }
-    return all
+      return taken
+    })
   } finally {
     // An error of the clean-up must not hide that of the measurement.
-    if (cluster.isLasting) await deleteTopics(cluster.addresses, [topic, source]).catch(() => null)
-    await cluster.stop()
+    for (const { addresses } of clusters)
+      await deleteTopics(addresses, [topic, source]).catch(() => null)
   }
 }
 
 /** Creates the topics, fills the source, and warms the cluster up. */
-async function prepare({ addresses, label }: Cluster, load: Load): Promise<void> {
-  await untilHealthy(addresses)
+async function prepare({ addresses, side }: RunningCluster, load: Load): Promise<void> {
   await withConnection(addresses, async admin => {
     for (const name of [topic, source]) {
       await createTopic(admin, { name, partitions })
@@ -138,7 +141,7 @@ async function prepare({ addresses, label }: Cluster, load: Load): Promise<void>
     }
   })
   await load({ mode: 'fill' })
-  const time = `${label === '' ? warmUp.seconds : warmUp.besideSeconds}s`
+  const time = `${side === 'ours' ? warmUp.seconds : warmUp.besideSeconds}s`
   const clients = ['write', 'copy'].flatMap(mode =>
     Array.from({ length: warmUp.clientsOfMode }, () =>
       load({ mode, records: writtenRecords, for: time }),

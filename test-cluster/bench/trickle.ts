@@ -7,7 +7,8 @@ import { createTopics, deleteTopics, topicsOf, untilAllLed, type LeadersOf } fro
 import type { Measurement } from './measurement.ts'
 import { fillCompileCache } from './own-cluster.ts'
 import { busyCores, pidsOf } from './processes.ts'
-import { inTurns, pairOf } from './turns.ts'
+import { samplesOf } from './sides.ts'
+import { inTurns } from './turns.ts'
 
 const usualRounds = 1
 const besideRounds = 2
@@ -48,7 +49,7 @@ export const trickle: Measurement = {
         {
           name: `${(topicCount * partitionCount).toLocaleString('en-US')} partitions, a record every five seconds: processors busy`,
           unit: 'cores',
-          ...pairOf(turns, cores => cores),
+          ...samplesOf(turns, cores => cores),
           must: [],
           ratioMust: { below: 0.7 },
         },

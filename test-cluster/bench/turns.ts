@@ -1,19 +1,10 @@
-/** Measures our cluster and the one beside it in turns, so that whatever changes on the machine affects both. */
+/** Measures our cluster and those beside it in turns, so that whatever changes on the machine affects all. */
 import type { BesideCluster } from './beside.ts'
 import type { Cluster } from './cluster.ts'
-import type { Figure } from './figures.ts'
 import type { BenchContext } from './measurement.ts'
+import { OwnCluster, ownClusters } from './own-cluster.ts'
 import { untilWrittenBack } from './page-cache.ts'
-import { OwnCluster } from './own-cluster.ts'
-import type { RunningTurns } from './running.ts'
-
-export interface Turns<T> {
-  readonly ours: readonly T[]
-  /** The list is empty if no second cluster is measured. */
-  readonly beside: readonly T[]
-  /** Says why figures of the cluster beside are missing; it is empty if none are. */
-  readonly note: string
-}
+import { inOrderOf, type Side } from './sides.ts'
 
 export interface TurnOptions {
   readonly rounds: number
@@ -23,26 +14,33 @@ export interface TurnOptions {
   readonly needsControl: boolean
   /** True if the figures are memory or processor time. */
   readonly needsProcesses: boolean
+  /** True if the earlier release is measured, too. */
+  readonly hasRelease?: boolean
 }
 
-/** Each round gets a cluster that does not run. The other one is down meanwhile, if the bench can stop it. */
+/**
+ * Each round gets a cluster that does not run. The others are down meanwhile, if the bench can stop them. The note says
+ * why figures of the cluster beside are missing, and is empty if none are.
+ */
 export async function inTurns<T>(
   context: BenchContext,
   options: TurnOptions,
   round: (cluster: Cluster, at: number) => Promise<T>,
-): Promise<Turns<T>> {
+): Promise<Record<Side, readonly T[]> & { readonly note: string }> {
   const { besideCluster } = context
   const isBeside = besideCluster !== null && (besideCluster.isControlled || !options.needsControl)
-  const ours: T[] = []
-  const beside: T[] = []
+  const turns: Record<Side, T[]> = { ours: [], beside: [], release: [], floor: [] }
   for (let at = 1; at <= options.rounds; at++) {
-    await untilWrittenBack()
-    ours.push(await round(new OwnCluster(context), at))
-    if (!isBeside || at > options.besideRounds) continue
-    await untilWrittenBack()
-    beside.push(await round(besideCluster, at))
+    const clusters: Cluster[] = [
+      ...(options.hasRelease === true ? ownClusters(context) : [new OwnCluster(context)]),
+      ...(isBeside && at <= options.besideRounds ? [besideCluster] : []),
+    ]
+    for (const cluster of inOrderOf(at, clusters)) {
+      await untilWrittenBack()
+      turns[cluster.side].push(await round(cluster, at))
+    }
   }
-  return { ours, beside, note: noteOf(besideCluster, options) }
+  return { ...turns, note: noteOf(besideCluster, options) }
 }
 
 export function noteOf(
@@ -55,20 +53,4 @@ export function noteOf(
   return needsProcesses && cluster.whyHidden !== null
     ? ` What the processes beside use is not known: ${cluster.whyHidden}.`
     : ''
-}
-
-/** Picks one number from each round. Ours must be known, while those of the cluster beside may be hidden. */
-export function pairOf<T>(
-  turns: Turns<T> | RunningTurns<T>,
-  pick: (taken: T) => number | null,
-): Pick<Figure, 'samples' | 'beside'> {
-  const samples = known(turns.ours.map(pick))
-  if (samples === null) throw new Error('this system does not tell what processes use (/proc)')
-  const beside = known(turns.beside.map(pick))
-  return beside === null || beside.length === 0 ? { samples } : { samples, beside }
-}
-
-function known(numbers: readonly (number | null)[]): number[] | null {
-  const all = numbers.filter(each => each !== null)
-  return all.length === numbers.length ? all : null
 }

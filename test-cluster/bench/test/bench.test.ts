@@ -66,6 +66,18 @@ test('a promise about the ratio is judged where there is something beside, and f
   expect(ratioVerdict({ ...figure([11]), ratioMust: { atLeast: 1.2 }, beside: [10] })).toBe(false)
 })
 
+test('a promise about the earlier release is judged where one was measured, and fails the bench', () => {
+  const ours = { ...figure([30]), releaseMust: { below: 0.75 }, beside: [10] }
+  expect(allHold(results(ours))).toBe(true)
+  expect(allHold(results({ ...ours, release: [41] }))).toBe(true)
+  const slow = results({ ...ours, release: [40], floor: [15] })
+  expect(allHold(slow)).toBe(false)
+  expect(textReport(slow)).toMatch(/10 ms +3\.00 +40 ms +0\.75 +< 0\.75 +✗ +15 ms +2\.00\n/)
+  expect(jsonReport(slow)).toMatchObject({
+    measurements: [{ figures: [{ releaseRatio: 0.75, releaseHolds: false, floor: [15] }] }],
+  })
+})
+
 test('every report shows the bound of a ratio and its verdict', () => {
   const kept = {
     ...figure([2], [{ of: 'median', below: 1 }]),
@@ -182,6 +194,7 @@ test('wrong arguments are refused before anything starts', () => {
     ['--again', 'start', '--only', 'memory'],
     ['--pages', '--again', 'start'],
     ['--pages', '--readme'],
+    ['--pages', '--release', 'HEAD'],
   ])
     expect(() => parseOptions(wrong, names)).toThrow(UsageError)
   expect(usage([{ name: 'start', title: 'a title' }])).toContain('a title')

@@ -11,7 +11,8 @@ import type { Address } from '../client.ts'
 import { untilHealthy } from '../cluster.ts'
 import { createTopics, deleteTopics, topicsOf, untilAllLed } from '../many-topics.ts'
 import { ageMsOf, busyCores, processesAt, processorMs, residentMegabytes } from '../processes.ts'
-import { noteOf, pairOf } from '../turns.ts'
+import { samplesOf } from '../sides.ts'
+import { noteOf } from '../turns.ts'
 
 const isLinux = process.platform === 'linux'
 const servers: Server[] = []
@@ -176,15 +177,15 @@ test('without a control command the cluster is left as it is', async () => {
 
 test('a figure has only our samples if those of the cluster beside are unknown', () => {
   const note = ''
-  expect(pairOf({ ours: [1, 2], beside: [3], note }, each => each)).toEqual({
+  expect(samplesOf({ ours: [1, 2], beside: [3], note }, each => each)).toEqual({
     samples: [1, 2],
     beside: [3],
   })
-  expect(pairOf({ ours: [1, 2], beside: [null, 3], note }, each => each)).toEqual({
+  expect(samplesOf({ ours: [1, 2], beside: [null, 3], note }, each => each)).toEqual({
     samples: [1, 2],
   })
-  expect(pairOf({ ours: [1], beside: [], note }, each => each)).toEqual({ samples: [1] })
-  expect(() => pairOf({ ours: [null], beside: [3], note }, each => each)).toThrow('/proc')
+  expect(samplesOf({ ours: [1], beside: [], note }, each => each)).toEqual({ samples: [1] })
+  expect(() => samplesOf({ ours: [null], beside: [3], note }, each => each)).toThrow('/proc')
 })
 
 test('topics by the hundred are created, led as the metadata says, and deleted', async () => {

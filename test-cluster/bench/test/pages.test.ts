@@ -60,6 +60,36 @@ test('a row of the first table is not repeated below it, but its spread and targ
   expect(text).toContain('Method of `failover`: as it is.')
 })
 
+test('the earlier release has a table of its targets, and a row with a floor shows all sides', () => {
+  const rate: Figure = {
+    group: 'three nodes',
+    name: 'rate',
+    headline: 'awaited',
+    unit: 'per s',
+    samples: [6_000],
+    beside: [4_000],
+    release: [5_000],
+    floor: [12_000],
+    must: [],
+    releaseMust: { atLeast: 1.4 },
+  }
+  const unjudged = { ...figure([2]), release: [4] }
+  const taken = runWith({ awaited: [rate, unjudged], failover: [{ ...won, release: [100, 132] }] })
+  const text = detailsMarkdown({ ...taken, conditions: { ...conditions, release: 'b01e947' } })
+  expect(text).toContain('| Kafka | ratio | b01e947 (ratio) | floor (ratio) | rounds |')
+  expect(text).toContain(
+    '| rate | **6,000/s** | 4,000/s | 1.50 | 5,000/s (1.20) | 12,000/s (0.50) | 1 |',
+  )
+  expect(text.split('### Beside an earlier release')[1]?.trim().split('\n').slice(2)).toEqual([
+    '| kill → ack | 58 ms (50–70 ms) | 116 ms (100–132 ms) | 0.50 |  |',
+    '| three nodes: rate | 6,000/s | 5,000/s | 1.20 | ratio ≥ 1.4 ✗ |',
+  ])
+  expect(readmeMarkdown(taken)).toContain(
+    'after the other | **6,000/s** | 4,000/s | 1.5 × better |',
+  )
+  expect(detailsMarkdown(run)).not.toContain('earlier release')
+})
+
 test('each group of figures has a table, without the columns that it does not need', () => {
   const hostile = [
     { ...figure([5]), group: 'p99' },

@@ -89,6 +89,14 @@ test('a repetition is refused for another commit, changed sources, another machi
   expect(() => assertSameRun({ ...conditions, beside }, conditions, false)).toThrow('with --beside')
 })
 
+test('a repetition is refused beside another release, or without the one of the run', () => {
+  const withRelease = { ...conditions, release: 'b01e947' }
+  expect(() => assertSameRun(withRelease, withRelease, false)).not.toThrow()
+  for (const now of [conditions, { ...conditions, release: 'b024fc8' }])
+    expect(() => assertSameRun(withRelease, now, false)).toThrow('with --release b01e947')
+  expect(() => assertSameRun(conditions, withRelease, false)).toThrow('without --release')
+})
+
 test('a measurement that fails is cleaned up, and costs only its own figures', async () => {
   const events: string[] = []
   const attempts: Attempt[] = []

@@ -1,0 +1,25 @@
+import { measureAwaited, type AwaitedRows } from './awaited/rows.ts'
+import type { Measurement } from './measurement.ts'
+import { withRunning } from './running.ts'
+
+const rows: AwaitedRows = {
+  nodeCount: 3,
+  besidePace: { stretchMs: 10_000, limitMs: 150_000 },
+  rateOfMany: { headline: 'awaited', ratioMust: { atLeast: 1.3 }, releaseMust: { atLeast: 1.4 } },
+  p50OfOne: { headline: 'awaitedP50' },
+}
+
+/** Measures what services do: no record waits for others to fill a batch, so the cost is in each request. */
+export const awaited: Measurement = {
+  name: 'awaited',
+  title: 'clients of franz-go and kafkajs that each await one record after the other',
+  areRunning: true,
+  async measure(context) {
+    const { figures, settings } = await withRunning(
+      context,
+      clusters => measureAwaited(context, clusters, rows),
+      { hasRelease: true },
+    )
+    return { figures, settings: `RF 3, min.insync.replicas 2; ${settings}` }
+  },
+}

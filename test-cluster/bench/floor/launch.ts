@@ -1,0 +1,31 @@
+import { type ChildProcess, fork } from 'node:child_process'
+import { mkdtempSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Address } from '../client.ts'
+import { partitionCount } from '../load.ts'
+import type { ClusterContext } from '../own-cluster.ts'
+import { floorHost, type FloorPorts } from './node.ts'
+
+const nextMessage = <T>(child: ChildProcess): Promise<T> =>
+  new Promise((resolve, reject) => {
+    child.once('message', message => resolve(message as T))
+    child.once('exit', code => reject(new Error(`a node of the floor ended with ${code}`)))
+  })
+
+/** Starts a process for each node of the floor. They run until the end of the measurement. */
+export async function launchFloor(
+  context: ClusterContext,
+  nodeCount: number,
+): Promise<readonly Address[]> {
+  const children = Array.from({ length: nodeCount }, (_, nodeId) => {
+    const directory = mkdtempSync(join(context.directory, 'floor-'))
+    const args = [directory, String(nodeId), String(partitionCount)]
+    const child = fork(join(import.meta.dirname, 'main.ts'), args)
+    context.onEnd(async () => void child.kill('SIGKILL'))
+    return child
+  })
+  const nodes = await Promise.all(children.map(nextMessage<FloorPorts>))
+  for (const child of children) child.send(nodes)
+  await Promise.all(children.map(nextMessage))
+  return nodes.map(({ clients }) => ({ host: floorHost, port: clients }))
+}

@@ -1,0 +1,38 @@
+import { closeSync, openSync, writev } from 'node:fs'
+
+/** Appends to a file off the event loop. What comes in one turn, or during a write, goes into one call. */
+export class LogFile {
+  readonly #file: number
+  #batches: Uint8Array[] = []
+  #waiting: (() => void)[] = []
+  #isWriting = false
+
+  constructor(path: string) {
+    this.#file = openSync(path, 'a')
+  }
+
+  /** Calls `written` once the kernel has the bytes. */
+  append(batch: Uint8Array, written: () => void): void {
+    this.#batches.push(batch)
+    this.#waiting.push(written)
+  }
+
+  /** Begins a write, unless one is under way. */
+  flush(): void {
+    if (this.#isWriting || this.#batches.length === 0) return
+    const [batches, waiting] = [this.#batches, this.#waiting]
+    this.#batches = []
+    this.#waiting = []
+    this.#isWriting = true
+    writev(this.#file, batches, error => {
+      if (error !== null) throw error
+      this.#isWriting = false
+      for (const written of waiting) written()
+      this.flush()
+    })
+  }
+
+  close(): void {
+    closeSync(this.#file)
+  }
+}

@@ -1,0 +1,35 @@
+/** The sides of a comparison: our cluster, the one beside it, an earlier release of ours, and the floor. */
+import type { Figure } from './figures.ts'
+
+export const otherSides = ['beside', 'release', 'floor'] as const
+export type OtherSide = (typeof otherSides)[number]
+export type Side = 'ours' | OtherSide
+
+/** Holds the results of each side's rounds, in order. A side that was not measured has none. */
+export type Turns<T> = { readonly [side in Side]?: readonly T[] }
+
+export const labelOfSide = (side: Side): string => (side === 'ours' ? '' : ` ${side}`)
+
+/** Returns the order of a round. We and the release change places, so that neither always meets what the other has left. */
+export function inOrderOf<C extends { readonly side: Side }>(
+  round: number,
+  clusters: readonly C[],
+): readonly C[] {
+  const isFirst = ({ side }: C): boolean => side === 'release' && round % 2 === 0
+  return [...clusters.filter(isFirst), ...clusters.filter(cluster => !isFirst(cluster))]
+}
+
+/** Picks one number from each round. Ours must be known, while those of the other sides may be hidden. */
+export function samplesOf<T>(
+  turns: Turns<T>,
+  pick: (taken: T) => number | null,
+): Pick<Figure, 'samples' | OtherSide> {
+  const known = (side: Side): number[] | null => {
+    const picked = turns[side]?.map(pick) ?? []
+    return picked.length > 0 && picked.every(each => each !== null) ? picked : null
+  }
+  const samples = known('ours')
+  if (samples === null) throw new Error('this system does not tell what processes use (/proc)')
+  const others = otherSides.map(side => [side, known(side)]).filter(([, some]) => some !== null)
+  return { samples, ...Object.fromEntries(others) }
+}
