@@ -11,16 +11,22 @@ test.each([
   [8, '73a0265a47fcbd46c8ab9f0f5a33952d'],
   [21, 'e20eb1a9d195cde6b1627e70f94d1340'],
 ])('the hash of %i bytes is SipHash-1-3', (length, digest) => {
-  const hash = new SipHash(secret)
   hash.hash(Buffer.from('..abcdefghijklmnopqrstu..'), 2, length)
   expect(Buffer.from(hash.digest.buffer).toString('hex')).toBe(digest)
 })
 
+const hash = new SipHash(secret)
+const key = Buffer.alloc(4)
+
+function keyOf(number: number) {
+  key.writeInt32LE(number)
+  hash.hash(key, 0, 4)
+  return [hash.digest, 0] as const
+}
+
 test('the table grows with its keys up to its bound, at 25 bytes a key, and forgets none', () => {
   const bytesMax = 2 * 1024 * 1024
-  const table = new NewestByKey(bytesMax, secret)
-  const key = Buffer.alloc(4)
-  const keyOf = (number: number) => (key.writeInt32LE(number), [key, 0, 4] as const)
+  const table = new NewestByKey(bytesMax)
   const base = 2 ** 40
   let count = 0
   for (; count < 1000; count++) table.set(...keyOf(count), base + count)
@@ -40,9 +46,7 @@ test('the table grows with its keys up to its bound, at 25 bytes a key, and forg
 
 test('a table of repeated keys takes ten times the keys in the same memory, and misses no repeat', () => {
   const bytesMax = 512 * 1024
-  const table = new NewestByKey(bytesMax, secret)
-  const key = Buffer.alloc(4)
-  const keyOf = (number: number) => (key.writeInt32LE(number), [key, 0, 4] as const)
+  const table = new NewestByKey(bytesMax)
   table.keepOnlyRepeated()
   const count = (10 * bytesMax) / 25
   let offset = 0
@@ -62,7 +66,7 @@ test('a table of repeated keys takes ten times the keys in the same memory, and 
 })
 
 test('an offset that is too far from the first one for a slot finds no room', () => {
-  const table = new NewestByKey(1000, secret)
-  const fits = [0, 2 ** 31 - 2, 2 ** 31 - 1].map(offset => table.set(secret, 0, 1, offset))
+  const table = new NewestByKey(1000)
+  const fits = [0, 2 ** 31 - 2, 2 ** 31 - 1].map(offset => table.set(...keyOf(0), offset))
   expect(fits).toEqual([true, true, false])
 })

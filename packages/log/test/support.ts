@@ -1,9 +1,11 @@
 import {
   type ClusterErrorCode,
   must,
+  noThreads,
   type Offset,
   Prng,
   type ServingDisk,
+  type Threads,
   writeThrough,
 } from '@trimaran/common'
 import { settled, SimClock } from '@trimaran/common/testing/sim-clock'
@@ -76,6 +78,7 @@ interface BenchOptions {
   warmBytes?: number
   indexBytesMax?: number
   compactionKeyBytesMax?: number
+  threads?: Threads
 }
 
 /** A data directory with one log, whose process can be stopped, killed and started again. */
@@ -88,6 +91,7 @@ export class Bench {
   readonly warmBytes: number | undefined
   readonly indexBytesMax: number | undefined
   readonly compactionKeyBytesMax: number | undefined
+  readonly threads: Threads
   directory!: LogDirectory
   /** `disk` as the open directory sees it. */
   servingDisk!: ServingDisk
@@ -96,6 +100,7 @@ export class Bench {
     this.warmBytes = options.warmBytes
     this.indexBytesMax = options.indexBytesMax
     this.compactionKeyBytesMax = options.compactionKeyBytesMax
+    this.threads = options.threads ?? noThreads
     this.disk = options.disk ?? new SimDisk({ random: new Prng(options.seed ?? 1) })
     this.config = { ...defaultLogConfig, ...options.config }
     this.open()
@@ -109,6 +114,7 @@ export class Bench {
       disk: this.servingDisk,
       directory: 'data',
       clock: this.clock,
+      threads: this.threads,
       configFor: () => this.config,
       ...(this.warmBytes !== undefined && { warmBytes: this.warmBytes }),
       ...(this.indexBytesMax !== undefined && { indexBytesMax: this.indexBytesMax }),

@@ -47,12 +47,7 @@ export const compactionMutations = {
   tombstonesAtOnce: {
     row: null,
     rule: 'tombstones go with the first compaction, whatever delete.retention.ms is',
-    edits: [
-      filter(
-        'if (isPastHorizon) return false',
-        'if (isPastHorizon || value === null) return false',
-      ),
-    ],
+    edits: [filter('if (isPastHorizon) continue', 'if (isPastHorizon || isNoted) continue')],
   },
   segmentsEndEarly: {
     row: null,

@@ -1,9 +1,18 @@
 import type { LeaderEpoch, Offset, ProducerId } from '@trimaran/common'
-import { type BatchHeader, type DecodedRecord, encodeBatch } from '@trimaran/protocol'
+import { type BatchHeader, encodeBatch } from '@trimaran/protocol'
 import type { LeaderEpochs } from '../leader-epochs.ts'
 import type { ProducerStates } from '../producers/producer-state.ts'
-import { everyStoredRecord, storedRecords } from '../segment/stored-records.ts'
 import type { AbortedTransaction } from '../segment/transaction-index.ts'
+import {
+  type BatchKeys,
+  keyWords,
+  kindWord,
+  offsetDeltaWord,
+  recordKinds,
+  recordsOf,
+  type Rewrite,
+  rewritten,
+} from './batch-jobs.ts'
 import type { NewestByKey } from './newest-by-key.ts'
 
 /** The aborted transactions of a log. Those of one producer do not overlap, and are added in their order. */
@@ -37,15 +46,6 @@ export class AbortedData {
   }
 }
 
-/**
- * A stored batch may unpack to this size. Its leader accepted it within 32 times `max.message.bytes`, but that setting
- * may have been much larger then.
- */
-export const unpackedBytesMax = 1024 ** 3
-
-const recordsOf = (batch: Uint8Array): readonly DecodedRecord[] =>
-  storedRecords(batch, unpackedBytesMax)
-
 /** What a pass has learnt of the dirty records. */
 export interface NotedKeys {
   readonly newest: NewestByKey
@@ -78,53 +78,58 @@ export interface SegmentRules extends FilterRules {
 const isPast = (header: BatchHeader, rules: FilterRules): boolean =>
   rules.deletionsMayGo && header.hasDeleteHorizon && rules.nowWallMs >= header.baseTimestampMs
 
-/** Returns what is left of a batch: itself, a smaller one with the same offsets, or nothing. */
+/** Returns false if the header alone tells what is left of a batch. */
+export function needsKeys(header: BatchHeader, { aborted, noted }: FilterRules): boolean {
+  if (header.isControl || aborted.has(header)) return false
+  if (header.recordCount === 0) return true
+  if (header.baseOffset >= noted.endOffset) return false
+  return header.baseOffset < noted.fromOffset || header.lastOffset >= noted.liveEndOffset
+}
+
+/**
+ * Returns what is left of a batch: itself, a smaller one with the same offsets, the way to make that, or nothing.
+ * `keys` is null unless the batch `needsKeys`.
+ */
 export function filterBatch(
   bytes: Uint8Array,
   header: BatchHeader,
+  keys: BatchKeys | null,
   rules: SegmentRules,
-): Uint8Array | null {
+): Uint8Array | Rewrite | null {
   if (header.isControl) return filterMarker(bytes, header, rules)
   if (rules.aborted.has(header)) return emptied(header, rules)
-  if (staysUnopened(bytes, header, rules.noted)) {
-    if (header.isTransactional) rules.withData.add(header.producerId)
-    return bytes
-  }
+  const change = keys === null ? 'none' : changeOf(header, keys, rules)
+  if (change === 'emptied') return emptied(header, rules)
+  if (header.isTransactional) rules.withData.add(header.producerId)
+  return change === 'none' ? bytes : change
+}
+
+function changeOf(
+  header: BatchHeader,
+  keys: BatchKeys,
+  rules: FilterRules,
+): Rewrite | 'none' | 'emptied' {
   const { newest, endOffset } = rules.noted
-  const records = recordsOf(bytes)
   const isPastHorizon = isPast(header, rules)
   // A tombstone that is not noted has deleted nothing yet, and the horizon is one for the whole batch.
   const isNoted = header.lastOffset < endOffset
+  const stays = new Uint8Array(keys.length / keyWords)
+  let keptCount = 0
   let needsHorizon = false
-  const kept = records.filter(({ key, value, offset }) => {
-    if (key === null || newest.isSuperseded(key, 0, key.length, offset)) return false
-    if (value !== null || !isNoted) return true
-    if (isPastHorizon) return false
-    needsHorizon ||= !header.hasDeleteHorizon
-    return true
-  })
-  if (kept.length > 0 && header.isTransactional) rules.withData.add(header.producerId)
-  if (kept.length === 0) return emptied(header, rules)
-  if (kept.length === records.length && !needsHorizon) return bytes
-  const horizonMs = needsHorizon ? rules.nowWallMs + rules.deleteRetentionMs : null
-  return rewritten(header, kept, horizonMs)
-}
-
-/** Returns true if it is known without decoding its records that a batch stays as it is. */
-function staysUnopened(bytes: Uint8Array, header: BatchHeader, noted: NotedKeys): boolean {
-  if (header.recordCount === 0) return false
-  if (header.baseOffset >= noted.endOffset) return true
-  if (header.baseOffset >= noted.fromOffset && header.lastOffset < noted.liveEndOffset) return true
-  // A compressed batch would be unpacked a second time if something goes.
-  if (header.compression !== 'none') return false
-  return everyStoredRecord(
-    bytes,
-    unpackedBytesMax,
-    ({ bytes: records, keyAt, keyLength, valueLength }, offset) =>
-      keyLength >= 0 &&
-      valueLength >= 0 &&
-      !noted.newest.isSuperseded(records, keyAt, keyLength, offset),
-  )
+  for (let number = 0, at = 0; at < keys.length; number++, at += keyWords) {
+    const kind = keys[at + kindWord]
+    const offset = header.baseOffset + (keys[at + offsetDeltaWord] as number)
+    if (kind === recordKinds.keyless || newest.isSuperseded(keys, at, offset)) continue
+    if (kind === recordKinds.tombstone && isNoted) {
+      if (isPastHorizon) continue
+      needsHorizon ||= !header.hasDeleteHorizon
+    }
+    stays[number] = 1
+    keptCount++
+  }
+  if (keptCount === 0) return 'emptied'
+  if (keptCount === stays.length && !needsHorizon) return 'none'
+  return { stays, horizonMs: needsHorizon ? rules.nowWallMs + rules.deleteRetentionMs : null }
 }
 
 /** A marker goes when all batches of its transaction are gone, and readers have had the time to pass it (KIP-534). */
@@ -200,27 +205,3 @@ export const closingBatch = (
     lastOffsetDelta: 0,
     maxTimestampMs,
   })
-
-function rewritten(
-  header: BatchHeader,
-  records: readonly DecodedRecord[],
-  horizonMs: number | null,
-): Uint8Array {
-  const deleteHorizonMs = horizonMs ?? (header.hasDeleteHorizon ? header.baseTimestampMs : null)
-  return encodeBatch({
-    records: records.map(record => ({ ...record, offsetDelta: record.offset - header.baseOffset })),
-    baseOffset: header.baseOffset,
-    partitionLeaderEpoch: header.partitionLeaderEpoch,
-    compression:
-      records.length === 0 || header.compression === 'unknown' ? 'none' : header.compression,
-    timestampType: header.timestampType,
-    producerId: header.producerId,
-    producerEpoch: header.producerEpoch,
-    baseSequence: header.baseSequence,
-    isTransactional: header.isTransactional,
-    isControl: header.isControl,
-    lastOffsetDelta: header.lastOffsetDelta,
-    ...(records.length === 0 ? { maxTimestampMs: header.maxTimestampMs } : {}),
-    ...(deleteHorizonMs === null ? {} : { deleteHorizonMs }),
-  })
-}

@@ -1,10 +1,5 @@
 import type { Offset, ProducerId } from '@trimaran/common'
-import {
-  type BatchHeader,
-  readBatchHeader,
-  type RecordCursor,
-  verifyBatchCrc,
-} from '@trimaran/protocol'
+import { type BatchHeader, readBatchHeader, verifyBatchCrc } from '@trimaran/protocol'
 import type { LogConfig } from '../config.ts'
 import { guarded, type LogState } from '../log-state.ts'
 import type { KeptSnapshot } from '../producers/snapshots.ts'
@@ -20,20 +15,28 @@ import {
 } from '../segment/reading.ts'
 import { relativeOffsetMax, type Segment } from '../segment/segment.ts'
 import type { Segments } from '../segment/segments.ts'
-import { everyStoredRecord } from '../segment/stored-records.ts'
 import { abortedAt, appendAborted } from '../segment/transaction-index.ts'
+import {
+  type BatchKeys,
+  keyWords,
+  kindWord,
+  offsetDeltaWord,
+  recordKinds,
+  type Rewrite,
+} from './batch-jobs.ts'
+import { BatchWork, type WholeBatch } from './batch-work.ts'
 import {
   AbortedData,
   closingBatch,
   filterBatch,
   type FilterRules,
+  needsKeys,
   type NotedKeys,
   type SegmentRules,
-  unpackedBytesMax,
 } from './compaction-filter.ts'
 import { NewestByKey } from './newest-by-key.ts'
 
-/** Log bytes that one step reads. At some 100 MB/s of decoding it holds the event loop for ten milliseconds. */
+/** Log bytes that one step reads. At some 100 MB/s of decoding that holds a thread for ten milliseconds. */
 const stepBytesMax = 1024 * 1024
 
 export interface CompactionPass {
@@ -41,13 +44,13 @@ export interface CompactionPass {
   readonly movedBytes: number
   /** Reads about a megabyte; true while there is more to do. @throws ClusterError as the log's own operations */
   step(): boolean
-  /** Works like `step`, off the event loop. It resolves when the disk has also written what the step has copied. */
+  /** Works like `step`, with reads and jobs off the event loop. It resolves when the disk has also written what the step has copied. */
   stepAsync(): Promise<boolean>
   /** Ends the pass between two steps, and removes its unfinished copy. */
   abandon(): void
 }
 
-/** Work that yields its reads, and nothing at the end of each step. */
+/** Work that yields its reads and jobs, and nothing at the end of each step. */
 type Steps<T> = Generator<DiskRead | undefined, T, unknown>
 
 interface CompactionLimits {
@@ -132,6 +135,7 @@ export class Compaction implements CompactionPass {
   readonly #state: LogState
   readonly #limits: CompactionLimits
   readonly #number: number
+  readonly #work: BatchWork
   readonly #steps: Steps<void>
   #removedMarkerCount = 0
 
@@ -139,6 +143,7 @@ export class Compaction implements CompactionPass {
     this.#state = state
     this.#limits = limits
     this.#number = ++state.compactionPass
+    this.#work = new BatchWork(state.context.threads, state.context.random.bytes(16))
     guarded(state, () => state.compactionSteps?.return())
     this.#steps = this.#run(count, dirtyFrom, state.sizeBytes)
     state.compactionSteps = this.#steps
@@ -252,8 +257,7 @@ export class Compaction implements CompactionPass {
 
   /** Notes the keys from `fromOffset` on, until the sources end or the table is full. */
   *#noteKeys(all: Sources, fromOffset: Offset, aborted: AbortedData): Steps<NotedKeys> {
-    const { compactionKeyBytesMax, random } = this.#state.context
-    const newest = new NewestByKey(compactionKeyBytesMax(), random.bytes(16))
+    const newest = new NewestByKey(this.#state.context.compactionKeyBytesMax())
     // Every further pass would copy the log again. A log that has grown this much has mostly new keys, which need no slot.
     const mayFilter = isMostlyDirty(all.sources, fromOffset)
     const plain = { readFrom: fromOffset, fromOffset, endsForFilter: mayFilter }
@@ -276,31 +280,33 @@ export class Compaction implements CompactionPass {
   ): Steps<NotedKeys> {
     let endOffset = ends.at(-1) as Offset
     let firstDeletion = Infinity
-    const note = (
-      { bytes, keyAt, keyLength, valueLength }: RecordCursor,
-      offset: Offset,
-    ): boolean => {
+    const note = (keys: BatchKeys, at: number, offset: Offset): boolean => {
+      const kind = keys[at + kindWord]
       if (offset < fromOffset) {
-        if (keyLength >= 0) newest.meet(bytes, keyAt, keyLength)
+        if (kind !== recordKinds.keyless) newest.meet(keys, at)
         return true
       }
-      if (keyLength < 0 || valueLength < 0) firstDeletion = Math.min(firstDeletion, offset)
-      if (keyLength < 0 || newest.set(bytes, keyAt, keyLength, offset)) return true
+      if (kind !== recordKinds.value) firstDeletion = Math.min(firstDeletion, offset)
+      if (kind === recordKinds.keyless || newest.set(keys, at, offset)) return true
       // Each pass gets further, even in a batch that gives all its records one offset.
       endOffset = Math.max(offset, fromOffset + 1)
       return false
     }
-    const fits = ({ bytes, header }: WholeBatch): boolean =>
-      header.lastOffset < readFrom ||
-      header.isControl ||
-      aborted.has(header) ||
-      everyStoredRecord(bytes, unpackedBytesMax, note)
+    const isWanted = (header: BatchHeader): boolean =>
+      header.lastOffset >= readFrom && !header.isControl && !aborted.has(header)
+    const fits = ({ header }: WholeBatch, keys: BatchKeys | null): boolean => {
+      if (keys === null) return true
+      for (let at = 0; at < keys.length; at += keyWords)
+        if (!note(keys, at, header.baseOffset + (keys[at + offsetDeltaWord] as number)))
+          return false
+      return true
+    }
     let hasRoom = true
     for (const [number, segment] of sources.entries()) {
       if ((ends[number] as Offset) <= readFrom) continue
       for (let position = 0; hasRoom && position < segment.sizeBytes; yield) {
         const step = yield* this.#read(segment, position)
-        hasRoom = step.batches.every(fits)
+        hasRoom = yield* this.#work.withKeys(step.batches, isWanted, fits)
         position = step.endPosition
         const readEnd = (step.batches.at(-1)?.header.lastOffset ?? -1) + 1
         if (!hasRoom || !endsForFilter || readEnd <= fromOffset) continue
@@ -319,19 +325,21 @@ export class Compaction implements CompactionPass {
     const rules = { ...rulesOfPass, withData, openAtStart: new Set<ProducerId>() }
     let knowsOpen = false
     let nextOffset = segment.baseOffset
+    const stays = ({ bytes, header }: WholeBatch, keys: BatchKeys | null): boolean => {
+      const losesEntry =
+        header.isControl && !withData.has(header.producerId) && rules.aborted.of(header) !== null
+      const kept = filterBatch(bytes, header, keys, rules)
+      if (losesEntry || isRewrite(kept)) return false
+      nextOffset = header.lastOffset + 1
+      const isClosing =
+        header.recordCount === 0 && header.producerId < 0 && nextOffset === endOffset
+      return kept === bytes || (kept !== null && Buffer.compare(kept, bytes) === 0) || isClosing
+    }
     for (let position = 0; position < segment.sizeBytes; yield) {
       const step = yield* this.#read(segment, position)
       knowsOpen ||= yield* this.#learnOpen(segment.baseOffset, step.batches, rules)
-      for (const { bytes, header } of step.batches) {
-        const losesEntry =
-          header.isControl && !withData.has(header.producerId) && rules.aborted.of(header) !== null
-        const kept = filterBatch(bytes, header, rules)
-        nextOffset = header.lastOffset + 1
-        const isClosing =
-          header.recordCount === 0 && header.producerId < 0 && nextOffset === endOffset
-        const isSame = kept === bytes || (kept !== null && Buffer.compare(kept, bytes) === 0)
-        if (losesEntry || !(isSame || isClosing)) return false
-      }
+      if (!(yield* this.#work.withKeys(step.batches, header => needsKeys(header, rules), stays)))
+        return false
       position = step.endPosition
     }
     if (nextOffset < endOffset) return false
@@ -381,7 +389,7 @@ export class Compaction implements CompactionPass {
         for (let position = 0; position < segment.sizeBytes; yield) {
           const step = yield* this.#read(segment, position)
           knowsOpen ||= yield* this.#learnOpen(cleaned.baseOffset, step.batches, rules)
-          append(this.#filter(step.batches, rules, aborted))
+          append(yield* this.#filter(step.batches, rules, aborted))
           last = step.batches.at(-1)?.header ?? last
           position = step.endPosition
         }
@@ -401,25 +409,38 @@ export class Compaction implements CompactionPass {
   }
 
   /** Returns what stays of the batches, and enters the aborted transactions among them into `aborted`. */
-  #filter(
+  *#filter(
     batches: readonly WholeBatch[],
     rules: SegmentRules,
     aborted: IndexEntries,
-  ): Uint8Array[] {
-    const parts: Uint8Array[] = []
-    for (const { bytes, header } of batches) {
+  ): Reading<Uint8Array[]> {
+    const parts: (Uint8Array | Rewrite)[] = []
+    const changed: Uint8Array[] = []
+    const rewrites: Rewrite[] = []
+    const filter = ({ bytes, header }: WholeBatch, keys: BatchKeys | null): boolean => {
       // An entry goes with the last batch of its transaction. If it outlived the marker, consumers would skip the
       // producer's later records.
       const endsData = header.isControl && rules.withData.has(header.producerId)
       const entry = endsData ? rules.aborted.of(header) : null
       if (entry !== null) appendAborted(aborted, entry)
-      const kept = filterBatch(bytes, header, rules)
+      const kept = filterBatch(bytes, header, keys, rules)
       if (kept !== null) parts.push(kept)
       else if (header.isControl) this.#removedMarkerCount++
+      if (isRewrite(kept)) {
+        changed.push(bytes)
+        rewrites.push(kept)
+      }
+      return true
     }
-    return parts
+    yield* this.#work.withKeys(batches, header => needsKeys(header, rules), filter)
+    const written = yield* this.#work.rewrite(changed, rewrites)
+    let next = 0
+    return parts.map(part => (isRewrite(part) ? (written[next++] as Uint8Array) : part))
   }
 }
+
+const isRewrite = (kept: Uint8Array | Rewrite | null): kept is Rewrite =>
+  kept !== null && !ArrayBuffer.isView(kept)
 
 /** The table only meets the keys from `readFrom` up to `fromOffset`, and notes those after them. */
 interface Filling {
@@ -444,11 +465,6 @@ function sizeOf(parts: readonly Uint8Array[]): number {
   let sizeBytes = 0
   for (const part of parts) sizeBytes += part.length
   return sizeBytes
-}
-
-interface WholeBatch {
-  readonly header: BatchHeader
-  readonly bytes: Uint8Array
 }
 
 /** Reads the batches that begin within `stepBytesMax` from `position`. */

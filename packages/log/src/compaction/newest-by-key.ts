@@ -1,5 +1,4 @@
 import type { Offset } from '@trimaran/common'
-import { SipHash } from './sip-hash.ts'
 
 /** A slot has the four words of a digest, then the offset's distance from the base, plus one. Zero there means free. */
 const slotWords = 5
@@ -27,20 +26,19 @@ interface Shard {
 /**
  * The newest offset of each key in the dirty part of a log, in hash tables with linear probing that grow up to a bound.
  *
- * A key is known by a digest of 128 bits under a secret of this table, so a producer cannot choose keys that collide.
+ * A key is known by a digest of 128 bits under a secret of the pass, so a producer cannot choose keys that collide.
  * By chance, one of 10^9 records meets one of 10^7 other keys in fewer than one of 10^22 passes.
+ * Each method takes a digest as the four words at `from`.
  */
 export class NewestByKey {
   /** No record that `set` has got is superseded below this offset. */
   firstSuperseded: Offset = Infinity
-  readonly #hash: SipHash
   readonly #shards: readonly Shard[]
   #slotCountMax: number
   #baseOffset: Offset | null = null
 
-  /** `secret` has 16 random bytes. The table takes one key, however low `bytesMax` is. */
-  constructor(bytesMax: number, secret: Uint8Array) {
-    this.#hash = new SipHash(secret)
+  /** The table takes one key, however low `bytesMax` is. */
+  constructor(bytesMax: number) {
     const shardCount = Math.max(1, Math.ceil(bytesMax / shardBytesMax))
     this.#slotCountMax = Math.max(2, Math.floor(bytesMax / shardCount / slotBytes))
     const none = new Int32Array(0)
@@ -84,32 +82,31 @@ export class NewestByKey {
   }
 
   /** Enters the key of a record that is not noted, but that a noted one may supersede. */
-  meet(bytes: Uint8Array, from: number, length: number): void {
-    const { filter } = this.#shardOf(bytes, from, length)
-    if (filter !== null) enter(filter, this.#hash.digest)
+  meet(words: Int32Array, from: number): void {
+    const { filter } = this.#shardOf(words, from)
+    if (filter !== null) enter(filter, words, from)
   }
 
-  /** Notes the key of `length` bytes at `from`. Returns false if the table has no room for it. */
-  set(bytes: Uint8Array, from: number, length: number, offset: Offset): boolean {
+  /** Notes a key. Returns false if the table has no room for it. */
+  set(words: Int32Array, from: number, offset: Offset): boolean {
     const baseOffset = (this.#baseOffset ??= offset)
     if (offset - baseOffset > distanceMax) return false
     // Only a compressed batch that nobody has checked can have its offsets out of order.
     if (offset < baseOffset) return true
-    const shard = this.#shardOf(bytes, from, length)
-    const { digest } = this.#hash
+    const shard = this.#shardOf(words, from)
     if (shard.filter !== null) {
-      if (enter(shard.filter, digest)) return true
+      if (enter(shard.filter, words, from)) return true
       // The filter does not know where the key was met.
       this.firstSuperseded = baseOffset
     }
     const hasRoom = hasRoomIn(shard) || this.#grow(shard)
     const { slots } = shard
-    const at = find(slots, digest, 0)
+    const at = find(slots, words, from)
     const former = slots[at + 4] as number
     const noted = offset - baseOffset + 1
     if (former === 0) {
       if (!hasRoom) return false
-      for (let word = 0; word < 4; word++) slots[at + word] = digest[word] as number
+      for (let word = 0; word < 4; word++) slots[at + word] = words[from + word] as number
       shard.keyCount++
     } else {
       const older = baseOffset + Math.min(former, noted) - 1
@@ -119,17 +116,15 @@ export class NewestByKey {
     return true
   }
 
-  isSuperseded(bytes: Uint8Array, from: number, length: number, offset: Offset): boolean {
-    const { slots, keyCount } = this.#shardOf(bytes, from, length)
+  isSuperseded(words: Int32Array, from: number, offset: Offset): boolean {
+    const { slots, keyCount } = this.#shardOf(words, from)
     if (keyCount === 0) return false
-    const noted = slots[find(slots, this.#hash.digest, 0) + 4] as number
+    const noted = slots[find(slots, words, from) + 4] as number
     return noted !== 0 && (this.#baseOffset as Offset) + noted - 1 > offset
   }
 
-  /** Leaves the key's digest in the hash. */
-  #shardOf(bytes: Uint8Array, from: number, length: number): Shard {
-    this.#hash.hash(bytes, from, length)
-    return this.#shards[((this.#hash.digest[1] as number) >>> 1) % this.#shards.length] as Shard
+  #shardOf(words: Int32Array, from: number): Shard {
+    return this.#shards[((words[from + 1] as number) >>> 1) % this.#shards.length] as Shard
   }
 
   /** Returns false if the shard has its full size. The sizes are counted down from that one, so the last step is whole. */
@@ -154,9 +149,9 @@ const hasRoomIn = ({ slots, keyCount }: Shard): boolean =>
   (keyCount + 1) * slotWords <= slots.length * loadMax
 
 /** Returns true if the key was surely not in the filter. Its four bits are in one word, which costs one cache miss. */
-function enter(filter: Int32Array, digest: Int32Array): boolean {
-  const at = ((digest[2] as number) >>> 1) % filter.length
-  const pick = digest[3] as number
+function enter(filter: Int32Array, words: Int32Array, from: number): boolean {
+  const at = ((words[from + 2] as number) >>> 1) % filter.length
+  const pick = words[from + 3] as number
   const bits = (1 << pick) | (1 << (pick >>> 5)) | (1 << (pick >>> 10)) | (1 << (pick >>> 15))
   const former = filter[at] as number
   filter[at] = former | bits

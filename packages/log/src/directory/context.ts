@@ -2,14 +2,16 @@ import {
   type Clock,
   ClusterError,
   type DiskRoom,
-  type ServingDisk,
   type LogEvent,
+  noThreads,
   type Offset,
   type Random,
+  type ServingDisk,
+  SharedSync,
   Slots,
+  type Threads,
   type TopicId,
   unlimitedRoom,
-  SharedSync,
 } from '@trimaran/common'
 import type { LogConfig } from '../config.ts'
 import { FilePool } from '../segment/file-pool.ts'
@@ -48,6 +50,8 @@ export interface LogDirectoryOptions {
   readonly random: Random
   /** Returns the bound of the table in which a pass of compaction notes keys. Each pass asks anew. */
   readonly compactionKeyBytesMax?: () => number
+  /** Compaction unpacks, hashes and encodes in them. Without them it does so on the event loop. */
+  readonly threads?: Threads
   readonly logEvent: LogEvent
   readonly configFor: (topicName: string) => LogConfig
   readonly room?: DiskRoom
@@ -102,6 +106,7 @@ export class LogContext {
   readonly clock: Clock
   readonly logEvent: LogEvent
   readonly random: Random
+  readonly threads: Threads
   readonly compactionKeyBytesMax: () => number
   readonly events: DirectoryEvents
   readonly room: DiskRoom
@@ -135,6 +140,7 @@ export class LogContext {
     this.clock = options.clock
     this.logEvent = options.logEvent
     this.random = options.random
+    this.threads = options.threads ?? noThreads
     this.compactionKeyBytesMax = options.compactionKeyBytesMax ?? (() => compactionKeyBytesMax)
     this.events = events
     this.room = options.room ?? unlimitedRoom

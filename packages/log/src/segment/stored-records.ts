@@ -8,7 +8,7 @@ import {
   readBatchHeader,
   type RecordCursor,
   recordCursor,
-} from '@trimaran/protocol'
+} from '@trimaran/protocol/records'
 
 /**
  * Returns the records of a whole stored batch. A leader may store compressed records without looking at them
@@ -28,25 +28,24 @@ export function storedRecords(
 }
 
 /**
- * Works like `storedRecords().every`, and makes no object for a record.
+ * Works like `storedRecords().forEach`, and makes no object for a record. `visit` keeps no bytes and unpacks no batch.
  * @throws ClusterError CORRUPT as `storedRecords` does
  */
-export function everyStoredRecord(
+export function forEachStoredRecord(
   batch: Uint8Array,
   maxDecompressedBytes: number,
-  holds: (record: RecordCursor, offset: Offset) => boolean,
-): boolean {
+  visit: (record: RecordCursor) => void,
+): void {
   const header = readBatchHeader(batch, 0)
-  return unpacking(header, () => {
-    const cursor = recordCursor(batch, 0, header, maxDecompressedBytes)
+  unpacking(header, () => {
+    const cursor = recordCursor(batch, 0, header, maxDecompressedBytes, true)
     for (let left = header.recordCount; left > 0; left--) {
       cursor.next()
-      const offset = header.baseOffset + cursor.offsetDelta
-      checkOffset(header, offset)
-      if (!holds(cursor, offset)) return false
+      checkOffset(header, header.baseOffset + cursor.offsetDelta)
+      visit(cursor)
     }
-    if (cursor.remaining === 0) return true
-    throw new ProtocolError(`${cursor.remaining} bytes follow the last record of a batch`)
+    if (cursor.remaining > 0)
+      throw new ProtocolError(`${cursor.remaining} bytes follow the last record of a batch`)
   })
 }
 

@@ -1,4 +1,5 @@
 import { type BrokerConfig, type BrokerMetrics, topicReplicaConfig } from '@trimaran/broker'
+import type { Threads } from '@trimaran/common'
 import { LogDirectory } from '@trimaran/log'
 import { emptyImage, type Image } from '@trimaran/metadata'
 import { compactionKeyBytes } from '../config/compaction-keys.ts'
@@ -10,6 +11,7 @@ import type { ClusterNodeOptions } from './node-options.ts'
 interface LogParts extends Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEvent'> {
   readonly disk: GuardedDisk
   readonly room: DiskSpace
+  readonly threads: Threads
   readonly image: () => Image
   readonly metrics: BrokerMetrics
   readonly memory: MemoryBudgets
@@ -18,7 +20,7 @@ interface LogParts extends Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEve
 export function openLogs(
   options: ClusterNodeOptions,
   own: BrokerConfig,
-  { disk, room, image, metrics, memory, clock, random, logEvent }: LogParts,
+  { disk, room, threads, image, metrics, memory, clock, random, logEvent }: LogParts,
 ): LogDirectory {
   const { config, warmLogBytes, indexBytesMax, openFileCountMax, birthsPerTurn } = options
   const { nodeId, properties } = config
@@ -29,6 +31,7 @@ export function openLogs(
     directory: config.logDirectory,
     clock,
     random,
+    threads,
     logEvent,
     configFor: () => log,
     compactionKeyBytesMax: compactionKeyBytes({ nodeId, properties, image, logEvent }),

@@ -1,0 +1,67 @@
+import type { Job, Parcel, Threads } from '@trimaran/common'
+import type { BatchHeader } from '@trimaran/protocol'
+import { fromDisk, type Reading } from '../segment/reading.ts'
+import { type BatchKeys, digestKeys, keyWords, type Rewrite, rewriteBatches } from './batch-jobs.ts'
+
+export interface WholeBatch {
+  readonly header: BatchHeader
+  readonly bytes: Uint8Array
+}
+
+/** Runs the jobs of one pass. The pass waits for a job as it does for a read, so other work may run meanwhile. */
+export class BatchWork {
+  readonly #threads: Threads
+  readonly #secret: Uint8Array
+
+  /** `secret` has 16 random bytes. */
+  constructor(threads: Threads, secret: Uint8Array) {
+    this.#threads = threads
+    // A view would take its whole buffer to the thread.
+    this.#secret = Uint8Array.from(secret)
+  }
+
+  /**
+   * Visits the batches in their order, those that are `wanted` with their keys, until `visit` returns false. Returns
+   * false if it has.
+   * @throws ClusterError CORRUPT when it reaches a wanted batch that cannot be unpacked
+   */
+  *withKeys(
+    batches: readonly WholeBatch[],
+    wanted: (header: BatchHeader) => boolean,
+    visit: (batch: WholeBatch, keys: BatchKeys | null) => boolean,
+  ): Reading<boolean> {
+    const opened = batches.filter(({ header }) => wanted(header))
+    let words: Int32Array = new Int32Array(0)
+    let digestedCount = 0
+    let next = 0
+    let at = 0
+    for (const batch of batches) {
+      if (batch !== opened[next]) {
+        if (visit(batch, null)) continue
+        return false
+      }
+      if (next++ === digestedCount) {
+        const bytes = opened.slice(digestedCount).map(each => each.bytes)
+        const { data } = yield* this.#run(digestKeys, { data: { secret: this.#secret }, bytes })
+        digestedCount += data.batchCount
+        words = data.words
+        at = 0
+      }
+      const from = at
+      at += Math.max(batch.header.recordCount, 0) * keyWords
+      if (!visit(batch, words.subarray(from, at))) return false
+    }
+    return true
+  }
+
+  *rewrite(bytes: readonly Uint8Array[], data: readonly Rewrite[]): Reading<readonly Uint8Array[]> {
+    return bytes.length === 0 ? [] : (yield* this.#run(rewriteBatches, { data, bytes })).bytes
+  }
+
+  #run<Input, Output>(job: Job<Input, Output>, input: Parcel<Input>): Reading<Parcel<Output>> {
+    return fromDisk({
+      now: () => job.run(input),
+      later: () => Promise.resolve(this.#threads.run(job, input)),
+    })
+  }
+}

@@ -1,0 +1,100 @@
+import { Prng } from '@trimaran/common'
+import { HeldThreads, runOnClones } from '@trimaran/common/testing/held-threads'
+import { settled } from '@trimaran/common/testing/sim-clock'
+import { BATCH_OVERHEAD, encodeBatch, renewCrc } from '@trimaran/protocol'
+import { expect, test } from 'vitest'
+import { digestKeys, keyWords } from '../src/compaction/batch-jobs.ts'
+import { Bench, errorWith, headersIn } from './support.ts'
+
+const timestampMs = 1_700_000_000_000
+const config = { cleanupCompact: true, cleanupDelete: false, minCleanableDirtyRatio: 0 }
+const secret = new Uint8Array(16)
+
+const batchOf = (keys, compression = 'none') =>
+  encodeBatch({
+    records: keys.map(key => ({ key: Buffer.from(key), value: Buffer.from('v'), timestampMs })),
+    compression,
+  })
+
+function benchWith(batches, options) {
+  const bench = new Bench({ config, ...options })
+  for (const bytes of batches) bench.appendBytes(bytes.slice(), 0)
+  bench.log.roll()
+  return bench
+}
+
+const passOf = ({ log }) => log.startCompaction(log.logEndOffset, timestampMs)
+
+function otherThreads() {
+  const names = []
+  const run = async (job, input) => {
+    names.push(job.name)
+    return runOnClones(job, input, 0)
+  }
+  return { names, run }
+}
+
+test('a pass whose jobs run in other threads writes the bytes of one that does them itself', async () => {
+  const random = new Prng(1)
+  const recordOf = () => ({
+    key: random.chance(1, 20) ? null : Buffer.from(`key ${random.between(0, 300)}`),
+    value: random.chance(1, 10) ? null : random.bytes(20),
+    timestampMs,
+  })
+  const batches = Array.from({ length: 60 }, () =>
+    encodeBatch({
+      records: Array.from({ length: random.between(1, 20) }, recordOf),
+      compression: random.pick(['none', 'gzip', 'snappy', 'lz4', 'zstd']),
+    }),
+  )
+  const threads = otherThreads()
+  const [alone, helped] = [benchWith(batches, {}), benchWith(batches, { threads })]
+  const bytesBefore = alone.log.sizeBytes
+  for (const pass = passOf(alone); pass.step(););
+  for (const pass = passOf(helped); await pass.stepAsync(););
+  expect(alone.log.sizeBytes).toBeLessThan(bytesBefore * 0.7)
+  expect(Buffer.compare(helped.readAll(), alone.readAll())).toBe(0)
+  expect(new Set(threads.names)).toEqual(new Set(['digest-keys', 'rewrite-batches']))
+})
+
+test('a log that is cut while a thread has its batches ends the pass, and keeps nothing of its copy', async () => {
+  const threads = new HeldThreads()
+  const bench = benchWith([batchOf(['a', 'b']), batchOf(['a']), batchOf(['b'])], { threads })
+  const hasCopy = () => bench.disk.list(bench.logDirectory).some(name => name.endsWith('.cleaned'))
+  const pass = passOf(bench)
+  const running = (async () => {
+    while (await pass.stepAsync());
+  })()
+  for (;;) {
+    while (threads.heldCount === 0) await settled()
+    if (hasCopy()) break
+    threads.finish()
+  }
+  bench.log.truncateTo(2)
+  threads.finish()
+  await running
+  expect(headersIn(bench.readAll())).toMatchObject([{ baseOffset: 0, recordCount: 2 }])
+  expect(hasCopy()).toBe(false)
+})
+
+test('the keys of a step that unpacks to many records come in parts', async () => {
+  const many = batchOf(Array(33_000).fill('a'), 'zstd')
+  const { data } = digestKeys.run({ data: { secret }, bytes: [many, many, many] })
+  expect([data.batchCount, data.words.length]).toEqual([2, 66_000 * keyWords])
+  const bench = benchWith([many, many, batchOf(['b', 'a', 'b'])], { threads: otherThreads() })
+  for (const pass = passOf(bench); await pass.stepAsync(););
+  expect(headersIn(bench.readAll())).toMatchObject([{ baseOffset: 66_000, recordCount: 2 }])
+})
+
+test('a batch that cannot be unpacked fails only the pass that reaches it', async () => {
+  const broken = batchOf(['c'], 'gzip').fill(7, BATCH_OVERHEAD)
+  renewCrc(broken, 0, broken.length)
+  const batches = [batchOf(['a']), batchOf(['a']), batchOf(['b']), broken]
+  const bench = benchWith(batches, { threads: otherThreads(), compactionKeyBytesMax: 1 })
+  const compact = async () => {
+    for (const pass = passOf(bench); await pass.stepAsync(););
+  }
+  await compact()
+  expect(headersIn(bench.readAll()).map(({ baseOffset }) => baseOffset)).toEqual([1, 2, 3])
+  await expect(compact()).rejects.toEqual(errorWith('CORRUPT'))
+})
