@@ -4,9 +4,11 @@ import { lightThread } from './light-thread.ts'
 import { type Message, type Order, type Outcome, parcelsOf, post, ready } from './messages.ts'
 
 /** A job that waits for a thread, or for its outcome. */
-export interface Task extends PromiseWithResolvers<LateResult<unknown>> {
+export interface Task {
   readonly job: Job<unknown, unknown>
   readonly input: Parcel<unknown>
+  readonly resolve: (result: LateResult<unknown>) => void
+  readonly reject: (error: unknown) => void
 }
 
 export interface ThreadEvents {

@@ -61,10 +61,11 @@ export class ThreadPool implements Threads {
       if (result !== null) return result
       this.#demand.needsThread(nowMs)
     }
-    const task: Task = { ...Promise.withResolvers(), job, input }
-    this.#waiting.push(task)
+    const result = new Promise<LateResult<unknown>>((resolve, reject) => {
+      this.#waiting.push({ job, input, resolve, reject })
+    })
     this.#planTurn()
-    return task.promise as Promise<LateResult<Output>>
+    return result as Promise<LateResult<Output>>
   }
 
   /** Ends the threads without waiting for them. Unfinished jobs never settle. */
