@@ -30,14 +30,27 @@ interface Engine {
   close(): void
 }
 
-/** Most clients put no more than 1 MB into a batch. A larger buffer is not kept. */
+/** Most clients put no more than 1 MB into a batch. */
 const scratchBytes = 1024 * 1024
 const growthFactor = 4
 const zstdSingleSegmentBit = 0x20
 let scratch: Uint8Array | undefined
+/** A larger buffer is used again until it is collected. Otherwise each large batch would leave its own as garbage. */
+let large: WeakRef<Uint8Array> | undefined
 
 const bufferOf = (sizeBytes: number): Uint8Array =>
   new Uint8Array(Buffer.allocUnsafeSlow(sizeBytes).buffer)
+
+/** Returns a buffer of `sizeBytes` or more that begins with the bytes of `full`. */
+function grow(full: Uint8Array, sizeBytes: number): Uint8Array {
+  let grown = large?.deref()
+  if (grown === undefined || grown.length < sizeBytes) {
+    grown = bufferOf(sizeBytes)
+    large = new WeakRef(grown)
+  }
+  grown.set(full)
+  return grown
+}
 
 export class ZlibDecoder {
   readonly #isZstd: boolean
@@ -86,11 +99,8 @@ export class ZlibDecoder {
       // Given a whole frame at once, zstd ignores the window that the frame names. Consumers stream, and would fail.
       if (this.#isZstd && at < packed.length && !(packed[at + 4]! & zstdSingleSegmentBit))
         write(zlib.constants.ZSTD_e_continue, 1)
-      while (write(finish, packed.length - at)) {
-        const grown = bufferOf(Math.min(size * growthFactor, maxBytes + 1))
-        grown.set(output)
-        output = grown
-      }
+      while (write(finish, packed.length - at))
+        output = grow(output, Math.min(size * growthFactor, maxBytes + 1))
       if (this.#isZstd && at === frameAt) throw new Error('nothing was read')
       engine.reset()
     } while (this.#isZstd && at < packed.length)

@@ -29,7 +29,7 @@ const ranges = {
 const baseBytes = 128 * MiB
 /** From this limit on all budgets have their full size. They add up to half of it; the rest is for garbage and state. */
 const ampleBytes = 2048 * MiB
-/** A thread takes 15 MiB, and up to 80 MiB while it packs the largest batch anew. Half of the memory is for the budgets. */
+/** A thread takes 20 MiB, and some 100 MiB while it packs the largest batch anew. Half of the memory is for the budgets. */
 const spareBytesPerThread = 256 * MiB
 /** The smallest limit under which a node has held a full load (test-cluster/bounds). */
 const limitBytesMin = 192 * MiB

@@ -2,7 +2,7 @@
 const windowMs = 500
 /** Handing a job to a thread and taking its result costs the loop about this much, so a shorter job gains nothing. */
 const handOverMs = 0.02
-/** Jobs are worth a thread, which takes 15 MB and a tenth of a second to start, from this share of a window on. */
+/** Jobs are worth a thread, which takes 20 MB and up to a quarter of a second to start, from this share of a window on. */
 const worthShare = 0.2
 /** A thread that is busy for more than this share of the time lets jobs wait. */
 const fullShare = 0.7

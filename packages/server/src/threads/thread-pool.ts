@@ -15,7 +15,7 @@ export interface ThreadPoolOptions {
 }
 
 const defaultIdleMs = 30_000
-/** What has ended one thread may end the next, and each start costs a tenth of a second. */
+/** What has ended one thread may end the next, and each start costs processor time. */
 const restartMs = 10_000
 /** A thread finds its next message waiting when it has answered one. */
 const messagesPerThread = 2
