@@ -1,8 +1,9 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { HeldThreads } from '@trimaran/common/testing/held-threads'
 import { apis, decodeBatch, errorCodes, readBatchHeader, verifyBatchCrc } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
 import { CloseConnection } from '../src/index.ts'
-import { batchOf, settled, TestCluster } from './support/test-cluster.ts'
+import { batchOf, TestCluster } from './support/test-cluster.ts'
 
 const { NONE, NOT_ENOUGH_REPLICAS, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes
 const packed = (value: string, options = {}) =>
@@ -141,7 +142,7 @@ test('a job that fails behind another closes its connection, and is no unhandled
   const first = send([packed('a')])
   threads.run = () => Promise.reject(new RangeError('no memory'))
   const second = send([packed('b')]).catch(error => error)
-  await settled()
+  await nextTurn()
   await finish()
   expect([await codesOf(first), await second]).toEqual([[NONE], expect.any(CloseConnection)])
 })

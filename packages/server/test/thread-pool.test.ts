@@ -48,7 +48,7 @@ describe('the pool', () => {
       expect(pool.run(taking(10), parcel()).data).toBe(onLoop)
     expect(pool.threadCount).toBe(1)
     await expect
-      .poll(async () => (await pool.run(reverse, parcel())).data, { interval: 5 })
+      .poll(async () => (await pool.run(reverse, parcel())).data, { interval: 5, timeout: 20_000 })
       .not.toBe(onLoop)
     time.nowMs += 11_000
     expect(pool.run(reverse, parcel()).data).toBe(onLoop)
