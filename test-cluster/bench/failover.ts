@@ -19,7 +19,7 @@ import { inRunningTurns } from './running.ts'
 import { samplesOf, type Turns } from './sides.ts'
 import { noteOf } from './turns.ts'
 
-const usualRounds = 15
+const usualRounds = 11
 /** There are fewer rounds, since each has to wait for the end of a session of nine seconds and the start of a JVM. */
 const besideRounds = 2
 /** A fail-over that takes longer counts as none. */

@@ -35,7 +35,10 @@ export const singleNode: Measurement = {
   title: 'compressed batches and awaited records to a single node that has the machine to itself',
   async measure(context) {
     const clusters = await launchAll(context)
-    const compressed = await measureCompressed(context, clusters)
+    const compressed = await measureCompressed(
+      context,
+      clusters.filter(({ side }) => side !== 'release'),
+    )
     const awaited = await measureAwaited(context, clusters, awaitedRows)
     const note = noteOf(context.besideCluster, { needsControl: true, needsProcesses: true })
     return {

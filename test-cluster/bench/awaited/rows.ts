@@ -26,7 +26,7 @@ import {
 
 const manyClients = 32
 const usualRounds = { 'franz-go': 3, kafkajs: 2 } as const
-const roundMs = 3_000
+const roundMs = { 'franz-go': 3_000, kafkajs: 2_000 } as const
 /** Each client and each number of them takes other paths through a node than the load of the warm-up. */
 const uncountedMs = 1_500
 const ownPace: Pace = { stretchMs: 2_000, limitMs: 24_000 }
@@ -72,7 +72,7 @@ export async function measureAwaited(
   await Promise.all(brokers.map(({ addresses }) => deleteTopics(addresses, [topic])))
   return {
     figures,
-    settings: `each client has connections of its own, and awaits one record of ${recordBytes} B after the other, to ${partitionCount} partitions in turn: acks=all, linger 0, no compression; franz-go is idempotent and kafkajs is not, as their defaults are. All clients of kafkajs share one thread, which limits their rate. Rounds of ${roundMs / 1000} s, in turns. Processor time is that of all nodes, user and kernel. ${manyClients} clients of ${first.name} have ${warmed}`,
+    settings: `each client has connections of its own, and awaits one record of ${recordBytes} B after the other, to ${partitionCount} partitions in turn: acks=all, linger 0, no compression; franz-go is idempotent and kafkajs is not, as their defaults are. All clients of kafkajs share one thread, which limits their rate. Rounds of ${roundMs['franz-go'] / 1000} s (kafkajs: ${roundMs.kafkajs / 1000} s), in turns. Processor time is that of all nodes, user and kernel. ${manyClients} clients of ${first.name} have ${warmed}`,
   }
 }
 
@@ -85,7 +85,7 @@ async function measureTurns(
   const rounds = context.rounds(usualRounds[client.name])
   return inRunningTurns(clusters, rounds, async (cluster, at) => {
     if (at === 1) await measureRound(client, cluster, count, uncountedMs)
-    const round = await measureRound(client, cluster, count, roundMs)
+    const round = await measureRound(client, cluster, count, roundMs[client.name])
     const { perSecond, p50Ms, p99Ms, costMicros } = round
     context.progress(
       `${count} × ${client.name} ${at}/${rounds}${cluster.label}: ${perSecond.toFixed(0)}/s, p50 ${p50Ms.toFixed(2)} p99 ${p99Ms.toFixed(1)} ms, ${costMicros?.toFixed(0) ?? '?'} µs of CPU a record`,
