@@ -194,7 +194,7 @@ export function usage(
                    the software of that cluster, as the conditions name it: 'Apache Kafka 4.3.1'
   --release COMMIT|FOLDER
                    an earlier release, as a commit of this clone or a checkout: installed, and measured in turns with
-                   ours in start, failover, memory, throughput, awaited and single-node
+                   ours in start, failover, memory, throughput and the awaited records of awaited and single-node
   --perf-test COMMAND
                    how kafka-producer-perf-test is called here, for a second opinion on produce; kcat gives another if it
                    is installed

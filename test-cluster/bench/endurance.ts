@@ -33,8 +33,7 @@ const median = (values: readonly number[]): number =>
 
 export const endurance: Measurement = {
   name: 'endurance',
-  title:
-    'ten minutes at full load, a log of 20 GB, a reader of old records (not part of a whole run)',
+  title: 'ten minutes at full load, a log of 20 GB, a reader of old records',
   isOnDemand: true,
   async measure(context) {
     const checksOften = { 'log.retention.check.interval.ms': '5000' }

@@ -18,7 +18,7 @@ const topicSettings = {
 /** Counts what a load alone makes the nodes believe of each other. No node fails, so each fence is a mistake. */
 export const mistakenFences: Measurement = {
   name: 'mistaken-fences',
-  title: 'nodes fenced by mistake in ten minutes of full load (not part of a whole run)',
+  title: 'nodes fenced by mistake in ten minutes of full load',
   isOnDemand: true,
   async measure(context) {
     const settings = { 'log.retention.check.interval.ms': '2000' }

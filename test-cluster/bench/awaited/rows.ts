@@ -38,7 +38,7 @@ export interface AwaitedRows {
   readonly nodeCount: 1 | 3
   /** How the cluster beside is warmed up. */
   readonly besidePace: Pace
-  /** The targets and headlines of franz-go's rows. kafkajs has none, since its own thread limits it. */
+  /** The targets and headlines of franz-go's rows. kafkajs has none, since its single thread may be the limit. */
   readonly rateOfMany: Marks
   readonly p50OfOne: Marks
 }
@@ -72,7 +72,7 @@ export async function measureAwaited(
   await Promise.all(brokers.map(({ addresses }) => deleteTopics(addresses, [topic])))
   return {
     figures,
-    settings: `each client has connections of its own, and awaits one record of ${recordBytes} B after the other, to ${partitionCount} partitions in turn: acks=all, linger 0, no compression; franz-go is idempotent and kafkajs is not, as their defaults are. All clients of kafkajs share one thread, which limits their rate. Rounds of ${roundMs['franz-go'] / 1000} s (kafkajs: ${roundMs.kafkajs / 1000} s), in turns. Processor time is that of all nodes, user and kernel. ${manyClients} clients of ${first.name} have ${warmed}`,
+    settings: `each client has connections of its own, and awaits one record of ${recordBytes} B after the other, to ${partitionCount} partitions in turn: acks=all, linger 0, no compression; franz-go is idempotent and kafkajs is not, as their defaults are. All clients of kafkajs share one thread, which may limit their rate. Rounds of ${roundMs['franz-go'] / 1000} s (kafkajs: ${roundMs.kafkajs / 1000} s), in turns. Processor time is that of all nodes, user and kernel. ${manyClients} clients of ${first.name} have ${warmed}`,
   }
 }
 
