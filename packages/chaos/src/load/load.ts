@@ -1,5 +1,6 @@
 import { ClusterClient, type ClientOptions, type ClientSecurity } from '@trimaran/client'
 import { Prng } from '@trimaran/common'
+import type { Compression } from '@trimaran/protocol'
 import type { HistoryFile } from '../history-file.ts'
 import { LoadCounters } from './counters.ts'
 import { GroupLoad, type GroupType } from './groups.ts'
@@ -15,6 +16,7 @@ export interface LoadOptions {
   readonly producers: number
   readonly consumers: number
   readonly acks: -1 | 1
+  readonly compression?: Compression | undefined
   /** The rate of all producers together. */
   readonly recordsPerSecond: number
   /** Half of the records are written in transactions, between the others. */
@@ -61,7 +63,7 @@ export class Load {
   }
 
   start(): void {
-    const { topics, producers, consumers, acks, transactions, file } = this.#options
+    const { topics, producers, consumers, acks, compression, transactions, file } = this.#options
     const recordsPerSecond = this.#options.recordsPerSecond / (transactions ? 2 : 1)
     const { counters } = this
     for (const { name, partitions, compaction } of topics) {
@@ -79,6 +81,7 @@ export class Load {
             topic,
             partition,
             acks,
+            compression,
             file,
             counters,
             process: `producer-${producer + 1}`,
@@ -119,7 +122,7 @@ export class Load {
 
   /** Makes two writers for each plain producer: one for each version of the protocol. */
   #newTransactionWriters(recordsPerSecond: number): TransactionWriter[] {
-    const { topics, producers, seed, file } = this.#options
+    const { topics, producers, compression, seed, file } = this.#options
     const length = 2 * producers
     return Array.from({ length }, (_, at) => {
       const process = `transactor-${at + 1}`
@@ -127,6 +130,7 @@ export class Load {
         client: this.#client(`chaos-${process}`),
         process,
         topics,
+        compression,
         versionMax: at % 2 === 0 ? 1 : 2,
         recordsPerSecond: recordsPerSecond / length,
         random: new Prng(seed, at + 1),

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Producer, type ClusterClient, type Delivery, type OutgoingRecord } from '@trimaran/client'
+import type { Compression } from '@trimaran/protocol'
 import type { HistoryFile } from '../history-file.ts'
 import type { LoadCounters } from './counters.ts'
 import { keyedNumber, keyedRecord, plainRecord } from './records.ts'
@@ -11,6 +12,7 @@ export interface PartitionWriterOptions {
   readonly topic: LoadTopic
   readonly partition: number
   readonly acks: -1 | 1
+  readonly compression?: Compression | undefined
   readonly recordsPerSecond: number
   readonly file: HistoryFile
   readonly counters: LoadCounters
@@ -95,7 +97,10 @@ export async function writeOnce(
   return false
 }
 
-type SenderOptions = Pick<PartitionWriterOptions, 'client' | 'partition' | 'acks'> & {
+type SenderOptions = Pick<
+  PartitionWriterOptions,
+  'client' | 'partition' | 'acks' | 'compression'
+> & {
   readonly topic: Pick<LoadTopic, 'name'>
 }
 
@@ -105,11 +110,12 @@ export class Sender {
   readonly #partition: number
   #delivery: Delivery | null = null
 
-  private constructor({ client, topic, partition, acks }: SenderOptions) {
+  private constructor({ client, topic, partition, acks, compression = 'none' }: SenderOptions) {
     this.#partition = partition
     this.#producer = new Producer(client, {
       topic: topic.name,
       acks,
+      compression,
       batchBytes,
       ...timeouts,
       onDelivery: delivery => (this.#delivery = delivery),

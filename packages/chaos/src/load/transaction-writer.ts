@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { TransactionalProducer, type ClusterClient } from '@trimaran/client'
 import type { Prng } from '@trimaran/common'
+import type { Compression } from '@trimaran/protocol'
 import type { HistoryFile } from '../history-file.ts'
 import type { LoadCounters } from './counters.ts'
 import {
@@ -17,6 +18,7 @@ export interface TransactionWriterOptions {
   readonly process: string
   readonly topics: readonly LoadTopic[]
   readonly versionMax: 1 | 2
+  readonly compression?: Compression | undefined
   readonly recordsPerSecond: number
   readonly random: Prng
   readonly file: HistoryFile
@@ -91,9 +93,9 @@ export class TransactionWriter {
   }
 
   async #takeOver(): Promise<TransactionalProducer> {
-    const { client, topics, process, versionMax } = this.#options
+    const { client, topics, process, versionMax, compression = 'none' } = this.#options
     const transactionalId = `${topics[0]?.name}-${process}-${this.#idNumber}`
-    const options = { ...timeouts, transactionalId, transactionTimeoutMs, versionMax }
+    const options = { ...timeouts, transactionalId, transactionTimeoutMs, versionMax, compression }
     this.#producer = await TransactionalProducer.open(client, options)
     return this.#producer
   }

@@ -25,6 +25,7 @@ import { verdictLines } from './chaos-report.ts'
 import { ChaosScreen } from './chaos-screen.ts'
 import { stageOf, type Outcome, type Stage, type StageOptions } from './chaos-stage.ts'
 import { bold, dim, printJson, printLine } from '@trimaran/terminal/output'
+import type { Compression } from '@trimaran/protocol'
 import { withClient } from '@trimaran/terminal/with-client'
 import { createTopics } from '@trimaran/admin/topics'
 
@@ -33,6 +34,7 @@ export interface ChaosRunOptions extends StageOptions {
   readonly rate: number
   readonly seed?: number
   readonly acks: 'all' | '1'
+  readonly compression?: Compression
   readonly partitions: number
   readonly producers: number
   readonly consumers: number
@@ -239,6 +241,7 @@ async function perform(
       partitions,
       producers,
       consumers,
+      compression: options.compression,
       transactions,
       groups,
       file,

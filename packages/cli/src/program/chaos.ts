@@ -31,6 +31,10 @@ export const chaos = family('chaos', 'inject faults into a cluster, and check it
         ['all', '1'],
         'with 1 records may be lost, and the verdict says which',
       ),
+      '-z, --compression <codec>': oneOf(
+        ['none', 'gzip', 'snappy', 'lz4', 'zstd'],
+        'the codec of all producers',
+      ),
       '--transactions':
         'write half of the records in transactions, and look for torn, aborted and hanging ones',
       '--groups':
