@@ -177,24 +177,12 @@ export const stages: readonly Stage[] = [
     triesTwice: true,
   },
   { tier: 'ci', name: 'chaos', about: 'processes under every fault', files: [everyFault] },
-  {
-    tier: 'ci',
-    name: 'take-back',
-    about: 'the recipe that takes back what was set aside',
-    files: ['test-cluster/recipes/take-back'],
-  },
-  {
-    tier: 'ci',
-    name: 'chart',
-    about: 'the Helm chart is linted, and rendered with every example of its page',
-    files: ['test-cluster/kubernetes/chart'],
-  },
-  // These two share a stage because each keeps only one core busy.
+  // The tests of installing keep one core busy for minutes, so the others share their stage.
   {
     tier: 'ci',
     name: 'install',
-    about: 'the ways to install, earlier releases, and the compose file',
-    files: [install, compose],
+    about: 'the ways to install, earlier releases, the compose file, the Helm chart, and taking strays back',
+    files: [install, compose, 'test-cluster/kubernetes/chart', 'test-cluster/recipes/take-back'],
   },
 
   {
