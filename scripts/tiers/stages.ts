@@ -181,7 +181,8 @@ export const stages: readonly Stage[] = [
   {
     tier: 'ci',
     name: 'install',
-    about: 'the ways to install, earlier releases, the compose file, the Helm chart, and taking strays back',
+    about:
+      'the ways to install, earlier releases, the compose file, the Helm chart, and taking strays back',
     files: [install, compose, 'test-cluster/kubernetes/chart', 'test-cluster/recipes/take-back'],
   },
 

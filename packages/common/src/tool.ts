@@ -33,5 +33,9 @@ export function parseSetting(option: string, text: string): [key: string, value:
 export const parseOverrides = (settings: readonly string[]): ReadonlyMap<string, string> =>
   new Map(settings.map(text => parseSetting('--override', text)))
 
+/** Writes 1,234. `toLocaleString` would load the data of ICU, which adds 5 MB to a node. */
+export const figure = (value: number): string =>
+  String(Math.round(value)).replaceAll(/\B(?=(\d{3})+$)/g, ',')
+
 export const count = (amount: number, singular: string, plural = `${singular}s`): string =>
-  `${amount.toLocaleString('en-US')} ${amount === 1 ? singular : plural}`
+  `${figure(amount)} ${amount === 1 ? singular : plural}`

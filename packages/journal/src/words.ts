@@ -1,10 +1,10 @@
 /** Numbers, durations and names as sentences write them. */
 import type { NodeId, PartitionRange, TopicPartitions } from '@trimaran/common'
 import { printable } from '@trimaran/common/printable'
+import { figure } from '@trimaran/common/tool'
 import { countOf } from './partition-ranges.ts'
 
-export const figure = (value: number): string =>
-  String(Math.round(value)).replaceAll(/\B(?=(\d{3})+$)/g, ',')
+export { figure }
 
 export const counted = (value: number, one: string, many = `${one}s`): string =>
   `${figure(value)} ${value === 1 ? one : many}`

@@ -1,4 +1,5 @@
 import { type BrokerId, type Offset, shellWord } from '@trimaran/common'
+import { figure } from '@trimaran/common/tool'
 import type { NodeStatus, PartitionStatus } from './node/node-status.ts'
 
 /**
@@ -226,7 +227,7 @@ const missingCountOf = (partition: LeaderlessPartition, id: BrokerId): number =>
   copyOf(partition, id)?.missingCount ?? 0
 
 const offsets = (count: number): string =>
-  `at least ${count.toLocaleString('en-US')} ${count === 1 ? 'offset' : 'offsets'}`
+  `at least ${figure(count)} ${count === 1 ? 'offset' : 'offsets'}`
 
 function waitsForWhole(partition: LeaderlessPartition, whole: readonly BrokerId[]): Diagnosis {
   const whom =
@@ -323,7 +324,7 @@ function amountOf({ logEndOffset, sizeBytes, missingCount = 0 }: KnownCopy): str
   if (missingCount > 0) return `a copy that lacks ${offsets(missingCount)}`
   if ((logEndOffset ?? sizeBytes) === 0) return 'no records'
   return logEndOffset === undefined
-    ? `${sizeBytes.toLocaleString('en-US')} bytes of records`
+    ? `${figure(sizeBytes)} bytes of records`
     : `records up to offset ${logEndOffset - 1}`
 }
 

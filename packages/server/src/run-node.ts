@@ -216,6 +216,8 @@ async function open(
   const { logEvent } = logger
   for (const { level, phrase, fields } of given.notices) logEvent(level, phrase, fields)
   const parts = await loadParts()
+  // Until then Node keeps a copy of each module's code, 3 MB in all. And a node that is killed would leave no cache.
+  module.flushCompileCache()
   const random = parts.systemRandom()
   const room = new parts.StartRoom(given, logEvent)
   const faults = given.testFaults ? await openFaults(logger, random) : null

@@ -1,6 +1,6 @@
 /** Says what keeps a node that has started from being ready. */
 import { type BrokerId, noLeader, type NodeId, type TopicId } from '@trimaran/common'
-import { count } from '@trimaran/common/tool'
+import { count, figure } from '@trimaran/common/tool'
 import { type Image, isBrokerActive, type PartitionImage, partitionOf } from '@trimaran/metadata'
 import type { RaftStatus } from '@trimaran/raft'
 
@@ -87,7 +87,7 @@ export function replicasWait(
 ): Wait {
   const { of, lag, isDiskFull } = progress
   const records = lag > 0 ? `, ${count(lag, 'record')} behind` : ''
-  const replicas = `${behind.length.toLocaleString('en-US')} of ${count(of, 'replica')} to get in sync${records}`
+  const replicas = `${figure(behind.length)} of ${count(of, 'replica')} to get in sync${records}`
   return {
     what: isDiskFull ? `room on its full disk, and ${replicas}` : replicas,
     names: behind.slice(0, namesMax + 1).map(nameOf),
