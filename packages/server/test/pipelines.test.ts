@@ -152,9 +152,11 @@ describe('a client that always has more requests waiting', () => {
 
   test('makes no other client wait, and may leave at any time', async () => {
     const { listener, answerAll, settle, pass, dial, client } = await flooded(0.9)
+    const listenersTimers = vi.getTimerCount()
     pass(300)
     await answerAll()
     const before = await answerAll()
+    expect(vi.getTimerCount()).toBe(listenersTimers + 1)
     const modest = dial()
     modest.send(Buffer.concat([produce, produce]))
     while ((await settle()) < before + 2);
@@ -162,6 +164,6 @@ describe('a client that always has more requests waiting', () => {
     await modest.receive(2 * produce.length)
     client.socket.resetAndDestroy()
     while (listener.connectionCount > 1) await settle()
-    expect(vi.getTimerCount()).toBe(0)
+    expect(vi.getTimerCount()).toBe(listenersTimers)
   })
 })

@@ -137,7 +137,11 @@ export class Nodes {
     const receiver = this.#receivers.get(to)
     const frame = this.onTheWay(from, to, sent)
     if (receiver === undefined) return false
-    if (frame !== null) this.clock.after(this.delayMs, () => receiver.frame(from, frame))
+    const sender = this.#receivers.get(from)
+    this.clock.after(this.delayMs, () => {
+      // A link delivers nothing after it has reported its peer as gone.
+      if (frame !== null && this.#receivers.get(from) === sender) receiver.frame(from, frame)
+    })
     return true
   }
 }
