@@ -60,7 +60,7 @@ export interface RaftStatus {
   readonly isVoter: boolean
   /** The node has led, or a leader has answered it, since its start. */
   readonly hasHeardLeader: boolean
-  /** Since its start, the node has seen an entry committed in the epoch that it was in. */
+  /** At some time since its start, the listener has had all entries that were committed then. */
   readonly hasCaughtUp: boolean
   /** Null unless the node takes no part in any quorum. */
   readonly asideBecause: StandingAside | null
@@ -107,6 +107,7 @@ export class RaftDriver {
   readonly #watch = new LeaderWatch()
   readonly #notices: Notice[] = []
   #notifying = false
+  #hasCaughtUp = false
   /**
    * Cancels the delivery of the remaining notices, which waits for the next turn of the event loop; null if none wait.
    */
@@ -236,7 +237,7 @@ export class RaftDriver {
       directoryId: q.directoryId,
       isVoter: q.isVoter,
       hasHeardLeader: q.hasHeardLeader,
-      hasCaughtUp: q.hasCaughtUp,
+      hasCaughtUp: this.#hasCaughtUp,
       asideBecause: q.aside,
       strangers: q.strangers,
       epoch: q.epoch,
@@ -324,6 +325,7 @@ export class RaftDriver {
         this.#notifyInNextTurn()
         return
       }
+      this.#hasCaughtUp = this.#raft.state.hasCaughtUp
     } finally {
       this.#notifying = false
     }

@@ -99,6 +99,9 @@ function appendEntries(q: Quorum, role: Follower, response: FetchResponse): void
   const highWatermark = Math.min(response.highWatermark, q.log.endOffset)
   // A new leader may still have a lower high watermark than this node.
   if (highWatermark > q.highWatermark) q.setHighWatermark(highWatermark)
+  // A leader knows what is committed once that includes an entry of its own epoch.
+  q.hasCaughtUp ||=
+    q.highWatermark >= response.highWatermark && q.log.epochBefore(q.highWatermark) === q.epoch
 }
 
 function epochsFit(q: Quorum, entries: FetchResponse['entries']): boolean {

@@ -52,7 +52,7 @@ export class Quorum {
   directoryId: Uuid
   aside: StandingAside | null = null
   hasHeardLeader = false
-  /** Since its start, the node has seen an entry committed in the epoch that it was in. */
+  /** At some time since its start, the node has had all entries that were committed then. */
   hasCaughtUp = false
   /** From this time on, a majority of empty voters founds the quorum without the others. */
   foundsAloneAtMs = Infinity
@@ -335,7 +335,6 @@ export class Quorum {
     this.out.saveSnapshot(snapshot)
     this.#limitDurable(0)
     this.highWatermark = id.endOffset
-    this.hasCaughtUp ||= id.epoch === this.epoch
     this.out.notice({ kind: 'snapshotLoaded', snapshot })
   }
 
@@ -348,7 +347,6 @@ export class Quorum {
       if (kind === 'data') entries.push({ offset: this.highWatermark + at, epoch, payload })
     })
     this.highWatermark = offset
-    this.hasCaughtUp ||= this.log.epochBefore(offset) === this.epoch
     const { proposedHistory } = this.log
     if (this.history === null && proposedHistory !== null) this.setHistory(proposedHistory)
     this.out.notice({ kind: 'committed', entries, endOffset: offset })

@@ -113,6 +113,7 @@ export function advanceHighWatermark(q: Quorum): void {
   if (reached <= role.epochStartOffset) return
   if (reached <= q.highWatermark) return
   q.setHighWatermark(reached)
+  q.hasCaughtUp = true
   if (!role.announced) {
     role.announced = true
     q.out.notice({ kind: 'leading', epoch: q.epoch })

@@ -330,3 +330,41 @@ test('a follower tells which uncommitted entries it drops, and for which leader'
   fromLeader(3, 2, { outcome: 'diverging', hint: { epoch: 0, endOffset: 1 } })
   expect(told).toContain('truncated from 3 to 1 for 3')
 })
+
+test('a follower has caught up when it has all that its leader has committed, and not at the first entry of that epoch', () => {
+  const { driver, sent } = rig({ voters: [1, 2, 3] })
+  const signed = { epoch: 1, history: '', knowsReceiver: true }
+  const getsEntryAt = baseOffset => {
+    const { fetchId, history } = sent.findLast(
+      ({ message }) => message.kind === 'fetchRequest',
+    ).message
+    const entries = [{ epoch: 1, kind: 'data', payload: encode('a') }]
+    const log = { highWatermark: 3, logStartOffset: 0, baseOffset, entries, hint: null }
+    driver.receive(2, {
+      ...signed,
+      kind: 'fetchResponse',
+      fetchId,
+      history,
+      leaderId: 2,
+      outcome: 'entries',
+      ...log,
+    })
+    return driver.status
+  }
+  driver.start()
+  driver.receive(2, { ...signed, kind: 'beginQuorumEpoch' })
+  expect(getsEntryAt(1)).toMatchObject({ highWatermark: 2, hasCaughtUp: false })
+  expect(getsEntryAt(2)).toMatchObject({ highWatermark: 3, hasCaughtUp: true })
+})
+
+test('a node has not caught up while its listener waits for a part of the commit', () => {
+  const first = rig()
+  first.clock.advance(150)
+  first.driver.propose(['a', 'b', 'c'].map(encode))
+  first.driver.stop()
+  const seen = []
+  const onTold = ({ driver }, line) => line.includes('=c') && seen.push(driver.status.hasCaughtUp)
+  const { clock, driver } = rig({ disk: first.disk, committedBytesPerTurn: 1, onTold })
+  clock.advance(150)
+  expect([...seen, driver.status.hasCaughtUp]).toEqual([false, true])
+})
