@@ -3,6 +3,7 @@ import { Violation } from '../checkers/violation.ts'
 import type { SimNode } from './node-host.ts'
 import type { Oracle } from './oracle.ts'
 import { fieldsText } from './trace.ts'
+import { gaveUpAtStop } from './volumes.ts'
 
 /**
  * Nodes may log these after a power loss: writes that reached the disk out of order look like damage, and a directory
@@ -74,6 +75,7 @@ export class ExpectedErrors {
     const isExpected =
       ((node.lostWrites || this.#damaged.has(log)) && afterPowerLoss.has(phrase)) ||
       (node.hadSmallVolume && ofSmallVolume.has(phrase)) ||
+      (phrase === 'node halts' && gaveUpAtStop(node, err)) ||
       (node.hasRot && ofRot.has(phrase)) ||
       (node.wasHarmed && ofHarm.has(phrase)) ||
       (histories.hasSecond && ofSecondQuorum.has(phrase)) ||

@@ -36,6 +36,7 @@ import { fieldsText, Trace } from './trace.ts'
 import { trimmed, type TrimName } from './trims.ts'
 import { Workload } from './workload.ts'
 import { Owner, World } from './world.ts'
+import { gaveUpAtStop } from './volumes.ts'
 
 export interface SimulationOptions {
   readonly seed: number
@@ -379,7 +380,8 @@ export class Simulation {
         failed: error => this.#fail(error),
         halted: (from, error) => {
           const isExpected = error instanceof ClusterError && diskFailures.has(error.code)
-          if (!isExpected || !from.hasFailingDisk) return this.#fail(error)
+          if (!(isExpected && from.hasFailingDisk) && !gaveUpAtStop(from, error))
+            return this.#fail(error)
           // A halted node cannot be checked any more.
           this.#oracle.stopped(from)
           this.#nemesis.diskStoppedNode(from)

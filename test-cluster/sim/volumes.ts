@@ -1,4 +1,4 @@
-import type { Prng } from '@trimaran/common'
+import { ClusterError, type Prng } from '@trimaran/common'
 import type { SimNode } from './node-host.ts'
 
 /** The reserve is an eighth of this, which holds what coordinators and checkpoints write in some seconds. */
@@ -53,3 +53,10 @@ export function freeBallast({ disks: { logs } }: SimNode): void {
   const foreignBytesMax = Math.max(0, capacityBytes - logs.usedBytes - reserveBytes * 0.75)
   logs.foreignBytes = Math.min(logs.foreignBytes, foreignBytesMax)
 }
+
+/** Returns true if the node has halted because it was stopped, and its last writes did not fit even so. */
+export const gaveUpAtStop = (node: SimNode, error: unknown): boolean =>
+  node.isStopping &&
+  node.hadSmallVolume &&
+  error instanceof ClusterError &&
+  error.code === 'DISK_FULL'

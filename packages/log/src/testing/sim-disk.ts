@@ -7,6 +7,7 @@ import {
   type Random,
   type VolumeSize,
 } from '@trimaran/common'
+import { lifeFileName } from '../directory/file-names.ts'
 import { type CrashMode, SimDirectory, SimInode } from './sim-inode.ts'
 
 export type DiskOperation =
@@ -69,6 +70,7 @@ export class SimDisk implements AsyncDisk {
   #isServing = false
   #isOffLoop = false
   #hasFailed = false
+  #hasLackedRoom = false
   /** This count grows whenever something that was written may have been lost. */
   #losses = 0
 
@@ -205,7 +207,7 @@ export class SimDisk implements AsyncDisk {
 
   writeFileAtomic(path: string, content: Uint8Array): void {
     this.check('writeFileAtomic', path)
-    if (content.length > this.#roomBytes()) throw full(path)
+    if (content.length > this.#roomBytes()) throw this.#full(path)
     const inode = new SimInode()
     inode.replace(content)
     const parent = this.#parent(path)
@@ -256,7 +258,7 @@ export class SimDisk implements AsyncDisk {
   #begin(): void {
     this.#life++
     this.#isServing = false
-    this.#hasFailed = false
+    this.#hasFailed = this.#hasLackedRoom = false
   }
 
   /** Stops the machine. The next process finds what `mode` lets survive. */
@@ -327,9 +329,16 @@ export class SimDisk implements AsyncDisk {
     if (code !== null) throw new ClusterError(code, `${operation} ${path}: simulated`)
   }
 
+  #full(path: string): ClusterError {
+    this.#hasLackedRoom = true
+    return full(path)
+  }
+
   /** @internal Asserts that a process that serves clients makes no such call on the event loop. */
   mayWait(operation: DiskOperation, path: string): void {
-    const isHarmless = this.#isOffLoop || !this.#isServing || this.#hasFailed
+    // A node that stops gives up the writes that wait for room, and notes that as it does any failed write.
+    const isLastNote = this.#hasLackedRoom && operation === 'remove' && path.endsWith(lifeFileName)
+    const isHarmless = this.#isOffLoop || !this.#isServing || this.#hasFailed || isLastNote
     assert(isHarmless, `${operation} ${path} holds up the event loop`)
   }
 
@@ -337,7 +346,7 @@ export class SimDisk implements AsyncDisk {
   append(inode: SimInode, path: string, data: Uint8Array): void {
     const roomBytes = this.#roomBytes()
     inode.write(data.length > roomBytes ? data.slice(0, roomBytes) : data)
-    if (data.length > roomBytes) throw full(path)
+    if (data.length > roomBytes) throw this.#full(path)
   }
 
   /** @internal A sync fails once: the kernel marks the failed pages clean, and the next sync succeeds. */
