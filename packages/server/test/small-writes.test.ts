@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { NodeDisk } from '../src/ports/node-disk.ts'
 import {
   crowdedWritesMin,
+  quietLooksMax,
   SmallWrites,
   smallWriteBytesMax,
 } from '../src/small-writes/small-writes.ts'
@@ -71,7 +72,7 @@ test('no write is lost with a thread that ends', async () => {
   expect(thread.isReady).toBe(false)
 })
 
-test('only many small writes at a time start a thread, which ends when they have become few', async () => {
+test('only many small writes at a time start a thread, which rests when they have become few, and ends two minutes later', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout'] })
   const start = vi.spyOn(WriteThread, 'start')
   const smallWrites = new SmallWrites()
@@ -90,7 +91,9 @@ test('only many small writes at a time start a thread, which ends when they have
   await appendToAll(Buffer.from('end'))
   expect(throughThread).toHaveBeenCalledTimes(files.length)
   expect(readFileSync(join(root, '7'), 'latin1')).toMatch(/\0x{20}end$/)
-  vi.advanceTimersByTime(2_000)
+  vi.advanceTimersByTime(2_000 * quietLooksMax)
+  await files[0].appendAsync([x])
+  expect(throughThread).toHaveBeenCalledTimes(files.length)
   expect(smallWrites.hasThread).toBe(true)
   vi.advanceTimersByTime(2_000)
   expect(smallWrites.hasThread).toBe(false)

@@ -3,8 +3,10 @@ import { type Write, writeInPool, WriteThread } from './write-thread.ts'
 /** A larger write takes longer than its hand-over, and would hold up the others of its batch. */
 export const smallWriteBytesMax = 32 * 1024
 const lookEveryMs = 2_000
-/** So many small writes between two looks must begin beside another one for a thread to start, and a tenth for it to stay. */
+/** So many small writes between two looks must begin beside another one for a thread to start, and a tenth for it to be used. */
 export const crowdedWritesMin = 1_000
+/** Loads come in bursts, and a new thread costs a fifth of a second until its code is compiled. So it stays for two minutes. */
+export const quietLooksMax = 60
 
 /**
  * Decides who makes a write. Node's pool takes each by itself, which wakes a thread and then the event loop, and costs
@@ -16,6 +18,8 @@ export class SmallWrites {
   #look: NodeJS.Timeout | null = null
   #underWayCount = 0
   #crowdedCount = 0
+  /** Looks in a row that have found too few crowded writes. The thread gets none then. */
+  #quietLooks = 0
 
   get hasThread(): boolean {
     return this.#thread?.isReady === true
@@ -35,19 +39,21 @@ export class SmallWrites {
         write.done(error, writtenBytes)
       },
     }
-    if (this.#thread?.isReady === true) this.#thread.write(counted)
+    if (this.#quietLooks === 0 && this.#thread?.isReady === true) this.#thread.write(counted)
     else writeInPool(counted)
   }
 
   #noteCrowded(): void {
-    if (++this.#crowdedCount === crowdedWritesMin) this.#thread ??= WriteThread.start()
+    this.#crowdedCount++
+    if (this.#crowdedCount === crowdedWritesMin / 10) this.#quietLooks = 0
+    if (this.#crowdedCount === crowdedWritesMin) this.#thread ??= WriteThread.start()
     this.#look ??= setTimeout(() => this.#judge(), lookEveryMs).unref()
   }
 
   #judge(): void {
-    const isWanted = this.#thread !== null && this.#crowdedCount >= crowdedWritesMin / 10
+    if (this.#crowdedCount < crowdedWritesMin / 10) this.#quietLooks++
     this.#crowdedCount = 0
-    if (isWanted) return void this.#look?.refresh()
+    if (this.#thread !== null && this.#quietLooks < quietLooksMax) return void this.#look?.refresh()
     this.#thread?.end()
     this.#thread = null
     this.#look = null
