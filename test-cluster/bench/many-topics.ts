@@ -63,7 +63,10 @@ export async function deleteTopics(
       },
       requestTimeoutMs,
     )
-    return response.responses
+    // A Kafka under load has answered so for a topic that it had served. Either way the topic is gone.
+    return response.responses.filter(
+      ({ errorCode }) => errorCode !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+    )
   })
 }
 

@@ -1,4 +1,4 @@
-/** Warms clusters up until their rate stands still, which takes ours seconds and a JVM minutes. */
+/** Warms clusters up until their rate stands still, which takes ours up to a minute and a JVM several. */
 import type { BenchContext } from './measurement.ts'
 import type { RunningCluster } from './running.ts'
 import type { Side } from './sides.ts'

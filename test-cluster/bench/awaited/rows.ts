@@ -29,7 +29,8 @@ const usualRounds = { 'franz-go': 3, kafkajs: 2 } as const
 const roundMs = { 'franz-go': 3_000, kafkajs: 2_000 } as const
 /** Each client and each number of them takes other paths through a node than the load of the warm-up. */
 const uncountedMs = 1_500
-const ownPace: Pace = { stretchMs: 2_000, limitMs: 24_000 }
+/** V8 optimizes for 40 s and more under this load, so shorter stretches take a slow rise for none. */
+const ownPace: Pace = { stretchMs: 6_000, limitMs: 60_000 }
 const topic = `awaited-${process.pid}`
 
 type Marks = Pick<FigureRow, 'headline' | 'ratioMust' | 'releaseMust'>
