@@ -63,10 +63,7 @@ export async function deleteTopics(
       },
       requestTimeoutMs,
     )
-    // A Kafka under load has answered so for a topic that it had served. Either way the topic is gone.
-    return response.responses.filter(
-      ({ errorCode }) => errorCode !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
-    )
+    return response.responses
   })
 }
 
