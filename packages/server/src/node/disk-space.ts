@@ -16,7 +16,7 @@ import { DiskEvents } from '../journal/disk-events.ts'
 const mebibyte = 1024 * 1024
 /** Other programs write to the volume too. The node's own writes are counted, and bring the next look forward. */
 const lookEveryMs = 1000
-/** No program writes this much beyond the reserve between two of the rare looks. */
+/** Another program seldom writes this much between two of the rare looks. If one does, writes wait for room. */
 const ampleBytes = 8 * 1024 * mebibyte
 const rareLookEveryMs = 5000
 /** How often a write that has found no room is tried again. */

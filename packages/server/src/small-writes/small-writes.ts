@@ -5,7 +5,7 @@ export const smallWriteBytesMax = 32 * 1024
 const lookEveryMs = 2_000
 /** So many small writes between two looks must begin beside another one for a thread to start, and a tenth for it to be used. */
 export const crowdedWritesMin = 1_000
-/** Loads come in bursts, and a new thread costs a fifth of a second until its code is compiled. So it stays for two minutes. */
+/** Loads come in bursts, and a new thread has to start and to compile its code. So it stays for two minutes. */
 export const quietLooksMax = 60
 
 /**

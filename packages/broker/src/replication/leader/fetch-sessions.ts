@@ -40,7 +40,8 @@ interface Found {
  * `maxWaitMs`.
  *
  * A fetch is answered at the end of the turn in which there is something to say, so that all appends of a turn travel
- * together, or a moment later with a fetch that is due (`DueFetches`). There is one session per follower: a new one replaces the old.
+ * together, or a moment later with a fetch that is due (`DueFetches`). There is one session per follower: a new one
+ * replaces the old.
  */
 export class FetchSessions {
   readonly #context: ReplicationContext
