@@ -2,11 +2,15 @@
 
 export const emptyBytes: Uint8Array = new Uint8Array(0)
 
+export function totalLength(parts: readonly Uint8Array[]): number {
+  let sizeBytes = 0
+  for (const part of parts) sizeBytes += part.length
+  return sizeBytes
+}
+
 export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   if (parts.length === 1) return parts[0] as Uint8Array
-  let size = 0
-  for (const part of parts) size += part.length
-  const joined = new Uint8Array(size)
+  const joined = new Uint8Array(totalLength(parts))
   let at = 0
   for (const part of parts) {
     joined.set(part, at)

@@ -1,5 +1,12 @@
 import type { Socket } from 'node:net'
-import type { Clock, HostPort, LogEvent, NodeId, Uuid } from '@trimaran/common'
+import {
+  type Clock,
+  type HostPort,
+  type LogEvent,
+  type NodeId,
+  totalLength,
+  type Uuid,
+} from '@trimaran/common'
 import { authorizerDifference } from './authorizer-digest.ts'
 import { Dialer, type DialEvents } from './dialer.ts'
 import { authority, GrpcTransport } from './grpc-transport.ts'
@@ -28,7 +35,6 @@ import type {
   Transfer,
   UnreachablePeer,
 } from './rpc/peer-links.ts'
-import { sizeOf } from './rpc/wire.ts'
 
 /** If a stream broke and a dial gets no answer in this time, the peer is gone (docs/decisions.md, 15). */
 const goneAfterMs = 200
@@ -234,7 +240,7 @@ export class GrpcLinks implements PeerLinks {
       link.stream.queuedBytes > waitingBytesMax
         ? 'the peer does not read what is sent to it'
         : link.framing.send(frame, lane)
-    if (refusal !== null) this.#troubles.dropped(to, sizeOf(frame), refusal)
+    if (refusal !== null) this.#troubles.dropped(to, totalLength(frame), refusal)
     return refusal === null
   }
 

@@ -1,4 +1,4 @@
-import type { HostPort, NodeId } from '@trimaran/common'
+import { type HostPort, type NodeId, totalLength } from '@trimaran/common'
 import type {
   Direction,
   Lane,
@@ -8,7 +8,6 @@ import type {
   PeerReceiver,
   Transfer,
 } from '@trimaran/server/rpc/peer-links'
-import { sizeOf } from '@trimaran/server/rpc/wire'
 import type { PauseGate } from './pause-gate.ts'
 
 /** Up to this many bytes of frames wait for a paused node, as in the kernels' buffers. Further frames are dropped. */
@@ -145,7 +144,7 @@ class FaultyLinks implements PeerLinks {
 
   send(to: NodeId, frame: readonly Uint8Array[], lane?: Lane): boolean {
     // Work that was under way when the node was paused may still end. What it sends then waits.
-    if (this.#gate.isPaused) return this.#hold(sizeOf(frame), () => this.send(to, frame, lane))
+    if (this.#gate.isPaused) return this.#hold(totalLength(frame), () => this.send(to, frame, lane))
     if (this.#faults.isCut(this.#nodeId, to)) return true
     const isSent = this.#links.send(to, frame, lane)
     if (isSent) this.#faults.sent(this.#nodeId, to)

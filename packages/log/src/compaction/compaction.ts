@@ -1,4 +1,4 @@
-import type { Offset, ProducerId } from '@trimaran/common'
+import { type Offset, type ProducerId, totalLength } from '@trimaran/common'
 import { type BatchHeader, readBatchHeader, verifyBatchCrc } from '@trimaran/protocol'
 import type { LogConfig } from '../config.ts'
 import { guarded, type LogState } from '../log-state.ts'
@@ -379,7 +379,7 @@ export class Compaction implements CompactionPass {
         cleaned.note(header, config.indexIntervalBytes)
         nextOffset = header.lastOffset + 1
       }
-      const sizeBytes = sizeOf(parts)
+      const sizeBytes = totalLength(parts)
       cleaned.file.append(parts, sizeBytes)
       this.movedBytes += sizeBytes
     }
@@ -459,12 +459,6 @@ function isMostlyDirty(sources: readonly Segment[], dirtyFrom: Offset): boolean 
     else dirtyBytes += sizeBytes
   }
   return dirtyBytes >= 2 * cleanBytes
-}
-
-function sizeOf(parts: readonly Uint8Array[]): number {
-  let sizeBytes = 0
-  for (const part of parts) sizeBytes += part.length
-  return sizeBytes
 }
 
 /** Reads the batches that begin within `stepBytesMax` from `position`. */

@@ -1,6 +1,6 @@
 /** Handles the requests of a console, this node's or another's, as if they had come over a client's connection. */
 import { type Ceiling, CloseConnection } from '@trimaran/broker'
-import { anonymous, free, type NodeId, usesSasl } from '@trimaran/common'
+import { anonymous, free, type NodeId, totalLength, usesSasl } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import type { ServerConfig } from '../config/server-config.ts'
 import { ClosableContext } from '../listener/kafka-connection.ts'
@@ -158,7 +158,7 @@ export class InnerRequests {
 
 /** Copies the parts and frees them, as a socket does that has written them. */
 function joined(parts: readonly Uint8Array[]): Uint8Array {
-  const whole = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0))
+  const whole = new Uint8Array(totalLength(parts))
   let at = 0
   for (const part of parts) {
     whole.set(part, at)

@@ -1,13 +1,14 @@
 import { access } from 'node:fs/promises'
 import { dirname, isAbsolute, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type {
-  ClusterError,
-  AsyncDisk,
-  AsyncFile,
-  OpenOptions,
-  Random,
-  VolumeSize,
+import {
+  type AsyncDisk,
+  type AsyncFile,
+  type ClusterError,
+  type OpenOptions,
+  type Random,
+  totalLength,
+  type VolumeSize,
 } from '@trimaran/common'
 import { diskError } from '../ports/disk-errors.ts'
 import { type FileState, UnsyncedWrites } from './unsynced-writes.ts'
@@ -270,7 +271,7 @@ class FaultyFile implements AsyncFile {
 
   async appendAsync(parts: readonly Uint8Array[]): Promise<void> {
     if (this.#trouble.isFull) this.append(parts)
-    await this.#trouble.delayWrite(parts.reduce((sum, { length }) => sum + length, 0))
+    await this.#trouble.delayWrite(totalLength(parts))
     await this.#file.appendAsync(parts)
   }
 

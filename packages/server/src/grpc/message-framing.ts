@@ -1,7 +1,6 @@
 /** gRPC's messages on an HTTP/2 stream: a byte that says whether the message is compressed, four of its length, and its bytes. */
-import { assert, free, markOwned } from '@trimaran/common'
+import { assert, free, markOwned, totalLength } from '@trimaran/common'
 import { invalid } from '../rpc/frame-assembler.ts'
-import { sizeOf } from '../rpc/wire.ts'
 
 const prefixBytes = 5
 
@@ -12,7 +11,7 @@ export class Gathered {
 
   constructor(pieces: readonly Uint8Array[]) {
     this.#pieces = pieces
-    this.length = sizeOf(pieces)
+    this.length = totalLength(pieces)
   }
 
   /** grpc-js takes this class for a buffer, of which it uses only `length`, `byteLength` and `copy`, once. */

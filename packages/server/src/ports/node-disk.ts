@@ -2,7 +2,7 @@ import * as fs from 'node:fs'
 import { statfs } from 'node:fs/promises'
 import { dirname, isAbsolute, join } from 'node:path'
 import { promisify } from 'node:util'
-import { assert, markOwned } from '@trimaran/common'
+import { assert, markOwned, totalLength } from '@trimaran/common'
 import type { AsyncDisk, AsyncFile, OpenOptions, VolumeSize } from '@trimaran/common'
 import type { SmallWrites } from '../small-writes/small-writes.ts'
 import { type Write, writeInPool } from '../small-writes/write-thread.ts'
@@ -303,7 +303,7 @@ class NodeDiskFile implements AsyncFile {
           if (error === null) resolve()
           else reject(diskError('append to', this.#full, error))
         }
-        const sizeBytes = some.reduce((sum, part) => sum + part.length, 0)
+        const sizeBytes = totalLength(some)
         const position = this.#sizeBytes
         this.#write({ fd: this.#fd, parts: some, sizeBytes, position, done })
       }

@@ -1,8 +1,8 @@
+import { totalLength } from '@trimaran/common'
 import { isChunkFrame } from './envelope.ts'
 import { cutFrame, FrameAssembler, frameBytesMax } from './frame-assembler.ts'
 import type { Framing, FramingPorts } from './lane-framing.ts'
 import type { Direction, Lane, Transfer } from './peer-links.ts'
-import { sizeOf } from './wire.ts'
 
 /**
  * The framing for a peer of a release without lanes: one frame after the other, large ones in chunks of 1 MiB, and no
@@ -19,7 +19,7 @@ export class ChunkFraming implements Framing {
   }
 
   send(frame: readonly Uint8Array[]): string | null {
-    if (sizeOf(frame) > frameBytesMax)
+    if (totalLength(frame) > frameBytesMax)
       return `the peer runs a release that takes frames of ${frameBytesMax} bytes at most: upgrade it`
     for (const message of cutFrame(frame)) this.#ports.write(message)
     return null

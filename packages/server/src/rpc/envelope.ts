@@ -1,4 +1,4 @@
-import { assert, ClusterError, type NodeId, type Uuid } from '@trimaran/common'
+import { assert, ClusterError, type NodeId, totalLength, type Uuid } from '@trimaran/common'
 import { bool, bytes, int, text, type MessageOf } from '@trimaran/common/message-fields'
 import type {
   AddOrVerifyRequest,
@@ -26,7 +26,6 @@ import {
   encodePieces,
   readInt,
   readMessage,
-  sizeOf,
   varintTag,
   writeInt,
   writeMessage,
@@ -202,7 +201,7 @@ export function encodeChunk(
   return encodePieces(writer => {
     writer.uint32(delimitedTag(numbers.chunk)).fork()
     writeInt(writer.uint32(varintTag(chunk.sizeBytes.number)), sizeBytes)
-    writer.uint32(delimitedTag(chunk.piece.number)).uint32(sizeOf(pieces))
+    writer.uint32(delimitedTag(chunk.piece.number)).uint32(totalLength(pieces))
     for (const piece of pieces) writer.raw(piece)
     writer.ldelim()
   })
@@ -228,7 +227,7 @@ export function encodePart(
     writer.uint32(delimitedTag(numbers.part)).fork()
     writeInt(writer.uint32(varintTag(part.lane.number)), lane)
     writeInt(writer.uint32(varintTag(part.sizeBytes.number)), sizeBytes)
-    writer.uint32(delimitedTag(part.piece.number)).uint32(sizeOf(pieces))
+    writer.uint32(delimitedTag(part.piece.number)).uint32(totalLength(pieces))
     for (const piece of pieces) writer.raw(piece)
     writer.ldelim()
   })

@@ -1,6 +1,5 @@
-import { ClusterError, free, lend, markOwned } from '@trimaran/common'
+import { ClusterError, free, lend, markOwned, totalLength } from '@trimaran/common'
 import { decodeEnvelope, encodeChunk, isChunkFrame } from './envelope.ts'
-import { sizeOf } from './wire.ts'
 
 /** The bytes of a frame in one gRPC message. With a chunk's header they stay well below a peer's limit of 2 MiB. */
 export const pieceBytesMax = 1024 * 1024
@@ -12,7 +11,7 @@ export const frameBytesMax = 112 * 1024 * 1024
 
 /** Cuts a frame into the messages that carry it: the frame itself, or its chunks. Nothing is copied. */
 export function cutFrame(frame: readonly Uint8Array[]): readonly (readonly Uint8Array[])[] {
-  const sizeBytes = sizeOf(frame)
+  const sizeBytes = totalLength(frame)
   if (sizeBytes <= pieceBytesMax) return [frame]
   const messages: (readonly Uint8Array[])[] = []
   let chunk: Uint8Array[] = []
@@ -66,7 +65,7 @@ export class PieceJoiner {
     this.#early.push(piece)
     if (this.#sizeBytes * 4 < sizeBytes) return null
     const frame = (this.#frame ??= Buffer.allocUnsafeSlow(sizeBytes))
-    let at = this.#sizeBytes - sizeOf(this.#early)
+    let at = this.#sizeBytes - totalLength(this.#early)
     for (const each of this.#early) {
       frame.set(each, at)
       at += each.length

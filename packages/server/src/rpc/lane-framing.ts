@@ -1,4 +1,4 @@
-import { type Clock, free, lend } from '@trimaran/common'
+import { type Clock, free, lend, totalLength } from '@trimaran/common'
 import {
   decodePart,
   decodeReceipt,
@@ -10,7 +10,6 @@ import {
 import { FrameAssembler, frameBytesMax, invalid, PieceJoiner } from './frame-assembler.ts'
 import { type Direction, type Lane, lanes, type Transfer } from './peer-links.ts'
 import { defaultLinkLimits, type LinkLimits, SendWindow } from './send-window.ts'
-import { sizeOf } from './wire.ts'
 
 /**
  * A response holds one batch of any size. The size of a batch is an int32, and the settings of today say nothing about
@@ -141,7 +140,7 @@ export class LaneFraming implements Framing {
 
   send(frame: readonly Uint8Array[], name: Lane): string | null {
     const lane = this.#lane(name)
-    const sizeBytes = sizeOf(frame)
+    const sizeBytes = totalLength(frame)
     const [first] = lane.queue
     if (first === undefined && sizeBytes <= this.#smallBytesMax) {
       this.#ports.write(frame)

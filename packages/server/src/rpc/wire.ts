@@ -291,9 +291,3 @@ export function encodePieces(encode: (writer: Writer) => void): readonly Uint8Ar
   encode(writer)
   return writer.pieces()
 }
-
-export function sizeOf(pieces: readonly Uint8Array[]): number {
-  let sizeBytes = 0
-  for (const piece of pieces) sizeBytes += piece.length
-  return sizeBytes
-}

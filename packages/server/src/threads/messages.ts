@@ -1,6 +1,6 @@
 /** What the pool and its threads say to each other. A message has many jobs, and one buffer with the bytes of all. */
 import type { MessagePort } from 'node:worker_threads'
-import type { Parcel } from '@trimaran/common'
+import { type Parcel, totalLength } from '@trimaran/common'
 
 export interface Message<T> {
   readonly parcels: readonly { readonly data: T; readonly sizes: readonly number[] }[]
@@ -18,8 +18,7 @@ export type Outcome = { readonly output: unknown; readonly elapsedMs: number } |
 /** The first message of a thread. */
 export const ready = 'ready'
 
-export const sizeOf = ({ bytes }: Parcel<unknown>): number =>
-  bytes.reduce((sum, part) => sum + part.length, 0)
+export const sizeOf = ({ bytes }: Parcel<unknown>): number => totalLength(bytes)
 
 /** Copies the bytes once and moves the copy. A clone of a view would have the whole buffer behind the view. */
 export function post<T>(
