@@ -60,6 +60,7 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
         logEvent,
       })
       const journal = new Journal(files)
+      const smallWrites = options.hasRoomForThread ? new SmallWrites(logEvent) : undefined
       return {
         identity,
         journal,
@@ -67,7 +68,7 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
           journal.tellDeath(deathOf(options.nodeId, error))
           files.writeLastWords()
         },
-        disk: new NodeDisk(dataDirectory, options.hasRoomForThread ? new SmallWrites() : undefined),
+        disk: new NodeDisk(dataDirectory, smallWrites),
         logDirectory: dataDirectory,
         durable: store.durable,
         store,

@@ -1,3 +1,5 @@
+import { createHook } from 'node:async_hooks'
+import { once } from 'node:events'
 import { mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -22,8 +24,8 @@ afterEach(() => {
   rmSync(root, { recursive: true })
 })
 
-async function readyThread() {
-  const thread = WriteThread.start()
+async function readyThread(logEvent = () => {}) {
+  const thread = WriteThread.start(logEvent)
   onTestFinished(() => thread.end())
   await expect.poll(() => thread.isReady, { timeout: 10_000, interval: 10 }).toBe(true)
   return thread
@@ -57,25 +59,41 @@ test('the writes of a turn wake the thread once, and as often as needed if they 
   expect(notify).toHaveBeenCalledTimes(5)
 })
 
-test('a write that fails gets the error of the system, and the others of its batch are made', async () => {
+test('a write that fails gets the error of the system and is not repeated, and the others of its batch are made', async () => {
   const thread = await readyThread()
   const path = join(root, 'a')
   const fds = [openSync(path, 'w'), openSync(path, 'r'), openSync(path, 'r+')]
+  const begun = []
+  const hook = createHook({ init: (_, type) => begun.push(type) }).enable()
+  onTestFinished(() => void hook.disable())
   const written = fds.map((fd, at) => write(thread, fd, Buffer.from(`${at}${at}`), at))
   expect(await Promise.all(written)).toEqual([2, 'EBADF', 2])
   expect(readFileSync(path, 'utf8')).toBe('0022')
+  expect(begun).not.toContain('FSREQCALLBACK')
 })
 
 test('no write is lost with a thread that ends', async () => {
-  const thread = await readyThread()
+  const logEvent = vi.fn<() => void>()
+  const thread = await readyThread(logEvent)
   await fill(thread, 10 * writesMax, 100, () => setImmediate(() => thread.end()))
   expect(thread.isReady).toBe(false)
+  expect(logEvent).not.toHaveBeenCalled()
+})
+
+test('no write is lost with a thread that dies, and the log tells of it', async () => {
+  const logEvent = vi.fn<() => void>()
+  const [[worker], thread] = await Promise.all([once(process, 'worker'), readyThread(logEvent)])
+  await fill(thread, 10 * writesMax, 100, () => setImmediate(() => void worker.terminate()))
+  expect(thread.isReady).toBe(false)
+  expect(logEvent.mock.calls).toEqual([
+    ['warn', "write thread failed, Node's pool makes its writes", { err: undefined }],
+  ])
 })
 
 test('only many small writes at a time start a thread, which rests when they have become few, and ends two minutes later', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout'] })
   const start = vi.spyOn(WriteThread, 'start')
-  const smallWrites = new SmallWrites()
+  const smallWrites = new SmallWrites(() => {})
   const disk = new NodeDisk(root, smallWrites)
   const files = Array.from({ length: 51 }, (_, index) => disk.open(`${index}`, { create: true }))
   const appendToAll = bytes => Promise.all(files.map(file => file.appendAsync([bytes])))

@@ -1,3 +1,4 @@
+import type { LogEvent } from '@trimaran/common'
 import { type Write, writeInPool, WriteThread } from './write-thread.ts'
 
 /** A larger write takes longer than its hand-over, and would hold up the others of its batch. */
@@ -14,12 +15,17 @@ export const quietLooksMax = 60
  * batches instead. Each file has one write under way at most, so no order depends on the choice.
  */
 export class SmallWrites {
+  readonly #logEvent: LogEvent
   #thread: WriteThread | null = null
   #look: NodeJS.Timeout | null = null
   #underWayCount = 0
   #crowdedCount = 0
   /** Looks in a row that have found too few crowded writes. The thread gets none then. */
   #quietLooks = 0
+
+  constructor(logEvent: LogEvent) {
+    this.#logEvent = logEvent
+  }
 
   get hasThread(): boolean {
     return this.#thread?.isReady === true
@@ -46,7 +52,7 @@ export class SmallWrites {
   #noteCrowded(): void {
     this.#crowdedCount++
     if (this.#crowdedCount === crowdedWritesMin / 10) this.#quietLooks = 0
-    if (this.#crowdedCount === crowdedWritesMin) this.#thread ??= WriteThread.start()
+    if (this.#crowdedCount === crowdedWritesMin) this.#thread ??= WriteThread.start(this.#logEvent)
     this.#look ??= setTimeout(() => this.#judge(), lookEveryMs).unref()
   }
 

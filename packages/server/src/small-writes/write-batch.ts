@@ -9,7 +9,7 @@ export interface WriteBatch {
   readonly control: Int32Array
   readonly descriptors: Int32Array
   readonly positions: Float64Array
-  /** The thread replaces each size with the bytes that it has written, which are 0 after an error. */
+  /** The thread replaces each size with the bytes that it has written, or with libuv's number of an error, which is negative. */
   readonly sizes: Int32Array
   /** The bytes of the writes, one after the other. */
   readonly bytes: Uint8Array

@@ -1,6 +1,7 @@
 import * as fs from 'node:fs'
+import { getSystemErrorMessage, getSystemErrorName } from 'node:util'
 import { Worker } from 'node:worker_threads'
-import { beside } from '@trimaran/common'
+import { beside, type LogEvent } from '@trimaran/common'
 import { lightThread } from '../threads/light-thread.ts'
 import { batchBytesMax, countAt, newWriteBatch, turnAt, turns, writesMax } from './write-batch.ts'
 
@@ -15,6 +16,15 @@ export interface Write {
 export const writeInPool = ({ fd, parts, position, done }: Write): void =>
   fs.writev(fd, parts, position, done)
 
+/** Is worded like an error of node:fs. */
+function writeError(errno: number): NodeJS.ErrnoException {
+  const code = getSystemErrorName(errno)
+  const message = `${code}: ${getSystemErrorMessage(errno)}, write`
+  return Object.assign(new Error(message), { errno, code, syscall: 'write' })
+}
+
+const failedPhrase = "write thread failed, Node's pool makes its writes"
+
 /** Gives all writes of a turn of the event loop to one thread at once. Those that come meanwhile form the next batch. */
 export class WriteThread {
   readonly #batch = newWriteBatch()
@@ -25,15 +35,16 @@ export class WriteThread {
   #state: 'starting' | 'ready' | 'ended' = 'starting'
 
   /** Returns null if the system has no thread to spare. */
-  static start(): WriteThread | null {
+  static start(logEvent: LogEvent): WriteThread | null {
     try {
-      return new WriteThread()
-    } catch {
+      return new WriteThread(logEvent)
+    } catch (err) {
+      logEvent('warn', failedPhrase, { err })
       return null
     }
   }
 
-  private constructor() {
+  private constructor(logEvent: LogEvent) {
     this.#worker = new Worker(new URL(beside(import.meta, 'write-worker')), {
       ...lightThread(),
       name: 'writes',
@@ -43,7 +54,12 @@ export class WriteThread {
       if (this.#state === 'starting') this.#state = 'ready'
     })
     // `exit` follows every error.
-    this.#worker.on('error', () => {}).on('exit', () => this.#exited())
+    let err: unknown
+    this.#worker.on('error', error => (err = error))
+    this.#worker.on('exit', () => {
+      if (this.#state !== 'ended') logEvent('warn', failedPhrase, { err })
+      this.#exited()
+    })
     this.#worker.unref()
   }
 
@@ -104,9 +120,9 @@ export class WriteThread {
     this.#underWay = []
     this.#worker.unref()
     for (const [index, write] of writes.entries()) {
-      const writtenBytes = this.#batch.sizes[index] as number
-      if (writtenBytes > 0) write.done(null, writtenBytes)
-      else writeInPool(write)
+      const result = this.#batch.sizes[index] as number
+      if (result >= 0) write.done(null, result)
+      else write.done(writeError(result), 0)
     }
     this.#sendSoon()
   }

@@ -8,9 +8,10 @@ const { control, descriptors, positions, sizes, bytes } = workerData as WriteBat
 function write(index: number, at: number, sizeBytes: number): number {
   try {
     return writeSync(descriptors[index] as number, bytes, at, sizeBytes, positions[index])
-  } catch {
-    // The event loop repeats the write in the usual way, and so gets the error.
-    return 0
+  } catch (error) {
+    const { errno } = error as NodeJS.ErrnoException
+    if (errno === undefined) throw error
+    return errno
   }
 }
 
