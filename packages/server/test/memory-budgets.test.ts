@@ -18,7 +18,7 @@ test.each([0, 2 ** 64, 2 ** 63 - 4096, 2048 * MiB])(
       queuedMaxBytes: 256 * MiB,
       unreadMaxBytes: 275 * MiB,
     })
-    expect(config.memory).toMatchObject({ tailBytes: 64 * MiB, heapGrowthPercent: 250 })
+    expect(config.memory).toMatchObject({ tailBytes: 64 * MiB, heapGrowthPercent: 150 })
     expect(config.properties.has('log.cleaner.dedupe.buffer.size')).toBe(false)
     expect(warningsOf(config)).toEqual([])
   },

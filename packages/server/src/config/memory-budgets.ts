@@ -66,7 +66,7 @@ export function memoryBudgets(settings: Settings): MemoryBudgets {
     frameBytes: Math.max(Math.floor(spareBytes / 4), 4 * MiB),
     garbageBytes: Math.max(Math.floor(spareBytes / 6), 4 * MiB),
     // A heap of 25 MiB may grow by an eighth of the spare memory.
-    heapGrowthPercent: Math.round(Math.min(Math.max(spareBytes / MiB / 2, 25), 250)),
+    heapGrowthPercent: Math.round(Math.min(Math.max(spareBytes / MiB / 2, 25), 150)),
     threadCount: Math.floor(spareBytes / spareBytesPerThread),
   }
 }
