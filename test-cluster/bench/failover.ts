@@ -19,7 +19,8 @@ import { inRunningTurns } from './running.ts'
 import { samplesOf, type Turns } from './sides.ts'
 import { noteOf } from './turns.ts'
 
-const usualRounds = 11
+/** Rounds differ by a factor of three, so a median of few says little beside that of another release. */
+const usualRounds = 25
 /** There are fewer rounds, since each has to wait for the end of a session of nine seconds and the start of a JVM. */
 const besideRounds = 2
 /** A fail-over that takes longer counts as none. */

@@ -61,7 +61,7 @@ export async function withTopic<T>(
   try {
     return await use()
   } finally {
-    await deleteTopics(brokers, [name])
+    await deleteTopics(brokers, [name], { mayBeGone: true })
   }
 }
 

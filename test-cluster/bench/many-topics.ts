@@ -49,9 +49,11 @@ export async function createTopics(
   })
 }
 
+/** With `mayBeGone`, an unknown topic is no error. That is the answer if a broker has repeated the request. */
 export async function deleteTopics(
   addresses: readonly Address[],
   names: readonly string[],
+  { mayBeGone = false } = {},
 ): Promise<void> {
   await inChunks(addresses, names, async (connection, chunk) => {
     const response = await connection.request(
@@ -63,7 +65,9 @@ export async function deleteTopics(
       },
       requestTimeoutMs,
     )
-    return response.responses
+    return response.responses.filter(
+      ({ errorCode }) => !mayBeGone || errorCode !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+    )
   })
 }
 

@@ -203,4 +203,5 @@ test('topics by the hundred are created, led as the metadata says, and deleted',
   )
   await deleteTopics(addresses, names)
   await expect(deleteTopics(addresses, names)).rejects.toThrow('UNKNOWN_TOPIC_OR_PARTITION')
+  await deleteTopics(addresses, names, { mayBeGone: true })
 })
