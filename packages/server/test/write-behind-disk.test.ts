@@ -253,6 +253,25 @@ describe('checkpoints on a late disk', () => {
     }
   })
 
+  test.each(['delete', 'setAside'] as const)(
+    'a directory that %s takes away is not missed after a kill',
+    async remove => {
+      for (let seed = 0; seed < 10; seed++) {
+        const { disk, late, answerOne } = slowDisk(seed)
+        const logs = open(late)
+        logs.create({ ...identity, config }).appendAsLeader(encodeBatch({ records }), 0)
+        const inventory = late.open('logs/.trimaran_logs')
+        late.startWriteBehind()
+        // This keeps the inventory busy, so that its note is written late.
+        for (let count = 0; count < 20; count++) inventory.queueSync()
+        logs[remove](identity.topicId, 0)
+        while (disk.exists('logs/a-0')) await answerOne()
+        disk.crash('process')
+        expect([...open(writeThrough(disk)).losses()]).toEqual([])
+      }
+    },
+  )
+
   test('a log that begins anew claims its new start only when a killed process would find it', async () => {
     for (let seed = 0; seed < 10; seed++) {
       const { disk, late, answerOne } = slowDisk(seed)

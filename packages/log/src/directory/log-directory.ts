@@ -522,6 +522,8 @@ export class LogDirectory {
       retired = this.#path(names.retiredDirectoryName({ ...log, unique, suffix }))
       attempt++
     } while (this.#disk.exists(retired))
+    // If the inventory still listed the log, a start after a kill would take the directory for lost.
+    this.#disk.inOrder(path)
     if (reason === 'delete') this.#disk.rename(path, retired)
     else this.#context.strays.moveAside({ from: path, to: retired }, log, reason)
     return retired
