@@ -55,7 +55,7 @@ export class GroupWorkload {
 
   /** The groups have settled, and their members leave. */
   stop(): void {
-    for (const group of this.#seats.keys()) this.scene.checker.rebalances.settled(group)
+    for (const group of this.#seats.keys()) this.scene.checker.rebalances.atEnd(group)
     this.#isOver = true
   }
 
@@ -64,7 +64,9 @@ export class GroupWorkload {
     for (const [group, seats] of this.#seats) {
       const lives = seats.filter(life => life !== null)
       if (lives.length < seats.length) return `a seat of ${group} is empty`
-      const missing = this.scene.checker.unsettled(group, lives)
+      const { checker } = this.scene
+      // A new coordinator commits its predecessor's last records before it has loaded the group and can tell of it.
+      const missing = checker.unsettled(group, lives) ?? checker.rebalances.untold(group)
       if (missing !== null) return missing
     }
     return null

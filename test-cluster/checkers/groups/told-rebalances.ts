@@ -25,23 +25,31 @@ export class ToldRebalances {
     this.#rebalances.push(event)
   }
 
-  settled(name: string): void {
+  /** Returns what is missing until the journal has the state in which the group is now, or null. */
+  untold(name: string): string | null {
     const { epoch, members } = this.#stored.get(name)
-    const told = this.#rebalances
-      .filter(({ about }) => about.group === name)
-      .map(({ facts }) => facts)
+    const isTold = this.#toldOf(name).some(
+      one => one.generation === epoch && one.members === members.size,
+    )
+    return isTold || this.#moved.has(name)
+      ? null
+      : `J1: no event tells that ${name} is stable in epoch ${epoch}`
+  }
+
+  atEnd(name: string): void {
     const states = new Set(
       this.#stored.history(name).map(one => `${one.epoch} ${one.members.size}`),
     )
-    for (const { generation, members: size } of told) {
+    for (const { generation, members: size } of this.#toldOf(name)) {
       if (!states.has(`${generation} ${size}`))
         violated(
           'J1',
           `an event tells epoch ${generation} of ${name} with ${size} members, which it never had`,
         )
     }
-    const isTold = told.some(one => one.generation === epoch && one.members === members.size)
-    if (!isTold && !this.#moved.has(name))
-      violated('J1', `no event tells that ${name} is stable in epoch ${epoch}`)
+  }
+
+  #toldOf(name: string): Rebalanced['facts'][] {
+    return this.#rebalances.filter(({ about }) => about.group === name).map(({ facts }) => facts)
   }
 }
