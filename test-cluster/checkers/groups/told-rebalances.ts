@@ -20,14 +20,15 @@ export class ToldRebalances {
 
   told(event: ClusterEvent): void {
     if (event.kind === 'group.moved') this.#moved.add(event.about.group)
-    if (event.kind !== 'group.rebalanced' || event.facts.type === 'classic') return
-    this.#moved.delete(event.about.group)
+    if (event.kind !== 'group.rebalanced') return
+    if (event.facts.type !== 'classic') this.#moved.delete(event.about.group)
     this.#rebalances.push(event)
   }
 
   /** Returns what is missing until the journal has the state in which the group is now, or null. */
   untold(name: string): string | null {
     const { epoch, members } = this.#stored.get(name)
+    // A classic generation counts: a group that converts keeps it as its epoch, without a rebalance.
     const isTold = this.#toldOf(name).some(
       one => one.generation === epoch && one.members === members.size,
     )
@@ -40,8 +41,8 @@ export class ToldRebalances {
     const states = new Set(
       this.#stored.history(name).map(one => `${one.epoch} ${one.members.size}`),
     )
-    for (const { generation, members: size } of this.#toldOf(name)) {
-      if (!states.has(`${generation} ${size}`))
+    for (const { type, generation, members: size } of this.#toldOf(name)) {
+      if (type !== 'classic' && !states.has(`${generation} ${size}`))
         violated(
           'J1',
           `an event tells epoch ${generation} of ${name} with ${size} members, which it never had`,
