@@ -12,9 +12,11 @@ export type Version = 'old' | 'new'
 export class MixedCluster {
   readonly cluster: CliCluster
   readonly #mains: Record<Version, string>
+  readonly #oldFormat: number
   readonly #pids = new Map<number, number>()
 
-  constructor(cluster: CliCluster, oldMain: string) {
+  constructor(cluster: CliCluster, oldMain: string, oldFormat = 1) {
+    this.#oldFormat = oldFormat
     this.cluster = cluster
     this.#mains = { old: oldMain, new: cliMain }
     for (const node of cluster.nodeIds) this.#pids.set(node, cluster.pid(node))
@@ -42,7 +44,7 @@ export class MixedCluster {
   /** An old node must be able to read everything, also one that is down and may come back as it was. */
   async expectOldFormat(down?: number): Promise<void> {
     for (const version of await this.formatVersions(down))
-      assert.equal(version, 1, 'the format beside an old node')
+      assert.equal(version, this.#oldFormat, 'the format alongside an old node')
   }
 
   async restartAs(version: Version, node: number): Promise<void> {

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { symlinkSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { runOk } from '../support/run.ts'
 
@@ -18,22 +18,23 @@ export function hasRelease(commit: string): boolean {
 }
 
 /**
- * Unpacks a release whose commit holds its build, and returns the file that Node runs as its `trimaran` command. The
- * build bundles its libraries, and takes the native codecs from this workspace.
+ * Unpacks a release, builds it unless its commit holds the build, and returns the file that Node
+ * runs as its `trimaran` command. Libraries and build tools come from this workspace.
  */
 export async function unpackRelease(commit: string, directory: string): Promise<string> {
   const archive = join(directory, 'release.tar')
-  await runOk('git', [
-    '-C',
-    root,
-    'archive',
-    '--output',
-    archive,
-    commit,
-    'package.json',
-    'generated',
-  ])
-  await runOk('tar', ['-xf', archive, '-C', directory])
-  symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'))
-  return join(directory, 'generated/main.js')
+  const cwd = join(directory, 'release')
+  mkdirSync(cwd)
+  await runOk('git', ['-C', root, 'archive', '--output', archive, commit])
+  await runOk('tar', ['-xf', archive], { cwd })
+  // Workspace packages are left out, so that the build cannot pick up today's sources.
+  mkdirSync(join(cwd, 'node_modules'))
+  for (const name of readdirSync(join(root, 'node_modules'))) {
+    if (name !== '@trimaran')
+      symlinkSync(join(root, 'node_modules', name), join(cwd, 'node_modules', name))
+  }
+  const main = join(cwd, 'generated/main.js')
+  if (!existsSync(main))
+    await runOk(process.execPath, ['scripts/package/main.ts'], { cwd, timeoutMs: 300_000 })
+  return main
 }

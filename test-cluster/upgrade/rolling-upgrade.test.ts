@@ -53,18 +53,22 @@ async function startLoad(cluster: CliCluster, path: string) {
   }
 }
 
-test.skipIf(!hasRelease(release))(
-  `a cluster of ${release} is upgraded node by node under load, and loses nothing`,
+test.for([
+  { commit: 'b01e947', format: 1 },
+  { commit: '565b1ec', format: 2 },
+])(
+  'a cluster of $commit is upgraded node by node under load, and loses nothing',
   { timeout: 600_000 },
-  async () => {
+  async ({ commit, format }, { skip }) => {
+    skip(!hasRelease(commit))
     const scratch = mkdtempSync(join(tmpdir(), 'trimaran-upgrade-'))
     onTestFinished(() => rmSync(scratch, { recursive: true, force: true }))
-    const oldMain = await unpackRelease(release, scratch)
+    const oldMain = await unpackRelease(commit, scratch)
     const settings = { ...cleaningSettings, ...transactionSettings }
     const cluster = new CliCluster({ port: 21_560, settings })
     onTestFinished(() => cluster.destroy())
     await cluster.launch(oldMain)
-    const mixed = new MixedCluster(cluster, oldMain)
+    const mixed = new MixedCluster(cluster, oldMain, format)
     expect(cluster.nodeIds.map(node => mixed.versionOf(node))).toEqual(['old', 'old', 'old'])
     const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
     onTestFinished(() => client.close())
