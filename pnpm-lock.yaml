@@ -66,6 +66,9 @@ catalogs:
     oxlint:
       specifier: 1.94.0
       version: 1.94.0
+    oxlint-tsgolint:
+      specifier: 7.0.2007
+      version: 7.0.2007
     pino:
       specifier: 10.4.0
       version: 10.4.0
@@ -691,6 +694,9 @@ importers:
       oxlint:
         specifier: 'catalog:'
         version: 1.94.0(oxlint-tsgolint@7.0.2007)
+      oxlint-tsgolint:
+        specifier: 'catalog:'
+        version: 7.0.2007
       rolldown:
         specifier: 'catalog:'
         version: 1.5.1
@@ -4290,7 +4296,6 @@ snapshots:
       '@oxlint-tsgolint/linux-x64': 7.0.2007
       '@oxlint-tsgolint/win32-arm64': 7.0.2007
       '@oxlint-tsgolint/win32-x64': 7.0.2007
-    optional: true
 
   oxlint@1.94.0(oxlint-tsgolint@7.0.2007):
     optionalDependencies:

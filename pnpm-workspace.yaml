@@ -28,6 +28,7 @@ catalog:
   node-forge: 1.4.5
   oxfmt: 0.78.0
   oxlint: 1.94.0
+  oxlint-tsgolint: 7.0.2007
   pino: 10.4.0
   playwright-core: 1.66.1
   preact: 10.29.8
@@ -41,7 +42,7 @@ catalog:
   vitest: 5.1.1
 
 # These are in node_modules/.bin of a clone, but not in the root manifest, which users install.
-publicHoistPattern: ['@trimaran/cli', node, oxfmt, oxlint]
+publicHoistPattern: ['@trimaran/cli', node, oxfmt, oxlint, oxlint-tsgolint]
 
 # The script of `node` links the pinned Node binary, itself an npm package.
 allowBuilds:

@@ -93,7 +93,8 @@ function hostOf(options: ConsoleOptions): Host {
     logIn: account => logIn(options, account),
     onMistake:
       options.onMistake ??
-      ((path, error) => process.stderr.write(`${path}: ${(error as Error).stack ?? error}\n`)),
+      ((path, error) =>
+        process.stderr.write(`${path}: ${(error as Error).stack ?? String(error)}\n`)),
     moreRoutes,
     moreEvents,
     isLab,

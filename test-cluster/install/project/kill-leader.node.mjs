@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { Kafka } from 'kafkajs'
 import { test } from 'trimaran/node-test'
 
-test('the leader dies, and no order is lost', async ({ cluster }) => {
+await test('the leader dies, and no order is lost', async ({ cluster }) => {
   await cluster.createTopic({ name: 'orders', partitions: 3 })
   const producer = cluster.connect(Kafka).producer()
   await producer.connect()

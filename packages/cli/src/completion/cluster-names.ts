@@ -12,7 +12,7 @@ export async function clusterNames(
   const { value, security } = await chooseBrokers(typed)
   const bootstrapServer = String(
     value ??
-      typed['bootstrapServer'] ??
+      (typed['bootstrapServer'] as string | undefined) ??
       process.env[bootstrapVariable] ??
       bootstrapOf(process.env[clusterVariable]),
   )

@@ -59,7 +59,7 @@ export const textFormatter =
   record => {
     const read = internalRecord(kind, record.key, record.value)
     if (read === null) return none
-    const { group, topic, partition } = JSON.parse(read.key.data) as Record<string, unknown>
+    const { group, topic, partition } = JSON.parse(read.key.data) as Record<string, string | number>
     const value = read.value === null ? undefined : (JSON.parse(read.value.data) as unknown)
     const text =
       kind === 'offsets'

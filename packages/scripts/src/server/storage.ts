@@ -98,7 +98,9 @@ function info(options: ScriptOptions): number {
     process.stdout.write(`Found problem:\n  ${directory} is not formatted.\n\n`)
     return 1
   }
-  const stored = [...parseProperties(readFileSync(file, 'utf8'))].toSorted()
+  const stored = [...parseProperties(readFileSync(file, 'utf8'))].toSorted(([a], [b]) =>
+    a < b ? -1 : 1,
+  )
   const text = stored.map(([key, value]) => `${key}=${value}`).join(', ')
   process.stdout.write(`Found metadata: {${text}}\n\n`)
   return 0
