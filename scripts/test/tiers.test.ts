@@ -59,6 +59,27 @@ test('a failure of the tier before fails the run that shares its tally', () => {
   ])
 })
 
+test('a skipped test is named, and fails the run with --fail-on-skip', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'trimaran-tally-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const file = join(directory, 'tally.json')
+  writeFileSync(file, JSON.stringify({ ...emptyTally(), skipped: ['chart.test.ts: renders'] }))
+  const { status, stdout } = tiers('check', 'format', '--tally', file, '--fail-on-skip')
+  expect(status).toBe(1)
+  expect(stdout).toMatch(/- chart.test.ts: renders\n[^]*Tests were skipped[^]*1 failed, 1 skipped/)
+})
+
+test.each([
+  'test-cluster/{upgrade,security,hostile,incidents,full-disk}/*',
+  'test-cluster/recipes/{backup,only-copy,quorum,take-back}',
+  'packages/*/test/**/*',
+])('CI runs the safety and security tests %s', pattern => {
+  const inCi = new Set(testStages.filter(({ tier }) => tier !== 'campaign').flatMap(filesOf))
+  const files = filesOf({ files: [pattern] })
+  expect(files).not.toEqual([])
+  expect(files.filter(file => !inCi.has(file))).toEqual([])
+})
+
 test('a stage that does not exist is refused with those that do', () => {
   const { status, stderr } = tiers('campaign', 'bnak')
   expect(status).toBe(2)

@@ -1,7 +1,7 @@
 /**
  * Runs the stages of one tier, or those that are named, and ends with their times and `N passed, N failed, N skipped`.
  *
- *   node scripts/tiers/main.ts check|test|ci|campaign [STAGE…] [--list] [--tally FILE]
+ *   node scripts/tiers/main.ts check|test|ci|campaign [STAGE…] [--list] [--tally FILE] [--fail-on-skip]
  *
  * With --tally, the summary includes the runs that were given the same file before.
  */
@@ -21,7 +21,11 @@ function refuse(message: string): never {
 
 function parse() {
   try {
-    const options = { list: { type: 'boolean' }, tally: { type: 'string' } } as const
+    const options = {
+      list: { type: 'boolean' },
+      tally: { type: 'string' },
+      'fail-on-skip': { type: 'boolean' },
+    } as const
     return parseArgs({ options, allowPositionals: true })
   } catch (error) {
     return refuse(
@@ -50,6 +54,10 @@ if (values.list) {
       ? (JSON.parse(readFileSync(file, 'utf8')) as Tally)
       : emptyTally()
   for (const stage of chosen) await runStage(stage, tally)
+  if (values['fail-on-skip'] && tally.skipped.length > 0)
+    tally.failures.push(
+      'Tests were skipped. Install the tools that they need: docs/contributing.md',
+    )
   if (file !== undefined) writeFileSync(file, JSON.stringify(tally))
   process.stdout.write(`\n${summaryText(tally)}\n`)
   process.exitCode = tally.failures.length === 0 ? 0 : 1

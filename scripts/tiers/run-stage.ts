@@ -56,8 +56,6 @@ async function runCommand(
 
 interface VitestReport {
   readonly numPassedTests: number
-  readonly numPendingTests: number
-  readonly numTodoTests: number
   readonly testResults: readonly {
     readonly name: string
     readonly status: string
@@ -109,16 +107,19 @@ function runTests(stage: TestStage, tally: Tally): void {
 
 function count(report: VitestReport, tally: Tally): void {
   tally.passed += report.numPassedTests
-  tally.skipped += report.numPendingTests + report.numTodoTests
   for (const file of report.testResults) {
     const path = relative(root, file.name)
     for (const test of file.assertionResults) {
       const message = (test.failureMessages ?? []).join('\n')
       const text = `${path}: ${test.fullName}${firstLines(message)}`
       if (test.status === 'failed') tally.failures.push(text)
+      else if (test.status !== 'passed') tally.skipped.push(`${path}: ${test.fullName}`)
       else if (message !== '') tally.flaky.push(text)
     }
-    if (file.status === 'failed' && file.assertionResults.length === 0)
+    if (
+      file.status === 'failed' &&
+      !file.assertionResults.some(({ status }) => status === 'failed')
+    )
       tally.failures.push(`${path}: cannot be run${firstLines(file.message)}`)
   }
 }

@@ -1,7 +1,8 @@
 /**
- * What each tier runs. On two cores `check` and `test` take five minutes together, and 25 with `ci`; a new test goes
+ * What each tier runs. On two cores `check` and `test` take five minutes together, and 45 with `ci`; a new test goes
  * where its time fits. Every test file is in a stage (scripts/test/tiers.test.ts).
  */
+import { spawnSync } from 'node:child_process'
 import { globSync } from 'node:fs'
 import { join } from 'node:path'
 
@@ -45,6 +46,16 @@ export function filesOf({ files, except = [] }: Pick<TestStage, 'files' | 'excep
   return found(files).filter(file => !excepted.has(file))
 }
 
+/** Each change of the packages explores new seeds, and a repeated run explores the same ones. */
+function seedOfSources(): number {
+  const { status, stdout } = spawnSync('git', ['rev-parse', 'HEAD:packages'], {
+    cwd: root,
+    encoding: 'utf8',
+  })
+  // An unpacked archive has no git history.
+  return 10_000 + (status === 0 ? Number.parseInt(stdout.slice(0, 6), 16) : 0)
+}
+
 const sim = (...args: string[]) => ['node', 'test-cluster/sim/main.ts', ...args] as const
 const compat = (names: string): string => `test-cluster/compat/${names}`
 
@@ -52,10 +63,7 @@ const purePackages =
   'packages/{common,protocol,raft,security,log,metadata,controller,coordinator,journal,broker}/test/**/*'
 const cli = 'packages/{cli,dump,perf,scripts}/test/**/*'
 const slowServer = 'packages/server/test/{run-node,dashboards,jolokia,logger,zookeeper-absent}'
-const slowCli =
-  'packages/{cli,perf}/test/{cluster-here,cluster-operations,find-cluster,perf,perf-verbs,quorum-recover,scripts-server,secure-tools}'
-const slowBadInput =
-  'test-cluster/hostile/{damage,large-requests,quorum-damage,start,transactions,transaction-settings}'
+const corruption = 'test-cluster/hostile/{damage,quorum-damage}'
 const measuring = 'packages/{cluster,server}/test/{leaks,idle-replicas,heap-memory,slow-disk}'
 const largeGroups = 'packages/coordinator/test/consumer/large-groups'
 const leaderKill = 'test-cluster/chaos/leader-kill'
@@ -69,7 +77,7 @@ const images = compat('{images/*,testcontainers}')
 const zookeeper = compat('zookeeper/*')
 const streams = compat('transactions/streams')
 const wire = compat('wire-differences')
-const recipes = 'test-cluster/recipes/*'
+const migration = 'test-cluster/recipes/move-from-kafka'
 const install = 'test-cluster/install/*'
 
 export const stages: readonly Stage[] = [
@@ -127,10 +135,15 @@ export const stages: readonly Stage[] = [
 
   {
     tier: 'ci',
+    name: 'typed-lint',
+    about: 'the lint rules that need type information',
+    command: ['oxlint', '--quiet', '--type-aware'],
+  },
+  {
+    tier: 'ci',
     name: 'cli',
-    about: "commands, Kafka's scripts, a node's process, examples, the benchmark's own tests",
-    files: [cli, slowServer, 'examples/**/*', 'test-cluster/bench/test/*'],
-    except: [slowCli],
+    about: "commands, Kafka's scripts, a node's process, examples",
+    files: [cli, slowServer, 'examples/**/*'],
     workers: 3,
     triesTwice: true,
   },
@@ -155,10 +168,16 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'ci',
+    name: 'fresh-seeds',
+    about: 'seeds that are derived from the committed sources',
+    command: sim('--from', String(seedOfSources()), '--seeds', '10'),
+  },
+  {
+    tier: 'ci',
     name: 'bad-input',
-    about: 'bad requests and damaged files',
+    about: 'invalid requests and settings',
     files: ['test-cluster/hostile/*'],
-    except: [slowBadInput],
+    except: [corruption],
     triesTwice: true,
   },
   {
@@ -181,9 +200,28 @@ export const stages: readonly Stage[] = [
   {
     tier: 'ci',
     name: 'install',
-    about:
-      'the ways to install, earlier releases, the compose file, the Helm chart, and taking strays back',
-    files: [install, compose, 'test-cluster/kubernetes/chart', 'test-cluster/recipes/take-back'],
+    about: 'the ways to install, earlier releases, the compose file and the Helm chart',
+    files: [install, compose, 'test-cluster/kubernetes/chart'],
+  },
+  {
+    tier: 'ci',
+    name: 'upgrade',
+    about: 'rolling upgrades from earlier releases under load',
+    files: ['test-cluster/upgrade/*'],
+  },
+  {
+    tier: 'ci',
+    name: 'recovery',
+    about: 'backup and restore, quorum recovery, corruption and full disks',
+    files: ['test-cluster/{recipes,full-disk}/*', corruption],
+    except: [migration],
+  },
+  {
+    tier: 'ci',
+    name: 'security',
+    about: 'secured clusters of processes and containers',
+    files: ['test-cluster/security/*'],
+    workers: 1,
   },
 
   {
@@ -219,21 +257,6 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'campaign',
-    name: 'more-cli',
-    about: 'the slower tests of commands and scripts',
-    files: [slowCli],
-    triesTwice: true,
-  },
-  {
-    tier: 'campaign',
-    name: 'more-bad-input',
-    about:
-      "bad settings, damage to logs and to the quorum's store, large requests, and bad ones of transactions",
-    files: [slowBadInput],
-    triesTwice: true,
-  },
-  {
-    tier: 'campaign',
     name: 'more-chaos',
     about: 'groups, reassignments, voters and kcat under faults',
     files: ['test-cluster/chaos/*'],
@@ -254,22 +277,16 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'campaign',
-    name: 'full-disk',
-    about: 'three nodes on file systems of 200 MB, and a producer that does not stop',
-    files: ['test-cluster/full-disk/*'],
+    name: 'migration',
+    about: 'the procedure for migrating from Kafka in docs/operations.md',
+    files: [migration],
   },
   {
     tier: 'campaign',
-    name: 'upgrade',
-    about: 'a cluster of the last release is upgraded node by node under load',
-    files: ['test-cluster/upgrade/*'],
-  },
-  {
-    tier: 'campaign',
-    name: 'recipes',
-    about: 'the recipes for recovery and for the move from Kafka in docs/operations.md',
-    files: [recipes],
-    workers: 1,
+    name: 'bench-tests',
+    about: "the benchmark's own tests",
+    files: ['test-cluster/bench/test/*'],
+    triesTwice: true,
   },
   {
     tier: 'campaign',
@@ -332,13 +349,6 @@ export const stages: readonly Stage[] = [
     name: 'kubernetes',
     about: 'a release of the Helm chart on three real nodes, under clients that count',
     files: ['test-cluster/kubernetes/acceptance'],
-  },
-  {
-    tier: 'campaign',
-    name: 'security',
-    about: 'secured clusters of processes and containers',
-    files: ['test-cluster/security/*'],
-    workers: 1,
   },
   {
     tier: 'campaign',

@@ -1,7 +1,7 @@
 /** What a run has seen so far, and the summary with which it ends. */
 export interface Tally {
   passed: number
-  skipped: number
+  readonly skipped: string[]
   /** The summary names each failure again, since an early one is hard to find in the output. */
   readonly failures: string[]
   /** Tests that passed at the second try: each is a mistake of the test or of the product. */
@@ -11,7 +11,7 @@ export interface Tally {
 
 export const emptyTally = (): Tally => ({
   passed: 0,
-  skipped: 0,
+  skipped: [],
   failures: [],
   flaky: [],
   stages: [],
@@ -31,10 +31,11 @@ export function summaryText({ passed, skipped, failures, flaky, stages }: Tally)
     items.length === 0 ? [] : [title, ...items.map(item => `${mark} ${item}`), '']
   return [
     ...list('Failed once, and passed when tried again:', '!', flaky),
+    ...list('Skipped:', '-', skipped),
     ...list('Failed:', '✗', failures),
     ...stages.map(({ name, ms, ok }) => row(ok ? '✓' : '✗', name, ms)),
     row(' ', 'together', totalMs),
     '',
-    `${passed} passed, ${failures.length} failed, ${skipped} skipped`,
+    `${passed} passed, ${failures.length} failed, ${skipped.length} skipped`,
   ].join('\n')
 }

@@ -152,6 +152,7 @@ describe.each([
       'a program against its exports',
       `${onNode} cp '${released}/program.mjs' . && node program.mjs`,
     ],
+    ['the API surface of releases', `'${released}/surface'`],
     ['what releases have stored', `'${released}/check'`],
   ])('%s still works', async (_, line) => {
     expect(await shell(line)).toMatch(/^ok |is kept$|opened whole$/m)

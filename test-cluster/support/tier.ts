@@ -1,2 +1,2 @@
-/** CI has 25 minutes for everything, so tests that repeat themselves for old versions or other ways do that elsewhere. */
+/** CI has 45 minutes for everything, so tests that repeat themselves for old versions or other ways do that elsewhere. */
 export const isCiTier = process.env['TRIMARAN_TIER'] === 'ci'

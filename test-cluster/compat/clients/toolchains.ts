@@ -111,6 +111,8 @@ export interface Built {
 export async function buildPrograms(directory: string, suite: Suite): Promise<Built> {
   const programs: Program[] = []
   let isWhole = there.length === toolchains.length
+  if (!isWhole && process.env['CI'] === 'true')
+    throw new Error('CI tests the clients of every language. Install Go, Python, Java and Maven.')
   for (const [at, toolchain] of there.entries()) {
     const folder = join(directory, String(at))
     mkdirSync(folder)
