@@ -72,7 +72,8 @@ export class Producer {
   #producerEpoch = -1
   #bufferedBytes = 0
   #stickyPartition = -1
-  #freed: (() => void) | null = null
+  /** All sends that wait for buffer space share this. */
+  #freed: PromiseWithResolvers<void> | null = null
 
   constructor(client: ClusterClient, options: ProducerOptions) {
     this.#client = client
@@ -101,7 +102,8 @@ export class Producer {
     }
     while (this.#bufferedBytes > bufferedBytesMax) {
       this.#kickAll()
-      await new Promise<void>(settle => (this.#freed = settle))
+      this.#freed ??= Promise.withResolvers()
+      await this.#freed.promise
     }
   }
 
@@ -153,7 +155,7 @@ export class Producer {
       queue.sending = null
       this.#bufferedBytes -= bytes
       this.#options.onDelivery?.(delivery)
-      this.#freed?.()
+      this.#freed?.resolve()
       this.#freed = null
       if (queue.waitingBytes >= this.#batchBytes) this.#kick(queue)
     })

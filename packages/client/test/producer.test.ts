@@ -151,3 +151,17 @@ test('a producer that waits for replicas says so, and which of them are in sync'
   expect(delays[0]?.inSync).not.toContain(lost)
   expect(delays[0]?.error).toContain('NOT_ENOUGH_REPLICAS')
 })
+
+test('every concurrent send resolves after the buffer was full', async () => {
+  await using cluster = await startCluster({ nodes: 1 })
+  await cluster.createTopic({ name: 'orders', partitions: 1 })
+  const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
+  const { producer, deliveries } = await openProducer(client)
+  const record = { key: null, value: Buffer.alloc(100_000) }
+  let resolved = 0
+  for (let sent = 0; sent < 400; sent++) void producer.send(record).then(() => resolved++)
+  await producer.flush()
+  await client.close()
+  expect(deliveries.flatMap(({ records }) => records)).toHaveLength(400)
+  expect(resolved).toBe(400)
+})
