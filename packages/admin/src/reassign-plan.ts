@@ -96,21 +96,6 @@ export const currentMoves = (topics: readonly TopicMetadata[]): Move[] =>
       })),
   )
 
-/** Takes a broker of each rack in turn, so that neighbours in the list are in different racks as far as possible. */
-function alternatingRacks(
-  ids: readonly number[],
-  racks: ReadonlyMap<number, string | null>,
-): number[] {
-  const byRack = new Map<string, number[]>()
-  for (const id of ids.toSorted((a, b) => a - b)) {
-    const rack = racks.get(id) ?? ''
-    byRack.set(rack, [...(byRack.get(rack) ?? []), id])
-  }
-  const lists = [...byRack.values()]
-  const longest = Math.max(...lists.map(list => list.length))
-  return Array.from({ length: longest }, (_, at) => lists.flatMap(list => list[at] ?? [])).flat()
-}
-
 /**
  * Spreads partitions in stripes over the brokers, so that first replicas, and with them leaders, are spread evenly. In
  * each round over the brokers the other replicas are shifted by one more, so that no single broker takes over all
@@ -128,7 +113,10 @@ export function propose(
     const alive = [...racks.keys()].toSorted((a, b) => a - b).join(',')
     throw new UsageError(`There is no live broker ${unknown}. Alive: ${alive}.`)
   }
-  const list = alternatingRacks(brokers, racks)
+  const list = alternatingRacks(
+    brokers.toSorted((a, b) => a - b),
+    racks,
+  )
   return current.map((move, at) => {
     const factor = replicationFactor ?? move.replicas.length
     if (factor > list.length) {
@@ -138,10 +126,20 @@ export function propose(
     }
     const others = list.length - 1
     const shift = others === 0 ? 0 : Math.floor(at / list.length) % others
-    const replicas = Array.from({ length: factor }, (_, nth) => {
+    const candidates = list.map((_, nth) => {
       const step = nth === 0 ? 0 : 1 + ((shift + nth - 1) % others)
       return list[(at + step) % list.length] as number
     })
-    return { ...move, replicas }
+    return { ...move, replicas: alternatingRacks(candidates, racks).slice(0, factor) }
   })
+}
+
+/** Reorders brokers: the first of each rack, then the second of each, and so on. */
+function alternatingRacks(
+  ids: readonly number[],
+  racks: ReadonlyMap<number, string | null>,
+): number[] {
+  const lists = [...Map.groupBy(ids, id => racks.get(id)).values()]
+  const longest = Math.max(...lists.map(list => list.length))
+  return Array.from({ length: longest }, (_, at) => lists.flatMap(list => list[at] ?? [])).flat()
 }

@@ -191,7 +191,7 @@ test('a proposal spreads leaders and followers evenly, over racks as far as that
     proposed.filter(({ replicas }) => replicas[nth] === id).length
   for (const id of [1, 2, 3, 4]) expect([count(0, id), count(1, id)]).toEqual([3, 3])
   const isApart = ([a = 0, b = 0]: readonly number[]): boolean => a <= 2 !== b <= 2
-  expect(proposed.slice(0, 4).every(({ replicas }) => isApart(replicas))).toBe(true)
+  expect(proposed.every(({ replicas }) => isApart(replicas))).toBe(true)
   expect(propose(current, [3], { brokers }, 1).every(each => each.replicas.join() === '3')).toBe(
     true,
   )
