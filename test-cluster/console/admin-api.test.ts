@@ -1,3 +1,4 @@
+import { groupLags } from '@trimaran/admin/lag'
 import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { alterShareOffsets } from '@trimaran/admin/share-offsets'
 import { apis } from '@trimaran/protocol'
@@ -127,7 +128,11 @@ describe('with a topic', { timeout: 30_000 }, () => {
     await join(cluster.bootstrapServers, 'slow', 'orders')
     await deleteRecordsBefore(client, 'orders', new Map([[0, 7]]))
     const { group } = await api.ask('group?id=slow')
-    expect(group).toMatchObject({ lag: 3, outlook: { kind: 'overtaken', records: 5 } })
+    expect(group).toMatchObject({ lag: 8, unread: 3, outlook: { kind: 'overtaken', records: 5 } })
+    // The CLI, Kafka's scripts and the test kit agree with the console.
+    const lags = await groupLags(client, 'slow', { type: 'classic' })
+    expect(lags[0]).toMatchObject({ lag: 8, unread: 3 })
+    expect(cluster.lagOf('slow')).toBe(3)
   })
 
   test('a reset says what is read again or skipped, and waits for the members to leave', async () => {

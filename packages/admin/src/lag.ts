@@ -6,17 +6,11 @@ import {
   type ClusterClient,
 } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
+import { consumerLag, type Lag } from '@trimaran/common'
 import type { DescribedMember } from './group-members.ts'
 import { logOffsetsOfLed } from './log-offsets.ts'
 import { byPartition } from './partitions.ts'
 import { fetchShareOffsets } from './share-offsets.ts'
-
-export interface Lag {
-  /** The lag is null if the group has committed no offset, or the partition has no leader. */
-  readonly lag: number | null
-  /** The lag or, without a committed offset, the number of records in the partition; null without a leader. */
-  readonly lagMax: number | null
-}
 
 export interface PartitionLag extends AssignedPartition, Lag {
   /** The offset and its epoch are null if the group has committed none. */
@@ -40,23 +34,18 @@ export async function groupLags(
   const names = new Set(owned.map(nameOf))
   const left = committed.filter(each => !names.has(nameOf(each)))
   const places = [...owned, ...left.map(each => ({ ...each, member: null }))]
-  const unread = owned.filter(each => !commits.has(nameOf(each)))
-  // The starts come first: a start that was looked up after its end could lie behind it.
-  const starts = await logOffsetsOfLed(client, unread, earliest)
-  const ends = await logOffsetsOfLed(client, places, latest)
+  const rangeOf = await logRanges(client, places)
   return places.toSorted(byPartition).map(({ topic, partition, member }) => {
     const name = nameOf({ topic, partition })
     const { offset = null, leaderEpoch = -1 } = commits.get(name) ?? {}
-    const end = ends.get(name) ?? null
-    const lagMax = end === null ? null : end - (offset ?? starts.get(name) ?? 0)
+    const { start, end } = rangeOf(name)
     return {
       topic,
       partition,
       offset,
       leaderEpoch: leaderEpoch < 0 ? null : leaderEpoch,
       end,
-      lag: offset === null ? null : lagMax,
-      lagMax,
+      ...consumerLag({ offset, start, end }),
       member,
     }
   })
@@ -65,19 +54,17 @@ export async function groupLags(
 /** A partition of a share group has no single member. Until the group has stored an offset, its lag is unknown. */
 async function shareGroupLags(client: ClusterClient, groupId: string): Promise<PartitionLag[]> {
   const offsets = await fetchShareOffsets(client, groupId)
-  const unread = offsets.filter(each => each.offset === null)
-  const starts = await logOffsetsOfLed(client, unread, earliest)
-  const ends = await logOffsetsOfLed(client, offsets, latest)
+  const rangeOf = await logRanges(client, offsets)
   return offsets.map(each => {
-    const end = ends.get(nameOf(each)) ?? null
-    const unknownMax = end === null ? null : end - (each.offset ?? starts.get(nameOf(each)) ?? 0)
-    return { ...each, end, lagMax: each.lag ?? unknownMax, member: null }
+    const { start, end } = rangeOf(nameOf(each))
+    const lag = consumerLag({ offset: each.offset, start, end, shareLag: each.lag })
+    return { ...each, end, ...lag, member: null }
   })
 }
 
-/** Returns the lag of all partitions together. It is known if that of each partition is. */
-export function totalLag(lags: readonly Lag[]): Lag {
-  if (lags.some(({ lagMax }) => lagMax === null)) return { lag: null, lagMax: null }
-  const lagMax = lags.reduce((total, each) => total + Math.max(0, each.lagMax ?? 0), 0)
-  return { lag: lags.some(({ lag }) => lag === null) ? null : lagMax, lagMax }
+async function logRanges(client: ClusterClient, partitions: readonly AssignedPartition[]) {
+  // A start offset that was looked up after the end offset could be greater than it.
+  const starts = await logOffsetsOfLed(client, partitions, earliest)
+  const ends = await logOffsetsOfLed(client, partitions, latest)
+  return (name: string) => ({ start: starts.get(name) ?? null, end: ends.get(name) ?? null })
 }

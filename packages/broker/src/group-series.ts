@@ -1,4 +1,4 @@
-import type { TopicId } from '@trimaran/common'
+import { consumerLag, type TopicId } from '@trimaran/common'
 import { labelText } from '@trimaran/common/metrics'
 import type { GroupOffsets } from '@trimaran/coordinator'
 import { type ItemFamily, itemsText } from './item-series.ts'
@@ -78,10 +78,15 @@ export function groupsText(
       groupId,
       topic,
       positions: [...committed].map(([partition, { offset, topicId }]) => {
-        const end = endOf(topic, partition, topicId)
+        const { lag } = consumerLag({ offset, end: endOf(topic, partition, topicId) ?? null })
         // A follower learns the high watermark after the leader's consumers, so the offset may be above it.
-        const lag = end === undefined ? undefined : Math.max(0, end - offset)
-        return { groupId, topic, partition, offset, lag }
+        return {
+          groupId,
+          topic,
+          partition,
+          offset,
+          lag: lag === null ? undefined : Math.max(0, lag),
+        }
       }),
     })),
   )

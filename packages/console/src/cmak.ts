@@ -7,8 +7,8 @@ import { NodeRound } from '@trimaran/admin/node-round'
 import { ledPartitionsOf, logBounds } from '@trimaran/admin/partition-survey'
 import type { ClusterClient, Metadata } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
+import { consumerLag, totalLag } from '@trimaran/common'
 import { lookAtGroup } from './groups/detail.ts'
-import { sumOf } from './groups/lag-history.ts'
 import { topicsOf } from './groups/rows.ts'
 import { watchGroups, type Look } from './groups/watch.ts'
 import { oneOf, text } from './input.ts'
@@ -100,11 +100,8 @@ function topicSummary(
   )
   const all = Array.from({ length: partitionCount }, (_, partition) => own.get(partition))
   const committed = [...own.values()].filter(each => each.offset !== null)
-  const lags = committed.map(({ offset, end }) =>
-    end === null ? null : Math.max(0, end - (offset ?? 0)),
-  )
   return {
-    totalLag: sumOf(lags),
+    totalLag: totalLag(committed.map(consumerLag)).lag,
     percentageCovered: percentOf(all.filter(each => each?.member).length, partitionCount),
     partitionOffsets: all.map(each => each?.offset ?? -1),
     partitionLatestOffsets: all.map(

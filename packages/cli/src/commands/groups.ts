@@ -8,7 +8,8 @@ import { withClient } from '@trimaran/terminal/with-client'
 import { describeEvents } from '@trimaran/admin/events'
 import { assignmentText, stepsOf, type DescribedMember } from '@trimaran/admin/group-members'
 import { deleteGroup, describeGroup, listGroups, type DescribedGroup } from '@trimaran/admin/groups'
-import { groupLags, totalLag, type Lag, type PartitionLag } from '@trimaran/admin/lag'
+import { groupLags, type PartitionLag } from '@trimaran/admin/lag'
+import { totalLag, type Lag } from '@trimaran/common'
 import type { ClientVerbOptions } from '../program/options.ts'
 import { reportOutcomes } from './outcomes.ts'
 
@@ -104,13 +105,14 @@ function jsonOf(group: DescribedGroup, rows: readonly PartitionLag[], rebalance:
       const { memberId, clientId, host, epoch, assignment: owns } = member
       return { memberId, clientId, host, epoch, owns, ...stepsOf(member) }
     }),
-    offsets: rows.map(({ topic, partition, offset, end, lag, lagMax, member }) => ({
+    offsets: rows.map(({ topic, partition, offset, end, lag, lagMax, unread, member }) => ({
       topic,
       partition,
       offset,
       end,
       lag,
       lagMax,
+      unread,
       member: member?.memberId ?? null,
     })),
     lastRebalance: rebalance,
@@ -143,6 +145,17 @@ function printOffsets({ type }: DescribedGroup, rows: readonly PartitionLag[]): 
     printLine(
       dim(
         `≤: nothing was ${isShare ? 'acknowledged' : 'committed'} there yet; every record that is there may wait.`,
+      ),
+    )
+  const { lagMax, unread } = totalLag(rows.filter(({ end }) => end !== null))
+  if (unread !== lagMax)
+    printLine(
+      dim(`The lag includes deleted records. Still readable: ${count(unread ?? 0, 'record')}.`),
+    )
+  if (rows.some(({ lag }) => (lag ?? 0) < 0))
+    printLine(
+      dim(
+        'A negative lag means that the committed offset is beyond the end of the log. Correct it with trimaran groups reset.',
       ),
     )
   if (rows.some(({ end }) => end === null))

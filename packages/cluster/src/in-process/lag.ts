@@ -1,6 +1,7 @@
 /** Counts what groups have yet to read, from the logs and the coordinators' state and without a request. */
 import type { Broker } from '@trimaran/broker'
 import { skippedOffsets } from '@trimaran/client/fetched-records'
+import { consumerLag } from '@trimaran/common'
 import { deliveryStates, type SharePartitionKey, type ShareProgress } from '@trimaran/coordinator'
 import { groupSettingsOf, type TopicImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
@@ -29,9 +30,7 @@ export const committedLag = (
   topic: TopicImage,
   committed: ReadonlyMap<number, number>,
 ): number =>
-  sumOver(members, topic, log =>
-    recordsFrom(log, Math.max(log.start, committed.get(log.partition) ?? -1), true),
-  )
+  sumOver(members, topic, log => recordsFrom(log, committed.get(log.partition) ?? -1, true))
 
 /** Returns the records that a share group has neither acknowledged nor archived; Infinity while that is unknown. */
 export function queueLag(members: Members, groupId: string, topic: TopicImage): number {
@@ -45,7 +44,7 @@ export function queueLag(members: Members, groupId: string, topic: TopicImage): 
     if (progress === null || (progress.startOffset < 0 && autoOffsetReset.kind !== 'earliest'))
       return Infinity
     const from = (offset: number): number =>
-      recordsFrom(log, Math.max(log.start, offset), isolationLevel === 'read_committed')
+      recordsFrom(log, offset, isolationLevel === 'read_committed')
     return progress.stateBatches
       .filter(({ deliveryState }) => deliveryState !== deliveryStates.available)
       .reduce(
@@ -90,8 +89,11 @@ function endOf(broker: Broker, at: Place, timestamp: number): number | null {
   return found.errorCode === errorCodes.NONE ? found.offset : null
 }
 
-const recordsFrom = (log: Log, from: number, skipsAborted: boolean): number =>
-  Math.max(0, log.end - from - skippedFrom(log, from, skipsAborted))
+/** Tests wait for this to reach 0, so it counts only what a consumer can receive. */
+function recordsFrom(log: Log, offset: number, skipsAborted: boolean): number {
+  const unread = consumerLag({ ...log, offset }).unread ?? 0
+  return Math.max(0, unread - skippedFrom(log, log.end - unread, skipsAborted))
+}
 
 /** Counts markers and aborted records. Consumers are not given them, so most never commit past the last ones. */
 function skippedFrom(

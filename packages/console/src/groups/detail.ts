@@ -7,12 +7,13 @@ import {
 import type { SurveyedGroup } from '@trimaran/admin/group-survey'
 import type { AssignedPartition } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
+import { consumerLag, totalLag } from '@trimaran/common'
 import { nodes as nodesText } from '@trimaran/journal/words'
 import { aclOperations } from '@trimaran/protocol'
 import { pageOf } from '../input.ts'
 import { Refusal, denied } from '../refusal.ts'
 import type { Visit } from '../route.ts'
-import { historyMs, lagMaxOf, sumOf } from './lag-history.ts'
+import { historyMs } from './lag-history.ts'
 import { GroupReading, topicsOf, withinTopic } from './rows.ts'
 import { watchGroups, type Look } from './watch.ts'
 
@@ -90,7 +91,7 @@ export async function groupDetail(
         epoch,
         isMigrating,
         partitions: own.length,
-        lag: sumOf(own.map(lagMaxOf)),
+        lag: totalLag(own.map(consumerLag)).lagMax,
         owns: shortText(own),
         givesUp: shortText(seen(givesUp)),
         waitsFor: shortText(seen(waitsFor)),

@@ -3,6 +3,7 @@
  * the viewer's own survey has shown.
  */
 import type { GroupPartition, SurveyedGroup } from '@trimaran/admin/group-survey'
+import { consumerLag, totalLag } from '@trimaran/common'
 
 interface Point {
   readonly atMs: number
@@ -31,19 +32,6 @@ const pointsPerSeriesMax = 120
 const defaultLimits = { pointsMax: 200_000, seriesMax: 30_000 }
 const trendWindowMs = 60_000
 const trendWindowMinMs = 10_000
-
-/** Counts the records that the group can still read; null if the end is unknown or nothing is committed. */
-export function lagOf({ offset, start, end, shareLag }: GroupPartition): number | null {
-  if (end === null || offset === null) return null
-  return Math.min(shareLag ?? Infinity, Math.max(0, end - Math.max(offset, start ?? 0)))
-}
-
-/** Works like `lagOf`, but without a committed offset every record of the partition may wait. */
-export const lagMaxOf = (place: GroupPartition): number | null =>
-  lagOf({ ...place, offset: place.offset ?? 0 })
-
-export const sumOf = (amounts: readonly (number | null)[]): number | null =>
-  amounts.includes(null) ? null : amounts.reduce<number>((sum, each) => sum + (each ?? 0), 0)
 
 const keyOf = (groupId: string, topic: string): string => `${topic} ${groupId}`
 
@@ -129,11 +117,11 @@ export class LagHistory {
 /** Returns false if the survey is older than the series, or does not know the lag. */
 function add(series: Series, places: readonly GroupPartition[], atMs: number): boolean {
   const { points, waiting } = series
-  const lag = sumOf(places.map(lagMaxOf))
+  const lag = totalLag(places.map(consumerLag)).lagMax
   if (lag === null || atMs < (points.at(-1)?.atMs ?? 0)) return false
   series.waiting = new Map(
     places
-      .filter(place => lagMaxOf(place) !== 0)
+      .filter(place => consumerLag(place).unread !== 0)
       .map(({ partition, offset }) => {
         const before = waiting.get(partition)
         return [partition, before?.offset === offset ? before : { offset, sinceMs: atMs }]

@@ -1,5 +1,6 @@
 import type { SurveyedGroup } from '@trimaran/admin/group-survey'
 import { isOfConsumers } from '@trimaran/admin/group-members'
+import type { Lag } from '@trimaran/common'
 import type { Trend } from './lag-history.ts'
 import type { Age } from './unread-ages.ts'
 
@@ -30,11 +31,9 @@ export type Outlook =
   /** The user may not describe it; or a leader or its coordinator gives no answer. */
   | { readonly kind: 'denied' | 'unknown' }
 
-export interface Standing {
+export interface Standing extends Lag {
   readonly topic: string
   readonly partition: number
-  readonly lag: number | null
-  readonly lagMax: number | null
   readonly age: Age
   readonly stillMs: number
   /** The next record of a read_committed consumer lies behind an open transaction. */

@@ -1,14 +1,14 @@
 import { silenceMs } from '@trimaran/admin/every-node'
 import type { GroupPartition, SurveyedGroup } from '@trimaran/admin/group-survey'
 import type { ClusterClient } from '@trimaran/client'
+import { consumerLag, type Lag, totalLag } from '@trimaran/common'
 import type { Page } from '../input.ts'
 import type { Visit } from '../route.ts'
-import { lagMaxOf, lagOf, sumOf } from './lag-history.ts'
 import { outlookOf, rankOf, type Outlook, type Standing } from './outlook.ts'
 import type { Age, Unread } from './unread-ages.ts'
 import { watchGroups, type GroupWatch, type Look } from './watch.ts'
 
-export interface GroupRow {
+export interface GroupRow extends Lag {
   readonly id: string
   /** `classic`, `consumer` or `share`; another Kafka also has `streams`. */
   readonly type: string
@@ -23,10 +23,6 @@ export interface GroupRow {
   /** The partitions of its topics, and how many of them a member has. */
   readonly partitions: number
   readonly owned: number
-  /** Unread records; null if a partition has no leader or no committed offset. */
-  readonly lag: number | null
-  /** The same, with all records of the partitions that have no committed offset. */
-  readonly lagMax: number | null
   /** The age of its oldest unread record; null if that was not read. */
   readonly behindMs: number | null
   /** The user lacks READ on a topic, which `behindMs` needs. */
@@ -121,6 +117,12 @@ export const topicsOf = ({ partitions }: SurveyedGroup): string[] => [
   ...new Set(partitions?.map(each => each.topic)),
 ]
 
+const unreadIn = (place: GroupPartition): number => consumerLag(place).unread ?? 0
+
+/** A group without partitions has no lag, which differs from a lag of 0. */
+const groupLag = (lags: readonly Lag[]): Lag =>
+  lags.length === 0 ? { lag: null, lagMax: null, unread: null } : totalLag(lags)
+
 /** Joins one look with the history and with the ages that its viewer has read. */
 export class GroupReading {
   readonly #watch: GroupWatch
@@ -141,8 +143,8 @@ export class GroupReading {
     const places = groups.flatMap(({ groupId, partitions }): Unread[] => {
       const stillMs = (place: GroupPartition): number => history.stillMs(groupId, place, atMs)
       return (partitions ?? [])
-        .filter(place => (lagOf(place) ?? 0) > 0)
-        .toSorted((a, b) => stillMs(b) - stillMs(a) || (lagOf(b) ?? 0) - (lagOf(a) ?? 0))
+        .filter(place => place.offset !== null && unreadIn(place) > 0)
+        .toSorted((a, b) => stillMs(b) - stillMs(a) || unreadIn(b) - unreadIn(a))
         .slice(0, perGroupMax)
         .map(place => ({ ...place, groupId }))
     })
@@ -152,15 +154,16 @@ export class GroupReading {
   standingOf(groupId: string, place: GroupPartition): Standing {
     const { atMs } = this.#look
     const { topic, partition, offset, start, stable, end } = place
-    const lag = lagOf(place)
+    const { lag, lagMax, unread } = consumerLag(place)
     const removed = offset === null ? 0 : (start ?? 0) - offset
     const age: Age =
-      lag === 0 ? 'none' : lag === null ? 'unknown' : this.#ages.ageOf(groupId, place, atMs)
+      lag === null ? 'unknown' : unread === 0 ? 'none' : this.#ages.ageOf(groupId, place, atMs)
     return {
       topic,
       partition,
       lag,
-      lagMax: lagMaxOf(place),
+      lagMax,
+      unread,
       age,
       stillMs: this.#watch.history.stillMs(groupId, place, atMs),
       // Both allow for one offset: many clients commit just before a transaction's marker.
@@ -192,7 +195,7 @@ export class GroupReading {
   /** Makes only what the order needs, since a list does this for all groups. */
   summaryOf(group: SurveyedGroup): Summary {
     const places = (group.partitions ?? []).map(place => this.standingOf(group.groupId, place))
-    const lagMax = places.length === 0 ? null : sumOf(places.map(each => each.lagMax))
+    const { lagMax } = groupLag(places)
     return { id: group.groupId, lagMax, outlook: this.#courseOf(group, places).outlook }
   }
 
@@ -214,8 +217,7 @@ export class GroupReading {
       topicCount: topics.length,
       partitions: topics.reduce((sum, each) => sum + (this.#partitionCounts.get(each) ?? 0), 0),
       owned: partitions?.filter(each => each.member !== null).length ?? 0,
-      lag: places.length === 0 ? null : sumOf(places.map(each => each.lag)),
-      lagMax: places.length === 0 ? null : sumOf(places.map(each => each.lagMax)),
+      ...groupLag(places),
       behindMs: ages.length > 0 ? Math.max(...ages) : isAtEnd ? 0 : null,
       isAgeDenied: places.some(({ age }) => age === 'denied'),
       stillMs: places.reduce((most, each) => Math.max(most, each.stillMs), 0),

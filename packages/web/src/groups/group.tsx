@@ -82,7 +82,16 @@ const placeColumns = (isShare: boolean): (Column<Place> | false)[] => [
 ]
 
 const Lag = ({ group, curve }: Detail): VNode => (
-  <Card title="Lag" note="unread records" end={<OutlookState outlook={group.outlook} />} padded>
+  <Card
+    title="Lag"
+    note={
+      group.unread === group.lagMax
+        ? 'unread records'
+        : `${count(group.unread)} unread, the rest were deleted`
+    }
+    end={<OutlookState outlook={group.outlook} />}
+    padded
+  >
     <Numbers
       facts={[
         ['Records', lagText(group)],
