@@ -9,6 +9,8 @@ import type {
 } from '@trimaran/common'
 import type {
   AddPartitionsRequest,
+  LogCheckpoint,
+  LogTruncation,
   SharePartitionKey,
   ShareStateOperation,
   ShareStateResult,
@@ -160,8 +162,12 @@ export interface ShareStateChannel {
 }
 export interface ReadShareStateRequest extends SharePartitionKey {
   readonly leaderEpoch: LeaderEpoch
+  /** Rewinds the state before it is returned. */
+  readonly truncation?: LogTruncation
 }
-export interface WriteShareStateRequest extends ReadShareStateRequest {
+export interface WriteShareStateRequest extends SharePartitionKey {
+  readonly leaderEpoch: LeaderEpoch
+  readonly checkpoint: LogCheckpoint
   /** The state epoch that `read` has returned. */
   readonly stateEpoch: number
   /** The value −1 leaves the start offset as it is. */
@@ -183,9 +189,21 @@ export interface ShareStateResponse {
   readonly results: readonly ShareStateResult[]
 }
 export interface EndOffsetsRequest {
-  readonly partitions: readonly { readonly topicId: TopicId; readonly partition: number }[]
+  readonly partitions: readonly {
+    readonly topicId: TopicId
+    readonly partition: number
+    /** The leader compares its log with this. */
+    readonly checkpoint: LogCheckpoint | null
+  }[]
 }
 export interface EndOffsetsResponse {
   /** There is one high watermark per partition, in the same order; −1 if the broker does not lead it. */
   readonly offsets: readonly Offset[]
+  /** In the same order. Empty if the broker runs release 0.3.0. */
+  readonly logs: readonly ComparedLog[]
+}
+export interface ComparedLog {
+  /** The current checkpoint of the log; null if the broker does not lead it. */
+  readonly checkpoint: LogCheckpoint | null
+  readonly truncation: LogTruncation | null
 }

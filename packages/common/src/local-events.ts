@@ -168,6 +168,23 @@ export interface LocalFacts extends QuorumFacts {
     readonly records: number
     readonly deliveryCount: number
   }
+  /** A share group was rewound. The offsets are null if it restarts at the log start offset. */
+  'share.reset': {
+    readonly reason: 'logTruncated' | 'stateLost'
+    readonly fromOffset: Offset | null
+    readonly toOffset: Offset | null
+  }
+
+  /** A value in the node's configuration has no effect. Secret values are `[hidden]`. */
+  'config.overridden': {
+    readonly key: string
+    readonly configured: string
+    readonly effective: string
+    /** Where the effective value comes from, as a noun phrase. */
+    readonly source: string
+    readonly remedy: string
+  }
+  'config.override.ended': { readonly key: string }
 
   /** The coordinator has aborted a transaction. */
   'transaction.aborted': { readonly reason: 'timeout' | 'fenced'; readonly producerId: ProducerId }

@@ -95,6 +95,14 @@ const wordsOf: {
   'group.stalled': ['warn', 'group commits no progress'],
   'group.resumed': ['info', 'group is no longer stalled'],
   'share.archived': ['warn', 'poison archived'],
+  'share.reset': ({ reason }) => [
+    'warn',
+    reason === 'stateLost'
+      ? 'share partitions had lost their state'
+      : 'share partition reset after log truncation',
+  ],
+  'config.overridden': ['warn', 'configured value is overridden'],
+  'config.override.ended': ['info', 'configured value is no longer overridden'],
   'transaction.aborted': ({ reason }) => [
     'info',
     reason === 'timeout' ? 'transaction timed out' : 'transaction fenced',

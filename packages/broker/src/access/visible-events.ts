@@ -73,6 +73,9 @@ function withVisibleFacts(event: ClusterEvent, caller: Caller): ClusterEvent | n
       return seesSettings() ? event : without('changes')
     case 'node.started':
       return seesSettings() ? event : without('changedSettings')
+    case 'config.overridden':
+    case 'config.override.ended':
+      return seesSettings() ? event : null
     case 'writes.refused':
       return seesSettings() ? event : without('required')
     case 'quota.changed':

@@ -45,21 +45,31 @@ async function describe(
   const started = visible.flatMap(({ topicId, partitions }) =>
     partitions
       .filter(({ startOffset }) => startOffset >= 0 && header.apiVersion >= firstVersionWithLag)
-      .map(offset => ({ topicId, partition: offset.partitionIndex, offset })),
-  )
-  const ends = await shareState.endOffsetsOf(started)
-  const lags = new Map(
-    started.map(({ offset }, at) => {
-      const end = ends[at] ?? -1
-      return [
+      .map(offset => ({
+        topicId,
+        partition: offset.partitionIndex,
+        checkpoint: offset.checkpoint,
         offset,
-        end < 0 ? -1 : Math.max(0, end - offset.startOffset - offset.deliveryCompleteCount),
-      ]
-    }),
+      })),
+  )
+  const ends = await shareState.logEndsOf(started)
+  const measured = started.map(async ({ topicId, partition, offset }, at) => {
+    const { offset: end = -1, truncation } = ends[at] ?? {}
+    // The stored state is rewound only when a member fetches, and the group may have none.
+    const { errorCode, startOffset, deliveryCompleteCount } = truncation
+      ? await shareState.persister.preview({ groupId, topicId, partition }, truncation)
+      : offset
+    if (end < 0 || errorCode !== errorCodes.NONE) return [offset, null] as const
+    // An administrator may have set the start offset beyond the end of the log.
+    const lag = Math.max(0, end - startOffset - deliveryCompleteCount)
+    return [offset, { startOffset, lag }] as const
+  })
+  const positions = new Map<object, { startOffset: number; lag: number } | null>(
+    await Promise.all(measured),
   )
   const topics = visible.map(topic => ({
     ...topic,
-    partitions: topic.partitions.map(offset => ({ ...offset, lag: lags.get(offset) ?? -1 })),
+    partitions: topic.partitions.map(offset => ({ ...offset, lag: -1, ...positions.get(offset) })),
   }))
   const refused = denied.map(({ topicName, partitions }) => ({
     topicName,

@@ -5,10 +5,11 @@
  * If a share coordinator does not answer, all partitions of the topic have its error, although some may be set.
  */
 import { zeroUuid } from '@trimaran/common'
+import type { AlterShareOffsetsRequest } from '@trimaran/coordinator'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { each } from '../access/rules.ts'
 import { doneOf, logChange } from './audit-log.ts'
-import { handler } from './handler.ts'
+import { handler, type HandlerContext } from './handler.ts'
 
 export const alterShareGroupOffsets = handler({
   api: apis.alterShareGroupOffsets,
@@ -27,7 +28,7 @@ export const alterShareGroupOffsets = handler({
         : { topicName, topicId: zeroUuid, partitions: denied }
     }),
   handle: async (request, context) => {
-    const response = await context.shareGroups.alterOffsets(request)
+    const response = await context.shareGroups.alterOffsets(await withCheckpoints(request, context))
     const altered = response.responses.filter(({ partitions }) => doneOf(partitions).length > 0)
     logChange(
       context,
@@ -38,3 +39,25 @@ export const alterShareGroupOffsets = handler({
   },
   errorResponse: (_request, errorCode) => ({ errorCode, errorMessage: null, responses: [] }),
 })
+
+/** Ties the new offsets to the current logs, which may be truncated before a member fetches. */
+async function withCheckpoints(
+  { groupId, topics }: AlterShareOffsetsRequest,
+  context: HandlerContext,
+): Promise<AlterShareOffsetsRequest> {
+  const { topicsByName } = context.image()
+  const ends = await context.shareState.logEndsOf(
+    topics.flatMap(({ topicName, partitions }) => {
+      const topicId = topicsByName.get(topicName)?.id ?? zeroUuid
+      return partitions.map(each => ({ topicId, partition: each.partitionIndex, checkpoint: null }))
+    }),
+  )
+  let at = 0
+  return {
+    groupId,
+    topics: topics.map(({ topicName, partitions }) => ({
+      topicName,
+      partitions: partitions.map(each => ({ ...each, checkpoint: ends[at++]?.checkpoint ?? null })),
+    })),
+  }
+}

@@ -119,6 +119,8 @@ export interface HostedPartition {
   readonly followers: readonly { readonly brokerId: BrokerId; readonly logEndOffset: Offset }[]
   /** Returns the last leader epochs that have records, in their order. */
   lastEpochs(countMax: number): EpochStart[]
+  /** Returns the largest epoch of the log up to `epoch`, and where it ends (KIP-279). */
+  endOffsetForEpoch(epoch: LeaderEpoch): { epoch: LeaderEpoch; endOffset: Offset }
   producer(producerId: number): Readonly<ProducerEntry> | undefined
   /** Returns the producers that have a transaction open here, the oldest transaction first. */
   openTransactions(): Iterable<Readonly<ProducerEntry>>

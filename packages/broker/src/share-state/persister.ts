@@ -8,7 +8,9 @@ import {
   TimerQueue,
 } from '@trimaran/common'
 import {
+  type LogTruncation,
   partitionFor,
+  type SharePartitionKey,
   sharePartitionName,
   shareStateError,
   type ShareStateOperation,
@@ -72,14 +74,13 @@ export class Persister implements ShareStateChannel {
     this.#endOfTurn = new EndOfTurn(options.clock, () => this.#sendReady())
   }
 
-  read({
-    groupId,
-    topicId,
-    partition,
-    leaderEpoch,
-  }: ReadShareStateRequest): Promise<ShareStateResult> {
-    const unused = { stateEpoch: -1, startOffset: -1, batches: [] }
-    return this.submit({ kind: 'read', groupId, topicId, partition, leaderEpoch, ...unused })
+  read(request: ReadShareStateRequest): Promise<ShareStateResult> {
+    return this.submit({ ...request, ...unusedFields, kind: 'read' })
+  }
+
+  /** Returns what the state will be once a leader has applied the truncation. Stores nothing. */
+  preview(key: SharePartitionKey, truncation: LogTruncation): Promise<ShareStateResult> {
+    return this.submit({ ...key, ...unusedFields, kind: 'summarize', leaderEpoch: -1, truncation })
   }
 
   write(request: WriteShareStateRequest): Promise<ShareStateResult> {
@@ -182,5 +183,6 @@ export class Persister implements ShareStateChannel {
   }
 }
 
+const unusedFields = { stateEpoch: -1, startOffset: -1, batches: [] }
 const notAvailable = shareStateError(errorCodes.COORDINATOR_NOT_AVAILABLE)
 const isUnanswered = ({ deadline }: Pending): boolean => deadline.isArmed

@@ -10,6 +10,7 @@ import {
 import type { Delta } from '@trimaran/metadata'
 import type { TopicAutoCreator } from '../auto-create.ts'
 import type {
+  ComparedLog,
   EndOffsetsRequest,
   EndOffsetsResponse,
   SharePeerChannel,
@@ -17,7 +18,8 @@ import type {
   ShareStateResponse,
 } from '../channels.ts'
 import { ReplicatedLog, type ReplicatedLogOptions } from '../coordinator-log.ts'
-import { listOffsetTimestamps, type PartitionName } from '../replication/types.ts'
+import { listOffsetTimestamps } from '../replication/types.ts'
+import { checkpointOf, truncationSince } from '../share/log-checkpoint.ts'
 import { consumerOffsetsTopic, partitionOf, shareGroupStateTopic } from '../topics.ts'
 import { PeerCalls } from '../transactions/peer-calls.ts'
 import { Persister } from './persister.ts'
@@ -28,6 +30,12 @@ export interface ShareStateOptions extends ReplicatedLogOptions {
   readonly peers: SharePeerChannel
   readonly topicCreator: TopicAutoCreator
 }
+
+interface LogEnd extends ComparedLog {
+  readonly offset: Offset
+}
+
+const unknownLog: ComparedLog = { checkpoint: null, truncation: null }
 
 /**
  * Ties the share coordinator to this broker: its log is `__share_group_state`, and it coordinates what is led here. Both
@@ -75,9 +83,9 @@ export class ShareState {
   }
 
   /** Asks the leaders of the partitions for their high watermarks. One that does not answer leaves −1. */
-  async endOffsetsOf(partitions: readonly PartitionName[]): Promise<Offset[]> {
+  async logEndsOf(partitions: EndOffsetsRequest['partitions']): Promise<LogEnd[]> {
     const { nodeId, image, peers } = this.#options
-    const offsets = partitions.map(() => -1)
+    const ends = partitions.map(() => ({ ...unknownLog, offset: -1 }))
     const byLeader = Map.groupBy(
       partitions.entries(),
       ([, { topicId, partition }]) =>
@@ -90,10 +98,11 @@ export class ShareState {
         leader === nodeId
           ? this.endOffsets(request)
           : await this.#calls.make(leader, () => peers.endOffsets(leader, request))
-      for (const [at, [place]] of entries.entries()) offsets[place] = response?.offsets[at] ?? -1
+      for (const [at, [place]] of entries.entries())
+        ends[place] = { ...(response?.logs[at] ?? unknownLog), offset: response?.offsets[at] ?? -1 }
     })
     await Promise.all(asked)
-    return offsets
+    return ends
   }
 
   /** Serves the call of a group's coordinator to the partitions that are led here. */
@@ -103,8 +112,16 @@ export class ShareState {
       isolation: 'readUncommitted',
       currentLeaderEpoch: -1,
     } as const
-    const { reads } = this.#options.replicas
-    return { offsets: partitions.map(name => reads.listOffset({ ...name, ...latest }).offset) }
+    const { replicas } = this.#options
+    return {
+      offsets: partitions.map(name => replicas.reads.listOffset({ ...name, ...latest }).offset),
+      logs: partitions.map(({ topicId, partition, checkpoint }) => {
+        const replica = replicas.partition(topicId, partition)
+        if (replica?.role !== 'leader') return unknownLog
+        const truncation = checkpoint && truncationSince(checkpoint, replica)
+        return { checkpoint: checkpointOf(replica), truncation }
+      }),
+    }
   }
 
   /** Returns the broker that keeps a share partition's state: −1 during an election, and null before the first share group. */

@@ -70,6 +70,7 @@ export class ShareLeader {
       state,
       settingsOf: groupId => groupSettingsOf(image(), config.properties, groupId, nodeId).share,
       logEvent,
+      tell,
       metrics,
       poison: new PoisonEvents({ clock, timers, tell, records: metrics.poisonRecords }),
     }

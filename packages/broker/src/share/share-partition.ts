@@ -1,5 +1,10 @@
 import { backoffMs, type LeaderEpoch, type Offset, Timer } from '@trimaran/common'
-import type { SharePartitionKey, ShareStateResult } from '@trimaran/coordinator'
+import {
+  type LogCheckpoint,
+  type SharePartitionKey,
+  type ShareStateResult,
+  stateEndOf,
+} from '@trimaran/coordinator'
 import type { ShareGroupSettings } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import {
@@ -9,6 +14,7 @@ import {
 } from '../replication/types.ts'
 import { type Acknowledgement, acknowledgeTypes } from './acknowledgements.ts'
 import type { ShareContext } from './context.ts'
+import { checkpointOf, truncationSince } from './log-checkpoint.ts'
 import type { Demand, LogBatch } from './selection.ts'
 import { StateWriter } from './state-writer.ts'
 import { type Acquired, type Outcome, ShareWindow, success } from './window.ts'
@@ -29,6 +35,8 @@ interface Term {
   /** The share coordinator knows this leader by the epoch in which the term began. */
   readonly leaderEpoch: LeaderEpoch
   lastEpoch: LeaderEpoch
+  /** Covers every record that was delivered. It is taken only while this broker leads. */
+  checkpoint: LogCheckpoint
   readonly unwatch: () => void
   active: { readonly window: ShareWindow; readonly writer: StateWriter } | null
 }
@@ -124,10 +132,10 @@ export class SharePartition {
     const led = this.#led
     const term = this.#term
     if (term !== null) {
-      // No other broker has led between two epochs that follow each other, so the locks stay.
-      if (led === term.replica && led.leaderEpoch <= term.lastEpoch + 1)
+      if (led === term.replica && continues(term)) {
         term.lastEpoch = led.leaderEpoch
-      else this.#unload()
+        if (led.highWatermark > term.checkpoint.endOffset) term.checkpoint = checkpointOf(led)
+      } else this.#unload()
     }
     if (led === undefined) return false
     if (this.#term === null) {
@@ -198,16 +206,23 @@ export class SharePartition {
 
   async #load(replica: HostedPartition): Promise<void> {
     const { leaderEpoch } = replica
-    const { clock, replicas, state, metrics, logEvent } = this.#context
+    const { clock, replicas, metrics, logEvent } = this.#context
     const { topicId, partition } = this.key
     const unwatch = replicas.reads.watch(topicId, partition, () => this.#wakeSoon())
-    const term: Term = { replica, leaderEpoch, lastEpoch: leaderEpoch, unwatch, active: null }
+    const term: Term = {
+      replica,
+      leaderEpoch,
+      lastEpoch: leaderEpoch,
+      checkpoint: checkpointOf(replica),
+      unwatch,
+      active: null,
+    }
     this.#term = term
     const sinceMs = clock.monotonicMs()
     // What is produced while the state is being read comes after the first fetch, and must not be skipped.
     if (this.#firstEnd < 0)
       this.#firstEnd = replicas.reads.listOffset(this.#listing(listOffsetTimestamps.latest)).offset
-    let stored = await state.read({ ...this.key, leaderEpoch })
+    let stored = await this.#read(term)
     const isNew = stored.errorCode === errorCodes.NONE && stored.startOffset < 0
     if (isNew && this.#term === term) stored = await this.#begin(term, stored)
     if (this.#term !== term) return
@@ -219,6 +234,31 @@ export class SharePartition {
     metrics.loadTime.record(clock.monotonicMs() - sinceMs)
     logEvent('debug', 'share partition loaded', { ...this.#fieldsOf(term), startOffset })
     this.wake()
+  }
+
+  /** Reads the state, and rewinds it if the log has lost records since it was written. */
+  async #read(term: Term): Promise<ShareStateResult> {
+    const { state, tell } = this.#context
+    const request = { ...this.key, leaderEpoch: term.leaderEpoch }
+    const stored = await state.read(request)
+    if (this.#term === term) this.refresh()
+    if (this.#term !== term || !stored.checkpoint) return stored
+    const truncation = truncationSince(stored.checkpoint, term.replica)
+    if (truncation === null) return stored
+    const fromOffset = stateEndOf(stored.startOffset, stored.batches)
+    // The event comes first, because a request that times out may still take effect.
+    if (fromOffset > truncation.offset) {
+      const { topicName: name, partition } = term.replica
+      tell({
+        kind: 'share.reset',
+        about: {
+          group: this.key.groupId,
+          topics: [{ name, partitions: [[partition, partition]] }],
+        },
+        facts: { reason: 'logTruncated', fromOffset, toOffset: truncation.offset },
+      })
+    }
+    return state.read({ ...request, truncation })
   }
 
   #activate(term: Term, stored: ShareStateResult): NonNullable<Term['active']> {
@@ -233,7 +273,13 @@ export class SharePartition {
       window,
       timers,
       write: changes =>
-        state.write({ ...this.key, leaderEpoch, stateEpoch: stored.stateEpoch, ...changes }),
+        state.write({
+          ...this.key,
+          leaderEpoch,
+          stateEpoch: stored.stateEpoch,
+          checkpoint: term.checkpoint,
+          ...changes,
+        }),
       onAnswer: errorCode => this.#onWritten(term, errorCode),
     })
     return { window, writer }
@@ -241,11 +287,17 @@ export class SharePartition {
 
   /** Stores where the group begins before any record is delivered: another leader would find another end of the log. */
   async #begin(term: Term, stored: ShareStateResult): Promise<ShareStateResult> {
-    const startOffset = await this.#resetOffset(this.#firstEnd)
+    const startOffset = await this.#resetOffset(Math.min(this.#firstEnd, term.replica.logEndOffset))
     if (startOffset < 0 || this.#term !== term)
       return { ...stored, errorCode: errorCodes.OFFSET_NOT_AVAILABLE }
     const epochs = { leaderEpoch: term.leaderEpoch, stateEpoch: stored.stateEpoch }
-    const request = { ...this.key, ...epochs, startOffset, batches: [] }
+    const request = {
+      ...this.key,
+      ...epochs,
+      startOffset,
+      batches: [],
+      checkpoint: term.checkpoint,
+    }
     const { errorCode } = await this.#context.state.write(request)
     return { ...stored, startOffset, errorCode }
   }
@@ -337,6 +389,12 @@ export class SharePartition {
     const { topicName: topic, partition } = replica
     return { groupId: this.key.groupId, topic, partition, leaderEpoch }
   }
+}
+
+/** No other broker has led between consecutive epochs, so the locks stay if the log is intact. */
+function continues({ replica, lastEpoch, checkpoint }: Term): boolean {
+  if (replica.leaderEpoch <= lastEpoch) return true
+  return replica.leaderEpoch === lastEpoch + 1 && truncationSince(checkpoint, replica) === null
 }
 
 export const refusal = (errorCode: number): Outcome => ({ errorCode, errorMessage: null })

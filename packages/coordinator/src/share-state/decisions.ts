@@ -2,6 +2,7 @@
 import { assert } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import {
+  type LogCheckpoint,
   type SharePartitionKey,
   shareStateError,
   type ShareStateOperation,
@@ -15,6 +16,7 @@ import {
   updated,
 } from './records.ts'
 import { completeCountOf, progressOf } from './state-batches.ts'
+import { checkpointIn, truncated } from './truncation.ts'
 
 /** The result is due when the record, if there is one, is committed. */
 export interface Decision {
@@ -52,10 +54,12 @@ export function decide(
   }
   const { key, value } = state
   const unchanged = { record: null, result: resultOf(value, operation) }
+  const rewound = operation.truncation ? truncated(value, operation.truncation) : null
   switch (kind) {
     case 'initialize':
-    case 'summarize':
       return unchanged
+    case 'summarize':
+      return { record: null, result: resultOf(rewound ?? value, operation) }
     case 'reset':
       if (stateEpoch < value.stateEpoch) return without(FENCED_STATE_EPOCH)
       if (stateEpoch === value.stateEpoch) return unchanged
@@ -64,6 +68,11 @@ export function decide(
       return { ...without(NONE), record: { kind: 'snapshot', key, value: null } }
     case 'read':
       if (leaderEpoch < value.leaderEpoch) return without(FENCED_LEADER_EPOCH)
+      if (rewound !== null) {
+        const after = { ...rewound, leaderEpoch }
+        const record = snapshotOf(key, after, circumstances.nowMs)
+        return { record, result: resultOf(after, operation) }
+      }
       // Even a known epoch is written: only a commit proves that no other coordinator has newer state.
       return advance(state, { ...operation, startOffset: -1, batches: [] }, circumstances)
     case 'write':
@@ -111,6 +120,7 @@ function begin(
     createTimestamp: nowMs,
     writeTimestamp: nowMs,
     stateBatches: [],
+    checkpoint: operation.checkpoint ?? null,
   }
   const key = { groupId, topicId, partition }
   return { record: { kind: 'snapshot', key, value }, result: resultOf(value, operation) }
@@ -128,6 +138,7 @@ function advance(
     startOffset,
     deliveryCompleteCount: 0,
     stateBatches: progressOf(before.stateBatches, operation.batches, startOffset),
+    checkpoint: nextCheckpoint(before, operation),
   }
   const uncounted = updated(before, change)
   const { stateBatches } = uncounted
@@ -148,8 +159,29 @@ function advance(
   }
 }
 
+/** Returns null if the stored checkpoint stays, as it must for a delayed write. */
+function nextCheckpoint(
+  before: ShareSnapshot,
+  { checkpoint }: ShareStateOperation,
+): LogCheckpoint | null {
+  if (!before.checkpoint) return checkpoint ?? checkpointIn(before)
+  if (!checkpoint) return null
+  const { endOffset, epochs } = before.checkpoint
+  const addsEpochs = checkpoint.endOffset === endOffset && epochs.length === 0
+  return checkpoint.endOffset > endOffset || addsEpochs ? checkpoint : null
+}
+
 function resultOf(value: ShareSnapshot, { kind }: ShareStateOperation): ShareStateResult {
   const { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount } = value
   const batches = kind === 'read' ? value.stateBatches : []
-  return { errorCode: NONE, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, batches }
+  const checkpoint = kind === 'read' || kind === 'summarize' ? checkpointIn(value) : null
+  return {
+    errorCode: NONE,
+    stateEpoch,
+    leaderEpoch,
+    startOffset,
+    deliveryCompleteCount,
+    batches,
+    checkpoint,
+  }
 }

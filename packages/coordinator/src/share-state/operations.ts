@@ -19,6 +19,19 @@ export interface StateBatch {
   readonly deliveryCount: number
 }
 
+/** Identifies the committed prefix of the log to which a share partition's state refers. */
+export interface LogCheckpoint {
+  readonly endOffset: Offset
+  /** The last leader epochs of that prefix, in ascending order. Empty if they are unknown. */
+  readonly epochs: readonly { readonly epoch: LeaderEpoch; readonly startOffset: Offset }[]
+}
+
+/** The leader's log differs from the stored `checkpoint`, from `offset` on. */
+export interface LogTruncation {
+  readonly offset: Offset
+  readonly checkpoint: LogCheckpoint
+}
+
 /** All operations have the same fields, so that one message between brokers carries any mix of them. */
 export interface ShareStateOperation extends SharePartitionKey {
   /**
@@ -31,6 +44,10 @@ export interface ShareStateOperation extends SharePartitionKey {
   readonly stateEpoch: number
   readonly startOffset: Offset
   readonly batches: readonly StateBatch[]
+  /** Stored by `write` and `reset`. */
+  readonly checkpoint?: LogCheckpoint | null
+  /** `read` applies it to the stored state, and `summarize` only to its result. */
+  readonly truncation?: LogTruncation | null
 }
 
 export interface ShareStateResult {
@@ -45,6 +62,8 @@ export interface ShareStateResult {
   readonly deliveryCompleteCount: number
   /** Only `read` has batches. They ascend from `startOffset` on, do not overlap, and may have gaps. */
   readonly batches: readonly StateBatch[]
+  /** Returned by `read` and `summarize`, unless the coordinator runs release 0.3.0. */
+  readonly checkpoint?: LogCheckpoint | null
 }
 
 /** Says how far a group is in a share partition. The start offset is −1 until a leader has delivered from it. */
@@ -65,3 +84,7 @@ export const shareStateError = (errorCode: number): ShareStateResult => ({
 /** The text whose hash places a share partition in `__share_group_state`, as in Kafka. */
 export const sharePartitionName = ({ groupId, topicId, partition }: SharePartitionKey): string =>
   `${groupId}:${topicId}:${partition}`
+
+/** Returns the first offset about which the state says nothing. */
+export const stateEndOf = (startOffset: Offset, batches: readonly StateBatch[]): Offset =>
+  Math.max(startOffset, (batches.at(-1)?.lastOffset ?? -1) + 1)

@@ -2,7 +2,12 @@
 import type { LeaderEpoch, Offset } from '@trimaran/common'
 import { ProtocolError, shareSnapshotRecord, shareUpdateRecord } from '@trimaran/protocol'
 import type { RecordCodec, StoredState } from '../shard/stored-state.ts'
-import { type SharePartitionKey, sharePartitionName, type StateBatch } from './operations.ts'
+import {
+  type LogCheckpoint,
+  type SharePartitionKey,
+  sharePartitionName,
+  type StateBatch,
+} from './operations.ts'
 import { disjoint, overlaid } from './state-batches.ts'
 
 export interface ShareUpdate {
@@ -12,6 +17,8 @@ export interface ShareUpdate {
   readonly startOffset: Offset
   readonly deliveryCompleteCount: number
   readonly stateBatches: readonly StateBatch[]
+  /** Null in an update if it is unchanged. */
+  readonly checkpoint: LogCheckpoint | null
 }
 
 export interface ShareSnapshot extends ShareUpdate {
@@ -87,6 +94,7 @@ export function updated(state: ShareSnapshot, update: ShareUpdate): ShareSnapsho
     leaderEpoch: update.leaderEpoch < 0 ? state.leaderEpoch : update.leaderEpoch,
     startOffset,
     deliveryCompleteCount: update.deliveryCompleteCount,
+    checkpoint: update.checkpoint ?? state.checkpoint,
     stateBatches: overlaid(state.stateBatches, update.stateBatches, startOffset),
   }
 }

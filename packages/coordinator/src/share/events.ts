@@ -7,6 +7,7 @@ import { factsOf, removedMax } from '../group/group-events.ts'
 import type { ModernHost } from '../modern/group-type.ts'
 import type { ShareMember } from './records.ts'
 import { type ShareGroup, shareGroupOf } from './share-group.ts'
+import type { Order } from './state-turns.ts'
 
 interface Change {
   readonly reason: RebalanceReason
@@ -52,6 +53,19 @@ export function tellRebalanced(
     cause: eventId,
     facts: { ...facts, generation, members, membersBefore, removed },
   })
+}
+
+export function reportLostState(host: ModernHost, groupId: string, lost: readonly Order[]): void {
+  for (const [topicId, orders] of Map.groupBy(lost, order => order.topicId)) {
+    const name = host.topics().byId(topicId)?.name ?? topicId
+    const partitions = orders.map(({ partition }) => [partition, partition] as const)
+    host.tell({
+      kind: 'share.reset',
+      about: { group: groupId, topics: [{ name, partitions }] },
+      facts: { reason: 'stateLost', fromOffset: null, toOffset: null },
+      details: { partitions: orders.length },
+    })
+  }
 }
 
 export function tellMoved(host: ModernHost, { groupId, size: members }: ShareGroup): void {

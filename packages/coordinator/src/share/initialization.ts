@@ -4,7 +4,7 @@ import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernHost } from '../modern/group-type.ts'
 import type { TopicFacts } from '../modern/topics.ts'
 import { finishDeleting } from './deletion.ts'
-import { tellChange } from './events.ts'
+import { reportLostState, tellChange } from './events.ts'
 import { ascending, stateless, type TopicState } from './records.ts'
 import { type ShareGroup, shareGroupOf } from './share-group.ts'
 import { carryOut, failedTopics, inTurn, type Order, step, topicsRecord } from './state-turns.ts'
@@ -107,18 +107,14 @@ async function initializeAll(
   if (typeof planned === 'number') return planned
   const { orders, confirmationCount } = planned
   const results = await carryOut(host, groupId, orders)
-  // State that was there is older than the epoch of the plan.
+  // State that survived is older than the epoch of the plan, or a leader has read it.
   const lost = orders.filter(
-    ({ stateEpoch }, at) => at < confirmationCount && results[at]?.stateEpoch === stateEpoch,
+    ({ stateEpoch }, at) =>
+      at < confirmationCount &&
+      results[at]?.stateEpoch === stateEpoch &&
+      results[at]?.leaderEpoch === -1,
   )
-  if (lost.length > 0) {
-    const consequence = 'they begin again by share.auto.offset.reset'
-    host.logEvent('warn', 'share partitions had lost their state', {
-      groupId,
-      partitions: lost.length,
-      consequence,
-    })
-  }
+  reportLostState(host, groupId, lost)
   const failed = failedTopics(orders, results)
   const done = [...new Set(orders.map(({ topicId }) => topicId))].filter(
     topicId => !failed.has(topicId),
@@ -147,7 +143,8 @@ function plan(host: ModernHost, group: ShareGroup, confirms: boolean): Decision<
     if (state.initializing.length !== before?.initializing.length) changes.push([topic.id, state])
     orders.push(initializeOrders(topic.id, state, group.epoch))
     if (confirms) {
-      const again = { ...state, initializing: state.initialized, initialized: [] }
+      // Lost state restarts at offset 0, because `latest` would skip unprocessed records.
+      const again = { ...state, initializing: state.initialized }
       confirmations.push(initializeOrders(topic.id, again, group.epoch))
     }
   }

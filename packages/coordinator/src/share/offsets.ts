@@ -65,8 +65,13 @@ export async function describeOffsets(
     orders.map(({ topicId, partition }, at) => [partitionKey(topicId, partition), results[at]]),
   )
   const described = (topicId: TopicId, partitionIndex: number) => {
-    const { errorCode, startOffset, leaderEpoch, deliveryCompleteCount } =
-      byKey.get(partitionKey(topicId, partitionIndex)) ?? shareStateError(NONE)
+    const {
+      errorCode,
+      startOffset,
+      leaderEpoch,
+      deliveryCompleteCount,
+      checkpoint = null,
+    } = byKey.get(partitionKey(topicId, partitionIndex)) ?? shareStateError(NONE)
     // Kafka shows epoch 0 for a partition that no leader has read.
     return {
       ...outcomeOf(errorCode),
@@ -74,6 +79,7 @@ export async function describeOffsets(
       startOffset,
       leaderEpoch: Math.max(leaderEpoch, 0),
       deliveryCompleteCount,
+      checkpoint,
     }
   }
   return {
@@ -129,10 +135,10 @@ export function alterOffsets(
     const starts: Starts = new Map()
     for (const { facts, partitions } of topics) {
       if (facts === undefined || undeleted.has(facts.id)) continue
-      const entry = starts.get(facts.id) ?? { facts, offsets: new Map<number, number>() }
-      for (const { partitionIndex, startOffset } of partitions) {
+      const entry = starts.get(facts.id) ?? { facts, offsets: new Map<number, Start>() }
+      for (const { partitionIndex, startOffset, checkpoint = null } of partitions) {
         if (positionRefusal(facts, partitionIndex, startOffset) === null)
-          entry.offsets.set(partitionIndex, startOffset)
+          entry.offsets.set(partitionIndex, { startOffset, checkpoint })
       }
       if (entry.offsets.size > 0) starts.set(facts.id, entry)
     }
@@ -161,8 +167,10 @@ export function alterOffsets(
   })
 }
 
+type Start = Pick<Order, 'startOffset' | 'checkpoint'>
+
 /** The new start offsets by topic and partition. */
-type Starts = Map<TopicId, { readonly facts: TopicFacts; readonly offsets: Map<number, number> }>
+type Starts = Map<TopicId, { readonly facts: TopicFacts; readonly offsets: Map<number, Start> }>
 
 /** The state gets a new epoch, so that a leader that still has the old one is fenced with its next write. */
 function planReset(
@@ -177,12 +185,12 @@ function planReset(
   const orders = [...starts].flatMap(([topicId, { facts, offsets }]) => {
     const state = withAllPartitions(group, facts)
     changes.push([topicId, state])
-    const resets = Array.from(offsets, ([partition, startOffset]): Order => ({
+    const resets = Array.from(offsets, ([partition, start]): Order => ({
       kind: 'reset',
       topicId,
       partition,
       stateEpoch,
-      startOffset,
+      ...start,
     }))
     const others = initializeOrders(topicId, state, stateEpoch).filter(
       ({ partition }) => !offsets.has(partition),

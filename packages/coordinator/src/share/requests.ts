@@ -1,6 +1,7 @@
 /** What share groups are asked, and what they answer. The fields are those of the wire. */
 import type { Offset, TopicId } from '@trimaran/common'
 import type { ShareMember, TopicPartitions } from './records.ts'
+import type { LogCheckpoint } from '../share-state/operations.ts'
 
 export interface ShareOutcome {
   readonly errorCode: number
@@ -69,6 +70,7 @@ export interface ShareOffset extends ShareOutcome {
   readonly startOffset: Offset
   readonly leaderEpoch: number
   readonly deliveryCompleteCount: number
+  readonly checkpoint: LogCheckpoint | null
 }
 
 export interface DescribeShareOffsetsResponse extends ShareOutcome {
@@ -82,6 +84,7 @@ export interface AlterShareOffsetsRequest {
     readonly partitions: readonly {
       readonly partitionIndex: number
       readonly startOffset: Offset
+      readonly checkpoint?: LogCheckpoint | null
     }[]
   }[]
 }

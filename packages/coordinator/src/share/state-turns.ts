@@ -6,7 +6,11 @@
 import type { Offset, TopicId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernHost } from '../modern/group-type.ts'
-import type { ShareStateOperation, ShareStateResult } from '../share-state/operations.ts'
+import type {
+  LogCheckpoint,
+  ShareStateOperation,
+  ShareStateResult,
+} from '../share-state/operations.ts'
 import type { ShareRecord, TopicState } from './records.ts'
 import { type ShareGroup, shareGroupOf } from './share-group.ts'
 
@@ -70,6 +74,7 @@ export interface Order {
   readonly partition: number
   readonly stateEpoch?: number
   readonly startOffset?: Offset
+  readonly checkpoint?: LogCheckpoint | null
 }
 
 /** A group may have any number of partitions, so their orders go out this many at a time: a millisecond's work. */

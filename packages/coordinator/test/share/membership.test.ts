@@ -222,7 +222,7 @@ test.each([
   ['after five minutes', (share: ShareWorld) => share.world.clock.run(300_000)],
   ['for the first member', (share: ShareWorld) => share.beat('a', { memberEpoch: -1 })],
 ])(
-  'state that the share coordinator has lost is made again %s, and other state stays',
+  'state that the share coordinator has lost restarts at offset 0 %s, and other state stays',
   async (_when, pass) => {
     const share = await ShareWorld.start({ sessionTimeoutMs: 600_000 })
     await share.alter({ 0: 7, 1: 8 })
@@ -233,9 +233,12 @@ test.each([
     await pass(share)
     await share.beat('a')
     await share.world.clock.run(10)
-    expect(await share.startOffsets()).toEqual([7, -1, -1])
-    expect(share.world.events.filter(({ level }) => level === 'warn')).toMatchObject([
-      { phrase: 'share partitions had lost their state', fields: { partitions: 1 } },
+    expect(await share.startOffsets()).toEqual([7, 0, -1])
+    expect(share.world.told.filter(({ kind }) => kind === 'share.reset')).toMatchObject([
+      {
+        about: { topics: [{ name: 'jobs', partitions: [[1, 1]] }] },
+        facts: { reason: 'stateLost' },
+      },
     ])
   },
 )

@@ -77,6 +77,16 @@ export const changeTellers: Tellers<
     detail: byWhom(event),
     loss: 'All of the records.',
   }),
+  'config.overridden': ({ facts }) => ({
+    sentence: `The configured ${facts.key}=${facts.configured} has no effect`,
+    detail: `the effective value is ${facts.effective}, from ${facts.source}`,
+    severity: 'warn',
+    rule: `To fix it: ${facts.remedy}`,
+  }),
+  'config.override.ended': ({ facts }) => ({
+    sentence: `The configured ${facts.key} is no longer overridden`,
+    severity: 'good',
+  }),
   'config.changed': configChanged,
   'feature.changed': event => ({
     sentence: `Feature ${named(event.facts.name)} was turned ${event.facts.level > 0 ? 'on' : 'off'}`,

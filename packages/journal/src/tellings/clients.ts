@@ -128,6 +128,16 @@ export const clientTellers: Tellers<KindsOf<'writes' | 'group' | 'share' | 'tran
     rule: `A record that has been delivered ${event.facts.deliveryCount} times (share.delivery.count.limit) is archived when it is released once more, or when its lock runs out.`,
     loss: 'No member has accepted these records. They stay in the topic, where any consumer can read them.',
   }),
+  'share.reset': event => {
+    const { reason, toOffset } = event.facts
+    const target = toOffset === null ? 'the log start offset' : `offset ${figure(toOffset)}`
+    return {
+      sentence: `${group(event)} was reset to ${target} of ${partitions(event.about.topics)}`,
+      detail: reason === 'stateLost' ? 'its stored state was lost' : 'the log was truncated',
+      severity: 'warn',
+      rule: 'Share groups deliver at least once, so accepted records may be delivered again.',
+    }
+  },
 
   'transaction.aborted': event => ({
     sentence: `${transaction(event, event.facts.producerId)} was aborted`,

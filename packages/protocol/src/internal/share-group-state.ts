@@ -1,5 +1,16 @@
 /** Keys and values of `__share_group_state` (KIP-932), a public format: Apache's tools read it. */
-import { array, int16, int32, int64, int8, string, struct, tagged, uuid } from '../schema.ts'
+import {
+  array,
+  int16,
+  int32,
+  int64,
+  int8,
+  nullable,
+  string,
+  struct,
+  tagged,
+  uuid,
+} from '../schema.ts'
 import { type RecordSchema, recordSchema } from './record-schema.ts'
 
 const key = { groupId: string, topicId: uuid, partition: int32 }
@@ -18,7 +29,7 @@ const stateBatches = array(
 )
 
 /** The whole state of a share partition. A null value deletes it. */
-export const shareSnapshotRecord = recordSchema({
+const snapshot = {
   type: 0,
   name: 'ShareSnapshot',
   key: key,
@@ -32,10 +43,10 @@ export const shareSnapshotRecord = recordSchema({
     writeTimestamp: int64,
     stateBatches,
   },
-})
+}
 
 /** A change since the snapshot with that epoch. A start offset of -1 is unchanged. */
-export const shareUpdateRecord = recordSchema({
+const update = {
   type: 1,
   name: 'ShareUpdate',
   key: key,
@@ -46,9 +57,26 @@ export const shareUpdateRecord = recordSchema({
     deliveryCompleteCount,
     stateBatches,
   },
-})
+}
 
+/** Identifies the log to which the state refers. Kafka lacks this tag, so its readers skip it. */
+const checkpoint = tagged(
+  10_000,
+  '0+',
+  nullable(
+    struct({ endOffset: int64, epochs: array(struct({ epoch: int32, startOffset: int64 })) }),
+  ),
+  null,
+)
+
+export const shareSnapshotRecord = recordSchema({
+  ...snapshot,
+  value: { ...snapshot.value, checkpoint },
+})
+export const shareUpdateRecord = recordSchema({ ...update, value: { ...update.value, checkpoint } })
+
+/** The records as Kafka defines them. */
 export const shareStateRecordSchemas: readonly RecordSchema[] = [
-  shareSnapshotRecord,
-  shareUpdateRecord,
+  recordSchema(snapshot),
+  recordSchema(update),
 ]

@@ -4,7 +4,16 @@ import type {
   ShareStateRequest,
   ShareStateResponse,
 } from '@trimaran/broker'
-import { type FieldsOf, int, ints, list, text, word } from '@trimaran/common/message-fields'
+import {
+  type FieldsOf,
+  int,
+  ints,
+  list,
+  message,
+  nullable,
+  text,
+  word,
+} from '@trimaran/common/message-fields'
 
 const batch = {
   firstOffset: int(1),
@@ -12,6 +21,9 @@ const batch = {
   deliveryState: int(3),
   deliveryCount: int(4),
 }
+
+const checkpoint = { endOffset: int(1), epochs: list(2, { epoch: int(1), startOffset: int(2) }) }
+const truncation = { offset: int(1), checkpoint: message(2, checkpoint) }
 
 const stateRequest: FieldsOf<ShareStateRequest> = {
   operations: list(1, {
@@ -23,6 +35,8 @@ const stateRequest: FieldsOf<ShareStateRequest> = {
     stateEpoch: int(6),
     startOffset: int(7),
     batches: list(8, batch),
+    checkpoint: nullable(message(9, checkpoint)),
+    truncation: nullable(message(10, truncation)),
   }),
 }
 
@@ -34,6 +48,7 @@ const stateResponse: FieldsOf<ShareStateResponse> = {
     startOffset: int(4),
     deliveryCompleteCount: int(5),
     batches: list(6, batch),
+    checkpoint: nullable(message(7, checkpoint)),
   }),
 }
 
@@ -41,9 +56,19 @@ const stateResponse: FieldsOf<ShareStateResponse> = {
 export const shareState = { number: 41, request: stateRequest, response: stateResponse }
 
 const endsRequest: FieldsOf<EndOffsetsRequest> = {
-  partitions: list(1, { topicId: text(1), partition: int(2) }),
+  partitions: list(1, {
+    topicId: text(1),
+    partition: int(2),
+    checkpoint: nullable(message(3, checkpoint)),
+  }),
 }
-const endsResponse: FieldsOf<EndOffsetsResponse> = { offsets: ints(1) }
+const endsResponse: FieldsOf<EndOffsetsResponse> = {
+  offsets: ints(1),
+  logs: list(2, {
+    checkpoint: nullable(message(1, checkpoint)),
+    truncation: nullable(message(2, truncation)),
+  }),
+}
 
 /** A group's coordinator asks the leader of partitions where they end, for the lag of a share group. */
 export const endOffsets = { number: 42, request: endsRequest, response: endsResponse }

@@ -1,0 +1,41 @@
+/**
+ * Detects that a log has lost records to which a share partition's state refers. Offsets alone
+ * cannot show this once the log has grown again, so leader epochs are compared, as in KIP-279.
+ */
+import type { Offset } from '@trimaran/common'
+import type { LogCheckpoint, LogTruncation } from '@trimaran/coordinator'
+import type { HostedPartition } from '../replication/types.ts'
+
+/** Each takes 13 bytes in a state record. If a log loses all of them, it is redelivered in full. */
+const epochsMax = 5
+
+/** Covers committed records only, so every cleanly elected leader matches it. */
+export function checkpointOf(leader: HostedPartition): LogCheckpoint {
+  const { highWatermark: endOffset, leaderEpoch } = leader
+  const epochs = leader.lastEpochs(epochsMax).filter(({ startOffset }) => startOffset < endOffset)
+  if (epochs.length === 0) epochs.push({ epoch: leaderEpoch, startOffset: endOffset })
+  return { endOffset, epochs }
+}
+
+/** Returns null if the log still matches the checkpoint. */
+export function truncationSince(
+  checkpoint: LogCheckpoint,
+  leader: HostedPartition,
+): LogTruncation | null {
+  const offset = Math.max(commonPrefixEnd(checkpoint, leader), leader.logStartOffset)
+  return offset < checkpoint.endOffset ? { offset, checkpoint } : null
+}
+
+function commonPrefixEnd({ endOffset, epochs }: LogCheckpoint, leader: HostedPartition): Offset {
+  if (epochs.length === 0) return leader.logEndOffset < endOffset ? 0 : endOffset
+  let end = endOffset
+  for (const { epoch, startOffset } of epochs.toReversed()) {
+    // The log of a deposed leader says nothing about what its successor has committed.
+    if (epoch > leader.leaderEpoch) return endOffset
+    const found = leader.endOffsetForEpoch(epoch)
+    // No log knows an epoch without records, but it still bounds the epochs before it.
+    if (found.epoch === epoch || startOffset === end) return Math.min(end, found.endOffset)
+    end = startOffset
+  }
+  return 0
+}

@@ -1,0 +1,37 @@
+/** Rewinds the state of a share partition after its log has been truncated. */
+import { type LogCheckpoint, type LogTruncation, stateEndOf } from './operations.ts'
+import type { ShareSnapshot } from './records.ts'
+import { completeCountOf } from './state-batches.ts'
+
+/**
+ * State of release 0.3.0 has no checkpoint. If a leader has used it, the log once reached its end.
+ * Otherwise the start offset is an administrator's, and may be beyond the log on purpose.
+ */
+export function checkpointIn(state: ShareSnapshot): LogCheckpoint {
+  if (state.checkpoint) return state.checkpoint
+  const end = state.leaderEpoch < 0 ? 0 : stateEndOf(state.startOffset, state.stateBatches)
+  return { endOffset: end, epochs: [] }
+}
+
+/**
+ * Forgets everything from the truncation offset on. Returns null if the checkpoint has changed
+ * since the leader compared it, so that a delayed retry cannot undo later acknowledgements.
+ */
+export function truncated(
+  state: ShareSnapshot,
+  { offset, checkpoint }: LogTruncation,
+): ShareSnapshot | null {
+  const { endOffset, epochs } = checkpointIn(state)
+  if (endOffset !== checkpoint.endOffset) return null
+  if (epochs.at(-1)?.epoch !== checkpoint.epochs.at(-1)?.epoch) return null
+  const stateBatches = state.stateBatches
+    .filter(({ firstOffset }) => firstOffset < offset)
+    .map(batch => ({ ...batch, lastOffset: Math.min(batch.lastOffset, offset - 1) }))
+  return {
+    ...state,
+    startOffset: Math.min(state.startOffset, offset),
+    stateBatches,
+    deliveryCompleteCount: Math.min(completeCountOf(stateBatches), state.deliveryCompleteCount),
+    checkpoint: { endOffset: offset, epochs: epochs.filter(each => each.startOffset < offset) },
+  }
+}
