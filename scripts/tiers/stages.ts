@@ -158,7 +158,7 @@ export const stages: readonly Stage[] = [
     tier: 'ci',
     name: 'simulator',
     about: 'its own tests, its regressions, and large groups and clusters in virtual time',
-    files: ['test-cluster/{sim,scale,checkers,soak}/**/*', largeGroups],
+    files: ['test-cluster/{sim,scale,checkers,soak,differential}/**/*', largeGroups],
   },
   {
     tier: 'ci',
@@ -376,6 +376,12 @@ export const stages: readonly Stage[] = [
     about: "responses beside Apache Kafka's, field by field",
     files: [wire],
     triesTwice: true,
+  },
+  {
+    tier: 'campaign',
+    name: 'differential',
+    about: 'the same faults on Trimaran and Apache Kafka: lost records and availability',
+    command: ['node', 'test-cluster/differential/main.ts'],
   },
   {
     tier: 'campaign',
