@@ -37,6 +37,7 @@ import { EarlyBatches } from './early-batches.ts'
 import { Groups } from './groups.ts'
 import { ImageWaiters } from './image-waiters.ts'
 import type { Inspection } from './inspection.ts'
+import { type LeaderLease, permanentLease } from './leader-lease.ts'
 import { BrokerLifecycle, type LifecycleOptions, type LifecycleState } from './lifecycle.ts'
 import { BrokerMetrics } from './metrics.ts'
 import { ProducerIds } from './producer-ids.ts'
@@ -67,6 +68,7 @@ export interface BrokerOptions {
   readonly logs: LogDirectory
   readonly controller: ControllerChannel
   readonly peers: BrokerChannel
+  readonly lease?: LeaderLease
   /** This broker does not belong to the cluster: the node must stop. */
   readonly onFatal: (error: ClusterError) => void
   readonly metrics?: BrokerMetrics
@@ -152,6 +154,7 @@ export class Broker implements MetadataPublisher {
       verification: this.transactions.verification,
       consumerSessions: new ConsumerSessions({ clock, random, slots: config.fetchSessionSlots }),
       controller,
+      lease: options.lease ?? permanentLease,
       earlyBatches: new EarlyBatches(clock),
       propagation,
       topicCreator,
@@ -188,6 +191,10 @@ export class Broker implements MetadataPublisher {
   get isAdmitted(): boolean {
     const registered = this.#image.brokers.get(this.#options.nodeId)
     return registered?.epoch === this.brokerEpoch && !registered.fenced
+  }
+
+  get controllerFencesFast(): boolean {
+    return this.#lifecycle.controllerFencesFast
   }
 
   get state(): LifecycleState {
@@ -313,6 +320,7 @@ function replicaManagerOf(
     logEvent,
     tell,
     metrics: metrics.replication,
+    lease: options.lease,
     brokerEpoch,
     ...(replicasPerTurn && { replicasPerTurn }),
   })

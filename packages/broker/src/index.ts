@@ -11,6 +11,7 @@ export { CloseConnection, type ConnectionContext, type RecordRoom } from './conn
 export { ControllerEndpoint, type ControllerEndpointOptions } from './controller-endpoint.ts'
 export { ImageWaiters } from './image-waiters.ts'
 export { itemMetricsText } from './item-metrics.ts'
+export type { LeaderLease } from './leader-lease.ts'
 export type { LifecycleState } from './lifecycle.ts'
 export { itemsText, type ItemFamily } from './item-series.ts'
 export * from './metrics.ts'

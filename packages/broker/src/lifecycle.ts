@@ -70,6 +70,8 @@ const shutdownHeartbeatIntervalMs = 100
 const controlledShutdownMaxMs = 15_000
 
 export class BrokerLifecycle {
+  /** True if the controller's last response showed that it uses fast failure detection. */
+  controllerFencesFast = false
   readonly #options: LifecycleOptions
   readonly #incarnationId: Uuid
   #state: LifecycleState = 'notRunning'
@@ -299,6 +301,7 @@ export class BrokerLifecycle {
       return false
     }
     this.#fenced = response.isFenced
+    this.controllerFencesFast = response.mayBeRare
     const { clock, idleHeartbeatIntervalMs = 0 } = this.#options
     this.#idleUntilMs = response.mayBeRare
       ? nextRunMs(clock.monotonicMs(), idleHeartbeatIntervalMs)

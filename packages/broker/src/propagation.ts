@@ -45,7 +45,7 @@ export class Propagation {
 
   async #round(): Promise<void> {
     const { nodeId, controller, imageWaiters, image } = this.#options
-    const quorum = await forward(controller, 'describeQuorum', {}, metadataWaitMs)
+    const quorum = await forward(controller, 'describeQuorum', { isLocal: false }, metadataWaitMs)
     if (quorum.kind === 'failed') return
     const { highWatermark, voters, observers } = quorum.response
     await imageWaiters.until(({ endOffset }) => endOffset >= highWatermark)

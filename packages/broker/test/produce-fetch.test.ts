@@ -13,6 +13,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import { collectGarbage } from '../../common/test/collect-garbage.ts'
 import { CloseConnection } from '../src/index.ts'
 import { requestFrame, type TestClient, TestConnection } from './support/client.ts'
+import { deletionRecords } from './support/stand-in-controller.ts'
 import { batchOf, settled, TestCluster } from './support/test-cluster.ts'
 
 let cluster: TestCluster
@@ -510,6 +511,17 @@ test('bytes and messages in and out are counted per topic and in all', async () 
   ]) {
     expect(text).toContain(`${line}\n`)
   }
+})
+
+test('requests that outlive their topic do not recreate its metrics', async () => {
+  cluster.unreachable.add(1)
+  await cluster.clock.run(1000)
+  const fetching = client.call(apis.fetch, 12, fetchOf({ maxWaitMs: 500 }))
+  const producing = produce(batchOf(['a']), { acks: -1 })
+  cluster.controller.commit([{ kind: 'removeTopic', topicId: topic.id }, ...deletionRecords(topic)])
+  await cluster.clock.run(1000)
+  await Promise.all([fetching, producing])
+  expect(cluster.broker(1).metrics.registry.prometheusText()).not.toContain('topic="orders"')
 })
 
 test('histograms tell how large batches and answers are, and how long replication takes', async () => {

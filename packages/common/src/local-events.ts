@@ -121,6 +121,8 @@ export interface LocalFacts extends QuorumFacts {
     readonly from: Offset
     readonly to: Offset
     readonly records: number
+    /** This node had acknowledged up to this many of the uncommitted `records` with acks=1. */
+    readonly acknowledgedRecords?: number
   }
   /** `corrupt` is found by a read, and the replica serves what is whole. `offline` serves nothing. */
   'replica.damaged': {

@@ -327,7 +327,8 @@ export const controllerCalls = {
   },
   describeQuorum: {
     number: 13,
-    request: {},
+    /** With `isLocal`, any node responds with its own view. Earlier releases ignore the field. */
+    request: { isLocal: bool(1) },
     response: {
       ...outcome,
       leaderId: int<NodeId>(3),

@@ -1,6 +1,7 @@
 /**
  * Notices peers that have fallen silent without a broken link, sooner than fixed time-outs do. A suspicion only starts
- * what a time-out would start later, so a wrong one costs a fail-over and never a record.
+ * what a time-out would start later, so a wrong one costs a failover and no committed record.
+ * The broker's `LeaderLease` protects records with acks=1.
  */
 import type { NodeId } from '@trimaran/common'
 import { parkedFetchMaxMs } from './limits.ts'
@@ -8,7 +9,7 @@ import { parkedFetchMaxMs } from './limits.ts'
 /** A leader and its followers hear each other once per parked fetch, so an idle link that is well is never probed. */
 const probeAfterMs = 1.5 * parkedFetchMaxMs
 /** A probe has as long again for its answer, which covers a long garbage collection and three lost packets. */
-const patienceMinMs = 2 * probeAfterMs
+export const patienceMinMs = 2 * probeAfterMs
 /** Kafka's session time-out. A longer silence was an outage, and says nothing about a link that works. */
 const outageMs = 9_000
 /** While a probe is under way the detector looks this often, so that it sees its own process stand still. */

@@ -173,6 +173,7 @@ export class ClusterNode {
             logs: this.#logs,
             controller: this.#channel,
             peers: new PeerBrokerChannel(this.#rpc),
+            lease: this.#silence.lease,
             onFatal: error => this.#failStop.fail(error),
             metrics,
             diskReport,
@@ -431,7 +432,7 @@ export class ClusterNode {
       nodeId,
       rpc: this.#rpc,
       local: roles.controller
-        ? { request: (kind, request) => this.#serve(nodeId, kind, request) }
+        ? { request: (kind, request) => this.#serve(nodeId, kind, request as never) }
         : null,
     })
   }
@@ -469,6 +470,7 @@ export class ClusterNode {
     this.controller?.committed(image)
     this.#endpoint.onImage(image)
     this.#imageWaiters.onImage(image)
+    this.#silence.lease.onMetadata()
     if (!this.#gate.isOpen && this.broker?.isAdmitted === true) this.#gate.open()
   }
 
@@ -521,7 +523,7 @@ export class ClusterNode {
   #peerGone(nodeId: NodeId, isRefused = false): void {
     this.#events.peerGone(nodeId, isRefused)
     this.#gone.add(nodeId)
-    this.#silence.gone(nodeId)
+    this.#silence.gone(nodeId, isRefused)
     this.#rpc.gone(nodeId)
     this.raft.peerGone(nodeId)
     this.controller?.peerGone(nodeId)
@@ -546,6 +548,8 @@ export class ClusterNode {
       checkSender(from, request)
       const kind: PeerRequestKind = call
       if (kind === 'clientRequest') return await serveRelayed(from, request as never, this.#options)
+      if (kind === 'describeQuorum' && 'isLocal' in request && request.isLocal)
+        return this.#silence.lease.localView()
       if (!isBrokerCall(kind)) {
         const controller = await this.#activation.whenActive()
         return await controller.request(kind, request as never)

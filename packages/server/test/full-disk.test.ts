@@ -44,8 +44,9 @@ async function leaveFree(nodeId, leftBytes) {
   diskOf(nodeId).foreignBytes = (await freeBytes(nodeId)) - leftBytes
 }
 
-function start(nodeId, voters) {
+function start(nodeId, voters, settings = {}) {
   const overrides = {
+    ...settings,
     'offsets.topic.num.partitions': '1',
     'offsets.topic.replication.factor': String(voters.length),
     'log.cleaner.backoff.ms': '500',
@@ -54,14 +55,14 @@ function start(nodeId, voters) {
   nodes.start(nodeId, voters, { properties: loadConfig({ overrides }).properties })
 }
 
-async function cluster(size, configs = {}) {
+async function cluster(size, configs = {}, settings = {}) {
   nodes = new Nodes()
   const voters = [1, 2, 3].slice(0, size)
   for (const nodeId of voters) {
     nodes.machine(nodeId).disk = Object.assign(new SimDisk({ random: new Prng(nodeId) }), {
       capacityBytes,
     })
-    start(nodeId, voters)
+    start(nodeId, voters, settings)
   }
   await nodes.run(2000)
   await createTopic('orders', voters, { 'min.insync.replicas': '2', ...configs })
@@ -129,7 +130,8 @@ async function commit() {
 }
 
 test('three disks that fill together refuse producers, commit all they took, and go on after a deletion (F15)', async () => {
-  await cluster(3)
+  // Without fast failure detection, acks=1 lets the leader run ahead and fill its disk first.
+  await cluster(3, {}, { 'silence.detection.enable': 'false' })
   await createTopic('other', [2, 3, 1])
   const { errorCode, errorMessage, count } = await produceUntilRefused({ acks: 1 })
   expect(errorCode).toBe(errorCodes.KAFKA_STORAGE_ERROR)

@@ -2,6 +2,7 @@
  * Produce v3–13: appends one record batch per partition and answers when `acks` is met.
  *
  * - acks 0: no answer; an error closes the connection, which is how the client learns of it. acks 1: the leader has it.
+ *   With fast failure detection, so do the followers that keep up (`leader-acks.ts`).
  *   acks −1: every in-sync replica has it, and those are at least min.insync.replicas.
  * - Validation before anything is appended, per partition (protocol's validateProduceBatch): one batch, magic 2, CRC,
  *   size, offsets, keys of compacted topics, timestamps, zstd from v7; v8+ lists the records at fault (KIP-467).
@@ -28,6 +29,7 @@ import { LeaderHints, partitionOf } from '../topics.ts'
 import { type Appended, inConnectionOrder } from '../transactions/connection-order.ts'
 import { withVerifiedBatches } from '../transactions/verified-batches.ts'
 import { handler, type AdminContext, type HandlerContext } from './handler.ts'
+import { topicMetricsOf } from './topic-metrics.ts'
 
 type Request = RequestOf<typeof apis.produce>
 type TopicRequest = Request['topicData'][number]
@@ -262,9 +264,8 @@ function closeOnError(
   return null
 }
 
-function count(checked: CheckedPartition, errorCode: number, { metrics }: HandlerContext): void {
-  const ofTopic = checked.topic === undefined ? undefined : metrics.ofTopic(checked.topic.name)
-  for (const topic of ofTopic === undefined ? [metrics.allTopics] : [metrics.allTopics, ofTopic]) {
+function count(checked: CheckedPartition, errorCode: number, context: HandlerContext): void {
+  for (const topic of topicMetricsOf(checked.topic?.name ?? null, context)) {
     topic.produceRequests.add()
     if (errorCode === errorCodes.MESSAGE_TOO_LARGE) topic.bytesRejected.add(checked.sizeBytes)
     if (errorCode !== errorCodes.NONE) topic.failedProduceRequests.add()

@@ -24,6 +24,8 @@ import type { FetchPartition, FetchResult, HostedPartition } from '../replicatio
 import { topicConfig } from '../topic-configs.ts'
 import { LeaderHints, partitionOf } from '../topics.ts'
 import { handler, type AdminContext, type HandlerContext } from './handler.ts'
+import { confirmMetadata } from './stale-reads.ts'
+import { topicMetricsOf } from './topic-metrics.ts'
 
 type Request = RequestOf<typeof apis.fetch>
 type TopicRequest = Request['topics'][number]
@@ -96,7 +98,7 @@ export const fetch = handler({
       responseMaxBytes,
       quotaBytes,
     )
-    const results = await context.replicas.reads.fetch(
+    let results = await context.replicas.reads.fetch(
       {
         maxWaitMs: plan.isUrgent ? 0 : Math.min(Math.max(request.maxWaitMs, 0), waitMaxMs),
         minBytes: Math.min(Math.max(request.minBytes, 0), maxBytes),
@@ -108,6 +110,8 @@ export const fetch = handler({
       },
       context.connection,
     )
+    if (context.lease.isRequired && plan.reads.some((read, at) => isBeyondLog(read, results[at])))
+      results = await withoutStaleResets(plan, results, context)
     const { responses, ...rest } = answer(plan, results, context)
     // The first answer of a session has everything, and the session remembers from it what the consumer knows.
     const news = about.session?.news(responses) ?? responses
@@ -128,6 +132,33 @@ export const fetch = handler({
           })),
         },
 })
+
+function isBeyondLog({ fetchOffset }: FetchPartition, result: FetchResult | undefined): boolean {
+  if (result === undefined || fetchOffset <= result.highWatermark) return false
+  return result.errorCode === errorCodes.OFFSET_OUT_OF_RANGE || result.diverging !== null
+}
+
+/**
+ * A consumer that is ahead of this log may have read from a newer leader. It would reset its
+ * position, so only a confirmed leader reports that the offset does not exist.
+ */
+async function withoutStaleResets(
+  { reads }: Plan,
+  results: readonly FetchResult[],
+  context: HandlerContext,
+): Promise<readonly FetchResult[]> {
+  const epochs = reads.map(
+    read => context.replicas.partition(read.topicId, read.partition)?.leaderEpoch,
+  )
+  const isConfirmed = await confirmMetadata(context)
+  return results.map((result, at) => {
+    const read = reads[at] as FetchPartition
+    const current = context.image().topicsById.get(read.topicId)?.partitions[read.partition]
+    const isCurrent = isConfirmed && current?.leaderEpoch === epochs[at]
+    if (isCurrent || !isBeyondLog(read, result)) return result
+    return { ...result, errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER, diverging: null }
+  })
+}
 
 const replicaIdOf = (request: Request, { header }: AdminContext): number =>
   header.apiVersion >= 15 ? request.replicaState.replicaId : request.replicaId
@@ -297,10 +328,9 @@ function describe(
 export function countFetched(
   topicName: string | null,
   partition: Pick<PartitionResponse, 'records' | 'errorCode'>,
-  { metrics }: HandlerContext,
+  context: HandlerContext,
 ): void {
-  const ofTopic = topicName === null ? undefined : metrics.ofTopic(topicName)
-  for (const topic of ofTopic === undefined ? [metrics.allTopics] : [metrics.allTopics, ofTopic]) {
+  for (const topic of topicMetricsOf(topicName, context)) {
     topic.fetchRequests.add()
     topic.bytesOut.add(partition.records?.length ?? 0)
     if (partition.errorCode !== errorCodes.NONE) topic.failedFetchRequests.add()

@@ -16,6 +16,7 @@ import { eachTopic } from '../access/rules.ts'
 import { partitionOf } from '../topics.ts'
 import { duplicatesOf } from './duplicates.ts'
 import { handler, type HandlerContext } from './handler.ts'
+import { tryRenewLease } from './stale-reads.ts'
 
 type Request = RequestOf<typeof apis.listOffsets>
 type PartitionRequest = Request['topics'][number]['partitions'][number]
@@ -38,6 +39,7 @@ export const listOffsets = handler({
   versions: { min: 1, max: 11 },
   access: (request, context) => eachTopic('describe', request, context),
   handle: async (request, context) => {
+    if (!context.lease.isValid()) await tryRenewLease(context)
     const duplicates = duplicatesOf(
       request.topics.flatMap(({ name, partitions }) =>
         partitions.map(p => `${name}-${p.partitionIndex}`),

@@ -10,7 +10,9 @@ import type { FetchOffsetsResponse } from '@trimaran/coordinator'
 import type { Image } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { each, showing, type Verdict } from '../access/rules.ts'
+import { consumerOffsetsTopic } from '../topics.ts'
 import { handler, type AdminContext, type HandlerContext } from './handler.ts'
+import { confirmMetadata, isResigning } from './stale-reads.ts'
 
 type Request = RequestOf<typeof apis.offsetFetch>
 type Response = ResponseOf<typeof apis.offsetFetch>
@@ -29,39 +31,58 @@ export const offsetFetch = handler({
       ? accessToGroups(request, context)
       : context.caller.check('describe', 'group', request.groupId) ||
         accessToTopics(request, context),
-  handle: (request, context) => {
-    const { apiVersion } = context.header
-    if (apiVersion >= firstVersionWithGroups) {
-      const groups = request.groups.map(group => fetchGroup(group, request.requireStable, context))
-      return { groups }
-    }
-    const { groupId, requireStable } = request
-    const wanted = request.topics?.map(({ name, partitionIndexes }) => ({
-      name,
-      partitions: partitionIndexes,
-    }))
-    const { errorCode, topics } = context.groups.fetchOffsets({
-      groupId,
-      requireStable,
-      topics: wanted ?? null,
-    })
-    const isSpread = apiVersion < firstVersionWithGroupErrors && errorCode !== errorCodes.NONE
-    return {
-      errorCode,
-      topics: isSpread
-        ? spread(request.topics ?? [], errorCode)
-        : topics.map(topic => ({
-            name: topic.name,
-            partitions: topic.partitions.map(partitionResponse),
-          })),
-    }
-  },
-  errorResponse: ({ topics, groups }, errorCode) => ({
+  handle: (request, context) =>
+    context.lease.isRequired ? fetchConfirmed(request, context) : fetchOffsets(request, context),
+  errorResponse,
+})
+
+/** Stale offsets from a replaced coordinator would make the group process records again. */
+async function fetchConfirmed(request: Request, context: HandlerContext): Promise<Response> {
+  const isConfirmed = await confirmMetadata(context)
+  const topic = context.image().topicsByName.get(consumerOffsetsTopic)
+  const isStale = topic?.partitions.some(({ partition }) =>
+    isResigning({ topicId: topic.id, partition }, context),
+  )
+  return isConfirmed && !isStale
+    ? fetchOffsets(request, context)
+    : errorResponse(request, errorCodes.NOT_COORDINATOR)
+}
+
+function fetchOffsets(request: Request, context: HandlerContext): Response {
+  const { apiVersion } = context.header
+  if (apiVersion >= firstVersionWithGroups) {
+    const groups = request.groups.map(group => fetchGroup(group, request.requireStable, context))
+    return { groups }
+  }
+  const { groupId, requireStable } = request
+  const wanted = request.topics?.map(({ name, partitionIndexes }) => ({
+    name,
+    partitions: partitionIndexes,
+  }))
+  const { errorCode, topics } = context.groups.fetchOffsets({
+    groupId,
+    requireStable,
+    topics: wanted ?? null,
+  })
+  const isSpread = apiVersion < firstVersionWithGroupErrors && errorCode !== errorCodes.NONE
+  return {
+    errorCode,
+    topics: isSpread
+      ? spread(request.topics ?? [], errorCode)
+      : topics.map(topic => ({
+          name: topic.name,
+          partitions: topic.partitions.map(partitionResponse),
+        })),
+  }
+}
+
+function errorResponse({ topics, groups }: Request, errorCode: number): Response {
+  return {
     topics: spread(topics ?? [], errorCode),
     errorCode,
     groups: groups.map(({ groupId }) => ({ groupId, topics: [], errorCode })),
-  }),
-})
+  }
+}
 
 function accessToTopics(request: Request, { caller }: AdminContext): Verdict<Request, Response> {
   if (request.topics !== null) {

@@ -27,7 +27,7 @@ export const describeQuorum = handler({
     const forwarded = await forward(
       context.controller,
       'describeQuorum',
-      {},
+      { isLocal: false },
       context.config.requestTimeoutMs,
     )
     if (forwarded.kind === 'failed') return failed(forwarded.errorCode, forwarded.errorMessage)

@@ -33,6 +33,7 @@ import {
   noMember,
   partitionError,
 } from './share-requests.ts'
+import { tryRenewLease } from './stale-reads.ts'
 
 type Request = RequestOf<typeof apis.shareFetch>
 type Response = ResponseOf<typeof apis.shareFetch>
@@ -75,6 +76,7 @@ export const shareFetch = handler({
     const joining = session.join(plan.served)
     session.tidy()
     const [acknowledged] = await Promise.all([storing, joining])
+    if (!context.lease.isValid()) await tryRenewLease(context)
     // The session may have ended, or gone on with another request.
     const fetched = session.turn === turn ? await fetch(request, session, plan, context) : []
     return answer(session, [...plan.refused, ...fetched], acknowledged, context)

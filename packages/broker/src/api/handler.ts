@@ -20,6 +20,7 @@ import type { ConsumerSessions } from '../consumer-sessions.ts'
 import type { EarlyBatches } from '../early-batches.ts'
 import type { ImageWaiters } from '../image-waiters.ts'
 import type { Inspection } from '../inspection.ts'
+import type { LeaderLease } from '../leader-lease.ts'
 import type { BrokerMetrics } from '../metrics.ts'
 import type { ProducerIds } from '../producer-ids.ts'
 import type { Propagation } from '../propagation.ts'
@@ -60,6 +61,7 @@ export interface BrokerServices extends AdminServices {
   /** Returns −1 until the registration is answered. */
   brokerEpoch(): BrokerEpoch
   readonly replicas: ReplicaManager
+  readonly lease: LeaderLease
   readonly groups: GroupCoordinator
   readonly shareGroups: ShareGroups
   readonly shareState: ShareState

@@ -9,6 +9,7 @@ import type {
   Tell,
 } from '@trimaran/common'
 import type { ControllerChannel } from '../channels.ts'
+import type { LeaderLease } from '../leader-lease.ts'
 import type { ReplicationMetrics } from '../metrics.ts'
 import type { ReplicationThrottle, ThrottleSide } from '../quotas/replication-throttle.ts'
 import type { DueFetches } from './due-fetches.ts'
@@ -34,6 +35,7 @@ export interface ReplicationContext {
   readonly metrics: ReplicationMetrics
   readonly events: PartitionEvents
   readonly controller: ControllerChannel
+  readonly lease: LeaderLease
   readonly brokerEpoch: () => BrokerEpoch
   /** Stops serving a partition whose log has failed. The other partitions go on. */
   readonly takeOffline: (partition: Partition, error: ClusterError) => void

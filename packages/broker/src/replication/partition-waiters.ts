@@ -41,6 +41,7 @@ export class PartitionWaiters {
   deletions: Set<ParkedDeletion> | null = null
   #untilCommitted: OffsetWaiters<ProducePart> | null = null
   #untilDurable: OffsetWaiters<ProducePart> | null = null
+  #untilReplicated: OffsetWaiters<ProducePart> | null = null
   /** The error of the produces that are being failed. */
   #failureCode: number = errorCodes.NONE
 
@@ -56,6 +57,20 @@ export class PartitionWaiters {
     this.#untilDurable.park(endOffset, part)
   }
 
+  /** Parks a produce with acks=1 until `LeaderAcks` releases everything below `endOffset`. */
+  parkUntilReplicated(endOffset: Offset, part: ProducePart): void {
+    this.#untilReplicated ??= this.#newList()
+    this.#untilReplicated.park(endOffset, part)
+  }
+
+  get awaitsReplication(): boolean {
+    return (this.#untilReplicated?.count ?? 0) > 0
+  }
+
+  acknowledgeReplicated(endOffset: Offset): void {
+    this.#untilReplicated?.advance(endOffset)
+  }
+
   acknowledgeCommitted(highWatermark: Offset): void {
     this.#untilCommitted?.advance(highWatermark)
   }
@@ -64,7 +79,7 @@ export class PartitionWaiters {
     this.#untilDurable?.advance(endOffset)
   }
 
-  /** Fails the produces with acks=all. The others do not depend on followers. */
+  /** Fails the produces with acks=all. The others do not depend on min.insync.replicas. */
   failUncommitted(errorCode: number): void {
     this.#failureCode = errorCode
     this.#untilCommitted?.failAll()
@@ -73,6 +88,7 @@ export class PartitionWaiters {
   failProduces(errorCode: number): void {
     this.failUncommitted(errorCode)
     this.#untilDurable?.failAll()
+    this.#untilReplicated?.failAll()
   }
 
   addFetch(fetch: ParkedFetch): void {

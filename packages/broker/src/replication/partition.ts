@@ -35,6 +35,8 @@ export class Partition implements HostedPartition {
   /** This is null until a request parks here, which on most partitions never happens. */
   waiters: PartitionWaiters | null = null
   isFlushing = false
+  /** The end of the last batch that this process acknowledged with acks=1 as the leader. */
+  acknowledgedEndOffset: Offset = 0
   /** The leader lacks committed records of this log, which is too damaged to be cut. */
   hasUncutLoss = false
   /** The latest epoch that this replica began as the leader of an unclean election, since the broker's start. */

@@ -19,6 +19,7 @@ import {
   partitionOf,
 } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
+import { permanentLease } from '../leader-lease.ts'
 import { BrokerMetrics } from '../metrics.ts'
 import { ReplicationThrottle } from '../quotas/replication-throttle.ts'
 import { ConsumerReads } from './consumer/consumer-reads.ts'
@@ -121,6 +122,7 @@ export class ReplicaManager {
       metrics,
       events: new PartitionEvents(clock, logEvent),
       controller: options.controller,
+      lease: options.lease ?? permanentLease,
       brokerEpoch: options.brokerEpoch,
       takeOffline: (partition, error) => this.#takeOffline(partition, error),
       giveUpDiverged: (partition, error) => this.#giveUpDiverged(partition, error),

@@ -14,6 +14,7 @@ import type { EpochStart, LogConfig, LogDirectory, ProducerEntry } from '@trimar
 import type { Image } from '@trimaran/metadata'
 import type { BatchHeader, TransactionGuard } from '@trimaran/protocol'
 import type { ControllerChannel, ReplicaFetchChannel } from '../channels.ts'
+import type { LeaderLease } from '../leader-lease.ts'
 import type { ReplicationMetrics } from '../metrics.ts'
 import type { RecordRoom } from '../connection.ts'
 
@@ -24,6 +25,7 @@ export interface ReplicaManagerOptions {
   readonly logs: LogDirectory
   readonly controller: ControllerChannel
   readonly peers: ReplicaFetchChannel
+  readonly lease?: LeaderLease | undefined
   readonly config: ReplicaConfig
   readonly logEvent: LogEvent
   readonly tell: Tell

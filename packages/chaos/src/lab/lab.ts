@@ -26,6 +26,8 @@ export const labNodes = 3
 /** Leaders go back soon, so that a student sees it. */
 export const labSettings = {
   'test.faults': 'true',
+  // A fixed session timeout gives acks=1 Kafka's behavior, which the lessons teach.
+  'broker.session.timeout.ms': '3000',
   'leader.imbalance.check.interval.seconds': '30',
   'offsets.topic.num.partitions': '3',
 }

@@ -5,6 +5,8 @@ export const strandedLeader: Scenario = {
   name: 'stranded-leader',
   words: 'all but one leader hang; it goes on alone, and dies as the others wake up',
   needs: ['kill', 'pause'],
+  // With fast failure detection, a leader that is alone does not acknowledge acks=1.
+  settings: { 'silence.detection.enable': 'false' },
   async round({ torture: nemesis, random, partitions, wait }) {
     const leader = await nemesis.leader(random.between(0, partitions - 1))
     const others = nemesis.nodes.filter(node => node !== leader)

@@ -96,6 +96,7 @@ function failing(event: EventOfKind<'replica.failing'>): Told {
 
 function truncated({ node, about, facts, cost }: EventOfKind<'log.truncated'>): Told {
   const lost = cost.lostRecords ?? 0
+  const acknowledged = facts.acknowledgedRecords ?? 0
   const where = `of ${partitions(about.topics)}`
   if (facts.reason !== 'diverged') {
     return {
@@ -109,12 +110,14 @@ function truncated({ node, about, facts, cost }: EventOfKind<'log.truncated'>): 
   return {
     sentence: `Node ${node} cuts ${counted(facts.records, 'record')} from its copy ${where}`,
     detail: lost > 0 ? `${figure(lost)} committed` : null,
-    severity: lost > 0 ? 'bad' : 'plain',
+    severity: lost + acknowledged > 0 ? 'bad' : 'plain',
     rule: `A follower cuts what its leader, node ${facts.leader}, does not have: from offset ${figure(facts.to)} on.`,
     loss:
       lost > 0
         ? `${counted(lost, 'committed record')}.`
-        : 'None that this replica knew as committed. A producer with acks=1 may have been told that they were written.',
+        : acknowledged > 0
+          ? `Up to ${counted(acknowledged, 'record')} acknowledged with acks=1.`
+          : 'None that this replica knew as committed. A producer with acks=1 may have been told that they were written.',
   }
 }
 

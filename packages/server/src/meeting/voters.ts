@@ -33,7 +33,10 @@ export async function becomeVoter(node: ClusterNode, nodeId: NodeId): Promise<vo
     const { voters, lostVoters, isVoter } = node.raft.status
     if (isVoter || voters.length + lostVoters.length >= votersWanted) return
     try {
-      const next = nextVoter(await node.controllerChannel.request('describeQuorum', {}), isLive)
+      const next = nextVoter(
+        await node.controllerChannel.request('describeQuorum', { isLocal: false }),
+        isLive,
+      )
       if (next?.nodeId === nodeId) {
         const { directoryId, host, port } = next
         const voter = { clusterId: null, nodeId, directoryId, host, port, waitsForCommit: true }

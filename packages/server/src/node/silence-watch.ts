@@ -1,3 +1,4 @@
+import type { Broker } from '@trimaran/broker'
 import { type Clock, ClusterError, type LogEvent, type NodeId } from '@trimaran/common'
 import type { Controller } from '@trimaran/controller'
 import { type Image, Settings } from '@trimaran/metadata'
@@ -5,6 +6,7 @@ import { type RaftDriver, SilenceDetector } from '@trimaran/raft'
 import { lanes } from '../rpc/peer-links.ts'
 import type { PeerRpc } from '../rpc/peer-rpc.ts'
 import type { ClusterNodeOptions } from './node-options.ts'
+import { QuorumLease } from './quorum-lease.ts'
 
 /** This is longer than a silent link lasts, so that no answer counts as unexpected. */
 const probeTimeoutMs = 30_000
@@ -19,6 +21,7 @@ interface Node {
   readonly raft: RaftDriver
   readonly controller: Controller | null
   readonly image: Image
+  readonly broker: Broker | null
 }
 
 interface Ports {
@@ -31,6 +34,7 @@ interface Ports {
  * watches the leader. The quorum and the controller hear of a suspicion unless the settings name their time-out.
  */
 export class SilenceWatch {
+  readonly lease: QuorumLease
   readonly #detector = new SilenceDetector()
   readonly #options: Pick<ClusterNodeOptions, 'config' | 'links'>
   readonly #ports: Ports
@@ -49,15 +53,25 @@ export class SilenceWatch {
     this.#ports = ports
     this.#node = node
     this.#rpc = rpc
+    this.lease = new QuorumLease({
+      ...ports,
+      nodeId: options.config.nodeId,
+      node,
+      // The controller's settings decide, and the next controller may be configured like this node.
+      isFastFencingEnabled: () => this.#fences || node.broker?.controllerFencesFast === true,
+      requestView: voter => rpc.request(voter, 'describeQuorum', { isLocal: true }, probeTimeoutMs),
+    })
   }
 
   heard(nodeId: NodeId): void {
+    this.lease.peerHeard(nodeId)
     if (!this.#deposes && !this.#fences) return
     if (this.#detector.heard(nodeId, this.#ports.clock.monotonicMs())) this.#tellController()
     else if (this.#detector.deadlineMs === Infinity) this.#look()
   }
 
-  gone(nodeId: NodeId): void {
+  gone(nodeId: NodeId, isRefused: boolean): void {
+    if (isRefused) this.lease.peerStopped(nodeId)
     this.#detector.gone(nodeId)
   }
 
@@ -104,9 +118,11 @@ export class SilenceWatch {
 
   /** Every release answers this call, and a refusal is as good as an answer. */
   #probe(nodeId: NodeId): void {
-    this.#rpc.request(nodeId, 'describeQuorum', {}, probeTimeoutMs).catch((error: unknown) => {
-      if (!(error instanceof ClusterError)) throw error
-    })
+    this.#rpc
+      .request(nodeId, 'describeQuorum', { isLocal: false }, probeTimeoutMs)
+      .catch((error: unknown) => {
+        if (!(error instanceof ClusterError)) throw error
+      })
   }
 
   #tellController(): void {

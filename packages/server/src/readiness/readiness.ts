@@ -136,7 +136,11 @@ export class Readiness {
   async #liveAmong(voterIds: readonly NodeId[]): Promise<readonly NodeId[]> {
     if (voterIds.length === 0) return []
     const { controllerChannel } = this.#options.node
-    const { voters } = await controllerChannel.request('describeQuorum', {}, askTimeoutMs)
+    const { voters } = await controllerChannel.request(
+      'describeQuorum',
+      { isLocal: false },
+      askTimeoutMs,
+    )
     // The times are of the leader's clock.
     const latestMs = Math.max(...voters.map(voter => voter.lastFetchTimestampMs))
     return voters

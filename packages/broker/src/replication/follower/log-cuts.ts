@@ -111,6 +111,7 @@ export class LogCuts {
     const records = (endOffset ?? 0) - (firstOffset ?? 0)
     const isLoss = reason === 'cut' || reason === 'uncleanElection'
     const lostRecords = Math.min(records, (highWatermark ?? 0) - (firstOffset ?? 0))
+    const acknowledgedRecords = this.#reportAcknowledged(partition, kept)
     this.#context.tell({
       kind: 'log.truncated',
       about: aboutReplica(this.#context.brokerId, partition),
@@ -121,9 +122,28 @@ export class LogCuts {
         from,
         to,
         records,
+        ...(acknowledgedRecords > 0 && { acknowledgedRecords }),
       },
       cost: isLoss ? { lostRecords } : {},
     })
+  }
+
+  /** Logs and counts the truncated, uncommitted records up to the last acks=1 acknowledgement. */
+  #reportAcknowledged(partition: Partition, kept: KeptTail | null): number {
+    const endOffset = partition.acknowledgedEndOffset
+    partition.acknowledgedEndOffset = Math.min(endOffset, partition.logEndOffset)
+    if (kept === null || kept.note.reason === 'outdated') return 0
+    const firstOffset = Math.max(kept.note.firstOffset ?? 0, kept.note.highWatermark ?? 0)
+    if (endOffset <= firstOffset) return 0
+    this.#context.logEvent('warn', 'records acknowledged with acks=1 are lost', {
+      topic: partition.topicName,
+      partition: partition.partition,
+      firstOffset,
+      endOffset,
+      keptIn: kept.path,
+      hint: 'the new leader lacks them; trimaran strays list shows the copy until it expires',
+    })
+    return endOffset - firstOffset
   }
 
   #report({ leader, leaderEpoch }: Partition, { path, note }: KeptTail): void {

@@ -38,10 +38,12 @@ export class RecordDeletions {
         settle: (result: DeleteRecordsResult): void => {
           timers.cancel(timer)
           waiters.removeDeletion(deletion)
+          if (waiters.deletions === null) this.#leaderSide.deleting.delete(partition)
           resolve(result)
         },
       }
       waiters.addDeletion(deletion)
+      this.#leaderSide.deleting.add(partition)
       settleDeletions(partition, table.image)
     })
   }

@@ -5,9 +5,11 @@ import type { FetchPurgatory } from '../consumer/fetch-purgatory.ts'
 import type { ReplicationContext } from '../context.ts'
 import type { Flusher } from '../flusher.ts'
 import type { Partition } from '../partition.ts'
+import { settleDeletions } from './delete-records.ts'
 import { FetchSessions } from './fetch-sessions.ts'
 import { HandOvers } from './hand-overs.ts'
 import { IsrChanges } from './isr-changes.ts'
+import { LeaderAcks } from './leader-acks.ts'
 import { type LeaderContext, LeaderState } from './leader-state.ts'
 
 /**
@@ -17,6 +19,9 @@ import { type LeaderContext, LeaderState } from './leader-state.ts'
 export class LeaderSide {
   readonly sessions: FetchSessions
   readonly isrChanges: IsrChanges
+  readonly acks: LeaderAcks
+  /** The partitions on which a DeleteRecords request waits for followers. */
+  readonly deleting = new Set<Partition>()
   /** Partitions led here with fewer in-sync than assigned replicas. Time or a returning broker can change their ISR. */
   readonly underReplicated = new Set<Partition>()
   readonly #context: ReplicationContext
@@ -44,6 +49,7 @@ export class LeaderSide {
     this.#handOvers = new HandOvers(context)
     this.isrChanges = new IsrChanges(context, partition => this.applyDecisions(partition))
     this.sessions = new FetchSessions(context)
+    this.acks = new LeaderAcks(context)
   }
 
   /** Carries out what the `LeaderState` has decided. This is the one place where records become committed. */
@@ -54,6 +60,7 @@ export class LeaderSide {
     else this.underReplicated.delete(partition)
     const proposal = leading.takeProposal()
     if (proposal) this.isrChanges.submit(partition, proposal)
+    this.acks.advance(partition)
     if (!partition.raiseHighWatermark(leading.highWatermark)) return
     partition.waiters?.acknowledgeCommitted(partition.highWatermark)
     this.#consumers.wake(partition)
@@ -105,6 +112,7 @@ export class LeaderSide {
     if (leader.partitionEpoch !== before) this.isrChanges.withdraw(partition)
     this.isrChanges.onCommitted(partition, leader, sizeBefore)
     this.applyDecisions(partition)
+    settleDeletions(partition, this.#context.table.image)
     // The set of replicas may have changed, so positions that waited for metadata are read again.
     this.sessions.wake(partition.positions)
   }
@@ -133,6 +141,7 @@ export class LeaderSide {
     this.sessions.closeDeparted()
     this.tick(this.underReplicated)
     this.isrChanges.retryNow()
+    for (const partition of this.deleting) settleDeletions(partition, this.#context.table.image)
   }
 
   /** Checks which followers have to leave or may join the ISR by now. */

@@ -8,11 +8,18 @@ import type { LeaderSide } from './leader-side.ts'
 import { RefusedWrites } from './refused-writes.ts'
 
 /**
+ * Kafka never times out acks=1, so a short `timeoutMs` must not fail a produce that would succeed.
+ * This is longer than a leader takes to presume its quorum lost.
+ */
+const leaderAckTimeoutMinMs = 15_000
+
+/**
  * Appends the batches of producers and coordinators to the logs that this broker leads.
  *
  * A produce that cannot be acknowledged at once is parked in the `PartitionWaiters` of each of its partitions.
  * `LeaderSide` acknowledges it there when the high watermark (acks=all) or the leader's disk (acks=0 and 1) has reached
- * its last record, and fails it when the leadership ends.
+ * its last record, and fails it when the leadership ends. Under fast failure detection,
+ * `LeaderAcks` decides about acks=1.
  */
 export class Produces {
   readonly #context: ReplicationContext
@@ -38,12 +45,21 @@ export class Produces {
     const { promise, resolve } = Promise.withResolvers<readonly AppendResult[]>()
     const produce = this.#newParkedProduce(results, request.acks, resolve)
     let hasFollowers = false
+    let awaitsLeaderAcks = false
     // This loop must make no closure: it would hold the batches while the produce is parked. A produce with acks=0 is
     // parked too: its connection takes more requests only when the disk has this one.
     for (const [index, part] of request.partitions.entries()) {
       const partition = this.#context.table.get(part.topicId, part.partition)
       const result = results[index] as AppendResult
-      if (partition && result.errorCode === errorCodes.NONE) {
+      if (!partition || result.errorCode !== errorCodes.NONE) continue
+      if (request.acks === 1 && partition.leading) {
+        const { acks } = this.#leaderSide
+        awaitsLeaderAcks ||= acks.appliesTo(partition)
+        const endOffset = result.lastOffset + 1
+        if (acks.safeEndOffset(partition, partition.leading) >= endOffset)
+          noteAcknowledged(partition, result)
+        else acks.park(partition, endOffset, produce.waitFor(index, partition))
+      } else {
         park(partition, result.lastOffset + 1, request.acks, produce, index)
         hasFollowers ||= (partition.leading?.isrState.isr.size ?? 0) > 1
       }
@@ -53,6 +69,9 @@ export class Produces {
     // Only a produce that waits for followers can time out. Any other waits for the disk, whatever `timeoutMs` is.
     if (request.acks === -1 && hasFollowers && request.timeoutMs !== null) {
       produce.startTimer(this.#context.clock.monotonicMs() + request.timeoutMs)
+    } else if (awaitsLeaderAcks && request.timeoutMs !== null) {
+      const timeoutMs = Math.max(request.timeoutMs, leaderAckTimeoutMinMs)
+      produce.startTimer(this.#context.clock.monotonicMs() + timeoutMs)
     }
     return promise
   }
@@ -158,11 +177,16 @@ function park(
   }
 }
 
+function noteAcknowledged(partition: Partition, { lastOffset }: AppendResult): void {
+  partition.acknowledgedEndOffset = Math.max(partition.acknowledgedEndOffset, lastOffset + 1)
+}
+
 /** An appended produce that waits for all its partitions. Its results say success until one of them fails. */
 class ParkedProduce {
   readonly #timers: TimerQueue
   readonly #results: AppendResult[]
-  readonly #pending = new Set<number>()
+  /** The indexes that wait. With acks=1, each has the partition that tracks acknowledgements. */
+  readonly #pending = new Map<number, Partition | null>()
   readonly #answer: (results: readonly AppendResult[]) => void
   #timer: Timer | null = null
 
@@ -176,15 +200,15 @@ class ParkedProduce {
     this.#answer = response
   }
 
-  waitFor(index: number): ProducePart {
-    this.#pending.add(index)
+  waitFor(index: number, partition: Partition | null = null): ProducePart {
+    this.#pending.set(index, partition)
     return { produce: this, index }
   }
 
   /** Answers at the deadline with REQUEST_TIMED_OUT for what is missing then; the records stay appended. */
   startTimer(deadlineMs: number): void {
     this.#timer = this.#timers.at(deadlineMs, () => {
-      for (const index of this.#pending) {
+      for (const index of this.#pending.keys()) {
         this.settle(index, errorCodes.REQUEST_TIMED_OUT)
       }
     })
@@ -200,8 +224,10 @@ class ParkedProduce {
   }
 
   settle(index: number, errorCode: number): void {
+    const partition = this.#pending.get(index)
     if (!this.#pending.delete(index)) return
     if (errorCode !== errorCodes.NONE) this.fail(index, errorCode)
+    else if (partition) noteAcknowledged(partition, this.#results[index] as AppendResult)
     if (this.#pending.size > 0) return
     if (this.#timer) this.#timers.cancel(this.#timer)
     this.#answer(this.#results)

@@ -1,0 +1,115 @@
+import type { BrokerId, Offset } from '@trimaran/common'
+import type { ReplicationContext } from '../context.ts'
+import type { ProducePart } from '../partition-waiters.ts'
+import type { Partition } from '../partition.ts'
+import type { LeaderState } from './leader-state.ts'
+
+/** A follower lags if it lacks records that the previous check saw: after 200 to 400 ms. */
+const lagCheckIntervalMs = 200
+
+interface Lag {
+  /** The leader's log end at the previous check. */
+  targetOffset: Offset
+  /** When each lagging follower was first found to lag. */
+  readonly sinceMs: Map<BrokerId, number>
+}
+
+/**
+ * Decides when acks=1 is acknowledged while fast failure detection can replace this leader.
+ *
+ * A record waits for the in-sync followers, since any of them may be elected. A lease alone would
+ * lose what was acknowledged just before a pause, or between a network partition and its expiry.
+ * A lagging follower is skipped once the quorum has confirmed this broker after the lag began,
+ * which shows that the fault is not this broker's.
+ */
+export class LeaderAcks {
+  readonly #context: ReplicationContext
+  readonly #lags = new WeakMap<LeaderState, Lag>()
+  /** The partitions on which a produce has waited since the previous check. */
+  readonly #active = new Set<Partition>()
+  #isCheckScheduled = false
+
+  constructor(context: ReplicationContext) {
+    this.#context = context
+    context.lease.onRenewal(() => {
+      for (const partition of this.#active) this.advance(partition)
+    })
+  }
+
+  appliesTo(partition: Partition): boolean {
+    return hasOtherCandidates(partition) && this.#context.lease.isRequired
+  }
+
+  /** The records below this offset may be acknowledged. */
+  safeEndOffset(partition: Partition, leader: LeaderState): Offset {
+    const lag = this.#lags.get(leader)
+    let endOffset = partition.claimableEndOffset
+    if (!this.appliesTo(partition)) return endOffset
+    let hasFollowers = false
+    for (const { brokerId, logEndOffset } of leader.progress) {
+      if (!leader.isInMaximalIsr(brokerId)) continue
+      hasFollowers = true
+      if (lag && logEndOffset >= lag.targetOffset) lag.sinceMs.delete(brokerId)
+      const sinceMs = lag?.sinceMs.get(brokerId)
+      if (sinceMs !== undefined && this.#isConfirmed(partition, sinceMs)) continue
+      endOffset = Math.min(endOffset, logEndOffset)
+    }
+    return hasFollowers || this.#isConfirmed(partition) ? endOffset : partition.highWatermark
+  }
+
+  park(partition: Partition, endOffset: Offset, part: ProducePart): void {
+    const waiters = partition.ensureWaiters()
+    if (!this.appliesTo(partition)) return waiters.parkUntilDurable(endOffset, part)
+    waiters.parkUntilReplicated(endOffset, part)
+    this.#active.add(partition)
+    this.#scheduleCheck()
+  }
+
+  advance(partition: Partition): void {
+    const { waiters, leading } = partition
+    if (leading && waiters?.awaitsReplication)
+      waiters.acknowledgeReplicated(this.safeEndOffset(partition, leading))
+  }
+
+  /** A large metadata change reaches the partitions over several turns, so check the image too. */
+  #isConfirmed({ topicId, partition, leaderEpoch }: Partition, sinceMs?: number): boolean {
+    const { lease, table } = this.#context
+    if (table.currentLeader(topicId, partition)?.leaderEpoch !== leaderEpoch) return false
+    return lease.isValid(sinceMs)
+  }
+
+  #scheduleCheck(): void {
+    if (this.#isCheckScheduled || this.#active.size === 0) return
+    this.#isCheckScheduled = true
+    const { clock, timers } = this.#context
+    timers.at(clock.monotonicMs() + lagCheckIntervalMs, () => {
+      this.#isCheckScheduled = false
+      for (const partition of this.#active) {
+        if (partition.leading) this.#checkLag(partition.leading, clock.monotonicMs())
+        this.advance(partition)
+        if (!partition.waiters?.awaitsReplication) this.#active.delete(partition)
+      }
+      this.#scheduleCheck()
+    })
+  }
+
+  #checkLag(leader: LeaderState, nowMs: number): void {
+    const lag = this.#lags.get(leader) ?? { targetOffset: -1, sinceMs: new Map() }
+    this.#lags.set(leader, lag)
+    for (const { brokerId, logEndOffset } of leader.progress) {
+      const isLagging = leader.isInMaximalIsr(brokerId) && logEndOffset < lag.targetOffset
+      if (!isLagging) lag.sinceMs.delete(brokerId)
+      else if (!lag.sinceMs.has(brokerId)) lag.sinceMs.set(brokerId, nowMs)
+    }
+    lag.targetOffset = leader.logEndOffset
+  }
+}
+
+/** True if the controller could elect another replica after fencing this broker. */
+function hasOtherCandidates({ leading, image, config }: Partition): boolean {
+  if (leading === null || image.replicas.length === 1) return false
+  const { kind, isr } = leading.isrState
+  if (isr.size > 1 || kind === 'pendingExpand') return true
+  // The ELR of a recent ISR change may not have arrived in the metadata yet.
+  return image.isr.length + (image.elr?.length ?? 0) > 1 || config.allowsUncleanElection === true
+}

@@ -1,0 +1,209 @@
+import type { ControllerRequests, LeaderLease } from '@trimaran/broker'
+import { type Clock, ClusterError, type LogEvent, type NodeId, type Offset } from '@trimaran/common'
+import type { Image } from '@trimaran/metadata'
+import { type RaftDriver, patienceMinMs } from '@trimaran/raft'
+import { describeQuorum } from './node-status.ts'
+
+type QuorumView = ControllerRequests['describeQuorum']['response']
+
+const retryIntervalMs = 250
+/** The controller cannot suspect a node this soon after it has received a request from it. */
+const leaseMs = patienceMinMs - retryIntervalMs
+const renewAfterMs = leaseMs / 2
+/**
+ * Ten seconds: Kafka's session timeout, and a second to reconnect. Counting retries instead of
+ * time keeps a pause of this process from looking like a lost quorum.
+ */
+const retriesUntilQuorumLoss = 10_000 / retryIntervalMs
+/** An unresponsive voter gets at most a quarter of the requests that `PeerRpc` allows per peer. */
+const pendingPerVoterMax = 1024
+
+export interface QuorumLeaseOptions {
+  readonly nodeId: NodeId
+  readonly clock: Clock
+  readonly logEvent: LogEvent
+  readonly node: { readonly raft: RaftDriver; readonly image: Image }
+  readonly isFastFencingEnabled: () => boolean
+  readonly requestView: (voter: NodeId) => Promise<QuorumView>
+}
+
+interface Round {
+  readonly sentMs: number
+  readonly voters: readonly NodeId[]
+  /** Voters of earlier releases report only that they are not the controller. */
+  readonly views: Map<NodeId, QuorumView | 'notController'>
+}
+
+/**
+ * Confirms a broker's metadata as Raft's ReadIndex does: a majority of the voters must name the
+ * same controller, and this node must have applied that controller's whole log. A confirmation
+ * dates from when its requests were sent, because responses can wait in a socket during a pause.
+ * Rounds run only on demand.
+ */
+export class QuorumLease implements LeaderLease {
+  readonly #options: QuorumLeaseOptions
+  readonly #listeners = new Set<() => void>()
+  readonly #pendingByVoter = new Map<NodeId, number>()
+  /** Nodes whose port refuses connections: the network works, and the process is not running. */
+  readonly #stopped = new Set<NodeId>()
+  #rounds: Round[] = []
+  #confirmedMs = -Infinity
+  #requestedMs = -Infinity
+  #retriesWithoutController = 0
+  #cancelRetry: (() => void) | null = null
+
+  constructor(options: QuorumLeaseOptions) {
+    this.#options = options
+  }
+
+  get isRequired(): boolean {
+    const voters = this.#voters
+    const isOnlyVoter = voters.length === 1 && voters[0]?.nodeId === this.#options.nodeId
+    return !isOnlyVoter && this.#options.isFastFencingEnabled()
+  }
+
+  isValid(sinceMs = -Infinity): boolean {
+    if (!this.isRequired) return true
+    const nowMs = this.#options.clock.monotonicMs()
+    this.#requestedMs = Math.max(this.#requestedMs, sinceMs, nowMs - renewAfterMs)
+    this.#renewIfRequested()
+    return this.#covers(Math.max(sinceMs, nowMs - leaseMs))
+  }
+
+  whenValid(timeoutMs: number, sinceMs = -Infinity): Promise<boolean> {
+    if (this.isValid(sinceMs)) return Promise.resolve(true)
+    const { clock } = this.#options
+    const nowMs = clock.monotonicMs()
+    return new Promise(resolve => {
+      const settle = (isValid: boolean): void => {
+        cancelTimeout()
+        this.#listeners.delete(check)
+        resolve(isValid)
+      }
+      const check = (): void => {
+        if (this.#covers(Math.max(sinceMs, nowMs - leaseMs))) settle(true)
+      }
+      const cancelTimeout = clock.wakeAt(nowMs + timeoutMs, () => settle(false))
+      this.#listeners.add(check)
+    })
+  }
+
+  onRenewal(listener: () => void): void {
+    this.#listeners.add(listener)
+  }
+
+  onMetadata(): void {
+    this.#confirm()
+  }
+
+  peerStopped(nodeId: NodeId): void {
+    this.#stopped.add(nodeId)
+  }
+
+  peerHeard(nodeId: NodeId): void {
+    this.#stopped.delete(nodeId)
+  }
+
+  /** This node's response in a round. A voter that has lost its leader names none. */
+  localView(): QuorumView {
+    const { node, nodeId, clock } = this.#options
+    const { status } = node.raft
+    const leaderId = status.role === 'leader' || status.role === 'follower' ? status.leaderId : null
+    const replicas = status.replicas.filter(replica => replica.nodeId === nodeId)
+    return describeQuorum({ ...status, leaderId, replicas, voters: [] }, clock, () => null)
+  }
+
+  /** `raft.status` is too expensive to build for each produce request. */
+  get #voters(): readonly { readonly nodeId: NodeId }[] {
+    return this.#options.node.raft.core.state.voters.current
+  }
+
+  #covers(sinceMs: number): boolean {
+    return this.#confirmedMs >= sinceMs || this.#isQuorumLost()
+  }
+
+  /** Without a quorum no other leader is elected, and Kafka's leaders keep serving. */
+  #isQuorumLost(): boolean {
+    if (this.#retriesWithoutController >= retriesUntilQuorumLoss) return true
+    const voters = this.#voters
+    return voters.filter(({ nodeId }) => this.#stopped.has(nodeId)).length >= voters.length / 2
+  }
+
+  #renewIfRequested(): void {
+    if (this.#cancelRetry === null && this.#confirmedMs < this.#requestedMs) this.#startRound()
+  }
+
+  #startRound(): void {
+    const { clock, nodeId } = this.#options
+    const own = this.localView()
+    const round: Round = {
+      sentMs: clock.monotonicMs(),
+      voters: this.#voters.map(voter => voter.nodeId),
+      views: new Map([[nodeId, own]]),
+    }
+    this.#rounds = [...this.#rounds.slice(-retriesUntilQuorumLoss), round]
+    this.#cancelRetry = clock.wakeAt(round.sentMs + retryIntervalMs, () => this.#retry())
+    for (const voter of round.voters) if (voter !== nodeId) void this.#ask(voter, round)
+  }
+
+  #retry(): void {
+    this.#cancelRetry = null
+    if (!this.isRequired) return
+    if (++this.#retriesWithoutController === retriesUntilQuorumLoss) {
+      this.#options.logEvent('warn', 'serving without a leader lease', {
+        hint: 'no controller is reachable; if this node is partitioned, acks=1 records can be lost',
+      })
+    }
+    this.#startRound()
+    if (this.#isQuorumLost()) this.#notify()
+  }
+
+  async #ask(voter: NodeId, round: Round): Promise<void> {
+    const pending = this.#pendingByVoter.get(voter) ?? 0
+    if (pending >= pendingPerVoterMax) return
+    this.#pendingByVoter.set(voter, pending + 1)
+    try {
+      const view = await this.#options.requestView(voter)
+      round.views.set(voter, view)
+      if (view.leaderId >= 0) this.#retriesWithoutController = 0
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error
+      // After any other error, the next round asks again.
+      if (error.code === 'NOT_CONTROLLER') round.views.set(voter, 'notController')
+    }
+    this.#pendingByVoter.set(voter, (this.#pendingByVoter.get(voter) ?? 1) - 1)
+    this.#confirm()
+  }
+
+  #confirm(): void {
+    const { endOffset } = this.#options.node.image
+    const round = this.#rounds.findLast(each => readIndexOf(each) <= endOffset)
+    if (round === undefined) return
+    this.#rounds = this.#rounds.slice(this.#rounds.indexOf(round) + 1)
+    this.#confirmedMs = round.sentMs
+    this.#retriesWithoutController = 0
+    this.#cancelRetry?.()
+    this.#cancelRetry = null
+    this.#renewIfRequested()
+    this.#notify()
+  }
+
+  #notify(): void {
+    for (const listener of this.#listeners) listener()
+  }
+}
+
+/** Returns the log end of the controller that a majority follows, or Infinity if there is none. */
+function readIndexOf({ voters, views }: Round): Offset {
+  for (const [nodeId, leader] of views) {
+    if (leader === 'notController' || leader.leaderId !== nodeId) continue
+    const supporters = voters.filter(voter => {
+      const view = views.get(voter)
+      if (view === 'notController') return true
+      return view?.leaderId === nodeId && view.leaderEpoch === leader.leaderEpoch
+    })
+    if (supporters.length <= voters.length / 2) continue
+    return leader.voters.find(voter => voter.nodeId === nodeId)?.logEndOffset ?? Infinity
+  }
+  return Infinity
+}
