@@ -93,6 +93,23 @@ describe.skipIf(!helmIsThere)('the chart', () => {
     })
   })
 
+  test('limits retention only if the values do', async () => {
+    expect(propertiesIn(await render({}))[0]).not.toContain('log.retention')
+    const limited = await render({ config: { 'log.retention.bytes': 671_088_640 } })
+    expect(propertiesIn(limited)[0]).toContain('log.retention.bytes=671088640')
+  })
+
+  test.each([
+    [{ replicas: 2 }, 1],
+    [{ replicas: 3, voters: 1 }, 2],
+    [{ config: null }, 2],
+    [{ config: { 'min.insync.replicas': '3' } }, 3],
+    [{ extraEnv: [{ name: 'KAFKA_MIN_INSYNC_REPLICAS', value: '1' }] }, 1],
+    [{ extraEnv: [{ name: 'KAFKA_MIN_INSYNC_REPLICAS', valueFrom: {} }] }, 0],
+  ])('passes the min.insync.replicas of %j to its hook', async (values, expected) => {
+    expect(planIn(await render(values)).minInsyncReplicas).toBe(expected)
+  })
+
   test('keeps text and numbers as they are', async () => {
     const text = 'a\\b\n{{ .Values }} $(HOME) "ü": #'
     const config = { 'log.retention.ms': 604_800_000_000, 'sasl.jaas.config': text }

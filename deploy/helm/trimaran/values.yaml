@@ -74,7 +74,7 @@ external:
   loadBalancerSourceRanges: []
 
 persistence:
-  # Unless `config` says otherwise, a partition keeps a 16th of this (log.retention.bytes).
+  # For each broker. As in Kafka, records are kept for 7 days by default, with no size limit.
   size: 10Gi
   storageClass: ''
 

@@ -1,3 +1,7 @@
+{{- define "trimaran.defaultMinInsync" -}}
+{{- ternary 2 1 (ge (int .Values.replicas) 3) -}}
+{{- end }}
+
 {{/* The server.properties of a pool. They do not name the number of its pods, so scaling restarts none. */}}
 {{- define "trimaran.properties" -}}
 {{- $ := first . -}}
@@ -44,7 +48,7 @@
 -}}
 
 {{- $copies := min 3 $.Values.replicas -}}
-{{- $inSync := ternary 2 1 (eq $copies 3) -}}
+{{- $inSync := include "trimaran.defaultMinInsync" $ | int -}}
 {{- $volumeBytes := include "trimaran.bytes" $.Values.persistence.size | int64 -}}
 {{- $defaults := dict
   "default.replication.factor" $copies
@@ -53,7 +57,6 @@
   "min.insync.replicas" $inSync
   "transaction.state.log.min.isr" $inSync
   "share.coordinator.state.topic.min.isr" $inSync
-  "log.retention.bytes" (div $volumeBytes 16)
   "log.segment.bytes" (div $volumeBytes 64 | min 1073741824 | max 1048576)
 -}}
 

@@ -19,6 +19,10 @@ is done there by two jobs: packages/cli/src/chart/ has their code. Their account
 {{- range $user, $wanted := .Values.users }}{{ $_ := set $users $user ($wanted | default dict) }}{{ end }}
 {{- $topics := dict }}
 {{- range $topic, $wanted := .Values.topics }}{{ $_ := set $topics $topic ($wanted | default dict) }}{{ end }}
+{{- $minInsync := get (.Values.config | default dict) "min.insync.replicas" | default (include "trimaran.defaultMinInsync" .) }}
+{{- range .Values.extraEnv }}
+  {{- if regexMatch "^KAFKA_(CFG_)?MIN_INSYNC_REPLICAS$" .name }}{{ $minInsync = .value | default 0 }}{{ end }}
+{{- end }}
 {{- $plan := dict
   "name" $name
   "namespace" .Release.Namespace
@@ -30,6 +34,7 @@ is done there by two jobs: packages/cli/src/chart/ has their code. Their account
   "replicas" (int .Values.replicas)
   "volumeBytes" (include "trimaran.bytes" .Values.persistence.size | int64)
   "podsChecksum" (join "" $pods | sha256sum)
+  "minInsyncReplicas" (int $minInsync)
   "scaleDown" .Values.scaleDown
   "restartWhileUnready" .Values.restartWhileUnready
   "tlsSecret" (include "trimaran.tlsSecret" .)

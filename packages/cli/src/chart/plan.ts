@@ -43,6 +43,8 @@ export interface Plan extends Shape {
   readonly name: string
   readonly namespace: string
   readonly bootstrapServer: string
+  /** 0 if `extraEnv` takes the value from a reference; absent in the chart of 0.3.0. */
+  readonly minInsyncReplicas?: number
   readonly scaleDown: 'drain' | 'refuse'
   readonly restartWhileUnready: boolean
   readonly tlsSecret: string

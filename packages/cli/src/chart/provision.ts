@@ -9,6 +9,7 @@ import { CliError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
 import { ask, clusterRemove, isTaken, logIn, patiently } from './administrator.ts'
 import type { Namespace } from './kubernetes.ts'
+import { reconcileMinInsync } from './min-insync.ts'
 import { readState, shapeOf, writeState, type Plan, type State } from './plan.ts'
 import { droppedFrom, managedBy, reconcileAccess, reconcileTopics, together } from './reconcile.ts'
 import { ReleaseSecrets } from './release-secrets.ts'
@@ -49,7 +50,11 @@ export async function provision(namespace: Namespace, plan: Plan): Promise<void>
         }
       }
       await waitForBrokers(client, plan)
-      return reconcileTopics(client, plan, dropped)
+      const { minInsyncReplicas = 0 } = plan
+      return [
+        ...(await reconcileTopics(client, plan, dropped)),
+        ...(minInsyncReplicas > 0 ? await reconcileMinInsync(client, minInsyncReplicas) : []),
+      ]
     }),
   )
   await finishScaling(plan, before, admin)

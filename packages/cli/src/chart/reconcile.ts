@@ -129,7 +129,7 @@ export async function reconcileAccess(
 }
 
 /** Prints what is done, or returns the refusal. Throws if another attempt may succeed. */
-function settled(statuses: readonly ItemStatus[], done: string): string[] {
+export function settled(statuses: readonly ItemStatus[], done: string): string[] {
   const failed = statuses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
   if (failed === undefined) {
     printLine(printable(done))

@@ -1,0 +1,65 @@
+/**
+ * A cluster stores min.insync.replicas at its first start, and then ignores server.properties. So
+ * a higher value, as after scaling to three brokers, must be applied through the admin API.
+ */
+import { requireSuccess } from '@trimaran/admin/client'
+import {
+  alterConfigs,
+  brokerResource,
+  configSources,
+  describeConfigs,
+  topicResource,
+} from '@trimaran/admin/configs'
+import type { ClusterClient } from '@trimaran/client'
+import { printable } from '@trimaran/common/printable'
+import { count } from '@trimaran/common/tool'
+import { printWarning } from '@trimaran/terminal/output'
+import { settled } from './reconcile.ts'
+
+const key = 'min.insync.replicas'
+const allBrokers = [brokerResource('')]
+
+/** Raises the stored value if that is safe, and otherwise warns. Returns the cluster's errors. */
+export async function reconcileMinInsync(client: ClusterClient, wanted: number): Promise<string[]> {
+  const [result] = await describeConfigs(client, allBrokers, { keys: [key] })
+  if (result !== undefined) requireSuccess(result)
+  const stored = Number(result?.configs[0]?.value ?? 1)
+  if (stored === wanted) return []
+  const obstacle =
+    wanted < stored ? 'The chart never lowers it.' : await availabilityRisk(client, stored, wanted)
+  if (obstacle === null) {
+    const statuses = await alterConfigs(client, allBrokers, [[key, String(wanted)]])
+    return settled(statuses, `Raised ${key} from ${stored} to ${wanted}.`).map(
+      text => `${key}: ${text}`,
+    )
+  }
+  printWarning(
+    `The values give ${key}=${wanted}, but the cluster keeps ${stored}. ${obstacle} ` +
+      `To apply it: trimaran configs alter broker default --set ${key}=${wanted}`,
+  )
+  return []
+}
+
+/** The replication factor caps the value, so topics with at most `stored` replicas are unaffected. */
+async function availabilityRisk(
+  client: ClusterClient,
+  stored: number,
+  wanted: number,
+): Promise<string | null> {
+  const { topics } = await client.metadata(null)
+  const candidates = topics
+    .filter(({ partitions }) =>
+      partitions.some(({ replicaNodes: { length } }) => length > stored && length <= wanted),
+    )
+    .map(({ name }) => topicResource(name ?? ''))
+  if (candidates.length === 0) return null
+  const affected = (await describeConfigs(client, candidates, { keys: [key] })).filter(
+    ({ configs }) => configs[0]?.configSource !== configSources.topic,
+  )
+  const [first] = affected
+  if (first === undefined) return null
+  return (
+    `${count(affected.length, 'topic')}, including ${printable(first.resourceName)}, would reject ` +
+    'writes whenever a broker restarts; add replicas with trimaran reassign first.'
+  )
+}
