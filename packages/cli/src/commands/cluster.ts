@@ -165,6 +165,10 @@ export async function add(
     printLine(`${bold(`Node ${id} is running`)} on 127.0.0.1:${port}, a broker like the others.`)
     printLine(dim(`It votes once it is added: trimaran quorum add --id ${id}${reach}`))
     printLine(dim(`It takes its share of the partitions with: trimaran rebalance${reach}`))
+    if (state.nodes.length === 2) {
+      printLine('Adding nodes does not raise min.insync.replicas. Once topics have three replicas:')
+      printLine(`  trimaran configs alter broker default --set min.insync.replicas=2${reach}`)
+    }
   }
 }
 

@@ -37,7 +37,8 @@ export function nodeSettings(state: LocalCluster, node: LocalNode): Map<string, 
     ['transaction.state.log.replication.factor', replicas],
     ['transaction.state.log.min.isr', inSyncMin],
     ['share.coordinator.state.topic.min.isr', inSyncMin],
-    ['min.insync.replicas', inSyncMin],
+    // The cluster stores this value at its first start, so nodes that join later cannot change it.
+    ...(founders.length >= 3 ? [['min.insync.replicas', '2'] as const] : []),
     ['group.initial.rebalance.delay.ms', '0'],
   ])
 }
