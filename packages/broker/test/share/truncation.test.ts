@@ -1,7 +1,12 @@
-import { apis, shareSnapshotRecord, shareStateRecordSchemas } from '@trimaran/protocol'
+import {
+  apis,
+  shareSnapshotRecord,
+  shareStateRecordSchemas,
+  shareUpdateRecord,
+} from '@trimaran/protocol'
 import { describe, expect, test, vi } from 'vitest'
 import { acknowledgeTypes } from '../../src/share/acknowledgements.ts'
-import { consumerOffsetsTopic } from '../../src/topics.ts'
+import { consumerOffsetsTopic, shareGroupStateTopic } from '../../src/topics.ts'
 import { groupId, shareCluster } from '../support/share-cluster.ts'
 
 const { accept } = acknowledgeTypes
@@ -139,6 +144,30 @@ describe('after an unclean election', () => {
     await queue.share.produce(8)
     expect(await queue.drain()).toEqual([[first, 11, 1]])
     expect(queue.resets()).toHaveLength(events)
+  })
+
+  test.each([
+    [2, 0],
+    [8, 10],
+  ])('state of 0.3.0 with %i new records continues at %i', async (count, first) => {
+    const queue = await diverged()
+    await queue.drain()
+    // The share coordinator reloads its log, and skips the tagged field as 0.3.0 does.
+    const { cluster } = queue.share
+    const [snapshot, update] = shareStateRecordSchemas
+    using _snapshots = vi
+      .spyOn(shareSnapshotRecord, 'decodeValue')
+      .mockImplementation(snapshot.decodeValue)
+    using _updates = vi
+      .spyOn(shareUpdateRecord, 'decodeValue')
+      .mockImplementation(update.decodeValue)
+    for (const leader of [-1, 2]) {
+      cluster.changePartition(cluster.topic(shareGroupStateTopic), 0, { leader })
+      await cluster.clock.run(100)
+    }
+    await queue.elect(2)
+    await queue.share.produce(count)
+    expect(await queue.drain()).toEqual([[first, 3 + count, 1]])
   })
 
   test('a later reset holds', async () => {
