@@ -78,13 +78,13 @@ export const changeTellers: Tellers<
     loss: 'All of the records.',
   }),
   'config.overridden': ({ facts }) => ({
-    sentence: `The configured ${facts.key}=${facts.configured} has no effect`,
-    detail: `the effective value is ${facts.effective}, from ${facts.source}`,
+    sentence: `The configured ${named(facts.key)}=${named(facts.configured)} has no effect`,
+    detail: `the effective value is ${named(facts.effective)}, from ${facts.source}`,
     severity: 'warn',
-    rule: `To fix it: ${facts.remedy}`,
+    rule: `To fix it: ${named(facts.remedy, Infinity)}`,
   }),
   'config.override.ended': ({ facts }) => ({
-    sentence: `The configured ${facts.key} is no longer overridden`,
+    sentence: `The configured ${named(facts.key)} is no longer overridden`,
     severity: 'good',
   }),
   'config.changed': configChanged,

@@ -1,4 +1,5 @@
 import type { HostPort, NodeId } from '@trimaran/common'
+import type { ControllerSettings } from '../overrides/controller-settings.ts'
 
 /** The id and address of another node. */
 export interface PeerAddress extends HostPort {
@@ -26,6 +27,8 @@ export interface LinkQuality {
   readonly relaysClients: boolean
   /** The link is in plaintext, although this node secures links: anybody may be at its other end. */
   readonly isBelowOwnSecurity: boolean
+  /** What the peer applies while it is the active controller. */
+  readonly controllerSettings?: ControllerSettings
 }
 
 /** A node that has not been reached for some seconds. */

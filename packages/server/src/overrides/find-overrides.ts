@@ -1,0 +1,198 @@
+/** Finds the values in a node's configuration that have no effect because another value wins. */
+import { type LocalFacts, type NodeId, shellWord } from '@trimaran/common'
+import {
+  type Acl,
+  brokerConfigLayers,
+  configKey,
+  configSources,
+  configText,
+  type Image,
+  type InitialSecurity,
+  settingDef,
+  synonymsOf,
+  topicConfigs,
+  topicDefaultText,
+} from '@trimaran/metadata'
+import { controllerKeys, type ControllerSettings } from './controller-settings.ts'
+
+export type Override = LocalFacts['config.overridden']
+
+export interface OverrideSources {
+  readonly nodeId: NodeId
+  readonly properties: ReadonlyMap<string, string>
+  readonly initialSecurity?: InitialSecurity | undefined
+  readonly image: Image
+  /** Null if this node is the active controller. Release 0.3.0 reports no settings. */
+  readonly controller: { readonly nodeId: NodeId; readonly settings: ControllerSettings } | null
+}
+
+export const findOverrides = (sources: OverrideSources): Override[] => [
+  ...[...sources.properties].flatMap(([key, text]) => byPrecedence(sources, key, text) ?? []),
+  ...byController(sources),
+  ...internalTopics.flatMap(([prefix, name]) => byInternalTopic(sources, prefix, name)),
+  ...byStoredSecurity(sources),
+]
+
+/** True if the cluster can lose acknowledged records that the configured value would protect. */
+export function weakensDurability({ key, configured, effective }: Override): boolean {
+  if (key === 'min.insync.replicas') return Number(effective) < Number(configured)
+  return key === 'unclean.leader.election.enable' && effective === 'true'
+}
+
+function normalized(key: string, text: string): string {
+  const def = settingDef(key)
+  return def === undefined ? text : configText(def, text)
+}
+
+/** A key without a definition may hold a secret. */
+const shown = (key: string, text: string): string =>
+  settingDef(key)?.sensitive === false ? normalized(key, text) : '[hidden]'
+
+/** The broker defaults of these topic settings have one key for each unit of time. */
+const withUnits = ['retention.ms', 'segment.ms', 'segment.jitter.ms'].flatMap(
+  name => topicConfigs.get(name) ?? [],
+)
+
+function byPrecedence(
+  { image, properties, nodeId }: OverrideSources,
+  key: string,
+  text: string,
+): Override | null {
+  const def = withUnits.find(({ brokerSynonyms }) => brokerSynonyms.includes(key))
+  // The controller ignores per-broker values.
+  const layers = brokerConfigLayers(image, properties, controllerKeys.includes(key) ? null : nodeId)
+  const [winner] = synonymsOf(def?.brokerSynonyms ?? [key], layers)
+  if (winner === undefined) return null
+  const { name, value, source } = winner
+  const own = [{ source, values: new Map([[key, text]]) }]
+  const isSame =
+    def === undefined
+      ? value === text || normalized(key, value) === normalized(key, text)
+      : Number(topicDefaultText(def, layers)) === Number(topicDefaultText(def, own))
+  if (isSame) return null
+  const configured = shown(key, text)
+  const values = {
+    key,
+    configured,
+    effective: `${name === key ? '' : `${name}=`}${shown(name, value)}`,
+  }
+  if (source === configSources.STATIC_BROKER_CONFIG)
+    return { ...values, source: 'the same configuration', remedy: `remove ${name} or ${key}` }
+  const isPerBroker = source === configSources.DYNAMIC_BROKER_CONFIG
+  // The stored min.insync.replicas cannot be deleted (KIP-966).
+  const change =
+    key === 'min.insync.replicas' ? `--set ${key}=${configured}` : `--delete ${shellWord(name)}`
+  return {
+    ...values,
+    source: `the stored ${isPerBroker ? 'per-broker' : 'cluster-wide'} configuration`,
+    remedy: `trimaran configs alter broker ${isPerBroker ? nodeId : 'default'} ${change}`,
+  }
+}
+
+function byController({ image, properties, controller }: OverrideSources): Override[] {
+  const stored = image.configs.get(configKey('broker', ''))
+  if (controller === null) return []
+  return controller.settings.flatMap(({ key, value }) => {
+    const text = properties.get(key)
+    if (text === undefined || !controllerKeys.includes(key) || stored?.has(key) === true) return []
+    const [configured, effective] = [shown(key, text), shown(key, value)]
+    if (configured === effective) return []
+    const source = `the active controller, node ${controller.nodeId}`
+    const remedy = `set ${key}=${configured} on every controller and restart them`
+    return { key, configured, effective, source, remedy }
+  })
+}
+
+/** The keys with these prefixes apply only when the topic is created. */
+const internalTopics = [
+  ['offsets.topic', '__consumer_offsets'],
+  ['transaction.state.log', '__transaction_state'],
+  ['share.coordinator.state.topic', '__share_group_state'],
+] as const
+
+function byInternalTopic(
+  { image, properties }: OverrideSources,
+  prefix: string,
+  name: string,
+): Override[] {
+  const partitions = image.topicsByName.get(name)?.partitions
+  if (partitions === undefined) return []
+  const compare = (
+    suffix: string,
+    actual: number | string | undefined,
+    remedyFor: (configured: string) => string,
+  ): Override[] => {
+    const key = `${prefix}.${suffix}`
+    const text = properties.get(key)
+    if (text === undefined || actual === undefined || settingDef(key) === undefined) return []
+    if (Number(text) === Number(actual)) return []
+    const configured = shown(key, text)
+    const source = `the existing topic ${name}`
+    return [{ key, configured, effective: String(actual), source, remedy: remedyFor(configured) }]
+  }
+  const compareConfig = (suffix: string, topicKey: string): Override[] =>
+    compare(
+      suffix,
+      image.configs.get(configKey('topic', name))?.get(topicKey),
+      value => `trimaran configs alter topic ${name} --set ${topicKey}=${value}`,
+    )
+  const replicas = partitions.reduce(
+    (least, each) => Math.min(least, each.replicas.length),
+    Infinity,
+  )
+  return [
+    ...compare(
+      'num.partitions',
+      partitions.length,
+      () => `configure ${partitions.length}; the partition count of ${name} must not change`,
+    ),
+    // Additional replicas are harmless, and every reassignment has them for a while.
+    ...compare(
+      'replication.factor',
+      replicas,
+      value => `give each partition of ${name} ${value} replicas with trimaran reassign`,
+    ).filter(({ configured }) => replicas < Number(configured)),
+    ...compareConfig('min.isr', 'min.insync.replicas'),
+    ...compareConfig('segment.bytes', 'segment.bytes'),
+  ]
+}
+
+const aclKey = (acl: Acl): string =>
+  JSON.stringify(acl, [
+    'resourceType',
+    'resourceName',
+    'patternType',
+    'principal',
+    'host',
+    'operation',
+    'permissionType',
+  ])
+
+/** Reports only counts, because the permission to describe configs does not cover users and ACLs. */
+function byStoredSecurity({ image, initialSecurity }: OverrideSources): Override[] {
+  const { credentials = [], acls = [] } = initialSecurity ?? {}
+  const overrides: Override[] = []
+  const report = (key: string, total: number, missing: number, command: string): void => {
+    if (missing === 0) return
+    overrides.push({
+      key,
+      configured: `[entries: ${total}]`,
+      effective: `[entries: ${total - missing}]`,
+      source: 'the cluster metadata, which takes this key only once',
+      remedy: `remove the missing entries from the key, or create them with ${command}`,
+    })
+  }
+  if (image.initialized.includes('scramCredentials')) {
+    const missing = credentials.filter(({ name }) => !image.scramCredentials.has(name))
+    report('initial.scram.credentials', credentials.length, missing.length, 'trimaran users set')
+  }
+  if (acls.length > 0 && image.initialized.includes('acls')) {
+    const missing = new Set(acls.map(aclKey))
+    const { size } = missing
+    const names = new Set(acls.map(acl => acl.resourceName))
+    for (const acl of image.acls.values())
+      if (names.has(acl.resourceName)) missing.delete(aclKey(acl))
+    report('initial.acls', size, missing.size, 'trimaran acls allow|deny')
+  }
+  return overrides
+}

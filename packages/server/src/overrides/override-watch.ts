@@ -1,0 +1,94 @@
+import { type Clock, nextRunMs, type Tell } from '@trimaran/common'
+import type { Image } from '@trimaran/metadata'
+import type { RaftStatus } from '@trimaran/raft'
+import type { PeerLinks } from '../rpc/peer-links.ts'
+import {
+  findOverrides,
+  type Override,
+  type OverrideSources,
+  weakensDurability,
+} from './find-overrides.ts'
+
+/** Polling bounds the work during a burst of metadata changes. */
+const checkIntervalMs = 1000
+
+interface Options {
+  readonly config: Pick<OverrideSources, 'nodeId' | 'properties' | 'initialSecurity'>
+  readonly links: Pick<PeerLinks, 'qualityOf'>
+}
+interface Ports {
+  readonly clock: Clock
+  readonly tell: Tell
+}
+interface WatchedNode {
+  readonly image: Image
+  readonly raft: { readonly status: Pick<RaftStatus, 'leaderId' | 'hasCaughtUp'> }
+}
+
+/** Emits an event when a configured value becomes ineffective, and when it is effective again. */
+export class OverrideWatch {
+  readonly #options: Options
+  readonly #ports: Ports
+  readonly #node: WatchedNode
+  #checked: OverrideSources | null = null
+  #overrides = new Map<string, Override>()
+
+  constructor(options: Options, ports: Ports, node: WatchedNode) {
+    this.#options = options
+    this.#ports = ports
+    this.#node = node
+  }
+
+  /** The node's clock cancels the timer when the node stops. */
+  start(): void {
+    const { clock } = this.#ports
+    clock.wakeAt(nextRunMs(clock.monotonicMs(), checkIntervalMs), () => {
+      this.#check()
+      this.start()
+    })
+  }
+
+  /** Most overrides are deliberate, so only those that weaken durability affect health. */
+  warnings(): string[] {
+    const { nodeId } = this.#options.config
+    return [...this.#overrides.values()]
+      .filter(weakensDurability)
+      .map(
+        ({ key, configured, effective, source, remedy }) =>
+          `Node ${nodeId} is configured with ${key}=${configured}, but the effective value is ` +
+          `${effective}, from ${source}. Change the node's configuration, or apply it: ${remedy}`,
+      )
+  }
+
+  #check(): void {
+    const { config, links } = this.#options
+    const { image, raft } = this.#node
+    const { leaderId, hasCaughtUp } = raft.status
+    // A node that is replaying the metadata log would report overrides that have long ended.
+    if (!hasCaughtUp) return
+    // The last known controller counts during an election.
+    let controller = leaderId === config.nodeId ? null : (this.#checked?.controller ?? null)
+    const settings = leaderId === null ? undefined : links.qualityOf?.(leaderId)?.controllerSettings
+    if (leaderId !== null && settings !== undefined) controller = { nodeId: leaderId, settings }
+    if (
+      image === this.#checked?.image &&
+      controller?.settings === this.#checked.controller?.settings
+    )
+      return
+    this.#checked = { ...config, image, controller }
+    this.#report(new Map(findOverrides(this.#checked).map(each => [each.key, each])))
+  }
+
+  #report(overrides: Map<string, Override>): void {
+    const { tell } = this.#ports
+    const about = { nodes: [this.#options.config.nodeId] }
+    for (const key of this.#overrides.keys())
+      if (!overrides.has(key)) tell({ kind: 'config.override.ended', about, facts: { key } })
+    for (const [key, facts] of overrides) {
+      const before = this.#overrides.get(key)
+      if (before?.effective !== facts.effective || before.remedy !== facts.remedy)
+        tell({ kind: 'config.overridden', about, facts })
+    }
+    this.#overrides = overrides
+  }
+}

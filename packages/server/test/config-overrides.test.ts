@@ -1,0 +1,125 @@
+import { SimClock } from '@trimaran/common/testing/sim-clock'
+import { emptyImage } from '@trimaran/metadata'
+import { expect, test } from 'vitest'
+import { controllerSettingsOf } from '../src/overrides/controller-settings.ts'
+import { findOverrides } from '../src/overrides/find-overrides.ts'
+import { OverrideWatch } from '../src/overrides/override-watch.ts'
+
+const mapOf = (text: string) => new Map(text.split(' ').map(pair => pair.split('=')))
+const imageOf = (configs = {}, rest = {}) => ({
+  ...emptyImage,
+  configs: new Map(Object.entries(configs).map(([resource, text]) => [resource, mapOf(text)])),
+  ...rest,
+})
+const find = (file: string, image, rest = {}) =>
+  findOverrides({ nodeId: 1, properties: mapOf(file), image, controller: null, ...rest })
+
+test.each([
+  [
+    'min.insync.replicas=2',
+    { 'broker:': 'min.insync.replicas=1' },
+    '1',
+    'default --set min.insync.replicas=2',
+  ],
+  [
+    'log.retention.bytes=-1',
+    { 'broker:': 'log.retention.bytes=5', 'broker:1': 'log.retention.bytes=7' },
+    '7',
+    'broker 1 --delete log.retention.bytes',
+  ],
+  [
+    'log.retention.hours=1',
+    { 'broker:': 'log.retention.ms=5' },
+    'log.retention.ms=5',
+    'default --delete log.retention.ms',
+  ],
+  ['log.roll.hours=1 log.roll.ms=5', {}, 'log.roll.ms=5', 'remove log.roll.ms'],
+])('%s is overridden with %j', (file, stored, effective, remedy) => {
+  const [[key, configured]] = mapOf(file)
+  expect(find(file, imageOf(stored))).toMatchObject([
+    { key, configured, effective, remedy: expect.stringContaining(remedy) },
+  ])
+})
+
+test.each([
+  ['log.retention.hours=1', { 'broker:': 'log.retention.ms=3600000' }],
+  ['unclean.leader.election.enable=TRUE', { 'broker:': 'unclean.leader.election.enable=true' }],
+  [
+    'log.retention.bytes=7',
+    { 'broker:': 'log.retention.bytes=5', 'broker:1': 'log.retention.bytes=7' },
+  ],
+  [
+    'log.retention.bytes=7',
+    { 'broker:2': 'log.retention.bytes=5', 'topic:a': 'retention.bytes=5' },
+  ],
+])('%s is effective with %j', (file, stored) => {
+  expect(find(file, imageOf(stored))).toEqual([])
+})
+
+test.each(['ssl.key.password', 'listener.name.a.plain.sasl.jaas.config', 'plugin.token'])(
+  'the values of %s are hidden',
+  key => {
+    const found = find(`${key}=secret1`, imageOf({ 'broker:1': `${key}=secret2` }))
+    expect(found).toHaveLength(1)
+    expect(JSON.stringify(found)).not.toContain('secret')
+  },
+)
+
+test('an existing internal topic overrides the keys for its creation', () => {
+  const topicsByName = new Map([['__transaction_state', { partitions: [{ replicas: [1] }] }]])
+  const image = imageOf({ 'topic:__transaction_state': 'min.insync.replicas=1' }, { topicsByName })
+  const keys = ['num.partitions', 'replication.factor', 'min.isr'].map(
+    suffix => `transaction.state.log.${suffix}`,
+  )
+  const fileOf = value => keys.map(key => `${key}=${value}`).join(' ')
+  expect(find(fileOf(2), image)).toMatchObject(keys.map(key => ({ key, effective: '1' })))
+  expect(find(fileOf(1), image)).toEqual([])
+  expect(find(fileOf(2), imageOf())).toEqual([])
+})
+
+test('initial users and ACLs that were added after the first start are counted', () => {
+  const acls = ['User:a', 'User:b'].map(principal => ({ resourceName: 'orders', principal }))
+  const initialSecurity = { credentials: [{ name: 'a' }, { name: 'b' }], acls }
+  const image = imageOf(
+    {},
+    {
+      initialized: ['acls', 'scramCredentials'],
+      acls: new Map([['id', acls[0]]]),
+      scramCredentials: new Map([['a', new Map()]]),
+    },
+  )
+  const counts = { configured: '[entries: 2]', effective: '[entries: 1]' }
+  expect(find('node.id=1', image, { initialSecurity })).toMatchObject([counts, counts])
+  expect(find('node.id=1', imageOf(), { initialSecurity })).toEqual([])
+})
+
+test('an override is reported once after catching up, outlasts an election, and ends', async () => {
+  const clock = new SimClock()
+  const events = []
+  const status = { leaderId: 2, hasCaughtUp: false }
+  const node = { image: imageOf({ 'broker:': 'min.insync.replicas=1' }), raft: { status } }
+  const config = { nodeId: 1, properties: mapOf('min.insync.replicas=2 delete.topic.enable=false') }
+  const links = {
+    qualityOf: id => (id === 2 ? { controllerSettings: controllerSettingsOf(new Map()) } : null),
+  }
+  const tell = ({ kind, facts }) => events.push(`${kind} ${facts.key}`)
+  const watch = new OverrideWatch({ config, links }, { clock, tell }, node)
+  const eventsAfter = async change => {
+    Object.assign(status, change)
+    await clock.run(5000)
+    return events.splice(0)
+  }
+  watch.start()
+  expect(await eventsAfter({})).toEqual([])
+  expect(await eventsAfter({ hasCaughtUp: true })).toEqual([
+    'config.overridden min.insync.replicas',
+    'config.overridden delete.topic.enable',
+  ])
+  expect(watch.warnings()).toEqual([expect.stringMatching(/replicas=2.* is 1.*configs alter/)])
+  node.image = imageOf({ 'broker:': 'min.insync.replicas=2' })
+  expect(await eventsAfter({ leaderId: null })).toEqual([
+    'config.override.ended min.insync.replicas',
+  ])
+  expect(watch.warnings()).toEqual([])
+  expect(await eventsAfter({ leaderId: 1 })).toEqual(['config.override.ended delete.topic.enable'])
+})
