@@ -84,7 +84,7 @@ test('a single node whose metadata log is destroyed goes on with the topics of i
     isDone: false,
   })
   const names = readdirSync(join(dataOf(1), 'quorum')).filter(name => name !== '.ballast')
-  expect(names.sort()).toEqual(['last-durable', 'level'])
+  expect(names.sort()).toEqual(['last-durable', 'level', 'node-location.json'])
   const done = await trimaran('quorum', 'recover', dataOf(1), '--json')
   expect(existsSync(join(JSON.parse(done.stdout).formerLog, 'level'))).toBe(true)
   await local('cluster', 'up', '-d')

@@ -1,19 +1,16 @@
 import type { Socket } from 'node:net'
-import {
-  type Clock,
-  type HostPort,
-  type LogEvent,
-  type NodeId,
-  totalLength,
-  type Uuid,
-} from '@trimaran/common'
+import { type HostPort, type NodeId, totalLength } from '@trimaran/common'
 import { authorizerDifference } from './authorizer-digest.ts'
+import { BootstrapSeeker, redundantLink } from './bootstrap-seeker.ts'
 import { Dialer, type DialEvents } from './dialer.ts'
 import { authority, GrpcTransport } from './grpc-transport.ts'
-import { HostNames, type LookUp } from './host-names.ts'
+import { HostNames } from './host-names.ts'
 import type { LinkGuard } from './link-security/link-guard.ts'
 import type { LinkStream } from './link-stream.ts'
 import { LinkTroubles } from './link-troubles.ts'
+import type { GrpcLinksOptions, Peer } from './link-types.ts'
+import { AddressGossip } from './relocation/address-gossip.ts'
+import { type CopyGuard, isSameAddress, unconfirmedAddressText } from './relocation/copy-guard.ts'
 import { ChunkFraming } from './rpc/chunk-framing.ts'
 import { encodeEnvelope, type Hello, helloIn } from './rpc/envelope.ts'
 import { type Framing, LaneFraming, latestTransfer, waitingBytesMax } from './rpc/lane-framing.ts'
@@ -52,55 +49,6 @@ const memberBackoffMs = 1_000
 const lookingUpIntervalMs = 100
 /** A stream that sends no hello for this long is closed. */
 const helloTimeoutMs = 2_000
-/** Interval at which the configured addresses are dialled until any node is linked. */
-const seekIntervalMs = 500
-
-export interface GrpcLinksOptions {
-  readonly clock: Clock
-  readonly clusterId: string
-  readonly nodeId: NodeId
-  /** This is new with every start of the process. */
-  readonly incarnationId: Uuid
-  readonly listen: HostPort
-  /** Receives the connections to this port that are not from nodes. */
-  readonly clients: (socket: Socket) => void
-  /** Where peers dial this node; port 0 means the one that was bound. */
-  readonly advertised: HostPort
-  /** Where peers are dialled, whatever they advertise: proxies that make links fail on command. */
-  readonly detours?: readonly PeerAddress[]
-  /** Finds the addresses of a name. The default is the system's resolver. */
-  readonly lookUp?: LookUp
-  /** Authenticates peers. Without it the links are in plaintext. */
-  readonly guard?: LinkGuard | null
-  /** A peer with another digest is linked all the same, with a warning. */
-  readonly authorizerDigest?: string
-  readonly logEvent: LogEvent
-}
-
-interface Link {
-  readonly stream: LinkStream
-  readonly framing: Framing
-  readonly incarnationId: Uuid
-  readonly relaysClients: boolean
-}
-
-interface Peer {
-  readonly nodeId: NodeId
-  address: PeerAddress | null
-  /** The first link is in use; another may exist when both sides dialled at the same time. */
-  links: Link[]
-  readonly dialer: Dialer
-  /** This is true from the break of the last link until a dial has shown whether the peer is gone. */
-  suspect: boolean
-  cancelJudgement: () => void
-  backoffMs: number
-  wantedUntilMs: number
-  /** The next dial is one of the rare ones to a member. A frame does not wait for it. */
-  isIdle: boolean
-  cancelRedial: (() => void) | null
-  /** Last refusal that was logged, so that each is logged once. */
-  refusal: string | null
-}
 
 /**
  * Links to peers over gRPC: one long-lived link per pair, of raw envelope frames. Either side may dial; both sides
@@ -111,20 +59,22 @@ export class GrpcLinks implements PeerLinks {
   readonly #transport: GrpcTransport
   readonly #names: HostNames
   readonly #troubles: LinkTroubles
+  readonly #seeker: BootstrapSeeker
+  readonly #copyGuard: CopyGuard | null
+  readonly #gossip: AddressGossip | null
   readonly #peers = new Map<NodeId, Peer>()
   readonly #anonymous = new Set<LinkStream>()
   #receiver: PeerReceiver | null = null
   #port: number
   #closed = false
-  #sought: readonly { readonly server: HostPort; readonly dialer: Dialer }[] = []
   #cancelLookingUp: () => void = () => {}
-  #cancelSeek: (() => void) | null = null
-  /** The last refusal that was logged while seeking, so that each is logged once. */
-  #seekRefusal: string | null = null
 
   /** Loads gRPC and listens. Frames are accepted after `start`. */
   static async open(options: GrpcLinksOptions): Promise<GrpcLinks> {
-    const transport = await GrpcTransport.load(options.guard)
+    const [transport, copyGuard = null] = await Promise.all([
+      GrpcTransport.load(options.guard),
+      options.copyGuard,
+    ])
     const waiting: LinkStream[] = []
     let links: GrpcLinks | undefined
     const accept = (stream: LinkStream): void => {
@@ -144,17 +94,35 @@ export class GrpcLinks implements PeerLinks {
         transport.close()
         throw error
       })
-    links = new GrpcLinks(options, transport, bound)
+    links = new GrpcLinks(options, transport, bound, copyGuard)
     for (const stream of waiting) links.#accept(stream)
     return links
   }
 
-  private constructor(options: GrpcLinksOptions, transport: GrpcTransport, port: number) {
+  private constructor(
+    options: GrpcLinksOptions,
+    transport: GrpcTransport,
+    port: number,
+    copyGuard: CopyGuard | null,
+  ) {
     this.#options = options
     this.#transport = transport
     this.#port = port
     this.#names = new HostNames(options.clock, host => this.#resolved(host), options.lookUp)
     this.#troubles = new LinkTroubles(options)
+    this.#copyGuard = copyGuard
+    this.#gossip =
+      copyGuard &&
+      new AddressGossip(copyGuard, (to, peers) => void this.send(to, this.#hello(to, peers)))
+    this.#seeker = new BootstrapSeeker({
+      ...options,
+      troubles: this.#troubles,
+      dialer: failed => this.#serverDialer(failed),
+      linkedAddresses: () =>
+        [...this.#peers.values()].flatMap(({ links, address }) =>
+          links.length > 0 && address !== null ? [address] : [],
+        ),
+    })
   }
 
   get port(): number {
@@ -174,7 +142,7 @@ export class GrpcLinks implements PeerLinks {
       if (peer.links.length > 0) receiver.reachable(peer.nodeId)
       else this.#dial(peer)
     }
-    this.#seekAnybody()
+    this.#seeker.seek()
     if (this.#peers.size === 0) this.#names.refresh(this.#options.advertised.host)
     this.#tellLookUps()
   }
@@ -184,7 +152,7 @@ export class GrpcLinks implements PeerLinks {
     const address = this.#options.detours?.find(({ nodeId }) => nodeId === told.nodeId) ?? told
     const peer = this.#peer(address.nodeId)
     const known = peer.address
-    if (known !== null && known.host === address.host && known.port === address.port) return
+    if (known !== null && isSameAddress(known, address)) return
     peer.address = address
     peer.backoffMs = redialBackoffMinMs
     // The address must be known before a link breaks: the dial that follows has 200 ms.
@@ -198,6 +166,7 @@ export class GrpcLinks implements PeerLinks {
       if (nodeId === this.#options.nodeId) continue
       const peer = this.#peer(nodeId)
       if (peer.links.length > 0) continue
+      this.#copyGuard?.confirm([{ nodeId, host, port }])
       this.learn({ nodeId, host, port })
       if (peer.cancelRedial === null && !peer.dialer.isDialing) this.#dial(peer)
     }
@@ -217,12 +186,9 @@ export class GrpcLinks implements PeerLinks {
   }
 
   seek(servers: readonly HostPort[]): void {
-    const { host, port } = this.#options.advertised
-    for (const { dialer } of this.#sought) dialer.stop()
-    this.#sought = servers
-      .filter(server => server.host !== host || server.port !== port)
-      .map(server => ({ server, dialer: this.#serverDialer(server) }))
-    if (this.#receiver !== null) this.#seekAnybody()
+    const { advertised } = this.#options
+    this.#seeker.setServers(servers.filter(server => !isSameAddress(server, advertised)))
+    if (this.#receiver !== null) this.#seeker.seek()
   }
 
   addressOf(nodeId: NodeId): HostPort | null {
@@ -265,16 +231,15 @@ export class GrpcLinks implements PeerLinks {
     const isPlain = ({ links: [link] }: Peer): boolean =>
       link !== undefined && !this.#transport.isSecured(link.stream)
     const plainPeers = [...this.#peers.values()].filter(isPlain).map(({ nodeId }) => nodeId)
-    return this.guard?.warnings(plainPeers) ?? []
+    return [...this.#troubles.warnings(), ...(this.guard?.warnings(plainPeers) ?? [])]
   }
 
   /** Breaks every link at once and stops listening. To the peers it looks like a killed process. */
   close(): void {
     if (this.#closed) return
     this.#closed = true
-    this.#cancelSeek?.()
+    this.#seeker.setServers([])
     this.#cancelLookingUp()
-    for (const { dialer } of this.#sought) dialer.stop()
     for (const peer of this.#peers.values()) {
       peer.cancelRedial?.()
       peer.cancelJudgement()
@@ -295,6 +260,7 @@ export class GrpcLinks implements PeerLinks {
         dialer: this.#peerDialer(nodeId),
         cancelJudgement: () => {},
         suspect: false,
+        failedDialCount: 0,
         backoffMs: redialBackoffMinMs,
         wantedUntilMs: 0,
         isIdle: false,
@@ -306,7 +272,7 @@ export class GrpcLinks implements PeerLinks {
     return peer
   }
 
-  #hello(toNodeId: NodeId): readonly Uint8Array[] {
+  #hello(toNodeId: NodeId, linkedPeers: readonly PeerAddress[] = []): readonly Uint8Array[] {
     const { clusterId, nodeId, incarnationId, advertised } = this.#options
     const port = advertised.port === 0 ? this.#port : advertised.port
     return encodeEnvelope({
@@ -321,6 +287,7 @@ export class GrpcLinks implements PeerLinks {
         hasLanes: true,
         relaysClients: true,
         authorizerDigest: this.#options.authorizerDigest ?? '',
+        relocation: this.#copyGuard?.info(linkedPeers) ?? null,
       },
     })
   }
@@ -365,8 +332,13 @@ export class GrpcLinks implements PeerLinks {
   #dial(peer: Peer): void {
     peer.cancelRedial?.()
     peer.cancelRedial = null
-    if (this.#closed) return
-    if (peer.address !== null) peer.dialer.dial(peer.address)
+    if (this.#closed || peer.address === null) return
+    const target =
+      this.#copyGuard === null
+        ? peer.address
+        : this.#copyGuard.addressToDial(peer.address, peer.failedDialCount)
+    if (target === null) return this.#dialFailed(peer, unconfirmedAddressText, null)
+    peer.dialer.dial(target)
   }
 
   /** A name has its first addresses, or other ones than before. Dials to the former ones are given up. */
@@ -378,18 +350,13 @@ export class GrpcLinks implements PeerLinks {
       peer.dialer.stop()
       this.#dial(peer)
     }
-    if (this.#cancelSeek === null || this.#isLinked()) return
-    for (const { server, dialer } of this.#sought) {
-      if (server.host !== host) continue
-      dialer.stop()
-      dialer.dial(server)
-    }
+    this.#seeker.resolved(host)
   }
 
   /** Tells the receiver which of the names that it has started with have no answer yet, until all have one. */
   #tellLookUps(): void {
     const { clock, nodeId, advertised } = this.#options
-    const own = [advertised, ...this.#sought.map(({ server }) => server)]
+    const own = [advertised, ...this.#seeker.servers]
     const waiting = [...own.map(address => ({ nodeId, address })), ...this.#peers.values()]
     this.#cancelLookingUp = clock.wakeAt(clock.monotonicMs() + lookingUpIntervalMs, () => {
       const pending = waiting.filter(
@@ -415,7 +382,10 @@ export class GrpcLinks implements PeerLinks {
       this.#troubles.forget(nodeId)
       return
     }
-    this.#troubles.dialFailed(nodeId, authority(address.host, address.port), reason)
+    const { host, port } = this.#copyGuard?.addressToDial(address, peer.failedDialCount) ?? address
+    peer.failedDialCount++
+    this.#troubles.dialFailed(nodeId, authority(host, port), reason)
+    this.#seeker.seek()
     if (peer.cancelRedial !== null) return
     const wantedMs = peer.refusal === null ? peer.backoffMs : refusedBackoffMs
     peer.backoffMs = Math.min(peer.backoffMs * 2, redialBackoffMaxMs)
@@ -436,42 +406,23 @@ export class GrpcLinks implements PeerLinks {
     const isCredible = !reason.startsWith(unauthenticatedPrefix)
     if (isCredible && reason.includes(otherClusterText))
       this.#receiver?.ofOtherCluster?.(peer.nodeId)
+    if (isCredible) this.#troubles.refused(reason)
     if (peer.refusal === reason) return
     peer.refusal = reason
     this.#options.logEvent('warn', 'link refused', { peer: peer.nodeId, reason })
   }
 
-  /** Dials the configured addresses as long as no node is linked. The first node that is linked knows the others. */
-  #seekAnybody(): void {
-    if (this.#closed || this.#cancelSeek !== null || this.#sought.length === 0) return
-    if (this.#isLinked()) return
-    for (const { server, dialer } of this.#sought) dialer.dial(server)
-    const { clock } = this.#options
-    this.#cancelSeek = clock.wakeAt(clock.monotonicMs() + seekIntervalMs, () => {
-      this.#cancelSeek = null
-      this.#seekAnybody()
-    })
-  }
-
-  #isLinked(): boolean {
-    return [...this.#peers.values()].some(({ links }) => links.length > 0)
-  }
-
-  #serverDialer({ host, port }: HostPort): Dialer {
-    const server = authority(host, port)
+  #serverDialer(failed: DialEvents['failed']): Dialer {
     const greeted = (stream: LinkStream, hello: Hello): string | null => {
       const objection = this.#objection(hello, null)
       if (objection !== null) return objection
+      // A second link is kept: the peer may have dialled at the same time, and may use this one.
+      if (this.#peer(hello.nodeId).links.length > 1) return redundantLink
       this.learn({ nodeId: hello.nodeId, host: hello.host, port: hello.port })
       this.#established(this.#peer(hello.nodeId), stream, hello)
       return null
     }
-    return this.#dialer(anyNodeId, greeted, (reason, refusal) => {
-      if (!this.#isLinked()) this.#troubles.dialFailed(null, server, reason)
-      if (refusal === null || this.#seekRefusal === refusal) return
-      this.#seekRefusal = refusal
-      this.#options.logEvent('warn', 'link refused', { server, reason: refusal })
-    })
+    return this.#dialer(anyNodeId, greeted, failed)
   }
 
   #accept(stream: LinkStream): void {
@@ -516,7 +467,8 @@ export class GrpcLinks implements PeerLinks {
    * knows.
    */
   #objection(hello: Hello, expected: NodeId | null): string | null {
-    const objection = objectionTo(hello, this.#options, expected)
+    const objection =
+      objectionTo(hello, this.#options, expected) ?? this.#copyGuard?.objectionTo(hello) ?? null
     if (objection !== null) return objection
     const linked = this.#peers.get(hello.nodeId)?.links[0]
     if (linked !== undefined && linked.incarnationId !== hello.incarnationId) {
@@ -539,12 +491,14 @@ export class GrpcLinks implements PeerLinks {
     peer.cancelJudgement()
     peer.suspect = false
     peer.refusal = null
+    peer.failedDialCount = 0
     peer.backoffMs = redialBackoffMinMs
     peer.cancelRedial?.()
     peer.cancelRedial = null
     stream.onMessage(message => this.#received(peer, stream, framing, message))
     stream.onClose(reason => this.#linkClosed(peer, stream, reason))
     if (!isFirst) return
+    this.#gossip?.heard(hello)
     this.#troubles.linked(peer.nodeId)
     const { logEvent, authorizerDigest = '' } = this.#options
     logEvent('debug', 'link is up', { peer: peer.nodeId })
@@ -568,7 +522,10 @@ export class GrpcLinks implements PeerLinks {
       stream.destroy()
       return
     }
-    if (frame !== null) this.#receiver?.frame(peer.nodeId, frame)
+    if (frame === null) return
+    const hello = helloIn(frame)
+    if (hello === null) this.#receiver?.frame(peer.nodeId, frame)
+    else this.#gossip?.heard({ ...hello, nodeId: peer.nodeId })
   }
 
   #linkClosed(peer: Peer, stream: LinkStream, reason: string | null): void {
@@ -578,12 +535,13 @@ export class GrpcLinks implements PeerLinks {
     const unsentBytes = (peer.links.splice(at, 1)[0]?.framing.queuedBytes ?? 0) + stream.queuedBytes
     if (at === 0) logEvent('info', 'link closed', { peer: peer.nodeId, reason, unsentBytes })
     if (peer.links.length === 0) {
+      this.#gossip?.unlinked(peer.nodeId)
       peer.suspect = true
       peer.cancelJudgement = clock.wakeAt(clock.monotonicMs() + goneAfterMs, () =>
         this.#judge(peer),
       )
       this.#dial(peer)
-      this.#seekAnybody()
+      this.#seeker.seek()
     } else if (at === 0) {
       // Frames under way on the broken stream are lost. The other stream takes over.
       this.#receiver?.reachable(peer.nodeId)

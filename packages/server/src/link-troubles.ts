@@ -1,10 +1,13 @@
 import type { Clock, LogEvent, NodeId } from '@trimaran/common'
+import { refusalPrefix, restoredCopyText } from './rpc/objections.ts'
 import type { UnreachablePeer } from './rpc/peer-links.ts'
 
 /** A restart, or nodes that start one after the other, take less than this and are worth no warning. */
 const patienceMs = 5_000
 /** Frames that are dropped for the same reason are logged once in this time, with their number. */
 const dropsIntervalMs = 10_000
+/** A rejected copy dials again every second, so after this it has been stopped or reconfigured. */
+const copyWarningMs = 5_000
 
 interface Outage {
   readonly nodeId: NodeId | null
@@ -22,6 +25,7 @@ export class LinkTroubles {
   readonly #outages = new Map<NodeId | string, Outage>()
   readonly #unsentCounts = new Map<NodeId, number>()
   readonly #drops = new Map<string, { count: number; loggedMs: number }>()
+  #rejectedCopy: { readonly reason: string; readonly untilMs: number } | null = null
 
   constructor(ports: { readonly clock: Clock; readonly logEvent: LogEvent }) {
     this.#clock = ports.clock
@@ -38,6 +42,18 @@ export class LinkTroubles {
         reason,
         forMs: Math.round(nowMs - sinceMs),
       }))
+  }
+
+  warnings(): readonly string[] {
+    const copy = this.#rejectedCopy
+    if (copy === null || this.#clock.monotonicMs() > copy.untilMs) return []
+    return [`A restored copy is rejected: ${copy.reason.replace(refusalPrefix, '')}.`]
+  }
+
+  /** Either side has refused a link for this reason. */
+  refused(reason: string): void {
+    if (reason.includes(restoredCopyText))
+      this.#rejectedCopy = { reason, untilMs: this.#clock.monotonicMs() + copyWarningMs }
   }
 
   /** `nodeId` is null for a bootstrap server. */

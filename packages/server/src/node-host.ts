@@ -14,6 +14,7 @@ import type { NamedAddress, VoterAddress } from './config/listeners.ts'
 import { threadCountMax } from './config/thread-count.ts'
 import { InnerRequests } from './console/inner-requests.ts'
 import { GrpcLinks } from './grpc-links.ts'
+import type { LinkGuard } from './link-security/link-guard.ts'
 import type { Journal } from './journal/journal.ts'
 import { openLinkGuard } from './link-security/open-guard.ts'
 import { KafkaListener } from './listener/kafka-listener.ts'
@@ -25,6 +26,7 @@ import { ClusterNode } from './node.ts'
 import type { Ballast } from './node/disk-space.ts'
 import { openFileLimit, openSegmentFiles } from './ports/open-file-limit.ts'
 import { Readiness } from './readiness/readiness.ts'
+import { openCopyGuard, type OpenCopyGuard } from './relocation/open-copy-guard.ts'
 import type { PeerLinks } from './rpc/peer-links.ts'
 import { ThreadPool } from './threads/thread-pool.ts'
 
@@ -34,6 +36,8 @@ export interface NodeStorage {
   readonly disk: Disk
   readonly ballast?: Ballast
   readonly logDirectory: string
+  /** Absent for a node in memory. */
+  readonly metadataDirectory?: string
   readonly durable: DurableState
   readonly store: QuorumStore
   readonly journal: Journal
@@ -81,6 +85,7 @@ export class NodeHost {
   readonly inner: InnerRequests
   readonly #options: NodeHostOptions
   readonly #links: GrpcLinks
+  readonly #copyGuard: OpenCopyGuard | null
   readonly #listener: KafkaListener
   readonly #storage: NodeStorage
   readonly #bound: readonly NamedAddress[]
@@ -92,7 +97,7 @@ export class NodeHost {
   #readiness: Readiness | null = null
 
   static async open(options: NodeHostOptions): Promise<NodeHost> {
-    const { config, clusterId, clock, random, logEvent } = options
+    const { config, clock, logEvent } = options
     const started = Promise.withResolvers<ClusterNode>()
     let node: ClusterNode | null = null
     void started.promise.then(built => {
@@ -130,26 +135,17 @@ export class NodeHost {
       handle: faults ? (connection, frame) => faults.handle(connection, frame, requests) : handle,
       failed: error => options.onFatal(error),
     })
+    const stored = options.openStorage()
+    const guarded = stored.then(storage => openCopyGuard(options, storage))
     const opening = [
-      GrpcLinks.open({
-        clock,
-        clusterId,
-        nodeId: config.nodeId,
-        incarnationId: randomUuid(random),
-        listen: config.nodeListener,
-        clients: socket => listener.accept(socket, config.nodePortListenerName),
-        advertised: config.nodeAdvertised,
-        detours: config.testPeerAddresses,
-        guard,
-        authorizerDigest: authorizerDigest(config.properties),
-        logEvent,
-      }),
+      openLinks(options, listener, guard, guarded),
       listener.listen(),
-      options.openStorage(),
+      stored,
+      guarded,
     ] as const
     try {
-      const [links, bound, storage] = await Promise.all(opening)
-      return new NodeHost(options, { links, listener, storage, bound, started })
+      const [links, bound, storage, copyGuard] = await Promise.all(opening)
+      return new NodeHost(options, { links, listener, storage, bound, started, copyGuard })
     } catch (error) {
       // Close whatever has opened: if a port is taken, the lock of the data directory must not remain.
       const [links, , storage] = await Promise.allSettled(opening)
@@ -165,6 +161,7 @@ export class NodeHost {
     options: NodeHostOptions,
     opened: {
       readonly links: GrpcLinks
+      readonly copyGuard: OpenCopyGuard | null
       readonly listener: KafkaListener
       readonly storage: NodeStorage
       readonly bound: readonly NamedAddress[]
@@ -173,6 +170,7 @@ export class NodeHost {
   ) {
     this.#options = options
     this.#links = opened.links
+    this.#copyGuard = opened.copyGuard
     this.#listener = opened.listener
     this.inner = new InnerRequests(options.config, opened.listener)
     this.#storage = opened.storage
@@ -232,6 +230,11 @@ export class NodeHost {
     if (this.#node !== null) this.#links.suggest(peers)
   }
 
+  /** Returns true if there is a link to the node. Otherwise the node is dialled. */
+  reach(nodeId: number): boolean {
+    return this.#links.reach(nodeId)
+  }
+
   start(voters: readonly VoterAddress[]): ClusterNode {
     const { config, clusterId, clock, random, logEvent, onFatal, faults } = this.#options
     const { identity, disk, ballast, durable, store, logDirectory, journal } = this.#storage
@@ -276,6 +279,7 @@ export class NodeHost {
     })
     this.#node = node
     this.#readiness = this.#watchReadiness(node)
+    this.#copyGuard?.guard.setConfiguredVoters([...voters, ...config.testPeerAddresses])
     node.start()
     void offerInitialSecurity(node, initial, logEvent)
     for (const stores of [tls, this.#links.guard])
@@ -294,6 +298,7 @@ export class NodeHost {
     await this.#listener.close()
     this.#links.close()
     this.#unwatch()
+    await this.#copyGuard?.flushed()
     await this.#storage.close()
   }
 
@@ -307,6 +312,7 @@ export class NodeHost {
     this.#unwatch()
     // The next start must not meet writes of this node.
     await this.#node?.diskSettled()
+    await this.#copyGuard?.flushed()
     await this.#storage.abandon()
   }
 
@@ -318,7 +324,7 @@ export class NodeHost {
       node,
       clock: faults?.clock ?? clock,
       logEvent,
-      reach: nodeId => this.#links.reach(nodeId),
+      reach: nodeId => this.reach(nodeId),
       // A node that has crashed may do so again, and each crash of a leader holds its clients up.
       takesLeadershipBack: takesLeadershipBack && isBalanced && node.hadStoppedCleanly,
     })
@@ -326,3 +332,25 @@ export class NodeHost {
 }
 
 const lastResponsesMs = 250
+
+function openLinks(
+  { config, clusterId, clock, random, logEvent }: NodeHostOptions,
+  listener: KafkaListener,
+  guard: LinkGuard | null,
+  copyGuard: Promise<OpenCopyGuard | null>,
+): Promise<GrpcLinks> {
+  return GrpcLinks.open({
+    clock,
+    clusterId,
+    nodeId: config.nodeId,
+    incarnationId: randomUuid(random),
+    listen: config.nodeListener,
+    clients: socket => listener.accept(socket, config.nodePortListenerName),
+    advertised: config.nodeAdvertised,
+    detours: config.testPeerAddresses,
+    guard,
+    copyGuard: copyGuard.then(opened => opened?.guard ?? null),
+    authorizerDigest: authorizerDigest(config.properties),
+    logEvent,
+  })
+}

@@ -70,6 +70,7 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
         },
         disk: new NodeDisk(dataDirectory, smallWrites),
         logDirectory: dataDirectory,
+        metadataDirectory,
         durable: store.durable,
         store,
         async close() {

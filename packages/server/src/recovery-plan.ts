@@ -19,6 +19,7 @@ import {
   storedPartitions,
 } from './quorum-store/survivor-files.ts'
 import { recoverQuorum, type Survivor, survivorOf, withStoredPartitions } from './recover-quorum.ts'
+import { beginLineage } from './relocation/location-file.ts'
 
 export type RecoveryPlace = Pick<
   ServerConfig,
@@ -133,6 +134,7 @@ export async function carryOut({
   const name = newHistoryName({ clock: systemClock, random: systemRandom() })
   const write = recoverQuorum(survivor, { voter: { nodeId, directoryId, host, port }, name })
   const former = await replaceStore(place.metadataDirectory, write, name)
+  await beginLineage(place.metadataDirectory, name)
   giveToOwnerOf(join(place.dataDirectory, 'meta.properties'), place.metadataDirectory)
   return former
 }

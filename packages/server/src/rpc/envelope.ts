@@ -1,5 +1,13 @@
 import { assert, ClusterError, type NodeId, totalLength, type Uuid } from '@trimaran/common'
-import { bool, bytes, int, text, type MessageOf } from '@trimaran/common/message-fields'
+import {
+  bool,
+  bytes,
+  int,
+  message as nested,
+  nullable,
+  text,
+  type MessageOf,
+} from '@trimaran/common/message-fields'
 import type {
   AddOrVerifyRequest,
   AddOrVerifyResponse,
@@ -14,6 +22,7 @@ import type {
 } from '@trimaran/broker'
 import { controllerCalls, type ControllerRequests } from '@trimaran/metadata'
 import type { HistoryName, Message } from '@trimaran/raft'
+import { relocationInfo } from '../relocation/messages.ts'
 import { type ClientRequest, clientRequest, type ClientResponse } from './client-request.ts'
 import { decodeQuorumMessage, encodeQuorumMessage } from './quorum-wire-codec.ts'
 import { replicaFetch } from './replica-codec.ts'
@@ -63,6 +72,8 @@ const hello = {
   authorizerDigest: text(8),
   /** The sender answers `clientRequest`. */
   relaysClients: bool(9),
+  /** Null from earlier releases, and from nodes that store nothing on disk. */
+  relocation: nullable(nested(10, relocationInfo)),
 }
 export type Hello = MessageOf<typeof hello>
 
@@ -294,6 +305,7 @@ function decodeCall(reader: Reader, end: number, kind: 'request' | 'response'): 
 
 /** Returns null if the message is anything else, or invalid. */
 export function helloIn(message: Uint8Array): Hello | null {
+  if (message[0] !== delimitedTag(numbers.hello)) return null
   try {
     const envelope = decodeEnvelope(message)
     return envelope.kind === 'hello' ? envelope.hello : null

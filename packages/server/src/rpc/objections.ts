@@ -13,6 +13,8 @@ export const refusalPrefix = 'refused: '
 export const unauthenticatedPrefix = `${refusalPrefix}not authenticated: `
 /** Begins the reason of a refusal for the cluster id, in every release. */
 export const otherClusterText = 'cluster id '
+/** Occurs in the reason of a refusal of a restored copy. Peers match it, so it must not change. */
+export const restoredCopyText = 'runs on a copy of the data'
 
 /** Returns why the sender is refused, or null. `expected` is the node that this side has dialled, if it knows. */
 export function objectionTo(

@@ -1,0 +1,90 @@
+import type { Clock, HostPort, LogEvent } from '@trimaran/common'
+import type { Dialer, DialEvents } from './dialer.ts'
+import { authority } from './grpc-transport.ts'
+import type { LinkTroubles } from './link-troubles.ts'
+import { isSameAddress } from './relocation/copy-guard.ts'
+
+const unlinkedIntervalMs = 500
+const linkedIntervalMs = 2_000
+
+interface SeekerPorts {
+  readonly clock: Clock
+  readonly logEvent: LogEvent
+  readonly troubles: LinkTroubles
+  readonly dialer: (failed: DialEvents['failed']) => Dialer
+  readonly linkedAddresses: () => readonly HostPort[]
+}
+
+/**
+ * Dials the bootstrap servers while no node is linked. It also does so while a peer is unreachable:
+ * that peer may be a bootstrap server itself, at a new address that only its name leads to.
+ */
+export class BootstrapSeeker {
+  readonly #ports: SeekerPorts
+  #sought: readonly { readonly server: HostPort; readonly dialer: Dialer }[] = []
+  #cancelRound: (() => void) | null = null
+  #wasLinked = false
+  #loggedRefusal: string | null = null
+
+  constructor(ports: SeekerPorts) {
+    this.#ports = ports
+  }
+
+  get servers(): readonly HostPort[] {
+    return this.#sought.map(({ server }) => server)
+  }
+
+  /** Stops all dials to the former servers. */
+  setServers(servers: readonly HostPort[]): void {
+    this.#cancelRound?.()
+    this.#cancelRound = null
+    for (const { dialer } of this.#sought) dialer.stop()
+    this.#sought = servers.map(server => ({
+      server,
+      dialer: this.#ports.dialer((reason, refusal) => this.#failed(server, reason, refusal)),
+    }))
+  }
+
+  seek(): void {
+    if (this.#sought.length === 0) return
+    const { clock, troubles, linkedAddresses } = this.#ports
+    const linked = linkedAddresses()
+    const isLinked = linked.length > 0
+    const hasLostLastLink = this.#wasLinked && !isLinked
+    if (this.#cancelRound !== null && !hasLostLastLink) return
+    if (isLinked && troubles.unreachable().length === 0) return
+    this.#wasLinked = isLinked
+    this.#cancelRound?.()
+    const intervalMs = isLinked ? linkedIntervalMs : unlinkedIntervalMs
+    this.#cancelRound = clock.wakeAt(clock.monotonicMs() + intervalMs, () => {
+      this.#cancelRound = null
+      this.seek()
+    })
+    for (const { server, dialer } of this.#sought)
+      if (!linked.some(address => isSameAddress(address, server))) dialer.dial(server)
+  }
+
+  /** The name has its first addresses, or other ones than before. */
+  resolved(host: string): void {
+    if (this.#cancelRound === null || this.#ports.linkedAddresses().length > 0) return
+    for (const { server, dialer } of this.#sought) {
+      if (server.host !== host) continue
+      dialer.stop()
+      dialer.dial(server)
+    }
+  }
+
+  #failed({ host, port }: HostPort, reason: string, refusal: string | null): void {
+    const { troubles, linkedAddresses, logEvent } = this.#ports
+    const server = authority(host, port)
+    if (linkedAddresses().length === 0) troubles.dialFailed(null, server, reason)
+    if (refusal === null || refusal === redundantLink || refusal === this.#loggedRefusal) return
+    // A load balancer leads to other nodes in turn, whose refusals would fill the log.
+    if (this.#wasLinked && this.#loggedRefusal !== null) return
+    this.#loggedRefusal = refusal
+    logEvent('warn', 'link refused', { server, reason: refusal })
+  }
+}
+
+/** The objection to a bootstrap server that leads to a node that is linked already. */
+export const redundantLink = 'the node is linked already'

@@ -1,0 +1,48 @@
+import type { NodeId } from '@trimaran/common'
+import type { Hello } from '../rpc/envelope.ts'
+import type { PeerAddress } from '../rpc/peer-links.ts'
+import type { CopyGuard } from './copy-guard.ts'
+
+type RepeatHello = (to: NodeId, linkedPeers: readonly PeerAddress[]) => void
+
+/**
+ * A node that has moved cannot rely on the addresses in its metadata, and its bootstrap servers may
+ * lead to only one peer. So each new link is told where the other linked peers are. Relocated nodes
+ * also pass on later links, and changes of their state. Earlier releases are sent nothing.
+ */
+export class AddressGossip {
+  readonly #guard: CopyGuard
+  readonly #repeatHello: RepeatHello
+  readonly #linked = new Map<NodeId, Hello>()
+
+  constructor(guard: CopyGuard, repeatHello: RepeatHello) {
+    this.#guard = guard
+    this.#repeatHello = repeatHello
+  }
+
+  heard(hello: Hello): void {
+    const guard = this.#guard
+    const isNewLink = !this.#linked.has(hello.nodeId)
+    const before = guard.state
+    this.#linked.set(hello.nodeId, hello)
+    guard.heard(hello)
+    const reported = hello.relocation?.linkedPeers ?? []
+    guard.confirm(reported.filter(({ nodeId }) => !this.#linked.has(nodeId)))
+    const hasChanged = guard.state !== before
+    if (!isNewLink && !hasChanged) return
+    const all = [...this.#linked.values()]
+    for (const peer of all) {
+      if (peer.relocation === null) continue
+      if (hasChanged || peer === hello)
+        this.#repeatHello(
+          peer.nodeId,
+          all.filter(each => each !== peer),
+        )
+      else if (guard.state === 'relocated') this.#repeatHello(peer.nodeId, [hello])
+    }
+  }
+
+  unlinked(nodeId: NodeId): void {
+    this.#linked.delete(nodeId)
+  }
+}

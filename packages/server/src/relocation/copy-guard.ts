@@ -1,0 +1,152 @@
+import type { HostPort, NodeId } from '@trimaran/common'
+import type { Hello } from '../rpc/envelope.ts'
+import { restoredCopyText } from '../rpc/objections.ts'
+import type { PeerAddress } from '../rpc/peer-links.ts'
+import type { Lineage, RelocationInfo, RelocationState } from './messages.ts'
+
+/** As many as may follow the quorum. The peer that was confirmed longest ago is dropped. */
+const knownPeersMax = 4_096
+
+/** The start of a peer that was linked last. */
+export interface PeerStart {
+  readonly location: string
+  readonly origin: string
+  readonly startCount: number
+  readonly startId: string
+}
+
+export interface KnownPeer extends PeerAddress {
+  readonly lastStart: PeerStart | null
+}
+
+export interface LocationRecord {
+  readonly address: HostPort
+  readonly location: string
+  readonly state: RelocationState
+  readonly lineage: Lineage
+  /** Peers whose addresses were confirmed while this node had its present address. */
+  readonly peers: readonly KnownPeer[]
+}
+
+export const isSameAddress = (a: HostPort, b: HostPort): boolean =>
+  a.host === b.host && a.port === b.port
+
+export const unconfirmedAddressText =
+  'not dialled, because the data of this node have moved and may be a restored copy, and this ' +
+  'stored address may belong to the original. Start the other nodes of the copy; if the node ' +
+  'has only moved, name a running node of its cluster in controller.quorum.bootstrap.servers ' +
+  'or controller.quorum.voters'
+
+/**
+ * Keeps a restored copy of a cluster apart from its original. Their cluster id, history and
+ * directory ids are equal, so two other rules separate them:
+ *
+ * 1. A relocated node dials only addresses that its configuration or a linked node has confirmed.
+ *    The original never hears of the copy, so this works whatever release the original runs.
+ * 2. A node rejects a peer that appears at another location with data that miss the peer's last
+ *    known start. This catches a copy whose configuration still names the original.
+ */
+export class CopyGuard {
+  readonly #record: LocationRecord
+  readonly #isStartRecorded: boolean
+  readonly #save: (record: LocationRecord) => void
+  readonly #peers: Map<NodeId, KnownPeer>
+  #state: RelocationState
+  #configured: readonly PeerAddress[] = []
+
+  constructor(
+    record: LocationRecord,
+    isStartRecorded: boolean,
+    save: (record: LocationRecord) => void,
+  ) {
+    this.#record = record
+    this.#isStartRecorded = isStartRecorded
+    this.#save = save
+    this.#state = record.state
+    this.#peers = new Map(record.peers.map(peer => [peer.nodeId, peer]))
+  }
+
+  get state(): RelocationState {
+    return this.#state
+  }
+
+  info(linkedPeers: readonly PeerAddress[]): RelocationInfo {
+    const { location, lineage } = this.#record
+    // Peers that remembered a start that is not on disk would later take this node for a copy.
+    const recorded = this.#isStartRecorded ? lineage : null
+    return { state: this.#state, location, lineage: recorded, linkedPeers }
+  }
+
+  setConfiguredVoters(voters: readonly PeerAddress[]): void {
+    this.#configured = voters
+  }
+
+  /** Returns null if the peer must not be dialled yet. */
+  addressToDial(peer: PeerAddress, failedDialCount: number): HostPort | null {
+    if (this.#configured.some(voter => isSameAddress(voter, peer))) return peer
+    const confirmed = this.#peers.get(peer.nodeId) ?? null
+    if (this.#state === 'relocated') return confirmed
+    // Either address may be the outdated one, so they take turns.
+    return failedDialCount % 2 === 0 ? (confirmed ?? peer) : peer
+  }
+
+  /** Returns why the sender is rejected, or null. */
+  objectionTo({ nodeId, relocation }: Hello): string | null {
+    const last = this.#peers.get(nodeId)?.lastStart ?? null
+    if (last === null || relocation === null || relocation.lineage === null) return null
+    const { location, lineage } = relocation
+    if (location === last.location || !hasDiverged(lineage, last)) return null
+    return (
+      `node ${nodeId} at ${location} ${restoredCopyText} of node ${nodeId} at ` +
+      `${last.location}, which has started since the copy was made. To run the copy as a ` +
+      'separate cluster, name only its own nodes in controller.quorum.voters or ' +
+      `controller.quorum.bootstrap.servers. To replace node ${nodeId} with it, stop both, move ` +
+      'the metadata directory of the copy (quorum) away, and start the copy again'
+    )
+  }
+
+  /** Takes a hello of a linked peer: the first one, or one that was repeated. */
+  heard({ nodeId, host, port, relocation }: Hello): void {
+    // A settled peer, or one of a release without this guard, dials stored addresses anyway.
+    const theirs = relocation?.state ?? 'settled'
+    const before = this.#state
+    if (theirs === 'settled' || before === 'empty') this.#state = theirs
+    const isNews = this.#remember({ nodeId, host, port, lastStart: latestStart(relocation) })
+    if (isNews || this.#state !== before) this.#changed()
+  }
+
+  /** Takes addresses at which nodes of this cluster run now. */
+  confirm(peers: readonly PeerAddress[]): void {
+    const changed = peers.filter(({ nodeId, host, port }) =>
+      this.#remember({ nodeId, host, port, lastStart: this.#peers.get(nodeId)?.lastStart ?? null }),
+    )
+    if (changed.length > 0) this.#changed()
+  }
+
+  #remember(peer: KnownPeer): boolean {
+    const known = this.#peers.get(peer.nodeId)
+    this.#peers.delete(peer.nodeId)
+    this.#peers.set(peer.nodeId, peer)
+    const [oldest] = this.#peers.keys()
+    if (this.#peers.size > knownPeersMax && oldest !== undefined) this.#peers.delete(oldest)
+    if (known === undefined || !isSameAddress(known, peer)) return true
+    return known.lastStart?.startId !== peer.lastStart?.startId
+  }
+
+  #changed(): void {
+    this.#save({ ...this.#record, state: this.#state, peers: [...this.#peers.values()] })
+  }
+}
+
+function latestStart(info: RelocationInfo | null): PeerStart | null {
+  if (info === null || info.lineage === null) return null
+  const { origin, startCount, startIds } = info.lineage
+  return { location: info.location, origin, startCount, startId: startIds[0] ?? '' }
+}
+
+/** A start that is too old to be listed proves nothing, and neither does a new directory. */
+function hasDiverged({ origin, startCount, startIds }: Lineage, last: PeerStart): boolean {
+  if (origin !== last.origin) return false
+  const age = startCount - last.startCount
+  return age < 0 || (age < startIds.length && startIds[age] !== last.startId)
+}

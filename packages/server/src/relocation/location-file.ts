@@ -1,0 +1,44 @@
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { HostPort } from '@trimaran/common'
+import { NodeDisk } from '../ports/node-disk.ts'
+import type { LocationRecord } from './copy-guard.ts'
+import { relocationStates } from './messages.ts'
+
+/** It is in the metadata directory, so a node that is restored without that is not a copy. */
+const fileName = 'node-location.json'
+
+/** Returns null if there is no file. Throws if it is unreadable or corrupt. */
+export async function readLocation(metadataDirectory: string): Promise<LocationRecord | null> {
+  const path = join(metadataDirectory, fileName)
+  try {
+    const record = JSON.parse(await readFile(path, 'utf8')) as LocationRecord
+    if (!isWellFormed(record)) throw new TypeError('a field is missing or invalid')
+    return record
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return null
+    throw new Error(`cannot read ${path}: ${(cause as Error).message}`, { cause })
+  }
+}
+
+export function writeLocation(metadataDirectory: string, record: LocationRecord): Promise<void> {
+  const content = Buffer.from(`${JSON.stringify(record)}\n`)
+  return new NodeDisk(metadataDirectory).writeFileAtomicAsync(fileName, content)
+}
+
+const isAddress = ({ host, port }: HostPort): boolean =>
+  typeof host === 'string' && Number.isInteger(port)
+
+const isWellFormed = ({ address, location, state, lineage, peers }: LocationRecord): boolean =>
+  [address, ...peers].every(isAddress) &&
+  relocationStates.includes(state) &&
+  Number.isSafeInteger(lineage.startCount) &&
+  [location, lineage.origin, ...lineage.startIds].every(each => typeof each === 'string')
+
+/** After a quorum recovery the other nodes must accept this one, even if it runs on a backup. */
+export async function beginLineage(metadataDirectory: string, origin: string): Promise<void> {
+  // The next start reports an unreadable file, and replaces it.
+  const record = await readLocation(metadataDirectory).catch(() => null)
+  if (record === null) return
+  await writeLocation(metadataDirectory, { ...record, lineage: { ...record.lineage, origin } })
+}

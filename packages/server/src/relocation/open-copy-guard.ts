@@ -1,0 +1,138 @@
+/** Decides at each start whether the node's data have moved, and records the start. */
+import { hostname } from 'node:os'
+import { type LogEvent, type Random, randomUuid } from '@trimaran/common'
+import type { DurableState } from '@trimaran/raft'
+import type { ServerConfig } from '../config/server-config.ts'
+import { authority } from '../grpc-transport.ts'
+import type { PeerAddress } from '../rpc/peer-links.ts'
+import { CopyGuard, isSameAddress, type LocationRecord } from './copy-guard.ts'
+import { readLocation, writeLocation } from './location-file.ts'
+import type { Lineage, RelocationState } from './messages.ts'
+
+/** At 24 bytes each, they fit into the 4 KiB that the hello of a rejected peer may have. */
+const startIdsMax = 64
+
+interface Start {
+  readonly config: ServerConfig
+  readonly metadataDirectory: string
+  readonly durable: DurableState
+  readonly random: Random
+  readonly logEvent: LogEvent
+}
+
+export interface OpenCopyGuard {
+  readonly guard: CopyGuard
+  /** Resolves when no write of the guard's file is pending. */
+  flushed(): Promise<void>
+}
+
+/** Returns null for a node in memory, whose data cannot be copied. */
+export async function openCopyGuard(
+  options: Pick<Start, 'config' | 'random' | 'logEvent'>,
+  storage: { readonly metadataDirectory?: string; readonly durable: DurableState },
+): Promise<OpenCopyGuard | null> {
+  const { metadataDirectory, durable } = storage
+  if (metadataDirectory === undefined) return null
+  const start = { ...options, metadataDirectory, durable }
+  const write = (record: LocationRecord): Promise<boolean> =>
+    writeLocation(start.metadataDirectory, record).then(
+      () => true,
+      (err: unknown) => {
+        // A node must start and serve on a full disk.
+        start.logEvent('warn', 'node location not recorded', { err })
+        return false
+      },
+    )
+  let latest = await recordOf(start)
+  let writes = Promise.resolve()
+  const guard = new CopyGuard(latest, await write(latest), record => {
+    latest = record
+    writes = writes.then(async () => {
+      if (record === latest) await write(record)
+    })
+  })
+  return { guard, flushed: () => writes }
+}
+
+async function recordOf(start: Start): Promise<LocationRecord> {
+  const { config, durable, random, logEvent } = start
+  const { nodeAdvertised: address, nodeListener: listener } = config
+  const bound = `host ${hostname()}, listener ${authority(listener.host, listener.port)}`
+  const location = `${authority(address.host, address.port)} (${bound})`
+  const startId = randomUuid(random)
+  if (durable.snapshot === null && durable.entries.length === 0)
+    return { address, location, state: 'empty', lineage: extend(null, startId, startId), peers: [] }
+  let isReadable = true
+  const former = await readLocation(start.metadataDirectory).catch((err: unknown) => {
+    logEvent('warn', 'node location unknown', { err })
+    isReadable = false
+    return null
+  })
+  const lineage = extend(former?.lineage ?? null, former?.lineage.origin ?? '', startId)
+  // Port 0 is another port at every start.
+  if (former === null || address.port === 0 || !isSameAddress(former.address, address)) {
+    const state = await stateFromMetadata(start, former, isReadable)
+    return { address, location, state, lineage, peers: [] }
+  }
+  // Backups of several nodes may be of different moments, and must not reject each other.
+  const peers = former.peers.map(peer =>
+    former.location === location ? peer : { ...peer, lastStart: null },
+  )
+  const state = former.state === 'relocated' ? 'relocated' : 'settled'
+  return { address, location, state, lineage, peers }
+}
+
+const extend = (former: Lineage | null, origin: string, startId: string): Lineage => ({
+  origin,
+  startCount: (former?.startCount ?? 0) + 1,
+  startIds: [startId, ...(former?.startIds ?? [])].slice(0, startIdsMax),
+})
+
+/** Replays the metadata, which only a start at a new address or without the file has to do. */
+async function stateFromMetadata(
+  start: Start,
+  former: LocationRecord | null,
+  isReadable: boolean,
+): Promise<RelocationState> {
+  const { config, logEvent } = start
+  const { brokers, voters } = await storedAddresses(start)
+  const before =
+    former?.address ?? [...brokers, ...voters].find(({ nodeId }) => nodeId === config.nodeId)
+  const isUnmoved = before !== undefined && isSameAddress(before, config.nodeAdvertised)
+  if (former === null && isReadable && isUnmoved) return 'settled'
+  // The address of a voter may be a name that each site resolves to its own node. Only the one
+  // that a peer has advertised shows that the configuration means the cluster of the metadata.
+  const controllers = (former?.peers ?? []).filter(({ nodeId }) =>
+    voters.some(voter => voter.nodeId === nodeId),
+  )
+  const others = [...brokers, ...controllers].filter(({ nodeId }) => nodeId !== config.nodeId)
+  const configured = [...config.voters, ...config.bootstrapServers]
+  const namesFormerPeer = others.some(peer => configured.some(each => isSameAddress(each, peer)))
+  // The peers of a relocated node may be copies themselves.
+  if (namesFormerPeer && isReadable && former?.state !== 'relocated') return 'settled'
+  logEvent('info', 'node address has changed', {
+    formerAddress: before && authority(before.host, before.port),
+    hint: 'the data may be a restored copy, so stored addresses are not dialled until confirmed',
+  })
+  return 'relocated'
+}
+
+async function storedAddresses({
+  durable,
+  logEvent,
+}: Start): Promise<Record<'brokers' | 'voters', readonly PeerAddress[]>> {
+  const { survivorOf } = await import('../recover-quorum.ts')
+  try {
+    const { image, voters } = survivorOf(durable)
+    const brokers = Array.from(image.brokers.values(), ({ id, nodeHost, nodePort }) => ({
+      nodeId: id,
+      host: nodeHost,
+      port: nodePort,
+    }))
+    return { brokers, voters: voters.voters }
+  } catch (err) {
+    // The node's own replay reports metadata that this release cannot read, and what to do.
+    logEvent('warn', 'node location unknown', { err })
+    return { brokers: [], voters: [] }
+  }
+}
