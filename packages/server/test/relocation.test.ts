@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { expectOneCluster, forwarder, patiently, Site } from './support/sites.ts'
+import { forwarder, patiently, problemsOf, Site } from './support/sites.ts'
 
 const all = [1, 2, 3]
 const slow = { timeout: 180_000 }
@@ -10,7 +10,7 @@ const locationFile = (site, id) => site.path(id, 'quorum', 'node-location.json')
 async function backedUp() {
   const [original, copy] = [new Site(27_870), new Site(27_880)]
   await original.start(all, original.voters())
-  await expectOneCluster(original)
+  await expect.poll(problemsOf(original), patiently).toEqual([])
   await original.stop()
   original.copyTo(copy)
   return [original, copy]
@@ -37,8 +37,8 @@ describe('a restored copy stays apart from its original', slow, () => {
     await copy.logged(withheld(3))
     await original.start([1], original.bootstrap())
     await copy.start([3], copy.bootstrap())
-    await expectOneCluster(original)
-    await expectOneCluster(copy)
+    await expect.poll(problemsOf(original), patiently).toEqual([])
+    await expect.poll(problemsOf(copy), patiently).toEqual([])
     expect(original.log.join('\n')).not.toContain('link refused')
   })
 
@@ -47,13 +47,13 @@ describe('a restored copy stays apart from its original', slow, () => {
     const broker = { 'process.roles': 'broker' }
     await original.start([1], original.voters([1]))
     await original.start([2], { ...original.voters([1]), ...broker })
-    await expectOneCluster(original)
+    await expect.poll(problemsOf(original), patiently).toEqual([])
     await original.stop([1])
     original.copyTo(copy, [1])
     await copy.start([1], copy.voters([1]))
     // An empty node learns the broker's address from the metadata of the copy.
     await copy.start([3], { ...copy.voters([1]), ...broker })
-    await expectOneCluster(copy)
+    await expect.poll(problemsOf(copy), patiently).toEqual([])
     for (const host of copy.hosts.values()) host.reach(2)
     for (const { node } of copy.hosts.values()) {
       const reason = () => node.unreachable.find(({ nodeId }) => nodeId === 2)?.reason
@@ -61,20 +61,20 @@ describe('a restored copy stays apart from its original', slow, () => {
     }
     await copy.logged(/peer is unreachable .*name a running node/)
     await original.start([1], original.voters([1]))
-    await expectOneCluster(original)
+    await expect.poll(problemsOf(original), patiently).toEqual([])
   })
 
   test.each(['voters', 'bootstrap'])('if its %s setting still names the original', async key => {
     const [original, copy] = await backedUp()
     await original.start(all, original[key]())
-    await expectOneCluster(original)
+    await expect.poll(problemsOf(original), patiently).toEqual([])
     await original.stop()
     await original.start([2, 3], original[key]())
     await copy.start([1], original[key]())
     for (const site of [original, copy])
       await site.logged(/link refused .*runs on a copy .*move the metadata directory/)
     await original.start([1], original[key]())
-    await expectOneCluster(original)
+    await expect.poll(problemsOf(original), patiently).toEqual([])
     expect(copy.hosts.get(1).node.hasBeenAdmitted).toBe(false)
     const warnings = () => original.hosts.get(2).node.status().warnings.join()
     await expect.poll(warnings, patiently).toContain('A restored copy is rejected')
@@ -92,7 +92,7 @@ describe('nodes that move stay in their cluster', slow, () => {
     const [, moved] = await backedUp()
     const settings = await settingsOf(moved)
     await moved.start(all, settings)
-    await expectOneCluster(moved)
+    await expect.poll(problemsOf(moved), patiently).toEqual([])
     await moved.stop()
     await moved.start([2, 3], settings)
     await expect.poll(() => moved.hosts.get(3).node.hasBeenAdmitted, patiently).toBe(true)
@@ -101,16 +101,16 @@ describe('nodes that move stay in their cluster', slow, () => {
   test('one by one, as pods that get new IPs behind a service that leads to node 1', async () => {
     const [before, after] = [new Site(27_870), new Site(27_880)]
     await before.start(all, before.voters())
-    await expectOneCluster(before)
+    await expect.poll(problemsOf(before), patiently).toEqual([])
     await before.stop()
     const service = await forwarder(() => (after.hosts.has(1) ? after : before).port(1))
     await before.start(all, service)
-    await expectOneCluster(before)
+    await expect.poll(problemsOf(before), patiently).toEqual([])
     for (const id of [2, 1, 3]) {
       await before.stop([id])
       before.copyTo(after, [id])
       await after.start([id], service)
-      await expectOneCluster(before, after)
+      await expect.poll(problemsOf(before, after), patiently).toEqual([])
     }
   })
 
@@ -125,17 +125,17 @@ describe('nodes that move stay in their cluster', slow, () => {
     const [, moved] = await backedUp()
     await moved.start([1], moved.voters([1]))
     await moved.start([2, 3], moved.bootstrap([1]))
-    await expectOneCluster(moved)
+    await expect.poll(problemsOf(moved), patiently).toEqual([])
   })
 
   test('one that is restored elsewhere without its metadata directory', async () => {
     const [original, copy] = await backedUp()
     await original.start(all, original.bootstrap())
-    await expectOneCluster(original)
+    await expect.poll(problemsOf(original), patiently).toEqual([])
     await original.stop([1])
     rmSync(copy.path(1, 'quorum'), { recursive: true })
     await copy.start([1], original.bootstrap())
-    await expectOneCluster(original, copy)
+    await expect.poll(problemsOf(original, copy), patiently).toEqual([])
   })
 
   test('one that could not record its last start', async () => {
@@ -143,13 +143,13 @@ describe('nodes that move stay in their cluster', slow, () => {
     mkdirSync(`${locationFile(before, 1)}.tmp`)
     await before.start(all, before.bootstrap())
     await before.logged(/node location not recorded/)
-    await expectOneCluster(before)
+    await expect.poll(problemsOf(before), patiently).toEqual([])
     await before.stop([1])
     rmSync(`${locationFile(before, 1)}.tmp`, { recursive: true })
     rmSync(after.path(1), { recursive: true })
     before.copyTo(after, [1])
     await after.start([1], before.bootstrap())
-    await expectOneCluster(before, after)
+    await expect.poll(problemsOf(before, after), patiently).toEqual([])
   })
 })
 
@@ -157,5 +157,5 @@ test('upgraded nodes at their old addresses need no bootstrap server', slow, asy
   const [site] = await backedUp()
   for (const id of all) rmSync(locationFile(site, id))
   await site.start(all, site.bootstrap([9]))
-  await expectOneCluster(site)
+  await expect.poll(problemsOf(site), patiently).toEqual([])
 })

@@ -1,10 +1,11 @@
 /** Real nodes with sockets and directories in the test process. Each site has its own ports. */
+import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, onTestFinished } from 'vitest'
+import { onTestFinished, vi } from 'vitest'
 import { loadConfig } from '../../src/config/server-config.ts'
 import { NodeHost } from '../../src/node-host.ts'
 import { openDiskStorage } from '../../src/node-storage.ts'
@@ -72,26 +73,30 @@ export class Site {
     for (const id of ids) cpSync(this.path(id), other.path(id), { recursive: true })
   }
 
-  logged = pattern => expect.poll(() => this.log.join('\n'), patiently).toMatch(pattern)
+  logged = pattern => vi.waitFor(() => assert.match(this.log.join('\n'), pattern), patiently)
 }
 
 function fail(error): never {
   throw error
 }
 
-/** Waits until the running nodes of the sites, and no others, are one fully linked cluster. */
-export async function expectOneCluster(...sites: Site[]): Promise<void> {
-  const nodes = sites.flatMap(site => [...site.hosts].map(([id, host]) => ({ id, host })))
-  const ports = new Set(nodes.map(({ host }) => host.nodeAddress.port))
-  for (const { id, host } of nodes) {
-    const { node } = host
-    const live = () => [...node.image.brokers.values()].filter(({ fenced }) => !fenced)
-    await expect.poll(() => node.hasBeenAdmitted, patiently).toBe(true)
-    await expect.poll(() => new Set(live().map(each => each.nodePort)), patiently).toEqual(ports)
-    for (const other of nodes.filter(each => each.id !== id))
-      await expect.poll(() => host.reach(other.id), patiently).toBe(true)
+/** Lists what keeps the running nodes of the sites from being one fully linked cluster. */
+export const problemsOf =
+  (...sites: Site[]) =>
+  (): string[] => {
+    const hosts = sites.flatMap(site => [...site.hosts])
+    const ports = new Set(hosts.map(([, host]) => host.nodeAddress.port))
+    return hosts.flatMap(([id, host]) => {
+      if (!host.node.hasBeenAdmitted) return [`node ${id} is not admitted`]
+      const brokers = [...host.node.image.brokers.values()].filter(({ fenced }) => !fenced)
+      const live = brokers.map(({ nodePort }) => nodePort)
+      if (ports.symmetricDifference(new Set(live)).size > 0)
+        return [`node ${id} sees ${live.join()}`]
+      return hosts
+        .filter(([other]) => other !== id && !host.reach(other))
+        .map(([other]) => `node ${id} has no link to node ${other}`)
+    })
   }
-}
 
 /** A stable address in front of a node, as a service or a load balancer has. */
 export async function forwarder(targetPort: () => number) {
