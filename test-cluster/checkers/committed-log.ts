@@ -212,6 +212,8 @@ export class Mirror {
   isCleaned = false
   /** True if a new process has opened the log and its batches have not been read since. */
   isOpened = false
+  /** An operator has deleted this replica's segments below this offset. */
+  erasedBelow: Offset = 0
   /** True if records are missing in the middle of the log. */
   hasGaps = false
   /** What the mirror held before `forget`, until the next look has read the log again. */

@@ -44,6 +44,8 @@ function checkPartition({
     // A replica whose disk has failed serves no request, and its log cannot be read.
     if (replica === undefined || replica.failure !== null) continue
     const role = known.isr.includes(id) ? 'ISR' : 'ELR'
+    if (mirror.start > log.mayBeginAt)
+      violated('P3', `node ${id} is in the ${role} of ${log.name} and begins at ${mirror.start}`)
     if (mirror.end < log.end) {
       violated(
         'P3',

@@ -24,6 +24,9 @@ export function* wholeBatches(bytes: Uint8Array): Iterable<readonly [BatchHeader
 /** A segment may have a suffix while compaction replaces it. One that waits for its deletion does not count. */
 const isSegment = (name: string): boolean => /\.log(\.swap)?$/.test(name)
 
+/** The cluster cannot rely on a copy that an operator has made. */
+const isOperatorCopy = (folder: string): boolean => folder.includes('backup')
+
 /** The committed batches that some disks have. Folders that were set aside count, those that are being deleted do not. */
 export class Copies {
   /** The checksums of the batches, by their last offset and leader epoch. */
@@ -32,7 +35,7 @@ export class Copies {
   constructor(disks: readonly Files[], counts: (folder: string) => boolean = () => true) {
     for (const disk of disks) {
       for (const folder of disk.list('logs')) {
-        if (folder.endsWith('-delete') || !counts(folder)) continue
+        if (folder.endsWith('-delete') || isOperatorCopy(folder) || !counts(folder)) continue
         for (const name of disk.list(`logs/${folder}`)) {
           if (isSegment(name)) this.#add(disk.content(`logs/${folder}/${name}`))
         }

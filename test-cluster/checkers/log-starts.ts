@@ -23,6 +23,9 @@ export class LogStarts {
     if (logStartOffset < mirror.start) violated('P14', `${at}, and began at ${mirror.start}`)
     if (logStartOffset > log.end) violated('P14', `${at}, and ${log.end} are committed`)
     mirror.start = logStartOffset
+    // A coordinator's log without its prefix must be replicated again before it may be elected.
+    const isErased = logStartOffset > log.mayBeginAt && logStartOffset <= mirror.erasedBelow
+    if (isErased) return
     if (logStartOffset > log.mayBeginAt) this.#checkRetention(log, node, replica)
     log.begin = Math.max(log.begin, logStartOffset)
   }

@@ -53,6 +53,19 @@ export class ReplicatedLogs {
     return this.log(topicId, partition)?.mirrors.get(nodeId)
   }
 
+  /**
+   * An operator wants to delete a stopped replica's segments below `offset`. Returns false if they
+   * may hold uncommitted records. A user topic is not replicated again, so later faults may take
+   * the other copies; the disaster `delete-prefixes` checks that the cluster itself keeps them.
+   */
+  erasePrefix(nodeId: NodeId, topicId: TopicId, partition: number, offset: Offset): boolean {
+    const mirror = this.mirror(nodeId, topicId, partition)
+    if (mirror === undefined || offset > mirror.highWatermark) return false
+    mirror.erasedBelow = Math.max(mirror.erasedBelow, offset)
+    if (!mirror.log.name.startsWith('__')) mirror.log.asked.add({ below: offset })
+    return true
+  }
+
   /** A compacted segment has replaced others in the node's log in this directory. */
   cleaned(node: NodeView, directory: string): void {
     for (const replica of node.replicas()) {
@@ -75,7 +88,9 @@ export class ReplicatedLogs {
     const { incarnation } = node
     for (const replica of node.replicas()) {
       const mirror = this.#mirrorOf(node, replica)
-      if (mirror.incarnation !== incarnation) this.#restarted(mirror, node, replica)
+      const isRefetching =
+        replica.logStartOffset < mirror.start && mirror.start <= mirror.erasedBelow
+      if (mirror.incarnation !== incarnation || isRefetching) this.#restarted(mirror, node, replica)
       this.#update(mirror, node, replica)
       mirror.leading = replica.leading
     }

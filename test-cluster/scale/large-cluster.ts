@@ -118,7 +118,15 @@ export class LargeCluster {
         brokerEpoch: this.#standIn(id).epoch,
       }))
       const items = byLeader.get(leader) ?? []
-      items.push({ ...name, leaderEpoch, partitionEpoch, newIsr, recovering: false, trouble: null })
+      items.push({
+        ...name,
+        leaderEpoch,
+        partitionEpoch,
+        newIsr,
+        recovering: false,
+        trouble: null,
+        successor: null,
+      })
       byLeader.set(leader, items)
     }
     for (const [leader, items] of byLeader) {

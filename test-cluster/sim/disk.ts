@@ -31,6 +31,8 @@ export const noFault: SimDisk['fault'] = () => null
 export class NodeDisks {
   readonly logs: SimDisk
   readonly quorum: SimulatedStore
+  /** The folders that the node itself has renamed, in order to delete or quarantine them. */
+  readonly renamedFolders = new Set<string>()
   readonly #watch: StoreWatch
   /** The disk calls this before every operation on the logs. An error code makes the operation fail. */
   fails: SimDisk['fault'] = noFault
@@ -60,7 +62,10 @@ export class NodeDisks {
       afterWork: within(0, workMaxUs),
     })
     this.logs.ignoresCase = options.ignoresCase
-    this.logs.fault = (operation, path) => this.fails(operation, path)
+    this.logs.fault = (operation, path) => {
+      if (operation === 'rename' && /^logs\/[^/]+$/.test(path)) this.renamedFolders.add(path)
+      return this.fails(operation, path)
+    }
     this.quorum = new SimulatedStore({
       // The device works on while the process is paused or dead.
       clock: new SimClock(world, new Owner(owner.id)),

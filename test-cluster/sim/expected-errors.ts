@@ -5,15 +5,14 @@ import type { Oracle } from './oracle.ts'
 import { fieldsText } from './trace.ts'
 import { gaveUpAtStop } from './volumes.ts'
 
-/**
- * Nodes may log these after a power loss: writes that reached the disk out of order look like damage, and a directory
- * may be deleted while the note of that is not on the disk.
- */
-const afterPowerLoss: ReadonlySet<string> = new Set([
-  'log damaged',
-  'partition offline',
-  'directory of a replica is missing',
-])
+/** Nodes may log these after a power loss: reordered writes look like corruption. */
+const afterPowerLoss: ReadonlySet<string> = new Set(['log damaged', 'partition offline'])
+
+/** A power loss may keep the node's own removal of a folder, and lose the inventory's entry of it. */
+const isOwnRemoval = (node: SimNode, phrase: string, directory: unknown): boolean =>
+  phrase === 'directory of a replica is missing' &&
+  node.lostWrites &&
+  node.disks.renamedFolders.has(String(directory))
 
 const ofFailingDisk: ReadonlySet<string> = new Set([
   'log directory failed',
@@ -48,6 +47,13 @@ const ofHarm: ReadonlySet<string> = new Set([
   'partition goes on without its missing records',
 ])
 
+const missingPrefix = 'oldest segments of a log are missing'
+/** A new replica inherits a missing prefix from its leader. */
+const ofPrefix: ReadonlySet<string> = new Set([
+  missingPrefix,
+  'partition goes on without its missing records',
+])
+
 const ofSmallVolume: ReadonlySet<string> = new Set([
   'disk is full, producers are refused',
   'disk is full, its reserve is used up',
@@ -61,6 +67,8 @@ const ofSecondQuorum: ReadonlySet<string> = new Set(['another quorum met', 'node
 export class ExpectedErrors {
   /** Logs that were damaged when their node came back, as they may be. */
   readonly #damaged = new Set<string>()
+  /** Partitions whose oldest segments an operator has deleted on some node. */
+  readonly #prefixErased = new Set<string>()
 
   /** Returns the failure that an error in the node's log means, or null. Beyond the budget, only a bug is one. */
   judge(
@@ -72,8 +80,14 @@ export class ExpectedErrors {
     const { directory, topic, partition, err } = fields
     // A node logs the damage again at each start, until it can set the log aside.
     const log = `${node.id} ${String(directory ?? `logs/${String(topic)}-${String(partition)}`)}`
+    const name = `${String(topic)}-${String(partition)}`
+    if (node.wasHarmed && phrase === missingPrefix) this.#prefixErased.add(name)
     const isExpected =
       ((node.lostWrites || this.#damaged.has(log)) && afterPowerLoss.has(phrase)) ||
+      isOwnRemoval(node, phrase, directory) ||
+      (fields['fromOffset'] !== undefined &&
+        this.#prefixErased.has(name) &&
+        ofPrefix.has(phrase)) ||
       (node.hadSmallVolume && ofSmallVolume.has(phrase)) ||
       (phrase === 'node halts' && gaveUpAtStop(node, err)) ||
       (node.hasRot && ofRot.has(phrase)) ||

@@ -263,6 +263,7 @@ export const marksWanted: readonly string[] = [
   'offsets: old generation refused',
   'retention: open transaction cut',
   'admin: hanging transaction aborted',
+  'harm-files: folder copied',
   ...harmKinds.map(kind => `harm-files: ${kind}`),
   ...['harm-files', 'remove-quorum', 'restore-quorum'].flatMap(deed => [
     `${deed}: after a clean stop`,

@@ -9,6 +9,13 @@ export interface RotOptions {
   readonly image: () => Image
   readonly trace: (what: string) => void
   readonly mark: (what: string) => void
+  /** See `ReplicatedLogs.erasePrefix`. */
+  readonly erasePrefix: (
+    nodeId: NodeId,
+    topicId: TopicId,
+    partition: number,
+    offset: number,
+  ) => boolean
   /** Bits of this replica's records have flipped. */
   readonly rotten: (nodeId: NodeId, topicId: TopicId, partition: number) => void
 }

@@ -182,6 +182,7 @@ export class Simulation {
       areVotersChanging: () => this.#voterChanges.isUnderWay,
       trace: what => this.#note(0, `! ${what}`),
       mark: what => this.#marks.hit(what),
+      erasePrefix: (...prefix) => this.#oracle.logs.erasePrefix(...prefix),
       rotten: (nodeId, topicId, partition) =>
         this.#oracle.logs.mirror(nodeId, topicId, partition)?.rots(),
     })

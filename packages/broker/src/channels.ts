@@ -81,6 +81,12 @@ export interface ReplicaFetchResult {
   readonly leaderEpoch: LeaderEpoch
   readonly highWatermark: Offset
   readonly logStartOffset: Offset
+  /**
+   * Set with a divergence or OFFSET_OUT_OF_RANGE if the leader lacks the offsets from here to
+   * `logStartOffset` because their files were deleted. Other results have this offset as
+   * `logStartOffset`, so that followers of any release keep those records.
+   */
+  readonly missingFromOffset: Offset | null
   /** The leader's largest epoch up to the follower's last one, and its end, where the follower truncates. */
   readonly diverging: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | null
   /** The leader was elected uncleanly after the follower's last record, so it may lack committed ones. */

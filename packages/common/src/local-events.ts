@@ -126,7 +126,7 @@ export interface LocalFacts extends QuorumFacts {
   }
   /** `corrupt` is found by a read, and the replica serves what is whole. `offline` serves nothing. */
   'replica.damaged': {
-    readonly reason: 'corrupt' | 'offline' | 'missingDirectory' | 'missingEnd'
+    readonly reason: 'corrupt' | 'offline' | 'missingDirectory' | 'missingStart' | 'missingEnd'
     readonly code: string | null
   }
   /** A damaged replica is set aside and copied anew from its leader. */

@@ -115,7 +115,16 @@ function decideItem(
     recovering: item.recovering,
   }
   const target = givesUp(brokerId, item) ? withoutLeader : asAsked
-  const record = changePartition(item.topicId, partition, target)
+  let record = changePartition(item.topicId, partition, target)
+  const successor = item.successor ?? null
+  if (successor !== null) {
+    if (brokerId !== partition.leader || !givesUp(brokerId, item)) return failed('INVALID_REQUEST')
+    if (record?.isr?.includes(successor) !== true || !isAlive(successor))
+      return failed('INELIGIBLE_REPLICA')
+    record = { ...record, leader: successor }
+    if (brokerId === partition.replicas[0])
+      cluster.declined.add(item.topicId, item.partition, cluster.wallMs())
+  }
   const leader = record?.leader ?? partition.leader
   // A leader that did not give up can lose leadership here only because its request completed a reassignment.
   const isMoved = leader !== brokerId && !givesUp(brokerId, item)

@@ -20,6 +20,7 @@ import {
   type TopicConfig,
 } from '@trimaran/metadata'
 import type { ClusterIndex, PartitionRef } from './cluster-index.ts'
+import type { DeclinedLeaderships } from './declined-leaderships.ts'
 import type { ReportedCopies } from './reported-copies.ts'
 
 export interface ControllerConfig {
@@ -56,6 +57,7 @@ export interface Cluster {
   /** The metadata with everything that the controller has appended, committed or not. */
   readonly image: Image
   readonly index: ClusterIndex
+  readonly declined: DeclinedLeaderships
   readonly config: ControllerConfig
   readonly random: Random
   readonly wallMs: () => number

@@ -45,6 +45,7 @@ import {
 import { MutationQuotas } from './mutation-quotas.ts'
 import { ClusterIndex } from './cluster-index.ts'
 import { alterConfigs, firstConfigs } from './configs.ts'
+import { DeclinedLeaderships } from './declined-leaderships.ts'
 import { sweepDelegationTokens } from './delegation-tokens.ts'
 import { replicasDeleted } from './deletion.ts'
 import { electLeaders, rebalanceLeaders, reportReplicas } from './elections.ts'
@@ -175,6 +176,7 @@ export class Controller {
   readonly #mutations: MutationQuotas
   /** This is the index of the term's view, and between terms that of the committed image. */
   readonly #index = new ClusterIndex()
+  readonly #declined = new DeclinedLeaderships()
   readonly #unfinished: UnfinishedChanges
   #term: Term | null = null
   /** The timer for the next end of a session or the next rebalance of leaders. */
@@ -330,6 +332,7 @@ export class Controller {
     return {
       image: term.view,
       index: this.#index,
+      declined: this.#declined,
       config: this.#config,
       random: this.#random,
       wallMs: () => this.#clock.wallMs(),

@@ -134,6 +134,7 @@ const rebalancedPerRoundMax = 1000
 export function rebalanceLeaders(cluster: Cluster): MetadataRecord[] {
   const records: MetadataRecord[] = []
   for (const named of partitionsOf(cluster, cluster.index.returnable)) {
+    if (cluster.declined.has(named.topicId, named.partition.partition, cluster.wallMs())) continue
     const { record } = elect(cluster, 'preferred', named)
     if (record !== null) records.push(record)
     if (records.length === rebalancedPerRoundMax) break

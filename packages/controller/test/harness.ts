@@ -301,6 +301,7 @@ export class TestCluster {
       readonly memberEpoch?: number
       readonly recovering?: boolean
       readonly number?: number
+      readonly successor?: number
       readonly trouble?: IsrTrouble
     } = {},
   ): Promise<string> {
@@ -320,6 +321,7 @@ export class TestCluster {
             brokerEpoch: change.memberEpoch ?? this.image.brokers.get(id)?.epoch ?? 0,
           })),
           recovering: change.recovering ?? false,
+          successor: change.successor ?? null,
           trouble: change.trouble ?? null,
         },
       ],

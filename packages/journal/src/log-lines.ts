@@ -22,6 +22,7 @@ const damagePhrases = {
   corrupt: 'replica damaged',
   offline: 'partition offline',
   missingDirectory: 'directory of a replica is missing',
+  missingStart: 'oldest segments of a log are missing',
   missingEnd: 'end of a log is missing',
 } as const
 

@@ -39,7 +39,13 @@ export const zero = (bench: Bench, baseOffset: number, from: number, to: number)
 export const findings = ({ directory }: Bench) => ({
   previousBrokerEpoch: directory.previousBrokerEpoch,
   losses: [...directory.losses()].map(loss => `${loss.logEndOffset} of ${loss.formerEndOffset}`),
-  gaps: [...directory.damaged()].map(
-    ({ remains: { gaps } }) => `${gaps.offsetCount} from ${gaps.firstOffset}`,
-  ),
+  gaps: [
+    ...Array.from(
+      directory.damaged(),
+      ({ remains: { gaps } }) => `${gaps.offsetCount} from ${gaps.firstOffset}`,
+    ),
+    ...directory.missingPrefixes
+      .all()
+      .map(([, prefix]) => `prefix ${prefix.fromOffset} to ${prefix.toOffset}`),
+  ],
 })

@@ -31,7 +31,7 @@ const harms: [string, (bench: Bench) => unknown, object][] = [
   ['a removed last segment', bench => remove(bench, /15\./), short('15 of 20')],
   ['an emptied last segment', bench => shorten(bench, 15, 0), short('15 of 20')],
   ['a shortened last segment', bench => shorten(bench, 15, 300), short('18 of 20')],
-  ['a removed first segment', bench => remove(bench, /^0{20}\./), holed('5 from 0')],
+  ['a removed first segment', bench => remove(bench, /^0{20}\./), holed('prefix 0 to 5')],
   ['an emptied first segment', bench => shorten(bench, 0, 0), holed('5 from 0')],
   [
     'an emptied first segment that is looked into for the epochs',
@@ -226,7 +226,7 @@ test('a first segment that is removed after a loss of power is noticed', async (
   bench.disk.crash('lose-all')
   remove(bench, /^0{20}\./)
   bench.open()
-  expect(findings(bench)).toEqual(holed('5 from 0'))
+  expect(findings(bench)).toEqual(holed('prefix 0 to 5'))
 })
 
 test('an emptied segment is noticed in a log that has been compacted beyond it', async () => {
@@ -302,7 +302,7 @@ describe('in a directory of an earlier release', () => {
     const bench = await earlier()
     remove(bench, /^0{20}\.log/)
     bench.open()
-    expect(findings(bench)).toEqual(holed('5 from 0'))
+    expect(findings(bench)).toEqual(holed('prefix 0 to 5'))
   })
 })
 

@@ -200,6 +200,8 @@ export const controllerCalls = {
         recovering: bool(6),
         /** For the journal: why the first member that `newIsr` lacks is to leave. */
         trouble: nullable(message(20, isrTrouble)),
+        /** The member that is to lead after a leader that leaves the ISR; null for any. */
+        successor: nullable(int<BrokerId>(25)),
       }),
     },
     response: {

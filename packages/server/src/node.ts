@@ -321,6 +321,7 @@ export class ClusterNode {
       warnings: [
         ...this.#space.warnings,
         ...this.#watch.warnings,
+        ...(this.broker?.replicas.warnings() ?? []),
         ...(this.#options.links.warnings?.() ?? []),
       ],
       unreachable: this.unreachable,

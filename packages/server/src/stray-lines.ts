@@ -13,6 +13,7 @@ export const strayReasonTexts: Readonly<Record<StrayReason, string>> = {
   moved: 'the partition moved to other nodes',
   damaged: 'the log was damaged',
   unidentified: 'the folder had no partition.metadata',
+  leftover: 'left over from an earlier copy of the data directory',
   replaced: 'another log took its name',
   unknown: 'it has no note',
 }

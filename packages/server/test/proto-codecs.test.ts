@@ -224,6 +224,7 @@ test('records travel as the pieces they were, and lengths around them are those 
       leaderEpoch: 7,
       highWatermark: 2 ** 40 + partition,
       logStartOffset: Number.MAX_SAFE_INTEGER,
+      missingFromOffset: partition % 2 === 0 ? null : partition - 1,
       wasElectedUncleanly: partition % 2 === 1,
       diverging: partition % 2 === 0 ? null : { epoch: -1, endOffset: Number.MIN_SAFE_INTEGER },
       records: prng.bytes(sizeBytes),

@@ -15,7 +15,7 @@ import { agreedVoters } from '../fault-budget.ts'
 import { clusterPicture } from '../liveness.ts'
 import type { SimNode } from '../node-host.ts'
 import { shuffled } from '../shuffled.ts'
-import { harmed, harmKinds, readFolder, writeFolder } from './harm.ts'
+import { basesOf, harmed, harmKinds, readFolder, writeFolder } from './harm.ts'
 import type { DisasterKind } from './profile.ts'
 import type { Stage } from './stage.ts'
 
@@ -69,6 +69,7 @@ export class Disaster {
     this.#stage.trace(`disaster: ${kind}`)
     if (kind === 'lose-majority') this.#loseMajority(voters)
     else if (kind === 'harm-last-copy') this.#harmLastCopy()
+    else if (kind === 'delete-prefixes') this.#deletePrefixes()
     else this.#hideLoss()
     this.#serveAgain()
     this.#stage.mark(`disaster: ${kind}`)
@@ -182,6 +183,42 @@ export class Disaster {
     this.#strike(() => victim.harm(putBack), this.#replicas)
     for (const node of this.#leaderFirst()) node.start()
     this.#standStill(4_000)
+  }
+
+  /**
+   * All replicas stop, and most lose some of their oldest segments. Without an unclean election,
+   * every record that any of them has left is served, and no log grows or shrinks at its start.
+   */
+  #deletePrefixes(): void {
+    const random = this.#random
+    this.#begin(2)
+    this.#write()
+    this.#settle()
+    for (const node of shuffled(this.#replicas, random)) this.#takeDown(node)
+    const folderOf = ({ disks }: SimNode) => readFolder(disks.logs, path)
+    const erase = (): void => {
+      for (const node of this.#replicas.filter(() => random.chance(3, 4))) {
+        const folder = folderOf(node)
+        const after = harmed('oldest segments removed', { folder, backup: folder, random })
+        node.harm(() => writeFolder(node.disks.logs, path, after))
+      }
+    }
+    this.#strike(erase, this.#replicas)
+    const startOffsets = (): number[] => this.#replicas.map(node => basesOf(folderOf(node))[0] ?? 0)
+    const starts = startOffsets()
+    this.#stage.trace(`the replicas start at ${starts.join(', ')}`)
+    this.#whole = this.#log.batches.filter(({ baseOffset }) => baseOffset >= Math.min(...starts))
+    for (const node of shuffled(this.#replicas, random)) {
+      node.start()
+      this.#standStill(random.pick([0, 400]))
+    }
+    this.#settle()
+    this.#standStill(2_000)
+    if (startOffsets().join() !== starts.join())
+      violated(
+        'P18',
+        `the replicas started at ${starts.join()}, and now at ${startOffsets().join()}`,
+      )
   }
 
   #begin(minInsyncReplicas: number): void {

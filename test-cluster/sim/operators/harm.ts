@@ -21,6 +21,13 @@ const nothing = new Uint8Array(0)
 
 const isSegment = (name: string): boolean => parseSegmentFileName(name)?.kind === 'log'
 
+/** Returns the base offsets of the segments, ascending. */
+export const basesOf = (folder: Folder): Offset[] =>
+  [...folder.keys()]
+    .filter(isSegment)
+    .toSorted()
+    .map(name => Number.parseInt(name, 10))
+
 const without = (folder: Folder, isGone: (name: string) => boolean): Folder =>
   new Map([...folder].filter(([name]) => !isGone(name)))
 
@@ -49,6 +56,14 @@ const harms = {
     const segment = random.pick(segments)
     const prefix = random.chance(1, 2) ? segment : segment.slice(0, segment.indexOf('.'))
     return without(folder, name => name.startsWith(prefix))
+  },
+  'oldest segments removed': ({ folder, random }) => {
+    const bases = basesOf(folder).slice(1)
+    if (bases.length === 0) return folder
+    const [start, keepsIndexes] = [random.pick(bases), random.chance(1, 2)]
+    const isOld = (name: string): boolean =>
+      (parseSegmentFileName(name)?.baseOffset ?? start) < start
+    return without(folder, name => isOld(name) && (isSegment(name) || !keepsIndexes))
   },
   'segment emptied': ofSegment(() => nothing),
   'segment cut in a batch': ofSegment((content, random) =>

@@ -1,5 +1,6 @@
 import type { Prng } from '@trimaran/common'
 import type { PartitionImage, TopicImage } from '@trimaran/metadata'
+import { noFault } from '../disk.ts'
 import { agreedVoters, type FaultBudget } from '../fault-budget.ts'
 import type { SimNode } from '../node-host.ts'
 import type { Rot, RotOptions } from '../rot.ts'
@@ -7,6 +8,7 @@ import { shuffled } from '../shuffled.ts'
 import type { Swarm } from '../swarm.ts'
 import type { World } from '../world.ts'
 import {
+  basesOf,
   endOf,
   type Folder,
   harmed,
@@ -120,11 +122,26 @@ export class OperatorFaults {
     const { random, isClean } = how
     const { isOver, mark } = this.#options
     if (isOver() || victim.isUp || victim.hasFailingDisk || victim.isForeign) return false
+    if (deed === 'harm-files' && random.chance(1, 3)) this.#copyFolder(victim, random)
     const isDone =
       deed === 'harm-files' ? this.#harmFiles(victim, random) : this.#harmStore(deed, victim)
     if (isDone) mark(`${deed}: after ${isClean ? 'a clean stop' : 'a kill'}`)
     else if (random.chance(1, 2)) victim.backUp()
     return isDone
+  }
+
+  /** A copy is no harm: it needs no budget, and excuses no error. */
+  #copyFolder({ id, disks, hadSmallVolume }: SimNode, random: Prng): void {
+    const names = disks.logs
+      .list('logs')
+      .filter(name => /-\d+$/.test(name) && disks.logs.exists(`logs/${name}/partition.metadata`))
+    if (names.length === 0 || hadSmallVolume) return
+    const name = random.pick(names)
+    const copy = random.pick([`0-backup-${name}`, `zz-backup-${name}`, `${name}.backup`])
+    this.#options.trace(`harm-files ${id}: ${name} is copied to ${copy}`)
+    disks.fails = noFault
+    writeFolder(disks.logs, `logs/${copy}`, readFolder(disks.logs, `logs/${name}`))
+    this.#options.mark('harm-files: folder copied')
   }
 
   #harmStore(deed: Deed, victim: SimNode): boolean {
@@ -196,6 +213,10 @@ export class OperatorFaults {
     const recorded = recordedEnd(disk, topic.id, partition.partition)
     if (after === folder || isHidden(kind, { folder, after, recorded })) return false
     if (kind === 'segment zeroed in part' && !rot.damages(victim, topic.id, partition)) return false
+    const [start = 0] = basesOf(after)
+    const losesPrefix = kind !== 'folder from a backup' && start > (basesOf(folder)[0] ?? 0)
+    if (losesPrefix && !this.#options.erasePrefix(victim.id, topic.id, partition.partition, start))
+      return false
     trace(`harm-files ${victim.id}: ${path}: ${kind}`)
     victim.harm(() => writeFolder(disk, path, after))
     return true

@@ -2,7 +2,12 @@
 import type { Prng } from '@trimaran/common'
 import type { FaultKind, Swarm } from '../swarm.ts'
 
-export const disasterKinds = ['lose-majority', 'harm-last-copy', 'hide-loss'] as const
+export const disasterKinds = [
+  'lose-majority',
+  'harm-last-copy',
+  'hide-loss',
+  'delete-prefixes',
+] as const
 export type DisasterKind = (typeof disasterKinds)[number]
 
 export interface OperatorProfile {

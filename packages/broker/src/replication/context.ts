@@ -8,6 +8,7 @@ import type {
   TimerQueue,
   Tell,
 } from '@trimaran/common'
+import type { MissingPrefixes } from '@trimaran/log'
 import type { ControllerChannel } from '../channels.ts'
 import type { LeaderLease } from '../leader-lease.ts'
 import type { ReplicationMetrics } from '../metrics.ts'
@@ -27,6 +28,7 @@ export interface ReplicationContext {
   readonly timers: TimerQueue
   readonly table: PartitionTable
   readonly disks: FullDisks
+  readonly missingPrefixes: MissingPrefixes
   readonly dueFetches: DueFetches
   readonly throttles: Readonly<Record<ThrottleSide, ReplicationThrottle>>
   readonly config: ReplicaConfig

@@ -29,6 +29,11 @@ export class Partition implements HostedPartition {
   config: TopicReplicaConfig
   leading: LeaderState | null = null
   following: FollowerState | null = null
+  /**
+   * A leader without its oldest segments may have to hand over (deleted-prefixes.ts). On `standby`
+   * it serves only followers. While `draining` it rejects writes with acks=0 and acks=1.
+   */
+  service: 'full' | 'standby' | 'draining' = 'full'
   failure: ClusterError | null = null
   /** The followers' positions, one per fetch session with this partition. A new array replaces it at each change. */
   positions: readonly FollowerPosition[] = noPositions
@@ -77,6 +82,7 @@ export class Partition implements HostedPartition {
   }
 
   get role(): 'leader' | 'follower' | 'offline' {
+    if (this.service === 'standby') return 'follower'
     return this.leading ? 'leader' : this.following ? 'follower' : 'offline'
   }
   get leader(): BrokerId {

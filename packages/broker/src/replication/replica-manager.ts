@@ -25,6 +25,7 @@ import { ReplicationThrottle } from '../quotas/replication-throttle.ts'
 import { ConsumerReads } from './consumer/consumer-reads.ts'
 import type { ReplicationContext } from './context.ts'
 import { DamagedReplicas } from './damage/damaged-replicas.ts'
+import { missingPrefixWarnings } from './damage/deleted-prefixes.ts'
 import { LeaderlessCopies } from './damage/leaderless-copies.ts'
 import { LostReplicas } from './damage/lost-replicas.ts'
 import { MissingRecords } from './damage/missing-records.ts'
@@ -113,6 +114,7 @@ export class ReplicaManager {
       tell: options.tell,
       table: this.#table,
       disks: new FullDisks(brokerId, logs.room),
+      missingPrefixes: logs.missingPrefixes,
       dueFetches: new DueFetches(leader => this.#leaderSide.sessions.answerIfReady(leader)),
       throttles: {
         leader: new ReplicationThrottle(base, 'leader', metrics.throttledBytesOut),
@@ -280,9 +282,10 @@ export class ReplicaManager {
       highWatermark: partition.highWatermark,
       isr: image.isr,
     }))
-    for (const listener of this.#listeners) {
-      listener.onElected(topicName, image.partition, image.leaderEpoch)
-    }
+    this.#leaderSide.prefixes.whenServing(partition, () => {
+      for (const listener of this.#listeners)
+        listener.onElected(topicName, image.partition, image.leaderEpoch)
+    })
   }
 
   #follow({ topicId, topicName, image }: LocalPartition): void {
@@ -477,6 +480,10 @@ export class ReplicaManager {
 
   strays(): StrayStatus[] {
     return strayStatuses(this.#options.logs, this.#table.image)
+  }
+
+  warnings(): string[] {
+    return missingPrefixWarnings(this.#context.brokerId, this.#context.missingPrefixes)
   }
 
   lacking(): LackingReplica[] {

@@ -12,6 +12,8 @@ type AlterPartition = ControllerRequests['alterPartition']
 
 /** Adds the controller's rules about leaders and ISRs to the stand-in. The test registers and fences the brokers. */
 export class IsrController extends StandInController {
+  /** Acts as the controller of an earlier release. */
+  ignoresSuccessor = false
   override readonly overrides = {
     alterPartition: (request: AlterPartition['request']) => this.#alterPartition(request),
   }
@@ -94,7 +96,7 @@ export class IsrController extends StandInController {
         const leads = partitionOf(this.image, topicId, partition)?.leader === request.brokerId
         if (isr.includes(request.brokerId) || !leads) this.commit([{ ...change, isr }])
         else {
-          const [leader = noLeader] = isr
+          const leader = (this.ignoresSuccessor ? null : asked.successor) ?? isr[0] ?? noLeader
           this.commit([{ ...change, leader, ...(isr.length > 0 && { isr }) }])
         }
       }

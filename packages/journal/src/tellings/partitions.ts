@@ -167,12 +167,16 @@ export const partitionTellers: Tellers<
         corrupt: 'is damaged',
         offline: 'cannot be used',
         missingDirectory: 'is missing',
+        missingStart: 'lacks its oldest segments',
         missingEnd: 'has lost its end',
       }[facts.reason]
     }`,
     detail: facts.code,
     severity: 'bad',
-    next: 'If another replica is in sync, this one is copied from it.',
+    next:
+      facts.reason === 'missingStart'
+        ? 'The in-sync replica with the oldest records leads.'
+        : 'If another replica is in sync, this one is copied from it.',
   }),
   'replica.reset': ({ node, about }) => ({
     sentence: `Node ${node} sets its copy of ${partitions(about.topics)} aside, and fetches it anew`,

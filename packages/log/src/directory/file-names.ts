@@ -19,6 +19,8 @@ export const inventoryFileName = '.trimaran_logs'
 export const startMarkerPrefix = '.trimaran_start_'
 /** This empty file is in a log whose sealed segments an earlier release may have compacted. */
 export const upgradedFileName = '.trimaran_upgraded'
+/** This file lists the copies of partition folders that a start has found: see folder-copies.ts. */
+export const copiesFileName = '.trimaran_copies'
 export const deletedSuffix = '.deleted'
 export const cleanedSuffix = '.cleaned'
 export const swapSuffix = '.swap'

@@ -34,6 +34,10 @@ export class FormerLife {
   /** The broker epoch of the last process, if all that it wrote was there when it ended; −1 otherwise. */
   readonly brokerEpoch: BrokerEpoch
   readonly isInventoryComplete: boolean
+  /** True if the last process was a release without an inventory and without start markers. */
+  readonly wasEarlierRelease: boolean
+  /** Logs whose folder was replaced at this start, and which must therefore leave the ISR. */
+  readonly distrusted: ListedName[] = []
   readonly #checkpoints: DirectoryCheckpoints
   readonly #listed: Map<string, ListedLog>
   readonly #idsByName = new Map<string, TopicId | null>()
@@ -50,6 +54,7 @@ export class FormerLife {
     const { stamp, logs } = parseInventory(
       isKept && disk.exists(path) ? disk.readFile(path) : new Uint8Array(),
     )
+    this.wasEarlierRelease = !isKept
     this.wasCleanShutdown = marker !== null
     this.isInventoryComplete =
       stamp !== null &&
@@ -63,6 +68,46 @@ export class FormerLife {
       this.#idsByName.set(nameOf(log), log.topicId)
       if (log.loss !== undefined) this.#losses.set(key, log.loss)
     }
+  }
+
+  /** Returns the logs that have not been taken yet. */
+  listed(): Iterable<ListedLog> {
+    return this.#listed.values()
+  }
+
+  /** Finds partitions that were served under one topic name, and missed under another. */
+  listedTwice(): [served: ListedLog, original: ListedLog][] {
+    if (this.#losses.size === 0) return []
+    const identified = [...this.listed()].filter(log => log.topicId !== null)
+    const groups = Map.groupBy(identified, log => `${log.topicId} ${log.partition}`)
+    return [...groups.values()].flatMap(logs => {
+      const original = logs.findLast(log => log.loss?.fromOffset === 0)
+      const served = logs.find(log => log !== original)
+      return original && served ? [[served, original]] : []
+    })
+  }
+
+  isCheckpointed(log: Omit<ListedName, 'topicId'>): boolean {
+    const { highWatermark, recoveryPoint } = this.#checkpoints.offsetsOf(log)
+    return highWatermark > 0 || recoveryPoint > 0
+  }
+
+  forget(log: ListedName): void {
+    this.#remove(log)
+    this.#losses.delete(keyOf(log))
+    this.#checkpoints.forgetDurably(log.topicName, log.partition)
+  }
+
+  /** Replaces all that is recorded under the name of `log`. */
+  replace(log: ListedLog): void {
+    this.forget(log)
+    this.#listed.set(keyOf(log), log)
+  }
+
+  /** The folder may hold records that were never committed, so its high watermark is dropped. */
+  distrust(log: ListedName): void {
+    this.#checkpoints.writeHighWatermarks([{ ...log, offset: 0 }])
+    this.distrusted.push(log)
   }
 
   /** Returns the loss that the log had already when the last process started, unless that has accepted it. */

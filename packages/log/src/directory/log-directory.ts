@@ -15,9 +15,11 @@ import {
 } from '@trimaran/common'
 import type { LogState } from '../log-state.ts'
 import { PartitionLog } from '../partition-log.ts'
-import { formerEndOf, openLogState } from '../recovery/recovery.ts'
+import { quarantineSuperseded, resolveSegmentsBelowStart } from '../recovery/leftover-segments.ts'
+import { formerEndOf, type LogCheckpoints, openLogState } from '../recovery/recovery.ts'
 import { Salvage } from '../recovery/salvage.ts'
 import { DamagedLogError, filesOf, unlocatedGaps } from '../recovery/survey.ts'
+import { StartMarker } from '../segment/start-marker.ts'
 import type { Stray } from '../set-aside/stray-folders.ts'
 import type { StrayReason } from '../set-aside/stray-note.ts'
 import { bytesOf, type CheckpointEntry, formatCleanShutdown } from './checkpoints.ts'
@@ -31,6 +33,7 @@ import {
 import { DirectoryCheckpoints } from './directory-checkpoints.ts'
 import { hasRecords, identify } from './directory-entries.ts'
 import * as names from './file-names.ts'
+import { entriesWithoutCopies } from './folder-copies.ts'
 import { FormerLife } from './former-life.ts'
 import { keyOf, type ListedLog } from './inventory-file.ts'
 import { Inventory } from './inventory.ts'
@@ -45,6 +48,7 @@ import {
   type Resumption,
   skipLostOffsets,
 } from './losses.ts'
+import { MissingPrefixes } from './missing-prefixes.ts'
 
 export type DamageListener = (topicId: TopicId, partition: number, error: ClusterError) => void
 
@@ -70,6 +74,7 @@ export class LogDirectory {
   readonly previousBrokerEpoch: BrokerEpoch
   /** This is null unless only single partitions keep `previousBrokerEpoch` at −1. */
   readonly namedLosses: NamedLosses | null
+  readonly missingPrefixes: MissingPrefixes
   readonly #disk: ServingDisk
   readonly #context: LogContext
   readonly #checkpoints: DirectoryCheckpoints
@@ -108,12 +113,15 @@ export class LogDirectory {
       flushed: options.flushed ?? (() => {}),
     })
     this.#inventory = new Inventory(this.#context, this.#path(names.inventoryFileName))
+    this.missingPrefixes = new MissingPrefixes(this.#context)
     makeDurable(disk, directory)
     const former = new FormerLife(disk, directory, this.#checkpoints)
     this.wasCleanShutdown = former.wasCleanShutdown
-    for (const name of disk.list(directory)) this.#openEntry(name, former, options)
+    for (const name of entriesWithoutCopies(this.#context, former))
+      this.#openEntry(name, former, options)
     for (const log of former.missing()) this.#noteLoss(log, null, former)
-    const lacking = [...this.#losses.values(), ...this.#damaged.values()]
+    const changed = [...this.missingPrefixes.unreported(), ...former.distrusted]
+    const lacking = [...this.#losses.values(), ...this.#damaged.values(), ...changed]
     const brokerEpoch = this.#hasTornTail && !former.wasCleanShutdown ? noEpoch : former.brokerEpoch
     this.previousBrokerEpoch = lacking.length === 0 ? brokerEpoch : noEpoch
     this.namedLosses = nameLosses(brokerEpoch, lacking)
@@ -196,6 +204,7 @@ export class LogDirectory {
   /** Call it when the broker is registered: everything written from here on belongs to this broker epoch. */
   beginLife(brokerEpoch: BrokerEpoch): void {
     this.#guarded(this.directory, () => {
+      this.missingPrefixes.markReported()
       this.#inventory.beginLife(brokerEpoch)
       this.#disk.inOrder(this.#path(names.lifeFileName))
       writeLife(this.#disk, this.directory, brokerEpoch)
@@ -305,6 +314,7 @@ export class LogDirectory {
     }
     this.#logs.delete(topicId, partition)
     log.abandon()
+    this.missingPrefixes.forget(log)
     this.#damaged.set(partitionKey(topicId, partition), damaged)
     return damaged
   }
@@ -334,6 +344,7 @@ export class LogDirectory {
   #add(log: NewLog, open: ((owner: LogOwner) => LogState) | null): PartitionLog {
     const added = new PartitionLog(this.#context, log, open)
     this.#logs.set(log.topicId, log.partition, added)
+    if (open !== null) this.missingPrefixes.load(added)
     return added
   }
 
@@ -453,6 +464,14 @@ export class LogDirectory {
     }
     this.#context.names.found(log, found)
     const recorded = former.take(log)
+    if (former.wasEarlierRelease) new StartMarker(this.#disk, path).discard()
+    const closed = { context: this.#context, log, directory: path }
+    const logStartOffset = resolveSegmentsBelowStart(closed, recorded)
+    this.#openLog(log, path, { ...recorded, logStartOffset }, former)
+  }
+
+  #openLog(log: NewLog, path: string, recorded: LogCheckpoints, former: FormerLife): void {
+    const { topicId, partition } = log
     const endOffset = formerEndOf(this.#disk, path, recorded.formerEndOffset)
     const checkpoints = { ...recorded, formerEndOffset: endOffset }
     try {
@@ -460,6 +479,8 @@ export class LogDirectory {
       this.#noteLoss({ ...log, endOffset }, opened, former)
     } catch (error) {
       if (!(error instanceof DamagedLogError)) throw error
+      if (quarantineSuperseded({ context: this.#context, log, directory: path }))
+        return this.#openLog(log, path, recorded, former)
       const { remains } = error
       const formerEndOffset = Math.max(endOffset, remains.logEndOffset)
       const damaged = { ...log, directory: path, error, formerEndOffset, remains }
@@ -501,6 +522,7 @@ export class LogDirectory {
   #removeLog(log: PartitionLog, reason: 'delete' | StrayReason): string | null {
     this.#logs.delete(log.topicId, log.partition)
     log.abandon()
+    this.missingPrefixes.forget(log)
     this.#checkpoints.forget(log.topicName, log.partition)
     const loss = this.lossOf(log)
     if (loss !== undefined) this.acceptLoss(loss)

@@ -1,4 +1,5 @@
 import type { Offset, ServingFile } from '@trimaran/common'
+import type { LogIdentity } from '../directory/context.ts'
 import { segmentFilePath } from '../directory/file-names.ts'
 import { fromDisk, type ReadableFile, readBytes, type Reading } from '../segment/reading.ts'
 import type { Segments } from '../segment/segments.ts'
@@ -34,7 +35,7 @@ export function* copyPiece(
  * any later change of the log.
  */
 export function* keepAside(
-  { context, log, directory }: Segments,
+  { context, log, directory }: Pick<Segments, 'context' | 'directory'> & { log: LogIdentity },
   pieces: readonly Piece[],
   terms: Pick<StrayNote, 'reason' | 'endOffset' | 'sizeBytes'>,
 ): Reading<string> {

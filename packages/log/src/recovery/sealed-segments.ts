@@ -1,5 +1,6 @@
 import { ClusterError, type Offset } from '@trimaran/common'
 import { parseSegmentFileName, upgradedFileName } from '../directory/file-names.ts'
+import { markMissingPrefix } from '../directory/missing-prefixes.ts'
 import { readSnapshot } from '../producers/snapshots.ts'
 import { scanBatches } from '../segment/batch-scan.ts'
 import { readNow } from '../segment/reading.ts'
@@ -25,15 +26,12 @@ export function expectedStartOffset(
   return Math.max(offset, logStartOffset)
 }
 
-/** @throws ClusterError CORRUPT */
+/** Operators delete the oldest segments to free space. The rest of such a log is valid. */
 export function checkFirstSegment(segments: Segments, checkpoints: LogCheckpoints): void {
-  const startOffset = expectedStartOffset(segments, checkpoints)
-  const { baseOffset } = segments.first
-  if (baseOffset <= startOffset) return
-  throw new ClusterError(
-    'CORRUPT',
-    `${segments.directory}: the first segments are missing, with offsets ${startOffset} to ${baseOffset - 1}`,
-  )
+  const fromOffset = expectedStartOffset(segments, checkpoints)
+  const toOffset = segments.first.baseOffset
+  if (fromOffset < toOffset)
+    markMissingPrefix(segments.context.disk, segments.directory, { fromOffset, toOffset })
 }
 
 /**

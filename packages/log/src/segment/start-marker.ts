@@ -23,12 +23,17 @@ export class StartMarker {
 
   /** Finds the marker among the names of the directory. A backup that was copied over it has brought an older one. */
   find(): void {
-    for (const name of this.#disk.list(this.#directory)) {
-      const digits = name.startsWith(startMarkerPrefix) ? name.slice(startMarkerPrefix.length) : ''
-      if (!/^\d{20}$/.test(digits) || !Number.isSafeInteger(Number(digits))) continue
+    for (const offset of startMarkerOffsets(this.#disk, this.#directory)) {
       if (this.#offset !== null) this.#disk.removeFile(this.#pathOf(this.#offset))
-      this.#offset = Number(digits)
+      this.#offset = offset
     }
+  }
+
+  /** A release without start markers has run on the log, and has left this one outdated. */
+  discard(): void {
+    this.find()
+    if (this.#offset !== null) this.#disk.removeFile(this.#pathOf(this.#offset))
+    this.#offset = null
   }
 
   moveTo(offset: Offset): void {
@@ -42,4 +47,12 @@ export class StartMarker {
   #pathOf(offset: Offset): string {
     return `${this.#directory}/${startMarkerPrefix}${String(offset).padStart(20, '0')}`
   }
+}
+
+/** Returns the offsets of the markers in a log's directory, ascending. */
+export function startMarkerOffsets(disk: ServingDisk, directory: string): Offset[] {
+  return disk.list(directory).flatMap(name => {
+    const digits = name.startsWith(startMarkerPrefix) ? name.slice(startMarkerPrefix.length) : ''
+    return /^\d{20}$/.test(digits) && Number.isSafeInteger(Number(digits)) ? [Number(digits)] : []
+  })
 }

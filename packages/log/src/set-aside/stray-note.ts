@@ -16,6 +16,7 @@ export const draftNoteFileName = 'stray.json.copying'
  * - `damaged`: the log has bad bytes.
  * - `unidentified`: the folder had no readable `partition.metadata`.
  * - `replaced`: another log needed the folder's name.
+ * - `leftover`: the log had removed these segments, and a file copy brought them back.
  * - `unknown`: the folder has no readable note.
  */
 export type StrayReason = (typeof reasons)[number]
@@ -29,6 +30,7 @@ const reasons = [
   'damaged',
   'unidentified',
   'replaced',
+  'leftover',
   'unknown',
 ] as const
 

@@ -38,6 +38,7 @@ const fetchResult: FieldsOf<ReplicaFetchResult> = {
   diverging: nullable(message(7, { epoch: int(1), endOffset: int(2) })),
   records: bytes(8),
   wasElectedUncleanly: bool(9),
+  missingFromOffset: nullable(int(15)),
 }
 
 const request: FieldsOf<ReplicaFetchRequest> = {

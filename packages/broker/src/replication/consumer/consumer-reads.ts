@@ -288,6 +288,8 @@ export class ConsumerReads {
       return { partition: null, errorCode: table.errorOfMissing(part.topicId, part.partition) }
     }
     if (partition.failure) return { partition: null, errorCode: errorCodes.KAFKA_STORAGE_ERROR }
+    if (partition.service === 'standby')
+      return { partition: null, errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER }
     const errorCode = leaderEpochError(partition, part.currentLeaderEpoch)
     return errorCode === errorCodes.NONE ? { partition, errorCode } : { partition: null, errorCode }
   }

@@ -88,6 +88,7 @@ export class LostReplicas {
         .filter(id => id !== brokerId)
         .map(id => ({ brokerId: id, brokerEpoch: table.image.brokers.get(id)?.epoch ?? -1 })),
       recovering: image.recovering,
+      successor: null,
       trouble: { reason: 'damaged', lagMs: null, lagRecords: null } as const,
     }
   }

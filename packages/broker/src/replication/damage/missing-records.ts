@@ -30,6 +30,16 @@ export class MissingRecords {
   }
 
   onHosted(partition: Partition): void {
+    const prefix = this.#logs.missingPrefixes.of(partition.log)
+    if (prefix !== null) {
+      const { directory, logStartOffset } = partition.log
+      this.#context.tell({
+        kind: 'replica.damaged',
+        about: aboutReplica(this.#context.brokerId, partition),
+        facts: { reason: 'missingStart', code: null },
+        details: { directory, fromOffset: prefix.fromOffset, logStartOffset },
+      })
+    }
     const loss = this.#logs.lossOf(partition.log)
     if (loss === undefined) return
     const reason = loss.logEndOffset === null ? 'missingDirectory' : 'missingEnd'

@@ -3,7 +3,10 @@ import { batchBaseOffset, errorCodes } from '@trimaran/protocol'
 import type { ReplicaFetchChannel, ReplicaFetchResult } from '../../channels.ts'
 import type { FetchPurgatory } from '../consumer/fetch-purgatory.ts'
 import type { ReplicationContext } from '../context.ts'
+import { holdsLiveState, shrinkMissingPrefix } from '../damage/deleted-prefixes.ts'
+import { truncationOffset } from '../epoch-ends.ts'
 import type { Flusher } from '../flusher.ts'
+import { isInIsrOrElr } from '../isr.ts'
 import type { Partition } from '../partition.ts'
 import { type Applied, ReplicaFetcher } from './fetcher.ts'
 import { type FetchPosition, type FollowerAction, FollowerState } from './follower-state.ts'
@@ -39,6 +42,10 @@ export class FollowerSide {
     this.unfollow(partition)
     const { leader, leaderEpoch } = partition.image
     const follower = new FollowerState(leader, leaderEpoch)
+    follower.isProbing =
+      this.#context.missingPrefixes.of(partition.log) !== null &&
+      holdsLiveState(partition) &&
+      !isInIsrOrElr(partition.image, this.#context.brokerId)
     partition.following = follower
     this.#fetcher(leader).add(partition, follower)
   }
@@ -102,7 +109,9 @@ export class FollowerSide {
   ): Applied {
     const action = follower.decide(asked, result, partition.log)
     if (result.wasElectedUncleanly) follower.isLeaderUnclean = true
+    follower.leaderMissingFrom = result.missingFromOffset
     try {
+      if (follower.isProbing) return this.#restorePrefix(partition, follower, result)
       return this.#perform(partition, follower, action)
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
@@ -122,6 +131,27 @@ export class FollowerSide {
       this.#log('warn', 'corrupt records from the leader', partition, { err: error })
       return 'backOff'
     }
+  }
+
+  /** A log that lacks live state is replicated again if the leader has more, and all the rest. */
+  #restorePrefix(
+    partition: Partition,
+    follower: FollowerState,
+    result: ReplicaFetchResult,
+  ): Applied {
+    const { diverging, errorCode, leaderEpoch, logStartOffset } = result
+    const isResponse = diverging !== null || errorCode === errorCodes.OFFSET_OUT_OF_RANGE
+    if (!isResponse || leaderEpoch !== follower.leaderEpoch) return 'backOff'
+    const hasRest =
+      partition.sizeBytes === 0 ||
+      (diverging !== null && truncationOffset(diverging, partition.log) >= partition.highWatermark)
+    if (hasRest && logStartOffset < partition.logStartOffset) {
+      const cut = { offset: logStartOffset, leaderLogStartOffset: logStartOffset }
+      const applied = this.#cut(partition, follower, { kind: 'copyAnew', ...cut })
+      if (applied !== 'again') return applied
+    }
+    follower.isProbing = false
+    return 'again'
   }
 
   #perform(partition: Partition, follower: FollowerState, action: FollowerAction): Applied {
@@ -149,8 +179,13 @@ export class FollowerSide {
 
   #cut(partition: Partition, follower: FollowerState, cut: LogCut): Applied {
     follower.agreesWithLeader = false
-    const outcome = this.#cuts.cut(partition, follower, cut)
+    // Records that the leader lacks only because files were deleted are quarantined, not dropped.
+    const leaderLogStartOffset = follower.leaderMissingFrom ?? cut.leaderLogStartOffset
+    const outcome = this.#cuts.cut(partition, follower, { ...cut, leaderLogStartOffset })
     if (outcome !== 'done') return outcome
+    // An emptied log inherits the missing prefix, or as a leader it would make others delete theirs.
+    if (cut.kind !== 'truncate' && cut.offset === cut.leaderLogStartOffset)
+      this.#context.missingPrefixes.setDeletedBelow(partition.log, leaderLogStartOffset)
     partition.clampHighWatermark()
     this.#consumers.wake(partition)
     return 'again'
@@ -180,6 +215,7 @@ export class FollowerSide {
     this.#cuts.forget(partition)
     this.#raiseHighWatermark(partition, follower, action.highWatermark)
     const startOffset = Math.min(leaderLogStartOffset, partition.highWatermark)
+    shrinkMissingPrefix(this.#context, partition, startOffset)
     const startMoves = startOffset > log.logStartOffset
     if (startMoves) {
       // The last stable offset moves along if the log now starts inside an open transaction.

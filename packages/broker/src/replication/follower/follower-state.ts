@@ -43,6 +43,13 @@ export class FollowerState {
   isLeaderUnclean = false
   /** True if the last records from the leader were dropped, because the disk is full. */
   lacksRoom = false
+  /**
+   * True while the follower only asks where the leader's log starts. It fetches beyond any log end,
+   * which acknowledges nothing, so the leader cannot add it to the ISR before it empties its log.
+   */
+  isProbing = false
+  /** The leader's `missingFromOffset` in its last response. */
+  leaderMissingFrom: Offset | null = null
   /** Why the reads before a truncation have failed. It is handled with the next answer. */
   truncationFailure: Error | null = null
 
@@ -54,7 +61,7 @@ export class FollowerState {
   nextFetch(log: EpochView): FetchPosition {
     return {
       currentLeaderEpoch: this.leaderEpoch,
-      fetchOffset: log.logEndOffset,
+      fetchOffset: this.isProbing ? Number.MAX_SAFE_INTEGER : log.logEndOffset,
       lastFetchedEpoch: log.latestEpoch,
     }
   }

@@ -2,6 +2,7 @@ import { ClusterError, type LeaderEpoch, type Offset } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { ReplicationContext } from '../context.ts'
+import { shrinkMissingPrefix } from '../damage/deleted-prefixes.ts'
 import type { Partition } from '../partition.ts'
 import type { DeleteRecordsRequest, DeleteRecordsResult, PartitionName } from '../types.ts'
 import type { LeaderSide } from './leader-side.ts'
@@ -75,7 +76,8 @@ export class RecordDeletions {
   }
 
   #moveStart(partition: Partition, offset: Offset): void {
-    if (offset <= partition.logStartOffset) return
+    const hasShrunk = shrinkMissingPrefix(this.#context, partition, offset)
+    if (offset <= partition.logStartOffset && !hasShrunk) return
     partition.log.incrementLogStartOffset(offset)
     partition.checkOrder()
     this.#leaderSide.wakeReaders(partition)

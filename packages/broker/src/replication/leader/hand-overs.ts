@@ -50,6 +50,7 @@ export class HandOvers {
           .filter(id => id !== brokerId)
           .map(id => ({ brokerId: id, brokerEpoch: -1 })),
         recovering: false,
+        successor: null,
         trouble: { reason: 'diskFull', lagMs: null, lagRecords: null } as const,
       })
     }

@@ -97,6 +97,7 @@ export class IsrChanges {
           member.brokerId === brokerId ? { brokerId, brokerEpoch } : member,
         ),
         recovering: false,
+        successor: null,
         trouble: proposal.trouble ?? null,
       })),
     }

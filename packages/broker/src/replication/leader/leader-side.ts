@@ -3,6 +3,7 @@ import type { PartitionImage } from '@trimaran/metadata'
 import { internalTopics } from '../../topics.ts'
 import type { FetchPurgatory } from '../consumer/fetch-purgatory.ts'
 import type { ReplicationContext } from '../context.ts'
+import { DeletedPrefixes } from '../damage/deleted-prefixes.ts'
 import type { Flusher } from '../flusher.ts'
 import type { Partition } from '../partition.ts'
 import { settleDeletions } from './delete-records.ts'
@@ -17,6 +18,7 @@ import { type LeaderContext, LeaderState } from './leader-state.ts'
  * decides, and then calls `applyDecisions`, which acts: it sends ISR changes and raises the high watermark.
  */
 export class LeaderSide {
+  readonly prefixes: DeletedPrefixes
   readonly sessions: FetchSessions
   readonly isrChanges: IsrChanges
   readonly acks: LeaderAcks
@@ -46,6 +48,9 @@ export class LeaderSide {
       ...this.#leaderContext,
       lacksRoom: brokerId => context.disks.lacksRoom(brokerId, true),
     }
+    this.prefixes = new DeletedPrefixes(context, ({ positions }) =>
+      this.sessions.wakeSoon(positions),
+    )
     this.#handOvers = new HandOvers(context)
     this.isrChanges = new IsrChanges(context, partition => this.applyDecisions(partition))
     this.sessions = new FetchSessions(context)
@@ -58,6 +63,7 @@ export class LeaderSide {
     if (!leading) return
     if (leading.isUnderReplicated) this.underReplicated.add(partition)
     else this.underReplicated.delete(partition)
+    this.prefixes.review(partition, leading)
     const proposal = leading.takeProposal()
     if (proposal) this.isrChanges.submit(partition, proposal)
     this.acks.advance(partition)
@@ -87,6 +93,7 @@ export class LeaderSide {
     const { log } = partition
     partition.image = image
     if (image.recovering) partition.uncleanEpoch = image.leaderEpoch
+    this.prefixes.onElected(partition)
     partition.leading = new LeaderState({
       context: internalTopics.has(partition.topicName)
         ? this.#internalContext
@@ -123,6 +130,7 @@ export class LeaderSide {
     partition.leading = null
     this.isrChanges.withdraw(partition)
     this.underReplicated.delete(partition)
+    this.prefixes.onResigned(partition)
     partition.waiters?.failProduces(errorCode)
     partition.waiters?.failDeletions(errorCode)
     this.wakeReaders(partition)
@@ -163,6 +171,7 @@ export class LeaderSide {
 
   stop(): void {
     this.isrChanges.stop()
+    this.prefixes.stop()
     this.#handOvers.stop()
     this.sessions.stop()
   }

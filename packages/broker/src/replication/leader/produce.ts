@@ -102,6 +102,9 @@ export class Produces {
     const { log, leading } = partition
     if (partition.failure) return refused(errorCodes.KAFKA_STORAGE_ERROR)
     if (!leading) return refused(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader)
+    const { service } = partition
+    if (service === 'standby' || (service === 'draining' && acks !== -1))
+      return refused(errorCodes.NOT_LEADER_OR_FOLLOWER)
     if (part.leaderEpoch !== undefined && part.leaderEpoch !== leading.leaderEpoch) {
       return refused(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader)
     }

@@ -83,10 +83,13 @@ export class ReplicaFetches {
     // The follower may have named the position before this broker knew that it leads.
     if (!position.isCounted) this.#count(partition, position)
     const diverging = findDivergence(partition, position)
-    if (diverging === 'outOfRange')
-      return resultOf(position, partition, { errorCode: errorCodes.OFFSET_OUT_OF_RANGE })
-    if (diverging) return resultOf(position, partition, { diverging })
-    return this.#readRecords(partition, position, room)
+    if (!diverging) return this.#readRecords(partition, position, room)
+    const missingFromOffset = this.#context.missingPrefixes.of(partition.log)?.fromOffset ?? null
+    const found =
+      diverging === 'outOfRange'
+        ? { errorCode: outOfRangeError(partition, position) }
+        : { diverging }
+    return resultOf(position, partition, { ...found, missingFromOffset })
   }
 
   #readRecords(partition: Partition, position: FollowerPosition, room: Room): PositionResponse {
@@ -116,11 +119,13 @@ export class ReplicaFetches {
       if (records.length === 0) return 'noRoom'
       if (isThrottled) throttle.used(position, records.length)
     }
+    // Followers delete everything below this offset, and may have the last copy of a missing prefix.
+    const logStartOffset = this.#context.missingPrefixes.of(log)?.fromOffset ?? log.logStartOffset
     const isNews =
       records.length > 0 ||
       position.sentHighWatermark !== partition.highWatermark ||
-      position.sentLogStartOffset !== log.logStartOffset
-    return isNews ? resultOf(position, partition, { records }) : 'nothingNew'
+      position.sentLogStartOffset !== logStartOffset
+    return isNews ? resultOf(position, partition, { records, logStartOffset }) : 'nothingNew'
   }
 
   #askThrottle(partition: Partition, position: FollowerPosition): number {
@@ -172,6 +177,12 @@ function isBehind(partition: Partition, position: FollowerPosition): boolean {
   return fetchOffset < told && partition.leading?.isInMaximalIsr(session.replicaId) === false
 }
 
+/** A lagging follower keeps its log while a replica that can continue it may take over. */
+function outOfRangeError({ service, isr }: Partition, { session }: FollowerPosition): number {
+  const mayWait = service !== 'full' && !isr.includes(session.replicaId)
+  return mayWait ? errorCodes.OFFSET_NOT_AVAILABLE : errorCodes.OFFSET_OUT_OF_RANGE
+}
+
 function errorOf(partition: Partition, position: FollowerPosition): number {
   if (partition.failure) return errorCodes.KAFKA_STORAGE_ERROR
   const epochError = leaderEpochError(partition, position.currentLeaderEpoch)
@@ -215,7 +226,12 @@ function isUnverifiable({ log, leading }: Partition, position: FollowerPosition)
 function resultOf(
   position: FollowerPosition,
   partition: Partition | null,
-  found: Partial<Pick<ReplicaFetchResult, 'errorCode' | 'diverging' | 'records'>>,
+  found: Partial<
+    Pick<
+      ReplicaFetchResult,
+      'errorCode' | 'diverging' | 'records' | 'logStartOffset' | 'missingFromOffset'
+    >
+  >,
 ): ReplicaFetchResult {
   return {
     topicId: position.topicId,
@@ -223,7 +239,8 @@ function resultOf(
     errorCode: found.errorCode ?? errorCodes.NONE,
     leaderEpoch: partition?.leaderEpoch ?? -1,
     highWatermark: partition?.highWatermark ?? -1,
-    logStartOffset: partition?.logStartOffset ?? -1,
+    logStartOffset: found.logStartOffset ?? partition?.logStartOffset ?? -1,
+    missingFromOffset: found.missingFromOffset ?? null,
     diverging: found.diverging ?? null,
     wasElectedUncleanly: (partition?.uncleanEpoch ?? -1) > position.lastFetchedEpoch,
     records: found.records ?? emptyBytes,

@@ -1,0 +1,180 @@
+import type { BrokerId, Offset } from '@trimaran/common'
+import type { MissingPrefix, MissingPrefixes } from '@trimaran/log'
+import { errorCodes } from '@trimaran/protocol'
+import { internalTopics } from '../../topics.ts'
+import type { ReplicationContext } from '../context.ts'
+import type { LeaderState, ReplicaProgress } from '../leader/leader-state.ts'
+import type { Partition } from '../partition.ts'
+import { aboutReplica } from '../replica-events.ts'
+import { type NextRequest, RequestLoop } from '../request-loop.ts'
+
+const timeoutMs = 5_000
+/**
+ * A controller of an earlier release ignores the successor, so two replicas could pass leadership
+ * back and forth without serving. After such a response, this broker leads for so long instead.
+ */
+const handOverBackoffMs = 60_000
+const partitionsPerRequestMax = 500
+
+/** True if old segments hold the current values of keys, or the state of a coordinator. */
+export const holdsLiveState = ({ log, topicName }: Partition): boolean =>
+  log.config.cleanupCompact || internalTopics.has(topicName)
+
+/** Raises the offset below which retention or DeleteRecords has deleted all records. */
+export function shrinkMissingPrefix(
+  { missingPrefixes }: ReplicationContext,
+  { log }: Partition,
+  offset: Offset,
+): boolean {
+  const prefix = missingPrefixes.of(log)
+  if (prefix === null || offset <= prefix.fromOffset) return false
+  missingPrefixes.setDeletedBelow(log, offset)
+  return true
+}
+
+/** Returns at most one line for the status of the node. */
+export function missingPrefixWarnings(brokerId: BrokerId, prefixes: MissingPrefixes): string[] {
+  const [first, ...others] = prefixes.all()
+  if (first === undefined) return []
+  const [{ topicName, partition }, { fromOffset, toOffset }] = first
+  const more = others.length === 0 ? '' : ` (and the start of ${others.length} more)`
+  return [
+    `Node ${brokerId} lacks offsets ${fromOffset} to ${toOffset - 1} of ${topicName}-${partition}` +
+      `${more}, because segment files were deleted. Other replicas keep what they have. To give ` +
+      `the records up, delete them up to offset ${toOffset} with kafka-delete-records. To ` +
+      "replicate them again, stop the node and move the partition's folder out of the data " +
+      'directory while another replica leads.',
+  ]
+}
+
+/**
+ * Leaders whose oldest segments were deleted by hand. Such a replica stays in the ISR, because
+ * copying the records again would fill the disk that the operator has just freed. But it must not
+ * hide records from consumers, so it hands over to an in-sync replica whose log starts earlier.
+ * Followers report their log start offsets with every fetch.
+ */
+export class DeletedPrefixes {
+  readonly #context: ReplicationContext
+  readonly #wakeFollowers: (partition: Partition) => void
+  readonly #onServing = new Map<Partition, () => void>()
+  /** The end offset that the successor must reach, so that no acks=1 record is truncated. */
+  readonly #handOvers = new Map<Partition, Offset>()
+  readonly #loop: RequestLoop
+  #backoffUntilMs = -Infinity
+
+  constructor(context: ReplicationContext, wakeFollowers: (partition: Partition) => void) {
+    this.#context = context
+    this.#wakeFollowers = wakeFollowers
+    this.#loop = new RequestLoop(context.clock, () => this.#send())
+  }
+
+  onElected(partition: Partition): void {
+    if (this.#context.missingPrefixes.of(partition.log) !== null) partition.service = 'standby'
+  }
+
+  /** Coordinators must not load their state from a log while a more complete one may take over. */
+  whenServing(partition: Partition, onServing: () => void): void {
+    if (partition.service === 'standby') this.#onServing.set(partition, onServing)
+    else onServing()
+  }
+
+  onResigned(partition: Partition): void {
+    partition.service = 'full'
+    this.#onServing.delete(partition)
+    this.#handOvers.delete(partition)
+  }
+
+  /** Called after every change of the ISR or of a follower's position. */
+  review(partition: Partition, leading: LeaderState): void {
+    const prefix = this.#context.missingPrefixes.of(partition.log)
+    if (prefix === null) return this.#serve(partition)
+    const best = this.#successorOf(partition, leading)
+    if (best === undefined) {
+      const isGoneEverywhere = leading.progress.every(one => one.logStartOffset >= prefix.toOffset)
+      if (isGoneEverywhere) this.#acceptLoss(partition, prefix)
+      return this.#serve(partition)
+    }
+    if (best.logStartOffset < 0) return
+    if (partition.service === 'full') partition.service = 'draining'
+    if (!this.#handOvers.has(partition)) this.#handOvers.set(partition, partition.logEndOffset)
+    this.#loop.schedule()
+  }
+
+  stop(): void {
+    this.#loop.stop()
+  }
+
+  /** A follower that has not fetched yet has the start offset −1, and so comes first. */
+  #successorOf(partition: Partition, leading: LeaderState): ReplicaProgress | undefined {
+    if (this.#context.clock.monotonicMs() < this.#backoffUntilMs) return undefined
+    const usesReserve = internalTopics.has(partition.topicName)
+    return leading.progress
+      .filter(
+        ({ brokerId, logStartOffset }) =>
+          logStartOffset < partition.logStartOffset &&
+          leading.isrState.isr.has(brokerId) &&
+          !this.#context.disks.lacksRoom(brokerId, usesReserve),
+      )
+      .sort((a, b) => a.logStartOffset - b.logStartOffset)[0]
+  }
+
+  #serve(partition: Partition): void {
+    if (partition.service === 'full') return
+    const onServing = this.#onServing.get(partition)
+    this.onResigned(partition)
+    onServing?.()
+  }
+
+  #acceptLoss(partition: Partition, { fromOffset, toOffset }: MissingPrefix): void {
+    shrinkMissingPrefix(this.#context, partition, toOffset)
+    this.#context.tell({
+      kind: 'replica.salvaged',
+      about: aboutReplica(this.#context.brokerId, partition),
+      facts: { reason: 'missing' },
+      cost: { lostRecords: toOffset - fromOffset },
+      details: { directory: partition.log.directory, fromOffset, logStartOffset: toOffset },
+    })
+    this.#wakeFollowers(partition)
+  }
+
+  #send(): Promise<NextRequest> | null {
+    const { brokerId, brokerEpoch, controller } = this.#context
+    const partitions = [...this.#handOvers]
+      .flatMap(([partition, endOffset]) => this.#requestFor(partition, endOffset) ?? [])
+      .slice(0, partitionsPerRequestMax)
+    if (partitions.length === 0) {
+      this.#loop.forgetFailures()
+      return null
+    }
+    // The request is repeated until the metadata ends this leadership.
+    return controller
+      .request('alterPartition', { brokerId, brokerEpoch: brokerEpoch(), partitions }, timeoutMs)
+      .then(response => {
+        const isIgnored = response.partitions.some(
+          ({ errorCode, leader }, at) =>
+            errorCode === errorCodes.NONE && leader !== partitions[at]?.successor,
+        )
+        if (isIgnored) this.#backoffUntilMs = this.#context.clock.monotonicMs() + handOverBackoffMs
+        return 'afterPause'
+      })
+  }
+
+  #requestFor(partition: Partition, endOffset: Offset) {
+    const { leading } = partition
+    if (leading?.isrState.kind !== 'committed') return null
+    const successor = this.#successorOf(partition, leading)
+    if (successor === undefined || successor.logEndOffset < endOffset) return null
+    return {
+      topicId: partition.topicId,
+      partition: partition.partition,
+      leaderEpoch: leading.leaderEpoch,
+      partitionEpoch: leading.partitionEpoch,
+      newIsr: [...leading.isrState.isr]
+        .filter(id => id !== this.#context.brokerId)
+        .map(id => ({ brokerId: id, brokerEpoch: -1 })),
+      recovering: false,
+      successor: successor.brokerId,
+      trouble: { reason: 'damaged', lagMs: null, lagRecords: null } as const,
+    }
+  }
+}

@@ -1,0 +1,114 @@
+import { ClusterError } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import { expect, test } from 'vitest'
+import { type Cluster, replicaConfig, startedCluster, topicId } from '../support/replica-cluster.ts'
+
+const startsOf = (cluster: Cluster) => cluster.nodes.map(({ id }) => cluster.log(id).logStartOffset)
+const straysOf = (cluster: Cluster) => cluster.nodes.flatMap(({ logs }) => [...logs.strayFolders()])
+const warningsOf = (cluster: Cluster) => cluster.nodes.flatMap(({ manager }) => manager.warnings())
+
+async function append(cluster: Cluster, count: number): Promise<Cluster> {
+  for (let at = 0; at < count; at++) await cluster.appendWithin(600, 1)
+  return cluster
+}
+
+/** Fails the broker's fetches, until the returned function is called. */
+async function disconnect(cluster: Cluster, id: number): Promise<() => void> {
+  const fetch = cluster.fetch.bind(cluster)
+  cluster.fetch = (from, ...rest) =>
+    from.id === id
+      ? Promise.reject(new ClusterError('RPC_UNAVAILABLE', 'no link'))
+      : fetch(from, ...rest)
+  await cluster.clock.run(600)
+  return () => void (cluster.fetch = fetch)
+}
+
+/** Leaves the logs as a start does that finds segments missing, and elects broker 1. */
+function erase(cluster: Cluster, starts: number[], isr = [1, 2, 3]): void {
+  cluster.commit({ kind: 'partitionChange', topicId, partition: 0, leader: -1, isr })
+  for (const { id, logs } of cluster.nodes) {
+    cluster.log(id).incrementLogStartOffset(starts[id - 1])
+    logs.missingPrefixes.setDeletedBelow(cluster.log(id), 0)
+  }
+  cluster.elect(1)
+}
+
+test('a leader without its prefix serves no client, and hands over to a replica with it', async () => {
+  const cluster = await append(await startedCluster(), 4)
+  const elected = []
+  cluster.node(1).manager.onLeadership({ onElected: topic => elected.push(topic), onResigned() {} })
+  erase(cluster, [2, 0, 0])
+  for (const result of await Promise.all([cluster.read(1, 0), cluster.append(1, { acks: 1 })]))
+    expect(result.errorCode).toBe(errorCodes.NOT_LEADER_OR_FOLLOWER)
+  await cluster.clock.run(2_000)
+  expect(cluster.replica(2)).toMatchObject({ role: 'leader', isr: { length: 3 } })
+  expect([startsOf(cluster), straysOf(cluster), elected]).toEqual([[2, 0, 0], [], []])
+  expect(warningsOf(cluster)).toEqual([expect.stringContaining('lacks offsets 0 to 1 of orders-0')])
+  void cluster
+    .node(2)
+    .manager.recordDeletions.delete({ topicId, partition: 0, offset: 2, timeoutMs: 1_000 })
+  await cluster.clock.run(2_000)
+  expect([startsOf(cluster), warningsOf(cluster)]).toEqual([[2, 2, 2], []])
+})
+
+test('a prefix that every replica lacks is reported once as lost', async () => {
+  const cluster = await append(await startedCluster(), 4)
+  erase(cluster, [2, 2, 2])
+  await cluster.clock.run(2_000)
+  expect(await cluster.appendWithin(600, 1)).toBe(errorCodes.NONE)
+  expect(cluster.node(1).told).toMatchObject([
+    { kind: 'replica.salvaged', cost: { lostRecords: 2 } },
+  ])
+  expect([straysOf(cluster), warningsOf(cluster)]).toEqual([[], []])
+})
+
+test('a replica that returns with the last copy keeps it, and then leads', async () => {
+  const cluster = await append(await startedCluster(), 4)
+  const reconnect = await disconnect(cluster, 2)
+  erase(cluster, [2, 0, 2], [1, 3])
+  await cluster.clock.run(1_000)
+  expect(await cluster.appendWithin(600, 1)).toBe(errorCodes.NONE)
+  reconnect()
+  await cluster.clock.run(5_000)
+  expect(startsOf(cluster)).toEqual([2, 0, 2])
+  expect(cluster.replica(2).role).toBe('leader')
+})
+
+test('a replica that ends within the missing prefix quarantines its records', async () => {
+  const cluster = await append(await startedCluster(), 1)
+  const reconnect = await disconnect(cluster, 2)
+  cluster.commit({ kind: 'partitionChange', topicId, partition: 0, isr: [1, 3] })
+  erase(await append(cluster, 3), [2, 0, 2], [1, 3])
+  reconnect()
+  await cluster.clock.run(5_000)
+  expect(straysOf(cluster)).toMatchObject([{ reason: 'cut', firstOffset: 0, endOffset: 1 }])
+  expect(cluster.replica(2).logEndOffset).toBe(4)
+})
+
+test('an unreachable ISR member delays the leader only until it leaves the ISR', async () => {
+  const cluster = await append(await startedCluster(), 4)
+  await cluster.cutOff(2)
+  erase(cluster, [2, 0, 2])
+  await cluster.clock.run(1_000)
+  expect((await cluster.read(1, 2)).errorCode).toBe(errorCodes.NOT_LEADER_OR_FOLLOWER)
+  cluster.controller.fence(2)
+  expect(await cluster.appendWithin(600, 1)).toBe(errorCodes.NONE)
+})
+
+test('under a controller that ignores the successor, the partition still gets a stable leader', async () => {
+  const cluster = await append(await startedCluster(), 4)
+  cluster.controller.ignoresSuccessor = true
+  erase(cluster, [2, 2, 0])
+  await cluster.clock.run(5_000)
+  const { leader, leaderEpoch } = cluster.replica(1)
+  expect(await cluster.appendWithin(5_000, leader)).toBe(errorCodes.NONE)
+  expect([cluster.replica(1).leaderEpoch, startsOf(cluster)]).toEqual([leaderEpoch, [2, 2, 0]])
+})
+
+test('a compacted log is replicated again from a replica with more', async () => {
+  const cluster = await append(await startedCluster(replicaConfig({ cleanupCompact: true })), 4)
+  erase(cluster, [2, 0, 0])
+  await cluster.clock.run(5_000)
+  expect(cluster.replica(1)).toMatchObject({ logStartOffset: 0, logEndOffset: 4 })
+  expect([straysOf(cluster), warningsOf(cluster)]).toMatchObject([[{ reason: 'outdated' }], []])
+})

@@ -1,0 +1,167 @@
+/**
+ * Tells the folder of a partition from copies that an operator has made of it. A copy has the same
+ * topic id, so the name in the inventory decides. Copies are never opened or changed.
+ */
+import { ClusterError, type TopicId } from '@trimaran/common'
+import { LogFiles } from '../recovery/log-files.ts'
+import { parseStrayName } from '../set-aside/stray-note.ts'
+import { bytesOf, textOf } from './checkpoints.ts'
+import type { LogContext } from './context.ts'
+import * as names from './file-names.ts'
+import type { FormerLife } from './former-life.ts'
+import type { ListedLog } from './inventory-file.ts'
+import { repairMistakenFolder } from './mistaken-folder.ts'
+
+interface Folder {
+  readonly name: string
+  readonly topicId: TopicId
+  /** Null if the name is not that of a partition, such as `orders-0.bak`. */
+  readonly named: { readonly topicName: string; readonly partition: number } | null
+}
+
+/** Gives renamed originals their names back, and returns the entries that are not copies. */
+export function entriesWithoutCopies(context: LogContext, former: FormerLife): string[] {
+  const { disk, directory } = context
+  for (const [served, original] of former.listedTwice())
+    repairMistakenFolder(context, former, { served, original })
+  const listed = Map.groupBy(former.listed(), log => log.topicId)
+  const folders = disk.list(directory).flatMap(name => readFolder(context, name) ?? [])
+  // Once the topic has left this node, only this file tells that the remaining folder is a copy.
+  const knownPath = `${directory}/${names.copiesFileName}`
+  const knownText = disk.exists(knownPath) ? textOf(disk.readFile(knownPath)) : ''
+  const known = new Set(knownText.split('\n'))
+  const copies = new Map<string, string>()
+  for (const [topicId, ofTopic] of Map.groupBy(folders, folder => folder.topicId)) {
+    const topic = new TopicFolders(context, former, ofTopic, listed.get(topicId) ?? [])
+    for (const folder of topic.resolve(known)) {
+      const { name } = folder
+      copies.set(name, lineOf(folder))
+      context.logEvent('warn', 'copy of a partition folder ignored', {
+        path: `${directory}/${name}`,
+        topicId,
+        hint:
+          'move it out of the data directory. To restore it instead, stop the node and put it ' +
+          "in place of the partition's folder",
+      })
+    }
+  }
+  const text = [...copies.values()].join('\n')
+  if (text !== knownText) disk.replaceFile(knownPath, bytesOf(text))
+  return disk.list(directory).filter(name => !copies.has(name))
+}
+
+const lineOf = ({ topicId, name }: Folder): string => `${topicId} ${name}`
+
+function readFolder({ disk, directory, logEvent }: LogContext, name: string): Folder | null {
+  if (names.isRetiredForDeletion(name) || parseStrayName(name) !== null) return null
+  const parsed = names.parsePartitionDirectoryName(name)
+  const path = `${directory}/${name}/${names.metadataFileName}`
+  let text: string
+  try {
+    if (!disk.exists(path)) return null
+    text = textOf(disk.readFile(path))
+  } catch (error) {
+    // A foreign folder, such as lost+found, must not keep the node from starting.
+    if (parsed !== null || !(error instanceof ClusterError)) throw error
+    logEvent('info', 'unreadable entry of the data directory ignored', { name, err: error })
+    return null
+  }
+  const topicId = names.parsePartitionMetadata(text)
+  if (topicId === null) return null
+  if (parsed === null || !names.isAliasDirectoryName(name)) return { name, topicId, named: parsed }
+  const named = { ...parsed, topicName: names.topicNameInMetadata(text) ?? parsed.topicName }
+  if (names.aliasDirectoryName({ ...named, topicId }) === name) return { name, topicId, named }
+  // `identify` repairs an alias whose partition.metadata is corrupt.
+  return name.includes(topicId) && names.topicNameInMetadata(text) !== null
+    ? { name, topicId, named: null }
+    : null
+}
+
+const usualName = (log: NonNullable<Folder['named']>): string =>
+  names.partitionDirectoryName(log.topicName, log.partition)
+
+/** All folders with one topic id. Segments are read only if the names leave a doubt. */
+class TopicFolders {
+  readonly #context: LogContext
+  readonly #former: FormerLife
+  readonly #folders: readonly Folder[]
+  readonly #listed: readonly ListedLog[]
+
+  constructor(context: LogContext, former: FormerLife, folders: Folder[], listed: ListedLog[]) {
+    this.#context = context
+    this.#former = former
+    this.#folders = folders
+    this.#listed = listed
+  }
+
+  /** Returns the copies. */
+  resolve(knownCopies: ReadonlySet<string>): Folder[] {
+    const missing = new Map(this.#listed.map(log => [usualName(log), log]))
+    const originals: Folder[] = []
+    const unlisted = new Set<Folder>()
+    for (const folder of this.#folders) {
+      if (folder.named !== null && missing.delete(usualName(folder.named))) originals.push(folder)
+      else unlisted.add(folder)
+    }
+    if (unlisted.size === 0) return []
+    const topicName = this.#listed[0]?.topicName ?? this.#likeliestTopicName(knownCopies)
+    for (const log of missing.values()) this.#restoreName(log, unlisted)
+    // An unlisted partition of the right topic may have been brought from another node.
+    const isOfSibling = (folder: Folder): boolean =>
+      this.#former.isInventoryComplete &&
+      originals.some(original => this.#files(original).continues(this.#files(folder)))
+    return [...unlisted].filter(
+      folder => folder.named?.topicName !== topicName || isOfSibling(folder),
+    )
+  }
+
+  /** Without an inventory, a checkpointed name wins, then the longest log, then the shortest name. */
+  #likeliestTopicName(knownCopies: ReadonlySet<string>): string | null {
+    const all = this.#folders
+      .filter(folder => !knownCopies.has(lineOf(folder)))
+      .flatMap(folder => (folder.named ? { ...folder.named, folder } : []))
+    if (all.every(each => each.topicName === all[0]?.topicName)) return all[0]?.topicName ?? null
+    const checkpointed = all.filter(each => this.#former.isCheckpointed(each))
+    const ranked = (checkpointed.length > 0 ? checkpointed : all)
+      .map(each => ({ ...each, endOffset: this.#files(each.folder).endOffset() }))
+      .sort((a, b) => b.endOffset - a.endOffset || a.topicName.length - b.topicName.length)
+    return ranked[0]?.topicName ?? null
+  }
+
+  /** Only a folder with every record of the missing log counts as the renamed original. */
+  #restoreName(log: ListedLog, unlisted: Set<Folder>): void {
+    const { disk, directory, logEvent } = this.#context
+    const path = `${directory}/${usualName(log)}`
+    if (disk.exists(path)) return
+    // No file records the partition number, so the name must show it if there is a choice.
+    const isOfPartition = ({ name, named }: Folder): boolean => {
+      if (named?.topicName === log.topicName && !this.#former.isInventoryComplete) return false
+      const number = /^\d+/.exec(name.split(`${log.topicName}-`)[1] ?? '')?.[0] ?? named?.partition
+      return this.#listed.length === 1 || Number(number) === log.partition
+    }
+    const [longest] = [...unlisted]
+      .filter(isOfPartition)
+      .map(folder => ({ folder, endOffset: this.#files(folder).endOffset() }))
+      .sort((a, b) => b.endOffset - a.endOffset)
+    if (longest === undefined || longest.endOffset < log.endOffset) return
+    const { folder, endOffset } = longest
+    // A longer log may be another partition, or a copy from before a truncation.
+    const isEndExact = this.#former.wasCleanShutdown && this.#former.isInventoryComplete
+    if ((isEndExact || folder.named?.topicName === log.topicName) && endOffset > log.endOffset)
+      return
+    unlisted.delete(folder)
+    disk.rename(`${directory}/${folder.name}`, path)
+    disk.queueDirectorySync(directory)
+    // An up-to-date copy cannot be told from the original, and may lack the very last writes.
+    this.#former.distrust(log)
+    logEvent('warn', 'renamed partition folder restored', {
+      from: `${directory}/${folder.name}`,
+      path,
+      hint: 'to discard a replica, move its folder out of the data directory',
+    })
+  }
+
+  #files({ name }: Folder): LogFiles {
+    return new LogFiles(this.#context.disk, `${this.#context.directory}/${name}`)
+  }
+}

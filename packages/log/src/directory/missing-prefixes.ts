@@ -1,0 +1,112 @@
+import type { Offset, ServingDisk } from '@trimaran/common'
+import type { PartitionLog } from '../partition-log.ts'
+import type { LogContext } from './context.ts'
+
+/**
+ * Offsets that a log lacks because its oldest segments were deleted by hand. Unlike offsets that
+ * retention or DeleteRecords has removed, other replicas must keep them.
+ */
+export interface MissingPrefix {
+  readonly fromOffset: Offset
+  /** The log start offset. */
+  readonly toOffset: Offset
+  /** True until a broker registration has reported the deletion to the controller. */
+  readonly isNew: boolean
+}
+
+/** The range is the name of an empty file, so that one rename updates it, even on a full disk. */
+const pathOf = (directory: string, { fromOffset, toOffset, isNew }: MissingPrefix): string =>
+  `${directory}/.trimaran_missing_${fromOffset}_${toOffset}${isNew ? '_new' : ''}`
+
+function readMarkers(disk: ServingDisk, directory: string): MissingPrefix[] {
+  return disk.list(directory).flatMap(name => {
+    const match = /^\.trimaran_missing_(0|[1-9]\d{0,14})_([1-9]\d{0,14})(_new)?$/.exec(name)
+    if (match === null) return []
+    const isNew = match[3] !== undefined
+    return [{ fromOffset: Number(match[1]), toOffset: Number(match[2]), isNew }]
+  })
+}
+
+function writeMarker(disk: ServingDisk, directory: string, prefix: MissingPrefix | null): void {
+  const path = prefix && pathOf(directory, prefix)
+  const outdated = readMarkers(disk, directory)
+    .map(each => pathOf(directory, each))
+    .filter(each => each !== path)
+  if (path !== null && !disk.exists(path)) {
+    const renamed = outdated.pop()
+    if (renamed === undefined) disk.open(path, { create: true }).close()
+    else disk.rename(renamed, path)
+    disk.queueDirectorySync(directory)
+  }
+  for (const each of outdated) disk.removeFile(each)
+}
+
+/** Records a deletion that recovery has detected. It extends the range of an earlier one. */
+export function markMissingPrefix(
+  disk: ServingDisk,
+  directory: string,
+  { fromOffset, toOffset }: Omit<MissingPrefix, 'isNew'>,
+): void {
+  const earlier = readMarkers(disk, directory).filter(each => each.toOffset >= fromOffset)
+  const lowest = Math.min(fromOffset, ...earlier.map(each => each.fromOffset))
+  writeMarker(disk, directory, { fromOffset: lowest, toOffset, isNew: true })
+}
+
+/** The missing prefixes of the open logs in one data directory. */
+export class MissingPrefixes {
+  readonly #context: LogContext
+  readonly #byLog = new Map<PartitionLog, MissingPrefix>()
+
+  constructor(context: LogContext) {
+    this.#context = context
+  }
+
+  load(log: PartitionLog): void {
+    const toOffset = log.logStartOffset
+    const markers = readMarkers(this.#context.disk, log.directory)
+    if (markers.length === 0) return
+    const found = markers.find(each => each.fromOffset < toOffset && toOffset <= each.toOffset)
+    this.#store(log, found === undefined ? null : { ...found, toOffset })
+  }
+
+  /** A prefix stops counting as missing once retention has moved the log start offset past it. */
+  of(log: PartitionLog): MissingPrefix | null {
+    const prefix = this.#byLog.size === 0 ? undefined : this.#byLog.get(log)
+    return prefix !== undefined && prefix.toOffset === log.logStartOffset ? prefix : null
+  }
+
+  /** Records that only the offsets below `offset` were deleted by retention or DeleteRecords. */
+  setDeletedBelow(log: PartitionLog, offset: Offset): void {
+    const toOffset = log.logStartOffset
+    if (offset < toOffset) this.#store(log, { fromOffset: offset, toOffset, isNew: false })
+    else if (this.#byLog.has(log)) this.#store(log, null)
+  }
+
+  all(): [PartitionLog, MissingPrefix][] {
+    return [...this.#byLog].filter(([log]) => this.of(log) !== null)
+  }
+
+  unreported(): PartitionLog[] {
+    return this.all().flatMap(([log, { isNew }]) => (isNew ? [log] : []))
+  }
+
+  markReported(): void {
+    for (const [log, prefix] of this.#byLog)
+      if (prefix.isNew) this.#store(log, { ...prefix, isNew: false })
+  }
+
+  forget(log: PartitionLog): void {
+    this.#byLog.delete(log)
+  }
+
+  /** A disk error fails the data directory, which stops the node. */
+  #store(log: PartitionLog, prefix: MissingPrefix | null): void {
+    if (prefix === null) this.#byLog.delete(log)
+    else this.#byLog.set(log, prefix)
+    try {
+      writeMarker(this.#context.disk, log.directory, prefix)
+    } catch (error) {
+      this.#context.fail(error, log.directory)
+    }
+  }
+}

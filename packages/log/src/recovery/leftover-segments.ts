@@ -1,0 +1,99 @@
+/**
+ * Copying a data directory over an earlier copy without deleting, as plain rsync does, keeps
+ * segments that retention, compaction or truncation had removed in between. They are moved into a
+ * stray folder that never expires, because nothing proves that they are redundant.
+ */
+import type { Offset } from '@trimaran/common'
+import type { LogContext, LogIdentity } from '../directory/context.ts'
+import { parseSegmentFileName, segmentFilePath } from '../directory/file-names.ts'
+import { readNow } from '../segment/reading.ts'
+import { startMarkerOffsets } from '../segment/start-marker.ts'
+import { keepAside } from './cut-bytes.ts'
+import { LogFiles } from './log-files.ts'
+import type { LogCheckpoints } from './recovery.ts'
+
+interface ClosedLog {
+  readonly context: LogContext
+  readonly log: LogIdentity
+  readonly directory: string
+}
+
+/** Handles segments below the start marker, and returns the log start offset to open with. */
+export function resolveSegmentsBelowStart(
+  closed: ClosedLog,
+  { logStartOffset, isClean }: LogCheckpoints,
+): Offset {
+  const { context, directory } = closed
+  const markers = startMarkerOffsets(context.disk, directory)
+  const marked = markers.at(-1) ?? 0
+  if (marked === 0) return logStartOffset
+  const files = new LogFiles(context.disk, directory)
+  const below = files.bases.slice(0, Math.max(0, files.bases.indexOf(marked)))
+  const isContiguous = below.every((base, at) => {
+    const nextBase = below[at + 1] ?? marked
+    return files.endOf(base, nextBase) === nextBase
+  })
+  if (!isContiguous) quarantine(closed, files, below)
+  // An operator has put segments back. Below the log start offset, retention would delete them.
+  const isRestored = isContiguous && isClean && markers.length === 1 && logStartOffset === marked
+  return isRestored ? (below[0] ?? marked) : logStartOffset
+}
+
+/** Quarantines segments that later ones have replaced. Returns false if there are none. */
+export function quarantineSuperseded(closed: ClosedLog): boolean {
+  const files = new LogFiles(closed.context.disk, closed.directory)
+  const superseded: Offset[] = []
+  for (let at = 0; at < files.bases.length - 1; at++) {
+    const following = supersededAfter(files, at)
+    superseded.push(...following)
+    at += following.length
+  }
+  if (superseded.length > 0) quarantine(closed, files, superseded)
+  return superseded.length > 0
+}
+
+function supersededAfter(files: LogFiles, at: number): readonly Offset[] {
+  const [base, nextBase] = files.bases.slice(at, at + 2) as [Offset, Offset]
+  const endOffset = files.endOf(base, nextBase)
+  if (endOffset === nextBase) return []
+  const later = files.bases.slice(at + 1)
+  const firstBatch = (each: Offset) => files.batchOf(each, each)
+  if (later.includes(endOffset)) {
+    const covered = later.filter(each => each < endOffset)
+    return covered.every(each => (firstBatch(each)?.baseOffset ?? each) < endOffset) ? covered : []
+  }
+  // Leader epochs never decrease, so segments of older epochs at the end had been truncated.
+  const epoch = files.batchOf(base)?.partitionLeaderEpoch ?? -1
+  const filled = later.filter(each => files.sizeOf(each) > 0)
+  const isOlder = (each: Offset): boolean =>
+    (files.batchOf(each)?.partitionLeaderEpoch ?? Infinity) < epoch
+  return filled.length > 0 && filled.every(isOlder) ? later : []
+}
+
+function quarantine(closed: ClosedLog, files: LogFiles, bases: readonly Offset[]): void {
+  const { context, directory } = closed
+  const { disk } = context
+  const sizeBytes = bases.reduce((sum, base) => sum + files.sizeOf(base), 0)
+  const keptIn = readNow(keepAside(closed, [], { reason: 'leftover', endOffset: null, sizeBytes }))
+  const kept = new Set(files.bases)
+  for (const base of bases) kept.delete(base)
+  // Other snapshots may describe a truncated history, and their names would suggest a longer log.
+  for (const name of disk.list(directory)) {
+    const parsed = parseSegmentFileName(name)
+    if (parsed !== null && parsed.kind !== 'log' && !kept.has(parsed.baseOffset))
+      disk.removeFile(`${directory}/${name}`)
+  }
+  for (const base of bases)
+    disk.rename(segmentFilePath(directory, base, 'log'), segmentFilePath(keptIn, base, 'log'))
+  disk.queueDirectorySync(keptIn)
+  disk.inOrder(directory)
+  disk.queueDirectorySync(directory)
+  context.logEvent('warn', 'leftover segments quarantined', {
+    directory,
+    segmentCount: bases.length,
+    keptIn,
+    hint:
+      'the log had already removed these segments. Delete the folder in keptIn if you do not ' +
+      'need them, and copy data directories with rsync --delete',
+  })
+}

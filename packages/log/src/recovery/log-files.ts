@@ -1,0 +1,77 @@
+import type { Offset, ServingDisk } from '@trimaran/common'
+import type { BatchHeader } from '@trimaran/protocol'
+import { parseSegmentFileName, segmentFilePath } from '../directory/file-names.ts'
+import { readSnapshot } from '../producers/snapshots.ts'
+import { scanBatches } from '../segment/batch-scan.ts'
+import { readNow } from '../segment/reading.ts'
+
+/** Read-only view of a log directory that is not open. It blocks, so it is for startup only. */
+export class LogFiles {
+  readonly directory: string
+  /** The base offsets of the segments, ascending. */
+  readonly bases: readonly Offset[]
+  readonly #disk: ServingDisk
+
+  constructor(disk: ServingDisk, directory: string) {
+    this.#disk = disk
+    this.directory = directory
+    this.bases = disk
+      .list(directory)
+      .map(parseSegmentFileName)
+      .flatMap(parsed => (parsed?.kind === 'log' ? [parsed.baseOffset] : []))
+      .sort((a, b) => a - b)
+  }
+
+  sizeOf(base: Offset): number {
+    const file = this.#disk.open(segmentFilePath(this.directory, base, 'log'))
+    const { sizeBytes } = file
+    file.close()
+    return sizeBytes
+  }
+
+  /** Returns the first valid batch of a segment that reaches `offset`, or else its last one. */
+  batchOf(base: Offset, offset: Offset = Infinity): BatchHeader | null {
+    const file = this.#disk.open(segmentFilePath(this.directory, base, 'log'))
+    let found: BatchHeader | null = null
+    try {
+      const range = { from: 0, to: file.sizeBytes, minOffset: base, verify: true }
+      const scan = scanBatches(file, range, ({ header }) => {
+        found = header
+        return header.lastOffset < offset
+      })
+      readNow(scan)
+    } finally {
+      file.close()
+    }
+    return found
+  }
+
+  /** Returns the end offset of a segment. It is scanned only if no snapshot records its size. */
+  endOf(base: Offset, nextBase: Offset): Offset {
+    const summary = readNow(readSnapshot(this.#disk, this.directory, nextBase))?.summary
+    if (summary?.baseOffset === base && summary.sizeBytes === this.sizeOf(base)) return nextBase
+    return (this.batchOf(base)?.lastOffset ?? base - 1) + 1
+  }
+
+  lastBatch(): BatchHeader | null {
+    const base = this.bases.findLast(each => this.sizeOf(each) > 0)
+    return base === undefined ? null : this.batchOf(base)
+  }
+
+  endOffset(): Offset {
+    return Math.max((this.lastBatch()?.lastOffset ?? -1) + 1, this.bases.at(-1) ?? 0)
+  }
+
+  /** True if this log has the last batch of `other`, which is then an earlier state of it. */
+  continues(other: LogFiles): boolean {
+    const last = other.lastBatch()
+    const base = this.bases.findLast(each => last !== null && each <= last.baseOffset)
+    if (last === null || base === undefined) return false
+    const own = this.batchOf(base, last.baseOffset)
+    return (
+      own?.baseOffset === last.baseOffset &&
+      own.crc === last.crc &&
+      own.partitionLeaderEpoch === last.partitionLeaderEpoch
+    )
+  }
+}
