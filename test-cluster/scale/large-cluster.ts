@@ -168,6 +168,7 @@ export class LargeCluster {
       brokerEpoch,
       metadataOffset,
       disk: null,
+      diskStall: null,
       wantFence: false,
       wantShutDown: state === 'stopping',
     }

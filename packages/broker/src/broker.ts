@@ -30,7 +30,7 @@ import {
   type ReplicaFetchResponse,
 } from './channels.ts'
 import type { BrokerConfig } from './config.ts'
-import type { ConnectionContext } from './connection.ts'
+import { CloseConnection, type ConnectionContext } from './connection.ts'
 import { ConsumerSessions } from './consumer-sessions.ts'
 import { Dispatcher } from './dispatch.ts'
 import { EarlyBatches } from './early-batches.ts'
@@ -46,6 +46,7 @@ import { ReplicaManager } from './replication/replica-manager.ts'
 import type { HostedPartition, ReplicationStatus } from './replication/types.ts'
 import { ShareLeader } from './share/share-leader.ts'
 import { ShareState } from './share-state/share-state.ts'
+import { isServedWithStaleMetadata } from './stale-metadata.ts'
 import { Stalls } from './stalls.ts'
 import { ioRates, topicReplicaConfig } from './topic-configs.ts'
 import { Transactions } from './transactions/transactions.ts'
@@ -73,6 +74,7 @@ export interface BrokerOptions {
   readonly onFatal: (error: ClusterError) => void
   readonly metrics?: BrokerMetrics
   readonly diskReport?: LifecycleOptions['diskReport']
+  readonly hungDisk?: LifecycleOptions['hungDisk']
   /** The number of replicas that metadata may change in one turn of the event loop. */
   readonly replicasPerTurn?: number
 }
@@ -114,7 +116,7 @@ export class Broker implements MetadataPublisher {
     this.#options = options
     this.metrics = options.metrics ?? new BrokerMetrics()
     this.#lifecycle = new BrokerLifecycle(lifecycleOptions(options), randomUuid(random))
-    this.#replicas = replicaManagerOf(options, this.metrics, brokerEpoch)
+    this.#replicas = replicaManagerOf(options, this.metrics, this.#lifecycle)
     this.#imageWaiters = new ImageWaiters(clock, image)
     const shared = {
       nodeId,
@@ -237,6 +239,8 @@ export class Broker implements MetadataPublisher {
    * CloseConnection when the connection must be closed.
    */
   handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
+    if (this.#lifecycle.isMetadataStale && !isServedWithStaleMetadata(frame))
+      return Promise.reject(new CloseConnection('the disk is hung and the metadata is stale'))
     return this.#dispatcher.handle(connection, frame)
   }
 
@@ -301,7 +305,7 @@ export class Broker implements MetadataPublisher {
 function replicaManagerOf(
   options: BrokerOptions,
   metrics: BrokerMetrics,
-  brokerEpoch: () => BrokerEpoch,
+  lifecycle: BrokerLifecycle,
 ): ReplicaManager {
   const { nodeId, config, ports, logs, controller, peers, replicasPerTurn } = options
   const { clock, random, logEvent, tell } = ports
@@ -321,7 +325,12 @@ function replicaManagerOf(
     tell,
     metrics: metrics.replication,
     lease: options.lease,
-    brokerEpoch,
+    brokerEpoch: () => lifecycle.brokerEpoch,
+    hungDisk: {
+      isHung: () => options.hungDisk?.stall?.isHung === true,
+      areReadsStalled: () => options.hungDisk?.areReadsStalled === true,
+      isMetadataStale: () => lifecycle.isMetadataStale,
+    },
     ...(replicasPerTurn && { replicasPerTurn }),
   })
 }
@@ -335,6 +344,7 @@ function lifecycleOptions({
   controller,
   onFatal,
   diskReport,
+  hungDisk,
 }: BrokerOptions): LifecycleOptions {
   const {
     endpoints,
@@ -361,6 +371,7 @@ function lifecycleOptions({
     },
     previousBrokerEpoch: logs.previousBrokerEpoch,
     diskReport,
+    hungDisk,
     onRegistered: brokerEpoch => logs.beginLife(brokerEpoch),
     heartbeatIntervalMs,
     idleHeartbeatIntervalMs: config.idleHeartbeatIntervalMs,

@@ -10,7 +10,7 @@ import {
   tickMs,
   type Uuid,
 } from '@trimaran/common'
-import type { ControllerRequests, DiskReport, Image } from '@trimaran/metadata'
+import type { ControllerRequests, DiskReport, DiskStall, Image } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { ControllerChannel } from './channels.ts'
 
@@ -49,6 +49,9 @@ export interface LifecycleOptions {
   readonly sessionTimeoutMs: number
   readonly logEvent: LogEvent
   readonly diskReport?: (() => DiskReport | null) | undefined
+  readonly hungDisk?:
+    | { readonly stall: DiskStall | null; readonly areReadsStalled: boolean }
+    | undefined
   /** The controller has given this broker an epoch, and nothing was written in it yet. */
   readonly onRegistered: (brokerEpoch: BrokerEpoch) => void
   /** This broker does not belong to the cluster: it must stop. */
@@ -84,6 +87,8 @@ export class BrokerLifecycle {
   /** Something has happened while a request was under way, so the next one follows at once. */
   #isNextDue = false
   #failures = 0
+  #requiredMetadataOffset = 0
+  #hasReportedStall = false
   /** The next heartbeat may wait until this time, unless there is something to report. */
   #idleUntilMs = 0
   #cancelTimer: (() => void) | null = null
@@ -106,6 +111,11 @@ export class BrokerLifecycle {
   /** True if the controller's last answer said that this broker is fenced. */
   get isFenced(): boolean {
     return this.#fenced
+  }
+
+  /** True until the broker has applied what the controller decided while its disk was hung. */
+  get isMetadataStale(): boolean {
+    return (this.#image?.endOffset ?? 0) < this.#requiredMetadataOffset
   }
 
   start(): void {
@@ -220,7 +230,8 @@ export class BrokerLifecycle {
   }
 
   #isIdle(): boolean {
-    const { clock, diskReport } = this.#options
+    const { clock, diskReport, hungDisk } = this.#options
+    if (this.#hasReportedStall || hungDisk?.stall) return false
     const isWell = this.#state === 'running' && !this.#fenced && (diskReport?.() ?? null) === null
     return isWell && clock.monotonicMs() < this.#idleUntilMs
   }
@@ -283,6 +294,7 @@ export class BrokerLifecycle {
   async #heartbeat(): Promise<boolean> {
     const { controller, registration, sessionTimeoutMs } = this.#options
     const brokerEpoch = this.#brokerEpoch
+    const diskStall = this.#options.hungDisk?.stall ?? null
     const response = await controller.request(
       'heartbeat',
       {
@@ -292,6 +304,7 @@ export class BrokerLifecycle {
         wantFence: false,
         wantShutDown: this.#state === 'pendingControlledShutdown',
         disk: this.#options.diskReport?.() ?? null,
+        diskStall,
       },
       Math.ceil(sessionTimeoutMs / heartbeatsPerSession),
     )
@@ -302,6 +315,8 @@ export class BrokerLifecycle {
     }
     this.#fenced = response.isFenced
     this.controllerFencesFast = response.mayBeRare
+    this.#hasReportedStall = diskStall !== null
+    this.#requiredMetadataOffset = response.requiredMetadataOffset ?? this.#requiredMetadataOffset
     const { clock, idleHeartbeatIntervalMs = 0 } = this.#options
     this.#idleUntilMs = response.mayBeRare
       ? nextRunMs(clock.monotonicMs(), idleHeartbeatIntervalMs)

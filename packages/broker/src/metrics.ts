@@ -48,6 +48,7 @@ export interface ReplicationMetrics {
   /** These count against the rates of replication throttles. */
   readonly throttledBytesOut: Counter
   readonly throttledBytesIn: Counter
+  readonly storageErrors: Counter
 }
 
 export class BrokerMetrics {
@@ -203,6 +204,14 @@ function replicationMetrics(registry: MetricsRegistry): ReplicationMetrics {
     ),
     throttledBytesIn: registry.counter(
       bean('kafka.server', 'FollowerReplication', 'BytesPerSec', 'Bytes fetched under a throttle'),
+    ),
+    storageErrors: registry.counter(
+      bean(
+        'kafka.server',
+        'ReplicaManager',
+        'StorageErrorsPerSec',
+        'Reads and requests that failed with a storage error',
+      ),
     ),
     followerFetchBytes: registry.histogram(fetchedBytes, sizeBounds, { from: 'follower' }),
     bytesOut: registry.counter(

@@ -99,6 +99,15 @@ export interface LocalFacts extends QuorumFacts {
   'disk.slow': { readonly doing: string; readonly waitMs: number }
   /** Ends `disk.slow`. */
   'disk.recovered': { readonly slowMs: number }
+  /** An I/O operation has been pending for `replica.lag.time.max.ms`. */
+  'disk.hung': { readonly doing: string; readonly waitMs: number }
+  /** Ends `disk.hung`. */
+  'disk.resumed': { readonly hungMs: number }
+  /** A read, a request or a deletion has met a storage error. Repeats are rate-limited. */
+  'storage.error': {
+    readonly reason: 'read' | 'corrupt' | 'offline' | 'missingFile'
+    readonly code: string | null
+  }
 
   /** A leader refuses produce requests for partitions of one topic. `cost.refusedRequests` grows while that lasts. */
   'writes.refused': {
@@ -126,11 +135,19 @@ export interface LocalFacts extends QuorumFacts {
   }
   /** `corrupt` is found by a read, and the replica serves what is whole. `offline` serves nothing. */
   'replica.damaged': {
-    readonly reason: 'corrupt' | 'offline' | 'missingDirectory' | 'missingStart' | 'missingEnd'
+    readonly reason:
+      | 'corrupt'
+      | 'unreadable'
+      | 'offline'
+      | 'missingDirectory'
+      | 'missingStart'
+      | 'missingEnd'
     readonly code: string | null
   }
   /** A damaged replica is set aside and copied anew from its leader. */
   'replica.reset': Record<never, never>
+  /** The unreadable records of a replica can be read again, or have left the log. */
+  'replica.readable': Record<never, never>
   /** A replica leads without records that it had. `cost.lostRecords` counts their offsets, if they are known. */
   'replica.salvaged': { readonly reason: 'corrupt' | 'missing' }
   /** Retention on the leader, summed for each topic and hour. `records` counts offsets. */

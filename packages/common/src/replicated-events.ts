@@ -151,6 +151,8 @@ export interface ReplicatedFacts {
   /** A broker has told the controller of its disk, so that the cause outlives it. `low` comes at each halving. */
   'disk.reported': {
     readonly state: 'low' | 'full' | 'slow'
+    /** The disk has stopped completing I/O, and the broker loses leaderships for it. */
+    readonly isHung?: true
     readonly usableBytes: number | null
     readonly totalBytes: number | null
     /** How long a change of a slow disk has waited. */

@@ -1,4 +1,5 @@
 import type { BrokerEpoch, BrokerId, Offset } from '@trimaran/common'
+import type { DiskStall } from '@trimaran/metadata'
 
 interface Session {
   readonly epoch: BrokerEpoch
@@ -11,6 +12,7 @@ interface Session {
    * The broker may stop when all others have applied the metadata below this offset; null if it does not want to stop.
    */
   shutdownOffset: Offset | null
+  diskStall?: DiskStall | null
 }
 
 /**
@@ -60,6 +62,15 @@ export class BrokerSessions {
   wasHeard(brokerId: BrokerId, epoch: BrokerEpoch | undefined): boolean {
     const session = this.#sessions.get(brokerId)
     return session !== undefined && session.epoch === epoch && session.wasHeard
+  }
+
+  reportDiskStall(brokerId: BrokerId, stall: DiskStall | null): void {
+    const session = this.#sessions.get(brokerId)
+    if (session !== undefined) session.diskStall = stall
+  }
+
+  diskStallOf(brokerId: BrokerId): DiskStall | null {
+    return this.#sessions.get(brokerId)?.diskStall ?? null
   }
 
   metadataOffset(brokerId: BrokerId): Offset {

@@ -19,6 +19,7 @@ import {
 } from './cluster.ts'
 import { abandonDeletions, resumeDeletions, suspendDeletions } from './deletion.ts'
 import type { BrokerSessions } from './broker-sessions.ts'
+import { failOverHungDisk } from './hung-disks.ts'
 import { electForOneTurn, withBroker, withoutBroker } from './partition-changes.ts'
 
 type Registration = ControllerRequests['registerBroker']
@@ -202,16 +203,28 @@ export function heartbeat(
   const broker = cluster.image.brokers.get(request.brokerId)
   if (isFailure(epoch) || broker === undefined) {
     const unknown = { isCaughtUp: false, isFenced: true, shouldShutDown: false, mayBeRare: false }
-    return { records: [], response: { ...epoch, ...unknown } }
+    return { records: [], response: { ...epoch, ...unknown, requiredMetadataOffset: null } }
   }
   const isCaughtUp = request.metadataOffset > broker.epoch
+  sessions.reportDiskStall(broker.id, request.diskStall)
+  const requiredOffset = ({ records }: Part): number | null => {
+    if (request.diskStall?.isHung !== true) return null
+    return records.length > 0 ? cluster.nextOffset + 1 : cluster.image.endOffset
+  }
   const decided = (
     part: Part,
     isFenced: boolean,
     shouldShutDown = false,
   ): Decision<Heartbeat['response']> => ({
     ...part,
-    response: { ...success, isCaughtUp, isFenced, shouldShutDown, mayBeRare },
+    response: {
+      ...success,
+      isCaughtUp,
+      isFenced,
+      shouldShutDown,
+      mayBeRare,
+      requiredMetadataOffset: requiredOffset(part),
+    },
   })
   /** Fencing may take several turns. The broker asks again until it is fenced. */
   const decidedFence = (shouldShutDown: boolean): Decision<Heartbeat['response']> => {
@@ -232,7 +245,8 @@ export function heartbeat(
     return isFree ? decidedFence(true) : decided(nothing, false)
   }
   if (request.wantFence) return decidedFence(false)
-  return decided(request.wantShutDown ? beginShutdown(cluster, broker.id) : nothing, false)
+  if (request.wantShutDown) return decided(beginShutdown(cluster, broker.id), false)
+  return decided({ records: failOverHungDisk(cluster, broker.id) }, false)
 }
 
 /** Forgets a broker for good. Partitions that only it could lead have no leader until it registers again. */

@@ -10,6 +10,7 @@ import type {
 import { errorCodes } from '@trimaran/common/error-codes'
 import {
   type ControllerRequests,
+  type DiskStall,
   effectiveTopicConfig,
   type Image,
   type InitialSecurity,
@@ -73,6 +74,8 @@ export interface Cluster {
   readonly wasHeard: (brokerId: BrokerId) => boolean
   /** The broker is being taken out of its ISRs, turn by turn. The metadata names it as active until the last turn. */
   readonly isLeaving: (brokerId: BrokerId) => boolean
+  /** The pending I/O that the broker reported in its last heartbeat. */
+  readonly diskStallOf: (brokerId: BrokerId) => DiskStall | null
 }
 
 /** The part of a change that one turn of the event loop writes. For most changes that is all of it. */

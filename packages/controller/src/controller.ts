@@ -340,6 +340,7 @@ export class Controller {
       copies: term.copies,
       isGone: id => this.#gone.has(id) || this.#witness.suspects.has(id) || term.expired.has(id),
       wasHeard: id => term.sessions.wasHeard(id, term.view.brokers.get(id)?.epoch),
+      diskStallOf: id => term.sessions.diskStallOf(id),
       isLeaving: id => this.#unfinished.isLeaving(id, term.view.brokers.get(id)?.epoch),
     }
   }

@@ -135,6 +135,7 @@ export function rebalanceLeaders(cluster: Cluster): MetadataRecord[] {
   const records: MetadataRecord[] = []
   for (const named of partitionsOf(cluster, cluster.index.returnable)) {
     if (cluster.declined.has(named.topicId, named.partition.partition, cluster.wallMs())) continue
+    if (cluster.diskStallOf(named.partition.replicas[0] ?? noLeader)?.isHung === true) continue
     const { record } = elect(cluster, 'preferred', named)
     if (record !== null) records.push(record)
     if (records.length === rebalancedPerRoundMax) break

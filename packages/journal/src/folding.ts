@@ -17,6 +17,7 @@ const atOnce = { apartCount: 1, windowMs: minuteMs }
 const rules: { readonly [Kind in EventKind]?: Omit<Folding, 'key'> } = {
   'log.truncated': atOnce,
   'replica.damaged': atOnce,
+  'replica.readable': atOnce,
   'replica.reset': atOnce,
   'replica.salvaged': atOnce,
   'segments.deleted': { apartCount: 1, windowMs: 60 * minuteMs },

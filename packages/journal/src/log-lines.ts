@@ -20,6 +20,7 @@ export const diskRemedy = 'delete topics or records, shorten their retention, or
 
 const damagePhrases = {
   corrupt: 'replica damaged',
+  unreadable: 'replica is unreadable',
   offline: 'partition offline',
   missingDirectory: 'directory of a replica is missing',
   missingStart: 'oldest segments of a log are missing',
@@ -80,11 +81,15 @@ const wordsOf: {
   ],
   'disk.freed': ({ was }) => (was === 'full' ? ['info', 'disk has room again'] : null),
   'disk.slow': ['warn', 'disk is slow'],
+  'disk.hung': ['error', 'disk is hung'],
+  'disk.resumed': ['info', 'disk has resumed'],
+  'storage.error': ['warn', 'storage error'],
   'disk.recovered': ['info', 'disk is fast again'],
   'writes.refused': ['warn', 'writes are refused'],
   'writes.resumed': ['info', 'writes are no longer refused'],
   'log.truncated': ['info', 'follower truncated its log'],
   'replica.damaged': ({ reason }, details) => [levelOfLoss(details), damagePhrases[reason]],
+  'replica.readable': ['info', 'replica is readable again'],
   'replica.reset': ['warn', 'damaged replica begins anew'],
   'replica.salvaged': ({ reason }, details) =>
     reason === 'missing'

@@ -17,6 +17,8 @@ export {
   type FetchLimits,
   nothingFetched,
 } from './fetching.ts'
+export { deletedSuffix } from './directory/file-names.ts'
+export { ReadError, systemCodeOf } from './segment/read-error.ts'
 export type { ReadLimits } from './segment/segment.ts'
 export type { CompactionPass } from './compaction/compaction.ts'
 export type { CutTerms, KeptTail } from './set-aside/kept-tail.ts'

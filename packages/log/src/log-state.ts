@@ -6,6 +6,7 @@ import { type Durability, Flusher } from './flusher.ts'
 import { LeaderEpochs } from './leader-epochs.ts'
 import { ProducerStates } from './producers/producer-state.ts'
 import { removeSnapshots, writeSnapshot } from './producers/snapshots.ts'
+import { ReadError } from './segment/read-error.ts'
 import type { Reading } from './segment/reading.ts'
 import { Segments } from './segment/segments.ts'
 import type { TailCache } from './tail-cache.ts'
@@ -104,12 +105,16 @@ export function logStateOf(content: LogContent, durability: Durability): LogStat
   }
 }
 
-/** Runs work on the log's files. A disk error fails the whole directory; damaged bytes concern only this log. */
+/** A failed write fails the whole directory. Corruption and read errors affect only this log. */
 export function guarded<T>(state: LogState, work: () => T): T {
   try {
     return work()
   } catch (error) {
-    if (error instanceof ClusterError && error.code !== 'CORRUPT') {
+    if (
+      error instanceof ClusterError &&
+      error.code !== 'CORRUPT' &&
+      !(error instanceof ReadError)
+    ) {
       throw state.context.fail(error, state.segments.directory)
     }
     throw error

@@ -59,6 +59,13 @@ const diskReport = {
 }
 export type DiskReport = MessageOf<typeof diskReport>
 
+const diskStall = {
+  /** The age of the oldest pending I/O operation. */
+  waitMs: int(1),
+  isHung: bool(2),
+}
+export type DiskStall = MessageOf<typeof diskStall>
+
 const isrTrouble = {
   reason: word(1, ['lagging', 'lostLog', 'diskFull', 'damaged']),
   /** The time since the replica last had the leader's whole log, and what it lacks. They are null if unknown. */
@@ -175,6 +182,7 @@ export const controllerCalls = {
       wantShutDown: bool(5),
       /** For the journal. It is null while the disk is well. */
       disk: nullable(message(20, diskReport)),
+      diskStall: nullable(message(30, diskStall)),
     },
     response: {
       ...outcome,
@@ -183,6 +191,8 @@ export const controllerCalls = {
       shouldShutDown: bool(5),
       /** The controller notices silence without heartbeats, and its sessions have Kafka's length. */
       mayBeRare: bool(6),
+      /** Set for a hung disk: metadata that ends below this offset may lack a failover. */
+      requiredMetadataOffset: nullable(int<Offset>(30)),
     },
   },
   alterPartition: {

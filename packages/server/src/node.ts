@@ -27,9 +27,8 @@ import { memoryBudgets } from './config/memory-budgets.ts'
 import { Journal } from './journal/journal.ts'
 import { NodeEvents } from './journal/node-events.ts'
 import type { DiskSpace } from './node/disk-space.ts'
-import { stackDisk } from './node/disk-stack.ts'
+import { type DiskStack, stackDisk } from './node/disk-stack.ts'
 import type { GuardedDisk } from './node/guarded-disk.ts'
-import type { WriteBehindDisk } from './write-behind/write-behind-disk.ts'
 import { nodeFacts } from './node/node-facts.ts'
 import { registerNodeGauges } from './node/node-gauges.ts'
 import type { ClusterNodeOptions } from './node/node-options.ts'
@@ -94,7 +93,7 @@ export class ClusterNode {
     readonly inspection: Inspection
   }
   readonly #disk: GuardedDisk
-  readonly #writeBehindDisk: WriteBehindDisk | null
+  readonly #storage: DiskStack
   readonly #space: DiskSpace
   readonly #loader: MetadataLoader
   readonly #rpc: PeerRpc
@@ -135,9 +134,10 @@ export class ClusterNode {
       inspection: this.#inspection(clock.monotonicMs()),
     }
     const settings = new Settings(config.properties)
-    const { guarded, writeBehind, space, diskReport } = this.#stackDisk(settings)
+    const diskPorts = { ...this.#ports, metrics: this.metrics, failed: this.#diskFailed }
+    this.#storage = stackDisk(options, settings, diskPorts)
+    const { guarded, writeBehind, space, diskReport, hungDisk } = this.#storage
     this.#disk = guarded
-    this.#writeBehindDisk = writeBehind
     this.#space = space
     this.#addresses = new AddressBook(config, options.links)
     this.#gate = new StartGate(clock)
@@ -161,7 +161,7 @@ export class ClusterNode {
     const parts = { disk: guarded, room: space, image: () => this.image, metrics, memory }
     this.#logs = own === null ? null : openLogs(options, own, { ...this.#ports, ...parts })
     if (own === null) this.#disk.makeDirectory(config.logDirectory)
-    this.#writeBehindDisk?.startWriteBehind()
+    writeBehind?.startWriteBehind()
     this.broker =
       own === null || this.#logs === null
         ? null
@@ -177,6 +177,7 @@ export class ClusterNode {
             onFatal: error => this.#failStop.fail(error),
             metrics,
             diskReport,
+            hungDisk,
             ...(options.replicasPerTurn && { replicasPerTurn: options.replicasPerTurn }),
           })
     this.#endpoint = this.#makeEndpoint(settings, metrics)
@@ -208,6 +209,10 @@ export class ClusterNode {
 
   get diskState(): DiskState {
     return this.#space.state
+  }
+
+  get isDiskHung(): boolean {
+    return this.#storage.hungDisk.stall?.isHung === true
   }
 
   get hadStoppedCleanly(): boolean {
@@ -313,12 +318,14 @@ export class ClusterNode {
   #statusSources(): StatusSources {
     const { config } = this.#options
     const { raft, image, broker } = this
+    const { writeBehind, hungDisk } = this.#storage
     return {
       config,
       raft,
       image,
       broker,
       warnings: [
+        ...hungDisk.warnings,
         ...this.#space.warnings,
         ...this.#watch.warnings,
         ...(this.broker?.replicas.warnings() ?? []),
@@ -326,7 +333,7 @@ export class ClusterNode {
       ],
       unreachable: this.unreachable,
       waits: this.waits,
-      diskWaitMs: this.#writeBehindDisk?.waitMs ?? 0,
+      diskWaitMs: Math.max(writeBehind?.waitMs ?? 0, hungDisk.stall?.waitMs ?? 0),
     }
   }
 
@@ -383,22 +390,9 @@ export class ClusterNode {
     this.#failStop.fail(error)
   }
 
-  #stackDisk(settings: Settings): ReturnType<typeof stackDisk> {
-    const { config, disk, ballast, openFileCountMax } = this.#options
-    return stackDisk(disk, {
-      ...this.#ports,
-      metrics: this.metrics,
-      root: config.logDirectory,
-      openFileCountMax,
-      failed: this.#diskFailed,
-      nodeId: config.nodeId,
-      reserveBytes: settings.number('disk.reserve.bytes'),
-      ballast,
-    })
-  }
-
   #makeRaft(settings: Settings): RaftDriver {
-    const { config, durable, store, links } = this.#options
+    const { config, durable, links } = this.#options
+    const { store } = this.#storage
     const recorded = recordedBeside(durable, this.#disk, config)
     return new RaftDriver({
       config: raftConfigOf(config, settings, recorded, this.#ports),

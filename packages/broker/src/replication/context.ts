@@ -18,7 +18,8 @@ import type { FullDisks } from './full-disks.ts'
 import type { PartitionEvents } from './partition-events.ts'
 import type { PartitionTable } from './partition-table.ts'
 import type { Partition } from './partition.ts'
-import type { ReplicaConfig } from './types.ts'
+import type { StorageErrors } from './storage-errors.ts'
+import type { HungDiskEffects, ReplicaConfig } from './types.ts'
 
 /** All parts of replication on one broker share this object. */
 export interface ReplicationContext {
@@ -29,6 +30,8 @@ export interface ReplicationContext {
   readonly table: PartitionTable
   readonly disks: FullDisks
   readonly missingPrefixes: MissingPrefixes
+  readonly storageErrors: StorageErrors
+  readonly hungDisk: HungDiskEffects | undefined
   readonly dueFetches: DueFetches
   readonly throttles: Readonly<Record<ThrottleSide, ReplicationThrottle>>
   readonly config: ReplicaConfig
@@ -41,6 +44,8 @@ export interface ReplicationContext {
   readonly brokerEpoch: () => BrokerEpoch
   /** Stops serving a partition whose log has failed. The other partitions go on. */
   readonly takeOffline: (partition: Partition, error: ClusterError) => void
+  /** True if a read of the replica's records has failed repeatedly. */
+  readonly isUnreadable: (partition: Partition) => boolean
   /** Has a follower copied anew whose log is too damaged to be cut. Returns false if it is too early for another copy. */
   readonly giveUpDiverged: (partition: Partition, error: ClusterError) => boolean
 }

@@ -3,6 +3,7 @@ import { errorCodes, readBatchHeader } from '@trimaran/protocol'
 import { internalTopics } from '../topics.ts'
 import { isInIsrOrElr } from './isr.ts'
 import type { Partition } from './partition.ts'
+import type { StorageErrors } from './storage-errors.ts'
 import type { AppendPartition } from './types.ts'
 
 interface Refusal {
@@ -21,9 +22,11 @@ interface Refusal {
 export class FullDisks {
   readonly own: DiskRoom
   readonly #me: BrokerId
+  readonly #storageErrors: StorageErrors
   readonly #followers = new Map<BrokerId, DiskState>()
 
-  constructor(me: BrokerId, own: DiskRoom) {
+  constructor(me: BrokerId, own: DiskRoom, storageErrors: StorageErrors) {
+    this.#storageErrors = storageErrors
     this.#me = me
     this.own = own
   }
@@ -55,7 +58,7 @@ export class FullDisks {
     return {
       brokerId: full,
       // A coordinator takes KAFKA_STORAGE_ERROR for the end of its leadership.
-      errorCode: usesReserve ? errorCodes.NOT_ENOUGH_REPLICAS : errorCodes.KAFKA_STORAGE_ERROR,
+      errorCode: usesReserve ? errorCodes.NOT_ENOUGH_REPLICAS : this.#storageErrors.ofFullDisk(),
       errorMessage:
         full === this.#me ? this.own.refusal : `The disk of node ${full}, a replica, is full.`,
     }

@@ -1,10 +1,4 @@
-import {
-  ByPartition,
-  type ClusterError,
-  type LeaderEpoch,
-  partitionKey,
-  type TopicId,
-} from '@trimaran/common'
+import { ByPartition, type LeaderEpoch, type TopicId } from '@trimaran/common'
 import { emptyImage, type Image } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { Partition } from './partition.ts'
@@ -88,7 +82,6 @@ export class PartitionTable {
 
   /** Returns the error for a request about a partition that is not hosted here. */
   errorOfMissing(topicId: TopicId, partition: number): number {
-    if (this.damaged.has(partitionKey(topicId, partition))) return errorCodes.KAFKA_STORAGE_ERROR
     const topic = this.image.topicsById.get(topicId)
     if (!topic) return errorCodes.UNKNOWN_TOPIC_ID
     return topic.partitions[partition] === undefined
@@ -109,8 +102,4 @@ export function leaderEpochError(partition: Partition, currentLeaderEpoch: Leade
   return currentLeaderEpoch < partition.leaderEpoch
     ? errorCodes.FENCED_LEADER_EPOCH
     : errorCodes.UNKNOWN_LEADER_EPOCH
-}
-
-export function readErrorCode(error: ClusterError): number {
-  return error.code === 'CORRUPT' ? errorCodes.CORRUPT_MESSAGE : errorCodes.KAFKA_STORAGE_ERROR
 }

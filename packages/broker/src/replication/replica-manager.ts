@@ -7,7 +7,7 @@ import {
   TimerQueue,
   type TopicId,
 } from '@trimaran/common'
-import type { PartitionLog } from '@trimaran/log'
+import { type PartitionLog, ReadError } from '@trimaran/log'
 import {
   configKey,
   deltaBetween,
@@ -39,11 +39,13 @@ import { LeaderSide } from './leader/leader-side.ts'
 import { Markers } from './leader/markers.ts'
 import { Produces } from './leader/produce.ts'
 import { ReplicaFetches } from './leader/replica-fetch.ts'
+import { logDirReplicas } from './log-dirs.ts'
 import { PartitionEvents } from './partition-events.ts'
 import { PartitionTable } from './partition-table.ts'
 import { Partition } from './partition.ts'
 import { aboutReplica, replicaOffline } from './replica-events.ts'
 import { fateOfRemoved } from './removal.ts'
+import { StorageErrors } from './storage-errors.ts'
 import { type StrayStatus, strayStatuses } from './strays.ts'
 import { Turns } from './turns.ts'
 import type {
@@ -108,25 +110,28 @@ export class ReplicaManager {
     const { brokerId, clock, random, config, logEvent, logs } = options
     const metrics = options.metrics ?? new BrokerMetrics().replication
     const base = { brokerId, clock, timers: new TimerQueue(clock), logEvent }
+    const reporting = { tell: options.tell, table: this.#table, metrics }
+    const storageErrors = new StorageErrors({ ...base, ...reporting })
     const context: ReplicationContext = {
       ...base,
       random,
-      tell: options.tell,
-      table: this.#table,
-      disks: new FullDisks(brokerId, logs.room),
       missingPrefixes: logs.missingPrefixes,
+      ...reporting,
+      storageErrors,
+      hungDisk: options.hungDisk,
+      disks: new FullDisks(brokerId, logs.room, storageErrors),
       dueFetches: new DueFetches(leader => this.#leaderSide.sessions.answerIfReady(leader)),
       throttles: {
         leader: new ReplicationThrottle(base, 'leader', metrics.throttledBytesOut),
         follower: new ReplicationThrottle(base, 'follower', metrics.throttledBytesIn),
       },
       config,
-      metrics,
       events: new PartitionEvents(clock, logEvent),
       controller: options.controller,
       lease: options.lease ?? permanentLease,
       brokerEpoch: options.brokerEpoch,
       takeOffline: (partition, error) => this.#takeOffline(partition, error),
+      isUnreadable: partition => this.#damage.unreadable.has(partition),
       giveUpDiverged: (partition, error) => this.#giveUpDiverged(partition, error),
     }
     this.#context = context
@@ -153,11 +158,19 @@ export class ReplicaManager {
     this.#deletedTopics = new DeletedTopics(context)
     this.#lost = new LostReplicas(context)
     this.#missing = new MissingRecords(context, logs)
-    this.#damage = new DamagedReplicas(context, this.#lost, this.#followerSide)
+    this.#damage = new DamagedReplicas(context, this.#lost, this.#followerSide, recovered =>
+      this.#applyAgain(recovered.topicId, recovered.topicName, recovered.partition),
+    )
     this.#leaderless = new LeaderlessCopies(context, logs, (topicId, partition) =>
       this.#damage.has(topicId, partition),
     )
-    logs.onDamage((topicId, number, error) => this.#onDamage(topicId, number, error))
+    logs.onDamage((topicId, number, error) => this.#onReadFailure(topicId, number, error))
+  }
+
+  #onReadFailure(topicId: TopicId, number: number, error: ClusterError): void {
+    const partition = this.#table.get(topicId, number)
+    if (!(error instanceof ReadError)) this.#onDamage(topicId, number, error)
+    else if (partition && !this.#isStopped) this.#damage.unreadable.onReadError(partition, error)
   }
 
   #onDamage(topicId: TopicId, number: number, error: ClusterError): void {
@@ -462,7 +475,7 @@ export class ReplicaManager {
     partition.failure = error
     this.#context.tell(replicaOffline(this.#context.brokerId, partition, error))
     this.#followerSide.unfollow(partition)
-    this.#resign(partition, errorCodes.KAFKA_STORAGE_ERROR)
+    this.#resign(partition, this.#context.storageErrors.ofOffline(partition))
     this.reads.purgatory.wake(partition)
     this.#leaderSide.sessions.wake(partition.positions)
     this.#lost.giveUp(partition.topicId, partition.partition)
@@ -487,7 +500,7 @@ export class ReplicaManager {
   }
 
   lacking(): LackingReplica[] {
-    return this.#missing.all(this.#damage.all())
+    return this.#missing.all(this.#damage.all(), this.#damage.unreadable.all())
   }
 
   /** Applies retention now, as the next periodic check would. */
@@ -510,33 +523,9 @@ export class ReplicaManager {
 
   async describeLogDirs(): Promise<LogDirDescription> {
     const volume = await this.#options.logs.volume()
-    const byKey = new Map<string, LogDirDescription['replicas'][number]>()
-    for (const { topicId, topicName, partition, sizeBytes, following } of this.#table) {
-      const offsetLag = following?.lag ?? 0
-      byKey.set(partitionKey(topicId, partition), {
-        topicId,
-        topicName,
-        partition,
-        sizeBytes,
-        offsetLag,
-      })
-    }
-    for (const {
-      topicId,
-      topicName,
-      partition,
-      sizeBytes,
-      missingCount: offsetLag,
-    } of this.lacking())
-      byKey.set(partitionKey(topicId, partition), {
-        topicId,
-        topicName,
-        partition,
-        sizeBytes,
-        offsetLag,
-      })
-    const replicas = [...byKey.values()]
-    const errorCode = this.#options.logs.failed ? errorCodes.KAFKA_STORAGE_ERROR : errorCodes.NONE
+    const replicas = logDirReplicas(this.#table, this.lacking())
+    const { failed } = this.#options.logs
+    const errorCode = failed ? this.#context.storageErrors.ofDirectory(failed) : errorCodes.NONE
     return { errorCode, replicas, volume }
   }
 
@@ -566,6 +555,7 @@ export class ReplicaManager {
     this.#housekeeping.stop()
     this.#deletedTopics.stop()
     this.#lost.stop()
+    this.#damage.unreadable.stop()
     this.#leaderless.stop()
     this.#followerSide.stop()
     for (const partition of this.#table) this.#resign(partition, errorCodes.NOT_LEADER_OR_FOLLOWER)

@@ -34,6 +34,14 @@ export interface ReplicaManagerOptions {
   readonly brokerEpoch: () => BrokerEpoch
   /** Metadata changes at most this many replicas per turn. Simulations lower the limit so that they reach it. */
   readonly replicasPerTurn?: number
+  readonly hungDisk?: HungDiskEffects
+}
+
+export interface HungDiskEffects {
+  readonly isHung: () => boolean
+  readonly areReadsStalled: () => boolean
+  /** True while the broker cannot apply metadata, which may have moved its leaderships. */
+  readonly isMetadataStale: () => boolean
 }
 
 /** The broker configuration that replication reads. Each comment names Kafka's key and its default. */
@@ -279,6 +287,8 @@ export interface LackingReplica extends PartitionName {
   /** At least so many offsets are missing. */
   readonly missingCount: number
   readonly isDamaged: boolean
+  /** The disk fails to read the records. An unclean election does not help then. */
+  readonly isUnreadable?: boolean
 }
 
 export interface LogDirDescription {

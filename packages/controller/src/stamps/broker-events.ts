@@ -60,6 +60,19 @@ export function tellUnfenced(telling: Telling, brokerId: BrokerId): Motive {
   return { reason: 'unfenced', cause }
 }
 
+/** Uses the state and the reason of a slow disk, which earlier releases can display. */
+export function tellHungDisk(telling: Telling, brokerId: BrokerId, waitMs: number): Motive {
+  const facts = {
+    state: 'slow',
+    isHung: true,
+    usableBytes: null,
+    totalBytes: null,
+    waitMs,
+  } as const
+  const cause = telling.tell({ kind: 'disk.reported', about: aboutNode(brokerId), facts })
+  return { reason: 'lagging', cause }
+}
+
 export function tellStopping(telling: Telling, brokerId: BrokerId): Motive {
   const facts = { replicaStates: ['online', 'offline'] } as const
   const cause = telling.tell({ kind: 'broker.stopping', about: aboutNode(brokerId), facts })

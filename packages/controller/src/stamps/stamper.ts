@@ -13,6 +13,7 @@ import type { Command, Part, UnfinishedChange } from '../cluster.ts'
 import {
   isDiskNews,
   tellFenced,
+  tellHungDisk,
   tellRegistered,
   tellStopping,
   tellUnfenced,
@@ -243,7 +244,7 @@ export class Stamper {
   #tellHeartbeat(
     telling: Telling,
     image: Image,
-    { brokerId, wantFence }: ControllerRequests['heartbeat']['request'],
+    { brokerId, wantFence, wantShutDown, diskStall }: ControllerRequests['heartbeat']['request'],
   ): Motive {
     const broker = image.brokers.get(brokerId)
     if (broker === undefined) return {}
@@ -252,6 +253,8 @@ export class Stamper {
       const cause = this.#recent.last('broker.stopping', brokerId)?.id ?? null
       return tellFenced(telling, broker, { reason: 'controlledShutdown', cause })
     }
+    if (diskStall && !wantFence && !wantShutDown)
+      return tellHungDisk(telling, brokerId, diskStall.waitMs)
     return wantFence
       ? tellFenced(telling, broker, { reason: 'asked', cause: null })
       : tellStopping(telling, brokerId)

@@ -141,8 +141,24 @@ const diskSlow = (event: StoryEvent, waitMs: number | null): Told => ({
   rule: 'A healthy disk finishes a write within a second.',
 })
 
+const diskHung = (event: StoryEvent, waitMs: number | null): Told => ({
+  sentence: `${disk(event)} is hung`,
+  detail: waitMs === null ? null : `I/O has been pending for ${duration(waitMs)}`,
+  severity: 'bad',
+  next: 'In-sync replicas on other nodes take over. Stop the node and check its volume.',
+})
+
+const storageErrors = {
+  read: 'failed to read a file',
+  corrupt: 'read corrupt records',
+  offline: 'rejects requests for an offline replica',
+  missingFile: 'found that a file was already deleted',
+} as const
+
 export const nodeTellers: Tellers<
-  KindsOf<'node' | 'peer' | 'broker' | 'disk' | 'quorum' | 'controller' | 'journal' | 'format'>
+  KindsOf<
+    'node' | 'peer' | 'broker' | 'disk' | 'storage' | 'quorum' | 'controller' | 'journal' | 'format'
+  >
 > = {
   'node.away': away,
   'node.started': started,
@@ -224,6 +240,7 @@ export const nodeTellers: Tellers<
   'disk.slow': event => diskSlow(event, event.facts.waitMs),
   'disk.reported': event => {
     const { state, usableBytes, waitMs } = event.facts
+    if (event.facts.isHung) return diskHung(event, waitMs)
     if (state === 'slow') return diskSlow(event, waitMs)
     return (state === 'full' ? diskFull : diskLow)(event, usableBytes)
   },
@@ -231,6 +248,17 @@ export const nodeTellers: Tellers<
     sentence: `${disk(event)} has room again`,
     detail: free(event.facts.usableBytes),
     severity: 'good',
+  }),
+  'disk.hung': event => diskHung(event, event.facts.waitMs),
+  'disk.resumed': event => ({
+    sentence: `${disk(event)} completes I/O again`,
+    detail: `after ${duration(event.facts.hungMs)}`,
+    severity: 'good',
+  }),
+  'storage.error': ({ node, facts }) => ({
+    sentence: `Node ${node} ${storageErrors[facts.reason]}`,
+    detail: facts.code,
+    severity: 'warn',
   }),
   'disk.recovered': event => ({
     sentence: `${disk(event)} keeps up again`,

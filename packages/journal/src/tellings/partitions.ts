@@ -165,6 +165,7 @@ export const partitionTellers: Tellers<
     sentence: `The copy of ${partitions(about.topics)} on node ${node} ${
       {
         corrupt: 'is damaged',
+        unreadable: 'cannot be read',
         offline: 'cannot be used',
         missingDirectory: 'is missing',
         missingStart: 'lacks its oldest segments',
@@ -177,6 +178,10 @@ export const partitionTellers: Tellers<
       facts.reason === 'missingStart'
         ? 'The in-sync replica with the oldest records leads.'
         : 'If another replica is in sync, this one is copied from it.',
+  }),
+  'replica.readable': ({ node, about }) => ({
+    sentence: `The replica of ${partitions(about.topics)} on node ${node} is readable again`,
+    severity: 'good',
   }),
   'replica.reset': ({ node, about }) => ({
     sentence: `Node ${node} sets its copy of ${partitions(about.topics)} aside, and fetches it anew`,

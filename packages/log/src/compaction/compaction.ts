@@ -158,7 +158,7 @@ export class Compaction implements CompactionPass {
   async stepAsync(): Promise<boolean> {
     const { context, segments } = this.#state
     let next = this.#goOn({ value: undefined })
-    while (typeof next !== 'boolean') next = this.#goOn(await outcomeAsync(next))
+    while (typeof next !== 'boolean') next = this.#goOn(await outcomeAsync(next, segments))
     // On a slow disk the copies would otherwise pile up in memory, and the appends of the log would wait behind them.
     await context.disk.settled(segments.directory)
     return next

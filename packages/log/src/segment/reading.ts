@@ -1,9 +1,12 @@
-import type { ServingDisk } from '@trimaran/common'
+import { ClusterError, type ServingDisk } from '@trimaran/common'
+import { type FileContent, ReadError } from './read-error.ts'
 
 /** One call that may wait for the device, in both of its forms. */
 export interface DiskRead<T = unknown> {
   /** If this file is closed before the result is used, its segment has left the log and the work is outdated. */
   readonly file?: { readonly isClosed?: boolean }
+  /** Absent if the call does not itself read a file. */
+  readonly content?: FileContent
   now(): T
   later(): Promise<T>
 }
@@ -30,24 +33,39 @@ export function readBytes(
   position: number,
   lengthBytes: number,
 ): Reading<Uint8Array> {
-  return fromDisk({
-    file,
-    now: () => file.read(position, lengthBytes),
-    later: () => file.readAsync(position, lengthBytes),
-  })
+  return fromDisk(recordsRead(file, position, lengthBytes))
 }
 
-/** Returns null if there is no such file. */
+export function recordsRead(
+  file: ReadableFile,
+  position: number,
+  lengthBytes: number,
+): DiskRead<Uint8Array> {
+  return {
+    file,
+    content: 'records',
+    now: () => file.read(position, lengthBytes),
+    later: () => file.readAsync(position, lengthBytes),
+  }
+}
+
+/** Reads a derived file. Returns null if it is missing or unreadable, so that it is rebuilt. */
 export function* readWholeFile(disk: ServingDisk, path: string): Reading<Uint8Array | null> {
   if (!disk.exists(path)) return null
-  return yield* fromDisk({
-    now: () => disk.readFile(path),
-    later: () => disk.readFileAsync(path),
-  })
+  try {
+    return yield* fromDisk({
+      content: 'derived',
+      now: () => disk.readFile(path),
+      later: () => disk.readFileAsync(path),
+    })
+  } catch (error) {
+    if (error instanceof ReadError && error.unreadable !== null) return null
+    throw error
+  }
 }
 
 /** What a read gave. The work gets the error at its `yield`, so that its `catch` and `finally` blocks run. */
-export type Outcome = { readonly value: unknown } | { readonly error: unknown }
+export type Outcome<T = unknown> = { readonly value: T } | { readonly error: unknown }
 
 export function outcomeNow(read: DiskRead): Outcome {
   try {
@@ -57,10 +75,21 @@ export function outcomeNow(read: DiskRead): Outcome {
   }
 }
 
-export async function outcomeAsync(read: DiskRead): Promise<Outcome> {
+interface ReadOwner {
+  readonly version: number
+  onReadError(error: ReadError): void
+}
+
+/** Every read of a serving node passes here, so no reader can leave a failure unreported. */
+export async function outcomeAsync<T>(read: DiskRead<T>, owner: ReadOwner): Promise<Outcome<T>> {
   try {
     return { value: await read.later() }
-  } catch (error) {
+  } catch (failure) {
+    const isOfDisk = failure instanceof ClusterError && failure.code === 'DISK_FAILED'
+    if (!isOfDisk || read.content === undefined) return { error: failure }
+    const isInLog = (): boolean => read.file?.isClosed !== true
+    const error = new ReadError(failure, read.content, async () => isInLog() && read.later())
+    if (isInLog()) owner.onReadError(error)
     return { error }
   }
 }
@@ -84,18 +113,18 @@ export function readNow<T>(work: Reading<T>): T {
  * if `version` changes during a read or the file that it reads leaves the log, so it must change nothing before its
  * last read.
  */
-export function readAsync<T>(begin: () => Reading<T>, version: () => number): T | Promise<T> {
+export function readAsync<T>(begin: () => Reading<T>, owner: ReadOwner): T | Promise<T> {
   const work = begin()
   const first = work.next()
   if (first.done === true) return first.value
-  const begunIn = version()
+  const begunIn = owner.version
   const goOn = async (): Promise<T> => {
     let next: IteratorResult<DiskRead, T> = first
     while (next.done !== true) {
       const read: DiskRead = next.value
-      const isOutdated = (): boolean => version() !== begunIn || read.file?.isClosed === true
-      const outcome = isOutdated() ? null : await outcomeAsync(read)
-      if (outcome === null || isOutdated()) return readAsync(begin, version)
+      const isOutdated = (): boolean => owner.version !== begunIn || read.file?.isClosed === true
+      const outcome = isOutdated() ? null : await outcomeAsync(read, owner)
+      if (outcome === null || isOutdated()) return readAsync(begin, owner)
       next = resume(work, outcome)
     }
     return next.value

@@ -17,6 +17,7 @@ import {
   writeSnapshot,
 } from '../producers/snapshots.ts'
 import { PooledFile } from './file-pool.ts'
+import type { ReadError } from './read-error.ts'
 import { fromDisk, type Reading, readAsync, readNow } from './reading.ts'
 import {
   contentCrc,
@@ -72,7 +73,11 @@ export class Segments implements SegmentOwner {
       if (this.log.isClosed) throw new ClusterError('STOPPING', `${this.directory} is closed`)
       return begin()
     }
-    return readAsync(beginIfOpen, () => this.#version)
+    return readAsync(beginIfOpen, this)
+  }
+
+  onReadError(error: ReadError): void {
+    this.context.events.damaged(this.log, error)
   }
 
   get isOnDisk(): boolean {

@@ -1,6 +1,8 @@
 import { assert, ClusterError, type Offset } from '@trimaran/common'
 import { segmentFilePath } from '../directory/file-names.ts'
 import type { LogState } from '../log-state.ts'
+import { ReadError } from '../segment/read-error.ts'
+import { outcomeAsync, recordsRead } from '../segment/reading.ts'
 import type { SegmentsAside } from '../segment/segments.ts'
 import { type Cut, cutFor } from '../truncation.ts'
 import {
@@ -144,7 +146,8 @@ export class KeptTail {
       ])
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
-      if (this.#isWanted) this.#failure = context.fail(error, this.path)
+      if (this.#isWanted)
+        this.#failure = error instanceof ReadError ? error : context.fail(error, this.path)
     }
     this.#status = this.#isWanted && this.#failure === null ? 'durable' : 'over'
     if (this.#status === 'over') context.removeDirectory(this.path)
@@ -174,9 +177,11 @@ export class KeptTail {
       for (let at = 0; at < this.#copyBytes; at += chunkBytes) {
         const lengthBytes = Math.min(chunkBytes, this.#copyBytes - at)
         // A file that has shrunk behind the node's back gives fewer bytes. Those are all that there is to keep.
-        const bytes = await segment.file.readAsync(ofSegment.position + at, lengthBytes)
+        const read = recordsRead(segment.file, ofSegment.position + at, lengthBytes)
+        const outcome = await outcomeAsync(read, this.#state.segments)
+        if ('error' in outcome) throw outcome.error
         if (!this.#isWanted) return
-        copy.append([bytes])
+        copy.append([outcome.value])
         await copy.written
         if (!this.#isWanted) return
       }

@@ -26,6 +26,8 @@ export interface SimDiskOptions {
   readonly random: Random
   /** Runs the end of a sync; by default at once, in a microtask. A simulator delays it. */
   readonly afterSync?: (complete: () => void) => void
+  /** Does the same for a read; by default `afterSync`. */
+  readonly afterRead?: (complete: () => void) => void
   /** Does the same for every other operation off the event loop. */
   readonly afterWork?: (complete: () => void) => void
 }
@@ -53,6 +55,8 @@ export class SimDisk implements AsyncDisk {
   readonly #random: Random
   readonly #afterSync: (complete: () => void) => void
   readonly #afterWork: (complete: () => void) => void
+  /** @internal */
+  readonly afterRead: (complete: () => void) => void
   #root = new SimDirectory()
   /** Changes of names that are not durable yet, in order. */
   #nameOperations: NameOperation[] = []
@@ -73,11 +77,13 @@ export class SimDisk implements AsyncDisk {
   #hasLackedRoom = false
   /** This count grows whenever something that was written may have been lost. */
   #losses = 0
+  readonly #readErrors = new Map<SimInode, string>()
 
   constructor(options: SimDiskOptions) {
     this.#random = options.random
     const soon = (complete: () => void): void => void Promise.resolve().then(complete)
     this.#afterSync = options.afterSync ?? soon
+    this.afterRead = options.afterRead ?? this.#afterSync
     this.#afterWork = options.afterWork ?? soon
   }
 
@@ -90,7 +96,7 @@ export class SimDisk implements AsyncDisk {
     const found = this.#find(path)
     if (found instanceof SimInode) return new SimFile(this, path, found)
     if (found !== undefined) throw failed('open', path, 'is a directory')
-    if (options.create !== true) throw failed('open', path, 'not there')
+    if (options.create !== true) throw failed('open', path, 'not there', 'ENOENT')
     const inode = new SimInode()
     this.#put(path, inode)
     return new SimFile(this, path, inode)
@@ -172,7 +178,7 @@ export class SimDisk implements AsyncDisk {
     const fromName = this.#spelling(source, nameOf(from))
     const toName = this.#spelling(target, nameOf(to))
     const node = source.entries.get(fromName)
-    if (node === undefined) throw failed('rename', from, 'not there')
+    if (node === undefined) throw failed('rename', from, 'not there', 'ENOENT')
     const change = (side: 'entries' | 'durable'): void => {
       source[side].delete(fromName)
       target[side].set(toName, node)
@@ -185,7 +191,7 @@ export class SimDisk implements AsyncDisk {
     this.check('remove', path)
     const parent = this.#parent(path)
     if (!(this.#find(path) instanceof SimInode)) {
-      throw failed('remove', path, 'no file')
+      throw failed('remove', path, 'no file', 'ENOENT')
     }
     this.#unlink(parent, nameOf(path))
   }
@@ -304,6 +310,22 @@ export class SimDisk implements AsyncDisk {
       content[bit >>> 3] = (content[bit >>> 3] ?? 0) ^ (1 << (bit & 7))
       return content
     })
+  }
+
+  /** Makes asynchronous reads of a file fail with a system error code, or work again with null. */
+  failReads(path: string, code: string | null): void {
+    if (code === null) this.#readErrors.delete(this.#file(path))
+    else this.#readErrors.set(this.#file(path), code)
+  }
+
+  endReadErrors(): void {
+    this.#readErrors.clear()
+  }
+
+  /** @internal */
+  checkReadable(inode: SimInode, path: string): void {
+    const code = this.#readErrors.get(inode)
+    if (code !== undefined) throw failed('read', path, code, code)
   }
 
   content(path: string): Uint8Array {
@@ -474,9 +496,10 @@ class SimFile implements AsyncFile {
   async readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
     this.#alive()
     const bytes = this.#inode.read(position, lengthBytes)
-    await new Promise<void>(resolve => this.#disk.afterSync(resolve))
+    await new Promise<void>(resolve => this.#disk.afterRead(resolve))
     if (this.#disk.life !== this.#life) return new Promise(() => undefined)
     this.#disk.offLoop(() => this.#disk.check('read', this.path))
+    this.#disk.checkReadable(this.#inode, this.path)
     return bytes
   }
 
@@ -536,8 +559,8 @@ function nameOf(path: string): string {
   return partsOf(path).at(-1) ?? ''
 }
 
-function failed(operation: string, path: string, why: string): ClusterError {
-  return new ClusterError('DISK_FAILED', `${operation} ${path}: ${why}`)
+function failed(operation: string, path: string, why: string, code?: string): ClusterError {
+  return new ClusterError('DISK_FAILED', `${operation} ${path}: ${why}`, { cause: { code } })
 }
 
 function full(path: string): ClusterError {

@@ -127,7 +127,7 @@ function answer(
     const waits = node?.waits ?? [{ what: 'its ports and logs to open' }]
     const lines = waits.map(wait => `waits for ${waitText(wait, maySeeNames)}\n`)
     send(waits.length === 0 ? 200 : 503, textType, lines.join('') || 'ok\n')
-  }
+  } else if (path === '/livez' && node?.isDiskHung === true) send(503, textType, 'disk is hung\n')
   // A restart would not bring a missing quorum back, and would lose the node's memory. So /livez does not look at it.
   else if (path === '/livez') send(200, textType, 'ok\n')
   // This is CMAK's path and word.
@@ -150,6 +150,7 @@ const asHeader = (texts: readonly string[]): string =>
 
 /** Returns why the node does not serve clients; null if it does. */
 function unhealthyReason(node: ClusterNode, maySeeNames: boolean): string | null {
+  if (node.isDiskHung) return 'disk is hung'
   const { leaderId, role, asideBecause } = node.raft.status
   if (asideBecause !== null)
     return maySeeNames ? node.status().warnings.join(' ') : 'this node takes no part in the quorum'

@@ -1,43 +1,65 @@
-import type { Clock, Disk, LogEvent, Tell } from '@trimaran/common'
-import type { MetricsRegistry } from '@trimaran/common/metrics'
-import type { DiskReport } from '@trimaran/metadata'
+import type { Clock, ClusterError, LogEvent, NodeId, Tell } from '@trimaran/common'
+import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
+import type { DiskReport, Settings } from '@trimaran/metadata'
+import type { QuorumStore } from '@trimaran/raft'
 import { DiskWatch } from '../write-behind/disk-watch.ts'
 import { WriteBehindDisk } from '../write-behind/write-behind-disk.ts'
-import { type Ballast, DiskSpace } from './disk-space.ts'
-import { type FormerDisk, servingDiskOf } from './former-disk.ts'
+import { DiskSpace } from './disk-space.ts'
+import { servingDiskOf } from './former-disk.ts'
 import { GuardedDisk } from './guarded-disk.ts'
+import { HungDiskDetector } from './hung-disk-detector.ts'
+import type { ClusterNodeOptions } from './node-options.ts'
 import { PatientDisk } from './patient-disk.ts'
 
-/** Returns the disk that a node's parts get, its room, and the layer that queues changes, if the given disk needs one. */
-export function stackDisk(
-  given: Disk | FormerDisk,
-  options: {
-    readonly root: string
-    readonly failed: (error: unknown) => void
-    readonly openFileCountMax: number | undefined
-    readonly clock: Clock
-    readonly logEvent: LogEvent
-    readonly tell: Tell
-    readonly metrics: MetricsRegistry
-    readonly nodeId: number
-    readonly reserveBytes: number
-    readonly ballast: Ballast | undefined
-  },
-): {
+/** A short `replica.lag.time.max.ms` must not turn ordinary writeback into a failed probe. */
+const hungTimeoutMinMs = 5_000
+const missingFileReportIntervalMs = 60_000
+
+interface Ports {
+  readonly failed: (error: unknown) => void
+  readonly clock: Clock
+  readonly logEvent: LogEvent
+  readonly tell: Tell
+  readonly metrics: MetricsRegistry
+}
+
+export interface DiskStack {
+  /** The disk that the node's parts use. */
   readonly guarded: GuardedDisk
+  /** The layer that queues changes; null if the given disk needs none. */
   readonly writeBehind: WriteBehindDisk | null
   readonly space: DiskSpace
+  readonly hungDisk: HungDiskDetector
+  readonly store: QuorumStore
   readonly diskReport: () => DiskReport | null
-} {
+}
+
+/** Wraps a node's disk and quorum store in the layers that queue and monitor their I/O. */
+export function stackDisk(given: ClusterNodeOptions, settings: Settings, ports: Ports): DiskStack {
+  const options = { ...ports, nodeId: given.config.nodeId }
   let watch: DiskWatch | null = null
-  const space: DiskSpace = new DiskSpace({ ...options, volume: () => serving.volume() })
+  const space: DiskSpace = new DiskSpace({
+    ...options,
+    reserveBytes: settings.number('disk.reserve.bytes'),
+    ballast: given.ballast,
+    volume: () => serving.volume(),
+  })
+  const hungDisk = new HungDiskDetector({
+    ...options,
+    timeoutMs: Math.max(hungTimeoutMinMs, settings.number('replica.lag.time.max.ms')),
+    isOutOfSpace: () => space.state === 'exhausted',
+  })
   const serving = servingDiskOf(
-    given,
+    given.disk,
     disk =>
       new WriteBehindDisk({
-        ...options,
         disk: new PatientDisk(disk, space),
+        root: given.config.logDirectory,
+        openFileCountMax: given.openFileCountMax,
+        failed: ports.failed,
         watch: (watch = new DiskWatch(options)),
+        hungDisk,
+        alreadyDeleted: missingFileReporter(options),
       }),
   )
   const writeBehind = serving instanceof WriteBehindDisk ? serving : null
@@ -45,6 +67,30 @@ export function stackDisk(
     if (writeBehind === null) space.written(sizeBytes)
     space.queued(sizeBytes)
   }
-  const guarded = new GuardedDisk(serving, options.failed, appended)
-  return { guarded, writeBehind, space, diskReport: () => space.report(watch?.slowWaitMs ?? null) }
+  const guarded = new GuardedDisk(serving, ports.failed, appended)
+  const store: QuorumStore = {
+    write: (write, done) => {
+      const operation = hungDisk.begin('metadata write', 'the metadata log')
+      given.store.write(write, () => {
+        hungDisk.end(operation)
+        done()
+      })
+    },
+  }
+  const diskReport = (): DiskReport | null => space.report(watch?.slowWaitMs ?? null)
+  return { guarded, writeBehind, space, hungDisk, store, diskReport }
+}
+
+function missingFileReporter({ clock, metrics, nodeId, tell }: Ports & { nodeId: NodeId }) {
+  const counter = metrics.counter(
+    bean('trimaran.log', 'Disk', 'MissingFilesPerSec', 'Deletion steps that found no file'),
+  )
+  let reportedMs = -Infinity
+  return (err: ClusterError): void => {
+    counter.add(1)
+    if (clock.monotonicMs() - reportedMs < missingFileReportIntervalMs) return
+    reportedMs = clock.monotonicMs()
+    const facts = { reason: 'missingFile', code: 'ENOENT' } as const
+    tell({ kind: 'storage.error', about: { nodes: [nodeId] }, facts, details: { err } })
+  }
 }

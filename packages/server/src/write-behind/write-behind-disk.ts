@@ -8,6 +8,8 @@ import type {
   Slots,
   VolumeSize,
 } from '@trimaran/common'
+import { deletedSuffix, systemCodeOf } from '@trimaran/log'
+import type { HungDiskDetector, IoKind } from '../node/hung-disk-detector.ts'
 import { Descriptors } from './descriptors.ts'
 import type { DiskWatch } from './disk-watch.ts'
 import { KeyedQueue } from './keyed-queue.ts'
@@ -29,6 +31,8 @@ export class WriteBehindDisk implements ServingDisk {
   readonly #root: string
   readonly #queue: KeyedQueue
   readonly #watch: DiskWatch | null
+  readonly #hungDisk: HungDiskDetector | undefined
+  readonly #alreadyDeleted: ((error: ClusterError) => void) | undefined
   readonly #names = new PendingNames()
   readonly #known: KnownNames
   /** Files that are open or have changes under way, by their paths. */
@@ -43,6 +47,8 @@ export class WriteBehindDisk implements ServingDisk {
     readonly root: string
     readonly failed: (error: unknown) => void
     readonly watch?: DiskWatch
+    readonly hungDisk?: HungDiskDetector
+    readonly alreadyDeleted?: (error: ClusterError) => void
     /** Descriptors that may be open at a time, those of calls under way included. */
     readonly openFileCountMax?: number | undefined
   }) {
@@ -50,6 +56,8 @@ export class WriteBehindDisk implements ServingDisk {
       this.#hasName(file),
     )
     this.#watch = options.watch ?? null
+    this.#hungDisk = options.hungDisk
+    this.#alreadyDeleted = options.alreadyDeleted
     this.#disk = options.disk
     this.#root = options.root
     this.#known = new KnownNames(options.root, directory => this.#listNow(directory))
@@ -146,7 +154,8 @@ export class WriteBehindDisk implements ServingDisk {
       this.#known.moved(from, to)
       const moved = this.#names.moved(from, to)
       void this.#run('rename', [from, to], async () => {
-        await this.#disk.renameAsync(from, to)
+        const renamed = this.#disk.renameAsync(from, to)
+        await (to.endsWith(deletedSuffix) ? renamed.catch(this.#tolerateMissing) : renamed)
         moved()
       })
     } else {
@@ -160,13 +169,19 @@ export class WriteBehindDisk implements ServingDisk {
     }
   }
 
+  /** A file that is to be deleted may have been removed by an operator already. */
+  readonly #tolerateMissing = (error: unknown): void => {
+    if (!(error instanceof ClusterError) || systemCodeOf(error) !== 'ENOENT') throw error
+    this.#alreadyDeleted?.(error)
+  }
+
   removeFile(path: string): void {
     if (this.#isWriteBehind) {
       if (!this.exists(path)) throw missing('remove', path)
       this.#known.removed(path)
       const removed = this.#names.removed(path)
       void this.#run('remove', [path], async () => {
-        await this.#disk.removeFileAsync(path)
+        await this.#disk.removeFileAsync(path).catch(this.#tolerateMissing)
         removed()
       })
     } else {
@@ -309,8 +324,9 @@ export class WriteBehindDisk implements ServingDisk {
   truncate(file: WriteBehindFile, sizeBytes: number): void {
     file.truncate(sizeBytes)
     if (this.#isWriteBehind) {
+      // An index that is rebuilt because its file has vanished needs a new file.
       void this.#change('truncate', file, async path =>
-        (await this.#real(file, path)).truncateAsync(sizeBytes),
+        (await this.#real(file, path, { create: sizeBytes === 0 })).truncateAsync(sizeBytes),
       )
     } else this.#realNow(file).truncate(sizeBytes)
   }
@@ -338,7 +354,7 @@ export class WriteBehindDisk implements ServingDisk {
         const { path } = file
         if (this.#isGone(file)) throw missing('read', path)
         const real = file.real ?? (await this.#look('open', path, () => this.#real(file, path)))
-        return real.readAsync(position, landedEnd - position)
+        return this.#monitored('read', path, real.readAsync(position, landedEnd - position))
       }
       const landed = await this.#descriptors.reads.run(() => this.#descriptors.using(file, read))
       return late === null ? landed : joined(landed, late)
@@ -356,12 +372,17 @@ export class WriteBehindDisk implements ServingDisk {
           if (this.#isGone(file)) return
           if (this.#isWriteBehind)
             await this.#change('open', file, async path => void (await this.#real(file, path)))
-          await this.#realNow(file).sync()
+          await this.#monitored('sync', file.path, this.#realNow(file).sync())
         }),
       )
     } finally {
       this.release(file)
     }
+  }
+
+  #monitored<T>(kind: IoKind, path: string, call: Promise<T>): Promise<T> {
+    const operation = this.#hungDisk?.begin(kind, path)
+    return operation ? call.finally(() => this.#hungDisk?.end(operation)) : call
   }
 
   /** Later changes in the directory wait until the file is durable. */
@@ -427,6 +448,9 @@ export class WriteBehindDisk implements ServingDisk {
     // As in the queue, no work begins after a failure. The queue learns of it only after the slot is given on.
     if (this.#hasFailed) await new Promise(() => {})
     const watched = this.#watch?.begin(doing, path)
+    // Removing a large directory takes many system calls, and no client waits for it.
+    const isRemoval = slots === this.#descriptors.removals
+    const operation = isRemoval ? undefined : this.#hungDisk?.begin('write', path)
     if (file !== null) this.#descriptors.callBegins(file)
     try {
       await work(path)
@@ -435,6 +459,7 @@ export class WriteBehindDisk implements ServingDisk {
       throw error
     } finally {
       if (file !== null) this.#descriptors.callEnded(file)
+      if (operation !== undefined) this.#hungDisk?.end(operation)
       slots.giveBack()
     }
     if (watched !== undefined) this.#watch?.end(watched)

@@ -69,7 +69,9 @@ export class Nodes {
       store: {
         write: (write, done) => {
           store.apply(write)
-          this.clock.after(1, done)
+          const { afterStoreWrite = complete => this.clock.after(1, complete) } =
+            this.machine(nodeId)
+          afterStoreWrite(done)
         },
       },
       links: {

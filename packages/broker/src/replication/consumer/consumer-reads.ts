@@ -18,7 +18,7 @@ import {
 import { errorCodes } from '@trimaran/protocol'
 import type { ReplicationContext } from '../context.ts'
 import { divergenceOf } from '../epoch-ends.ts'
-import { leaderEpochError, readErrorCode } from '../partition-table.ts'
+import { leaderEpochError } from '../partition-table.ts'
 import type { ParkedFetch, PartitionWaiters } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
 import type {
@@ -142,7 +142,7 @@ export class ConsumerReads {
       )
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
-      return listOffsetError(readErrorCode(error))
+      return listOffsetError(this.#context.storageErrors.ofRead(partition, error))
     }
   }
 
@@ -157,7 +157,8 @@ export class ConsumerReads {
       if (partition.leading === leading) return listOffset(partition, request, () => found)
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
-      if (partition.leading === leading) return listOffsetError(readErrorCode(error))
+      if (partition.leading === leading)
+        return listOffsetError(this.#context.storageErrors.ofRead(partition, error))
     }
     return this.listOffsetAsync(request)
   }
@@ -273,7 +274,7 @@ export class ConsumerReads {
       return { ...resultOf(partition), abortedTransactions, records: withoutWaste(records) }
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
-      return this.#failed(part, readErrorCode(error))
+      return this.#failed(part, this.#context.storageErrors.ofRead(partition, error))
     }
   }
 
@@ -285,10 +286,17 @@ export class ConsumerReads {
     const { table } = this.#context
     const partition = table.get(part.topicId, part.partition)
     if (!partition) {
-      return { partition: null, errorCode: table.errorOfMissing(part.topicId, part.partition) }
+      return {
+        partition: null,
+        errorCode: this.#context.storageErrors.ofMissing(part.topicId, part.partition),
+      }
     }
-    if (partition.failure) return { partition: null, errorCode: errorCodes.KAFKA_STORAGE_ERROR }
-    if (partition.service === 'standby')
+    if (partition.failure)
+      return { partition: null, errorCode: this.#context.storageErrors.ofOffline(partition) }
+    // Only the sole in-sync replica can be sure that no failover has replaced it.
+    const mayBeReplaced =
+      this.#context.hungDisk?.isMetadataStale() && (!partition.leading || partition.isr.length > 1)
+    if (partition.service === 'standby' || mayBeReplaced)
       return { partition: null, errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER }
     const errorCode = leaderEpochError(partition, part.currentLeaderEpoch)
     return errorCode === errorCodes.NONE ? { partition, errorCode } : { partition: null, errorCode }

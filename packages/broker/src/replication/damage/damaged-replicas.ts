@@ -7,6 +7,7 @@ import type { Partition } from '../partition.ts'
 import { aboutReplica } from '../replica-events.ts'
 import type { PartitionName } from '../types.ts'
 import type { LostReplicas } from './lost-replicas.ts'
+import { UnreadableReplicas } from './unreadable-replicas.ts'
 
 /** A damaged partition is copied anew at most once an hour: if the copy is damaged too, the disk is to blame. */
 const copyIntervalMinMs = 3_600_000
@@ -22,9 +23,14 @@ const copyIntervalMinMs = 3_600_000
  * - While no other replica is in sync, or eligible and up, this one is the best there is, and stays. An
  *   unclean election makes it go on without the damaged records.
  *
+ * A replica with read errors is repaired in the same way, but only while all other replicas are in
+ * sync. Until then it yields leadership and keeps its log, which may have the last readable copy of
+ * other records. Replicas with different bad sectors thus take turns to serve the one under repair.
+ *
  * Each map has at most one entry per partition of the broker.
  */
 export class DamagedReplicas {
+  readonly unreadable: UnreadableReplicas
   readonly #context: ReplicationContext
   readonly #lost: LostReplicas
   readonly #followerSide: FollowerSide
@@ -32,10 +38,25 @@ export class DamagedReplicas {
   /** When each replica last began anew. */
   readonly #setAsideMs = new Map<string, number>()
 
-  constructor(context: ReplicationContext, lost: LostReplicas, followerSide: FollowerSide) {
+  constructor(
+    context: ReplicationContext,
+    lost: LostReplicas,
+    followerSide: FollowerSide,
+    recovered: (partition: Partition) => void,
+  ) {
     this.#context = context
     this.#lost = lost
     this.#followerSide = followerSide
+    this.unreadable = new UnreadableReplicas(context, {
+      repair: partition => this.handOver(partition),
+      hasSuccessor: partition => lost.hasSuccessor(partition.image),
+      failOver: ({ topicId, image: { partition, leaderEpoch } }) =>
+        lost.giveUp(topicId, partition, {
+          isServing: true,
+          isWanted: now => now.leaderEpoch === leaderEpoch || this.mustLeave(topicId, now),
+        }),
+      recovered,
+    })
   }
 
   has(topicId: TopicId, partition: number): boolean {
@@ -50,8 +71,7 @@ export class DamagedReplicas {
     const { topicId, partition: number } = partition
     const key = partitionKey(topicId, number)
     if (partition.failure || this.#damaged.has(key)) return
-    const setAsideMs = this.#setAsideMs.get(key) ?? -Infinity
-    if (this.#context.clock.monotonicMs() < setAsideMs + copyIntervalMinMs) return
+    if (this.#wasCopiedRecently(key)) return
     this.#damaged.set(key, { topicId, partition: number })
     this.#context.tell({
       kind: 'replica.damaged',
@@ -62,9 +82,23 @@ export class DamagedReplicas {
     this.handOver(partition)
   }
 
+  #wasCopiedRecently(key: string): boolean {
+    const setAsideMs = this.#setAsideMs.get(key) ?? -Infinity
+    return this.#context.clock.monotonicMs() < setAsideMs + copyIntervalMinMs
+  }
+
+  #isRepairDue(topicId: TopicId, { partition: number, replicas, isr }: PartitionImage): boolean {
+    if (this.has(topicId, number)) return true
+    const { table, brokerId } = this.#context
+    const partition = table.get(topicId, number)
+    if (partition === undefined || !this.unreadable.has(partition)) return false
+    if (this.#wasCopiedRecently(partitionKey(topicId, number))) return false
+    return replicas.every(id => id === brokerId || isr.includes(id))
+  }
+
   /** True if the replica is damaged and in the ISR or the ELR, where others count on its records. */
   mustLeave(topicId: TopicId, image: PartitionImage): boolean {
-    return this.has(topicId, image.partition) && isInIsrOrElr(image, this.#context.brokerId)
+    return this.#isRepairDue(topicId, image) && isInIsrOrElr(image, this.#context.brokerId)
   }
 
   /** Gives the replica up if it is in the ISR or the ELR. Called when that may be new, or another one can take over. */
@@ -72,7 +106,10 @@ export class DamagedReplicas {
     const { topicId, image } = partition
     if (!this.mustLeave(topicId, image)) return
     this.#followerSide.unfollow(partition)
-    this.#lost.giveUp(topicId, image.partition, { isServing: true })
+    this.#lost.giveUp(topicId, image.partition, {
+      isServing: true,
+      isWanted: now => this.#isRepairDue(topicId, now),
+    })
   }
 
   /** A member of the ELR may be up again, and able to lead. */
@@ -86,7 +123,7 @@ export class DamagedReplicas {
   /** True if the log may be set aside: others lead, and this replica neither fetches nor is in the ISR or the ELR. */
   mayBeginAnew(partition: Partition, image: PartitionImage): boolean {
     const { brokerId } = this.#context
-    if (!this.has(partition.topicId, image.partition) || partition.following) return false
+    if (!this.#isRepairDue(partition.topicId, image) || partition.following) return false
     const isLedElsewhere = image.leader !== brokerId && image.leader !== noLeader
     return isLedElsewhere && !this.mustLeave(partition.topicId, image)
   }

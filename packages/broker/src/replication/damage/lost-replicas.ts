@@ -10,10 +10,14 @@ const timeoutMs = 5_000
 /** One request names at most this many partitions. The rest follow when it is answered. */
 const partitionsPerRequestMax = 1_000
 
-interface LostReplica extends PartitionName {
+interface Terms {
   /** The replica still serves. As the leader it gives up only if another one can lead, or there would be no leader. */
-  readonly isServing: boolean
+  readonly isServing?: boolean
+  /** The request is withdrawn once this is false. */
+  readonly isWanted?: (image: PartitionImage) => boolean
 }
+
+type LostReplica = PartitionName & Terms
 
 /**
  * Replicas whose log has failed or is damaged although the metadata counts on them. This broker asks the controller for
@@ -31,8 +35,8 @@ export class LostReplicas {
     this.#loop = new RequestLoop(context.clock, () => this.#send())
   }
 
-  giveUp(topicId: TopicId, partition: number, { isServing = false } = {}): void {
-    this.#lost.set(partitionKey(topicId, partition), { topicId, partition, isServing })
+  giveUp(topicId: TopicId, partition: number, terms: Terms = {}): void {
+    this.#lost.set(partitionKey(topicId, partition), { topicId, partition, ...terms })
     this.#loop.schedule()
   }
 
@@ -41,16 +45,17 @@ export class LostReplicas {
   }
 
   /** Returns null if there is nothing to ask for: without a leader, this replica may be the best there is. */
-  #imageToLeave({ topicId, partition, isServing }: LostReplica): PartitionImage | null {
+  #imageToLeave({ topicId, partition, isServing, isWanted }: LostReplica): PartitionImage | null {
     const { table, brokerId } = this.#context
     const image = table.image.topicsById.get(topicId)?.partitions[partition]
     if (image === undefined || image.leader === noLeader) return null
-    if (image.leader === brokerId) return isServing && !this.#hasSuccessor(image) ? null : image
+    if (isWanted?.(image) === false) return null
+    if (image.leader === brokerId) return isServing && !this.hasSuccessor(image) ? null : image
     return isInIsrOrElr(image, brokerId) ? image : null
   }
 
   /** True if another replica has every committed record and could lead at once. */
-  #hasSuccessor({ isr, elr = [] }: PartitionImage): boolean {
+  hasSuccessor({ isr, elr = [] }: PartitionImage): boolean {
     const { brokers } = this.#context.table.image
     return isr.length > 1 || elr.some(id => isBrokerActive(brokers.get(id)))
   }

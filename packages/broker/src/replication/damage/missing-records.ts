@@ -101,9 +101,11 @@ export class MissingRecords {
   }
 
   /** Returns the replicas that lack records. `damaged` are the open ones in which a read has met damage. */
-  all(damaged: Iterable<PartitionName>): LackingReplica[] {
+  all(damaged: Iterable<PartitionName>, unreadable: readonly Partition[]): LackingReplica[] {
     const { table } = this.#context
     const lacking = Array.from(this.#logs.damaged(), describeDamaged)
+    for (const open of unreadable)
+      lacking.push({ ...describeOpen(open, 1, true), isUnreadable: true })
     for (const { topicId, partition } of damaged) {
       const open = table.get(topicId, partition)
       if (open) lacking.push(describeOpen(open, 1, true))

@@ -66,6 +66,7 @@ interface Followed {
 
 /** The first pause is short, so that a moved leader is found soon. It doubles up to replica.fetch.backoff.ms. */
 const backOffFirstMs = 20
+const hungDiskRetryMs = 1_000
 /**
  * How long the next fetch waits until the records of the last answer are written. A healthy disk needs much less, and
  * then one fetch claims all of them. If a disk is slow, the other partitions go on after this time.
@@ -258,6 +259,10 @@ export class ReplicaFetcher {
         this.#options.flusher.request(partition)
         continue
       }
+      if (this.#mustStayOutOfIsr(partition)) {
+        this.#retryAfter(hungDiskRetryMs, followed)
+        continue
+      }
       const maxBytes = this.#maxBytesOf(followed)
       if (maxBytes === null) continue
       const asked = follower.nextFetch(partition.log)
@@ -276,6 +281,12 @@ export class ReplicaFetcher {
     this.#changed.clear()
     for (const followed of held) this.#changed.add(followed)
     return named
+  }
+
+  /** A fetch would bring a hung disk back into the ISR, where it stalls the next write. */
+  #mustStayOutOfIsr({ image: { isr }, effectiveMinIsr }: Partition): boolean {
+    const { hungDisk, brokerId } = this.#context
+    return hungDisk?.isHung() === true && !isr.includes(brokerId) && isr.length >= effectiveMinIsr
   }
 
   /** Returns null while the partition waits for the throttle. The leader sends nothing more until it is named again. */
@@ -352,7 +363,7 @@ export class ReplicaFetcher {
   }
 
   #backOffFrom(followed: Followed, errorCode: number): void {
-    const { timers, clock, logEvent } = this.#context
+    const { logEvent } = this.#context
     const { partition } = followed
     logEvent('debug', 'replica fetch of a partition failed', {
       topic: partition.topicName,
@@ -360,7 +371,12 @@ export class ReplicaFetcher {
       leader: this.#options.leader,
       errorCode: errorCode === errorCodes.NONE ? undefined : errorCode,
     })
-    const delayMs = this.#delayMs(followed.failures++)
+    this.#retryAfter(this.#delayMs(followed.failures++), followed)
+  }
+
+  #retryAfter(delayMs: number, followed: Followed): void {
+    const { timers, clock } = this.#context
+    if (followed.backOff) timers.cancel(followed.backOff)
     followed.backOff = timers.at(clock.monotonicMs() + delayMs, () => {
       followed.backOff = null
       this.#changed.add(followed)

@@ -1,4 +1,5 @@
 import { type BrokerId, ClusterError, EndOfTurn } from '@trimaran/common'
+import { ReadError } from '@trimaran/log'
 import { batchBaseOffset, errorCodes } from '@trimaran/protocol'
 import type { ReplicaFetchChannel, ReplicaFetchResult } from '../../channels.ts'
 import type { FetchPurgatory } from '../consumer/fetch-purgatory.ts'
@@ -115,7 +116,10 @@ export class FollowerSide {
       return this.#perform(partition, follower, action)
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
-      if (error.code !== 'CORRUPT') {
+      if (error instanceof ReadError) {
+        this.#cuts.forget(partition)
+        if (!this.#context.isUnreadable(partition)) return 'backOff'
+      } else if (error.code !== 'CORRUPT') {
         this.#context.takeOffline(partition, error)
         return 'stop'
       }

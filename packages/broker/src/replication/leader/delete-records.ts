@@ -22,8 +22,9 @@ export class RecordDeletions {
     const partition = table.get(request.topicId, request.partition)
     const failed = (errorCode: number): Promise<DeleteRecordsResult> =>
       Promise.resolve({ errorCode, lowWatermark: -1 })
-    if (!partition) return failed(table.errorOfMissing(request.topicId, request.partition))
-    if (partition.failure) return failed(errorCodes.KAFKA_STORAGE_ERROR)
+    if (!partition)
+      return failed(this.#context.storageErrors.ofMissing(request.topicId, request.partition))
+    if (partition.failure) return failed(this.#context.storageErrors.ofOffline(partition))
     if (!partition.leading) return failed(errorCodes.NOT_LEADER_OR_FOLLOWER)
     const offset = request.offset === -1 ? partition.highWatermark : request.offset
     if (offset < 0 || offset > partition.highWatermark)

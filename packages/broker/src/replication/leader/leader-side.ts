@@ -43,6 +43,7 @@ export class LeaderSide {
       lagTimeMaxMs: context.config.replicaLagTimeMaxMs,
       broker: brokerId => context.table.image.brokers.get(brokerId),
       lacksRoom: brokerId => context.disks.lacksRoom(brokerId, false),
+      areReadsStalled: context.hungDisk?.areReadsStalled,
     }
     this.#internalContext = {
       ...this.#leaderContext,

@@ -66,6 +66,8 @@ export interface LeaderContext {
   readonly broker: (brokerId: BrokerId) => MemberBroker | undefined
   /** True if the broker's disk is too full for the records of this partition. */
   readonly lacksRoom?: (brokerId: BrokerId) => boolean
+  /** Followers then lag because of this leader, and must stay in the ISR to replace it. */
+  readonly areReadsStalled?: (() => boolean) | undefined
 }
 
 export interface LeaderStateOptions {
@@ -366,6 +368,7 @@ export class LeaderState {
   }
 
   #shrink(nowMs: number): void {
+    if (this.#context.areReadsStalled?.() === true) return
     if (this.#state.kind !== 'committed') return
     const removing = new Set<BrokerId>()
     for (const brokerId of this.#state.isr) {

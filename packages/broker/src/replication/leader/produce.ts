@@ -95,12 +95,12 @@ export class Produces {
     const partition = table.get(part.topicId, part.partition)
     if (!partition) {
       return refused(
-        table.errorOfMissing(part.topicId, part.partition),
+        this.#context.storageErrors.ofMissing(part.topicId, part.partition),
         table.currentLeader(part.topicId, part.partition),
       )
     }
     const { log, leading } = partition
-    if (partition.failure) return refused(errorCodes.KAFKA_STORAGE_ERROR)
+    if (partition.failure) return refused(this.#context.storageErrors.ofOffline(partition))
     if (!leading) return refused(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader)
     const { service } = partition
     if (service === 'standby' || (service === 'draining' && acks !== -1))
@@ -141,7 +141,7 @@ export class Produces {
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
       this.#context.takeOffline(partition, error)
-      return refused(errorCodes.KAFKA_STORAGE_ERROR)
+      return refused(this.#context.storageErrors.ofOffline(partition))
     }
   }
 

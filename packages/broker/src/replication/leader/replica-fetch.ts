@@ -10,7 +10,7 @@ import { isListed } from '../../quotas/replication-throttle.ts'
 import type { ReplicationContext } from '../context.ts'
 import { divergenceOf } from '../epoch-ends.ts'
 import { FileFetch } from '../file-fetch.ts'
-import { leaderEpochError, readErrorCode } from '../partition-table.ts'
+import { leaderEpochError } from '../partition-table.ts'
 import type { Partition } from '../partition.ts'
 import { settleDeletions } from './delete-records.ts'
 import { readingFilesMax, responseBytesMax, type FetchSessions } from './fetch-sessions.ts'
@@ -74,10 +74,12 @@ export class ReplicaFetches {
     const partition = table.get(position.topicId, position.partition)
     if (!partition) {
       if (!room.isDeadline) return 'awaitsMetadata'
-      const errorCode = table.errorOfMissing(position.topicId, position.partition)
+      const errorCode = this.#context.storageErrors.ofMissing(position.topicId, position.partition)
       return resultOf(position, null, { errorCode })
     }
-    const errorCode = errorOf(partition, position)
+    const errorCode = partition.failure
+      ? this.#context.storageErrors.ofOffline(partition)
+      : errorOf(partition, position)
     if (errorCode === errorCodes.UNKNOWN_LEADER_EPOCH && !room.isDeadline) return 'awaitsMetadata'
     if (errorCode !== errorCodes.NONE) return resultOf(position, partition, { errorCode })
     // The follower may have named the position before this broker knew that it leads.
@@ -112,7 +114,9 @@ export class ReplicaFetches {
         records = fromFile?.take(limits).records ?? log.read(position.fetchOffset, limits)
       } catch (error) {
         if (!(error instanceof ClusterError)) throw error
-        return resultOf(position, partition, { errorCode: readErrorCode(error) })
+        return resultOf(position, partition, {
+          errorCode: this.#context.storageErrors.ofRead(partition, error),
+        })
       }
       // A read that found nothing must not stand for the records that come later.
       if (fromFile?.sizeBytes === 0) position.dropFromFile()
@@ -184,7 +188,6 @@ function outOfRangeError({ service, isr }: Partition, { session }: FollowerPosit
 }
 
 function errorOf(partition: Partition, position: FollowerPosition): number {
-  if (partition.failure) return errorCodes.KAFKA_STORAGE_ERROR
   const epochError = leaderEpochError(partition, position.currentLeaderEpoch)
   if (epochError !== errorCodes.NONE) return epochError
   if (!partition.leading) return errorCodes.NOT_LEADER_OR_FOLLOWER

@@ -1,5 +1,5 @@
 import { ClusterError, type Timer } from '@trimaran/common'
-import type { CompactionPass } from '@trimaran/log'
+import { type CompactionPass, ReadError } from '@trimaran/log'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
 
@@ -127,7 +127,8 @@ export class Cleaner {
    */
   #failed(partition: Partition, error: unknown): null {
     if (!(error instanceof ClusterError)) throw error
-    if (this.#isStopped) return null
+    // The log has reported a read error, and the next round tries again.
+    if (this.#isStopped || error instanceof ReadError) return null
     if (error.code !== 'CORRUPT') this.#context.takeOffline(partition, error)
     else {
       this.#context.logEvent('error', 'damaged log is not compacted', {

@@ -1,5 +1,5 @@
 import { ClusterError, nextRunMs, type Timer } from '@trimaran/common'
-import type { CheckpointEntry, LogDirectory } from '@trimaran/log'
+import { type CheckpointEntry, type LogDirectory, ReadError } from '@trimaran/log'
 import type { ReplicationContext } from '../context.ts'
 import type { Flusher } from '../flusher.ts'
 import type { LeaderSide } from '../leader/leader-side.ts'
@@ -194,6 +194,8 @@ export class Housekeeping {
 
   #failed(partition: Partition, error: unknown): void {
     if (!(error instanceof ClusterError)) throw error
+    // The log has reported a read error, and the next round tries again.
+    if (error instanceof ReadError) return
     if (!this.#isStopped) this.#options.context.takeOffline(partition, error)
   }
 

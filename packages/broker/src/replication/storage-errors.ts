@@ -1,0 +1,83 @@
+import { type ClusterError, partitionKey, type TopicId } from '@trimaran/common'
+import { ReadError, systemCodeOf } from '@trimaran/log'
+import { errorCodes } from '@trimaran/protocol'
+import type { ReplicationContext } from './context.ts'
+import { aboutReplica } from './replica-events.ts'
+
+/** Clients retry at full speed, and one fault can affect every partition of a topic. */
+const reportIntervalMs = 60_000
+
+type Context = Pick<ReplicationContext, 'brokerId' | 'clock' | 'tell' | 'metrics' | 'table'>
+interface Replica {
+  readonly topicName: string
+  readonly partition: number
+}
+
+/**
+ * The only place that turns a storage error into a response code. Every error is counted. It is
+ * also emitted as an event, which is logged, once a minute per topic and cause.
+ */
+export class StorageErrors {
+  readonly #context: Context
+  readonly #reported = new Set<string>()
+  #intervalEndMs = -Infinity
+
+  constructor(context: Context) {
+    this.#context = context
+  }
+
+  /** The log reports each failed read, including those of compaction and retention. */
+  onReadError(replica: Replica, error: ReadError): void {
+    this.#report(replica, 'read', error)
+  }
+
+  ofRead(replica: Replica, error: ClusterError): number {
+    const isCorrupt = error.code === 'CORRUPT'
+    if (!(error instanceof ReadError)) this.#report(replica, isCorrupt ? 'corrupt' : 'read', error)
+    return isCorrupt ? errorCodes.CORRUPT_MESSAGE : errorCodes.KAFKA_STORAGE_ERROR
+  }
+
+  ofOffline(replica: Replica & { readonly failure: ClusterError | null }): number {
+    this.#report(replica, 'offline', replica.failure)
+    return errorCodes.KAFKA_STORAGE_ERROR
+  }
+
+  /** Returns the code for a partition without an open log, which may be due to corruption. */
+  ofMissing(topicId: TopicId, partition: number): number {
+    const { table } = this.#context
+    if (!table.damaged.has(partitionKey(topicId, partition)))
+      return table.errorOfMissing(topicId, partition)
+    const topicName = table.image.topicsById.get(topicId)?.name ?? topicId
+    return this.ofOffline({ topicName, partition, failure: null })
+  }
+
+  ofDirectory(failure: ClusterError): number {
+    this.#report(null, 'offline', failure)
+    return errorCodes.KAFKA_STORAGE_ERROR
+  }
+
+  /** A full disk has its own event, `writes.refused`. */
+  ofFullDisk(): number {
+    this.#context.metrics.storageErrors.add(1)
+    return errorCodes.KAFKA_STORAGE_ERROR
+  }
+
+  #report(
+    replica: Replica | null,
+    reason: 'read' | 'corrupt' | 'offline',
+    err: ClusterError | null,
+  ): void {
+    const { brokerId, clock, metrics, tell } = this.#context
+    metrics.storageErrors.add(1)
+    if (clock.monotonicMs() >= this.#intervalEndMs) {
+      this.#intervalEndMs = clock.monotonicMs() + reportIntervalMs
+      this.#reported.clear()
+    }
+    const code = err && systemCodeOf(err)
+    const key = `${replica?.topicName} ${reason} ${code}`
+    if (this.#reported.has(key)) return
+    this.#reported.add(key)
+    const about = replica ? aboutReplica(brokerId, replica) : { nodes: [brokerId] }
+    tell({ kind: 'storage.error', about, facts: { reason, code }, details: err ? { err } : {} })
+  }
+}

@@ -1,0 +1,17 @@
+import { apis } from '@trimaran/protocol'
+
+const servedKeys: ReadonlySet<number> = new Set([
+  ...[apis.apiVersions, apis.saslHandshake, apis.saslAuthenticate].map(api => api.key),
+  ...[apis.fetch, apis.listOffsets, apis.offsetForLeaderEpoch].map(api => api.key),
+])
+const firstPrivateKey = 32_000
+
+/**
+ * A broker whose hung disk keeps it from applying metadata does not know what it still leads or
+ * coordinates. It serves only reads and diagnostics. Any other request closes the connection, which
+ * makes every client ask another broker.
+ */
+export function isServedWithStaleMetadata(frame: Uint8Array): boolean {
+  const apiKey = ((frame[0] ?? 0) << 8) | (frame[1] ?? 0)
+  return servedKeys.has(apiKey) || apiKey >= firstPrivateKey
+}

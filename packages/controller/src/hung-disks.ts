@@ -1,0 +1,30 @@
+import { type BrokerId, noLeader } from '@trimaran/common'
+import type { MetadataRecord } from '@trimaran/metadata'
+import { type Cluster, isAliveIn, partitionsPerTurnMax } from './cluster.ts'
+import { changePartition, partitionsOf, targetIn } from './partition-changes.ts'
+
+/**
+ * Moves leadership away from a broker whose disk is hung, where another in-sync replica has a
+ * working disk. The broker is not fenced, so it keeps the partitions that no other can lead. The
+ * controller decides this, because the broker may be unable to apply metadata.
+ */
+export function failOverHungDisk(cluster: Cluster, brokerId: BrokerId): MetadataRecord[] {
+  const hung = cluster.diskStallOf(brokerId)
+  if (hung?.isHung !== true) return []
+  const isAlive = isAliveIn(cluster)
+  const isHealthy = (id: BrokerId): boolean => {
+    const stall = cluster.diskStallOf(id)
+    // When shared storage stalls, the brokers reach the timeout a few seconds apart.
+    return isAlive(id) && (stall === null || (!stall.isHung && stall.waitMs < hung.waitMs / 4))
+  }
+  const records: MetadataRecord[] = []
+  const led = partitionsOf(cluster, cluster.index.hosted(brokerId, 'leading'))
+  for (const { topicId, topicName, partition } of led) {
+    if (!partition.isr.some(isHealthy)) continue
+    const target = { ...targetIn(cluster, topicName, isHealthy), unclean: false }
+    const record = changePartition(topicId, partition, target)
+    if (record !== null && (record.leader ?? noLeader) !== noLeader) records.push(record)
+    if (records.length === partitionsPerTurnMax) break
+  }
+  return records
+}

@@ -1,0 +1,41 @@
+import { ClusterError } from '@trimaran/common'
+
+/** These errors describe the process or the kernel, and say nothing about the file. */
+const resourceErrors = new Set(['EMFILE', 'ENFILE', 'ENOMEM', 'ENOBUFS', 'EAGAIN', 'EINTR'])
+
+/** Derived files (indexes and producer snapshots) can be rebuilt from the records. */
+export type FileContent = 'records' | 'derived'
+
+/**
+ * A failed read of an open log. Unlike a failed write it leaves the stored state known, so it
+ * affects one replica instead of the log directory.
+ */
+export class ReadError extends ClusterError {
+  /** The operating system's error code, such as EIO or ENOENT. */
+  readonly systemCode: string
+  /** What is unreadable; null if the process only lacked a resource. */
+  readonly unreadable: FileContent | null
+  readonly #retry: () => Promise<unknown>
+
+  constructor(failure: ClusterError, content: FileContent, retry: () => Promise<unknown>) {
+    super(failure.code, failure.message, { cause: failure.cause })
+    this.systemCode = systemCodeOf(failure)
+    this.unreadable = resourceErrors.has(this.systemCode) ? null : content
+    this.#retry = retry
+  }
+
+  /** Repeats the read. The error is also resolved once its segment has left the log. */
+  async probe(): Promise<'resolved' | 'persists' | 'unknown'> {
+    try {
+      await this.#retry()
+      return 'resolved'
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error
+      const isConclusive = error.code === 'DISK_FAILED' && !resourceErrors.has(systemCodeOf(error))
+      return isConclusive ? 'persists' : 'unknown'
+    }
+  }
+}
+
+export const systemCodeOf = (error: ClusterError): string =>
+  (error.cause as { readonly code?: string } | undefined)?.code ?? error.code

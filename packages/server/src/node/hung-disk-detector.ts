@@ -1,0 +1,118 @@
+import type { Clock, EventId, NodeId, Tell } from '@trimaran/common'
+import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
+import type { DiskStall } from '@trimaran/metadata'
+
+/** Each kind can hang alone: the page cache may still accept writes, or still serve reads. */
+export type IoKind = 'write' | 'sync' | 'read' | 'metadata write'
+
+const checkIntervalMs = 500
+/** While other operations of its kind complete, an operation gets this many timeouts. */
+const timeoutsWithProgress = 3
+
+interface Operation {
+  readonly kind: IoKind
+  readonly path: string
+  readonly startedMs: number
+}
+
+interface Options {
+  readonly clock: Clock
+  readonly nodeId: NodeId
+  readonly tell: Tell
+  readonly metrics: MetricsRegistry
+  readonly timeoutMs: number
+  /** Writes that wait for free space are not hung. */
+  readonly isOutOfSpace: () => boolean
+}
+
+/** Detects I/O that does not return. It sets no timer while the disk is idle. */
+export class HungDiskDetector {
+  readonly #options: Options
+  /** In the order in which they began. */
+  readonly #pending = new Set<Operation>()
+  readonly #completedMs = new Map<IoKind, number>()
+  /** Advances by one interval per check, so that a process pause does not count as disk time. */
+  #observedMs = 0
+  #isArmed = false
+  #areReadsStalled = false
+  #hung: { readonly eventId: EventId; readonly sinceMs: number } | null = null
+
+  constructor(options: Options) {
+    this.#options = options
+    options.metrics.gauge(bean('trimaran.log', 'Disk', 'Hung', '1 while the disk is hung'), () =>
+      Number(this.#hung !== null),
+    )
+  }
+
+  /** Null unless an operation has been pending for a whole check interval. */
+  get stall(): DiskStall | null {
+    const [oldest] = this.#pending
+    const waitMs = oldest === undefined ? 0 : this.#observedMs - oldest.startedMs
+    return waitMs > 0 ? { waitMs, isHung: this.#hung !== null } : null
+  }
+
+  /** True from half the timeout on, before followers that wait for the read count as lagging. */
+  get areReadsStalled(): boolean {
+    return this.#areReadsStalled
+  }
+
+  get warnings(): string[] {
+    const { stall } = this
+    if (stall?.isHung !== true) return []
+    return [
+      `The disk of node ${this.#options.nodeId} is hung: I/O has been pending for ` +
+        `${Math.round(stall.waitMs / 1000)} s. Stop the node and check its volume.`,
+    ]
+  }
+
+  begin(kind: IoKind, path: string): Operation {
+    const operation = { kind, path, startedMs: this.#observedMs + checkIntervalMs }
+    this.#pending.add(operation)
+    this.#arm()
+    return operation
+  }
+
+  end(operation: Operation): void {
+    this.#pending.delete(operation)
+    this.#completedMs.set(operation.kind, this.#observedMs + checkIntervalMs)
+  }
+
+  #arm(): void {
+    if (this.#isArmed || this.#pending.size === 0) return
+    this.#isArmed = true
+    const { clock, isOutOfSpace } = this.#options
+    clock.wakeAt(clock.monotonicMs() + checkIntervalMs, () => {
+      this.#isArmed = false
+      if (!isOutOfSpace()) this.#observedMs += checkIntervalMs
+      this.#check()
+      this.#arm()
+    })
+  }
+
+  #check(): void {
+    const { nodeId, tell, timeoutMs } = this.#options
+    const nowMs = this.#observedMs
+    const pending = [...this.#pending]
+    this.#areReadsStalled = pending.some(
+      ({ kind, startedMs }) => kind === 'read' && nowMs - startedMs >= timeoutMs / 2,
+    )
+    const overdue = pending.filter(({ startedMs }) => nowMs - startedMs >= timeoutMs)
+    const about = { nodes: [nodeId] }
+    if (this.#hung !== null) {
+      if (overdue.length > 0) return
+      const { eventId: cause, sinceMs } = this.#hung
+      this.#hung = null
+      tell({ kind: 'disk.resumed', about, cause, facts: { hungMs: nowMs - sinceMs } })
+      return
+    }
+    const stuck = overdue.find(
+      ({ kind, startedMs }) =>
+        nowMs - (this.#completedMs.get(kind) ?? 0) >= timeoutMs ||
+        nowMs - startedMs >= timeoutMs * timeoutsWithProgress,
+    )
+    if (stuck === undefined) return
+    const facts = { doing: stuck.kind, waitMs: nowMs - stuck.startedMs }
+    const eventId = tell({ kind: 'disk.hung', about, facts, details: { path: stuck.path } })
+    this.#hung = { eventId, sinceMs: stuck.startedMs }
+  }
+}

@@ -1,0 +1,126 @@
+import { apis, errorCodes } from '@trimaran/protocol'
+import { expect, test } from 'vitest'
+import { BadDisks, recordCount } from './support/bad-disks.ts'
+
+const { KAFKA_STORAGE_ERROR } = errorCodes
+const repaired = nodes => nodes.lines('damaged replica begins anew').map(line => line.nodeId)
+
+async function expectRepair(nodes, id) {
+  await nodes.until(() => repaired(nodes).includes(id) && nodes.partition().isr.length === 3)
+  expect(nodes.node(id).broker.replicas.lacking()).toEqual([])
+  expect(nodes.leader).not.toBe(id)
+}
+
+test.each(['EIO', 'ENOENT'])('a leader that gets %s fails over and is repaired', async code => {
+  const nodes = await BadDisks.start()
+  const { leader } = nodes
+  if (code === 'EIO') nodes.disk(leader).failReads(nodes.file(2), code)
+  else nodes.remove(leader, nodes.file(2))
+  expect(await nodes.consume()).toBe(recordCount)
+  await expectRepair(nodes, leader)
+  expect(nodes.lines('storage error')).toMatchObject([{ nodeId: leader, code }])
+  expect(nodes.node(leader).broker.metrics.replication.storageErrors.value).toBeGreaterThan(5)
+})
+
+test('one failed ListOffsets request is enough for a repair', async () => {
+  const nodes = await BadDisks.start()
+  const { leader } = nodes
+  nodes.disk(leader).failReads(nodes.file(0), 'EIO')
+  const partitions = [{ partitionIndex: 0, currentLeaderEpoch: -1, timestamp: 1 }]
+  const body = { replicaId: -1, isolationLevel: 0, topics: [{ name: 'orders', partitions }] }
+  const { topics } = await nodes.settle(nodes.client(leader).request(apis.listOffsets, 7, body))
+  expect(topics[0].partitions[0].errorCode).toBe(KAFKA_STORAGE_ERROR)
+  await expectRepair(nodes, leader)
+})
+
+test('a read error during compaction repairs the follower and does not stop it', async () => {
+  const nodes = await BadDisks.start()
+  const follower = nodes.ids.find(id => id !== nodes.leader)
+  nodes.disk(follower).failReads(nodes.file(2), 'EIO')
+  const [{ log }] = nodes.node(follower).broker.partitions()
+  log.config = { ...log.config, cleanupCompact: true }
+  await expectRepair(nodes, follower)
+  expect(nodes.lines('log directory failed')).toEqual([])
+})
+
+test.each([
+  ['EMFILE', 15_000],
+  ['EIO', 1_000],
+])('%s for %i ms is reported, and causes no failover', async (code, forMs) => {
+  const nodes = await BadDisks.start()
+  const before = nodes.partition()
+  nodes.disk(nodes.leader).failReads(nodes.file(2), code)
+  expect(await nodes.consume(forMs)).toBe(2)
+  nodes.disk(nodes.leader).endReadErrors()
+  await nodes.run(5_000)
+  expect(await nodes.consume()).toBe(recordCount)
+  expect(nodes.partition()).toEqual(before)
+  expect(nodes.lines('storage error')).toMatchObject([{ code }])
+})
+
+test('the only replica serves what it can, and recovers with its disk', async () => {
+  const nodes = await BadDisks.start(1)
+  nodes.disk(1).failReads(nodes.file(2), 'EIO')
+  expect(await nodes.consume(5_000)).toBe(2)
+  expect((await nodes.fetch(1, 3)).values).toHaveLength(1)
+  expect(await nodes.produce(1)).toBe(0)
+  expect(nodes.node(1).broker.replicas.lacking()).toMatchObject([{ isUnreadable: true }])
+  nodes.disk(1).endReadErrors()
+  await nodes.until(() => nodes.lines('replica is readable again').length === 1)
+  expect(nodes.node(1).broker.replicas.lacking()).toEqual([])
+  expect(await nodes.consume()).toBe(recordCount)
+})
+
+test('replicas with different bad sectors repair each other', async () => {
+  const nodes = await BadDisks.start()
+  const inOrder = [nodes.leader, ...nodes.ids.filter(id => id !== nodes.leader)]
+  for (const [at, id] of inOrder.entries()) nodes.disk(id).failReads(nodes.file(at + 1), 'EIO')
+  expect(await nodes.consume()).toBe(recordCount)
+  await nodes.until(() => repaired(nodes).length === 3 && nodes.partition().isr.length === 3)
+  expect(await nodes.consume()).toBe(recordCount)
+})
+
+test('a record that no replica can read leaves the rest of the partition available', async () => {
+  const nodes = await BadDisks.start()
+  const { leaderEpoch } = nodes.partition()
+  for (const id of nodes.ids) nodes.disk(id).failReads(nodes.file(2), 'EIO')
+  expect(await nodes.consume(50_000)).toBe(2)
+  expect(repaired(nodes)).toHaveLength(1)
+  expect(nodes.partition().leaderEpoch - leaderEpoch).toBeLessThan(13)
+  expect(await nodes.produce(nodes.leader)).toBe(0)
+  expect((await nodes.fetch(nodes.leader, 3)).values).toHaveLength(1)
+})
+
+test('while another replica is down, the leader fails over and keeps its log', async () => {
+  const nodes = await BadDisks.start()
+  nodes.kill(nodes.ids.find(id => id !== nodes.leader))
+  await nodes.until(() => nodes.partition().isr.length === 2)
+  nodes.disk(nodes.leader).failReads(nodes.file(2), 'EIO')
+  expect(await nodes.consume()).toBe(recordCount)
+  await nodes.until(() => nodes.partition().isr.length === 2)
+  expect(repaired(nodes)).toEqual([])
+})
+
+test.each(['timeindex', 'snapshot'])('a missing or unreadable %s is rebuilt', async kind => {
+  const nodes = await BadDisks.start(1)
+  nodes.remove(1, nodes.file(2, kind))
+  nodes.disk(1).failReads(nodes.file(3, kind), 'EIO')
+  expect(await nodes.consume()).toBe(recordCount)
+  await nodes.run(3_000)
+  expect(nodes.node(1).broker.replicas.lacking()).toEqual([])
+  expect(nodes.fatal).toEqual([])
+})
+
+test('retention passes a segment whose files were deleted', async () => {
+  const nodes = await BadDisks.start(1, {
+    'log.retention.ms': '20000',
+    'log.retention.check.interval.ms': '25000',
+    'log.segment.delete.delay.ms': '100',
+  })
+  for (const kind of ['log', 'index', 'timeindex', 'snapshot']) nodes.remove(1, nodes.file(2, kind))
+  const [replica] = nodes.node(1).broker.partitions()
+  await nodes.until(() => replica.logStartOffset === recordCount)
+  await nodes.run(1_000)
+  expect(await nodes.produce(1)).toBe(0)
+  expect(nodes.lines('storage error').map(line => line.reason)).toContain('missingFile')
+})
