@@ -1,8 +1,7 @@
-import { CliError } from '@trimaran/common/tool'
 import type { HostPort } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { outcomeText, type ClusterClient } from '@trimaran/client'
-import { requireSuccess } from './client.ts'
+import type { ClusterClient } from '@trimaran/client'
+import { requireSuccess, ResponseError } from './client.ts'
 
 export interface QuorumMember {
   readonly id: number
@@ -34,7 +33,7 @@ export async function describedQuorum(client: Pick<ClusterClient, 'request'>): P
       ? (quorum?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR)
       : response.errorCode
   if (quorum === undefined || errorCode !== errorCodes.NONE)
-    throw new CliError(outcomeText(errorCode, response.errorMessage))
+    throw new ResponseError({ errorCode, errorMessage: response.errorMessage })
   const member = (replica: (typeof quorum.currentVoters)[number]): QuorumMember => {
     const [place] =
       response.nodes?.find(({ nodeId }) => nodeId === replica.replicaId)?.listeners ?? []

@@ -4,6 +4,7 @@ import { describeConfigs, topicResource } from '@trimaran/admin/configs'
 import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { isDenial } from '@trimaran/client/outcome'
 import type { NodeId } from '@trimaran/common'
+import { isUnderMinIsr } from '@trimaran/journal/partition-health'
 import { aclOperations, apis, errorCodes } from '@trimaran/protocol'
 import type { Points } from './curve.ts'
 import { sum, type TopicSample } from './node-sample.ts'
@@ -238,14 +239,11 @@ export class Sight {
     const refusing = new Set<number>()
     for (const { partitionIndex, leaderId, isrNodes, replicaNodes } of topic.partitions) {
       // Only the leader counts, since a node that is cut off believes that it still leads. The ISR is newer than the sample.
-      const isTold = () =>
+      const isBelowMinimum =
+        !seesMinimum &&
         parts.some(each => each.nodeId === leaderId && each.underMinIsr.includes(partitionIndex))
-      if (
-        leaderId >= 0 &&
-        isrNodes.length < replicaNodes.length &&
-        (seesMinimum ? isrNodes.length < minimum : isTold())
-      )
-        refusing.add(partitionIndex)
+      const partition = { leader: leaderId, isr: isrNodes, replicas: replicaNodes, isBelowMinimum }
+      if (isUnderMinIsr(partition, seesMinimum ? minimum : null)) refusing.add(partitionIndex)
     }
     return {
       minInSyncReplicas: seesMinimum ? minimum : null,

@@ -1,12 +1,14 @@
 /** The rules of a verdict. Each says what clients feel, and names the events that show why. */
+import { recordsLost } from './findings/data-loss.ts'
 import { diskFull, slowDisk, soonFull } from './findings/disks.ts'
-import type { Finding } from './findings/finding.ts'
-import { hanging, recordsLost, retention, stuck } from './findings/records.ts'
+import type { Find, Finding, Rule } from './findings/finding.ts'
+import { offline } from './findings/offline.ts'
+import { hanging, retention, stuck } from './findings/records.ts'
+import { corrupt, quarantined } from './findings/replicas.ts'
 import {
   cutOff,
   fragile,
   noQuorum,
-  offline,
   unanswered,
   warning,
   writesRefused,
@@ -14,12 +16,15 @@ import {
 import type { Remedies } from './remedies.ts'
 import type { Situation } from './view.ts'
 
-const rules = [
+/** In order of precedence. */
+const rules: Readonly<Record<Rule, Find>> = {
   cutOff,
   recordsLost,
   noQuorum,
   offline,
   writesRefused,
+  corrupt,
+  quarantined,
   unanswered,
   diskFull,
   hanging,
@@ -29,14 +34,24 @@ const rules = [
   retention,
   fragile,
   warning,
-]
+}
+
+export const ruleNames = Object.keys(rules) as Rule[]
+
+export type HealthStatus = 'healthy' | 'unhealthy' | 'unknown'
+
+export function statusOf(findings: readonly Finding[], isAllChecked: boolean): HealthStatus {
+  // A node that only the caller cannot reach may be serving its clients.
+  if (findings.some(({ rule }) => rule !== 'unanswered')) return 'unhealthy'
+  return findings.length === 0 && isAllChecked ? 'healthy' : 'unknown'
+}
 
 /** An older loss must not hide an outage that goes on now. */
 const freshLossMs = 300_000
 
 /** Returns all that is wrong, the worst first. */
 export function findingsOf(situation: Situation, remedies: Remedies): Finding[] {
-  const found = rules.flatMap(find => find(situation, remedies) ?? [])
+  const found = Object.values(rules).flatMap(find => find(situation, remedies) ?? [])
   // A busy disk matters less than a node that is away.
   if (situation.away.length > 0)
     found.sort((a, b) => Number(a.rule === 'slowDisk') - Number(b.rule === 'slowDisk'))
@@ -44,5 +59,7 @@ export function findingsOf(situation: Situation, remedies: Remedies): Finding[] 
   const isOldLoss =
     first?.rule === 'recordsLost' &&
     first.symptoms.every(({ time }) => situation.nowMs - time > freshLossMs)
-  return isOldLoss && second?.severity === 'bad' ? [second, first, ...rest] : found
+  return isOldLoss && second?.severity === 'bad' && second.rule !== 'quarantined'
+    ? [second, first, ...rest]
+    : found
 }

@@ -50,6 +50,13 @@ export class Remedies {
     ])
   }
 
+  restoreStrays(...options: readonly string[]): string {
+    return (
+      this.local('strays', 'restore', ...options) ??
+      this.client('strays restore', 'DATA_DIRECTORY', ...options)
+    )
+  }
+
   #onNode(verb: 'restart' | 'resume' | 'logs', node: NodeId): string | null {
     if (this.#setting.startedBy !== 'container') return this.local('cluster', verb, node)
     // In a compose file, the name of a node's host is that of its service.
@@ -71,7 +78,7 @@ export class Remedies {
       ...(how === 'died'
         ? [
             {
-              text: `Mend what the error of node ${node} says. Its log has more.`,
+              text: `Fix the error reported by node ${node}. Its log has the details.`,
               command: this.#onNode('logs', node),
             },
           ]

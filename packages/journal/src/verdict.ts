@@ -1,25 +1,27 @@
 /** The first sentence: what clients feel, then why, then what is safe, and what ends it. */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
-import type { Absence } from './absences.ts'
+import { subjectOf, type Absence } from './absences.ts'
 import { offsetOf } from './file-format.ts'
-import { findingsOf } from './findings.ts'
-import { riskOf, type Finding, type Rule } from './findings/finding.ts'
+import { findingsOf, statusOf, type HealthStatus } from './findings.ts'
+import { rackRiskOf, riskOf, type Finding, type Rule } from './findings/finding.ts'
+import { uncheckedOf } from './findings/unchecked.ts'
+import type { HealthSnapshot } from './health-snapshot.ts'
 import { stepOf, summed, type Step } from './incidents.ts'
 import { Remedies, type Remedy, type Setting } from './remedies.ts'
 import { tellingOf, type Severity } from './sentences.ts'
 import { Story, storyOf, type StoryEvent } from './story.ts'
-import {
-  openOf,
-  situationOfEvents,
-  situationOfView,
-  type ClusterView,
-  type Situation,
-} from './view.ts'
+import { openOf, situationOfEvents, situationOfView, type Situation } from './view.ts'
 import { clause, counted, partitionCount } from './words.ts'
 
 export type { Remedy, Setting } from './remedies.ts'
 
 export interface Verdict {
+  readonly status: HealthStatus
+  /** What could not be checked, and why. */
+  readonly unchecked: readonly string[]
+  /** Every rule that applies, including those that follow from the first. */
+  readonly conditions: readonly Pick<Finding, 'rule' | 'severity' | 'sentence' | 'topics'>[]
+  /** The first rule that applies. With `well` none does, and `status` is healthy or unknown. */
   readonly rule: Rule | 'well'
   readonly severity: Severity
   /** Two or three words for the bar. */
@@ -45,7 +47,7 @@ export interface Verdict {
 
 /** Judges a running cluster. A cluster without a journal has no events, and gets a verdict without a chain. */
 export const verdictOf = (
-  view: ClusterView,
+  view: HealthSnapshot,
   events: Story | Iterable<ClusterEvent>,
   setting: Setting = {},
 ): Verdict => judge(situationOfView(storyOf(events), view), setting)
@@ -104,8 +106,11 @@ const implied: ReadonlySet<Rule> = new Set(['fragile', 'unanswered'])
 
 function judge(situation: Situation, setting: Setting): Verdict {
   const { story, nowMs } = situation
-  const [finding, ...others] = findingsOf(situation, new Remedies(situation, setting))
-  if (finding === undefined) return well(situation)
+  const findings = findingsOf(situation, new Remedies(situation, setting))
+  const unchecked = uncheckedOf(situation)
+  const status = statusOf(findings, unchecked.length === 0)
+  const [finding, ...others] = findings
+  if (finding === undefined) return withoutFindings(situation, status, unchecked)
   const symptoms = finding.symptoms.flatMap(({ id }) => story.find(id) ?? [])
   const chain = chainTo(symptoms, story)
   const absence = chain.find(({ event }) => event.kind === 'node.away')?.event
@@ -113,6 +118,14 @@ function judge(situation: Situation, setting: Setting): Verdict {
   const isKnown = finding.rule !== 'cutOff'
   const seen = new Set<string>()
   return {
+    status,
+    unchecked,
+    conditions: findings.map(({ rule, severity, sentence, topics = [] }) => ({
+      rule,
+      severity,
+      sentence,
+      topics,
+    })),
     rule: finding.rule,
     severity: finding.severity,
     label: finding.label,
@@ -150,28 +163,42 @@ const untimed: ReadonlySet<Rule> = new Set([
   'retention',
 ])
 
-function well(situation: Situation): Verdict {
+function withoutFindings(
+  situation: Situation,
+  status: HealthStatus,
+  unchecked: readonly string[],
+): Verdict {
   const { view, nowMs } = situation
   const risk = riskOf(situation)
   const count = view?.nodes.length ?? 0
   const isAllKnown =
     view?.quorum != null && view.topics.every(({ minInSync }) => minInSync !== null)
   const spare = count > 1 && risk === null && isAllKnown ? ' Any one node may fail.' : ''
-  const live =
-    view?.isPartial === true ? 'Nothing that you may see is wrong.' : `All is well.${spare}`
+  const isHealthy = status === 'healthy'
+  const live = isHealthy
+    ? `All is well.${spare}`
+    : view?.nodes.some(each => each.unchecked === 'unauthorized')
+      ? 'Health is unknown. Nothing that you may see is wrong.'
+      : 'Health is unknown. The checks that could run found no problem.'
+  const risks = [
+    count === 1 ? 'The cluster has one node, which may not fail.' : risk,
+    rackRiskOf(situation),
+  ]
   const total = (view?.topics ?? []).reduce((sum, { partitions }) => sum + partitions.length, 0)
   return {
+    status,
+    unchecked,
+    conditions: [],
     rule: 'well',
-    severity: 'good',
-    label: 'All is well',
+    severity: isHealthy ? 'good' : 'plain',
+    label: isHealthy ? 'All is well' : 'Health unknown',
     sentence: view === null ? 'The journal shows nothing that was wrong.' : live,
     why:
       total === 0
         ? null
         : `${counted(total, 'partition')} ${total === 1 ? 'has a leader' : 'have leaders'}, and no replica has fallen behind.`,
     safe: null,
-    risk:
-      view === null ? null : count === 1 ? 'The cluster has one node, which may not fail.' : risk,
+    risk: view === null ? null : risks.filter(each => each !== null).join(' ') || null,
     atMs: nowMs,
     sinceMs: null,
     chain: [],
@@ -221,13 +248,17 @@ function whyOf(finding: Finding, symptoms: readonly StoryEvent[], story: Story):
     const { sentence, detail } = tellingOf(root)
     const text = root.by === null || detail === null ? sentence : `${sentence} ${detail}`
     const named = chain[away]
+    const back =
+      named?.kind === 'node.away' && named.facts.backTime !== null
+        ? ` Node ${subjectOf(named)} has since returned.`
+        : ''
     if (named !== undefined && away > at) {
       told.set(
         root.id,
-        `${tellingOf(named).sentence}, ${isDoubted(at, away + 1) ? 'probably ' : ''}because ${clause(text)}.`,
+        `${tellingOf(named).sentence}, ${isDoubted(at, away + 1) ? 'probably ' : ''}because ${clause(text)}.${back}`,
       )
     } else if (!(told.has(root.id) && isDoubted(at)) && !saysItself(finding, root, symptom)) {
-      told.set(root.id, isDoubted(at) ? `Probably because ${clause(text)}.` : `${text}.`)
+      told.set(root.id, `${isDoubted(at) ? `Probably because ${clause(text)}` : text}.${back}`)
     }
   }
   return [...told.values()].join(' ') || (finding.why ?? null)
@@ -238,7 +269,7 @@ const saysItself = ({ rule }: Finding, root: StoryEvent, symptom: StoryEvent): b
   root.kind.startsWith('disk.')
     ? rule === 'diskFull' || rule === 'slowDisk'
     : root === symptom &&
-      !['node.away', 'config.changed', 'transaction.hanging'].includes(root.kind)
+      !['node.away', 'config.changed', 'transaction.hanging', 'replica.damaged'].includes(root.kind)
 
 /** With these rules a reader may fear for records. */
 const feared: ReadonlySet<Rule> = new Set(['writesRefused', 'diskFull', 'slowDisk', 'fragile'])

@@ -1,58 +1,22 @@
 /** The state of a cluster that a verdict is about: as its nodes tell it now, or as its events leave it. */
 import type { NodeId, TopicPartitions } from '@trimaran/common'
 import type { Condition, ConditionKind } from './conditions.ts'
+import type {
+  HealthSnapshot,
+  NodeSnapshot,
+  PartitionSnapshot,
+  TopicSnapshot,
+} from './health-snapshot.ts'
+import { isOffline, isUnderMinIsr, isUnderReplicated } from './partition-health.ts'
 import { rangesOf } from './partition-ranges.ts'
 import type { Story } from './story.ts'
-import { ascending } from './words.ts'
-
-export interface NodeView {
-  readonly id: NodeId
-  /** The name under which the other nodes reach it. */
-  readonly host: string | null
-  /** This is null for a node that was not asked, such as a controller without a listener for clients. */
-  readonly answers: boolean | null
-  readonly isFenced: boolean
-  readonly hasFullDisk: boolean
-  /** The age of the oldest write that its disk has not finished. */
-  readonly diskWaitMs: number
-  /** The node's own sentences, as in `/status`. */
-  readonly warnings: readonly string[]
-}
-
-export interface PartitionView {
-  readonly partition: number
-  /** The id is −1 without a leader. */
-  readonly leader: NodeId
-  readonly replicas: readonly NodeId[]
-  readonly isr: readonly NodeId[]
-  readonly isBelowMinimum: boolean
-}
-
-export interface TopicView {
-  readonly name: string
-  /** This is null if the reader may not see settings. */
-  readonly minInSync: number | null
-  readonly partitions: readonly PartitionView[]
-}
-
-/** What a client has learned of a running cluster. */
-export interface ClusterView {
-  readonly nowMs: number
-  /** The node through which all others are asked, as by its page. */
-  readonly via: NodeId | null
-  /** The reader may not describe the cluster, and so sees neither its quorum nor its nodes' events. */
-  readonly isPartial: boolean
-  readonly nodes: readonly NodeView[]
-  /** This is null if the cluster does not describe its quorum to the reader. */
-  readonly quorum: { readonly voters: readonly NodeId[]; readonly hasLeader: boolean } | null
-  readonly topics: readonly TopicView[]
-}
+import { ascending, isInternal } from './words.ts'
 
 /** What the rules of a verdict look at. */
 export interface Situation {
   readonly story: Story
   /** This is null if only the events are known. */
-  readonly view: ClusterView | null
+  readonly view: HealthSnapshot | null
   readonly nowMs: number
   readonly voters: readonly NodeId[]
   readonly lacksQuorum: boolean
@@ -69,18 +33,19 @@ export const openOf = ({ conditions }: Story, kind: ConditionKind): Condition[] 
   conditions.open.filter(each => each.kind === kind)
 
 export const partitionsWhere = (
-  { topics }: ClusterView,
-  test: (partition: PartitionView, topic: TopicView) => boolean,
+  { topics }: HealthSnapshot,
+  test: (partition: PartitionSnapshot, topic: TopicSnapshot) => boolean,
 ): TopicPartitions[] =>
   topics.flatMap(topic => {
     const numbers = topic.partitions.filter(each => test(each, topic)).map(each => each.partition)
     return numbers.length === 0 ? [] : [{ name: topic.name, partitions: rangesOf(numbers) }]
   })
 
-export function situationOfView(story: Story, view: ClusterView): Situation {
-  const { voters = [], hasLeader = true } = view.quorum ?? {}
+export function situationOfView(story: Story, view: HealthSnapshot): Situation {
+  const { voters = [], hasLeader = true, missing = [] } = view.quorum ?? {}
   const missed = new Set(openOf(story, 'away').map(({ node }) => node))
-  const isGone = ({ id, answers }: NodeView): boolean => answers !== true && missed.has(id)
+  const isGone = ({ id, answers }: NodeSnapshot): boolean =>
+    answers !== true && (missed.has(id) || missing.includes(id))
   const goneVoters = view.nodes.filter(each => voters.includes(each.id) && isGone(each))
   // A leader that has lost its majority needs some seconds to notice.
   const lacksQuorum = !hasLeader || (voters.length > 0 && goneVoters.length * 2 >= voters.length)
@@ -92,13 +57,14 @@ export function situationOfView(story: Story, view: ClusterView): Situation {
     )
     .map(({ id }) => id)
   const full = new Set(view.nodes.filter(each => each.hasFullDisk).map(({ id }) => id))
-  const lacking = ({ replicas, isr }: PartitionView): NodeId[] =>
+  const lacking = ({ replicas, isr }: PartitionSnapshot): NodeId[] =>
     replicas.filter(id => !isr.includes(id))
   // The new replicas of a move are not in sync yet, and nothing is wrong with them.
   const moving = story.conditions.partitionsIn(openOf(story, 'moving'))
   const moved = new Map(moving.map(({ name, partitions = [] }) => [name, partitions]))
   const behind = new Set<NodeId>()
   const short = partitionsWhere(view, (each, { name }) => {
+    if (!isUnderReplicated(each)) return false
     const isMoving = moved
       .get(name)
       ?.some(([from, to]) => from <= each.partition && each.partition <= to)
@@ -113,11 +79,12 @@ export function situationOfView(story: Story, view: ClusterView): Situation {
     voters,
     lacksQuorum,
     away,
-    offline: partitionsWhere(view, ({ leader }) => leader < 0),
+    offline: partitionsWhere(view, each => isOffline(each, away)),
     refusing: partitionsWhere(
       view,
-      ({ leader, isr, isBelowMinimum }, { name }) =>
-        leader >= 0 && (isBelowMinimum || (!name.startsWith('__') && isr.some(id => full.has(id)))),
+      (each, { name, minInSync }) =>
+        isUnderMinIsr(each, minInSync) ||
+        (each.leader >= 0 && !isInternal(name) && each.isr.some(id => full.has(id))),
     ),
     short,
     behind: ascending(behind),

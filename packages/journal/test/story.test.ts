@@ -75,6 +75,10 @@ function viewOf({
     hasFullDisk: false,
     diskWaitMs: 0,
     warnings: [],
+    rack: null,
+    hasController: true,
+    unchecked: null,
+    replicaProblems: [],
   })
   const isr = [1, 2, 3].filter(id => !down.includes(id))
   const partitions = [
@@ -84,7 +88,6 @@ function viewOf({
   return {
     nowMs,
     via,
-    isPartial: false,
     nodes: [1, 2, 3].map(node),
     quorum,
     topics: [{ name: 'orders', minInSync: 2, partitions }],

@@ -36,7 +36,7 @@ export const describeNode = handler({
       ...failed(request, errorCodes.NONE),
       nodeId: context.nodeId,
       ...(seesNode && {
-        node: context.inspection.facts(),
+        node: visibleFacts(context),
         traffic: context.metrics.trafficOf(null, request.includeRates),
       }),
       ...(seesNode && request.includeClients && clientsOf(context)),
@@ -46,6 +46,16 @@ export const describeNode = handler({
   },
   errorResponse: failed,
 })
+
+function visibleFacts(context: AdminContext): Response['node'] {
+  const { replicaProblems = [], ...facts } = context.inspection.facts()
+  const isVisible = (topic: string): boolean => context.caller.may('describe', 'topic', topic)
+  const visible = replicaProblems.filter(({ topic }) => isVisible(topic))
+  const hasHiddenTopics =
+    visible.length < replicaProblems.length ||
+    ![...context.image().topicsByName.keys()].every(isVisible)
+  return { ...facts, replicaProblems: visible, hasHiddenTopics }
+}
 
 function failed(_request: Request, errorCode: number): Response {
   return {

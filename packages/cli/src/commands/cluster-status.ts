@@ -2,18 +2,19 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { leaderlessLines } from '@trimaran/server/leaderless'
 import { printableJson } from '@trimaran/common/printable'
 import type { Cell } from '@trimaran/common/text-table'
-import { directoryOfLosses, lossLines, otherStrayLines } from '@trimaran/server/stray-lines'
-import { unreachableLines, warningLines } from '@trimaran/server/warning-lines'
+import { directoryOfLosses, otherStrayLines } from '@trimaran/server/stray-lines'
+import { unreachableLines } from '@trimaran/server/warning-lines'
 import { ComposeCluster } from '@trimaran/cluster/containers/compose-cluster'
 import {
   isLed,
-  look,
+  lookWithHealth,
+  type ViewWithHealth,
   type ClusterView,
   type NodeView,
   type PartitionView,
 } from '@trimaran/cluster/processes/cluster-view'
 import { isInternal } from '@trimaran/cluster/processes/node-status'
-import { quorumFault } from '@trimaran/cluster/processes/quorum-view'
+import { isUnderReplicated } from '@trimaran/journal/partition-health'
 import { count, exitCodes } from '@trimaran/common/tool'
 import {
   dirOption,
@@ -35,6 +36,7 @@ import {
   yellow,
 } from '@trimaran/terminal/output'
 import type { AnyClusterOptions } from '../program/options.ts'
+import { healthLines } from './health-lines.ts'
 
 interface StatusOptions extends AnyClusterOptions {
   readonly watch?: boolean | string
@@ -44,10 +46,6 @@ interface StatusOptions extends AnyClusterOptions {
 
 /** With more partitions than this, the status has a row per topic instead of a row per partition. */
 const partitionRowsMax = 40
-/** A healthy device that has much to write back may take a second or two. */
-const diskWaitMsMax = 3_000
-/** Partitions named in the first lines, before "and others". */
-const namesMax = 5
 
 export async function status(options: StatusOptions): Promise<void> {
   const cluster = await requireAnyCluster(options)
@@ -55,7 +53,7 @@ export async function status(options: StatusOptions): Promise<void> {
   if (!isRemote(cluster)) {
     if (options.commandConfig !== undefined || options.commandProperty.length > 0)
       printWarning('Client properties have no effect on the status of a local cluster.')
-    return show(() => look(cluster, isAsked), cluster, options)
+    return show(() => lookWithHealth(cluster, isAsked), cluster, options)
   }
   const { withClient } = await import('@trimaran/client')
   const { lookFromAfar } = await import('./remote-view.ts')
@@ -69,7 +67,7 @@ type AnyCluster = FoundCluster | RemoteCluster
 const isRemote = (cluster: AnyCluster): cluster is RemoteCluster => 'bootstrapServer' in cluster
 
 async function show(
-  see: () => Promise<ClusterView>,
+  see: () => Promise<ViewWithHealth>,
   cluster: AnyCluster,
   options: StatusOptions,
 ): Promise<void> {
@@ -77,8 +75,7 @@ async function show(
     const view = await see()
     if (options.json === true) printJson(view)
     else printLine(draw(view, cluster).join('\n'))
-    if (options.check === true && faultsOf(view, cluster).length > 0)
-      process.exitCode = exitCodes.partly
+    if (options.check === true && view.health.rule !== 'well') process.exitCode = exitCodes.partly
     return
   }
   const pauseMs = watchSeconds(options.watch) * 1000
@@ -109,59 +106,16 @@ function fitted(lines: readonly string[]): readonly string[] {
   return [...lines.slice(0, room - 1), dim(`… ${count(lines.length - room + 1, 'line')} more`)]
 }
 
-/** Returns what is wrong with the cluster, the worst first. */
-function faultsOf(view: ClusterView, cluster: AnyCluster): readonly string[] {
-  const partitions = view.topics.flatMap(topic => topic.partitions)
-  const stateOf = (id: number): string => view.nodes.find(node => node.id === id)?.state ?? 'gone'
-  const quorum = quorumFault(view.quorum, stateOf)
-  const offline = partitions.filter(partition => !isLed(partition, view.nodes))
-  const refusing = partitions.filter(partition => partition.refusesWrites)
-  const short = partitions.filter(partition => partition.isr.length < partition.replicas.length)
-  const total = count(partitions.length, 'partition')
-  return [
-    ...(quorum === null ? [] : [red(quorum)]),
-    ...warningLines(view.nodes).map(yellow),
-    ...lossFaults(view, cluster),
-    ...(offline.length === 0
-      ? []
-      : [red(`OFFLINE: ${offline.length} of ${total}${named(offline)}`)]),
-    ...(refusing.length === 0
-      ? []
-      : [
-          red(`WRITES REFUSED: ${refusing.length} of ${total}${named(refusing)}`),
-          dim('  fewer replicas are in sync than min.insync.replicas asks for'),
-        ]),
-    ...view.nodes
-      .filter(({ diskWaitMs }) => diskWaitMs > diskWaitMsMax)
-      .map(({ id, diskWaitMs }) =>
-        yellow(`node ${id} has been waiting for its disk for ${Math.round(diskWaitMs / 1000)} s`),
-      ),
-    ...(short.length === 0 ? [] : [yellow(`${count(short.length, 'partition')} under-replicated`)]),
-  ]
-}
-
-function lossFaults({ nodes }: ClusterView, cluster: AnyCluster): readonly string[] {
-  const [heading, ...folders] = lossLines(nodes)
-  if (heading === undefined || isRemote(cluster)) return []
-  const commands =
-    cluster instanceof ComposeCluster
-      ? nodes.flatMap(node => {
-          const directory = directoryOfLosses(node)
-          const name = cluster.nodes.find(({ id }) => id === node.id)?.name
-          return directory === null
-            ? []
-            : `docker exec -it ${name} trimaran strays restore ${directory}`
-        })
-      : [`trimaran strays restore${dirOption(cluster.directory)}`]
-  return [red(heading), ...folders, ...commands.map(each => `  To take them back: ${each}`)]
-}
-
-function named(partitions: readonly PartitionView[]): string {
-  const names = partitions
-    .toSorted((a, b) => Number(isInternal(a.topic)) - Number(isInternal(b.topic)))
-    .map(({ topic, partition }) => `${topic}-${partition}`)
-  const others = names.length > namesMax ? ', …' : ''
-  return ` (${names.slice(0, namesMax).join(', ')}${others})`
+/** Returns the commands that restore quarantined records. */
+function restoreCommands({ nodes }: ClusterView, cluster: AnyCluster): readonly string[] {
+  if (isRemote(cluster)) return []
+  if (!(cluster instanceof ComposeCluster))
+    return [`trimaran strays restore${dirOption(cluster.directory)}`]
+  return nodes.flatMap(node => {
+    const directory = directoryOfLosses(node)
+    const name = cluster.nodes.find(({ id }) => id === node.id)?.name
+    return directory === null ? [] : `docker exec -it ${name} trimaran strays restore ${directory}`
+  })
 }
 
 const stateText = (state: NodeView['state']): Cell =>
@@ -178,7 +132,7 @@ function lastWordsText({ lastWords }: NodeView): string {
   return line.length > lastWordsLengthMax ? `${line.slice(0, lastWordsLengthMax - 1)}…` : line
 }
 
-function draw(view: ClusterView, cluster: AnyCluster): readonly string[] {
+function draw(view: ViewWithHealth, cluster: AnyCluster): readonly string[] {
   const nodes = table(
     [
       'NODE',
@@ -206,8 +160,8 @@ function draw(view: ClusterView, cluster: AnyCluster): readonly string[] {
     (a, b) => Number(isInternal(a.name)) - Number(isInternal(b.name)),
   )
   const partitions = topics.flatMap(topic => topic.partitions)
-  const faults = faultsOf(view, cluster)
-  const controller = view.controller < 0 ? red('none') : view.controller
+  const lacksQuorum = view.health.conditions.some(({ rule }) => rule === 'noQuorum')
+  const controller = view.controller >= 0 ? view.controller : lacksQuorum ? red('none') : 'unknown'
   const body =
     partitions.length > partitionRowsMax
       ? drawTopics({ ...view, topics })
@@ -217,9 +171,7 @@ function draw(view: ClusterView, cluster: AnyCluster): readonly string[] {
     isRemote(cluster) ? cluster.bootstrapServer : cluster.bootstrapServers,
   )
   return [
-    ...(faults.length > 0
-      ? faults
-      : [green(`${count(partitions.length, 'partition')}, every replica in sync`)]),
+    ...healthLines(view, restoreCommands(view, cluster)),
     ...unreachableLines(view.nodes).map(yellow),
     ...view.nodes.flatMap(({ id, waitsFor }) =>
       waitsFor.map(what => yellow(`node ${id} is not ready: it waits for ${what}`)),
@@ -259,14 +211,14 @@ function drawPartitions(partitions: readonly PartitionView[]): string {
 /** Draws a row per topic, and below the table the partitions that are offline or under-replicated. */
 function drawTopics(view: ClusterView): string {
   const isIll = (partition: PartitionView): boolean =>
-    !isLed(partition, view.nodes) || partition.isr.length < partition.replicas.length
+    !isLed(partition, view.nodes) || isUnderReplicated(partition)
   const topics = table(
     ['TOPIC', 'PARTITIONS', 'OFFLINE', 'UNDER-REPLICATED', 'END OFFSETS'],
     view.topics.map(topic => [
       topic.name,
       topic.partitions.length,
       topic.partitions.filter(partition => !isLed(partition, view.nodes)).length,
-      topic.partitions.filter(partition => partition.isr.length < partition.replicas.length).length,
+      topic.partitions.filter(isUnderReplicated).length,
       topic.partitions.reduce((sum, partition) => sum + (partition.highWatermark ?? 0), 0),
     ]),
   )

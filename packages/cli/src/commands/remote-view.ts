@@ -1,120 +1,81 @@
 /** The view of `cluster status`, from Kafka's protocol alone. Another Kafka tells less of its nodes and replicas. */
-import { ConnectionError, partitionName, type ClusterClient, type Metadata } from '@trimaran/client'
+import { partitionName, type ClusterClient, type Metadata } from '@trimaran/client'
 import { isCordoned } from '@trimaran/admin/balance/layout'
 import { askEveryNode } from '@trimaran/admin/every-node'
 import { describeLogDirs } from '@trimaran/admin/log-dirs'
-import { describeNodes, type NodeDescriptions } from '@trimaran/admin/nodes'
-import { describedQuorum } from '@trimaran/admin/quorum'
+import { diagnose, type Responses } from '@trimaran/admin/diagnosis'
+import { healthOf, type Health } from '@trimaran/cluster/health'
 import {
   withTotals,
   type ClusterView,
   type NodeView,
   type PartitionView,
+  type ViewWithHealth,
 } from '@trimaran/cluster/processes/cluster-view'
 import type { QuorumView } from '@trimaran/cluster/processes/quorum-view'
-import { CliError } from '@trimaran/common/tool'
-import { apis } from '@trimaran/protocol'
+import type { HealthSnapshot } from '@trimaran/journal/health-snapshot'
+import { isUnderMinIsr } from '@trimaran/journal/partition-health'
 import { leaderlessOf } from './leaderless.ts'
-
-/** Without a quorum the question about it gets no answer, and the status must still come. */
-const quorumTimeoutMs = 1500
-/** A running voter fetches twice a second. */
-const silentMsMax = 3000
 
 export async function lookFromAfar(
   client: ClusterClient,
   bootstrapServers: string,
   isAsked: (topic: string) => boolean,
-): Promise<ClusterView> {
-  const told = await describeNodes(client, { topics: null, includeReplicas: true })
-  const metadata = await client.metadata(null)
-  const answering = told.brokers.filter(({ nodeId }) => !told.silent.includes(nodeId))
-  const [{ epoch, ...quorum }, cordons, topics] = await Promise.all([
-    quorumOf(client, told, metadata),
+): Promise<ViewWithHealth> {
+  const { responses, view: snapshot, story } = await diagnose(client, { includeReplicas: true })
+  const { brokers, descriptions, metadata } = responses
+  const health = healthOf(snapshot, story, isAsked)
+  const quorum = quorumOf(responses, health)
+  const mayDescribeCluster = responses.quorum !== null
+  const [cordons, topics] = await Promise.all([
     askEveryNode(client, async node => isCordoned(await describeLogDirs(node, [])), {
-      nodes: answering,
+      nodes: brokers.filter(({ nodeId }) => descriptions.has(nodeId) && mayDescribeCluster),
     }),
-    topicsOf(client, told, metadata, bootstrapServers),
+    topicsOf(client, responses, snapshot, bootstrapServers),
   ])
   const partitions = topics.flatMap(topic => topic.partitions)
-  const ids = new Set([
-    ...told.brokers.map(({ nodeId }) => nodeId),
-    ...quorum.voters,
-    ...partitions.flatMap(({ replicas }) => replicas),
-  ])
-  const nodes = [...ids]
-    .toSorted((a, b) => a - b)
-    .map(id => ({
-      ...nodeOf(id, told, quorum),
-      leaderOf: partitions.filter(({ leader }) => leader === id).length,
-      replicaOf: partitions.filter(({ replicas }) => replicas.includes(id)).length,
-      isCordoned: cordons.answers.get(id) === true,
-    }))
-  return withTotals({
+  const nodes = snapshot.nodes.map(({ id }) => ({
+    ...nodeOf(id, responses, quorum),
+    leaderOf: partitions.filter(({ leader }) => leader === id).length,
+    replicaOf: partitions.filter(({ replicas }) => replicas.includes(id)).length,
+    isCordoned: cordons.answers.get(id) === true,
+  }))
+  const view = withTotals({
     clusterId: metadata.clusterId ?? '',
     controller: quorum.leader,
-    epoch,
+    epoch: responses.quorum?.epoch ?? -1,
     quorum,
     nodes,
     topics: topics.filter(({ name }) => isAsked(name)),
   })
+  return { ...view, health }
 }
 
-/** Asks the quorum's leader. If none answers, the brokers' own words count. */
-async function quorumOf(
-  client: ClusterClient,
-  told: NodeDescriptions,
-  { controllerId }: Metadata,
-): Promise<QuorumView & { readonly epoch: number }> {
-  const broker = await client.quickestBroker()
-  // A Kafka with ZooKeeper has a controller, and no quorum.
-  if (broker.versionOf(apis.describeQuorum) === null)
-    return {
-      leader: controllerId,
-      epoch: -1,
-      voters: [],
-      answering: [],
-      canDecide: controllerId >= 0,
-    }
-  try {
-    const { leaderId, leaderEpoch, voters } = await describedQuorum({
-      request: (api, body) => broker.request(api, body, quorumTimeoutMs),
-    })
-    const nowMs = Math.max(...voters.map(each => each.lastFetchTimestampMs))
-    const answering = voters
-      .filter(each => each.id === leaderId || nowMs - each.lastFetchTimestampMs < silentMsMax)
-      .map(({ id }) => id)
-    return {
-      leader: leaderId,
-      epoch: leaderEpoch,
-      voters: voters.map(({ id }) => id),
-      answering,
-      canDecide: answering.length * 2 > voters.length,
-    }
-  } catch (error) {
-    if (!(error instanceof ConnectionError || error instanceof CliError)) throw error
+function quorumOf({ quorum, brokers, descriptions }: Responses, health: Health): QuorumView {
+  if (quorum === null) return { leader: -1, voters: [], answering: [], canDecide: false }
+  const { leaderId, voters, missing } = quorum
+  const responds = (id: number): boolean =>
+    brokers.some(({ nodeId }) => nodeId === id) ? descriptions.has(id) : !missing.includes(id)
+  const canDecide = !health.conditions.some(({ rule }) => rule === 'noQuorum')
+  return {
+    leader: canDecide ? leaderId : -1,
+    voters,
+    answering: voters.filter(responds),
+    canDecide,
   }
-  const facts = [...told.nodes.values()].flatMap(({ node }) => node ?? [])
-  const [newest] = facts.map(({ quorum }) => quorum).toSorted((a, b) => b.epoch - a.epoch)
-  const voters = newest?.voters.map(({ nodeId }) => nodeId) ?? []
-  const isMissed = (id: number): boolean =>
-    told.silent.includes(id) ||
-    facts.every(({ unreachable }) => unreachable.some(({ nodeId }) => nodeId === id))
-  const answering = voters.filter(id => !isMissed(id))
-  return { leader: -1, epoch: newest?.epoch ?? -1, voters, answering, canDecide: false }
 }
 
 function nodeOf(
   id: number,
-  told: NodeDescriptions,
+  { brokers, descriptions }: Responses,
   quorum: QuorumView,
 ): Omit<NodeView, 'leaderOf' | 'replicaOf'> {
-  const broker = told.brokers.find(({ nodeId }) => nodeId === id)
-  const facts = told.nodes.get(id)?.node ?? null
+  const broker = brokers.find(({ nodeId }) => nodeId === id)
+  const facts = descriptions.get(id)?.node ?? null
   const isVoter = quorum.voters.includes(id)
   const stateOf = (): NodeView['state'] => {
     if (broker === undefined) return quorum.answering.includes(id) ? 'running' : 'down'
-    if (told.silent.includes(id)) return broker.isFenced ? 'down' : 'unresponsive'
+    if (!descriptions.has(id)) return broker.isFenced ? 'down' : 'unresponsive'
     if (facts?.brokerState?.includes('SHUT') === true) return 'stopping'
     return broker.isFenced ? 'fenced' : 'running'
   }
@@ -140,14 +101,14 @@ function nodeOf(
 
 async function topicsOf(
   client: ClusterClient,
-  told: NodeDescriptions,
-  { topics }: Metadata,
+  { descriptions, metadata: { topics } }: Responses,
+  snapshot: HealthSnapshot,
   bootstrapServers: string,
 ): Promise<ClusterView['topics']> {
   const copies = Map.groupBy(
-    [...told.nodes].flatMap(([nodeId, node]) =>
-      node.topics.flatMap(({ name, minInSyncReplicas, replicas }) =>
-        replicas.map(replica => ({ ...replica, nodeId, name, minInSyncReplicas })),
+    [...descriptions].flatMap(([nodeId, node]) =>
+      (node?.topics ?? []).flatMap(({ name, replicas }) =>
+        replicas.map(replica => ({ ...replica, nodeId, name })),
       ),
     ),
     ({ name, partition }) => partitionName(name, partition),
@@ -155,6 +116,7 @@ async function topicsOf(
   const reports = Map.groupBy(await leaderlessOf(client, topics, bootstrapServers), each =>
     partitionName(each.topic, each.partition),
   )
+  const minimums = new Map(snapshot.topics.map(({ name, minInSync }) => [name, minInSync]))
   const viewOf = (
     topic: string,
     each: Metadata['topics'][number]['partitions'][number],
@@ -162,8 +124,7 @@ async function topicsOf(
     const { partitionIndex: partition, leaderId: leader, replicaNodes, isrNodes } = each
     const hosted = copies.get(partitionName(topic, partition)) ?? []
     const led = hosted.find(({ nodeId }) => nodeId === leader)
-    const wanted = Math.max(0, hosted[0]?.minInSyncReplicas ?? 0)
-    const minInSyncReplicas = Math.min(wanted, replicaNodes.length)
+    const minInSyncReplicas = Math.min(minimums.get(topic) ?? 0, replicaNodes.length)
     return {
       topic,
       partition,
@@ -176,7 +137,10 @@ async function topicsOf(
       logEndOffset: led?.logEndOffset ?? null,
       logEndOffsets: Object.fromEntries(hosted.map(copy => [copy.nodeId, copy.logEndOffset])),
       minInSyncReplicas,
-      refusesWrites: leader >= 0 && isrNodes.length < minInSyncReplicas,
+      refusesWrites: isUnderMinIsr(
+        { leader, isr: isrNodes, replicas: replicaNodes },
+        minInSyncReplicas,
+      ),
       leaderless: reports.get(partitionName(topic, partition))?.[0] ?? null,
     }
   }

@@ -43,6 +43,7 @@ export function verdictLines({
   sinceMs,
   atMs,
   others,
+  unchecked,
 }: Verdict): string[] {
   const since =
     sinceMs === null ? '' : ` It has lasted ${duration(atMs - sinceMs)}, since ${clock(sinceMs)}.`
@@ -52,6 +53,7 @@ export function verdictLines({
       each.trimStart(),
     ),
     ...others.flatMap(other => paragraph(`Also: ${other.sentence}`, other.severity)),
+    ...unchecked.flatMap(what => paragraph(`Not checked: ${what}.`, 'faint')),
   ]
 }
 

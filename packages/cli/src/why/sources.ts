@@ -13,10 +13,10 @@ import {
 } from '@trimaran/cluster/processes/state'
 import type { ClusterEvent, NodeId } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
-import { diagnose, type Diagnosis } from '@trimaran/console/diagnosis'
+import { diagnose, type Diagnosis } from '@trimaran/admin/diagnosis'
 import { Story } from '@trimaran/journal/story'
 import { lastVerdictOf, type Setting, type Verdict } from '@trimaran/journal/verdict'
-import type { ClusterView } from '@trimaran/journal/view'
+import type { HealthSnapshot } from '@trimaran/journal/health-snapshot'
 import { journalFolderName, readJournal } from '@trimaran/server/journal/read-files'
 import { clusterVariable } from '../program/which-cluster.ts'
 
@@ -24,7 +24,7 @@ export interface Reading {
   readonly verdict: Verdict
   readonly story: Story
   /** This is null if only files were read. */
-  readonly view: ClusterView | null
+  readonly view: HealthSnapshot | null
   /** The nodes whose journals were read, and those whose journals could not be. */
   readonly tellers: readonly NodeId[]
   readonly silent: readonly NodeId[]

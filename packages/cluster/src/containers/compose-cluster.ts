@@ -6,6 +6,7 @@ import type {
   NodeAction,
   NodeObservation,
   NodeProcessState,
+  StatusPath,
 } from '../processes/managed-cluster.ts'
 import { fatalMessage, lastEventLinesMax } from '../processes/node-log.ts'
 import { until } from '../processes/wait-until.ts'
@@ -54,7 +55,7 @@ export class ComposeCluster implements ManagedCluster {
     return { state, pid }
   }
 
-  async observe(): Promise<readonly NodeObservation[]> {
+  async observe(path?: StatusPath): Promise<readonly NodeObservation[]> {
     const containers = await inspect(this.nodes.map(({ containerId }) => containerId))
     return Promise.all(
       containers.map(async ({ id, port, state, pid }) => ({
@@ -62,7 +63,7 @@ export class ComposeCluster implements ManagedCluster {
         port,
         state,
         pid,
-        status: state === 'running' ? await this.#status(id) : null,
+        status: state === 'running' ? await this.#status(id, path) : null,
         lastWords: state === 'down' ? await this.#lastWords(id) : null,
       })),
     )
@@ -151,8 +152,8 @@ export class ComposeCluster implements ManagedCluster {
     return must(container, `the container of node ${id}`)
   }
 
-  async #status(id: number): Promise<NodeStatus | null> {
-    const text = await this.#request(id, 'GET', '/status')
+  async #status(id: number, path: StatusPath = '/status'): Promise<NodeStatus | null> {
+    const text = await this.#request(id, 'GET', path)
     return text === null ? null : (JSON.parse(text) as NodeStatus)
   }
 

@@ -3,11 +3,13 @@ import type { ClusterEvent, NodeId, Offset } from '@trimaran/common'
 import { Story } from '@trimaran/journal/story'
 import { textOf as incidentsText } from '@trimaran/journal/text'
 import { printable } from '@trimaran/common/printable'
+import { snapshotOfStatuses } from '@trimaran/server/health/status-snapshot'
 import { explainStatus, leaderlessLines, type LeaderlessReport } from '@trimaran/server/leaderless'
 import type { NodeStatus, PartitionStatus } from '@trimaran/server/node/node-status'
 import { directoryOfLosses, lossLines, otherStrayLines } from '@trimaran/server/stray-lines'
 import { warningLines } from '@trimaran/server/warning-lines'
 import { textTable } from '@trimaran/common/text-table'
+import { healthOf } from '../health.ts'
 import { effectOf } from './failing-rule.ts'
 import type { Cut } from './link-faults.ts'
 import type { MemberState } from './member.ts'
@@ -21,6 +23,15 @@ import type { OpenTransactionReport, TransactionReport } from './transactions.ts
 /** The state of a cluster, for assertions; as a string, for people. Ids are −1 where there is none. */
 export interface ClusterReport {
   readonly clusterId: string
+  /** The verdict of `trimaran why`. It is healthy only if nothing is `unchecked`. */
+  readonly health: {
+    readonly status: 'healthy' | 'unhealthy' | 'unknown'
+    /** The first health rule that applies, or `well`. */
+    readonly rule: string
+    readonly sentence: string
+    readonly why: string | null
+    readonly unchecked: readonly string[]
+  }
   readonly controller: NodeId | null
   readonly nodes: readonly NodeReport[]
   /** These are the partitions as the node with the newest metadata knows them. */
@@ -105,8 +116,17 @@ export function explain(sources: {
     status: node?.status() ?? null,
   }))
   const transactions = transactionsOf(members)
+  const nowMs = Date.now() + clockAheadMs
+  const paused = nodes.filter(({ state }) => state === 'paused').map(({ nodeId }) => nodeId)
+  const story = new Story(sources.events, { paused, nowMs })
+  const observed = nodes.map(({ nodeId: id, status }) => ({
+    id,
+    status: paused.includes(id) ? null : status,
+    hasJournal: true,
+  }))
   const report = {
     clusterId,
+    health: healthOf(snapshotOfStatuses(observed, nowMs), story),
     controller,
     nodes,
     partitions: partitionsOf(nodes, controller !== null, each =>
@@ -125,17 +145,21 @@ export function explain(sources: {
     events: sources.events.slice(-eventsMax),
     clockAheadMs,
   }
-  const paused = nodes.filter(({ state }) => state === 'paused').map(({ nodeId }) => nodeId)
   const groups = table(groupColumns, groupRows(members))
   const groupsText = groups.length === 0 ? '' : `\n\n${groups.join('\n')}`
-  const toString = (): string => textOf(report) + groupsText + storyText(sources.events, paused)
+  const toString = (): string => textOf(report) + groupsText + storyText(story)
   return { ...report, toString }
 }
 
-function storyText(events: readonly ClusterEvent[], paused: readonly NodeId[]): string {
-  const story = incidentsText(new Story(events, { paused }), { incidentsMax })
-  return story === '' ? '' : `\n\nWhat happened last (UTC):\n${story}`
+function storyText(story: Story): string {
+  const text = incidentsText(story, { incidentsMax })
+  return text === '' ? '' : `\n\nWhat happened last (UTC):\n${text}`
 }
+
+const healthLines = ({ status, sentence, why }: ClusterReport['health']): string[] =>
+  status === 'healthy'
+    ? []
+    : [`${status.toUpperCase()}: ${sentence}${why === null ? '' : ` ${why}`}`]
 
 const bootstrapServersOf = (nodes: readonly NodeReport[]): string =>
   nodes.map(({ address }) => address).join(',')
@@ -207,6 +231,7 @@ function textOf(report: Omit<ClusterReport, 'toString'>): string {
     ...report.refusals.map(refusalText),
     ...(report.refusals.length === 0 ? [] : ['']),
     `Cluster ${clusterId}: ${led}.`,
+    ...healthLines(report.health),
     ...warningLines(
       nodes.map(({ nodeId, status }) => ({ id: nodeId, warnings: status?.warnings ?? [] })),
     ),

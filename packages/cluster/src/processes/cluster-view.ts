@@ -1,5 +1,10 @@
+import { mostCurrent } from '@trimaran/journal/health-snapshot'
+import { isOffline, isUnderMinIsr, isUnderReplicated } from '@trimaran/journal/partition-health'
+import { Story } from '@trimaran/journal/story'
 import type { NodeStatus } from '@trimaran/server'
+import { snapshotOfStatuses } from '@trimaran/server/health/status-snapshot'
 import { explainStatus, type LeaderlessReport } from '@trimaran/server/leaderless'
+import { healthOf, type Health } from '../health.ts'
 import type { ManagedCluster, NodeObservation } from './managed-cluster.ts'
 import { quorumView, type QuorumView } from './quorum-view.ts'
 import type { ProcessState } from './state.ts'
@@ -73,12 +78,35 @@ export async function look(
   cluster: ManagedCluster,
   isAsked: (topic: string) => boolean = () => true,
 ): Promise<ClusterView> {
-  const asked = await cluster.observe()
+  return viewOf(cluster, await cluster.observe(), isAsked)
+}
+
+export interface ViewWithHealth extends ClusterView {
+  readonly health: Health
+}
+
+/** Like `look`, but also fetches recent events and evaluates the health rules. */
+export async function lookWithHealth(
+  cluster: ManagedCluster,
+  isAsked: (topic: string) => boolean,
+): Promise<ViewWithHealth> {
+  const asked = await cluster.observe('/status?events')
+  const nowMs = Date.now()
+  const observed = asked.map(node => ({ ...node, hasJournal: node.status?.events !== undefined }))
+  const events = asked.flatMap(({ status }) => status?.events ?? [])
+  const paused = asked.filter(({ state }) => state === 'paused').map(({ id }) => id)
+  const story = new Story(events, { paused, nowMs })
+  const health = healthOf(snapshotOfStatuses(observed, nowMs), story, isAsked)
+  return { ...viewOf(cluster, asked, isAsked), health }
+}
+
+function viewOf(
+  cluster: ManagedCluster,
+  asked: readonly NodeObservation[],
+  isAsked: (topic: string) => boolean,
+): ClusterView {
   const statuses = asked.flatMap(({ status: one }) => (one === null ? [] : [one]))
-  const newest =
-    statuses.toSorted(
-      (a, b) => b.quorum.epoch - a.quorum.epoch || b.metadataOffset - a.metadataOffset,
-    )[0] ?? null
+  const newest = mostCurrent(statuses) ?? null
   const known = newest === null ? [] : topicViews(newest, statuses, cluster.bootstrapServers)
   const topics = known.filter(({ name }) => isAsked(name))
   const nodes = asked.map(node => nodeView(node, newest))
@@ -102,16 +130,16 @@ export function withTotals(view: Omit<ClusterView, Totals>): ClusterView {
     ...view,
     offlinePartitions: partitions.filter(partition => !isLed(partition, nodes)).length,
     partitionsThatRefuseWrites: partitions.filter(partition => partition.refusesWrites).length,
-    underReplicatedPartitions: partitions.filter(
-      partition => partition.isr.length < partition.replicas.length,
-    ).length,
+    underReplicatedPartitions: partitions.filter(isUnderReplicated).length,
   }
 }
 
 /** Returns false if the leader is down or paused: without a quorum it stays the named leader. */
-export const isLed = ({ leader }: PartitionView, nodes: readonly NodeView[]): boolean => {
-  const node = nodes.find(({ id }) => id === leader)
-  return leader >= 0 && node?.state !== 'down' && node?.state !== 'paused'
+export function isLed(partition: PartitionView, nodes: readonly NodeView[]): boolean {
+  const down = nodes
+    .filter(({ state }) => state === 'down' || state === 'paused')
+    .map(({ id }) => id)
+  return !isOffline(partition, down)
 }
 
 function nodeView(node: NodeObservation, newest: NodeStatus | null): NodeView {
@@ -187,7 +215,7 @@ function topicViews(
         copies.map(({ nodeId, logEndOffset }) => [nodeId, logEndOffset]),
       ),
       minInSyncReplicas,
-      refusesWrites: leader >= 0 && isr.length < minInSyncReplicas,
+      refusesWrites: isUnderMinIsr(each, minInSyncReplicas),
       leaderless: explainStatus({
         partition: each,
         brokers: newest.brokers,

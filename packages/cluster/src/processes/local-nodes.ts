@@ -6,6 +6,7 @@ import type {
   NodeAction,
   NodeObservation,
   NodeProcessState,
+  StatusPath,
 } from './managed-cluster.ts'
 import { requireUsableConfig } from './node-config.ts'
 import { lastWords } from './node-log.ts'
@@ -54,13 +55,13 @@ export class LocalNodes implements ManagedCluster {
     return { state: processState(this.directory, id), pid: readPid(this.directory, id) }
   }
 
-  observe(): Promise<readonly NodeObservation[]> {
+  observe(path?: StatusPath): Promise<readonly NodeObservation[]> {
     return Promise.all(
       this.nodes.map(async node => {
         const { id, port } = node
         // A node that is paused or gone would not answer.
         const runs = processState(this.directory, id) === 'running'
-        const status = runs ? await fetchStatus(node, slowResponseMs) : null
+        const status = runs ? await fetchStatus(node, slowResponseMs, path) : null
         const { state, pid } = await this.stateOf(id)
         const words = state === 'down' ? lastWords(this.directory, id) : null
         return { id, port, state, pid, status, lastWords: words }

@@ -16,6 +16,8 @@ export interface NodeObservation extends NodeProcessState {
   readonly lastWords: string | null
 }
 
+export type StatusPath = '/status' | '/status?events'
+
 export type NodeAction = 'kill' | 'stop' | 'pause' | 'resume'
 
 /** A cluster whose nodes the command line can watch, stop and start: processes of `cluster up`, or containers. */
@@ -24,7 +26,7 @@ export interface ManagedCluster {
   readonly nodes: readonly Pick<LocalNode, 'id' | 'port'>[]
   readonly bootstrapServers: string
   stateOf(id: number): Promise<NodeProcessState>
-  observe(): Promise<readonly NodeObservation[]>
+  observe(path?: StatusPath): Promise<readonly NodeObservation[]>
   /** Resolves when it has happened: a node that is killed or stopped is gone by then. */
   act(action: NodeAction, id: number): Promise<void>
   /** Starts the node, after a clean stop if it runs. Resolves when it serves. */

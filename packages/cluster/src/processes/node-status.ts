@@ -1,4 +1,5 @@
 import type { NodeStatus } from '@trimaran/server'
+import type { StatusPath } from './managed-cluster.ts'
 import type { LocalNode } from './state.ts'
 
 /** `fetch`, or an `import` of node:http, would take longer to load than the rest of a command. */
@@ -13,8 +14,9 @@ export const isInternal = (topic: string): boolean => topic.startsWith('__')
 export async function fetchStatus(
   node: Pick<LocalNode, 'httpPort'>,
   timeoutMs = statusTimeoutMs,
+  path: StatusPath = '/status',
 ): Promise<NodeStatus | null> {
-  const text = await fetchText(node, '/status', timeoutMs)
+  const text = await fetchText(node, path, timeoutMs)
   try {
     return text === null ? null : (JSON.parse(text) as NodeStatus)
   } catch {
@@ -25,7 +27,7 @@ export async function fetchStatus(
 /** Resolves with null if the node does not answer. */
 export function fetchText(
   node: Pick<LocalNode, 'httpPort'>,
-  path: '/status' | '/metrics',
+  path: StatusPath | '/metrics',
   timeoutMs: number,
 ): Promise<string | null> {
   return new Promise(settle => {

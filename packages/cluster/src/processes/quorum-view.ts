@@ -29,12 +29,11 @@ export function quorumView(
   }
 }
 
-/** Says what is wrong with the quorum and what does not work meanwhile. Returns null if it can decide. */
+/** Says what is wrong with the quorum and what does not work meanwhile. */
 export function quorumFault(
-  { voters, answering, canDecide }: QuorumView,
+  { voters, answering }: QuorumView,
   stateOf: (id: number) => string,
-): string | null {
-  if (canDecide) return null
+): string {
   const effect = 'No topic, config or leader can change.'
   const silent = voters.filter(id => !answering.includes(id))
   if (voters.length === 0 || answering.length * 2 > voters.length)

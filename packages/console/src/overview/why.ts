@@ -1,4 +1,5 @@
 /** The journal for the screen Why, for its report, and for scripts. Brokers have filtered it for the visitor. */
+import { diagnose, type Diagnosis } from '@trimaran/admin/diagnosis'
 import { describeEvents } from '@trimaran/admin/events'
 import type { ClusterClient } from '@trimaran/client'
 import {
@@ -14,7 +15,6 @@ import type { Story } from '@trimaran/journal/story'
 import { isInternal } from '@trimaran/journal/words'
 import { equalCommand } from '../equal-command.ts'
 import { curveStepMs } from '../curve.ts'
-import { diagnose, type Diagnosis } from '../diagnosis.ts'
 import { type Input, integer, long, optional, pageOf, paging, text } from '../input.ts'
 import { sum } from '../node-sample.ts'
 import { Refusal } from '../refusal.ts'

@@ -1,6 +1,11 @@
 /** The state of partitions and topics, in the words of the page. */
 import type { TopicMetadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
+import {
+  partitionHealth,
+  partitionHealths as healths,
+  type PartitionHealth as Health,
+} from '@trimaran/journal/partition-health'
 import type { TopicFigures } from '../sight.ts'
 
 export interface State {
@@ -11,27 +16,16 @@ export interface State {
 
 export type PartitionMetadata = TopicMetadata['partitions'][number]
 
-/** The worst comes first. */
-export const healths = [
-  'offline',
-  'leaderSilent',
-  'refusing',
-  'noSpare',
-  'lacking',
-  'well',
-] as const
-export type Health = (typeof healths)[number]
+export { healths, type Health }
 
 export function healthOf(
   { partitionIndex, leaderId, isrNodes, replicaNodes }: PartitionMetadata,
   { refusing, minInSyncReplicas }: TopicFigures,
   missing: readonly NodeId[],
 ): Health {
-  if (leaderId < 0) return 'offline'
-  if (missing.includes(leaderId)) return 'leaderSilent'
-  if (refusing.has(partitionIndex)) return 'refusing'
-  if (isrNodes.length >= replicaNodes.length) return 'well'
-  return isrNodes.length <= (minInSyncReplicas ?? 1) ? 'noSpare' : 'lacking'
+  const isBelowMinimum = refusing.has(partitionIndex)
+  const partition = { leader: leaderId, isr: isrNodes, replicas: replicaNodes, isBelowMinimum }
+  return partitionHealth(partition, minInSyncReplicas, missing)
 }
 
 export const partitionStates: Readonly<Record<Health, State>> = {

@@ -2,6 +2,7 @@
 import type { NodeId, TopicPartitions } from '@trimaran/common'
 import { overlap } from '../causes.ts'
 import type { Condition, ConditionKind } from '../conditions.ts'
+import { isAtMinIsr } from '../partition-health.ts'
 import type { Remedies, Remedy } from '../remedies.ts'
 import type { StoryEvent } from '../story.ts'
 import { openOf, partitionsWhere, type Situation } from '../view.ts'
@@ -13,6 +14,8 @@ export type Rule =
   | 'noQuorum'
   | 'offline'
   | 'writesRefused'
+  | 'corrupt'
+  | 'quarantined'
   | 'unanswered'
   | 'diskFull'
   | 'hanging'
@@ -29,6 +32,8 @@ export interface Finding {
   /** Two or three words for the bar. */
   readonly label: string
   readonly sentence: string
+  /** The affected partitions, for the rules about availability and replication. */
+  readonly topics?: readonly TopicPartitions[]
   /** The events that show it. Their causes say why. */
   readonly symptoms: readonly StoryEvent[]
   /** What can be said of the reason if no event tells it. */
@@ -70,14 +75,21 @@ export function riskOf({ view, voters, away, lacksQuorum }: Situation): string |
   const left = voters.filter(id => !away.includes(id)).length
   if (voters.length > 0 && (left - 1) * 2 <= voters.length)
     return `If ${away.length === 0 ? 'a' : 'one more'} voter stops, the quorum is lost.`
-  const tight =
-    view &&
-    partitionsWhere(view, ({ leader, isr, replicas, isBelowMinimum }, { minInSync }) => {
-      return (
-        leader >= 0 && !isBelowMinimum && isr.length <= Math.min(minInSync ?? 1, replicas.length)
-      )
-    })
+  const tight = view && partitionsWhere(view, (each, { minInSync }) => isAtMinIsr(each, minInSync))
   return tight === null || tight.length === 0
     ? null
     : `${partitionsThat(tight, 'has', 'have')} no replica to spare.`
+}
+
+/** Names the replicated partitions that the failure of a single rack would take offline. */
+export function rackRiskOf({ view }: Situation): string | null {
+  const racks = new Map(view?.nodes.flatMap(({ id, rack }) => (rack === null ? [] : [[id, rack]])))
+  if (view === null || new Set(racks.values()).size < 2) return null
+  const confined = partitionsWhere(view, ({ replicas }) => {
+    const used = new Set(replicas.map(id => racks.get(id)))
+    return replicas.length > 1 && used.size === 1 && !used.has(undefined)
+  })
+  return confined.length === 0
+    ? null
+    : `${partitionsThat(confined, 'has', 'have')} all replicas in one rack.`
 }

@@ -1,60 +1,8 @@
-/** The rules for records that are lost, or that consumers do not get. */
+/** The rules for records that consumers do not get. */
 import { summed } from '../incidents.ts'
-import type { StoryEvent } from '../story.ts'
 import { openOf } from '../view.ts'
 import { counted, duration, named, partitions, roughly, someOf, topicNames } from '../words.ts'
 import { type Find, eventsOf } from './finding.ts'
-
-/** A loss is over at once, and stays the verdict for this long. */
-const lossToldMs = 3_600_000
-const isLoss = (event: StoryEvent): boolean =>
-  event.kind === 'records.lost' ||
-  event.kind === 'replica.salvaged' ||
-  (event.cost.lostRecords ?? 0) > 0
-
-export const recordsLost: Find = (situation, remedies) => {
-  const losses = situation.story.events.filter(
-    each =>
-      isLoss(each) && each.kind !== 'segments.deleted' && situation.nowMs - each.time < lossToldMs,
-  )
-  if (losses.length === 0) return null
-  // Each replica of a partition cuts the same records.
-  const counts = Map.groupBy(losses, ({ about }) => JSON.stringify(about.topics))
-  const count = [...counts.values()].reduce(
-    (sum, same) => sum + Math.max(...same.map(({ cost }) => cost.lostRecords ?? 0)),
-    0,
-  )
-  const reasons = new Set(
-    losses.map(each => (each.kind === 'records.lost' ? each.facts.reason : each.kind)),
-  )
-  const isUnclean = reasons.has('uncleanElection')
-  const how = isUnclean ? ' in an unclean election' : reasons.has('diskLost') ? ' with a disk' : ''
-  const where = partitions(summed(losses).about.topics)
-  const text = 'A replica that had them sets them aside when it is back. Restore them from there.'
-  return {
-    rule: 'recordsLost',
-    severity: 'bad',
-    label: 'Records lost',
-    sentence:
-      count > 0
-        ? `${where} lost ${counted(count, 'committed record')}${how}.`
-        : `${where} may have lost committed records${how}.`,
-    symptoms: losses.toReversed(),
-    remedies: [
-      ...(isUnclean && count === 0 ? situation.away.flatMap(node => remedies.forAway(node)) : []),
-      ...(isUnclean || reasons.has('log.truncated')
-        ? [
-            {
-              text,
-              command:
-                remedies.local('strays', 'restore') ??
-                remedies.client('strays restore', 'DATA_DIRECTORY'),
-            },
-          ]
-        : []),
-    ],
-  }
-}
 
 export const hanging: Find = ({ story, nowMs }, remedies) => {
   const symptoms = eventsOf(openOf(story, 'hanging'))

@@ -79,9 +79,11 @@ export const noQuorum: Find = (situation, remedies) => {
     severity: 'bad',
     label: 'No quorum',
     sentence:
-      left * 2 > voters.length
-        ? 'The quorum has no leader, although a majority of its voters runs.'
-        : `No leader can be elected: ${left} of ${counted(voters.length, 'voter')} ${left === 1 ? 'answers' : 'answer'}.`,
+      voters.length === 0
+        ? 'The cluster has no active controller.'
+        : left * 2 > voters.length
+          ? 'The quorum has no leader, although a majority of its voters runs.'
+          : `No leader can be elected: ${left} of ${counted(voters.length, 'voter')} ${left === 1 ? 'answers' : 'answer'}.`,
     symptoms: [...eventsOf(openOf(story, 'noQuorum')), ...symptoms.toReversed()],
     why: missing(situation),
     note: `${writes}No leader, topic or setting can change.`,
@@ -94,42 +96,6 @@ export const noQuorum: Find = (situation, remedies) => {
             },
           ]
         : gone.flatMap(node => remedies.forAway(node)),
-  }
-}
-
-export const offline: Find = (situation, remedies) => {
-  const { offline: topics, away, view } = situation
-  if (topics.length === 0) return null
-  const symptoms = ofPartitions(situation, 'offline', topics)
-  const told = symptoms.flatMap(each =>
-    each.kind === 'partition.offline' ? each.facts.waitsFor : [],
-  )
-  const leaderless = (view?.topics ?? []).flatMap(each =>
-    each.partitions.filter(({ leader }) => leader < 0),
-  )
-  const holders = told.length > 0 ? told : leaderless.flatMap(({ replicas }) => replicas)
-  const awaited = ascending(holders).filter(id => away.includes(id))
-  const waits = partitionCount(topics) === 1 ? 'It waits' : 'They wait'
-  const [topic] = topics.filter(({ name }) => !isInternal(name))
-  const text = `${awaited.length === 0 ? 'See' : 'If that cannot be done, see'} which copies are left, and what an unclean election would lose.`
-  return {
-    rule: 'offline',
-    severity: 'bad',
-    label: 'Partitions offline',
-    sentence: `${partitionsThat(topics, 'has', 'have')} no leader.${awaited.length === 0 ? '' : ` ${waits} for ${nodes(awaited)}.`}`,
-    symptoms,
-    why: missing(situation),
-    remedies: [
-      ...awaited.flatMap(node => remedies.forAway(node)),
-      {
-        text,
-        command: remedies.client(
-          'topics describe',
-          topics.length === 1 ? (topic?.name ?? null) : null,
-          '--unavailable-partitions',
-        ),
-      },
-    ],
   }
 }
 
@@ -166,6 +132,7 @@ export const writesRefused: Find = (situation, remedies) => {
     severity: 'bad',
     label: 'Writes refused',
     sentence: refusalText(situation, refusing),
+    topics: refusing,
     symptoms,
     why:
       missing(situation) ??
@@ -237,6 +204,7 @@ export const fragile: Find = (situation, remedies) => {
     rule: 'fragile',
     severity: 'warn',
     label: risk === null ? 'Degraded' : 'No spare',
+    topics: short,
     sentence:
       view === null
         ? `${state.slice(0, -1)}${away.length > 0 && short.length > 0 ? `, and ${shortText(situation)}` : '.'}`

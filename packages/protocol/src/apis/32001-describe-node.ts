@@ -9,6 +9,7 @@ import {
   nullable,
   string,
   struct,
+  tagged,
   throttleTimeMs,
   uuid,
 } from '../schema.ts'
@@ -70,6 +71,16 @@ const node = struct({
   warnings: array(string),
   /** What keeps the node from being ready since its start, without the names of topics. */
   waitsFor: array(string),
+  /** False on older nodes, whose empty `replicaProblems` proves nothing. */
+  reportsReplicaProblems: tagged(0, '0+', boolean),
+  /** See `ReplicaProblem` in `journal/src/health-snapshot.ts`. */
+  replicaProblems: tagged(
+    1,
+    '0+',
+    array(struct({ topic: string, partition: int32, kind: string, timeMs: int64 })),
+  ),
+  /** True if the response omits topics that the caller may not describe. */
+  hasHiddenTopics: tagged(2, '0+', boolean),
 })
 
 const replica = struct({

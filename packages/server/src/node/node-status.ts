@@ -1,5 +1,15 @@
 import { partitionKey, zeroUuid } from '@trimaran/common'
-import type { BrokerId, Clock, HostPort, NodeId, Offset, TopicId, Voter } from '@trimaran/common'
+import type {
+  BrokerId,
+  Clock,
+  ClusterEvent,
+  DiskState,
+  HostPort,
+  NodeId,
+  Offset,
+  TopicId,
+  Voter,
+} from '@trimaran/common'
 import type {
   Broker,
   HostedPartition,
@@ -27,6 +37,10 @@ export interface NodeStatus {
   readonly metadataOffset: Offset
   /** Age of the oldest change that the disk has not finished; 0 if there is none. */
   readonly diskWaitMs: number
+  /** Older nodes do not report it. */
+  readonly diskState?: DiskState
+  /** The recent events that the health rules need. Only `/status?events` has them. */
+  readonly events?: readonly ClusterEvent[]
   /** All nodes have said that they read metadata of this format. */
   readonly formatVersion: number
   /** What needs an operator, and what to do about it. */
@@ -120,6 +134,8 @@ export const stateNames: Readonly<Record<LifecycleState, BrokerStateName>> = {
 const damageWarningsMax = 10
 
 export interface StatusSources {
+  readonly nowMs: number
+  readonly diskState: DiskState
   readonly unreachable: readonly UnreachablePeer[]
   readonly waits: readonly Wait[]
   readonly config: NodeConfig
@@ -141,6 +157,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     controllerId: leaderId ?? -1,
     metadataOffset: image.endOffset,
     diskWaitMs: Math.round(sources.diskWaitMs),
+    diskState: sources.diskState,
     formatVersion: image.formatVersion,
     warnings: [...sources.warnings, ...damageWarnings(config.nodeId, partitions)],
     unreachable: sources.unreachable,

@@ -41,6 +41,7 @@ function Sentence({ verdict }: { readonly verdict: Verdict }): VNode {
         {why && <UserText>{why}</UserText>} {safe && <b>{safe}</b>}{' '}
         {risk && <UserText>{risk}</UserText>}
       </p>
+      {verdict.unchecked.length > 0 && <small>Not checked: {verdict.unchecked.join('; ')}.</small>}
       {others.length > 0 && (
         <ul class="others" aria-label="Also wrong">
           {others.map(other => (

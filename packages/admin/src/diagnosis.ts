@@ -1,22 +1,24 @@
-/** Asks a running cluster for all that a verdict needs. The page and `trimaran why` share it. */
-import { ResponseError } from '@trimaran/admin/client'
-import { describeConfigs, topicResource } from '@trimaran/admin/configs'
-import { describeEvents, type EventQuestion } from '@trimaran/admin/events'
-import {
-  askEveryNode,
-  registeredBrokers,
-  silenceMs,
-  type RegisteredBroker,
-} from '@trimaran/admin/every-node'
-import { describeNode, type NodeDescription, type NodeFacts } from '@trimaran/admin/nodes'
+/** The health collector for the Kafka protocol: `why`, `cluster status -b` and the console. */
 import { ClientError, ConnectionError, type ClusterClient, type Metadata } from '@trimaran/client'
 import type { ClusterEvent, NodeId } from '@trimaran/common'
 import { latestOfEach } from '@trimaran/journal/file-format'
 import { Story } from '@trimaran/journal/story'
 import { verdictOf, type Setting, type Verdict } from '@trimaran/journal/verdict'
-import type { ClusterView, NodeView, TopicView } from '@trimaran/journal/view'
+import {
+  knowsQuorumLeader,
+  mostCurrent,
+  type HealthSnapshot,
+  type NodeSnapshot,
+  type TopicSnapshot,
+} from '@trimaran/journal/health-snapshot'
 import { ascending } from '@trimaran/journal/words'
 import { apis, errorCodes } from '@trimaran/protocol'
+import { ResponseError } from './client.ts'
+import { describeConfigs, topicResource } from './configs.ts'
+import { describeEvents, type EventQuestion } from './events.ts'
+import { askEveryNode, registeredBrokers, silenceMs, type RegisteredBroker } from './every-node.ts'
+import { describeNode, type NodeDescription } from './nodes.ts'
+import { quorumHealth, type QuorumHealth } from './quorum-health.ts'
 
 export interface DiagnosisOptions extends Setting {
   /** The node through which the client reaches all others. */
@@ -29,13 +31,24 @@ export interface DiagnosisOptions extends Setting {
   readonly moreEvents?: readonly ClusterEvent[] | undefined
   /** An earlier diagnosis by the same client. The events that it has are not read again. */
   readonly earlier?: Diagnosis | undefined
+  /** Also fetches the offsets of each replica, for `responses`. */
+  readonly includeReplicas?: boolean
   /** How long a node may take before it counts as silent. */
   readonly patienceMs?: number | undefined
 }
 
+/** What the snapshot is built from, for callers that show more of the same sample. */
+export interface Responses {
+  readonly brokers: readonly RegisteredBroker[]
+  readonly descriptions: Descriptions
+  readonly metadata: Metadata
+  readonly quorum: QuorumHealth | null
+}
+
 export interface Diagnosis {
+  readonly responses: Responses
   readonly verdict: Verdict
-  readonly view: ClusterView
+  readonly view: HealthSnapshot
   /** The events as the nodes tell them, and the story that `incidentsOf` and `lanesOf` take. */
   readonly events: readonly ClusterEvent[]
   readonly story: Story
@@ -54,17 +67,32 @@ export async function diagnose(
   const { via = null, paused = [], eventsMax: limit = 2000, patienceMs = silenceMs } = options
   const brokers = await registeredBrokers(client)
   const asked = { nodes: brokers, patienceMs }
-  const [told, journals] = await Promise.all([
-    askEveryNode(client, connection => describeNode(connection, { topics: null }), asked),
+  const question = { topics: null, includeReplicas: options.includeReplicas === true }
+  const [{ answers: descriptions }, journals] = await Promise.all([
+    askEveryNode(client, connection => describeNode(connection, question), asked),
     eventsOf(client, { ...asked, limit }, options.earlier),
   ])
-  const view = await viewOf(client, brokers, told.answers, via)
+  const [metadata, quorum] = await Promise.all([
+    metadataOf(client, brokers, descriptions),
+    quorumOf(client, brokers, descriptions),
+  ])
+  const responses = { brokers, descriptions, metadata, quorum }
+  const isTrimaran = [...descriptions.values()].some(each => each !== null)
+  const minimums = isTrimaran ? toldMinimums(descriptions) : await askedMinimums(client, metadata)
+  const view = {
+    nowMs: Date.now(),
+    via,
+    nodes: nodesOf(responses, journals.tellers),
+    quorum,
+    topics: topicsOf(metadata, minimums, descriptions),
+  }
   const story = new Story([...journals.events, ...(options.moreEvents ?? [])], {
     paused,
     nowMs: view.nowMs,
   })
   const { events, tellers, silent, isCut } = journals
-  return { verdict: verdictOf(view, story, options), view, events, story, tellers, silent, isCut }
+  const verdict = verdictOf(view, story, options)
+  return { verdict, view, responses, events, story, tellers, silent, isCut }
 }
 
 /** Clocks differ, and an event may be dated back to when a node was last heard. */
@@ -96,65 +124,80 @@ async function eventsOf(
 /** The description is null for a node that answers and does not have the api. */
 type Descriptions = ReadonlyMap<NodeId, NodeDescription | null>
 
-/** A node that seeks an election still names its last leader. */
-const isLed = ({ quorum }: NodeFacts): boolean =>
-  quorum.role === 'leader' || quorum.role === 'follower'
+const newestOf = (descriptions: Descriptions) =>
+  mostCurrent([...descriptions].flatMap(([id, each]) => (each?.node ? [{ id, ...each.node }] : [])))
 
-async function viewOf(
+async function quorumOf(
   client: ClusterClient,
   brokers: readonly RegisteredBroker[],
-  told: Descriptions,
-  via: NodeId | null,
-): Promise<ClusterView> {
-  // A node that is cut off answers too, with the metadata of the past.
-  const [newest] = [...told.values()]
-    .flatMap(each =>
-      each?.node == null ? [] : [{ id: each.nodeId, ...each.node, isLed: isLed(each.node) }],
-    )
-    .sort((a, b) => Number(b.isLed) - Number(a.isLed) || b.metadataOffset - a.metadataOffset)
-  const metadata = await metadataOf(
-    client,
-    brokers.find(({ nodeId }) => nodeId === newest?.id),
-  )
-  const isTrimaran = [...told.values()].some(each => each !== null)
+  descriptions: Descriptions,
+): Promise<QuorumHealth | null> {
+  const newest = newestOf(descriptions)
+  if (newest === undefined) {
+    const isUnauthorized = [...descriptions.values()].some(each => each !== null)
+    return isUnauthorized ? null : quorumHealth(client)
+  }
+  const { role, leaderId, epoch } = newest.quorum
+  const voters = newest.quorum.voters.map(({ nodeId }) => nodeId)
+  // Only the leader has evidence about dedicated controllers, which clients cannot query.
+  const hasDedicated = voters.some(id => !brokers.some(({ nodeId }) => nodeId === id))
+  const described = knowsQuorumLeader(role) && hasDedicated ? await quorumHealth(client) : null
+  if (described?.hasLeader === true) return described
+  const hasLeader = described === null && knowsQuorumLeader(role)
+  const missing = voters.filter(id => newest.unreachable.some(({ nodeId }) => nodeId === id))
+  return { voters, missing, hasLeader, leaderId: hasLeader ? leaderId : -1, epoch }
+}
+
+function nodesOf(
+  { brokers, descriptions, metadata, quorum }: Responses,
+  withJournal: readonly NodeId[],
+): NodeSnapshot[] {
   const alive = new Set(metadata.brokers.map(({ nodeId }) => nodeId))
-  const voters = newest?.quorum.voters ?? []
+  const addresses = newestOf(descriptions)?.quorum.voters ?? []
+  const voters = quorum?.voters ?? []
   const ids = ascending([
-    ...[...brokers, ...voters].map(({ nodeId }) => nodeId),
+    ...voters,
+    ...brokers.map(({ nodeId }) => nodeId),
     ...metadata.topics.flatMap(({ partitions }) => partitions.flatMap(each => each.replicaNodes)),
   ])
-  const nodes = ids.map((id): NodeView => {
-    const own = told.get(id)?.node
-    const isBroker = brokers.some(({ nodeId }) => nodeId === id)
-    const voter = voters.find(({ nodeId }) => nodeId === id)
+  return ids.map(id => {
+    const description = descriptions.get(id)
+    const own = description?.node
+    const broker = brokers.find(({ nodeId }) => nodeId === id)
     return {
       id,
-      host: voter?.host ?? null,
-      answers: isBroker ? told.has(id) : null,
-      isFenced: !alive.has(id) && (isBroker || voter === undefined),
+      host: addresses.find(({ nodeId }) => nodeId === id)?.host ?? null,
+      rack: broker?.rack ?? null,
+      answers: broker === undefined ? null : description !== undefined,
+      unchecked: description === undefined ? null : gapOf(description, withJournal.includes(id)),
+      hasController: own == null || knowsQuorumLeader(own.quorum.role),
+      isFenced: !alive.has(id) && (broker !== undefined || !voters.includes(id)),
       hasFullDisk: own != null && own.disk.state !== 'hasRoom',
       diskWaitMs: own?.disk.waitMs ?? 0,
       warnings: own?.warnings ?? [],
+      replicaProblems: own?.replicaProblems ?? [],
     }
   })
-  const minimums = isTrimaran ? toldMinimums(told) : await askedMinimums(client, metadata)
-  return {
-    nowMs: Date.now(),
-    via,
-    isPartial: isTrimaran && newest === undefined,
-    nodes,
-    quorum:
-      newest === undefined
-        ? null
-        : { voters: voters.map(({ nodeId }) => nodeId), hasLeader: newest.isLed },
-    topics: topicsOf(metadata, minimums, told),
-  }
+}
+
+function gapOf(
+  description: NodeDescription | null,
+  hasJournal: boolean,
+): NodeSnapshot['unchecked'] {
+  if (description === null) return 'unsupported'
+  const { node } = description
+  if (node === null || node.hasHiddenTopics) return 'unauthorized'
+  if (!node.reportsReplicaProblems) return 'unsupported'
+  return hasJournal ? null : 'journalUnavailable'
 }
 
 async function metadataOf(
   client: ClusterClient,
-  broker: RegisteredBroker | undefined,
+  brokers: readonly RegisteredBroker[],
+  descriptions: Descriptions,
 ): Promise<Metadata> {
+  const newest = newestOf(descriptions)
+  const broker = brokers.find(({ nodeId }) => nodeId === newest?.id)
   if (broker === undefined) return client.metadata(null)
   try {
     const request = { topics: null, allowAutoTopicCreation: false }
@@ -201,7 +244,7 @@ function topicsOf(
   { topics }: Metadata,
   minimums: ReadonlyMap<string, number>,
   told: Descriptions,
-): TopicView[] {
+): TopicSnapshot[] {
   // Without the right to see settings, only the leaders' word says what is below its minimum.
   const refused = new Set(
     [...told].flatMap(([id, each]) =>
@@ -230,10 +273,7 @@ function topicsOf(
             leader,
             replicas,
             isr,
-            isBelowMinimum:
-              minInSync === null
-                ? refused.has(`${leader} ${partition} ${name}`)
-                : isr.length < Math.min(minInSync, replicas.length),
+            isBelowMinimum: refused.has(`${leader} ${partition} ${name}`),
           }),
         ),
     }

@@ -1,0 +1,70 @@
+/** Formats the verdict for the first lines of `cluster status`. It decides nothing. */
+import type { ViewWithHealth } from '@trimaran/cluster/processes/cluster-view'
+import { quorumFault } from '@trimaran/cluster/processes/quorum-view'
+import type { TopicPartitions } from '@trimaran/common'
+import { count } from '@trimaran/common/tool'
+import type { Rule } from '@trimaran/journal/findings/finding'
+import { partitionCount, usersFirst } from '@trimaran/journal/words'
+import { lossLines } from '@trimaran/server/stray-lines'
+import { warningLines } from '@trimaran/server/warning-lines'
+import { dim, green, red, yellow } from '@trimaran/terminal/output'
+
+const namesMax = 5
+
+export function healthLines(view: ViewWithHealth, restoreCommands: readonly string[]): string[] {
+  const { status, rule, why, conditions, unchecked } = view.health
+  const total = count(view.topics.flatMap(topic => topic.partitions).length, 'partition')
+  const gaps = unchecked.map(what => dim(`Not checked: ${what}.`))
+  if (rule === 'well') {
+    const moving = view.underReplicatedPartitions
+    const summary = `${total}, ${moving === 0 ? 'every replica in sync' : `${moving} being reassigned`}`
+    return [status === 'healthy' ? green(summary) : `${summary}; health unknown`, ...gaps]
+  }
+  const headings = headingsOf(view, total, restoreCommands)
+  const blocks = conditions
+    .filter(each => each.rule !== 'warning')
+    .map(each => {
+      const color = each.severity === 'bad' ? red : yellow
+      const [heading = each.sentence, ...details] = headings[each.rule]?.(each.topics ?? []) ?? []
+      const cause = each.rule === rule && why !== null ? [`  ${why}`] : []
+      return { isPast: each.rule === 'recordsLost', lines: [color(heading), ...details, ...cause] }
+    })
+  // The status shows the current state before past events.
+  blocks.sort((a, b) => Number(a.isPast) - Number(b.isPast))
+  return [...blocks.flatMap(({ lines }) => lines), ...warningLines(view.nodes).map(yellow), ...gaps]
+}
+
+/** Scripts match these headings. Any other condition is printed with the sentence of its rule. */
+function headingsOf(
+  { nodes, quorum }: ViewWithHealth,
+  total: string,
+  restoreCommands: readonly string[],
+): Partial<Record<Rule, (topics: readonly TopicPartitions[]) => readonly string[]>> {
+  const stateOf = (id: number): string => nodes.find(node => node.id === id)?.state ?? 'gone'
+  const share = (topics: readonly TopicPartitions[]): string =>
+    `${partitionCount(topics)} of ${total} (${firstNames(topics).join(', ')})`
+  return {
+    noQuorum: () => [quorumFault(quorum, stateOf)],
+    offline: topics => [`OFFLINE: ${share(topics)}`],
+    writesRefused: topics => [`WRITES REFUSED: ${share(topics)}`],
+    quarantined: () => [
+      ...lossLines(nodes),
+      ...restoreCommands.map(each => `  To take them back: ${each}`),
+    ],
+    fragile: topics =>
+      topics.length === 0 ? [] : [`${count(partitionCount(topics), 'partition')} under-replicated`],
+  }
+}
+
+function firstNames(topics: readonly TopicPartitions[]): string[] {
+  const names: string[] = []
+  for (const { name, partitions = [] } of usersFirst(topics)) {
+    for (const [first, last] of partitions) {
+      for (let partition = first; partition <= last; partition++) {
+        if (names.length === namesMax) return [...names, '…']
+        names.push(`${name}-${partition}`)
+      }
+    }
+  }
+  return names
+}

@@ -1,0 +1,44 @@
+/** What a snapshot has no evidence for. While this list is not empty, no verdict is healthy. */
+import type { NodeSnapshot } from '../health-snapshot.ts'
+import { summed } from '../incidents.ts'
+import type { Situation } from '../view.ts'
+import { nodes, partitions } from '../words.ts'
+import { lossReportedForMs } from './data-loss.ts'
+
+const reasonOf = ({ answers, hasController, unchecked }: NodeSnapshot) =>
+  answers === false ? 'unreachable' : hasController ? unchecked : 'stale'
+
+const texts: Record<NonNullable<ReturnType<typeof reasonOf>>, (names: string) => string> = {
+  unreachable: names => `${names} (no response)`,
+  stale: names => `whether the metadata on ${names} is current (no contact with the controller)`,
+  unauthorized: () => 'what you may not describe (needs DESCRIBE on the cluster and on all topics)',
+  unsupported: names =>
+    `corruption and data loss on ${names} (not reported by Apache Kafka or an older Trimaran)`,
+  journalUnavailable: names => `recent events on ${names} (the journal could not be read)`,
+}
+
+export function uncheckedOf(situation: Situation): string[] {
+  const { view: snapshot } = situation
+  if (snapshot === null) return ['the current state (only journal files were read)']
+  return [
+    ...[...Map.groupBy(snapshot.nodes, reasonOf)].flatMap(([reason, same]) =>
+      reason === null ? [] : [texts[reason](nodes(same.map(({ id }) => id)))],
+    ),
+    ...(snapshot.quorum === null ? ['the controller quorum'] : []),
+    ...unverifiedRecoveries(situation),
+  ]
+}
+
+/** If all in-sync replicas lose their page cache, no disk shows what had been acknowledged. */
+function unverifiedRecoveries({ story, nowMs }: Situation): string[] {
+  const elections = story.events.filter(
+    each =>
+      each.kind === 'partition.leader' &&
+      each.facts.rule === 'compared' &&
+      nowMs - each.time < lossReportedForMs,
+  )
+  if (elections.length === 0) return []
+  return [
+    `whether ${partitions(summed(elections).about.topics)} lost unflushed records (no replica was known to be complete, so the longest log was elected)`,
+  ]
+}

@@ -1,0 +1,92 @@
+/**
+ * The input of the health rules. Collectors fill it from the Kafka protocol, from `/status` or from
+ * a node's memory, and draw no conclusions.
+ */
+import type { NodeId } from '@trimaran/common'
+
+export interface HealthSnapshot {
+  readonly nowMs: number
+  /** The node through which all others are queried, as by its console. */
+  readonly via: NodeId | null
+  readonly nodes: readonly NodeSnapshot[]
+  /** Null if the cluster does not describe its quorum to the caller. */
+  readonly quorum: QuorumSnapshot | null
+  readonly topics: readonly TopicSnapshot[]
+}
+
+export interface QuorumSnapshot {
+  readonly voters: readonly NodeId[]
+  readonly hasLeader: boolean
+  /** The voters that the collector knows not to take part in the quorum. */
+  readonly missing: readonly NodeId[]
+}
+
+/** Why the report of a node that responds is incomplete. */
+export type UncheckedReason = 'unauthorized' | 'unsupported' | 'journalUnavailable'
+
+export interface NodeSnapshot {
+  readonly id: NodeId
+  /** The name under which the other nodes reach it. */
+  readonly host: string | null
+  readonly rack: string | null
+  /** Null for a node that was not queried, such as a controller without a client listener. */
+  readonly answers: boolean | null
+  readonly unchecked: UncheckedReason | null
+  /** False if the node reports that it has no contact with a quorum leader. */
+  readonly hasController: boolean
+  readonly isFenced: boolean
+  readonly hasFullDisk: boolean
+  /** The age of the oldest write that its disk has not finished. */
+  readonly diskWaitMs: number
+  /** The node's own messages, as in `/status`. */
+  readonly warnings: readonly string[]
+  readonly replicaProblems: readonly ReplicaProblem[]
+}
+
+export interface ReplicaProblem {
+  readonly topic: string
+  readonly partition: number
+  /**
+   * `corrupt`: the log is corrupt, unreadable or incomplete. `quarantined`: a stray folder has
+   * committed records that the partition lacks. `restored`: an operator has restored such a folder.
+   * The rules ignore kinds that a later release adds.
+   */
+  readonly kind: string
+  /** When the folder was quarantined; −1 if that is unknown or does not apply. */
+  readonly timeMs: number
+}
+
+export interface TopicSnapshot {
+  readonly name: string
+  /** Null if the caller may not describe the topic's configuration. */
+  readonly minInSync: number | null
+  readonly partitions: readonly PartitionSnapshot[]
+}
+
+export interface PartitionSnapshot {
+  readonly partition: number
+  /** −1 without a leader. */
+  readonly leader: NodeId
+  readonly replicas: readonly NodeId[]
+  readonly isr: readonly NodeId[]
+  /** The leader's own report, for a caller who may not know `minInSync`. */
+  readonly isBelowMinimum?: boolean
+}
+
+/** Takes a Raft role. A node that stands for election still names its last leader. */
+export const knowsQuorumLeader = (role: string): boolean => role === 'leader' || role === 'follower'
+
+interface NodeReport {
+  readonly quorum: { readonly role: string }
+  readonly metadataOffset: number
+}
+
+/** Picks the node whose metadata to trust. An isolated node responds too, with stale metadata. */
+export const mostCurrent = <Report extends NodeReport>(
+  reports: readonly Report[],
+): Report | undefined =>
+  reports.toSorted(
+    (a, b) =>
+      Number(knowsQuorumLeader(b.quorum.role)) - Number(knowsQuorumLeader(a.quorum.role)) ||
+      b.metadataOffset - a.metadataOffset,
+  )[0]

@@ -1,0 +1,22 @@
+/** The part of a node's journal that the health rules need. */
+import type { ClusterEvent } from '@trimaran/common'
+import type { Journal } from '../journal/journal.ts'
+
+const irrelevantKinds =
+  /^((acl|user|quota|token)\.|group\.(rebalanc|moved|converted)|transaction\.aborted|share\.archived)/
+const relevantConfigs = /retention|min\.insync\.replicas|cleanup\.policy/
+
+export const isHealthEvent = ({ kind }: ClusterEvent): boolean => !irrelevantKinds.test(kind)
+
+/** No ACL applies to HTTP, so principals, client addresses and unrelated configs are removed. */
+function redacted(event: ClusterEvent): ClusterEvent {
+  const facts: Record<string, unknown> = { ...event.facts, client: undefined }
+  if (event.kind === 'node.started') facts['changedSettings'] = null
+  if (event.kind === 'config.changed')
+    facts['changes'] = event.facts.changes?.filter(({ key }) => relevantConfigs.test(key)) ?? null
+  return { ...event, by: null, facts } as ClusterEvent
+}
+
+/** Reads only memory, so it also works while the disk hangs. */
+export const healthEvents = (journal: Journal): ClusterEvent[] =>
+  journal.events().filter(isHealthEvent).map(redacted)

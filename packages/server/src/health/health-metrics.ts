@@ -1,0 +1,101 @@
+/**
+ * The health rules as Prometheus series. A scrape queries no peer: each node evaluates its copy of
+ * the metadata, its own storage and its own journal. The cluster's state is the maximum of all.
+ */
+import { itemsText } from '@trimaran/broker'
+import type { NodeId } from '@trimaran/common'
+import { findingsOf, ruleNames, statusOf } from '@trimaran/journal/findings'
+import { uncheckedOf } from '@trimaran/journal/findings/unchecked'
+import {
+  knowsQuorumLeader,
+  type HealthSnapshot,
+  type NodeSnapshot,
+} from '@trimaran/journal/health-snapshot'
+import { Remedies } from '@trimaran/journal/remedies'
+import { Story } from '@trimaran/journal/story'
+import { situationOfView } from '@trimaran/journal/view'
+import { ascending } from '@trimaran/journal/words'
+import { effectiveTopicConfig } from '@trimaran/metadata'
+import type { Journal } from '../journal/journal.ts'
+import type { ClusterNode } from '../node.ts'
+import type { StatusSources } from '../node/node-status.ts'
+import { isHealthEvent } from './health-events.ts'
+import { replicaProblemsOf } from './replica-problems.ts'
+
+/** These two rules are about reaching a node, which Prometheus reports itself as `up`. */
+const exportedRules = ruleNames.filter(rule => rule !== 'cutOff' && rule !== 'unanswered')
+
+export function healthMetricsText(node: ClusterNode): string {
+  const sources = node.statusSources()
+  const situation = situationOfView(storyOf(node.journal, sources.nowMs), snapshotOf(sources))
+  const findings = findingsOf(situation, new Remedies(situation, {}))
+  const current = statusOf(
+    findings,
+    node.raft.status.hasCaughtUp && uncheckedOf(situation).length === 0,
+  )
+  const status = {
+    name: 'trimaran_health_status',
+    help: '1 for the health status that this node observes',
+    value: (each: string) => Number(each === current),
+  }
+  const condition = {
+    name: 'trimaran_health_condition',
+    help: '1 while this node observes the condition',
+    value: (each: string) => Number(findings.some(({ rule }) => rule === each)),
+  }
+  return (
+    itemsText([status], ['healthy', 'unhealthy', 'unknown'], each => `status="${each}"`) +
+    itemsText([condition], exportedRules, each => `rule="${each}"`)
+  )
+}
+
+const stories = new WeakMap<Journal, Story>()
+
+/** Parsing the journal is the expensive part, so it is repeated only after a relevant event. */
+function storyOf(journal: Journal, nowMs: number): Story {
+  const cached = stories.get(journal)
+  if (cached !== undefined) return cached
+  const story = new Story(journal.events().filter(isHealthEvent), { nowMs })
+  stories.set(journal, story)
+  const unsubscribe = journal.subscribe(event => {
+    if (!isHealthEvent(event)) return
+    stories.delete(journal)
+    unsubscribe()
+  })
+  return story
+}
+
+function snapshotOf(sources: StatusSources): HealthSnapshot {
+  const { config, image, raft, nowMs } = sources
+  const voters = raft.status.voters.map(({ nodeId }) => nodeId)
+  const ids = ascending([config.nodeId, ...voters, ...image.brokers.keys()])
+  return {
+    nowMs,
+    via: null,
+    nodes: ids.map(id => nodeOf(id, sources)),
+    quorum: { voters, hasLeader: knowsQuorumLeader(raft.status.role), missing: [] },
+    topics: Array.from(image.topicsById.values(), ({ name, partitions }) => ({
+      name,
+      minInSync: effectiveTopicConfig(image, config.properties, name).minInsyncReplicas,
+      partitions,
+    })),
+  }
+}
+
+function nodeOf(id: NodeId, sources: StatusSources): NodeSnapshot {
+  const own = id === sources.config.nodeId ? sources : null
+  const registration = sources.image.brokers.get(id)
+  return {
+    id,
+    host: null,
+    rack: registration?.rack ?? null,
+    answers: sources.unreachable.some(({ nodeId }) => nodeId === id) ? null : true,
+    unchecked: null,
+    hasController: own === null || knowsQuorumLeader(own.raft.status.role),
+    isFenced: registration?.fenced ?? own?.broker != null,
+    hasFullDisk: own !== null && own.diskState !== 'hasRoom',
+    diskWaitMs: own?.diskWaitMs ?? 0,
+    warnings: own?.warnings ?? [],
+    replicaProblems: replicaProblemsOf(own?.broker ?? null),
+  }
+}

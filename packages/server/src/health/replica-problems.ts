@@ -1,0 +1,37 @@
+import type { Broker, StrayStatus } from '@trimaran/broker'
+import type { ReplicaProblem } from '@trimaran/journal/health-snapshot'
+
+/** Bounds a DescribeNode response. The limit is per kind, so that no kind hides another. */
+const problemsMax = 1000
+
+type PartitionName = Pick<ReplicaProblem, 'topic' | 'partition'>
+
+export function replicaProblems(
+  corrupt: readonly PartitionName[],
+  strays: readonly StrayStatus[],
+): ReplicaProblem[] {
+  const list = (kind: string, all: readonly (PartitionName & Partial<StrayStatus>)[]) =>
+    all.slice(0, problemsMax).map(({ topic, partition, setAsideAtMs }) => ({
+      topic,
+      partition,
+      kind,
+      timeMs: Math.floor(setAsideAtMs ?? -1),
+    }))
+  const quarantined = strays.filter(each => each.isLoss)
+  const restored = strays.filter(each => each.restoredAtMs !== null)
+  return [
+    ...list('corrupt', corrupt),
+    ...list('quarantined', quarantined),
+    ...list('restored', restored),
+  ]
+}
+
+export const replicaProblemsOf = (broker: Broker | null): ReplicaProblem[] =>
+  broker === null
+    ? []
+    : replicaProblems(
+        broker.replicas
+          .lacking()
+          .map(({ topicName, partition }) => ({ topic: topicName, partition })),
+        broker.replicas.strays(),
+      )

@@ -1,0 +1,85 @@
+/** The health collector for `NodeStatus`: local clusters, `explain()` and the simulator. */
+import type { NodeId } from '@trimaran/common'
+import {
+  knowsQuorumLeader,
+  mostCurrent,
+  type HealthSnapshot,
+  type NodeSnapshot,
+  type TopicSnapshot,
+} from '@trimaran/journal/health-snapshot'
+import { ascending } from '@trimaran/journal/words'
+import type { NodeStatus } from '../node/node-status.ts'
+import { replicaProblems } from './replica-problems.ts'
+
+interface Observed {
+  readonly id: NodeId
+  /** Null if the node does not respond. */
+  readonly status: NodeStatus | null
+  /** True if the caller has this node's events. */
+  readonly hasJournal: boolean
+}
+
+export function snapshotOfStatuses(observed: readonly Observed[], nowMs: number): HealthSnapshot {
+  const statuses = observed.flatMap(({ status }) => status ?? [])
+  const newest = mostCurrent(statuses)
+  const voters = newest?.quorum.voters ?? observed.map(({ id }) => id)
+  // A node that was removed from the cluster and stopped is not missing.
+  const ids = ascending([
+    ...voters,
+    ...statuses.map(({ nodeId }) => nodeId),
+    ...(newest?.brokers ?? []).map(({ id }) => id),
+  ])
+  const byId = new Map(observed.map(each => [each.id, each]))
+  return {
+    nowMs,
+    via: null,
+    nodes: ids.map(id => nodeOf(id, byId.get(id), newest)),
+    quorum: {
+      voters,
+      hasLeader: newest !== undefined && knowsQuorumLeader(newest.quorum.role),
+      missing: voters.filter(id => byId.get(id)?.status === null),
+    },
+    topics: newest === undefined ? [] : topicsOf(newest, statuses),
+  }
+}
+
+function nodeOf(
+  id: NodeId,
+  observed: Observed | undefined,
+  newest: NodeStatus | undefined,
+): NodeSnapshot {
+  const status = observed?.status ?? null
+  const registration = newest?.brokers.find(each => each.id === id)
+  const corrupt = status?.partitions.filter(({ local }) => local?.missingCount !== undefined)
+  const isOlderRelease = status !== null && status.diskState === undefined
+  return {
+    id,
+    host: null,
+    rack: registration?.rack ?? null,
+    answers: observed === undefined ? null : status !== null,
+    unchecked: isOlderRelease ? 'unsupported' : observed?.hasJournal ? null : 'journalUnavailable',
+    hasController: status === null || knowsQuorumLeader(status.quorum.role),
+    isFenced: registration?.fenced ?? status?.broker != null,
+    hasFullDisk: (status?.diskState ?? 'hasRoom') !== 'hasRoom',
+    diskWaitMs: status?.diskWaitMs ?? 0,
+    warnings: status?.warnings ?? [],
+    replicaProblems: replicaProblems(corrupt ?? [], status?.strays ?? []),
+  }
+}
+
+function topicsOf(newest: NodeStatus, statuses: readonly NodeStatus[]): TopicSnapshot[] {
+  // Each replica reports the minimum capped at its replication factor, and a stale node an old one.
+  const minimums = new Map<string, number>()
+  for (const { partitions } of statuses.toSorted((a, b) => a.metadataOffset - b.metadataOffset)) {
+    const own = new Map<string, number>()
+    for (const { topic, local } of partitions) {
+      if (local !== null && local.role !== 'offline')
+        own.set(topic, Math.max(own.get(topic) ?? 0, local.minInSyncReplicas))
+    }
+    for (const [topic, minimum] of own) minimums.set(topic, minimum)
+  }
+  return Array.from(
+    Map.groupBy(newest.partitions, ({ topic }) => topic),
+    ([name, partitions]) => ({ name, minInSync: minimums.get(name) ?? null, partitions }),
+  )
+}
