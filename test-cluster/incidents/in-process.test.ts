@@ -1,48 +1,21 @@
 /** The incidents that nodes in this process can have. Their journals are on a disk, as any node's. */
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { createTopics } from '@trimaran/admin/topics'
-import { ClusterClient } from '@trimaran/client'
 import { errorCodes } from '@trimaran/protocol'
-import { expect, onTestFinished, test, vi } from 'vitest'
-import { command } from '../../packages/cli/test/support/in-process-cli.ts'
-import { start, until } from '../../packages/cluster/test/support/clusters.ts'
+import { expect, test, vi } from 'vitest'
+import { until } from '../../packages/cluster/test/support/clusters.ts'
 import { joinGroup } from '../../packages/cluster/test/support/group-member.ts'
 import { allowsHanging, hang } from '../../packages/cluster/test/support/transactions.ts'
-import { expectTold, patience, verdictAt, write } from './telling.ts'
+import { patience, verdictAt } from './front-ends.ts'
+import { up } from './in-process-cluster.ts'
+import { expectTold, write } from './telling.ts'
 
 vi.setConfig({ testTimeout: 60_000 })
-
-/** `first` and `second` are the nodes that are not the controller. */
-async function up(config = {}, nodes = 3) {
-  const directory = mkdtempSync(join(tmpdir(), 'trimaran-incident-'))
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
-  const cluster = await start({ nodes, directory, inMemory: false, config, console: true })
-  const { bootstrapServers } = cluster
-  const client = new ClusterClient({ bootstrapServers })
-  onTestFinished(() => client.close())
-  const controller = cluster.controller()
-  const [first, second] = cluster.nodeIds.filter(id => id !== controller)
-  const create = async (name: string, replicas: number[][], configs = {}) => {
-    const assignments = replicas.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds }))
-    await createTopics(client, [{ name, assignments, configs: Object.entries(configs) }])
-    await expect.poll(() => write(client, name).catch(String), patience).toBe(errorCodes.NONE)
-  }
-  const isrOf = (name: string) =>
-    cluster.explain().partitions.find(({ topic }) => topic === name).isr
-  const words = ['-b', bootstrapServers]
-  const trimaran = async (line: string) =>
-    expect(await command([...line.split(' '), ...words])).toMatchObject({ code: 0 })
-  const scene = { words, bootstrapServers, directory, stop: () => cluster.stop() }
-  return { cluster, client, controller, first, second, create, isrOf, trimaran, scene }
-}
 
 test('a killed controller', async () => {
   const { cluster, controller, first, second, create, scene } = await up()
   await create('orders', [[controller, first, second]])
   await cluster.kill(controller)
   const ofFiles = await expectTold(scene, {
+    rule: 'fragile',
     sentence: /^Everything works, but no further node may fail\.$/,
     cause: new RegExp(`^Node ${controller} stopped without a shutdown$`),
     effect: 'isr.shrunk',
@@ -64,6 +37,7 @@ test('a cut-off node', async () => {
   const ofFiles = await expectTold(
     { ...scene, consoleUrl: pageOf(second) },
     {
+      rule: 'fragile',
       sentence: /^Everything works, but no further node may fail\.$/,
       cause: new RegExp(`^Node ${first} is cut off from the other nodes$`),
       effect: 'isr.shrunk',
@@ -88,6 +62,7 @@ test('too few replicas in sync', async () => {
   await expect.poll(() => write(client, 'audit-log'), patience).toBe(errorCodes.NOT_ENOUGH_REPLICAS)
   expect(isrOf('audit-log')).toEqual([controller])
   const ofFiles = await expectTold(scene, {
+    rule: 'writesRefused',
     sentence: /^audit-log refuses writes on 2 of its 3 partitions\.$/,
     cause: new RegExp(`^Node ${first} stopped without a shutdown$`),
     effect: 'writes.refused',
@@ -108,6 +83,7 @@ test('a lost quorum', async () => {
   const ofFiles = await expectTold(
     { ...scene, consoleUrl: cluster.consoleUrl },
     {
+      rule: 'noQuorum',
       sentence: /^No leader can be elected: 1 of 3 voters answers\.$/,
       cause: new RegExp(`^Node ${controller} stopped without a shutdown$`),
       effect: 'quorum.lost',
@@ -127,6 +103,8 @@ test('a stuck consumer', async () => {
   await write(client, 'orders', 120)
   await (await joinGroup(cluster, 'billing', 'orders')).commit('orders', { 0: 1 })
   const ofFiles = await expectTold(scene, {
+    rule: 'stuck',
+    why: /commits nothing new, while at least 120 records wait/,
     sentence: /^Group billing has not moved on orders for \d+ s\.$/,
     cause: /^Group billing does not move on orders$/,
     effect: 'group.stalled',
@@ -140,6 +118,7 @@ test('a hanging transaction', async () => {
   await create('orders', [[1]])
   await hang(client, 'orders')
   const ofFiles = await expectTold(scene, {
+    rule: 'hanging',
     sentence: /^An open transaction has held back orders-0 for \d+ s\.$/,
     cause: /^A transaction of producer 4711 stays open in orders-0$/,
     effect: 'transaction.hanging',
@@ -159,6 +138,7 @@ test('an unclean election', async () => {
   await trimaran('elect --type unclean --topic orders --partition 0')
   await cluster.restart(first)
   const ofFiles = await expectTold(scene, {
+    rule: 'recordsLost',
     sentence: /^orders-0 lost 120 committed records in an unclean election\.$/,
     cause: /^An unclean election was asked for$/,
     effect: 'log.truncated',
@@ -176,6 +156,7 @@ test('a harmful setting', async () => {
   await write(client, 'emails', 499)
   await trimaran('configs alter topic emails --set retention.ms=7')
   const ofFiles = await expectTold(scene, {
+    rule: 'retention',
     sentence: /^Retention has removed 500 records of emails since a change/,
     cause: /^retention\.ms of emails was changed from 7 days to 7 ms$/,
     effect: 'segments.deleted',

@@ -2,6 +2,7 @@
 import { ClusterClient } from '@trimaran/client'
 import { createTopics } from '@trimaran/admin/topics'
 import { postToNode } from '@trimaran/cluster/processes/node-control'
+import { fetchText } from '@trimaran/cluster/processes/node-status'
 import { waitUntilGone } from '@trimaran/cluster/processes/processes'
 import { requireNode, writeState } from '@trimaran/cluster/processes/state'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -47,6 +48,8 @@ async function up(settings = {}) {
     words,
     bootstrapServers,
     directory,
+    metrics: async () =>
+      (await Promise.all(nodes.map(node => fetchText(node, '/metrics', 2000)))).join(''),
     stop: () => command(['cluster', 'down', ...words]),
   }
   const strike = (fault: string) =>
@@ -58,6 +61,7 @@ test('a killed leader', async () => {
   const { cluster, victim, scene } = await up()
   process.kill(cluster.pid(victim), 'SIGKILL')
   const ofFiles = await expectTold(scene, {
+    rule: 'fragile',
     sentence: /^Everything works, but no further node may fail\.$/,
     cause: new RegExp(`^Node ${victim} stopped without a shutdown$`),
     effect: 'isr.shrunk',
@@ -74,6 +78,7 @@ test('a paused node', async () => {
   })
   process.kill(cluster.pid(victim), 'SIGSTOP')
   const ofFiles = await expectTold(scene, {
+    rule: 'fragile',
     sentence: /^Everything works, but no further node may fail\.$/,
     cause: new RegExp(`^Node ${victim} is paused$`),
     effect: 'isr.shrunk',
@@ -92,6 +97,7 @@ test('a full disk', async () => {
   const { victim, scene, strike } = await up()
   await strike('full-disk')
   const ofFiles = await expectTold(scene, {
+    rule: 'diskFull',
     sentence: new RegExp(`^The disk of node ${victim} is full\\.$`),
     cause: new RegExp(`^The disk of node ${victim} is full$`),
     effect: 'isr.shrunk',
@@ -115,6 +121,7 @@ test('a slow disk', async () => {
   const ofFiles = await expectTold(
     { ...scene, stop },
     {
+      rule: 'slowDisk',
       sentence: new RegExp(`^The disk of node ${victim} is slow\\.$`),
       cause: new RegExp(`^The disk of node ${victim} is slow$`),
       effect: 'isr.shrunk',

@@ -6,14 +6,10 @@ import type { Verdict } from '@trimaran/journal/verdict'
 import { apis, encodeBatch } from '@trimaran/protocol'
 import { expect } from 'vitest'
 import { command } from '../../packages/cli/test/support/in-process-cli.ts'
+import { expectSameVerdict, type FrontEnds, patience, verdictAt } from './front-ends.ts'
 
-export interface Scene {
-  /** The words that name the running cluster to `trimaran why`. */
-  readonly words: readonly string[]
-  readonly bootstrapServers: string
+export interface Scene extends FrontEnds {
   readonly directory: string
-  /** A node's own page. Without it, one is served apart from the nodes, which starts faster. */
-  readonly consoleUrl?: string
   readonly stop: () => Promise<unknown>
 }
 
@@ -26,6 +22,9 @@ export interface Account {
 }
 
 export interface Incident extends Account {
+  readonly rule: Verdict['rule']
+  /** The cause in the verdict's own text, if that is not the sentence of the first step. */
+  readonly why?: RegExp
   readonly remedy: RegExp
   /** What differs for a reader who does not have the processes or the files at hand, and for one who has only files. */
   readonly onPage?: Partial<Account>
@@ -44,8 +43,6 @@ const matching = ({ sentence, cause, effect }: Account) => ({
   effect,
 })
 
-export const patience = { timeout: 20_000, interval: 250 }
-
 async function why(...words: string[]): Promise<string> {
   const { stdout, stderr } = await command(['why', ...words])
   return stdout + stderr
@@ -53,12 +50,6 @@ async function why(...words: string[]): Promise<string> {
 
 const verdictBy = async (words: readonly string[]): Promise<Verdict> =>
   JSON.parse(await why('--json', ...words)).verdict
-
-export async function verdictAt(url: string): Promise<Verdict> {
-  const response = await fetch(`${url}/api/v1/overview`)
-  if (!response.ok) throw new Error(await response.text())
-  return (await response.json()).verdict
-}
 
 /** `TRIMARAN_INCIDENTS` names a file that gets each text, for whoever works on the sentences. */
 async function expectText(words: readonly string[], { cause }: Account): Promise<string> {
@@ -94,6 +85,11 @@ export async function expectTold(scene: Scene, incident: Incident): Promise<stri
   } finally {
     await apart?.close()
   }
+
+  const causes = [incident.cause, incident.onPage?.cause ?? incident.cause]
+  const cause =
+    incident.why ?? new RegExp(causes.map(({ source }) => source.slice(1, -1)).join('|'), 'i')
+  await expectSameVerdict(scene, { ...incident, cause })
 
   await scene.stop()
   const [files, stored] = [['--dir', scene.directory], { ...incident, ...incident.inFiles }]

@@ -20,5 +20,7 @@ test('the only copy of a partition goes on with the records around a damaged pla
     ...seq(1, 100),
     ...seq(201, 400),
   ])
-  await operator.untilStatus(/every replica in sync[^]*1 other copy of logs set aside on node 1/)
+  await operator.untilStatus(
+    /^orders-0 lost \d+ committed records[^]*1 other copy of logs set aside on node 1/,
+  )
 }, 240_000)

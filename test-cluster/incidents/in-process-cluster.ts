@@ -1,0 +1,48 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { createTopics } from '@trimaran/admin/topics'
+import { ClusterClient } from '@trimaran/client'
+import { errorCodes } from '@trimaran/protocol'
+import { healthMetricsText } from '@trimaran/server/health/health-metrics'
+import { expect, onTestFinished } from 'vitest'
+import { command } from '../../packages/cli/test/support/in-process-cli.ts'
+import { start } from '../../packages/cluster/test/support/clusters.ts'
+import { patience } from './front-ends.ts'
+import { write } from './telling.ts'
+
+/** `first` and `second` are the nodes that are not the controller. */
+export async function up(config = {}, nodes = 3) {
+  const directory = mkdtempSync(join(tmpdir(), 'trimaran-incident-'))
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
+  const cluster = await start({ nodes, directory, inMemory: false, config, console: true })
+  const { bootstrapServers } = cluster
+  const client = new ClusterClient({ bootstrapServers })
+  onTestFinished(() => client.close())
+  const controller = cluster.controller()
+  const [first, second] = cluster.nodeIds.filter(id => id !== controller)
+  const create = async (name: string, replicas: number[][], configs = {}) => {
+    const assignments = replicas.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds }))
+    await createTopics(client, [{ name, assignments, configs: Object.entries(configs) }])
+    await expect.poll(() => write(client, name).catch(String), patience).toBe(errorCodes.NONE)
+  }
+  const isrOf = (name: string) =>
+    cluster.explain().partitions.find(({ topic }) => topic === name).isr
+  const words = ['-b', bootstrapServers]
+  const trimaran = async (line: string) =>
+    expect(await command([...line.split(' '), ...words])).toMatchObject({ code: 0 })
+  const scene = {
+    words,
+    bootstrapServers,
+    directory,
+    stop: () => cluster.stop(),
+    explain: () => cluster.explain().health,
+    metrics: () =>
+      cluster
+        .explain()
+        .nodes.filter(({ state }) => state === 'running')
+        .map(({ nodeId }) => healthMetricsText(cluster.node(nodeId)))
+        .join(''),
+  }
+  return { cluster, client, controller, first, second, create, isrOf, trimaran, scene }
+}
