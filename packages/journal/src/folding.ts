@@ -24,7 +24,7 @@ const rules: { readonly [Kind in EventKind]?: Omit<Folding, 'key'> } = {
 }
 
 /** These facts are added up. All others are those of the last repeat. */
-const sums = ['segments', 'bytes', 'records'] as const
+const sums = ['segments', 'bytes', 'records', 'acknowledgedRecords'] as const
 
 export function foldingOf({ kind, about, facts, cause }: ClusterEvent): Folding {
   const rule = rules[kind]
@@ -49,7 +49,7 @@ export function amended(
   const before = earlier.facts as Readonly<Record<string, unknown>>
   const facts: Record<string, unknown> = { ...later.facts }
   for (const name of sums) {
-    const [a, b] = [before[name], facts[name]]
+    const [a, b] = [before[name], name in facts ? facts[name] : 0]
     if (typeof a === 'number' && typeof b === 'number') facts[name] = a + b
   }
   return {

@@ -296,7 +296,7 @@ export class ClusterNode {
   }
 
   status(): NodeStatus {
-    return nodeStatus(this.#statusSources())
+    return nodeStatus(this.statusSources())
   }
 
   #inspection(startedMs: number): Inspection {
@@ -309,13 +309,13 @@ export class ClusterNode {
       consolePort: this.#options.consolePort?.() ?? -1,
     })
     return {
-      facts: () => nodeFacts({ ...this.#statusSources(), ...own() }),
+      facts: () => nodeFacts({ ...this.statusSources(), ...own() }),
       connections: () => clients?.connections() ?? [],
       replica: (topicId, partition) => this.broker?.replicas.partition(topicId, partition),
     }
   }
 
-  #statusSources(): StatusSources {
+  statusSources(): StatusSources {
     const { config } = this.#options
     const { raft, image, broker } = this
     const { writeBehind, hungDisk } = this.#storage
@@ -334,6 +334,8 @@ export class ClusterNode {
       unreachable: this.unreachable,
       waits: this.waits,
       diskWaitMs: Math.max(writeBehind?.waitMs ?? 0, hungDisk.stall?.waitMs ?? 0),
+      nowMs: this.#options.clock.wallMs(),
+      diskState: this.diskState,
     }
   }
 

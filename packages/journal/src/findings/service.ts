@@ -10,7 +10,6 @@ import {
   figure,
   isInternal,
   named,
-  nodes,
   partitionCount,
   partitionsThat,
   roughly,

@@ -14,6 +14,7 @@ import {
 } from './gate.ts'
 import { answerJolokia } from './jolokia/answer.ts'
 import type { ConsoleDoor } from '../console/door.ts'
+import { healthEvents } from '../health/health-events.ts'
 import type { ClusterNode } from '../node.ts'
 import { processMetricsText } from '../metrics.ts'
 import { addressesOf } from '../ports/addresses.ts'
@@ -134,9 +135,10 @@ function answer(
   else if (path === '/api/health') send(200, textType, 'healthy')
   else if (path === '/profile') answerProfile(request, response, isTrusted)
   else if (node === null) send(503, textType, 'starting\n')
-  else if (path === '/metrics') send(200, prometheusType, metricsText(node))
+  else if (path === '/metrics') sendMetrics(response, node)
   else if (isJolokia) answerJolokia(request, response, node)
-  else if (path === '/status') send(200, jsonType, JSON.stringify(node.status()))
+  else if (path === '/status')
+    send(200, jsonType, statusText(node, isTrusted && /[?&]events\b/.test(request.url ?? '')))
   else
     send(404, textType, 'try /healthz, /livez, /readyz, /metrics, /jolokia, /status or /profile\n')
 }
@@ -163,6 +165,21 @@ function unhealthyReason(node: ClusterNode, maySeeNames: boolean): string | null
   if (broker === null) return null
   if (broker.state !== 'running') return `broker is ${broker.state}`
   return broker.status().fenced ? 'broker is fenced' : null
+}
+
+const statusText = (node: ClusterNode, withEvents: boolean): string =>
+  JSON.stringify({ ...node.status(), ...(withEvents && { events: healthEvents(node.journal) }) })
+
+/** The health rules are loaded by the first scrape. If they fail, the other series still matter. */
+function sendMetrics(response: ServerResponse, node: ClusterNode): void {
+  const text = metricsText(node)
+  void import('../health/health-metrics.ts')
+    .then(({ healthMetricsText }) => healthMetricsText(node))
+    .catch(
+      (error: unknown) =>
+        `# The health rules failed: ${JSON.stringify(String(error))}\ntrimaran_health_status{status="unknown"} 1\n`,
+    )
+    .then(health => respond(response, 200, prometheusType, text + health))
 }
 
 function metricsText(node: ClusterNode): string {
