@@ -152,7 +152,7 @@ test('a node lists its 2,000 busiest clients, with their ids cut', () => {
     caller: { may: () => true },
     clock: { monotonicMs: () => 0 },
     image: () => ({ topicsByName: new Map(), deletions: new Map() }),
-    inspection: { facts: () => null, connections: () => connections },
+    inspection: { facts: () => ({}), connections: () => connections },
     metrics: { trafficOf: () => null },
   }
   const { clients, omittedClientCount } = handler.handle(
