@@ -58,6 +58,14 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
     expect(findings(bench)).toMatchObject(intact)
   })
 
+  test('a deletion of all old files, hidden ones included, is detected', async () => {
+    const bench = await fourSegments()
+    await stop(bench)
+    remove(bench, /0[05]\.|^\.trimaran|metadata/)
+    bench.open()
+    expect(findings(bench).gaps).toEqual(['prefix 0 to 10'])
+  })
+
   const names = ['backup-orders-0', 'zz-orders-0', 'orders-0.bak', 'orders-7', 'audit-3', 'saved']
 
   test.each(names)('a copy named %s is ignored and left unchanged', async name => {
@@ -189,6 +197,16 @@ test('retention by a release without start markers is not taken for a deletion',
   expect(findings(bench)).toEqual(trusted)
 })
 
+test('start markers are also discarded if the earlier release has ended in a reboot', async () => {
+  const bench = await fourSegments()
+  await stops['kill -9'](bench)
+  remove(bench, /0[05]\./)
+  const life = JSON.stringify({ version: 0, brokerEpoch, pageCacheId: 'before the reboot' })
+  bench.disk.writeFileAtomic('data/.trimaran_life', Buffer.from(life))
+  bench.open()
+  expect(findings(bench)).toMatchObject(intact)
+})
+
 test('without an inventory the checkpoints tell the original from a copy', async () => {
   const bench = await fourSegments()
   await stopCleanly(bench)
@@ -200,18 +218,20 @@ test('without an inventory the checkpoints tell the original from a copy', async
 
 describe('after an earlier release has served a copy', () => {
   /** The copy was made at offset 20, and the original had reached 25. */
-  async function mistaken(change: (copy: Bench) => void): Promise<Bench> {
+  async function mistaken(
+    change: (copy: Bench) => void,
+    { isPutBack = false } = {},
+  ): Promise<Bench> {
     const [bench, copy] = [await fourSegments(), await fourSegments()]
     appendSegment(bench, 5, 3)
     change(copy)
     await stopCleanly(bench)
     write(bench, 'backup-orders-0', read(copy))
     write(bench, 'orders-0', [['stray.json', Buffer.from('{"reason":"replaced"}')]])
-    bench.disk.rename('data/orders-0', `data/orders-0.${topicId}-stray`)
+    if (!isPutBack) bench.disk.rename('data/orders-0', `data/orders-0.${topicId}-stray`)
     const inventory = formatBlock([
       `closed ${brokerEpoch}`,
       `log ${topicId} 0 backup-orders 0 ${copy.log.logEndOffset}`,
-      `log ${topicId} 0 orders 0 25 lost 0`,
     ])
     bench.disk.writeFileAtomic('data/.trimaran_logs', inventory)
     bench.open()
@@ -225,6 +245,11 @@ describe('after an earlier release has served a copy', () => {
     const bench = await mistaken(() => {})
     expect(bench.log).toMatchObject({ topicName, logEndOffset: 25 })
     expect(bench.listed()).toContain('backup-orders-0')
+  })
+
+  test('an original that the operator has put back is served', async () => {
+    const bench = await mistaken(copy => copy.append({}, 4), { isPutBack: true })
+    expect(bench.log).toMatchObject({ topicName, logEndOffset: 25 })
   })
 
   test('newer records stay, and the original is reported as a loss', async () => {

@@ -111,7 +111,7 @@ export class DirectoryCheckpoints {
     partition,
   }: Omit<LogIdentity, 'topicId'>): Omit<
     LogCheckpoints,
-    'formerEndOffset' | 'isAllWritten' | 'isClean'
+    'formerEndOffset' | 'isAllWritten' | 'isClean' | 'isListed'
   > {
     return {
       recoveryPoint: this.#recoveryPoints.get(topicName, partition),

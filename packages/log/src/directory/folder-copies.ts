@@ -10,7 +10,7 @@ import type { LogContext } from './context.ts'
 import * as names from './file-names.ts'
 import type { FormerLife } from './former-life.ts'
 import type { ListedLog } from './inventory-file.ts'
-import { repairMistakenFolder } from './mistaken-folder.ts'
+import { repairMistakenFolders } from './mistaken-folder.ts'
 
 interface Folder {
   readonly name: string
@@ -22,8 +22,7 @@ interface Folder {
 /** Gives renamed originals their names back, and returns the entries that are not copies. */
 export function entriesWithoutCopies(context: LogContext, former: FormerLife): string[] {
   const { disk, directory } = context
-  for (const [served, original] of former.listedTwice())
-    repairMistakenFolder(context, former, { served, original })
+  repairMistakenFolders(context, former)
   const listed = Map.groupBy(former.listed(), log => log.topicId)
   const folders = disk.list(directory).flatMap(name => readFolder(context, name) ?? [])
   // Once the topic has left this node, only this file tells that the remaining folder is a copy.
@@ -104,14 +103,16 @@ class TopicFolders {
       else unlisted.add(folder)
     }
     if (unlisted.size === 0) return []
-    const topicName = this.#listed[0]?.topicName ?? this.#likeliestTopicName(knownCopies)
+    const topicNames = new Set<string | null>(this.#listed.map(log => log.topicName))
+    if (topicNames.size === 0) topicNames.add(this.#likeliestTopicName(knownCopies))
     for (const log of missing.values()) this.#restoreName(log, unlisted)
     // An unlisted partition of the right topic may have been brought from another node.
     const isOfSibling = (folder: Folder): boolean =>
       this.#former.isInventoryComplete &&
       originals.some(original => this.#files(original).continues(this.#files(folder)))
     return [...unlisted].filter(
-      folder => folder.named?.topicName !== topicName || isOfSibling(folder),
+      folder =>
+        folder.named === null || !topicNames.has(folder.named.topicName) || isOfSibling(folder),
     )
   }
 

@@ -17,7 +17,7 @@ import {
   type ListedName,
   parseInventory,
 } from './inventory-file.ts'
-import { readLife } from './life-marker.ts'
+import { isLifeOfEarlierRelease, readLife } from './life-marker.ts'
 
 const nameOf = ({ topicName, partition }: Omit<ListedName, 'topicId'>): string =>
   `${topicName} ${partition}`
@@ -54,7 +54,7 @@ export class FormerLife {
     const { stamp, logs } = parseInventory(
       isKept && disk.exists(path) ? disk.readFile(path) : new Uint8Array(),
     )
-    this.wasEarlierRelease = !isKept
+    this.wasEarlierRelease = farewell === null ? isLifeOfEarlierRelease(disk, directory) : !isKept
     this.wasCleanShutdown = marker !== null
     this.isInventoryComplete =
       stamp !== null &&
@@ -75,16 +75,9 @@ export class FormerLife {
     return this.#listed.values()
   }
 
-  /** Finds partitions that were served under one topic name, and missed under another. */
-  listedTwice(): [served: ListedLog, original: ListedLog][] {
-    if (this.#losses.size === 0) return []
-    const identified = [...this.listed()].filter(log => log.topicId !== null)
-    const groups = Map.groupBy(identified, log => `${log.topicId} ${log.partition}`)
-    return [...groups.values()].flatMap(logs => {
-      const original = logs.findLast(log => log.loss?.fromOffset === 0)
-      const served = logs.find(log => log !== original)
-      return original && served ? [[served, original]] : []
-    })
+  /** Returns the names that have checkpoints, but are not in the inventory. */
+  orphanedNames(): Omit<ListedName, 'topicId'>[] {
+    return [...this.#checkpoints.partitions()].filter(log => this.topicIdOf(log) === null)
   }
 
   isCheckpointed(log: Omit<ListedName, 'topicId'>): boolean {
@@ -130,6 +123,7 @@ export class FormerLife {
       ...offsets,
       logStartOffset: isExact && listed ? listed.startOffset : offsets.logStartOffset,
       formerEndOffset: Math.max(listed?.endOffset ?? 0, this.#checkpointedEnd(log)),
+      isListed: this.isInventoryComplete && listed !== undefined && listed.loss === undefined,
       isClean: this.wasCleanShutdown,
       isAllWritten: this.wasCleanShutdown || this.brokerEpoch !== noEpoch,
     }

@@ -43,6 +43,12 @@ export function readLife(disk: ServingDisk, directory: string): Farewell | null 
   return isIntact ? life : null
 }
 
+/** True if a release without an inventory has written the marker, even before a reboot. */
+export function isLifeOfEarlierRelease(disk: ServingDisk, directory: string): boolean {
+  const path = `${directory}/${lifeFileName}`
+  return disk.exists(path) && parseLife(textOf(disk.readFile(path)))?.hasInventory === false
+}
+
 /** Removes the marker. After a failed write or fsync, the page cache may differ from the device. */
 function forgetLife(disk: ServingDisk, directory: string): void {
   const path = `${directory}/${lifeFileName}`

@@ -1,3 +1,4 @@
+import { ClusterError } from '@trimaran/common'
 import { LogFiles } from '../recovery/log-files.ts'
 import {
   formatStrayNote,
@@ -6,8 +7,9 @@ import {
   type StrayNote,
   strayNoteFileName,
 } from '../set-aside/stray-note.ts'
+import { textOf } from './checkpoints.ts'
 import type { LogContext } from './context.ts'
-import { partitionDirectoryName } from './file-names.ts'
+import { metadataFileName, parsePartitionMetadata, partitionDirectoryName } from './file-names.ts'
 import type { FormerLife } from './former-life.ts'
 import type { ListedLog } from './inventory-file.ts'
 
@@ -16,54 +18,89 @@ import type { ListedLog } from './inventory-file.ts'
  * quarantined the original. The original returns if the copy has received no records since.
  * Otherwise clients and replicas rely on the copy's offsets, so it takes the partition's name, and
  * what only the original has is reported as lost until `trimaran strays restore` appends it.
+ *
+ * The inventory has only the copy's name by then. The true name is left in the checkpoints.
  */
-export function repairMistakenFolder(
-  context: LogContext,
-  former: FormerLife,
-  { served, original }: { readonly served: ListedLog; readonly original: ListedLog },
-): void {
-  const { disk, directory, logEvent } = context
-  const pathOf = ({ topicName, partition }: ListedLog): string =>
-    `${directory}/${partitionDirectoryName(topicName, partition)}`
-  const path = pathOf(original)
-  former.forget(served)
-  if (disk.exists(path) || !disk.exists(pathOf(served))) return
-  const copy = new LogFiles(disk, pathOf(served))
-  const stray = findQuarantined(context, original)
-  const isOriginalComplete = stray?.files.continues(copy) === true
-  const from = isOriginalComplete ? stray.files.directory : copy.directory
-  if (!isOriginalComplete) {
-    if (stray !== null && !copy.continues(stray.files)) {
-      const note = formatStrayNote({ ...stray.note, reason: 'cut' })
-      disk.replaceFile(`${stray.files.directory}/${strayNoteFileName}`, note)
-    }
-    former.replace({ ...served, topicName: original.topicName })
+export function repairMistakenFolders(context: LogContext, former: FormerLife): void {
+  const { disk } = context
+  const orphans = former.orphanedNames()
+  if (orphans.length === 0) return
+  const byId = new Map(Array.from(former.listed(), log => [`${log.topicId} ${log.partition}`, log]))
+  const strays = findReplaced(context)
+  for (const name of orphans) {
+    const path = pathOf(context, name)
+    // An operator, or a start that was interrupted, may have renamed a folder already.
+    const stray = disk.exists(path) ? undefined : strays.get(path)
+    const metadata = `${stray?.directory ?? path}/${metadataFileName}`
+    const topicId = disk.exists(metadata) && parsePartitionMetadata(textOf(disk.readFile(metadata)))
+    const served = topicId ? byId.get(`${topicId} ${name.partition}`) : undefined
+    if (served === undefined) continue
+    const original = { ...served, topicName: name.topicName }
+    const copy = new LogFiles(disk, pathOf(context, served))
+    if (stray !== undefined) restore(context, { stray, copy, path })
+    else if (!isPutBack(context, path, copy)) continue
+    former.forget(served)
+    former.replace(original)
+    former.distrust(original)
+    context.logEvent('warn', 'partition was served from a folder with another name', {
+      served: copy.directory,
+      path,
+      hint: 'this is corrected. If `trimaran strays list` shows a loss, run `trimaran strays restore`',
+    })
   }
+}
+
+interface Replaced {
+  readonly directory: string
+  readonly note: StrayNote
+}
+
+const pathOf = (
+  { directory }: LogContext,
+  log: Pick<ListedLog, 'topicName' | 'partition'>,
+): string => `${directory}/${partitionDirectoryName(log.topicName, log.partition)}`
+
+/** False for an outdated copy that merely has the name of a topic that was just deleted. */
+const isPutBack = ({ disk }: LogContext, path: string, served: LogFiles): boolean =>
+  disk.exists(`${path}/${strayNoteFileName}`) ||
+  new LogFiles(disk, path).endOffset() > served.endOffset()
+
+function restore(
+  { disk, directory }: LogContext,
+  { stray, copy, path }: { stray: Replaced; copy: LogFiles; path: string },
+): void {
+  const original = new LogFiles(disk, stray.directory)
+  const isComplete = copy.endOffset() === 0 || original.continues(copy)
+  const isExpired = original.endOffset() <= (copy.bases[0] ?? 0)
+  if (!isComplete && !isExpired && !copy.continues(original)) {
+    const note = formatStrayNote({ ...stray.note, reason: 'cut' })
+    disk.replaceFile(`${stray.directory}/${strayNoteFileName}`, note)
+  }
+  const from = isComplete ? stray.directory : copy.directory
   disk.inOrder(from)
   disk.rename(from, path)
   disk.queueDirectorySync(directory)
-  if (isOriginalComplete) disk.removeFile(`${path}/${strayNoteFileName}`)
-  former.distrust(original)
-  logEvent('warn', 'partition was served from a folder with another name', {
-    served: copy.directory,
-    from,
-    path,
-    hint: 'the name is corrected. If `trimaran strays` lists a loss, run `trimaran strays restore`',
-  })
 }
 
-function findQuarantined(
-  { disk, directory }: LogContext,
-  { topicId, topicName, partition }: ListedLog,
-): { readonly files: LogFiles; readonly note: StrayNote } | null {
-  for (const name of disk.list(directory)) {
+/** Returns the logs that were quarantined in favor of another, by their former paths. */
+function findReplaced(context: LogContext): Map<string, Replaced> {
+  const { disk } = context
+  const found = new Map<string, Replaced>()
+  for (const name of disk.list(context.directory)) {
     const named = parseStrayName(name)
-    const notePath = `${directory}/${name}/${strayNoteFileName}`
-    if (named?.topicId !== topicId || named.partition !== partition) continue
-    if (!disk.exists(notePath)) continue
-    const note = parseStrayNote(disk.readFile(notePath), { ...named, sizeBytes: null })
-    if (note.reason === 'replaced' && note.topic === topicName && note.restoredAtMs === null)
-      return { files: new LogFiles(disk, `${directory}/${name}`), note }
+    const directory = `${context.directory}/${name}`
+    const notePath = `${directory}/${strayNoteFileName}`
+    if (named === null || !disk.exists(notePath)) continue
+    let note: StrayNote
+    try {
+      note = parseStrayNote(disk.readFile(notePath), { ...named, sizeBytes: null })
+    } catch (error) {
+      // `StrayFolders.open` logs a folder that cannot be read.
+      if (!(error instanceof ClusterError)) throw error
+      continue
+    }
+    if (note.reason === 'replaced' && note.restoredAtMs === null)
+      found.set(pathOf(context, { ...note, topicName: note.topic }), { directory, note })
   }
-  return null
+  return found
 }

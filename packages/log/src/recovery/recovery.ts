@@ -46,6 +46,8 @@ export interface LogCheckpoints {
   readonly isAllWritten: boolean
   /** This is true if the last stop was clean. Checkpoints and snapshots are then tried before a scan. */
   readonly isClean: boolean
+  /** This is true if a complete inventory lists the log. */
+  readonly isListed: boolean
 }
 
 interface OpenLogOptions extends LogCheckpoints {

@@ -14,9 +14,13 @@ import type { LogCheckpoints } from './recovery.ts'
 /** Returns where the records of the log should begin. */
 export function expectedStartOffset(
   segments: Segments,
-  { logStartOffset }: LogCheckpoints,
+  { logStartOffset, isClean, isListed }: LogCheckpoints,
 ): Offset {
   const { context, directory, startMarker, first } = segments
+  // Deleting files by age also takes the marker, which every log with two segments has. After a
+  // kill this offset may be too low, which only makes other replicas keep more.
+  if (startMarker.offset === null && isListed && (isClean || segments.all.length > 1))
+    return logStartOffset
   let offset = startMarker.offset ?? first.baseOffset
   // A log of an earlier release has no marker. Retention removes the indexes of a segment before its records.
   for (const name of startMarker.offset === null ? context.disk.list(directory) : []) {
