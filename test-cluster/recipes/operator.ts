@@ -22,7 +22,7 @@ export class Operator {
   readonly #bin = join(this.directory, 'bin')
 
   /** The cluster has the ten ports from `port` on: three for clients, three for nodes and three for HTTP. */
-  constructor(port: number, nodeCount = 3) {
+  constructor(port: number, nodeCount = 3, more: { readonly isSecured?: true } = {}) {
     const nodes = seq(1, nodeCount).map(id => ({
       id,
       port: port + id,
@@ -32,6 +32,7 @@ export class Operator {
     writeState(join(this.directory, defaultDirectory), {
       clusterId: 'recipesAAAAAAAAAAAAAAA',
       nodes,
+      ...more,
     })
     mkdirSync(this.#bin)
     const program = (name: string, line: string): void =>

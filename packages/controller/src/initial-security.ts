@@ -13,14 +13,18 @@ import {
 import { isNewCluster } from './format-version.ts'
 import { credentialRecordOf, missingDecoyKey } from './scram-credentials.ts'
 
-/** A credential that the cluster has already stays as it is. */
+/**
+ * A credential that the cluster has already stays as it is. An empty request records that no user of
+ * any configuration may be added later, which a node asks for after a recovery that lost metadata.
+ */
 export function recordInitialSecurity(
   cluster: Cluster,
   { credentials, acls }: ControllerRequests['recordInitialSecurity']['request'],
 ): Decision<Outcome> {
   const { initialized, scramCredentials } = cluster.image
   const records: MetadataRecord[] = []
-  if (credentials.length > 0 && !initialized.includes('scramCredentials')) {
+  const settlesUsers = credentials.length > 0 || acls.length === 0
+  if (settlesUsers && !initialized.includes('scramCredentials')) {
     records.push({ kind: 'initialized', subject: 'scramCredentials' }, ...missingDecoyKey(cluster))
     for (const record of credentials.map(credentialRecordOf)) {
       if (!('kind' in record)) return { records: [], response: record }
@@ -46,6 +50,8 @@ export function recordInitialSecurity(
 export function foundingSecurity(cluster: Cluster): MetadataRecord[] {
   const { image, config } = cluster
   if (!isNewCluster(image) || config.initialSecurity === undefined) return []
+  const { credentials, acls } = config.initialSecurity
+  if (credentials.length + acls.length === 0) return []
   const { records } = recordInitialSecurity(cluster, config.initialSecurity)
   return records.length === 0
     ? []

@@ -281,7 +281,7 @@ export class NodeHost {
     this.#readiness = this.#watchReadiness(node)
     this.#copyGuard?.guard.setConfiguredVoters([...voters, ...config.testPeerAddresses])
     node.start()
-    void offerInitialSecurity(node, initial, logEvent)
+    void offerInitialSecurity(node, initial, logEvent, config.properties)
     for (const stores of [tls, this.#links.guard])
       if (stores !== null) void followDynamicStores(stores, node, config.nodeId)
     this.#started.resolve(node)

@@ -19,6 +19,7 @@ import {
   storedPartitions,
 } from './quorum-store/survivor-files.ts'
 import { recoverQuorum, type Survivor, survivorOf, withStoredPartitions } from './recover-quorum.ts'
+import { mayBeSecured, withLockdown } from './recovery-lockdown.ts'
 import { beginLineage } from './relocation/location-file.ts'
 
 export type RecoveryPlace = Pick<
@@ -89,7 +90,7 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
     identity,
     survivor: {
       ...read,
-      image,
+      image: isBehind && mayBeSecured(image, place.properties) ? withLockdown(image) : image,
       epoch: Math.max(read.epoch, recorded?.epoch ?? 0),
       // The other nodes follow only a recovery of the latest history that they know.
       history: own !== null && (history === null || continues(own, history)) ? own : history,

@@ -1,10 +1,17 @@
 import { isIP } from 'node:net'
-import { type AclFilter, createAcls, deleteAcls, describeAcls } from '@trimaran/admin/acls'
+import {
+  type AclFilter,
+  createAcls,
+  deleteAcls,
+  describeAcls,
+  describeAuthorizer,
+} from '@trimaran/admin/acls'
+import type { ClusterClient } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
 import { CliError, count, UsageError } from '@trimaran/common/tool'
-import { type Acl, aclPermissions, patternTypes } from '@trimaran/protocol'
+import { type Acl, aclPermissions, Authorizer, patternTypes } from '@trimaran/protocol'
 import { confirmed } from '@trimaran/terminal/confirm'
-import { printJson, printLine, printNotice, table } from '@trimaran/terminal/output'
+import { printJson, printLine, printNotice, printWarning, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientVerbOptions } from '../program/options.ts'
 import {
@@ -83,10 +90,35 @@ const adding =
 export const allow = adding(aclPermissions.allow)
 export const deny = adding(aclPermissions.deny)
 
-export async function remove(
-  options: FilterOptions & { readonly yes?: boolean; readonly dryRun?: boolean },
-): Promise<void> {
+interface RemoveOptions extends FilterOptions {
+  readonly yes?: boolean
+  readonly dryRun?: boolean
+  readonly recoveryLockdown?: boolean
+}
+
+async function filtersToRemove(options: RemoveOptions): Promise<readonly AclFilter[]> {
   const filters = filtersOf(options)
+  if (options.recoveryLockdown !== true) return filters
+  if (filters.some(filter => Object.keys(filter).length > 0))
+    throw new UsageError('--recovery-lockdown names its ACLs itself; leave out the other filters.')
+  return (await import('@trimaran/server/recovery-lockdown')).lockdownAcls
+}
+
+/** Deleting even an ALLOW can grant access: a resource without ACLs may be open to everybody. */
+async function warnOfOpenResources(client: ClusterClient, deleted: readonly Acl[]): Promise<void> {
+  const settings = await describeAuthorizer(client)
+  if (!settings.allowsIfNoAclFound) return
+  const keyOf = (acl: Acl): string => JSON.stringify(aclJson(acl))
+  const keys = new Set(deleted.map(keyOf))
+  const left = (await describeAcls(client, [{}])).filter(acl => !keys.has(keyOf(acl)))
+  const authorizer = new Authorizer(left, { ...settings, superUsers: new Set() })
+  const open = deleted.filter(acl => authorizer.decide(acl).rule === 'noAclFound')
+  for (const name of new Set(open.map(acl => printable(resourceText(acl)))))
+    printWarning(`Without an ACL, everybody may use ${name} (allow.everyone.if.no.acl.found).`)
+}
+
+export async function remove(options: RemoveOptions): Promise<void> {
+  const filters = await filtersToRemove(options)
   if (filters.some(filter => Object.keys(filter).length === 0))
     throw new UsageError(
       'Say which ACLs: --user, --topic, --group, --transactional-id or --cluster.',
@@ -95,6 +127,7 @@ export async function remove(
     const found = await describeAcls(client, filters)
     if (found.length === 0)
       throw new CliError('No ACL has these names; trimaran acls list shows all.')
+    await warnOfOpenResources(client, found)
     if (options.dryRun === true) return found
     const question = `${tableOf(found)}\nThis deletes ${count(found.length, 'ACL')}.`
     if (options.yes !== true && !(await confirmed(question)))

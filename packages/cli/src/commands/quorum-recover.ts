@@ -15,6 +15,7 @@ import {
   planRecovery,
   type RecoveryPlan,
 } from '@trimaran/server/recovery-plan'
+import { isLockedDown, liftLockdownCommand, lockdownAcls } from '@trimaran/server/recovery-lockdown'
 import { askForRecovery } from '@trimaran/server/recovery-request'
 import { readConfigFile } from '@trimaran/server/run-node'
 import { confirmed } from '@trimaran/terminal/confirm'
@@ -22,6 +23,7 @@ import { requireLocalNodes, securityFor } from '../find-cluster.ts'
 import { bold, printJson, printLine } from '@trimaran/terminal/output'
 import type { ClusterVerbOptions } from '../program/options.ts'
 import type { PropertyOptions } from '../program/typed-properties.ts'
+import { countedNames, named } from './name-lists.ts'
 
 interface RecoverOptions extends ClusterVerbOptions, PropertyOptions {
   readonly config?: string
@@ -35,8 +37,6 @@ interface RecoverOptions extends ClusterVerbOptions, PropertyOptions {
 
 /** A voter with a leader answers within milliseconds. One without lets the request wait. */
 const probeTimeoutMs = 2000
-/** Lists of names are cut after so many. */
-const namesMax = 10
 
 /** Founds the quorum anew from what one node has. */
 export async function recover(
@@ -201,13 +201,19 @@ function jsonOf(plan: RecoveryPlan) {
     problem,
     topics: [...image.topicsByName.keys()].toSorted(),
     rebuiltTopics,
+    users: [...image.scramCredentials.keys()].toSorted(),
+    aclCount: image.acls.size - lockdownAcls.filter(({ id }) => image.acls.has(id)).length,
+    isLockedDown: isLockedDown(image),
     partitionsElsewhere: partitionsElsewhere(plan),
     otherVoters: otherVoters.map(({ nodeId }) => nodeId),
   }
 }
 
-const named = (names: readonly (string | number)[]): string =>
-  names.slice(0, namesMax).join(', ') + (names.length > namesMax ? ', …' : '')
+const lockdownLines = [
+  'Access: with an authorizer, only super.users have access afterwards, because revocations may be lost.',
+  '        initial.acls is not applied again, and of the initial users only those in super.users are.',
+  `        Review the users and ACLs, and then run: ${liftLockdownCommand}`,
+]
 
 function planText(plan: RecoveryPlan): string {
   const { nodeId, lastEpoch, endOffset, knownOffset, problem, topics, rebuiltTopics, ...rest } =
@@ -218,10 +224,13 @@ function planText(plan: RecoveryPlan): string {
       ? bold(`Node ${nodeId} has no metadata log.`)
       : `${bold(`Node ${nodeId} has the metadata up to offset ${endOffset}, epoch ${lastEpoch}.`)} The best survivor has the highest epoch, then the highest offset.`,
     problem !== null && `The rest of its log is damaged: ${problem}.`,
-    `Keeps:  ${count(topics.length, 'topic')}${topics.length > 0 ? ` (${named(topics)})` : ''}, and the records on every disk.`,
+    `Keeps:  ${countedNames(topics, 'topic')}, ${countedNames(rest.users, 'user')}, ${count(rest.aclCount, 'ACL')}, and the records on every disk.`,
     rebuiltTopics.length > 0 &&
       `        Only their folders tell of ${named(rebuiltTopics)}. They get this one replica and keep records for ever; set their settings again, and add last partitions that had no records.`,
-    `Loses:  topics, settings and moves of partitions that only other nodes know of${knownOffset > endOffset ? `, among them ${count(knownOffset - endOffset, 'entry', 'entries')} that this node once had` : ''}. Their folders are set aside: trimaran strays list`,
+    `Loses:  topics, settings, users, ACLs, quotas, delegation tokens and moves of partitions that only other nodes know of${knownOffset > endOffset ? `, among them ${count(knownOffset - endOffset, 'entry', 'entries')} that this node once had` : ''}. Folders of such topics are set aside: trimaran strays list`,
+    lastEpoch > 0 &&
+      '        Deletions and password changes that this node has missed are undone. Check: trimaran users list, trimaran acls list',
+    ...(rest.isLockedDown ? lockdownLines : []),
     elsewhere.length > 0 &&
       `Waits:  ${count(elsewhere.length, 'partition')} (${named(elsewhere)}) for other nodes, or for: trimaran elect --type unclean`,
     `Voters: node ${nodeId} alone${otherVoters.length > 0 ? `; ${named(otherVoters)} get their places back when they have caught up` : ''}.`,

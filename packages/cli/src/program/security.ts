@@ -60,6 +60,7 @@ export const acls = family('acls|acl', 'say who may do what, and ask why', [
     options: {
       '-y, --yes': 'do not ask at a terminal',
       '--dry-run': 'only show what would be deleted',
+      '--recovery-lockdown': 'the ACLs with which quorum recover has denied everything',
       ...filterOptions,
     },
     examples: ['trimaran acls delete --user shop --topic orders'],

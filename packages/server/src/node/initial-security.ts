@@ -1,7 +1,8 @@
 import { ClusterError, type LogEvent } from '@trimaran/common'
-import type { ControllerChannel } from '@trimaran/broker'
+import { authorizerSettingsOf, type ControllerChannel, standardAuthorizer } from '@trimaran/broker'
 import { type Image, type InitialSecurity, securityFormatVersion } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
+import { isLockedDown } from '../recovery-lockdown.ts'
 
 interface RunningNode {
   readonly image: Image
@@ -17,6 +18,7 @@ export async function offerInitialSecurity(
   node: RunningNode,
   initial: InitialSecurity,
   logEvent: LogEvent,
+  properties: ReadonlyMap<string, string> = new Map(),
 ): Promise<void> {
   const { credentials, acls } = initial
   if (credentials.length + acls.length === 0) return
@@ -24,11 +26,13 @@ export async function offerInitialSecurity(
     (credentials.length === 0 || initialized.includes('scramCredentials')) &&
     (acls.length === 0 || initialized.includes('acls'))
   await node.whenImage(image => image.formatVersion >= securityFormatVersion)
+  const offer = isLockedDown(node.image) ? offerInLockdown(initial, properties, logEvent) : initial
+  if (offer === null) return
   while (!isRecorded(node.image)) {
     try {
       const { errorCode, errorMessage } = await node.controllerChannel.request(
         'recordInitialSecurity',
-        initial,
+        offer,
       )
       if (errorCode !== errorCodes.NONE) {
         return logEvent('error', 'initial users and ACLs not recorded', { errorCode, errorMessage })
@@ -48,4 +52,22 @@ export async function offerInitialSecurity(
       missingUsers: users.filter(name => !node.image.scramCredentials.has(name)),
     },
   )
+}
+
+/**
+ * The lost metadata may have deleted any user of the configuration, so only super users come back.
+ * Returns null if that would leave nobody to create users: the operator can still name one then.
+ */
+function offerInLockdown(
+  { credentials }: InitialSecurity,
+  properties: ReadonlyMap<string, string>,
+  logEvent: LogEvent,
+): InitialSecurity | null {
+  const withAuthorizer = new Map(properties).set('authorizer.class.name', standardAuthorizer)
+  const superUsers = authorizerSettingsOf(withAuthorizer)?.superUsers ?? new Set()
+  logEvent('warn', 'initial users and ACLs are not applied again after a quorum recovery', {
+    hint: 'only users in super.users are; authenticate as one of them, and create the others',
+  })
+  if (superUsers.size === 0) return null
+  return { credentials: credentials.filter(({ name }) => superUsers.has(`User:${name}`)), acls: [] }
 }

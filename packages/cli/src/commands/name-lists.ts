@@ -1,0 +1,12 @@
+import { printable } from '@trimaran/common/printable'
+import { count } from '@trimaran/common/tool'
+
+/** Lists of names are cut after so many. `--json` has all. */
+const namesMax = 10
+
+export const named = (names: readonly (string | number)[]): string =>
+  printable(names.slice(0, namesMax).join(', ')) + (names.length > namesMax ? ', …' : '')
+
+/** Returns a text such as `2 users (alice, bob)`. */
+export const countedNames = (names: readonly string[], noun: string): string =>
+  count(names.length, noun) + (names.length > 0 ? ` (${named(names)})` : '')
