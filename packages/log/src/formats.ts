@@ -6,6 +6,7 @@ export {
   parsePartitionDirectoryName,
   parsePartitionMetadata,
   parseSegmentFileName,
+  retiredDirectoryName,
 } from './directory/file-names.ts'
 export { parseInventory } from './directory/inventory-file.ts'
 export { decodeProducerSnapshot } from './producers/producer-snapshot.ts'

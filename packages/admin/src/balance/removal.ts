@@ -1,16 +1,34 @@
 /** The steps that take nodes out of a cluster. Each changes nothing if it is done already. */
 import { outcomeText, type ClusterClient } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
+import { shellWord } from '@trimaran/common'
 import { CliError, count } from '@trimaran/common/tool'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { requireSuccess, ResponseError, retryUnlessSuccess } from '../client.ts'
 import { alterBrokerConfigs } from '../configs.ts'
 import { describedQuorum, removeVoter, type QuorumMember } from '../quorum.ts'
-import { planInputOf, readLayout, withMovesUnderWay, type Layout } from './layout.ts'
+import {
+  planInputOf,
+  readLayout,
+  withMovesUnderWay,
+  type LaidPartition,
+  type Layout,
+} from './layout.ts'
 import { planDrain, type PlannedMove } from './planner.ts'
 
-/** Returns the moves that empty the nodes. Throws if they would lose records, or could not end. */
-export function drainOf(layout: Layout, ids: readonly number[], mayShrink: boolean): PlannedMove[] {
+/** An error has the commands for so many partitions. The next attempt names the next ones. */
+const remediesMax = 50
+
+/**
+ * Returns the moves that empty the nodes. Throws if they would lose records, or could not end.
+ * `reach` has the options by which a suggested command finds the cluster.
+ */
+export function drainOf(
+  layout: Layout,
+  ids: readonly number[],
+  mayShrink: boolean,
+  reach: string,
+): PlannedMove[] {
   const partitions = layout.partitions.filter(({ holders }) => holders.some(id => ids.includes(id)))
   const leaderless = partitions.filter(({ leader }) => leader < 0)
   const [first] = leaderless
@@ -19,7 +37,12 @@ export function drainOf(layout: Layout, ids: readonly number[], mayShrink: boole
       leaderless.length > 1 ? ` (${count(leaderless.length, 'partition')} have none)` : ''
     throw new CliError(
       `${nameOf(first)} has no leader to copy from${others}, and the only copy may be on node ${first.holders.join(' or ')}. ` +
-        `Start that node, or give the records up: trimaran topics describe ${first.topic} says how.`,
+        'Start that node, or give up the records that only it has, and then repeat this command:' +
+        leaderless
+          .slice(0, remediesMax)
+          .flatMap(partition => commandsToGiveUp(partition, layout, ids))
+          .map(command => `\n  ${command}${reach}`)
+          .join(''),
     )
   }
   const down = layout.brokers.filter(({ id, isUp }) => !isUp && !ids.includes(id))
@@ -32,6 +55,25 @@ export function drainOf(layout: Layout, ids: readonly number[], mayShrink: boole
   }
   const planned = planDrain(planInputOf(layout), ids, mayShrink)
   return withMovesUnderWay({ ...layout, partitions }, planned)
+}
+
+/** An unclean election needs a live replica, so a partition without one first gets empty ones. */
+function commandsToGiveUp(
+  { topic, partition, holders, replicas }: LaidPartition,
+  { brokers }: Layout,
+  leaving: readonly number[],
+): string[] {
+  const name = `${shellWord(topic)} --partition ${partition}`
+  const elect = `trimaran elect --type unclean --topic ${name}`
+  const live = brokers.filter(({ isUp }) => isUp)
+  if (live.some(({ id }) => replicas.includes(id))) return [elect]
+  const targets = live
+    .filter(({ id, isCordoned }) => !isCordoned && !leaving.includes(id))
+    .map(({ id }) => id)
+    .toSorted((a, b) => Number(holders.includes(b)) - Number(holders.includes(a)))
+    .slice(0, replicas.length)
+  const ids = targets.join(',') || 'UNCORDONED_NODE'
+  return [`trimaran reassign ${name} --replicas ${ids} --no-wait`, elect]
 }
 
 /** Returns the voters; none for a Kafka with ZooKeeper. */

@@ -1,4 +1,3 @@
-import { rm } from 'node:fs/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ClusterClient } from '@trimaran/client'
 import { readLayout, type Layout } from '@trimaran/admin/balance/layout'
@@ -20,12 +19,15 @@ import {
   requireNode,
   writeState,
 } from '@trimaran/cluster/processes/state'
+import { shellWord } from '@trimaran/common'
 import { count, CliError, exitCodes, UsageError } from '@trimaran/common/tool'
 import { bold, printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
-import { requireAnyCluster, securityFor } from '../find-cluster.ts'
+import { dirOption, requireAnyCluster, securityFor } from '../find-cluster.ts'
 import type { AnyClusterOptions } from '../program/options.ts'
+import { retireNode, unrestoredFoldersOf } from '../strays/removed-nodes.ts'
 import { moveShowingProgress, planText, reportOf, type ThrottleOptions } from './moving.ts'
+import { foldersTable } from './strays.ts'
 
 interface RemoveOptions extends AnyClusterOptions, ThrottleOptions {
   readonly above?: number
@@ -41,6 +43,8 @@ interface Removal {
   readonly client: ClusterClient
   readonly ids: readonly number[]
   readonly options: RemoveOptions
+  /** The options by which a suggested command finds the cluster. */
+  readonly reach: string
   readonly say: (text: string) => void
 }
 
@@ -76,12 +80,36 @@ export async function removeNodes(named: readonly number[], options: RemoveOptio
     const layout = await readLayout(client)
     const higher = layout.brokers.map(({ id }) => id).filter(id => id > (options.above ?? Infinity))
     const ids = [...new Set([...named, ...higher])].toSorted((a, b) => a - b)
-    const removal = { client, ids, options, say: options.json === true ? () => {} : printLine }
+    const reach = reachOptions(options, local, brokers.bootstrapServer)
+    const removal = {
+      client,
+      ids,
+      options,
+      reach,
+      say: options.json === true ? () => {} : printLine,
+    }
     if (options.cancel) return cancel(removal, layout)
     const report = await plan(removal, layout)
+    if (local !== null && (onlyLooks || options.drainOnly)) showQuarantined(removal, local)
     const result = onlyLooks ? judge(removal, report) : await remove(removal, layout, local)
     if (options.json === true) printJson({ ...result, nodes: ids, ...report })
   })
+}
+
+/** Leaves out `--command-property`, which may hold a password. */
+function reachOptions(options: RemoveOptions, local: LocalNodes | null, servers: string): string {
+  const { context, commandConfig } = options
+  const config = commandConfig === undefined ? '' : ` --command-config ${shellWord(commandConfig)}`
+  if (local !== null) return dirOption(local.directory) + config
+  if (context !== undefined) return ` --context ${shellWord(context)}${config}`
+  return options.bootstrapServer === undefined ? config : ` -b ${shellWord(servers)}${config}`
+}
+
+function showQuarantined({ ids, say }: Removal, { directory }: LocalNodes): void {
+  const folders = ids.flatMap(id => unrestoredFoldersOf(nodeDirectory(directory, id)))
+  if (folders.length === 0) return
+  say(`These records are set aside and do not move. A removal keeps their files:`)
+  say(foldersTable(folders))
 }
 
 function requireOthers({ directory, state }: LocalNodes, ids: readonly number[]): void {
@@ -104,7 +132,7 @@ async function cancel({ client, ids, options, say }: Removal, { brokers }: Layou
 }
 
 /** Shows what would happen. It throws, before anything has changed, if the nodes cannot go. */
-async function plan({ client, ids, options, say }: Removal, layout: Layout) {
+async function plan({ client, ids, options, reach, say }: Removal, layout: Layout) {
   const voters = (await votersOf(client)).map(({ id }) => id)
   if (voters.length > 0 && voters.every(id => ids.includes(id))) {
     throw new CliError(
@@ -113,7 +141,7 @@ async function plan({ client, ids, options, say }: Removal, layout: Layout) {
   }
   if (layout.brokers.every(({ id, isUp }) => !isUp || ids.includes(id)))
     throw new CliError('No broker would be left that runs.')
-  const report = reportOf(layout, drainOf(layout, ids, options.fewerCopies === true))
+  const report = reportOf(layout, drainOf(layout, ids, options.fewerCopies === true, reach))
   if (report.partitions.length > 0) say(planText(report, options))
   return { ...report, leavingVoters: voters.filter(id => ids.includes(id)) }
 }
@@ -135,14 +163,27 @@ async function remove(removal: Removal, layout: Layout, local: LocalNodes | null
   say(`${count(movedPartitions, 'partition')} moved to the other nodes.`)
   const voters = await takeVotes(client, ids)
   if (voters.length > 0) say(`${ids.length === 1 ? 'It is' : are(voters)} removed from the voters.`)
+  if (local === null && ids.length > 0) {
+    say(
+      'Records that were set aside do not move. Before you discard a disk: trimaran strays list DATA_DIRECTORY',
+    )
+  }
   if (options.drainOnly || ids.length === 0) return { movedPartitions, gone: [] }
   if (local === null) return { movedPartitions, gone: await forgetStopped(removal) }
-  await deleteLocal(removal, local)
-  return { ...(ids.length === 1 && { removed: ids[0] }), movedPartitions, gone: ids }
+  const kept = await deleteLocal(removal, layout, local)
+  return {
+    ...(ids.length === 1 && { removed: ids[0] }),
+    movedPartitions,
+    gone: ids,
+    ...(kept.length > 0 && { keptDirectories: kept }),
+  }
 }
 
 /** Plans again until the nodes are empty, because a topic may name them even when they are cordoned. */
-async function drain({ client, ids, options }: Removal, { brokers }: Layout): Promise<number> {
+async function drain(
+  { client, ids, options, reach }: Removal,
+  { brokers }: Layout,
+): Promise<number> {
   const live = brokers.filter(({ id, isUp }) => isUp && ids.includes(id)).map(({ id }) => id)
   const refusal = await setCordon(client, live, true)
   if (refusal !== null)
@@ -150,7 +191,7 @@ async function drain({ client, ids, options }: Removal, { brokers }: Layout): Pr
       `This cluster cannot cordon a node, so new topics may still come to it: ${refusal}`,
     )
   for (let moved = 0; ;) {
-    const moves = drainOf(await readLayout(client), ids, options.fewerCopies === true)
+    const moves = drainOf(await readLayout(client), ids, options.fewerCopies === true, reach)
     await moveShowingProgress(client, moves, options)
     if (moves.length === 0) return moved
     moved += moves.length
@@ -184,7 +225,12 @@ async function forgetStopped({ client, ids, options, say }: Removal): Promise<nu
   return gone
 }
 
-async function deleteLocal({ client, ids, say }: Removal, local: LocalNodes): Promise<void> {
+/** Returns the directories that are kept, because they may have the last copy of records. */
+async function deleteLocal(
+  { client, ids, say }: Removal,
+  { brokers }: Layout,
+  local: LocalNodes,
+): Promise<string[]> {
   const { directory, state } = local
   const others = state.nodes.filter(({ id }) => !ids.includes(id))
   await stopNodes(directory, ids)
@@ -192,9 +238,17 @@ async function deleteLocal({ client, ids, say }: Removal, local: LocalNodes): Pr
   const staying = { bootstrapServer: bootstrapServersOf(others), security: client.security }
   await withClient(staying, rest => unregister(rest, ids))
   writeState(directory, { ...state, nodes: others })
-  for (const id of ids) await rm(nodeDirectory(directory, id), { recursive: true, force: true })
+  const wasUp = new Set(brokers.filter(({ isUp }) => isUp).map(({ id }) => id))
+  const kept = ids.flatMap(id => retireNode(directory, id, !wasUp.has(id)) ?? [])
   const left = others.map(({ id }) => id).join(', ')
-  say(
-    `${bold(`${are(ids)} gone`)}, with ${ids.length === 1 ? 'its' : 'their'} data; the cluster has ${left}.`,
-  )
+  const data = kept.length > 0 ? '' : `, with ${ids.length === 1 ? 'its' : 'their'} data`
+  say(`${bold(`${are(ids)} gone`)}${data}; the cluster has ${left}.`)
+  for (const path of kept) {
+    say(foldersTable(unrestoredFoldersOf(path)))
+    printWarning(
+      `${path} is kept, because it may have the only copy of records that are set aside. ` +
+        `Delete it when you no longer need them. To take them back: trimaran strays restore --all${dirOption(directory)}`,
+    )
+  }
+  return kept
 }

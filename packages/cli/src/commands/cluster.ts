@@ -1,4 +1,3 @@
-import { rm } from 'node:fs/promises'
 import { count, CliError, parseOverrides, UsageError } from '@trimaran/common/tool'
 import { printable } from '@trimaran/common/printable'
 import { withEdits } from '@trimaran/cluster/processes/node-config'
@@ -16,7 +15,6 @@ import {
   bootstrapServersOf,
   clientPropertiesFile,
   defaultDirectory,
-  nodeDirectory,
   readPid,
   readState,
   requireNode,
@@ -308,18 +306,15 @@ export async function down(
   // Release the terminal that started the nodes first, so that it does not claim to have stopped them.
   leaveAlone(dir)
   const killed = await stopNodes(dir, running)
-  if (options.wipe === true) {
-    for (const node of state.nodes)
-      await rm(nodeDirectory(dir, node.id), { recursive: true, force: true })
-    if (state.isSecured === true)
-      (await import('@trimaran/cluster/processes/secured')).removeSecrets(dir)
-    await rm(`${dir}/cluster.json`, { force: true })
-  }
-  if (options.json === true) printJson({ stopped: running, killed, wiped: options.wipe === true })
-  else
+  const wiped = options.wipe ? await (await import('./cluster-wipe.ts')).wipe(dir, state) : null
+  if (options.json === true)
+    printJson({ stopped: running, killed, wiped: wiped !== null, deleted: wiped?.deleted })
+  else {
     printLine(
       `Stopped ${count(running.length, 'node')}${killed.length > 0 ? `, had to kill ${killed.join(', ')}` : ''}.`,
     )
+    if (wiped !== null) printLine(wiped.text)
+  }
   if (options.dir !== undefined || running.length > 0) return
   const { cluster } = await searchContainers()
   if (cluster !== null && isRunning(cluster))

@@ -4,7 +4,15 @@ import type { Cell } from '@trimaran/common/text-table'
 import { expires, isLoss, type StrayNote } from '@trimaran/log/formats'
 import { offsetsText, strayReasonTexts } from '@trimaran/server/stray-lines'
 import { confirmed } from '@trimaran/terminal/confirm'
-import { ago, painted, printJson, printLine, red, table } from '@trimaran/terminal/output'
+import {
+  ago,
+  painted,
+  printJson,
+  printLine,
+  printWarning,
+  red,
+  table,
+} from '@trimaran/terminal/output'
 import { type FindOptions, findFolders, type Folder, untilNoticed } from '../strays/folders.ts'
 import { sizeText } from './topic-sizes.ts'
 
@@ -34,6 +42,12 @@ export async function remove(
   if (options.json === true) printJson(folders.map(jsonOf))
   else printLine(folders.length === 0 ? nothingAside : foldersTable(folders))
   if (losses > 0) process.stderr.write(`${warning}\n`)
+  const unverified = folders.filter(({ note }) => !isLoss(note) && !expires(note)).length
+  if (unverified > 0) {
+    printWarning(
+      `${count(unverified, 'folder')} in the state "kept" may have records that are nowhere else. To compare: trimaran strays restore --all --dry-run`,
+    )
+  }
   if (options.dryRun === true || folders.length === 0) return
   const question = `This deletes ${count(folders.length, 'folder')} for good.`
   if (options.yes !== true && !(await confirmed(question)))
@@ -56,7 +70,7 @@ function stateOf(note: StrayNote): Cell {
   return expires(note) ? 'expires' : 'kept'
 }
 
-function foldersTable(folders: readonly Folder[]): string {
+export function foldersTable(folders: readonly Folder[]): string {
   const nowMs = Date.now()
   return table(
     ['TOPIC', 'PARTITION', 'OFFSETS', 'SIZE', 'SET ASIDE', 'STATE', 'WHY', 'FOLDER'],

@@ -41,14 +41,32 @@ export async function findFolders(paths: readonly string[], options: FindOptions
   const instead = (): string =>
     'Run the command in a container, on its data directory: docker exec -it trimaran-1 trimaran strays list /var/lib/trimaran'
   const cluster = paths.length > 0 ? null : await requireLocalNodes(options.dir, instead)
-  const places =
-    cluster?.nodes
-      .map(({ id }) => join(nodeDirectory(cluster.directory, id), 'data'))
-      .filter(path => existsSync(path)) ?? paths
-  const byPath = new Map(places.flatMap(foldersAt).map(each => [resolve(each.path), each]))
+  const found =
+    cluster === null
+      ? paths.flatMap(foldersAt)
+      : [
+          ...cluster.nodes.map(({ id }) => nodeDirectory(cluster.directory, id)),
+          ...removedNodeDirectories(cluster.directory),
+        ].flatMap(foldersOfNode)
+  const byPath = new Map(found.map(each => [resolve(each.path), each]))
   const { topic } = options
   const folders = [...byPath.values()].filter(({ note }) => (topic ?? note.topic) === note.topic)
   return { folders, cluster }
+}
+
+export const removedNodePrefix = 'removed-node-'
+
+/** Returns the directories of nodes that `cluster remove` has kept. */
+export const removedNodeDirectories = (clusterDirectory: string): string[] =>
+  readdirSync(clusterDirectory)
+    .filter(name => new RegExp(`^${removedNodePrefix}\\d+-\\d+$`).test(name))
+    .map(name => join(clusterDirectory, name))
+
+/** Takes the directory of a local node, whose data may be missing. */
+export function foldersOfNode(ownDirectory: string): Folder[] {
+  const data = join(ownDirectory, 'data')
+  const names = existsSync(data) ? attempt(data, () => readdirSync(data)).toSorted() : []
+  return names.flatMap(name => folderAt(join(data, name), false))
 }
 
 function foldersAt(path: string): Folder[] {

@@ -1,0 +1,53 @@
+import { rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { type LocalCluster, nodeDirectory } from '@trimaran/cluster/processes/state'
+import { count } from '@trimaran/common/tool'
+import { emptyImage } from '@trimaran/metadata'
+import { readStore } from '@trimaran/server/quorum-store/survivor-files'
+import { survivorOf } from '@trimaran/server/recover-quorum'
+import { printWarning } from '@trimaran/terminal/output'
+import { removedNodeDirectories } from '../strays/folders.ts'
+import { unrestoredFoldersOf } from '../strays/removed-nodes.ts'
+import { countedNames } from './name-lists.ts'
+
+/** Deletes the data of a stopped local cluster, and returns what they held. */
+export async function wipe(directory: string, state: LocalCluster) {
+  const nodes = state.nodes.map(({ id }) => nodeDirectory(directory, id))
+  const all = [...nodes, ...removedNodeDirectories(directory)]
+  const deleted = await contentsOf(all).catch((error: Error) => {
+    // Corrupt data are a common reason to wipe.
+    printWarning(`The data cannot be listed, and are deleted all the same: ${error.message}`)
+    return null
+  })
+  for (const path of all) await rm(path, { recursive: true, force: true })
+  if (state.isSecured === true)
+    (await import('@trimaran/cluster/processes/secured')).removeSecrets(directory)
+  await rm(join(directory, 'cluster.json'), { force: true })
+  if (deleted === null) return { deleted, text: 'Deleted all data.' }
+  const { topics, users, aclCount, quarantinedPartitions: quarantined } = deleted
+  const items = [
+    topics === null ? 'all topics, users and ACLs' : countedNames(topics, 'topic'),
+    quarantined.length > 0 && `records set aside from ${countedNames(quarantined, 'partition')}`,
+    users.length > 0 && countedNames(users, 'user'),
+    aclCount > 0 && count(aclCount, 'ACL'),
+    state.isSecured === true && 'the certificates and passwords',
+    'and all group offsets, quotas and settings',
+  ]
+  return { deleted, text: `Deleted ${items.filter(item => item !== false).join(', ')}.` }
+}
+
+/** `topics` is null if no node has readable metadata. */
+async function contentsOf(nodeDirectories: readonly string[]) {
+  let image = emptyImage
+  for (const path of nodeDirectories) {
+    const stored = survivorOf((await readStore(join(path, 'data', 'quorum'))).durable)
+    if (stored.endOffset > image.endOffset) ({ image } = stored)
+  }
+  const notes = nodeDirectories.flatMap(unrestoredFoldersOf).map(({ note }) => note)
+  return {
+    topics: image === emptyImage ? null : [...image.topicsByName.keys()].toSorted(),
+    users: [...image.scramCredentials.keys()].toSorted(),
+    aclCount: image.acls.size,
+    quarantinedPartitions: [...new Set(notes.map(note => `${note.topic}-${note.partition}`))],
+  }
+}

@@ -1,0 +1,71 @@
+/** Keeps the directory of a removed local node if it may have the last copy of any record. */
+import * as fs from 'node:fs'
+import { join } from 'node:path'
+import { nodeDirectory } from '@trimaran/cluster/processes/state'
+import {
+  formatStrayNote,
+  parsePartitionDirectoryName,
+  parsePartitionMetadata,
+  parseSegmentFileName,
+  parseStrayName,
+  parseStrayNote,
+  retiredDirectoryName,
+  strayNoteFileName,
+} from '@trimaran/log/formats'
+import { type Folder, foldersOfNode, removedNodePrefix } from './folders.ts'
+
+export const unrestoredFoldersOf = (ownDirectory: string): Folder[] =>
+  foldersOfNode(ownDirectory).filter(({ note }) => note.restoredAtMs === null)
+
+/**
+ * Deletes the directory of a stopped node, or returns where it is kept. A node that was down has
+ * not compared its replicas with their leaders, which may lack records after an unclean election.
+ */
+export function retireNode(clusterDirectory: string, id: number, wasDown: boolean): string | null {
+  const own = nodeDirectory(clusterDirectory, id)
+  const replicas = wasDown ? replicasIn(join(own, 'data')) : []
+  if (replicas.length === 0 && unrestoredFoldersOf(own).length === 0) {
+    fs.rmSync(own, { recursive: true, force: true })
+    return null
+  }
+  const kept = join(clusterDirectory, `${removedNodePrefix}${id}-${Date.now()}`)
+  fs.renameSync(own, kept)
+  for (const name of replicas) quarantine(join(kept, 'data'), name)
+  return kept
+}
+
+function replicasIn(data: string): string[] {
+  if (!fs.existsSync(data)) return []
+  return fs
+    .readdirSync(data, { withFileTypes: true })
+    .filter(entry => entry.isDirectory() && parseStrayName(entry.name) === null)
+    .map(({ name }) => name)
+    .filter(name => hasRecords(join(data, name)))
+}
+
+const hasRecords = (path: string): boolean =>
+  fs
+    .readdirSync(path)
+    .some(
+      name => parseSegmentFileName(name)?.kind === 'log' && fs.statSync(join(path, name)).size > 0,
+    )
+
+/** Makes a replica readable for `strays restore`. A folder with another name stays as it is. */
+function quarantine(data: string, name: string): void {
+  const parsed = parsePartitionDirectoryName(name)
+  if (parsed === null) return
+  const path = join(data, name)
+  const metadata = join(path, 'partition.metadata')
+  const topicId = fs.existsSync(metadata)
+    ? parsePartitionMetadata(fs.readFileSync(metadata, 'utf8'))
+    : null
+  const { topicName: topic, partition } = parsed
+  const note = parseStrayNote(null, { topic, topicId, partition, sizeBytes: null })
+  const setAsideAtMs = Date.now()
+  fs.writeFileSync(
+    join(path, strayNoteFileName),
+    formatStrayNote({ ...note, reason: 'moved', setAsideAtMs }),
+  )
+  const unique = `${topicId ?? 'unknown'}.${setAsideAtMs}`
+  fs.renameSync(path, join(data, retiredDirectoryName({ ...parsed, unique, suffix: 'stray' })))
+}
