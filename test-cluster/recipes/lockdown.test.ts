@@ -15,6 +15,7 @@ test('a recovery without metadata revives no user, and opens nothing until it is
   expect(await operator.values('orders')).toEqual(seq(1, 10))
   expect(await operator.run('! trimaran acls check alice read -t orders')).toMatch(/den[yi]/i)
   await operator.run("trimaran acls deny '*' all --topic secret")
+  await operator.untilStatus(/Only super users have access/)
   const heading = 'Review access after a recovery'
   const lifted = await operator.run(`exec 2>&1\n${recipe(heading)[0]}`)
   expect(lifted).toContain('Without an ACL, everybody may use')

@@ -58,6 +58,8 @@ test('a rebalance that was killed is finished by the next, which removes the thr
 
 test('a removal that cannot end well is refused before anything changes', async () => {
   expect(await run('cluster remove 3 4 5')).toMatchObject(refused('--fewer-copies'))
+  const shrinking = await run('cluster remove 3 4 5 --fewer-copies --dry-run')
+  expect(shrinking.stdout).toContain('The replication factor drops for 15 partitions (')
   expect(await run('cluster remove 1 2 3')).toMatchObject(refused('quorum add'))
   await run('topics create single --replica-assignment 5')
   await cluster.stop(5)

@@ -47,6 +47,7 @@ import { SilenceWatch } from './node/silence-watch.ts'
 import { StartGate } from './node/start-gate.ts'
 import { hashingWith } from './ports/hashing.ts'
 import type { Wait } from './readiness/waits.ts'
+import { lockdownWarnings } from './recovery-lockdown.ts'
 import { brokerServers, PeerBrokerChannel } from './rpc/broker-channel.ts'
 import { checkSender } from './rpc/check-sender.ts'
 import {
@@ -328,6 +329,7 @@ export class ClusterNode {
         ...hungDisk.warnings,
         ...this.#space.warnings,
         ...this.#watch.warnings,
+        ...lockdownWarnings(image, config.properties),
         ...(this.broker?.replicas.warnings() ?? []),
         ...(this.#options.links.warnings?.() ?? []),
       ],

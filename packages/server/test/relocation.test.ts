@@ -1,5 +1,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
+import { loadConfig } from '../src/config/server-config.ts'
+import { carryOut, planRecovery } from '../src/recovery-plan.ts'
 import { forwarder, patiently, problemsOf, Site } from './support/sites.ts'
 
 const all = [1, 2, 3]
@@ -158,4 +160,31 @@ test('upgraded nodes at their old addresses need no bootstrap server', slow, asy
   for (const id of all) rmSync(locationFile(site, id))
   await site.start(all, site.bootstrap([9]))
   await expect.poll(problemsOf(site), patiently).toEqual([])
+})
+
+describe('a quorum that is recovered from a backup', slow, () => {
+  async function recovered() {
+    const [original, copy] = await backedUp()
+    await original.start(all, original.bootstrap())
+    await expect.poll(problemsOf(original), patiently).toEqual([])
+    await original.stop([1])
+    await carryOut(await planRecovery(loadConfig({ overrides: { 'log.dirs': copy.path(1) } })))
+    return [original, copy]
+  }
+
+  test('leaves the running original alone', async () => {
+    const [original, copy] = await recovered()
+    await copy.start([1], copy.bootstrap())
+    await expect.poll(problemsOf(copy), patiently).toEqual([])
+    copy.hosts.get(1).reach(2)
+    await copy.logged(withheld(2))
+    await expect.poll(problemsOf(original), patiently).toEqual([])
+  })
+
+  test('is not rejected by the survivors that its configuration names', async () => {
+    const [original, copy] = await recovered()
+    await original.stop([2])
+    await copy.start([1], original.bootstrap())
+    await expect.poll(() => copy.hosts.get(1).reach(3), patiently).toBe(true)
+  })
 })

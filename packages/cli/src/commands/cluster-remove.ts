@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ClusterClient } from '@trimaran/client'
+import { nameOf } from '@trimaran/client/partition-name'
 import { readLayout, type Layout } from '@trimaran/admin/balance/layout'
 import { callOff } from '@trimaran/admin/balance/mover'
 import {
@@ -27,6 +28,7 @@ import { dirOption, requireAnyCluster, securityFor } from '../find-cluster.ts'
 import type { AnyClusterOptions } from '../program/options.ts'
 import { retireNode, unrestoredFoldersOf } from '../strays/removed-nodes.ts'
 import { moveShowingProgress, planText, reportOf, type ThrottleOptions } from './moving.ts'
+import { countedNames } from './name-lists.ts'
 import { foldersTable } from './strays.ts'
 
 interface RemoveOptions extends AnyClusterOptions, ThrottleOptions {
@@ -141,8 +143,12 @@ async function plan({ client, ids, options, reach, say }: Removal, layout: Layou
   }
   if (layout.brokers.every(({ id, isUp }) => !isUp || ids.includes(id)))
     throw new CliError('No broker would be left that runs.')
-  const report = reportOf(layout, drainOf(layout, ids, options.fewerCopies === true, reach))
+  const moves = drainOf(layout, ids, options.fewerCopies === true, reach)
+  const report = reportOf(layout, moves)
   if (report.partitions.length > 0) say(planText(report, options))
+  const shrinking = moves.filter(({ from, replicas }) => replicas.length < from.length).map(nameOf)
+  if (shrinking.length > 0)
+    say(`The replication factor drops for ${countedNames(shrinking, 'partition')}.`)
   return { ...report, leavingVoters: voters.filter(id => ids.includes(id)) }
 }
 
