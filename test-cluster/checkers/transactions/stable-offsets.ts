@@ -68,13 +68,13 @@ export class StableOffsets {
 
 function flawOf(
   log: CommittedLog,
-  { lastStableOffset, highWatermark }: Seen,
+  { lastStableOffset, highWatermark, logStartOffset }: Seen,
   floor: Offset,
 ): string | null {
   if (lastStableOffset > highWatermark) return `above the high watermark ${highWatermark}`
   if (lastStableOffset < floor) return `and was ${floor}`
   // A replica that was rebuilt knows nothing of the deleted part of a transaction.
-  const firstOpen = log.spans.firstOpen(log.begin)
+  const firstOpen = log.spans.firstOpen(Math.max(log.begin, logStartOffset))
   if (lastStableOffset > firstOpen) return `and a transaction is open at ${firstOpen}`
   const due = Math.min(highWatermark, log.spans.firstOpen(0))
   return highWatermark === log.end && lastStableOffset < due
