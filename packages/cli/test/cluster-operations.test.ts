@@ -180,6 +180,31 @@ test('a node is added and taken out again, with all that it had', async () => {
   expect(more).toMatchObject({ code: 1, stderr: expect.stringContaining('--fewer-copies') })
 }, 90_000)
 
+test('a node warns of overridden settings, and the command that it names fixes one', async () => {
+  await up('-n', '1')
+  await cluster('add', '-o', 'min.insync.replicas=2', '-o', 'delete.topic.enable=false')
+  const logged = (text: string) =>
+    readFileSync(join(directory, 'node-2', 'node.log'), 'utf8')
+      .split('\n')
+      .filter(line => line.includes(text))
+      .map(line => JSON.parse(line))
+  const warningOf = (key: string) => logged('value is overridden').find(line => line.key === key)
+  const timeout = 30_000
+  await expect
+    .poll(() => warningOf('min.insync.replicas'), { timeout })
+    .toMatchObject({ configured: '2', effective: '1' })
+  await expect
+    .poll(() => warningOf('delete.topic.enable'), { timeout })
+    .toMatchObject({ effective: 'true', source: 'the active controller, node 1' })
+  const { remedy } = warningOf('min.insync.replicas')
+  expect((await cluster('status', '--json')).stdout).toContain(remedy)
+  await trimaran(...remedy.split(' ').slice(1), '-b', `127.0.0.1:${port}`)
+  await expect
+    .poll(() => logged('no longer overridden'), { timeout })
+    .toMatchObject([{ key: 'min.insync.replicas' }])
+  expect((await cluster('status', '--json')).stdout).not.toContain(remedy)
+}, 120_000)
+
 test('a node that ended by itself says why in the status, and a large log makes room for a new one', async () => {
   await up('-n', '1', '-o', 'test.faults=true')
   const log = join(directory, 'node-1', 'node.log')

@@ -220,7 +220,8 @@ export class GrpcLinks implements PeerLinks {
     if (links.length === 0) return null
     const isPlain = links.some(({ stream }) => !this.#transport.isSecured(stream))
     const relaysClients = links.every(link => link.relaysClients)
-    return { relaysClients, isBelowOwnSecurity: isPlain && this.guard !== null }
+    const controllerSettings = links.at(-1)?.controllerSettings ?? []
+    return { relaysClients, controllerSettings, isBelowOwnSecurity: isPlain && this.guard !== null }
   }
 
   unreachable(): readonly UnreachablePeer[] {
@@ -286,6 +287,7 @@ export class GrpcLinks implements PeerLinks {
         toNodeId,
         hasLanes: true,
         relaysClients: true,
+        controllerSettings: this.#options.controllerSettings ?? [],
         authorizerDigest: this.#options.authorizerDigest ?? '',
         relocation: this.#copyGuard?.info(linkedPeers) ?? null,
       },
@@ -479,7 +481,7 @@ export class GrpcLinks implements PeerLinks {
   }
 
   #established(peer: Peer, stream: LinkStream, hello: Hello): void {
-    const { incarnationId, hasLanes, relaysClients } = hello
+    const { incarnationId, hasLanes, relaysClients, controllerSettings } = hello
     const isFirst = peer.links.length === 0
     const ports = {
       clock: this.#options.clock,
@@ -487,7 +489,7 @@ export class GrpcLinks implements PeerLinks {
       quorumFrameMoved: (way: Direction) => this.#receiver?.quorumFrameMoved?.(peer.nodeId, way),
     }
     const framing = hasLanes ? new LaneFraming(ports) : new ChunkFraming(ports)
-    peer.links.push({ stream, framing, incarnationId, relaysClients })
+    peer.links.push({ stream, framing, incarnationId, relaysClients, controllerSettings })
     peer.cancelJudgement()
     peer.suspect = false
     peer.refusal = null

@@ -8,6 +8,7 @@ import type { LinkStream } from './link-stream.ts'
 import type { CopyGuard } from './relocation/copy-guard.ts'
 import type { Framing } from './rpc/lane-framing.ts'
 import type { PeerAddress } from './rpc/peer-links.ts'
+import type { ControllerSettings } from './overrides/controller-settings.ts'
 
 export interface GrpcLinksOptions {
   readonly clock: Clock
@@ -30,6 +31,7 @@ export interface GrpcLinksOptions {
   readonly copyGuard?: Promise<CopyGuard | null>
   /** A peer with another digest is linked all the same, with a warning. */
   readonly authorizerDigest?: string
+  readonly controllerSettings?: ControllerSettings
   readonly logEvent: LogEvent
 }
 
@@ -38,6 +40,7 @@ interface Link {
   readonly framing: Framing
   readonly incarnationId: Uuid
   readonly relaysClients: boolean
+  readonly controllerSettings: ControllerSettings
 }
 
 export interface Peer {

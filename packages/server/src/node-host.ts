@@ -23,6 +23,7 @@ import { SaslListeners } from './listener/sasl-listeners.ts'
 import { keepRates, registerProcessGauges, watchNode } from './metrics.ts'
 import { offerInitialSecurity } from './node/initial-security.ts'
 import { ClusterNode } from './node.ts'
+import { controllerSettingsOf } from './overrides/controller-settings.ts'
 import type { Ballast } from './node/disk-space.ts'
 import { openFileLimit, openSegmentFiles } from './ports/open-file-limit.ts'
 import { Readiness } from './readiness/readiness.ts'
@@ -351,6 +352,7 @@ function openLinks(
     guard,
     copyGuard: copyGuard.then(opened => opened?.guard ?? null),
     authorizerDigest: authorizerDigest(config.properties),
+    controllerSettings: controllerSettingsOf(config.properties),
     logEvent,
   })
 }

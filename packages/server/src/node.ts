@@ -45,6 +45,7 @@ import { raftConfigOf } from './node/raft-config.ts'
 import { ReplicatedEvents } from './node/replicated-events.ts'
 import { SilenceWatch } from './node/silence-watch.ts'
 import { StartGate } from './node/start-gate.ts'
+import { OverrideWatch } from './overrides/override-watch.ts'
 import { hashingWith } from './ports/hashing.ts'
 import type { Wait } from './readiness/waits.ts'
 import { lockdownWarnings } from './recovery-lockdown.ts'
@@ -108,6 +109,7 @@ export class ClusterNode {
   readonly #checkpoint: QuorumCheckpointWriter
   readonly #watch: QuorumWatch
   readonly #silence: SilenceWatch
+  readonly #overrides: OverrideWatch
   readonly #gate: StartGate
   readonly #gone = new Set<NodeId>()
   #abandonHandOver: () => void = () => {}
@@ -154,6 +156,7 @@ export class ClusterNode {
     registerNodeGauges(this.metrics, this.raft, this.controller, () => this.image)
     this.#rpc = this.#makeRpc(settings)
     this.#silence = new SilenceWatch(options, this.#ports, this, this.#rpc)
+    this.#overrides = new OverrideWatch(options, this.#ports, this)
     this.#channel = this.#makeChannel()
     const memory = { ...memoryBudgets(settings), ...options.budgets }
     const budgets = { unwrittenBytesMax: memory.unwrittenBytes }
@@ -229,6 +232,7 @@ export class ClusterNode {
     const failStop = this.#failStop
     this.#events.started(this.#options.config.properties, () => this.raft.status)
     this.#space.start()
+    this.#overrides.start()
     this.#addresses.learnConfigured()
     this.#options.links.start({
       frame: (from, frame) => failStop.guard(() => this.#frame(from, frame)),
@@ -330,6 +334,7 @@ export class ClusterNode {
         ...this.#space.warnings,
         ...this.#watch.warnings,
         ...lockdownWarnings(image, config.properties),
+        ...this.#overrides.warnings(),
         ...(this.broker?.replicas.warnings() ?? []),
         ...(this.#options.links.warnings?.() ?? []),
       ],

@@ -3,6 +3,7 @@ import {
   bool,
   bytes,
   int,
+  list,
   message as nested,
   nullable,
   text,
@@ -74,6 +75,8 @@ const hello = {
   relaysClients: bool(9),
   /** Null from earlier releases, and from nodes that store nothing on disk. */
   relocation: nullable(nested(10, relocationInfo)),
+  /** What the sender applies while it is the active controller. */
+  controllerSettings: list(20, { key: text(1), value: text(2) }),
 }
 export type Hello = MessageOf<typeof hello>
 
