@@ -109,10 +109,10 @@ export class ClusterNode {
   readonly #checkpoint: QuorumCheckpointWriter
   readonly #watch: QuorumWatch
   readonly #silence: SilenceWatch
-  readonly #overrides: OverrideWatch
   readonly #gate: StartGate
   readonly #gone = new Set<NodeId>()
   #abandonHandOver: () => void = () => {}
+  #overrides: OverrideWatch | null = null
   #stopping: Promise<void> | null = null
 
   constructor(options: ClusterNodeOptions) {
@@ -156,7 +156,6 @@ export class ClusterNode {
     registerNodeGauges(this.metrics, this.raft, this.controller, () => this.image)
     this.#rpc = this.#makeRpc(settings)
     this.#silence = new SilenceWatch(options, this.#ports, this, this.#rpc)
-    this.#overrides = new OverrideWatch(options, this.#ports, this)
     this.#channel = this.#makeChannel()
     const memory = { ...memoryBudgets(settings), ...options.budgets }
     const budgets = { unwrittenBytesMax: memory.unwrittenBytes }
@@ -232,6 +231,7 @@ export class ClusterNode {
     const failStop = this.#failStop
     this.#events.started(this.#options.config.properties, () => this.raft.status)
     this.#space.start()
+    this.#overrides = new OverrideWatch(this.#options, this.#ports, this)
     this.#overrides.start()
     this.#addresses.learnConfigured()
     this.#options.links.start({
@@ -334,7 +334,7 @@ export class ClusterNode {
         ...this.#space.warnings,
         ...this.#watch.warnings,
         ...lockdownWarnings(image, config.properties),
-        ...this.#overrides.warnings(),
+        ...(this.#overrides?.warnings() ?? []),
         ...(this.broker?.replicas.warnings() ?? []),
         ...(this.#options.links.warnings?.() ?? []),
       ],
