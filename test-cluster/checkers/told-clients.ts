@@ -1,5 +1,6 @@
 import type { NodeId } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
+import type { LeaderLeases } from './leader-leases.ts'
 import { type Cluster, Deletion } from './log-starts.ts'
 import type { ReplicatedLogs } from './replicated-logs.ts'
 import type { StoredBatch } from './stored-batch.ts'
@@ -12,6 +13,7 @@ import { violated } from './violation.ts'
  * reads committed records only, so they never change. P14: see LogStarts. I6: a producer id is given once.
  */
 export class ToldClients {
+  readonly leases: LeaderLeases
   readonly #logs: ReplicatedLogs
   readonly #producerIds = new Set<number>()
 
@@ -19,7 +21,8 @@ export class ToldClients {
   readonly #atStart = new Map<NodeId, Image>()
   readonly #cluster: () => Cluster
 
-  constructor(logs: ReplicatedLogs, cluster: () => Cluster) {
+  constructor(logs: ReplicatedLogs, leases: LeaderLeases, cluster: () => Cluster) {
+    this.leases = leases
     this.#logs = logs
     this.#cluster = cluster
   }
@@ -49,6 +52,7 @@ export class ToldClients {
     readonly acks: number
   }): void {
     const { topicId, partition, baseOffset, values, acks } = told
+    if (acks === 1) this.leases.acknowledged(told)
     const log = this.#logs.log(topicId, partition)
     const holds = (batch: StoredBatch | undefined): boolean =>
       batch?.values?.length === values.length &&

@@ -6,6 +6,7 @@ import {
   calmNetwork,
   type FaultKind,
   type FaultSeries,
+  type Streams,
   type Swarm,
   withNarrowLinks,
   withoutTimeouts,
@@ -173,6 +174,26 @@ const focuses = {
     ],
   }),
 
+  /** One pause or network partition at a time, each shorter than Kafka's session, under acks=1. */
+  pauses: swarm => ({
+    ...withoutTimeouts(
+      hurried(busy(swarm), {
+        'replica.lag.time.max.ms': 30_000,
+        'replica.fetch.max.bytes': 1_048_576,
+        'replica.fetch.response.max.bytes': 10_485_760,
+      }),
+    ),
+    keepsAcksOne: true,
+    producers: 1,
+    plainProducers: 2,
+    members: swarm.members,
+    pauseMaxMs: 120,
+    network: calmNetwork,
+    disk: { ...swarm.disk, stallOneIn: 0 },
+    // A pause lasts at most 5 s.
+    faults: [series(['pause', 'pause', 'cut', 'mute-or-deafen', 'bridge'], 5_300, 5_900)],
+  }),
+
   /** Batches need seconds on links with a bandwidth. The seed keeps its time-outs, clients and faults. */
   bandwidth: withNarrowLinks,
 } as const satisfies Record<string, (swarm: Swarm) => Swarm>
@@ -180,6 +201,10 @@ const focuses = {
 export type FocusName = keyof typeof focuses
 export const focusNames = Object.keys(focuses) as readonly FocusName[]
 export const isFocusName = (name: string): name is FocusName => Object.hasOwn(focuses, name)
+
+/** One seed in 16 gets the focus `pauses`, because overlapping faults may lose acks=1 records. */
+export const drawFocus = (streams: Streams): FocusName | undefined =>
+  streams.pauses.chance(1, 16) ? 'pauses' : undefined
 
 export const focused = (swarm: Swarm, name: FocusName | undefined): Swarm =>
   name === undefined ? swarm : focuses[name](swarm)

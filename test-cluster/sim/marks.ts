@@ -165,6 +165,7 @@ export const marksWanted: readonly string[] = [
   'broker fenced: peerGone',
   'broker fenced: sessionTimeout',
   'broker fenced: silent',
+  'acks=1: replaced leader truncated',
   'broker fenced: controlledShutdown',
   'controlled shutdown ends: nothing is led here any more',
   'follower truncated its log',

@@ -6,6 +6,7 @@ import { Histories } from '../checkers/histories.ts'
 import { checkIsrCompleteness, ReplicationQuorum } from '../checkers/isr-completeness.ts'
 import { JournalChecker } from '../checkers/journal.ts'
 import { LastCopies } from '../checkers/last-copies.ts'
+import { LeaderLeases } from '../checkers/leader-leases.ts'
 import { MetadataChecker } from '../checkers/metadata.ts'
 import { QuorumProperties } from '../checkers/quorum.ts'
 import { ReplicatedLogs } from '../checkers/replicated-logs.ts'
@@ -62,7 +63,7 @@ export class Oracle {
     this.#properties = properties
     this.#compacts = compacts
     this.logs = new ReplicatedLogs(numberOf, compacts)
-    this.clients = new ToldClients(this.logs, () => ({
+    this.clients = new ToldClients(this.logs, new LeaderLeases(properties), () => ({
       image: this.metadata.latest,
       nodes: this.#views,
     }))

@@ -7,7 +7,7 @@ import { Violation } from '../checkers/violation.ts'
 import { NodeDisks } from './disk.ts'
 import { ExpectedErrors } from './expected-errors.ts'
 import { Nemesis } from './faults.ts'
-import { focused, type FocusName } from './focus.ts'
+import { drawFocus, focused, type FocusName } from './focus.ts'
 import { withGroups } from './group-profile.ts'
 import { isSettled, watchReaders } from './liveness.ts'
 import { Marks } from './marks.ts'
@@ -275,6 +275,7 @@ export class Simulation {
     // A batch whose producer has given up may still be committed, so the history is judged before any further event.
     this.#finish('final reads', finalReadsMaxMs, this.#workload.readAll(endOf))
     this.#oracle.atEnd()
+    if (this.#swarm.keepsAcksOne) this.#oracle.clients.leases.checkNoneLost(this.#oracle.logs)
     checkHistory(this.#history, this.#oracle.logs)
     if (!this.#oracle.isBeyondBudget) this.#oracle.journal.atEnd(this.#history.assignments)
     if (!operators?.disaster) return
@@ -401,6 +402,7 @@ export class Simulation {
   ): void {
     this.#world.note(phrase.length)
     this.#marks.logged(phrase, fields)
+    this.#oracle.clients.leases.logged(node.id, phrase)
     this.#oracle.groups?.logged(node.id, phrase, fields)
     if (phrase === 'segment compacted') {
       this.#oracle.compacted(node.id, String(fields['directory']))
@@ -505,6 +507,7 @@ export class Simulation {
     const { electionsFromElr, electionsFromLastKnownElr, reassignmentsDone } =
       this.#oracle.metadata.counts
     const { reassignmentsCancelled } = this.#workload.admin.counts
+    const { truncations } = this.#oracle.logs
     const counted: Record<string, number> = {
       'elected: from the ELR': electionsFromElr,
       'elected: from the last known ELR': electionsFromLastKnownElr,
@@ -512,6 +515,7 @@ export class Simulation {
       'reassignment: cancelled': reassignmentsCancelled,
       'retention: batches deleted': this.#oracle.logs.starts.retained,
       'offsets: pending at fail-over': this.#oracle.pendingOffsetsLoaded,
+      'acks=1: replaced leader truncated': this.#swarm.keepsAcksOne ? truncations : 0,
       ...this.#oracle.compactionMarks,
     }
     for (const state of this.#oracle.marks) counted[state] = 1
@@ -560,7 +564,8 @@ export class Simulation {
 
 /** Half of the seeds have operators and a quarter the new types of groups, unless the options or a focus decide it. */
 function swarmOf(streams: Streams, options: SimulationOptions): Swarm {
-  const { nodes, transactions, operators, focus, trims = [] } = options
+  const { nodes, transactions, operators, trims = [] } = options
+  const focus = options.focus ?? (operators ? undefined : drawFocus(streams))
   const onLoop = focused(drawSwarm(streams, nodes, transactions), focus)
   const hasThreads = focus === undefined && streams.threads.chance(1, 3)
   const timed = hasThreads ? withThreads(onLoop, streams.threads) : onLoop

@@ -44,6 +44,7 @@ export function streamsOf(seed: number) {
     groupClients: new Prng(seed, 600_932),
     timeouts: new Prng(seed, 700_040),
     threads: new Prng(seed, 800_041),
+    pauses: new Prng(seed, 900_051),
   }
 }
 
@@ -115,6 +116,8 @@ export interface Swarm {
   }[]
   readonly producers: number
   readonly plainProducers: number
+  /** The plain producers use acks=1, and the faults are mild enough to lose no record (P19). */
+  readonly keepsAcksOne?: true
   readonly consumers: number
   readonly members: number
   readonly memberLifeMs: number

@@ -134,7 +134,8 @@ export class Workload {
     this.isReady = true
     for (let at = 0; at < this.#swarm.producers; at++) this.#produce(at, -1, true)
     for (let at = 0; at < this.#swarm.plainProducers; at++) {
-      this.#produce(this.#swarm.producers + at, this.#random.pick([-1, 1, 0] as const), false)
+      const acks = this.#swarm.keepsAcksOne ? 1 : this.#random.pick([-1, 1, 0] as const)
+      this.#produce(this.#swarm.producers + at, acks, false)
     }
     for (let at = 0; at < this.#swarm.consumers; at++) {
       const consumer = new Consumer(

@@ -3,6 +3,7 @@ import { compactionMutations } from './compaction-mutations.ts'
 import { controlMutations } from './control-mutations.ts'
 import { groupMutations } from './group-mutations.ts'
 import { journalMutations } from './journal-mutations.ts'
+import { leaseMutations } from './lease-mutations.ts'
 import { logMutations } from './log-mutations.ts'
 import type { Mutation } from './mutation.ts'
 import { newGroupMutations } from './new-group-mutations.ts'
@@ -15,6 +16,7 @@ import { transactionMutations } from './transaction-mutations.ts'
 const all = {
   ...raftMutations,
   ...replicationMutations,
+  ...leaseMutations,
   ...logMutations,
   ...compactionMutations,
   ...controlMutations,

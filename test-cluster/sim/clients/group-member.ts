@@ -227,8 +227,9 @@ export class GroupMember {
     if (partitions.length === 0) return []
     const invokedAt = this.#client.nowUs
     const { oracle, history } = this.#client.shared
-    // As in Kafka, a deposed coordinator tells old offsets until it learns of its successor. G4 does not cover them.
-    const isDeposed = this.#coordinator !== null && oracle.isDeposedCoordinator(this.#coordinator)
+    // As in Kafka, a deposed coordinator without a lease returns stale offsets. G4 excludes them.
+    const node = this.#coordinator
+    const isDeposed = node !== null && oracle.isDeposedCoordinator(node)
     const response = await this.#ask(apis.offsetFetch, {
       groupId: group,
       topics: [{ name: topic, partitionIndexes: partitions }],
@@ -250,7 +251,7 @@ export class GroupMember {
       for (const committed of all) {
         const { partitionIndex, committedOffset, committedLeaderEpoch } = committed
         if (committed.errorCode !== errorCodes.NONE) return null
-        if (!isDeposed)
+        if (!isDeposed || !oracle.leases.mayServeStale(node))
           history.offsetFetches.push({
             process: this.#client.name,
             group,

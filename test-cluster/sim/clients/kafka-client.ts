@@ -60,6 +60,7 @@ export interface ClientOracle {
   }): void
   /** Returns a function for each topic that the node's response calls unknown. */
   asksForMetadata(nodeId: NodeId): (topicName: string) => void
+  readonly leases: { mayServeStale(nodeId: NodeId): boolean }
   isDeposedCoordinator(nodeId: NodeId): boolean
   mayBeginAt(topicId: string, partition: number): number
   logStart(topicId: string, partition: number, offset: number): void

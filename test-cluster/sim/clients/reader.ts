@@ -211,7 +211,8 @@ export class Reader {
       return
     }
     const knowsEpochs = position.lastEpoch >= 0 && this.#client.version(apis.fetch) >= 9
-    if (!knowsEpochs && !this.#isOutOfRangeForLong(position)) return
+    const mayBeStale = !knowsEpochs && oracle.leases.mayServeStale(node)
+    if (mayBeStale && !this.#isOutOfRangeForLong(position)) return
     violated(
       'P13',
       `${this.#client.name} had read ${name(position)} up to ${position.offset}, which is out of range`,
@@ -219,7 +220,7 @@ export class Reader {
   }
 
   /**
-   * A broker that was paused may still lead in an epoch that is over. A reader believes it if it does not know the
+   * A broker without a lease may still lead in an epoch that is over. A reader believes it if it does not know the
    * epoch of the records before its position, which OffsetFetch before version 5 does not return, or if it has had them
    * from a later leader by a Fetch before version 9, which names no epoch. Only an offset that stays out of range is a
    * lost one.
