@@ -27,6 +27,8 @@ export const cleanedSuffix = '.cleaned'
 
 export const noFault: SimDisk['fault'] = () => null
 
+export type IoKind = 'write' | 'sync' | 'read' | 'metadata'
+
 /** Holds what outlives a process: the logs' disk and the quorum's store. */
 export class NodeDisks {
   readonly logs: SimDisk
@@ -36,6 +38,11 @@ export class NodeDisks {
   readonly #watch: StoreWatch
   /** The disk calls this before every operation on the logs. An error code makes the operation fail. */
   fails: SimDisk['fault'] = noFault
+  hadReadErrors = false
+  wasHung = false
+  /** The completions that are held back, for each kind of I/O that hangs. */
+  readonly #held = new Map<IoKind, (() => void)[]>()
+  readonly #inProcess: (run: () => void) => void
 
   constructor(options: {
     readonly world: World
@@ -48,18 +55,22 @@ export class NodeDisks {
   }) {
     const { world, owner, random, profile, watch } = options
     this.#watch = watch
+    this.#inProcess = run => world.after(0, owner, run)
     const { syncMinUs, syncMaxUs, stallOneIn, stallMaxUs } = profile
     const delays = random.fork(1)
-    const within = (minUs: number, maxUs: number) => (complete: () => void) => {
+    const within = (kind: IoKind, minUs: number, maxUs: number) => (complete: () => void) => {
       const isStalled = stallOneIn > 0 && delays.chance(1, stallOneIn)
       const stallUs = isStalled ? delays.between(0, stallMaxUs) : 0
-      world.after(delays.between(minUs, maxUs) + stallUs, owner, complete)
+      world.after(delays.between(minUs, maxUs) + stallUs, owner, () =>
+        this.#complete(kind, complete),
+      )
     }
     this.logs = new SimDisk({
       random: random.fork(2),
-      afterSync: within(syncMinUs, syncMaxUs),
+      afterSync: within('sync', syncMinUs, syncMaxUs),
+      afterRead: within('read', syncMinUs, syncMaxUs),
       // The page cache takes a write quickly, unless the kernel has too much to write back and makes writers wait.
-      afterWork: within(0, workMaxUs),
+      afterWork: within('write', 0, workMaxUs),
     })
     this.logs.ignoresCase = options.ignoresCase
     this.logs.fault = (operation, path) => {
@@ -86,7 +97,7 @@ export class NodeDisks {
           if (owner.incarnation !== incarnation) return
           // Writes complete in the order of the calls, although the world shuffles events of the same instant.
           lastUs = Math.max(lastUs + 1, world.nowUs)
-          world.at(lastUs, owner, done)
+          world.at(lastUs, owner, () => this.#complete('metadata', done))
         })
       },
     }
@@ -102,7 +113,37 @@ export class NodeDisks {
     return name === undefined ? null : `logs/${name}`
   }
 
+  get isHung(): boolean {
+    return this.#held.size > 0
+  }
+
+  get holdsIo(): boolean {
+    return [...this.#held.values()].some(held => held.length > 0)
+  }
+
+  /** I/O of these kinds does not complete until `resume` is called or the process ends. */
+  hang(kinds: readonly IoKind[]): void {
+    this.wasHung = true
+    for (const kind of kinds) this.#held.set(kind, [])
+  }
+
+  resume(kinds: readonly IoKind[] = [...this.#held.keys()]): void {
+    if (!this.isHung) return
+    this.#inProcess(() => {
+      const held = kinds.flatMap(kind => this.#held.get(kind) ?? [])
+      for (const kind of kinds) this.#held.delete(kind)
+      for (const complete of held) complete()
+    })
+  }
+
+  #complete(kind: IoKind, complete: () => void): void {
+    const held = this.#held.get(kind)
+    if (held === undefined) complete()
+    else held.push(complete)
+  }
+
   crash(mode: CrashMode): void {
+    this.#held.clear()
     this.quorum.crash()
     this.logs.crash(mode)
   }

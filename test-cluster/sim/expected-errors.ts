@@ -61,6 +61,8 @@ const ofSmallVolume: ReadonlySet<string> = new Set([
   'no room to salvage a log',
 ])
 
+const ofReadErrors: ReadonlySet<string> = new Set(['replica is unreadable', 'replica damaged'])
+
 const ofSecondQuorum: ReadonlySet<string> = new Set(['another quorum met', 'node stands aside'])
 
 /** Tells the errors that a fault explains from those that fail the seed. */
@@ -90,6 +92,8 @@ export class ExpectedErrors {
         ofPrefix.has(phrase)) ||
       (node.hadSmallVolume && ofSmallVolume.has(phrase)) ||
       (phrase === 'node halts' && gaveUpAtStop(node, err)) ||
+      (node.disks.wasHung && phrase === 'disk is hung') ||
+      (node.disks.hadReadErrors && ofReadErrors.has(phrase)) ||
       (node.hasRot && ofRot.has(phrase)) ||
       (node.wasHarmed && ofHarm.has(phrase)) ||
       (histories.hasSecond && ofSecondQuorum.has(phrase)) ||

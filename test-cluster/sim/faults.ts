@@ -1,5 +1,6 @@
 import { type NodeId, Prng } from '@trimaran/common'
 import { type CrashMode, crashModes, type DiskOperation } from '@trimaran/log/testing'
+import { BadDisks } from './bad-disks.ts'
 import { cleanedSuffix } from './disk.ts'
 import { FaultBudget } from './fault-budget.ts'
 import { networkFaults } from './network-faults.ts'
@@ -62,6 +63,7 @@ const lossyModes = crashModes.filter(mode => mode !== 'process')
 /** Carries out the faults of a seed as far as the `FaultBudget` allows. See also network-faults.ts and operators/. */
 export class Nemesis {
   readonly counts: Record<FaultKind, number>
+  readonly badDisks: BadDisks
   readonly #options: NemesisOptions
   /** The random stream of the decision that is carried out. */
   #random = new Prng(0)
@@ -77,6 +79,7 @@ export class Nemesis {
   constructor(options: NemesisOptions) {
     this.#options = options
     this.#rot = new Rot(options)
+    this.badDisks = new BadDisks({ ...options, rot: this.#rot, after: this.#after })
     this.#budget = new FaultBudget({ ...options, rot: this.#rot, fsyncs: options.swarm.fsyncs })
     this.#operators = new OperatorFaults({
       ...options,
@@ -106,6 +109,7 @@ export class Nemesis {
     this.#isOver = true
     const { network, nodes } = this.#options
     network.heal()
+    this.badDisks.heal()
     for (const node of nodes) {
       growVolume(node)
       // A failed log directory works again only in a new process.
@@ -148,6 +152,10 @@ export class Nemesis {
         return this.#failDisk(victim, 'DISK_FAILED', this.#random.pick(failingOperations))
       case 'fill-disk':
         return this.#failDisk(victim, 'DISK_FULL', fillingOperations)
+      case 'hang-disk':
+        return this.badDisks.hang(victim, this.#random)
+      case 'fail-reads':
+        return this.badDisks.failReads(victim, this.#random)
       case 'shrink-volume':
         return shrinkVolume({ victim, nodes, trace, random: this.#random, after: this.#after })
       case 'crowd-volume':

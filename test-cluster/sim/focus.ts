@@ -60,6 +60,12 @@ const busy = (swarm: Swarm): Swarm => ({
 })
 
 const focuses = {
+  /** Disks hang or fail to read, while restarts empty the caches that would hide read errors. */
+  badDisks: swarm => ({
+    ...hurried(swarm),
+    faults: [series(['hang-disk'], 2_000, 5_000), series(['fail-reads', 'stop'], 300, 1_500)],
+  }),
+
   /** Leaders return from a blackout with an old high watermark, while a follower still lags and copies slowly. */
   blackouts: swarm => ({
     ...hurried(busy(swarm), {

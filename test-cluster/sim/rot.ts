@@ -96,6 +96,18 @@ export class Rot {
     return true
   }
 
+  /** Picks a replica that may become unreadable, and returns its folder; null if there is none. */
+  claimReplica(victim: SimNode, random: Prng): string | null {
+    const candidates = [...this.#replicas(victim)].filter(
+      ({ topicId, image }) =>
+        image.replicas.length >= replicasMin && this.#mayRot(victim, topicId, image),
+    )
+    if (candidates.length === 0) return null
+    const { directory, topicId, image } = random.pick(candidates)
+    this.#badCopies.set(keyOf(topicId, image.partition), victim.id)
+    return directory
+  }
+
   #paths(victim: SimNode, kind: FileKind): string[] {
     const { logs } = victim.disks
     if (kind === 'checkpoint') {

@@ -253,6 +253,10 @@ export class Simulation {
     this.#note(0, '== heal')
     this.#network.profile = { ...calmNetwork, bytesPerMs: this.#swarm.network.bytesPerMs }
     this.#nemesis.heal()
+    const { badDisks } = this.#nemesis
+    const { missingFailover } = badDisks
+    this.#runUntil('P25: failover', recoveryMaxMs, () => !missingFailover(), missingFailover)
+    badDisks.endHangs()
     const picture = (): string | null =>
       isSettled(this.#nodes, this.#oracle.metadata.latest, this.#workload)
     const healedAtMs = this.#world.nowMs
@@ -280,6 +284,7 @@ export class Simulation {
     if (!this.#oracle.isBeyondBudget) this.#oracle.journal.atEnd(this.#history.assignments)
     if (!operators?.disaster) return
     this.#note(0, '== disaster')
+    badDisks.endReadErrors()
     new Disaster(stage, this.#workload.newWitness(), this.#streams.disaster).run(operators.disaster)
   }
 

@@ -37,6 +37,8 @@ export function streamsOf(seed: number) {
     operators: new Prng(seed, 400_034),
     operatorFaults: new Prng(seed, 400_035),
     disaster: new Prng(seed, 400_036),
+    badDisks: new Prng(seed, 900_053),
+    badDiskFaults: new Prng(seed, 900_054),
     bandwidth: new Prng(seed, 500_035),
     volumes: new Prng(seed, 500_014),
     volumeFaults: new Prng(seed, 500_015),
@@ -72,6 +74,7 @@ const faultGroups = {
   ],
   storageFaults: ['reconfigure', 'wipe', 'rot', 'rot-records', 'restore'],
   compactionFaults: ['kill-compacting'],
+  badDiskFaults: ['hang-disk', 'fail-reads'],
   quorumFaults: ['lose-disk'],
   volumeFaults: ['shrink-volume', 'crowd-volume'],
   transactionFaults: ['strike-deciding'],
@@ -181,6 +184,7 @@ export function drawSwarm(streams: Streams, nodeCount: number, transactions?: bo
     swarm = withFaults(swarm, 'quorumFaults', [500, 5_000])
   }
   if (streams.volumes.chance(1, 4)) swarm = withFaults(swarm, 'volumeFaults', [1_000, 5_000])
+  if (streams.badDisks.chance(1, 6)) swarm = withFaults(swarm, 'badDiskFaults', [500, 4_000])
   const isDrawn = streams.transactions.chance(1, 3)
   if (transactions ?? isDrawn) {
     swarm = withFaults(

@@ -1,6 +1,7 @@
 import { accessMutations } from './access-mutations.ts'
 import { compactionMutations } from './compaction-mutations.ts'
 import { controlMutations } from './control-mutations.ts'
+import { diskMutations } from './disk-mutations.ts'
 import { groupMutations } from './group-mutations.ts'
 import { journalMutations } from './journal-mutations.ts'
 import { leaseMutations } from './lease-mutations.ts'
@@ -18,6 +19,7 @@ const all = {
   ...replicationMutations,
   ...leaseMutations,
   ...logMutations,
+  ...diskMutations,
   ...compactionMutations,
   ...controlMutations,
   ...groupMutations,

@@ -312,14 +312,14 @@ export class SimDisk implements AsyncDisk {
     })
   }
 
-  /** Makes asynchronous reads of a file fail with a system error code, or work again with null. */
-  failReads(path: string, code: string | null): void {
-    if (code === null) this.#readErrors.delete(this.#file(path))
-    else this.#readErrors.set(this.#file(path), code)
+  /** Makes asynchronous reads of a file fail with a system error code. */
+  failReads(path: string, code: string): void {
+    this.#readErrors.set(this.#file(path), code)
   }
 
-  endReadErrors(): void {
-    this.#readErrors.clear()
+  endReadErrors(onlyCode?: string): void {
+    for (const [inode, code] of this.#readErrors)
+      if (code === (onlyCode ?? code)) this.#readErrors.delete(inode)
   }
 
   /** @internal */

@@ -1,0 +1,89 @@
+import type { Prng } from '@trimaran/common'
+import type { IoKind } from './disk.ts'
+import type { SimNode } from './node-host.ts'
+import type { Rot, RotOptions } from './rot.ts'
+
+const hangs: readonly (readonly IoKind[])[] = [
+  ['write', 'sync', 'read', 'metadata'],
+  ['write', 'sync', 'metadata'],
+  ['write', 'sync'],
+  ['sync'],
+  ['read'],
+  ['metadata'],
+]
+
+interface Options extends RotOptions {
+  readonly rot: Rot
+  /** Runs an action later, unless the fault phase has ended by then. */
+  readonly after: (delayMs: number, run: () => void) => void
+}
+
+/**
+ * Injects hung I/O and read errors. Both outlast the other faults, so that only a failover lets the
+ * seed pass: P25 for a hung disk, and P16 and the final reads for unreadable records.
+ */
+export class BadDisks {
+  readonly #options: Options
+
+  constructor(options: Options) {
+    this.#options = options
+  }
+
+  hang(victim: SimNode, random: Prng): boolean {
+    const { trace, after } = this.#options
+    if (!victim.isUp || victim.disks.isHung) return false
+    const kinds = random.pick(hangs)
+    const forMs = random.between(500, 12_000)
+    trace(`disk of ${victim.id} hangs for ${forMs} ms: ${kinds.join(' ')}`)
+    victim.disks.hang(kinds)
+    after(forMs, () => victim.disks.resume())
+    return true
+  }
+
+  /** Makes some files of one replica unreadable, temporarily or until it is repaired. */
+  failReads(victim: SimNode, random: Prng): boolean {
+    const { rot, trace, after } = this.#options
+    const directory = victim.isUp ? rot.claimReplica(victim, random) : null
+    if (directory === null) return false
+    const { logs } = victim.disks
+    const code = random.pick(['EIO', 'EIO', 'EIO', 'EMFILE'])
+    const names = logs.list(directory).filter(() => random.chance(3, 4))
+    trace(`reads on ${victim.id} fail with ${code} in ${directory}: ${names.join(' ')}`)
+    for (const name of names) logs.failReads(`${directory}/${name}`, code)
+    victim.disks.hadReadErrors = true
+    if (code === 'EMFILE' || random.chance(1, 4))
+      after(random.between(100, 4_000), () => logs.endReadErrors(code))
+    return true
+  }
+
+  /** Leaves at most one data disk hung. The quorum may need that node, so its store resumes. */
+  heal(): void {
+    const { nodes } = this.#options
+    const kept = nodes.find(({ disks }) => disks.isHung)
+    for (const node of nodes) {
+      node.disks.logs.endReadErrors('EMFILE')
+      node.disks.resume(node === kept ? ['metadata'] : undefined)
+    }
+  }
+
+  /** P25: returns a partition that a hung disk still leads although another replica is in sync. */
+  readonly missingFailover = (): string | null => {
+    const { nodes, image } = this.#options
+    // A write that waits for free space is not timed.
+    const hung = nodes.find(({ disks, node }) => disks.holdsIo && node?.diskState !== 'exhausted')
+    if (hung === undefined) return null
+    for (const { name, partitions } of image().topicsById.values()) {
+      const led = partitions.find(({ leader, isr }) => leader === hung.id && isr.length > 1)
+      if (led) return `node ${hung.id} leads ${name}-${led.partition} with a hung disk`
+    }
+    return null
+  }
+
+  endHangs(): void {
+    for (const { disks } of this.#options.nodes) disks.resume()
+  }
+
+  endReadErrors(): void {
+    for (const { disks } of this.#options.nodes) disks.logs.endReadErrors()
+  }
+}
