@@ -1,6 +1,7 @@
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { errorCodes } from '@trimaran/protocol'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
+import { serveHttp } from '../src/http/http-server.ts'
 import { HungDiskDetector } from '../src/node/hung-disk-detector.ts'
 import { BadDisks, recordCount, timeoutMs } from './support/bad-disks.ts'
 
@@ -60,6 +61,18 @@ test.each(['read', 'sync'])(
   },
 )
 
+test('a leader whose reads hang keeps lagging followers in the ISR to replace it', async () => {
+  const nodes = await BadDisks.start()
+  const { leader } = nodes
+  for (const id of nodes.ids) nodes.hang(id, [id === leader ? 'read' : 'write'])
+  void nodes.client(leader).consume('orders', 0)
+  void nodes.client(leader).produce('orders', 0, 'stuck', nodes.clock.wallMs())
+  await nodes.run(2 * failoverMs)
+  expect(nodes.partition().isr).toHaveLength(3)
+  for (const id of nodes.ids) if (id !== leader) nodes.resume(id)
+  await nodes.until(() => nodes.leader !== leader, failoverMs)
+})
+
 test.each([1, 3])('leadership stays when the disks of all %i nodes stall', async nodeCount => {
   const nodes = await BadDisks.start(nodeCount)
   const { leader, leaderEpoch } = nodes.partition()
@@ -73,6 +86,22 @@ test.each([1, 3])('leadership stays when the disks of all %i nodes stall', async
   expect(await nodes.produce(leader)).toBe(0)
   expect(nodes.partition().leaderEpoch).toBe(leaderEpoch)
   expect(nodes.lines('disk has resumed')).toHaveLength(nodeCount)
+})
+
+test.each(['/healthz', '/livez'])('%s fails exactly while the disk is hung', async path => {
+  const nodes = await BadDisks.start(1)
+  const server = await serveHttp({ host: '127.0.0.1', port: 0 }, () => nodes.node(1))
+  onTestFinished(() => server.close())
+  const probe = async () => (await fetch(`http://127.0.0.1:${server.port}${path}`)).status
+  nodes.hang(1)
+  void nodes.client(1).consume('orders', 0)
+  await nodes.run(timeoutMs / 2)
+  expect(await probe()).toBe(200)
+  await nodes.run(timeoutMs)
+  expect(await probe()).toBe(503)
+  nodes.resume(1)
+  await nodes.run(1_000)
+  expect(await probe()).toBe(200)
 })
 
 test('a slow disk with a long queue is not hung', async () => {

@@ -65,10 +65,39 @@ test('the only replica serves what it can, and recovers with its disk', async ()
   expect((await nodes.fetch(1, 3)).values).toHaveLength(1)
   expect(await nodes.produce(1)).toBe(0)
   expect(nodes.node(1).broker.replicas.lacking()).toMatchObject([{ isUnreadable: true }])
+  expect(nodes.status(1).warnings.join()).toContain('Node 1 cannot read records')
   nodes.disk(1).endReadErrors()
   await nodes.until(() => nodes.lines('replica is readable again').length === 1)
   expect(nodes.node(1).broker.replicas.lacking()).toEqual([])
   expect(await nodes.consume()).toBe(recordCount)
+})
+
+test('deleting the unreadable records ends the error', async () => {
+  const nodes = await BadDisks.start(1, { 'log.retention.check.interval.ms': '1000' })
+  nodes.remove(1, nodes.file(2))
+  expect(await nodes.consume(3_000)).toBe(2)
+  const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, offset: 3 }] }]
+  await nodes.settle(nodes.client(1).request(apis.deleteRecords, 2, { topics, timeoutMs: 1_000 }))
+  await nodes.until(() => nodes.lines('replica is readable again').length === 1)
+  expect(nodes.status(1).warnings).toEqual([])
+})
+
+test('a group coordinator that cannot load its partition fails over', async () => {
+  const nodes = await BadDisks.start()
+  const topic = '__consumer_offsets'
+  await nodes.create(topic, [1, 2, 3])
+  const partitions = [{ partitionIndex: 0, committedOffset: 4, committedMetadata: '' }]
+  const member = { groupId: 'g', generationIdOrMemberEpoch: -1, memberId: '' }
+  const commit = { ...member, topics: [{ name: 'orders', partitions }] }
+  await nodes.settle(nodes.client(1).request(apis.offsetCommit, 5, commit))
+  nodes.disk(2).failReads(nodes.file(0).replace('orders', topic), 'EIO')
+  nodes.kill(1)
+  await nodes.until(() => nodes.partition(topic).leader === 3)
+  await nodes.run(2_000)
+  const fetch = nodes.client(3).request(apis.offsetFetch, 5, { groupId: 'g', topics: null })
+  expect((await nodes.settle(fetch)).topics).toMatchObject([
+    { partitions: [{ committedOffset: 4 }] },
+  ])
 })
 
 test('replicas with different bad sectors repair each other', async () => {

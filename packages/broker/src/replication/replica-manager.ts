@@ -496,7 +496,8 @@ export class ReplicaManager {
   }
 
   warnings(): string[] {
-    return missingPrefixWarnings(this.#context.brokerId, this.#context.missingPrefixes)
+    const { brokerId, missingPrefixes } = this.#context
+    return missingPrefixWarnings(brokerId, missingPrefixes).concat(this.#damage.unreadable.warnings)
   }
 
   lacking(): LackingReplica[] {

@@ -240,7 +240,7 @@ export class WriteBehindDisk implements ServingDisk {
   #look<T>(doing: string, path: string, look: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       void this.#queue.run([this.#keyOf(path)], () =>
-        this.#timed(doing, path, () => look().then(resolve, reject)),
+        this.#timed(doing, path, () => this.#monitored('read', path, look()).then(resolve, reject)),
       )
     })
   }

@@ -45,6 +45,17 @@ export class UnreadableReplicas {
     return [...this.#failures.keys()].filter(partition => this.has(partition))
   }
 
+  /** Names no topic, because the reader may not be authorized to describe it. */
+  get warnings(): string[] {
+    const { length } = this.all()
+    if (length === 0) return []
+    return [
+      `Node ${this.#context.brokerId} cannot read records of ${length} of its replicas; its log ` +
+        'names the files. Check its disk. If no other replica has the records, restore the files ' +
+        'or delete the records up to the next segment.',
+    ]
+  }
+
   stop(): void {
     this.#failures.clear()
   }
