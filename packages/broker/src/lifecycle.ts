@@ -113,7 +113,7 @@ export class BrokerLifecycle {
     return this.#fenced
   }
 
-  /** True until the broker has applied what the controller decided while its disk was hung. */
+  /** True if the disk is hung and the broker has not applied the controller's latest decisions. */
   get isMetadataStale(): boolean {
     return (this.#image?.endOffset ?? 0) < this.#requiredMetadataOffset
   }
@@ -316,7 +316,7 @@ export class BrokerLifecycle {
     this.#fenced = response.isFenced
     this.controllerFencesFast = response.mayBeRare
     this.#hasReportedStall = diskStall !== null
-    this.#requiredMetadataOffset = response.requiredMetadataOffset ?? this.#requiredMetadataOffset
+    this.#requiredMetadataOffset = response.requiredMetadataOffset ?? 0
     const { clock, idleHeartbeatIntervalMs = 0 } = this.#options
     this.#idleUntilMs = response.mayBeRare
       ? nextRunMs(clock.monotonicMs(), idleHeartbeatIntervalMs)
