@@ -235,7 +235,9 @@ export class Workload {
    * controller must be able to count on the members of the ELR.
    */
   get #replicasKept(): number {
-    const rots = this.#swarm.faults.some(({ kinds }) => kinds.includes('rot-records'))
+    const rots = this.#swarm.faults.some(
+      ({ kinds }) => kinds.includes('rot-records') || kinds.includes('fail-reads'),
+    )
     return rots || this.#swarm.operators?.zeroes === true ? replicasMin + 1 : 0
   }
 
