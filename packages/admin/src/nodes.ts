@@ -71,6 +71,7 @@ function append(topics: NodeTopic[], next: NodeTopic): void {
     ...last,
     minInSyncReplicas: Math.max(last.minInSyncReplicas, next.minInSyncReplicas),
     underMinIsr: [...last.underMinIsr, ...next.underMinIsr],
+    electionBlockers: [...last.electionBlockers, ...next.electionBlockers],
     sizeBytes: sum('sizeBytes'),
     leaderBytes: sum('leaderBytes'),
     leaderRecords: sum('leaderRecords'),

@@ -1,4 +1,5 @@
 import type { TopicId } from '@trimaran/common'
+import type { ElectionBlocker } from '@trimaran/metadata'
 import type { privateApis, ResponseOf } from '@trimaran/protocol'
 import type { ConnectionContext } from './connection.ts'
 import type { HostedPartition } from './replication/types.ts'
@@ -18,4 +19,5 @@ export interface Inspection {
   facts(): NodeFacts
   connections(): Iterable<OpenConnection>
   replica(topicId: TopicId, partition: number): HostedPartition | undefined
+  electionBlocker(topicId: TopicId, partition: number): ElectionBlocker | undefined
 }

@@ -129,8 +129,11 @@ export interface ServingDisk extends DiskCalls<ServingFile> {
    * durable before any later change of its queue is written.
    */
   queueDirectorySync(directory: string): void
-  /** Later changes in the queue of this path are written after all earlier changes of every queue. */
-  inOrder(path: string): void
+  /**
+   * Later changes in the queue of `path` are written after all earlier changes of every queue, or
+   * at least of the queue of `after` if that is given.
+   */
+  inOrder(path: string, after?: string): void
   /**
    * Resolves when the earlier changes and syncs in the queue of this path, or in all queues, are done, or the disk has
    * failed. It syncs nothing by itself.

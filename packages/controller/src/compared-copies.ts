@@ -1,19 +1,197 @@
 import type { BrokerId } from '@trimaran/common'
+import type { ElectionBlocker } from '@trimaran/metadata'
+import { divergenceOffset, shareAnEpoch } from './log-divergence.ts'
 import type { Electable, ElectionRules } from './partition-state-machine.ts'
 import type { Copy } from './reported-copies.ts'
 
-/** What the reports of a partition's copies say about who may lead it. */
+/** Elections that compare replica reports. docs/recovery-election.md specifies the rule. */
 
-type CopyOf = ElectionRules['copyOf']
+interface Candidate extends Copy {
+  readonly id: BrokerId
+  /** The replica is in the last known ELR: it had every committed record before it failed. */
+  readonly isInDoubt: boolean
+  readonly isLastInSync: boolean
+}
+
+function candidatesOf(
+  { replicas, isr, lastKnownElr = [] }: Electable,
+  { isActive, copyOf }: ElectionRules,
+): Candidate[] {
+  return replicas.flatMap(id => {
+    const copy = isActive(id) ? copyOf(id) : null
+    if (copy === null) return []
+    return { id, isInDoubt: lastKnownElr.includes(id), isLastInSync: isr.includes(id), ...copy }
+  })
+}
+
+const idsOf = (candidates: readonly Candidate[]): BrokerId[] => candidates.map(({ id }) => id)
+
+const hasRecords = (copy: Copy): boolean => !copy.isDamaged && copy.logEndOffset > 0
+
+const appearsComplete = (copy: Candidate): boolean =>
+  copy.isInDoubt && hasRecords(copy) && copy.formerEndOffset <= copy.logEndOffset
+
+/** Elects a leader when no replica is known to have every committed record, or says why not. */
+export function recoveryElection(
+  partition: Electable,
+  rules: ElectionRules,
+): BrokerId | ElectionBlocker {
+  const all = candidatesOf(partition, rules)
+  const absent = partition.replicas.filter(id => !all.some(copy => copy.id === id))
+  const unreported = absent.filter(rules.isActive)
+  if (unreported.length > 0) return { reason: 'unreported', nodes: unreported }
+
+  const ranked = rankIntactLogs(all)
+  const [best] = ranked
+  if (best && isNothingCommitted(all)) return best.id
+
+  const awaited = awaitedReplicas(partition, all, absent, best)
+  if (awaited !== null) return awaited
+
+  const inDoubt = all.filter(copy => copy.isInDoubt)
+  const isDiskLost = partition.recovering === true && !inDoubt.some(hasRecords)
+  if (isDiskLost && all.some(copy => !copy.isInDoubt && (copy.isDamaged || hasRecords(copy))))
+    return { reason: 'diskLost', nodes: idsOf(inDoubt) }
+
+  const rival = best && ranked.find(copy => divergenceOffset(best, copy) !== null)
+  if (best && rival) return { reason: 'diverged', nodes: idsOf([best, rival]) }
+
+  const corrupt = all.filter(copy => copy.isDamaged)
+  return despiteCorruption(all, corrupt, best)?.id ?? { reason: 'corrupt', nodes: idsOf(corrupt) }
+}
+
+const isNothingCommitted = (all: readonly Candidate[]): boolean =>
+  all.some(copy => copy.isLastInSync && copy.isKnownEmpty) &&
+  all.every(copy => copy.highWatermark === 0 && !copy.isDamaged)
+
+/** Returns the replicas that are down and may have committed records that `best` lacks. */
+function awaitedReplicas(
+  { lastKnownElr = [] }: Electable,
+  all: readonly Candidate[],
+  down: readonly BrokerId[],
+  best: Candidate | undefined,
+): ElectionBlocker | null {
+  if (down.length === 0) return null
+  const inDoubt = down.filter(id => lastKnownElr.includes(id))
+  if (inDoubt.length > 0) return { reason: 'inDoubtDown', nodes: inDoubt }
+
+  const restoredEnd = best && isVerified(best, all) ? best.logEndOffset : 0
+  const showsLoss = (copy: Candidate): boolean =>
+    copy.isDamaged || (copy.isInDoubt && copy.formerEndOffset > restoredEnd)
+  if (all.some(appearsComplete) && !all.some(showsLoss)) return null
+  return { reason: 'recordsMayBeMissing', nodes: down }
+}
+
+/** Returns the intact logs that may lead, best first. */
+function rankIntactLogs(all: readonly Candidate[]): Candidate[] {
+  const intact = all.filter(copy => !copy.isDamaged)
+  let viable = intact
+  // Higher authority goes first, because a log that is overruled must not overrule others.
+  for (const witness of intact.toSorted((a, b) => authorityOf(b) - authorityOf(a))) {
+    if (!viable.includes(witness)) continue
+    viable = viable.filter(
+      copy => !hasDeletedAllOf(witness, copy) && !overrules(witness, copy, intact),
+    )
+  }
+  return viable.sort(
+    (a, b) =>
+      b.latestEpoch - a.latestEpoch ||
+      b.logEndOffset - a.logEndOffset ||
+      a.logStartOffset - b.logStartOffset,
+  )
+}
+
+/** A log that retention has emptied has no epoch, so only its start shows that it is ahead. */
+const hasDeletedAllOf = (a: Candidate, b: Copy): boolean =>
+  a.isInDoubt && b.logStartOffset < a.logStartOffset && b.logEndOffset <= a.logStartOffset
 
 /**
- * Holds a member of the ISR or the ELR against what the other replicas know to be committed. Its broker may have lost
- * records without a trace. A copy whose last epoch is older proves nothing: an unclean election may have passed it over.
+ * A crash only shortens a log, so records that conflict with a replica in doubt were never
+ * committed. A log that lost synced records may be an old backup, and proves nothing. The last ISR
+ * member ranks highest, because the others may be left over from an earlier recovery.
+ */
+function authorityOf(copy: Candidate): number {
+  if (!copy.isInDoubt || copy.hasLostSyncedRecords) return 0
+  return copy.isLastInSync ? 2 : 1
+}
+
+/**
+ * A log is verified by comparing its epochs with those of the last ISR member. An emptied log has
+ * none, so the other log must be known to be valid up to its end.
+ */
+function isVerified(copy: Copy, all: readonly Candidate[], validEnd = 0): boolean {
+  const emptied = all.find(each => each.isLastInSync && each.latestEpoch < 0)
+  return Math.max(copy.highWatermark, validEnd) >= (emptied?.logEndOffset ?? 0)
+}
+
+/**
+ * Returns true if the logs diverge and the branch of `b` cannot be the committed one. A later epoch
+ * alone proves nothing: a leader can commit older records without writing any (Raft's figure 8).
+ */
+function overrules(a: Candidate, b: Candidate, all: readonly Candidate[]): boolean {
+  const offset = divergenceOffset(a, b)
+  if (offset === null) return false
+  const [newer, older] = a.latestEpoch > b.latestEpoch ? [a, b] : [b, a]
+  if (newer.highWatermark > offset) return a === newer
+  const sharedEnd = shareAnEpoch(a, b) ? offset : 0
+  const authority = (copy: Candidate): number =>
+    isVerified(copy, all, sharedEnd) ? authorityOf(copy) : 0
+  if (authority(older) > authority(newer)) return a === older
+  if (authority(newer) > 0) return a === newer
+  // This comes last because an unclean election can invalidate an older high watermark.
+  return a === older && older.highWatermark > offset
+}
+
+/** Returns the leader, or undefined if every choice loses records that another replica has. */
+function despiteCorruption(
+  all: readonly Candidate[],
+  corrupt: readonly Candidate[],
+  best: Candidate | undefined,
+): Candidate | undefined {
+  if (best && corrupt.every(copy => contains(best, copy))) return best
+  const torn = corrupt.filter(copy => copy.gaps?.needsUncleanElection === false)
+  const longest = torn.find(copy => all.every(other => other === copy || contains(copy, other)))
+  if (longest) return longest
+  // A hole in unsynced data counts as the end of that log, like any other lost tail.
+  const isPowerLoss =
+    torn.length === corrupt.length && all.some(copy => copy.isInDoubt && hasRecords(copy))
+  return isPowerLoss || all.some(appearsComplete) ? best : undefined
+}
+
+/** Returns true if `b` ends within the intact part of `a`. */
+const contains = (a: Copy, b: Copy): boolean =>
+  (!b.isDamaged || b.gaps !== null) &&
+  b.latestEpoch <= a.latestEpoch &&
+  b.logEndOffset <= (a.gaps?.firstOffset ?? a.logEndOffset)
+
+/** The number of offsets that a log covers, including deleted ones, or −1 if that is unknown. */
+const keptCount = ({ isDamaged, logEndOffset, gaps }: Copy): number =>
+  !isDamaged ? logEndOffset : gaps === null ? -1 : logEndOffset - gaps.offsetCount
+
+/**
+ * Picks the best active replica. A corrupt log wins only if more is left of it. Without reports,
+ * the last known ELR comes first, and replicas that a reassignment is adding come last.
+ */
+export function uncleanElection(partition: Electable, rules: ElectionRules): BrokerId | undefined {
+  const { replicas, addingReplicas = [], lastKnownElr = [] } = partition
+  const all = candidatesOf(partition, rules)
+  let [best] = rankIntactLogs(all)
+  for (const copy of all) {
+    if (copy.isDamaged && (best === undefined || keptCount(copy) > keptCount(best))) best = copy
+  }
+  const established = replicas.filter(id => !addingReplicas.includes(id))
+  return best?.id ?? [...lastKnownElr, ...established, ...replicas].find(rules.isActive)
+}
+
+/**
+ * Checks an ISR or ELR member against the other replicas' high watermarks, because it may have lost
+ * records undetected. A log with an older last epoch may predate an unclean election, so it is
+ * ignored.
  */
 export function standingOf(
   id: BrokerId,
   replicas: readonly BrokerId[],
-  copyOf: CopyOf,
+  copyOf: ElectionRules['copyOf'],
 ): 'confirmed' | 'unreported' | 'behind' {
   const own = copyOf(id)
   for (const other of replicas) {
@@ -24,147 +202,4 @@ export function standingOf(
       return 'behind'
   }
   return 'confirmed'
-}
-
-/** The result is positive if `a` reaches further than `b`. */
-const compareEnds = (a: Copy, b: Copy): number =>
-  a.latestEpoch - b.latestEpoch || a.logEndOffset - b.logEndOffset
-
-const hasRecords = (copy: Copy | null): boolean =>
-  copy !== null && !copy.isDamaged && copy.logEndOffset > 0
-
-const isShort = (copy: Copy): boolean => copy.formerEndOffset > copy.logEndOffset
-
-interface Candidate {
-  readonly id: BrokerId
-  readonly copy: Copy
-}
-
-const candidates = (ids: readonly BrokerId[], copyOf: CopyOf): Candidate[] =>
-  ids.flatMap(id => {
-    const copy = copyOf(id)
-    return copy === null ? [] : [{ id, copy }]
-  })
-
-/**
- * Returns true if `copy` has records of a later epoch where a copy in doubt has others. That one had every committed
- * record, and a crash takes only from its end, so those records were never committed: their leader was not followed.
- * A later leader may commit older records without writing any, so the later epoch proves nothing (Raft's figure 8).
- */
-function partsFrom(copy: Copy, inDoubt: Copy): boolean {
-  if (!hasRecords(inDoubt) || isShort(inDoubt) || inDoubt.latestEpoch < 0) return false
-  const later = copy.epochStarts.find(({ epoch }) => epoch > inDoubt.latestEpoch)
-  if (later === undefined) return false
-  // If the records are known to be committed, the copy in doubt is from a backup.
-  return copy.highWatermark <= later.startOffset && later.startOffset < inDoubt.logEndOffset
-}
-
-/**
- * Returns the first of the best undamaged copies. Only committed records are ever deleted, so a copy that ends before
- * the start of a copy in doubt lacks committed records. Epochs do not show that, because a log without records has none.
- * A copy that ends at that start adds nothing, and its last records may be ones that were never committed.
- */
-function bestWhole(all: readonly Candidate[], inDoubt: readonly Candidate[]): Candidate | null {
-  const starts = inDoubt.map(({ copy }) => (copy.isDamaged ? 0 : copy.logStartOffset))
-  const startOffset = Math.max(0, ...starts)
-  let found: Candidate | null = null
-  for (const each of all) {
-    const { isDamaged, logStartOffset, logEndOffset } = each.copy
-    if (isDamaged || (logEndOffset <= startOffset && logStartOffset < startOffset)) continue
-    const isOutOfSync = !inDoubt.some(({ id }) => id === each.id)
-    if (isOutOfSync && inDoubt.some(({ copy }) => partsFrom(each.copy, copy))) continue
-    if (found === null || compareEnds(each.copy, found.copy) > 0) found = each
-  }
-  return found
-}
-
-/**
- * Elects when the replicas that had every committed record have all stopped uncleanly or lost records (the last known
- * ELR). As soon as all of them are back, the copy with most records leads, even if it is not one of theirs: a replica
- * that was out of sync may have what they have lost. So the election waits for the report of every replica that is up.
- * Where records are known to be missing, it waits for those that are down as well.
- *
- * If the copies in doubt are empty because a disk is gone (`recovering`) while another replica has records, only an
- * unclean election gives the partition a leader.
- */
-export function bestInDoubt(
-  { replicas, lastKnownElr = [], recovering }: Electable,
-  { isActive, copyOf }: ElectionRules,
-): BrokerId | null {
-  const known: CopyOf = id => (isActive(id) ? copyOf(id) : null)
-  const inDoubt = candidates(lastKnownElr, known)
-  if (inDoubt.length < lastKnownElr.length) return null
-  if (replicas.some(id => isActive(id) && known(id) === null)) return null
-  const all = candidates(replicas, known)
-  const whole = bestWhole(all, inDoubt)
-  const isSomeDamaged = all.some(({ copy }) => copy.isDamaged)
-  const isSomeFilled = inDoubt.some(({ copy }) => hasRecords(copy))
-  const mayLackRecords =
-    isSomeDamaged ||
-    !inDoubt.some(({ copy }) => hasRecords(copy) && !isShort(copy)) ||
-    inDoubt.some(({ copy }) => copy.formerEndOffset > (whole?.copy.logEndOffset ?? 0))
-  if (mayLackRecords && all.length < replicas.length) return null
-  const isLostWithDisk =
-    recovering === true &&
-    !isSomeFilled &&
-    all.some(({ id, copy }) => !lastKnownElr.includes(id) && (copy.isDamaged || hasRecords(copy)))
-  if (isLostWithDisk) return null
-  return (isSomeDamaged ? bestBesideDamage(all, inDoubt, whole) : whole)?.id ?? null
-}
-
-/** Returns null where each choice loses records that another copy has. That choice is an operator's. */
-function bestBesideDamage(
-  all: readonly Candidate[],
-  inDoubt: readonly Candidate[],
-  whole: Candidate | null,
-): Candidate | null {
-  const damaged = all.filter(({ copy }) => copy.isDamaged)
-  const isWithin = ({ copy }: Candidate): boolean =>
-    whole !== null &&
-    copy.gaps !== null &&
-    compareEnds(whole.copy, copy) >= 0 &&
-    whole.copy.logEndOffset >= copy.logEndOffset
-  if (damaged.every(isWithin)) return whole
-  const unrivalled = damaged.find(each =>
-    all.every(other => other === each || goesOnBeside(each.copy, other.copy)),
-  )
-  if (unrivalled?.copy.gaps?.needsUncleanElection === false) return unrivalled
-  // After a loss of power, a hole in bytes that were never synced counts as the end of its log.
-  const isByPowerLoss = damaged.every(({ copy }) => copy.gaps?.needsUncleanElection === false)
-  const isTrusted = ({ copy }: Candidate): boolean =>
-    hasRecords(copy) && (isByPowerLoss || !isShort(copy))
-  return inDoubt.some(isTrusted) ? whole : null
-}
-
-/** Returns true if `other` has nothing that the damaged copy lacks. */
-function goesOnBeside(damaged: Copy, other: Copy): boolean {
-  if (damaged.gaps === null || (other.isDamaged && other.gaps === null)) return false
-  return other.logEndOffset <= damaged.gaps.firstOffset && other.latestEpoch <= damaged.latestEpoch
-}
-
-/** The number of offsets that a copy covers, with the deleted ones. −1 if that is not known. */
-const keptCount = ({ isDamaged, logEndOffset, gaps }: Copy): number =>
-  !isDamaged ? logEndOffset : gaps === null ? -1 : logEndOffset - gaps.offsetCount
-
-/**
- * The best active replica. A damaged copy comes before the undamaged ones only if more is left of it. If no broker has
- * reported its copy, a replica of the last known ELR comes first, and one that a reassignment is adding comes last.
- */
-export function bestOfAll(
-  { replicas, addingReplicas = [], lastKnownElr = [] }: Electable,
-  { isActive, copyOf }: ElectionRules,
-): BrokerId | undefined {
-  const active = replicas.filter(isActive)
-  const all = candidates(active, copyOf)
-  let best = bestWhole(all, candidates(lastKnownElr.filter(isActive), copyOf))
-  for (const each of all) {
-    if (!each.copy.isDamaged) continue
-    if (best === null || keptCount(each.copy) > keptCount(best.copy)) best = each
-  }
-  return (
-    best?.id ??
-    lastKnownElr.find(isActive) ??
-    active.find(id => !addingReplicas.includes(id)) ??
-    active[0]
-  )
 }

@@ -17,7 +17,14 @@ import {
   success,
   tooManyRecords,
 } from './cluster.ts'
-import { changePartition, electionsFor, partitionsOf, targetIn } from './partition-changes.ts'
+import {
+  changePartition,
+  electionsFor,
+  partitionsOf,
+  rulesOf,
+  targetIn,
+} from './partition-changes.ts'
+import { electLeader } from './partition-state-machine.ts'
 
 type ElectLeaders = ControllerRequests['electLeaders']
 type Kind = ElectLeaders['request']['kind']
@@ -147,11 +154,20 @@ export function rebalanceLeaders(cluster: Cluster): MetadataRecord[] {
 export function reportReplicas(
   cluster: Cluster,
   request: ControllerRequests['reportReplicas']['request'],
-): Decision<Outcome> {
+): Decision<ControllerRequests['reportReplicas']['response']> {
   const outcome = checkBrokerEpoch(cluster.image, request.brokerId, request.brokerEpoch)
-  if (isFailure(outcome)) return { records: [], response: outcome }
+  if (isFailure(outcome)) return { records: [], response: { ...outcome, blockers: [] } }
   cluster.copies.report(cluster.image, request)
-  return { records: electionsFor(cluster, reported(cluster, request)), response: outcome }
+  const leaderless = [...reported(cluster, request)]
+  const blockers = leaderless.flatMap(({ topicId, topicName, partition }) => {
+    const election = electLeader(
+      partition,
+      rulesOf(topicId, partition, targetIn(cluster, topicName)),
+    )
+    if (election.kind !== 'offline') return []
+    return { topicId, partition: partition.partition, ...election.blocker }
+  })
+  return { records: electionsFor(cluster, leaderless), response: { ...outcome, blockers } }
 }
 
 function* reported(

@@ -10,7 +10,7 @@ import {
 } from './cluster.ts'
 import type { PartitionRef } from './cluster-index.ts'
 import { standingOf } from './compared-copies.ts'
-import { electLeader } from './partition-state-machine.ts'
+import { type ElectionRules, electLeader } from './partition-state-machine.ts'
 import type { Copy } from './reported-copies.ts'
 import { completed, type ReplicaAssignment } from './replica-assignment.ts'
 
@@ -168,6 +168,17 @@ function withDoubt(
   return behind === undefined ? target : { ...target, uncleanShutdown: behind }
 }
 
+export const rulesOf = (
+  topicId: TopicId,
+  partition: PartitionImage,
+  target: PartitionTarget,
+): ElectionRules => ({
+  isActive: target.isActive,
+  unclean: target.unclean,
+  preferred: target.preferred ?? false,
+  copyOf: id => target.copyOf(topicId, partition, id),
+})
+
 /**
  * Decides leader, ISR, ELR and the end of a reassignment together; no other function does. Returns null if nothing has
  * to change.
@@ -184,15 +195,7 @@ export function changePartition(
   let assignment: ReplicaAssignment = target.assignment ?? before
   assignment = completed(assignment, isr) ?? assignment
   if (assignment !== before) isr = within(isr, assignment)
-  const election = electLeader(
-    { ...before, ...assignment, isr },
-    {
-      isActive: target.isActive,
-      unclean: target.unclean,
-      preferred: target.preferred ?? false,
-      copyOf: id => target.copyOf(topicId, before, id),
-    },
-  )
+  const election = electLeader({ ...before, ...assignment, isr }, rulesOf(topicId, before, target))
   let leader = before.leader
   let recovering = target.recovering ?? before.recovering
   let elr: readonly BrokerId[] | null = null

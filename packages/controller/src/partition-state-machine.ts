@@ -1,6 +1,6 @@
 import { type BrokerId, noLeader } from '@trimaran/common'
-import type { PartitionImage } from '@trimaran/metadata'
-import { bestInDoubt, bestOfAll, standingOf } from './compared-copies.ts'
+import type { ElectionBlocker, PartitionImage } from '@trimaran/metadata'
+import { recoveryElection, standingOf, uncleanElection } from './compared-copies.ts'
 import type { Copy } from './reported-copies.ts'
 
 export type Election =
@@ -23,6 +23,7 @@ export type Election =
        * shown that it has what another one knows to be committed.
        */
       readonly why: 'eligibleReplicasDown' | 'allReplicasDown' | 'copiesInDoubt' | 'unconfirmed'
+      readonly blocker: ElectionBlocker
     }
 
 export interface ElectionRules {
@@ -48,7 +49,7 @@ export type Electable = Pick<
  * 1. The present leader stays if it is active and in sync, unless a preferred election can replace it.
  * 2. An active member of the ISR leads.
  * 3. An active member of the ELR leads, since it has every committed record (KIP-966).
- * 4. If no replica is known to have every committed record, the copies are compared, and the best one leads.
+ * 4. If no replica is known to have every committed record, a recovery election compares the logs.
  * 5. If unclean elections are allowed, the best active replica leads, and committed records may be lost.
  *
  * In a partition without a leader, rules 2 and 3 pass over a replica that is not `confirmed`.
@@ -66,15 +67,27 @@ export function electLeader(partition: Electable, rules: ElectionRules): Electio
   const isEligible = (id: BrokerId): boolean => elr.includes(id) && isActive(id)
   const inSync = replicas.find(id => mayLead(id) && isConfirmed(id))
   if (inSync !== undefined) return { kind: 'elected', leader: inSync, from: 'isr' }
-  if (replicas.some(mayLead)) return { kind: 'offline', why: 'unconfirmed' }
+  if (replicas.some(mayLead)) return unconfirmed(replicas.filter(mayLead))
   const eligible = replicas.find(id => isEligible(id) && isConfirmed(id))
   if (eligible !== undefined) return { kind: 'elected', leader: eligible, from: 'elr' }
-  if (replicas.some(isEligible)) return { kind: 'offline', why: 'unconfirmed' }
-  const isSomeComplete = isr.some(id => !lastKnownElr.includes(id)) || elr.length > 0
-  const compared = isSomeComplete ? null : bestInDoubt(partition, rules)
-  if (compared !== null) return { kind: 'elected', leader: compared, from: 'compared' }
-  const any = unclean ? bestOfAll(partition, rules) : replicas.find(isActive)
-  if (any === undefined) return { kind: 'offline', why: 'allReplicasDown' }
+  if (replicas.some(isEligible)) return unconfirmed(replicas.filter(isEligible))
+  const complete = replicas.filter(
+    id => elr.includes(id) || (isr.includes(id) && !lastKnownElr.includes(id)),
+  )
+  const result: BrokerId | ElectionBlocker =
+    complete.length > 0
+      ? { reason: 'eligibleDown', nodes: complete }
+      : recoveryElection(partition, rules)
+  if (typeof result === 'number') return { kind: 'elected', leader: result, from: 'compared' }
+  const any = unclean ? uncleanElection(partition, rules) : replicas.find(isActive)
+  if (any === undefined) return { kind: 'offline', why: 'allReplicasDown', blocker: result }
   if (unclean) return { kind: 'elected', leader: any, from: 'outOfSync' }
-  return { kind: 'offline', why: isSomeComplete ? 'eligibleReplicasDown' : 'copiesInDoubt' }
+  const why = complete.length > 0 ? 'eligibleReplicasDown' : 'copiesInDoubt'
+  return { kind: 'offline', why, blocker: result }
 }
+
+const unconfirmed = (nodes: readonly BrokerId[]): Election => ({
+  kind: 'offline',
+  why: 'unconfirmed',
+  blocker: { reason: 'unreported', nodes },
+})

@@ -68,9 +68,18 @@ test.each([
   ['is passed over if it has other records than that one', { startOffset: 90 }, '1/1'],
   ['leads if it goes on from that one', { startOffset: 100 }, '2/2 last 1'],
   ['leads if its own are committed', { startOffset: 90, highWatermark: 95 }, '2/2 last 1'],
-  ['leads if that one has lost records', { startOffset: 90, formerEndOffset: 120 }, '2/2 last 1'],
+  [
+    'is passed over if that one lost an unsynced tail',
+    { startOffset: 90, formerEndOffset: 120 },
+    '1/1',
+  ],
+  [
+    'needs an operator if that one may be a backup',
+    { startOffset: 90, formerEndOffset: 120, hasLostSyncedRecords: true },
+    '-1/1 last 1',
+  ],
 ])('a copy with a later epoch than the last in sync %s', async (_, given, outcome) => {
-  const { startOffset, highWatermark = 0, formerEndOffset = 0 } = given
+  const { startOffset, highWatermark = 0, formerEndOffset = 0, hasLostSyncedRecords } = given
   const epochStarts = [
     { epoch: 2, startOffset: 50 },
     { epoch: 3, startOffset },
@@ -78,7 +87,7 @@ test.each([
   ]
   const cluster = await afterReports(
     2,
-    { latestEpoch: 2, formerEndOffset },
+    { latestEpoch: 2, formerEndOffset, hasLostSyncedRecords },
     { latestEpoch: 4, logEndOffset: 120, highWatermark, epochStarts },
   )
   expect(cluster.describe('orders')).toBe(outcome)
@@ -159,3 +168,36 @@ test.each([
   for (let round = 0; round < 2; round++) await cluster.report(1, own)
   expect(cluster.describe('orders')).toBe(expected)
 })
+
+const empty = { latestEpoch: -1, logEndOffset: 0 }
+const branch = (epoch: number) => ({ latestEpoch: epoch, epochStarts: [{ epoch, startOffset: 0 }] })
+
+test('a partition that is known to be empty does not wait for a replica that is down', async () => {
+  const cluster = await afterReports(3, { ...empty, isKnownEmpty: true }, empty)
+  expect(cluster.describe('orders')).toBe('1/1')
+})
+
+test('among logs with the same end, the one with the lowest start leads', async () => {
+  const cluster = await afterReports(3, ...[60, 20, 40].map(logStartOffset => ({ logStartOffset })))
+  expect(cluster.describe('orders')).toBe('2/2 last 1')
+})
+
+test('a high watermark from before an unclean election does not outrank the ISR', async () => {
+  const stale = { ...branch(0), logEndOffset: 500, highWatermark: 500 }
+  for (const report of [stale, { ...stale, latestEpoch: -1, epochStarts: [], logStartOffset: 500 }])
+    expect((await afterReports(2, branch(1), report)).describe('orders')).toBe('1/1')
+})
+
+test.each([
+  ['recordsMayBeMissing', [3], [empty, { ...empty, isKnownEmpty: true }]],
+  ['recordsMayBeMissing', [3], [{ ...empty, isKnownEmpty: true }, { highWatermark: 1 }]],
+  ['diverged', [3, 2], [empty, branch(1), branch(2)]],
+  ['corrupt', [1], [holed(true), empty, empty]],
+])(
+  'the response names the blocker %s, which an unclean election overrides',
+  async (reason, nodes, reports) => {
+    const cluster = await afterReports(3, ...reports)
+    expect((await cluster.report(1, reports[0])).blockers).toMatchObject([{ reason, nodes }])
+    expect(await electUncleanly(cluster)).toBe(errorCodes.NONE)
+  },
+)

@@ -102,6 +102,10 @@ const replicaReport = {
   ),
   /** Where the last few leader epochs of the copy begin, the oldest first. Earlier releases name none. */
   epochStarts: list(11, { epoch: int<LeaderEpoch>(1), startOffset: int<Offset>(2) }),
+  /** The log is empty and has lost nothing. False if that is unknown, as in older releases. */
+  isKnownEmpty: bool(12),
+  /** A power loss cannot explain `formerEndOffset`: files were removed or replaced. */
+  hasLostSyncedRecords: bool(13),
 }
 export type ReplicaReport = MessageOf<typeof replicaReport>
 
@@ -397,7 +401,16 @@ export const controllerCalls = {
       brokerEpoch: int<BrokerEpoch>(2),
       partitions: list(3, replicaReport),
     },
-    response: outcome,
+    response: {
+      ...outcome,
+      /** An `ElectionBlocker` for each reported partition that stays without a leader. */
+      blockers: list(3, {
+        topicId: text<TopicId>(1),
+        partition: int(2),
+        reason: text(3),
+        nodes: ints<BrokerId>(4),
+      }),
+    },
   },
   /** All levels are set, or none. A controller of format 1 does not know this call. */
   updateFeatures: {

@@ -1,5 +1,6 @@
 export type { Asker } from './asker.ts'
 export * from './controller-requests.ts'
+export type { ElectionBlocker } from './election-blocker.ts'
 export { deltaBetween } from './delta-between.ts'
 export { Delta } from './delta.ts'
 export * from './features.ts'

@@ -1,5 +1,6 @@
 import { type BrokerId, type Offset, shellWord } from '@trimaran/common'
 import { figure } from '@trimaran/common/tool'
+import type { ElectionBlocker } from '@trimaran/metadata'
 import type { NodeStatus, PartitionStatus } from './node/node-status.ts'
 
 /**
@@ -32,6 +33,8 @@ export interface KnownCopy {
   readonly sizeBytes: number
   /** The copy is damaged or shorter than it was, and lacks at least so many offsets. */
   readonly missingCount?: number
+  /** The controller's response to this node's last report. Kafka and older nodes have none. */
+  readonly electionBlocker?: ElectionBlocker
 }
 
 /** The reason why a partition has no leader. */
@@ -179,48 +182,109 @@ interface Diagnosis {
 }
 
 function diagnose(partition: LeaderlessPartition): Diagnosis {
-  const { replicas, isr, elr = [], lastKnownElr = [], up, hasController } = partition
-  if (hasController === false) {
+  if (partition.hasController === false) {
     const why = ', and gets none while the cluster has no active controller.'
     return { state: 'noController', why, loss: null }
   }
-  const isUp = (id: BrokerId): boolean => up.includes(id)
+  const blocker = reportedBlocker(partition)
+  return (blocker && describeBlocker(partition, blocker)) ?? describeMetadata(partition)
+}
+
+/** Nodes learn the reason up to a second apart, so one that awaits a running node is stale. */
+function reportedBlocker({ copies, up }: LeaderlessPartition): ElectionBlocker | undefined {
+  const awaitsNodes = ['eligibleDown', 'inDoubtDown', 'recordsMayBeMissing']
+  const current = copies
+    .flatMap(({ nodeId, electionBlocker }) => (up.includes(nodeId) ? (electionBlocker ?? []) : []))
+    .filter(each => each.nodes.every(id => up.includes(id) !== awaitsNodes.includes(each.reason)))
+  return current.find(({ reason }) => reason !== 'unreported') ?? current[0]
+}
+
+/** Returns undefined for a reason that only a newer release knows. */
+function describeBlocker(
+  partition: LeaderlessPartition,
+  { reason, nodes: ids }: ElectionBlocker,
+): Diagnosis | undefined {
+  switch (reason) {
+    case 'unreported': {
+      const why = `: the controller is waiting for the replica report of ${nodes(ids)}.`
+      return { state: 'electing', why, loss: null }
+    }
+    case 'eligibleDown':
+      return waitsForWhole(partition, ids)
+    case 'inDoubtDown':
+      return waitsForAll(partition, ids)
+    case 'recordsMayBeMissing':
+      return waitsForMore(partition, ids)
+    case 'diskLost':
+      return needsChoice(partition, ids)
+    case 'corrupt':
+      return lacksRecords(partition, ids)
+    case 'diverged':
+      return {
+        state: 'needsChoice',
+        why: `. The logs of ${nodes(ids)} diverge, and either may hold committed records.`,
+        loss: 'the conflicting records of the other log',
+      }
+  }
+  return undefined
+}
+
+/** Kafka and older controllers give no reason, and none arrives while every replica is down. */
+function describeMetadata(partition: LeaderlessPartition): Diagnosis {
+  const { replicas, isr, elr = [], up } = partition
+  const isDown = (id: BrokerId): boolean => !up.includes(id)
+  const inDoubt = inDoubtOf(partition)
   const whole = replicas.filter(
-    id => elr.includes(id) || (isr.includes(id) && !lastKnownElr.includes(id)),
+    id => elr.includes(id) || (isr.includes(id) && !inDoubt.includes(id)),
   )
-  if (whole.some(isUp)) {
-    const ready = whole.filter(isUp)
+  const ready = whole.filter(id => !isDown(id))
+  if (ready.length > 0) {
     const why = `: ${nodes(ready)} ${ready.length === 1 ? 'has' : 'have'} all of its records and will lead in a moment.`
     return { state: 'electing', why, loss: null }
   }
   if (whole.length > 0) return waitsForWhole(partition, whole)
-  const inDoubt = replicas.filter(id => lastKnownElr.includes(id))
-  if (!inDoubt.every(isUp)) return waitsForAll(partition, inDoubt)
+  if (inDoubt.some(isDown)) return waitsForAll(partition, inDoubt.filter(isDown))
   const lacking = inDoubt.filter(id => missingCountOf(partition, id) > 0)
-  return lacking.length > 0 ? lacksRecords(partition, lacking) : needsChoice(partition, inDoubt)
+  if (lacking.length === 0) return needsChoice(partition, inDoubt)
+  const down = replicas.filter(isDown)
+  return down.length > 0 ? waitsForMore(partition, down) : lacksRecords(partition, lacking)
 }
 
-/** Replicas that had every committed record have found at their start that some are missing. */
-function lacksRecords(partition: LeaderlessPartition, lacking: readonly BrokerId[]): Diagnosis {
-  const { replicas, up } = partition
-  const away = replicas.filter(id => !up.includes(id))
-  const lacks = lacking.map(
-    id => `${nodes([id])} has lost ${offsets(missingCountOf(partition, id))}`,
-  )
-  const found = `${capital(listed(lacks))} to missing or damaged files.${othersHave(partition, lacking)}`
-  if (away.length > 0) {
-    return {
-      state: 'waitsForAll',
-      why: `: it waits for ${nodes(away)}, which may have more. ${found}`,
-      loss: `what only ${nodes(away)} may have`,
-    }
+const inDoubtOf = ({ replicas, lastKnownElr = [] }: LeaderlessPartition): BrokerId[] =>
+  replicas.filter(id => lastKnownElr.includes(id))
+
+function waitsForMore(partition: LeaderlessPartition, down: readonly BrokerId[]): Diagnosis {
+  const inDoubt = inDoubtOf(partition)
+  const lacking = partition.up.filter(id => missingCountOf(partition, id) > 0)
+  const cause = partition.recovering === true ? 'with a disk' : 'in a crash or with a disk'
+  const evidence =
+    lacking.length > 0
+      ? describeLosses(partition, lacking)
+      : `${capital(nodes(inDoubt))} may have lost records ${cause}.${othersHave(partition, [])}`
+  return {
+    state: 'waitsForAll',
+    why: `: it waits for ${nodes(down)}, which may have more. ${evidence}`,
+    loss: `what only ${nodes(down)} may have`,
   }
-  const isAlone = replicas.every(id => id === lacking[0] || hasRecords(partition, id) === false)
+}
+
+function lacksRecords(partition: LeaderlessPartition, lacking: readonly BrokerId[]): Diagnosis {
+  const isAlone = partition.replicas.every(
+    id => id === lacking[0] || hasRecords(partition, id) === false,
+  )
   return {
     state: 'needsChoice',
-    why: `. ${found}`,
+    why: `. ${describeLosses(partition, lacking)}`,
     loss: isAlone ? 'the lost offsets' : 'what that copy lacks',
   }
+}
+
+function describeLosses(partition: LeaderlessPartition, lacking: readonly BrokerId[]): string {
+  const losses = lacking.map(id => {
+    const count = missingCountOf(partition, id)
+    return `${nodes([id])} has lost ${count > 0 ? offsets(count) : 'records'}`
+  })
+  return `${capital(listed(losses))} to missing or damaged files.${othersHave(partition, lacking)}`
 }
 
 const missingCountOf = (partition: LeaderlessPartition, id: BrokerId): number =>
@@ -241,8 +305,8 @@ function waitsForWhole(partition: LeaderlessPartition, whole: readonly BrokerId[
   }
 }
 
-function waitsForAll(partition: LeaderlessPartition, inDoubt: readonly BrokerId[]): Diagnosis {
-  const away = inDoubt.filter(id => !partition.up.includes(id))
+function waitsForAll(partition: LeaderlessPartition, away: readonly BrokerId[]): Diagnosis {
+  const inDoubt = inDoubtOf(partition)
   const doubt =
     partition.recovering === true
       ? 'may have lost them with a disk.'

@@ -317,6 +317,7 @@ export class ClusterNode {
       facts: () => nodeFacts({ ...this.statusSources(), ...own() }),
       connections: () => clients?.connections() ?? [],
       replica: (topicId, partition) => this.broker?.replicas.partition(topicId, partition),
+      electionBlocker: (id, partition) => this.broker?.replicas.electionBlocker(id, partition),
     }
   }
 

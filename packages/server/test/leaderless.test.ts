@@ -264,3 +264,22 @@ test('of many partitions a few are explained, first those that need a choice, an
     '1 more partition has no leader.',
   )
 })
+
+test.each([
+  ['recordsMayBeMissing', [3], 'waitsForAll', 'it waits for node 3, which may have more'],
+  ['diverged', [1, 2], 'needsChoice', 'The logs of nodes 1 and 2 diverge'],
+  ['corrupt', [2], 'needsChoice', 'Node 2 has lost records'],
+  ['unreported', [2], 'electing', 'replica report of node 2'],
+  ['ofANewerRelease', [2], 'needsChoice', 'Node 3 is down'],
+])(
+  "the controller's reason %s is explained, and a stale one ignored",
+  (reason, nodes, state, text) => {
+    const copies = [
+      { nodeId: 1, sizeBytes: 0, electionBlocker: { reason: 'inDoubtDown', nodes: [2] } },
+      { nodeId: 2, sizeBytes: 0, electionBlocker: { reason, nodes } },
+    ]
+    const report = explainLeaderless(orders({ lastKnownElr: [1, 2], up: [1, 2], copies }), null)
+    expect(report).toMatchObject({ state, why: expect.stringContaining(text) })
+    expect(report.choice === null).toBe(state === 'electing')
+  },
+)

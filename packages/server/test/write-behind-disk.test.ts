@@ -10,7 +10,7 @@ import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { LogDirectory } from '@trimaran/log'
 import { defaultLogConfig, SimDisk } from '@trimaran/log/testing'
 import { encodeBatch } from '@trimaran/protocol'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { collectGarbage } from '../src/heap-memory.ts'
 import { KeyedQueue } from '../src/write-behind/keyed-queue.ts'
 import { WriteBehindDisk } from '../src/write-behind/write-behind-disk.ts'
@@ -223,15 +223,48 @@ describe('checkpoints on a late disk', () => {
   const config = { ...defaultLogConfig, cleanupCompact: true }
   const identity = { topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', topicName: 'a', partition: 0 }
   const records = [{ timestampMs: 1, key: Buffer.from('key'), value: Buffer.from('value') }]
-  const open = (disk: ServingDisk) =>
+  const open = (disk: ServingDisk, clock = new SimClock()) =>
     LogDirectory.open({
       random: new Prng(1),
       disk,
       directory: root,
-      clock: new SimClock(),
+      clock,
       configFor: () => config,
       logEvent: () => {},
     })
+
+  test('new logs are listed durably before their first write, and share the syncs', async () => {
+    for (const writtenCount of [1, 2, 20, 40]) {
+      const { disk, late, answerOne } = slowDisk(writtenCount)
+      const clock = new SimClock()
+      const logs = open(late, clock)
+      logs.trackFirstWrites()
+      const inventory = late.open('logs/.trimaran_logs')
+      late.startWriteBehind()
+      // A busy inventory would be overtaken by a log that does not wait for it.
+      for (let count = 0; count < 50; count++) inventory.queueSync()
+      const syncs = vi.spyOn(late, 'queueSync')
+      const all = Array.from({ length: 40 }, (_, partition) =>
+        logs.create({ ...identity, partition, config }),
+      )
+      for (const log of all) log.appendAsLeader(encodeBatch({ records }), 0)
+      const written = () => all.filter(log => log.writtenEndOffset > 0)
+      while (written().length < writtenCount) {
+        await answerOne()
+        clock.advance(0)
+      }
+      expect(syncs.mock.calls.length).toBeLessThanOrEqual(2)
+      disk.crash('lose-all')
+      const after = open(writeThrough(disk))
+      const isKnownEmpty = ({ partition }) =>
+        after.isKnownEmpty(
+          after.log(identity.topicId, partition) ??
+            after.create({ ...identity, partition, config }),
+        )
+      expect(written().some(isKnownEmpty)).toBe(false)
+      expect(isKnownEmpty({ partition: 40 })).toBe(true)
+    }
+  })
 
   test('a new log is not on the disk while a checkpoint still tells of the one that had its name', async () => {
     for (let seed = 0; seed < 10; seed++) {

@@ -1,4 +1,4 @@
-import { at, type Mutation } from './mutation.ts'
+import { at, type Mutation, testIn } from './mutation.ts'
 
 const history = at('raft/src/history.ts')
 const raftConfig = at('server/src/node/raft-config.ts')
@@ -20,6 +20,24 @@ export const operatorMutations = {
       comparedCopies("return 'behind'", 'continue'),
     ],
     focus: 'operators',
+  },
+  laterEpochWins: {
+    row: null,
+    rule: 'a recovery election prefers an uncommitted tail because of its later epoch',
+    edits: [comparedCopies('if (newer.highWatermark > offset) return', 'return')],
+    isBeyondSeeds: true,
+    test: testIn('controller/test/compared-copies.test.ts')(
+      'a copy with a later epoch than the last in sync %s',
+    ),
+  },
+  firstWriteOvertakesInventory: {
+    row: null,
+    rule: 'a log that a power loss has erased is reported as never written',
+    edits: [at('log/src/directory/inventory.ts')('disk.inOrder(directory, this.#path)', '')],
+    isBeyondSeeds: true,
+    test: testIn('server/test/write-behind-disk.test.ts')(
+      'new logs are listed durably before their first write, and share the syncs',
+    ),
   },
   servesGap: {
     row: null,

@@ -105,9 +105,12 @@ function topicOf(
   { caller, inspection, metrics }: AdminContext,
 ): Topic {
   const hosted: HostedPartition[] = []
+  const electionBlockers = []
   for (let partition = from; partition < to; partition++) {
     const replica = inspection.replica(id, partition)
     if (replica !== undefined) hosted.push(replica)
+    const blocker = inspection.electionBlocker(id, partition)
+    if (blocker !== undefined) electionBlockers.push({ partition, ...blocker })
   }
   const leaders = hosted.filter(({ role }) => role === 'leader')
   const seesSizes = caller.may('describe', 'cluster')
@@ -125,6 +128,7 @@ function topicOf(
     leaderBytes: bytesOf(leaders),
     leaderRecords: leaders.reduce((sum, each) => sum + each.highWatermark - each.logStartOffset, 0),
     traffic: metrics.trafficOf(name, request.includeRates),
+    electionBlockers,
     replicas: request.includeReplicas ? hosted.map(each => replicaOf(each, bytesOf([each]))) : [],
   }
 }

@@ -11,6 +11,7 @@ import { type PartitionLog, ReadError } from '@trimaran/log'
 import {
   configKey,
   deltaBetween,
+  type ElectionBlocker,
   emptyImage,
   type Image,
   type LocalChanges,
@@ -240,6 +241,7 @@ export class ReplicaManager {
     this.#housekeeping.start()
     this.#configureThrottles()
     yield* this.#apply(changes, new Set(), false)
+    this.#leaderless.onStarted()
   }
 
   /** Each step changes one replica. Deltas are applied in order, each one completely before the next. */
@@ -489,6 +491,10 @@ export class ReplicaManager {
 
   partitions(): Iterable<HostedPartition> {
     return this.#table
+  }
+
+  electionBlocker(topicId: TopicId, partition: number): ElectionBlocker | undefined {
+    return this.#leaderless.blockerOf(topicId, partition)
   }
 
   strays(): StrayStatus[] {

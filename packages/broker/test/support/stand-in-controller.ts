@@ -212,7 +212,7 @@ export class StandInController implements ControllerChannel {
       }),
     }),
     replicasDeleted: () => fine,
-    reportReplicas: () => fine,
+    reportReplicas: () => ({ ...fine, blockers: [] }),
     allocateProducerIds: () => {
       const firstProducerId = this.#nextProducerId
       this.#nextProducerId += 1000

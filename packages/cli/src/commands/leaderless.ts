@@ -14,7 +14,10 @@ import {
 } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
 import { describeLogDirs } from '@trimaran/admin/log-dirs'
+import { describeNode } from '@trimaran/admin/nodes'
 import { describePartitions } from '@trimaran/admin/partitions'
+
+type ElectionBlocker = NonNullable<KnownCopy['electionBlocker']>
 
 /** The explanation is an extra: it must not hold up the table for long. */
 const timeoutMs = 3000
@@ -44,7 +47,7 @@ export async function leaderlessOf(
   const [described, ...copies] = await Promise.all([
     orNothing(async () => describePartitions(await client.anyBroker(), names, timeoutMs)),
     ...brokerIds.map(id =>
-      orNothing(async () => copiesOn(await client.broker(id), id, leaderless)),
+      orNothing(async () => copiesWithBlockers(await client.broker(id), id, leaderless)),
     ),
   ])
   return leaderless.map(each => {
@@ -91,6 +94,24 @@ async function orNothing<T>(ask: () => Promise<T>): Promise<T | null> {
     if (error instanceof ConnectionError || error instanceof CliError) return null
     throw error
   }
+}
+
+async function copiesWithBlockers(
+  broker: KafkaConnection,
+  nodeId: number,
+  leaderless: readonly { readonly topic: string; readonly partition: number }[],
+): Promise<Map<string, KnownCopy>> {
+  const copies = await copiesOn(broker, nodeId, leaderless)
+  const topics = [...new Set(leaderless.map(({ topic }) => topic))]
+  const node = await orNothing(() => describeNode(broker, { topics }))
+  for (const { name, electionBlockers } of node?.topics ?? []) {
+    for (const { partition, ...blocker } of electionBlockers) {
+      const key = partitionName(name, partition)
+      const copy = copies.get(key)
+      if (copy) copies.set(key, { ...copy, electionBlocker: blocker as ElectionBlocker })
+    }
+  }
+  return copies
 }
 
 async function copiesOn(

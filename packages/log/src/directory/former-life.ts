@@ -31,6 +31,8 @@ const nameOf = ({ topicName, partition }: Omit<ListedName, 'topicId'>): string =
  */
 export class FormerLife {
   readonly wasCleanShutdown: boolean
+  /** The logs that are listed without an end. Null if unlisted logs may have been written too. */
+  readonly possiblyWritten: readonly ListedLog[] | null
   /** The broker epoch of the last process, if all that it wrote was there when it ended; −1 otherwise. */
   readonly brokerEpoch: BrokerEpoch
   readonly isInventoryComplete: boolean
@@ -51,7 +53,7 @@ export class FormerLife {
     const path = `${directory}/${inventoryFileName}`
     // An earlier release leaves the inventory of a later one as it is.
     const isKept = farewell?.hasInventory !== false
-    const { stamp, logs } = parseInventory(
+    const { stamp, logs, tracksFirstWrites } = parseInventory(
       isKept && disk.exists(path) ? disk.readFile(path) : new Uint8Array(),
     )
     this.wasEarlierRelease = farewell === null ? isLifeOfEarlierRelease(disk, directory) : !isKept
@@ -62,6 +64,15 @@ export class FormerLife {
       (stamp.isClosed || marker === null)
     const isTrusted = farewell !== null && (this.isInventoryComplete || !isKept)
     this.brokerEpoch = isTrusted ? farewell.brokerEpoch : noEpoch
+    // Every release removes the clean shutdown marker, but the oldest leave the inventory closed.
+    const mayBeStale =
+      farewell === null
+        ? stamp?.isClosed === true || this.wasEarlierRelease
+        : !this.isInventoryComplete
+    this.possiblyWritten =
+      tracksFirstWrites && !mayBeStale
+        ? [...logs.values()].filter(log => log.endOffset === 0)
+        : null
     this.#checkpoints = checkpoints
     this.#listed = logs
     for (const [key, log] of logs) {

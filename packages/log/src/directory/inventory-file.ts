@@ -8,6 +8,7 @@ import { bytesOf, textOf } from './checkpoints.ts'
  *     open BROKER_EPOCH | closed BROKER_EPOCH
  *     log TOPIC_ID PARTITION TOPIC START_OFFSET END_OFFSET [unsynced|lost FROM_OFFSET]
  *     gone TOPIC_ID PARTITION TOPIC
+ *     tracks-first-writes
  */
 
 export interface ListedName {
@@ -39,7 +40,12 @@ export interface InventoryContent {
   /** This is null if the file is missing, or has a block that is damaged. */
   readonly stamp: Stamp | null
   readonly logs: Map<string, ListedLog>
+  /** Every log was listed durably before its first write, so an unlisted log is empty. */
+  readonly tracksFirstWrites: boolean
 }
+
+/** A release that does not track first writes drops this line when it rewrites the file. */
+export const trackingLine = 'tracks-first-writes'
 
 export const keyOf = ({ topicId, topicName, partition }: ListedName): string =>
   `${topicId ?? '?'} ${partition} ${topicName}`
@@ -63,17 +69,19 @@ export function formatBlock(lines: readonly string[]): Uint8Array {
 export function parseInventory(bytes: Uint8Array): InventoryContent {
   const logs = new Map<string, ListedLog>()
   let stamp: Stamp | null = null
+  let tracksFirstWrites = false
   let block: string[] = []
   for (const line of textOf(bytes).trimEnd().split('\n')) {
     if (!line.startsWith('= ')) {
       block.push(line)
       continue
     }
-    if (line !== lastLineOf(block.join('\n'))) return { stamp: null, logs }
+    if (line !== lastLineOf(block.join('\n'))) return { stamp: null, logs, tracksFirstWrites }
     for (const each of block) stamp = applyLine(each, logs) ?? stamp
+    tracksFirstWrites ||= block.includes(trackingLine)
     block = []
   }
-  return { stamp: block.length === 0 ? stamp : null, logs }
+  return { stamp: block.length === 0 ? stamp : null, logs, tracksFirstWrites }
 }
 
 /** Returns the stamp if the line is one. A line of an unknown kind is skipped. */

@@ -9,6 +9,7 @@ import {
   logLine,
   type Stamp,
   stampLine,
+  trackingLine,
 } from './inventory-file.ts'
 
 /** The ends of logs that have grown are noted after this delay, in one write. */
@@ -24,12 +25,18 @@ const slackBytes = 1024 * 1024
  *
  * Notes are appended and not synced, so the list is complete after a kill, and may be behind after a loss of power. An
  * end in it is one that the log's files have had. It falls only with a truncation, or when a loss is accepted.
+ *
+ * The exception is a log's first entry, which is synced before the log's first write. That lets a
+ * recovery election distinguish a log that never had records from one that lost them all.
  */
 export class Inventory {
   readonly #context: LogContext
   readonly #path: string
   readonly #logs = new Map<string, ListedLog>()
   readonly #grown = new Set<LogOwner>()
+  #tracksFirstWrites = false
+  /** Logs that the last process listed without an end. They may have lost their first records. */
+  #possiblyWritten: readonly ListedLog[] = []
   #stamp: Stamp = { brokerEpoch: noEpoch, isClosed: false }
   /** This is null until this process has written the file. */
   #sizeBytes: number | null = null
@@ -46,8 +53,42 @@ export class Inventory {
     this.#stamp = stamp
     this.#grown.clear()
     this.#logs.clear()
-    for (const log of logs) this.#logs.set(keyOf(log), log)
+    for (const log of [...this.#possiblyWritten, ...logs]) this.#logs.set(keyOf(log), log)
     this.#rewrite()
+  }
+
+  /** Continues the tracking of the last process. Call it before the first `replace`. */
+  resumeTracking(possiblyWritten: readonly ListedLog[]): void {
+    this.#tracksFirstWrites = true
+    this.#possiblyWritten = possiblyWritten
+  }
+
+  /** Declares that no empty log here has lost records that an election still needs. */
+  startTracking(): void {
+    this.#possiblyWritten = []
+    if (this.#tracksFirstWrites) return
+    this.#tracksFirstWrites = true
+    this.#rewrite()
+  }
+
+  isKnownEmpty(log: LogOwner): boolean {
+    return this.#tracksFirstWrites && log.logEndOffset === 0 && !this.#logs.has(keyOf(log))
+  }
+
+  /**
+   * Delays writes to `directory` until the log is listed durably. Other new logs wait in memory
+   * during the sync, and then share the next one.
+   */
+  beforeFirstWrite(log: LogIdentity, directory: string): void {
+    if (!this.#tracksFirstWrites) return
+    const { disk, pendingFiles } = this.#context
+    if (!this.#logs.has(keyOf(log))) {
+      const waiting = [...this.#grown].filter(each => !each.isClosed && each.writtenEndOffset === 0)
+      const lines = [log, ...waiting].flatMap(each => this.#raised(each, 0) ?? [])
+      this.#append(lines, { isSynced: true })
+      pendingFiles.pauseUntil(disk.settled(this.#path))
+    }
+    disk.inOrder(directory, this.#path)
   }
 
   beginLife(brokerEpoch: BrokerEpoch): void {
@@ -64,7 +105,7 @@ export class Inventory {
   #raised({ topicId, topicName, partition }: LogIdentity, endOffset: Offset): string | null {
     const listed = { topicId, topicName, partition, startOffset: 0, endOffset }
     const key = keyOf(listed)
-    if (endOffset <= (this.#logs.get(key)?.endOffset ?? 0)) return null
+    if (endOffset <= (this.#logs.get(key)?.endOffset ?? -1)) return null
     this.#logs.set(key, listed)
     return logLine(listed)
   }
@@ -103,7 +144,8 @@ export class Inventory {
     this.#noteDelayMs = Math.max(noteDelayMinMs, this.#grown.size * noteDelayPerLogMs)
     const lines: string[] = []
     for (const log of this.#grown) {
-      const line = log.isClosed ? null : this.#raised(log, log.writtenEndOffset)
+      const line =
+        log.isClosed || log.writtenEndOffset === 0 ? null : this.#raised(log, log.writtenEndOffset)
       if (line !== null) lines.push(line)
       if (log.isClosed || log.writtenEndOffset >= log.logEndOffset) this.#grown.delete(log)
     }
@@ -126,7 +168,8 @@ export class Inventory {
   }
 
   #rewrite(): void {
-    const block = formatBlock([stampLine(this.#stamp), ...Array.from(this.#logs.values(), logLine)])
+    const header = [stampLine(this.#stamp), ...(this.#tracksFirstWrites ? [trackingLine] : [])]
+    const block = formatBlock([...header, ...Array.from(this.#logs.values(), logLine)])
     this.#context.disk.replaceFile(this.#path, block)
     this.#sizeBytes = block.length
     this.#sizeBytesMax = 4 * block.length + slackBytes

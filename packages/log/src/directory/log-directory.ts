@@ -127,6 +127,7 @@ export class LogDirectory {
     this.namedLosses = nameLosses(brokerEpoch, lacking)
     // The next start would believe the life marker of an earlier release, and with it not read the inventory.
     if (lacking.length > 0 && !former.isInventoryComplete) this.distrustPageCache()
+    if (former.possiblyWritten !== null) this.#inventory.resumeTracking(former.possiblyWritten)
     this.#recordOpening(brokerEpoch)
   }
 
@@ -246,6 +247,15 @@ export class LogDirectory {
     return of(topicId) ?? of(null)
   }
 
+  trackFirstWrites(): void {
+    this.#guarded(this.directory, () => this.#inventory.startTracking())
+  }
+
+  /** Returns true if the log is empty and cannot have lost records, even to a power loss. */
+  isKnownEmpty(log: PartitionLog): boolean {
+    return this.#inventory.isKnownEmpty(log) && this.lossOf(log) === undefined
+  }
+
   /** Forgets a loss, because the partition has a leader again or is not on this broker. Until then it outlasts restarts. */
   acceptLoss(loss: Loss): void {
     this.#losses.delete(keyOf(loss))
@@ -352,6 +362,7 @@ export class LogDirectory {
     // The directory is left from an earlier topic of this name that was never deleted here.
     if (this.#disk.exists(path)) this.#retire(path, log, 'replaced')
     if (this.#checkpoints.forgetDurably(log.topicName, log.partition)) this.#disk.inOrder(path)
+    this.#inventory.beforeFirstWrite(log, path)
     this.#inventory.raise(log, firstRecordEndOffset)
     this.#disk.makeDirectory(path)
     const topicName = this.#context.names.needsAlias(log) ? log.topicName : null

@@ -18,6 +18,7 @@ export class PendingFiles {
   #waitingBytes = 0
   #left: number
   #spentMs = 0
+  #pause: Promise<void> | null = null
   #cancel: (() => void) | null = null
 
   constructor(clock: Clock, perTurn: number) {
@@ -33,7 +34,7 @@ export class PendingFiles {
   }
 
   get #isTurnUsedUp(): boolean {
-    return this.#left === 0 || this.#spentMs >= turnMs
+    return this.#pause !== null || this.#left === 0 || this.#spentMs >= turnMs
   }
 
   /** Queues a file for a later turn, or adds `sizeBytes` to one that waits. */
@@ -60,7 +61,18 @@ export class PendingFiles {
     }
   }
 
+  /** Holds new files back until `done`, as far as memory allows. */
+  pauseUntil(done: Promise<void>): void {
+    this.#pause = done
+    void done.then(() => {
+      if (this.#pause !== done) return
+      this.#pause = null
+      if (this.#waiting.size > 0) this.#arm()
+    })
+  }
+
   stop(): void {
+    this.#pause = null
     this.#cancel?.()
     this.#cancel = null
   }

@@ -117,6 +117,12 @@ const topic = struct({
   /** This is null if no client has used the topic here. */
   traffic: nullable(traffic),
   replicas: array(replica),
+  /** The controller's reasons for the leaderless partitions that have a replica here. */
+  electionBlockers: tagged(
+    20,
+    '0+',
+    array(struct({ partition: int32, reason: string, nodes: array(int32) })),
+  ),
 })
 
 /** All connections that are equal in the first five fields. */

@@ -99,8 +99,8 @@ export class GuardedDisk implements ServingDisk {
     }
   }
 
-  inOrder(directory: string): void {
-    this.#live.inOrder(directory)
+  inOrder(directory: string, after?: string): void {
+    this.#live.inOrder(directory, after)
   }
 
   async settled(directory?: string): Promise<void> {

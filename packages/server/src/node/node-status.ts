@@ -18,7 +18,7 @@ import type {
   ReplicationStatus,
   StrayStatus,
 } from '@trimaran/broker'
-import type { ControllerRequests, Image, QuorumReplica } from '@trimaran/metadata'
+import type { ControllerRequests, ElectionBlocker, Image, QuorumReplica } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { RaftDriver, RaftStatus } from '@trimaran/raft'
 import { explainDamagedLeader, leaderlessLines } from '../leaderless.ts'
@@ -110,6 +110,8 @@ export interface PartitionStatus {
     readonly sizeBytes: number
     /** The log is damaged or shorter than it was, and lacks at least so many offsets. Absent otherwise. */
     readonly missingCount?: number
+    /** Why the controller elects no leader. Absent if there is a leader or no response yet. */
+    readonly electionBlocker?: ElectionBlocker
   } | null
 }
 
@@ -219,6 +221,8 @@ function partitionParts(image: Image, broker: Broker | null): readonly Partition
   for (const topic of image.topicsById.values()) {
     for (const state of topic.partitions) {
       const key = partitionKey(topic.id, state.partition)
+      const local = withLack(localPart(hosted.get(key)), lacking.get(key))
+      const electionBlocker = broker?.replicas.electionBlocker(topic.id, state.partition)
       parts.push({
         topic: topic.name,
         topicId: topic.id,
@@ -231,7 +235,7 @@ function partitionParts(image: Image, broker: Broker | null): readonly Partition
         elr: state.elr ?? [],
         lastKnownElr: state.lastKnownElr ?? [],
         recovering: state.recovering,
-        local: withLack(localPart(hosted.get(key)), lacking.get(key)),
+        local: local && electionBlocker ? { ...local, electionBlocker } : local,
       })
     }
   }

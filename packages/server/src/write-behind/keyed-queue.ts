@@ -36,6 +36,12 @@ export class KeyedQueue {
     if (before.length > 0) void this.#add([key], before, async () => {})
   }
 
+  /** Makes later work under `key` wait for the earlier work under `other`. */
+  waitFor(key: string, other: string): void {
+    const before = [key, other].flatMap(each => this.#last.get(each) ?? [])
+    if (this.#last.has(other)) void this.#add([key], before, async () => {})
+  }
+
   /** Resolves when all work is done, or when the earlier work of one key is done. Also resolves after a failure. */
   async settled(key?: string): Promise<void> {
     if (key !== undefined) return this.#untilDoneOrFailed(this.#last.get(key))

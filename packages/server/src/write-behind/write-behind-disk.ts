@@ -84,8 +84,9 @@ export class WriteBehindDisk implements ServingDisk {
     return this.#queue.settled(directory)
   }
 
-  inOrder(path: string): void {
-    this.#queue.waitForAll(path)
+  inOrder(path: string, after?: string): void {
+    if (after === undefined) this.#queue.waitForAll(path)
+    else this.#queue.waitFor(path, after)
   }
 
   open(path: string, options: OpenOptions = {}): ServingFile {

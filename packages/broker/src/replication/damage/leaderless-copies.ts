@@ -1,6 +1,6 @@
 import { ClusterError, EndOfTurn, noLeader, partitionKey, type TopicId } from '@trimaran/common'
-import type { LogDirectory, PartitionLog } from '@trimaran/log'
-import type { ControllerRequests, PartitionImage } from '@trimaran/metadata'
+import type { LogDirectory } from '@trimaran/log'
+import type { ControllerRequests, ElectionBlocker, PartitionImage } from '@trimaran/metadata'
 import type { ReplicationContext } from '../context.ts'
 import type { PartitionName } from '../types.ts'
 
@@ -23,11 +23,12 @@ export class LeaderlessCopies {
   readonly #context: ReplicationContext
   readonly #logs: LogDirectory
   readonly #isDamaged: (topicId: TopicId, partition: number) => boolean
-  readonly #leaderless = new Map<string, PartitionName>()
+  readonly #leaderless = new Map<string, PartitionName & { blocker?: ElectionBlocker }>()
   readonly #endOfTurn: EndOfTurn
   #isInFlight = false
   #cancelRepeat: (() => void) | null = null
   #isStopped = false
+  #isTrackingDue = false
 
   /** `isDamaged` tells whether a read has met damage while the log was open. */
   constructor(
@@ -56,6 +57,38 @@ export class LeaderlessCopies {
     this.#leaderless.delete(partitionKey(topicId, partition))
   }
 
+  /** Returns the controller's reason for not electing a leader, as of the last report. */
+  blockerOf(topicId: TopicId, partition: number): ElectionBlocker | undefined {
+    if (this.#leaderless.size === 0) return undefined
+    return this.#leaderless.get(partitionKey(topicId, partition))?.blocker
+  }
+
+  /** Call it once `onMetadata` has seen every partition as of this broker's registration. */
+  onStarted(): void {
+    this.#isTrackingDue = true
+    this.#startTrackingIfSafe()
+  }
+
+  /**
+   * An empty log on a new disk, or in data of an older release, may have lost records. While an
+   * election depends on such a log, the data directory must not start to report it as known empty.
+   */
+  #startTrackingIfSafe(): void {
+    if (!this.#isTrackingDue) return
+    const { table, brokerId } = this.#context
+    for (const { topicId, partition } of this.#leaderless.values()) {
+      const replica = table.get(topicId, partition)
+      if (replica?.logEndOffset === 0 && replica.image.lastKnownElr?.includes(brokerId)) return
+    }
+    this.#isTrackingDue = false
+    try {
+      this.#logs.trackFirstWrites()
+    } catch (error) {
+      // A disk failure is reported through `logs.failed`, which stops the node.
+      if (!(error instanceof ClusterError)) throw error
+    }
+  }
+
   stop(): void {
     this.#isStopped = true
     this.#endOfTurn.stop()
@@ -66,6 +99,7 @@ export class LeaderlessCopies {
     if (this.#isInFlight || this.#isStopped) return
     this.#cancelRepeat?.()
     this.#cancelRepeat = null
+    this.#startTrackingIfSafe()
     const reports = [...this.#leaderless.values()].flatMap(one => this.#reportOf(one) ?? [])
     if (reports.length === 0) return
     this.#isInFlight = true
@@ -84,7 +118,17 @@ export class LeaderlessCopies {
       const partitions = reports.slice(at, at + partitionsPerRequestMax)
       const request = { brokerId, brokerEpoch: brokerEpoch(), partitions }
       try {
-        await this.#context.controller.request('reportReplicas', request, timeoutMs)
+        const response = await this.#context.controller.request(
+          'reportReplicas',
+          request,
+          timeoutMs,
+        )
+        for (const { topicId, partition } of partitions)
+          delete this.#leaderless.get(partitionKey(topicId, partition))?.blocker
+        for (const { topicId, partition, reason, nodes } of response.blockers) {
+          const entry = this.#leaderless.get(partitionKey(topicId, partition))
+          if (entry) entry.blocker = { reason: reason as ElectionBlocker['reason'], nodes }
+        }
       } catch (error) {
         if (!(error instanceof ClusterError)) throw error
         return
@@ -103,11 +147,13 @@ export class LeaderlessCopies {
       const { remains, formerEndOffset = 0 } = this.#logs.damagedLog(topicId, number) ?? {}
       const { latestEpoch = -1, logStartOffset = 0, logEndOffset = -1, gaps = null } = remains ?? {}
       const extent = { latestEpoch, logStartOffset, logEndOffset, formerEndOffset }
-      return { ...name, ...extent, highWatermark: 0, isDamaged: true, gaps, epochStarts: [] }
+      const unknown = { highWatermark: 0, isKnownEmpty: false, hasLostSyncedRecords: false }
+      return { ...name, ...extent, ...unknown, isDamaged: true, gaps, epochStarts: [] }
     }
     const { log, highWatermark, failure } = partition
     const { latestEpoch, logStartOffset, logEndOffset } = log
     const isDamaged = this.#isDamaged(topicId, number)
+    const loss = this.#logs.lossOf(log)
     // A read has met the damage. There may be more, anywhere.
     const gaps = { firstOffset: logStartOffset, offsetCount: 1, needsUncleanElection: true }
     return {
@@ -116,21 +162,12 @@ export class LeaderlessCopies {
       logStartOffset,
       logEndOffset,
       highWatermark,
-      formerEndOffset: this.#logs.lossOf(log)?.formerEndOffset ?? 0,
+      formerEndOffset: loss?.formerEndOffset ?? 0,
       isDamaged: isDamaged || failure !== null,
       gaps: isDamaged && failure === null ? gaps : null,
-      epochStarts: lastEpochStarts(log),
+      epochStarts: partition.lastEpochs(epochStartsMax),
+      isKnownEmpty: this.#logs.isKnownEmpty(log),
+      hasLostSyncedRecords: loss?.isOfUnsyncedTail === false,
     }
   }
-}
-
-function lastEpochStarts(log: PartitionLog): Report['epochStarts'] {
-  const starts = []
-  for (let epoch = log.latestEpoch; epoch > 0 && starts.length < epochStartsMax;) {
-    const before = log.endOffsetForEpoch(epoch - 1)
-    starts.unshift({ epoch, startOffset: before.endOffset })
-    if (before.endOffset <= log.logStartOffset) break
-    epoch = before.epoch
-  }
-  return starts
 }

@@ -1,0 +1,33 @@
+import type { LeaderEpoch, Offset } from '@trimaran/common'
+import type { Copy } from './reported-copies.ts'
+
+/**
+ * Bounds the leader epoch of the record at `offset`. A report omits the epochs of deleted records
+ * and all but the most recent ones, and older releases report only the epoch of the last record.
+ */
+function epochBounds(copy: Copy, offset: Offset): { min: LeaderEpoch; max: LeaderEpoch } {
+  const { epochStarts, latestEpoch, logEndOffset } = copy
+  const epoch =
+    offset === logEndOffset - 1
+      ? latestEpoch
+      : epochStarts.findLast(({ startOffset }) => startOffset <= offset)?.epoch
+  return { min: epoch ?? 0, max: epoch ?? epochStarts[0]?.epoch ?? latestEpoch }
+}
+
+/** Returns the first offset at which two logs provably hold different records, or null. */
+export function divergenceOffset(a: Copy, b: Copy): Offset | null {
+  // Logs that end in the same epoch are both prefixes of the log of that epoch's leader.
+  if (a.latestEpoch === b.latestEpoch || a.latestEpoch < 0 || b.latestEpoch < 0) return null
+  const differAt = (offset: Offset): boolean => {
+    const [first, second] = [epochBounds(a, offset), epochBounds(b, offset)]
+    return first.max < second.min || second.max < first.min
+  }
+  const lastCommon = Math.min(a.logEndOffset, b.logEndOffset) - 1
+  if (lastCommon < 0 || !differAt(lastCommon)) return null
+  const starts = [...a.epochStarts, ...b.epochStarts].map(({ startOffset }) => startOffset)
+  return Math.min(lastCommon, ...starts.filter(differAt))
+}
+
+/** Logs that share an epoch are identical below their divergence, including deleted records. */
+export const shareAnEpoch = (a: Copy, b: Copy): boolean =>
+  a.epochStarts.some(({ epoch }) => b.epochStarts.some(start => start.epoch === epoch))
