@@ -197,7 +197,12 @@ const focuses = {
     network: calmNetwork,
     disk: { ...swarm.disk, stallOneIn: 0 },
     // A pause lasts at most 5 s.
-    faults: [series(['pause', 'pause', 'cut', 'mute-or-deafen', 'bridge'], 5_300, 5_900)],
+    faults: [
+      {
+        ...series(['pause', 'pause', 'cut', 'mute-or-deafen', 'bridge'], 6_000, 7_000),
+        firstAtMs: 1_000,
+      },
+    ],
   }),
 
   /** Batches need seconds on links with a bandwidth. The seed keeps its time-outs, clients and faults. */

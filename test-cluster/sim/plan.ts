@@ -16,10 +16,10 @@ const controllerOneIn = 3
 /** Draws all faults of a seed before the first one strikes, so that one can be left out without changing the others. */
 export function drawPlan(streams: Streams, swarm: Swarm, seconds: number): Decision[] {
   const plan: Decision[] = []
-  for (const { stream, kinds, gapMinMs, gapMaxMs } of swarm.faults) {
+  for (const { stream, kinds, gapMinMs, gapMaxMs, firstAtMs } of swarm.faults) {
     const random = streams[stream]
     const drawGapMs = (): number => random.between(gapMinMs, gapMaxMs)
-    for (let atMs = drawGapMs(); atMs < seconds * 1000; atMs += drawGapMs()) {
+    for (let atMs = firstAtMs ?? drawGapMs(); atMs < seconds * 1000; atMs += drawGapMs()) {
       const kind = random.pick(kinds)
       const victim = random.chance(1, controllerOneIn) ? 0 : random.between(1, swarm.nodeCount)
       plan.push({ atMs, kind, victim, stream: random.between(0, 2 ** 31 - 1) })

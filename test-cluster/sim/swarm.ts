@@ -91,6 +91,8 @@ export interface FaultSeries {
   readonly kinds: readonly FaultKind[]
   readonly gapMinMs: number
   readonly gapMaxMs: number
+  /** By default the first fault follows a gap too. */
+  readonly firstAtMs?: number
 }
 
 export interface Swarm {
