@@ -469,15 +469,16 @@ export class GrpcLinks implements PeerLinks {
    * knows.
    */
   #objection(hello: Hello, expected: NodeId | null): string | null {
-    const objection =
-      objectionTo(hello, this.#options, expected) ?? this.#copyGuard?.objectionTo(hello) ?? null
+    const objection = objectionTo(hello, this.#options, expected)
     if (objection !== null) return objection
+    const copy = this.#copyGuard?.objectionTo(hello) ?? null
     const linked = this.#peers.get(hello.nodeId)?.links[0]
     if (linked !== undefined && linked.incarnationId !== hello.incarnationId) {
       // The links of a dead process break within milliseconds, those of a vanished machine within the keepalive time.
-      return `node id ${hello.nodeId} is in use by another process that is linked already`
+      const inUse = `node id ${hello.nodeId} is in use by another process that is linked already`
+      return copy === null ? inUse : `${inUse}; ${copy}`
     }
-    return null
+    return copy
   }
 
   #established(peer: Peer, stream: LinkStream, hello: Hello): void {
