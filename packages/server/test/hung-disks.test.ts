@@ -22,6 +22,7 @@ test.each([
   await nodes.run(200)
   expect(await nodes.produce(nodes.partition('led').leader, 'led')).toBe(0)
   expect(nodes.status(victim).warnings.join()).toContain(`The disk of node ${victim} is hung`)
+  expect((await nodes.fetch(victim, 0, 'led')).errorCode).toBe(errorCodes.NOT_LEADER_OR_FOLLOWER)
   expect((await nodes.fetch(victim, 0, 'single')).values).toHaveLength(1)
   nodes.resume(victim)
   await nodes.until(() => nodes.partition('led').isr.length === 3 && !nodes.node(victim).isDiskHung)

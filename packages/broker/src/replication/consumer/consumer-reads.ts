@@ -293,13 +293,19 @@ export class ConsumerReads {
     }
     if (partition.failure)
       return { partition: null, errorCode: this.#context.storageErrors.ofOffline(partition) }
-    // Only the sole in-sync replica can be sure that no failover has replaced it.
-    const mayBeReplaced =
-      this.#context.hungDisk?.isMetadataStale() && (!partition.leading || partition.isr.length > 1)
-    if (partition.service === 'standby' || mayBeReplaced)
+    if (partition.service === 'standby' || this.#isOutdatedByHungDisk(partition))
       return { partition: null, errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER }
     const errorCode = leaderEpochError(partition, part.currentLeaderEpoch)
     return errorCode === errorCodes.NONE ? { partition, errorCode } : { partition: null, errorCode }
+  }
+
+  /** A consumer that sends no leader epoch would wait here for records that never arrive. */
+  #isOutdatedByHungDisk(partition: Partition): boolean {
+    const { hungDisk } = this.#context
+    if (hungDisk === undefined) return false
+    if (!partition.leading) return hungDisk.isHung()
+    // Only the sole in-sync replica can be sure that no failover has replaced it.
+    return hungDisk.isMetadataStale() && partition.isr.length > 1
   }
 
   #failed(part: FetchPartition, errorCode: number): FetchResult {
