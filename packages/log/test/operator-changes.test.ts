@@ -108,6 +108,17 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
     expect(read(bench, 'backup-orders-0')).toEqual(copy)
   })
 
+  test('a longer copy of another partition does not replace a removed original', async () => {
+    const [bench, other] = [await fourSegments(), await fourSegments()]
+    appendSegment(other, 5, 3)
+    await stop(bench)
+    write(bench, 'orders-1.bak', read(other))
+    await bench.disk.removeDirectory('data/orders-0')
+    bench.open()
+    expect(findings(bench).losses).toEqual(['null of 20'])
+    expect(bench.listed()).toContain('orders-1.bak')
+  })
+
   test('a partition that was brought from another node is not taken for a copy', async () => {
     const bench = await fourSegments()
     await stop(bench)

@@ -135,10 +135,14 @@ class TopicFolders {
     const path = `${directory}/${usualName(log)}`
     if (disk.exists(path)) return
     // No file records the partition number, so the name must show it if there is a choice.
-    const isOfPartition = ({ name, named }: Folder): boolean => {
-      if (named?.topicName === log.topicName && !this.#former.isInventoryComplete) return false
+    const showsPartition = ({ name, named }: Folder): boolean => {
       const number = /^\d+/.exec(name.split(`${log.topicName}-`)[1] ?? '')?.[0] ?? named?.partition
-      return this.#listed.length === 1 || Number(number) === log.partition
+      return Number(number) === log.partition
+    }
+    const isOfPartition = (folder: Folder): boolean => {
+      if (folder.named?.topicName === log.topicName && !this.#former.isInventoryComplete)
+        return false
+      return this.#listed.length === 1 || showsPartition(folder)
     }
     const [longest] = [...unlisted]
       .filter(isOfPartition)
@@ -148,8 +152,7 @@ class TopicFolders {
     const { folder, endOffset } = longest
     // A longer log may be another partition, or a copy from before a truncation.
     const isEndExact = this.#former.wasCleanShutdown && this.#former.isInventoryComplete
-    if ((isEndExact || folder.named?.topicName === log.topicName) && endOffset > log.endOffset)
-      return
+    if ((isEndExact || !showsPartition(folder)) && endOffset > log.endOffset) return
     unlisted.delete(folder)
     disk.rename(`${directory}/${folder.name}`, path)
     disk.queueDirectorySync(directory)
