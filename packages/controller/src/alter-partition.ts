@@ -121,6 +121,8 @@ function decideItem(
     if (brokerId !== partition.leader || !givesUp(brokerId, item)) return failed('INVALID_REQUEST')
     if (record?.isr?.includes(successor) !== true || !isAlive(successor))
       return failed('INELIGIBLE_REPLICA')
+    // The successor's next heartbeat would move leadership back.
+    if (cluster.diskStallOf(successor)?.isHung === true) return failed('REPLICA_NOT_AVAILABLE')
     record = { ...record, leader: successor }
     if (brokerId === partition.replicas[0])
       cluster.declined.add(item.topicId, item.partition, cluster.wallMs())

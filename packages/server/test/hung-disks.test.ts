@@ -62,6 +62,25 @@ test.each(['read', 'sync'])(
   },
 )
 
+test('a leader without its oldest segments does not hand over to a hung disk', async () => {
+  const nodes = await BadDisks.start()
+  const victim = nodes.leader
+  const [shortened, third] = nodes.ids.filter(id => id !== victim)
+  await nodes.restart(shortened, () => nodes.remove(shortened, nodes.file(0)))
+  await nodes.until(() => nodes.partition().isr.length === 3)
+  // Below min.insync.replicas, the hung node rejoins the ISR.
+  nodes.kill(third)
+  await nodes.until(() => nodes.partition().isr.length === 2)
+  nodes.hang(victim, ['read'])
+  void nodes.client(victim).consume('orders', 0)
+  const { leaderEpoch } = nodes.partition()
+  await nodes.run(3 * failoverMs)
+  expect(nodes.partition().leaderEpoch).toBe(leaderEpoch + 1)
+  expect((await nodes.fetch(nodes.leader, 1)).values).toHaveLength(1)
+  nodes.resume(victim)
+  await nodes.until(() => nodes.leader === victim)
+})
+
 test('a leader whose reads hang keeps lagging followers in the ISR to replace it', async () => {
   const nodes = await BadDisks.start()
   const { leader } = nodes

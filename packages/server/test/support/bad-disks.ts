@@ -50,9 +50,17 @@ export class BadDisks extends Nodes {
     return nodes
   }
 
-  async #startAll() {
+  async restart(id, whileStopped) {
+    await this.settle(this.node(id).shutdown({ handOver: false }))
+    this.kill(id)
+    this.disk(id).crash('process')
+    whileStopped()
+    await this.#startAll([id])
+  }
+
+  async #startAll(ids = this.ids) {
     const properties = new Map([...loadConfig({}).properties, ...Object.entries(this.#settings)])
-    for (const id of this.ids) this.start(id, this.ids, { properties })
+    for (const id of ids) this.start(id, this.ids, { properties })
     await this.until(() => this.ids.every(id => this.node(id).hasBeenAdmitted))
   }
 

@@ -14,6 +14,8 @@ const timeoutMs = 5_000
  * back and forth without serving. After such a response, this broker leads for so long instead.
  */
 const handOverBackoffMs = 60_000
+/** A successor that the controller has rejected for its hung disk is skipped for this long. */
+const hungSuccessorBackoffMs = 10_000
 const partitionsPerRequestMax = 500
 
 /** True if old segments hold the current values of keys, or the state of a coordinator. */
@@ -60,6 +62,7 @@ export class DeletedPrefixes {
   /** The end offset that the successor must reach, so that no acks=1 record is truncated. */
   readonly #handOvers = new Map<Partition, Offset>()
   readonly #loop: RequestLoop
+  readonly #skippedUntilMs = new Map<BrokerId, number>()
   #backoffUntilMs = -Infinity
 
   constructor(context: ReplicationContext, wakeFollowers: (partition: Partition) => void) {
@@ -106,13 +109,15 @@ export class DeletedPrefixes {
 
   /** A follower that has not fetched yet has the start offset −1, and so comes first. */
   #successorOf(partition: Partition, leading: LeaderState): ReplicaProgress | undefined {
-    if (this.#context.clock.monotonicMs() < this.#backoffUntilMs) return undefined
+    const nowMs = this.#context.clock.monotonicMs()
+    if (nowMs < this.#backoffUntilMs) return undefined
     const usesReserve = internalTopics.has(partition.topicName)
     return leading.progress
       .filter(
         ({ brokerId, logStartOffset }) =>
           logStartOffset < partition.logStartOffset &&
           leading.isrState.isr.has(brokerId) &&
+          nowMs >= (this.#skippedUntilMs.get(brokerId) ?? -Infinity) &&
           !this.#context.disks.lacksRoom(brokerId, usesReserve),
       )
       .sort((a, b) => a.logStartOffset - b.logStartOffset)[0]
@@ -155,8 +160,19 @@ export class DeletedPrefixes {
             errorCode === errorCodes.NONE && leader !== partitions[at]?.successor,
         )
         if (isIgnored) this.#backoffUntilMs = this.#context.clock.monotonicMs() + handOverBackoffMs
+        const rejected = partitions.filter(
+          (_, at) => response.partitions[at]?.errorCode === errorCodes.REPLICA_NOT_AVAILABLE,
+        )
+        if (rejected.length > 0) this.#skipSuccessors(rejected.map(each => each.successor))
         return 'afterPause'
       })
+  }
+
+  #skipSuccessors(brokerIds: readonly BrokerId[]): void {
+    const untilMs = this.#context.clock.monotonicMs() + hungSuccessorBackoffMs
+    for (const id of brokerIds) this.#skippedUntilMs.set(id, untilMs)
+    for (const partition of this.#handOvers.keys())
+      if (partition.leading) this.review(partition, partition.leading)
   }
 
   #requestFor(partition: Partition, endOffset: Offset) {
