@@ -84,7 +84,8 @@ export interface ReplicaFetchResult {
   /**
    * Set with a divergence or OFFSET_OUT_OF_RANGE if the leader lacks the offsets from here to
    * `logStartOffset` because their files were deleted. Other results have this offset as
-   * `logStartOffset`, so that followers of any release keep those records.
+   * `logStartOffset`, so that followers of any release keep those records. They also set this field
+   * if the follower has some of them.
    */
   readonly missingFromOffset: Offset | null
   /** The leader's largest epoch up to the follower's last one, and its end, where the follower truncates. */

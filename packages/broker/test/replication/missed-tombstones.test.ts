@@ -16,7 +16,10 @@ function keyed(key: string, value: string | null, timestampMs: number): Uint8Arr
  * All brokers start with the key `deleted` on their disks, which was written `ageMs` ago. Broker 3 misses its tombstone,
  * as after a restore from a backup, and returns when the leader has compacted both away.
  */
-async function returnAfterCompaction(options: { ageMs: number; wasInSyncBefore: boolean }) {
+async function returnAfterCompaction(
+  options: { ageMs: number; wasInSyncBefore: boolean },
+  beforeElection?: (cluster: Cluster) => void,
+) {
   const cluster = new Cluster(replicaConfig({ deleteRetentionMs: dayMs }))
   const nowMs = cluster.clock.wallMs()
   for (const node of cluster.nodes) node.brokerEpoch = cluster.controller.register(node.id)
@@ -38,7 +41,7 @@ async function returnAfterCompaction(options: { ageMs: number; wasInSyncBefore: 
   const writes = batches.map(batch => async () => {
     expect(await cluster.appendWithin(100, 1, { batch, header: readBatchHeader(batch, 0) })).toBe(0)
   })
-  await compactAndLead(cluster, writes)
+  await compactAndLead(cluster, writes, () => beforeElection?.(cluster))
   expect(cluster.log(3).logEndOffset).toBe(cluster.log(2).logEndOffset)
   return cluster
 }
@@ -49,6 +52,20 @@ test('a follower drops a deleted key whose tombstone its leader has compacted aw
   const records = log.read(0, { maxBytes: 1e6, endOffset: log.logEndOffset, minOneBatch: true })
   expect(Buffer.from(records).includes('deleted')).toBe(false)
   expect(cluster.node(3).phrases.filter(phrase => phrase === anew)).toHaveLength(1)
+})
+
+test('the former log does not expire if it has records whose files the leader lost', async () => {
+  const options = { ageMs: 2 * dayMs, wasInSyncBefore: false }
+  const cluster = await returnAfterCompaction(options, each => {
+    each.replica(3).raiseHighWatermark(1)
+    for (const id of [1, 2]) {
+      each.log(id).incrementLogStartOffset(1)
+      each.node(id).logs.missingPrefixes.setDeletedBelow(each.log(id), 0)
+    }
+  })
+  const { phrases, logs } = cluster.node(3)
+  expect(phrases).toContain(anew)
+  expect([...logs.strayFolders()]).toMatchObject([{ reason: 'cut', firstOffset: 0 }])
 })
 
 test.each([

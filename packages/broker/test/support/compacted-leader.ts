@@ -7,6 +7,7 @@ import type { Cluster } from './replica-cluster.ts'
 export async function compactAndLead(
   cluster: Cluster,
   writes: readonly (() => Promise<void>)[],
+  beforeElection = () => {},
 ): Promise<void> {
   const log = cluster.log(2)
   const config = {
@@ -21,6 +22,7 @@ export async function compactAndLead(
     const pass = log.startCompaction(log.logEndOffset, cluster.clock.wallMs(), true, config)
     while (pass?.step());
   }
+  beforeElection()
   cluster.node(3).isCutOff = false
   cluster.elect(2)
   await cluster.clock.run(100)

@@ -168,10 +168,14 @@ function termsOf(
   // The metadata say `recovering` only for a moment, which a follower that was down has missed.
   const mayLose =
     image.recovering || follower.isLeaderUnclean || config.allowsUncleanElection === true
+  // An outdated log expires, so it must not hold records that the leader has lost. A probing
+  // follower has checked that the leader's log starts earlier.
+  const isOutdated =
+    cut.kind === 'copyAnew' && (follower.isProbing || follower.leaderMissingFrom === null)
   return {
     toOffset: cut.kind === 'truncate' ? cut.offset : null,
     leaderLogStartOffset: cut.leaderLogStartOffset,
     highWatermark,
-    reason: cut.kind === 'copyAnew' ? 'outdated' : mayLose ? 'uncleanElection' : 'cut',
+    reason: isOutdated ? 'outdated' : mayLose ? 'uncleanElection' : 'cut',
   }
 }

@@ -129,7 +129,10 @@ export class ReplicaFetches {
       records.length > 0 ||
       position.sentHighWatermark !== partition.highWatermark ||
       position.sentLogStartOffset !== logStartOffset
-    return isNews ? resultOf(position, partition, { records, logStartOffset }) : 'nothingNew'
+    if (!isNews) return 'nothingNew'
+    const followerHasMore = Math.max(logStartOffset, position.logStartOffset) < log.logStartOffset
+    const missingFromOffset = followerHasMore ? logStartOffset : null
+    return resultOf(position, partition, { records, logStartOffset, missingFromOffset })
   }
 
   #askThrottle(partition: Partition, position: FollowerPosition): number {
