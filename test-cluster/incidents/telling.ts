@@ -98,12 +98,12 @@ export async function expectTold(scene: Scene, incident: Incident): Promise<stri
   return text.replaceAll(/\n */g, ' ')
 }
 
-/** Sends records to partition 0 once, with acks=all. Resolves with the error code. */
+/** Sends records to partition 0 once. Resolves with the error code. */
 export async function write(
   client: ClusterClient,
   topic: string,
   count = 1,
-  timeoutMs = 5000,
+  acks = -1,
 ): Promise<number> {
   const { partitions } = await client.topic(topic)
   const leader = await client.broker(partitions.find(each => each.partitionIndex === 0)!.leaderId)
@@ -111,8 +111,8 @@ export async function write(
   const records = encodeBatch({ records: Array.from({ length: count }, () => record) })
   const { responses } = await leader.requestVersion(apis.produce, 9, {
     transactionalId: null,
-    acks: -1,
-    timeoutMs,
+    acks,
+    timeoutMs: 5000,
     topicData: [{ name: topic, partitionData: [{ index: 0, records }] }],
   })
   return responses[0]!.partitionResponses[0]!.errorCode

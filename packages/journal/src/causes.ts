@@ -122,6 +122,7 @@ export class Causes {
       case 'disk.full':
         return this.#ofNode('diskLow', node, event)
       case 'disk.slow':
+      case 'disk.hung':
         return this.#ofNode('diskSlow', node, event)
       case 'disk.reported':
         return this.#ofNode(event.facts.state === 'slow' ? 'diskSlow' : 'diskLow', node, event)
@@ -153,6 +154,8 @@ export class Causes {
           this.#ofNode('diskSlow', node, event)
         )
       }
+      case 'replica.salvaged':
+        return this.#last('replica.damaged', event, each => each.node === event.node)
       case 'replica.caughtUp':
         return this.#last('replica.failing', event, each => subjectOf(each) === subjectOf(event))
       default:
@@ -218,6 +221,8 @@ function isProven(event: StoryEvent): boolean {
     case 'disk.low':
     case 'disk.full':
     case 'disk.slow':
+    case 'disk.hung':
+    case 'replica.salvaged':
     case 'disk.reported':
     case 'replica.caughtUp':
     case 'writes.refused':

@@ -8,6 +8,7 @@ export type ConditionKind =
   | 'diskLow'
   | 'diskFull'
   | 'diskSlow'
+  | 'diskHung'
   | 'noQuorum'
   | 'offline'
   | 'outOfSync'
@@ -36,6 +37,7 @@ const ofProcess: ReadonlySet<ConditionKind> = new Set([
   'diskLow',
   'diskFull',
   'diskSlow',
+  'diskHung',
   'noQuorum',
   'refused',
   'stalled',
@@ -106,6 +108,10 @@ export class Conditions {
         return this.#begin('diskFull', node, event)
       case 'disk.slow':
         return this.#begin('diskSlow', node, event)
+      case 'disk.hung':
+        return this.#begin('diskHung', node, event)
+      case 'disk.resumed':
+        return this.#end('diskHung', node, event)
       case 'disk.reported': {
         const kind = reportedKinds[event.facts.state]
         if (kind !== 'diskSlow') return this.#begin(kind, node, event)

@@ -1,6 +1,6 @@
 /** The rules of a verdict. Each says what clients feel, and names the events that show why. */
 import { recordsLost } from './findings/data-loss.ts'
-import { diskFull, slowDisk, soonFull } from './findings/disks.ts'
+import { diskFull, diskHung, slowDisk, soonFull } from './findings/disks.ts'
 import type { Find, Finding, Rule } from './findings/finding.ts'
 import { offline } from './findings/offline.ts'
 import { hanging, retention, stuck } from './findings/records.ts'
@@ -21,6 +21,7 @@ const rules: Readonly<Record<Rule, Find>> = {
   cutOff,
   recordsLost,
   noQuorum,
+  diskHung,
   offline,
   writesRefused,
   corrupt,

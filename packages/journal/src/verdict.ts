@@ -149,7 +149,11 @@ function judge(situation: Situation, setting: Setting): Verdict {
     others: others
       .filter(({ rule }) => isKnown && !implied.has(rule))
       .filter(each => !each.symptoms.some(({ id }) => chain.some(({ event }) => event.id === id)))
-      .map(({ rule, severity, sentence }) => ({ rule, severity, sentence })),
+      .map(({ rule, severity, sentence, why }) => ({
+        rule,
+        severity,
+        sentence: rule === 'warning' ? `${sentence} ${why}` : sentence,
+      })),
   }
 }
 
@@ -236,13 +240,13 @@ function whyOf(finding: Finding, symptoms: readonly StoryEvent[], story: Story):
   for (const symptom of symptoms) {
     if (told.size >= causesMax) break
     const chain = story.chainOf(symptom.id)
-    // A disk that is full says more than that it was low before.
+    // The latest storage fault is the cause, not an earlier warning or the restart that revealed it.
     const at = Math.max(
       0,
-      chain.findLastIndex(({ kind }) => kind.startsWith('disk.')),
+      chain.findLastIndex(({ kind }) => kind.startsWith('disk.') || kind === 'replica.damaged'),
     )
     const root = chain[at] as StoryEvent
-    const away = chain.findIndex(({ kind }) => kind === 'node.away')
+    const away = chain.findIndex(({ kind }, index) => index >= at && kind === 'node.away')
     const isDoubted = (from: number, to?: number): boolean =>
       chain.slice(from + 1, to).some(each => each.certainty === 'probable')
     const { sentence, detail } = tellingOf(root)
@@ -267,7 +271,7 @@ function whyOf(finding: Finding, symptoms: readonly StoryEvent[], story: Story):
 /** A symptom without a cause is no reason for itself. */
 const saysItself = ({ rule }: Finding, root: StoryEvent, symptom: StoryEvent): boolean =>
   root.kind.startsWith('disk.')
-    ? rule === 'diskFull' || rule === 'slowDisk'
+    ? rule === 'diskFull' || rule === 'diskHung' || rule === 'slowDisk'
     : root === symptom &&
       !['node.away', 'config.changed', 'transaction.hanging', 'replica.damaged'].includes(root.kind)
 

@@ -1,4 +1,4 @@
-/** The rules for disks that are full, filling or slow. */
+/** The rules for disks that are full, filling, slow or hung. */
 import type { NodeId } from '@trimaran/common'
 import type { Condition, ConditionKind } from '../conditions.ts'
 import type { StoryEvent } from '../story.ts'
@@ -66,8 +66,33 @@ export const diskFull: Find = (situation, remedies) => {
   }
 }
 
+/** A hung disk can get its node fenced, so the node counts for as long as it responds. */
+const hungNodes = ({ story, view }: Situation): NodeId[] =>
+  ascending(openOf(story, 'diskHung').map(({ node }) => node)).filter(
+    node => view === null || view.nodes.some(({ id, answers }) => id === node && answers === true),
+  )
+
+export const diskHung: Find = (situation, remedies) => {
+  const ids = hungNodes(situation)
+  if (ids.length === 0) return null
+  return {
+    rule: 'diskHung',
+    severity: 'bad',
+    label: 'Disk hung',
+    sentence: `${disksAre(ids)} hung.`,
+    symptoms: ofNodes(situation, 'diskHung', ids),
+    note: 'In-sync replicas on other nodes take over. A partition without one stalls.',
+    remedies: ids.map(node => ({
+      // A clean shutdown would wait for the disk.
+      text: `Kill node ${node} and check its volume.`,
+      command: remedies.local('cluster', 'kill', node),
+    })),
+  }
+}
+
 export const slowDisk: Find = (situation, remedies) => {
-  const ids = slowNodes(situation)
+  const hung = hungNodes(situation)
+  const ids = slowNodes(situation).filter(id => !hung.includes(id))
   if (ids.length === 0) return null
   return {
     rule: 'slowDisk',

@@ -12,6 +12,7 @@ export type Rule =
   | 'cutOff'
   | 'recordsLost'
   | 'noQuorum'
+  | 'diskHung'
   | 'offline'
   | 'writesRefused'
   | 'corrupt'

@@ -68,7 +68,7 @@ export const corrupt: Find = (situation, remedies) => {
         : null,
     remedies: [
       {
-        text: `Check the disk and the log of ${nodes(nodesOf(problems))}. The replica is repaired automatically if another in-sync replica exists. Otherwise, see what recovery would lose.`,
+        text: `Check the disk and the log of ${nodes(nodesOf(problems))}. The replica is repaired automatically if another in-sync replica exists. Otherwise, restore its files from a backup, or see what else is possible.`,
         command: remedies.client('topics describe', led[0]?.name ?? null),
       },
     ],

@@ -199,13 +199,15 @@ export const fragile: Find = (situation, remedies) => {
   const state =
     away.length > 0 ? `${are(away, 'is', 'are')} away.` : `${are(behind, 'is', 'are')} not in sync.`
   const risk = riskOf(situation)
+  const hasOutage =
+    situation.lacksQuorum || situation.offline.length + situation.refusing.length > 0
   return {
     rule: 'fragile',
     severity: 'warn',
     label: risk === null ? 'Degraded' : 'No spare',
     topics: short,
     sentence:
-      view === null
+      view === null || hasOutage
         ? `${state.slice(0, -1)}${away.length > 0 && short.length > 0 ? `, and ${shortText(situation)}` : '.'}`
         : `Everything works, but ${risk === null ? `${state.charAt(0).toLowerCase()}${state.slice(1)}` : 'no further node may fail.'}`,
     symptoms: [...ofNodes(situation, 'outOfSync', ids), ...ofNodes(situation, 'away', away)],
@@ -215,15 +217,16 @@ export const fragile: Find = (situation, remedies) => {
 }
 
 export const warning: Find = ({ view }) => {
-  const node = view?.nodes.find(({ warnings, hasFullDisk }) => warnings.length > 0 && !hasFullDisk)
-  if (node === undefined) return null
+  const warned = view?.nodes.filter(each => each.warnings.length > 0 && !each.hasFullDisk) ?? []
+  if (warned.length === 0) return null
+  const ids = warned.map(({ id }) => id)
   return {
     rule: 'warning',
     severity: 'warn',
     label: 'Warning',
-    sentence: `Node ${node.id} has a warning.`,
+    sentence: `${are(ids, 'has a warning', 'have warnings')}.`,
     symptoms: [],
-    why: named(node.warnings.join(' '), 1000),
+    why: named([...new Set(warned.flatMap(({ warnings }) => warnings))].join(' '), 1000),
     remedies: [],
   }
 }

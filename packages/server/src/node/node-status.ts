@@ -161,7 +161,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     diskWaitMs: Math.round(sources.diskWaitMs),
     diskState: sources.diskState,
     formatVersion: image.formatVersion,
-    warnings: [...sources.warnings, ...damageWarnings(config.nodeId, partitions)],
+    warnings: [...sources.warnings, ...damageWarnings(sources, partitions)],
     unreachable: sources.unreachable,
     readiness: { isReady: waits.length === 0, waitsFor: waits.map(wait => waitText(wait)) },
     quorum: {
@@ -191,12 +191,23 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
 }
 
 /** A partition with a leader looks healthy, although its consumers stop at the damage. */
-function damageWarnings(nodeId: NodeId, partitions: readonly PartitionStatus[]): string[] {
+function damageWarnings(
+  { config: { nodeId }, broker }: StatusSources,
+  partitions: readonly PartitionStatus[],
+): string[] {
+  // An election does not help against read errors, which have a warning of their own.
+  const unreadable = new Set(
+    broker?.replicas
+      .lacking()
+      .filter(each => each.isUnreadable)
+      .map(each => partitionKey(each.topicId, each.partition)),
+  )
   const reports = partitions
     .filter(
       ({ leader, isr, local }) =>
         leader === nodeId && isr.length === 1 && local?.missingCount !== undefined,
     )
+    .filter(each => !unreadable.has(partitionKey(each.topicId, each.partition)))
     .map(each => explainDamagedLeader(each, null))
   return reports.slice(0, damageWarningsMax).map(report =>
     leaderlessLines([report], null)
