@@ -191,7 +191,7 @@ export const stages: readonly Stage[] = [
   {
     tier: 'ci',
     name: 'console',
-    about: 'Chromium goes through every screen of the console; twelve incidents are explained',
+    about: 'Chromium goes through every screen of the console; incidents are explained',
     files: ['test-cluster/{console,incidents}/*'],
     triesTwice: true,
   },

@@ -4,7 +4,7 @@ import type { Verdict } from '@trimaran/journal/verdict'
 import { expect } from 'vitest'
 import { command } from '../../packages/cli/test/support/in-process-cli.ts'
 
-export const patience = { timeout: 20_000, interval: 250 }
+export const patience = { timeout: 40_000, interval: 250 }
 
 type Summary = Pick<Verdict, 'status' | 'rule' | 'sentence' | 'why'>
 

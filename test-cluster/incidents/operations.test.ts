@@ -3,7 +3,8 @@ import { cpSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { healthMetricsText } from '@trimaran/server/health/health-metrics'
-import { expect, test, vi } from 'vitest'
+import { NodeDisk } from '@trimaran/server/ports/node-disk'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { until } from '../../packages/cluster/test/support/clusters.ts'
 import { patiently, problemsOf, Site } from '../../packages/server/test/support/sites.ts'
 import { expectSameVerdict, healthy, patience } from './front-ends.ts'
@@ -110,16 +111,43 @@ test('the only replica cannot read a segment', async () => {
   })
 })
 
+test('the disk of a leader hangs', async () => {
+  const setup = await up({ 'replica.lag.time.max.ms': 5000 })
+  const { cluster, client, first, scene } = setup
+  await stoppedWithTwoSegments(setup, [first])
+  await cluster.restart(first)
+  await expect.poll(() => write(client, 'orders'), patience).toBe(errorCodes.NONE)
+  const { promise: resumed, resolve: resume } = Promise.withResolvers()
+  const open = NodeDisk.prototype.openAsync
+  const hang = vi.spyOn(NodeDisk.prototype, 'openAsync').mockImplementation(async function (
+    path,
+    ...rest
+  ) {
+    if (path.startsWith(pathIn(setup, first))) await resumed
+    return open.call(this, path, ...rest)
+  })
+  onTestFinished(() => hang.mockRestore())
+  const fetched = fetchFirstRecord(client, first).catch(String)
+  const sentence = new RegExp(`^The disk of node ${first} is hung\\.`)
+  await expectSameVerdict(scene, { rule: 'diskHung', sentence, cause: sentence }).finally(resume)
+  await fetched
+  await expectSameVerdict(scene, healthy)
+})
+
 test('a partition stays offline after its node has returned without the folder', async () => {
   const setup = await up()
-  const { cluster, first, scene } = setup
-  await stoppedWithTwoSegments(setup, [first])
+  const { cluster, first, second, create, scene } = setup
+  await create('orders', [[first, second]])
+  await cluster.stop(second)
+  await cluster.stop(first)
   rmSync(pathIn(setup, first, 'orders-0'), { recursive: true })
   await cluster.restart(first)
   await expectSameVerdict(scene, {
     rule: 'offline',
-    sentence: /^orders-0 has no leader\.$/,
-    cause: new RegExp(`^(?!.*shut down).*replica of orders-0 on node ${first}`),
+    sentence: /^orders-0 has no leader\. It waits for node \d\.$/,
+    cause: new RegExp(
+      `node ${second}\\. The copy of orders-0 on node ${first} is missing\\. Node ${second} was shut down\\.$`,
+    ),
   })
 })
 

@@ -8,7 +8,6 @@ import { requireNode, writeState } from '@trimaran/cluster/processes/state'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { command } from '../../packages/cli/test/support/in-process-cli.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
-import { expectSameVerdict } from './front-ends.ts'
 import { expectTold, write } from './telling.ts'
 
 vi.setConfig({ testTimeout: 90_000 })
@@ -112,10 +111,13 @@ test('a slow disk', async () => {
     'replica.lag.time.max.ms': '1500',
     'log.flush.interval.messages': '1',
   })
-  await strike('slow-disk?ms=10000')
-  await write(client, 'clicks')
+  // From five seconds on, the disk would count as hung. The load keeps the replica out of the ISR.
+  await strike('slow-disk?ms=4000')
+  const load = setInterval(() => void write(client, 'clicks').catch(String), 200)
+  onTestFinished(() => clearInterval(load))
   // All nodes lose their power at once, so that no journal has a last word.
   const stop = async () => {
+    clearInterval(load)
     cluster.signalAll('SIGKILL')
     await Promise.all(cluster.nodeIds.map(id => waitUntilGone(cluster.directory, id, 10_000)))
   }
@@ -131,17 +133,4 @@ test('a slow disk', async () => {
   )
   expect(ofFiles).toContain(`probably: node ${victim} falls behind`)
   expect(ofFiles).toMatch(/^No node runs, and nodes? .* told of no shutdown\./)
-})
-
-test('a hung disk', async () => {
-  const { cluster, client, victim, scene, strike } = await up({
-    'replica.lag.time.max.ms': '1500',
-    'log.flush.interval.messages': '1',
-  })
-  onTestFinished(() => cluster.signalAll('SIGKILL'))
-  await strike('slow-disk?ms=600000')
-  await write(client, 'clicks')
-  const sentence = new RegExp(`^The disk of node ${victim} is hung\\.`)
-  await expectSameVerdict(scene, { rule: 'diskHung', sentence, cause: sentence })
-  expect((await command(['why', ...scene.words])).stdout).toContain(`cluster kill ${victim}`)
 })

@@ -115,6 +115,7 @@ function spanOf({ kind, node, event, endMs }: Condition): Placed<Span> {
     diskLow: [own, 'disk runs low'],
     diskFull: [own, 'disk full'],
     diskSlow: [own, 'disk slow'],
+    diskHung: [own, 'disk hung'],
     noQuorum: ['quorum', 'no leader'],
     offline: ['leaders', `${count} without a leader`],
     outOfSync: ['inSync', `${count} without node ${node}`],

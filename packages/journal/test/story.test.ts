@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { amended } from '../src/folding.ts'
 import { incidentsOf } from '../src/incidents.ts'
 import { lanesOf } from '../src/lanes.ts'
 import { merged } from '../src/merge.ts'
@@ -324,6 +325,72 @@ describe('the verdict', () => {
     [{ hasLeader: false }, 'The quorum has no leader, although a majority of its voters runs.'],
   ])('without a journal, %j is: %s', (state, sentence) => {
     expect(verdictOf(viewOf(state), []).sentence).toBe(sentence)
+  })
+
+  const withNode2 = (change, view = viewOf()) => ({
+    ...view,
+    nodes: view.nodes.with(1, { ...view.nodes[1], ...change }),
+  })
+
+  test.each([
+    [{ answers: false }, 'node 2 (no response)'],
+    [{ hasController: false }, 'metadata on node 2'],
+    [{ unchecked: 'unsupported' }, 'data loss on node 2'],
+    [{ unchecked: 'unauthorized' }, 'needs DESCRIBE'],
+    [{ unchecked: 'journalUnavailable' }, 'events on node 2'],
+  ])('a node with %j makes it unknown, and hides no outage', (change, text) => {
+    expect(verdictOf(withNode2(change), [])).toMatchObject({
+      status: 'unknown',
+      unchecked: [expect.stringContaining(text)],
+    })
+    expect(verdictOf(withNode2(change, viewOf({ leader: -1 })), []).status).toBe('unhealthy')
+  })
+
+  test('it is unknown for an hour after a recovery election', () => {
+    const election = journal()('m', 0, 'partition.leader', of('orders'), {
+      from: [],
+      to: [1],
+      rule: 'compared',
+    })
+    const statusAt = nowMs => verdictOf(viewOf({ nowMs }), [election]).status
+    expect([statusAt(second), statusAt(hour)]).toEqual(['unknown', 'healthy'])
+  })
+
+  test('a restore ends only the loss that it undoes, and quarantined records never expire', () => {
+    const loss = journal()('m', hour, 'records.lost', of('orders', 0, 1), {
+      reason: 'uncleanElection',
+    })
+    const ruleWith = (kinds, timeMs = hour, nowMs = hour) => {
+      const replicaProblems = kinds.map((kind, partition) => ({
+        topic: 'orders',
+        partition,
+        kind,
+        timeMs,
+      }))
+      return verdictOf(withNode2({ replicaProblems }, viewOf({ nowMs })), [loss]).rule
+    }
+    expect(ruleWith(['restored', 'restored'])).toBe('well')
+    expect(ruleWith(['restored'])).toBe('recordsLost')
+    expect(ruleWith(['restored', 'restored'], 0)).toBe('recordsLost')
+    expect(ruleWith(['restored', 'quarantined'], hour, 99 * hour)).toBe('quarantined')
+  })
+
+  test('a later truncation that is folded into an acks=1 loss does not hide it', () => {
+    const tell = journal()
+    const cut = facts =>
+      tell(1, hour, 'log.truncated', of('orders'), { reason: 'diverged', records: 9, ...facts })
+    const folded = amended(cut({ acknowledgedRecords: 7 }), cut({}), true)
+    expect(verdictOf(viewOf(), [folded]).sentence).toContain('up to 7 records')
+  })
+
+  test('it names partitions whose replicas share a rack', () => {
+    const riskWith = replicas => {
+      const view = viewOf({ replicas, isr: replicas })
+      const nodes = view.nodes.map(node => ({ ...node, rack: node.id === 3 ? 'b' : 'a' }))
+      return verdictOf({ ...view, nodes }, []).risk
+    }
+    expect(riskWith([1, 2])).toContain('orders-0 has all replicas in one rack.')
+    expect(riskWith([1, 3])).not.toContain('rack')
   })
 
   test('the replicas of a move are not behind', () => {

@@ -110,7 +110,7 @@ export const cluster = family('cluster', 'a local cluster: processes, or contain
     options: {
       '-w, --watch [seconds]': 'draw it again every second, or at this interval',
       '--exclude-internal': 'leave out topics such as __consumer_offsets',
-      '--check': 'exit code 4 unless every partition serves and has all its replicas in sync',
+      '--check': 'exit code 4 if the cluster is unhealthy or a node does not respond',
       ...anyClusterOptions,
     },
     noEffect: ({ watch }) => ({ check: watch !== undefined && 'with --watch' }),

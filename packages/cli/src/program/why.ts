@@ -19,7 +19,7 @@ export const why = verb('why', {
     '--since <time>': 'all that happened since then: 15m, 2h, 7d or 2026-12-01T10:00',
     '--event <id>': 'one event with its rule, loss and cost',
     '-w, --watch': 'go on with new events, until Ctrl-C',
-    '--check': 'exit code 4 unless all is well',
+    '--check': 'exit code 4 if the cluster is unhealthy or a node does not respond',
     ...clientOptions,
     [brokerFlags]: {
       ...brokers,

@@ -1,0 +1,120 @@
+# One alert per health rule; `trimaran why` names the cause. See docs/monitoring.md.
+# The labels job and namespace identify a cluster.
+groups:
+  - name: trimaran
+    rules:
+      - alert: TrimaranRecordsLost
+        expr: max by (job, namespace) (trimaran_health_condition{rule="recordsLost"}) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: Acknowledged records were lost in the last hour.
+      - alert: TrimaranNoQuorum
+        expr: max by (job, namespace) (trimaran_health_condition{rule="noQuorum"}) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: A node has no contact with a quorum leader.
+      - alert: TrimaranPartitionsOffline
+        expr: max by (job, namespace) (trimaran_health_condition{rule="offline"}) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Partitions have no leader.
+      - alert: TrimaranWritesRejected
+        expr: max by (job, namespace) (trimaran_health_condition{rule="writesRefused"}) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Partitions reject writes.
+      - alert: TrimaranDiskHung
+        expr: max by (job, namespace) (trimaran_health_condition{rule="diskHung"}) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: A disk has stopped completing I/O.
+      - alert: TrimaranReplicaCorrupt
+        expr: max by (job, namespace) (trimaran_health_condition{rule="corrupt"}) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: A replica has corrupt, unreadable or missing data.
+      - alert: TrimaranRecordsQuarantined
+        expr: max by (job, namespace) (trimaran_health_condition{rule="quarantined"}) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: Committed records exist only in a stray folder.
+      - alert: TrimaranDiskFull
+        expr: max by (job, namespace) (trimaran_health_condition{rule="diskFull"}) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: A disk is full.
+      - alert: TrimaranTransactionHanging
+        expr: max by (job, namespace) (trimaran_health_condition{rule="hanging"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: An open transaction blocks read_committed consumers.
+      - alert: TrimaranGroupStalled
+        expr: max by (job, namespace) (trimaran_health_condition{rule="stuck"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A consumer group has lag and commits no progress.
+      - alert: TrimaranDiskFillingUp
+        expr: max by (job, namespace) (trimaran_health_condition{rule="soonFull"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A disk will be full within six hours.
+      - alert: TrimaranDiskSlow
+        expr: max by (job, namespace) (trimaran_health_condition{rule="slowDisk"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A disk is slow.
+      - alert: TrimaranRetentionShortened
+        expr: max by (job, namespace) (trimaran_health_condition{rule="retention"}) == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: A configuration change has deleted records.
+      - alert: TrimaranUnderReplicated
+        expr: max by (job, namespace) (trimaran_health_condition{rule="fragile"}) == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: A node is down, or replicas are out of sync.
+      - alert: TrimaranNodeWarning
+        expr: max by (job, namespace) (trimaran_health_condition{rule="warning"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A node reports a problem that needs an operator.
+      - alert: TrimaranHealthUnknown
+        expr: max by (job, namespace) (trimaran_health_status{status="unknown"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A node cannot verify that the cluster is healthy.
+      - alert: TrimaranNodeUnreachable
+        expr: up == 0 and on (job, namespace) max_over_time(trimaran_health_status[1d])
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: Prometheus cannot scrape {{ $labels.instance }}.
