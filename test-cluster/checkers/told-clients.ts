@@ -1,5 +1,6 @@
 import type { NodeId } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
+import type { CommittedLog } from './committed-log.ts'
 import type { LeaderLeases } from './leader-leases.ts'
 import { type Cluster, Deletion } from './log-starts.ts'
 import type { ReplicatedLogs } from './replicated-logs.ts'
@@ -14,6 +15,8 @@ import { violated } from './violation.ts'
  */
 export class ToldClients {
   readonly leases: LeaderLeases
+  /** Called for each batch that is acknowledged with acks=1. */
+  onLeaderAck: (log: CommittedLog, batch: StoredBatch) => void = () => {}
   readonly #logs: ReplicatedLogs
   readonly #producerIds = new Set<number>()
 
@@ -58,7 +61,8 @@ export class ToldClients {
       batch?.values?.length === values.length &&
       batch.values.every((value, at) => value === values[at])
     if (acks === -1 && holds(log?.committedAt(baseOffset))) return
-    if (acks !== -1 && log?.storedAt(baseOffset).some(holds) === true) return
+    const stored = acks === -1 ? undefined : log?.storedAt(baseOffset).findLast(holds)
+    if (log !== undefined && stored !== undefined) return this.onLeaderAck(log, stored)
     const what = acks === -1 ? 'committed' : 'stored'
     violated(
       'P1',

@@ -18,6 +18,7 @@ import {
 } from '../checkers/transactions/transaction-checker.ts'
 import { numberOf } from './clients/values.ts'
 import { cleanedSuffix } from './disk.ts'
+import { HealthChecker } from './health-checker.ts'
 import type { SimNode } from './node-host.ts'
 import { SimNodeView } from './node-view.ts'
 import type { World } from './world.ts'
@@ -30,6 +31,7 @@ export class Oracle {
   readonly lastCopies = new LastCopies(() => this.#nodes.map(({ disks }) => disks.logs))
   readonly metadata: MetadataChecker
   readonly logs: ReplicatedLogs
+  readonly health: HealthChecker
   readonly clients: ToldClients
   /** This is null in a cluster without transactions. */
   readonly transactions: TransactionChecker | null
@@ -67,6 +69,8 @@ export class Oracle {
       image: this.metadata.latest,
       nodes: this.#views,
     }))
+    this.health = new HealthChecker(nodes, this)
+    this.clients.onLeaderAck = (log, batch) => this.health.acknowledged(log, batch)
     this.transactions =
       options.transactions &&
       new TransactionChecker(this.logs, {
@@ -199,6 +203,7 @@ export class Oracle {
         }
       }
     }
+    this.health.checkProgress(image, this.#world.nowMs)
     if (this.logs.changed.size > 0) {
       checkIsrCompleteness({ image, logs: this.logs, nodes: this.#views })
     }
@@ -276,6 +281,7 @@ export class Oracle {
 
   atEnd(): void {
     checkStoredSequences(this.logs)
+    this.health.atEnd()
     this.checkLastCopies()
     this.transactions?.atEnd()
     this.groups?.deliveries.atEnd()

@@ -556,6 +556,7 @@ export class Simulation {
         metadataEntries: this.#oracle.quorum.committed,
         ...this.#oracle.metadata.counts,
         ...this.#oracle.journal.counts,
+        ...this.#oracle.health.counts,
         truncations: this.#oracle.logs.truncations,
         ...this.#network.counts,
       },

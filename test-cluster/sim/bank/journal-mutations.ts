@@ -3,10 +3,32 @@ import { at, type Mutation } from './mutation.ts'
 const causes = at('raft/src/causes.ts')
 const partitions = at('journal/src/derive-partitions.ts')
 const derive = at('journal/src/derive.ts')
+const verdict = at('journal/src/verdict.ts')
 const telling = at('controller/src/stamps/telling.ts')
 
 /** These mutations make the journal tell too little, too much, or of a cause that never was. */
 export const journalMutations = {
+  healthyDuringOutage: {
+    row: null,
+    rule: 'the verdict is healthy whenever the quorum has a leader',
+    edits: [
+      verdict(
+        'const status = statusOf(findings, unchecked.length === 0)',
+        "const status = situation.lacksQuorum ? 'unhealthy' : 'healthy'",
+      ),
+    ],
+  },
+  healthyAfterDataLoss: {
+    row: null,
+    rule: 'the verdict ignores lost and quarantined records',
+    edits: [
+      verdict(
+        'statusOf(findings, unchecked.length === 0)',
+        "statusOf(findings.filter(({ rule }) => rule !== 'recordsLost' && rule !== 'quarantined'), !situation.view?.nodes.some(each => !each.answers))",
+      ),
+    ],
+    focus: 'operators',
+  },
   shrinkUntold: {
     row: null,
     rule: 'an ISR that shrinks together with a change of the leader has no event',

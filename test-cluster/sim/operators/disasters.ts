@@ -3,7 +3,7 @@
  * must serve again when the operator has taken the way back (P18).
  *
  * Most invariants do not hold after such a fault. So it strikes when all other checks of the seed are over, and only
- * P17, P18, R18, R19, M6 and those of processes go on.
+ * P17, P18, R18, R19, M6, H2 and those of processes go on.
  */
 import { must, type Prng } from '@trimaran/common'
 import type { CommittedLog } from '../../checkers/committed-log.ts'
@@ -307,6 +307,15 @@ export class Disaster {
       violated('P18', `${log.name}@${offset} is acknowledged after the way back, and not served`)
     }
     this.#settle(elect)
+    const [leader] = stage.nodes.filter(
+      ({ node }) => node?.broker?.replicas.partition(log.topicId, 0)?.role === 'leader',
+    )
+    const isHeld = isHeldBy(leader === undefined ? [] : [leader], log)
+    // Corruption that no read has met yet is unknown to the cluster, so only these offsets count.
+    const wasReadOrReused = (at: number): boolean =>
+      at >= offset || (at >= (offsets[0] ?? 0) && at <= (offsets.at(-1) ?? -1))
+    const lost = log.batches.find(batch => wasReadOrReused(batch.baseOffset) && !isHeld(batch))
+    if (lost !== undefined) stage.oracle.health.checkLoss(log, lost.baseOffset)
   }
 
   #settle(meanwhile: () => Promise<void> = async () => {}): void {
