@@ -21,6 +21,6 @@ test('the only copy of a partition goes on with the records around a damaged pla
     ...seq(201, 400),
   ])
   await operator.untilStatus(
-    /^orders-0 lost \d+ committed records[^]*1 other copy of logs set aside on node 1/,
+    /^orders-0 may have lost committed records[^]*1 other copy of logs set aside on node 1/,
   )
 }, 240_000)
