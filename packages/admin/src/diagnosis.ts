@@ -253,6 +253,12 @@ function topicsOf(
       ),
     ),
   )
+  const blockers = Map.groupBy(
+    [...told.values()]
+      .flatMap(each => each?.topics ?? [])
+      .flatMap(({ name, electionBlockers }) => electionBlockers.map(each => ({ ...each, name }))),
+    ({ name, partition }) => `${partition} ${name}`,
+  )
   return topics.map(({ name: given, partitions }) => {
     const name = given ?? ''
     const minInSync = minimums.get(name) ?? null
@@ -273,6 +279,7 @@ function topicsOf(
             leader,
             replicas,
             isr,
+            blockers: blockers.get(`${partition} ${name}`) ?? [],
             isBelowMinimum: refused.has(`${leader} ${partition} ${name}`),
           }),
         ),

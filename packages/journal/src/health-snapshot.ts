@@ -71,6 +71,8 @@ export interface PartitionSnapshot {
   readonly isr: readonly NodeId[]
   /** The leader's own report, for a caller who may not know `minInSync`. */
   readonly isBelowMinimum?: boolean
+  /** Why the controller elects no leader, as each replica last heard it (`ElectionBlocker`). */
+  readonly blockers?: readonly { readonly reason: string; readonly nodes: readonly NodeId[] }[]
 }
 
 /** Takes a Raft role. A node that stands for election still names its last leader. */

@@ -393,6 +393,16 @@ describe('the verdict', () => {
     expect(riskWith([1, 3])).not.toContain('rack')
   })
 
+  test("the controller's reason for an outage wins over a node that happens to be down", () => {
+    const blockers = [{ reason: 'diverged', nodes: [1, 2] }]
+    expect(
+      verdictOf(viewOf({ down: [3], leader: -1, blockers }), fencing(journal(), 3, 0)),
+    ).toMatchObject({
+      sentence: 'orders-0 has no leader.',
+      why: expect.stringMatching(/^The logs of nodes 1 and 2 diverge/),
+    })
+  })
+
   test('the replicas of a move are not behind', () => {
     const move = journal()('m', 0, 'reassign.started', of('orders'), { adding: [3], removing: [] })
     const view = viewOf({ isr: [1, 2] })

@@ -1,5 +1,5 @@
 /** The health collector for `NodeStatus`: local clusters, `explain()` and the simulator. */
-import type { NodeId } from '@trimaran/common'
+import { partitionKey, type NodeId } from '@trimaran/common'
 import {
   knowsQuorumLeader,
   mostCurrent,
@@ -78,8 +78,17 @@ function topicsOf(newest: NodeStatus, statuses: readonly NodeStatus[]): TopicSna
     }
     for (const [topic, minimum] of own) minimums.set(topic, minimum)
   }
+  const blocked = Map.groupBy(
+    statuses.flatMap(({ partitions }) => partitions.filter(({ local }) => local?.electionBlocker)),
+    ({ topicId, partition }) => partitionKey(topicId, partition),
+  )
+  const withBlockers = newest.partitions.map(each => {
+    if (each.leader >= 0) return each
+    const reports = blocked.get(partitionKey(each.topicId, each.partition)) ?? []
+    return { ...each, blockers: reports.flatMap(({ local }) => local?.electionBlocker ?? []) }
+  })
   return Array.from(
-    Map.groupBy(newest.partitions, ({ topic }) => topic),
+    Map.groupBy(withBlockers, ({ topic }) => topic),
     ([name, partitions]) => ({ name, minInSync: minimums.get(name) ?? null, partitions }),
   )
 }
