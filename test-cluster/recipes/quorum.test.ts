@@ -13,6 +13,8 @@ test('a quorum of which two voters have lost their disks is founded anew, with e
   await operator.follow('Found the quorum anew')
   await operator.run('trimaran cluster restart 2; trimaran cluster restart 3')
   await operator.untilStatus(allClear)
+  for (const command of ['trimaran cluster status', 'trimaran why'])
+    expect(await operator.run(command)).toContain('Not checked: what the quorum recovery lost')
   await operator.run('seq 101 200 | trimaran produce orders')
   expect(await operator.values('orders')).toEqual(seq(1, 200))
 }, 240_000)

@@ -12,8 +12,9 @@ import type { Oracle } from './oracle.ts'
 
 /** Longer than any timeout after which the cluster acts on a stalled leader or follower. */
 const stallMsMax = 15_000
+const checkIntervalMs = 50
 /** A verdict parses every journal, which is too expensive to do after each event. */
-const checkIntervalMs = 2000
+const verdictIntervalMs = 2000
 
 interface Acknowledged {
   readonly log: CommittedLog
@@ -45,6 +46,7 @@ export class HealthChecker {
       return (partition && this.#outageOf(log, partition, nowMs)) ?? []
     })
     if (outage === undefined) return
+    this.#nextCheckMs = nowMs + verdictIntervalMs
     this.counts.verdictsInOutages++
     this.#requireNotHealthy('H1', outage)
   }

@@ -84,6 +84,7 @@ export async function diagnose(
     via,
     nodes: nodesOf(responses, journals.tellers),
     quorum,
+    quorumRecoveredAtMs: newestOf(descriptions)?.quorumRecoveredAtMs ?? -1,
     topics: topicsOf(metadata, minimums, descriptions),
   }
   const story = new Story([...journals.events, ...(options.moreEvents ?? [])], {

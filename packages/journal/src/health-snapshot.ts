@@ -11,6 +11,8 @@ export interface HealthSnapshot {
   readonly nodes: readonly NodeSnapshot[]
   /** Null if the cluster does not describe its quorum to the caller. */
   readonly quorum: QuorumSnapshot | null
+  /** The time of the last `quorum recover`; −1 if none is known. */
+  readonly quorumRecoveredAtMs: number
   readonly topics: readonly TopicSnapshot[]
 }
 

@@ -20,12 +20,18 @@ const texts: Record<NonNullable<ReturnType<typeof reasonOf>>, (names: string) =>
 export function uncheckedOf(situation: Situation): string[] {
   const { view: snapshot } = situation
   if (snapshot === null) return ['the current state (only journal files were read)']
+  const { quorumRecoveredAtMs, nowMs } = snapshot
+  const isJustRecovered =
+    quorumRecoveredAtMs >= 0 && nowMs - quorumRecoveredAtMs < lossReportedForMs
   return [
     ...[...Map.groupBy(snapshot.nodes, reasonOf)].flatMap(([reason, same]) =>
       reason === null ? [] : [texts[reason](nodes(same.map(({ id }) => id)))],
     ),
     ...(snapshot.quorum === null ? ['the controller quorum'] : []),
     ...unverifiedRecoveries(situation),
+    ...(isJustRecovered
+      ? ['what the quorum recovery lost (records and metadata that the surviving node lacked)']
+      : []),
   ]
 }
 

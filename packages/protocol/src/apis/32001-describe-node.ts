@@ -81,6 +81,8 @@ const node = struct({
   ),
   /** True if the response omits topics that the caller may not describe. */
   hasHiddenTopics: tagged(2, '0+', boolean),
+  /** The time of the last `quorum recover`, or −1. */
+  quorumRecoveredAtMs: tagged(3, '0+', int64, -1),
 })
 
 const replica = struct({

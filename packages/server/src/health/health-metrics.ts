@@ -20,6 +20,7 @@ import type { Journal } from '../journal/journal.ts'
 import type { ClusterNode } from '../node.ts'
 import type { StatusSources } from '../node/node-status.ts'
 import { isHealthEvent } from './health-events.ts'
+import { recoveryTimeOf } from './recovery-time.ts'
 import { replicaProblemsOf } from './replica-problems.ts'
 
 /** These two rules are about reaching a node, which Prometheus reports itself as `up`. */
@@ -74,6 +75,7 @@ function snapshotOf(sources: StatusSources): HealthSnapshot {
     via: null,
     nodes: ids.map(id => nodeOf(id, sources)),
     quorum: { voters, hasLeader: knowsQuorumLeader(raft.status.role), missing: [] },
+    quorumRecoveredAtMs: recoveryTimeOf(raft.status.history),
     topics: Array.from(image.topicsById.values(), ({ name, partitions }) => ({
       name,
       minInSync: effectiveTopicConfig(image, config.properties, name).minInsyncReplicas,

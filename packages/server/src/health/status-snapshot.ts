@@ -9,6 +9,7 @@ import {
 } from '@trimaran/journal/health-snapshot'
 import { ascending } from '@trimaran/journal/words'
 import type { NodeStatus } from '../node/node-status.ts'
+import { recoveryTimeOf } from './recovery-time.ts'
 import { replicaProblems } from './replica-problems.ts'
 
 interface Observed {
@@ -39,6 +40,7 @@ export function snapshotOfStatuses(observed: readonly Observed[], nowMs: number)
       hasLeader: newest !== undefined && knowsQuorumLeader(newest.quorum.role),
       missing: voters.filter(id => byId.get(id)?.status === null),
     },
+    quorumRecoveredAtMs: recoveryTimeOf(newest?.quorum.history),
     topics: newest === undefined ? [] : topicsOf(newest, statuses),
   }
 }

@@ -2,6 +2,7 @@ import type { NodeFacts } from '@trimaran/broker'
 import type { Clock } from '@trimaran/common'
 import { productVersion } from '@trimaran/common/tool'
 import type { RaftStatus } from '@trimaran/raft'
+import { recoveryTimeOf } from '../health/recovery-time.ts'
 import { replicaProblemsOf } from '../health/replica-problems.ts'
 import { waitText } from '../readiness/waits.ts'
 import type { DiskSpace } from './disk-space.ts'
@@ -34,6 +35,7 @@ export function nodeFacts(sources: FactSources): NodeFacts {
     consolePort: sources.consolePort,
     warnings: sources.warnings,
     waitsFor: sources.waits.map(wait => waitText(wait, false)),
+    quorumRecoveredAtMs: recoveryTimeOf(sources.raft.status.history),
     reportsReplicaProblems: true,
     replicaProblems: replicaProblemsOf(broker),
   }
