@@ -82,6 +82,7 @@ test('the oldest segments are deleted on all replicas', async () => {
     sentence: /^orders-0 lost 1 committed record\.$/,
     cause: /^(?!.*shut down).*lacks its oldest segments/,
   })
+  expect(cluster.explain().partitions[0].highWatermark).toBe(101)
 })
 
 test('a partition folder is copied', async () => {
@@ -149,6 +150,7 @@ test('a partition stays offline after its node has returned without the folder',
       `node ${second}\\. The copy of orders-0 on node ${first} is missing\\. Node ${second} was shut down\\.$`,
     ),
   })
+  expect(cluster.leaderOf('orders', 0)).toBe(null)
 })
 
 test('one node is down and the other two reboot', async () => {
@@ -172,10 +174,12 @@ test('one node is down and the other two reboot', async () => {
     sentence: /^Everything works, but no further node may fail\.$/,
     cause: /fail\. Node 3 stopped without a shutdown\.$/,
   })
+  await expect.poll(() => write(setup.client, 'orders'), patience).toBe(errorCodes.NONE)
 })
 
 test('min.insync.replicas is overridden with a lower value', async () => {
   const { trimaran, scene } = await up({ 'min.insync.replicas': 2 })
+  await expect.poll(() => scene.explain().status, patience).toBe('healthy')
   await trimaran('configs alter broker default --set min.insync.replicas=1')
   await expectSameVerdict(scene, {
     rule: 'warning',
