@@ -93,6 +93,18 @@ export class Oracle {
     return this.#replicationQuorum.states
   }
 
+  get counts(): Readonly<Record<string, number>> {
+    return {
+      quorumElections: this.quorum.elections,
+      voterChanges: this.quorum.voterChanges,
+      metadataEntries: this.quorum.committed,
+      ...this.metadata.counts,
+      ...this.journal.counts,
+      ...this.health.counts,
+      truncations: this.logs.truncations,
+    }
+  }
+
   get marks(): ReadonlySet<string> {
     return this.#replicationQuorum.marks
   }
