@@ -46,7 +46,8 @@ export async function sampleNode(connection: KafkaConnection): Promise<NodeSampl
   const { node: facts, traffic, deletions } = told
   return {
     timeMs: Date.now(),
-    facts,
+    // All visitors share the sample, including those who may not describe the affected topics.
+    facts: facts && { ...facts, replicaProblems: [] },
     disk: facts === null || facts.disk.totalBytes < 0 ? null : facts.disk,
     traffic,
     topics: new Map(told.topics.map(topic => [topic.name, topic])),

@@ -43,7 +43,8 @@ test('a leader without its prefix serves no client, and hands over to a replica 
   await cluster.clock.run(2_000)
   expect(cluster.replica(2)).toMatchObject({ role: 'leader', isr: { length: 3 } })
   expect([startsOf(cluster), straysOf(cluster), elected]).toEqual([[2, 0, 0], [], []])
-  expect(warningsOf(cluster)).toEqual([expect.stringContaining('lacks offsets 0 to 1 of orders-0')])
+  expect(warningsOf(cluster)).toEqual([expect.stringContaining('lacks the oldest records of 1 of')])
+  expect(warningsOf(cluster)[0]).not.toContain('orders')
   void cluster
     .node(2)
     .manager.recordDeletions.delete({ topicId, partition: 0, offset: 2, timeoutMs: 1_000 })

@@ -3,7 +3,7 @@ import type { ClusterEvent } from '@trimaran/common'
 import type { Journal } from '../journal/journal.ts'
 
 const irrelevantKinds =
-  /^((acl|user|quota|token)\.|group\.(rebalanc|moved|converted)|transaction\.aborted|share\.archived)/
+  /^((acl|user|quota|token)\.|config\.overrid|group\.(rebalanc|moved|converted)|transaction\.aborted|share\.archived)/
 const relevantConfigs = /retention|min\.insync\.replicas|cleanup\.policy/
 
 export const isHealthEvent = ({ kind }: ClusterEvent): boolean => !irrelevantKinds.test(kind)

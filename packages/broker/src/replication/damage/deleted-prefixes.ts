@@ -34,16 +34,14 @@ export function shrinkMissingPrefix(
   return true
 }
 
-/** Returns at most one line for the status of the node. */
+/** Names no topic, because the reader may not be authorized to describe it. */
 export function missingPrefixWarnings(brokerId: BrokerId, prefixes: MissingPrefixes): string[] {
-  const [first, ...others] = prefixes.all()
-  if (first === undefined) return []
-  const [{ topicName, partition }, { fromOffset, toOffset }] = first
-  const more = others.length === 0 ? '' : ` (and the start of ${others.length} more)`
+  const { length } = [...prefixes.all()]
+  if (length === 0) return []
   return [
-    `Node ${brokerId} lacks offsets ${fromOffset} to ${toOffset - 1} of ${topicName}-${partition}` +
-      `${more}, because segment files were deleted. Other replicas keep what they have. To give ` +
-      `the records up, delete them up to offset ${toOffset} with kafka-delete-records. To ` +
+    `Node ${brokerId} lacks the oldest records of ${length} of its replicas, because segment ` +
+      'files were deleted; its log names the partitions. Other replicas keep what they have. To ' +
+      'discard the records, run kafka-delete-records up to the logged logStartOffset. To ' +
       "replicate them again, stop the node and move the partition's folder out of the data " +
       'directory while another replica leads.',
   ]

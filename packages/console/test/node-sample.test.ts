@@ -1,0 +1,10 @@
+import { expect, test } from 'vitest'
+import { sampleNode } from '../src/node-sample.ts'
+
+test('the node facts that all visitors share name no topic', async () => {
+  const replicaProblems = [{ topic: 'salaries', partition: 0, kind: 'corrupt', timeMs: -1 }]
+  const node = { disk: { totalBytes: 1 }, replicaProblems }
+  const request = async () => ({ errorCode: 0, node, topics: [], nextCursor: null })
+  const { facts } = await sampleNode({ versionOf: () => 0, request })
+  expect(facts).toEqual({ ...node, replicaProblems: [] })
+})
