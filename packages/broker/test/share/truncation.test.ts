@@ -1,3 +1,4 @@
+import { emptyImage } from '@trimaran/metadata'
 import {
   apis,
   shareSnapshotRecord,
@@ -5,6 +6,7 @@ import {
   shareUpdateRecord,
 } from '@trimaran/protocol'
 import { describe, expect, test, vi } from 'vitest'
+import { queueLag } from '../../../cluster/src/in-process/lag.ts'
 import { acknowledgeTypes } from '../../src/share/acknowledgements.ts'
 import { consumerOffsetsTopic, shareGroupStateTopic } from '../../src/topics.ts'
 import { groupId, shareCluster } from '../support/share-cluster.ts'
@@ -79,6 +81,17 @@ describe('after an unclean election', () => {
     expect(await queue.drain()).toEqual([[4, 3 + count, 1]])
     expect(await queue.position()).toMatchObject({ startOffset: 4 + count, lag: 0 })
     expect(queue.resets()).toEqual([{ reason: 'logTruncated', fromOffset: 10, toOffset: 4 }])
+  })
+
+  test('the test kit counts new records as lag before a member fetches', async () => {
+    const queue = await diverged()
+    await queue.drain()
+    await queue.elect(2)
+    await queue.share.produce(3)
+    const { cluster } = queue.share
+    const liveNode = id => ({ broker: cluster.broker(id) })
+    const members = { image: emptyImage, live: [liveNode(2)], liveNode }
+    expect(queueLag(members, groupId, cluster.topic('jobs'))).toBe(3)
   })
 
   test('acknowledged ranges are kept only below the divergence', async () => {

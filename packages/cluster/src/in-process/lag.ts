@@ -43,8 +43,12 @@ export function queueLag(members: Members, groupId: string, topic: TopicImage): 
     // Other policies than `earliest` fix the start only with the first fetch.
     if (progress === null || (progress.startOffset < 0 && autoOffsetReset.kind !== 'earliest'))
       return Infinity
+    // The stored state is rewound only when a member fetches.
+    const partitions = [{ topicId, partition, checkpoint: progress.checkpoint ?? null }]
+    const [compared] = log.broker.shareState.endOffsets({ partitions }).logs
+    const validEnd = compared?.truncation?.offset ?? Infinity
     const from = (offset: number): number =>
-      recordsFrom(log, offset, isolationLevel === 'read_committed')
+      recordsFrom(log, Math.min(offset, validEnd), isolationLevel === 'read_committed')
     return progress.stateBatches
       .filter(({ deliveryState }) => deliveryState !== deliveryStates.available)
       .reduce(

@@ -70,6 +70,7 @@ export interface ShareStateResult {
 export interface ShareProgress {
   readonly startOffset: Offset
   readonly stateBatches: readonly StateBatch[]
+  readonly checkpoint?: LogCheckpoint | null
 }
 
 export const shareStateError = (errorCode: number): ShareStateResult => ({
