@@ -49,7 +49,10 @@ async function availabilityRisk(
   const { topics } = await client.metadata(null)
   const candidates = topics
     .filter(({ partitions }) =>
-      partitions.some(({ replicaNodes: { length } }) => length > stored && length <= wanted),
+      partitions.some(
+        ({ replicaNodes: { length }, isrNodes }) =>
+          length > stored && (length <= wanted || isrNodes.length < wanted),
+      ),
     )
     .map(({ name }) => topicResource(name ?? ''))
   if (candidates.length === 0) return null
@@ -60,6 +63,7 @@ async function availabilityRisk(
   if (first === undefined) return null
   return (
     `${count(affected.length, 'topic')}, including ${printable(first.resourceName)}, would reject ` +
-    'writes whenever a broker restarts; add replicas with trimaran reassign first.'
+    'writes now or whenever a broker restarts. Wait for replicas that are out of sync, or add ' +
+    'replicas with trimaran reassign.'
   )
 }
