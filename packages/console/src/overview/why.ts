@@ -189,8 +189,11 @@ export const whyRoutes = {
     async file(visit, { spanMs, ...subject }) {
       const about = subjectOf(subject)
       const { story, view, verdict, silent } = await diagnosisOver(visit, spanMs)
-      const { sentence, severity, why, safe, risk, remedies } = verdict
-      const missing = silent.map(id => `The journal of node ${id} could not be read.`)
+      const { sentence, severity, why, safe, risk, remedies, unchecked } = verdict
+      const missing = [
+        ...silent.map(id => `The journal of node ${id} could not be read.`),
+        ...unchecked.map(what => `Not checked: ${what}.`),
+      ]
       const html = reportOf({
         title: `The cluster at ${visit.settings.bootstrapServers}`,
         headline: sentence,
