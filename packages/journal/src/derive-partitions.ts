@@ -120,7 +120,7 @@ function deriveLeader(changed: Changed, image: Image, { origin, reason }: Why): 
 }
 
 function electionRule(
-  { isr, elr, lastKnownElr, recovering }: PartitionImage,
+  { isr, elr, lastKnownElr, recovering, leader: former }: PartitionImage,
   leader: NodeId,
   record: PartitionChangeRecord,
 ): ReplicatedFacts['partition.leader']['rule'] {
@@ -131,7 +131,8 @@ function electionRule(
   if (elr?.includes(leader) === true) return 'elr'
   // After a lost disk the partition is `recovering` already, and only an unclean election gives it a leader.
   if (recovering) return 'outOfSync'
-  return isWhole ? 'isr' : 'compared'
+  // A recovery election may also choose a replica that was out of sync.
+  return isWhole && former !== noLeader ? 'isr' : 'compared'
 }
 
 function deriveOffline({ drafts, topic, before, record }: Changed, image: Image, why: Why): void {
