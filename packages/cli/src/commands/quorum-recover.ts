@@ -230,6 +230,8 @@ function planText(plan: RecoveryPlan): string {
     `Loses:  topics, settings, users, ACLs, quotas, delegation tokens and moves of partitions that only other nodes know of${knownOffset > endOffset ? `, among them ${count(knownOffset - endOffset, 'entry', 'entries')} that this node once had` : ''}. Folders of such topics are set aside: trimaran strays list`,
     lastEpoch > 0 &&
       '        Deletions and password changes that this node has missed are undone. Check: trimaran users list, trimaran acls list',
+    otherVoters.length > 0 &&
+      '        If this node has missed ISR changes, an outdated replica may lead, and the others quarantine their newer records. Check within a week: trimaran strays restore --all --dry-run',
     ...(rest.isLockedDown ? lockdownLines : []),
     elsewhere.length > 0 &&
       `Waits:  ${count(elsewhere.length, 'partition')} (${named(elsewhere)}) for other nodes, or for: trimaran elect --type unclean`,
