@@ -111,7 +111,8 @@ const hasDeletedAllOf = (a: Candidate, b: Copy): boolean =>
  * member ranks highest, because the others may be left over from an earlier recovery.
  */
 function authorityOf(copy: Candidate): number {
-  if (!copy.isInDoubt || copy.hasLostSyncedRecords) return 0
+  const mayBeBackup = copy.hasLostSyncedRecords ?? copy.formerEndOffset > copy.logEndOffset
+  if (!copy.isInDoubt || mayBeBackup) return 0
   return copy.isLastInSync ? 2 : 1
 }
 

@@ -70,8 +70,13 @@ test.each([
   ['leads if its own are committed', { startOffset: 90, highWatermark: 95 }, '2/2 last 1'],
   [
     'is passed over if that one lost an unsynced tail',
-    { startOffset: 90, formerEndOffset: 120 },
+    { startOffset: 90, formerEndOffset: 120, hasLostSyncedRecords: false },
     '1/1',
+  ],
+  [
+    'needs an operator if that one runs 0.3.0 and lost records',
+    { startOffset: 90, formerEndOffset: 120, hasLostSyncedRecords: null },
+    '-1/1 last 1',
   ],
   [
     'needs an operator if that one may be a backup',

@@ -104,8 +104,11 @@ const replicaReport = {
   epochStarts: list(11, { epoch: int<LeaderEpoch>(1), startOffset: int<Offset>(2) }),
   /** The log is empty and has lost nothing. False if that is unknown, as in older releases. */
   isKnownEmpty: bool(12),
-  /** A power loss cannot explain `formerEndOffset`: files were removed or replaced. */
-  hasLostSyncedRecords: bool(13),
+  /**
+   * A power loss cannot explain `formerEndOffset`: files were removed or replaced. Null from 0.3.0
+   * and earlier, which do not report the cause.
+   */
+  hasLostSyncedRecords: nullable(bool(13)),
 }
 export type ReplicaReport = MessageOf<typeof replicaReport>
 
