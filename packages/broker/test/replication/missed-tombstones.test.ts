@@ -54,10 +54,10 @@ test('a follower drops a deleted key whose tombstone its leader has compacted aw
   expect(cluster.node(3).phrases.filter(phrase => phrase === anew)).toHaveLength(1)
 })
 
-test('the former log does not expire if it has records whose files the leader lost', async () => {
+test.each([0, 1])('the last copy of a prefix does not expire (high watermark %i)', async offset => {
   const options = { ageMs: 2 * dayMs, wasInSyncBefore: false }
   const cluster = await returnAfterCompaction(options, each => {
-    each.replica(3).raiseHighWatermark(1)
+    each.replica(3).raiseHighWatermark(offset)
     for (const id of [1, 2]) {
       each.log(id).incrementLogStartOffset(1)
       each.node(id).logs.missingPrefixes.setDeletedBelow(each.log(id), 0)

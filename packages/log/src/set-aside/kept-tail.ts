@@ -21,6 +21,8 @@ export interface CutTerms {
   readonly highWatermark: Offset
   /** The first two become `tail` if no record lies below the high watermark. */
   readonly reason: 'cut' | 'uncleanElection' | 'outdated'
+  /** The leader has lost some of these records, so they never become a `tail`, which expires. */
+  readonly mayBeLastCopy?: boolean
 }
 
 const chunkBytes = 1024 * 1024
@@ -68,7 +70,10 @@ export class KeptTail {
         : cut.segment.baseOffset + 1
     this.#copyBytes = cut === null ? 0 : cut.segment.sizeBytes - cut.ofSegment.position
     const renamed = segments.all.filter(({ baseOffset }) => baseOffset >= this.#renamedFrom)
-    const isTail = terms.reason !== 'outdated' && terms.highWatermark <= firstOffset
+    const isTail =
+      terms.reason !== 'outdated' &&
+      terms.mayBeLastCopy !== true &&
+      terms.highWatermark <= firstOffset
     this.note = {
       reason: isTail ? 'tail' : terms.reason,
       topic: log.topicName,

@@ -110,7 +110,7 @@ export class LogCuts {
     const { reason, firstOffset, endOffset, highWatermark } = kept?.note ?? {}
     const records = (endOffset ?? 0) - (firstOffset ?? 0)
     const isLoss = reason === 'cut' || reason === 'uncleanElection'
-    const lostRecords = Math.min(records, (highWatermark ?? 0) - (firstOffset ?? 0))
+    const lostRecords = Math.min(records, Math.max(0, (highWatermark ?? 0) - (firstOffset ?? 0)))
     const acknowledgedRecords = this.#reportAcknowledged(partition, kept)
     this.#context.tell({
       kind: 'log.truncated',
@@ -177,5 +177,6 @@ function termsOf(
     leaderLogStartOffset: cut.leaderLogStartOffset,
     highWatermark,
     reason: isOutdated ? 'outdated' : mayLose ? 'uncleanElection' : 'cut',
+    mayBeLastCopy: cut.kind === 'copyAnew' && !isOutdated,
   }
 }
