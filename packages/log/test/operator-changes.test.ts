@@ -85,7 +85,20 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
     expect(read(bench, name)).toEqual(copy)
   })
 
-  test.each(names)('an original that was renamed to %s gets its name back', async name => {
+  const otherNames = ['orders-1.bak', 'backup-orders-1', 'orders-7', 'audit-3']
+
+  test.each(otherNames)('%s with the same end offset does not replace orders-0', async name => {
+    const bench = await fourSegments()
+    await stop(bench)
+    bench.disk.rename('data/orders-0', `data/${name}`)
+    bench.open()
+    expect(findings(bench).losses).toEqual(['null of 20'])
+    expect(bench.listed()).toContain(name)
+  })
+
+  const ownNames = names.filter(name => !otherNames.includes(name))
+
+  test.each(ownNames)('an original that was renamed to %s gets its name back', async name => {
     const bench = await fourSegments()
     write(bench, 'a-orders-0', read(bench))
     appendSegment(bench, 5, 3)
@@ -112,11 +125,11 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
     const [bench, other] = [await fourSegments(), await fourSegments()]
     appendSegment(other, 5, 3)
     await stop(bench)
-    write(bench, 'orders-1.bak', read(other))
+    write(bench, 'saved', read(other))
     await bench.disk.removeDirectory('data/orders-0')
     bench.open()
     expect(findings(bench).losses).toEqual(['null of 20'])
-    expect(bench.listed()).toContain('orders-1.bak')
+    expect(bench.listed()).toContain('saved')
   })
 
   test('a partition that was brought from another node is not taken for a copy', async () => {

@@ -135,14 +135,15 @@ class TopicFolders {
     const path = `${directory}/${usualName(log)}`
     if (disk.exists(path)) return
     // No file records the partition number, so the name must show it if there is a choice.
-    const showsPartition = ({ name, named }: Folder): boolean => {
+    const partitionInName = ({ name, named }: Folder): number | null => {
       const number = /^\d+/.exec(name.split(`${log.topicName}-`)[1] ?? '')?.[0] ?? named?.partition
-      return Number(number) === log.partition
+      return number === undefined ? null : Number(number)
     }
     const isOfPartition = (folder: Folder): boolean => {
       if (folder.named?.topicName === log.topicName && !this.#former.isInventoryComplete)
         return false
-      return this.#listed.length === 1 || showsPartition(folder)
+      const number = partitionInName(folder)
+      return number === null ? this.#listed.length === 1 : number === log.partition
     }
     const [longest] = [...unlisted]
       .filter(isOfPartition)
@@ -152,7 +153,7 @@ class TopicFolders {
     const { folder, endOffset } = longest
     // A longer log may be another partition, or a copy from before a truncation.
     const isEndExact = this.#former.wasCleanShutdown && this.#former.isInventoryComplete
-    if ((isEndExact || !showsPartition(folder)) && endOffset > log.endOffset) return
+    if ((isEndExact || partitionInName(folder) === null) && endOffset > log.endOffset) return
     unlisted.delete(folder)
     disk.rename(`${directory}/${folder.name}`, path)
     disk.queueDirectorySync(directory)
