@@ -17,7 +17,7 @@ export {
   type FetchLimits,
   nothingFetched,
 } from './fetching.ts'
-export { deletedSuffix } from './directory/file-names.ts'
+export { deletedSuffix, isMarkerPath } from './directory/file-names.ts'
 export { ReadError, systemCodeOf } from './segment/read-error.ts'
 export type { ReadLimits } from './segment/segment.ts'
 export type { CompactionPass } from './compaction/compaction.ts'

@@ -44,6 +44,11 @@ export class Partition implements HostedPartition {
   acknowledgedEndOffset: Offset = 0
   /** The leader lacks committed records of this log, which is too damaged to be cut. */
   hasUncutLoss = false
+  /**
+   * The oldest segments were deleted while this process ran. The log is not replicated again for
+   * that, because the leader may lack the same files without having noticed.
+   */
+  hasLostPrefixOnline = false
   /** The latest epoch that this replica began as the leader of an unclean election, since the broker's start. */
   uncleanEpoch: LeaderEpoch = -1
   /** A log from an earlier process may once have been longer. This is true until it has reached a leader's end. */

@@ -159,9 +159,12 @@ export class ReplicaManager {
     this.#deletedTopics = new DeletedTopics(context)
     this.#lost = new LostReplicas(context)
     this.#missing = new MissingRecords(context, logs)
-    this.#damage = new DamagedReplicas(context, this.#lost, this.#followerSide, recovered =>
-      this.#applyAgain(recovered.topicId, recovered.topicName, recovered.partition),
-    )
+    this.#damage = new DamagedReplicas(context, this.#lost, this.#followerSide, partition => {
+      // The log start offset may have moved.
+      this.#leaderSide.wakeReaders(partition)
+      this.#followerSide.renew(partition)
+      this.#applyAgain(partition.topicId, partition.topicName, partition.partition)
+    })
     this.#leaderless = new LeaderlessCopies(context, logs, (topicId, partition) =>
       this.#damage.has(topicId, partition),
     )
@@ -306,6 +309,7 @@ export class ReplicaManager {
   #follow({ topicId, topicName, image }: LocalPartition): void {
     const hosted = this.#table.get(topicId, image.partition)
     if (hosted && this.#damage.mayBeginAnew(hosted, image)) {
+      this.#damage.reserveSpaceFor(hosted)
       this.#unhost(topicId, image.partition)
       if (hosted.hasUncutLoss) this.#options.logs.setAside(topicId, image.partition, 'cut')
       this.#beginAnew(topicId, topicName, image.partition)
@@ -318,6 +322,7 @@ export class ReplicaManager {
     this.#resign(partition, errorCodes.NOT_LEADER_OR_FOLLOWER)
     partition.image = image
     this.#missing.onFollow(partition)
+    if (this.#damage.unreadable.dropDeletedPrefix(partition)) this.#followerSide.renew(partition)
     if (partition.failure) return this.#lost.giveUp(topicId, image.partition)
     if (this.#damage.mustLeave(topicId, image)) return this.#damage.handOver(partition)
     const isSame = before?.leader === image.leader && before.leaderEpoch === image.leaderEpoch
@@ -503,7 +508,7 @@ export class ReplicaManager {
 
   warnings(): string[] {
     const { brokerId, missingPrefixes } = this.#context
-    return missingPrefixWarnings(brokerId, missingPrefixes).concat(this.#damage.unreadable.warnings)
+    return missingPrefixWarnings(brokerId, missingPrefixes).concat(this.#damage.warnings)
   }
 
   lacking(): LackingReplica[] {

@@ -118,3 +118,11 @@ export function parentOf(path: string): string {
   if (slash < 0) return '.'
   return slash === 0 ? '/' : path.slice(0, slash)
 }
+
+export const missingMarkerPrefix = '.trimaran_missing_'
+
+/** A marker is an empty file whose name holds its value. */
+export const isMarkerPath = (path: string): boolean =>
+  [startMarkerPrefix, missingMarkerPrefix].some(
+    prefix => path.startsWith(prefix, path.lastIndexOf('/') + 1) && /_\d+(_new)?$/.test(path),
+  )

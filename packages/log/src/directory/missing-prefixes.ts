@@ -1,6 +1,8 @@
-import type { Offset, ServingDisk } from '@trimaran/common'
+import { ClusterError, type Offset, type ServingDisk } from '@trimaran/common'
 import type { PartitionLog } from '../partition-log.ts'
+import { systemCodeOf } from '../segment/read-error.ts'
 import type { LogContext } from './context.ts'
+import { missingMarkerPrefix } from './file-names.ts'
 
 /**
  * Offsets that a log lacks because its oldest segments were deleted by hand. Unlike offsets that
@@ -16,7 +18,7 @@ export interface MissingPrefix {
 
 /** The range is the name of an empty file, so that one rename updates it, even on a full disk. */
 const pathOf = (directory: string, { fromOffset, toOffset, isNew }: MissingPrefix): string =>
-  `${directory}/.trimaran_missing_${fromOffset}_${toOffset}${isNew ? '_new' : ''}`
+  `${directory}/${missingMarkerPrefix}${fromOffset}_${toOffset}${isNew ? '_new' : ''}`
 
 function readMarkers(disk: ServingDisk, directory: string): MissingPrefix[] {
   return disk.list(directory).flatMap(name => {
@@ -52,6 +54,17 @@ export function markMissingPrefix(
   writeMarker(disk, directory, { fromOffset: lowest, toOffset, isNew: true })
 }
 
+/** Asks the file system, because `exists` uses cached names and an open file stays readable. */
+async function isDeleted(disk: ServingDisk, path: string): Promise<boolean> {
+  try {
+    await disk.modifiedAtMsAsync(path)
+    return false
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error
+    return systemCodeOf(error) === 'ENOENT'
+  }
+}
+
 /** The missing prefixes of the open logs in one data directory. */
 export class MissingPrefixes {
   readonly #context: LogContext
@@ -80,6 +93,34 @@ export class MissingPrefixes {
     const toOffset = log.logStartOffset
     if (offset < toOffset) this.#store(log, { fromOffset: offset, toOffset, isNew: false })
     else if (this.#byLog.has(log)) this.#store(log, null)
+  }
+
+  /**
+   * Returns the offset at which the remaining files of an open log start, if its oldest segments
+   * were deleted. Returns null if none or all of them were.
+   */
+  async findDeleted(log: PartitionLog): Promise<Offset | null> {
+    const { disk, segmentsOf } = this.#context
+    let isAnyDeleted = false
+    for (const { baseOffset, file } of segmentsOf.get(log)?.from(log.logStartOffset) ?? []) {
+      if (!(await isDeleted(disk, file.path))) return isAnyDeleted ? baseOffset : null
+      if (file.isClosed) return null
+      isAnyDeleted = true
+    }
+    return null
+  }
+
+  /**
+   * Removes the segments that `findDeleted` has found, which must be below the high watermark.
+   * @throws ClusterError if the disk has failed
+   */
+  dropDeleted(log: PartitionLog, toOffset: Offset): void {
+    if (toOffset <= log.logStartOffset) return
+    const fromOffset = this.of(log)?.fromOffset ?? log.logStartOffset
+    // The marker comes first, or after a crash the deletion would pass for retention.
+    this.#store(log, { fromOffset, toOffset, isNew: true })
+    log.incrementLogStartOffset(toOffset)
+    log.enforceRetention(toOffset, this.#context.clock.wallMs())
   }
 
   all(): [PartitionLog, MissingPrefix][] {

@@ -249,6 +249,7 @@ export class SimDisk implements AsyncDisk {
   }
 
   async modifiedAtMsAsync(path: string): Promise<number | null> {
+    if (!this.exists(path)) throw failed('look at', path, 'no file', 'ENOENT')
     return this.modifiedAtMs(path)
   }
 

@@ -1,4 +1,4 @@
-import { assert, ClusterError } from '@trimaran/common'
+import { assert, ClusterError, emptyBytes } from '@trimaran/common'
 import type {
   ServingDisk,
   ServingFile,
@@ -8,7 +8,7 @@ import type {
   Slots,
   VolumeSize,
 } from '@trimaran/common'
-import { deletedSuffix, systemCodeOf } from '@trimaran/log'
+import { deletedSuffix, isMarkerPath, systemCodeOf } from '@trimaran/log'
 import type { HungDiskDetector, IoKind } from '../node/hung-disk-detector.ts'
 import { Descriptors } from './descriptors.ts'
 import type { DiskWatch } from './disk-watch.ts'
@@ -156,7 +156,14 @@ export class WriteBehindDisk implements ServingDisk {
       const moved = this.#names.moved(from, to)
       void this.#run('rename', [from, to], async () => {
         const renamed = this.#disk.renameAsync(from, to)
-        await (to.endsWith(deletedSuffix) ? renamed.catch(this.#tolerateMissing) : renamed)
+        try {
+          await (to.endsWith(deletedSuffix) ? renamed.catch(this.#tolerateMissing) : renamed)
+        } catch (error) {
+          // An operator who deletes old files by age also deletes the markers.
+          if (!isMarkerPath(to)) throw error
+          this.#tolerateMissing(error)
+          await this.#disk.writeFileAtomicAsync(to, emptyBytes)
+        }
         moved()
       })
     } else {

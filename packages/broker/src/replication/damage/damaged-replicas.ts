@@ -12,6 +12,13 @@ import { UnreadableReplicas } from './unreadable-replicas.ts'
 /** A damaged partition is copied anew at most once an hour: if the copy is damaged too, the disk is to blame. */
 const copyIntervalMinMs = 3_600_000
 
+const deferralAdvice = {
+  minIsr:
+    'acks=all would fail during the copy. To start it, add a replica or temporarily lower ' +
+    'min.insync.replicas.',
+  space: 'its disk has no space for a second copy. Free up space or enlarge the volume.',
+}
+
 /**
  * Replicas in whose log a read has met damaged bytes. Checksums keep such bytes from being served, and other replicas
  * have them whole. So the log is set aside and fetched anew, but only once no election can choose this replica:
@@ -26,6 +33,7 @@ const copyIntervalMinMs = 3_600_000
  * A replica with read errors is repaired in the same way, but only while all other replicas are in
  * sync. Until then it yields leadership and keeps its log, which may have the last readable copy of
  * other records. Replicas with different bad sectors thus take turns to serve the one under repair.
+ * The repair also waits while it would fill the disk or take the ISR below `min.insync.replicas`.
  *
  * Each map has at most one entry per partition of the broker.
  */
@@ -37,25 +45,31 @@ export class DamagedReplicas {
   readonly #damaged = new Map<string, PartitionName>()
   /** When each replica last began anew. */
   readonly #setAsideMs = new Map<string, number>()
+  /** The final sizes of the copies in progress, which compete for free space. */
+  readonly #copies = new Map<string, PartitionName & { readonly sizeBytes: number }>()
 
   constructor(
     context: ReplicationContext,
     lost: LostReplicas,
     followerSide: FollowerSide,
-    recovered: (partition: Partition) => void,
+    resume: (partition: Partition) => void,
   ) {
     this.#context = context
     this.#lost = lost
     this.#followerSide = followerSide
     this.unreadable = new UnreadableReplicas(context, {
-      repair: partition => this.handOver(partition),
+      repair: partition => {
+        if (this.mustLeave(partition.topicId, partition.image)) this.handOver(partition)
+        // The follower has stopped fetching for a repair that has since been deferred.
+        else if (partition.role === 'offline' && partition.leader !== noLeader) resume(partition)
+      },
       hasSuccessor: partition => lost.hasSuccessor(partition.image),
       failOver: ({ topicId, image: { partition, leaderEpoch } }) =>
         lost.giveUp(topicId, partition, {
           isServing: true,
           isWanted: now => now.leaderEpoch === leaderEpoch || this.mustLeave(topicId, now),
         }),
-      recovered,
+      recovered: resume,
     })
   }
 
@@ -91,9 +105,46 @@ export class DamagedReplicas {
     if (this.has(topicId, number)) return true
     const { table, brokerId } = this.#context
     const partition = table.get(topicId, number)
-    if (partition === undefined || !this.unreadable.has(partition)) return false
+    if (partition === undefined || !this.unreadable.needsRepair(partition)) return false
+    if (this.#deferralOf(partition, replicas.length) !== null) return false
     if (this.#wasCopiedRecently(partitionKey(topicId, number))) return false
     return replicas.every(id => id === brokerId || isr.includes(id))
+  }
+
+  #deferralOf(partition: Partition, replicaCount: number): keyof typeof deferralAdvice | null {
+    if (replicaCount <= partition.config.minInsyncReplicas) return 'minIsr'
+    const { own } = this.#context.disks
+    // Like compaction, this copy must not be what makes the node reject producers.
+    const spareBytes = own.spareBytes('compaction') - this.#bytesLeftToCopy()
+    return own.state === 'hasRoom' && partition.sizeBytes <= spareBytes ? null : 'space'
+  }
+
+  #bytesLeftToCopy(): number {
+    const { table, brokerId } = this.#context
+    let bytes = 0
+    for (const [key, { topicId, partition, sizeBytes }] of this.#copies) {
+      const copy = table.get(topicId, partition)
+      if (copy === undefined || copy.isr.includes(brokerId)) this.#copies.delete(key)
+      else bytes += Math.max(0, sizeBytes - copy.sizeBytes)
+    }
+    return bytes
+  }
+
+  reserveSpaceFor({ topicId, partition, sizeBytes }: Partition): void {
+    this.#copies.set(partitionKey(topicId, partition), { topicId, partition, sizeBytes })
+  }
+
+  get warnings(): string[] {
+    const reasons = this.unreadable
+      .all()
+      .filter(each => each.replicas.length > 1 && this.unreadable.needsRepair(each))
+      .flatMap(each => this.#deferralOf(each, each.replicas.length) ?? [])
+    const deferrals = [...new Set(reasons)].map(
+      reason =>
+        `Node ${this.#context.brokerId} defers the repair of an unreadable replica, because ` +
+        deferralAdvice[reason],
+    )
+    return [...this.unreadable.warnings, ...deferrals]
   }
 
   /** True if the replica is damaged and in the ISR or the ELR, where others count on its records. */
@@ -145,5 +196,6 @@ export class DamagedReplicas {
     const key = partitionKey(topicId, partition)
     this.#damaged.delete(key)
     this.#setAsideMs.delete(key)
+    this.#copies.delete(key)
   }
 }

@@ -34,6 +34,18 @@ export function shrinkMissingPrefix(
   return true
 }
 
+export function reportMissingPrefix(context: ReplicationContext, partition: Partition): void {
+  const prefix = context.missingPrefixes.of(partition.log)
+  if (prefix === null) return
+  const { directory, logStartOffset } = partition.log
+  context.tell({
+    kind: 'replica.damaged',
+    about: aboutReplica(context.brokerId, partition),
+    facts: { reason: 'missingStart', code: null },
+    details: { directory, fromOffset: prefix.fromOffset, logStartOffset },
+  })
+}
+
 /** Names no topic, because the reader may not be authorized to describe it. */
 export function missingPrefixWarnings(brokerId: BrokerId, prefixes: MissingPrefixes): string[] {
   const { length } = [...prefixes.all()]

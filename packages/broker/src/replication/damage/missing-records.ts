@@ -5,6 +5,7 @@ import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
 import { aboutReplica } from '../replica-events.ts'
 import type { LackingReplica, PartitionName } from '../types.ts'
+import { reportMissingPrefix } from './deleted-prefixes.ts'
 
 /**
  * Replicas that have less than they had before the broker started. The registration has named them, so they are in no
@@ -30,16 +31,7 @@ export class MissingRecords {
   }
 
   onHosted(partition: Partition): void {
-    const prefix = this.#logs.missingPrefixes.of(partition.log)
-    if (prefix !== null) {
-      const { directory, logStartOffset } = partition.log
-      this.#context.tell({
-        kind: 'replica.damaged',
-        about: aboutReplica(this.#context.brokerId, partition),
-        facts: { reason: 'missingStart', code: null },
-        details: { directory, fromOffset: prefix.fromOffset, logStartOffset },
-      })
-    }
+    reportMissingPrefix(this.#context, partition)
     const loss = this.#logs.lossOf(partition.log)
     if (loss === undefined) return
     const reason = loss.logEndOffset === null ? 'missingDirectory' : 'missingEnd'

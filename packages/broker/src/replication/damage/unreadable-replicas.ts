@@ -1,20 +1,21 @@
-import { backoffMs } from '@trimaran/common'
+import { ClusterError, type Offset } from '@trimaran/common'
 import type { ReadError } from '@trimaran/log'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
 import { aboutReplica } from '../replica-events.ts'
+import { reportMissingPrefix } from './deleted-prefixes.ts'
+import { FailoverBackoff } from './failover-backoff.ts'
 
 /** A repair copies the whole log, which an error that passes within this time does not justify. */
 const confirmationMs = 2_000
 const probeIntervalMs = 10_000
-/** If no replica can read a record, leadership must not move with every retry of a consumer. */
-const failoverBackoffMaxMs = 60_000
 
 interface Failure {
   error: ReadError
   isConfirmed: boolean
-  failoverCount: number
-  nextFailoverMs: number
+  readonly backoff: FailoverBackoff
+  /** Where the remaining files start, if the oldest segments were deleted. */
+  deletedBelow: Offset | null
 }
 
 interface Actions {
@@ -41,6 +42,11 @@ export class UnreadableReplicas {
     return this.#failures.get(partition)?.isConfirmed === true && !partition.log.isClosed
   }
 
+  /** Deleted oldest segments are not copied again, which would refill the space just freed. */
+  needsRepair(partition: Partition): boolean {
+    return this.has(partition) && this.#failures.get(partition)?.deletedBelow === null
+  }
+
   all(): Partition[] {
     return [...this.#failures.keys()].filter(partition => this.has(partition))
   }
@@ -65,7 +71,12 @@ export class UnreadableReplicas {
     if (error.unreadable !== 'records') return
     const known = this.#failures.get(partition)
     if (known === undefined) {
-      const failure = { error, isConfirmed: false, failoverCount: 0, nextFailoverMs: -Infinity }
+      const failure = {
+        error,
+        isConfirmed: false,
+        backoff: new FailoverBackoff(),
+        deletedBelow: null,
+      }
       this.#failures.set(partition, failure)
       this.#probeAfter(confirmationMs, partition, failure)
     } else if (known.isConfirmed) {
@@ -74,13 +85,38 @@ export class UnreadableReplicas {
     }
   }
 
-  #failOver(partition: Partition, failure: Failure): void {
-    const nowMs = this.#context.clock.monotonicMs()
-    if (!partition.leading || nowMs < failure.nextFailoverMs) return
-    if (!this.#actions.hasSuccessor(partition)) return
-    failure.nextFailoverMs =
-      nowMs + backoffMs(confirmationMs, failure.failoverCount++, failoverBackoffMaxMs)
-    this.#actions.failOver(partition)
+  /**
+   * Turns deleted oldest segments into a missing prefix (deleted-prefixes.ts), and returns true if
+   * it has. A leader fails over first, or consumers would skip records that another replica has.
+   */
+  dropDeletedPrefix(partition: Partition): boolean {
+    const offset = this.#failures.get(partition)?.deletedBelow ?? null
+    if (offset === null || offset > partition.highWatermark || partition.failure) return false
+    if (partition.leading && this.#actions.hasSuccessor(partition)) return false
+    try {
+      this.#context.missingPrefixes.dropDeleted(partition.log, offset)
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error
+      this.#context.takeOffline(partition, error)
+      return false
+    }
+    partition.hasLostPrefixOnline = true
+    this.#resolve(partition)
+    reportMissingPrefix(this.#context, partition)
+    return true
+  }
+
+  #resolve(partition: Partition): void {
+    const { brokerId, tell } = this.#context
+    if (this.has(partition))
+      tell({ kind: 'replica.readable', about: aboutReplica(brokerId, partition), facts: {} })
+    this.#failures.delete(partition)
+  }
+
+  #failOver(partition: Partition, { backoff, error }: Failure): void {
+    if (!partition.leading || !this.#actions.hasSuccessor(partition)) return
+    if (backoff.tryFailover(error.message, this.#context.clock.monotonicMs()))
+      this.#actions.failOver(partition)
   }
 
   #probeAfter(delayMs: number, partition: Partition, failure: Failure): void {
@@ -90,16 +126,15 @@ export class UnreadableReplicas {
 
   async #probe(partition: Partition, failure: Failure): Promise<void> {
     const { error: err } = failure
+    const { brokerId, missingPrefixes, tell } = this.#context
     const result = await err.probe()
+    const isMissing = result === 'persists' && err.systemCode === 'ENOENT'
+    failure.deletedBelow = isMissing ? await missingPrefixes.findDeleted(partition.log) : null
     if (partition.log.isClosed || partition.failure) this.#failures.delete(partition)
-    if (!this.#failures.has(partition)) return
-    const { brokerId, tell } = this.#context
-    const about = aboutReplica(brokerId, partition)
+    if (this.#failures.get(partition) !== failure) return
     if (result === 'resolved') {
-      this.#failures.delete(partition)
-      if (!failure.isConfirmed) return
-      tell({ kind: 'replica.readable', about, facts: {} })
-      this.#actions.recovered(partition)
+      this.#resolve(partition)
+      if (failure.isConfirmed) this.#actions.recovered(partition)
       return
     }
     this.#probeAfter(probeIntervalMs, partition, failure)
@@ -108,9 +143,10 @@ export class UnreadableReplicas {
       failure.isConfirmed = true
       const facts = { reason: 'unreadable', code: err.systemCode } as const
       const details = { role: partition.role, isr: partition.isr, err }
-      tell({ kind: 'replica.damaged', about, facts, details })
+      tell({ kind: 'replica.damaged', about: aboutReplica(brokerId, partition), facts, details })
       this.#failOver(partition, failure)
     }
-    this.#actions.repair(partition)
+    if (this.dropDeletedPrefix(partition)) this.#actions.recovered(partition)
+    else this.#actions.repair(partition)
   }
 }

@@ -46,6 +46,7 @@ export class FollowerSide {
     follower.isProbing =
       this.#context.missingPrefixes.of(partition.log) !== null &&
       holdsLiveState(partition) &&
+      !partition.hasLostPrefixOnline &&
       !isInIsrOrElr(partition.image, this.#context.brokerId)
     partition.following = follower
     this.#fetcher(leader).add(partition, follower)

@@ -1,0 +1,41 @@
+import { backoffMs } from '@trimaran/common'
+
+const shortMinMs = 2_000
+const shortMaxMs = 60_000
+/** If the same read keeps failing after this many failovers, probably no replica can serve it. */
+const futileFailoverCount = 6
+const longMinMs = 3_600_000
+const longMaxMs = 24 * longMinMs
+/** An error that stays away for longer than the other replicas' backoffs was served by them. */
+const forgetAfterMs = 3 * shortMaxMs
+
+interface Cause {
+  failoverCount: number
+  lastSeenMs: number
+  nextFailoverMs: number
+}
+
+/** Limits the failovers of one unreadable replica, so that leadership settles if they do not help. */
+export class FailoverBackoff {
+  readonly #causes = new Map<string, Cause>()
+  #failoverCount = 0
+  #nextFailoverMs = -Infinity
+
+  /** Returns true, and counts a failover, if one is due. `key` identifies the unreadable file. */
+  tryFailover(key: string, nowMs: number): boolean {
+    for (const [each, { lastSeenMs }] of this.#causes)
+      if (nowMs - lastSeenMs > forgetAfterMs) this.#causes.delete(each)
+    const cause = {
+      failoverCount: 0,
+      nextFailoverMs: nowMs,
+      ...this.#causes.get(key),
+      lastSeenMs: nowMs,
+    }
+    this.#causes.set(key, cause)
+    if (nowMs < Math.max(this.#nextFailoverMs, cause.nextFailoverMs)) return false
+    this.#nextFailoverMs = nowMs + backoffMs(shortMinMs, this.#failoverCount++, shortMaxMs)
+    const excess = ++cause.failoverCount - futileFailoverCount
+    if (excess >= 0) cause.nextFailoverMs = nowMs + backoffMs(longMinMs, excess, longMaxMs)
+    return true
+  }
+}
