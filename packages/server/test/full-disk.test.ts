@@ -199,7 +199,8 @@ test.each([
 )
 
 test('a leader with room takes nothing that the full followers it needs could not copy', async () => {
-  await cluster(3)
+  // The leader must run ahead, so that both followers fill up before it rejects a record.
+  await cluster(3, {}, { 'silence.detection.enable': 'false' })
   for (const nodeId of [2, 3]) await leaveFree(nodeId, reserveBytes * 2)
   await nodes.run(1000)
   const { errorMessage, count } = await produceUntilRefused({ acks: 1 })
@@ -249,13 +250,13 @@ test('compaction gives up before it makes the disk full, and is done when there 
   await createTopic('table', [1], { 'cleanup.policy': 'compact', 'min.compaction.lag.ms': '4000' })
   for (let count = 0; count < 260; count++)
     await produce({ topic: 'table', key: Buffer.from(`${count - (count % 20 === 1 ? 1 : 0)}`) })
-  await leaveFree(1, 16 * reserveBytes + 1200 * kibibyte)
+  await leaveFree(1, 16 * reserveBytes + 2700 * kibibyte)
   await nodes.run(7000)
   const phrases = () => nodes.logged.map(({ phrase }) => phrase)
   // The cleaner has had a dozen rounds, and tries again only if there is more room.
   expect([1, 2]).toContain(phrases().filter(phrase => phrase === 'no room to compact a log').length)
   expect(phrases()).not.toContain('disk is full, producers are refused')
-  expect(await freeBytes(1)).toBeGreaterThan(16 * reserveBytes + 1100 * kibibyte)
+  expect(await freeBytes(1)).toBeGreaterThan(16 * reserveBytes + 2600 * kibibyte)
   diskOf(1).foreignBytes = 0
   await nodes.run(2000)
   expect(phrases()).toContain('log compacted')

@@ -23,6 +23,8 @@ const rareLookEveryMs = 5000
 const retryEveryMs = 250
 /** A volume holds at least this many segments. */
 const segmentsPerVolume = 32
+/** A compaction step writes about 1 MiB, which a concurrent free space check counts twice. */
+const compactionMarginMinBytes = 2 * mebibyte
 
 /** A file that takes up room, so that there is some to give when another program has filled the volume. */
 export interface Ballast {
@@ -159,7 +161,8 @@ export class DiskSpace implements DiskRoom {
   #keptBytes(use: RoomUse): number {
     if (use !== 'compaction') return this.#reserveBytes / 2
     // Compaction must not be what makes a disk full. Once it is full, compaction may be the only way out.
-    return this.#reserveBytes * (this.state === 'hasRoom' ? 9 / 8 : 3 / 4)
+    if (this.state !== 'hasRoom') return (this.#reserveBytes * 3) / 4
+    return this.#reserveBytes + Math.max(this.#reserveBytes / 8, compactionMarginMinBytes)
   }
 
   get #usableBytes(): number {
