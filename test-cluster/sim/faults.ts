@@ -428,8 +428,10 @@ export class Nemesis {
   #startLater(node: SimNode): void {
     const { world, swarm } = this.#options
     const downUs = this.#random.between(5, swarm.downMaxMs) * 1000
+    const wasOver = this.#isOver
     world.after(downUs, world.outside, () => {
-      if (node.isUp) return
+      // Healing has started the node in between. If it is down again, a disaster has stopped it.
+      if (node.isUp || this.#isOver !== wasOver) return
       this.#trace(`start ${node.id}`)
       node.start()
     })

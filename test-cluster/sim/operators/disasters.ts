@@ -15,7 +15,15 @@ import { agreedVoters } from '../fault-budget.ts'
 import { clusterPicture } from '../liveness.ts'
 import type { SimNode } from '../node-host.ts'
 import { shuffled } from '../shuffled.ts'
-import { basesOf, harmed, harmKinds, readFolder, writeFolder } from './harm.ts'
+import {
+  basesOf,
+  harmed,
+  harmKinds,
+  isHidden,
+  readFolder,
+  recordedEnd,
+  writeFolder,
+} from './harm.ts'
 import type { DisasterKind } from './profile.ts'
 import type { Stage } from './stage.ts'
 
@@ -54,6 +62,8 @@ export class Disaster {
   /** These batches were whole on every copy that the fault has left, and must be served in the end. */
   #whole: readonly StoredBatch[] = []
   #committed: CommittedLog | null = null
+  /** The last copy has lost only what its inventory had not recorded yet, so no disk shows it. */
+  #isLossUndetectable = false
 
   constructor(stage: Stage, witness: Witness, random: Prng) {
     this.#stage = stage
@@ -151,7 +161,10 @@ export class Disaster {
       'segment zeroed in part',
     ] as const)
     const backup = readFolder(victim.backupOfLogs, path)
-    const after = harmed(kind, { folder: readFolder(disk, path), backup, random })
+    const folder = readFolder(disk, path)
+    const after = harmed(kind, { folder, backup, random })
+    const recorded = recordedEnd(disk, this.#log.topicId, 0)
+    this.#isLossUndetectable = isHidden(kind, { folder, after, recorded })
     this.#stage.trace(`harm-files ${victim.id}: ${path}: ${kind}`)
     this.#strike(() => victim.harm(() => writeFolder(disk, path, after)), this.#replicas)
     // The only copy goes on with all that is whole, also behind the damage.
@@ -315,7 +328,8 @@ export class Disaster {
     const wasReadOrReused = (at: number): boolean =>
       at >= offset || (at >= (offsets[0] ?? 0) && at <= (offsets.at(-1) ?? -1))
     const lost = log.batches.find(batch => wasReadOrReused(batch.baseOffset) && !isHeld(batch))
-    if (lost !== undefined) stage.oracle.health.checkLoss(log, lost.baseOffset)
+    if (lost !== undefined && !this.#isLossUndetectable)
+      stage.oracle.health.checkLoss(log, lost.baseOffset)
   }
 
   #settle(meanwhile: () => Promise<void> = async () => {}): void {

@@ -131,3 +131,16 @@ export function recordedQuorumEnd(disk: SimDisk): Offset {
   const text = Buffer.from(disk.content(path)).toString()
   return (JSON.parse(text) as { committedOffset: Offset }).committedOffset
 }
+
+/**
+ * True if the log has lost only what its node wrote after the last note in its inventory, and looks as it did at some moment
+ * before. No node can notice that, so it is beyond the budget: see `hide-loss` in disasters.ts.
+ */
+export function isHidden(
+  kind: HarmKind,
+  { folder, after, recorded }: { folder: Folder; after: Folder; recorded: number },
+): boolean {
+  const { offset, isTorn } = endOf(after)
+  if (offset < recorded || isTorn) return false
+  return kind === 'folder from a backup' || offset < endOf(folder).offset
+}

@@ -9,11 +9,10 @@ import type { Swarm } from '../swarm.ts'
 import type { World } from '../world.ts'
 import {
   basesOf,
-  endOf,
-  type Folder,
   harmed,
   type HarmKind,
   harmKinds,
+  isHidden,
   readFolder,
   recordedEnd,
   recordedQuorumEnd,
@@ -223,8 +222,10 @@ export class OperatorFaults {
   }
 
   #startAfter(node: SimNode, delayMs: number): void {
+    const wasOver = this.#options.isOver()
     this.#after(delayMs, () => {
-      if (node.isUp) return
+      // Healing has started the node in between. If it is down again, a disaster has stopped it.
+      if (node.isUp || this.#options.isOver() !== wasOver) return
       this.#options.trace(`start ${node.id}`)
       node.start()
     })
@@ -234,17 +235,4 @@ export class OperatorFaults {
     const { world } = this.#options
     world.after(delayMs * 1000, world.outside, run)
   }
-}
-
-/**
- * True if the log has lost only what its node wrote after the last note in its inventory, and looks as it did at some moment
- * before. No node can notice that, so it is beyond the budget: see `hide-loss` in disasters.ts.
- */
-function isHidden(
-  kind: HarmKind,
-  { folder, after, recorded }: { folder: Folder; after: Folder; recorded: number },
-): boolean {
-  const { offset, isTorn } = endOf(after)
-  if (offset < recorded || isTorn) return false
-  return kind === 'folder from a backup' || offset < endOf(folder).offset
 }
