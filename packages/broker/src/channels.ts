@@ -66,6 +66,8 @@ export interface ReplicaFetchPartition {
   readonly fetchOffset: Offset
   readonly lastFetchedEpoch: LeaderEpoch
   readonly logStartOffset: Offset
+  /** The log starts there because segment files are missing, and not because of retention. */
+  readonly lacksPrefix: boolean
   readonly maxBytes: number
 }
 export interface ReplicaFetchResponse {

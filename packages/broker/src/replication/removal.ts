@@ -18,9 +18,20 @@ export function fateOfRemoved(
   if (topic === undefined) return 'unknownTopic'
   if (replica === undefined || topic.partitions[replica.partition]?.recovering !== false)
     return 'moved'
+  if (hasLastCopyOfPrefix(replica, topic.partitions[replica.partition]?.replicas ?? []))
+    return 'moved'
   const { isr, addingReplicas } = replica.image
   const isCopy =
     replica.following?.agreesWithLeader ??
     (isr.includes(brokerId) || addingReplicas.includes(brokerId))
   return isCopy || replica.sizeBytes === 0 ? 'delete' : 'moved'
+}
+
+/** Only the leader is checked, because leadership moves to the replica with the oldest records. */
+function hasLastCopyOfPrefix(replica: Partition, remaining: readonly BrokerId[]): boolean {
+  const others = replica.leading?.progress.filter(each => remaining.includes(each.brokerId)) ?? []
+  return (
+    others.some(each => each.lacksPrefix) &&
+    !others.some(each => each.logStartOffset >= 0 && each.logStartOffset <= replica.logStartOffset)
+  )
 }

@@ -52,6 +52,26 @@ test('a leader without its prefix serves no client, and hands over to a replica 
   expect([startsOf(cluster), warningsOf(cluster)]).toEqual([[2, 2, 2], []])
 })
 
+test.each([
+  ['quarantines the last copy of a prefix', [0, 2, 2], [{ reason: 'moved' }]],
+  ['deletes a log whose prefix another replica has', [0, 0, 2], []],
+])('a reassignment %s', async (_, starts, strays) => {
+  const cluster = await append(await startedCluster(), 4)
+  erase(cluster, starts)
+  await cluster.clock.run(2_000)
+  const replicas = [2, 3]
+  cluster.commit({
+    kind: 'partitionChange',
+    topicId,
+    partition: 0,
+    leader: 2,
+    isr: replicas,
+    replicas,
+  })
+  await cluster.clock.run(2_000)
+  expect(straysOf(cluster)).toMatchObject(strays)
+})
+
 test('a prefix that every replica lacks is reported once as lost', async () => {
   const cluster = await append(await startedCluster(), 4)
   erase(cluster, [2, 2, 2])

@@ -26,6 +26,7 @@ const fetchPartition: FieldsOf<ReplicaFetchPartition> = {
   logStartOffset: int(6),
   maxBytes: int(7),
   partitionEpoch: int(8),
+  lacksPrefix: bool(9),
 }
 
 const fetchResult: FieldsOf<ReplicaFetchResult> = {

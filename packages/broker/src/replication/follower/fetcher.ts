@@ -274,6 +274,7 @@ export class ReplicaFetcher {
         ...asked,
         partitionEpoch: partition.image.partitionEpoch,
         logStartOffset: partition.log.logStartOffset,
+        lacksPrefix: this.#context.missingPrefixes.of(partition.log) !== null,
         // A replica that would drop the records asks for few. It still has to learn where its leader's log starts.
         maxBytes: follower.lacksRoom ? 1 : maxBytes,
       })

@@ -75,6 +75,7 @@ export class FollowerPosition {
   fetchOffset: Offset
   lastFetchedEpoch: LeaderEpoch
   logStartOffset: Offset
+  lacksPrefix: boolean
   maxBytes: number
   /** The high watermark that the follower was sent last, or −1 if it may not remember one. */
   sentHighWatermark: Offset = -1
@@ -96,6 +97,7 @@ export class FollowerPosition {
     this.fetchOffset = named.fetchOffset
     this.lastFetchedEpoch = named.lastFetchedEpoch
     this.logStartOffset = named.logStartOffset
+    this.lacksPrefix = named.lacksPrefix
     this.maxBytes = named.maxBytes
   }
 
@@ -109,6 +111,7 @@ export class FollowerPosition {
     this.fetchOffset = named.fetchOffset
     this.lastFetchedEpoch = named.lastFetchedEpoch
     this.logStartOffset = named.logStartOffset
+    this.lacksPrefix = named.lacksPrefix
     this.maxBytes = named.maxBytes
     this.isAnswered = false
     this.isCounted = false

@@ -17,6 +17,7 @@ export interface ReplicaProgress {
   /** The replica has every record below this offset. It is −1 until the replica has fetched in this leader epoch. */
   logEndOffset: Offset
   logStartOffset: Offset
+  lacksPrefix: boolean
   /** The broker epoch in the replica's last fetch, or −1. A broker gets a higher one at each restart. */
   brokerEpoch: BrokerEpoch
   /** The partition epoch that the replica knew when it last fetched, or −1 if it has not fetched yet. */
@@ -227,6 +228,7 @@ export class LeaderState {
       readonly partitionEpoch: PartitionEpoch
       readonly fetchOffset: Offset
       readonly logStartOffset: Offset
+      readonly lacksPrefix?: boolean
       readonly isThrottled?: boolean
     },
     nowMs: number,
@@ -249,6 +251,7 @@ export class LeaderState {
     replica.partitionEpoch = fetch.partitionEpoch
     replica.logEndOffset = fetch.fetchOffset
     replica.logStartOffset = fetch.logStartOffset
+    replica.lacksPrefix = fetch.lacksPrefix === true
     replica.isThrottled = fetch.isThrottled === true
     if (isLost && this.#state.kind === 'committed') this.#removeLost()
     this.#expand(replica)
@@ -492,6 +495,7 @@ const newProgress = (
   brokerId,
   logEndOffset: -1,
   logStartOffset: -1,
+  lacksPrefix: false,
   brokerEpoch: -1,
   partitionEpoch: -1,
   leftInPartitionEpoch: -1,

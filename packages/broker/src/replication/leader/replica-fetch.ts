@@ -62,6 +62,7 @@ export class ReplicaFetches {
       partitionEpoch,
       fetchOffset,
       logStartOffset,
+      lacksPrefix: position.lacksPrefix,
       isThrottled,
     }
     position.isCounted = leader.onFollowerFetch(session.replicaId, fetch, clock.monotonicMs())
