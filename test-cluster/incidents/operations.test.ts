@@ -80,7 +80,7 @@ test('the oldest segments are deleted on all replicas', async () => {
   await expectSameVerdict(scene, {
     rule: 'recordsLost',
     sentence: /^orders-0 lost 1 committed record\.$/,
-    cause: /^(?!.*shut down).*lacks its oldest segments/,
+    cause: /^(?!.*shut down)(.*lacks its oldest segments){3}/,
   })
   expect(cluster.explain().partitions[0].highWatermark).toBe(101)
 })

@@ -2,6 +2,7 @@
 import { ClientError, ConnectionError, type ClusterClient, type Metadata } from '@trimaran/client'
 import type { ClusterEvent, NodeId } from '@trimaran/common'
 import { latestOfEach } from '@trimaran/journal/file-format'
+import { lossEvidenceAt } from '@trimaran/journal/findings/unchecked'
 import { Story } from '@trimaran/journal/story'
 import { verdictOf, type Setting, type Verdict } from '@trimaran/journal/verdict'
 import {
@@ -15,7 +16,7 @@ import { ascending } from '@trimaran/journal/words'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { ResponseError } from './client.ts'
 import { describeConfigs, topicResource } from './configs.ts'
-import { describeEvents, type EventQuestion } from './events.ts'
+import { describeEvents, type DescribedEvents, type EventQuestion } from './events.ts'
 import { askEveryNode, registeredBrokers, silenceMs, type RegisteredBroker } from './every-node.ts'
 import { describeNode, type NodeDescription } from './nodes.ts'
 import { quorumHealth, type QuorumHealth } from './quorum-health.ts'
@@ -57,6 +58,7 @@ export interface Diagnosis {
   readonly silent: readonly NodeId[]
   /** Older events were left out. */
   readonly isCut: boolean
+  readonly searchGaps: DescribedEvents['searchGaps']
 }
 
 /** Takes as long as the slowest node, and a second for those that are silent. */
@@ -70,7 +72,7 @@ export async function diagnose(
   const question = { topics: null, includeReplicas: options.includeReplicas === true }
   const [{ answers: descriptions }, journals] = await Promise.all([
     askEveryNode(client, connection => describeNode(connection, question), asked),
-    eventsOf(client, { ...asked, limit }, options.earlier),
+    eventsOf(client, { ...asked, limit, search: lossEvidenceAt(Date.now()) }, options.earlier),
   ])
   const [metadata, quorum] = await Promise.all([
     metadataOf(client, brokers, descriptions),
@@ -82,7 +84,7 @@ export async function diagnose(
   const view = {
     nowMs: Date.now(),
     via,
-    nodes: nodesOf(responses, journals.tellers),
+    nodes: nodesOf(responses, journals),
     quorum,
     quorumRecoveredAtMs: newestOf(descriptions)?.quorumRecoveredAtMs ?? -1,
     topics: topicsOf(metadata, minimums, descriptions),
@@ -91,9 +93,9 @@ export async function diagnose(
     paused,
     nowMs: view.nowMs,
   })
-  const { events, tellers, silent, isCut } = journals
+  const { events, tellers, silent, isCut, searchGaps } = journals
   const verdict = verdictOf(view, story, options)
-  return { verdict, view, responses, events, story, tellers, silent, isCut }
+  return { verdict, view, responses, events, story, tellers, silent, isCut, searchGaps }
 }
 
 /** Clocks differ, and an event may be dated back to when a node was last heard. */
@@ -103,7 +105,7 @@ const keptLimitsMax = 9
 
 async function eventsOf(
   client: ClusterClient,
-  question: EventQuestion & { readonly limit: number },
+  question: EventQuestion & Required<Pick<EventQuestion, 'limit' | 'search'>>,
   earlier: Diagnosis | undefined,
 ) {
   if (earlier === undefined || earlier.events.length > keptLimitsMax * question.limit)
@@ -119,6 +121,9 @@ async function eventsOf(
     ...news,
     events: latestOfEach([...earlier.events, ...news.events]),
     isCut: news.isCut || earlier.isCut,
+    searchGaps: [...earlier.searchGaps, ...news.searchGaps].filter(
+      ({ untilMs }) => untilMs >= question.search.sinceMs,
+    ),
   }
 }
 
@@ -151,7 +156,7 @@ async function quorumOf(
 
 function nodesOf(
   { brokers, descriptions, metadata, quorum }: Responses,
-  withJournal: readonly NodeId[],
+  journals: DescribedEvents,
 ): NodeSnapshot[] {
   const alive = new Set(metadata.brokers.map(({ nodeId }) => nodeId))
   const addresses = newestOf(descriptions)?.quorum.voters ?? []
@@ -170,7 +175,7 @@ function nodesOf(
       host: addresses.find(({ nodeId }) => nodeId === id)?.host ?? null,
       rack: broker?.rack ?? null,
       answers: broker === undefined ? null : description !== undefined,
-      unchecked: description === undefined ? null : gapOf(description, withJournal.includes(id)),
+      unchecked: description === undefined ? null : gapOf(description, id, journals),
       hasController: own == null || knowsQuorumLeader(own.quorum.role),
       isFenced: !alive.has(id) && (broker !== undefined || !voters.includes(id)),
       hasFullDisk: own != null && own.disk.state !== 'hasRoom',
@@ -183,13 +188,15 @@ function nodesOf(
 
 function gapOf(
   description: NodeDescription | null,
-  hasJournal: boolean,
+  id: NodeId,
+  { tellers, searchGaps }: DescribedEvents,
 ): NodeSnapshot['unchecked'] {
   if (description === null) return 'unsupported'
   const { node } = description
   if (node === null || node.hasHiddenTopics) return 'unauthorized'
   if (!node.reportsReplicaProblems) return 'unsupported'
-  return hasJournal ? null : 'journalUnavailable'
+  if (!tellers.includes(id)) return 'journalUnavailable'
+  return searchGaps.some(({ nodeId }) => nodeId === id) ? 'journalTruncated' : null
 }
 
 async function metadataOf(

@@ -1,10 +1,23 @@
 /** The journals of Trimaran's nodes, by the private api DescribeEvents. */
 import { ConnectionError, type ClusterClient, type KafkaConnection } from '@trimaran/client'
 import type { ClusterEvent, NodeId } from '@trimaran/common'
-import { latestOfEach, parseLines, type Stream, streams } from '@trimaran/journal/file-format'
+import {
+  lastTimeOf,
+  latestOfEach,
+  parseLines,
+  type Stream,
+  streams,
+} from '@trimaran/journal/file-format'
 import { privateApis } from '@trimaran/protocol'
 import { requireSuccess } from './client.ts'
 import { askEveryNode, type NodeAddress, silenceMs } from './every-node.ts'
+
+/** Events to look for beyond the limit. The other events on those pages are discarded. */
+interface EventSearch {
+  readonly sinceMs: number
+  readonly streams: readonly Stream[]
+  readonly matches: (event: ClusterEvent) => boolean
+}
 
 export interface EventQuestion {
   /** Asks for the events that began or went on between these times. */
@@ -12,6 +25,7 @@ export interface EventQuestion {
   readonly untilMs?: number
   /** No further page is asked for once a stream of a node has given this many events. */
   readonly limit?: number
+  readonly search?: EventSearch
   readonly streams?: readonly Stream[]
   /** By default all brokers are asked, also the fenced ones. */
   readonly nodes?: readonly NodeAddress[]
@@ -30,10 +44,14 @@ export interface DescribedEvents {
   readonly unable: readonly NodeId[]
   /** True if older events were left out, for the limit or because a node fell silent. */
   readonly isCut: boolean
+  /** The nodes on which the search ended early, each with the time that it got back to. */
+  readonly searchGaps: readonly { readonly nodeId: NodeId; readonly untilMs: number }[]
 }
 
 /** Some 2 MB for each stream and node. */
 const defaultLimit = 5000
+/** A search reads at most this multiple of the limit. */
+const searchFactor = 5
 /** Later pages come from a disk. */
 const pageTimeoutMs = 5 * silenceMs
 
@@ -41,20 +59,34 @@ const pageTimeoutMs = 5 * silenceMs
 class StreamReader {
   readonly events: ClusterEvent[] = []
   cursor: string | null = null
+  hasDiscarded = false
+  oldestMs = Date.now()
+  #readCount = 0
+  readonly #search: EventSearch | undefined
   readonly #connection: KafkaConnection
   readonly #request: { readonly stream: Stream; readonly sinceMs: number; readonly untilMs: number }
 
   constructor(connection: KafkaConnection, stream: Stream, question: EventQuestion) {
     const { sinceMs = 0, untilMs = Infinity } = question
     this.#connection = connection
+    this.#search = question.search?.streams.includes(stream) ? question.search : undefined
     this.#request = { stream, sinceMs: wholeMs(sinceMs), untilMs: wholeMs(untilMs) }
   }
 
-  async readPage(): Promise<this> {
+  get isSearchIncomplete(): boolean {
+    return this.cursor !== null && this.oldestMs >= (this.#search?.sinceMs ?? Infinity)
+  }
+
+  async readPage(matches: EventSearch['matches'] = () => true): Promise<this> {
     const request = { ...this.#request, cursor: this.cursor }
     const page = await this.#connection.request(privateApis.describeEvents, request, pageTimeoutMs)
     requireSuccess(page)
-    for (const event of parseLines(new TextDecoder().decode(page.events))) this.events.push(event)
+    for (const event of parseLines(new TextDecoder().decode(page.events))) {
+      this.#readCount++
+      this.oldestMs = lastTimeOf(event)
+      if (matches(event)) this.events.push(event)
+      else this.hasDiscarded = true
+    }
     this.cursor = page.nextCursor
     return this
   }
@@ -62,6 +94,8 @@ class StreamReader {
   async readRest(limit: number): Promise<void> {
     try {
       while (this.cursor !== null && this.events.length < limit) await this.readPage()
+      while (this.isSearchIncomplete && this.#readCount < searchFactor * limit)
+        await this.readPage(this.#search?.matches)
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
     }
@@ -94,6 +128,11 @@ export async function describeEvents(
     tellers: nodeIds.filter(nodeId => answers.get(nodeId) !== null),
     silent,
     unable: nodeIds.filter(nodeId => answers.get(nodeId) === null),
-    isCut: readers.some(({ cursor }) => cursor !== null),
+    isCut: readers.some(({ cursor, hasDiscarded }) => cursor !== null || hasDiscarded),
+    searchGaps: [...answers].flatMap(([nodeId, own]) =>
+      (own ?? [])
+        .filter(each => each.isSearchIncomplete)
+        .map(({ oldestMs }) => ({ nodeId, untilMs: oldestMs })),
+    ),
   }
 }

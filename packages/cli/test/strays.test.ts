@@ -237,3 +237,17 @@ test.each([false, true])(
     expect(await lackingWith(30)).toEqual(texts.slice(150))
   },
 )
+
+test('a folder that occupied the name of a new partition is restored only by name', async () => {
+  const name = await topicWith('occupied', 'a=1')
+  const data = dataDirectory()
+  const folder = setAside(data, name, [batch('b=2')], { reason: 'replaced', endOffset: 0 })
+  expect((await trimaran('strays', 'list', data)).stdout).toMatch(/occupied +0 +- /)
+  expect(await restore(data, '--all')).toMatchObject({
+    code: 4,
+    stderr: expect.stringContaining('It is skipped'),
+  })
+  expect(await contentOf('occupied')).toBe('a=1')
+  expect((await restore(folder)).stderr).toContain('may belong to another partition')
+  expect(await contentOf('occupied')).toBe('a=1 b=2')
+})

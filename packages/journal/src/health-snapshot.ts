@@ -24,7 +24,11 @@ export interface QuorumSnapshot {
 }
 
 /** Why the report of a node that responds is incomplete. */
-export type UncheckedReason = 'unauthorized' | 'unsupported' | 'journalUnavailable'
+export type UncheckedReason =
+  | 'unauthorized'
+  | 'unsupported'
+  | 'journalUnavailable'
+  | 'journalTruncated'
 
 export interface NodeSnapshot {
   readonly id: NodeId

@@ -108,7 +108,8 @@ function fitted(lines: readonly string[]): readonly string[] {
 
 /** Returns the commands that restore quarantined records. */
 function restoreCommands({ nodes }: ClusterView, cluster: AnyCluster): readonly string[] {
-  if (isRemote(cluster)) return []
+  if (isRemote(cluster))
+    return [`trimaran strays restore DATA_DIRECTORY -b ${cluster.bootstrapServer}`]
   if (!(cluster instanceof ComposeCluster))
     return [`trimaran strays restore${dirOption(cluster.directory)}`]
   return nodes.flatMap(node => {
@@ -132,7 +133,7 @@ function lastWordsText({ lastWords }: NodeView): string {
   return line.length > lastWordsLengthMax ? `${line.slice(0, lastWordsLengthMax - 1)}…` : line
 }
 
-function draw(view: ViewWithHealth, cluster: AnyCluster): readonly string[] {
+export function draw(view: ViewWithHealth, cluster: AnyCluster): readonly string[] {
   const nodes = table(
     [
       'NODE',
@@ -219,7 +220,9 @@ function drawTopics(view: ClusterView): string {
       topic.partitions.length,
       topic.partitions.filter(partition => !isLed(partition, view.nodes)).length,
       topic.partitions.filter(isUnderReplicated).length,
-      topic.partitions.reduce((sum, partition) => sum + (partition.highWatermark ?? 0), 0),
+      topic.partitions.some(({ highWatermark }) => highWatermark === null)
+        ? '-'
+        : topic.partitions.reduce((sum, partition) => sum + (partition.highWatermark ?? 0), 0),
     ]),
   )
   const ill = view.topics.flatMap(topic => topic.partitions).filter(isIll)

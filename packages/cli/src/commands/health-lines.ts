@@ -25,7 +25,8 @@ export function healthLines(view: ViewWithHealth, restoreCommands: readonly stri
     .filter(each => each.rule !== 'warning')
     .map(each => {
       const color = each.severity === 'bad' ? red : yellow
-      const [heading = each.sentence, ...details] = headings[each.rule]?.(each.topics ?? []) ?? []
+      const [heading = each.sentence, ...details] =
+        headings[each.rule]?.(each.topics ?? [], each.sentence) ?? []
       const cause = each.rule === rule && why !== null ? [`  ${why}`] : []
       return { isPast: each.rule === 'recordsLost', lines: [color(heading), ...details, ...cause] }
     })
@@ -39,16 +40,20 @@ function headingsOf(
   { nodes, quorum }: ViewWithHealth,
   total: string,
   restoreCommands: readonly string[],
-): Partial<Record<Rule, (topics: readonly TopicPartitions[]) => readonly string[]>> {
+): Partial<
+  Record<Rule, (topics: readonly TopicPartitions[], sentence: string) => readonly string[]>
+> {
   const stateOf = (id: number): string => nodes.find(node => node.id === id)?.state ?? 'gone'
   const share = (topics: readonly TopicPartitions[]): string =>
     `${partitionCount(topics)} of ${total} (${firstNames(topics).join(', ')})`
+  const losses = lossLines(nodes)
   return {
     noQuorum: () => [quorumFault(quorum, stateOf)],
     offline: topics => [`OFFLINE: ${share(topics)}`],
     writesRefused: topics => [`WRITES REFUSED: ${share(topics)}`],
-    quarantined: () => [
-      ...lossLines(nodes),
+    quarantined: (_, sentence) => [
+      // The Kafka protocol does not describe the folders.
+      ...(losses.length > 0 ? losses : [sentence]),
       ...restoreCommands.map(each => `  To take them back: ${each}`),
     ],
     fragile: topics =>

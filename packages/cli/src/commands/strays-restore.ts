@@ -4,7 +4,7 @@ import { CliError, count, exitCodes, UsageError } from '@trimaran/common/tool'
 import { isLoss } from '@trimaran/log/formats'
 import { withClient } from '@trimaran/terminal/with-client'
 import { confirmed } from '@trimaran/terminal/confirm'
-import { printJson, printLine } from '@trimaran/terminal/output'
+import { printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import type { ClientVerbOptions } from '../program/options.ts'
 import type { Verdict } from '../strays/comparison.ts'
 import { copiesOf, type Copy } from '../strays/copy.ts'
@@ -13,6 +13,7 @@ import {
   type FindOptions,
   findFolders,
   type Folder,
+  hasUnknownOrigin,
   markRestored,
   untilNoticed,
 } from '../strays/folders.ts'
@@ -54,7 +55,13 @@ export async function restore(
     folders.some(each => isChosen(each, options)),
   )
   const isInternal = ({ note }: Copy): boolean => coordinatorTopics.has(options.to ?? note.topic)
-  const copies = chosen.filter(copy => !isInternal(copy))
+  const doubtful = chosen
+    .flatMap(({ folders }) => folders)
+    .filter(({ note }) => options.to === undefined && hasUnknownOrigin(note))
+  for (const folder of doubtful) printWarning(originWarning(folder))
+  const isSkipped = ({ folders }: Copy): boolean =>
+    folders.some(each => !each.isNamed && doubtful.includes(each))
+  const copies = chosen.filter(copy => !isInternal(copy) && !isSkipped(copy))
   if (options.to !== undefined && new Set(copies.map(({ note }) => note.topic)).size > 1)
     throw new UsageError('--to takes the records of one topic. Choose it with --topic.')
   if (chosen.length === 0) say(found.folders.length === 0 ? nothingAside : nothingChosen)
@@ -91,6 +98,10 @@ export async function restore(
 
 const nothingChosen =
   'No folder is known as a loss. trimaran strays list shows the others; name one, or give --all.'
+
+const originWarning = ({ path, note, isNamed }: Folder): string =>
+  `${path} existed before ${note.topic}-${note.partition} was created on its node, so its records may belong to another partition or topic.` +
+  (isNamed ? '' : ' It is skipped. To restore it, name the folder or use --to.')
 
 const internalAdvice = (topic: string): string =>
   `Records of ${topic} cannot be restored. trimaran dump-log FOLDER --print-data shows them; ` +

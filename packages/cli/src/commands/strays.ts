@@ -13,7 +13,13 @@ import {
   red,
   table,
 } from '@trimaran/terminal/output'
-import { type FindOptions, findFolders, type Folder, untilNoticed } from '../strays/folders.ts'
+import {
+  type FindOptions,
+  findFolders,
+  type Folder,
+  hasUnknownOrigin,
+  untilNoticed,
+} from '../strays/folders.ts'
 import { sizeText } from './topic-sizes.ts'
 
 export interface ConfirmOptions {
@@ -60,6 +66,7 @@ export async function remove(
 const jsonOf = ({ path, note }: Folder) => ({
   path,
   ...note,
+  ...(hasUnknownOrigin(note) && { firstOffset: null, endOffset: null }),
   isLoss: isLoss(note),
   expires: expires(note),
 })
@@ -77,7 +84,7 @@ export function foldersTable(folders: readonly Folder[]): string {
     folders.map(({ path, note }) => [
       note.topic,
       note.partition,
-      offsetsText(note) ?? '-',
+      note.endOffset === note.firstOffset ? '-' : (offsetsText(note) ?? '-'),
       sizeText(note.sizeBytes ?? 0),
       ago(note.setAsideAtMs ?? -1, nowMs),
       stateOf(note),

@@ -27,6 +27,13 @@ export interface Folder {
   readonly isNamed: boolean
 }
 
+/**
+ * True for a folder that occupied the name of a new partition. Its note describes that empty
+ * partition, and nothing on disk shows which partition the records came from.
+ */
+export const hasUnknownOrigin = ({ reason, firstOffset, endOffset }: StrayNote): boolean =>
+  reason === 'replaced' && endOffset !== null && endOffset === firstOffset
+
 export interface FindOptions extends ClusterVerbOptions {
   readonly topic?: string
 }

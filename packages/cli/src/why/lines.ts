@@ -31,8 +31,16 @@ export const styleAt = (nowMs: number): TextStyle => ({
   paint: (text, as) => colours[as](text),
 })
 
+/** A trailing command gets a line of its own, so that it can be copied. */
+function wrapLine(line: string): string[] {
+  const match = /^(.*:) (trimaran .*[^.])$/.exec(line)
+  return match === null
+    ? wrapped(line, columns)
+    : [...wrapped(match[1] ?? '', columns), `  ${match[2]}`]
+}
+
 export const paragraph = (text: string, as: Severity | 'faint' = 'plain'): string[] =>
-  text === '' ? [] : wrapped(text, columns).map(colours[as])
+  text === '' ? [] : text.split('\n').flatMap(wrapLine).map(colours[as])
 
 export function verdictLines({
   sentence,
@@ -49,9 +57,7 @@ export function verdictLines({
     sinceMs === null ? '' : ` It has lasted ${duration(atMs - sinceMs)}, since ${clock(sinceMs)}.`
   return [
     ...paragraph(sentence, severity).map(bold),
-    ...paragraph([why, safe, risk].filter(each => each !== null).join(' ') + since).map(each =>
-      each.trimStart(),
-    ),
+    ...paragraph(([why, safe, risk].filter(each => each !== null).join(' ') + since).trimStart()),
     ...others.flatMap(other => paragraph(`Also: ${other.sentence}`, other.severity)),
     ...unchecked.flatMap(what => paragraph(`Not checked: ${what}.`, 'faint')),
   ]

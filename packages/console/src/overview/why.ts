@@ -198,9 +198,13 @@ export const whyRoutes = {
         title: `The cluster at ${visit.settings.bootstrapServers}`,
         headline: sentence,
         severity,
-        paragraphs: [[why, safe, risk].filter(each => each !== null).join(' '), ...missing].filter(
-          each => each !== '',
-        ),
+        paragraphs: [
+          ...[why, safe, risk]
+            .filter(each => each !== null)
+            .join(' ')
+            .split('\n'),
+          ...missing,
+        ].filter(each => each !== ''),
         tables:
           remedies.length === 0
             ? []

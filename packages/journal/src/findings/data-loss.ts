@@ -24,6 +24,24 @@ const isCommittedLoss = ({ kind, cost }: StoryEvent): boolean =>
   kind === 'replica.salvaged' ||
   (kind !== 'segments.deleted' && (cost.lostRecords ?? 0) > 0)
 
+export const isLossEvent = (event: StoryEvent): boolean =>
+  isCommittedLoss(event) || uncommittedCountOf(event) > 0
+
+/** Only the leader reports the loss of deleted segments, but it takes a deletion on each replica. */
+function deletionsBehind(loss: StoryEvent | undefined, { story }: Situation): StoryEvent[] {
+  if (loss?.kind !== 'replica.salvaged' || loss.facts.reason !== 'missing') return []
+  const deletions = story.events.filter(
+    each =>
+      each.kind === 'replica.damaged' &&
+      each.facts.reason === 'missingStart' &&
+      each.node !== loss.node &&
+      each.time <= lastTimeOf(loss) + clockSlackMs &&
+      each.time > loss.time - lossReportedForMs &&
+      overlap(each.about, { topics: loss.about.topics ?? [] }),
+  )
+  return [...new Map(deletions.map(each => [each.node, each])).values()]
+}
+
 /** Returns the recent losses, except those that `trimaran strays restore` has undone. */
 function lossesOf(situation: Situation): StoryEvent[] {
   const restored = problemsOf(situation, 'restored')
@@ -42,7 +60,7 @@ function lossesOf(situation: Situation): StoryEvent[] {
   }
   return situation.story.events.filter(
     each =>
-      (isCommittedLoss(each) || uncommittedCountOf(each) > 0) &&
+      isLossEvent(each) &&
       situation.nowMs - lastTimeOf(each) < lossReportedForMs &&
       !isRestored(each),
   )
@@ -87,7 +105,7 @@ export const recordsLost: Find = (situation, remedies) => {
       count > 0
         ? `${where} lost ${counted(count, 'committed record')}${how}.`
         : `${where} may have lost committed records${how}.`,
-    symptoms: losses.toReversed(),
+    symptoms: losses.toReversed().toSpliced(1, 0, ...deletionsBehind(losses.at(-1), situation)),
     remedies: [
       ...(isUnclean && count === 0 ? situation.away.flatMap(node => remedies.forAway(node)) : []),
       ...(isUnclean || reasons.has('log.truncated')

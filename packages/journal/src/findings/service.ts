@@ -192,6 +192,9 @@ export const unanswered: Find = situation => {
   }
 }
 
+const warnedNodes = ({ view }: Situation) =>
+  view?.nodes.filter(each => each.warnings.length > 0 && !each.hasFullDisk) ?? []
+
 export const fragile: Find = (situation, remedies) => {
   const { away, short, behind, view } = situation
   const ids = ascending([...away, ...behind])
@@ -201,13 +204,15 @@ export const fragile: Find = (situation, remedies) => {
   const risk = riskOf(situation)
   const hasOutage =
     situation.lacksQuorum || situation.offline.length + situation.refusing.length > 0
+  // A warning can mean that only the absent node has some records, which the ISR does not show.
+  const hasWarning = warnedNodes(situation).length > 0
   return {
     rule: 'fragile',
     severity: 'warn',
     label: risk === null ? 'Degraded' : 'No spare',
     topics: short,
     sentence:
-      view === null || hasOutage
+      view === null || hasOutage || hasWarning
         ? `${state.slice(0, -1)}${away.length > 0 && short.length > 0 ? `, and ${shortText(situation)}` : '.'}`
         : `Everything works, but ${risk === null ? `${state.charAt(0).toLowerCase()}${state.slice(1)}` : 'no further node may fail.'}`,
     symptoms: [...ofNodes(situation, 'outOfSync', ids), ...ofNodes(situation, 'away', away)],
@@ -216,17 +221,24 @@ export const fragile: Find = (situation, remedies) => {
   }
 }
 
-export const warning: Find = ({ view }) => {
-  const warned = view?.nodes.filter(each => each.warnings.length > 0 && !each.hasFullDisk) ?? []
+const warningsMax = 5
+
+export const warning: Find = situation => {
+  const warned = warnedNodes(situation)
   if (warned.length === 0) return null
   const ids = warned.map(({ id }) => id)
+  const texts = [...new Set(warned.flatMap(({ warnings }) => warnings))]
+  const lines = texts.slice(0, warningsMax).map(text => named(text, 1000))
+  if (texts.length > warningsMax)
+    lines.push(`"trimaran cluster status" lists all ${texts.length} warnings.`)
   return {
     rule: 'warning',
     severity: 'warn',
     label: 'Warning',
     sentence: `${are(ids, 'has a warning', 'have warnings')}.`,
     symptoms: [],
-    why: named([...new Set(warned.flatMap(({ warnings }) => warnings))].join(' '), 1000),
+    // One per line, because a warning can end with a command.
+    why: lines.join('\n'),
     remedies: [],
   }
 }

@@ -1,9 +1,10 @@
 /** What a snapshot has no evidence for. While this list is not empty, no verdict is healthy. */
 import type { NodeSnapshot } from '../health-snapshot.ts'
 import { summed } from '../incidents.ts'
+import type { StoryEvent } from '../story.ts'
 import type { Situation } from '../view.ts'
 import { nodes, partitions } from '../words.ts'
-import { lossReportedForMs } from './data-loss.ts'
+import { isLossEvent, lossReportedForMs } from './data-loss.ts'
 
 const reasonOf = ({ answers, hasController, unchecked }: NodeSnapshot) =>
   answers === false ? 'unreachable' : hasController ? unchecked : 'stale'
@@ -15,6 +16,7 @@ const texts: Record<NonNullable<ReturnType<typeof reasonOf>>, (names: string) =>
   unsupported: names =>
     `corruption and data loss on ${names} (not reported by Apache Kafka or an older Trimaran)`,
   journalUnavailable: names => `recent events on ${names} (the journal could not be read)`,
+  journalTruncated: names => `data loss on ${names} (not all events of the last hour were read)`,
 }
 
 export function uncheckedOf(situation: Situation): string[] {
@@ -35,13 +37,20 @@ export function uncheckedOf(situation: Situation): string[] {
   ]
 }
 
+const isRecoveryElection = (event: StoryEvent): boolean =>
+  event.kind === 'partition.leader' && event.facts.rule === 'compared'
+
+/** The events that a collector must not miss, because the current state does not show a loss. */
+export const lossEvidenceAt = (nowMs: number) => ({
+  sinceMs: nowMs - lossReportedForMs,
+  streams: ['metadata', 'node'] as const,
+  matches: (event: StoryEvent): boolean => isLossEvent(event) || isRecoveryElection(event),
+})
+
 /** If all in-sync replicas lose their page cache, no disk shows what had been acknowledged. */
 function unverifiedRecoveries({ story, nowMs }: Situation): string[] {
   const elections = story.events.filter(
-    each =>
-      each.kind === 'partition.leader' &&
-      each.facts.rule === 'compared' &&
-      nowMs - each.time < lossReportedForMs,
+    each => isRecoveryElection(each) && nowMs - each.time < lossReportedForMs,
   )
   if (elections.length === 0) return []
   return [

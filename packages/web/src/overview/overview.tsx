@@ -38,7 +38,7 @@ function Sentence({ verdict }: { readonly verdict: Verdict }): VNode {
         <UserText>{verdict.sentence}</UserText>
       </h1>
       <p class="lead">
-        {why && <UserText>{why}</UserText>} {safe && <b>{safe}</b>}{' '}
+        {why && <UserText keepsLines>{why}</UserText>} {safe && <b>{safe}</b>}{' '}
         {risk && <UserText>{risk}</UserText>}
       </p>
       {verdict.unchecked.length > 0 && <small>Not checked: {verdict.unchecked.join('; ')}.</small>}
