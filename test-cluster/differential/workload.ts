@@ -33,7 +33,7 @@ export class Workload {
       try {
         return await action(client)
       } catch (error) {
-        if (performance.now() > deadlineMs) throw error
+        if (performance.now() > deadlineMs || this.#cluster.running.length === 0) throw error
       }
       await sleep(retryBackoffMs)
     }
