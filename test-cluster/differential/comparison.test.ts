@@ -30,17 +30,30 @@ test.each([
   expect(compare(trimaran, kafka)).toEqual({ verdict: 'worse', violations })
 })
 
+const healthy = { exitCode: 0, status: 'healthy', rule: 'well' }
+const unknown = { ...healthy, status: 'unknown' }
+const alarm = { exitCode: 4, status: 'unhealthy', rule: 'offline' }
+const reporting = (result, why, clusterStatus = why) => ({
+  ...result,
+  health: { why, clusterStatus },
+})
+
 test.each([
-  [0, 0, [], serving()],
-  [4, 4, [], serving()],
-  [4, 4, [], serving(1)],
-  [4, 4, [], offline],
-  [4, 0, ['has health checks that disagree'], serving()],
-  [0, 0, ['reports healthy after data loss'], serving(1)],
-  [0, 0, ['reports healthy during an outage'], offline],
-  [4, 0, ['has health checks that disagree', 'reports healthy after data loss'], serving(1)],
-  [1, 1, ['fails to run a health check'], offline],
-])('exit codes %i and %i violate %j (case %#)', (whyExitCode, statusExitCode, expected, result) => {
-  const health = { whyExitCode, statusExitCode, command: null }
-  expect(healthViolations({ ...result, health })).toEqual(expected)
+  ['a healthy cluster', reporting(serving(), healthy), true],
+  ['an alarm while the fault lasts', reporting(serving(), alarm), false],
+  ['an alarm after data loss', reporting(serving(1), alarm), true],
+  ['an alarm during an outage', reporting(offline, alarm), true],
+])('the health rule accepts %s', (_, result, endsHealthy) => {
+  expect(healthViolations(result, endsHealthy)).toEqual([])
+})
+
+test.each([
+  ['different exit codes', reporting(offline, alarm, { ...alarm, exitCode: 0 }), /disagree/],
+  ['different statuses', reporting(serving(), healthy, unknown), /disagree/],
+  ['unreported data loss', reporting(serving(1), healthy), /data loss/],
+  ['an unreported outage', reporting(offline, unknown), /outage/],
+  ['a false alarm', reporting(serving(), alarm), /recovered/],
+  ['an unknown status after recovery', reporting(serving(), unknown), /recovered/],
+])('the health rule rejects %s', (_, result, violation) => {
+  expect(healthViolations(result, true)).toEqual([expect.stringMatching(violation)])
 })

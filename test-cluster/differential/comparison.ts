@@ -1,4 +1,5 @@
 /** The rule by which Trimaran's result is compared with Kafka's: see docs/fault-comparison.md. */
+import { isDeepStrictEqual } from 'node:util'
 
 export const sides = ['kafka', 'trimaran'] as const
 export type Side = (typeof sides)[number]
@@ -11,9 +12,15 @@ export interface Observation {
   readonly outage: string | null
 }
 
+interface HealthCheck {
+  readonly exitCode: number | null
+  readonly status: string
+  readonly rule: string
+}
+
 export interface Health {
-  readonly whyExitCode: number | null
-  readonly statusExitCode: number | null
+  readonly why: HealthCheck
+  readonly clusterStatus: HealthCheck
   /** The first command that `trimaran why` recommends. */
   readonly command: string | null
 }
@@ -31,7 +38,6 @@ export interface Comparison {
   readonly violations: readonly string[]
 }
 
-const healthyExitCode = 0
 const unhealthyExitCode = 4
 
 /** An unknown count excuses nothing: a cluster that stays offline may still have every record. */
@@ -61,15 +67,16 @@ function outageViolations({ afterCommand }: Result, kafka: Result): string[] {
   return lossViolations(afterCommand, kafka)
 }
 
-export function healthViolations(trimaran: Result): string[] {
+export function healthViolations(trimaran: Result, endsHealthy = false): string[] {
   if (trimaran.health === undefined) return ['has no health report']
-  const codes = [trimaran.health.whyExitCode, trimaran.health.statusExitCode]
-  const claimsHealth = codes.includes(healthyExitCode)
-  const violations: string[] = []
-  if (codes.some(code => code !== healthyExitCode && code !== unhealthyExitCode))
-    violations.push('fails to run a health check')
-  if (codes[0] !== codes[1]) violations.push('has health checks that disagree')
-  if (claimsHealth && knownLoss(trimaran) > 0) violations.push('reports healthy after data loss')
-  if (claimsHealth && trimaran.outage !== null) violations.push('reports healthy during an outage')
+  const { why, clusterStatus } = trimaran.health
+  const violations = isDeepStrictEqual(why, clusterStatus)
+    ? []
+    : ['has health checks that disagree']
+  const raisesAlarm = why.exitCode === unhealthyExitCode && why.status !== 'healthy'
+  if (knownLoss(trimaran) > 0 || trimaran.outage !== null) {
+    if (!raisesAlarm) violations.push('does not report data loss or an outage')
+  } else if (endsHealthy && (why.exitCode !== 0 || why.status !== 'healthy'))
+    violations.push('does not report a recovered cluster as healthy')
   return violations
 }

@@ -97,7 +97,7 @@ for (const scenario of selected) {
   const kafka = readResult('kafka', name)
   if (trimaran === null) continue
   const violations = kafka === null ? [] : compare(trimaran, kafka).violations
-  for (const violation of [...violations, ...healthViolations(trimaran)])
+  for (const violation of [...violations, ...healthViolations(trimaran, scenario.endsHealthy)])
     fail(`${name}: Trimaran ${violation}`)
   if (kafka !== null) rows.push({ scenario, trimaran, kafka })
 }

@@ -35,8 +35,9 @@ export function describeResult(result: Result): string {
 
 function tableRow({ scenario, trimaran, kafka }: Row): string {
   const { verdict } = compare(trimaran, kafka)
-  const wrongHealth = healthViolations(trimaran).join('; ')
-  const health = trimaran.health?.whyExitCode === 0 ? 'healthy' : 'not healthy'
+  const wrongHealth = healthViolations(trimaran, scenario.endsHealthy).join('; ')
+  const { status, rule } = trimaran.health?.why ?? {}
+  const health = rule === 'well' ? status : `${status} (\`${rule}\`)`
   const cells = [
     `${scenario.description} (\`${scenario.name}\`)`,
     describeResult(trimaran),

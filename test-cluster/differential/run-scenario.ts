@@ -1,6 +1,7 @@
 /** Runs one scenario on one product. main.ts starts this process in new namespaces. */
 import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { must } from '@trimaran/common'
 import { Cluster, voterIds } from './cluster.ts'
 import type { Result, Side } from './comparison.ts'
@@ -21,6 +22,7 @@ export interface Job {
 
 /** Fills four segments and half of a fifth. */
 const initialRecords = 4500
+const healthAttempts = 5
 
 async function setUp(cluster: Cluster, scenario: Scenario): Promise<Context> {
   const workload = new Workload(cluster)
@@ -76,7 +78,15 @@ async function runScenario(job: Job): Promise<Result> {
   const result = { version: product.version, ...observation, notes }
   if (job.side === 'kafka') return result
 
-  const health = await checkHealth(cluster)
+  let health = await checkHealth(cluster)
+  // Replicas may still be catching up.
+  const isSettled = (): boolean =>
+    health.why.rule === health.clusterStatus.rule &&
+    !(scenario.endsHealthy && observation.lost === 0 && health.why.status !== 'healthy')
+  for (let attempt = 1; attempt < healthAttempts && !isSettled(); attempt++) {
+    await sleep(2000)
+    health = await checkHealth(cluster)
+  }
   if (observation.outage === null || health.command === null) return { ...result, health }
   const { code } = await runCommand(cluster, health.command)
   return { ...result, health, afterCommand: code === 0 ? await workload.observe() : observation }

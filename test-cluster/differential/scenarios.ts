@@ -46,6 +46,8 @@ export interface Scenario extends ClusterOptions {
   /** The replicas of the partition, preferred leader first. The default is all three nodes. */
   readonly replicas?: readonly Role[]
   readonly topicSettings?: Settings
+  /** The fault leaves nothing for an operator to do, so an alarm at the end is false. */
+  readonly endsHealthy?: boolean
   readonly steps: readonly Step[]
 }
 
@@ -70,6 +72,7 @@ const loseLastIsrMember = sequence(
 export const scenarios: readonly Scenario[] = [
   {
     name: 'leader-pause',
+    endsHealthy: true,
     description: 'The leader pauses for 3 s under `acks=1`',
     steps: [underLoad(1, expectLeader('leader'), pause('leader', 3), wait(5))],
   },
@@ -81,11 +84,13 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'rolling-restart',
+    endsHealthy: true,
     description: 'Rolling restart',
     steps: [underLoad('all', ...all.flatMap(role => [stop(role), start(role), expectIsr(...all)]))],
   },
   {
     name: 'kill-all',
+    endsHealthy: true,
     description: '`kill -9` of all nodes, then a restart',
     steps: [underLoad('all', kill(...all)), start(...all)],
   },
@@ -127,11 +132,13 @@ export const scenarios: readonly Scenario[] = [
 
   {
     name: 'short-partition',
+    endsHealthy: true,
     description: 'The leader is cut off from the other nodes for 3 s under `acks=1`',
     steps: [underLoad(1, expectLeader('leader'), isolate('leader', 3), wait(5))],
   },
   {
     name: 'long-partition',
+    endsHealthy: true,
     description: 'The leader is cut off from the other nodes for 20 s under `acks=1`',
     steps: [
       underLoad(1, expectLeader('leader'), isolate('leader', 20), wait(5)),
@@ -184,6 +191,7 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'disk-replacement',
+    endsHealthy: true,
     description: "The leader's disk is replaced, and the node leads again",
     steps: [
       underLoad('all', kill('leader'), replaceDisk('leader'), start('leader'), restoreLeader),
@@ -191,6 +199,7 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'torn-tail',
+    endsHealthy: true,
     description: "A power loss tears the leader's last batch, and the node leads again",
     steps: [powerOff('leader'), tearLogTail('leader'), start('leader'), restoreLeader],
   },
@@ -208,16 +217,19 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'deleted-indexes',
+    endsHealthy: true,
     description: 'Index files are deleted on all stopped nodes',
     steps: [stop(...all), deleteIndexes(...all), start(...all)],
   },
   {
     name: 'deleted-checkpoints',
+    endsHealthy: true,
     description: 'Offset and leader epoch checkpoints are deleted on all stopped nodes',
     steps: [stop(...all), deleteCheckpoints(...all), start(...all)],
   },
   {
     name: 'deleted-folder',
+    endsHealthy: true,
     description: 'The partition folder is deleted on the stopped leader, which then leads again',
     steps: [stop('leader'), deletePartitionFolder('leader'), start('leader'), restoreLeader],
   },
@@ -230,6 +242,7 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'unlimited-retention',
+    endsHealthy: true,
     description:
       "`retention.ms=-1` with the Helm chart's defaults for 128 MiB, or Kafka's defaults",
     usesDeploymentSettings: true,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import type { Verdict } from '@trimaran/journal/verdict'
 import { cliMain, type Outcome, run, runOk } from '../support/run.ts'
 import { type Cluster, type Product, stepTimeoutMs } from './cluster.ts'
 import type { Health } from './comparison.ts'
@@ -36,13 +37,17 @@ export async function runCommand(cluster: Cluster, command: string): Promise<Out
   return outcome
 }
 
-export async function checkHealth(cluster: Cluster, attemptsLeft = 3): Promise<Health> {
+export async function checkHealth(cluster: Cluster): Promise<Health> {
   const [why, status] = await Promise.all([
-    runCommand(cluster, 'trimaran why --check'),
-    runCommand(cluster, 'trimaran cluster status --check'),
+    runCommand(cluster, 'trimaran why --check --json'),
+    runCommand(cluster, 'trimaran cluster status --check --json'),
   ])
-  // A replica may rejoin the ISR between the two snapshots.
-  if (why.code !== status.code && attemptsLeft > 1) return checkHealth(cluster, attemptsLeft - 1)
-  const [, command = null] = /^\s+(trimaran .*)$/m.exec(why.stdout) ?? []
-  return { whyExitCode: why.code, statusExitCode: status.code, command }
+  const { verdict } = JSON.parse(why.stdout) as { verdict: Verdict }
+  const { health } = JSON.parse(status.stdout) as { health: Pick<Verdict, 'status' | 'rule'> }
+  const remedy = verdict.remedies.find(({ command }) => command?.startsWith('trimaran '))
+  return {
+    why: { exitCode: why.code, status: verdict.status, rule: verdict.rule },
+    clusterStatus: { exitCode: status.code, status: health.status, rule: health.rule },
+    command: remedy?.command ?? null,
+  }
 }
