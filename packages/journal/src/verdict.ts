@@ -103,6 +103,7 @@ const isMissed = (story: Story, timeMs: number): boolean =>
 
 /** These follow from a node that is away, and say nothing new after a worse finding. */
 const implied: ReadonlySet<Rule> = new Set(['fragile', 'unanswered'])
+const outages: ReadonlySet<Rule> = new Set(['noQuorum', 'diskHung', 'offline', 'writesRefused'])
 
 function judge(situation: Situation, setting: Setting): Verdict {
   const { story, nowMs } = situation
@@ -116,6 +117,9 @@ function judge(situation: Situation, setting: Setting): Verdict {
   const absence = chain.find(({ event }) => event.kind === 'node.away')?.event
   const beginning = finding.rule === 'writesRefused' ? symptoms[0] : (absence ?? symptoms[0])
   const isKnown = finding.rule !== 'cutOff'
+  // A fresh loss outranks an outage, but the operator has to end the outage first.
+  const outage =
+    finding.rule === 'recordsLost' ? others.find(({ rule }) => outages.has(rule)) : null
   const seen = new Set<string>()
   return {
     status,
@@ -143,7 +147,7 @@ function judge(situation: Situation, setting: Setting): Verdict {
     sinceMs: untimed.has(finding.rule) ? null : (beginning?.time ?? null),
     chain,
     incidentId: chain[0]?.event.id ?? null,
-    remedies: finding.remedies
+    remedies: [...(outage?.remedies ?? []), ...finding.remedies]
       .filter(({ text }) => !seen.has(text) && seen.add(text))
       .slice(0, remediesMax),
     others: others

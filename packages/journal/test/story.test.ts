@@ -420,6 +420,15 @@ describe('the verdict', () => {
     ]).toEqual(['recordsLost', 'noQuorum', 'recordsLost', 'well'])
   })
 
+  test('a fresh loss does not hide the remedy for an outage', () => {
+    const loss = journal()('m', 0, 'records.lost', of('orders'), { reason: 'uncleanElection' })
+    const view = viewOf({ nowMs: second, leader: -1 })
+    const [remedy] = verdictOf(view, []).remedies
+    const { rule, remedies } = verdictOf(view, [loss])
+    expect(remedy).toBeDefined()
+    expect([rule, remedies[0]]).toEqual(['recordsLost', remedy])
+  })
+
   test('a disk is soon full only until its estimate has passed, and an old report of a slow one says nothing', () => {
     const tell = journal()
     const events = [
