@@ -37,6 +37,13 @@ export async function runCommand(cluster: Cluster, command: string): Promise<Out
   return outcome
 }
 
+/** `why` may refer to `topics describe`, which shows the command and its cost. */
+async function followAdvice(cluster: Cluster, command: string | null): Promise<string | null> {
+  if (!command?.startsWith('trimaran topics describe')) return command
+  const { stdout, stderr } = await runCommand(cluster, command)
+  return /\btrimaran .*$/m.exec(stdout + stderr)?.[0] ?? null
+}
+
 export async function checkHealth(cluster: Cluster): Promise<Health> {
   const [why, status] = await Promise.all([
     runCommand(cluster, 'trimaran why --check --json'),
@@ -48,6 +55,6 @@ export async function checkHealth(cluster: Cluster): Promise<Health> {
   return {
     why: { exitCode: why.code, status: verdict.status, rule: verdict.rule },
     clusterStatus: { exitCode: status.code, status: health.status, rule: health.rule },
-    command: remedy?.command ?? null,
+    command: await followAdvice(cluster, remedy?.command ?? null),
   }
 }
