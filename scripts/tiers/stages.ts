@@ -63,6 +63,8 @@ const purePackages =
   'packages/{common,protocol,raft,security,log,metadata,controller,coordinator,journal,broker}/test/**/*'
 const cli = 'packages/{cli,dump,perf,scripts}/test/**/*'
 const slowServer = 'packages/server/test/{run-node,dashboards,jolokia,logger,zookeeper-absent}'
+const slowCli =
+  'packages/{cli,perf}/test/{cluster-here,cluster-operations,find-cluster,perf,perf-verbs,quorum-recover,scripts-server,secure-tools}'
 const corruption = 'test-cluster/hostile/{damage,quorum-damage}'
 const measuring = 'packages/{cluster,server}/test/{leaks,idle-replicas,heap-memory,slow-disk}'
 const largeGroups = 'packages/coordinator/test/consumer/large-groups'
@@ -144,7 +146,15 @@ export const stages: readonly Stage[] = [
     name: 'cli',
     about: "commands, Kafka's scripts, a node's process, examples",
     files: [cli, slowServer, 'examples/**/*'],
+    except: [slowCli],
     workers: 3,
+    triesTwice: true,
+  },
+  {
+    tier: 'ci',
+    name: 'more-cli',
+    about: 'commands that start whole clusters or generate load, quorum recover among them',
+    files: [slowCli],
     triesTwice: true,
   },
   {
