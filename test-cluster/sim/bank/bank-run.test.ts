@@ -48,6 +48,8 @@ test('--seeds replaces the budgets, a bug brings its focus, and --missing names 
   expect(parseOptions(['--bank'])).toMatchObject({ bankSeeds: null, focus: undefined })
   expect(parseOptions(['--bank', '--seeds', '7'])).toMatchObject({ bankSeeds: 7 })
   expect(parseOptions(['--bug', 'B04'])).toMatchObject({ focus: 'blackouts' })
-  expect(parseOptions(['--focus', 'all'])).toMatch(/^there is no focus all; there are blackouts/)
+  expect(parseOptions(['--focus', 'all'])).toMatch(
+    /^there is no focus all; there are badDisks, blackouts/,
+  )
   expect(parseOptions(['--bank', '--missing'])).toContain('--bank --bug NAME --seeds N')
 })
