@@ -1,7 +1,8 @@
 from kafka import KafkaConsumer, KafkaProducer, TopicPartition
 from kafka.admin import ConfigResource, ConfigResourceType, KafkaAdminClient
+from kafka.errors import KafkaConnectionError
 
-from steps import Member, Record, main
+from steps import Member, Record, main, until
 
 UNKNOWN_TOPIC = 3
 
@@ -38,7 +39,14 @@ class GroupMember(Member):
         return [record_of(message) for batch in batches for message in batch]
 
     def commit(self):
-        self._consumer.commit()
+        def attempt():
+            try:
+                self._consumer.commit()
+            except KafkaConnectionError as error:
+                # This client leaves the retry to the application if it dials a broker that is down.
+                return f"the commit fails: {error}"
+
+        until(attempt)
 
     def close(self):
         self._consumer.close()
