@@ -55,10 +55,17 @@ function chunkOf(id: string): string | null {
   return part !== undefined && folders.includes(part) ? `${name}-${part}` : null
 }
 
-/** The libraries' sources would add megabytes to the maps. Their bundled code keeps its names, so stacks can be read. */
-const withoutLibraryMaps: Plugin = {
-  name: 'without-library-maps',
-  transform: (code, id) => (libraryOf(id) === null ? null : { code, map: { mappings: '' } }),
+/** Kafka's scripts, dump-log and the console are not part of the API that users step through. */
+const unmappedPackages = /packages\/(scripts|dump|console)\/src\//
+
+/**
+ * Source maps of these packages and of libraries would add megabytes. The bundled code keeps its
+ * names, so stack traces stay readable.
+ */
+const withoutNeedlessMaps: Plugin = {
+  name: 'without-needless-maps',
+  transform: (code, id) =>
+    libraryOf(id) === null && !unmappedPackages.test(id) ? null : { code, map: { mappings: '' } },
 }
 
 const entryFiles = new Set([...publicEntries().values(), ...processEntries.values()])
@@ -73,7 +80,7 @@ export async function bundleCode(directory: string): Promise<readonly OutputChun
     input: Object.fromEntries([...entries, ...processEntries]),
     platform: 'node',
     external: isExternal,
-    plugins: [withoutLibraryMaps],
+    plugins: [withoutNeedlessMaps],
     transform: {
       // `using` is not known to every Node that the package runs on.
       target: 'node22.15',
