@@ -12,7 +12,7 @@ import { type Stage, stages } from './stages.ts'
 import { emptyTally, summaryText, type Tally } from './tally.ts'
 
 const listText = (listed: readonly Stage[]): string =>
-  listed.map(({ name, about }) => `  ${name.padEnd(14)}${about}\n`).join('')
+  listed.map(({ name, about }) => `  ${name.padEnd(16)}${about}\n`).join('')
 
 function refuse(message: string): never {
   process.stderr.write(`error: ${message}\n`)

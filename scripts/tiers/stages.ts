@@ -62,12 +62,15 @@ const compat = (names: string): string => `test-cluster/compat/${names}`
 const purePackages =
   'packages/{common,protocol,raft,security,log,metadata,controller,coordinator,journal,broker}/test/**/*'
 const cli = 'packages/{cli,dump,perf,scripts}/test/**/*'
-const slowServer = 'packages/server/test/{run-node,dashboards,jolokia,logger,zookeeper-absent}'
+const slowServer =
+  'packages/server/test/{run-node,dashboards,jolokia,logger,relocation,zookeeper-absent}'
 const slowCli =
   'packages/{cli,perf}/test/{cluster-here,cluster-operations,find-cluster,perf,perf-verbs,quorum-recover,scripts-server,secure-tools}'
 const corruption = 'test-cluster/hostile/{damage,quorum-damage}'
 const measuring = 'packages/{cluster,server}/test/{leaks,idle-replicas,heap-memory,slow-disk}'
 const largeGroups = 'packages/coordinator/test/consumer/large-groups'
+const electionModel = 'packages/controller/test/election-model'
+const largeRequests = 'test-cluster/hostile/large-requests'
 const leaderKill = 'test-cluster/chaos/leader-kill'
 const everyFault = 'test-cluster/chaos/{faults,verb,operator}'
 const operator = 'test-cluster/chaos/operator-at-length'
@@ -109,7 +112,7 @@ export const stages: readonly Stage[] = [
     name: 'cores',
     about: 'the pure packages, and the tools of the repository',
     files: [purePackages, 'scripts/test/*'],
-    except: [largeGroups],
+    except: [largeGroups, electionModel],
     sharesModules: true,
   },
   {
@@ -167,8 +170,9 @@ export const stages: readonly Stage[] = [
   {
     tier: 'ci',
     name: 'simulator',
-    about: 'its own tests, its regressions, and large groups and clusters in virtual time',
-    files: ['test-cluster/{sim,scale,checkers,soak,differential}/**/*', largeGroups],
+    about:
+      'its own tests, its regressions, the election model, and large groups and clusters in virtual time',
+    files: ['test-cluster/{sim,scale,checkers,soak,differential}/**/*', largeGroups, electionModel],
   },
   {
     tier: 'ci',
@@ -187,7 +191,14 @@ export const stages: readonly Stage[] = [
     name: 'bad-input',
     about: 'invalid requests and settings',
     files: ['test-cluster/hostile/*'],
-    except: [corruption],
+    except: [corruption, largeRequests],
+    triesTwice: true,
+  },
+  {
+    tier: 'ci',
+    name: 'large-requests',
+    about: 'event loop stalls under the largest requests, measured without other load',
+    files: [largeRequests],
     triesTwice: true,
   },
   {
