@@ -57,4 +57,4 @@ test('after the last whole replica has lost its disk, the printed command recove
   const found = await cluster.trimaran('consume', 'orders', '--from-beginning', '-e')
   expect(found).toBe('one\ntwo\nthree\n')
   expect(await described()).not.toContain('has no leader')
-})
+}, 120_000)

@@ -67,7 +67,10 @@ test('the batches of one request share one limit of unpacked bytes', async () =>
     records: [{ value: new Uint8Array(30 * 1024 * 1024), timestampMs: cluster.clock.wallMs() }],
     compression: 'zstd',
   })
-  expect(await outcomes(cluster, ...Array<Uint8Array>(10).fill(large))).toEqual([
+  const produced = outcomes(cluster, ...Array<Uint8Array>(10).fill(large))
+  // New logs get their files in later turns, after the inventory is synced.
+  await cluster.clock.run(10)
+  expect(await produced).toEqual([
     ...Array<number>(8).fill(errorCodes.NONE),
     ...Array<number>(2).fill(errorCodes.MESSAGE_TOO_LARGE),
   ])
