@@ -346,6 +346,28 @@ describe('the verdict', () => {
     expect(verdictOf(withNode2(change, viewOf({ leader: -1 })), []).status).toBe('unhealthy')
   })
 
+  test.each([
+    ['unknown if the former leader', 1, 'unknown'],
+    ['healthy if another replica', 3, 'healthy'],
+  ])('after an outage it is %s makes a follower truncate', (_, former, status) => {
+    const emit = journal()
+    const offline = emit('m', 0, 'partition.offline', of('orders'), {
+      from: [former],
+      waitsFor: [1, 3],
+    })
+    const election = emit('m', 1, 'partition.leader', of('orders'), {
+      from: [],
+      to: [1],
+      rule: 'elr',
+    })
+    const facts = { reason: 'diverged', leader: 1, records: 5 }
+    const about = { nodes: [2], ...of('orders') }
+    const truncation = emit(2, 2, 'log.truncated', about, facts, { cause: election.id })
+    expect(verdictOf(viewOf({ nowMs: second }), [offline, election, truncation]).status).toBe(
+      status,
+    )
+  })
+
   test('it is unknown for an hour after a recovery election', () => {
     const election = journal()('m', 0, 'partition.leader', of('orders'), {
       from: [],

@@ -1,4 +1,5 @@
 /** What a snapshot has no evidence for. While this list is not empty, no verdict is healthy. */
+import { overlap } from '../causes.ts'
 import type { NodeSnapshot } from '../health-snapshot.ts'
 import { summed } from '../incidents.ts'
 import type { StoryEvent } from '../story.ts'
@@ -31,6 +32,7 @@ export function uncheckedOf(situation: Situation): string[] {
     ),
     ...(snapshot.quorum === null ? ['the controller quorum'] : []),
     ...unverifiedRecoveries(situation),
+    ...unverifiedTruncations(situation),
     ...(isJustRecovered
       ? ['what the quorum recovery lost (records and metadata that the surviving node lacked)']
       : []),
@@ -55,5 +57,28 @@ function unverifiedRecoveries({ story, nowMs }: Situation): string[] {
   if (elections.length === 0) return []
   return [
     `whether ${partitions(summed(elections).about.topics)} lost unflushed records (no replica was known to be complete, so the longest log was elected)`,
+  ]
+}
+
+/**
+ * A leader that returns from an outage with less than its followers has lost writes. Followers that
+ * restarted too have an old high watermark, and cannot tell whether those had been acknowledged.
+ */
+function unverifiedTruncations({ story, nowMs }: Situation): string[] {
+  const outages = story.events.filter(each => each.kind === 'partition.offline')
+  const truncations = story.events.filter(each => {
+    if (each.kind !== 'log.truncated' || nowMs - each.time >= lossReportedForMs) return false
+    const { leader, records } = each.facts
+    // A known loss is reported by the rule `recordsLost`.
+    if (records === 0 || (each.cost.lostRecords ?? 0) > 0) return false
+    const election = story.find(each.cause)
+    if (election?.kind !== 'partition.leader' || election.facts.from.length > 0) return false
+    return outages.some(
+      ({ about, facts }) => facts.from.includes(leader) && overlap(about, each.about),
+    )
+  })
+  if (truncations.length === 0) return []
+  return [
+    `whether the records truncated from ${partitions(summed(truncations).about.topics)} had been acknowledged (the leader returned without them; see trimaran strays restore --all --dry-run)`,
   ]
 }
