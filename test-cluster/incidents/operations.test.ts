@@ -1,5 +1,5 @@
 /** Incidents that operators cause or meet. Every front end must report the true state. */
-import { cpSync, readdirSync, rmSync } from 'node:fs'
+import { cpSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { healthMetricsText } from '@trimaran/server/health/health-metrics'
@@ -104,11 +104,27 @@ test('the only replica cannot read a segment', async () => {
   await stoppedWithTwoSegments(setup, [1])
   await cluster.restart(1)
   deleteFirstSegment(setup, 1)
+  // A directory in the file's place makes every read fail.
+  mkdirSync(pathIn(setup, 1, 'orders-0', `${'0'.repeat(20)}.log`))
   await expect.poll(() => fetchFirstRecord(client, 1), patience).not.toBe(errorCodes.NONE)
   await expectSameVerdict(scene, {
     rule: 'corrupt',
     sentence: /^orders-0 has corrupt, unreadable or missing data on node 1\.$/,
     cause: /cannot be read/,
+  })
+})
+
+test('the oldest segment of the only replica is deleted while it runs', async () => {
+  const setup = await up({}, 1)
+  const { cluster, client, scene } = setup
+  await stoppedWithTwoSegments(setup, [1])
+  await cluster.restart(1)
+  deleteFirstSegment(setup, 1)
+  await expect.poll(() => fetchFirstRecord(client, 1), patience).not.toBe(errorCodes.NONE)
+  await expectSameVerdict(scene, {
+    rule: 'recordsLost',
+    sentence: /^orders-0 lost 1 committed record\.$/,
+    cause: /lacks its oldest segments/,
   })
 })
 

@@ -52,8 +52,11 @@ describe('an open cluster', () => {
     open.partition([1], [2])
     await open.kill(1)
     await open.restart(1)
-    const { error } = await apiOf(url, null).ask('groups')
-    expect(error).toMatch(/node 1 has started, and waits for the controller/)
+    // The first request may reuse a keep-alive connection to the killed node.
+    const error = async () => (await apiOf(url, null).ask('groups')).error
+    await expect
+      .poll(error, { timeout: 20_000 })
+      .toMatch(/node 1 has started, and waits for the controller/)
   })
 })
 
