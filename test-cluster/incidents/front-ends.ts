@@ -4,7 +4,7 @@ import type { Verdict } from '@trimaran/journal/verdict'
 import { expect } from 'vitest'
 import { command } from '../../packages/cli/test/support/in-process-cli.ts'
 
-export const patience = { timeout: 40_000, interval: 250 }
+export const pollOptions = { timeout: 40_000, interval: 250 }
 
 type Summary = Pick<Verdict, 'status' | 'rule' | 'sentence' | 'why'>
 
@@ -61,7 +61,7 @@ export async function expectSameVerdict(
         return [name, got.status, got.rule, got.sentence, `${got.sentence} ${got.why}`]
       }
       await expect
-        .poll(summary, patience)
+        .poll(summary, pollOptions)
         .toEqual([
           name,
           status,
@@ -77,7 +77,7 @@ export async function expectSameVerdict(
     ...new Set((await cluster.metrics()).match(/(?<=^trimaran_health_\w+\{\w+=")\w+(?="\} 1$)/gm)),
   ]
   await expect
-    .poll(firing, patience)
+    .poll(firing, pollOptions)
     .toEqual(rule === 'well' ? [status] : expect.arrayContaining([status, rule]))
 }
 

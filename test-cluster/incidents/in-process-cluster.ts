@@ -8,7 +8,7 @@ import { healthMetricsText } from '@trimaran/server/health/health-metrics'
 import { expect, onTestFinished } from 'vitest'
 import { command } from '../../packages/cli/test/support/in-process-cli.ts'
 import { start } from '../../packages/cluster/test/support/clusters.ts'
-import { patience } from './front-ends.ts'
+import { pollOptions } from './front-ends.ts'
 import { write } from './telling.ts'
 
 /** `first` and `second` are the nodes that are not the controller. */
@@ -24,7 +24,7 @@ export async function up(config = {}, nodes = 3) {
   const create = async (name: string, replicas: number[][], configs = {}) => {
     const assignments = replicas.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds }))
     await createTopics(client, [{ name, assignments, configs: Object.entries(configs) }])
-    await expect.poll(() => write(client, name).catch(String), patience).toBe(errorCodes.NONE)
+    await expect.poll(() => write(client, name).catch(String), pollOptions).toBe(errorCodes.NONE)
   }
   const isrOf = (name: string) =>
     cluster.explain().partitions.find(({ topic }) => topic === name).isr

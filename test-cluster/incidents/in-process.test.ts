@@ -4,7 +4,7 @@ import { expect, test, vi } from 'vitest'
 import { until } from '../../packages/cluster/test/support/clusters.ts'
 import { joinGroup } from '../../packages/cluster/test/support/group-member.ts'
 import { allowsHanging, hang } from '../../packages/cluster/test/support/transactions.ts'
-import { patience, verdictAt } from './front-ends.ts'
+import { pollOptions, verdictAt } from './front-ends.ts'
 import { up } from './in-process-cluster.ts'
 import { expectTold, write } from './telling.ts'
 
@@ -32,7 +32,7 @@ test('a cut-off node', async () => {
   await cluster.clock.advance(10_000)
   const pageOf = (nodeId: number): string => new URL(cluster.consoleLink(nodeId)).origin
   await expect
-    .poll(async () => (await verdictAt(pageOf(first))).sentence, patience)
+    .poll(async () => (await verdictAt(pageOf(first))).sentence, pollOptions)
     .toBe(`Node ${first} reaches no other node.`)
   const ofFiles = await expectTold(
     { ...scene, consoleUrl: pageOf(second) },
@@ -59,7 +59,9 @@ test('too few replicas in sync', async () => {
   ]
   await create('audit-log', replicas, { 'min.insync.replicas': '2' })
   await cluster.kill(first)
-  await expect.poll(() => write(client, 'audit-log'), patience).toBe(errorCodes.NOT_ENOUGH_REPLICAS)
+  await expect
+    .poll(() => write(client, 'audit-log'), pollOptions)
+    .toBe(errorCodes.NOT_ENOUGH_REPLICAS)
   expect(isrOf('audit-log')).toEqual([controller])
   const ofFiles = await expectTold(scene, {
     rule: 'writesRefused',

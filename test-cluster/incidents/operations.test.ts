@@ -7,7 +7,7 @@ import { NodeDisk } from '@trimaran/server/ports/node-disk'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { until } from '../../packages/cluster/test/support/clusters.ts'
 import { patiently, problemsOf, Site } from '../../packages/server/test/support/sites.ts'
-import { expectSameVerdict, healthy, patience } from './front-ends.ts'
+import { expectSameVerdict, healthy, pollOptions } from './front-ends.ts'
 import { up } from './in-process-cluster.ts'
 import { write } from './telling.ts'
 
@@ -91,7 +91,7 @@ test('a partition folder is copied', async () => {
   await stoppedWithTwoSegments(setup, [1])
   cpSync(pathIn(setup, 1, 'orders-0'), pathIn(setup, 1, 'backup-orders-0'), { recursive: true })
   await cluster.restart(1)
-  await expect.poll(() => write(client, 'orders', 50), patience).toBe(errorCodes.NONE)
+  await expect.poll(() => write(client, 'orders', 50), pollOptions).toBe(errorCodes.NONE)
   await cluster.stop(1)
   await cluster.restart(1)
   await expectSameVerdict(scene, healthy)
@@ -106,7 +106,7 @@ test('the only replica cannot read a segment', async () => {
   deleteFirstSegment(setup, 1)
   // A directory in the file's place makes every read fail.
   mkdirSync(pathIn(setup, 1, 'orders-0', `${'0'.repeat(20)}.log`))
-  await expect.poll(() => fetchFirstRecord(client, 1), patience).not.toBe(errorCodes.NONE)
+  await expect.poll(() => fetchFirstRecord(client, 1), pollOptions).not.toBe(errorCodes.NONE)
   await expectSameVerdict(scene, {
     rule: 'corrupt',
     sentence: /^orders-0 has corrupt, unreadable or missing data on node 1\.$/,
@@ -120,7 +120,7 @@ test('the oldest segment of the only replica is deleted while it runs', async ()
   await stoppedWithTwoSegments(setup, [1])
   await cluster.restart(1)
   deleteFirstSegment(setup, 1)
-  await expect.poll(() => fetchFirstRecord(client, 1), patience).not.toBe(errorCodes.NONE)
+  await expect.poll(() => fetchFirstRecord(client, 1), pollOptions).not.toBe(errorCodes.NONE)
   await expectSameVerdict(scene, {
     rule: 'recordsLost',
     sentence: /^orders-0 lost 1 committed record\.$/,
@@ -133,7 +133,7 @@ test('the disk of a leader hangs', async () => {
   const { cluster, client, first, scene } = setup
   await stoppedWithTwoSegments(setup, [first])
   await cluster.restart(first)
-  await expect.poll(() => write(client, 'orders'), patience).toBe(errorCodes.NONE)
+  await expect.poll(() => write(client, 'orders'), pollOptions).toBe(errorCodes.NONE)
   const { promise: resumed, resolve: resume } = Promise.withResolvers()
   const open = NodeDisk.prototype.openAsync
   const hang = vi.spyOn(NodeDisk.prototype, 'openAsync').mockImplementation(async function (
@@ -190,12 +190,12 @@ test('one node is down and the other two reboot', async () => {
     sentence: /^Everything works, but no further node may fail\.$/,
     cause: /fail\. Node 3 stopped without a shutdown\.$/,
   })
-  await expect.poll(() => write(setup.client, 'orders'), patience).toBe(errorCodes.NONE)
+  await expect.poll(() => write(setup.client, 'orders'), pollOptions).toBe(errorCodes.NONE)
 })
 
 test('min.insync.replicas is overridden with a lower value', async () => {
   const { trimaran, scene } = await up({ 'min.insync.replicas': 2 })
-  await expect.poll(() => scene.explain().status, patience).toBe('healthy')
+  await expect.poll(() => scene.explain().status, pollOptions).toBe('healthy')
   await trimaran('configs alter broker default --set min.insync.replicas=1')
   await expectSameVerdict(scene, {
     rule: 'warning',

@@ -6,7 +6,7 @@ import type { Verdict } from '@trimaran/journal/verdict'
 import { apis, encodeBatch } from '@trimaran/protocol'
 import { expect } from 'vitest'
 import { command } from '../../packages/cli/test/support/in-process-cli.ts'
-import { expectSameVerdict, type FrontEnds, patience, verdictAt } from './front-ends.ts'
+import { expectSameVerdict, type FrontEnds, pollOptions, verdictAt } from './front-ends.ts'
 
 export interface Scene extends FrontEnds {
   readonly directory: string
@@ -69,7 +69,7 @@ async function expectText(words: readonly string[], { cause }: Account): Promise
 /** Resolves with the text that the files give, without its line breaks. */
 export async function expectTold(scene: Scene, incident: Incident): Promise<string> {
   await expect
-    .poll(async () => accountOf(await verdictBy(scene.words)), patience)
+    .poll(async () => accountOf(await verdictBy(scene.words)), pollOptions)
     .toEqual(matching(incident))
   expect((await expectText(scene.words, incident)).replaceAll(/\n */g, ' ')).toMatch(
     incident.remedy,
@@ -81,7 +81,7 @@ export async function expectTold(scene: Scene, incident: Incident): Promise<stri
       : null
   try {
     const told = async () => accountOf(await verdictAt(scene.consoleUrl ?? apart!.url))
-    await expect.poll(told, patience).toEqual(matching({ ...incident, ...incident.onPage }))
+    await expect.poll(told, pollOptions).toEqual(matching({ ...incident, ...incident.onPage }))
   } finally {
     await apart?.close()
   }
