@@ -101,6 +101,8 @@ export class ReplicaFetcher {
   #inFlight = 0
   /** The latest fetch has got an empty answer, or has gone out with the long wait that follows one. */
   #isIdle = false
+  /** The last response had outdated records, which the leader sends again in the next one. */
+  #expectsResend = false
   #failures = 0
   #backOff: Timer | null = null
   #isStopped = false
@@ -205,7 +207,9 @@ export class ReplicaFetcher {
     if (this.#inFlight > 1 || (this.#inFlight === 1 && !hasNews)) return
     if (this.#followed.size === 0 && (this.#forgotten.size === 0 || this.#inFlight > 0)) return
     const { peers, leader } = this.#options
-    const held = this.#inFlight === 1 && peers.isResponseArriving?.(leader) ? this.#unmoved() : none
+    const expectsRecords =
+      this.#inFlight === 1 && (this.#expectsResend || peers.isResponseArriving?.(leader))
+    const held = expectsRecords ? this.#unmoved() : none
     if (held.size > 0 && held.size === this.#changed.size) return
     if (this.#sessionEpoch > sessionEpochMax) this.#beginAnew()
     this.#isIdle &&= !hasNews
@@ -319,6 +323,7 @@ export class ReplicaFetcher {
       return
     }
     this.#failures = 0
+    this.#expectsResend = false
     this.#isIdle = response.partitions.length === 0 && sessionEpoch === this.#sessionEpoch - 1
     for (const result of response.partitions) this.#apply(result, sessionEpoch)
     // The log has taken the records, or does not want them.
@@ -333,6 +338,7 @@ export class ReplicaFetcher {
     const { partition, follower, asked } = followed
     // A later fetch has named the partition, so this answer is to an earlier position.
     if (followed.askedIn > sessionEpoch) {
+      this.#expectsResend ||= result.records.length > 0
       this.#options.applyLate(partition, follower, result)
       return
     }
@@ -417,6 +423,7 @@ export class ReplicaFetcher {
     this.#sessionId = this.#context.random.between(1, sessionEpochMax)
     this.#sessionEpoch = 0
     this.#inFlight = 0
+    this.#expectsResend = false
     this.#isIdle = false
   }
 
