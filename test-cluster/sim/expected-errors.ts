@@ -54,6 +54,16 @@ const ofPrefix: ReadonlySet<string> = new Set([
   'partition goes on without its missing records',
 ])
 
+/** A follower whose log ends inside its leader's deleted prefix must quarantine its records. */
+const isQuarantinedBelow = (
+  erasedTo: number,
+  phrase: string,
+  { keptIn, endOffset }: Readonly<Record<string, unknown>>,
+): boolean =>
+  phrase === 'committed records are lost' &&
+  typeof keptIn === 'string' &&
+  Number(endOffset) < erasedTo
+
 const ofSmallVolume: ReadonlySet<string> = new Set([
   'disk is full, producers are refused',
   'disk is full, its reserve is used up',
@@ -69,8 +79,8 @@ const ofSecondQuorum: ReadonlySet<string> = new Set(['another quorum met', 'node
 export class ExpectedErrors {
   /** Logs that were damaged when their node came back, as they may be. */
   readonly #damaged = new Set<string>()
-  /** Partitions whose oldest segments an operator has deleted on some node. */
-  readonly #prefixErased = new Set<string>()
+  /** For each partition, the highest offset up to which an operator has deleted segments. */
+  readonly #prefixErased = new Map<string, number>()
 
   /** Returns the failure that an error in the node's log means, or null. Beyond the budget, only a bug is one. */
   judge(
@@ -83,13 +93,16 @@ export class ExpectedErrors {
     // A node logs the damage again at each start, until it can set the log aside.
     const log = `${node.id} ${String(directory ?? `logs/${String(topic)}-${String(partition)}`)}`
     const name = `${String(topic)}-${String(partition)}`
-    if (node.wasHarmed && phrase === missingPrefix) this.#prefixErased.add(name)
+    const erasedTo = this.#prefixErased.get(name) ?? -1
+    if (node.wasHarmed && phrase === missingPrefix)
+      this.#prefixErased.set(name, Math.max(erasedTo, Number(fields['logStartOffset'])))
     const isExpected =
       ((node.lostWrites || this.#damaged.has(log)) && afterPowerLoss.has(phrase)) ||
       isOwnRemoval(node, phrase, directory) ||
       (fields['fromOffset'] !== undefined &&
         this.#prefixErased.has(name) &&
         ofPrefix.has(phrase)) ||
+      isQuarantinedBelow(erasedTo, phrase, fields) ||
       (node.hadSmallVolume && ofSmallVolume.has(phrase)) ||
       (phrase === 'node halts' && gaveUpAtStop(node, err)) ||
       (node.disks.wasHung && phrase === 'disk is hung') ||
