@@ -1,3 +1,4 @@
+import { tmpdir } from 'node:os'
 import { defineConfig } from 'vitest/config'
 
 export default defineConfig({
@@ -13,6 +14,9 @@ export default defineConfig({
     env: {
       TRIMARAN_CONTEXTS_FILE: `${import.meta.dirname}/no-contexts.json`,
       TRIMARAN_CONTEXT: '',
+      // Otherwise processes with a TMPDIR of their own compile the sources again, which doubles
+      // their startup time.
+      NODE_COMPILE_CACHE: `${tmpdir()}/node-compile-cache`,
     },
     testTimeout: 30_000,
     hookTimeout: 60_000,

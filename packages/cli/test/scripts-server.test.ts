@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { nodePortOf, noticeOfOtherMachines } from '@trimaran/scripts/server/zookeeper-era'
 import { trimaran, type Outcome } from './support/local-cli.ts'
 
@@ -46,9 +46,12 @@ describe('scripts for nodes', () => {
   test('three brokers that name the same ZooKeeper are one cluster, started at once or again', async () => {
     const start = (...ids: readonly number[]): Promise<readonly Outcome[]> =>
       Promise.all(ids.map(id => script('kafka-server-start.sh', '-daemon', settingsFile(id))))
+    onTestFinished(() => script('kafka-server-stop.sh'), 60_000)
     expect((await script('zookeeper-server-start.sh', 'config/zookeeper.properties')).code).toBe(0)
-    for (const { code, stderr } of await start(...nodeIds))
-      expect({ code, stderr }).toEqual({ code: 0, stderr: '' })
+    for (const { code, stderr } of await start(...nodeIds)) {
+      expect(stderr).toBe('')
+      expect(code).toBe(0)
+    }
     const made = await script(
       'kafka-topics.sh',
       '--create',
