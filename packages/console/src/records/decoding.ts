@@ -12,6 +12,7 @@ import {
   type RecordSchema,
   shareStateRecordSchemas,
 } from '@trimaran/protocol'
+import type { AvroType } from './avro-schema.ts'
 import { avroToJson, uuidText } from './avro.ts'
 import type { StoredRecord } from './batches.ts'
 import { Content, DecodeError, parsedBytesMax, type Decoded } from './content.ts'
@@ -140,6 +141,12 @@ function messageOf({ indexes, payload }: Frame): { indexes: number[]; rest: Buff
   }
 }
 
+/** Confluent's serializer writes a top-level `bytes` value without Avro's length prefix. */
+const avroTypeOf = (type: AvroType, { name, payload }: Frame): AvroType =>
+  type.kind === 'bytes' && name.by !== 'subject'
+    ? { ...type, kind: 'fixed', size: payload.length }
+    : type
+
 function decode(schema: Schema, frame: Frame): Decoded {
   const label = schemaText(frame.name)
   const { payload } = frame
@@ -155,7 +162,8 @@ function decode(schema: Schema, frame: Frame): Decoded {
   const done = { format: schema.format, schema: label, problem: null }
   try {
     if (schema.format === 'json') return { ...done, json: payload.toString() }
-    if (schema.format === 'avro') return { ...done, json: avroToJson(schema.type, payload) }
+    if (schema.format === 'avro')
+      return { ...done, json: avroToJson(avroTypeOf(schema.type, frame), payload) }
     const { indexes, rest } = messageOf(frame)
     const type = schema.message ?? messageAt(schema.files, indexes)
     const json = protobufToJson(schema.files, type, rest)

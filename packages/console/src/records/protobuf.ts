@@ -11,24 +11,13 @@ import {
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire'
 import * as known from '@bufbuild/protobuf/wkt'
 import { DecodeError } from './content.ts'
+import { linkFiles } from './protobuf-linker.ts'
 
 /** A file with all that it imports. The message indexes of a record count within `file`. */
 export interface ProtobufSchema {
   readonly registry: FileRegistry
   readonly file: DescFile
 }
-
-/** Registries leave these out of the references of a schema, and `protoc` does without `--include_imports`. */
-const wellKnown = [
-  known.file_google_protobuf_any,
-  known.file_google_protobuf_descriptor,
-  known.file_google_protobuf_duration,
-  known.file_google_protobuf_empty,
-  known.file_google_protobuf_field_mask,
-  known.file_google_protobuf_struct,
-  known.file_google_protobuf_timestamp,
-  known.file_google_protobuf_wrappers,
-].map(file => file.proto)
 
 /** Two bytes can stand for a message of a thousand fields, each of which is made and printed. */
 const fieldsMax = 200_000
@@ -38,7 +27,7 @@ function orDecodeError<T>(work: () => T): T {
   try {
     return work()
   } catch (error) {
-    throw new DecodeError((error as Error).message.slice(0, 200))
+    throw new DecodeError((error as Error).message.slice(0, 200) || 'it is malformed')
   }
 }
 
@@ -52,29 +41,17 @@ export const parseDescriptors = (
 ): ProtobufSchema =>
   orDecodeError(() =>
     schemaOf(
-      files.map(({ name, bytes }) => ({
-        ...fromBinary(known.FileDescriptorProtoSchema, bytes),
-        name,
-      })),
+      // Spreading would lose the defaults of unset fields, which are on the prototype.
+      files.map(({ name, bytes }) =>
+        Object.assign(fromBinary(known.FileDescriptorProtoSchema, bytes), { name }),
+      ),
     ),
   )
 
 function schemaOf(files: readonly known.FileDescriptorProto[]): ProtobufSchema {
-  const byName = new Map([...wellKnown, ...files].map(file => [file.name, file]))
-  const ordered: known.FileDescriptorProto[] = []
-  const add = (name: string): void => {
-    const file = byName.get(name)
-    if (file === undefined) return
-    byName.delete(name)
-    // An import that only defines options, such as confluent/meta.proto, may be missing. A missing type is reported.
-    file.dependency.forEach(add)
-    const dependency = file.dependency.filter(each => ordered.some(one => one.name === each))
-    ordered.push({ ...file, dependency, publicDependency: [], weakDependency: [] })
-  }
-  for (const { name } of files) add(name)
   const registry = createFileRegistry({
     $typeName: 'google.protobuf.FileDescriptorSet',
-    file: ordered,
+    file: linkFiles(files),
   })
   const file = registry.getFile(files.at(-1)?.name ?? '')
   if (file === undefined) throw new Error('it describes no file')

@@ -275,6 +275,20 @@ test('a registry gives Avro, Protobuf and JSON with their references, by id and 
   expect((await decoded(registry, swarm)).problem).toMatch(/more than 200000 fields/)
 })
 
+test('top-level Avro bytes with a schema id have no length prefix', async () => {
+  const registry = await registryOf({
+    '/r/schemas/ids/1': { schema: '"bytes"' },
+    '/r/schemas/ids/2': { schema: '{"type":"bytes","logicalType":"decimal","scale":2}' },
+    '/r/schemas/ids/3': { schema: '["null","bytes"]' },
+  })
+  const jsonOf = async (id, ...bytes) =>
+    (await decoded(registry, framed(id, Buffer.from(bytes)))).json
+  expect(await jsonOf(1, 2, 255)).toBe('"Av8="')
+  expect(await jsonOf(1)).toBe('""')
+  expect(await jsonOf(2, 123)).toBe('1.23')
+  expect(await jsonOf(3, 2, 2, 255)).toBe('"/w=="')
+})
+
 test('each failure of a registry is a sentence without its password, and no redirect is followed', async () => {
   const registry = await registryOf({
     '/r/schemas/ids/1': response => response.writeHead(302, { location: '/elsewhere' }).end(),
