@@ -1,8 +1,8 @@
 # Three nodes at localhost:9092, 9093 and 9094. Their settings are in deploy/docker-compose.yml.
+# The console is at http://localhost:19001. All ports are published on loopback.
 #
 #   docker-compose up                  # or: docker compose up
 #   npx trimaran topics create orders --partitions 6 --replication-factor 3
-#   npx trimaran console               # a link that logs in to the page at http://localhost:19001
 #   npx trimaran chaos run             # kills the leader again and again, and checks every record
 #   docker-compose down                # the data stays; -v removes it
 

@@ -1,6 +1,8 @@
 # Three combined nodes. From the host: localhost:9092,localhost:9093,localhost:9094 (other ports: TRIMARAN_PORT_1 … _3).
 # From other containers on this network: trimaran-1:29092,trimaran-2:29092,trimaran-3:29092.
 # The console is at http://localhost:19001 to 19003, for this machine only (other ports: TRIMARAN_CONSOLE_PORT_1 … _3).
+# All ports are published on loopback. For Kafka clients on other machines, set
+# TRIMARAN_BIND_ADDRESS=0.0.0.0 and TRIMARAN_ADVERTISED_HOST to the name that they connect to.
 #
 #   docker-compose -f deploy/docker-compose.yml up -d
 #   docker-compose -f deploy/docker-compose.yml down          # the data stays; -v removes it
@@ -35,6 +37,8 @@ x-environment: &environment
   KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3
   KAFKA_MIN_INSYNC_REPLICAS: 2
   KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
+  # The console needs no login: whoever reaches it also reaches the unauthenticated Kafka ports.
+  KAFKA_CONSOLE_ANONYMOUS_WRITE: 'true'
   # true: nodes can be made to lose data on command, from inside their container (docs/chaos.md). For tests only.
   KAFKA_TEST_FAULTS: ${TRIMARAN_TEST_FAULTS:-false}
   # For `docker exec trimaran-1 trimaran …`: the addresses that the host uses do not work inside a container.
@@ -55,10 +59,10 @@ services:
     environment:
       <<: *environment
       KAFKA_NODE_ID: 1
-      KAFKA_ADVERTISED_LISTENERS: EXTERNAL://localhost:${TRIMARAN_PORT_1:-9092},INTERNAL://trimaran-1:29092
+      KAFKA_ADVERTISED_LISTENERS: EXTERNAL://${TRIMARAN_ADVERTISED_HOST:-localhost}:${TRIMARAN_PORT_1:-9092},INTERNAL://trimaran-1:29092
       TRIMARAN_CONSOLE_URL: http://localhost:${TRIMARAN_CONSOLE_PORT_1:-19001}
     ports:
-      - '${TRIMARAN_PORT_1:-9092}:9092'
+      - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_PORT_1:-9092}:9092'
       - '127.0.0.1:${TRIMARAN_CONSOLE_PORT_1:-19001}:8080'
     volumes:
       - trimaran-1:/var/lib/trimaran
@@ -72,10 +76,10 @@ services:
     environment:
       <<: *environment
       KAFKA_NODE_ID: 2
-      KAFKA_ADVERTISED_LISTENERS: EXTERNAL://localhost:${TRIMARAN_PORT_2:-9093},INTERNAL://trimaran-2:29092
+      KAFKA_ADVERTISED_LISTENERS: EXTERNAL://${TRIMARAN_ADVERTISED_HOST:-localhost}:${TRIMARAN_PORT_2:-9093},INTERNAL://trimaran-2:29092
       TRIMARAN_CONSOLE_URL: http://localhost:${TRIMARAN_CONSOLE_PORT_2:-19002}
     ports:
-      - '${TRIMARAN_PORT_2:-9093}:9092'
+      - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_PORT_2:-9093}:9092'
       - '127.0.0.1:${TRIMARAN_CONSOLE_PORT_2:-19002}:8080'
     volumes:
       - trimaran-2:/var/lib/trimaran
@@ -89,10 +93,10 @@ services:
     environment:
       <<: *environment
       KAFKA_NODE_ID: 3
-      KAFKA_ADVERTISED_LISTENERS: EXTERNAL://localhost:${TRIMARAN_PORT_3:-9094},INTERNAL://trimaran-3:29092
+      KAFKA_ADVERTISED_LISTENERS: EXTERNAL://${TRIMARAN_ADVERTISED_HOST:-localhost}:${TRIMARAN_PORT_3:-9094},INTERNAL://trimaran-3:29092
       TRIMARAN_CONSOLE_URL: http://localhost:${TRIMARAN_CONSOLE_PORT_3:-19003}
     ports:
-      - '${TRIMARAN_PORT_3:-9094}:9092'
+      - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_PORT_3:-9094}:9092'
       - '127.0.0.1:${TRIMARAN_CONSOLE_PORT_3:-19003}:8080'
     volumes:
       - trimaran-3:/var/lib/trimaran

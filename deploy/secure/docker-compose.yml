@@ -1,6 +1,8 @@
 # Three nodes with SASL_SSL for clients, TLS between nodes, and ACLs, at localhost:9092, 9093 and 9094 (other ports: TRIMARAN_PORT_1 … _3).
 # From other containers on this network: trimaran-1:29092,trimaran-2:29092,trimaran-3:29092, with the same logins.
 # The console is at http://localhost:19001 to 19003, for this machine only (other ports: TRIMARAN_CONSOLE_PORT_1 … _3).
+# All ports are published on loopback. For Kafka clients on other machines, set
+# TRIMARAN_BIND_ADDRESS=0.0.0.0 and TRIMARAN_ADVERTISED_HOST to the name that they connect to.
 #
 #   docker-compose -f deploy/secure/docker-compose.yml up -d    # or: docker compose; it needs 1.29 or newer
 #   npx trimaran topics create orders --partitions 6 --replication-factor 3                # as admin
@@ -74,7 +76,7 @@ services:
       context: ../..
       dockerfile: deploy/Dockerfile
     entrypoint: sh /host/make-secrets.sh
-    command: --host trimaran-1 --host trimaran-2 --host trimaran-3 --user admin --user alice --user bob
+    command: --host trimaran-1 --host trimaran-2 --host trimaran-3 --host ${TRIMARAN_ADVERTISED_HOST:-localhost} --user admin --user alice --user bob
     network_mode: none
     healthcheck:
       disable: true
@@ -92,10 +94,10 @@ services:
     environment:
       <<: *environment
       KAFKA_NODE_ID: 1
-      KAFKA_ADVERTISED_LISTENERS: EXTERNAL://localhost:${TRIMARAN_PORT_1:-9092},INTERNAL://trimaran-1:29092
+      KAFKA_ADVERTISED_LISTENERS: EXTERNAL://${TRIMARAN_ADVERTISED_HOST:-localhost}:${TRIMARAN_PORT_1:-9092},INTERNAL://trimaran-1:29092
       TRIMARAN_CONSOLE_URL: http://localhost:${TRIMARAN_CONSOLE_PORT_1:-19001}
     ports:
-      - '${TRIMARAN_PORT_1:-9092}:9092'
+      - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_PORT_1:-9092}:9092'
       - '127.0.0.1:${TRIMARAN_CONSOLE_PORT_1:-19001}:8080'
     volumes:
       - trimaran-1:/var/lib/trimaran
@@ -111,10 +113,10 @@ services:
     environment:
       <<: *environment
       KAFKA_NODE_ID: 2
-      KAFKA_ADVERTISED_LISTENERS: EXTERNAL://localhost:${TRIMARAN_PORT_2:-9093},INTERNAL://trimaran-2:29092
+      KAFKA_ADVERTISED_LISTENERS: EXTERNAL://${TRIMARAN_ADVERTISED_HOST:-localhost}:${TRIMARAN_PORT_2:-9093},INTERNAL://trimaran-2:29092
       TRIMARAN_CONSOLE_URL: http://localhost:${TRIMARAN_CONSOLE_PORT_2:-19002}
     ports:
-      - '${TRIMARAN_PORT_2:-9093}:9092'
+      - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_PORT_2:-9093}:9092'
       - '127.0.0.1:${TRIMARAN_CONSOLE_PORT_2:-19002}:8080'
     volumes:
       - trimaran-2:/var/lib/trimaran
@@ -130,10 +132,10 @@ services:
     environment:
       <<: *environment
       KAFKA_NODE_ID: 3
-      KAFKA_ADVERTISED_LISTENERS: EXTERNAL://localhost:${TRIMARAN_PORT_3:-9094},INTERNAL://trimaran-3:29092
+      KAFKA_ADVERTISED_LISTENERS: EXTERNAL://${TRIMARAN_ADVERTISED_HOST:-localhost}:${TRIMARAN_PORT_3:-9094},INTERNAL://trimaran-3:29092
       TRIMARAN_CONSOLE_URL: http://localhost:${TRIMARAN_CONSOLE_PORT_3:-19003}
     ports:
-      - '${TRIMARAN_PORT_3:-9094}:9092'
+      - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_PORT_3:-9094}:9092'
       - '127.0.0.1:${TRIMARAN_CONSOLE_PORT_3:-19003}:8080'
     volumes:
       - trimaran-3:/var/lib/trimaran

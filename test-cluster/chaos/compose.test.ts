@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { apiOf } from '../../packages/console/test/support/console-api.ts'
+import { expectQuickStartConsole } from '../console/support/quick-start.ts'
 import { buildTimeoutMs, ComposeCluster, docker, dockerIsThere } from '../support/docker.ts'
 
 const timeout = 120_000
@@ -41,10 +42,22 @@ describe.skipIf(!dockerIsThere)('docker-compose up', { timeout }, () => {
     const { url, link } = JSON.parse(await trimaran('console --json'))
     expect(await docker('port', 'trimaran-1', '8080')).toBe(`127.0.0.1:${new URL(url).port}`)
     const stranger = apiOf(url, null)
-    expect(await stranger.ask('session')).toMatchObject({ ceiling: ['describe'] })
+    const proxied = { headers: { 'x-forwarded-for': '192.0.2.1' } }
+    expect(await stranger.ask('session', undefined, proxied)).toMatchObject({
+      ceiling: ['describe'],
+    })
     const { token } = await stranger.ask('login', { code: link.split('#code=')[1] })
     expect(await apiOf(url, token).ask('groups')).toMatchObject({ silent: [] })
     expect(await (await fetch(url)).text()).toContain('<html')
+  })
+
+  test('the Kafka ports are published on loopback', async () => {
+    for (const id of cluster.nodeIds)
+      expect(await docker('port', cluster.containerOf(id), '9092')).toMatch(/^127\.0\.0\.1:\d+$/)
+  })
+
+  test('a new user produces and browses records in the console without a login', async () => {
+    await expectQuickStartConsole(JSON.parse(await trimaran('console --json')).url)
   })
 
   test('the nodes log text for people', async () => {

@@ -59,6 +59,16 @@ describe.skipIf(!helmIsThere)('the chart', () => {
     expect(warningsOf(await render({}, ...sets.split(' ')))).toEqual([])
   })
 
+  test('trusts no loopback request, and scrapes over TLS if the HTTP port has it', async () => {
+    const metrics = { serviceMonitor: { enabled: true } }
+    const usual = await render({ metrics })
+    expect(propertiesIn(usual)[0]).toContain('http.trust.loopback=false')
+    expect(usual).not.toContain('scheme: https')
+    expect(await render({ metrics, config: { 'http.ssl.enable': true } })).toMatch(
+      /scheme: https\s+tlsConfig:\s+serverName: kafka.shop.svc.cluster.local\s+ca:/,
+    )
+  })
+
   test('renders the same text each time, and no secret', async () => {
     const values = { users: { shop: null } }
     const text = await render(values)

@@ -48,7 +48,7 @@ topics: {}
 tls:
   # Without one of the next two, the first installation makes an authority and a certificate.
   enabled: true
-  # A secret with tls.crt and tls.key, and with ca.crt unless the authority is a public one.
+  # A secret with tls.crt, tls.key and ca.crt. Public authorities do not certify cluster.local names.
   existingSecret: ''
   certManager:
     # As in { name: company-ca, kind: ClusterIssuer }.

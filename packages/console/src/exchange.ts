@@ -10,8 +10,12 @@ export interface Question {
   readonly body: string
   /** The address that the ACLs see, and by which failed logins are slowed. */
   readonly address: string
+  /** The client according to forwarding headers, or empty. It grants nothing. */
+  readonly forwardedFor: string
   /** The server listens on loopback only, and no proxy stands before it. */
   readonly isLocal: boolean
+  /** Unlike `isLocal`, this also holds through a published container port. */
+  readonly isAddressedToLocalhost: boolean
   /** The browser speaks HTTPS or to its own machine, so a password does not cross a network in the clear. */
   readonly isPrivate: boolean
 }

@@ -1,8 +1,7 @@
 /** The console's side of an HTTP server. A node runs it on its main thread, so it parses nothing and imports little. */
 import { once } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { isIP } from 'node:net'
-import { hostnameOf, isLoopback, isProxied } from '@trimaran/security/sites'
+import { isAddressedToLocalhost, isEncrypted, isLocalRequest } from '@trimaran/security/sites'
 import {
   type Answerer,
   failedReply,
@@ -43,11 +42,14 @@ export class Front {
     this.#answer = answer
   }
 
-  /** Never rejects. The caller has checked the request's host and site. */
+  /**
+   * Never rejects. The caller has checked the request's host and site. Without `trustsLoopback`,
+   * no request counts as local.
+   */
   async serve(
     request: IncomingMessage,
     response: ServerResponse,
-    boundAddress: string,
+    trustsLoopback: boolean,
   ): Promise<void> {
     if (response.destroyed) return
     const ended = new AbortController()
@@ -63,7 +65,7 @@ export class Front {
     })
     try {
       const reply =
-        refusal ?? (await this.#answer(await questionOf(request, boundAddress), ended.signal))
+        refusal ?? (await this.#answer(await questionOf(request, trustsLoopback), ended.signal))
       await send(response, reply, ended.signal)
     } catch {
       response.destroy()
@@ -82,19 +84,17 @@ export class Front {
   }
 }
 
-function isPrivate({ headers }: IncomingMessage): boolean {
+function isPrivate(request: IncomingMessage): boolean {
+  const { headers } = request
   // A client that forges these headers gives away only its own password.
   const isHttps =
     headers.origin?.startsWith('https:') ||
     headers['x-forwarded-proto'] === 'https' ||
     /\bproto="?https\b/i.test(headers.forwarded ?? '')
-  // A published port or a tunnel comes from another address, but the browser has named its own machine.
-  const host = hostnameOf(`http://${headers.host}`) ?? ''
-  const isOwnMachine = isIP(host) === 0 ? /(?:^|\.)localhost$/.test(host) : isLoopback(host)
-  return isHttps || (isOwnMachine && !isProxied(headers))
+  return isEncrypted(request) || isHttps || isAddressedToLocalhost(request)
 }
 
-async function questionOf(request: IncomingMessage, boundAddress: string): Promise<Question> {
+async function questionOf(request: IncomingMessage, trustsLoopback: boolean): Promise<Question> {
   const { headers, method = 'GET', url = '/', socket } = request
   const address = (socket.remoteAddress ?? '').replace(/^::ffff:(?=\d+\.)/, '')
   return {
@@ -106,7 +106,11 @@ async function questionOf(request: IncomingMessage, boundAddress: string): Promi
     ifNoneMatch: headers['if-none-match'] ?? '',
     body: Buffer.concat(await request.toArray()).toString(),
     address,
-    isLocal: isLoopback(boundAddress) && !isProxied(headers),
+    forwardedFor: String(
+      headers['x-forwarded-for'] ?? headers.forwarded ?? headers['x-real-ip'] ?? '',
+    ),
+    isLocal: trustsLoopback && isLocalRequest(request),
+    isAddressedToLocalhost: isAddressedToLocalhost(request),
     isPrivate: isPrivate(request),
   }
 }

@@ -25,6 +25,8 @@ export interface Account {
 export interface Policy {
   /** The visitors that may look without a login. */
   readonly admits: 'anybody' | 'this machine' | 'nobody'
+  /** Requests addressed to localhost have full access without a login. */
+  readonly hasAnonymousWrite?: boolean
   /** The principal of whoever is admitted, has the key or knows the account. */
   readonly principal: string
   readonly key: string | null

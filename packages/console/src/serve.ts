@@ -138,7 +138,9 @@ export async function serveConsole(options: ConsoleOptions): Promise<ServedConso
   const front = new Front(router.answer)
   server.on('request', (request, response) => {
     const reply = ownReplyOf(request, sites)
-    void (reply === null ? front.serve(request, response, address) : send(response, reply))
+    void (reply === null
+      ? front.serve(request, response, isLoopback(address))
+      : send(response, reply))
   })
   const shown = /^(?:0\.0\.0\.0|::)$/.test(address)
     ? 'localhost'

@@ -1,8 +1,10 @@
 /** Finds the user of a request: logins, their sessions, and the ceiling of those who have none. */
 import { createHash, timingSafeEqual } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Question } from './exchange.ts'
 import type { Account, Host, Identity, Login } from './host.ts'
 import { madeMsOf, newSecret } from '@trimaran/security/link-codes'
+import { LoginThrottle } from './login-throttle.ts'
 import { Refusal } from './refusal.ts'
 import { type Ceiling, ceilings } from './rights.ts'
 
@@ -11,10 +13,6 @@ const sessionMs = 12 * 3_600_000
 /** A script that sends Basic with each request logs in this often. */
 const basicSessionMs = 60_000
 const codeMs = 12 * 3_600_000
-const freeFailures = 5
-const waitMsMax = 30_000
-const failuresForgottenMs = 15 * 60_000
-const addressesMax = 10_000
 
 /** The answer of `GET session`, which is never refused. */
 export interface Session {
@@ -55,7 +53,7 @@ export const sessionHasEnded = (): Refusal =>
 export class Sessions {
   readonly #host: Host
   readonly #now: () => number
-  readonly #failures = new Map<string, { count: number; lastMs: number }>()
+  readonly #throttle = new LoginThrottle()
   /** Requests of a script that come together share one login. */
   readonly #basicLogins = new Map<string, Promise<void>>()
 
@@ -79,15 +77,19 @@ export class Sessions {
       : 'Run "trimaran console" on the machine of this node, or in its container, and open the link that it prints.'
   }
 
+  get #userCeiling(): Ceiling {
+    return this.#host.settings.isReadOnly ? ceilings.reader : null
+  }
+
   /** @throws Refusal with status 401 or 429 */
   async visitorOf(question: Question): Promise<Visitor> {
-    const { policy, settings, memory } = this.#host
+    const { policy, memory } = this.#host
     const { authorization, address } = question
     if (authorization === '') return this.#strangerOf(question)
     const [scheme, value] = schemeOf(authorization)
     const user = {
       address,
-      ceiling: settings.isReadOnly ? ceilings.reader : null,
+      ceiling: this.#userCeiling,
       isLoggedIn: true,
     }
     if (scheme === 'bearer' && policy.key !== null && isEqual(value, policy.key))
@@ -107,11 +109,12 @@ export class Sessions {
     return { ...user, principal, security, hasEnded: () => endsMs <= this.#now() }
   }
 
-  #strangerOf({ isLocal, address }: Question): Visitor {
-    const { admits, principal } = this.#host.policy
+  #strangerOf({ isLocal, isAddressedToLocalhost, address }: Question): Visitor {
+    const { admits, principal, hasAnonymousWrite = false } = this.#host.policy
     if (admits === 'nobody' || (admits === 'this machine' && !isLocal))
       throw new Refusal(401, this.howToLogIn)
-    const ceiling = isLocal ? ceilings.reader : ceilings.stranger
+    const guestCeiling = isLocal ? ceilings.reader : ceilings.stranger
+    const ceiling = hasAnonymousWrite && isAddressedToLocalhost ? this.#userCeiling : guestCeiling
     return { principal, address, ceiling, isLoggedIn: false, hasEnded: () => false }
   }
 
@@ -152,18 +155,19 @@ export class Sessions {
       this.#host.remember?.()
   }
 
-  async #check(given: Account, { address, isPrivate }: Question): Promise<Login> {
+  async #check(given: Account, question: Question): Promise<Login> {
+    const { address, isPrivate } = question
     const { account, hasSasl, principal } = this.#host.policy
     if (this.login !== 'password')
       throw new Refusal(401, `This console takes no password. ${this.howToLogIn}`)
     if (hasSasl && !isPrivate) {
       throw new Refusal(
         403,
-        'The password of a Kafka user needs HTTPS or loopback. Open the console through a proxy with TLS, or through a tunnel to localhost.',
+        'The password of a Kafka user needs HTTPS or loopback. Use a node with http.ssl.enable=true, a proxy with TLS, or a tunnel to localhost.',
       )
     }
-    // The attempt counts before its outcome is known, so that many at once are slowed too.
-    const failures = this.#countAttempt(address)
+    const attempt = this.#throttle.begin(given.user, question, this.#now())
+    if (attempt.delayMs > 0) await sleep(attempt.delayMs)
     const isAccount = account !== null && isEqual(textOf(given), textOf(account))
     const login = hasSasl
       ? await this.#host.logIn(given, address)
@@ -171,29 +175,8 @@ export class Sessions {
         ? { principal, endsMs: Infinity }
         : null
     if (login === null) throw new Refusal(401, 'The name or the password is wrong.')
-    failures.count -= 1
+    attempt.succeeded()
     return login
-  }
-
-  #countAttempt(address: string): { count: number } {
-    const nowMs = this.#now()
-    const known = this.#failures.get(address)
-    const isRecent = known !== undefined && nowMs - known.lastMs < failuresForgottenMs
-    const failures = isRecent ? known : { count: 0, lastMs: nowMs }
-    const waitMs = Math.min(waitMsMax, 1000 * 2 ** (failures.count - freeFailures))
-    const restMs = failures.lastMs + waitMs - nowMs
-    if (failures.count >= freeFailures && restMs > 0)
-      throw new Refusal(
-        429,
-        `Too many logins have failed. Try again in ${Math.ceil(restMs / 1000)} s.`,
-      )
-    failures.count += 1
-    failures.lastMs = nowMs
-    this.#failures.delete(address)
-    this.#failures.set(address, failures)
-    const [oldest = ''] = this.#failures.keys()
-    if (this.#failures.size > addressesMax) this.#failures.delete(oldest)
-    return failures
   }
 
   #open(login: Login): string {

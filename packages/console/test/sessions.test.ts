@@ -64,6 +64,16 @@ test('console.read.only puts a ceiling on a user too', async () => {
   expect(await ceilingOf(bearer(await logIn('alice')))).toEqual(reader)
 })
 
+test('console.anonymous.write applies to localhost only, and yields to console.read.only', async () => {
+  const policy = { hasAnonymousWrite: true }
+  const published = { ...local, isLocal: false, isAddressedToLocalhost: true }
+  const remote = { ...published, isAddressedToLocalhost: false }
+  expect(await start(policy).ceilingOf(published)).toBeNull()
+  expect(await start(policy).ceilingOf(remote)).toEqual(['describe'])
+  expect(await start().ceilingOf(published)).toEqual(['describe'])
+  expect(await start(policy, { isReadOnly: true }).ceilingOf(published)).toEqual(reader)
+})
+
 test('a code logs in once, within 12 hours, to the process that ran when it was made', async () => {
   const { world, sessions, ceilingOf } = start()
   const [code, late] = [newCode(key, world.nowMs), newCode(key, world.nowMs)]
@@ -100,7 +110,7 @@ test('there are 100 sessions, and a user who opens many ends only its own', asyn
   expect([await ceilingOf(bearer(ofAlice)), await ceilingOf(bearer(first))]).toEqual([null, 401])
 })
 
-test('failed logins are slowed for their address, and a login of another user does not end that', async () => {
+test('failed logins are throttled per user and address, and another user neither waits nor resets that', async () => {
   const { world, logIn } = start(sasl)
   const statusOf = (...given) =>
     logIn(...given).then(
@@ -110,7 +120,6 @@ test('failed logins are slowed for their address, and a login of another user do
   const atOnce = await Promise.all(Array.from({ length: 7 }, () => statusOf('alice', 'wrong')))
   expect(atOnce).toEqual([401, 401, 401, 401, 401, 429, 429])
   expect(await statusOf('alice', 'right', { ...local, address: '192.0.2.1' })).toBe(200)
-  world.nowMs += 1000
   expect([await statusOf('bob'), await statusOf('alice', 'wrong')]).toEqual([200, 429])
   world.nowMs += 15 * 60_000
   expect([await statusOf('alice', 'wrong'), await statusOf('alice')]).toEqual([401, 200])

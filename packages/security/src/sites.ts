@@ -1,5 +1,5 @@
 /** Which host names and which pages an HTTP server answers: its defences against DNS rebinding and forged requests. */
-import type { IncomingHttpHeaders } from 'node:http'
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { isIP } from 'node:net'
 
 export interface Sites {
@@ -15,10 +15,45 @@ const privateDomains = ['.localhost', '.local', '.internal', '.svc']
 export const isLoopback = (address: string | undefined): boolean =>
   address !== undefined && /^(::ffff:)?127\.|^::1$/.test(address)
 
-export const isProxied = (headers: IncomingHttpHeaders): boolean =>
-  'forwarded' in headers || 'x-forwarded-for' in headers
+const proxyHeader =
+  /^(?:forwarded|via|x-real-ip|(?:x|true)-client-ip)$|^(?:x-forwarded|x-original|x-envoy|l5d|cf|tailscale)-/
 
-export const hostnameOf = (url: string): string | null =>
+const isLocalhost = (name: string): boolean =>
+  isIP(name) === 0
+    ? /(?:^|\.)localhost$/.test(name)
+    : isLoopback(name) || name === '0.0.0.0' || name === '::'
+
+/**
+ * Returns whether the client says that it has addressed its own machine, without an HTTP proxy.
+ * That includes a published container port and a tunnel. Only a browser cannot forge it.
+ */
+export const isAddressedToLocalhost = ({ headers, httpVersion }: IncomingMessage): boolean =>
+  isLocalhost(hostnameOf(`http://${headers.host ?? ''}`) ?? '') &&
+  // An unconfigured nginx rewrites Host and adds no header, but it downgrades to HTTP/1.0.
+  httpVersion !== '1.0' &&
+  !Object.keys(headers).some(name => proxyHeader.test(name))
+
+/**
+ * Returns whether a request comes from this machine and shows no sign of a proxy. Sidecars use
+ * other loopback addresses, such as Istio's 127.0.0.6, and a TCP proxy leaves its port in Host.
+ */
+export function isLocalRequest(request: IncomingMessage): boolean {
+  const { remoteAddress = '', localAddress, localPort } = request.socket
+  const isLocalPeer =
+    /^(?:(?:::ffff:)?127\.0\.0\.1|::1)$/.test(remoteAddress) || remoteAddress === localAddress
+  const port = /:(\d+)$/.exec(request.headers.host ?? '')?.[1] ?? (isEncrypted(request) ? 443 : 80)
+  return (
+    isLocalPeer &&
+    isLoopback(localAddress) &&
+    Number(port) === localPort &&
+    isAddressedToLocalhost(request)
+  )
+}
+
+export const isEncrypted = ({ socket }: IncomingMessage): boolean =>
+  'encrypted' in socket && socket.encrypted === true
+
+const hostnameOf = (url: string): string | null =>
   URL.parse(url)
     ?.hostname.replace(/^\[(.*)\]$/, '$1')
     .replace(/\.$/, '') ?? null

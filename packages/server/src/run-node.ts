@@ -376,7 +376,7 @@ async function answerHttp(config: ServerConfig, options: HttpOptions): Promise<n
   const hasConsole = (await import('./config/console-config.ts')).consoleConfigOf(config) !== null
   const { serveHttp } = await import('./http/http-server.ts')
   const { httpAccessOf } = await import('./config/http-access.ts')
-  const access = await httpAccessOf(config)
+  const access = await httpAccessOf(config, logEvent)
   const serve = (address: HostPort): Promise<HttpServer> =>
     serveHttp(address, node, faults?.answer.bind(faults), access, hasConsole ? door : null)
   const { port } = await serve(httpListener).catch((error: unknown) => {

@@ -44,6 +44,20 @@ test.each([
   expect(consoleConfigOf(configOf(1, { ...http, ...settings }))).toMatchObject(wanted)
 })
 
+test.each([
+  ['SASL', sasl()],
+  ['TLS', protocols('PLAINTEXT', 'PLAINTEXT', 'SSL')],
+  ['ACLs', authorizer],
+  ['secured links', secret],
+  ['console.user', account],
+  ['http.token', { 'http.token': 'x'.repeat(16) }],
+  ['http.trust.loopback=false', { 'http.trust.loopback': 'false' }],
+])('console.anonymous.write is ignored with %s, with a warning', (_, settings) => {
+  const config = configOf(1, { ...http, ...settings, 'console.anonymous.write': 'true' })
+  expect(consoleConfigOf(config).hasAnonymousWrite).toBe(false)
+  expect(JSON.stringify(config.notices)).toContain('console.anonymous.write')
+})
+
 test('a key of the console that is wrong or has no effect is named', () => {
   const unused = settings =>
     configOf(1, settings).notices.flatMap(({ fields }) => fields?.keys ?? [])

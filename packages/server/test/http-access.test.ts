@@ -29,13 +29,20 @@ function statusOf(
   access,
   url,
   headers = {},
-  { from = '127.0.0.1', bound = '127.0.0.1', method = 'GET' } = {},
+  {
+    from = '127.0.0.1',
+    bound = '127.0.0.1',
+    method = 'GET',
+    to = '127.0.0.1',
+    httpVersion = '1.1',
+  } = {},
 ) {
   const asked = {
     url,
     method,
     headers: { host: 'localhost:8080', ...headers },
-    socket: { remoteAddress: from },
+    httpVersion,
+    socket: { remoteAddress: from, localAddress: to, localPort: 8080 },
   }
   return admit(asked, access, bound).refusal?.status ?? 200
 }
@@ -115,6 +122,37 @@ test.for(['/status', '/metrics', '/jolokia/list', '/profile'])(
     expect(statusOf(withoutToken, path, { authorization: 'Bearer ' }, stranger)).toBe(401)
   },
 )
+
+test.for([
+  ['an Istio sidecar in TCP mode', {}, { from: '::ffff:127.0.0.6' }],
+  ['a sidecar that connects to the pod address', {}, { to: '192.0.2.1' }],
+  ['a proxy that preserves Host', { host: 'kafka-0.shop.svc:8080' }],
+  ['a proxy addressed by IP', { host: '192.0.2.1:8080' }],
+  ['a TCP proxy on another port', { host: '127.0.0.1:8443' }],
+  ['a proxy that strips the port', { host: 'localhost' }],
+  ['a proxy that omits Host', { host: undefined }],
+  ['an unconfigured nginx', {}, { httpVersion: '1.0' }],
+  ...['x-forwarded-proto', 'x-forwarded-host', 'x-real-ip', 'via', 'l5d-client-id'].map(name => [
+    `a proxy that adds only ${name}`,
+    { [name]: 'value' },
+  ]),
+])('a request through %s needs the token', ([, headers, connection]) => {
+  expect(statusOf(secured, '/metrics', headers, connection)).toBe(401)
+  expect(statusOf(secured, '/metrics', { ...headers, ...bearer }, connection)).toBe(200)
+  expect(statusOf(secured, '/readyz', headers, connection)).toBe(200)
+})
+
+test.for([
+  ['127.0.0.1:8080', { from: '::ffff:127.0.0.1', to: '::ffff:127.0.0.1' }],
+  ['[::1]:8080', { from: '::1', to: '::1' }],
+  ['127.0.0.2:8080', { to: '127.0.0.2' }],
+  ['0.0.0.0:8080', {}],
+])('a direct request to %s is local, unless http.trust.loopback is false', async ([host, peer]) => {
+  const strict = await accessOf({ 'http.token': token, 'http.trust.loopback': 'false' })
+  expect(statusOf(secured, '/status', { host }, peer)).toBe(200)
+  expect(statusOf(strict, '/status', { host }, peer)).toBe(401)
+  expect(statusOf(strict, '/status', { host, ...bearer }, peer)).toBe(200)
+})
 
 test('a node counts as secured by a listener, its links, an authorizer or a token, and by nothing else', async () => {
   const file = join(directory, 'token')

@@ -69,7 +69,8 @@ function nameOf({ principal, isLoggedIn, lab }: Session): string {
 
 function rightsOf({ isLoggedIn, isReadOnly, ceiling, principal }: Session): string {
   if (isLoggedIn) return isReadOnly ? 'This console only reads.' : `You act as ${principal}.`
-  return ceiling?.length === 1
+  if (ceiling === null) return 'Guests have full access (console.anonymous.write).'
+  return ceiling.length === 1
     ? 'Guests see names and numbers, but no records.'
     : 'Guests may read, and change nothing.'
 }

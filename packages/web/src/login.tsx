@@ -54,8 +54,8 @@ export function Login({ session, onDone }: LoginProps): VNode {
       {notice && <Notice tone="bad">{notice}</Notice>}
       {isExposed && (
         <Notice tone="warn">
-          This page came by plain HTTP, so anybody on the way could read the password. Open it
-          through a proxy with TLS, or through a tunnel to localhost.
+          This page came by plain HTTP, so anybody on the way could read the password. Use a node
+          with http.ssl.enable=true, a proxy with TLS, or a tunnel to localhost.
         </Notice>
       )}
       {takesPassword && !isExposed && <PasswordForm onDone={onDone} />}

@@ -72,6 +72,8 @@
 {{- if include "trimaran.isSecured" $ -}}
   {{- $_ := set $own "node.link.secret.file" "/etc/trimaran/nodes/link-secret" -}}
   {{- $_ := set $own "http.token.file" "/etc/trimaran/metrics/token" -}}
+  {{- /* An injected sidecar may forward requests from other pods over loopback. */ -}}
+  {{- $_ := set $defaults "http.trust.loopback" false -}}
 {{- end -}}
 {{- if $.Values.tls.enabled -}}
   {{- $_ := set $own "ssl.keystore.location" "/etc/trimaran/tls" -}}

@@ -15,6 +15,15 @@ spec:
   endpoints:
     - port: http
       interval: {{ .interval }}
+      {{- if eq (get ($.Values.config | default dict) "http.ssl.enable" | toString | lower) "true" }}
+      scheme: https
+      tlsConfig:
+        serverName: {{ include "trimaran.name" $ }}.{{ include "trimaran.domain" $ }}
+        {{- if $.Values.tls.enabled }}
+        ca:
+          secret: { name: {{ include "trimaran.tlsSecret" $ | quote }}, key: ca.crt }
+        {{- end }}
+      {{- end }}
       {{- if include "trimaran.isSecured" $ }}
       authorization:
         credentials: { name: {{ include "trimaran.name" $ }}-metrics, key: token }

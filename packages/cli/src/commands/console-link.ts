@@ -22,8 +22,8 @@ export interface ConsoleLink {
   readonly link: string
 }
 
-const urlOf = ({ host, port }: HostPort): string =>
-  `http://${isEveryInterface(host) ? 'localhost' : host.includes(':') ? `[${host}]` : host}:${port}`
+const urlOf = ({ host, port }: HostPort, scheme = 'http'): string =>
+  `${scheme}://${isEveryInterface(host) ? 'localhost' : host.includes(':') ? `[${host}]` : host}:${port}`
 
 async function linkTo(url: string, dataDirectory: string): Promise<ConsoleLink> {
   const key = await readKey(dataDirectory).catch(({ code }: NodeJS.ErrnoException) => {
@@ -51,9 +51,10 @@ export async function localLink(
 }
 
 export async function linkByConfig(file: string, url: string | undefined): Promise<ConsoleLink> {
-  const [{ loadConfig }, { consoleConfigOf }, { readText }] = await Promise.all([
+  const [{ loadConfig }, { consoleConfigOf }, { hasHttpTls }, { readText }] = await Promise.all([
     import('@trimaran/server/config/server-config'),
     import('@trimaran/server/config/console-config'),
+    import('@trimaran/server/config/http-tls'),
     import('@trimaran/terminal/read-text'),
   ])
   const config = loadConfig({ file: readText(file), environment: process.env })
@@ -62,7 +63,8 @@ export async function linkByConfig(file: string, url: string | undefined): Promi
     throw new UsageError(
       `The node of ${file} serves no console: that needs http.listener, and console.enable.`,
     )
-  const found = await linkTo(url ?? urlOf(config.httpListener), config.dataDirectory)
+  const scheme = hasHttpTls(config.properties) ? 'https' : 'http'
+  const found = await linkTo(url ?? urlOf(config.httpListener, scheme), config.dataDirectory)
   if (!own.hasKey || found.link.includes('#')) return found
   throw new CliError(
     `There is no ${keyFileOf(config.dataDirectory)}. Start the node first, and run this in its working directory.`,

@@ -33,7 +33,7 @@ export class MemberConsole {
     const key = own.hasKey ? this.#key : null
     this.#door = new ConsoleDoor({ config, own, host, key, startedBy: 'unknown', logEvent })
     const address = { host: loopbackHost, port: this.#port }
-    const access = await httpAccessOf(config)
+    const access = await httpAccessOf(config, logEvent)
     this.#server = await serveHttp(
       address,
       () => host.node,

@@ -9,6 +9,7 @@ allow.everyone.if.no.acl.found | string | false | R |  | If true, the authorizer
 broker.rack.file | string | null | R |  | A file that holds broker.rack.
 compressed.batches.inspect | boolean | true | R |  | Whether compressed batches are unpacked and checked even if their topic does not need their content.
 console.always.on | boolean | false | R |  | Whether the console runs from the node's start, so that its curves do not begin with the first visit.
+console.anonymous.write | boolean | false | R |  | Gives console requests addressed to localhost full access without a login, on a node without security settings.
 console.enable | boolean | true | R |  | Whether http.listener serves the console.
 console.listener.name | string | null | R |  | The listener whose users and addresses the console has; by default the first that is not between brokers.
 console.password | password | null | R |  | The password of console.user.
@@ -19,8 +20,10 @@ console.user | string | null | R |  | In a cluster without SASL and ACLs, only t
 disk.reserve.bytes | long | -1 | R | >=-1 | Producers are refused while the volume of the logs has fewer bytes free; -1 lets it follow from the volume's size.
 http.allowed.hosts | list |  | R |  | Further names under which http.listener is asked, and sites whose pages may ask it.
 http.listener | string | null | R |  | The host:port of the console, /healthz, /metrics and /status, which are not served without it.
+http.ssl.enable | boolean | false | R |  | Whether http.listener serves TLS, with the key store of listener.name.http.ssl.* or ssl.*.
 http.token | password | null | R |  | With this token other machines may read /status, /metrics, /jolokia and /profile of a secured node.
 http.token.file | string | null | R |  | A file that holds http.token.
+http.trust.loopback | boolean | true | R |  | Whether direct requests to localhost need no http.token. Disable it if a proxy runs on the node's machine.
 initial.acls | string | null | R |  | The ACLs that the cluster begins with; they are recorded once.
 initial.scram.credentials | password | null | R |  | The SCRAM users that the cluster begins with, as --add-scram takes them; they are recorded once.
 share.coordinator.state.topic.prune.interval.ms | int | 300000 | R | >=1 | How often a share coordinator deletes the records of its log that it no longer needs.

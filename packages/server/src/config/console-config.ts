@@ -13,6 +13,8 @@ export interface ConsoleConfig {
   /** A cluster with SASL or ACLs has neither a key nor `console.user`: its users are Kafka's. */
   readonly hasKey: boolean
   readonly admits: 'anybody' | 'this machine' | 'nobody'
+  /** Requests addressed to localhost have full access without a login. */
+  readonly hasAnonymousWrite: boolean
   readonly account: { readonly user: string; readonly password: string } | null
   readonly isReadOnly: boolean
   readonly isAlwaysOn: boolean
@@ -66,6 +68,7 @@ export function consoleConfigOf(place: Place, notices: ConfigNotice[] = []): Con
   if (place.httpListener === null || !settings.boolean('console.enable')) {
     const keys = [...properties.keys()].filter(key => key.startsWith('console.'))
     withoutEffect(keys, 'the console needs http.listener and console.enable')
+    if (place.httpListener === null) withoutEffect(['http.ssl.enable'], 'http.listener is not set')
     return null
   }
   const [user, password] = [text('console.user'), text('console.password')]
@@ -84,16 +87,20 @@ export function consoleConfigOf(place: Place, notices: ConfigNotice[] = []): Con
   const hasKey = !isForUsers && (listenerName !== null || !links.isAnythingSecured)
   const hasToken = text('http.token') !== '' || text('http.token.file') !== ''
   const hasTls = listeners.some(({ name }) => securityProtocols.get(name) === 'SSL')
+  const trustsLoopback = settings.boolean('http.trust.loopback')
+  const isSecured = hasToken || links.isAnythingSecured
+  const needsLogin = !hasKey || hasTls || user !== '' || (isSecured && !trustsLoopback)
+  const admits = needsLogin ? 'nobody' : isSecured ? 'this machine' : 'anybody'
+  const wantsAnonymousWrite = settings.boolean('console.anonymous.write')
+  const hasAnonymousWrite = wantsAnonymousWrite && admits === 'anybody' && trustsLoopback
+  if (wantsAnonymousWrite && !hasAnonymousWrite)
+    withoutEffect(['console.anonymous.write'], 'a node with security settings requires a login')
   return {
     listenerName,
     mechanisms: mechanismsOf(place, listenerName),
     hasKey,
-    admits:
-      !hasKey || hasTls || user !== ''
-        ? 'nobody'
-        : hasToken || links.isAnythingSecured
-          ? 'this machine'
-          : 'anybody',
+    admits,
+    hasAnonymousWrite,
     account: hasKey && user !== '' ? { user, password } : null,
     isReadOnly: settings.boolean('console.read.only'),
     isAlwaysOn: settings.boolean('console.always.on'),

@@ -1,12 +1,15 @@
 import { hostname } from 'node:os'
+import type { LogEvent } from '@trimaran/common'
+import { Settings } from '@trimaran/metadata'
 import type { HttpAccess } from '../http/gate.ts'
+import { hasHttpTls } from './http-tls.ts'
 import { itemsOf } from './listeners.ts'
 import { badConfig } from './notices.ts'
 import { readSecrets } from './secrets.ts'
 import type { ServerConfig } from './server-config.ts'
 
-/** Reads `http.token.file`. Throws BAD_CONFIG. */
-export async function httpAccessOf(config: ServerConfig): Promise<HttpAccess> {
+/** Reads `http.token.file` and the key store. Throws BAD_CONFIG. */
+export async function httpAccessOf(config: ServerConfig, logEvent: LogEvent): Promise<HttpAccess> {
   const { properties, advertised, listeners, nodeAdvertised, httpListener } = config
   const [token = null, ...others] = await readSecrets(properties, 'http.token')
   if (others.length > 0) throw badConfig('http.token.file has several lines; keep only the token')
@@ -21,6 +24,10 @@ export async function httpAccessOf(config: ServerConfig): Promise<HttpAccess> {
   return {
     isSecured: token !== null || config.links.isAnythingSecured,
     token,
+    trustsLoopback: new Settings(properties).boolean('http.trust.loopback'),
+    https: hasHttpTls(properties)
+      ? await (await import('../http/https.ts')).openHttps(properties, logEvent)
+      : null,
     ownHosts: [hostname(), ...addresses.map(each => each?.host ?? '')].map(name =>
       name.toLowerCase(),
     ),

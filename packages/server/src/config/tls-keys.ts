@@ -1,5 +1,6 @@
 import { usesTls } from '@trimaran/common'
 import type { Environment } from './environment.ts'
+import { hasHttpTls, httpListenerName } from './http-tls.ts'
 import type { ListenerProtocols } from './listener-protocols.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 
@@ -28,8 +29,10 @@ export function bitnamiTlsKeysOf(environment: Environment): ReadonlyMap<string, 
 /** Returns a notice of the keys for TLS that reach no listener. Throws BAD_CONFIG for a foreign source of principals. */
 export function checkTlsKeys(
   given: ReadonlyMap<string, string>,
-  { securityProtocols, isSecured }: ListenerProtocols,
+  { securityProtocols: kafkaProtocols, isSecured }: ListenerProtocols,
 ): readonly ConfigNotice[] {
+  const securityProtocols = new Map(kafkaProtocols)
+  if (hasHttpTls(given)) securityProtocols.set(httpListenerName, 'SASL_SSL')
   const protocols = [...securityProtocols.values()]
   const hasLinkTls = ['accept', 'require'].includes(given.get('node.link.security') ?? '')
   const unused: string[] = []

@@ -28,10 +28,12 @@ export class ConsoleDoor {
     if (node.own.isAlwaysOn) void this.#with(thread => thread.wake())
   }
 
-  serve(request: IncomingMessage, response: ServerResponse, boundAddress: string): void {
-    void this.#with(thread => thread.front.serve(request, response, boundAddress)).then(isDone => {
-      if (!isDone) response.destroy()
-    })
+  serve(request: IncomingMessage, response: ServerResponse, trustsLoopback: boolean): void {
+    void this.#with(thread => thread.front.serve(request, response, trustsLoopback)).then(
+      isDone => {
+        if (!isDone) response.destroy()
+      },
+    )
   }
 
   async close(): Promise<void> {

@@ -22,6 +22,17 @@ export class ConnectionTable {
     oldest.destroy()
   }
 
+  /** After a handshake, requests refer to the TLS socket instead of the TCP socket. */
+  replace(tcp: Socket, tls: Socket): void {
+    this.#sockets.delete(tcp)
+    this.add(tls)
+  }
+
+  /** Includes connections in the TLS handshake, which the HTTP server does not track. */
+  close(): void {
+    for (const socket of this.#sockets) socket.destroy()
+  }
+
   /** Notes a request. The connection stays until the end of `longResponse`. */
   used(socket: Socket, longResponse: ServerResponse | null): void {
     if (this.#sockets.delete(socket)) this.#sockets.add(socket)

@@ -1,29 +1,40 @@
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import {
+  isEncrypted,
   isFromForeignSite,
+  isLocalRequest,
   isLoopback,
   isOwnHost,
-  isProxied,
   type Sites,
 } from '@trimaran/security/sites'
+import type { Https } from './https.ts'
 
 export interface HttpAccess extends Sites {
   /** Other machines need the token for everything but the node's health. */
   readonly isSecured: boolean
   readonly token: string | null
+  /** If false, no request counts as local. */
+  readonly trustsLoopback: boolean
+  readonly https: Https | null
 }
 
 export const openAccess: HttpAccess = {
   isSecured: false,
   token: null,
+  trustsLoopback: true,
+  https: null,
   ownHosts: [],
   allowedHosts: [],
 }
 
 export interface Visit {
   readonly path: string
-  readonly refusal: { readonly status: number; readonly text: string } | null
+  readonly refusal: {
+    readonly status: number
+    readonly text: string
+    readonly location?: string
+  } | null
   /** The request comes from this machine, or has the token. */
   readonly isTrusted: boolean
   /** The answer may name topics, groups and nodes. */
@@ -43,12 +54,20 @@ export function admit(request: IncomingMessage, access: HttpAccess, boundAddress
   // Prometheus links to its targets.
   const mayBeLinked = !/^\/(?:profile$|faults\/|api\/)/.test(path)
   const isForeignSite = isFromForeignSite(request, access, mayBeLinked)
-  const isLocal = isLoopback(request.socket.remoteAddress) && isKnownHost && !isProxied(headers)
+  const isLocal = access.trustsLoopback && isLocalRequest(request)
+  const needsTls = access.https !== null && !isEncrypted(request) && !isLocal
   const isTrusted = hasToken || isLocal
-  const maySeeNames = !isForeignSite && (isTrusted || !access.isSecured)
+  const maySeeNames = !isForeignSite && (isTrusted || !(access.isSecured || needsTls))
   const visit = { path, isTrusted, maySeeNames, refusal: null }
   const refuse = (status: number, text: string): Visit => ({ ...visit, refusal: { status, text } })
   if (['/healthz', '/livez', '/readyz', '/api/health'].includes(path)) return visit
+  if (needsTls) {
+    const text = 'this port requires TLS (http.ssl.enable); use https://'
+    // Only the page is redirected. A script that followed would keep sending secrets in plaintext.
+    const url = path === '/' && isKnownHost ? URL.parse(`https://${headers.host ?? ''}`) : null
+    if (url === null) return refuse(400, text)
+    return { ...visit, refusal: { status: 307, text, location: `${url.origin}/` } }
+  }
   // Monitors find a node under names that it cannot know.
   const isForMonitors = (path === '/metrics' || isJolokiaPath(path)) && !isLoopback(boundAddress)
   if (!isKnownHost && !isForMonitors)
@@ -57,9 +76,10 @@ export function admit(request: IncomingMessage, access: HttpAccess, boundAddress
     return refuse(403, 'pages of other sites may not ask; name the site in http.allowed.hosts')
   // The console has logins of its own, and its page is the form for them.
   if (maySeeNames || isConsolePath(path)) return visit
+  const orLocally = access.trustsLoopback ? ', or connect to localhost without a proxy' : ''
   return refuse(
     401,
-    'this node is secured: ask on its own machine, or send its http.token as "Authorization: Bearer TOKEN"',
+    `this node is secured: send its http.token as "Authorization: Bearer TOKEN"${orLocally}`,
   )
 }
 

@@ -2,6 +2,7 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { itemMetricsText } from '@trimaran/broker'
 import { ClusterError, type HostPort } from '@trimaran/common'
+import { isLoopback } from '@trimaran/security/sites'
 import { clusterText } from './cluster-series.ts'
 import { ConnectionTable } from './connection-table.ts'
 import {
@@ -57,16 +58,19 @@ export async function serveHttp(
     const isLong = console !== null || (visit.isTrusted && visit.path === '/profile')
     connections.used(request.socket, isLong ? response : null)
     if (visit.refusal !== null) {
-      const { status, text } = visit.refusal
+      const { status, text, location } = visit.refusal
+      if (location !== undefined) response.setHeader('location', location)
       // A browser that was asked for Basic would send the password with the requests of foreign pages, too.
       if (status === 401) response.setHeader('www-authenticate', 'Bearer')
       respond(response, status, textType, `${text}\n`)
-    } else if (console !== null) console.serve(request, response, boundAddress)
+    } else if (console !== null)
+      console.serve(request, response, access.trustsLoopback && isLoopback(boundAddress))
     else if (isForConsole && door !== null) respond(response, 503, textType, 'starting\n')
     else if (!visit.isTrusted && visit.path.startsWith('/faults/') && faults !== null)
       respond(response, 403, textType, 'faults are for this machine only\n')
     else if (faults?.(request, response) !== true) answer(request, response, node(), visit)
   })
+  access.https?.attach(server, connections)
   server.on('connection', socket => connections.add(socket))
   server.requestTimeout = requestTimeoutMs
   server.headersTimeout = requestTimeoutMs
@@ -76,6 +80,8 @@ export async function serveHttp(
     close() {
       server.close()
       server.closeAllConnections()
+      connections.close()
+      access.https?.close()
     },
   }
 }

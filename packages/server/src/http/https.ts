@@ -1,0 +1,62 @@
+/**
+ * TLS for the HTTP port. The port also accepts plaintext connections, so that health probes and
+ * local tools need no trust store. The gate decides which requests those may carry.
+ */
+import type { Server } from 'node:http'
+import type { Socket } from 'node:net'
+import type { LogEvent } from '@trimaran/common'
+import { httpListenerName } from '../config/http-tls.ts'
+import { TlsListeners } from '../listener/tls-listeners.ts'
+import type { ConnectionTable } from './connection-table.ts'
+
+/** No HTTP method begins with this byte. */
+const tlsHandshakeRecord = 0x16
+
+export interface Https {
+  /** Performs the TLS handshake on the server's connections before the HTTP parser gets them. */
+  attach(server: Server, connections: ConnectionTable): void
+  close(): void
+}
+
+/** Loads the key store, and reloads it when its files change. Throws BAD_CONFIG. */
+export async function openHttps(
+  properties: ReadonlyMap<string, string>,
+  logEvent: LogEvent,
+): Promise<Https> {
+  // As with SASL_SSL, users authenticate above TLS, so the unprefixed ssl.client.auth is ignored.
+  const protocols = new Map([[httpListenerName, 'SASL_SSL' as const]])
+  const tls = await TlsListeners.open({ protocols, properties, logEvent })
+  return {
+    attach(server, connections) {
+      const handlers = server.listeners('connection') as ((socket: Socket) => void)[]
+      const serve = (socket: Socket): void => {
+        for (const handler of handlers) handler.call(server, socket)
+        socket.resume()
+      }
+      server.removeAllListeners('connection').on('connection', socket => {
+        peekFirstByte(socket, server.headersTimeout, byte => {
+          if (byte !== tlsHandshakeRecord) return serve(socket)
+          tls.accept(socket, httpListenerName, secured => {
+            if (secured === null) return
+            connections.replace(socket, secured.socket)
+            serve(secured.socket)
+          })
+        })
+      })
+    },
+    close: () => tls.close(),
+  }
+}
+
+/** Destroys a socket that ends or stays idle before its first byte. */
+function peekFirstByte(socket: Socket, timeoutMs: number, done: (byte: number) => void): void {
+  const destroy = (): void => void socket.destroy()
+  const timer = setTimeout(destroy, timeoutMs)
+  socket.on('error', destroy).once('end', destroy)
+  socket.once('close', () => clearTimeout(timer))
+  socket.once('data', (chunk: Buffer) => {
+    clearTimeout(timer)
+    socket.off('end', destroy).pause().unshift(chunk)
+    done(chunk.readUInt8(0))
+  })
+}
