@@ -196,11 +196,14 @@ async function statusOf(url: string, headers: object, method = 'GET') {
 }
 
 test('a foreign site and a foreign host name get nothing but the health', async () => {
-  const { url } = await start({ allowedHosts: ['.Example.org'] })
+  const { url, key } = await start({ allowedHosts: ['.Example.org'] })
   const numbers = `${url}/api/v1/numbers`
   const link = { 'sec-fetch-site': 'same-site', 'sec-fetch-dest': 'document' }
   expect(await statusOf(numbers, { host: 'foreign.example' })).toBe(421)
-  expect(await statusOf(numbers, { host: 'kafka.example.org' })).toBe(200)
+  // Under a public name, a request reaches a loopback port only through a proxy.
+  const allowed = { host: 'kafka.example.org' }
+  expect(await statusOf(numbers, allowed)).toBe(401)
+  expect(await statusOf(numbers, { ...allowed, authorization: `Bearer ${key}` })).toBe(200)
   expect(await statusOf(numbers, { origin: 'http://127.0.0.1:1' })).toBe(403)
   expect(await statusOf(numbers, link)).toBe(403)
   expect(await statusOf(`${url}/`, link)).toBe(200)
