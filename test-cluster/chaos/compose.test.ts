@@ -57,7 +57,9 @@ describe.skipIf(!dockerIsThere)('docker-compose up', { timeout }, () => {
   })
 
   test('a new user produces and browses records in the console without a login', async () => {
-    await expectQuickStartConsole(JSON.parse(await trimaran('console --json')).url)
+    const { url } = JSON.parse(await trimaran('console --json'))
+    expect(await apiOf(url, null).ask('session')).toMatchObject({ ceiling: null })
+    await expectQuickStartConsole(url)
   })
 
   test('the nodes log text for people', async () => {

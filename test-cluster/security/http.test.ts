@@ -148,6 +148,7 @@ test('the console settings of the quick start work through a published port', as
   const config = Object.fromEntries(
     [...properties].filter(([key]) => /^(console|http)\./.test(key)),
   )
+  expect(config).toHaveProperty(['console.anonymous.write'], 'true')
   await using cluster = await startCluster({ nodes: 1, console: true, config })
   await expectQuickStartConsole(await forward(cluster.consoleUrl))
 })
