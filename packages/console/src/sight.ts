@@ -3,7 +3,7 @@ import { ResponseError } from '@trimaran/admin/client'
 import { describeConfigs, topicResource } from '@trimaran/admin/configs'
 import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { isDenial } from '@trimaran/client/outcome'
-import type { NodeId } from '@trimaran/common'
+import { type NodeId, redactOverrideWarnings } from '@trimaran/common'
 import { isUnderMinIsr } from '@trimaran/journal/partition-health'
 import { aclOperations, apis, errorCodes } from '@trimaran/protocol'
 import type { Points } from './curve.ts'
@@ -113,6 +113,7 @@ async function ownView(client: ClusterClient, names: readonly string[] | null) {
   return {
     metadata,
     seesCluster: allows((cluster ?? metadata).clusterAuthorizedOperations, 'describe'),
+    seesConfigs: allows((cluster ?? metadata).clusterAuthorizedOperations, 'describeConfigs'),
   }
 }
 
@@ -122,6 +123,7 @@ export class Sight {
   /** True with DESCRIBE on the cluster. */
   readonly seesCluster: boolean
   readonly clusterId: string | null
+  readonly #seesConfigs: boolean
   readonly #sampler: Sampler
   readonly #sample: Sample
   readonly #asked: readonly TopicMetadata[]
@@ -130,7 +132,7 @@ export class Sight {
   constructor(
     sampler: Sampler,
     sample: Sample,
-    { metadata, seesCluster }: Awaited<ReturnType<typeof ownView>>,
+    { metadata, seesCluster, seesConfigs }: Awaited<ReturnType<typeof ownView>>,
     minimums: ReadonlyMap<string, number>,
   ) {
     this.#minimums = minimums
@@ -139,6 +141,7 @@ export class Sight {
     this.#asked = metadata.topics
     this.topics = metadata.topics.filter(({ errorCode }) => errorCode === errorCodes.NONE)
     this.seesCluster = seesCluster
+    this.#seesConfigs = seesConfigs
     this.clusterId = metadata.clusterId
   }
 
@@ -214,7 +217,11 @@ export class Sight {
     | null {
     const node = this.seesCluster ? this.#sample.nodes.get(nodeId) : undefined
     if (node === undefined) return null
-    const { timeMs, isSilent, facts, disk, traffic, rates } = node
+    const { timeMs, isSilent, disk, traffic, rates } = node
+    const facts =
+      node.facts === null || this.#seesConfigs
+        ? node.facts
+        : { ...node.facts, warnings: redactOverrideWarnings(node.facts.warnings) }
     return { timeMs, isSilent, facts, disk, traffic, rates: rates.all }
   }
 

@@ -12,8 +12,12 @@ import { topicRows } from '../src/topics/rows.ts'
 const password = 'a password'
 let cluster: LocalCluster
 beforeAll(async () => {
-  const users = { shop: { password, acls: [{ allow: 'describe', topic: 'orders' }] } }
-  cluster = await startCluster({ nodes: 1, security: { users } })
+  const users = {
+    shop: { password, acls: [{ allow: 'describe', topic: 'orders' }] },
+    monitor: { password, acls: [{ allow: 'describe', cluster: true }] },
+  }
+  const config = { 'unclean.leader.election.enable': false }
+  cluster = await startCluster({ nodes: 1, config, security: { users } })
   await cluster.createTopic({ name: 'orders', records: [{ value: 'one' }] })
   await cluster.createTopic({ name: 'salaries', partitions: 3 })
 })
@@ -116,6 +120,31 @@ test('a node that is not ready yet is shown so, with what it waits for', async (
   expect(nodeRowsOf(sight)).toMatchObject([
     { state: { text: 'Not ready yet' }, warnings: ['It waits for its vote in the quorum.'] },
   ])
+})
+
+test('the warning for an overridden setting names it only with DESCRIBE_CONFIGS', async () => {
+  const [admin, monitor] = [await clientOf(), await clientOf('monitor')]
+  const name = 'unclean.leader.election.enable'
+  const configs = [{ name, configOperation: 0, value: 'true' }]
+  await admin.request(apis.incrementalAlterConfigs, {
+    resources: [{ resourceType: 4, resourceName: '', configs }],
+    validateOnly: false,
+  })
+  const warningsOf = async (client: ClusterClient) =>
+    (await describeNode(await client.anyBroker(), { topics: [] })).node.warnings
+  const full = [expect.stringContaining(`${name}=false`)]
+  const redacted = [
+    'Node 1 has an overridden setting. The details require DESCRIBE_CONFIGS on the cluster.',
+  ]
+  await expect.poll(() => warningsOf(admin), { timeout: 20_000 }).toEqual(full)
+  expect(await warningsOf(monitor)).toEqual(redacted)
+
+  const ended = new AbortController()
+  onTestFinished(() => ended.abort())
+  const sampler = samplerOf({ client: admin, signal: ended.signal })
+  const shared = () => sampler
+  expect(await nodeRows({ client: admin, shared })).toMatchObject([{ warnings: full }])
+  expect(await nodeRows({ client: monitor, shared })).toMatchObject([{ warnings: redacted }])
 })
 
 test('an answer in pages has every replica once', async () => {

@@ -4,6 +4,7 @@
  * It is never refused, but leaves out what the caller may not see. The node, its clients and all sizes need DESCRIBE on
  * the cluster, a topic DESCRIBE on itself, and its min.insync.replicas DESCRIBE_CONFIGS.
  */
+import { redactOverrideWarnings } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
 import { errorCodes, privateApis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { checkedByHandler } from '../access/rules.ts'
@@ -54,7 +55,9 @@ function visibleFacts(context: AdminContext): Response['node'] {
   const hasHiddenTopics =
     visible.length < replicaProblems.length ||
     ![...context.image().topicsByName.keys()].every(isVisible)
-  return { ...facts, replicaProblems: visible, hasHiddenTopics }
+  const seesConfigs = context.caller.may('describeConfigs', 'cluster')
+  const warnings = seesConfigs ? facts.warnings : redactOverrideWarnings(facts.warnings)
+  return { ...facts, warnings, replicaProblems: visible, hasHiddenTopics }
 }
 
 function failed(_request: Request, errorCode: number): Response {

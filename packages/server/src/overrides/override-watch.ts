@@ -1,4 +1,4 @@
-import { type Clock, nextRunMs, type Tell } from '@trimaran/common'
+import { type Clock, nextRunMs, overrideWarning, type Tell } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import type { RaftStatus } from '@trimaran/raft'
 import type { PeerLinks } from '../rpc/peer-links.ts'
@@ -53,11 +53,7 @@ export class OverrideWatch {
     const { nodeId } = this.#options.config
     return [...this.#overrides.values()]
       .filter(weakensDurability)
-      .map(
-        ({ key, configured, effective, source, remedy }) =>
-          `Node ${nodeId} is configured with ${key}=${configured}, but the effective value is ` +
-          `${effective}, from ${source}. Change the node's configuration, or apply it: ${remedy}`,
-      )
+      .map(override => overrideWarning(nodeId, override))
   }
 
   #check(): void {
