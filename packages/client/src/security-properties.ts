@@ -1,21 +1,29 @@
 import { ClusterError, securityProtocols, usesSasl, usesTls } from '@trimaran/common'
+import { redactResolved } from '@trimaran/security/config-providers'
 import { systemPropertiesOf } from '@trimaran/security/jaas'
 import { settingsOf } from '@trimaran/security/settings'
 import { ClientError } from './errors.ts'
+import { resolveClientProperties } from './provider-references.ts'
 import { loginOf } from './sasl/login-properties.ts'
-import type { ClientSecurity } from './security.ts'
-import { tlsOf, wrongProperty, type PropertyReader } from './tls-properties.ts'
+import { type ClientSecurity, isSecurityProperty } from './security.ts'
+import { tlsOf, type PropertyReader } from './tls-properties.ts'
+
+const badOption = (message: string): ClientError => new ClientError(message, { kind: 'badOption' })
 
 /** Does the work of `clientSecurityOf` for every protocol but PLAINTEXT. */
 export async function readSecurity(
-  protocolName: string,
-  properties: ReadonlyMap<string, string>,
+  given: ReadonlyMap<string, string>,
   environment: Readonly<Record<string, string | undefined>>,
 ): Promise<ClientSecurity> {
+  const properties = resolveClientProperties(given, isSecurityProperty, {
+    isStrict: true,
+    environment: { ...process.env, ...environment },
+  })
+  const protocolName = properties.get('security.protocol')?.trim().toUpperCase()
   const protocol = securityProtocols.find(each => each === protocolName)
   if (protocol === undefined) {
-    const known = securityProtocols.join(', ')
-    throw wrongProperty('security.protocol', `"${protocolName}" is none of ${known}.`)
+    const problem = `"${protocolName}" is none of ${securityProtocols.join(', ')}.`
+    throw badOption(redactResolved(`security.protocol: ${problem}`, given, properties))
   }
   const reader: PropertyReader = {
     settings: settingsOf(properties),
@@ -29,7 +37,7 @@ export async function readSecurity(
       ...(reader.warnings.length > 0 && { warnings: reader.warnings }),
     }
   } catch (error) {
-    if (!(error instanceof ClusterError)) throw error
-    throw new ClientError(error.message, { kind: 'badOption' })
+    if (!(error instanceof ClusterError || error instanceof ClientError)) throw error
+    throw badOption(redactResolved(error.message, given, properties))
   }
 }

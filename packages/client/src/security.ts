@@ -56,6 +56,7 @@ export interface UnsecuredToken {
 /**
  * Reads Kafka's client properties, as Java or librdkafka spells them, and the key stores that they name. Without
  * `sasl.jaas.config`, the section `KafkaClient` of the JAAS file that `KAFKA_OPTS` of `environment` names counts.
+ * Config provider references are resolved, with `environment` on top of this process's variables.
  * @throws ClientError that names the property that is wrong
  */
 export async function clientSecurityOf(
@@ -67,9 +68,9 @@ export async function clientSecurityOf(
   const protocol = all.get('security.protocol')?.trim().toUpperCase() ?? 'PLAINTEXT'
   if (protocol === 'PLAINTEXT') return {}
   const { readSecurity } = await import('./security-properties.ts')
-  return readSecurity(protocol, all, environment)
+  return readSecurity(all, environment)
 }
 
 /** Returns true for the properties that `clientSecurityOf` is about. */
 export const isSecurityProperty = (key: string): boolean =>
-  /^(security\.|ssl\.|sasl\.|https\.ca\.|enable\.(ssl|sasl)\.)/.test(key)
+  /^(config\.providers|security\.|ssl\.|sasl\.|https\.ca\.|enable\.(ssl|sasl)\.)/.test(key)

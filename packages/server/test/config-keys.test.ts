@@ -35,7 +35,10 @@ test('every key is read by a part of the node, or is on the list of those withou
     cwd: packages,
   })
     // A cordon counts only if it is set in the running cluster, so its key is inert in a node's properties.
-    .filter(path => !/(?:-table|inert-keys|topic-config|empty-values|cordon)\.ts$/.test(path))
+    .filter(
+      path =>
+        !/(?:-table|inert-keys|ignored-security|topic-config|empty-values|cordon)\.ts$/.test(path),
+    )
     .map(path => readFileSync(join(packages, path), 'utf8'))
     .join()
   const topicKeysRead = [...topicConfigs.values()].filter(({ name }) => {

@@ -446,7 +446,10 @@ test('keys without effect are named once at the start, unless they have their de
     {
       level: 'warn',
       phrase: 'configuration keys without effect: what they ask for is not supported',
-      fields: { keys: ['transaction.two.phase.commit.enable'] },
+      fields: {
+        keys: ['transaction.two.phase.commit.enable'],
+        instead: ['producers cannot use two-phase commit'],
+      },
     },
     {
       level: 'info',

@@ -1,6 +1,7 @@
 /** Kafka's client properties, as commands and scripts take them from files and from the command line. */
 import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
+import { resolveClientProperties } from '@trimaran/client/provider-references'
 import {
   clientSecurityOf,
   isSecurityProperty,
@@ -30,15 +31,32 @@ export const withAbsolutePaths = (
     }),
   )
 
+/** Java clients have none of these keys. */
+const librdkafkaKey =
+  /^[ \t]*(?:sasl\.(?:username|password|mechanisms|oauthbearer\.client\.(?:id|secret))|ssl\.(?:ca|key|certificate)\.(?:location|pem)|metadata\.broker\.list)[ \t]*=/m
+const credentialLine =
+  /^[ \t]*(?:sasl\.(?:username|password|oauthbearer\.client\.(?:id|secret))|ssl\.key(?:store)?\.password)[ \t]*=.*/gm
+
+function readProperties(file: string): ClientProperties {
+  const text = readText(file)
+  // librdkafka files have no escapes. Other values keep Java's, which inline PEM text needs.
+  const escaped = librdkafkaKey.test(text)
+    ? text.replaceAll(credentialLine, line => line.replaceAll('\\', '\\\\'))
+    : text
+  // Security properties are resolved on use, so that a saved context holds no resolved secret.
+  return resolveClientProperties(
+    parseProperties(escaped),
+    key => !isSecurityProperty(key) && !key.startsWith('listener.name.'),
+  )
+}
+
 /** Reads a file that the user has named. Its paths begin at the current directory, as in Kafka, or else beside it. */
 export const readClientProperties = (file: string): ClientProperties =>
-  withAbsolutePaths(parseProperties(readText(file)), ['.', dirname(file)])
+  withAbsolutePaths(readProperties(file), ['.', dirname(file)])
 
 /** Reads the file of a cluster that a command has found; null stands for a cluster without one. */
 export const readFoundProperties = (file: string | null): ClientProperties =>
-  file === null
-    ? new Map()
-    : withAbsolutePaths(parseProperties(readText(file)), [dirname(file), '.'])
+  file === null ? new Map() : withAbsolutePaths(readProperties(file), [dirname(file), '.'])
 
 /** Parses the values of `--command-property`. An error does not quote one, since it may be a password. */
 export const parseClientProperties = (lines: readonly string[]): ClientProperties =>
@@ -56,6 +74,18 @@ export function keysText(keys: readonly string[]): string {
   return [...new Set(shown)].join(', ')
 }
 
+/** The security properties that the client applies, or that restrict nothing. */
+const recognizedKeys: readonly RegExp[] = [
+  /^config\.providers(?:\.|$)/,
+  /^security\.(?:protocol|providers|inter\.broker\.protocol)$/,
+  /^ssl\.(?:key|trust)store\.(?:location|password|type|key|certificates|certificate\.chain)$/,
+  /^(?:ssl\.(?:ca|key|certificate)|https\.ca)\.(?:location|pem)$/,
+  /^ssl\.(?:key\.password|cipher\.suites|enabled\.protocols|protocol|provider|client\.auth)$/,
+  /^ssl\.(?:endpoint\.identification\.algorithm|engine\.factory\.class)$/,
+  /^enable\.(?:ssl\.certificate\.verification|sasl\.oauthbearer\.unsecure\.jwt)$/,
+  /^sasl\.(?:mechanisms?|username|password|jaas\.config|(?:client|login|oauthbearer)\..+)$/,
+]
+
 /** Works like `clientSecurityOf`, with this process's KAFKA_OPTS, and prints the warnings. */
 export async function securityOf(properties: ClientProperties): Promise<ClientSecurity> {
   const security = await clientSecurityOf(properties, process.env)
@@ -69,5 +99,10 @@ export async function securityOf(properties: ClientProperties): Promise<ClientSe
     const protocol = properties.get('security.protocol') ?? 'PLAINTEXT'
     printWarning(`Without effect while security.protocol is ${protocol}: ${keysText(unused)}.`)
   }
+  const ignored = [...properties.keys()]
+    .filter(key => isSecurityProperty(key) && !unused.includes(key))
+    .filter(key => !recognizedKeys.some(pattern => pattern.test(key)))
+  if (ignored.length > 0)
+    printWarning(`Unknown or unsupported security properties are ignored: ${keysText(ignored)}.`)
   return security
 }

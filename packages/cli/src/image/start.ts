@@ -86,7 +86,7 @@ async function configure(
   { configFile, overrides }: Arguments,
   environment: Variables,
 ): Promise<{ readonly config: ServerConfig; readonly settings: string }> {
-  const [{ loadConfig }, { parseProperties }, { readConfigFile }] = await Promise.all([
+  const [{ loadConfig }, { parseServerProperties }, { readConfigFile }] = await Promise.all([
     import('@trimaran/server/config/server-config'),
     import('@trimaran/server/config/properties-file'),
     import('@trimaran/server/run-node'),
@@ -101,7 +101,7 @@ async function configure(
     environment,
     constrainedBytes: process.constrainedMemory(),
     ...(place?.isAbove === true
-      ? { overrides: { ...Object.fromEntries(parseProperties(file)), ...overrides } }
+      ? { overrides: { ...Object.fromEntries(parseServerProperties(file)), ...overrides } }
       : { file, overrides }),
   })
   const { httpListener } = config

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isEveryInterface } from '@trimaran/common'
 import { parseProperties } from '@trimaran/server/config/properties-file'
+import { StaticResolver } from '@trimaran/server/config/provider-references'
 import type { StartedNode } from '@trimaran/server/run-node'
 import { RetriableError } from '@trimaran/client'
 import { shellEnvironment } from '@trimaran/cluster/processes/shell-environment'
@@ -44,7 +45,9 @@ export const serverStart: Script = {
     // Read the file before a daemon starts: an error belongs at the terminal, not in the daemon's log.
     const inFile = parseProperties(readText(file))
     const overrides = Object.fromEntries(parseOverrides(options.all('override')))
-    const given = new Map([...inFile, ...Object.entries(overrides)])
+    const given = new StaticResolver(
+      new Map([...inFile, ...Object.entries(overrides)]),
+    ).properties()
     const hasMet = await meetsAtZookeeper(given)
     const notice = hasMet ? null : noticeOfOtherMachines(given)
     if (notice !== null) process.stderr.write(`${notice}\n`)

@@ -5,6 +5,7 @@ import { randomUuid } from '@trimaran/common'
 import { claimDirectory } from '@trimaran/server/config/data-directory'
 import { keepCredentials, parseCredential } from '@trimaran/server/config/initial-users'
 import { parseProperties } from '@trimaran/server/config/properties-file'
+import { StaticResolver } from '@trimaran/server/config/provider-references'
 import { CliError } from '@trimaran/common/tool'
 import { atMostOneOf, commandOf } from '../actions.ts'
 import { readText } from '../cluster.ts'
@@ -50,14 +51,20 @@ export const storage: Script = {
 }
 
 function settingsOf(options: ScriptOptions): ReadonlyMap<string, string> {
-  return parseProperties(readText(options.need('config')))
+  // An init container that formats the directory may not have the node's secrets.
+  return new StaticResolver(parseProperties(readText(options.need('config')))).properties(key =>
+    /^(?:log\.dirs?|(?:node|broker)\.id)$/.test(key),
+  )
 }
 
 function format(options: ScriptOptions): void {
   atMostOneOf(options, ofQuorum)
   const settings = settingsOf(options)
   const clusterId = options.need('cluster-id')
-  const credentials = options.all('add-scram').map(text => parseCredential('--add-scram', text))
+  const resolver = new StaticResolver(settings)
+  const credentials = options
+    .all('add-scram')
+    .map(text => parseCredential('--add-scram', resolver.credential('--add-scram', text)))
   const directory = dataDirectoryOf(settings)
   if (existsSync(join(directory, 'meta.properties'))) {
     if (!options.has('ignore-formatted'))

@@ -106,8 +106,11 @@ const unquotedNotice = (names: readonly string[]): ConfigNotice => ({
 function asAdvertised(plain: ReadonlyMap<string, string>): string | null {
   const advertised = plain.get('advertised.listeners') ?? ''
   if (advertised === '' || (plain.get('listeners') ?? '') !== '') return null
-  return advertised.replaceAll(/:\/\/[^,]*:/g, '://:')
+  return withoutHosts(advertised)
 }
+
+export const withoutHosts = (listeners: string): string =>
+  listeners.replaceAll(/:\/\/[^,]*:/g, '://:')
 
 function isSetting(rest: string, value: string): boolean {
   // Kubernetes sets KAFKA_PORT=tcp://… for a service that is called kafka.

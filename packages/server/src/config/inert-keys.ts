@@ -5,35 +5,34 @@ export const saslKey =
   /^(?:listener\.name\.(?<listener>[^.]+)\.(?:(?<mechanism>[^.]+)\.)?)?(?<name>sasl\..*|connections\.max\.reauth\.ms|connection\.failed\.authentication\.delay\.ms)$/
 
 /**
- * Keys of Kafka that are accepted and shown but change nothing here, which the node logs when it starts (`checkKeys`).
- * An entry is a whole key, or a beginning that ends in a dot. A key that promises a missing feature is a warning. A key
- * that tunes machinery which does not exist here is only information.
+ * Kafka keys for missing features, each with what the node does instead. The node accepts them and
+ * logs a warning (`checkKeys`). An entry is a whole key, or a prefix that ends in a dot.
+ *
+ * A key belongs here or in `tuning` only if ignoring it cannot grant access, delete data or change
+ * the meaning of another key. Otherwise implement it, or reject it in ignored-security.ts.
  */
-const promised: readonly string[] = [
-  // These keys are for security. A listener that needs it is refused.
-  'early.start.listeners',
-  'sasl.kerberos.',
-  // These keys are for tiered storage and several log directories.
-  'alter.log.dirs.replication.quota.',
-  'cordoned.log.dirs',
-  'follower.fetch.last.tiered.offset.enable',
-  'log.local.retention.bytes',
-  'log.local.retention.ms',
-  'remote.',
-  'replica.alter.log.dirs.io.max.bytes.per.second',
-  // These keys are for other features.
-  'compression.lz4.level',
-  'config.providers',
-  'controlled.shutdown.enable',
-  'controller.quorum.auto.join.enable',
-  'group.streams.',
-  'listener.name.',
-  'log.preallocate',
-  'offsets.topic.compression.codec',
-  'share.coordinator.state.topic.compression.codec',
-  'transaction.two.phase.commit.enable',
-]
+const promised: Readonly<Record<string, string>> = {
+  'alter.log.dirs.replication.quota.': 'a node has one log directory',
+  'compression.lz4.level': 'LZ4 uses its default level',
+  'controlled.shutdown.enable': 'shutdown is always controlled',
+  'controller.quorum.auto.join.enable': 'a controller is an observer until it is added as a voter',
+  'cordoned.log.dirs': 'only the dynamic config cordons a broker',
+  'early.start.listeners': 'no listener starts early',
+  'follower.fetch.last.tiered.offset.enable': 'followers replicate the whole log',
+  'group.streams.': 'there are no streams groups',
+  'listener.name.': 'the value without the listener prefix applies',
+  'log.local.retention.bytes': 'records stay on the local disk up to log.retention.bytes',
+  'log.local.retention.ms': 'records stay on the local disk for the whole retention time',
+  'log.preallocate': 'segments grow as they are written',
+  'offsets.topic.compression.codec': 'committed offsets are not compressed',
+  'remote.': 'nothing is copied to remote storage; the replicas are the only copies',
+  'replica.alter.log.dirs.io.max.bytes.per.second': 'a node has one log directory',
+  'sasl.kerberos.': 'no client can authenticate with GSSAPI',
+  'share.coordinator.state.topic.compression.codec': 'share group state is not compressed',
+  'transaction.two.phase.commit.enable': 'producers cannot use two-phase commit',
+}
 
+/** These tune components that do not exist here, and are logged at the info level. */
 const tuning: readonly string[] = [
   'add.partitions.to.txn.',
   'background.threads',
@@ -94,19 +93,28 @@ const tuning: readonly string[] = [
   'telemetry.max.bytes',
 ]
 
+/** Removes the listener prefix from the keys for which it is supported. */
+const withoutListener = (key: string): string =>
+  /^listener\.name\.[^.]+\.(ssl\..*|principal\.builder\.class)$/.exec(key)?.[1] ??
+  saslKey.exec(key)?.groups?.['name'] ??
+  key
+
+const covers = (entry: string, key: string): boolean =>
+  entry.endsWith('.') ? key.startsWith(entry) : key === entry
+
+/** Returns what the node does instead if the key asks for a missing feature, and otherwise null. */
+export function fallbackBehaviorOf(key: string, value = ''): string | null {
+  // All other replica selectors are Java classes, which cannot run here.
+  if (key === 'replica.selector.class' && value !== '' && value !== rackAwareSelector)
+    return 'consumers fetch from the leader'
+  if (isListenerConnectionLimit(key)) return null
+  const name = withoutListener(key)
+  return Object.entries(promised).find(([entry]) => covers(entry, name))?.[1] ?? null
+}
+
 /** Returns null if the key has an effect or is not Kafka's. For a few keys this depends on the value. */
 export function inertKind(key: string, value = ''): 'promised' | 'tuning' | null {
-  // All other replica selectors are Java classes, which cannot run here.
-  if (key === 'replica.selector.class' && value !== '' && value !== rackAwareSelector) {
-    return 'promised'
-  }
-  const [, ofTls] = /^listener\.name\.[^.]+\.(ssl\..*|principal\.builder\.class)$/.exec(key) ?? []
-  if (ofTls !== undefined) return inertKind(ofTls, value)
-  if (isListenerConnectionLimit(key)) return null
-  const names = (entry: string): boolean =>
-    entry.endsWith('.') ? key.startsWith(entry) : key === entry
-  const ofSasl = saslKey.exec(key)?.groups
-  if (ofSasl?.['listener'] !== undefined) return inertKind(ofSasl['name'] ?? '', value)
-  if (promised.some(names)) return 'promised'
-  return tuning.some(names) ? 'tuning' : null
+  if (fallbackBehaviorOf(key, value) !== null) return 'promised'
+  const name = withoutListener(key)
+  return tuning.some(entry => covers(entry, name)) ? 'tuning' : null
 }

@@ -8,7 +8,7 @@ import {
   patternTypes,
   resourceTypes,
 } from '@trimaran/protocol'
-import { badConfig } from './notices.ts'
+import { badConfig, type ConfigNotice } from './notices.ts'
 
 type Codes = Readonly<Record<string, number>>
 
@@ -16,17 +16,27 @@ const key = 'initial.acls'
 const form = 'ALLOW|DENY PRINCIPAL OPERATION,… TYPE:[PREFIXED:]NAME [HOST]'
 
 /** Semicolons or line ends separate the rules. A rule with several operations is an ACL for each. */
-export const parseInitialAcls = (text: string): Acl[] => rulesOf(text).flatMap(aclsOf)
+export const parseInitialAcls = (text: string): Acl[] =>
+  rulesOf(text).flatMap(rule => aclsOf(rule, []))
+
+/** Warns of ALLOW rules that match nothing. Such a DENY rule is an error. */
+export function initialAclNotices(given: ReadonlyMap<string, string>): ConfigNotice[] {
+  const notices: ConfigNotice[] = []
+  for (const rule of rulesOf(given.get(key) ?? '')) aclsOf(rule, notices)
+  return notices
+}
 
 /** A word with blanks, semicolons or quotes is written as a JSON string. */
 function rulesOf(text: string): string[][] {
   const rules: string[][] = [[]]
   for (const [word] of text.matchAll(/[;\n]|"(?:[^"\\]|\\.)*"?|[^\s;]+/gs)) {
     if (word === ';' || word === '\n') rules.push([])
-    else rules.at(-1)?.push(word.startsWith('"') ? unquoted(word) : word)
+    else rules.at(-1)?.push(word)
   }
   return rules.filter(words => words.length > 0)
 }
+
+const isQuoted = (word = ''): boolean => word.startsWith('"')
 
 function unquoted(word: string): string {
   try {
@@ -38,7 +48,8 @@ function unquoted(word: string): string {
   }
 }
 
-function aclsOf(words: readonly string[]): Acl[] {
+function aclsOf(rule: readonly string[], notices: ConfigNotice[]): Acl[] {
+  const words = rule.map(word => (isQuoted(word) ? unquoted(word) : word))
   const refuse = (why: string): never => {
     throw badConfig(`${key}: '${words.join(' ')}': ${why}`)
   }
@@ -66,11 +77,46 @@ function aclsOf(words: readonly string[]): Acl[] {
   if (/.\*$/s.test(common.resourceName) && resourceType === resourceTypes.topic) {
     refuse('* stands only for a whole name; write a prefix as Topic:PREFIXED:NAME')
   }
-  return operations.split(',').map(operation => {
+  const acls = operations.split(',').map(operation => {
     const acl = { ...common, operation: codeOf(aclOperations, operation) }
     if (!canMatchHost(acl))
       refuse('the host must be an IP address or *; names and subnets match no client')
     const problem = aclProblem(acl)
     return problem === null ? acl : refuse(problem)
   })
+  const problem =
+    principalMismatch(principal, isQuoted(rule[1])) ??
+    resourceMismatch(common, isQuoted(rule[3])) ??
+    (/^[0.:]+$/.test(host) ? 'no client has this address; write * for all hosts' : null)
+  if (problem === null) return acls
+  if (common.permissionType === aclPermissions.deny) refuse(problem)
+  const fields = { key, rule: words.join(' '), problem }
+  notices.push({ level: 'warn', phrase: 'ALLOW rule is unlikely to match', fields })
+  return acls
+}
+
+const quoteAdvice = 'if this is the exact name, put the whole word in double quotes'
+
+/** Returns why the principal does not match the users that it appears to name. */
+function principalMismatch(principal: string, isExact: boolean): string | null {
+  if (!/^User:./s.test(principal))
+    return 'write the principal as User:NAME, which is case-sensitive'
+  const name = principal.slice('User:'.length)
+  if (isExact || name === '*') return null
+  // Distinguished names contain commas, and those of wildcard certificates an asterisk.
+  const suspicious = name.includes('=') ? /,User:|^["']|\*(?!\.)/i : /[*,]|^["']/
+  return suspicious.test(name) ? `a rule names one user or User:*; ${quoteAdvice}` : null
+}
+
+/** Returns why the pattern does not match the resources that it appears to name. */
+function resourceMismatch(
+  { resourceType, resourceName, patternType }: Omit<Acl, 'operation'>,
+  isExact: boolean,
+): string | null {
+  if (resourceName === '*' && patternType === patternTypes.literal) return null
+  const advice = 'a rule names one resource: TYPE:NAME, TYPE:PREFIXED:NAME or TYPE:*'
+  if (resourceType === resourceTypes.topic)
+    return /^[\w.-]+$/.test(resourceName) ? null : `no topic can have this name; ${advice}`
+  const isSuspicious = /[*,]|^["']|^(?:prefix|match|any):/i.test(resourceName)
+  return isSuspicious && !isExact ? `${advice}; ${quoteAdvice}` : null
 }

@@ -6,7 +6,8 @@ import {
   settingDef,
   topicConfigs,
 } from '@trimaran/metadata'
-import { inertKind } from './inert-keys.ts'
+import { isProviderKey } from '@trimaran/security/config-providers'
+import { fallbackBehaviorOf, inertKind } from './inert-keys.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 
 /** Names that older releases or images used, and that are still read. */
@@ -27,7 +28,7 @@ const refusedKeys: readonly string[] = [
 export type KeyKind = 'known' | 'zookeeper' | 'client' | 'unknown'
 
 export function kindOfKey(key: string): KeyKind {
-  if (olderKeys.has(key) || settingDef(key) !== undefined) return 'known'
+  if (olderKeys.has(key) || isProviderKey(key) || settingDef(key) !== undefined) return 'known'
   if (key.startsWith('zookeeper.')) return 'zookeeper'
   // Kafka passes unknown keys on to its plugins, so a file may have settings of clients with such a prefix.
   if (/^(?:producer|consumer|admin|confluent|log4j)\./.test(key)) return 'client'
@@ -91,7 +92,8 @@ export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNo
   }
   if (inert.promised.length > 0) {
     const phrase = 'configuration keys without effect: what they ask for is not supported'
-    notices.push({ level: 'warn', phrase, fields: { keys: inert.promised } })
+    const instead = [...new Set(inert.promised.map(key => fallbackBehaviorOf(key, given.get(key))))]
+    notices.push({ level: 'warn', phrase, fields: { keys: inert.promised, instead } })
   }
   if (inert.tuning.length > 0) {
     const phrase = 'configuration keys without effect: there is nothing to tune by them'
@@ -125,7 +127,7 @@ export function nearestOf(word: string, known: Iterable<string>): string | null 
   return best
 }
 
-function editDistance(a: string, b: string): number {
+export function editDistance(a: string, b: string): number {
   let previous = Array.from({ length: b.length + 1 }, (_, at) => at)
   for (let row = 1; row <= a.length; row++) {
     const current = [row]

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { textOfFile } from '@trimaran/common/text-file'
+import { hasReference } from '@trimaran/security/config-providers'
 import { itemsOf } from './listeners.ts'
 import { badConfig } from './notices.ts'
 
@@ -22,6 +23,12 @@ export async function readSecrets(
   if (value !== '' && path !== '')
     throw badConfig(`${key} and ${key}.file are both set; keep one of them`)
   const secrets = path === '' ? [value.trim()] : itemsOf(await read(fileKeys[key], path), '\n')
+  if (path !== '' && secrets.some(hasReference)) {
+    throw badConfig(
+      `${key}.file: ${path} contains a config provider reference, which is not resolved there; ` +
+        `set ${key} to the reference instead`,
+    )
+  }
   if (secrets.length > 0 && secrets.every(({ length }) => length >= lengthMin)) return secrets
   const where = path === '' ? key : `${key}.file: ${path}`
   throw badConfig(

@@ -1,12 +1,15 @@
 import { createHash } from 'node:crypto'
-import { uuidFromBytes } from '@trimaran/common'
+import { ClusterError, uuidFromBytes } from '@trimaran/common'
 import type { HostPort, LogLevel, NodeId, Uuid } from '@trimaran/common'
 import { type InitialSecurity, settingDef, Settings } from '@trimaran/metadata'
+import { isProviderKey, redactResolved } from '@trimaran/security/config-providers'
 import { authorizerNotices } from './authorizer-notices.ts'
 import { consoleConfigOf } from './console-config.ts'
 import type { ListenerLimits } from '../listener/kafka-listener.ts'
 import { settleEmptyValues } from './empty-values.ts'
-import { type Environment, readEnvironment } from './environment.ts'
+import type { Environment } from './environment.ts'
+import { checkIgnoredSecurity } from './ignored-security.ts'
+import { initialAclNotices } from './initial-acls.ts'
 import { initialSecurityOf } from './initial-security.ts'
 import { type InitialTopic, parseInitialTopics } from './initial-topics.ts'
 import { jmxNotices } from './jmx-notice.ts'
@@ -14,11 +17,11 @@ import { checkKeys } from './known-keys.ts'
 import { type LinkPlan, linkPlanOf } from './link-plan.ts'
 import { itemsOf, nodeIdMax, optionalAddress, parseVoters, type VoterAddress } from './listeners.ts'
 import { fitToMemory, type MemoryBudgets, memoryBudgets } from './memory-budgets.ts'
+import { type MergedSources, mergeSources } from './merge-sources.ts'
 import { addressesOf, type NodeAddresses, withReleasedPort } from './node-addresses.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 import { applyOrdinal } from './ordinal.ts'
 import { dropPlaceholders } from './placeholders.ts'
-import { parseProperties } from './properties-file.ts'
 import { type MeetingConfig, meetingOf, zookeeperNotices } from './zookeeper.ts'
 import { type QuorumConfig, quorumOf } from './quorum-config.ts'
 import { readRackFile } from './rack-file.ts'
@@ -73,6 +76,8 @@ export interface ConfigSources {
   /** Text of a server.properties file. */
   readonly file?: string
   readonly environment?: Environment
+  /** The variables for config providers; by default `environment` on top of this process's. */
+  readonly providerEnvironment?: Environment
   readonly overrides?: Readonly<Record<string, string>>
   /** The values of `--add-scram`. */
   readonly addScram?: readonly string[] | undefined
@@ -87,14 +92,21 @@ const queuedBytesMin = 1024 * 1024
 
 /** Later sources win: defaults, file, environment, overrides. Throws BAD_CONFIG with the key and its valid values. */
 export function loadConfig(sources: ConfigSources): ServerConfig {
-  const config = configOf(sources)
-  const notices = [...config.notices]
-  consoleConfigOf(config, notices)
-  return { ...config, notices }
+  const merged = mergeSources(sources)
+  try {
+    const config = configOf(sources, merged)
+    const notices = [...config.notices, ...initialAclNotices(config.properties)]
+    consoleConfigOf(config, notices)
+    return { ...config, notices }
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error
+    const message = redactResolved(error.message, merged.original, merged.resolved)
+    throw message === error.message ? error : new ClusterError(error.code, message)
+  }
 }
 
-function configOf(sources: ConfigSources): ServerConfig {
-  const { given, fromEnvironment, isDerived, givenId, notices } = readSources(sources)
+function configOf(sources: ConfigSources, merged: MergedSources): ServerConfig {
+  const { given, fromEnvironment, isDerived, givenId, notices } = readSources(sources, merged)
   const nodeId = givenId ?? 1
   const { voters, joins } = quorumOf(given, nodeId, fromEnvironment.formatArguments)
   const roles = rolesOf(given, nodeId, { voters, joins }, notices)
@@ -148,31 +160,27 @@ function configOf(sources: ConfigSources): ServerConfig {
       fromEnvironment.createTopics,
       fromEnvironment.createTopicsSeparator,
     ),
-    initialSecurity: initialSecurityOf(given, fromEnvironment.formatArguments, sources.addScram),
+    initialSecurity: initialSecurityOf(given, fromEnvironment.formatArguments, merged.addScram),
     notices: [
       ...notices,
       ...zookeeper,
       ...authorizerNotices(given),
+      ...checkIgnoredSecurity(given, fromEnvironment.variables, { ...addresses, sasl }),
       ...jmxNotices(sources.environment ?? {}, httpListener),
     ],
   }
 }
 
-function readSources(sources: ConfigSources) {
-  const { defaults = {}, file, environment, overrides } = sources
-  const fromEnvironment = readEnvironment(environment ?? {})
-  const given = new Map([
-    ...parseProperties(file ?? ''),
-    ...fromEnvironment.properties,
-    ...Object.entries(overrides ?? {}),
-  ])
+function readSources({ defaults = {} }: ConfigSources, merged: MergedSources) {
+  const { fromEnvironment } = merged
+  const given = new Map(merged.resolved)
   const ofEmpty = settleEmptyValues(given, defaults)
   const isDerived = fromEnvironment.listeners !== null && !given.has('listeners')
   if (isDerived) given.set('listeners', fromEnvironment.listeners)
   const givenId = applyOrdinal(given, nodeIdOf(given))
   const placeholders = dropPlaceholders(given)
   setDefaults(given, defaults)
-  const notices = [...fromEnvironment.notices, ...placeholders, ...ofEmpty, ...checkKeys(given)]
+  const notices = [...merged.notices, ...placeholders, ...ofEmpty, ...checkKeys(given)]
   notices.push(...readRackFile(given))
   return { given, fromEnvironment, isDerived, givenId, notices }
 }
@@ -254,7 +262,9 @@ const loneKeys = [
 ]
 
 function withOwnDefaults(given: ReadonlyMap<string, string>, isOnly: boolean): Map<string, string> {
-  const properties = new Map([...given].filter(([key]) => settingDef(key) !== undefined))
+  const properties = new Map(
+    [...given].filter(([key]) => settingDef(key) !== undefined || isProviderKey(key)),
+  )
   if (isOnly) for (const key of loneKeys) if (!properties.has(key)) properties.set(key, '1')
   return properties
 }

@@ -1,0 +1,126 @@
+/** Resolves `${provider:[path:]key}` in broker and client properties (KIP-297, KIP-421). */
+import {
+  type Environment,
+  kafkaProviderPackage,
+  providerClasses,
+} from './config-provider-classes.ts'
+import { badSetting } from './settings.ts'
+
+const listKey = 'config.providers'
+const referencePattern = /\$\{([^{}:]*):(?:([^}:]*):)?([^}]*)\}/g
+/** An empty value would disable these credentials. An empty key store password is valid. */
+const credentialKey =
+  /(?:jaas\.config|(?:sasl|console)\.password|secret(?:\.key)?|token|credentials)$/
+
+export const isProviderKey = (key: string): boolean => `${key}.`.startsWith(`${listKey}.`)
+
+/** Requires a plausible provider name, so that random passwords rarely match. */
+export const hasReference = (text: string): boolean => /\$\{\s*[\w.-]+\s*:[^}]*\}/.test(text)
+
+export interface ResolveOptions {
+  /** A reference to an undeclared provider is an error. Otherwise it stays, as in Kafka. */
+  readonly isStrict: boolean
+  /** The value comes from a client, so only providers with an allowlist may resolve it. */
+  readonly isRemote?: boolean
+}
+
+export class ConfigProviders {
+  readonly #properties: ReadonlyMap<string, string>
+  readonly #environment: Environment
+  readonly #names: readonly string[]
+
+  constructor(properties: ReadonlyMap<string, string>, environment: Environment) {
+    this.#properties = properties
+    this.#environment = environment
+    this.#names = (properties.get(listKey) ?? '').split(/[\s,]+/).filter(name => name !== '')
+  }
+
+  /** Returns the keys of undeclared providers, unsupported classes and unknown parameters. */
+  ignoredKeys(): string[] {
+    const used = this.#names.flatMap(name => {
+      const { classKey, allowlistKey, provider } = this.#definitionOf(name)
+      return provider === undefined ? [] : [classKey, allowlistKey]
+    })
+    return [...this.#properties.keys()].filter(
+      key => isProviderKey(key) && key !== listKey && !used.includes(key),
+    )
+  }
+
+  /** Throws BAD_CONFIG where Kafka would use the text of the reference as the value. */
+  resolve(key: string, text: string, { isStrict, isRemote = false }: ResolveOptions): string {
+    const resolved = text.replaceAll(
+      referencePattern,
+      (reference, ...groups: (string | undefined)[]) => {
+        const [name = '', path = '', entry = ''] = groups
+        if (!this.#names.includes(name)) {
+          if (isStrict && hasReference(reference)) throw undeclaredProvider(key)
+          return reference
+        }
+        try {
+          const value = this.#read(name, { path, key: entry }, isRemote)
+          if (value.trim() === '' && credentialKey.test(key)) throw new Error('the value is empty')
+          return value
+        } catch (error) {
+          const { message } = error as Error
+          throw badSetting({ key }, `the config provider cannot resolve ${reference}: ${message}`)
+        }
+      },
+    )
+    if (this.#names.some(name => resolved.includes(`\${${name}:`)))
+      throw badSetting({ key }, 'a config provider reference is nested or lacks its closing brace')
+    return resolved === text ? text : resolved.trim()
+  }
+
+  #definitionOf(name: string) {
+    const classKey = `${listKey}.${name}.class`
+    const provider = providerClasses.get(this.#properties.get(classKey)?.trim() ?? '')
+    return {
+      classKey,
+      provider,
+      allowlistKey: `${listKey}.${name}.param.${provider?.allowlistParam}`,
+    }
+  }
+
+  #read(name: string, target: { path: string; key: string }, isRemote: boolean): string {
+    const { classKey, allowlistKey, provider } = this.#definitionOf(name)
+    if (provider === undefined)
+      throw new Error(`${classKey} must be one of ${[...providerClasses.keys()].join(', ')}`)
+    const allowlist = this.#properties.get(allowlistKey)?.trim()
+    if (isRemote && !allowlist)
+      throw new Error(`a dynamic config requires ${allowlistKey} in the node's configuration`)
+    return provider.read({ ...target, allowlist, environment: this.#environment })
+  }
+}
+
+/** The message omits the reference, which may be part of a literal password. */
+const undeclaredProvider = (key: string): Error =>
+  badSetting(
+    { key },
+    `the value contains a \${provider:key} reference, but ${listKey} does not list its provider; ` +
+      `declare it, for example with ${listKey}=env and ` +
+      `${listKey}.env.class=${kafkaProviderPackage}.EnvVarConfigProvider`,
+  )
+
+/**
+ * Replaces resolved values in a validation error with their references, because a mistaken
+ * reference can put a secret into a key whose errors quote the value.
+ */
+export function redactResolved(
+  message: string,
+  original: ReadonlyMap<string, string>,
+  resolved: ReadonlyMap<string, string>,
+): string {
+  let redacted = message
+  for (const [key, reference] of original) {
+    const value = resolved.get(key) ?? ''
+    if (value === '' || !hasReference(reference) || !message.includes(key)) continue
+    // These errors never quote the value. Replacing an ordinary word would reveal a weak password.
+    if (credentialKey.test(key) || key.endsWith('password')) continue
+    const escaped = value.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&')
+    redacted = redacted.replaceAll(
+      new RegExp(`(?<![\\w.])${escaped}(?!\\w)`, 'gi'),
+      () => reference,
+    )
+  }
+  return redacted
+}

@@ -1,0 +1,178 @@
+/**
+ * Finds security settings that the node would ignore. If that would grant access, the node does not
+ * start. Otherwise it warns.
+ */
+import { type SecurityProtocol, usesSasl, usesTls } from '@trimaran/common'
+import { parseJaasConfig, systemPropertiesOf } from '@trimaran/security/jaas'
+import { filled, settingsOf } from '@trimaran/security/settings'
+import type { Environment } from './environment.ts'
+import { editDistance, kindOfKey } from './known-keys.ts'
+import { badConfig, type ConfigNotice } from './notices.ts'
+import { jaasKeyOf } from './sasl-sources.ts'
+import type { MechanismConfig, SaslListenerConfig } from './sasl.ts'
+
+type Properties = ReadonlyMap<string, string>
+
+interface Listeners {
+  readonly securityProtocols: ReadonlyMap<string, SecurityProtocol>
+  readonly sasl: ReadonlyMap<string, SaslListenerConfig>
+}
+
+/** An access restriction that is not in force. */
+interface Restriction {
+  readonly name: string
+  /** The prefixes with which the key would apply. */
+  readonly prefixes: readonly string[]
+}
+
+/** Each row lists alternative keys for one restriction. */
+const nodeRestrictions = [
+  ['authorizer.class.name'],
+  ['console.password'],
+  ['console.read.only'],
+  ['http.token', 'http.token.file'],
+  ['node.link.principals'],
+  ['node.link.secret', 'node.link.secret.file'],
+  ['node.link.security'],
+]
+const permissiveValue = /^(?:false|none|off|requested|)$/i
+const typosMax = 2
+
+/** Throws BAD_CONFIG. */
+export function checkIgnoredSecurity(
+  given: Properties,
+  environment: Environment,
+  listeners: Listeners,
+): ConfigNotice[] {
+  const restrictions = missingRestrictions(given, listeners)
+  for (const [key, value] of given) {
+    const isUnknown = kindOfKey(key) === 'unknown'
+    if (isUnknown) rejectStrayAcl(given, key, value)
+    if (permissiveValue.test(value) || !(isUnknown || key.startsWith('listener.name.'))) continue
+    const [intended] = restrictions.flatMap(restriction => intendedKey(key, restriction) ?? [])
+    if (intended !== undefined && intended !== key) {
+      throw badConfig(
+        `${key} is not a valid key, and ignoring it would grant access; ` +
+          `rename it to ${intended} (in an environment variable, write _ as __), or remove it`,
+      )
+    }
+  }
+  rejectCertificateChecks(given, environment, listeners)
+  return [...uppercasePrefixNotices(given), ...jaasOptionNotices(given, listeners)]
+}
+
+const prefixOf = (listener: string): string => `listener.name.${listener.toLowerCase()}.`
+
+/** As in Kafka, a SASL_SSL listener ignores the key without a prefix. */
+const clientAuthPrefixes = (listener: string, protocol: SecurityProtocol): string[] =>
+  usesSasl(protocol) ? [prefixOf(listener)] : [prefixOf(listener), '']
+
+const clientAuthOf = (given: Properties, listener: string, protocol: SecurityProtocol): string =>
+  clientAuthPrefixes(listener, protocol)
+    .flatMap(prefix => given.get(`${prefix}ssl.client.auth`) ?? [])[0]
+    ?.toLowerCase() || 'none'
+
+function missingRestrictions(
+  given: Properties,
+  { securityProtocols, sasl }: Listeners,
+): Restriction[] {
+  const missing: Restriction[] = nodeRestrictions
+    .filter(names => !names.some(name => given.get(name)))
+    .flatMap(names => names.map(name => ({ name, prefixes: [''] })))
+  for (const [listener, protocol] of securityProtocols) {
+    if (usesTls(protocol) && clientAuthOf(given, listener, protocol) !== 'required')
+      missing.push({ name: 'ssl.client.auth', prefixes: clientAuthPrefixes(listener, protocol) })
+    if (!sasl.get(listener)?.mechanisms.some(({ name }) => name === 'OAUTHBEARER')) continue
+    const prefixes = [prefixOf(`${listener}.oauthbearer`), prefixOf(listener), '']
+    for (const setting of ['expected.audience', 'expected.issuer', 'jwks.endpoint.url']) {
+      const name = `sasl.oauthbearer.${setting}`
+      if (!prefixes.some(prefix => given.get(prefix + name))) missing.push({ name, prefixes })
+    }
+  }
+  return missing
+}
+
+const normalize = (key: string): string => key.toLowerCase().replaceAll(/[^a-z\d]/g, '')
+
+/** Returns the key of the restriction if `key` differs from it only by case, separators or typos. */
+function intendedKey(key: string, { name, prefixes }: Restriction): string | null {
+  // An authorizer applies to all listeners, so it takes no prefix.
+  if (name === 'authorizer.class.name' && /(?:^|\.)authorizer\.class(?:\.name)?$/.test(key))
+    return name
+  // A well-formed key must match exactly: its listener may have a name similar to another's.
+  const distanceMax = kindOfKey(key) === 'unknown' ? typosMax : 0
+  const candidates = prefixes.map(prefix => prefix + name)
+  return (
+    candidates.find(each => editDistance(normalize(key), normalize(each)) <= distanceMax) ?? null
+  )
+}
+
+/** In a properties file, a rule on a line of its own is parsed as another key. */
+function rejectStrayAcl(given: Properties, key: string, value: string): void {
+  const line = `${key} ${value}`
+  const resemblesRule = /\buser\b.*\s"?(?:topic|group|cluster|transactional|delegation)/i.test(line)
+  const isRule =
+    /^\W*(?:allow|deny)(?:\W*\s|user)/i.test(line) ||
+    (/\bdeny\s/i.test(line) && (resemblesRule || /acl/i.test(key))) ||
+    (resemblesRule && given.has('initial.acls'))
+  if (!isRule) return
+  throw badConfig(
+    `the unknown key '${key}' holds an ACL rule, which would be dropped; put all rules in ` +
+      "initial.acls, and in a properties file end each of its lines but the last with '; \\'",
+  )
+}
+
+/** With these settings, Kafka rejects client certificates that this node would accept. */
+function rejectCertificateChecks(
+  given: Properties,
+  environment: Environment,
+  { securityProtocols }: Listeners,
+): void {
+  const revocation = 'com.sun.net.ssl.checkRevocation'
+  for (const [listener, protocol] of securityProtocols) {
+    if (!usesTls(protocol) || clientAuthOf(given, listener, protocol) === 'none') continue
+    if (systemPropertiesOf(environment).get(revocation)?.toLowerCase() === 'true') {
+      throw badConfig(
+        `-D${revocation} is not supported, so listener ${listener} would accept revoked ` +
+          'certificates; deny their principals with ACLs, and remove the option',
+      )
+    }
+    const algorithm = filled(settingsOf(given, listener)('ssl.trustmanager.algorithm'))
+    if (algorithm !== undefined && !/^(?:Sun|Ibm)?(?:PKIX|X\.?509)$/i.test(algorithm.value)) {
+      throw badConfig(
+        `${algorithm.key}: a custom trust manager cannot run here, so listener ${listener} ` +
+          'would skip its checks; remove the key to rely on the trust store alone',
+      )
+    }
+  }
+}
+
+function uppercasePrefixNotices(given: Properties): ConfigNotice[] {
+  const keys = [...given.keys()].filter(key => /^listener\.name\.[^.]*[A-Z]/.test(key))
+  const phrase = 'configuration keys without effect: the listener prefix must be lowercase'
+  return keys.length === 0 ? [] : [{ level: 'warn', phrase, fields: { keys } }]
+}
+
+/** Includes the options with which a Kafka broker logs in as a client: they restrict nothing. */
+function expectedOptionsOf(mechanism: MechanismConfig): RegExp {
+  if (mechanism.name === 'PLAIN') return /^(?:username$|password$|serviceName$|user_)/
+  if (mechanism.name !== 'OAUTHBEARER') return /^(?:username|password|serviceName)$/
+  return mechanism.bearer.kind === 'signed'
+    ? /^(?:clientId$|clientSecret$|scope$|extension_|unsecuredLogin|ssl\.)/
+    : /^unsecured(?:Login|Validator(?:(?:Principal|Scope)ClaimName|RequiredScope|AllowableClockSkewMs)$)/
+}
+
+function jaasOptionNotices(given: Properties, { sasl }: Listeners): ConfigNotice[] {
+  return [...sasl].flatMap(([listener, { mechanisms }]) =>
+    mechanisms.flatMap((mechanism): ConfigNotice[] => {
+      const key = jaasKeyOf(listener, mechanism.name)
+      const text = given.get(key) ?? ''
+      const options = [...(text === '' ? [] : parseJaasConfig(key, text).options.keys())]
+        .filter(name => !expectedOptionsOf(mechanism).test(name))
+        // After a misplaced quote, part of a password can be parsed as an option name.
+        .map(name => (/^(?:oauth\.|unsecured|user|ssl\.|debug$)/i.test(name) ? name : '[hidden]'))
+      if (options.length === 0) return []
+      return [{ level: 'warn', phrase: 'JAAS options ignored', fields: { key, options } }]
+    }),
+  )
+}

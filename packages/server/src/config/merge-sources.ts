@@ -1,0 +1,68 @@
+import {
+  type Environment,
+  type FromEnvironment,
+  readEnvironment,
+  withoutHosts,
+} from './environment.ts'
+import type { ConfigNotice } from './notices.ts'
+import { parseServerProperties } from './properties-file.ts'
+import { StaticResolver } from './provider-references.ts'
+import type { ConfigSources } from './server-config.ts'
+
+type Properties = ReadonlyMap<string, string>
+
+export interface MergedSources {
+  /** The properties with their config provider references. The other fields are resolved. */
+  readonly original: Properties
+  readonly resolved: Properties
+  readonly fromEnvironment: FromEnvironment
+  readonly addScram: readonly string[]
+  readonly notices: readonly ConfigNotice[]
+}
+
+/** Merges first, so that one source can declare the provider that another uses. Throws BAD_CONFIG. */
+export function mergeSources(sources: ConfigSources): MergedSources {
+  const { file = '', environment = {}, overrides = {}, addScram = [] } = sources
+  const fromEnvironment = readEnvironment(environment)
+  const entries = [
+    ...parseServerProperties(file),
+    ...fromEnvironment.properties,
+    ...Object.entries(overrides),
+  ]
+  const original = new Map(entries)
+  const variables: Environment = sources.providerEnvironment ?? { ...process.env, ...environment }
+  const resolver = new StaticResolver(original, variables)
+  const resolved = resolver.properties()
+  const notices = [...fromEnvironment.notices, ...resolver.notices(resolved)]
+  if (
+    entries.some(
+      ([key, text]) =>
+        key === 'initial.acls' && /\bdeny\b/i.test(text) && text !== original.get(key),
+    )
+  ) {
+    const phrase = 'a value with DENY rules is replaced by the environment or an override'
+    notices.push({ level: 'warn', phrase, fields: { key: 'initial.acls' } })
+  }
+  return {
+    original,
+    resolved,
+    fromEnvironment: resolveEnvironment(fromEnvironment, resolver),
+    addScram: addScram.map(text => resolver.credential('--add-scram', text)),
+    notices,
+  }
+}
+
+function resolveEnvironment(given: FromEnvironment, resolver: StaticResolver): FromEnvironment {
+  const key = 'advertised.listeners'
+  return {
+    ...given,
+    variables: resolver.variables(given.variables),
+    formatArguments: resolver.credential('STORAGE_FORMAT_ARGS', given.formatArguments),
+    // The colon of a reference would be mistaken for the one before the port.
+    listeners:
+      given.listeners &&
+      withoutHosts(
+        resolver.value(key, given.variables['KAFKA_ADVERTISED_LISTENERS'] ?? given.listeners),
+      ),
+  }
+}

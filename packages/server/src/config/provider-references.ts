@@ -1,0 +1,103 @@
+/** Applies config providers to a node's static and dynamic configuration. */
+import { existsSync } from 'node:fs'
+import { isDynamicTlsKey, settingDef } from '@trimaran/metadata'
+import { ConfigProviders, hasReference, isProviderKey } from '@trimaran/security/config-providers'
+import type { Environment } from './environment.ts'
+import { kindOfKey } from './known-keys.ts'
+import { badConfig, type ConfigNotice } from './notices.ts'
+
+type Properties = ReadonlyMap<string, string>
+
+const isSecret = (key: string): boolean => settingDef(key)?.sensitive === true
+
+/** A literal reference in these keys would name a principal, an audience or a rule. */
+const accessKey = /^(?:initial\.acls|super\.users|node\.link\.principals)$|oauthbearer\.expected\./
+const directoryKeys = ['log.dirs', 'log.dir', 'metadata.log.dir']
+/** These variables hold credentials but do not map to a key. */
+const credentialVariable = /^KAFKA_(?:CLIENT|INTER_BROKER|CONTROLLER)_(?:USER|PASSWORD)S?$/
+
+/** The methods throw BAD_CONFIG. */
+export class StaticResolver {
+  readonly #given: Properties
+  readonly #providers: ConfigProviders
+
+  constructor(given: Properties, environment: Environment = process.env) {
+    this.#given = given
+    this.#providers = new ConfigProviders(given, environment)
+  }
+
+  /** Keys that the node ignores stay unresolved, since a plugin's provider may be unsupported. */
+  properties(isSelected: (key: string) => boolean = () => true): Map<string, string> {
+    const resolved = new Map(this.#given)
+    for (const [key, text] of this.#given) {
+      const isRead =
+        kindOfKey(key) === 'known' || key === 'cluster.id' || key === 'zookeeper.connect'
+      if (!isRead || !isSelected(key) || isProviderKey(key)) continue
+      const value = this.value(key, text)
+      // Releases without providers used the reference itself as the directory name.
+      if (value !== text && directoryKeys.includes(key) && existsSync(text))
+        throw badConfig(`${key}: a directory named ${text} exists; move it to the resolved path`)
+      resolved.set(key, value)
+    }
+    return resolved
+  }
+
+  value(key: string, text: string): string {
+    return this.#providers.resolve(key, text, { isStrict: isSecret(key) || accessKey.test(key) })
+  }
+
+  /** Resolves a credential from the command line or the environment. */
+  credential(source: string, text: string): string {
+    return this.#providers.resolve(source, text, { isStrict: true })
+  }
+
+  variables(environment: Environment): Environment {
+    return Object.fromEntries(
+      Object.entries(environment).map(([name, text = '']) => [
+        name,
+        credentialVariable.test(name) ? this.credential(name, text) : text,
+      ]),
+    )
+  }
+
+  notices(resolved: Properties): ConfigNotice[] {
+    const isLiteral = ([key, text]: readonly [string, string]): boolean =>
+      isSecret(key)
+        ? /\$\{\w+\}/.test(text)
+        : // `dropPlaceholders` reports the advertised addresses.
+          kindOfKey(key) === 'known' && !key.startsWith('advertised.') && hasReference(text)
+    const literal = [...resolved].filter(isLiteral).map(([key]) => key)
+    return [
+      ...warningOf('unresolved placeholders are used as literal text', literal),
+      ...warningOf(
+        'config provider keys ignored: unlisted provider, unsupported class or unknown parameter',
+        this.#providers.ignoredKeys(),
+      ),
+    ]
+  }
+}
+
+const warningOf = (phrase: string, keys: readonly string[]): ConfigNotice[] =>
+  keys.length === 0 ? [] : [{ level: 'warn', phrase, fields: { keys } }]
+
+/**
+ * Resolves the secrets of dynamically configured TLS stores. Only the static configuration defines
+ * providers. Other keys are not resolved, because their errors would return the value to the
+ * client. Throws BAD_CONFIG.
+ */
+export function resolveDynamicStores(staticConfig: Properties, dynamic: Properties): Properties {
+  const references = [...dynamic].filter(
+    ([key, text]) => isDynamicTlsKey(key) && hasReference(text),
+  )
+  if (references.length === 0) return dynamic
+  const providers = new ConfigProviders(staticConfig, process.env)
+  const resolved = new Map(dynamic)
+  for (const [key, text] of references) {
+    if (!isSecret(key))
+      throw badConfig(
+        `${key}: a dynamic config can use a config provider only for a password or PEM text`,
+      )
+    resolved.set(key, providers.resolve(key, text, { isStrict: true, isRemote: true }))
+  }
+  return resolved
+}
