@@ -1,5 +1,14 @@
-import { expect, test } from 'vitest'
-import { nodeSettings } from '../src/processes/node-config.ts'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import {
+  nodeSettings,
+  settingsInFile,
+  withEdits,
+  writeNodeConfig,
+} from '../src/processes/node-config.ts'
+import { settingsOf } from '../src/processes/settings.ts'
 import { newCluster } from '../src/processes/startup.ts'
 
 test.each([
@@ -11,4 +20,50 @@ test.each([
   const state = { clusterId, nodes: nodes.map(node => ({ ...node, joined: node.id > initial })) }
   for (const node of state.nodes)
     expect(nodeSettings(state, node).get('min.insync.replicas')).toBe(expected)
+})
+
+/** Generates a node's file, edits it, and generates it again as `cluster up` does. */
+async function regenerate(edit: (text: string) => string) {
+  const directory = mkdtempSync(join(tmpdir(), 'trimaran-edits-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const write = state =>
+    writeNodeConfig(directory, state, state.nodes[0], settingsOf(state, state.nodes[0]))
+  const cluster = { ...newCluster(1, 9092), settings: { 'num.partitions': '2' } }
+  write(cluster)
+  const file = join(directory, 'node-1/server.properties')
+  const original = await settingsInFile(directory, 1)
+  writeFileSync(file, edit(readFileSync(file, 'utf8')))
+  const edited = await settingsInFile(directory, 1)
+  const { state, warnings } = await withEdits(directory, cluster)
+  write(state)
+  return { original, edited, warnings, regenerated: await settingsInFile(directory, 1) }
+}
+
+test.each([
+  [/^listeners=.*/m, '$&,OUT://:19092'],
+  [/^listeners=PLAINTEXT:..127.0.0.1/m, 'listeners=PLAINTEXT://0.0.0.0'],
+  [/^advertised.listeners=.*/m, 'advertised.listeners=PLAINTEXT://localhost:9092'],
+  [/^http.listener=127.0.0.1/m, 'http.listener=0.0.0.0'],
+  [/$/, String.raw`initial.acls=ALLOW User:* ALL Cluster\nDENY User:a\\b ALL Cluster`],
+  [/$/, 'ssl.key.password=${env:HOME}'],
+])('the edit of %s to %s is kept', async (from, to) => {
+  const { original, edited, regenerated, warnings } = await regenerate(text =>
+    text.replace(from, to),
+  )
+  expect(edited).not.toEqual(original)
+  expect([regenerated, warnings]).toEqual([edited, []])
+})
+
+test.each([
+  [':9092,', ':19092,', /listeners is discarded.*127.0.0.1:9092/],
+  ['node.id=1', 'node.id=2', /node.id is discarded/],
+  ['default.replication.factor=1', '', /factor is discarded.*cannot be removed/],
+  ['num.partitions=2', '', /num.partitions is discarded.*--override/],
+])('the edit of %s to "%s" is discarded with a warning', async (from, to, warning) => {
+  const { original, regenerated, warnings } = await regenerate(text => text.replace(from, to))
+  expect([regenerated, warnings]).toEqual([original, [expect.stringMatching(warning)]])
+})
+
+test('an edit of log.dirs is an error, because the data may have moved', async () => {
+  await expect(regenerate(text => `${text}log.dirs=moved`)).rejects.toThrow('log.dirs cannot')
 })

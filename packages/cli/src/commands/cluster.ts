@@ -60,10 +60,13 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
     )
   }
   if (known !== null) printOtherShape(known, options, command)
-  const { state: before, edits } =
-    known === null
-      ? { state: await newClusterOf(options), edits: [] }
-      : await withEdits(options.dir, known)
+  const {
+    state: before,
+    edits,
+    warnings,
+  } = known === null
+    ? { state: await newClusterOf(options), edits: [], warnings: [] }
+    : await withEdits(options.dir, known)
   const state = withOverrides(before, options.override)
   const toStart = state.nodes.filter(node => readPid(options.dir, node.id) === null)
   if (toStart.length === 0) {
@@ -72,6 +75,7 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
     )
   }
   await printIgnored()
+  for (const warning of warnings) printWarning(warning)
   if (edits.length > 0) {
     printNotice(`Kept from the nodes' server.properties: ${edits.join('; ')}`)
   }

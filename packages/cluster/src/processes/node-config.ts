@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path'
 import { textOfFile } from '@trimaran/common/text-file'
 import { CliError } from '@trimaran/common/tool'
 import { settingsOf } from './settings.ts'
+import { shellEnvironment } from './shell-environment.ts'
 import { nodeDirectory, type LocalCluster, type LocalNode } from './state.ts'
 
 const configFile = (directory: string, id: number): string =>
@@ -10,6 +11,9 @@ const configFile = (directory: string, id: number): string =>
 /** This is a copy of that file as it was written here. What differs from it was changed by the user. */
 const writtenFile = (directory: string, id: number): string =>
   join(nodeDirectory(directory, id), '.server.properties.written')
+
+const dataDirectory = (directory: string, id: number): string =>
+  resolve(nodeDirectory(directory, id), 'data')
 
 /** Returns what Kafka's own server.properties would say, with the ports of this cluster. */
 export function nodeSettings(state: LocalCluster, node: LocalNode): Map<string, string> {
@@ -43,8 +47,11 @@ export function nodeSettings(state: LocalCluster, node: LocalNode): Map<string, 
   ])
 }
 
+const escapeValue = (text: string): string =>
+  text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('\r', '\\r')
+
 export const propertiesText = (settings: Iterable<readonly [string, string]>): string =>
-  [...settings].map(([key, value]) => `${key}=${value}\n`).join('')
+  [...settings].map(([key, value]) => `${key}=${escapeValue(value)}\n`).join('')
 
 export const serverProperties = (
   state: LocalCluster,
@@ -61,22 +68,28 @@ export function writeNodeConfig(
   // Other users of the machine must not read in the files what the ACLs deny them.
   const mode = state.isSecured === true ? 0o700 : 0o777
   mkdirSync(nodeDirectory(directory, node.id), { recursive: true, mode })
-  const data = `log.dirs=${resolve(nodeDirectory(directory, node.id), 'data')}\n`
+  const data = propertiesText([['log.dirs', dataDirectory(directory, node.id)]])
   const text = `${preface}${serverProperties(state, node, overrides)}${data}`
   writeFileSync(configFile(directory, node.id), text)
   writeFileSync(writtenFile(directory, node.id), text)
 }
 
-const preface = `# Written by trimaran cluster up. A key that you change or add here stays with this node;
-# for every node: trimaran cluster up --override key=value
+const preface = `# Written by trimaran cluster up. A key that you change or add here stays with this node,
+# except for its ID, roles, quorum, assigned ports and log.dirs. Comments are not kept.
+# For every node: trimaran cluster up --override key=value
 `
 
+interface EditedCluster {
+  readonly state: LocalCluster
+  readonly edits: readonly string[]
+  /** One for each edit that is not kept. */
+  readonly warnings: readonly string[]
+}
+
 /** Returns the cluster with the user's changes to the nodes' files since they were written here. */
-export async function withEdits(
-  directory: string,
-  state: LocalCluster,
-): Promise<{ readonly state: LocalCluster; readonly edits: readonly string[] }> {
+export async function withEdits(directory: string, state: LocalCluster): Promise<EditedCluster> {
   const edits: string[] = []
+  const warnings: string[] = []
   const nodes: LocalNode[] = []
   for (const node of state.nodes) {
     const edited = await editsOf(directory, node.id)
@@ -88,16 +101,41 @@ export async function withEdits(
     const own = new Map(Object.entries(node.settings ?? {}))
     const before = settingsOf(state, node)
     for (const [key, value] of edited) {
-      if (before.get(key) === value) continue
-      if (value !== undefined) own.set(key, value)
-      // Only --override takes back a setting that all nodes have.
-      else if (!own.delete(key)) continue
+      if (value !== undefined && before.get(key) === value) continue
+      const problem =
+        value === undefined ? removalProblem(state, node, key) : changeProblem(node, key, value)
+      if (problem !== null) {
+        warnings.push(
+          `${configFile(directory, node.id)}: the edit of ${key} is discarded: ${problem}.`,
+        )
+        continue
+      }
+      if (value === undefined) own.delete(key)
+      else own.set(key, value)
       const shown = isPublic(key) ? `${key}=${value}` : key
       edits.push(`node ${node.id}: ${value === undefined ? `no ${key}` : shown}`)
     }
     nodes.push({ ...node, settings: Object.fromEntries(own) })
   }
-  return { state: { ...state, nodes }, edits }
+  return { state: { ...state, nodes }, edits, warnings }
+}
+
+function removalProblem(state: LocalCluster, node: LocalNode, key: string): string | null {
+  if (node.settings?.[key] !== undefined) return null
+  return state.settings?.[key] === undefined
+    ? 'a generated key cannot be removed'
+    : 'it is set for all nodes; remove it by passing the key alone to --override'
+}
+
+/** The other nodes and the cluster commands connect to the assigned ports on 127.0.0.1. */
+function changeProblem(node: LocalNode, key: string, value: string): string | null {
+  if (managedKeys.has(key)) return 'the cluster manages this key'
+  if (key !== 'listeners' && key !== 'http.listener') return null
+  const ports = key === 'listeners' ? [node.port, node.nodePort] : [node.httpPort]
+  const loopback = /(?:^|\/\/)(?:127\.0\.0\.1|localhost|0\.0\.0\.0|\[::\])?:(\d+)\s*(?:,|$)/g
+  const bound = new Set([...value.matchAll(loopback)].map(([, port]) => Number(port)))
+  const missing = ports.find(port => !bound.has(port))
+  return missing === undefined ? null : `the node must remain reachable at 127.0.0.1:${missing}`
 }
 
 /** Returns keys that were changed, added or, without a value, taken out. */
@@ -105,16 +143,23 @@ async function editsOf(
   directory: string,
   id: number,
 ): Promise<readonly (readonly [key: string, value: string | undefined])[]> {
-  const [now, written] = [configFile(directory, id), writtenFile(directory, id)].map(textOf)
+  const file = configFile(directory, id)
+  const [now, written] = [file, writtenFile(directory, id)].map(textOf)
   if (now === undefined || written === undefined || now === written) return []
-  const { parseProperties } = await import('@trimaran/server/config/properties-file')
-  const [after, before] = [parseProperties(now), parseProperties(written)]
-  return (
-    [...new Set([...before.keys(), ...after.keys()])]
-      // The cluster decides on these keys, above all on the listeners, so changes in a node's file do not count.
-      .filter(key => before.get(key) !== after.get(key) && !ownKeys.has(key))
-      .map(key => [key, after.get(key)])
-  )
+  const { parseProperties, parseServerProperties } =
+    await import('@trimaran/server/config/properties-file')
+  const [after, before] = [parseServerProperties(now), parseProperties(written)]
+  const data = dataDirectory(directory, id)
+  const wanted = after.get('log.dirs') ?? data
+  // If the user has moved the data, discarding this edit would start the node without its records.
+  if (wanted !== before.get('log.dirs') && resolve(wanted) !== data) {
+    throw new CliError(
+      `${file}: log.dirs cannot be changed. Set it to ${data}, which may be a symbolic link.`,
+    )
+  }
+  return [...new Set([...before.keys(), ...after.keys()])]
+    .filter(key => before.get(key) !== after.get(key))
+    .map(key => [key, after.get(key)])
 }
 
 /** Returns what the node's server.properties says now, as the node reads it. */
@@ -135,7 +180,11 @@ export async function requireUsableConfig(
   const { loadConfig } = await import('@trimaran/server/config/server-config')
   const file = configFile(directory, id)
   try {
-    loadConfig({ file: textOf(file) ?? '', environment: { CLUSTER_ID: state.clusterId } })
+    loadConfig({
+      file: textOf(file) ?? '',
+      environment: { CLUSTER_ID: state.clusterId },
+      providerEnvironment: shellEnvironment(),
+    })
   } catch (error) {
     const what = error instanceof Error ? error.message : String(error)
     throw new CliError(`${file}: ${what}. The node is left as it is.`)
@@ -150,14 +199,11 @@ function textOf(file: string): string | undefined {
   }
 }
 
-const ownKeys: ReadonlySet<string> = new Set([
+const managedKeys: ReadonlySet<string> = new Set([
   'process.roles',
   'node.id',
   'controller.quorum.bootstrap.servers',
   'controller.quorum.voters',
   'controller.listener.names',
-  'listeners',
-  'advertised.listeners',
-  'http.listener',
   'log.dirs',
 ])
