@@ -1,5 +1,7 @@
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
+import { textOfFile } from '@trimaran/common/text-file'
+import { jvmTrustStoreOf, withJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { filled, type Setting, type Settings } from '@trimaran/security/settings'
 import { ClientError } from './errors.ts'
 import type { ClientTls } from './security.ts'
@@ -39,16 +41,12 @@ export async function tlsOf(reader: PropertyReader): Promise<ClientTls> {
   const translated = new Map<string, Setting | undefined>()
   for (const [key, ofText, ofFile] of pemKeys)
     translated.set(key, firstOf(settings, key, ofText) ?? (await pemOf(settings(ofFile))))
-  const ofJava = systemProperties.get('javax.net.ssl.trustStore')
-  const trust = firstOf(settings, 'ssl.truststore.location') ?? translated.get(pemKeys[0][0])
-  if (ofJava !== undefined && trust === undefined) {
-    const key = 'javax.net.ssl.trustStore'
-    const password = systemProperties.get(`${key}Password`) ?? ''
-    translated.set('ssl.truststore.location', { key, value: ofJava })
-    translated.set('ssl.truststore.password', { key: `${key}Password`, value: password })
-  }
+  const own: Settings = key => translated.get(key) ?? trimmed(settings(key))
   const { loadTls } = await import('@trimaran/security/tls-options')
-  const material = await loadTls(key => translated.get(key) ?? trimmed(settings(key)), 'client')
+  const material = await loadTls(
+    withJvmTrustStore(own, jvmTrustStoreOf(systemProperties)),
+    'client',
+  )
   reader.warnings.push(...material.warnings)
   const isVerified = isTrue(filled(settings('enable.ssl.certificate.verification')), true)
   const verifies = material.verifiesHostNames ? 'hostName' : 'authority'
@@ -69,7 +67,7 @@ export async function pemOf(location: Setting | undefined): Promise<Setting | un
           .filter(name => /\.(pem|crt|\d)$/.test(name))
           .map(name => join(path, name))
       : [path]
-    const texts = await Promise.all(files.map(file => readFile(file, 'latin1')))
+    const texts = await Promise.all(files.map(async file => textOfFile(await readFile(file))))
     const value = texts.join('\n')
     if (value.includes('-----BEGIN ')) return { key: location.key, value }
   } catch (error) {

@@ -17,7 +17,7 @@ const nameOf = (certificate: X509Certificate): string => `'${subjectOf(certifica
 const dateOf = (text: string): string => new Date(text).toISOString()
 
 /** Returns what a key store shows to the other side. Throws BAD_CONFIG if no peer could take it. */
-export function identityOf({ source, name, keys, certificates }: Store, nowMs: number): Identity {
+export function identityOf({ source, name, keys, certificates }: Store): Identity {
   const [key] = keys
   if (key === undefined) {
     throw badSetting(source, `${name} holds no private key; it needs the key and its certificate`)
@@ -44,17 +44,15 @@ export function identityOf({ source, name, keys, certificates }: Store, nowMs: n
       `the private key in ${name} fits none of the certificates; use the pair that was made together`,
     )
   }
-  const about = `the certificate ${nameOf(certificate)}`
-  if (Date.parse(certificate.validTo) < nowMs) {
-    throw badSetting(source, `${about} expired at ${dateOf(certificate.validTo)}; renew it`)
-  }
-  if (Date.parse(certificate.validFrom) > nowMs + dayMs) {
-    throw badSetting(
-      source,
-      `${about} is not valid before ${dateOf(certificate.validFrom)}; check the clock`,
-    )
-  }
   return { key, certificate, chain: chainOf(certificate, latestFirst(certificates)) }
+}
+
+/** Returns why peers reject the certificate at this time, or null. Allows a day of clock skew. */
+export function validityProblemOf(certificate: X509Certificate, nowMs: number): string | null {
+  if (Date.parse(certificate.validTo) < nowMs) return expiryWarningOf(certificate, nowMs)
+  if (Date.parse(certificate.validFrom) <= nowMs + dayMs) return null
+  const start = dateOf(certificate.validFrom)
+  return `the certificate ${nameOf(certificate)} is not valid before ${start}; check the clock`
 }
 
 /** A store may still hold the certificate that was renewed. */

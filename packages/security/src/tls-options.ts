@@ -1,6 +1,11 @@
 import { constants, type X509Certificate } from 'node:crypto'
 import { createSecureContext, type SecureContextOptions } from 'node:tls'
-import { expiryWarningOf, identityOf, warnOfServerIdentity } from './certificate-checks.ts'
+import {
+  expiryWarningOf,
+  identityOf,
+  validityProblemOf,
+  warnOfServerIdentity,
+} from './certificate-checks.ts'
 import { loadKeyStore, loadTrustStore, type StoreReader } from './key-stores.ts'
 import { badSetting, filled, type Settings } from './settings.ts'
 import { digestOf, presentDigestOf, readStoreFile } from './store-files.ts'
@@ -34,8 +39,17 @@ const ownClasses: Readonly<Record<string, string | null>> = {
   'security.providers': null,
 }
 
+interface LoadOptions {
+  /** Returns true if this certificate is loaded, with a warning, outside its validity period. */
+  readonly allowsInvalidDates?: (certificate: X509Certificate) => boolean
+}
+
 /** Reads and checks Kafka's `ssl.*` keys. A server needs a key store. Throws BAD_CONFIG with the key that is wrong. */
-export async function loadTls(settings: Settings, side: 'server' | 'client'): Promise<TlsMaterial> {
+export async function loadTls(
+  settings: Settings,
+  side: 'server' | 'client',
+  { allowsInvalidDates }: LoadOptions = {},
+): Promise<TlsMaterial> {
   const files = new Map<string, string>()
   const warnings: string[] = []
   const reader: StoreReader = {
@@ -74,8 +88,11 @@ export async function loadTls(settings: Settings, side: 'server' | 'client'): Pr
     const way = 'name a PEM, PKCS12 or JKS file with the private key and the certificate'
     throw badSetting({ key: 'ssl.keystore.location' }, `it is not set, and TLS needs it; ${way}`)
   }
-  const identity = identityOf(store, Date.now())
-  const expiry = expiryWarningOf(identity.certificate, Date.now())
+  const identity = identityOf(store)
+  const problem = validityProblemOf(identity.certificate, Date.now())
+  if (problem !== null && allowsInvalidDates?.(identity.certificate) !== true)
+    throw badSetting(store.source, problem)
+  const expiry = problem ?? expiryWarningOf(identity.certificate, Date.now())
   if (expiry !== null) reader.warn(store.source, expiry)
   if (side === 'server') warnOfServerIdentity(reader, store, identity, trust?.certificates)
   const key = identity.key.export({ type: 'pkcs8', format: 'pem' }).toString()
@@ -104,7 +121,7 @@ function refuseJavaClasses(settings: Settings): void {
   }
 }
 
-function clientAuthOf(settings: Settings): ClientAuth {
+export function clientAuthOf(settings: Settings): ClientAuth {
   const setting = filled(settings('ssl.client.auth'))
   if (setting === undefined) return 'none'
   const mode = clientAuthModes.find(known => known === setting.value.toLowerCase())

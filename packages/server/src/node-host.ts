@@ -82,6 +82,8 @@ export interface NodeHostOptions {
 export class NodeHost {
   /** The owner of the node's HTTP server sets this if that serves the console. */
   consolePort: number | null = null
+  /** Further listeners, such as HTTPS, whose warnings belong in the health report. */
+  readonly warningSources = new Set<{ warnings(): readonly string[] }>()
   /** Handles the requests of consoles. */
   readonly inner: InnerRequests
   readonly #options: NodeHostOptions
@@ -241,7 +243,7 @@ export class NodeHost {
     const { identity, disk, ballast, durable, store, logDirectory, journal } = this.#storage
     const { host, port } = this.nodeAddress
     const initial = config.initialSecurity
-    const { tls } = this.#listener
+    const { tls, sasl } = this.#listener
     const node = new ClusterNode({
       config: {
         nodeId: config.nodeId,
@@ -275,6 +277,8 @@ export class NodeHost {
       clients: this.#listener,
       consolePort: () => this.consolePort,
       waits: () => this.#readiness?.waits ?? [],
+      listenerWarnings: () =>
+        [tls, sasl, ...this.warningSources].flatMap(each => each?.warnings() ?? []),
       checkStores: tls?.check.bind(tls),
       openFileCountMax: openSegmentFiles(openFileLimit()),
     })

@@ -99,7 +99,7 @@ test.each<[object, RegExp, object?]>([
     /^sasl.enabled.mechanisms: listener OUT has no mechanism; name some of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER/,
   ],
   [
-    { ...withPlain, 'listener.name.out.sasl.enabled.mechanisms': 'PLAIN,GSSAPI' },
+    { ...withPlain, 'listener.name.out.sasl.enabled.mechanisms': 'GSSAPI' },
     /^listener.name.out.sasl.enabled.mechanisms: .*cannot offer GSSAPI/,
   ],
   [
@@ -140,6 +140,41 @@ test.each<[object, RegExp, object?]>([
     expect(() => load(overrides, environment)).not.toThrow('secret')
   },
 )
+
+const handlerOfPlain = 'listener.name.out.plain.sasl.server.callback.handler.class'
+
+test.each<[string, object, string]>([
+  ['GSSAPI', {}, 'cannot offer GSSAPI'],
+  ['PLAIN', {}, 'has no users'],
+  ['PLAIN', { [jaasKey]: 'a.LdapLoginModule required user_a="secret";' }, 'is Java code'],
+  ['PLAIN', { ...withPlain, [handlerOfPlain]: 'a.Ldap' }, 'is Java code'],
+  ['OAUTHBEARER', {}, 'cannot check tokens'],
+  ['OAUTHBEARER', { [urlKey]: 'http://a:secret@localhost/keys' }, 'can be forged'],
+  [
+    'OAUTHBEARER',
+    { [urlKey]: 'file:/keys', 'sasl.oauthbearer.jwt.validator.class': 'a.B' },
+    'is Java code',
+  ],
+])('%s with %j is disabled, unless the nodes authenticate with it', (name, own, reason) => {
+  const overrides = { ...own, 'sasl.enabled.mechanisms': `${name},SCRAM-SHA-256` }
+  const config = load(overrides)
+  expect(config.sasl.get('OUT')).toMatchObject({
+    mechanisms: [{ name: 'SCRAM-SHA-256' }],
+    disabled: [{ name, reason: expect.stringContaining(reason) }],
+  })
+  expect(config.sasl.get('OUT').disabled[0].reason).not.toContain('secret')
+  expect(warningsOf(config)).toContain('SASL mechanism disabled')
+  const interBroker = {
+    'inter.broker.listener.name': 'OUT',
+    'sasl.mechanism.inter.broker.protocol': name,
+  }
+  expect(() => load({ ...overrides, ...interBroker })).toThrow(reason)
+})
+
+test('malformed JAAS text stops startup even if another mechanism is usable', () => {
+  const overrides = { 'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256', [jaasKey]: plain }
+  expect(() => load(overrides)).toThrow(jaasKey)
+})
 
 test('unsigned tokens are taken only where the settings ask for them', () => {
   const unsecured = {

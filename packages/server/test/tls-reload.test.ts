@@ -5,8 +5,9 @@ import { join } from 'node:path'
 import { connect } from 'node:tls'
 import { Prng } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
+import { jvmTrustStoreOf } from '@trimaran/security/jvm-trust-store'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
-import { afterAll, expect, onTestFinished, test } from 'vitest'
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
 import { loadConfig } from '../src/config/server-config.ts'
 import { NodeHost } from '../src/node-host.ts'
 import { openDiskStorage } from '../src/node-storage.ts'
@@ -17,6 +18,9 @@ import { authority, showing, tlsListening } from './support/tls-listening.ts'
 const directory = mkdtempSync(join(tmpdir(), 'trimaran-reload-'))
 afterAll(() => rmSync(directory, { recursive: true }))
 const patiently = { timeout: 10_000, interval: 20 }
+
+const inDays = days => new Date(Date.now() + days * 86_400_000)
+const expired = { notBefore: inDays(-9), notAfter: inDays(-1) }
 
 /** Swaps a link, as Kubernetes does. */
 function place(name, text) {
@@ -52,6 +56,7 @@ test('new connections get a changed file, old ones live on, and a bad file leave
   await ask(old)
   const bad = [
     [second.text.slice(0, -40), /cut short/],
+    [storeOf(expired).text, /expired at/],
     [storeOf({ subject: 'other' }).text, /^ssl.allow.dn.changes: /],
     [storeOf({ hosts: ['other'] }).text, /^ssl.allow.san.changes: .* lacks IP Address:127.0.0.1/],
   ]
@@ -82,6 +87,54 @@ test('an authority that leaves the trust store gets in no more, not even by an o
   expect(await whoIs({ ...own, session })).toBe('refused')
 })
 
+test('a listener with an expired certificate still authenticates clients and reloads stores', async () => {
+  const former = createAuthority()
+  const settings = {
+    'listener.name.out.ssl.keystore.location': place('expired', storeOf(expired).text),
+    'listener.name.out.ssl.truststore.location': place('revoked', former.certificate),
+    'ssl.client.auth': 'required',
+  }
+  const { tls, whoIs } = await tlsListening(settings, { lookIntervalMs: 10 })
+  const own = showing(issueCertificate(former, { subject: 'old' }))
+  const unverifying = { ...own, rejectUnauthorized: false }
+  expect(await whoIs(own)).toBe('refused')
+  expect(await whoIs({ rejectUnauthorized: false })).toBe('refused')
+  expect(await whoIs(unverifying)).toBe('User:CN=old')
+  place('revoked', authority.certificate)
+  await expect.poll(() => whoIs(unverifying), patiently).toBe('refused')
+  expect(tls.warnings()).toHaveLength(1)
+  place('expired', storeOf().text)
+  await expect.poll(() => tls.warnings(), patiently).toEqual([])
+})
+
+test('a certificate that expires while the listener runs is reported', async () => {
+  const location = place('expiring', storeOf({ notAfter: inDays(1) }).text)
+  const { tls } = await tlsListening({ 'listener.name.out.ssl.keystore.location': location })
+  expect(tls.warnings()).toEqual([])
+  vi.setSystemTime(inDays(2))
+  onTestFinished(() => void vi.useRealTimers())
+  expect(tls.warnings()).toEqual([expect.stringMatching(/listener OUT: .* expired at/)])
+})
+
+test('the JVM trust store applies to client certificates unless the listener has its own', async () => {
+  const company = createAuthority()
+  const jvm = path => ({
+    jvmTrustStore: jvmTrustStoreOf(new Map([['javax.net.ssl.trustStore', path]])),
+  })
+  const options = jvm(place('jvm', company.certificate))
+  const [required, unset] = [
+    { 'ssl.client.auth': 'required' },
+    { 'ssl.truststore.certificates': '' },
+  ]
+  const client = showing(issueCertificate(company, { subject: 'app' }))
+  const principalWith = async (settings, more) => (await tlsListening(settings, more)).whoIs(client)
+  expect(await principalWith({ ...required, ...unset }, options)).toBe('User:CN=app')
+  expect(await principalWith(required, options)).toBe('refused')
+  const missing = jvm(join(directory, 'missing'))
+  expect(await principalWith(unset, missing)).toBe('User:ANONYMOUS')
+  await expect(principalWith({ ...required, ...unset }, missing)).rejects.toThrow('does not exist')
+})
+
 async function startNode(overrides) {
   const [clusterId, random, log] = ['c', new Prng(1), []]
   const config = loadConfig({
@@ -104,6 +157,28 @@ async function startNode(overrides) {
     new KafkaClient(connect({ host: '127.0.0.1', port, ca: authority.certificate }))
   return { ...host.boundPorts, node, log, clientAt }
 }
+
+test('an expired certificate and an unusable mechanism affect only their listeners, and are health warnings', async () => {
+  const { clients, node } = await startNode({
+    listeners: ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'CONTROLLER']
+      .map(name => `${name}://127.0.0.1:0`)
+      .join(),
+    'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT',
+    'ssl.keystore.location': place('outdated', storeOf(expired).text),
+    'sasl.enabled.mechanisms': 'OAUTHBEARER',
+  })
+  const [plaintext, ssl, sasl] = clients
+  expect((await new KafkaClient(plaintext).metadata()).brokers).toHaveLength(1)
+  await expect(shownAt(ssl)).rejects.toThrow('certificate has expired')
+  expect(
+    await new KafkaClient(sasl).request(apis.saslHandshake, 1, { mechanism: 'OAUTHBEARER' }),
+  ).toMatchObject({ errorCode: errorCodes.UNSUPPORTED_SASL_MECHANISM, mechanisms: [] })
+  await expect(new KafkaClient(sasl).metadata()).rejects.toThrow(/closed/)
+  expect(node.status().warnings).toEqual([
+    expect.stringMatching(/listener SSL: .* expired at/),
+    expect.stringContaining('OAUTHBEARER is disabled on listener SASL_PLAINTEXT'),
+  ])
+})
 
 test('a client changes the stores of one broker, which checks them first and tells no secret', async () => {
   const [first, second, third] = [storeOf(), storeOf(), storeOf()]

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
+import { jvmTrustStoreOf } from '@trimaran/security/jvm-trust-store'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
 import { openTokenVerifier } from '../src/ports/token-verifier.ts'
 import { scratchDirectory } from './support/scratch.ts'
@@ -47,7 +48,7 @@ function signed(own: object = {}, kid = 'ec', by = kid) {
   return `${start}.${signature.toString('base64url')}`
 }
 
-async function open(url: string, own: object = {}, tls = new Map()) {
+async function open(url: string, own: object = {}, tls = new Map(), jvmTrustStore?) {
   const clock = new SimClock()
   const log: unknown[] = []
   const keys = {
@@ -57,6 +58,7 @@ async function open(url: string, own: object = {}, tls = new Map()) {
     backoffMs: 100,
     backoffMaxMs: 10_000,
     tls,
+    jvmTrustStore,
   }
   const config = {
     kind: 'signed',
@@ -67,11 +69,13 @@ async function open(url: string, own: object = {}, tls = new Map()) {
     keys,
     ...own,
   }
-  const { verify, close } = await openTokenVerifier(config, clock, (_level, _phrase, fields) =>
-    log.push(fields),
+  const { verify, problem, close } = await openTokenVerifier(
+    config,
+    clock,
+    (_level, _phrase, fields) => log.push(fields),
   )
   onTestFinished(close)
-  return { verify, clock, log }
+  return { verify, problem, clock, log }
 }
 
 function fileWith(text: string): string {
@@ -100,6 +104,35 @@ test('a signed token gives its user and its end, within the tolerated skew', asy
   expect(await verify(signed({ exp: nowSeconds - 20 }))).toMatchObject({ user: 'alice' })
   const byName = await open(fileWith(keySet('ec')), { userClaim: 'name' })
   expect(await byName.verify(signed({ name: 'bob' }))).toMatchObject({ user: 'bob' })
+})
+
+const jwk = (pair: string, own = {}) => ({ ...JSON.parse(keySet(pair)).keys[0], kid: 'ec', ...own })
+const others = (length: number) => Array.from({ length }, () => jwk('newer'))
+
+test.each([
+  ['the key twice', [jwk('ec'), jwk('ec')], 'alice'],
+  ['key_ops sign and verify', [jwk('ec', { key_ops: ['sign', 'verify'] })], 'alice'],
+  ['key_ops without verify', [jwk('ec', { key_ops: ['deriveKey'] })], 'NO_MATCHING_KEY'],
+  ['only other keys with that kid', others(2), 'SIGNATURE_VERIFICATION_FAILED'],
+  ['eight keys with that kid', [...others(7), jwk('ec')], 'alice'],
+  ['nine keys with that kid', [...others(8), jwk('ec')], 'MULTIPLE_MATCHING_KEYS'],
+])('a key set with %s', async (_name, keys, expected) => {
+  const { verify } = await open(fileWith(JSON.stringify({ keys })))
+  const { user, reason } = await verify(signed())
+  expect(user ?? reason).toContain(expected)
+  expect(await verify(signed({ aud: 'shop' }))).not.toHaveProperty('user')
+})
+
+test('the JVM trust store verifies the provider, and is reported while it is missing', async () => {
+  const path = join(directory, 'jvm-trust')
+  const store = jvmTrustStoreOf(new Map([['javax.net.ssl.trustStore', path]]))
+  const { verify, problem, clock } = await open((await startProvider()).url, {}, new Map(), store)
+  await expect(verify(signed())).rejects.toThrow('cannot be read')
+  expect(problem()).toMatch(/javax.net.ssl.trustStore: .* does not exist/)
+  writeFileSync(path, authority.certificate)
+  await clock.run(1000)
+  expect((await verify(signed())).user).toBe('alice')
+  expect(problem()).toBeNull()
 })
 
 const symmetric = unsigned({ alg: 'HS256', kid: 'rsa' })

@@ -1,7 +1,9 @@
+import { type JvmTrustStore, jvmTrustStoreOf } from '@trimaran/security/jvm-trust-store'
 import { badSetting } from '@trimaran/security/settings'
 import { itemsOf } from './listeners.ts'
 import { badConfig } from './notices.ts'
 import type { MechanismSettings } from './sasl.ts'
+import { UnusableMechanism } from './sasl-unusable.ts'
 
 interface Claims {
   readonly userClaim: string
@@ -24,6 +26,7 @@ export interface KeySource {
   readonly backoffMaxMs: number
   /** The `ssl.*` options of the login module, as in Kafka. */
   readonly tls: ReadonlyMap<string, string>
+  readonly jvmTrustStore?: JvmTrustStore | undefined
 }
 
 export interface UnsignedTokens extends Claims {
@@ -46,24 +49,33 @@ const ownValidators = [`${oauth}.DefaultJwtValidator`, `${oauth}.BrokerJwtValida
 const urlKey = 'sasl.oauthbearer.jwks.endpoint.url'
 const allowedUrlsProperty = 'org.apache.kafka.sasl.oauthbearer.allowed.urls'
 
-/** Kafka takes unsigned tokens unless it is told otherwise. Here the settings have to ask for that. */
-export function bearerConfigOf(settings: MechanismSettings): BearerConfig {
-  const { setting, options, number } = settings
+/**
+ * Returns true if OAUTHBEARER does not verify token signatures on a listener. That is Kafka's
+ * default; here the settings must ask for it.
+ */
+export function acceptsUnsignedTokens({
+  setting,
+  options,
+}: Pick<MechanismSettings, 'setting' | 'options'>): boolean {
   const handler = setting('sasl.server.callback.handler.class')?.value
+  if (handler) return handler === bearerHandlers.unsigned
+  return !setting(urlKey)?.value && [...options.keys()].some(name => name.startsWith('unsecured'))
+}
+
+/** Throws UnusableMechanism or BAD_CONFIG. */
+export function bearerConfigOf(settings: MechanismSettings): BearerConfig {
+  if (acceptsUnsignedTokens(settings)) return unsignedOf(settings)
+  const { setting, options, number } = settings
   const url = setting(urlKey)
-  const hasUnsecuredOptions = [...options.keys()].some(name => name.startsWith('unsecured'))
-  if (handler === bearerHandlers.unsigned || (hasUnsecuredOptions && !handler && !url))
-    return unsignedOf(settings)
   if (url === undefined) {
-    throw badConfig(
+    throw new UnusableMechanism(
       `${urlKey} is not set, so OAUTHBEARER cannot check tokens; name the provider's keys, or, for tests with unsigned tokens, give ${settings.jaasKey} the option unsecuredLoginStringClaim_sub="NAME"`,
     )
   }
   const validator = setting('sasl.oauthbearer.jwt.validator.class')
   if (validator !== undefined && !ownValidators.includes(validator.value))
-    throw badSetting(
-      validator,
-      `${validator.value} is Java code and cannot run here; remove the key`,
+    throw new UnusableMechanism(
+      `${validator.key}: ${validator.value} is Java code and cannot run here; remove the key`,
     )
   checkUrl(url, settings)
   return {
@@ -79,6 +91,7 @@ export function bearerConfigOf(settings: MechanismSettings): BearerConfig {
       backoffMs: number('sasl.oauthbearer.jwks.endpoint.retry.backoff.ms'),
       backoffMaxMs: number('sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms'),
       tls: new Map([...options].filter(([name]) => name.startsWith('ssl.'))),
+      jvmTrustStore: jvmTrustStoreOf(settings.systemProperties),
     },
   }
 }
@@ -93,9 +106,8 @@ function checkUrl(
   if (protocol !== 'http:')
     throw badSetting(url, 'it is no URL that begins with https:// or file:/')
   if (!itemsOf(systemProperties.get(allowedUrlsProperty) ?? '').includes(url.value)) {
-    throw badSetting(
-      url,
-      `keys that come over HTTP can be forged; use https, or on a network that you trust allow the URL with KAFKA_OPTS=-D${allowedUrlsProperty}=URL`,
+    throw new UnusableMechanism(
+      `${url.key}: keys that come over HTTP can be forged; use https, or on a network that you trust allow the URL with KAFKA_OPTS=-D${allowedUrlsProperty}=URL`,
     )
   }
   warn('the keys for OAUTHBEARER come over HTTP, where they can be forged', { key: url.key })

@@ -60,7 +60,10 @@ export function addJaasKeys(
   const listeners = [...protocols].filter(([, protocol]) => usesSasl(protocol))
   if (listeners.length === 0) return
   const users = bitnamiUsers(environment)
-  if (Object.values(users).flat().length > 0 && !given.get(mechanismsKey))
+  const isBitnami =
+    Object.values(users).flat().length > 0 ||
+    systemPropertiesOf(environment).get(jaasFileProperty)?.includes('/bitnami/kafka/') === true
+  if (isBitnami && !given.get(mechanismsKey))
     given.set(mechanismsKey, 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512')
   addScramUsers(
     given,
@@ -112,6 +115,17 @@ function addScramUsers(
   })
   const key = 'initial.scram.credentials'
   if (texts.length > 0) given.set(key, [...texts, given.get(key) ?? ''].join(' '))
+}
+
+/** Returns the mechanism with which nodes authenticate on this listener, if one is configured. */
+export function nodeMechanismOf(
+  given: ReadonlyMap<string, string>,
+  listener: string,
+): string | undefined {
+  if (controllerNames(given)[0] === listener) return given.get('sasl.mechanism.controller.protocol')
+  return isInterBroker(given, listener)
+    ? given.get('sasl.mechanism.inter.broker.protocol')
+    : undefined
 }
 
 const isInterBroker = (given: ReadonlyMap<string, string>, listener: string): boolean =>

@@ -2,12 +2,7 @@ import { usesSasl } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
 import type { ScramMechanism } from '@trimaran/protocol'
 import { parseJaasConfig, systemPropertiesOf } from '@trimaran/security/jaas'
-import {
-  badSetting,
-  filled,
-  type Settings as Lookup,
-  settingsOf,
-} from '@trimaran/security/settings'
+import { filled, type Settings as Lookup, settingsOf } from '@trimaran/security/settings'
 import type { Environment } from './environment.ts'
 import { inertKind, saslKey } from './inert-keys.ts'
 import type { NodeAddresses } from './node-addresses.ts'
@@ -21,7 +16,9 @@ import {
   loginModules,
   mechanismsKey,
   mechanismsOf,
+  nodeMechanismOf,
 } from './sasl-sources.ts'
+import { UnusableMechanism } from './sasl-unusable.ts'
 
 export type MechanismConfig = { readonly sessionMaxMs: number } & (
   | { readonly name: 'PLAIN'; readonly passwords: ReadonlyMap<string, string> }
@@ -29,8 +26,16 @@ export type MechanismConfig = { readonly sessionMaxMs: number } & (
   | { readonly name: 'OAUTHBEARER'; readonly bearer: BearerConfig }
 )
 
+interface DisabledMechanism {
+  readonly name: string
+  readonly reason: string
+}
+
 export interface SaslListenerConfig {
+  /** The mechanisms that are offered. If there are none, the listener rejects every client. */
   readonly mechanisms: readonly MechanismConfig[]
+  /** Mechanisms that are configured, but cannot verify credentials. */
+  readonly disabled: readonly DisabledMechanism[]
   readonly failureDelayMs: number
   readonly receiveBytesMax: number
 }
@@ -84,8 +89,16 @@ export function saslListenersOf(
         hint: 'use SASL_SSL',
       })
   }
+  requireUsableListener(listeners.map(({ name }) => configs.get(name)))
   notices.push(...unusedKeyNotices(given, securityProtocols))
   return configs
+}
+
+/** A broker that no client can use must not lead partitions. `undefined` means no SASL. */
+function requireUsableListener(configs: readonly (SaslListenerConfig | undefined)[]): void {
+  const reason = configs[0]?.disabled[0]?.reason
+  if (reason !== undefined && configs.every(each => each?.mechanisms.length === 0))
+    throw badConfig(reason)
 }
 
 function unusedKeyNotices(
@@ -117,6 +130,47 @@ const numberOf = (setting: Lookup, key: string): number => {
   return new Settings(new Map(value === undefined ? [] : [[key, value]])).number(key)
 }
 
+function listenerMechanismsOf(
+  listener: string,
+  given: ReadonlyMap<string, string>,
+  environment: Environment,
+  warn: MechanismSettings['warn'],
+): Pick<SaslListenerConfig, 'mechanisms' | 'disabled'> {
+  const enabledKey = settingsOf(given, listener)(mechanismsKey)?.key ?? mechanismsKey
+  const unsupported = (problem: string): string =>
+    `${enabledKey}: listener ${listener} ${problem}; name some of ${[...loginModules.keys()].join(', ')}`
+  const mechanisms: MechanismConfig[] = []
+  const disabled: DisabledMechanism[] = []
+  const disable = (name: string, reason: string): void => {
+    if (name === nodeMechanismOf(given, listener)) throw badConfig(reason)
+    disabled.push({ name, reason })
+    warn('SASL mechanism disabled', { mechanism: name, reason })
+  }
+  const names = mechanismsOf(given, listener)
+  // GSSAPI is Kafka's default.
+  if (names.length === 0) disable('GSSAPI', unsupported('has no mechanism'))
+  for (const name of names) {
+    const ofMechanism = settingsOf(given, `${listener}.${name}`, listener)
+    const jaasKey = jaasKeyOf(listener, name)
+    try {
+      if (!loginModules.has(name)) throw new UnusableMechanism(unsupported(`cannot offer ${name}`))
+      const settings: MechanismSettings = {
+        jaasKey,
+        options: optionsOf(name, jaasKey, given.get(jaasKey) ?? ''),
+        systemProperties: systemPropertiesOf(environment),
+        setting: key => filled(ofMechanism(key)),
+        number: key => numberOf(ofMechanism, key),
+        warn,
+      }
+      mechanisms.push(mechanismOf(name, settings))
+    } catch (error) {
+      if (!(error instanceof UnusableMechanism)) throw error
+      disable(name, error.message)
+    }
+  }
+  return { mechanisms, disabled }
+}
+
 function listenerOf(
   listener: string,
   given: ReadonlyMap<string, string>,
@@ -124,28 +178,7 @@ function listenerOf(
   warn: MechanismSettings['warn'],
 ): SaslListenerConfig {
   const ofListener = settingsOf(given, listener)
-  const enabled = ofListener(mechanismsKey) ?? { key: mechanismsKey }
-  const names = mechanismsOf(given, listener)
-  const foreign = names.find(name => !loginModules.has(name))
-  if (names.length === 0 || foreign !== undefined) {
-    const wrong = foreign === undefined ? 'has no mechanism' : `cannot offer ${foreign}`
-    throw badSetting(
-      enabled,
-      `listener ${listener} ${wrong}; name some of ${[...loginModules.keys()].join(', ')}`,
-    )
-  }
-  const mechanisms = names.map(name => {
-    const ofMechanism = settingsOf(given, `${listener}.${name}`, listener)
-    const jaasKey = jaasKeyOf(listener, name)
-    return mechanismOf(name, {
-      jaasKey,
-      options: optionsOf(name, jaasKey, given.get(jaasKey) ?? ''),
-      systemProperties: systemPropertiesOf(environment),
-      setting: key => filled(ofMechanism(key)),
-      number: key => numberOf(ofMechanism, key),
-      warn,
-    })
-  })
+  const { mechanisms, disabled } = listenerMechanismsOf(listener, given, environment, warn)
   const shortMs = mechanisms
     .map(({ sessionMaxMs }) => sessionMaxMs)
     .find(ms => ms > 0 && ms < shortSessionMs)
@@ -162,13 +195,13 @@ function listenerOf(
   const receiveBytesMax = numberOf(ofListener, 'sasl.server.max.receive.size')
   if (receiveBytesMax <= 0)
     throw badConfig('sasl.server.max.receive.size: no login fits; remove the key to have 524288')
-  return { mechanisms, failureDelayMs, receiveBytesMax }
+  return { mechanisms, disabled, failureDelayMs, receiveBytesMax }
 }
 
 function optionsOf(mechanism: string, jaasKey: string, text: string): ReadonlyMap<string, string> {
   if (text === '') {
     if (mechanism !== 'PLAIN') return new Map()
-    throw badConfig(
+    throw new UnusableMechanism(
       `${jaasKey} is not set, so PLAIN has no users; set it to '${loginModules.get(mechanism)} required user_NAME="…";', or give the module in the section KafkaServer of a file that KAFKA_OPTS=-D${jaasFileProperty}=FILE names, or set KAFKA_CLIENT_USERS and KAFKA_CLIENT_PASSWORDS`,
     )
   }
@@ -176,7 +209,7 @@ function optionsOf(mechanism: string, jaasKey: string, text: string): ReadonlyMa
   // Kafka does not mind the module of another mechanism, and finds no users in it.
   if ([...loginModules.values()].includes(className)) return options
   const named = /^[\w.]+LoginModule$/.test(className) ? className : 'its login module'
-  throw badConfig(
+  throw new UnusableMechanism(
     `${jaasKey}: ${named} is Java code and cannot run here; use ${loginModules.get(mechanism)}`,
   )
 }
@@ -184,7 +217,9 @@ function optionsOf(mechanism: string, jaasKey: string, text: string): ReadonlyMa
 function mechanismOf(name: string, settings: MechanismSettings): MechanismConfig {
   const handler = settings.setting('sasl.server.callback.handler.class')
   if (handler !== undefined && !ownHandlers.includes(handler.value))
-    throw badSetting(handler, `${handler.value} is Java code and cannot run here; remove the key`)
+    throw new UnusableMechanism(
+      `${handler.key}: ${handler.value} is Java code and cannot run here; remove the key`,
+    )
   const sessionMaxMs = settings.number('connections.max.reauth.ms')
   if (name === 'OAUTHBEARER') return { name, sessionMaxMs, bearer: bearerConfigOf(settings) }
   if (name !== 'PLAIN') return { name: name as ScramMechanism, sessionMaxMs }

@@ -6,7 +6,7 @@ import type { TlsListeners } from './tls-listeners.ts'
 
 /** Returns null, and loads nothing of TLS, if no listener has it. Throws BAD_CONFIG. */
 export async function openTlsListeners(
-  { listeners, nodePortListenerName, securityProtocols, properties }: ServerConfig,
+  { listeners, nodePortListenerName, securityProtocols, properties, jvmTrustStore }: ServerConfig,
   logEvent: LogEvent,
 ): Promise<TlsListeners | null> {
   const isServed = (name: string): boolean =>
@@ -16,7 +16,7 @@ export async function openTlsListeners(
   )
   if (protocols.size === 0) return null
   const { TlsListeners } = await import('./tls-listeners.ts')
-  return TlsListeners.open({ protocols, properties, logEvent })
+  return TlsListeners.open({ protocols, properties, jvmTrustStore, logEvent })
 }
 
 /** Hands this node's dynamic settings to its listeners or its links whenever they change. It never resolves. */

@@ -16,6 +16,7 @@ import { Settings } from '@trimaran/metadata'
 import type { MechanismConfig } from '../config/sasl.ts'
 import type { ServerConfig } from '../config/server-config.ts'
 import { saltPasswordsInTurn } from '../ports/salt-password.ts'
+import type { OpenTokenVerifier } from '../ports/token-verifier.ts'
 import type { LoginRules } from './login.ts'
 import { LoginPool } from './login-pool.ts'
 import { RareLines } from './rare-lines.ts'
@@ -49,7 +50,7 @@ export class SaslListeners {
   readonly #lines: RareLines
   readonly #pool: LoginPool
   readonly #tokens: DelegationTokens | null
-  readonly #verifiers: { close(): void }[] = []
+  readonly #verifiers = new Map<string, OpenTokenVerifier>()
 
   /** Returns null if no listener has SASL. Throws BAD_CONFIG. */
   static async open(options: SaslListenersOptions): Promise<SaslListeners | null> {
@@ -60,7 +61,7 @@ export class SaslListeners {
         const mechanisms = new Map<string, SaslMechanism>()
         for (const each of config.mechanisms)
           mechanisms.set(each.name, {
-            first: await all.#open(each),
+            first: await all.#open(name, each),
             sessionMaxMs: each.sessionMaxMs,
           })
         all.#listeners.set(name, { ...config, mechanisms, report: all.#report })
@@ -121,11 +122,26 @@ export class SaslListeners {
     )
   }
 
-  close(): void {
-    for (const verifier of this.#verifiers) verifier.close()
+  /** Returns a health warning for each configured mechanism that cannot authenticate clients. */
+  warnings(): string[] {
+    return [...this.#options.config.sasl].flatMap(([listener, { disabled }]) => {
+      const problem = this.#verifiers.get(listener)?.problem() ?? null
+      return [
+        ...disabled.map(
+          ({ name, reason }) => `${name} is disabled on listener ${listener}: ${reason}`,
+        ),
+        ...(problem === null
+          ? []
+          : [`OAUTHBEARER is unavailable on listener ${listener}: ${problem}`]),
+      ]
+    })
   }
 
-  async #open(config: MechanismConfig): Promise<Exchange> {
+  close(): void {
+    for (const verifier of this.#verifiers.values()) verifier.close()
+  }
+
+  async #open(listener: string, config: MechanismConfig): Promise<Exchange> {
     if (config.name === 'PLAIN') return plainExchange(config.passwords)
     if (config.name !== 'OAUTHBEARER') return scramExchange(config.name, this.#tokens)
     const { openTokenVerifier } = await import('../ports/token-verifier.ts')
@@ -134,7 +150,7 @@ export class SaslListeners {
       this.#options.clock,
       this.#options.logEvent,
     )
-    this.#verifiers.push(verifier)
+    this.#verifiers.set(listener, verifier)
     return oauthBearerExchange(verifier.verify)
   }
 

@@ -8,11 +8,21 @@ import {
   usesSasl,
 } from '@trimaran/common'
 import { isDynamicTlsKey, listenerOfStoreKey } from '@trimaran/metadata'
-import { expiryWarningOf, requireSameNames } from '@trimaran/security/certificate-checks'
+import {
+  expiryWarningOf,
+  requireSameNames,
+  validityProblemOf,
+} from '@trimaran/security/certificate-checks'
 import { subjectOf } from '@trimaran/security/distinguished-name'
+import { type JvmTrustStore, withJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { mappingRulesOf } from '@trimaran/security/principal-mapping'
 import { type Settings, settingsOf } from '@trimaran/security/settings'
-import { haveFilesChanged, loadTls, type TlsMaterial } from '@trimaran/security/tls-options'
+import {
+  clientAuthOf,
+  haveFilesChanged,
+  loadTls,
+  type TlsMaterial,
+} from '@trimaran/security/tls-options'
 import { systemClock } from '../ports/clock.ts'
 import { RareLines } from './rare-lines.ts'
 import { type HandshakeDone, TlsHandshakes } from './tls-handshakes.ts'
@@ -28,6 +38,7 @@ export interface TlsListenersOptions {
   /** The listeners with TLS, by name. */
   readonly protocols: ReadonlyMap<string, SecurityProtocol>
   readonly properties: Properties
+  readonly jvmTrustStore?: JvmTrustStore | undefined
   readonly logEvent: LogEvent
   readonly handshakeMaxMs?: number
   readonly lookIntervalMs?: number
@@ -110,6 +121,15 @@ export class TlsListeners {
     })
   }
 
+  /** Returns a health warning for each listener whose certificate is not valid now. */
+  warnings(): string[] {
+    return [...this.#served].flatMap(([name, { handshakes }]) => {
+      const { certificate } = handshakes.material
+      const problem = certificate && validityProblemOf(certificate, Date.now())
+      return problem === null ? [] : `Clients cannot verify listener ${name}: ${problem}.`
+    })
+  }
+
   close(): void {
     for (const timer of this.#timers) clearInterval(timer)
   }
@@ -168,7 +188,14 @@ export class TlsListeners {
     old: TlsMaterial | null = null,
   ): Promise<TlsMaterial> {
     const settings = this.#settingsOf(listenerName, dynamic)
-    const material = await loadTls(settings, 'server')
+    // The JVM option is usually meant for outgoing connections, so it is read only if needed.
+    const trust = clientAuthOf(settings) === 'none' ? undefined : this.#options.jvmTrustStore
+    const current = this.#served.get(listenerName)?.handshakes.material.certificate
+    const material = await loadTls(withJvmTrustStore(settings, trust), 'server', {
+      // An expired certificate blocks neither startup nor a trust store update, but it never
+      // replaces another certificate.
+      allowsInvalidDates: ({ raw }) => current?.raw.equals(raw) ?? true,
+    })
     if (old?.certificate && material.certificate)
       requireSameNames(old.certificate, material.certificate, settings)
     return material

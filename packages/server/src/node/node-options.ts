@@ -66,6 +66,8 @@ export interface ClusterNodeOptions {
   /** The port of the node's console, so that the page of another node can lead here. */
   readonly consolePort?: () => number | null
   readonly waits?: () => readonly Wait[]
+  /** Health warnings about expired certificates and unusable SASL mechanisms. */
+  readonly listenerWarnings?: () => readonly string[]
   /** The connections of clients, if the node has sockets. */
   readonly clients?: { readonly connectionCount: number; connections(): Iterable<OpenConnection> }
   /** Answers a request that another node's console has relayed. Without it such requests are refused. */

@@ -3,6 +3,7 @@ import { get as getHttp, type IncomingMessage } from 'node:http'
 import { get as getHttps, type RequestOptions } from 'node:https'
 import type { Readable } from 'node:stream'
 import { backoffMs, type Clock, type LogEvent } from '@trimaran/common'
+import { withJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { badSetting, settingsOf } from '@trimaran/security/settings'
 import { createLocalJWKSet, type JSONWebKeySet } from 'jose'
 import type { KeySource } from '../config/sasl-oauth.ts'
@@ -19,19 +20,21 @@ type KeySet = ReturnType<typeof createLocalJWKSet>
 /** The keys of an identity provider. Those that were read last stay in use while the provider is down. */
 export class Jwks {
   readonly #source: KeySource
-  readonly #request: RequestOptions
   readonly #clock: Clock
   readonly #logEvent: LogEvent
   readonly #closed = new AbortController()
   #keys: KeySet | null = null
   #reading: Promise<void> | null = null
   #failureCount = 0
+  #lastFailure = ''
   #askedForUnknownMs = Number.NEGATIVE_INFINITY
   #cancelRefresh = (): void => {}
 
   /** Throws BAD_CONFIG for a file that cannot be used. The start does not wait for a server, which may start later. */
   static async open(source: KeySource, clock: Clock, logEvent: LogEvent): Promise<Jwks> {
-    const jwks = new Jwks(source, await requestOptionsOf(source), clock, logEvent)
+    // Errors in the login module's own TLS options stop startup, as in Kafka.
+    await requestOptionsOf({ tls: source.tls })
+    const jwks = new Jwks(source, clock, logEvent)
     if (new URL(source.url).protocol !== 'file:') void jwks.#refresh()
     else {
       jwks.#keys = await jwks.#read().catch((error: unknown) => {
@@ -42,14 +45,8 @@ export class Jwks {
     return jwks
   }
 
-  private constructor(
-    source: KeySource,
-    request: RequestOptions,
-    clock: Clock,
-    logEvent: LogEvent,
-  ) {
+  private constructor(source: KeySource, clock: Clock, logEvent: LogEvent) {
     this.#source = source
-    this.#request = request
     this.#clock = clock
     this.#logEvent = logEvent
   }
@@ -57,6 +54,12 @@ export class Jwks {
   /** True if the last attempt has failed, so that the provider may have keys that are unknown here. */
   get isStale(): boolean {
     return this.#failureCount > 0
+  }
+
+  /** Why there are no keys. Null once any were read, and during the first attempt. */
+  get problem(): string | null {
+    if (this.#keys !== null || !this.isStale) return null
+    return `the keys at ${this.#source.key} cannot be read (${this.#lastFailure})`
   }
 
   /** Resolves with null if the keys have never been read. */
@@ -91,8 +94,13 @@ export class Jwks {
         this.#refreshIn(source.refreshMs)
       },
       (error: unknown) => {
+        this.#lastFailure = reasonOf(error)
         if (this.#failureCount++ === 0 && !this.#closed.signal.aborted) {
-          const fields = { key: source.key, reason: reasonOf(error), hasKeys: this.#keys !== null }
+          const fields = {
+            key: source.key,
+            reason: this.#lastFailure,
+            hasKeys: this.#keys !== null,
+          }
           this.#logEvent('warn', 'keys for OAUTHBEARER cannot be read', fields)
         }
         this.#refreshIn(backoffMs(source.backoffMs, this.#failureCount, source.backoffMaxMs))
@@ -110,26 +118,39 @@ export class Jwks {
   }
 
   async #read(): Promise<KeySet> {
+    const url = new URL(this.#source.url)
+    // The stores are loaded for each request, so a corrected trust store needs no restart.
+    const request = url.protocol === 'https:' ? await requestOptionsOf(this.#source) : {}
     const signal = AbortSignal.any([this.#closed.signal, AbortSignal.timeout(readMaxMs)])
     const chunks: Buffer[] = []
     let sizeBytes = 0
-    for await (const chunk of await openUrl(new URL(this.#source.url), this.#request, signal)) {
+    for await (const chunk of await openUrl(url, request, signal)) {
       sizeBytes += (chunk as Buffer).length
       if (sizeBytes > documentBytesMax) throw new Error('the key set is larger than 1 MiB')
       chunks.push(chunk as Buffer)
     }
-    return createLocalJWKSet(JSON.parse(Buffer.concat(chunks).toString()) as JSONWebKeySet)
+    return createLocalJWKSet(
+      JSON.parse(Buffer.concat(chunks).toString(), verifyOnly) as JSONWebKeySet,
+    )
   }
 }
+
+/** Providers may list the operations of the key pair. WebCrypto rejects `sign` on a public key. */
+const verifyOnly = (name: string, value: unknown): unknown =>
+  name === 'key_ops' && Array.isArray(value) ? value.filter(each => each === 'verify') : value
 
 /** The message of JSON.parse quotes the text, and the file may be any file. */
 const reasonOf = (error: unknown): string =>
   error instanceof SyntaxError ? 'the key set is not JSON' : (error as Error).message
 
-async function requestOptionsOf({ tls }: KeySource): Promise<RequestOptions> {
-  if (tls.size === 0) return {}
+async function requestOptionsOf({
+  tls,
+  jvmTrustStore,
+}: Pick<KeySource, 'tls' | 'jvmTrustStore'>): Promise<RequestOptions> {
+  if (tls.size === 0 && jvmTrustStore === undefined) return {}
   const { loadTls } = await import('@trimaran/security/tls-options')
-  const { options, verifiesHostNames } = await loadTls(settingsOf(tls), 'client')
+  const settings = withJvmTrustStore(settingsOf(tls), jvmTrustStore)
+  const { options, verifiesHostNames } = await loadTls(settings, 'client')
   return verifiesHostNames ? options : { ...options, checkServerIdentity: () => undefined }
 }
 

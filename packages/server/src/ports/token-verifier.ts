@@ -1,7 +1,14 @@
 /** Checks the JWTs of OAUTHBEARER. Only a node with that mechanism loads this file, and with it the library. */
 import { CloseConnection, type TokenVerifier } from '@trimaran/broker'
 import type { Clock, LogEvent } from '@trimaran/common'
-import { errors, type JWTPayload, jwtVerify, type JWTVerifyGetKey, UnsecuredJWT } from 'jose'
+import {
+  errors,
+  type JWTPayload,
+  jwtVerify,
+  type JWTVerifyGetKey,
+  type JWTVerifyOptions,
+  UnsecuredJWT,
+} from 'jose'
 import type { BearerConfig, SignedTokens, UnsignedTokens } from '../config/sasl-oauth.ts'
 import { Jwks } from './jwks.ts'
 
@@ -11,19 +18,29 @@ const algorithms = ['RS', 'PS', 'ES'].flatMap(family => [256, 384, 512].map(bits
 /** Its message is for the log, and quotes nothing of the token. */
 class BadToken extends Error {}
 
+/** Bounds the signature checks that one unauthenticated client can cause. */
+const candidateKeysMax = 8
+
+export interface OpenTokenVerifier {
+  readonly verify: TokenVerifier
+  /** Returns why no token can be verified, or null. */
+  problem(): string | null
+  close(): void
+}
+
 /** Throws BAD_CONFIG. */
 export async function openTokenVerifier(
   config: BearerConfig,
   clock: Clock,
   logEvent: LogEvent,
-): Promise<{ readonly verify: TokenVerifier; close(): void }> {
+): Promise<OpenTokenVerifier> {
   if (config.kind === 'unsigned') {
     const verify = verifierOf(config, async token => unsignedClaims(token, config, clock))
-    return { verify, close: () => {} }
+    return { verify, problem: () => null, close: () => {} }
   }
   const jwks = await Jwks.open(config.keys, clock, logEvent)
   const verify = verifierOf(config, token => signedClaims(token, config, jwks, clock))
-  return { verify, close: () => jwks.close() }
+  return { verify, problem: () => jwks.problem, close: () => jwks.close() }
 }
 
 const verifierOf =
@@ -61,7 +78,7 @@ async function signedClaims(
   clock: Clock,
 ): Promise<JWTPayload> {
   const { audiences, issuer } = config
-  const { payload } = await jwtVerify(token, keyFrom(jwks), {
+  const payload = await verifyWithKeySet(token, jwks, {
     ...timeOf(config, clock),
     algorithms,
     requiredClaims: ['exp', 'iat'],
@@ -72,6 +89,29 @@ async function signedClaims(
   if (audiences.length === 0 && payload.aud !== undefined)
     throw new BadToken('the token has an audience; name it in sasl.oauthbearer.expected.audience')
   return payload
+}
+
+/** Several keys match if the provider lists one twice, reuses a `kid`, or the token has no `kid`. */
+async function verifyWithKeySet(
+  token: string,
+  jwks: Jwks,
+  options: JWTVerifyOptions,
+): Promise<JWTPayload> {
+  try {
+    return (await jwtVerify(token, keyFrom(jwks), options)).payload
+  } catch (candidates) {
+    if (!(candidates instanceof errors.JWKSMultipleMatchingKeys)) throw candidates
+    let count = 0
+    for await (const key of candidates) {
+      if (++count > candidateKeysMax) throw candidates
+      try {
+        return (await jwtVerify(token, key, options)).payload
+      } catch (error) {
+        if (!(error instanceof errors.JWSSignatureVerificationFailed)) throw error
+      }
+    }
+    throw new errors.JWSSignatureVerificationFailed()
+  }
 }
 
 const keyFrom =

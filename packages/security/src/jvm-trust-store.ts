@@ -1,0 +1,27 @@
+import { filled, type Setting, type Settings } from './settings.ts'
+
+const property = 'javax.net.ssl.trustStore'
+
+/** The JVM's default trust store, indexed by the equivalent `ssl.truststore.*` keys. */
+export type JvmTrustStore = ReadonlyMap<string, Setting>
+
+/** Returns undefined unless `-Djavax.net.ssl.trustStore` is set. */
+export function jvmTrustStoreOf(
+  systemProperties: ReadonlyMap<string, string>,
+): JvmTrustStore | undefined {
+  if (!systemProperties.get(property)) return undefined
+  const settingOf = (key: string): Setting => ({ key, value: systemProperties.get(key) ?? '' })
+  return new Map([
+    ['ssl.truststore.location', settingOf(property)],
+    ['ssl.truststore.password', settingOf(`${property}Password`)],
+    ['ssl.truststore.type', settingOf(`${property}Type`)],
+  ])
+}
+
+/** As in Java, the JVM's trust store applies only if the settings have none of their own. */
+export function withJvmTrustStore(settings: Settings, store: JvmTrustStore | undefined): Settings {
+  const own =
+    filled(settings('ssl.truststore.location')) ?? filled(settings('ssl.truststore.certificates'))
+  if (store === undefined || own !== undefined) return settings
+  return key => store.get(key) ?? settings(key)
+}
