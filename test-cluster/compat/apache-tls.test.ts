@@ -92,6 +92,22 @@ describe.skipIf(!areToolsThere)('what Java and OpenSSL make', { timeout: 600_000
     },
   )
 
+  test.each([
+    ['Ed25519', 'ed25519'],
+    ['RSASSA-PSS', 'rsa-pss'],
+  ])('a JKS store with a key of type %s opens', async (algorithm, type) => {
+    await keytool(
+      `-genkeypair -keyalg ${algorithm} -dname CN=node -keystore ${type} -storetype JKS -storepass secret -keypass secret`,
+    )
+    expect((await load(type, 'secret')).certificate.publicKey.asymmetricKeyType).toBe(type)
+  })
+
+  test('a secret key in a PKCS12 store is skipped', async () => {
+    await exported('ec', 'mixed.p12', 'secret')
+    await keytool('-genseckey -keyalg AES -keysize 128 -keystore mixed.p12 -storepass secret')
+    expect((await load('mixed.p12', 'secret')).options).toMatchObject(wholeOf('ec'))
+  })
+
   test('names and mapping rules give the principals that Kafka gives', async () => {
     const texts = [
       'Duke',

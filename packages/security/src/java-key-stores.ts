@@ -17,8 +17,8 @@ export interface JavaStoreOrder {
 type Problem = 'store password' | 'key password' | 'algorithm' | 'damage'
 
 export type JavaStoreResult =
-  /** The keys are PEM, and the certificates DER. */
-  | { readonly keys: readonly string[]; readonly certificates: readonly Uint8Array[] }
+  /** Both are DER, the keys in PKCS8 format. */
+  | { readonly keys: readonly Uint8Array[]; readonly certificates: readonly Uint8Array[] }
   | { readonly problem: Problem }
 
 /** The listeners and the links of a node mostly name the same two files. */
@@ -45,7 +45,10 @@ export async function openJavaStore(
   if ('problem' in result) throw errorOf(result.problem, place, passwords)
   try {
     const certificates = result.certificates.map(der => new X509Certificate(der))
-    return { ...place, keys: result.keys.map(pem => createPrivateKey(pem)), certificates }
+    const keys = result.keys.map(der =>
+      createPrivateKey({ key: Buffer.from(der), format: 'der', type: 'pkcs8' }),
+    )
+    return { ...place, keys, certificates }
   } catch {
     throw errorOf('damage', place, passwords)
   }
@@ -91,7 +94,7 @@ function errorOf(
   if (problem === 'algorithm') {
     return badSetting(
       source,
-      `${name} has a kind of entry or cipher that cannot be read; ${conversion}, or use PEM`,
+      `${name} uses an unsupported cipher or MAC; export it again with the defaults of keytool or OpenSSL, or use PEM`,
     )
   }
   if (problem === 'key password') {

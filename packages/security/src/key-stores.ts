@@ -1,4 +1,5 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
+import { textOfFile } from '@trimaran/common/text-file'
 import { openJavaStore } from './java-key-stores.ts'
 import { pemBlocksOf } from './pem.ts'
 import { badSetting, filled, type Setting, type Settings } from './settings.ts'
@@ -100,13 +101,14 @@ async function loadFile(
 ): Promise<Store> {
   const bytes = await reader.read(source)
   const place = { source, name: source.value }
-  if (bytes.includes('-----BEGIN ')) {
+  const text = textOfFile(bytes)
+  if (text.includes('-----BEGIN ')) {
     const { store, key } = passwords
-    const opensKey = key === undefined && bytes.includes('ENCRYPTED')
+    const opensKey = key === undefined && text.includes('ENCRYPTED')
     if (store !== undefined && !opensKey) {
       reader.warn(store, `it has no effect, since ${place.name} is a PEM file`)
     }
-    return storeOfPem(place, bytes.toString('latin1'), passwords)
+    return storeOfPem(place, text, passwords)
   }
   return openJavaStore(place, bytes, passwords)
 }

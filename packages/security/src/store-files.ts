@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { readFile, realpath, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { textOfFile } from '@trimaran/common/text-file'
 import { badSetting, type Setting } from './settings.ts'
 
 /** A bundle of all public authorities has a quarter of a megabyte. */
@@ -47,8 +48,9 @@ async function readPair(location: Setting): Promise<Buffer | null> {
   // Kubernetes renews both by turning a link, so the certificate beside the key's real file is of the same moment.
   const beside = join(dirname(key), 'tls.crt')
   const certificate = await realpath(beside).catch(() => join(location.value, 'tls.crt'))
-  const read = (value: string): Promise<Buffer> => readStoreFile({ ...location, value })
-  return Buffer.concat([await read(key), Buffer.from('\n'), await read(certificate)])
+  const read = (value: string): Promise<string> =>
+    readStoreFile({ ...location, value }).then(textOfFile)
+  return Buffer.from(`${await read(key)}\n${await read(certificate)}`)
 }
 
 export const digestOf = (bytes: Uint8Array): string =>

@@ -126,6 +126,15 @@ test('a PEM text that is cut within a block is never taken for whole', () => {
   expect(fc.check(property, { seed: 37 }).counterexample).toBeNull()
 })
 
+test('a PEM file may be in UTF-16 of either byte order', async () => {
+  const utf16 = text => Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`, 'utf16le')
+  const { options } = await load({
+    'ssl.keystore.location': file(utf16(own.key + own.certificate)),
+    'ssl.truststore.location': file(utf16(root.certificate).swap16()),
+  })
+  expect(options).toMatchObject({ key: own.key, cert: own.certificate, ca: [root.certificate] })
+})
+
 test('a JKS file is known by its content', async () => {
   const { options } = await load({
     ...trusting(jks),
