@@ -3,7 +3,9 @@ import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { apis } from '@trimaran/protocol'
 import { afterEach, expect, onTestFinished, test } from 'vitest'
+import { loadConfig } from '../src/config/server-config.ts'
 import { Ensemble } from '../src/meeting/ensemble.ts'
+import { startsAlone } from '../src/meeting/first-start.ts'
 import { KafkaClient } from './support/kafka-client.ts'
 import { anyPorts, killNodes, NodeProcess } from './support/node-process.ts'
 import { scratchDirectory } from './support/scratch.ts'
@@ -40,13 +42,31 @@ test.each([
     'not that of',
   ],
   ['cuts its reply short', replying(frame(header(0))), 'gone', 'not that of'],
-  ['wants a login', replying(frame(header(-102))), 'gone', 'ask for a login'],
+  ['wants a login', replying(frame(header(-102))), 'denied', 'requires authentication'],
+  ['enforces SASL', replying(frame(header(-124))), 'denied', 'requires authentication'],
+  ['is read-only', replying(frame(header(-119))), 'present', 'error -119'],
   ['hangs up', (socket: Socket) => socket.resume().end(), 'expected', 'closed'],
 ])('a server that %s is reported, and nothing is thrown', async (_, answer, zookeeper, words) => {
   const ensemble = new Ensemble({ servers: [{ host, port: await serve(answer) }], chroot: '' })
   expect(await ensemble.visit(() => ({}))).toEqual({
     absence: { zookeeper, reason: expect.stringContaining(words) },
   })
+})
+
+test.each([
+  ['authentication', replying(frame(header(-102))), {}],
+  ['TLS', (socket: Socket) => socket.resume().end(), { KAFKA_ZOOKEEPER_SSL_CLIENT_ENABLE: 'true' }],
+  [
+    'TLS and sends an alert',
+    (socket: Socket) => socket.resume().end(Buffer.of(21, 3, 3, 0, 2, 2, 70)),
+    { KAFKA_ZOOKEEPER_PROTOCOL: 'SASL_SSL' },
+  ],
+])('a new broker never starts alone if ZooKeeper requires %s', async (_, answer, environment) => {
+  const overrides = { 'zookeeper.connect': `${host}:${await serve(answer)}` }
+  const { meeting } = loadConfig({ overrides, environment })
+  const { absence } = await new Ensemble(meeting.ensemble).visit(() => ({}))
+  expect(absence.zookeeper).toBe('denied')
+  expect(startsAlone(meeting, { ...absence, waitedMs: Infinity })).toBe(false)
 })
 
 test('a single broker starts beside a port that is only open, and nodes join it where clients connect', async () => {

@@ -24,12 +24,12 @@ export async function meetsAtZookeeper(given: ReadonlyMap<string, string>): Prom
   const zookeeper = given.get('zookeeper.connect') ?? ''
   if (zookeeper === '' || quorumKeys.some(key => (given.get(key) ?? '') !== '')) return false
   const { directoriesOf } = await import('@trimaran/server/config/server-config')
-  const { parseEnsemble, storedMeeting } = await import('@trimaran/server/config/zookeeper')
+  const { ensembleOf, storedMeeting } = await import('@trimaran/server/config/zookeeper')
   const { isNew, role } = storedMeeting(directoriesOf(given))
   if (!isNew) return role !== null
   const [peer] = nodesOf(zookeeper)
   if (peer !== undefined) return peer.hasMet === true
-  const address = parseEnsemble(zookeeper)
+  const address = ensembleOf(given)
   if (address === null) return false
   const { Ensemble } = await import('@trimaran/server/meeting/ensemble')
   return new Ensemble(address).isThere()

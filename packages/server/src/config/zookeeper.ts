@@ -14,6 +14,8 @@ export interface EnsembleAddress {
   readonly servers: readonly HostPort[]
   /** The path after the servers, without a slash at its end; empty for the root. */
   readonly chroot: string
+  /** The settings say that the servers expect TLS, which this client does not support. */
+  readonly usesTls?: boolean
 }
 
 /** What a broker needs whose settings name no quorum, in case it meets others at a ZooKeeper (meeting/). */
@@ -76,7 +78,7 @@ export function meetingOf(
   const signOfId = nodeId > 1 && nodeId <= chosenIdMax ? `the id ${nodeId}` : null
   return {
     connect,
-    ensemble: parseEnsemble(connect),
+    ensemble: ensembleOf(given),
     timeoutMs:
       timeoutKeys.map(key => Number(given.get(key))).find(ms => ms > 0) ?? defaultTimeoutMs,
     isIdGiven,
@@ -87,6 +89,15 @@ export function meetingOf(
     ...betweenBrokers(given, place),
     properties,
   }
+}
+
+export function ensembleOf(given: ReadonlyMap<string, string>): EnsembleAddress | null {
+  const ensemble = parseEnsemble(given.get('zookeeper.connect') ?? '')
+  // The second key is Bitnami's KAFKA_ZOOKEEPER_PROTOCOL.
+  const usesTls =
+    given.get('zookeeper.ssl.client.enable')?.toLowerCase() === 'true' ||
+    /SSL$/i.test(given.get('zookeeper.protocol') ?? '')
+  return ensemble && { ...ensemble, usesTls }
 }
 
 /** Parses `host:port,…/chroot`. Returns null unless it names a server, and nothing that is none. */

@@ -5,13 +5,29 @@ import { HostNames } from '../host-names.ts'
 import { isLoopback } from '../ports/addresses.ts'
 import { systemClock } from '../ports/clock.ts'
 import { decodeRoll, encodeRoll, type Roll } from './roll.ts'
-import { ZookeeperFailure, ZookeeperSession } from './zookeeper-session.ts'
+import { type FailureKind, ZookeeperFailure, ZookeeperSession } from './zookeeper-session.ts'
 
 /** Why ZooKeeper could not be asked. */
 export interface Absence {
   readonly reason: string
-  /** `gone`: nothing suggests that there is one. `expected`: it may be starting. `present`: it has what cannot be read. */
-  readonly zookeeper: 'gone' | 'expected' | 'present'
+  /**
+   * `gone`: nothing suggests that there is one. `expected`: it may be starting. `present`: it
+   * responds with an error or unreadable data. `denied`: it requires authentication or TLS.
+   */
+  readonly zookeeper: 'gone' | 'expected' | 'present' | 'denied'
+}
+
+/** Other brokers may depend on a ZooKeeper that runs, even if this one cannot use it. */
+export const isRunning = (zookeeper: Absence['zookeeper']): boolean =>
+  zookeeper === 'present' || zookeeper === 'denied'
+
+const stateAfter: Readonly<Record<FailureKind, Absence['zookeeper']>> = {
+  foreign: 'gone',
+  unreachable: 'expected',
+  closed: 'expected',
+  silent: 'expected',
+  failed: 'present',
+  denied: 'denied',
 }
 
 export type Visit<T> = { readonly step: T } | { readonly absence: Absence }
@@ -53,8 +69,7 @@ export class Ensemble {
     } catch (error) {
       if (!(error instanceof ZookeeperFailure)) throw error
       this.#session = null
-      const zookeeper = error.kind === 'refused' ? 'gone' : 'expected'
-      return { absence: { reason: error.message, zookeeper } }
+      return { absence: { reason: error.message, zookeeper: stateAfter[error.kind] } }
     }
   }
 
@@ -64,12 +79,12 @@ export class Ensemble {
     return (await this.#session?.countChildren(path).catch(() => 0)) ?? 0
   }
 
-  /** Returns true if a server answers as a ZooKeeper, and lets the roll be read. */
+  /** Returns true if a server responds as a ZooKeeper. */
   async isThere(): Promise<boolean> {
     const visit = await this.visit(() => ({}))
     this.#session?.close()
     this.#session = null
-    return 'step' in visit || visit.absence.zookeeper === 'present'
+    return 'step' in visit || isRunning(visit.absence.zookeeper)
   }
 
   /** Asks all servers at once, so that those that are down cost no time. */
@@ -78,6 +93,7 @@ export class Ensemble {
     await this.#lookUp(servers)
     const reasons = servers.flatMap(({ host }) => this.#names.troubleOf(host) ?? [])
     let isExpected = false
+    let isRejected = false
     const attempts = servers.flatMap(({ host, port }) =>
       this.#names.addressesOf(host).map(address =>
         ZookeeperSession.open({ host: address, port }).catch((failure: ZookeeperFailure) => {
@@ -85,6 +101,7 @@ export class Ensemble {
           reasons.push(`${host}:${port}: ${message}`)
           // The samples of Kafka name this machine, whether a ZooKeeper runs on it or not.
           isExpected ||= kind === 'closed' || (kind === 'unreachable' && !isLoopback(address))
+          isRejected ||= kind === 'closed' || kind === 'foreign'
           throw failure
         }),
       ),
@@ -95,6 +112,9 @@ export class Ensemble {
     }
     for (const attempt of attempts) attempt.then(closeOther, () => {})
     const reason = [...new Set(reasons)].toSorted().join('; ')
+    // A TLS port responds to plaintext with an alert, or closes the connection.
+    if (first === null && isRejected && this.#address.usesTls === true)
+      return { reason: `it is configured for TLS; ${reason}`, zookeeper: 'denied' }
     return first ?? { reason, zookeeper: isExpected ? 'expected' : 'gone' }
   }
 

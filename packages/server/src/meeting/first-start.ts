@@ -5,7 +5,7 @@ import type { MeetingConfig } from '../config/zookeeper.ts'
 import { GrpcTransport } from '../grpc-transport.ts'
 import type { LinkGuard } from '../link-security/link-guard.ts'
 import { type Hello, helloIn } from '../rpc/envelope.ts'
-import type { Absence, Ensemble } from './ensemble.ts'
+import { type Absence, type Ensemble, isRunning } from './ensemble.ts'
 import {
   type Admission,
   attendance,
@@ -50,7 +50,7 @@ export function startsAlone(
   { signOfOthers, isContainer, timeoutMs }: MeetingConfig,
   { waitedMs, zookeeper }: Wait,
 ): boolean {
-  if (zookeeper === 'present' || (signOfOthers !== null && isContainer)) return false
+  if (isRunning(zookeeper) || (signOfOthers !== null && isContainer)) return false
   const isAwaited = zookeeper === 'expected' || signOfOthers !== null
   return waitedMs >= Math.max(dialledWithinMs, isAwaited ? timeoutMs : 0)
 }
@@ -82,7 +82,7 @@ export async function findCluster(start: FirstStart): Promise<Admission> {
       if (step?.kind === 'refused') throw idInUse(start)
       if (callers.admission !== null) return callers.admission
       const waitedMs = performance.now() - startMs
-      hasMet ||= step !== null
+      hasMet ||= 'step' in visit || isRunning(visit.absence.zookeeper)
       if ('absence' in visit) {
         quiet = { ...quiet, attendance: '' }
         wasLate ||= waitedMs > dialledWithinMs
@@ -174,8 +174,14 @@ const idInUse = ({ self, meeting }: FirstStart): ClusterError =>
       : `a broker that runs has the id ${self.nodeId} at ${meeting.connect}; give each its own broker.id, or each cluster its own path in zookeeper.connect`,
   )
 
-function absenceText({ reason }: Absence, { meeting }: FirstStart): string {
+function absenceText({ reason, zookeeper }: Absence, { meeting }: FirstStart): string {
   const { connect, signOfOthers, votersLine } = meeting
+  if (zookeeper === 'denied') {
+    return (
+      `ZooKeeper at ${connect} denies access (${reason}), and Trimaran connects to it without authentication or TLS. ` +
+      `For a single broker, remove zookeeper.connect. For several, give every broker an empty data directory and the same ${votersLine}.`
+    )
+  }
   const why = signOfOthers === null ? '' : `, and ${signOfOthers} says that there are several`
   return (
     `New brokers meet at the ZooKeeper ${connect}${why}. It cannot be asked (${reason}). Start it. ` +

@@ -10,6 +10,8 @@ const replyBytesMax = 2 * 1024 * 1024
 
 const operations = { create: 1, getData: 4, setData: 5, getChildren: 8, close: -11 } as const
 const codes = { none: 0, noNode: -101, noAuth: -102, badVersion: -103, nodeExists: -110 } as const
+/** NoAuth, InvalidACL, AuthFailed and SessionClosedRequireAuth. */
+const denialCodes: readonly number[] = [codes.noAuth, -114, -115, -124]
 const allPermissions = 31
 /** A reply begins with the request's number, a transaction id and an error code. */
 const replyHeaderBytes = 16
@@ -18,9 +20,10 @@ const versionInStat = 32
 
 /**
  * `unreachable`: no connection. `closed`: the other side hung up, as a ZooKeeper without a quorum does. `silent`: it
- * does not answer. `refused`: it answers with an error, or in another protocol.
+ * does not answer. `foreign`: it speaks another protocol. `denied`: it requires authentication.
+ * `failed`: it responds with any other error.
  */
-export type FailureKind = 'unreachable' | 'closed' | 'silent' | 'refused'
+export type FailureKind = 'unreachable' | 'closed' | 'silent' | 'foreign' | 'denied' | 'failed'
 
 export class ZookeeperFailure extends Error {
   readonly kind: FailureKind
@@ -127,8 +130,9 @@ export class ZookeeperSession {
     const code = reply.readInt32BE(replyHeaderBytes - 4)
     if (code === codes.none) return reply.subarray(replyHeaderBytes)
     if (expected.includes(code)) return null
-    const why = code === codes.noAuth ? 'its ACLs ask for a login' : `error ${code}`
-    throw this.#fail('refused', `it refuses ${path}: ${why}`)
+    throw denialCodes.includes(code)
+      ? this.#fail('denied', `access to ${path} requires authentication, error ${code}`)
+      : this.#fail('failed', `the request for ${path} failed with error ${code}`)
   }
 
   async #exchange(request: Buffer): Promise<Buffer> {
@@ -164,7 +168,7 @@ export class ZookeeperSession {
   }
 
   #notZookeeper(): ZookeeperFailure {
-    return this.#fail('refused', 'its answer is not that of a ZooKeeper')
+    return this.#fail('foreign', 'its answer is not that of a ZooKeeper')
   }
 
   #fail(kind: FailureKind, message: string): ZookeeperFailure {
