@@ -30,6 +30,20 @@ async function ours(name: string, line: string, config?: string) {
   return (await runOk(process.execPath, args, { env: ownEnvironment() })).stdout
 }
 
+test.each([
+  'kafka-configs --zookeeper 127.0.0.1:2181 --alter --user a --add-config SCRAM-SHA-256=[password=b]',
+  'kafka-acls --authorizer-properties zookeeper.connect=127.0.0.1:2181 --list',
+])(
+  'without credentials, %s explains how to create the first users',
+  async line => {
+    const env = { ...ownEnvironment(), TRIMARAN_BOOTSTRAP_SERVER: cluster.bootstrapServers }
+    await expect(
+      runOk(process.execPath, [cliMain, 'script', ...line.split(' ')], { env }),
+    ).rejects.toThrow('set initial.scram.credentials')
+  },
+  60_000,
+)
+
 /** Apache's tools print in the order of their hash tables. */
 const linesOf = (text: string) =>
   text

@@ -76,6 +76,11 @@ export async function clusterFor(
       `notice: there is no ZooKeeper; asking ${bootstrapServers}. --bootstrap-server names other brokers.\n`,
     )
   }
+  // Startup scripts create users before they start the broker, and would only see a timeout.
+  const createsUser =
+    options.has('zookeeper') && context.args.some(arg => /SCRAM-SHA-\d+=/.test(arg))
+  if (createsUser && found === '' && local === null)
+    process.stderr.write(`notice: ${zookeeperAdvice}\n`)
   const isOwn = local === null || settings.has('security.protocol')
   const inherited = readFoundProperties(isOwn ? null : clientPropertiesIn(directory))
   return clusterAt(bootstrapServers, new Map([...inherited, ...settings]))
@@ -140,8 +145,21 @@ export async function withCluster<T>(
       await untilReached(client, waitMs ?? patienceMs)
       return work(client)
     },
-  )
+  ).catch((error: unknown) => {
+    if (isSecurityError(error) && expectsZookeeper(options))
+      throw new CliError(`${error.message}\n${zookeeperAdvice}`)
+    throw error
+  })
 }
+
+/** With these options Kafka's tools write to ZooKeeper, bypassing the brokers' authentication. */
+const expectsZookeeper = (options: ScriptOptions): boolean =>
+  ['zookeeper', 'authorizer-properties'].some(name => options.knows(name) && options.has(name))
+
+const zookeeperAdvice =
+  'Trimaran stores no metadata in ZooKeeper, so this command needs a running broker, and credentials in --command-config. ' +
+  "To create the first users, set initial.scram.credentials (KAFKA_INITIAL_SCRAM_CREDENTIALS) to 'SCRAM-SHA-256=[name=NAME,password=PASSWORD]' " +
+  'on the brokers and restart them. initial.acls does the same for ACLs.'
 
 /**
  * Resolves when a broker takes connections. Fails after `waitMs`, and at once for an unknown host, a refused login or
