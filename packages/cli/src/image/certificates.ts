@@ -55,7 +55,9 @@ export async function keepingStores(
   properties: ReadonlyMap<string, string>,
   stopBeingRoot: () => void,
 ): Promise<readonly ConfigNotice[]> {
-  const paths = [...properties].filter(([key]) => /ssl\.(?:key|trust)store\.location$/.test(key))
+  const paths = [...properties].filter(([key]) =>
+    /ssl\.(?:(?:key|trust)store\.location|trustStore)$/.test(key),
+  )
   const contents = new Map(
     paths.flatMap(([, path]) => attempt(() => [[path, readFileSync(path)] as const]) ?? []),
   )

@@ -2,6 +2,7 @@ import { buildProgram, run } from '../program.ts'
 import { prepareImageConsole, standsForCmak } from './console-container.ts'
 import { readVariables, type Variables } from './environment.ts'
 import { findProgram, replaceBy } from './other-program.ts'
+import { redpandaArgumentsOf, translateRedpanda } from './redpanda.ts'
 
 /** Kafka's start script, which the `command` of published compose files names. */
 const kafkaStart = /^(?:.*\/)?kafka-server-start(?:\.sh)?$/
@@ -32,6 +33,12 @@ export async function runContainer(
   if (name === undefined || name === 'start' || kafkaStart.test(name)) {
     const { startContainer } = await import('./start.ts')
     return startContainer(rest.slice(1), { ...environment, ...given })
+  }
+  const redpanda = redpandaArgumentsOf(rest)
+  if (redpanda !== null) {
+    const { startContainer } = await import('./start.ts')
+    const variables = { ...environment, ...given }
+    return startContainer([], variables, translateRedpanda(redpanda, variables))
   }
   const isOwn = buildProgram().commands.some(command => command.name() === name)
   const program = isOwn ? null : findProgram(name, environment['PATH'])

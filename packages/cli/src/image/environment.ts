@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { textOfFile } from '@trimaran/common/text-file'
 import { CliError } from '@trimaran/common/tool'
 import { findBitnamiStores } from './certificates.ts'
 
@@ -23,8 +24,29 @@ export function fillIn(given: Variables, secretsDirectory = '/etc/kafka/secrets'
   readFiles(variables)
   readCredentials(variables, secretsDirectory)
   findBitnamiStores(variables, textOf)
+  findBitnamiJaasFile(variables)
   runCommands(variables)
   return variables
+}
+
+const bitnamiJaasDirectories = [
+  'bitnami/kafka/config',
+  'opt/bitnami/kafka/config',
+  'opt/bitnami/kafka/conf',
+]
+
+/** Bitnami's image reads a mounted `kafka_jaas.conf` without any JVM option. */
+export function findBitnamiJaasFile(
+  variables: Record<string, string | undefined>,
+  root = '/',
+): void {
+  const path = bitnamiJaasDirectories
+    .map(each => join(root, each, 'kafka_jaas.conf'))
+    .find(existsSync)
+  if (path === undefined) return
+  // This position has the lowest precedence, so an explicit option wins.
+  const others = variables['JAVA_TOOL_OPTIONS'] ?? ''
+  variables['JAVA_TOOL_OPTIONS'] = `-Djava.security.auth.login.config=${path} ${others}`
 }
 
 /** Bitnami's image takes the value of NAME from the file that NAME_FILE names, as for secrets. */
@@ -66,7 +88,7 @@ function readCredentials(
 
 function textOf(name: string, path: string): string {
   try {
-    return readFileSync(path, 'utf8').trim()
+    return textOfFile(readFileSync(path)).trim()
   } catch (error) {
     throw new CliError(`${name} names a file that cannot be read: ${(error as Error).message}`)
   }

@@ -50,6 +50,7 @@ const dataPlaces = (machine: string): readonly DataPlace[] => [
     directory: '/bitnami/kafka/data',
   },
   { mounts: ['/var/lib/kafka', '/var/lib/kafka/data'], directory: '/var/lib/kafka/data' },
+  { mounts: ['/var/lib/redpanda', '/var/lib/redpanda/data'], directory: '/var/lib/redpanda/data' },
   { mounts: ['/tmp/kraft-combined-logs'], directory: '/tmp/kraft-combined-logs' },
   { mounts: ['/tmp/kafka-logs'], directory: '/tmp/kafka-logs' },
   // Wurstmeister's image names its directory after the machine. A volume at /kafka gets a fixed name here: Compose
