@@ -95,7 +95,8 @@ function hmacOf(macData: Asn1, password: string): ReturnType<typeof createHmac> 
     return createHmac(digestOf(at(algorithm, 1, 1)), key)
   }
   const name = digestOf(algorithm)
-  const digest = forge.md[name].create()
+  const { md } = forge
+  const digest = md[name].create()
   const salt = forge.util.createBuffer(bytesOf(at(macData, 1)))
   const iterations = childrenOf(macData)[2]
   const count = iterations === undefined ? 1 : integerOf(iterations, 1, iterationsMax)

@@ -338,6 +338,7 @@ export class ClusterNode {
         ...(this.#overrides?.warnings() ?? []),
         ...(this.broker?.replicas.warnings() ?? []),
         ...(this.#options.links.warnings?.() ?? []),
+        ...(this.#options.listenerWarnings?.() ?? []),
       ],
       unreachable: this.unreachable,
       waits: this.waits,

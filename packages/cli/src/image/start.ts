@@ -10,6 +10,7 @@ import { writeHealthAddress, announceServing } from './health.ts'
 import { runCustomScript, runFirstScripts } from './init-scripts.ts'
 import { requireRights, stopBeingRoot } from './owner.ts'
 import { dataDirectory, mountedSettings, readMountPoints } from './places.ts'
+import type { TranslatedCommand } from './redpanda.ts'
 
 /** An option of `kafka-server-start` for the JVM, which has no effect here. */
 const forJvm = '-loggc'
@@ -18,17 +19,25 @@ const daemon = /^--?daemon$/
 const httpDefault = '0.0.0.0:8080'
 
 /** Runs the node of this container until it is told to stop, or starts it in the background with -daemon. */
-export async function startContainer(args: readonly string[], given: Variables): Promise<number> {
+export async function startContainer(
+  args: readonly string[],
+  given: Variables,
+  translated?: TranslatedCommand,
+): Promise<number> {
   const environment = fillIn(given)
   runCustomScript(environment)
-  const { config, settings } = await configure(readArguments(args), environment)
+  const { config, settings } = await configure(
+    { ...readArguments(args), ...translated },
+    environment,
+  )
   const { refuseKafkasData } = await import('@trimaran/server/config/data-directory')
   refuseKafkasData(config.dataDirectory)
   const directories = [config.dataDirectory, config.metadataDirectory]
   const isRoot = process.getuid?.() === 0
-  const ofStores = isRoot
-    ? await keepingStores(config.properties, () => stopBeingRoot(directories))
-    : []
+  const jvmStore = config.jvmTrustStore?.get('ssl.truststore.location')
+  const stores = new Map(config.properties)
+  if (jvmStore !== undefined) stores.set(jvmStore.key, jvmStore.value)
+  const ofStores = isRoot ? await keepingStores(stores, () => stopBeingRoot(directories)) : []
   requireRights(directories)
   runFirstScripts(environment, config.dataDirectory)
   if (args.some(arg => daemon.test(arg))) {
@@ -45,7 +54,10 @@ export async function startContainer(args: readonly string[], given: Variables):
   const { consoleConfigOf } = await import('@trimaran/server/config/console-config')
   const hasConsole = consoleConfigOf(config) !== null
   await runConfiguredNode(
-    { ...config, notices: [notice, ...ofStores, ...config.notices] },
+    {
+      ...config,
+      notices: [notice, ...(translated?.notices ?? []), ...ofStores, ...config.notices],
+    },
     {
       startedBy: 'container',
       onHttp: address => writeHealthAddress(address, hasConsole ? config.dataDirectory : ''),
@@ -61,6 +73,7 @@ export async function startContainer(args: readonly string[], given: Variables):
 interface Arguments {
   readonly configFile: string | null
   readonly overrides: Readonly<Record<string, string>>
+  readonly defaults?: Readonly<Record<string, string>>
 }
 
 /** Reads the options of `trimaran start` and those of `kafka-server-start`, which takes the file without an option. */
@@ -83,7 +96,7 @@ function readArguments(args: readonly string[]): Arguments {
 
 /** Returns the configuration, and the file that it is from. */
 async function configure(
-  { configFile, overrides }: Arguments,
+  { configFile, overrides, defaults }: Arguments,
   environment: Variables,
 ): Promise<{ readonly config: ServerConfig; readonly settings: string }> {
   const [{ loadConfig }, { parseServerProperties }, { readConfigFile }] = await Promise.all([
@@ -97,6 +110,7 @@ async function configure(
     defaults: {
       'http.listener': httpDefault,
       'log.dirs': dataDirectory(readMountPoints()),
+      ...defaults,
     },
     environment,
     constrainedBytes: process.constrainedMemory(),

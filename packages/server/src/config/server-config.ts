@@ -2,6 +2,8 @@ import { createHash } from 'node:crypto'
 import { ClusterError, uuidFromBytes } from '@trimaran/common'
 import type { HostPort, LogLevel, NodeId, Uuid } from '@trimaran/common'
 import { type InitialSecurity, settingDef, Settings } from '@trimaran/metadata'
+import { systemPropertiesOf } from '@trimaran/security/jaas'
+import { type JvmTrustStore, jvmTrustStoreOf } from '@trimaran/security/jvm-trust-store'
 import { isProviderKey, redactResolved } from '@trimaran/security/config-providers'
 import { authorizerNotices } from './authorizer-notices.ts'
 import { consoleConfigOf } from './console-config.ts'
@@ -48,6 +50,7 @@ export interface ServerConfig extends NodeAddresses {
   readonly metadataDirectory: string
   /** The listeners with SASL that this node serves, by name. */
   readonly sasl: ReadonlyMap<string, SaslListenerConfig>
+  readonly jvmTrustStore: JvmTrustStore | undefined
   readonly limits: ListenerLimits
   readonly memory: MemoryBudgets
   readonly logLevel: LogLevel | 'silent'
@@ -148,6 +151,7 @@ function configOf(sources: ConfigSources, merged: MergedSources): ServerConfig {
     }),
     httpListener,
     sasl,
+    jvmTrustStore: jvmTrustStoreOf(systemPropertiesOf(fromEnvironment.variables)),
     ...directoriesOf(given),
     limits: limitsOf(settings, memory),
     memory,
