@@ -74,7 +74,9 @@ async function resolve(
       version: topics.version,
       timestampMs: host.wallMs(),
     })
-    draft.bump(before === undefined ? firstCause(group, subscriber) : { reason: 'topicsChanged' })
+    // As in Kafka, a new pattern without matches changes no assignment and keeps the group epoch.
+    if (before !== undefined) draft.bump({ reason: 'topicsChanged' })
+    else if (topicNames.length > 0) draft.bump(firstCause(group, subscriber))
     draft.log('info', 'regex resolved', { topics: topicNames.length })
     return draft.end(errorCodes.NONE)
   }

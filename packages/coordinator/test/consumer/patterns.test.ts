@@ -35,6 +35,17 @@ test('a pattern matches whole names, follows the topics, and may end up with non
   expect(await later(world, a)).toEqual([])
 })
 
+test('a pattern without matches keeps the epoch until a matching topic is created', async () => {
+  const world = await start()
+  const a = await world.joined('a', by('bill.*'))
+  expect([await later(world, a), a.epoch]).toEqual([[], 1])
+  await world.failOver()
+  expect([await later(world, a), a.epoch]).toEqual([[], 1])
+  expect(world.face).toBe('consumer Stable 1')
+  world.topics.set('bills', 1)
+  expect([await later(world, a), a.epoch]).toEqual([['bills-0'], 2])
+})
+
 test('a pattern matches only what the client may describe, and follows the ACLs within ten minutes', async () => {
   const world = await start({ partitions: 1, sessionTimeoutMs: 3_600_000 })
   world.topics.set('secret', 1)
