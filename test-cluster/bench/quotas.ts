@@ -9,6 +9,8 @@ import { withRunning } from './running.ts'
 
 const usualRounds = 1
 const durationMs = 10_000
+/** With the default quota windows, an idle client may use this much of its quota at once. */
+const burstMs = 10_000
 /** The consumer has the lower quota, so that it cannot read in its time all that was produced. */
 const producerRate = 4_000_000
 const consumerRate = 2_000_000
@@ -19,7 +21,7 @@ const settleMs = 500
 /** Measures what a client that takes all it can gets in the first ten seconds under a quota. */
 export const quotas: Measurement = {
   name: 'quotas',
-  title: 'what a throttled client gets in its first ten seconds, of its quota',
+  title: 'what a throttled client gets in its first ten seconds, relative to quota plus burst',
   isOnDemand: true,
   areRunning: true,
   async measure(context) {
@@ -36,7 +38,7 @@ export const quotas: Measurement = {
       return all
     })
     const figure = (side: keyof Shares): Figure => ({
-      name: `${side} in the first ten seconds under a quota, of that quota`,
+      name: `${side} in the first ten seconds under a quota, relative to quota plus burst`,
       unit: 'times',
       samples: taken.map(shares => shares[side]),
       must: [
@@ -59,7 +61,7 @@ interface Shares {
 /** `name` is that of the topic, and the client id. */
 async function throttled(brokers: readonly Address[], name: string): Promise<Shares> {
   const load = { bootstrapServers: bootstrapOf(brokers), clientId: name, durationMs }
-  const rateOf = ({ bytes, elapsedMs }: Moved): number => (bytes * 1000) / elapsedMs
+  const rateOf = ({ bytes, elapsedMs }: Moved): number => (bytes * 1000) / (elapsedMs + burstMs)
   await alterQuotas(brokers, name, false)
   try {
     return await withTopic(brokers, name, async () => {

@@ -57,7 +57,7 @@ async function bytesPerSecond(
 ): Promise<number> {
   const endMs = cluster.clock.monotonicMs() + 10_000
   let total = 0
-  while (cluster.clock.monotonicMs() < endMs && total < 20 * rate) {
+  while (cluster.clock.monotonicMs() < endMs && total < 30 * rate) {
     const { bytes, throttleTimeMs } = await ask()
     total += bytes
     if (honours && throttleTimeMs > 0) await cluster.clock.run(throttleTimeMs + 20)
@@ -70,45 +70,59 @@ describe.each([
   ['honours', true],
   ['ignores', false],
 ])('a client that %s the throttle time', (_name, honours) => {
-  test('produces within 3 % of its quota, in its first ten seconds and in the next', async () => {
+  test('produces its burst, and then within 3 % of its quota', async () => {
     await using cluster = await clusterWith({ clientId: 'test' }, { producer_byte_rate: rate })
     const client = cluster.client()
     const ask = async () => ({ ...(await produce(cluster, client, 9000)), bytes: 9100 })
-    for (let round = 0; round < 2; round++) {
+    for (const expected of [2, 1]) {
       const got = await bytesPerSecond(cluster, client, honours, ask)
-      expect(Math.abs(got / rate - 1)).toBeLessThan(0.03)
+      expect(Math.abs(got / rate - expected)).toBeLessThan(0.03)
     }
   })
 
-  test('consumes within 3 % of its quota in its first ten seconds', async () => {
+  test('consumes its burst, and then within 3 % of its quota', async () => {
     await using cluster = await clusterWith({ user: null }, { consumer_byte_rate: rate })
     const client = cluster.client()
     const batch = records(4000)
     await answered(
       cluster,
-      Promise.all(Array.from({ length: 300 }, () => client.produce('orders', batch.slice()))),
+      Promise.all(Array.from({ length: 800 }, () => client.produce('orders', batch.slice()))),
     )
     let offset = 0
-    const got = await bytesPerSecond(cluster, client, honours, async () => {
+    const ask = async () => {
       const response = await fetch(cluster, client, offset)
       offset += response.bytes / batch.length
       return response
-    })
-    expect(Math.abs(got / rate - 1)).toBeLessThan(0.03)
+    }
+    for (const expected of [2, 1]) {
+      const got = await bytesPerSecond(cluster, client, honours, ask)
+      expect(Math.abs(got / rate - expected)).toBeLessThan(0.03)
+    }
   })
+})
+
+test('an idle client may use ten seconds of its quota at once, however long it was idle', async () => {
+  await using cluster = await clusterWith({ clientId: 'test' }, { producer_byte_rate: rate })
+  const client = cluster.client()
+  for (const idleMs of [0, 60_000]) {
+    await cluster.clock.run(idleMs)
+    expect((await produce(cluster, client, 8 * rate)).throttleTimeMs).toBe(0)
+    expect(mutedMs(client)).toBe(0)
+    expect((await produce(cluster, client, 5 * rate)).throttleTimeMs).toBeCloseTo(3000, -2)
+  }
 })
 
 test('a throttled request is answered at once, and the mute ends with the throttle time', async () => {
   await using cluster = await clusterWith({ clientId: 'test' }, { producer_byte_rate: 1000 })
   const client = cluster.client()
   const startMs = cluster.clock.monotonicMs()
-  const { throttleTimeMs, responses } = await produce(cluster, client, 20_000)
+  const { throttleTimeMs, responses } = await produce(cluster, client, 30_000)
   expect(responses[0]?.partitionResponses[0]?.errorCode).toBe(0)
   expect(cluster.clock.monotonicMs() - startMs).toBeLessThan(5)
   expect(throttleTimeMs).toBeCloseTo(20_000, -3)
   expect(mutedMs(client)).toBeCloseTo(throttleTimeMs, -1)
   expect(itemMetricsText(cluster.broker(1))).toMatch(
-    /kafka_server_produce_throttle_time\{user="",client_id="test"\} 19\d{3}/,
+    /kafka_server_produce_throttle_time\{user="",client_id="test"\} 20\d{3}/,
   )
   setQuotas(cluster, { clientId: 'test' }, { producer_byte_rate: null })
   expect(mutedMs(client)).toBe(0)
@@ -117,7 +131,7 @@ test('a throttled request is answered at once, and the mute ends with the thrott
 test('a produce with acks=0 mutes without an answer, and other connections of the client go on', async () => {
   await using cluster = await clusterWith({ clientId: 'test' }, { producer_byte_rate: 1000 })
   const [producer, other] = [cluster.client(), cluster.client()]
-  const topicData = [{ name: 'orders', partitionData: [{ index: 0, records: records(5000) }] }]
+  const topicData = [{ name: 'orders', partitionData: [{ index: 0, records: records(15_000) }] }]
   const request = { transactionalId: null, acks: 0, timeoutMs: 1000, topicData }
   expect(await answered(cluster, producer.ask(apis.produce, 9, request))).toBeNull()
   expect(mutedMs(producer)).toBeGreaterThan(4500)
@@ -126,8 +140,8 @@ test('a produce with acks=0 mutes without an answer, and other connections of th
 
 test('a consumer gets nothing by connecting again', async () => {
   await using cluster = await clusterWith({ clientId: null }, { consumer_byte_rate: 1000 })
-  await produce(cluster, cluster.client(), 5000)
-  expect((await fetch(cluster, cluster.client(), 0)).bytes).toBeGreaterThan(5000)
+  await produce(cluster, cluster.client(), 15_000)
+  expect((await fetch(cluster, cluster.client(), 0)).bytes).toBeGreaterThan(15_000)
   const again = await fetch(cluster, cluster.client(), 0)
   expect(again).toMatchObject({ errorCode: 0, responses: [] })
   expect(again.throttleTimeMs).toBeGreaterThan(4500)
@@ -137,11 +151,11 @@ test('request time pauses a client for a second at most, never adds to another w
   await using cluster = await clusterWith({ user: 'ANONYMOUS' }, { request_percentage: 0.01 })
   const client = cluster.client()
   const waits: number[] = []
-  for (let at = 0; at < 20; at++) waits.push((await smallRequest(client)).throttleTimeMs)
-  expect([waits[0], waits.at(-1)]).toEqual([0, 1000])
+  for (let at = 0; at < 65; at++) waits.push((await smallRequest(client)).throttleTimeMs)
+  expect([waits[45], waits.at(-1)]).toEqual([0, 1000])
   expect((await cluster.client().call(apis.apiVersions, 2, {})).throttleTimeMs).toBe(0)
   setQuotas(cluster, { user: 'ANONYMOUS' }, { producer_byte_rate: 1000 })
-  const { throttleTimeMs } = await produce(cluster, client, 5000)
+  const { throttleTimeMs } = await produce(cluster, client, 15_000)
   expect(throttleTimeMs).toBeCloseTo(5000, -3)
 })
 
@@ -151,9 +165,9 @@ test('the quota of a user is shared by its connections, and a default gives each
   for (const user of ['alice', 'alice', 'bob']) {
     const client = cluster.client()
     client.connection.principal = userPrincipal(user)
-    seconds.push(Math.round((await produce(cluster, client, 3000)).throttleTimeMs / 1000))
+    seconds.push(Math.round((await produce(cluster, client, 13_000)).throttleTimeMs / 1000))
   }
-  expect(seconds).toEqual([3, 6, 3])
+  expect(seconds).toEqual([3, 16, 3])
 })
 
 test('the most specific entity that has the key wins', () => {

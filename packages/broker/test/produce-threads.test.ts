@@ -133,7 +133,7 @@ test("the time in a thread counts against the client's request_percentage", asyn
   const quota = { entity: { clientId: 'test' }, key: 'request_percentage', value: 10 }
   cluster.controller.commit([{ kind: 'clientQuota', ...quota }])
   const sent = send([packed('a')])
-  await finish(0, 150)
+  await finish(0, 1050)
   expect((await sent).throttleTimeMs).toBeGreaterThan(400)
 })
 

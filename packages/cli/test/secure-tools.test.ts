@@ -237,7 +237,7 @@ test('a load outlasts its sessions on the connections that it has', async () => 
 })
 
 test('a load that is throttled pauses and goes on', async () => {
-  const report = await runProduce({ ...(await loadOf('slow')), numRecords: 1150, maxInFlight: 1 })
-  expect([report.records, report.errors]).toEqual([1150, {}])
+  const report = await runProduce({ ...(await loadOf('slow')), numRecords: 1500, maxInFlight: 1 })
+  expect([report.records, report.errors]).toEqual([1500, {}])
   expect(report.throttledMs).toBeGreaterThan(0)
 })

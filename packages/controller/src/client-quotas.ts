@@ -59,7 +59,7 @@ export function alterClientQuotas(
     if (typeof decided !== 'string') records.push(...decided)
     const outcome =
       typeof decided === 'string' ? failure('INVALID_REQUEST', clipped(decided)) : success
-    results.push({ ...outcome, entity: entry.entity })
+    results.push({ ...outcome, entity: inResponseOrder(entry.entity) })
   }
   if (records.length > recordsPerOperationMax) return refused(tooManyRecords)
   const keys = new Set(records.map(({ entity }) => quotaEntityKey(entity)))
@@ -69,6 +69,10 @@ export function alterClientQuotas(
   }
   return { records: validateOnly ? [] : records, response: { ...success, results } }
 }
+
+/** Kafka lists client-id, ip, user, whatever the request's order, and client tests rely on it. */
+const inResponseOrder = (entity: readonly QuotaComponent[]): QuotaComponent[] =>
+  entity.toSorted((a, b) => Number(a.entityType > b.entityType) - Number(a.entityType < b.entityType))
 
 /** A message quotes the request, and must fit into a string of the protocol. */
 const clipped = (message: string): string => message.slice(0, 2048)

@@ -247,6 +247,16 @@ describe('quotas', () => {
     ])
   })
 
+  test("are listed in the response in Kafka's order, whether accepted or rejected", async () => {
+    const cluster = await start()
+    const entries = [1, 0].map(rate =>
+      quota({ user: `u${rate}`, 'client-id': 'web' }, { producer_byte_rate: rate }),
+    )
+    const { results } = await cluster.ask('alterClientQuotas', { validateOnly: false, entries })
+    const orders = results.map(({ entity }) => entity.map(each => each.entityType).join())
+    expect(orders).toEqual(['client-id,user', 'client-id,user'])
+  })
+
   test('that would limit nothing, or nobody, are refused with the other changes of their entity', async () => {
     const cluster = await start()
     const rate = { connection_creation_rate: 1 }

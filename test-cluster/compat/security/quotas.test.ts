@@ -37,11 +37,12 @@ test.skipIf(!kcatIsThere)(
     await cluster.createTopic({ name: 'lines', partitions: 1 })
     await setQuotas('kcat', { producer_byte_rate: 100_000, consumer_byte_rate: 100_000 })
     const options = ['-X', 'client.id=kcat', '-X', 'batch.num.messages=1']
+    // The first 100 records are the burst.
     const sent = await timed(() =>
-      kcatProduce(brokers, 'lines', `${value}\n`.repeat(12), ...options),
+      kcatProduce(brokers, 'lines', `${value}\n`.repeat(112), ...options),
     )
     const read = await timed(() => kcatConsume(brokers, 'lines', '-X', 'client.id=kcat'))
-    expect(read.result).toHaveLength(12)
+    expect(read.result).toHaveLength(112)
     expect(Math.min(sent.elapsedMs, read.elapsedMs)).toBeGreaterThan(850)
   },
 )

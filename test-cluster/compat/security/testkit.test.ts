@@ -67,7 +67,7 @@ test("a user's quota slows its producer, also where the nodes authenticate each 
   const producer = cluster.connect(Kafka, { as: 'shop' }).producer()
   await producer.connect()
   // A request of this size gives its buffer to the log.
-  await producer.send({ topic: 'orders', messages: [{ value: Buffer.alloc(108_000) }] })
+  await producer.send({ topic: 'orders', messages: [{ value: Buffer.alloc(600_000) }] })
   const beganMs = performance.now()
   await producer.send({ topic: 'orders', messages: [{ value: 'one' }] })
   expect(performance.now() - beganMs).toBeGreaterThan(300)

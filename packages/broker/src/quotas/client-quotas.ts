@@ -9,7 +9,7 @@ import {
 import { apis, type ResponseOf } from '@trimaran/protocol'
 import type { AdminServices, RequestHeader } from '../api/handler.ts'
 import type { ConnectionContext } from '../connection.ts'
-import { burstOf, fetchBytesOf, spanSeconds } from './byte-rates.ts'
+import { fetchBytesOf, spanSeconds } from './byte-rates.ts'
 import { ClientBucket } from './client-bucket.ts'
 
 export type QuotaKind = 'produce' | 'fetch' | 'request'
@@ -72,8 +72,7 @@ export class ClientQuotas {
   /** The bucket is looked up for each use, because one that is full may be dropped at any time. */
   bucket(kind: QuotaKind, quota: QuotaInForce, nowMs: number): ClientBucket {
     const perSecond = kind === 'request' ? quota.value * percentMs : quota.value
-    // A few slow requests, or a pause of the garbage collector, must not throttle a client that is mostly idle.
-    const burst = kind === 'request' ? perSecond : burstOf(perSecond, this.spanSeconds)
+    const burst = perSecond * this.spanSeconds
     const make = (isShared: boolean): ClientBucket =>
       new ClientBucket(isShared ? null : quota.bucketKey, perSecond, burst, nowMs)
     const bucket = this.buckets[kind].get(quota.bucketKey, quota.entityKey, nowMs, make)

@@ -2,7 +2,7 @@ import { type BrokerId, type Timer, TokenBucket } from '@trimaran/common'
 import type { Counter } from '@trimaran/common/metrics'
 import type { ReplicationContext } from '../replication/context.ts'
 import type { Partition } from '../replication/partition.ts'
-import { burstOf, fetchBytesOf } from './byte-rates.ts'
+import { fetchBytesOf, replicationBurstOf } from './byte-rates.ts'
 
 export type ThrottleSide = 'leader' | 'follower'
 
@@ -59,7 +59,7 @@ export class ReplicationThrottle {
   /** Rates or lists may have changed, so all that wait ask again. Infinity is no limit. */
   configure(bytesPerSecond: number, spanSeconds: number): void {
     if (bytesPerSecond !== (this.#bucket?.perSecond ?? Infinity)) {
-      const burst = burstOf(bytesPerSecond, spanSeconds)
+      const burst = replicationBurstOf(bytesPerSecond, spanSeconds)
       const nowMs = this.#context.clock.monotonicMs()
       this.#bucket =
         bytesPerSecond === Infinity ? null : new TokenBucket(bytesPerSecond, burst, nowMs)
