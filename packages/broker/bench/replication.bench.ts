@@ -35,7 +35,6 @@ const config: ReplicaConfig = {
   recoveryPointCheckpointIntervalMs: neverMs,
   retentionCheckIntervalMs: neverMs,
   producerExpirationCheckIntervalMs: neverMs,
-  cleanerBackoffMs: null,
 }
 
 /** A leader and two followers with logs on the lab's disk, connected without a delay. Broker 1 leads everything. */

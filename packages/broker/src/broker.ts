@@ -48,7 +48,7 @@ import { ShareLeader } from './share/share-leader.ts'
 import { ShareState } from './share-state/share-state.ts'
 import { isServedWithStaleMetadata } from './stale-metadata.ts'
 import { Stalls } from './stalls.ts'
-import { ioRates, topicReplicaConfig } from './topic-configs.ts'
+import { cleanerBackoffMs, ioRates, topicReplicaConfig } from './topic-configs.ts'
 import { Transactions } from './transactions/transactions.ts'
 
 export interface BrokerOptions {
@@ -319,6 +319,7 @@ function replicaManagerOf(
     config: {
       ...config.replication,
       topic: (at, name) => topicReplicaConfig(at, config, nodeId, name),
+      cleanerBackoffMs: at => cleanerBackoffMs(at, config, nodeId),
       rates: at => ioRates(at, config, nodeId),
     },
     logEvent,

@@ -53,7 +53,6 @@ export interface BrokerConfig extends BrokerIdentity {
   readonly heartbeatIntervalMs: number
   readonly idleHeartbeatIntervalMs?: number
   readonly sessionTimeoutMs: number
-  readonly producerIdExpirationMs: number
   readonly consumerOffsetsTopic: TopicToCreate
   readonly transactionStateTopic: TopicToCreate
   readonly shareGroupStateTopic: TopicToCreate
@@ -106,7 +105,6 @@ export function brokerConfig(
     maxRequestPartitionSizeLimit: settings.number('max.request.partition.size.limit'),
     ...heartbeatIntervals(settings),
     sessionTimeoutMs: settings.number('broker.session.timeout.ms'),
-    producerIdExpirationMs: settings.number('producer.id.expiration.ms'),
     consumerOffsetsTopic: offsetsTopic(settings),
     transactionStateTopic: stateTopic(settings),
     shareGroupStateTopic: shareTopic(settings),
@@ -236,9 +234,6 @@ const replicationConfig = (settings: Settings): BrokerConfig['replication'] => (
   recoveryPointCheckpointIntervalMs: settings.number('log.flush.offset.checkpoint.interval.ms'),
   retentionCheckIntervalMs: settings.number('log.retention.check.interval.ms'),
   producerExpirationCheckIntervalMs: settings.number('producer.id.expiration.check.interval.ms'),
-  cleanerBackoffMs: settings.boolean('log.cleaner.enable')
-    ? settings.number('log.cleaner.backoff.ms')
-    : null,
 })
 
 const groupConfig = (settings: Settings): BrokerConfig['groups'] => ({

@@ -24,7 +24,7 @@ export class EarlyBatches {
   readonly #sequences: FirstSequences
 
   constructor(clock: Clock) {
-    this.#sequences = new FirstSequences(clock, retryMaxMs)
+    this.#sequences = new FirstSequences(clock, () => retryMaxMs)
   }
 
   /** Notes a batch for a partition that this broker does not lead. It may be unchecked. */

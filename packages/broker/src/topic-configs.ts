@@ -4,6 +4,7 @@ import {
   effectiveBrokerConfig,
   effectiveTopicConfig,
   type Image,
+  Settings,
   type TopicConfig,
 } from '@trimaran/metadata'
 import type { BrokerConfig } from './config.ts'
@@ -29,10 +30,13 @@ export function topicReplicaConfig(
   topicName: string,
 ): TopicReplicaConfig {
   const topic = topicConfig(image, config, brokerId, topicName)
-  return replicaConfigs.get(config, topic, () => replicaConfig(topic, config))
+  // Any change of a broker config yields a new `topic`, so the cached expiration is never stale.
+  return replicaConfigs.get(config, topic, () =>
+    replicaConfig(topic, producerIdExpirationMs(image, config, brokerId)),
+  )
 }
 
-function replicaConfig(topic: TopicConfig, config: BrokerConfig): TopicReplicaConfig {
+function replicaConfig(topic: TopicConfig, expirationMs: number): TopicReplicaConfig {
   const log: LogConfig = {
     segmentBytes: topic.segmentBytes,
     segmentMs: topic.segmentMs,
@@ -47,7 +51,7 @@ function replicaConfig(topic: TopicConfig, config: BrokerConfig): TopicReplicaCo
     flushMs: topic.flushMs,
     timestampType: topic.messageTimestampType,
     fileDeleteDelayMs: topic.fileDeleteDelayMs,
-    producerIdExpirationMs: config.producerIdExpirationMs,
+    producerIdExpirationMs: expirationMs,
     minCleanableDirtyRatio: topic.minCleanableDirtyRatio,
     deleteRetentionMs: topic.deleteRetentionMs,
     minCompactionLagMs: topic.minCompactionLagMs,
@@ -61,6 +65,23 @@ function replicaConfig(topic: TopicConfig, config: BrokerConfig): TopicReplicaCo
     allowsUncleanElection: topic.uncleanLeaderElectionEnable,
     ...(leader.size + follower.size > 0 && { throttledReplicas: { leader, follower } }),
   }
+}
+
+export const producerIdExpirationMs = (
+  image: Image,
+  { properties }: BrokerConfig,
+  brokerId: BrokerId,
+): number => Number(effectiveBrokerConfig(image, properties, brokerId, 'producer.id.expiration.ms'))
+
+/** Returns null if the cleaner is disabled. */
+export function cleanerBackoffMs(
+  image: Image,
+  { properties }: BrokerConfig,
+  brokerId: BrokerId,
+): number | null {
+  if (!new Settings(properties).boolean('log.cleaner.enable')) return null
+  const backoffMs = effectiveBrokerConfig(image, properties, brokerId, 'log.cleaner.backoff.ms')
+  return Math.min(Number(backoffMs), Number.MAX_SAFE_INTEGER)
 }
 
 /** Returns the limits on copying and compacting that are in force on this broker. */

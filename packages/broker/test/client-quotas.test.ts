@@ -170,6 +170,13 @@ test('the quota of a user is shared by its connections, and a default gives each
   expect(seconds).toEqual([3, 16, 3])
 })
 
+test('DescribeClientQuotas lists the client id before the user, as Kafka does', async () => {
+  await using cluster = await clusterWith({ user: 'a', clientId: 'b' }, { producer_byte_rate: 1 })
+  const request = { components: [], strict: false }
+  const { entries } = await cluster.client().call(apis.describeClientQuotas, 1, request)
+  expect(entries[0].entity.map(each => each.entityType)).toEqual(['client-id', 'user'])
+})
+
 test('the most specific entity that has the key wins', () => {
   const entities = [
     ...['alice', null].flatMap(user => [

@@ -204,7 +204,7 @@ test.each(['nothing', 'a marker'])(
 
 test('first sequences are forgotten after their time, and when there are too many', () => {
   const { clock } = new TestCluster()
-  const sequences = new FirstSequences(clock, 1000)
+  const sequences = new FirstSequences(clock, () => 1000)
   const header = readBatchHeader(inTransaction(), 0)
   const offer = (baseSequence: number, partition = 0): number =>
     sequences.lowest({ topicId: 'orders', partition }, { ...header, baseSequence })

@@ -1,4 +1,5 @@
 import {
+  inResponseOrder,
   isIpAddress,
   isTooLong,
   nameTooLong,
@@ -69,10 +70,6 @@ export function alterClientQuotas(
   }
   return { records: validateOnly ? [] : records, response: { ...success, results } }
 }
-
-/** Kafka lists client-id, ip, user, whatever the request's order, and client tests rely on it. */
-const inResponseOrder = (entity: readonly QuotaComponent[]): QuotaComponent[] =>
-  entity.toSorted((a, b) => Number(a.entityType > b.entityType) - Number(a.entityType < b.entityType))
 
 /** A message quotes the request, and must fit into a string of the protocol. */
 const clipped = (message: string): string => message.slice(0, 2048)

@@ -12,6 +12,7 @@ import {
   Delta,
   dynamicSecurityProblem,
   effectiveBrokerConfig,
+  isStaticAccessKey,
   type MetadataRecord,
   noConfigs,
   type Outcome,
@@ -161,14 +162,18 @@ function checkBrokerKey(
       return failure('INVALID_CONFIG', message)
     }
   }
-  if (def === undefined) return success
   const refuse = (why: string): Outcome =>
     failure(
       'INVALID_REQUEST',
       `Invalid config value for resource ConfigResource(type=BROKER, name='${resource.resourceName}'): ${why}`,
     )
-  if (def.dynamic === 'readOnly')
-    return refuse(`Cannot update these configs dynamically: Set(${name})`)
+  // Earlier releases stored access keys without effect, so deleting one is allowed.
+  if (def?.dynamic === 'readOnly' || (value !== null && isStaticAccessKey(name))) {
+    return refuse(
+      `Cannot update these configs dynamically: Set(${name}); set it in the node's configuration and restart the node`,
+    )
+  }
+  if (def === undefined) return success
   if (isDefault && def.dynamic === 'perBroker' && !name.startsWith('listener.name.')) {
     return refuse(`Cannot update these per-broker configs at default level: Set(${name})`)
   }

@@ -82,7 +82,7 @@ test.each<[string, Resource]>([
   ['INVALID_REQUEST', resource('broker:', 'max.connections.per.ip.overrides set gateway')],
   ['INVALID_REQUEST', resource('broker:1', 'listener.name.outside.max.connections.per.ip set 7')],
   ['INVALID_REQUEST', resource('broker:1', 'listener.name.OUTSIDE.max.connections set 7')],
-  ['INVALID_REQUEST', resource('broker:1', 'producer.id.expiration.ms set 7')],
+  ['NONE', resource('broker:1', 'producer.id.expiration.ms set 7')],
   ['INVALID_REQUEST', resource('broker:1', 'listeners set PLAINTEXT://h:1')],
   ['NONE', resource('broker:1', 'advertised.listeners set plaintext://h:1')],
   ['INVALID_REQUEST', resource('broker:', 'advertised.listeners set PLAINTEXT://h:1')],

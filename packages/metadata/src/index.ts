@@ -19,6 +19,7 @@ export * from './partition-states.ts'
 export { MapEditor, type MapKey, PersistentMap } from './persistent-map.ts'
 export { decodeRecords, encodeRecords } from './record-codec.ts'
 export * from './quota-precedence.ts'
+export { inResponseOrder } from './quota-entity-order.ts'
 export * from './records.ts'
 export * from './replica-states.ts'
 export * from './security-records.ts'
@@ -48,6 +49,7 @@ export { topicConfigs } from './configs/topic-config-table.ts'
 export * from './format-version.ts'
 export {
   dynamicSecurityProblem,
+  isStaticAccessKey,
   isDynamicTlsKey,
   listenerOfStoreKey,
 } from './configs/dynamic-security.ts'

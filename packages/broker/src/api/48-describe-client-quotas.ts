@@ -1,5 +1,10 @@
 /** DescribeClientQuotas v0–1: the quotas of this node's image whose entities match a filter (KIP-546). */
-import { quotaComponentsOf, quotaEntityFields, type Outcome } from '@trimaran/metadata'
+import {
+  inResponseOrder,
+  quotaComponentsOf,
+  quotaEntityFields,
+  type Outcome,
+} from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'
 import { duplicatesOf } from './duplicates.ts'
@@ -19,7 +24,7 @@ export const describeClientQuotas = handler({
     const problem = problemOf(components)
     if (problem !== null) return failed(problem)
     const entries = [...context.image().clientQuotas.values()].flatMap(quota => {
-      const entity = quotaComponentsOf(quota.entity)
+      const entity = inResponseOrder(quotaComponentsOf(quota.entity))
       const isMatched = ({ entityType, matchType, match }: Component): boolean =>
         entity.some(
           own =>

@@ -465,6 +465,7 @@ export class ReplicaManager {
       this.#followerSide.renew(partition)
       yield this.#leaderSide.onConfigChange(partition)
     }
+    this.#housekeeping.reconfigure()
     this.#configureThrottles()
   }
 

@@ -74,7 +74,7 @@ export interface ReplicaConfig {
   readonly retentionCheckIntervalMs: number
   readonly producerExpirationCheckIntervalMs: number
   /** log.cleaner.backoff.ms (15000), or null if log.cleaner.enable is false */
-  readonly cleanerBackoffMs: number | null
+  cleanerBackoffMs?(image: Image): number | null
 }
 export interface TopicReplicaConfig {
   readonly log: LogConfig

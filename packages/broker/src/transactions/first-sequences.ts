@@ -12,11 +12,11 @@ export const firstSequenceCountMax = 20_000
  */
 export class FirstSequences {
   readonly #clock: Clock
-  readonly #expirationMs: number
+  readonly #expirationMs: () => number
   /** The oldest entry comes first. */
   readonly #offered = new Map<string, { sequence: number; readonly sinceMs: number }>()
 
-  constructor(clock: Clock, expirationMs: number) {
+  constructor(clock: Clock, expirationMs: () => number) {
     this.#clock = clock
     this.#expirationMs = expirationMs
   }
@@ -45,7 +45,8 @@ export class FirstSequences {
 
   #dropOld(nowMs: number): void {
     for (const [key, { sinceMs }] of this.#offered) {
-      if (this.#offered.size < firstSequenceCountMax && nowMs - sinceMs < this.#expirationMs) break
+      if (this.#offered.size < firstSequenceCountMax && nowMs - sinceMs < this.#expirationMs())
+        break
       this.#offered.delete(key)
     }
   }

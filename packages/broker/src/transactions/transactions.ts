@@ -18,6 +18,7 @@ import type {
   WriteMarkersResponse,
 } from '../channels.ts'
 import type { BrokerConfig } from '../config.ts'
+import { producerIdExpirationMs } from '../topic-configs.ts'
 import { ReplicatedLog } from '../coordinator-log.ts'
 import type { ImageWaiters } from '../image-waiters.ts'
 import type { ReplicaManager } from '../replication/replica-manager.ts'
@@ -94,7 +95,7 @@ export class Transactions {
       replicas,
       addPartitions: request => this.addPartitions(request),
       isEnabled: () => this.#isVerificationEnabled(),
-      producerIdExpirationMs: config.producerIdExpirationMs,
+      producerIdExpirationMs: () => producerIdExpirationMs(options.image(), config, options.nodeId),
     })
     this.#log.reportLeadershipTo(this.coordinator)
   }

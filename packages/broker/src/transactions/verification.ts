@@ -21,7 +21,7 @@ export interface VerificationOptions {
   readonly addPartitions: (request: AddOrVerifyRequest) => Promise<AddPartitionsResponse>
   /** Returns transaction.partition.verification.enable, which concerns transaction version 1 only. */
   readonly isEnabled: () => boolean
-  readonly producerIdExpirationMs: number
+  readonly producerIdExpirationMs: () => number
 }
 
 export interface VerificationRequest {

@@ -27,7 +27,7 @@ test('the cleaner takes its next step, and begins its next pass, only when the d
     disks,
     timers: new TimerQueue(clock),
     table,
-    config: { cleanerBackoffMs: 10 },
+    config: { cleanerBackoffMs: () => 10 },
   }
   new Cleaner(context as unknown as ReplicationContext).start()
   for (const expected of [1, 2, 3]) {
@@ -47,7 +47,7 @@ test('the cleaner keeps to log.cleaner.io.max.bytes.per.second, and notices when
     disks: { own: { spareBytes: () => Infinity } },
     timers: new TimerQueue(clock),
     table: [{ image: { isr: [1], replicas: [1] }, log }],
-    config: { cleanerBackoffMs: 5000, rates: () => rates },
+    config: { cleanerBackoffMs: () => 5000, rates: () => rates },
   }
   new Cleaner(context as unknown as ReplicationContext).start()
   await clock.run(5000 + 8500)

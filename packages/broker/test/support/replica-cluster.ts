@@ -36,7 +36,6 @@ export const replicaConfig = (
   recoveryPointCheckpointIntervalMs: 60_000,
   retentionCheckIntervalMs: 300_000,
   producerExpirationCheckIntervalMs: 600_000,
-  cleanerBackoffMs: null,
 })
 
 class ClusterNode {

@@ -54,7 +54,7 @@ delete.topic.enable | boolean | true | R |  | Whether topics can be deleted.
 early.start.listeners | string | null | R |  | Listeners that open before authorization is ready.
 fetch.max.bytes | int | 57671680 | R | >=1024 | Bytes in the answer of one fetch, unless its first batch is larger.
 fetch.purgatory.purge.interval.requests | int | 1000 | R |  | Finished fetches after which the waiting list is cleaned.
-follower.fetch.last.tiered.offset.enable | boolean | false | R |  | Whether a new follower starts at the last tiered offset.
+follower.fetch.last.tiered.offset.enable | boolean | false | C |  | Whether a new follower starts at the last tiered offset.
 initial.broker.registration.timeout.ms | int | 60000 | R |  | How long a starting broker tries to register.
 inter.broker.listener.name | string | null | R |  | Listener that brokers use among themselves.
 kafka.metrics.polling.interval.secs | int | 10 | R | >=1 | Interval of the Java metrics reporters.
@@ -62,7 +62,7 @@ kafka.metrics.reporters | list |  | R |  | Java metrics reporters.
 leader.imbalance.check.interval.seconds | long | 300 | R | >=1 | Time between two checks whether preferred replicas lead.
 listener.security.protocol.map | string | SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT | R |  | Security protocol of each listener, as NAME:PROTOCOL.
 listeners | list | PLAINTEXT://:9092 | R |  | Addresses the broker listens on, as NAME://host:port.
-log.cleaner.backoff.ms | long | 15000 | R | >=0 | Rest of the cleaner when nothing needs compaction.
+log.cleaner.backoff.ms | long | 15000 | C | >=0 | Rest of the cleaner when nothing needs compaction.
 log.cleaner.dedupe.buffer.size | long | 134217728 | C |  | Memory of the cleaner for the keys of one pass, all threads together.
 log.cleaner.delete.retention.ms | long | 86400000 | C | >=0 | How long a compacted log keeps tombstones.
 log.cleaner.enable | boolean | true | R |  | Whether compaction runs.
@@ -139,7 +139,7 @@ offsets.topic.replication.factor | short | 3 | R | >=1 | Replicas of the offsets
 offsets.topic.segment.bytes | int | 104857600 | R | >=1 | Segment size of the offsets topic.
 principal.builder.class | class | org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder | R |  | Java class that names the user of a connection.
 process.roles | list | null | R | [broker,controller] | What the node is: broker, controller or both.
-producer.id.expiration.ms | int | 86400000 | R | >=1 | Idle time after which a producer's sequence numbers are forgotten.
+producer.id.expiration.ms | int | 86400000 | C | >=1 | Idle time after which a producer's sequence numbers are forgotten.
 producer.purgatory.purge.interval.requests | int | 1000 | R |  | Finished produce requests after which the waiting list is cleaned.
 queued.max.request.bytes | long | -1 | R |  | Bytes of requests that wait at a time; -1 is no limit.
 queued.max.requests | int | 500 | R | >=1 | Requests that wait at a time.

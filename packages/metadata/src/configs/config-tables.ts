@@ -16,9 +16,9 @@ export const brokerConfigs: ReadonlyMap<string, ConfigDef> = new Map(
 /** Broker keys that are never in a file: they exist only while they are set. */
 const dynamicOnlyBrokerConfigs: ReadonlyMap<string, ConfigDef> = parseTable(
   `
-follower.replication.throttled.rate | long | 9223372036854775807 | B | >=0 | Bytes per second that throttled followers fetch.
-leader.replication.throttled.rate | long | 9223372036854775807 | B | >=0 | Bytes per second that throttled leaders send to followers.
-replica.alter.log.dirs.io.max.bytes.per.second | long | 9223372036854775807 | B | >=0 | Bytes per second of moves between log directories.
+follower.replication.throttled.rate | long | 9223372036854775807 | C | >=0 | Bytes per second that throttled followers fetch.
+leader.replication.throttled.rate | long | 9223372036854775807 | C | >=0 | Bytes per second that throttled leaders send to followers.
+replica.alter.log.dirs.io.max.bytes.per.second | long | 9223372036854775807 | C | >=0 | Bytes per second of moves between log directories.
 `,
   'broker',
 )

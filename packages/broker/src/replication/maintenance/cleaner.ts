@@ -14,6 +14,8 @@ const rateCheckMs = 1_000
 export class Cleaner {
   readonly #context: ReplicationContext
   #timer: Timer | null = null
+  /** The wait between two rounds. Null during a round. */
+  #backoff: { readonly sinceMs: number; readonly lengthMs: number } | null = null
   #isStopped = false
   /** Logs whose last pass ran out of room, and how much there was when it began. */
   readonly #starved = new WeakMap<Partition, { spareBytes: number; atMs: number }>()
@@ -25,14 +27,29 @@ export class Cleaner {
 
   /** Schedules the next round over all logs, unless the cleaner is switched off. */
   start(): void {
-    const { config, table } = this.#context
-    if (config.cleanerBackoffMs === null) return
-    this.#after(config.cleanerBackoffMs, () => this.#clean([...table], 0))
+    this.#backOff(this.#context.clock.monotonicMs())
+  }
+
+  /** Applies a changed log.cleaner.backoff.ms to the current wait. */
+  reconfigure(): void {
+    if (this.#backoff !== null) this.#backOff(this.#backoff.sinceMs)
   }
 
   stop(): void {
     this.#isStopped = true
     if (this.#timer !== null) this.#context.timers.cancel(this.#timer)
+  }
+
+  #backOff(sinceMs: number): void {
+    const { clock, config, table, timers } = this.#context
+    const lengthMs = config.cleanerBackoffMs?.(table.image) ?? null
+    if (lengthMs === null || lengthMs === this.#backoff?.lengthMs) return
+    if (this.#backoff !== null && this.#timer !== null) timers.cancel(this.#timer)
+    this.#backoff = { sinceMs, lengthMs }
+    this.#after(Math.max(0, lengthMs - (clock.monotonicMs() - sinceMs)), () => {
+      this.#backoff = null
+      this.#clean([...table], 0)
+    })
   }
 
   #clean(partitions: readonly Partition[], from: number): void {

@@ -56,6 +56,10 @@ export class Housekeeping {
     this.#cleaner.start()
   }
 
+  reconfigure(): void {
+    this.#cleaner.reconfigure()
+  }
+
   /** Frees at once what would go later anyway, and lets the partitions go on without the replicas that are full. */
   #checkDisks(): void {
     const { context, leaderSide, logs } = this.#options

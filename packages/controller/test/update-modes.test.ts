@@ -1,0 +1,64 @@
+import { readFileSync } from 'node:fs'
+import { brokerConfigDef, brokerConfigs } from '@trimaran/metadata'
+import { expect, test } from 'vitest'
+import { TestCluster } from './harness.ts'
+
+/** The output of Kafka's `DynamicBrokerConfig.dynamicConfigUpdateModes()`. Other keys are read-only. */
+const file = new URL('../../metadata/testdata/kafka-4.3.1-broker-update-modes.txt', import.meta.url)
+const kafkaModes = new Map(
+  readFileSync(file, 'utf8')
+    .trim()
+    .split('\n')
+    .map(line => line.split('=')),
+)
+
+async function accepts(cluster, resourceName, name, value) {
+  const changes = [{ name, operation: value === null ? 'delete' : 'set', value }]
+  const { resources } = await cluster.ask('alterConfigs', {
+    resources: [{ resourceType: 'broker', resourceName, changes }],
+    validateOnly: true,
+  })
+  return resources[0].errorCode === 0
+}
+
+async function modeOf(cluster, name) {
+  const sample = name === 'advertised.listeners' ? 'PLAINTEXT://host:9092' : '1000'
+  const value = brokerConfigDef(name).defaultValue ?? sample
+  if (await accepts(cluster, '', name, value)) return 'cluster-wide'
+  return (await accepts(cluster, '1', name, value)) ? 'per-broker' : 'read-only'
+}
+
+test("every broker key has Kafka's update mode, except for the documented differences", async () => {
+  const cluster = await TestCluster.of([1])
+  const differences = {}
+  for (const name of new Set([...brokerConfigs.keys(), ...kafkaModes.keys()])) {
+    const mode = await modeOf(cluster, name)
+    if (mode !== (kafkaModes.get(name) ?? 'read-only')) differences[name] = mode
+  }
+  expect(differences).toEqual({
+    'advertised.listeners': 'per-broker',
+    'ssl.allow.dn.changes': 'per-broker',
+    'ssl.allow.san.changes': 'per-broker',
+    'config.providers': 'read-only',
+    'listener.security.protocol.map': 'read-only',
+    listeners: 'read-only',
+    'principal.builder.class': 'read-only',
+    'sasl.jaas.config': 'read-only',
+    'ssl.engine.factory.class': 'read-only',
+  })
+})
+
+test.each([
+  'super.users',
+  'allow.everyone.if.no.acl.found',
+  'node.link.secret',
+  'http.token',
+  'console.read.only',
+  'initial.acls',
+])('a dynamic %s would protect nothing, so it can only be deleted', async name => {
+  const cluster = await TestCluster.of([1])
+  for (const broker of ['', '1']) {
+    expect(await accepts(cluster, broker, name, 'true')).toBe(false)
+    expect(await accepts(cluster, broker, name, null)).toBe(true)
+  }
+})
