@@ -43,6 +43,7 @@ test.each([
 
 test.each([
   ['log.retention.hours=1', { 'broker:': 'log.retention.ms=3600000' }],
+  ['super.users=User:a', { 'broker:': 'super.users=User:b' }],
   ['unclean.leader.election.enable=TRUE', { 'broker:': 'unclean.leader.election.enable=true' }],
   [
     'log.retention.bytes=7',
@@ -64,6 +65,27 @@ test.each(['ssl.key.password', 'listener.name.a.plain.sasl.jaas.config', 'plugin
     expect(JSON.stringify(found)).not.toContain('secret')
   },
 )
+
+test('a dynamic config without effect is logged once for each value', async () => {
+  const clock = new SimClock()
+  const warned = []
+  const logEvent = (_level, _phrase, { keys }) => warned.push(...keys)
+  const node = { image: emptyImage, raft: { status: { leaderId: 1, hasCaughtUp: true } } }
+  const config = { nodeId: 1, properties: new Map() }
+  new OverrideWatch({ config, links: {} }, { clock, logEvent }, node).start()
+  const warnedAfter = async threads => {
+    node.image = imageOf({
+      'broker:': `log.cleaner.threads=${threads} log.cleaner.backoff.ms=5 log.level=debug`,
+      'broker:1': 'cordoned.log.dirs=* ssl.client.auth=required listener.name.a.ssl.key.password=x',
+      'broker:2': 'num.network.threads=4',
+    })
+    await clock.run(2000)
+    return warned.splice(0)
+  }
+  expect(await warnedAfter(2)).toEqual(['log.cleaner.threads', 'log.level', 'ssl.client.auth'])
+  expect(await warnedAfter(2)).toEqual([])
+  expect(await warnedAfter(3)).toEqual(['log.cleaner.threads'])
+})
 
 test('an existing internal topic overrides the keys for its creation', () => {
   const topicsByName = new Map([['__transaction_state', { partitions: [{ replicas: [1] }] }]])

@@ -8,6 +8,7 @@ import {
   configText,
   type Image,
   type InitialSecurity,
+  ownConfigs,
   settingDef,
   synonymsOf,
   topicConfigs,
@@ -58,6 +59,8 @@ function byPrecedence(
   key: string,
   text: string,
 ): Override | null {
+  // Nodes read these keys only from their static configuration.
+  if (ownConfigs.has(key)) return null
   const def = withUnits.find(({ brokerSynonyms }) => brokerSynonyms.includes(key))
   // The controller ignores per-broker values.
   const layers = brokerConfigLayers(image, properties, controllerKeys.includes(key) ? null : nodeId)

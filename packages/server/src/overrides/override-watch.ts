@@ -1,4 +1,4 @@
-import { type Clock, nextRunMs, overrideWarning, type Tell } from '@trimaran/common'
+import { type Clock, type LogEvent, nextRunMs, overrideWarning, type Tell } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import type { RaftStatus } from '@trimaran/raft'
 import type { PeerLinks } from '../rpc/peer-links.ts'
@@ -8,6 +8,7 @@ import {
   type OverrideSources,
   weakensDurability,
 } from './find-overrides.ts'
+import { IgnoredUpdates } from './ignored-updates.ts'
 
 /** Polling bounds the work during a burst of metadata changes. */
 const checkIntervalMs = 1000
@@ -19,6 +20,7 @@ interface Options {
 interface Ports {
   readonly clock: Clock
   readonly tell: Tell
+  readonly logEvent: LogEvent
 }
 interface WatchedNode {
   readonly image: Image
@@ -30,6 +32,7 @@ export class OverrideWatch {
   readonly #options: Options
   readonly #ports: Ports
   readonly #node: WatchedNode
+  readonly #ignoredUpdates: IgnoredUpdates
   #checked: OverrideSources | null = null
   #overrides = new Map<string, Override>()
 
@@ -37,6 +40,7 @@ export class OverrideWatch {
     this.#options = options
     this.#ports = ports
     this.#node = node
+    this.#ignoredUpdates = new IgnoredUpdates(options.config.nodeId, ports.logEvent)
   }
 
   /** The node's clock cancels the timer when the node stops. */
@@ -72,6 +76,7 @@ export class OverrideWatch {
     )
       return
     this.#checked = { ...config, image, controller }
+    this.#ignoredUpdates.check(image)
     this.#report(new Map(findOverrides(this.#checked).map(each => [each.key, each])))
   }
 
