@@ -13,7 +13,8 @@ import {
   verifyBatchCrc,
 } from '../src/index.ts'
 import { renewCrc } from '../src/records/batch.ts'
-import { lz4HeaderFault } from '../src/records/lz4-header.ts'
+import { lz4BlocksFault, lz4HeaderFault } from '../src/records/lz4-header.ts'
+import { frameCorpus } from './frame-corpus.ts'
 
 const nowMs = 1_700_000_000_000
 const text = (value: string): Uint8Array => Uint8Array.from(Buffer.from(value))
@@ -219,6 +220,23 @@ describe('records', () => {
     { name: 'with it', header: '04224d186c4005000000000000002c' },
   ])('an lz4 header $name has the checksum of its format', ({ header }) => {
     expect(lz4HeaderFault(Buffer.from(header, 'hex'))).toBeNull()
+  })
+
+  test('every codec rejects truncated frames and wrong checksums', () => {
+    const wrong = frameCorpus().filter(
+      sample => codeOf(sample.batch) !== errorCodes[sample.isValid ? 'NONE' : 'INVALID_RECORD'],
+    )
+    expect(wrong.map(({ name }) => name)).toEqual([])
+  })
+
+  test('an lz4 block may not exceed the size that its frame declares', () => {
+    const frameOf = (blockBytes: number) => {
+      const frame = Buffer.concat([Buffer.from('04224d18604082', 'hex')], 15 + blockBytes)
+      frame.writeUInt32LE(0x80000000 + blockBytes, 7)
+      return frame
+    }
+    expect(lz4BlocksFault(frameOf(65_536))).toBeNull()
+    expect(lz4BlocksFault(frameOf(65_537))).toContain('larger')
   })
 
   test('zstd data may be in several frames, and something else must not follow', () => {

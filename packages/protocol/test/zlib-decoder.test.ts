@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { OutputTooLargeError, ProtocolError } from '../src/errors.ts'
 import { compress, decompress, decompressByFunctions } from '../src/records/compression.ts'
 import { hasDecoder } from '../src/records/zlib-decoder.ts'
+import { frameCorpus } from './frame-corpus.ts'
 
 const MiB = 1024 * 1024
 const contentOf = (sizeBytes: number, seed = 0) => Buffer.alloc(sizeBytes, `order ${seed} of tea, `)
@@ -34,6 +35,16 @@ describe.each(['gzip', 'zstd'] as const)('%s', codec => {
       expect(decompress(codec, twice, sizeBytes + 1, true)).toHaveLength(sizeBytes + 1)
     },
   )
+
+  test('the fallback accepts and rejects the same frames', () => {
+    for (const { name, batch } of frameCorpus().filter(each => each.name.startsWith(codec))) {
+      const data = batch.subarray(61)
+      expect([name, outcomeOf(() => decompressByFunctions(codec, data, MiB))]).toEqual([
+        name,
+        outcomeOf(() => decompress(codec, data, MiB)),
+      ])
+    }
+  })
 
   test('a result that is kept does not change with the next batch', () => {
     const kept = decompress(codec, compress(codec, contentOf(100, 1)), MiB)
@@ -82,5 +93,6 @@ test('a zstd frame whose window is larger than consumers take is refused, howeve
     return frame
   }
   expect(decompress('zstd', frameOf(27), MiB, true)).toHaveLength(100_000)
+  expect(() => decompressByFunctions('zstd', frameOf(28), MiB)).toThrow(ProtocolError)
   expect(() => decompress('zstd', frameOf(28), MiB, true)).toThrow(ProtocolError)
 })

@@ -11,12 +11,8 @@ import { OutputTooLargeError, ProtocolError } from '../errors.ts'
 import type { Compression } from './batch.ts'
 import { decompressLz4Frame } from './lz4.ts'
 import { hasDecoder, ZlibDecoder } from './zlib-decoder.ts'
+import { checkContentSize, zstdFrames, zstdWindowLogMax } from './zstd-frames.ts'
 
-/**
- * Window of a zstd frame: 2^27 is what level 22 of Kafka's own clients uses. The decoder touches only as much of it as
- * it puts out, which `maxBytes` bounds; what is reserved beyond that is address space, and freed when the call ends.
- */
-const zstdWindowLogMax = 27
 const zstdParams = () => ({ [zlib.constants.ZSTD_d_windowLogMax]: zstdWindowLogMax })
 
 const decoders = {
@@ -101,7 +97,7 @@ function byDecoder(
     const content = decoders[codec].decode(packed, maxBytes)
     return isTransient ? content : content.slice()
   } catch (cause) {
-    if (cause instanceof OutputTooLargeError) throw cause
+    if (cause instanceof OutputTooLargeError || cause instanceof ProtocolError) throw cause
     throw new ProtocolError(`${codec}: the data cannot be read`, { cause })
   }
 }
@@ -138,28 +134,18 @@ function byZlib(
 /** Zstd data may have several frames (RFC 8878, section 3), but Node's function returns only the first one. */
 function decompressZstd(packed: Uint8Array, maxBytes: number): Uint8Array {
   const params = zstdParams()
-  const frames: Uint8Array[] = []
-  let readBytes = 0
+  const parts: Uint8Array[] = []
   let left = maxBytes
-  do {
-    const rest = packed.subarray(readBytes)
-    const frame = byZlib('zstd', left, maxOutputLength => {
-      const options = { maxOutputLength, params, info: true }
-      const result = zlib.zstdDecompressSync(rest, options) as unknown as WithInfo
-      if (result.engine.bytesWritten === 0) throw new Error('nothing was read')
-      readBytes += result.engine.bytesWritten
-      return result.buffer
-    })
-    left -= frame.length
-    frames.push(frame)
-  } while (readBytes < packed.length)
-  return frames.length === 1 ? frames[0]! : concatBytes(frames)
-}
-
-/** With `info: true` the result has this shape, which the type declarations leave out. */
-interface WithInfo {
-  readonly buffer: Buffer
-  readonly engine: { readonly bytesWritten: number }
+  for (const frame of zstdFrames(packed)) {
+    const part = byZlib('zstd', left, maxOutputLength =>
+      zlib.zstdDecompressSync(packed.subarray(frame.start, frame.end), { maxOutputLength, params }),
+    )
+    checkContentSize(frame, part.length)
+    left -= part.length
+    // A small result is a view of a 16 KiB buffer, which thousands of frames must not each retain.
+    parts.push(frame.end === packed.length ? part : part.slice())
+  }
+  return parts.length === 1 ? parts[0]! : concatBytes(parts)
 }
 
 function compressSnappy(content: Uint8Array): Uint8Array {

@@ -1,10 +1,12 @@
 /**
- * What Java's clients want of the header of an LZ4 frame (KIP-57). They cannot read past a batch that breaks a rule, so
+ * What Java's clients require of the headers in an LZ4 frame (KIP-57). They cannot read past a batch that breaks a rule, so
  * a broker must not store it.
  */
 export const frameMagic = 0x184d2204
 export const flagContentSize = 0x08
 export const flagDictionary = 0x01
+export const flagBlockChecksum = 0x10
+const flagContentChecksum = 0x04
 const flagReserved = 0x02
 const flagIndependentBlocks = 0x20
 const frameVersion = 1
@@ -34,16 +36,52 @@ export function lz4HeaderFault(frame: Uint8Array): string | null {
   }
   const checksumAt = flags & flagContentSize ? 14 : 6
   if (frame.length <= checksumAt) return 'the frame is cut off'
-  const checksum = (shortXxHash32(frame, 4, checksumAt) >>> 8) & 0xff
+  const checksum = (xxHash32(frame, 4, checksumAt) >>> 8) & 0xff
   return frame[checksumAt] === checksum ? null : 'the checksum of the frame header is wrong'
+}
+
+/**
+ * Returns what is wrong with the blocks of a frame whose header is valid, or null. Like Kafka, it
+ * ignores the value of the content checksum and any bytes after the frame.
+ */
+export function lz4BlocksFault(frame: Uint8Array): string | null {
+  const flags = frame[4]!
+  const blockBytesMax = 1 << (8 + 2 * (frame[5]! >>> 4))
+  const checksumBytes = flags & flagBlockChecksum ? 4 : 0
+  for (let at = flags & flagContentSize ? 15 : 7; at + 4 <= frame.length;) {
+    // The top bit marks an uncompressed block. Java ends the frame at any block of size 0.
+    const size = uint32Le(frame, at) & 0x7fffffff
+    at += 4
+    if (size === 0) {
+      if (flags & flagContentChecksum && at + 4 > frame.length) break
+      return null
+    }
+    if (size > blockBytesMax) return 'a block is larger than its frame allows'
+    const end = at + size
+    if (end + checksumBytes > frame.length) break
+    if (checksumBytes > 0 && xxHash32(frame, at, end) !== uint32Le(frame, end))
+      return 'the checksum of a block is wrong'
+    at = end + checksumBytes
+  }
+  return 'the frame is truncated'
 }
 
 const rotated = (value: number, bits: number): number => (value << bits) | (value >>> (32 - bits))
 
-/** Computes XXH32 with seed 0, of less than 16 bytes. */
-function shortXxHash32(bytes: Uint8Array, start: number, end: number): number {
-  let hash = prime5 + (end - start)
+/** Computes XXH32 with seed 0. */
+function xxHash32(bytes: Uint8Array, start: number, end: number): number {
+  let hash = prime5
   let at = start
+  if (end - start >= 16) {
+    const lanes = Int32Array.of(prime1 + prime2, prime2, 0, -prime1)
+    while (at + 16 <= end)
+      for (let lane = 0; lane < 4; lane++, at += 4) {
+        const sum = lanes[lane]! + Math.imul(uint32Le(bytes, at), prime2)
+        lanes[lane] = Math.imul(rotated(sum, 13), prime1)
+      }
+    hash = [1, 7, 12, 18].reduce((sum, bits, lane) => sum + rotated(lanes[lane]!, bits), 0)
+  }
+  hash += end - start
   for (; at + 4 <= end; at += 4) {
     hash = Math.imul(rotated(hash + Math.imul(uint32Le(bytes, at), prime3), 17), prime4)
   }

@@ -1,11 +1,17 @@
 /**
  * Decoder of the LZ4 frame format, by hand because the output must be bounded exactly before it is allocated, which
- * the native binding does not offer. The frame's own checksums are not verified: the batch's CRC-32C covers them.
+ * the native binding does not offer. It verifies no checksum: lz4-header.ts does that when a batch
+ * is produced, and the batch's CRC-32C covers stored data.
  */
 import { OutputTooLargeError, ProtocolError } from '../errors.ts'
-import { flagContentSize, flagDictionary, frameMagic, uint32Le } from './lz4-header.ts'
+import {
+  flagBlockChecksum,
+  flagContentSize,
+  flagDictionary,
+  frameMagic,
+  uint32Le,
+} from './lz4-header.ts'
 
-const flagBlockChecksum = 0x10
 /** A block is at most 4 MiB by the format (§ Block Maximum Size). */
 const blockBytesMax = 4 * 1024 * 1024
 /** First size of the output, per byte of input. It doubles when that does not suffice. */

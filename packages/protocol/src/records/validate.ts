@@ -21,7 +21,7 @@ import {
   verifyBatchCrc,
 } from './batch.ts'
 import { recordCursor } from './batch-codec.ts'
-import { lz4HeaderFault } from './lz4-header.ts'
+import { lz4BlocksFault, lz4HeaderFault } from './lz4-header.ts'
 import type { RecordCursor } from './record.ts'
 
 /** The first version of Produce that allows zstd (KIP-110). */
@@ -186,7 +186,8 @@ function checkRecords(
   rules: ProduceRules,
 ): ProduceValidation {
   if (header.compression === 'lz4') {
-    const fault = lz4HeaderFault(bytes.subarray(BATCH_OVERHEAD, header.sizeBytes))
+    const frame = bytes.subarray(BATCH_OVERHEAD, header.sizeBytes)
+    const fault = lz4HeaderFault(frame) ?? lz4BlocksFault(frame)
     if (fault !== null) return invalid(`lz4: ${fault}`)
   }
   const unpackedBytesMax = Math.min(

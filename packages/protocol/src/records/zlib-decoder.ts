@@ -4,12 +4,12 @@
  * around them is the handle that they use themselves. It is not documented, so it is used only where it is known.
  */
 import zlib from 'node:zlib'
+import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import { OutputTooLargeError } from '../errors.ts'
+import { checkContentSize, zstdFrames } from './zstd-frames.ts'
 
-/** The newest major version of Node whose handle is known to be as below. A wrong call would abort the process. */
-const nodeMajorMax = 26
-// oxlint-disable-next-line no-restricted-globals -- the version chooses between two ways with the same result
-export const hasDecoder = Number.parseInt(process.versions.node, 10) <= nodeMajorMax
+/** A call that does not match the handle's signature would abort the process. */
+export const hasDecoder = canUsePrivateApi('zlib-handle')
 
 interface Engine {
   readonly errored: Error | null
@@ -93,17 +93,25 @@ export class ZlibDecoder {
       if (size > maxBytes) throw new OutputTooLargeError(maxBytes)
       return size === output.length
     }
-    // Zstd data may have several frames (RFC 8878, section 3), and a write ends with one.
-    do {
-      const frameAt = at
-      // Given a whole frame at once, zstd ignores the window that the frame names. Consumers stream, and would fail.
-      if (this.#isZstd && at < packed.length && !(packed[at + 4]! & zstdSingleSegmentBit))
-        write(zlib.constants.ZSTD_e_continue, 1)
-      while (write(finish, packed.length - at))
+    const decodeUpTo = (end: number): void => {
+      // A zstd frame is complete once its input is consumed, and another write would start the next.
+      while (write(finish, end - at)) {
         output = grow(output, Math.min(size * growthFactor, maxBytes + 1))
-      if (this.#isZstd && at === frameAt) throw new Error('nothing was read')
+        if (this.#isZstd && at === end) break
+      }
       engine.reset()
-    } while (this.#isZstd && at < packed.length)
+    }
+    if (!this.#isZstd) decodeUpTo(packed.length)
+    else
+      for (const frame of zstdFrames(packed)) {
+        const sizeBefore = size
+        at = frame.start
+        // Given a whole frame at once, zstd allows matches beyond the window. Consumers stream, and
+        // would fail.
+        if (!(packed[at + 4]! & zstdSingleSegmentBit)) write(zlib.constants.ZSTD_e_continue, 1)
+        decodeUpTo(frame.end)
+        checkContentSize(frame, size - sizeBefore)
+      }
     return output.subarray(0, size)
   }
 }
