@@ -74,6 +74,22 @@ test('Confluent has the settings of kafkajs one level lower', () => {
   expect(seen).toMatchObject([{ kafkaJS: { brokers: cluster.brokers, clientId: 'shop' } }])
 })
 
+test('Confluent consumers get test settings that fit their protocol, and the caller wins', () => {
+  class FakeKafka {
+    producer(): void {}
+    consumer(options) {
+      return options.kafkaJS
+    }
+    admin(): void {}
+  }
+  const settings = (common, own) => cluster.connect(FakeKafka, common).consumer(own)
+  expect(settings({}, {})).toMatchObject({ autoCommitInterval: 100, sessionTimeout: 2000 })
+  expect(settings({ 'group.protocol': 'consumer' }, {})).not.toHaveProperty('sessionTimeout')
+  expect(settings({}, { 'group.protocol': 'CONSUMER' })).not.toHaveProperty('heartbeatInterval')
+  expect(settings({}, { kafkaJS: { autoCommitInterval: 7 } }).autoCommitInterval).toBe(7)
+  expect(settings({}, { 'heartbeat.interval.ms': 3000 }).sessionTimeout).toBe(9000)
+})
+
 test('connect refuses an unknown client, and names the known ones', () => {
   expect(() => cluster.connect(Map)).toThrow('connect: Map is of no client that is known here')
   const instance = new Kafka({ brokers: [] }) as unknown as typeof Kafka

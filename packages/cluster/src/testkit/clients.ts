@@ -6,6 +6,7 @@ import {
   forPlatformatic,
 } from '../secure/credentials.ts'
 import { warnOfExtraArguments } from '../warnings.ts'
+import { confluentConsumerDefaults } from './confluent.ts'
 import { ConsumerErrors } from './consumer-errors.ts'
 import { silentLog } from './kafkajs-log.ts'
 
@@ -121,7 +122,7 @@ export class Clients {
             merged({ kafkaJS: { ...common, logLevel: logNothing } }, forConfluent(login)),
             more,
           )
-      return this.#watch(new Class(options as never), isKafkajs)
+      return this.#watch(new Class(options as never), isKafkajs, options)
     }
     if (hasAll(methods, ['close', 'listApis', 'metadata'])) {
       const secured = merged(forPlatformatic(login), more)
@@ -157,12 +158,14 @@ export class Clients {
   }
 
   /** `Kafka` has no connections of its own. The clients that it makes do, and have to be closed. */
-  #watch<Client>(kafka: Client, isKafkajs: boolean): Client {
+  #watch<Client>(kafka: Client, isKafkajs: boolean, common: Fields): Client {
+    const consumerDefaults = (options: object): object =>
+      isKafkajs ? consumerOfKafkajs : confluentConsumerDefaults(merged(common, options))
     const made = kafka as Fields
     for (const kind of ['producer', 'consumer', 'admin']) {
-      const defaults = isKafkajs && kind === 'consumer' ? consumerOfKafkajs : {}
       const make = made[kind] as (options?: object) => unknown
       made[kind] = (options?: object) => {
+        const defaults = kind === 'consumer' ? consumerDefaults(options ?? {}) : {}
         const client = make.call(kafka, merged(defaults, options ?? {}))
         this.#closings.push(() => call(client, 'disconnect'))
         if (kind === 'consumer') this.errors.watch(client, groupOf(options), isKafkajs)
