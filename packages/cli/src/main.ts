@@ -1,7 +1,8 @@
-import { enableCompileCache } from 'node:module'
+import module from 'node:module'
 
 // Enable the cache first: from its second start on, any command reads compiled code instead of sources.
-enableCompileCache()
+// Deno has no such function.
+module.enableCompileCache?.()
 
 // The reader of stdout may close it early, as `| head -1` does. The command then ends as by SIGTERM, in order and
 // without a stack trace.

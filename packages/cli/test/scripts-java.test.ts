@@ -105,6 +105,16 @@ test('Java takes the place of the script, with its process id and its exit code'
   expect(stdout).toMatch(new RegExp(`^${child.pid} .* [a-z.]+trogdor.agent.Agent -n node0\n$`))
 })
 
+test('without the private stdio API, Java runs as a child and receives SIGTERM', async () => {
+  withEverything()
+  vi.stubEnv('TRIMARAN_DISABLE_PRIVATE_APIS', 'stdio-blocking')
+  program('path/java', 'trap "exit 7" TERM; echo $PPID; while :; do /bin/sleep 0.05; done')
+  const { child, ended } = startTrimaran(['script', 'trogdor.sh', 'agent'])
+  await once(child.stdout, 'data')
+  child.kill('SIGTERM')
+  expect(await ended).toMatchObject({ code: 7, stdout: `${child.pid}\n` })
+})
+
 test('Java outlives its terminal under nohup, and only then', async () => {
   withEverything()
   program('path/java', 'kill -HUP $$')

@@ -36,7 +36,7 @@ export function canUsePrivateApi(api: PrivateApi, runtime: Runtime = process): b
   // Bun and Deno report a Node version too, but their internals differ.
   const { node = '', bun, deno } = runtime.versions
   if (bun !== undefined || deno !== undefined) return false
-  // This one depends on the version of Jest, which its caller checks.
+  // This one depends on Jest instead of Node, and its caller checks that.
   return api === 'jest-state' || testedNodeMajors.includes(Number.parseInt(node, 10))
 }
 

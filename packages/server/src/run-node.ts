@@ -6,6 +6,7 @@ import { textOfFile } from '@trimaran/common/text-file'
 import type { ServerConfig } from './config/server-config.ts'
 import type { Environment } from './config/environment.ts'
 import { ClusterError } from '@trimaran/common'
+import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import type { HostPort, LogEvent, Random } from '@trimaran/common'
 import type { ConsoleDoor, ConsoleNode } from './console/door.ts'
 import type { FaultSwitches } from './faults/switches.ts'
@@ -64,7 +65,7 @@ const foundingDelayMs = 500
  */
 export async function runNode(options: RunNodeOptions): Promise<void> {
   // This comes first, so that the sources are stripped and compiled once and not at every start.
-  module.enableCompileCache()
+  module.enableCompileCache?.()
   const { loadConfig } = await import('./config/server-config.ts')
   const config = loadConfig({
     ...(options.configFile === null ? {} : { file: readConfigFile(options.configFile) }),
@@ -217,7 +218,7 @@ async function open(
   for (const { level, phrase, fields } of given.notices) logEvent(level, phrase, fields)
   const parts = await loadParts()
   // Until then Node keeps a copy of each module's code, 3 MB in all. And a node that is killed would leave no cache.
-  module.flushCompileCache()
+  module.flushCompileCache?.()
   const random = parts.systemRandom()
   const room = new parts.StartRoom(given, logEvent)
   const faults = given.testFaults ? await openFaults(logger, random) : null
@@ -240,7 +241,7 @@ async function open(
     return [host, started]
   }
   const [{ endpoints, boundPorts }, first] = await start()
-  if (config.tunesV8) await tuneV8(random, config.memory)
+  if (config.tunesV8 && canUsePrivateApi('v8-flags')) await tuneV8(random, config.memory)
   logEvent('info', 'node started', {
     clusterId,
     endpoints: endpoints.map(({ listener, host: name, port }) => `${listener}://${name}:${port}`),

@@ -2,16 +2,17 @@
  * Each process of a local cluster begins here. It does what `start --config FILE` does, but saves the time that the
  * parser of the command line takes to load.
  */
-import { enableCompileCache, registerHooks, type ResolveFnOutput } from 'node:module'
+import module, { type ResolveFnOutput } from 'node:module'
 import { dirname, join } from 'node:path'
 
-enableCompileCache()
+// Bun and Deno each lack one of these functions, so a named import would fail.
+module.enableCompileCache?.()
 // Our relative imports name the file itself, and our packages are the same for all of our files. So this hook skips
 // most look-ups, which shortens the start. Parents are real paths already, so every module keeps its URL. The built
 // package has few modules and needs no hook.
 const ownPackages = new Map<string, ResolveFnOutput>()
 if (import.meta.filename.endsWith('.ts')) {
-  registerHooks({
+  module.registerHooks?.({
     resolve(specifier, context, next) {
       if (specifier.startsWith('.') && specifier.endsWith('.ts')) {
         const url = new URL(specifier, context.parentURL).href

@@ -2,6 +2,7 @@
  * Jest has no fixtures, and tells neither a hook which test comes next nor a test its time limit. Both are in the state
  * of its runner, jest-circus, which lies in the global object of each test file.
  */
+import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import type { StartClusterOptions } from '../index.ts'
 import {
   acquireMsMax,
@@ -152,18 +153,49 @@ class Lender {
   }
 }
 
+/** Jest does not expose its version to a test file, so this checks for the tested layout instead. */
+function circusState(global: object): State | null {
+  const key = Object.getOwnPropertySymbols(global).find(
+    ({ description }) => description === 'JEST_STATE_SYMBOL',
+  )
+  if (key === undefined || !canUsePrivateApi('jest-state')) return null
+  const state = Reflect.get(global, key) as Partial<State> | undefined
+  const hasTestedLayout =
+    typeof state?.testTimeout === 'number' &&
+    state.currentlyRunningTest !== undefined &&
+    Array.isArray(state.currentDescribeBlock?.children) &&
+    Array.isArray(state.currentDescribeBlock.hooks)
+  return hasTestedLayout ? (state as State) : null
+}
+
+const unavailable = (name: string) => (): never => {
+  throw new TypeError(
+    `${name} of trimaran/jest needs the private state of jest-circus. Use Jest 29 or 30, and do ` +
+      'not disable jest-state in TRIMARAN_DISABLE_PRIVATE_APIS.',
+  )
+}
+
+/** The fallback, which uses only Jest's public API. */
+function plainTests(jest: JestGlobals, provider: ClusterProvider): JestTests {
+  const tests = clusterTests(jest as Runner, provider)
+  const testWith = (options: StartClusterOptions): JestTest => {
+    const test = Object.assign(tests.testWith(options), { todo: jest.test.todo })
+    for (const variant of [test, test.only, test.skip])
+      Object.assign(variant, { each: unavailable('test.each') })
+    return test as JestTest
+  }
+  const hooks = { beforeEach: unavailable('beforeEach'), afterEach: unavailable('afterEach') }
+  return { test: testWith({}), testWith, ...hooks }
+}
+
 /** Returns Jest's functions with clusters. `global` is the global object of the test file. */
 export function jestTests(
   jest: JestGlobals,
   global: object,
   provider: ClusterProvider = openProvider(() => import('./pool.ts')),
 ): JestTests {
-  const key = Object.getOwnPropertySymbols(global).find(
-    ({ description }) => description === 'JEST_STATE_SYMBOL',
-  )
-  // With another runner than jest-circus there are plain tests only.
-  if (key === undefined) return clusterTests(jest as Runner, provider) as JestTests
-  const state = Reflect.get(global, key) as State
+  const state = circusState(global)
+  if (state === null) return plainTests(jest, provider)
   const block = state.currentDescribeBlock
   const lender = new Lender(provider, state)
   const end = (): Promise<void> => lender.end()

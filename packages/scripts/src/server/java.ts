@@ -1,8 +1,10 @@
-import { spawn, spawnSync } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { accessSync, closeSync, constants, existsSync, openSync, statSync } from 'node:fs'
+import os from 'node:os'
 import { delimiter, join } from 'node:path'
 import { shellWord } from '@trimaran/common'
+import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import { CliError } from '@trimaran/common/tool'
 import { isUnderNohup } from '../nohup.ts'
 import type { ScriptContext } from '../script.ts'
@@ -57,16 +59,29 @@ export async function launch(
 }
 
 /** The JVM keeps this process's id, so every signal reaches it, even SIGKILL. Windows has no such call. */
-function runInPlace(java: string, args: readonly string[]): number {
-  if (process.execve === undefined || process.platform === 'win32')
-    return spawnSync(java, args, { stdio: 'inherit' }).status ?? 1
+function runInPlace(java: string, args: readonly string[]): Promise<number> {
+  if (process.platform === 'win32') return runAsChild(java, args)
+  const before = isUnderNohup() ? ['/bin/sh', '-c', 'trap "" HUP; exec "$0" "$@"'] : []
+  const [file = java, ...rest] = [...before, java, ...args]
+  if (process.execve === undefined || !canUsePrivateApi('stdio-blocking'))
+    return runAsChild(file, rest)
   // Node has made its pipes non-blocking, and Java would drop what a slow reader does not take at once.
   for (const stream of [process.stdout, process.stderr])
     (stream as { _handle?: { setBlocking?(blocks: boolean): void } })['_handle']?.setBlocking?.(
       true,
     )
-  const before = isUnderNohup() ? ['/bin/sh', '-c', 'trap "" HUP; exec "$0" "$@"'] : []
-  return process.execve(before[0] ?? java, [...before, java, ...args], process.env)
+  return process.execve(file, [file, ...rest], process.env)
+}
+
+/** Forwards the signals that can be caught, and resolves to the exit code as a shell reports it. */
+async function runAsChild(file: string, args: readonly string[]): Promise<number> {
+  // On Windows the console signals the child itself, and `kill` would skip its shutdown hooks.
+  if (process.platform !== 'win32')
+    for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP', 'SIGQUIT'] as const)
+      process.on(signal, () => child.kill(signal))
+  const child = spawn(file, args, { stdio: 'inherit' })
+  const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals]
+  return code ?? 128 + os.constants.signals[signal]
 }
 
 function jvmOptions(program: JavaProgram, context: ScriptContext): string[] {

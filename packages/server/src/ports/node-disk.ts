@@ -7,7 +7,7 @@ import type { AsyncDisk, AsyncFile, OpenOptions, VolumeSize } from '@trimaran/co
 import type { SmallWrites } from '../small-writes/small-writes.ts'
 import { type Write, writeInPool } from '../small-writes/write-thread.ts'
 import { diskError } from './disk-errors.ts'
-import { syncDirectoryAsyncAt, syncDirectoryAt } from './sync-directory.ts'
+import { syncDirectoryAsyncAt, syncDirectoryAt, syncHandle } from './sync-directory.ts'
 
 /** Linux takes no more parts than this in one writev (IOV_MAX). */
 const partsPerWriteMax = 1024
@@ -85,7 +85,7 @@ export class NodeDisk implements AsyncDisk {
       const handle = await fs.promises.open(temporary, 'w', fileMode)
       try {
         await handle.writeFile(content)
-        await handle.sync()
+        await syncHandle(handle)
       } finally {
         await handle.close()
       }

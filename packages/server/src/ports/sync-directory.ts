@@ -1,4 +1,9 @@
 import * as fs from 'node:fs'
+import { promisify } from 'node:util'
+
+/** Yarn Plug'n'Play replaces Node's file handles with its own, which do not implement `sync`. */
+export const syncHandle = (handle: fs.promises.FileHandle): Promise<void> =>
+  promisify(fs.fsync)(handle.fd)
 
 /** Windows refuses to sync a directory that is open for reading. Kafka leaves the step out there, too. */
 const syncsDirectories = (): boolean => process.platform !== 'win32'
@@ -17,7 +22,7 @@ export async function syncDirectoryAsyncAt(path: string): Promise<void> {
   if (!syncsDirectories()) return
   const handle = await fs.promises.open(path, 'r')
   try {
-    await handle.sync()
+    await syncHandle(handle)
   } finally {
     await handle.close()
   }
