@@ -5,15 +5,16 @@ import { BootstrapSeeker, redundantLink } from './bootstrap-seeker.ts'
 import { Dialer, type DialEvents } from './dialer.ts'
 import { authority, GrpcTransport } from './grpc-transport.ts'
 import { HostNames } from './host-names.ts'
+import { LinkAuthorizer } from './link-security/link-authorizer.ts'
 import type { LinkGuard } from './link-security/link-guard.ts'
 import type { LinkStream } from './link-stream.ts'
 import { LinkTroubles } from './link-troubles.ts'
-import type { GrpcLinksOptions, Peer } from './link-types.ts'
+import type { GrpcLinksOptions, Link, Peer } from './link-types.ts'
 import { AddressGossip } from './relocation/address-gossip.ts'
 import { type CopyGuard, isSameAddress, unconfirmedAddressText } from './relocation/copy-guard.ts'
 import { ChunkFraming } from './rpc/chunk-framing.ts'
 import { encodeEnvelope, type Hello, helloIn } from './rpc/envelope.ts'
-import { type Framing, LaneFraming, latestTransfer, waitingBytesMax } from './rpc/lane-framing.ts'
+import { LaneFraming, latestTransfer, waitingBytesMax } from './rpc/lane-framing.ts'
 import {
   anyNodeId,
   type Claim,
@@ -59,6 +60,7 @@ export class GrpcLinks implements PeerLinks {
   readonly #transport: GrpcTransport
   readonly #names: HostNames
   readonly #troubles: LinkTroubles
+  readonly #authorizer: LinkAuthorizer
   readonly #seeker: BootstrapSeeker
   readonly #copyGuard: CopyGuard | null
   readonly #gossip: AddressGossip | null
@@ -110,6 +112,7 @@ export class GrpcLinks implements PeerLinks {
     this.#port = port
     this.#names = new HostNames(options.clock, host => this.#resolved(host), options.lookUp)
     this.#troubles = new LinkTroubles(options)
+    this.#authorizer = new LinkAuthorizer(options)
     this.#copyGuard = copyGuard
     this.#gossip =
       copyGuard &&
@@ -202,6 +205,7 @@ export class GrpcLinks implements PeerLinks {
       this.#troubles.droppedWithoutLink(to)
       return false
     }
+    if (!this.#authorizer.authorize(to, link, frame, 'outgoing')) return false
     const refusal =
       link.stream.queuedBytes > waitingBytesMax
         ? 'the peer does not read what is sent to it'
@@ -218,7 +222,7 @@ export class GrpcLinks implements PeerLinks {
   qualityOf(nodeId: NodeId): LinkQuality | null {
     const links = this.#peers.get(nodeId)?.links ?? []
     if (links.length === 0) return null
-    const isPlain = links.some(({ stream }) => !this.#transport.isSecured(stream))
+    const isPlain = links.some(({ grant }) => !grant.isAuthenticated)
     const relaysClients = links.every(link => link.relaysClients)
     const controllerSettings = links.at(-1)?.controllerSettings ?? []
     return { relaysClients, controllerSettings, isBelowOwnSecurity: isPlain && this.guard !== null }
@@ -229,10 +233,13 @@ export class GrpcLinks implements PeerLinks {
   }
 
   warnings(): readonly string[] {
-    const isPlain = ({ links: [link] }: Peer): boolean =>
-      link !== undefined && !this.#transport.isSecured(link.stream)
+    const isPlain = ({ links: [link] }: Peer): boolean => link?.grant.isAuthenticated === false
     const plainPeers = [...this.#peers.values()].filter(isPlain).map(({ nodeId }) => nodeId)
-    return [...this.#troubles.warnings(), ...(this.guard?.warnings(plainPeers) ?? [])]
+    return [
+      ...this.#troubles.warnings(),
+      ...this.#authorizer.warnings(),
+      ...(this.guard?.warnings(plainPeers) ?? []),
+    ]
   }
 
   /** Breaks every link at once and stops listening. To the peers it looks like a killed process. */
@@ -420,7 +427,7 @@ export class GrpcLinks implements PeerLinks {
       if (objection !== null) return objection
       // A second link is kept: the peer may have dialled at the same time, and may use this one.
       if (this.#peer(hello.nodeId).links.length > 1) return redundantLink
-      this.learn({ nodeId: hello.nodeId, host: hello.host, port: hello.port })
+      this.#learnFromHello(stream, hello)
       this.#established(this.#peer(hello.nodeId), stream, hello)
       return null
     }
@@ -445,7 +452,7 @@ export class GrpcLinks implements PeerLinks {
       const peer = this.#peer(hello.nodeId)
       const objection = this.#objection(hello, null)
       if (objection === null) {
-        this.learn({ nodeId: hello.nodeId, host: hello.host, port: hello.port })
+        this.#learnFromHello(stream, hello)
         stream.write(this.#hello(hello.nodeId))
         this.#established(peer, stream, hello)
       } else {
@@ -453,6 +460,15 @@ export class GrpcLinks implements PeerLinks {
         stream.destroy(`${refusalPrefix}${objection}`)
       }
     })
+  }
+
+  /** Addresses are cluster metadata. A peer without that scope must not redirect our dials. */
+  #isTrustedForAddresses(stream: LinkStream): boolean {
+    return this.#transport.grantOf(stream).scopes.includes('controller')
+  }
+
+  #learnFromHello(stream: LinkStream, { nodeId, host, port }: Hello): void {
+    if (this.#isTrustedForAddresses(stream)) this.learn({ nodeId, host, port })
   }
 
   #firstFrame(stream: LinkStream, greeted: (hello: Hello) => void): void {
@@ -490,7 +506,9 @@ export class GrpcLinks implements PeerLinks {
       quorumFrameMoved: (way: Direction) => this.#receiver?.quorumFrameMoved?.(peer.nodeId, way),
     }
     const framing = hasLanes ? new LaneFraming(ports) : new ChunkFraming(ports)
-    peer.links.push({ stream, framing, incarnationId, relaysClients, controllerSettings })
+    const grant = this.#transport.grantOf(stream)
+    const link = { stream, grant, framing, incarnationId, relaysClients, controllerSettings }
+    peer.links.push(link)
     peer.cancelJudgement()
     peer.suspect = false
     peer.refusal = null
@@ -498,10 +516,14 @@ export class GrpcLinks implements PeerLinks {
     peer.backoffMs = redialBackoffMinMs
     peer.cancelRedial?.()
     peer.cancelRedial = null
-    stream.onMessage(message => this.#received(peer, stream, framing, message))
-    stream.onClose(reason => this.#linkClosed(peer, stream, reason))
+    stream.onMessage(message => this.#received(peer, link, message))
+    stream.onClose(reason => this.#linkClosed(peer, link, reason))
+    // Each side sends on its first link, so one with fewer scopes would hide this one.
+    const narrower = peer.links.filter(each => each.grant.scopes.length < grant.scopes.length)
+    for (const each of narrower) each.stream.destroy()
+    const isInUse = isFirst || narrower.length > 0
+    if (isInUse && this.#isTrustedForAddresses(stream)) this.#gossip?.heard(hello)
     if (!isFirst) return
-    this.#gossip?.heard(hello)
     this.#troubles.linked(peer.nodeId)
     const { logEvent, authorizerDigest = '' } = this.#options
     logEvent('debug', 'link is up', { peer: peer.nodeId })
@@ -512,8 +534,9 @@ export class GrpcLinks implements PeerLinks {
     this.#receiver?.reachable(peer.nodeId)
   }
 
-  #received(peer: Peer, stream: LinkStream, framing: Framing, message: Buffer): void {
+  #received(peer: Peer, link: Link, message: Buffer): void {
     if (this.#closed) return
+    const { stream, framing } = link
     let frame: Uint8Array | null
     try {
       frame = framing.receive(message)
@@ -525,17 +548,21 @@ export class GrpcLinks implements PeerLinks {
       stream.destroy()
       return
     }
-    if (frame === null) return
+    if (frame === null || !this.#authorizer.authorize(peer.nodeId, link, [frame], 'incoming'))
+      return
     const hello = helloIn(frame)
     if (hello === null) this.#receiver?.frame(peer.nodeId, frame)
-    else this.#gossip?.heard({ ...hello, nodeId: peer.nodeId })
+    else if (this.#isTrustedForAddresses(stream))
+      this.#gossip?.heard({ ...hello, nodeId: peer.nodeId })
   }
 
-  #linkClosed(peer: Peer, stream: LinkStream, reason: string | null): void {
-    const at = peer.links.findIndex(link => link.stream === stream)
+  #linkClosed(peer: Peer, link: Link, reason: string | null): void {
+    const at = peer.links.indexOf(link)
     if (this.#closed || at < 0) return
     const { clock, logEvent } = this.#options
-    const unsentBytes = (peer.links.splice(at, 1)[0]?.framing.queuedBytes ?? 0) + stream.queuedBytes
+    peer.links.splice(at, 1)
+    this.#authorizer.linkClosed(link)
+    const unsentBytes = link.framing.queuedBytes + link.stream.queuedBytes
     if (at === 0) logEvent('info', 'link closed', { peer: peer.nodeId, reason, unsentBytes })
     if (peer.links.length === 0) {
       this.#gossip?.unlinked(peer.nodeId)

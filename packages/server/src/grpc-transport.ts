@@ -3,6 +3,7 @@ import type { Socket } from 'node:net'
 import type * as Grpc from '@grpc/grpc-js'
 import { must } from '@trimaran/common'
 import type { HostPort, LogEvent } from '@trimaran/common'
+import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import { CallStream } from './grpc/call-stream.ts'
 import {
   acceptedStream,
@@ -12,8 +13,8 @@ import {
   watchStreams,
   windowBytes,
 } from './grpc/http2-streams.ts'
-import type { Gathered } from './grpc/message-framing.ts'
 import { type Secure, securedCredentials } from './link-security/credentials.ts'
+import { grantKey, type LinkGrant, plaintextGrant } from './link-security/grant.ts'
 import type { Dial, LinkGuard } from './link-security/link-guard.ts'
 import { declineOffer } from './link-security/messages.ts'
 import { joinStreams, type LinkStream, StreamPairs } from './link-stream.ts'
@@ -37,7 +38,7 @@ const sessionMemoryMbMax = 64
 const linkPath = `${servicePath}Link`
 const linkBackPath = `${servicePath}LinkBack`
 
-type ServerCall = Grpc.ServerDuplexStream<Buffer, Gathered>
+type ServerCall = Grpc.ServerDuplexStream<Buffer, Buffer>
 
 const commonOptions: Grpc.ChannelOptions = {
   'grpc.max_receive_message_length': messageBytesMax,
@@ -60,8 +61,10 @@ export class GrpcTransport {
   readonly #grpc: typeof Grpc
   readonly #clients = new Set<Grpc.Client>()
   readonly #guard: LinkGuard | null
-  readonly #servers: Grpc.Server[] = []
-  readonly #secured = new WeakSet<LinkStream>()
+  readonly #servers = new Set<Grpc.Server>()
+  readonly #grants = new WeakMap<LinkStream, LinkGrant>()
+  readonly #pairs = new StreamPairs()
+  readonly #takesOverStreams = canUsePrivateApi('grpc-stream')
   readonly #stopWatching = watchStreams()
   #nodePort: NodePort | null = null
   #serve: ((socket: Socket) => void) | null = null
@@ -92,22 +95,17 @@ export class GrpcTransport {
     return this.#port
   }
 
-  /** Returns whether the peer of this link is authenticated. */
-  isSecured(link: LinkStream): boolean {
-    return this.#secured.has(link)
+  /** Returns the rights of the peer on a link that has delivered a message. */
+  grantOf(link: LinkStream): LinkGrant {
+    return must(this.#grants.get(link), 'the grant of a link')
   }
 
   #unguarded(accept: Visitors['accept']): (socket: Socket) => void {
-    const serve = this.#server(accept)
+    const { serve } = this.#server(accept, plaintextGrant())
     return socket => (isSecuredOffer(socket) ? declineOffer(socket) : serve(socket))
   }
 
-  /** Authenticated connections have a server of their own, so no stream of a stranger can become half of their link. */
   #guarded(guard: LinkGuard, { accept, objectionTo }: Visitors): (socket: Socket) => void {
-    const serveSecured = this.#server(link => {
-      this.#secured.add(link)
-      accept(link)
-    })
     const refuse = (link: LinkStream, remoteAddress: string): void =>
       link.onMessage(message => {
         const hello = helloIn(message)
@@ -115,26 +113,31 @@ export class GrpcTransport {
           hello === null ? undefined : guard.refusePlaintext(hello.nodeId, remoteAddress),
         )
       })
-    const servePlain = guard.acceptsPlaintext
-      ? this.#server(accept)
-      : this.#server(refuse, helloBytesMax)
+    const plain = guard.acceptsPlaintext
+      ? this.#server(accept, plaintextGrant())
+      : this.#server(refuse, plaintextGrant([]), helloBytesMax)
     return socket => {
       if (!isSecuredOffer(socket)) {
-        if (!guard.acceptsPlaintext) guard.watchStranger(socket)
-        return servePlain(socket)
+        if (!guard.acceptsPlaintext) guard.watchUnauthenticated(socket)
+        return plain.serve(socket)
       }
       void guard.accept(socket, objectionTo).then(secured => {
-        if (this.#closed) secured?.destroy()
-        else if (secured?.destroyed === false) serveSecured(secured)
+        if (this.#closed) secured?.socket.destroy()
+        if (secured === null || secured.socket.destroyed) return
+        // grpc-js does not reveal the socket of a call, so each grant needs its own server.
+        const { serve, server } = this.#server(accept, secured.grant)
+        secured.socket.once('close', () => this.#servers.delete(server))
+        serve(secured.socket)
       })
     }
   }
 
-  /** Returns the function that gives this server a connection. */
+  /** `serve` gives the server a connection. */
   #server(
     accept: (link: LinkStream, remoteAddress: string) => void,
+    grant: LinkGrant,
     receivedBytesMax = messageBytesMax,
-  ): (socket: Socket) => void {
+  ): { readonly server: Grpc.Server; readonly serve: (socket: Socket) => void } {
     const grpc = this.#grpc
     const server = new grpc.Server({
       ...commonOptions,
@@ -142,26 +145,29 @@ export class GrpcTransport {
       'grpc.max_concurrent_streams': streamsPerConnectionMax,
       'grpc-node.max_session_memory': sessionMemoryMbMax,
     })
-    const pairs = new StreamPairs()
     const serve = (direction: 'incoming' | 'outgoing') => (call: ServerCall) => {
       const [linkId] = call.metadata.get(linkIdKey)
       // A client writes to its stream directly from these headers on. One of 0.1.0 keeps what it has sent until they come.
       call.sendMetadata(new grpc.Metadata())
       const stream = serverStream(call, receivedBytesMax)
       const http2Stream = typeof linkId === 'string' ? acceptedStream(call.getPath(), linkId) : null
-      if (http2Stream !== null) stream.takeOver(http2Stream)
+      if (http2Stream !== null && this.#takesOverStreams) stream.takeOver(http2Stream)
       stream.begun()
+      // A stream with fewer rights must not become half of a link with more.
+      const pairKey = `${grantKey(grant)} ${String(linkId)}`
       // The first build of 0.1.0 sends no id, and uses one stream for both directions.
-      const link = typeof linkId === 'string' ? pairs.add(linkId, stream, direction) : stream
-      if (link !== null) accept(link, call.getPeer().replace(/:\d+$/, ''))
+      const link = typeof linkId === 'string' ? this.#pairs.add(pairKey, stream, direction) : stream
+      if (link === null) return
+      this.#grants.set(link, grant)
+      accept(link, call.getPeer().replace(/:\d+$/, ''))
     }
     server.addService(
       { link: methodAt(linkPath), linkBack: methodAt(linkBackPath) },
       { link: serve('incoming'), linkBack: serve('outgoing') },
     )
-    this.#servers.push(server)
+    this.#servers.add(server)
     const injector = server.createConnectionInjector(grpc.ServerCredentials.createInsecure())
-    return socket => injector.injectConnection(socket)
+    return { server, serve: socket => injector.injectConnection(socket) }
   }
 
   /** Serves a connection that has begun with the first bytes of a link, on whichever port. */
@@ -178,18 +184,21 @@ export class GrpcTransport {
     const linkId = randomUUID()
     const address = authority(host, port)
     const guard = this.#guard
-    let securedCount = 0
     const secure: Secure | null =
       guard &&
       (async (socket, signal) => {
         const connected = await guard.connect(socket, must(dial, 'the claim of a dial'), signal)
-        if (connected.isSecured && ++securedCount === 2) this.#secured.add(link)
-        return connected
+        const first = this.#grants.get(link) ?? connected.grant
+        this.#grants.set(link, first)
+        if (grantKey(first) === grantKey(connected.grant)) return connected
+        connected.socket.destroy()
+        throw new Error('the two connections of the link have different rights')
       })
     const link = joinStreams(
       this.#call(address, linkPath, linkId, secure),
       this.#call(address, linkBackPath, linkId, secure),
     )
+    if (guard === null) this.#grants.set(link, plaintextGrant())
     return link
   }
 
@@ -211,12 +220,15 @@ export class GrpcTransport {
     this.#clients.add(client)
     const metadata = new this.#grpc.Metadata()
     metadata.set(linkIdKey, linkId)
-    const stopWaiting = onDialledStream(path, linkId, created => stream.takeOver(created))
-    const call = client.makeBidiStreamRequest<Gathered, Buffer>(path, asBuffer, asIs, metadata)
+    const stopWaiting = onDialledStream(path, linkId, created => {
+      if (this.#takesOverStreams) stream.takeOver(created)
+    })
+    const call = client.makeBidiStreamRequest<Buffer, Buffer>(path, asIs, asIs, metadata)
     const stream = new CallStream({
       call,
       receivedBytesMax: messageBytesMax,
       end: () => call.cancel(),
+      ...(securing && { mayReceive: securing.checkHandshake }),
     })
     call.on('metadata', () => stream.begun())
     // A status follows every error and says the same.
@@ -255,9 +267,6 @@ function isSecuredOffer(socket: Socket): boolean {
 
 const asIs = (message: Buffer): Buffer => message
 
-/** grpc-js copies every message behind its prefix. So the pieces are copied once, and not a second time to join them. */
-const asBuffer = (message: Gathered): Buffer => message as unknown as Buffer
-
 export const authority = (host: string, port: number): string =>
   host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 
@@ -265,9 +274,9 @@ const methodAt = (path: string) => ({
   path,
   requestStream: true,
   responseStream: true,
-  requestSerialize: asBuffer,
+  requestSerialize: asIs,
   requestDeserialize: asIs,
-  responseSerialize: asBuffer,
+  responseSerialize: asIs,
   responseDeserialize: asIs,
 })
 

@@ -3,6 +3,7 @@ import type { Socket } from 'node:net'
 import type { Clock, HostPort, LogEvent, NodeId, Uuid } from '@trimaran/common'
 import type { Dialer } from './dialer.ts'
 import type { LookUp } from './host-names.ts'
+import type { LinkGrant } from './link-security/grant.ts'
 import type { LinkGuard } from './link-security/link-guard.ts'
 import type { LinkStream } from './link-stream.ts'
 import type { CopyGuard } from './relocation/copy-guard.ts'
@@ -35,7 +36,8 @@ export interface GrpcLinksOptions {
   readonly logEvent: LogEvent
 }
 
-interface Link {
+export interface Link {
+  readonly grant: LinkGrant
   readonly stream: LinkStream
   readonly framing: Framing
   readonly incarnationId: Uuid

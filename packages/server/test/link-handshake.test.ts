@@ -9,6 +9,7 @@ import fc from 'fast-check'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { frameOf, messages, readMessage } from '../src/link-security/messages.ts'
 import { openLinkGuard } from '../src/link-security/open-guard.ts'
+import { emptyResult } from '../src/link-security/proof-exchange.ts'
 import { findCluster } from '../src/meeting/first-start.ts'
 import { systemRandom } from '../src/ports/random.ts'
 import { closePeers, frame } from './support/peers.ts'
@@ -85,10 +86,10 @@ test('a recorded link is refused when it is played again, and holds no secret', 
 
 test("a peer that sends a node's nonce and proof back is refused", async () => {
   const port = await listen(async socket => {
-    const { nonce, ways } = await offerOf(socket)
-    socket.write(frameOf(messages.choice, { nonce, way: ways[0], refusal: '' }))
+    const { nonce, methods } = await offerOf(socket)
+    socket.write(frameOf(messages.choice, { nonce, version: 1, method: methods[0], refusal: '' }))
     const [{ mac }] = (await readMessage(socket, messages.proofs)).message.proofs
-    socket.write(frameOf(messages.verdict, { mac, refusal: '', objection: '' }))
+    socket.write(frameOf(messages.result, { ...emptyResult, mac }))
   })
   expect(await dial(await node(1, secret), { nodeId: 2, port })).toMatch(
     /does not know the password or secret/,
@@ -111,7 +112,10 @@ test('an offer from which TLS was struck on the way is refused', async () => {
     const offer = await offerOf(socket)
     const onward = open(b.port)
     onward.write(
-      Buffer.concat([preface, frameOf(messages.offer, { ...offer, ways: offer.ways.slice(1) })]),
+      Buffer.concat([
+        preface,
+        frameOf(messages.offer, { ...offer, methods: offer.methods.slice(1) }),
+      ]),
     )
     socket.pipe(onward).pipe(socket)
   })
@@ -140,7 +144,7 @@ test('a peer that shows no certificate is refused', async () => {
   const socket = open(b.port)
   const offer = {
     nonce: Buffer.alloc(32),
-    ways: ['inter-broker TLS+certificate'],
+    methods: ['inter-broker TLS+certificate'],
     clusterId: 'cluster-a',
     nodeId: 1,
     toNodeId: 2,
@@ -148,8 +152,8 @@ test('a peer that shows no certificate is refused', async () => {
   socket.write(Buffer.concat([preface, frameOf(messages.offer, offer)]))
   await readMessage(socket, messages.choice)
   const secured = connectTls({ socket, rejectUnauthorized: false })
-  secured.write(frameOf(messages.proofs, { proofs: [] }))
-  expect((await readMessage(secured, messages.verdict)).message.refusal).toMatch(
+  secured.write(frameOf(messages.proofs, { proofs: [], scram: [] }))
+  expect((await readMessage(secured, messages.result)).message.refusal).toMatch(
     /shown no certificate/,
   )
 })
@@ -168,7 +172,9 @@ test('only an authenticated peer is believed to be of another cluster', async ()
   const a = await node(1, secret)
   const refusal = 'cluster id x\u001b[2J'
   const port = await listen(socket =>
-    socket.write(frameOf(messages.choice, { nonce: Buffer.alloc(0), way: '', refusal })),
+    socket.write(
+      frameOf(messages.choice, { nonce: Buffer.alloc(0), version: 1, method: '', refusal }),
+    ),
   )
   expect(await dial(a, { nodeId: 3, port })).toMatch(/cluster id x\?\[2J$/)
   expect(a.seen).not.toContain('other cluster 3')
@@ -181,10 +187,10 @@ test('whatever follows the preface, the connection is closed and the node goes o
   const framed = fc
     .uint8Array({ maxLength: 60 })
     .map(body => Buffer.concat([Buffer.of(0, body.length), body]))
-  const offer = fc.constantFrom('inter-broker TLS+secret', 'controller secret').map(way =>
+  const offer = fc.constantFrom('inter-broker TLS+secret', 'controller secret').map(method =>
     frameOf(messages.offer, {
       nonce: Buffer.alloc(0),
-      ways: [way],
+      methods: [method],
       clusterId: '',
       nodeId: 1,
       toNodeId: 2,
@@ -208,7 +214,7 @@ test('strangers that stall lose their places to a node, and fill no log (bound: 
   const offerAs = nodeId =>
     frameOf(messages.offer, {
       nonce: Buffer.alloc(0),
-      ways: [],
+      methods: [],
       clusterId: '',
       nodeId,
       toNodeId: 2,
@@ -288,8 +294,8 @@ test('a secured peer has 200 ms for its first answer, and the time of a dial for
   const { clock, a, breakAnd } = await linkThatBreaks(tls)
   await new Promise(resolve =>
     breakAnd(async socket => {
-      const { nonce, ways } = await offerOf(socket)
-      socket.write(frameOf(messages.choice, { nonce, way: ways[0], refusal: '' }))
+      const { nonce, methods } = await offerOf(socket)
+      socket.write(frameOf(messages.choice, { nonce, version: 1, method: methods[0], refusal: '' }))
       socket.once('data', resolve)
     }),
   )

@@ -1,6 +1,6 @@
 export type { Exchange, SaltPassword, SaslMechanism, TokenVerifier } from './mechanism.ts'
 export { oauthBearerExchange } from './oauth-bearer.ts'
 export { plainExchange } from './plain.ts'
-export { DelegationTokens } from './scram-accounts.ts'
-export { scramExchange } from './scram.ts'
+export { DelegationTokens, userAccount as scramUserAccount } from './scram-accounts.ts'
+export { isProved as isScramProofValid, scramExchange } from './scram.ts'
 export { type SaslEvent, type SaslListener, SaslSession } from './session.ts'

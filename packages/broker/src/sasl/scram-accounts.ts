@@ -36,7 +36,7 @@ const decoy = (wrongProof: string): Opened => ({
 export function userAccount(
   user: string,
   mechanism: ScramMechanism,
-  services: SaslServices,
+  services: Omit<SaslServices, 'clock'>,
 ): ScramAccount {
   const credential = (): ScramCredential | undefined =>
     services.image().scramCredentials.get(user)?.get(mechanism)
@@ -55,7 +55,7 @@ export function userAccount(
 function inventedSalt(
   user: string,
   mechanism: ScramMechanism,
-  { hashing, image, clusterId }: SaslServices,
+  { hashing, image, clusterId }: Omit<SaslServices, 'clock'>,
 ): Pick<ScramAccount, 'salt' | 'iterations'> {
   const model = modelOf(image().scramCredentials, mechanism)
   // Without a key there is no user to hide.

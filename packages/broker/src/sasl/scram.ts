@@ -57,7 +57,7 @@ export function scramExchange(
   }
 }
 
-function isProved(
+export function isProved(
   hashing: Hashing,
   algorithm: HashAlgorithm,
   { storedKey }: ScramKeys,

@@ -5,12 +5,15 @@ import {
   usesSasl,
   usesTls,
 } from '@trimaran/common'
+import { Settings } from '@trimaran/metadata'
+import { parseJaasConfig } from '@trimaran/security/jaas'
 import { filled, type Setting, settingsOf } from '@trimaran/security/settings'
 import { mappedProtocol } from './listener-protocols.ts'
 import { itemsOf } from './listeners.ts'
 import type { NodeAddresses } from './node-addresses.ts'
 import { badConfig } from './notices.ts'
 import { controllerNames } from './quorum-config.ts'
+import { acceptsUnsignedTokens } from './sasl-oauth.ts'
 import { hasSecret } from './secrets.ts'
 import type { MeetingConfig } from './zookeeper.ts'
 
@@ -37,6 +40,8 @@ export interface LinkPlan {
   readonly peers: 'none' | 'unknown' | 'some'
   /** The hosts that Kafka dials at the controller listener. */
   readonly controllerHosts: readonly string[]
+  /** The listeners' credentials are offered and accepted in addition to `node.link.secret`. */
+  readonly hasSecretFallback: boolean
   /** The value of `node.link.principals`; null if it is not set. */
   readonly principals: readonly Principal[] | null
   /** This is null without an authorizer. */
@@ -61,10 +66,8 @@ export function linkPlanOf(given: ReadonlyMap<string, string>, place: Place): Li
   const listenerOf = (name: string, mechanismKey: string): NodeListener => {
     const protocol = place.securityProtocols.get(name) ?? mappedProtocol(given, name) ?? 'PLAINTEXT'
     const listener = { name, protocol, mechanismKey }
-    // Anybody can write an unsigned token, so such a login asks for no protection.
-    const isUnsigned =
-      usesSasl(protocol) && jaasOf(given, listener)?.value.includes('unsecuredLogin') === true
-    return isUnsigned
+    // Anybody can write an unsigned token, so such a listener asks for no authentication.
+    return usesSasl(protocol) && usesUnsignedTokens(given, listener)
       ? { ...listener, protocol: usesTls(protocol) ? 'SSL' : 'PLAINTEXT' }
       : listener
   }
@@ -77,9 +80,10 @@ export function linkPlanOf(given: ReadonlyMap<string, string>, place: Place): Li
     controllerNames(given)[0] ?? '',
     'sasl.mechanism.controller.protocol',
   )
-  const isImplied =
-    [interBroker, controller].some(({ protocol }) => protocol !== 'PLAINTEXT') ||
-    hasSecret(given, 'node.link.secret')
+  const isListenerSecured = [interBroker, controller].some(
+    ({ protocol }) => protocol !== 'PLAINTEXT',
+  )
+  const isImplied = isListenerSecured || hasSecret(given, 'node.link.secret')
   const isAsked = mode === 'auto' ? isImplied : mode !== 'none'
   const authorizer = {
     superUsers: itemsOf(text('super.users'), ';'),
@@ -94,20 +98,54 @@ export function linkPlanOf(given: ReadonlyMap<string, string>, place: Place): Li
     isAnythingSecured: isAsked || isImplied || place.isSecured || hasAuthorizer,
     peers: peersOf(place),
     controllerHosts: place.controllers.map(({ host }) => host),
+    hasSecretFallback: secretFallbackOf(given, isListenerSecured || mode !== 'auto'),
     principals: principalsOf(text('node.link.principals')),
     authorizer: hasAuthorizer ? authorizer : null,
   }
 }
 
-/** Returns the JAAS text with which Kafka's nodes log in at the listener. */
-export function jaasOf(
+function secretFallbackOf(
+  given: ReadonlyMap<string, string>,
+  isSecuredWithoutSecret: boolean,
+): boolean {
+  if (!new Settings(given).boolean('node.link.secret.fallback')) return false
+  if (!hasSecret(given, 'node.link.secret'))
+    throw badConfig('node.link.secret.fallback needs node.link.secret; set both or neither')
+  if (isSecuredWithoutSecret) return true
+  throw badConfig(
+    'node.link.secret.fallback: the inter-broker and controller listeners have no credentials to fall back to; to secure plaintext links, use node.link.security=accept',
+  )
+}
+
+/** Returns the SASL mechanism, in upper case, with which Kafka's nodes authenticate there. */
+export function mechanismOf(
   properties: ReadonlyMap<string, string>,
   { name, mechanismKey }: NodeListener,
-): Setting | undefined {
+): string {
   const settings = settingsOf(properties, name)
   const named = filled(settings(mechanismKey)) ?? settings('sasl.enabled.mechanisms')
-  const [mechanism = ''] = itemsOf(named?.value.toLowerCase() ?? '')
-  return filled(settings(`${mechanism}.sasl.jaas.config`))
+  return itemsOf(named?.value.toUpperCase() ?? '')[0] ?? ''
+}
+
+/** Returns the JAAS configuration of that mechanism. */
+export function jaasOf(
+  properties: ReadonlyMap<string, string>,
+  listener: NodeListener,
+): Setting | undefined {
+  const mechanism = mechanismOf(properties, listener).toLowerCase()
+  return filled(settingsOf(properties, listener.name)(`${mechanism}.sasl.jaas.config`))
+}
+
+/** Whether nodes send unsigned tokens, and the listener also accepts them. */
+function usesUnsignedTokens(given: ReadonlyMap<string, string>, listener: NodeListener): boolean {
+  const jaas = jaasOf(given, listener)
+  if (jaas === undefined || mechanismOf(given, listener) !== 'OAUTHBEARER') return false
+  const { options } = parseJaasConfig(jaas.key, jaas.value)
+  const settings = settingsOf(given, `${listener.name}.OAUTHBEARER`, listener.name)
+  return (
+    [...options.keys()].some(name => name.startsWith('unsecuredLogin')) &&
+    acceptsUnsignedTokens({ options, setting: key => filled(settings(key)) })
+  )
 }
 
 function peersOf({ isSoleVoter, meeting }: Place): LinkPlan['peers'] {
@@ -119,9 +157,9 @@ function peersOf({ isSoleVoter, meeting }: Place): LinkPlan['peers'] {
 function principalsOf(text: string): readonly Principal[] | null {
   if (text === '') return null
   const principals = itemsOf(text, ';')
-  const invalid = principals.find(each => !each.startsWith('User:') || each === 'User:*')
+  const invalid = principals.find(each => !/^(User:|DNS:.)/.test(each) || each === 'User:*')
   if (invalid === undefined) return principals
   throw badConfig(
-    `node.link.principals: '${invalid}' is not the principal of a node; write User:NAME;User:NAME, as in super.users`,
+    `node.link.principals: '${invalid}' is not the principal of a node; write User:NAME;User:NAME, as in super.users, or DNS:NAME for a certificate without a subject`,
   )
 }

@@ -7,7 +7,7 @@ import { frameMessages, Gathered, MessageReader } from './message-framing.ts'
 /** What grpc-js's calls of servers and clients have in common. */
 export interface Call {
   /** `done` is called when the connection has taken the message. */
-  write(message: Gathered, done: () => void): unknown
+  write(message: Buffer, done: () => void): unknown
   on(event: 'data', receive: (message: Buffer) => void): unknown
 }
 
@@ -16,6 +16,8 @@ export interface CallStreamOptions {
   readonly receivedBytesMax: number
   /** Ends the call. The peer gets the reason, if the call can carry one. */
   readonly end: (reason?: string) => void
+  /** If this returns false, a received message ends the call and is not delivered. */
+  readonly mayReceive?: () => boolean
 }
 
 /** One buffer takes messages until it has this size. Larger ones gain nothing from company, and their pieces are freed sooner. */
@@ -72,8 +74,11 @@ export class CallStream implements LinkStream {
   }
 
   #writeThroughCall(message: Gathered): void {
+    const joined = Buffer.allocUnsafe(message.length)
+    message.copy(joined, 0)
     this.#heldByCallCount++
-    this.#options.call.write(message, () => {
+    this.#options.call.write(joined, () => {
+      noteDeadBuffers(joined.length)
       this.#queuedBytes -= message.length
       this.#heldByCallCount--
     })
@@ -131,7 +136,8 @@ export class CallStream implements LinkStream {
   }
 
   #deliver(message: Buffer): void {
-    if (!this.#isFinished) this.#receive?.(message)
+    if (this.#options.mayReceive?.() === false) this.destroy()
+    else if (!this.#isFinished) this.#receive?.(message)
   }
 
   onClose(closed: (reason: string | null) => void): void {

@@ -14,11 +14,6 @@ export class Gathered {
     this.length = totalLength(pieces)
   }
 
-  /** grpc-js takes this class for a buffer, of which it uses only `length`, `byteLength` and `copy`, once. */
-  get byteLength(): number {
-    return this.length
-  }
-
   copy(target: Uint8Array, targetStart: number): number {
     let at = targetStart
     for (const piece of this.#pieces) {

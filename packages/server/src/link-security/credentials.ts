@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
 import type * as Grpc from '@grpc/grpc-js'
-import { refusalPrefix } from '../rpc/objections.ts'
+import { refusalPrefix, unauthenticatedPrefix } from '../rpc/objections.ts'
 import type { Connected } from './link-guard.ts'
 
 export type Secure = (socket: Socket, signal: AbortSignal) => Promise<Connected>
@@ -9,6 +9,11 @@ export interface Securing {
   readonly credentials: Grpc.ChannelCredentials
   /** gRPC would wrap this reason in sentences of its own. */
   refusal: string | null
+  /**
+   * Returns false, and sets `refusal`, unless the handshake has run. A grpc-js that ignored the
+   * private `_createSecureConnector` would connect in plaintext.
+   */
+  readonly checkHandshake: () => boolean
   /** Ends a handshake that is under way. gRPC would leave its connection open. */
   abort(): void
 }
@@ -17,13 +22,16 @@ export interface Securing {
 export function securedCredentials(grpc: typeof Grpc, secure: Secure): Securing {
   const underWay = new Set<AbortController>()
   let isAborted = false
+  let hasRun = false
   const connect = async (socket: Socket): Promise<Grpc.experimental.SecureConnectResult> => {
     if (isAborted) throw new Error('the dial was given up')
     const handshake = new AbortController()
     underWay.add(handshake)
     try {
+      const connected = await secure(socket, handshake.signal)
+      hasRun = true
       // The server behind the handshake takes HTTP/2 as if it came in plaintext.
-      return { socket: (await secure(socket, handshake.signal)).socket, secure: false }
+      return { socket: connected.socket, secure: false }
     } catch (error) {
       const { message } = error as Error
       if (message.startsWith(refusalPrefix)) securing.refusal = message
@@ -42,6 +50,11 @@ export function securedCredentials(grpc: typeof Grpc, secure: Secure): Securing 
       }),
     }),
     refusal: null,
+    checkHandshake() {
+      if (!hasRun)
+        securing.refusal = `${unauthenticatedPrefix}@grpc/grpc-js has skipped the link handshake; install the version that Trimaran pins`
+      return hasRun
+    },
     abort() {
       isAborted = true
       for (const handshake of underWay) handshake.abort()

@@ -2,7 +2,7 @@ import type { X509Certificate } from 'node:crypto'
 import type { Socket } from 'node:net'
 import { checkServerIdentity, connect, createSecureContext } from 'node:tls'
 import type { SecureContext, Server, TLSSocket } from 'node:tls'
-import { type Principal, userPrincipal } from '@trimaran/common'
+import { userPrincipal } from '@trimaran/common'
 import { subjectOf } from '@trimaran/security/distinguished-name'
 import {
   type MappingRules,
@@ -12,6 +12,7 @@ import {
 import type { Settings } from '@trimaran/security/settings'
 import { haveFilesChanged, loadTls, type TlsMaterial } from '@trimaran/security/tls-options'
 import { tlsServerOf } from '../ports/tls-server.ts'
+import { type CertificateIdentity, emptyPrincipal } from './node-identity.ts'
 import { trustedCertificateOf } from './peer-certificate.ts'
 
 /** Both sides judge the certificate after the handshake, so that they can say why they refuse it. Node's HTTP/2 needs `h2`. */
@@ -23,7 +24,7 @@ const pairOf = (socket: Socket): string =>
 /** TLS on the connections of links, with one key store and one trust store. */
 export class LinkTls {
   readonly material: TlsMaterial
-  readonly ownPrincipal: Principal
+  readonly ownIdentity: CertificateIdentity
   readonly #rules: MappingRules
   readonly #context: SecureContext
   readonly #server: Server
@@ -37,7 +38,7 @@ export class LinkTls {
   private constructor(material: TlsMaterial, rules: MappingRules) {
     this.material = material
     this.#rules = rules
-    this.ownPrincipal = this.principalOf(material.certificate as X509Certificate)
+    this.ownIdentity = this.identityOf(material.certificate as X509Certificate)
     this.#context = createSecureContext(material.options)
     this.#server = tlsServerOf({ ...material.options, ...common, requestCert: true })
     this.#server.on('secureConnection', socket => {
@@ -87,7 +88,15 @@ export class LinkTls {
   }
 
   /** Mapping rules may be written for clients alone. A certificate that none of them matches keeps its subject. */
-  principalOf({ raw }: X509Certificate): Principal {
-    return principalOfCertificate(raw, this.#rules) ?? userPrincipal(subjectOf(raw))
+  identityOf({ raw, subjectAltName, fingerprint256 }: X509Certificate): CertificateIdentity {
+    const subject = subjectOf(raw)
+    const principal = principalOfCertificate(raw, this.#rules) ?? userPrincipal(subject)
+    // Node escapes a comma within a name, and prints all names of an unknown type alike.
+    const names = subjectAltName?.split(', ').filter(name => !name.endsWith('<unsupported>')) ?? []
+    return {
+      principal: subject === '' || principal === emptyPrincipal ? null : principal,
+      alternativeNames: names.toSorted(),
+      fingerprint: fingerprint256,
+    }
   }
 }

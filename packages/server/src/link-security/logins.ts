@@ -21,7 +21,7 @@ export function loginsOf(properties: ReadonlyMap<string, string>, listener: Node
   const user = options.get('username') ?? options.get('clientId') ?? ''
   const password = options.get('password') ?? options.get('clientSecret') ?? ''
   const users = [...options]
-    .filter(([key, value]) => key.startsWith('user_') && value !== '')
+    .filter(([key, value]) => /^user_./.test(key) && value !== '')
     .map(([key, value]) => ({ user: key.slice('user_'.length), password: value }))
   return { own: user === '' || password === '' ? null : { user, password }, users }
 }

@@ -13,30 +13,43 @@ import { codecOf, decodeFrame, encodePieces, type MessageCodec } from '../rpc/wi
 
 const nonceField = bytes(1)
 
-/** The dialling node begins, after the preface. */
+/** Version 1 adds SCRAM and the confirmation of both passwords. Release 0.3.0 has version 0. */
+export const handshakeVersion = 1
+
+/** The initiator's first message, after the preface. */
 const offer = {
   nonce: nonceField,
-  /** The names of the ways that it has, the strongest first. */
-  ways: texts(2),
+  /** The names of its authentication methods, the strongest first. */
+  methods: texts(2),
   clusterId: text(3),
   nodeId: int<NodeId>(4),
   toNodeId: int<NodeId>(5),
 }
-/** The accepting node chooses a way, or refuses. It names neither if its links are not secured. */
-const choice = { nonce: nonceField, way: text(2), refusal: text(3) }
-/** The dialling node proves each password or secret that it has. This message and the next travel in TLS if the way has it. */
-const proofs = { proofs: list(1, { user: text(1), mac: bytes(2) }) }
-/** The accepting node proves a key only after the other has, so a stranger gets nothing to guess a password from. */
-const verdict = {
+/** The acceptor names a method or a refusal, or neither if its links are not secured. */
+const choice = { nonce: nonceField, method: text(2), refusal: text(3), version: int(4) }
+const scramChallenge = { listener: text(1), salt: bytes(2), iterations: int(3) }
+const scramProof = { listener: text(1), user: text(2), proof: bytes(3), signature: bytes(4) }
+/** From here on, messages are sent over TLS if the method has it. */
+const proofs = {
+  proofs: list(1, { user: text(1), mac: bytes(2) }),
+  /** The first message has only the users, and the response to a challenge has their proofs. */
+  scram: list(2, scramProof),
+}
+const result = {
   mac: bytes(1),
   refusal: text(2),
-  /** The proofs were good, but the dialling node is of another cluster or wants another node. */
+  /** The proofs were valid, but the initiator is of another cluster or wants another node. */
   objection: text(3),
+  otherMacs: list(4, { mac: bytes(1) }),
+  /** A result with challenges is not final: the initiator responds with a second `proofs`. */
+  challenges: list(5, scramChallenge),
+  scram: list(6, scramProof),
 }
 
-export type Offer = MessageOf<typeof offer>
-export type Choice = MessageOf<typeof choice>
-export type Proof = MessageOf<typeof proofs>['proofs'][number]
+export type Proofs = MessageOf<typeof proofs>
+export type HandshakeResult = MessageOf<typeof result>
+export type ScramChallenge = MessageOf<typeof scramChallenge>
+export type ScramProof = MessageOf<typeof scramProof>
 
 const messageOf = <F extends Fields>(name: string, fields: F): MessageCodec<MessageOf<F>> =>
   codecOf(name, fields)
@@ -45,7 +58,7 @@ export const messages = {
   offer: messageOf('offer', offer),
   choice: messageOf('choice', choice),
   proofs: messageOf('proofs', proofs),
-  verdict: messageOf('verdict', verdict),
+  result: messageOf('result', result),
 }
 
 const sizeFieldBytes = 2
@@ -96,10 +109,18 @@ function readBytes(socket: Socket, count: number): Promise<Buffer> {
   })
 }
 
+export const choiceOfNone = (refusal: string): Buffer =>
+  frameOf(messages.choice, {
+    nonce: Buffer.alloc(0),
+    method: '',
+    refusal,
+    version: handshakeVersion,
+  })
+
 /** Answers the offer of a secured node where the links are not secured. */
 export function declineOffer(socket: Socket): void {
   socket.setTimeout(declinedMs, () => socket.destroy())
-  socket.resume().end(frameOf(messages.choice, { nonce: Buffer.alloc(0), way: '', refusal: '' }))
+  socket.resume().end(choiceOfNone(''))
 }
 
 const declinedMs = 1_000

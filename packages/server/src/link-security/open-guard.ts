@@ -1,7 +1,7 @@
 import { ClusterError, type LogEvent } from '@trimaran/common'
 import { hasSecret } from '../config/secrets.ts'
 import type { LinkGuard } from './link-guard.ts'
-import type { LinkConfig, Way } from './ways.ts'
+import type { LinkConfig, LinkAuthMethod } from './auth-methods.ts'
 
 const remedy =
   'give all nodes the same node.link.secret, or map the inter-broker or the controller listener to SSL or SASL'
@@ -39,9 +39,9 @@ export async function openLinkGuard(
   return new (await import('./link-guard.ts')).LinkGuard(config, secured, logEvent)
 }
 
-async function waysOrLack(config: LinkConfig): Promise<readonly Way[] | string> {
+async function waysOrLack(config: LinkConfig): Promise<readonly LinkAuthMethod[] | string> {
   try {
-    return await (await import('./ways.ts')).loadWays(config)
+    return await (await import('./auth-methods.ts')).loadAuthMethods(config)
   } catch (error) {
     // Kafka starts a single node from a file with which no second one could log in.
     const { mode, peers } = config.links
@@ -52,7 +52,7 @@ async function waysOrLack(config: LinkConfig): Promise<readonly Way[] | string> 
   }
 }
 
-function describe(ways: readonly Way[], { links }: LinkConfig, tell: LogEvent): void {
+function describe(ways: readonly LinkAuthMethod[], { links }: LinkConfig, tell: LogEvent): void {
   const isClear = ways[0]?.tls === null
   tell(
     links.mode === 'accept' ? 'warn' : 'info',

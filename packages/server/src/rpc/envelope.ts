@@ -174,6 +174,8 @@ const numbers = {
 
 /** The first byte of a frame tells its content, so that a link can recognize a chunk without decoding other frames. */
 export const isChunkFrame = (frame: Uint8Array): boolean => frame[0] === delimitedTag(numbers.chunk)
+export const isQuorumFrame = (frame: Uint8Array): boolean =>
+  frame[0] === delimitedTag(numbers.quorum)
 
 /** Encodes a frame as pieces to send. Large parts of the envelope, above all records, are not copied. */
 export function encodeEnvelope(envelope: Envelope): readonly Uint8Array[] {

@@ -1,0 +1,149 @@
+/** The second half of the handshake: both nodes prove their passwords or secret. */
+import { createHmac, timingSafeEqual } from 'node:crypto'
+import type { Socket } from 'node:net'
+import type { LinkAuthMethod } from './auth-methods.ts'
+import { allScopes, type LinkScope, unionOfScopes } from './grant.ts'
+import type { ScramContext, ScramResult } from './link-scram.ts'
+import { frameOf, messages, readMessage, send } from './messages.ts'
+import type { HandshakeResult, Proofs, ScramProof } from './messages.ts'
+import type { SharedKey } from './passwords.ts'
+import { noBytes } from './transcript.ts'
+
+export interface Exchange extends ScramContext {
+  readonly connection: Socket
+  readonly method: LinkAuthMethod
+}
+
+/** What the peer has proved. Without a scope, authentication has failed. */
+export interface Proved {
+  readonly scopes: readonly LinkScope[]
+  readonly scram: readonly ScramResult[]
+}
+
+export const emptyResult: HandshakeResult = {
+  mac: noBytes,
+  otherMacs: [],
+  challenges: [],
+  scram: [],
+  refusal: '',
+  objection: '',
+}
+
+const macOf = ({ bytes }: SharedKey, signed: Buffer): Buffer =>
+  createHmac('sha256', bytes).update(signed).digest()
+
+function provedKeys(
+  keys: readonly SharedKey[],
+  proofs: readonly { readonly mac: Uint8Array }[],
+  signed: Buffer,
+): readonly SharedKey[] {
+  // A node has one password per listener, so a connection gets no more guesses than that.
+  const shown = proofs.slice(0, allScopes.length)
+  // Every key is computed, so that the time does not reveal which users exist.
+  return keys.filter(key => {
+    const expected = macOf(key, signed)
+    return shown.some(({ mac }) => mac.length === expected.length && timingSafeEqual(mac, expected))
+  })
+}
+
+/** In a method without keys, TLS has authenticated both sides. */
+const provedBy = (
+  method: LinkAuthMethod,
+  keys: readonly SharedKey[],
+  scram: readonly ScramResult[],
+): Proved => ({
+  scopes: method.keys.length === 0 ? method.scopes : unionOfScopes([...keys, ...scram]),
+  scram,
+})
+
+const entryFor = <T extends { readonly listener: string }>(
+  entries: readonly T[],
+  listener: LinkScope,
+): T | undefined => entries.find(entry => entry.listener === listener)
+
+/**
+ * An acceptor of version 0 confirms only one key. It is asked for the inter-broker password, which
+ * then stands for both, since such a node could not otherwise both vote and replicate.
+ */
+function keysForVersion0({ ownKeys, scopes }: LinkAuthMethod): readonly SharedKey[] {
+  const key = ownKeys.find(each => each.scopes.includes('inter-broker'))
+  return key === undefined ? ownKeys : [{ ...key, scopes }]
+}
+
+/** The initiator's side. */
+export async function sendProofs(
+  exchange: Exchange,
+  acceptorVersion: number,
+): Promise<Proved & { readonly result: HandshakeResult }> {
+  const { connection, method, transcript } = exchange
+  const request = async (message: Proofs): Promise<HandshakeResult> => {
+    await send(connection, frameOf(messages.proofs, message))
+    return (await readMessage(connection, messages.result)).message
+  }
+  const ownKeys = acceptorVersion === 0 ? keysForVersion0(method) : method.ownKeys
+  const first = await request({
+    proofs: ownKeys.map(key => ({ user: key.user, mac: macOf(key, transcript.initiator) })),
+    scram: method.scram.map(({ listener, user }) => ({
+      listener,
+      user,
+      proof: noBytes,
+      signature: noBytes,
+    })),
+  })
+  const challenged = method.scram.flatMap(login => {
+    const challenge = entryFor(first.challenges, login.listener)
+    return challenge === undefined ? [] : [{ login, challenge }]
+  })
+  const responses = await Promise.all(
+    challenged.map(({ login, challenge }) => login.respond(challenge, exchange)),
+  )
+  const result = responses.length === 0 ? first : await request({ proofs: [], scram: responses })
+  const scram: ScramResult[] = []
+  for (const { login, challenge } of challenged) {
+    const shown = entryFor(result.scram, login.listener)
+    if (shown !== undefined) scram.push(await login.verifyAcceptor(shown, challenge, exchange))
+  }
+  const keys = provedKeys(ownKeys, [result, ...result.otherMacs], transcript.acceptor)
+  return { ...provedBy(method, keys, scram), result }
+}
+
+/**
+ * The acceptor's side. Returns null if the peer has proved nothing. Such a peer gets no proof from
+ * this node, and so nothing for an offline dictionary attack.
+ */
+export async function verifyProofs(
+  exchange: Exchange,
+  first: Proofs,
+  clusterId: string,
+): Promise<(Proved & { readonly result: HandshakeResult }) | null> {
+  const { connection, method, transcript } = exchange
+  const keys = provedKeys(method.keys, first.proofs, transcript.initiator)
+  const byKeys = unionOfScopes(keys)
+  const needed = method.scram.filter(({ scopes }) => scopes.some(each => !byKeys.includes(each)))
+  const challenges = needed.flatMap(login => {
+    const claimed = entryFor(first.scram, login.listener)
+    return claimed === undefined ? [] : [login.challenge(claimed.user, clusterId, exchange)]
+  })
+  let responses: readonly ScramProof[] = []
+  if (challenges.length > 0) {
+    await send(connection, frameOf(messages.result, { ...emptyResult, challenges }))
+    responses = (await readMessage(connection, messages.proofs)).message.scram
+  }
+  const checked = needed.flatMap(login => {
+    const shown = entryFor(responses, login.listener)
+    return shown === undefined
+      ? []
+      : [{ login, user: shown.user, ...login.verifyInitiator(shown, exchange) }]
+  })
+  const proved = provedBy(method, keys, checked)
+  if (proved.scopes.length === 0) return null
+  const scram = await Promise.all(
+    checked.map(({ login, user, scopes }) =>
+      login.confirm(scopes.length > 0 ? user : null, exchange),
+    ),
+  )
+  const [firstMac, ...otherMacs] = keys
+    .filter((key, at) => keys.findIndex(({ bytes }) => bytes.equals(key.bytes)) === at)
+    .map(key => ({ mac: macOf(key, transcript.acceptor) }))
+  return { ...proved, result: { ...emptyResult, ...firstMac, otherMacs, scram } }
+}

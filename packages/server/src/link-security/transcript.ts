@@ -1,0 +1,17 @@
+import type { TLSSocket } from 'node:tls'
+
+export const noBytes = Buffer.alloc(0)
+
+/** The bytes that each side signs. They differ, so a proof cannot be reflected. */
+export interface Transcript {
+  readonly initiator: Buffer
+  readonly acceptor: Buffer
+}
+
+/** The labels are part of the protocol, and must not change. */
+export function transcriptOf(offer: Buffer, choice: Buffer, tls: TLSSocket | null): Transcript {
+  const binding = tls?.exportKeyingMaterial(32, 'EXPERIMENTAL trimaran link', noBytes) ?? noBytes
+  const signedBy = (label: string): Buffer =>
+    Buffer.concat([Buffer.from(`${label}\0`), offer, choice, binding])
+  return { initiator: signedBy('dialling'), acceptor: signedBy('accepting') }
+}
