@@ -163,13 +163,13 @@ test("a broker that does not know the controller's password reconnects with its 
 })
 
 function metadataWith(users: string[], mechanism = 'SCRAM-SHA-512') {
-  let { scramCredentials } = emptyImage
+  const scramCredentials = new Map()
   for (const user of users) {
     const [credential] = parseCredentials(
       'test',
       `${mechanism}=[name=${user},password=word-${user}]`,
     )
-    scramCredentials = scramCredentials.set(user, new Map([[mechanism, credential]]))
+    scramCredentials.set(user, new Map([[mechanism, credential]]))
   }
   return { ...emptyImage, scramCredentials }
 }
@@ -230,7 +230,9 @@ test.for([
     'an iteration count out of range',
     'new',
     {},
-    { image: { ...stored, scramCredentials: stored.scramCredentials.set('new', tooSlow) } },
+    {
+      image: { ...stored, scramCredentials: new Map(stored.scramCredentials).set('new', tooSlow) },
+    },
   ],
 ])('SCRAM rejects %s', async ([, user, ofPeer, own]) => {
   const outcome = await dial(await scramNode(2, user, ofPeer), await scramNode(1, 'old', own))
@@ -311,6 +313,19 @@ test('node.link.secret.fallback warns while it is set, and needs both credential
   expect(() => configOf(1, { ...twoPasswords, ...fallback, 'node.link.secret': '' })).toThrow(
     /set both or neither/,
   )
+})
+
+test("links trust the JVM's store, but do not take it for a private CA", async () => {
+  const file = join(scratch, 'jvm.pem')
+  writeFileSync(file, certificate['ssl.truststore.certificates'])
+  const KAFKA_OPTS = `-Djavax.net.ssl.trustStore=${file} -Djavax.net.ssl.trustStoreType=PEM`
+  const start = (nodeId, settings) => {
+    const { 'ssl.truststore.certificates': _, ...keys } = stores(`node-${nodeId}`)
+    return node(nodeId, { ...keys, ...settings, environment: { KAFKA_OPTS } })
+  }
+  const outcome = async settings => dial(await start(1, settings), await start(2, settings))
+  expect(await outcome(protocols('SSL'))).toBe('linked')
+  expect(await outcome({ 'node.link.security': 'require' })).toMatch(/does not count as a node/)
 })
 
 const unnamed = (name: string) => stores([], { hosts: [name] })

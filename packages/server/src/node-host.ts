@@ -17,6 +17,7 @@ import { GrpcLinks } from './grpc-links.ts'
 import type { LinkGuard } from './link-security/link-guard.ts'
 import type { Journal } from './journal/journal.ts'
 import { openLinkGuard } from './link-security/open-guard.ts'
+import { metadataForLinks } from './link-security/stored-metadata.ts'
 import { KafkaListener } from './listener/kafka-listener.ts'
 import { followDynamicStores, openTlsListeners } from './listener/open-tls-listeners.ts'
 import { SaslListeners } from './listener/sasl-listeners.ts'
@@ -285,6 +286,7 @@ export class NodeHost {
     this.#node = node
     this.#readiness = this.#watchReadiness(node)
     this.#copyGuard?.guard.setConfiguredVoters([...voters, ...config.testPeerAddresses])
+    this.#links.guard?.useMetadata(metadataForLinks(durable, node))
     node.start()
     void offerInitialSecurity(node, initial, logEvent, config.properties)
     for (const stores of [tls, this.#links.guard])

@@ -166,6 +166,7 @@ test.for([
   vi.useFakeTimers({ toFake: ['Date'], now: Date.now() - 120_000 })
   const a = await node(1, { ...tls, ...brief }).finally(() => vi.useRealTimers())
   expect(await dial(a, await node(2, tls))).toMatch(/not valid now \(CERT_HAS_EXPIRED\)/)
+  expect(a.links.warnings()).toEqual([expect.stringMatching(/^New inter-node links will fail/)])
 })
 
 test('only an authenticated peer is believed to be of another cluster', async () => {

@@ -36,6 +36,7 @@ node.advertised.listener | string | null | R |  | The host:port that other nodes
 node.id.offset | int | 0 | R | >=0 | The id of a node is its node.ordinal plus this number.
 node.link.principals | string | null | R |  | The principals that count as nodes beside this node's own, as User:a;User:b; by default those of super.users.
 node.link.secret | password | null | R |  | The secret that nodes prove to each other; by default the password with which Kafka's brokers log in.
+node.link.secret.fallback | boolean | false | R |  | Whether links also use the listeners' passwords and certificates, while only some nodes have node.link.secret.
 node.link.secret.file | string | null | R |  | A file that holds node.link.secret. Further lines are secrets that are accepted, too.
 node.link.security | string | auto | R |  | Whether nodes authenticate each other: auto, none, accept or require.
 node.listener | string | null | R |  | The host:port where other nodes connect; by default that of the controller listener.

@@ -11,7 +11,7 @@ import { jaasPasswords, type Passwords, secretPasswords } from './passwords.ts'
 
 export type LinkConfig = Pick<
   ServerConfig,
-  'links' | 'properties' | 'roles' | 'listeners' | 'meeting'
+  'links' | 'properties' | 'roles' | 'listeners' | 'meeting' | 'jvmTrustStore'
 >
 
 export interface LinkAuthMethod extends Passwords {
@@ -105,7 +105,7 @@ async function methodOf(
     !hasSecret && (!hasKeys || listeners.some(({ protocol }) => protocol === 'SSL'))
   // A certificate replaces a password only by its name, and public authorities certify anybody.
   const mayBeOpen =
-    ofTls === undefined ? tls?.material.options.ca !== undefined : hasKeys || ofSasl.length === 0
+    ofTls === undefined ? tls?.hasOwnTrustStore === true : hasKeys || ofSasl.length === 0
   const certificates =
     isCertified && tls !== null ? certificateRule(plan, tls.ownIdentity, mayBeOpen) : null
   const ofControllers = isInterBroker ? (controllerMethod?.tls ?? null) : tls
@@ -157,7 +157,8 @@ async function tlsOf(
   const settings = names
     .map(name => settingsOf(properties, ...names.slice(0, 1), name))
     .find(hasKeyStore)
-  if (settings !== undefined) return (await import('./link-tls.ts')).LinkTls.load(settings)
+  if (settings !== undefined)
+    return (await import('./link-tls.ts')).LinkTls.load(settings, config.jvmTrustStore)
   if (asking === undefined) return null
   throw badConfig(
     `listener ${asking.name} asks for TLS between nodes, and each node needs a certificate for that; set ssl.keystore.location`,

@@ -186,6 +186,9 @@ export class LinkGuard {
       lines.push(
         'node.link.security=accept lets anybody act as a node. Set it to require when no link is in plaintext.',
       )
+    const verified = this.#methods.filter(({ needsTrust }) => needsTrust)
+    for (const problem of new Set(verified.flatMap(({ tls }) => tls?.validityProblem() ?? [])))
+      lines.push(`New inter-node links will fail: ${problem}.`)
     if (this.#config.links.hasSecretFallback)
       lines.push(
         "node.link.secret.fallback=true still accepts the listeners' credentials. Remove it when every node has node.link.secret.",

@@ -3,7 +3,9 @@ import type { Socket } from 'node:net'
 import { checkServerIdentity, connect, createSecureContext } from 'node:tls'
 import type { SecureContext, Server, TLSSocket } from 'node:tls'
 import { userPrincipal } from '@trimaran/common'
+import { validityProblemOf } from '@trimaran/security/certificate-checks'
 import { subjectOf } from '@trimaran/security/distinguished-name'
+import { type JvmTrustStore, withJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import {
   type MappingRules,
   mappingRulesOf,
@@ -25,17 +27,23 @@ const pairOf = (socket: Socket): string =>
 export class LinkTls {
   readonly material: TlsMaterial
   readonly ownIdentity: CertificateIdentity
+  /** The default stores of Node and the JVM usually include public CAs. */
+  readonly hasOwnTrustStore: boolean
   readonly #rules: MappingRules
   readonly #context: SecureContext
   readonly #server: Server
   readonly #accepting = new Map<string, (secured: TLSSocket) => void>()
 
   /** Throws BAD_CONFIG. */
-  static async load(settings: Settings): Promise<LinkTls> {
-    return new LinkTls(await loadTls(settings, 'server'), mappingRulesOf(settings))
+  static async load(own: Settings, jvmTrustStore: JvmTrustStore | undefined): Promise<LinkTls> {
+    const settings = withJvmTrustStore(own, jvmTrustStore)
+    const material = await loadTls(settings, 'server')
+    const hasOwnTrustStore = settings === own && material.options.ca !== undefined
+    return new LinkTls(material, mappingRulesOf(settings), hasOwnTrustStore)
   }
 
-  private constructor(material: TlsMaterial, rules: MappingRules) {
+  private constructor(material: TlsMaterial, rules: MappingRules, hasOwnTrustStore: boolean) {
+    this.hasOwnTrustStore = hasOwnTrustStore
     this.material = material
     this.#rules = rules
     this.ownIdentity = this.identityOf(material.certificate as X509Certificate)
@@ -48,6 +56,11 @@ export class LinkTls {
       else resolve(socket)
     })
     this.#server.on('tlsClientError', (_error, socket) => socket.destroy())
+  }
+
+  /** Returns why peers reject this node's certificate by now, or null. */
+  validityProblem(): string | null {
+    return validityProblemOf(this.material.certificate as X509Certificate, Date.now())
   }
 
   haveFilesChanged(): Promise<boolean> {
