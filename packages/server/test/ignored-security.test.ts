@@ -43,6 +43,7 @@ test.each([
   ['listener.name.sasl.ssl.ssl.client.auth', 'listener.name.sasl_ssl.ssl.client.auth', 'required'],
   ['sasl.oauthbearer.expected.isuer', 'sasl.oauthbearer.expected.issuer', 'https://issuer'],
   ['node.links.secret', 'node.link.secret', 'sixteen-characters'],
+  ['http.trust.lopback', 'http.trust.loopback', 'false'],
   ['console.readonly', 'console.read.only', 'true'],
 ])('%s stops the start, and is only a warning next to %s', (key, intended, value) => {
   expect(() => load(`${key}=${value}`)).toThrow(`rename it to ${intended} `)

@@ -30,12 +30,17 @@ const nodeRestrictions = [
   ['authorizer.class.name'],
   ['console.password'],
   ['console.read.only'],
+  ['http.ssl.enable'],
   ['http.token', 'http.token.file'],
+  ['http.trust.loopback'],
   ['node.link.principals'],
   ['node.link.secret', 'node.link.secret.file'],
   ['node.link.security'],
 ]
-const permissiveValue = /^(?:false|none|off|requested|)$/i
+const isRestrictive = (key: string, value: string): boolean =>
+  key === 'http.trust.loopback'
+    ? /^false$/i.test(value)
+    : !/^(?:false|none|off|requested|)$/i.test(value)
 const typosMax = 2
 
 /** Throws BAD_CONFIG. */
@@ -48,9 +53,9 @@ export function checkIgnoredSecurity(
   for (const [key, value] of given) {
     const isUnknown = kindOfKey(key) === 'unknown'
     if (isUnknown) rejectStrayAcl(given, key, value)
-    if (permissiveValue.test(value) || !(isUnknown || key.startsWith('listener.name.'))) continue
+    if (!isUnknown && !key.startsWith('listener.name.')) continue
     const [intended] = restrictions.flatMap(restriction => intendedKey(key, restriction) ?? [])
-    if (intended !== undefined && intended !== key) {
+    if (intended !== undefined && intended !== key && isRestrictive(intended, value)) {
       throw badConfig(
         `${key} is not a valid key, and ignoring it would grant access; ` +
           `rename it to ${intended} (in an environment variable, write _ as __), or remove it`,
