@@ -1,3 +1,4 @@
+import { createHmac, pbkdf2Sync } from 'node:crypto'
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
@@ -18,6 +19,7 @@ import {
   authorizer,
   configOf,
   dial,
+  login,
   node,
   protocols,
   refusalsOf,
@@ -95,6 +97,43 @@ test("a peer that sends a node's nonce and proof back is refused", async () => {
     /does not know the password or secret/,
   )
 })
+
+test.for([
+  ['b', ['inter-broker', 'controller']],
+  ['c', expect.stringMatching(/does not know the password/)],
+])(
+  'an acceptor of version 0 must prove the inter-broker password: user %s',
+  async ([user, outcome]) => {
+    // This acceptor follows docs/inter-node-authentication.md, so it also pins the key derivation.
+    const port = await listen(async socket => {
+      const offer = await offerOf(socket)
+      const choice = frameOf(messages.choice, {
+        nonce: Buffer.alloc(32),
+        method: 'inter-broker password',
+        refusal: '',
+        version: 0,
+      })
+      socket.write(choice)
+      await readMessage(socket, messages.proofs)
+      const key = pbkdf2Sync(`word-${user}`, `trimaran link ${user}`, 4096, 32, 'sha256')
+      const transcript = [Buffer.from('accepting\0'), frameOf(messages.offer, offer), choice]
+      const mac = createHmac('sha256', key).update(Buffer.concat(transcript)).digest()
+      socket.write(frameOf(messages.result, { ...emptyResult, mac }))
+    })
+    const { guard } = await node(1, {
+      ...protocols('SASL_PLAINTEXT', 'SASL_PLAINTEXT'),
+      ...login('b', { b: 'word-b' }),
+      ...login('c', { c: 'word-c' }, 'controller'),
+    })
+    const claim = { clusterId: 'cluster-a', nodeId: 1, toNodeId: 2 }
+    const connecting = guard.connect(
+      open(port),
+      { claim, answered() {} },
+      new AbortController().signal,
+    )
+    expect(await connecting.then(({ grant }) => grant.scopes, String)).toEqual(outcome)
+  },
+)
 
 test('a dial that is led back to its node, or on to a third, opens nothing', async () => {
   const [a, third] = [await node(1, secret), await node(3, secret)]
