@@ -29,10 +29,16 @@ describe.skipIf(!javaIsThere())('consoles', () => {
       const program = javaArguments(jars, join(import.meta.dirname, 'consoles/Console.java'))
       const { stdout } = await runOk('java', [...program, cluster.bootstrapServers])
       expect(stdout.trim().split('\n')).toEqual([
+        // As on Kafka 4, the key is absent, so Kafbat UI derives the version from the feature.
+        'inter.broker.protocol.version: null',
+        'delete.topic.enable: true',
+        'metadata.version: 30',
+        'may alter: true',
+        'quorum leader: 1',
         'alterReplicaLogDirs: UnsupportedVersionException',
         // A Kafka without an authorizer gives the same error.
         'describeAcls: SecurityDisabledException',
-        '26 calls',
+        '27 calls',
       ])
     },
   )

@@ -20,7 +20,10 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -55,6 +58,7 @@ public final class Console {
         for (int number = 0; number < 5; number++)
           producer.send(new ProducerRecord<>(TOPIC, 0, "key", "value")).get();
       }
+      console.detectFeatures();
       console.openBrokers();
       console.openTopic();
       console.openGroup();
@@ -62,6 +66,23 @@ public final class Console {
       console.call("deleteTopics", admin.deleteTopics(List.of(TOPIC)).all());
       System.out.println(console.calls + " calls");
     }
+  }
+
+  /** Prints the values from which Kafbat UI decides which pages and buttons to offer. */
+  private void detectFeatures() throws Exception {
+    var options = new DescribeClusterOptions().includeAuthorizedOperations(true);
+    var cluster = admin.describeCluster(options);
+    String controllerId = cluster.controller().get().idString();
+    var node = new ConfigResource(ConfigResource.Type.BROKER, controllerId);
+    var config = admin.describeConfigs(List.of(node)).all().get().get(node);
+    for (String key : List.of("inter.broker.protocol.version", "delete.topic.enable"))
+      System.out.println(key + ": " + (config.get(key) == null ? null : config.get(key).value()));
+    var features = admin.describeFeatures().featureMetadata().get().finalizedFeatures();
+    System.out.println("metadata.version: " + features.get("metadata.version").maxVersionLevel());
+    var operations = cluster.authorizedOperations().get();
+    System.out.println("may alter: " + operations.contains(AclOperation.ALTER));
+    var quorum = admin.describeMetadataQuorum().quorumInfo().get();
+    System.out.println("quorum leader: " + quorum.leaderId());
   }
 
   private void openBrokers() throws Exception {
@@ -107,6 +128,10 @@ public final class Console {
 
   private void openSecurity() throws Exception {
     call("describeAcls", admin.describeAcls(AclBindingFilter.ANY).values());
+    var entity = new ClientQuotaEntity(Map.of("user", "shop", "client-id", "web"));
+    var rate = new ClientQuotaAlteration.Op("producer_byte_rate", 1000.0);
+    var quotas = List.of(new ClientQuotaAlteration(entity, List.of(rate)));
+    call("alterClientQuotas", admin.alterClientQuotas(quotas).all());
     call("describeClientQuotas", admin.describeClientQuotas(ClientQuotaFilter.all()).entities());
   }
 
