@@ -41,6 +41,7 @@ COPY --from=system / /
 
 ENV PATH=/opt/kafka/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
     NODE_ENV=production \
+    TRIMARAN_CONTAINER=true \
     NODE_COMPILE_CACHE=/opt/trimaran/.compile-cache \
     MALLOC_ARENA_MAX=1 \
     MALLOC_TRIM_THRESHOLD_=12582912 \

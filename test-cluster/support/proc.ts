@@ -1,5 +1,6 @@
 /** Reads what Linux tells of a process in /proc. Other systems tell nothing. */
 import { readFileSync, readdirSync, readlinkSync } from 'node:fs'
+import { SocketAddress } from 'node:net'
 
 /** The kernel numbers the states of a socket in this order, from 1. */
 const states = [
@@ -17,6 +18,7 @@ const states = [
 ]
 
 export interface TcpSocket {
+  readonly localHost: string
   readonly localPort: number
   readonly remotePort: number
   readonly state: string
@@ -38,6 +40,15 @@ export function listenerOf(port: number): number | null {
   const listens = (inode: string): boolean =>
     known.get(inode)?.localPort === port && known.get(inode)?.state === 'LISTEN'
   return allPids().find(pid => orElse(() => socketInodes(pid), []).some(listens)) ?? null
+}
+
+/** Returns `host:port` of every TCP socket on which the process listens. */
+export function listeningAddresses(pid: number): string[] {
+  const known = tcpSockets(pid)
+  return socketInodes(pid)
+    .flatMap(inode => known.get(inode) ?? [])
+    .filter(({ state }) => state === 'LISTEN')
+    .map(({ localHost, localPort }) => `${localHost}:${localPort}`)
 }
 
 export const allPids = (): number[] =>
@@ -82,9 +93,20 @@ function tcpSockets(pid: number): Map<string, TcpSocket> {
       const [unsentBytes = 0, unreadBytes = 0] = queues.split(':').map(hex)
       const name = states[hex(state) - 1] ?? state
       const ports = { localPort: portOf(local), remotePort: portOf(remote) }
-      return [fields[9] ?? '', { ...ports, state: name, unsentBytes, unreadBytes }]
+      return [
+        fields[9] ?? '',
+        { ...ports, localHost: hostOf(local), state: name, unsentBytes, unreadBytes },
+      ]
     }),
   )
+}
+
+/** The kernel prints an address as 32-bit words in little-endian order. */
+function hostOf(text: string): string {
+  const bytes = Buffer.from(text.split(':')[0] ?? '', 'hex').swap32()
+  if (bytes.length !== 16) return bytes.join('.')
+  const address = bytes.toString('hex').replaceAll(/.{4}\B/g, '$&:')
+  return `[${new SocketAddress({ address, family: 'ipv6' }).address}]`
 }
 
 const hex = (text: string): number => Number.parseInt(text, 16)

@@ -13,7 +13,7 @@ import { lab } from './program/lab.ts'
 import { perf } from './program/perf.ts'
 import { reassign, rebalance } from './program/reassign.ts'
 import { completion, script, scripts } from './program/scripts.ts'
-import { acls, quotas, users } from './program/security.ts'
+import { acls, quotas, security, users } from './program/security.ts'
 import { strays } from './program/strays.ts'
 import { topics } from './program/topics.ts'
 import { transactions } from './program/transactions.ts'
@@ -40,6 +40,7 @@ const verbs: readonly Verb[] = [
   lab,
   scripts,
   script,
+  security,
   acls,
   users,
   quotas,

@@ -129,7 +129,9 @@ export async function serveConsole(options: ConsoleOptions): Promise<ServedConso
     connectionsCheckingInterval: 1000,
   })
   server.maxConnections = connectionsMax
-  await once(server.listen(wantedPort, name), 'listening').catch((error: Error) => {
+  // As on a node, 0.0.0.0 includes IPv6 where the machine has it.
+  const bindHost = name === '0.0.0.0' ? undefined : name
+  await once(server.listen(wantedPort, bindHost), 'listening').catch((error: Error) => {
     throw new CliError(`The console cannot listen on ${name}:${wantedPort}: ${error.message}`)
   })
   const { address, port } = server.address() as AddressInfo

@@ -6,13 +6,11 @@ import {
   validityProblemOf,
   warnOfServerIdentity,
 } from './certificate-checks.ts'
+import { type ClientAuth, clientAuthOf } from './client-auth.ts'
 import { loadKeyStore, loadTrustStore, type StoreReader } from './key-stores.ts'
 import { badSetting, filled, type Settings } from './settings.ts'
 import { digestOf, presentDigestOf, readStoreFile } from './store-files.ts'
 import { versionsAndSuitesOf } from './tls-versions.ts'
-
-const clientAuthModes = ['none', 'requested', 'required'] as const
-export type ClientAuth = (typeof clientAuthModes)[number]
 
 export interface TlsMaterial {
   /** For `tls.createSecureContext`. `key`, `cert` and `ca` are PEM texts; without `ca` the public authorities count. */
@@ -119,14 +117,6 @@ function refuseJavaClasses(settings: Settings): void {
     if (setting === undefined || setting.value === own) continue
     throw badSetting(setting, `${setting.value} is Java code and cannot run here; remove the key`)
   }
-}
-
-export function clientAuthOf(settings: Settings): ClientAuth {
-  const setting = filled(settings('ssl.client.auth'))
-  if (setting === undefined) return 'none'
-  const mode = clientAuthModes.find(known => known === setting.value.toLowerCase())
-  if (mode !== undefined) return mode
-  throw badSetting(setting, `'${setting.value}' is none of ${clientAuthModes.join(', ')}`)
 }
 
 function verifiesHostNamesOf(settings: Settings): boolean {

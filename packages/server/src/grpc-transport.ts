@@ -2,8 +2,9 @@ import { randomUUID } from 'node:crypto'
 import type { Socket } from 'node:net'
 import type * as Grpc from '@grpc/grpc-js'
 import { must } from '@trimaran/common'
-import type { HostPort, LogEvent } from '@trimaran/common'
+import type { LogEvent } from '@trimaran/common'
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
+import type { BindAddress } from './config/listeners.ts'
 import { CallStream } from './grpc/call-stream.ts'
 import {
   acceptedStream,
@@ -86,7 +87,7 @@ export class GrpcTransport {
   }
 
   /** Listens, on every interface if the host is empty; resolves with the port. Throws CANNOT_LISTEN. */
-  async listen(address: HostPort, visitors: Visitors): Promise<number> {
+  async listen(address: BindAddress, visitors: Visitors): Promise<number> {
     const { accept, clients, logEvent } = visitors
     this.#serve =
       this.#guard === null ? this.#unguarded(accept) : this.#guarded(this.#guard, visitors)

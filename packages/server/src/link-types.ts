@@ -1,6 +1,7 @@
 /** The options of the gRPC links, and what they keep for each peer. */
 import type { Socket } from 'node:net'
 import type { Clock, HostPort, LogEvent, NodeId, Uuid } from '@trimaran/common'
+import type { BindAddress } from './config/listeners.ts'
 import type { Dialer } from './dialer.ts'
 import type { LookUp } from './host-names.ts'
 import type { LinkGrant } from './link-security/grant.ts'
@@ -17,7 +18,7 @@ export interface GrpcLinksOptions {
   readonly nodeId: NodeId
   /** This is new with every start of the process. */
   readonly incarnationId: Uuid
-  readonly listen: HostPort
+  readonly listen: BindAddress
   /** Receives the connections to this port that are not from nodes. */
   readonly clients: (socket: Socket) => void
   /** Where peers dial this node; port 0 means the one that was bound. */

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net'
 import { availableParallelism } from 'node:os'
 import type { ConnectionContext } from '@trimaran/broker'
-import { randomUuid } from '@trimaran/common'
+import { must, randomUuid } from '@trimaran/common'
 import type { Clock, Disk, HostPort, LogEvent, Random } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { emptyImage, type Endpoint, Settings } from '@trimaran/metadata'
@@ -13,10 +13,11 @@ import type { ServerConfig } from './config/server-config.ts'
 import type { NamedAddress, VoterAddress } from './config/listeners.ts'
 import { threadCountMax } from './config/thread-count.ts'
 import { InnerRequests } from './console/inner-requests.ts'
+import { type ExposedSocket, exposureOf, logExposure } from './exposure/exposure.ts'
 import { GrpcLinks } from './grpc-links.ts'
 import type { LinkGuard } from './link-security/link-guard.ts'
 import type { Journal } from './journal/journal.ts'
-import { openLinkGuard } from './link-security/open-guard.ts'
+import { loadLinkSecurity, openLinkGuard } from './link-security/open-guard.ts'
 import { metadataForLinks } from './link-security/stored-metadata.ts'
 import { KafkaListener } from './listener/kafka-listener.ts'
 import { followDynamicStores, openTlsListeners } from './listener/open-tls-listeners.ts'
@@ -108,7 +109,7 @@ export class NodeHost {
       node = built
     })
     const tls = await openTlsListeners(config, logEvent)
-    const guard = await openLinkGuard(config, logEvent)
+    const { guard, sockets } = await openExposure(options)
     const sasl = await SaslListeners.open({
       config,
       clock: options.faults?.clock ?? clock,
@@ -128,7 +129,7 @@ export class NodeHost {
       )
     const listener: KafkaListener = new KafkaListener({
       ...(listenerName !== null && { nodes: { listenerName, grpc } }),
-      listeners: config.listeners,
+      listeners: sockets.filter(({ role }) => role === 'broker'),
       securityProtocols: config.securityProtocols,
       tls,
       sasl,
@@ -142,7 +143,7 @@ export class NodeHost {
     const stored = options.openStorage()
     const guarded = stored.then(storage => openCopyGuard(options, storage))
     const opening = [
-      openLinks(options, listener, guard, guarded),
+      openLinks(options, listener, { guard, sockets }, guarded),
       listener.listen(),
       stored,
       guarded,
@@ -340,19 +341,36 @@ export class NodeHost {
 
 const lastResponsesMs = 250
 
+interface OpenExposure {
+  readonly guard: LinkGuard | null
+  readonly sockets: readonly ExposedSocket[]
+}
+
+async function openExposure({ config, logEvent }: NodeHostOptions): Promise<OpenExposure> {
+  const security = await loadLinkSecurity(config)
+  const exposure = exposureOf(config, security)
+  logExposure(exposure, logEvent)
+  return { guard: await openLinkGuard(config, logEvent, security), sockets: exposure.sockets }
+}
+
 function openLinks(
   { config, clusterId, clock, random, logEvent }: NodeHostOptions,
   listener: KafkaListener,
-  guard: LinkGuard | null,
+  { guard, sockets }: OpenExposure,
   copyGuard: Promise<OpenCopyGuard | null>,
 ): Promise<GrpcLinks> {
+  const listen = must(
+    sockets.find(({ role }) => role === 'inter-node'),
+    'the inter-node socket',
+  )
+  const servesKafka = listen.services.some(({ service }) => service === 'kafka')
   return GrpcLinks.open({
     clock,
     clusterId,
     nodeId: config.nodeId,
     incarnationId: randomUuid(random),
-    listen: config.nodeListener,
-    clients: socket => listener.accept(socket, config.nodePortListenerName),
+    listen,
+    clients: socket => listener.accept(socket, servesKafka ? listen.name : null),
     advertised: config.nodeAdvertised,
     detours: config.testPeerAddresses,
     guard,

@@ -66,15 +66,18 @@ const foundingDelayMs = 500
 export async function runNode(options: RunNodeOptions): Promise<void> {
   // This comes first, so that the sources are stripped and compiled once and not at every start.
   module.enableCompileCache?.()
+  await runConfiguredNode(await loadNodeConfig(options), options)
+}
+
+export async function loadNodeConfig(options: RunNodeOptions): Promise<ServerConfig> {
   const { loadConfig } = await import('./config/server-config.ts')
-  const config = loadConfig({
+  return loadConfig({
     ...(options.configFile === null ? {} : { file: readConfigFile(options.configFile) }),
     environment: options.environment,
     overrides: options.overrides,
     addScram: options.addScram,
     constrainedBytes: process.constrainedMemory(),
   })
-  await runConfiguredNode(config, options)
 }
 
 /** Works like `runNode`, for a caller that looks at the configuration first. */
@@ -371,10 +374,11 @@ interface HttpOptions {
 
 /** Returns the port, or null if the node has no HTTP listener. */
 async function answerHttp(config: ServerConfig, options: HttpOptions): Promise<number | null> {
-  const { httpListener } = config
-  if (httpListener === null) return null
+  const { socketsOf } = await import('./exposure/sockets.ts')
+  const httpListener = socketsOf(config).find(({ role }) => role === 'http')
+  if (httpListener === undefined) return null
   const { faults, node, door, logEvent, onHttp } = options
-  const hasConsole = (await import('./config/console-config.ts')).consoleConfigOf(config) !== null
+  const hasConsole = httpListener.services.includes('console')
   const { serveHttp } = await import('./http/http-server.ts')
   const { httpAccessOf } = await import('./config/http-access.ts')
   const access = await httpAccessOf(config, logEvent)

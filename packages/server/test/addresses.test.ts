@@ -44,3 +44,28 @@ test('an address that the machine has no interface for is left out', async () =>
   ])
   expect(await canConnect('127.0.0.1', await listenOn('node1'))).toBe(true)
 })
+
+test.for(['192.0.2.1', 'unresolved'])(
+  'the extra host %s does not fail startup',
+  async extraHost => {
+    found.mockRejectedValue(new Error('ENOTFOUND'))
+    const listeners = [{ name: 'PLAINTEXT', host: '127.0.0.1', extraHost, port: 0 }]
+    expect(await canConnect('127.0.0.1', (await listening(echo, {}, { listeners })).port)).toBe(
+      true,
+    )
+  },
+)
+
+test.for(['127.0.0.1', '::1'])('0.0.0.0 serves %s, and requests carry that address', async host => {
+  const seen = Promise.withResolvers<string>()
+  const handle = (connection, frame) => {
+    seen.resolve(connection.remoteAddress)
+    return echo(connection, frame)
+  }
+  const listeners = [{ name: 'PLAINTEXT', host: '0.0.0.0', port: 0 }]
+  const { port } = await listening(handle, {}, { listeners })
+  const socket = connect({ host, port })
+  socket.write(Buffer.concat([Buffer.of(0, 0, 0, 16), Buffer.alloc(16)]))
+  expect(await seen.promise).toBe(host)
+  socket.destroy()
+})

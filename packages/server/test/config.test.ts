@@ -120,7 +120,7 @@ describe('a node', () => {
     const local = 'PLAINTEXT://127.0.0.1:9092'
     expect(load({ listeners: local }).nodeListener).toEqual({ host: '127.0.0.1', port: 9093 })
     const both = load({ listeners: `${local},OUTSIDE://:9094` })
-    expect(both.nodeListener).toEqual({ host: '', port: 9093 })
+    expect(both.nodeListener).toEqual({ host: '127.0.0.1', port: 9093 })
   })
 
   test('of a compose file for the apache/kafka image starts as written', () => {
@@ -175,7 +175,7 @@ describe('a node', () => {
       listeners: 'PLAINTEXT://node4:9092',
     })
     expect(config.roles).toEqual({ broker: true, controller: false })
-    expect(config.nodeListener).toEqual({ host: '', port: 9093 })
+    expect(config.nodeListener).toEqual({ host: 'node4', port: 9093 })
     expect(config.nodeAdvertised).toEqual({ host: 'node4', port: 9093 })
   })
 

@@ -3,7 +3,8 @@ import { join } from 'node:path'
 import { createAuthority } from '@trimaran/security/throw-away-certificates'
 import { afterEach, expect, test } from 'vitest'
 import { loadConfig } from '../src/config/server-config.ts'
-import { openLinkGuard } from '../src/link-security/open-guard.ts'
+import { exposureOf, logExposure } from '../src/exposure/exposure.ts'
+import { loadLinkSecurity, openLinkGuard } from '../src/link-security/open-guard.ts'
 import { closePeers, peer } from './support/peers.ts'
 import { scratchDirectory } from './support/scratch.ts'
 import {
@@ -340,7 +341,14 @@ test.for([
 
 async function linesAtStart(config) {
   const lines = []
-  const guard = await openLinkGuard(config, (level, phrase) => lines.push(`${level} ${phrase}`))
+  const log = (level, phrase) => lines.push(`${level} ${phrase}`)
+  const security = await loadLinkSecurity(config)
+  logExposure(exposureOf(config, security), (level, phrase, { service, authentication }) => {
+    if (service === 'inter-node' && authentication === 'required')
+      log(level, 'inter-node authentication required')
+    else if (phrase.includes('node')) log(level, phrase)
+  })
+  const guard = await openLinkGuard(config, log, security)
   guard?.close()
   return lines
 }
@@ -367,7 +375,7 @@ test('a node warns if clients could go round its ACLs as nodes', async () => {
   const open = { ...ssl, ...one, ...authorizer, 'super.users': 'User:ANONYMOUS' }
   expect(await linesAtStart(configOf(1, open))).toContain('warn clients may count as nodes')
   expect(await linesAtStart(configOf(1, { ...open, ...supers }))).toEqual([
-    'info links between nodes are secured',
+    'info inter-node authentication required',
   ])
 })
 

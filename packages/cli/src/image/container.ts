@@ -25,6 +25,7 @@ export async function runContainer(
     prepareImageConsole(given)
     return run(['node', 'trimaran', 'console', ...rest.slice(1)])
   }
+  if (name === 'security') Object.assign(process.env, given, { TRIMARAN_CONTAINER: 'true' })
   if (name === 'chart') {
     const { runChartStep } = await import('../chart/steps.ts')
     await runChartStep(rest.slice(1))

@@ -95,7 +95,7 @@ function readArguments(args: readonly string[]): Arguments {
 }
 
 /** Returns the configuration, and the file that it is from. */
-async function configure(
+export async function configure(
   { configFile, overrides, defaults }: Arguments,
   environment: Variables,
 ): Promise<{ readonly config: ServerConfig; readonly settings: string }> {
@@ -119,7 +119,8 @@ async function configure(
       : { file, overrides }),
   })
   const { httpListener } = config
-  const isSpare = `${httpListener?.host}:${httpListener?.port}` === httpDefault
+  const isSpare =
+    httpListener?.isSpare ?? `${httpListener?.host}:${httpListener?.port}` === httpDefault
   return {
     config:
       httpListener === null ? config : { ...config, httpListener: { ...httpListener, isSpare } },

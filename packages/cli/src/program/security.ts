@@ -1,4 +1,4 @@
-import { clientOptions } from './options.ts'
+import { clientOptions, jsonOption } from './options.ts'
 import { family, oneOf, repeatable, verb, wholeNumber, withDefault } from './verb.ts'
 
 const principal = ['<user>', 'alice, User:alice, or "*" for everybody'] as const
@@ -30,6 +30,25 @@ const ruleOptions = {
   '--host <address>': withDefault('*', 'only for clients at this address'),
   ...clientOptions,
 }
+
+export const security = family('security', "inspect a node's security configuration", [
+  verb('check', {
+    description:
+      'list the sockets that a node would open, and their protection; exit code 1 if exposed',
+    options: {
+      '-c, --config <file>': 'server.properties; the environment is read too, as by start',
+      '-o, --override <key=value>': repeatable('a setting that wins over the file'),
+      '--container': "use the image's defaults, variables and mounted files; implied in the image",
+      '--strict': 'exit with code 1 on warnings too',
+      ...jsonOption,
+    },
+    examples: [
+      'trimaran security check --config config/server.properties',
+      'trimaran security check --strict --json',
+    ],
+    load: async () => (await import('../commands/security-check.ts')).check,
+  }),
+])
 
 export const acls = family('acls|acl', 'say who may do what, and ask why', [
   verb('list|ls', {

@@ -5,8 +5,12 @@ import type { HttpAccess } from '../http/gate.ts'
 import { hasHttpTls } from './http-tls.ts'
 import { itemsOf } from './listeners.ts'
 import { badConfig } from './notices.ts'
-import { readSecrets } from './secrets.ts'
+import { hasSecret, readSecrets } from './secrets.ts'
 import type { ServerConfig } from './server-config.ts'
+
+/** Whether remote requests need `http.token` for everything but health probes and the console. */
+export const requiresHttpToken = ({ properties, links }: ServerConfig): boolean =>
+  hasSecret(properties, 'http.token') || links.isAnythingSecured
 
 /** Reads `http.token.file` and the key store. Throws BAD_CONFIG. */
 export async function httpAccessOf(config: ServerConfig, logEvent: LogEvent): Promise<HttpAccess> {
@@ -22,7 +26,7 @@ export async function httpAccessOf(config: ServerConfig, logEvent: LogEvent): Pr
   }
   const addresses = [...advertised, ...listeners, nodeAdvertised, httpListener]
   return {
-    isSecured: token !== null || config.links.isAnythingSecured,
+    isSecured: requiresHttpToken(config),
     token,
     trustsLoopback: new Settings(properties).boolean('http.trust.loopback'),
     https: hasHttpTls(properties)

@@ -71,11 +71,10 @@ export function linkPlanOf(given: ReadonlyMap<string, string>, place: Place): Li
       ? { ...listener, protocol: usesTls(protocol) ? 'SSL' : 'PLAINTEXT' }
       : listener
   }
-  const names = place.listeners.map(({ name }) => name)
-  const usualName = names.includes('PLAINTEXT') ? 'PLAINTEXT' : (names[0] ?? 'PLAINTEXT')
-  const name =
-    text('inter.broker.listener.name') || text('security.inter.broker.protocol') || usualName
-  const interBroker = listenerOf(name.toUpperCase(), 'sasl.mechanism.inter.broker.protocol')
+  const interBroker = listenerOf(
+    place.interBrokerListenerName,
+    'sasl.mechanism.inter.broker.protocol',
+  )
   const controller = listenerOf(
     controllerNames(given)[0] ?? '',
     'sasl.mechanism.controller.protocol',

@@ -12,6 +12,7 @@ export interface ListenerProtocols {
   readonly isSecured: boolean
   /** The controller listener that serves Kafka's clients at the port of nodes; null if none are served there. */
   readonly nodePortListenerName: string | null
+  readonly interBrokerListenerName: string
 }
 
 const protocolNamed = (name: string): SecurityProtocol | undefined =>
@@ -57,7 +58,18 @@ export function protocolsOf(
   // A secured node opens no way in for clients that its settings do not name.
   const nodePortListenerName =
     ownNames.find(name => controllers.includes(name)) ?? (isSecured ? null : (controllers[0] ?? ''))
-  return { securityProtocols: protocols, isSecured, nodePortListenerName }
+  const interBrokerListenerName = interBrokerNameOf(given, ofClients)
+  return { securityProtocols: protocols, isSecured, nodePortListenerName, interBrokerListenerName }
+}
+
+function interBrokerNameOf(
+  given: ReadonlyMap<string, string>,
+  ofClients: readonly NamedAddress[],
+): string {
+  const text = (key: string): string => given.get(key)?.trim().toUpperCase() ?? ''
+  const names = ofClients.map(({ name }) => name)
+  const usualName = names.includes('PLAINTEXT') ? 'PLAINTEXT' : (names[0] ?? 'PLAINTEXT')
+  return text('inter.broker.listener.name') || text('security.inter.broker.protocol') || usualName
 }
 
 /** Returns the protocol of a listener that this node need not have. */

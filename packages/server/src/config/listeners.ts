@@ -1,14 +1,25 @@
+import { isIP } from 'node:net'
 import type { HostPort } from '@trimaran/common'
+import { isLoopback } from '@trimaran/security/sites'
 import { badConfig } from './notices.ts'
 
-export interface NamedAddress {
-  readonly name: string
-  /** An empty host means every interface. */
-  readonly host: string
-  readonly port: number
-  /** The node starts without this listener if another process has the port. */
+/** An empty host, `0.0.0.0` and `::` all mean every IPv4 and IPv6 interface. */
+export interface BindAddress extends HostPort {
+  /** A second host, which is bound too if it is an address of this machine. */
+  readonly extraHost?: string
+  /** `0.0.0.0` excludes IPv6, because another listener has this port on an IPv6 address. */
+  readonly isIpv4Only?: boolean
+  /** The port is only a default, and the node also starts if it is in use. */
   readonly isSpare?: boolean
 }
+
+export interface NamedAddress extends BindAddress {
+  readonly name: string
+}
+
+/** Other host names are not resolved, and count as reachable from the network. */
+export const isLoopbackHost = (host: string): boolean =>
+  isIP(host) === 0 ? host.toLowerCase() === 'localhost' : isLoopback(host)
 
 export const itemsOf = (text: string, separator: string | RegExp = ','): readonly string[] =>
   text

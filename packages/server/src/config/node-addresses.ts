@@ -1,6 +1,9 @@
 import { hostname } from 'node:os'
 import { type HostPort, isEveryInterface, type NodeId } from '@trimaran/common'
+import { implicitNodeHosts } from './implicit-addresses.ts'
 import {
+  type BindAddress,
+  isLoopbackHost,
   type NamedAddress,
   optionalAddress,
   parseListeners,
@@ -19,7 +22,7 @@ export interface NodeAddresses extends ListenerProtocols {
   /** The addresses that clients are told. Port 0 stands for the one that was bound. */
   readonly advertised: readonly NamedAddress[]
   /** Where nodes connect (gRPC), and the address that they are told. */
-  readonly nodeListener: HostPort
+  readonly nodeListener: BindAddress
   readonly nodeAdvertised: HostPort
 }
 
@@ -27,6 +30,7 @@ interface Place {
   readonly nodeId: NodeId
   readonly roles: { readonly broker: boolean }
   readonly voters: readonly VoterAddress[] | null
+  readonly joins: readonly HostPort[]
   /** The node is configured as a cluster of its own. */
   readonly isAlone: boolean
 }
@@ -49,28 +53,35 @@ export function addressesOf(
   const ownHost = isBare ? 'localhost' : hostname()
   const advertised = advertisedOf(given, listeners, { ownHost, isClients })
   const voter = place.voters?.find(({ nodeId }) => nodeId === place.nodeId)
-  const nodeListener = optionalAddress(given, 'node.listener') ??
-    all.find(listener => !isClients(listener)) ?? {
-      // Links may be in plaintext. If clients can connect from this machine only, the same holds for nodes.
-      host: place.isAlone ? commonHost(listeners) : '',
-      port: voter?.port ?? freeNodePort(all),
-    }
-  requireOwnPort(given, nodeListener, listeners)
-  const nodeAdvertised = optionalAddress(given, 'node.advertised.listener') ??
-    voter ??
-    withHost(controllerListener(given, 'advertised.listeners'), ownHost) ?? {
-      host: reachable(nodeListener.host) ?? advertised[0]?.host ?? ownHost,
-      port: nodeListener.port,
-    }
   const protocols = protocolsOf(given, all, listeners, notices)
-  notices.push(...checkTlsKeys(given, protocols))
-  return {
-    ...protocols,
-    listeners,
-    advertised,
-    nodeListener: { host: nodeListener.host, port: nodeListener.port },
-    nodeAdvertised: { host: nodeAdvertised.host, port: nodeAdvertised.port },
+  const explicit = optionalAddress(given, 'node.listener') ?? controllerListener(given, 'listeners')
+  const configured =
+    optionalAddress(given, 'node.advertised.listener') ??
+    voter ??
+    withHost(controllerListener(given, 'advertised.listeners'), ownHost)
+  const { bind, advertisedHost } =
+    explicit === null
+      ? implicitNodeHosts({ ...place, ...protocols, listeners: all, advertised }, configured)
+      : { bind: explicit, advertisedHost: reachable(explicit.host) }
+  const nodeListener = { ...bind, port: explicit?.port ?? voter?.port ?? freeNodePort(all) }
+  requireOwnPort(given, nodeListener, listeners)
+  if (explicit === null) notices.push(...loopbackNotices(nodeListener, place))
+  const { host, port } = configured ?? {
+    host: advertisedHost ?? advertised[0]?.host ?? ownHost,
+    port: nodeListener.port,
   }
+  notices.push(...checkTlsKeys(given, protocols))
+  return { ...protocols, listeners, advertised, nodeListener, nodeAdvertised: { host, port } }
+}
+
+function loopbackNotices({ host, extraHost = host }: BindAddress, place: Place): ConfigNotice[] {
+  const otherVoters = (place.voters ?? []).filter(({ nodeId }) => nodeId !== place.nodeId)
+  const remote = [...otherVoters, ...place.joins].find(peer => !isLoopbackHost(peer.host))
+  if (remote === undefined || ![host, extraHost].every(isLoopbackHost)) return []
+  const phrase = 'the inter-node port is bound to loopback, like the inter-broker listener'
+  const hint =
+    'if nodes on other hosts must connect, set inter.broker.listener.name or node.listener'
+  return [{ level: 'warn', phrase, fields: { controller: remote.host, hint } }]
 }
 
 /** Without this check the node would end with "address already in use", and that would be its own doing. */
@@ -103,13 +114,6 @@ function freeNodePort(listeners: readonly NamedAddress[]): number {
   let port = defaultNodePort
   while (listeners.some(listener => listener.port === port)) port += 1000
   return port
-}
-
-/** Returns the host that all listeners are bound to, or the empty one, which means every interface. */
-function commonHost(listeners: readonly NamedAddress[]): string {
-  const [first] = listeners
-  const isCommon = listeners.every(({ host }) => host === first?.host)
-  return isCommon ? (first?.host ?? '') : ''
 }
 
 /** `host.name` and `port` are from before 0.9 and still in files. */

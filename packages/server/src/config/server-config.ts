@@ -12,12 +12,19 @@ import { settleEmptyValues } from './empty-values.ts'
 import type { Environment } from './environment.ts'
 import { checkIgnoredSecurity } from './ignored-security.ts'
 import { initialAclNotices } from './initial-acls.ts'
+import { httpAddressOf } from './implicit-addresses.ts'
 import { initialSecurityOf } from './initial-security.ts'
 import { type InitialTopic, parseInitialTopics } from './initial-topics.ts'
 import { jmxNotices } from './jmx-notice.ts'
 import { checkKeys } from './known-keys.ts'
 import { type LinkPlan, linkPlanOf } from './link-plan.ts'
-import { itemsOf, nodeIdMax, optionalAddress, parseVoters, type VoterAddress } from './listeners.ts'
+import {
+  type BindAddress,
+  itemsOf,
+  nodeIdMax,
+  parseVoters,
+  type VoterAddress,
+} from './listeners.ts'
 import { fitToMemory, type MemoryBudgets, memoryBudgets } from './memory-budgets.ts'
 import { type MergedSources, mergeSources } from './merge-sources.ts'
 import { addressesOf, type NodeAddresses, withReleasedPort } from './node-addresses.ts'
@@ -43,7 +50,7 @@ export interface ServerConfig extends NodeAddresses {
   /** Nodes connect to the port of this listener for clients, too. Only a meeting sets it. */
   readonly sharedListenerName: string | null
   readonly links: LinkPlan
-  readonly httpListener: HttpAddress | null
+  readonly httpListener: BindAddress | null
   /** If false, `clusterId` is only for a new directory: the list of voters that it follows from may change. */
   readonly isClusterIdGiven: boolean
   readonly dataDirectory: string
@@ -67,10 +74,6 @@ export interface ServerConfig extends NodeAddresses {
   readonly initialSecurity: InitialSecurity
   /** Notices to log as soon as the log is open. */
   readonly notices: readonly ConfigNotice[]
-}
-export interface HttpAddress extends HostPort {
-  /** The port is only a default. If it is taken, any free one is used. */
-  readonly isSpare?: boolean
 }
 
 export interface ConfigSources {
@@ -109,12 +112,15 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
 }
 
 function configOf(sources: ConfigSources, merged: MergedSources): ServerConfig {
-  const { given, fromEnvironment, isDerived, givenId, notices } = readSources(sources, merged)
+  const { given, fromEnvironment, isDerived, isHttpGiven, givenId, notices } = readSources(
+    sources,
+    merged,
+  )
   const nodeId = givenId ?? 1
   const { voters, joins } = quorumOf(given, nodeId, fromEnvironment.formatArguments)
   const roles = rolesOf(given, nodeId, { voters, joins }, notices)
   const isAlone = voters === null && joins.length === 0
-  const addresses = addressesOf(given, { nodeId, roles, voters, isAlone }, notices)
+  const addresses = addressesOf(given, { nodeId, roles, voters, joins, isAlone }, notices)
   const sasl = saslListenersOf(given, fromEnvironment.variables, addresses, notices)
   const ownVoters = voters ?? (isAlone ? [{ nodeId, ...addresses.nodeAdvertised }] : [])
   const isOnly = roles.broker && ownVoters.length === 1 && ownVoters[0]?.nodeId === nodeId
@@ -127,7 +133,7 @@ function configOf(sources: ConfigSources, merged: MergedSources): ServerConfig {
   const place = { nodeId, isIdGiven: givenId !== null, isContainer, ...addresses }
   const meeting = isAlone ? meetingOf(given, place, withoutLoneDefaults(properties, given)) : null
   const zookeeper = zookeeperNotices(given, meeting)
-  const httpListener = optionalAddress(given, 'http.listener')
+  const httpListener = httpAddressOf(given, isHttpGiven, addresses)
   const givenClusterId = fromEnvironment.clusterId ?? given.get('cluster.id') ?? null
   return {
     nodeId,
@@ -183,10 +189,11 @@ function readSources({ defaults = {} }: ConfigSources, merged: MergedSources) {
   if (isDerived) given.set('listeners', fromEnvironment.listeners)
   const givenId = applyOrdinal(given, nodeIdOf(given))
   const placeholders = dropPlaceholders(given)
+  const isHttpGiven = given.has('http.listener')
   setDefaults(given, defaults)
   const notices = [...merged.notices, ...placeholders, ...ofEmpty, ...checkKeys(given)]
   notices.push(...readRackFile(given))
-  return { given, fromEnvironment, isDerived, givenId, notices }
+  return { given, fromEnvironment, isDerived, isHttpGiven, givenId, notices }
 }
 
 function setDefaults(given: Map<string, string>, defaults: Readonly<Record<string, string>>): void {

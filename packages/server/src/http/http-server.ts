@@ -1,7 +1,7 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import { type AddressInfo, Server as TcpServer } from 'node:net'
 import { itemMetricsText } from '@trimaran/broker'
-import { ClusterError, type HostPort } from '@trimaran/common'
+import { ClusterError } from '@trimaran/common'
 import { isLoopback } from '@trimaran/security/sites'
 import { clusterText } from './cluster-series.ts'
 import { ConnectionTable } from './connection-table.ts'
@@ -14,11 +14,12 @@ import {
   type Visit,
 } from './gate.ts'
 import { answerJolokia } from './jolokia/answer.ts'
+import type { BindAddress } from '../config/listeners.ts'
 import type { ConsoleDoor } from '../console/door.ts'
 import { healthEvents } from '../health/health-events.ts'
 import type { ClusterNode } from '../node.ts'
 import { processMetricsText } from '../metrics.ts'
-import { addressesOf } from '../ports/addresses.ts'
+import { bindHostsOf } from '../ports/addresses.ts'
 import { waitText } from '../readiness/waits.ts'
 import { unreachableText } from '../warning-lines.ts'
 import { answerProfile } from './profile.ts'
@@ -42,7 +43,7 @@ type Answerer = (request: IncomingMessage, response: ServerResponse) => boolean
  * `door` leads to the console, once the node has started; a node without a console has none.
  */
 export async function serveHttp(
-  address: HostPort,
+  address: BindAddress,
   node: () => ClusterNode | null,
   faults: Answerer | null = null,
   access: HttpAccess = openAccess,
@@ -74,11 +75,12 @@ export async function serveHttp(
   server.on('connection', socket => connections.add(socket))
   server.requestTimeout = requestTimeoutMs
   server.headersTimeout = requestTimeoutMs
-  await listen(server, address)
+  const extra = await bind(server, address)
   return {
     port: (server.address() as AddressInfo).port,
     close() {
       server.close()
+      extra?.close()
       server.closeAllConnections()
       connections.close()
       access.https?.close()
@@ -86,8 +88,23 @@ export async function serveHttp(
   }
 }
 
-async function listen(server: Server, { host: name, port }: HostPort): Promise<void> {
-  const [host = ''] = await addressesOf(name)
+/** Returns the server that accepts connections on `extraHost`, if there is one. */
+async function bind(server: Server, address: BindAddress): Promise<TcpServer | null> {
+  const [host = ''] = await bindHostsOf(address)
+  await listen(server, host, address)
+  const { extraHost = host } = address
+  if (extraHost === host) return null
+  const { port } = server.address() as AddressInfo
+  const options = { allowHalfOpen: true, noDelay: true }
+  const extra = new TcpServer(options, socket => server.emit('connection', socket))
+  await listen(extra, extraHost, { host: extraHost, port }).catch((error: unknown) => {
+    server.close()
+    throw error
+  })
+  return extra
+}
+
+function listen(server: TcpServer, host: string, { host: name, port }: BindAddress): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once('error', cause => {
       const text = `http.listener: cannot listen on ${name}:${port}: ${cause.message}`

@@ -9,6 +9,7 @@ import {
 } from '@trimaran/common'
 import type { ConnectionContext, OpenConnection } from '@trimaran/broker'
 import type { NamedAddress } from '../config/listeners.ts'
+import { plainAddress } from '../ports/addresses.ts'
 import { BacklogPace } from './backlog-pace.ts'
 import { ByteBudget } from './byte-budget.ts'
 import { ConnectionGate, type ConnectionRules, noRules } from './connection-gate.ts'
@@ -223,7 +224,7 @@ export class KafkaListener {
   }
 
   #admitted(socket: Socket, listenerName: string): void {
-    const ip = socket.remoteAddress ?? ''
+    const ip = plainAddress(socket.remoteAddress ?? '')
     const protocol = this.#options.securityProtocols?.get(listenerName)
     const context = new ClosableContext(this.#nextId++, listenerName, ip, protocol)
     if (usesTls(context.securityProtocol)) this.#shakeHands(socket, context)

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net'
-import type { HostPort, LogEvent } from '@trimaran/common'
+import type { LogEvent } from '@trimaran/common'
+import type { BindAddress } from '../config/listeners.ts'
 import { TcpPorts } from './tcp-ports.ts'
 
 /** The first bytes of HTTP/2, and so of gRPC. As the size of a Kafka request they would be 1.25 GiB. */
@@ -39,9 +40,10 @@ export class NodePort {
   }
 
   /** Listens on every interface if the host is empty, and resolves with the port. Throws CANNOT_LISTEN. */
-  listen({ host, port }: HostPort): Promise<number> {
+  listen(address: BindAddress): Promise<number> {
+    const { host, port } = address
     const name = host.includes(':') ? `[${host}]` : host
-    return this.#ports.listen({ host, port }, `for nodes on ${name}:${port}`, socket =>
+    return this.#ports.listen(address, `for nodes on ${name}:${port}`, socket =>
       this.accept(socket),
     )
   }

@@ -1,6 +1,7 @@
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import { ClusterError, type HostPort, type LogEvent } from '@trimaran/common'
-import { addressesOf } from '../ports/addresses.ts'
+import type { BindAddress } from '../config/listeners.ts'
+import { bindHostsOf } from '../ports/addresses.ts'
 
 /** Connections that the kernel keeps while the event loop is busy. */
 const acceptBacklog = 1024
@@ -17,12 +18,12 @@ export class TcpPorts {
 
   /** Listens on every address of the host, and resolves with their common port. Throws CANNOT_LISTEN with `where`. */
   async listen(
-    { host, port: wanted }: HostPort,
+    address: BindAddress,
     where: string,
     accept: (socket: Socket) => void,
   ): Promise<number> {
-    const [first = '', ...others] = await addressesOf(host)
-    const port = await this.#listenAt({ host: first, port: wanted }, where, accept)
+    const [first = '', ...others] = await bindHostsOf(address)
+    const port = await this.#listenAt({ host: first, port: address.port }, where, accept)
     for (const other of others) {
       await this.#listenAt({ host: other, port }, where, accept).catch((error: ClusterError) => {
         const { code = '' } = (error.cause ?? {}) as NodeJS.ErrnoException

@@ -13,16 +13,12 @@ import {
   requireSameNames,
   validityProblemOf,
 } from '@trimaran/security/certificate-checks'
+import { clientAuthOf, listenerTlsSettings } from '@trimaran/security/client-auth'
 import { subjectOf } from '@trimaran/security/distinguished-name'
 import { type JvmTrustStore, withJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { mappingRulesOf } from '@trimaran/security/principal-mapping'
 import { type Settings, settingsOf } from '@trimaran/security/settings'
-import {
-  clientAuthOf,
-  haveFilesChanged,
-  loadTls,
-  type TlsMaterial,
-} from '@trimaran/security/tls-options'
+import { haveFilesChanged, loadTls, type TlsMaterial } from '@trimaran/security/tls-options'
 import { systemClock } from '../ports/clock.ts'
 import { RareLines } from './rare-lines.ts'
 import { type HandshakeDone, TlsHandshakes } from './tls-handshakes.ts'
@@ -172,10 +168,9 @@ export class TlsListeners {
 
   #settingsOf(listenerName: string, dynamic: Properties): Settings {
     const changed = [...dynamic].filter(([key]) => isDynamicTlsKey(key))
-    const all = settingsOf(new Map([...this.#options.properties, ...changed]), listenerName)
-    if (!this.#isSasl(listenerName)) return all
-    // As in Kafka, a SASL_SSL listener asks for certificates only by a key with its own prefix.
-    return key => (all(key)?.key === 'ssl.client.auth' ? undefined : all(key))
+    const { properties, protocols } = this.#options
+    const protocol = protocols.get(listenerName) ?? 'SSL'
+    return listenerTlsSettings(new Map([...properties, ...changed]), listenerName, protocol)
   }
 
   #isSasl(listenerName: string): boolean {

@@ -53,7 +53,7 @@ export async function meet(
           ensemble,
           self: { ticket, nodeId: knownId, ...nodeAdvertised },
           listen: sharedListener ?? config.nodeListener,
-          guard: await openLinkGuard(config, logEvent, () => {}),
+          guard: await openLinkGuard(config, logEvent),
           loneId: knownId ?? config.nodeId,
           clusterId,
           isClusterIdGiven: knownClusterId !== null,

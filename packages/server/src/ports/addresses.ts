@@ -1,5 +1,6 @@
 import { lookup } from 'node:dns/promises'
 import { isIP, SocketAddress } from 'node:net'
+import type { BindAddress } from '../config/listeners.ts'
 
 /**
  * Returns the addresses on which to listen for a host: all that its name has. On most machines `localhost` is ::1 and
@@ -13,6 +14,15 @@ export async function addressesOf(host: string): Promise<readonly string[]> {
   // IPv4 comes first: every machine has it, and the first address decides about the port.
   const addresses = found.toSorted((a, b) => a.family - b.family).map(({ address }) => address)
   return addresses.length === 0 ? [host] : [...new Set(addresses)]
+}
+
+/** Returns the hosts for `listen()`. The first is required; the machine may lack the others. */
+export async function bindHostsOf(address: BindAddress): Promise<readonly string[]> {
+  const { host, extraHost, isIpv4Only = false } = address
+  // Java binds both families for 0.0.0.0. Node does so without a host, and falls back to IPv4.
+  if (host === '0.0.0.0' && !isIpv4Only) return ['']
+  const extra = extraHost === undefined ? [] : await addressesOf(extraHost)
+  return [...new Set([...(await addressesOf(host)), ...extra.filter(each => isIP(each) !== 0)])]
 }
 
 export { isLoopback } from '@trimaran/security/sites'

@@ -1,0 +1,94 @@
+import { printable } from '@trimaran/common/printable'
+import { CliError, exitCodes, parseOverrides } from '@trimaran/common/tool'
+import type { ServerConfig } from '@trimaran/server/config/server-config'
+import { checkExposure } from '@trimaran/server/exposure/check'
+import type { ExposedSocket } from '@trimaran/server/exposure/exposure'
+import type { Finding } from '@trimaran/server/exposure/protection'
+import { loadNodeConfig } from '@trimaran/server/run-node'
+import { dim, messageOf, printJson, printLine, red, table, yellow } from '@trimaran/terminal/output'
+
+interface CheckOptions {
+  readonly config?: string
+  readonly override: readonly string[]
+  readonly container?: boolean
+  readonly strict?: boolean
+  readonly json?: boolean
+}
+
+const severities = ['error', 'warning', 'info'] as const
+const colors = { error: red, warning: yellow, info: dim }
+
+export async function check(options: CheckOptions): Promise<void> {
+  const { source, sockets, findings } = await configOf(options)
+    .then(async ({ config, settings }) => ({ source: settings, ...(await checkExposure(config)) }))
+    .catch((error: unknown) => {
+      // Scripts must be able to tell an invalid configuration from an exposed one.
+      throw new CliError(messageOf(error), exitCodes.usage)
+    })
+  const withSeverity = (wanted: Finding['severity']): Finding[] =>
+    findings.filter(({ severity }) => severity === wanted)
+  const [errors, warnings] = [withSeverity('error').length, withSeverity('warning').length]
+  const passed = errors === 0 && (options.strict !== true || warnings === 0)
+  if (!passed) process.exitCode = exitCodes.failed
+  const sorted = severities.flatMap(withSeverity)
+  if (options.json === true)
+    return printJson({ passed, source, sockets: sockets.map(socketJson), findings: sorted })
+  printSockets(sockets)
+  for (const each of sorted) printFinding(each)
+  printLine()
+  const counts = `${counted(errors, 'error')}, ${counted(warnings, 'warning')}`
+  printLine(`${passed ? 'Passed' : 'Failed'}: ${counts} (${printable(source)})`)
+}
+
+const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`
+
+async function configOf(
+  options: CheckOptions,
+): Promise<{ readonly config: ServerConfig; readonly settings: string }> {
+  const environment = process.env
+  const overrides = Object.fromEntries(parseOverrides(options.override))
+  const sources = { configFile: options.config ?? null, overrides }
+  if (options.container !== true && environment['TRIMARAN_CONTAINER'] !== 'true') {
+    const config = await loadNodeConfig({ ...sources, environment })
+    return { config, settings: options.config ?? 'environment' }
+  }
+  const { fillIn } = await import('../image/environment.ts')
+  const { configure } = await import('../image/start.ts')
+  const { config, settings } = await configure(sources, fillIn(environment))
+  if ((environment['CUSTOM_INIT_SCRIPT'] ?? '') === '') return { config, settings }
+  const phrase = 'CUSTOM_INIT_SCRIPT was not run, and may change the configuration at startup'
+  const notices = [...config.notices, { level: 'warn', phrase, fields: {} } as const]
+  return { config: { ...config, notices }, settings }
+}
+
+const socketJson = ({ name, addresses, isLoopback, note, services }: ExposedSocket) => ({
+  listener: name,
+  addresses,
+  isLoopback,
+  note: note ?? null,
+  services,
+})
+
+function printSockets(sockets: readonly ExposedSocket[]): void {
+  const head = ['LISTENER', 'ADDRESS', 'SERVICE', 'ENCRYPTION', 'AUTHORIZATION', 'AUTHENTICATION']
+  const rows = sockets.flatMap(({ name, addresses, services }) =>
+    services.map(({ service, encryption, authentication, methods, authorization }) => [
+      printable(name),
+      printable(addresses.join(', ')),
+      service,
+      encryption,
+      authorization,
+      methods.length === 0 ? authentication : `${authentication}: ${methods.join(', ')}`,
+    ]),
+  )
+  printLine(table(head, rows))
+  for (const { addresses, note } of sockets)
+    if (note !== undefined) printLine(dim(printable(`${addresses.join(', ')}: ${note}`)))
+}
+
+function printFinding({ id, severity, message, details }: Finding): void {
+  printLine()
+  printLine(`${colors[severity](`${severity}:`)} ${printable(message)} ${dim(`[${id}]`)}`)
+  for (const [key, value] of Object.entries(details))
+    printLine(printable(`  ${key}: ${typeof value === 'string' ? value : JSON.stringify(value)}`))
+}

@@ -1,0 +1,25 @@
+/** Separate from tls-options.ts, so that reading these settings does not load node:tls. */
+import { type SecurityProtocol, usesSasl } from '@trimaran/common'
+import { badSetting, filled, type Settings, settingsOf } from './settings.ts'
+
+const clientAuthModes = ['none', 'requested', 'required'] as const
+export type ClientAuth = (typeof clientAuthModes)[number]
+
+export function clientAuthOf(settings: Settings): ClientAuth {
+  const setting = filled(settings('ssl.client.auth'))
+  if (setting === undefined) return 'none'
+  const mode = clientAuthModes.find(known => known === setting.value.toLowerCase())
+  if (mode !== undefined) return mode
+  throw badSetting(setting, `'${setting.value}' is none of ${clientAuthModes.join(', ')}`)
+}
+
+/** As in Kafka, a SASL_SSL listener asks for certificates only by a key with its own prefix. */
+export function listenerTlsSettings(
+  properties: ReadonlyMap<string, string>,
+  listenerName: string,
+  protocol: SecurityProtocol,
+): Settings {
+  const all = settingsOf(properties, listenerName)
+  if (!usesSasl(protocol)) return all
+  return key => (all(key)?.key === 'ssl.client.auth' ? undefined : all(key))
+}

@@ -1,0 +1,29 @@
+import type { LogEvent } from '@trimaran/common'
+import { httpAccessOf } from '../config/http-access.ts'
+import type { ServerConfig } from '../config/server-config.ts'
+import { loadLinkSecurity, openLinkGuard } from '../link-security/open-guard.ts'
+import { openTlsListeners } from '../listener/open-tls-listeners.ts'
+import { type Exposure, exposureOf } from './exposure.ts'
+import { type Finding, finding } from './protection.ts'
+
+/**
+ * Loads key stores and secrets as startup does, and adds their warnings to the exposure. It opens
+ * neither a socket nor the data directory. Throws BAD_CONFIG.
+ */
+export async function checkExposure(config: ServerConfig): Promise<Exposure> {
+  const warnings: Finding[] = []
+  const collect: LogEvent = (level, message, details = {}) => {
+    if (level === 'warn' || level === 'error')
+      warnings.push(finding('warning', 'configuration', message, details))
+  }
+  for (const { level, phrase, fields } of config.notices) collect(level, phrase, fields)
+  const http = config.httpListener === null ? null : await httpAccessOf(config, collect)
+  http?.https?.close()
+  const tls = await openTlsListeners(config, collect)
+  tls?.close()
+  const links = await loadLinkSecurity(config)
+  const guard = await openLinkGuard(config, collect, links)
+  guard?.close()
+  const exposure = exposureOf(config, links)
+  return { ...exposure, findings: [...exposure.findings, ...warnings] }
+}

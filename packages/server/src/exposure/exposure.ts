@@ -1,0 +1,87 @@
+/** What a configuration exposes. Binding, the startup log and `security check` all use this. */
+import { isEveryInterface, type LogEvent } from '@trimaran/common'
+import { isLoopbackHost } from '../config/listeners.ts'
+import type { ServerConfig } from '../config/server-config.ts'
+import { assessConsole, assessHttp } from './http.ts'
+import { assessInterNode, type LinkSecurity, secureLinksHint } from './inter-node.ts'
+import { assessKafka } from './kafka.ts'
+import { type Assessment, type Finding, finding, type Protection } from './protection.ts'
+import { type NodeSocket, type Service, socketsOf } from './sockets.ts'
+
+export interface ExposedSocket extends Omit<NodeSocket, 'services'> {
+  /** `host:port`, where the host `*` is every IPv4 and IPv6 interface. */
+  readonly addresses: readonly string[]
+  readonly isLoopback: boolean
+  readonly services: readonly (Protection & { readonly service: Service })[]
+}
+
+export interface Exposure {
+  /** Whether the configuration asks for any security. */
+  readonly isSecured: boolean
+  readonly sockets: readonly ExposedSocket[]
+  readonly findings: readonly Finding[]
+}
+
+/** Pure. The result contains no secrets. */
+export function exposureOf(config: ServerConfig, links: LinkSecurity): Exposure {
+  const findings: Finding[] = []
+  const sockets = socketsOf(config).map(socket => {
+    const hosts = [socket.host, socket.extraHost ?? []].flat()
+    const addresses = hosts.map(host => addressText({ ...socket, host }))
+    const isLoopback = hosts.every(isLoopbackHost)
+    const where = { listener: socket.name, address: addresses.join(', ') }
+    const services = socket.services.map(service => {
+      const { findings: own, ...protection } = assess(service, socket, config, links)
+      for (const each of isLoopback ? own.flatMap(onLoopback) : own)
+        findings.push({ ...each, details: { ...where, ...each.details } })
+      return { service, ...protection }
+    })
+    return { ...socket, addresses, isLoopback, services }
+  })
+  const { isAsked, principals, isAnythingSecured } = config.links
+  if (!isAsked && principals !== null) {
+    const message = 'node.link.principals has no effect, since the links are not secured'
+    findings.push(finding('warning', 'configuration', message, { hint: secureLinksHint }))
+  }
+  return { isSecured: isAnythingSecured || principals !== null, sockets, findings }
+}
+
+function assess(
+  service: Service,
+  socket: NodeSocket,
+  config: ServerConfig,
+  links: LinkSecurity,
+): Assessment {
+  switch (service) {
+    case 'kafka':
+      return assessKafka(config, socket)
+    case 'inter-node':
+      return assessInterNode(config.links, links)
+    case 'http':
+      return assessHttp(config)
+    case 'console':
+      return assessConsole(config)
+  }
+}
+
+/** Loopback traffic crosses no network, but local users and sidecar proxies can still connect. */
+function onLoopback(found: Finding): Finding[] {
+  if (found.id === 'unencrypted') return []
+  return [found.severity === 'error' ? { ...found, severity: 'warning' } : found]
+}
+
+function addressText({ host, port, isIpv4Only }: NodeSocket): string {
+  if (isEveryInterface(host) && isIpv4Only !== true) return `*:${port}`
+  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
+}
+
+export function logExposure({ isSecured, sockets, findings }: Exposure, logEvent: LogEvent): void {
+  for (const { name, addresses, services, note } of sockets) {
+    const where = { listener: name, address: addresses.join(', '), ...(note && { note }) }
+    for (const service of services) logEvent('info', 'listener exposure', { ...where, ...service })
+  }
+  // A node without security settings is open by intent, and the lines above already say so.
+  if (!isSecured) return
+  for (const { severity, message, details } of findings)
+    logEvent(severity === 'info' ? 'info' : 'warn', message, details)
+}

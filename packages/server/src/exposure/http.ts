@@ -1,0 +1,78 @@
+import { must } from '@trimaran/common'
+import { Settings } from '@trimaran/metadata'
+import { clientAuthOf, listenerTlsSettings } from '@trimaran/security/client-auth'
+import { consoleConfigOf } from '../config/console-config.ts'
+import { requiresHttpToken } from '../config/http-access.ts'
+import { hasHttpTls, httpListenerName } from '../config/http-tls.ts'
+import { hasSecret } from '../config/secrets.ts'
+import type { ServerConfig } from '../config/server-config.ts'
+import { type Assessment, type Finding, finding } from './protection.ts'
+
+const requiresCertificate = ({ properties }: ServerConfig): boolean =>
+  hasHttpTls(properties) &&
+  clientAuthOf(listenerTlsSettings(properties, httpListenerName, 'SASL_SSL')) === 'required'
+
+const enabled = (methods: Readonly<Record<string, boolean>>): string[] =>
+  Object.keys(methods).filter(name => methods[name])
+
+/** Assesses /metrics, /status and /jolokia. Health probes never need TLS or credentials. */
+export function assessHttp(config: ServerConfig): Assessment {
+  const { properties } = config
+  const [hasTls, token] = [hasHttpTls(properties), hasSecret(properties, 'http.token')]
+  const mTLS = requiresCertificate(config)
+  const isRequired = requiresHttpToken(config) || mTLS
+  const local = isRequired && new Settings(properties).boolean('http.trust.loopback')
+  const isClosed = requiresHttpToken(config) && !token && !local
+  const findings: Finding[] = []
+  if (!isRequired) findings.push(openMetrics)
+  if (token && !hasTls) findings.push(unencryptedToken)
+  if (config.testFaults) findings.push(faultInjection)
+  return {
+    encryption: hasTls ? 'tls' : 'none',
+    authentication: isClosed ? 'closed' : isRequired ? 'required' : 'none',
+    methods: enabled({ mTLS, token, local }),
+    authorization: config.testFaults ? 'none' : 'read-only',
+    findings,
+  }
+}
+
+export function assessConsole(config: ServerConfig): Assessment {
+  const own = must(consoleConfigOf(config), 'the configuration of a console that is served')
+  const mTLS = requiresCertificate(config)
+  const isOpen = own.admits === 'anybody' && !mTLS
+  const local = own.admits === 'this machine'
+  const logins = [
+    ...own.mechanisms,
+    ...enabled({ key: own.hasKey, password: own.account !== null, local }),
+  ]
+  const withoutAcls = own.isReadOnly ? 'read-only' : 'none'
+  return {
+    encryption: hasHttpTls(config.properties) ? 'tls' : 'none',
+    authentication: isOpen ? 'optional' : logins.length === 0 ? 'closed' : 'required',
+    methods: [...enabled({ mTLS }), ...logins],
+    authorization: config.links.authorizer === null ? withoutAcls : 'acls',
+    findings: isOpen && own.hasAnonymousWrite ? [anonymousConsole] : [],
+  }
+}
+
+const openMetrics = finding(
+  'warning',
+  'http-open',
+  'metrics and status, with topic and group names, are served without authentication',
+  { hint: 'set http.token' },
+)
+const unencryptedToken = finding('warning', 'unencrypted', 'http.token is sent without TLS', {
+  hint: 'set http.ssl.enable=true, or terminate TLS in a proxy',
+})
+const faultInjection = finding(
+  'warning',
+  'fault-injection',
+  'local processes can inject faults that lose data',
+  { hint: 'remove test.faults' },
+)
+const anonymousConsole = finding(
+  'error',
+  'console-anonymous-write',
+  'console needs no login from any client that sends a localhost Host header',
+  { hint: 'remove console.anonymous.write, or publish the port on loopback only' },
+)

@@ -1,0 +1,77 @@
+import { authorizerSettingsOf } from '@trimaran/broker'
+import { anonymous, usesSasl, usesTls } from '@trimaran/common'
+import { clientAuthOf, listenerTlsSettings } from '@trimaran/security/client-auth'
+import { filled, settingsOf } from '@trimaran/security/settings'
+import type { ServerConfig } from '../config/server-config.ts'
+import { type Assessment, type Finding, finding, type Protection } from './protection.ts'
+import type { NodeSocket } from './sockets.ts'
+
+/** Assesses the Kafka protocol on a broker listener or on the controller listener. */
+export function assessKafka(config: ServerConfig, socket: NodeSocket): Assessment {
+  const protocol = config.securityProtocols.get(socket.name) ?? 'PLAINTEXT'
+  const clientAuth = usesTls(protocol)
+    ? clientAuthOf(listenerTlsSettings(config.properties, socket.name, protocol))
+    : 'none'
+  const mechanisms = config.sasl.get(socket.name)?.mechanisms ?? []
+  const isUnsigned = mechanisms.some(each => 'bearer' in each && each.bearer.kind === 'unsigned')
+  const findings: Finding[] = []
+  let authentication: Protection['authentication'] = 'required'
+  if (!usesSasl(protocol)) {
+    if (clientAuth !== 'required') {
+      authentication = clientAuth === 'none' ? 'none' : 'optional'
+      findings.push(anonymousAccess(config, socket))
+    }
+    if (clientAuth !== 'none' && !hasTrustStore(config, socket)) findings.push(publicAuthorities)
+  } else if (mechanisms.length === 0) {
+    authentication = 'closed'
+  } else if (isUnsigned) {
+    if (clientAuth !== 'required') authentication = 'optional'
+    findings.push(unsignedTokens)
+  }
+  if (!usesTls(protocol) && authentication === 'required') findings.push(unencrypted)
+  return {
+    encryption: usesTls(protocol) ? 'tls' : 'none',
+    authentication,
+    methods: [...(clientAuth === 'none' ? [] : ['mTLS']), ...mechanisms.map(({ name }) => name)],
+    authorization: config.links.authorizer === null ? 'none' : 'acls',
+    findings,
+  }
+}
+
+function anonymousAccess({ properties }: ServerConfig, { role }: NodeSocket): Finding {
+  const authorizer = authorizerSettingsOf(properties)
+  const isController = role === 'inter-node'
+  const subject = `${isController ? 'controller listener' : 'listener'} accepts unauthenticated clients`
+  const remedy = 'use SASL_SSL, or SSL with ssl.client.auth=required'
+  const hint = isController ? `${remedy}; node.link.secret does not cover Kafka requests` : remedy
+  if (authorizer === null || authorizer.superUsers.has(anonymous))
+    return finding('error', 'anonymous-access', `${subject} with full access`, { hint })
+  if (authorizer.allowsIfNoAclFound) {
+    const message = `${subject} with full access to resources without ACLs`
+    return finding('error', 'anonymous-access', message, { hint })
+  }
+  const message = `${subject}, limited by the ACLs for ${anonymous} and User:*`
+  return finding('warning', 'anonymous-with-acls', message, { hint })
+}
+
+function hasTrustStore({ properties, jvmTrustStore }: ServerConfig, { name }: NodeSocket): boolean {
+  const settings = settingsOf(properties, name)
+  const keys = ['ssl.truststore.location', 'ssl.truststore.certificates']
+  return jvmTrustStore !== undefined || keys.some(key => filled(settings(key)) !== undefined)
+}
+
+const publicAuthorities = finding(
+  'error',
+  'public-client-certificates',
+  'listener accepts client certificates from any public CA',
+  { hint: 'set ssl.truststore.location' },
+)
+const unsignedTokens = finding(
+  'error',
+  'unsigned-tokens',
+  'listener accepts unsigned tokens, so a client can claim any principal',
+  { hint: 'set sasl.oauthbearer.jwks.endpoint.url' },
+)
+const unencrypted = finding('warning', 'unencrypted', 'client traffic is not encrypted', {
+  hint: 'use SASL_SSL',
+})

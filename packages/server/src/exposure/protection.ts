@@ -1,0 +1,29 @@
+export interface Protection {
+  readonly encryption: 'tls' | 'optional' | 'none'
+  /** `optional`: a peer without credentials is served too. `closed`: every peer is rejected. */
+  readonly authentication: 'required' | 'optional' | 'none' | 'closed'
+  readonly methods: readonly string[]
+  /** `none`: whoever passes authentication may use the whole service. */
+  readonly authorization: 'acls' | 'node-identity' | 'read-only' | 'none'
+}
+
+export interface Finding {
+  /** Stable, so that scripts can filter by it. */
+  readonly id: string
+  /** `error`: authentication or authorization can be bypassed from the network. */
+  readonly severity: 'error' | 'warning' | 'info'
+  readonly message: string
+  readonly details: Readonly<Record<string, unknown>>
+}
+
+/** The severities assume that other hosts can reach the socket. */
+export interface Assessment extends Protection {
+  readonly findings: readonly Finding[]
+}
+
+export const finding = (
+  severity: Finding['severity'],
+  id: string,
+  message: string,
+  details: Finding['details'],
+): Finding => ({ id, severity, message, details })

@@ -1,0 +1,72 @@
+/**
+ * The sockets that a node binds. To add a listener, add its `Service` and its socket here. The
+ * compiler then asks for its protection in exposure.ts.
+ */
+import { consoleConfigOf } from '../config/console-config.ts'
+import { httpListenerName } from '../config/http-tls.ts'
+import type { BindAddress } from '../config/listeners.ts'
+import type { ServerConfig } from '../config/server-config.ts'
+
+/** One socket can serve several protocols, each with its own protection. */
+export type Service = 'kafka' | 'inter-node' | 'http' | 'console'
+
+export interface NodeSocket extends BindAddress {
+  readonly role: 'broker' | 'inter-node' | 'http'
+  /** The listener name, which selects the settings of the `kafka` service. */
+  readonly name: string
+  readonly services: readonly Service[]
+  /** When the actual socket differs from this one, for reasons outside the configuration. */
+  readonly note?: string
+}
+
+export function socketsOf(config: ServerConfig): readonly NodeSocket[] {
+  const sockets = [...brokerSockets(config), interNodeSocket(config), ...httpSockets(config)]
+  const sharesPortWithIpv6 = ({ host, port }: NodeSocket): boolean =>
+    host === '0.0.0.0' &&
+    port !== 0 &&
+    sockets.some(other => other.port === port && other.host.includes(':'))
+  return sockets.map(each => (sharesPortWithIpv6(each) ? { ...each, isIpv4Only: true } : each))
+}
+
+/** Before ZooKeeper discovery has run, returns the listener that it will share with nodes. */
+const pendingSharedListener = ({ meeting, sharedListenerName }: ServerConfig): string | null =>
+  sharedListenerName === null && meeting?.ensemble != null
+    ? (meeting.sharedListener?.name ?? null)
+    : null
+
+function brokerSockets(config: ServerConfig): NodeSocket[] {
+  const shared = config.sharedListenerName ?? pendingSharedListener(config)
+  return config.listeners.map(listener => ({
+    ...listener,
+    role: 'broker',
+    services: listener.name === shared ? ['kafka', 'inter-node'] : ['kafka'],
+    ...(listener.isSpare === true && { note: 'not opened if the port is in use' }),
+  }))
+}
+
+function interNodeSocket(config: ServerConfig): NodeSocket {
+  const name = config.nodePortListenerName
+  return {
+    ...config.nodeListener,
+    role: 'inter-node',
+    name: name ?? 'node.listener',
+    services: name === null ? ['inter-node'] : ['kafka', 'inter-node'],
+    ...(pendingSharedListener(config) !== null && {
+      note: 'a broker that found its cluster through ZooKeeper uses a free loopback port instead',
+    }),
+  }
+}
+
+function httpSockets(config: ServerConfig): NodeSocket[] {
+  const { httpListener } = config
+  if (httpListener === null) return []
+  return [
+    {
+      ...httpListener,
+      role: 'http',
+      name: httpListenerName,
+      services: consoleConfigOf(config) === null ? ['http'] : ['http', 'console'],
+      ...(httpListener.isSpare === true && { note: 'uses a free port if this one is in use' }),
+    },
+  ]
+}
