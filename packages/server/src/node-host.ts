@@ -21,6 +21,7 @@ import { loadLinkSecurity, openLinkGuard } from './link-security/open-guard.ts'
 import { metadataForLinks } from './link-security/stored-metadata.ts'
 import { KafkaListener } from './listener/kafka-listener.ts'
 import { followDynamicStores, openTlsListeners } from './listener/open-tls-listeners.ts'
+import { resolvingCheck, resolvingFollower } from './listener/resolving-stores.ts'
 import { SaslListeners } from './listener/sasl-listeners.ts'
 import { keepRates, registerProcessGauges, watchNode } from './metrics.ts'
 import { offerInitialSecurity } from './node/initial-security.ts'
@@ -281,7 +282,7 @@ export class NodeHost {
       waits: () => this.#readiness?.waits ?? [],
       listenerWarnings: () =>
         [tls, sasl, ...this.warningSources].flatMap(each => each?.warnings() ?? []),
-      checkStores: tls?.check.bind(tls),
+      checkStores: tls === null ? undefined : resolvingCheck(tls, config.properties),
       openFileCountMax: openSegmentFiles(openFileLimit()),
     })
     this.#node = node
@@ -291,7 +292,12 @@ export class NodeHost {
     node.start()
     void offerInitialSecurity(node, initial, logEvent, config.properties)
     for (const stores of [tls, this.#links.guard])
-      if (stores !== null) void followDynamicStores(stores, node, config.nodeId)
+      if (stores !== null)
+        void followDynamicStores(
+          resolvingFollower(stores, config.properties, logEvent),
+          node,
+          config.nodeId,
+        )
     this.#started.resolve(node)
     return node
   }

@@ -256,3 +256,48 @@ test('the port of nodes serves clients with the protocol of the controller liste
   })
   expect(await ask(new KafkaClient(unnamed.nodes))).toBe('closed')
 })
+
+test('a dynamic key store comes from a config provider, within its allowed paths', async () => {
+  const [first, second] = [
+    storeOf(),
+    issueCertificate(authority, { subject: 'node', hosts: ['127.0.0.1'] }),
+  ]
+  const allowed = mkdtempSync(join(directory, 'allowed-'))
+  for (const each of [allowed, directory]) writeFileSync(join(each, 'key'), second.key)
+  const {
+    clients: [port],
+    node,
+    log,
+    clientAt,
+  } = await startNode({
+    listeners: 'SSL://127.0.0.1:0',
+    'node.listener': '127.0.0.1:0',
+    'ssl.keystore.location': place('provided', first.text),
+    'config.providers': 'dir',
+    'config.providers.dir.class': 'org.apache.kafka.common.config.provider.DirectoryConfigProvider',
+    'config.providers.dir.param.allowed.paths': allowed,
+  })
+  const client = clientAt(port)
+  const alter = async path => {
+    const changes = {
+      location: '',
+      key: `\${dir:${path}:key}`,
+      'certificate.chain': second.certificate,
+    }
+    const configs = Object.entries(changes).map(([key, value]) => ({
+      name: `listener.name.ssl.ssl.keystore.${key}`,
+      configOperation: 0,
+      value,
+    }))
+    const resources = [{ resourceType: 4, resourceName: '1', configs }]
+    const { responses } = await client.request(apis.incrementalAlterConfigs, 1, {
+      resources,
+      validateOnly: false,
+    })
+    return responses[0]
+  }
+  expect((await alter(directory)).errorMessage).toContain('outside allowed.paths')
+  expect(await alter(allowed)).toMatchObject({ errorCode: errorCodes.NONE })
+  await expect.poll(() => shownAt(port), patiently).toBe(second.certificate)
+  expect(JSON.stringify([log, ...node.image.configs.get('broker:1')])).not.toContain('PRIVATE KEY')
+})
