@@ -27,8 +27,9 @@ export function fateOfRemoved(
   return isCopy || replica.sizeBytes === 0 ? 'delete' : 'moved'
 }
 
-/** Only the leader is checked, because leadership moves to the replica with the oldest records. */
 function hasLastCopyOfPrefix(replica: Partition, remaining: readonly BrokerId[]): boolean {
+  // The replica with the oldest records usually leads, but not if its disk is full or hung.
+  if (replica.following) return replica.following.leaderMissingFrom !== null
   const others = replica.leading?.progress.filter(each => remaining.includes(each.brokerId)) ?? []
   return (
     others.some(each => each.lacksPrefix) &&

@@ -72,6 +72,24 @@ test.each([
   expect(straysOf(cluster)).toMatchObject(strays)
 })
 
+test.each([
+  ['quarantines a prefix that its leader lacks', [2, 2, 0], [{ reason: 'moved' }]],
+  ['deletes a log that starts where its leader does', [2, 0, 2], []],
+])('without a handover, a removed follower %s', async (_, starts, strays) => {
+  const cluster = await append(await startedCluster(), 4)
+  cluster.controller.ignoresSuccessor = true
+  erase(cluster, starts)
+  await cluster.clock.run(2_000)
+  // Broker 1 has stopped handing over, as it also does if the successor's disk is full or hung.
+  cluster.elect(1)
+  await cluster.clock.run(2_000)
+  expect(cluster.replica(3).role).toBe('follower')
+  const replicas = [1, 2]
+  cluster.commit({ kind: 'partitionChange', topicId, partition: 0, isr: replicas, replicas })
+  await cluster.clock.run(2_000)
+  expect(straysOf(cluster)).toMatchObject(strays)
+})
+
 test('a prefix that every replica lacks is reported once as lost', async () => {
   const cluster = await append(await startedCluster(), 4)
   erase(cluster, [2, 2, 2])
