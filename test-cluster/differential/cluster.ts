@@ -150,8 +150,6 @@ export class Cluster {
     })
     const args = ['-t', clusterId, '-c', node.configFile, '--initial-controllers', voters.join()]
     await this.product.tool('kafka-storage', ['format', ...args])
-    // `trimaran start` takes the initial voters from this variable, which Kafka's broker ignores.
-    this.#environment['STORAGE_FORMAT_ARGS'] = `--initial-controllers ${voters.join()}`
   }
 
   #controllerAddress(id: number): string {

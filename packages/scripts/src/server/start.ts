@@ -15,7 +15,7 @@ import { flag, many, one } from '../options.ts'
 import { announceNode, runningNodes, type RunningNode } from '../running-nodes.ts'
 import type { Script, ScriptContext } from '../script.ts'
 import { logDirectory } from './folders.ts'
-import { formatArgumentsOf } from './format-arguments.ts'
+import { formatArgumentsOf } from '@trimaran/server/config/format-arguments'
 import { meetsAtZookeeper, noticeOfOtherMachines, settingsBeside } from './zookeeper-era.ts'
 import { withClient } from '@trimaran/terminal/with-client'
 

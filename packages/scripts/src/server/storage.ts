@@ -11,7 +11,7 @@ import { atMostOneOf, commandOf } from '../actions.ts'
 import { readText } from '../cluster.ts'
 import { flag, many, noEffect, one, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { dataDirectoryOf, keepFormatArguments } from './format-arguments.ts'
+import { dataDirectoryOf, keepFormatArguments } from '@trimaran/server/config/format-arguments'
 
 const release = '4.3-IV0'
 

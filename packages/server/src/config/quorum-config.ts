@@ -1,5 +1,6 @@
 import { hostname } from 'node:os'
 import { type HostPort, isEveryInterface, type NodeId } from '@trimaran/common'
+import { formatArgumentsOf, hasJoinedQuorum } from './format-arguments.ts'
 import {
   itemsOf,
   optionalAddress,
@@ -30,7 +31,10 @@ export function quorumOf(
   nodeId: NodeId,
   formatArguments = '',
 ): QuorumConfig {
-  const initial = initialControllers(formatArguments)
+  const initial = initialControllers(
+    formatArguments,
+    'KAFKA_INITIAL_CONTROLLERS or STORAGE_FORMAT_ARGS',
+  )
   if (initial !== null) return { voters: initial, joins: [] }
   const text = given.get(votersKey)
   if (text !== undefined && text !== '') return { voters: parseVoters(text), joins: [] }
@@ -39,6 +43,12 @@ export function quorumOf(
   if (first === undefined) return { voters: null, joins: [] }
   const roles = given.get('process.roles') ?? ''
   const isController = roles === '' || roles.includes('controller')
+  // The formatted list is only for bootstrapping: the quorum may since have grown or moved.
+  const formatted =
+    isController && !hasJoinedQuorum(given)
+      ? initialControllers(formatArgumentsOf(given), 'kafka-storage format --initial-controllers')
+      : null
+  if (formatted?.some(voter => voter.nodeId === nodeId)) return { voters: formatted, joins: [] }
   const isAlone = isController && servers.length === 1 && isOwn(first, given)
   return isAlone ? { voters: [{ nodeId, ...first }], joins: [] } : { voters: null, joins: servers }
 }
@@ -48,14 +58,17 @@ export function quorumOf(
  * apache/kafka image gets in STORAGE_FORMAT_ARGS; null if the option is missing. The directories are left out: voters
  * report theirs themselves.
  */
-function initialControllers(formatArguments: string): readonly VoterAddress[] | null {
+function initialControllers(
+  formatArguments: string,
+  source: string,
+): readonly VoterAddress[] | null {
   const [, list] = /(?:--initial-controllers|-I)[ =]["']?([^\s"']+)/.exec(formatArguments) ?? []
   if (list === undefined) return null
   const withoutDirectories = list
     .split(',')
     .map(item => item.replace(/:[A-Za-z0-9_-]{22}$/, ''))
     .join(',')
-  return parseVoters(withoutDirectories, 'KAFKA_INITIAL_CONTROLLERS or STORAGE_FORMAT_ARGS')
+  return parseVoters(withoutDirectories, source)
 }
 
 /** A server with this node's own port is this node, unless the configuration gives this node another host name. */

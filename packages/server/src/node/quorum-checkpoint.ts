@@ -1,12 +1,7 @@
 import { ClusterError } from '@trimaran/common'
 import type { Clock, DiskCalls, ServingDisk, Uuid } from '@trimaran/common'
 import { continues, type DurableState, type QuorumCheckpoint } from '@trimaran/raft'
-
-/**
- * A file among the partitions says which history they belong to, and how far the quorum's store had come. The store may
- * be on another disk, and may be lost or restored by itself.
- */
-export const quorumCheckpointFileName = '.trimaran_quorum'
+import { quorumCheckpointFileName } from './quorum-checkpoint-name.ts'
 
 /** Each write costs two syncs, and a busy controller commits a thousand times a second. */
 const writeIntervalMinMs = 1_000

@@ -1,0 +1,6 @@
+/**
+ * This file in the data directory records the quorum's history and committed offset, because the
+ * metadata log may be on another disk and be lost or restored separately. The name has its own
+ * module so that reading the configuration does not load Raft.
+ */
+export const quorumCheckpointFileName = '.trimaran_quorum'
