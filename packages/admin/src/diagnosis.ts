@@ -196,7 +196,8 @@ function gapOf(
   if (node === null || node.hasHiddenTopics) return 'unauthorized'
   if (!node.reportsReplicaProblems) return 'unsupported'
   if (!tellers.includes(id)) return 'journalUnavailable'
-  return searchGaps.some(({ nodeId }) => nodeId === id) ? 'journalTruncated' : null
+  if (searchGaps.some(({ nodeId }) => nodeId === id)) return 'journalTruncated'
+  return node.hasHiddenStalls ? 'hiddenStalls' : null
 }
 
 async function metadataOf(

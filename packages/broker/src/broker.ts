@@ -148,6 +148,7 @@ export class Broker implements MetadataPublisher {
       readEvents: ports.readEvents,
       checkStores: ports.checkStores,
       inspection: ports.inspection,
+      stalls: this.#stalls,
       groups,
       shareGroups: new ShareGroups(groups, clock),
       shareState: this.shareState,

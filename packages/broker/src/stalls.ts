@@ -34,7 +34,7 @@ interface Open extends Seen {
   eventId: EventId | null
 }
 
-/** A stall is told at most a quarter later than it is due. */
+/** Check four times per stall timeout. */
 const looksPerStall = 4
 /** A step is one partition, or one topic of one group. */
 const stepsPerTurn = 500
@@ -47,6 +47,8 @@ export class Stalls {
   readonly #options: StallsOptions
   readonly #turns: Turns
   #waiting = new Map<string, Waiting>()
+  /** The entries of the previous check that the running one has not carried over yet. */
+  #unchecked = new Map<string, Waiting>()
   readonly #open = new Map<HostedPartition, Open>()
   #cancel: () => void = () => {}
 
@@ -68,11 +70,20 @@ export class Stalls {
     this.#turns.stop()
   }
 
+  /** Yields each stalled group, and each partition with a hanging transaction. */
+  *active(): Generator<About> {
+    for (const { about, eventId } of [...this.#waiting.values(), ...this.#unchecked.values()])
+      if (eventId !== null) yield about
+    for (const [partition, { eventId }] of this.#open)
+      if (eventId !== null) yield aboutReplica(this.#options.nodeId, partition)
+  }
+
   *#look(): Generator<void> {
     const { replicas, groups, tell } = this.#options
     for (const partition of new Set([...this.#open.keys(), ...replicas.partitions()]))
       yield this.#lookAtTransactions(partition)
     const before = this.#waiting
+    this.#unchecked = before
     this.#waiting = new Map()
     const withMembers = new Set<string>()
     const coordinated = new Set<string>()
@@ -93,6 +104,7 @@ export class Stalls {
       } as const
       tell({ kind: 'group.resumed', about, cause: eventId, facts })
     }
+    before.clear()
   }
 
   /** Takes the topic's entry out of `before`, unless its stall has ended. */

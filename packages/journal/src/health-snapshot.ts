@@ -26,6 +26,7 @@ export interface QuorumSnapshot {
 /** Why the report of a node that responds is incomplete. */
 export type UncheckedReason =
   | 'unauthorized'
+  | 'hiddenStalls'
   | 'unsupported'
   | 'journalUnavailable'
   | 'journalTruncated'

@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { lossEvidenceAt } from '../src/findings/unchecked.ts'
 import { amended } from '../src/folding.ts'
 import { incidentsOf } from '../src/incidents.ts'
 import { lanesOf } from '../src/lanes.ts'
@@ -363,9 +364,10 @@ describe('the verdict', () => {
     const facts = { reason: 'diverged', leader: 1, records: 5 }
     const about = { nodes: [2], ...of('orders') }
     const truncation = emit(2, 2, 'log.truncated', about, facts, { cause: election.id })
-    expect(verdictOf(viewOf({ nowMs: second }), [offline, election, truncation]).status).toBe(
-      status,
-    )
+    const all = [offline, election, truncation]
+    // Beyond its limit, a collector keeps only the events that its search matches.
+    for (const events of [all, all.filter(lossEvidenceAt(second).matches)])
+      expect(verdictOf(viewOf({ nowMs: second }), events).status).toBe(status)
   })
 
   test('it is unknown for an hour after a recovery election', () => {

@@ -1,5 +1,5 @@
 /** Gives a reader of the journal no more than Kafka's requests would tell it. */
-import type { ClusterEvent } from '@trimaran/common'
+import type { About, ClusterEvent } from '@trimaran/common'
 import { type Caller, unrestricted } from './caller.ts'
 
 /**
@@ -37,6 +37,12 @@ export function visibleEvents(
     return seesCluster ? shown : anonymous(shown)
   })
 }
+
+/** Whether a caller who may describe the topics sees a stalled group or a hanging transaction. */
+export const seesStall = ({ group, topics = [] }: About, caller: Caller): boolean =>
+  group === undefined
+    ? topics.every(({ name }) => caller.may('read', 'topic', name))
+    : caller.may('describe', 'group', group)
 
 /** The counts of the cost are sums over all topics, also the hidden ones. */
 function narrowed(
@@ -86,7 +92,7 @@ function withVisibleFacts(event: ClusterEvent, caller: Caller): ClusterEvent | n
     // DescribeProducers needs READ.
     case 'transaction.hanging':
     case 'transaction.released':
-      return topics.every(({ name }) => caller.may('read', 'topic', name)) ? event : null
+      return seesStall({ topics }, caller) ? event : null
     // The message may name the file of any topic. Whoever may alter the cluster can grant itself every right.
     case 'node.died':
       return caller.may('alter', 'cluster') ? event : without('error')

@@ -8,6 +8,7 @@ import { redactOverrideWarnings } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
 import { errorCodes, privateApis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { checkedByHandler } from '../access/rules.ts'
+import { seesStall } from '../access/visible-events.ts'
 import type { HostedPartition } from '../replication/types.ts'
 import { handler, type AdminContext } from './handler.ts'
 
@@ -55,9 +56,11 @@ function visibleFacts(context: AdminContext): Response['node'] {
   const hasHiddenTopics =
     visible.length < replicaProblems.length ||
     ![...context.image().topicsByName.keys()].every(isVisible)
+  const stalls = [...(context.stalls?.active() ?? [])]
+  const hasHiddenStalls = !stalls.every(each => seesStall(each, context.caller))
   const seesConfigs = context.caller.may('describeConfigs', 'cluster')
   const warnings = seesConfigs ? facts.warnings : redactOverrideWarnings(facts.warnings)
-  return { ...facts, warnings, replicaProblems: visible, hasHiddenTopics }
+  return { ...facts, warnings, replicaProblems: visible, hasHiddenTopics, hasHiddenStalls }
 }
 
 function failed(_request: Request, errorCode: number): Response {

@@ -20,6 +20,7 @@ import type { ConsumerSessions } from '../consumer-sessions.ts'
 import type { EarlyBatches } from '../early-batches.ts'
 import type { ImageWaiters } from '../image-waiters.ts'
 import type { Inspection } from '../inspection.ts'
+import type { Stalls } from '../stalls.ts'
 import type { LeaderLease } from '../leader-lease.ts'
 import type { BrokerMetrics } from '../metrics.ts'
 import type { ProducerIds } from '../producer-ids.ts'
@@ -51,6 +52,8 @@ export interface AdminServices {
   readonly metrics: BrokerMetrics
   readonly readEvents: ReadEvents
   readonly inspection: Inspection
+  /** Absent on a controller's listeners. */
+  readonly stalls?: Pick<Stalls, 'active'>
 }
 
 /** Every handler of a broker may use these services. There is one such object per broker. */

@@ -14,6 +14,8 @@ const texts: Record<NonNullable<ReturnType<typeof reasonOf>>, (names: string) =>
   unreachable: names => `${names} (no response)`,
   stale: names => `whether the metadata on ${names} is current (no contact with the controller)`,
   unauthorized: () => 'what you may not describe (needs DESCRIBE on the cluster and on all topics)',
+  hiddenStalls: names =>
+    `stalled groups and hanging transactions on ${names} (needs DESCRIBE on the group, or READ on the topic)`,
   unsupported: names =>
     `corruption and data loss on ${names} (not reported by Apache Kafka or an older Trimaran)`,
   journalUnavailable: names => `recent events on ${names} (the journal could not be read)`,
@@ -42,11 +44,18 @@ export function uncheckedOf(situation: Situation): string[] {
 const isRecoveryElection = (event: StoryEvent): boolean =>
   event.kind === 'partition.leader' && event.facts.rule === 'compared'
 
+/** The events that `unverifiedTruncations` relates to each other. */
+const isTruncationEvidence = (event: StoryEvent): boolean =>
+  event.kind === 'partition.offline' ||
+  (event.kind === 'partition.leader' && event.facts.from.length === 0) ||
+  (event.kind === 'log.truncated' && event.facts.records !== 0)
+
 /** The events that a collector must not miss, because the current state does not show a loss. */
 export const lossEvidenceAt = (nowMs: number) => ({
   sinceMs: nowMs - lossReportedForMs,
   streams: ['metadata', 'node'] as const,
-  matches: (event: StoryEvent): boolean => isLossEvent(event) || isRecoveryElection(event),
+  matches: (event: StoryEvent): boolean =>
+    isLossEvent(event) || isRecoveryElection(event) || isTruncationEvidence(event),
 })
 
 /** If all in-sync replicas lose their page cache, no disk shows what had been acknowledged. */

@@ -83,6 +83,8 @@ const node = struct({
   hasHiddenTopics: tagged(2, '0+', boolean),
   /** The time of the last `quorum recover`, or −1. */
   quorumRecoveredAtMs: tagged(3, '0+', int64, -1),
+  /** True if ACLs hide a stalled group or a hanging transaction from the caller. */
+  hasHiddenStalls: tagged(4, '0+', boolean),
 })
 
 const replica = struct({
