@@ -129,7 +129,7 @@ export class ClusterClient {
       const connection = await known
       if (connection.isOpen) return connection
       // Another request may have replaced the connection meanwhile. `close` would not know of a second replacement.
-      if (this.#connections.get(key) !== known) return this.#open(use, host, port)
+      if (this.#isClosed || this.#connections.get(key) !== known) return this.#open(use, host, port)
     }
     const opening = KafkaConnection.connect(this.#connectOptions({ host, port }))
     this.#connections.set(key, opening)
@@ -434,8 +434,10 @@ export class ClusterClient {
 
   async close(): Promise<void> {
     this.#isClosed = true
-    for (const opening of this.#connections.values())
-      await opening.then(connection => connection.close()).catch(() => {})
+    // A connection that is still opening must not delay closing the others.
+    await Promise.allSettled(
+      [...this.#connections.values()].map(async opening => (await opening).close()),
+    )
     this.#connections.clear()
   }
 }

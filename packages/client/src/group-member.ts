@@ -57,6 +57,9 @@ export class GroupMember {
   #generationId = -1
   #needsRejoin = true
   #heartbeat: NodeJS.Timeout | null = null
+  /** Concurrent joins share one, because each would get its own member id and wait for the others. */
+  #joining: Promise<AssignedPartition[]> | null = null
+  #isJoinCancelled = false
 
   constructor(
     client: ClusterClient,
@@ -84,10 +87,27 @@ export class GroupMember {
     return this.#generationId
   }
 
-  /** Joins, or joins again, and returns what this member now owns. */
+  /** Joins, or joins again, and returns what this member now owns. `leave` makes it reject. */
   async join(): Promise<AssignedPartition[]> {
+    // The caller of a cancelled join gets its error.
+    if (this.#isJoinCancelled) await Promise.allSettled([this.#joining])
+    this.#joining ??= this.#join().finally(() => {
+      this.#joining = null
+      this.#isJoinCancelled = false
+    })
+    return this.#joining
+  }
+
+  /** The coordinator may have added the member after `leave` was called. */
+  async #undoJoin(): Promise<never> {
+    await this.leave()
+    throw new ClientError(`The member left group ${this.#groupId} while it was joining.`)
+  }
+
+  #join(): Promise<AssignedPartition[]> {
     return this.#client.retry(async () => {
       const coordinator = await this.#client.coordinator(this.#groupId)
+      if (this.#isJoinCancelled) return this.#undoJoin()
       const joined = await this.#joinOnce(coordinator)
       const assignments = joined.leader === this.#memberId ? await this.#assign(joined) : []
       const synced = await coordinator.request(
@@ -102,6 +122,7 @@ export class GroupMember {
         },
         rebalanceTimeoutMs + 5000,
       )
+      if (this.#isJoinCancelled) return this.#undoJoin()
       this.#check(synced.errorCode)
       this.#generationId = joined.generationId
       this.#needsRejoin = false
@@ -190,7 +211,13 @@ export class GroupMember {
     this.#heartbeat.unref()
   }
 
+  #stopHeartbeat(): void {
+    if (this.#heartbeat !== null) clearInterval(this.#heartbeat)
+    this.#heartbeat = null
+  }
+
   async #beat(): Promise<void> {
+    if (this.#client.isClosed) return this.#stopHeartbeat()
     if (this.#needsRejoin) return
     const coordinator = await this.#client.coordinator(this.#groupId)
     const response = await coordinator.request(apis.heartbeat, {
@@ -221,7 +248,8 @@ export class GroupMember {
   }
 
   async leave(): Promise<void> {
-    if (this.#heartbeat !== null) clearInterval(this.#heartbeat)
+    this.#isJoinCancelled = this.#joining !== null
+    this.#stopHeartbeat()
     if (this.#memberId === '') return
     try {
       const coordinator = await this.#client.coordinator(this.#groupId)

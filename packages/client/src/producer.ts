@@ -27,10 +27,19 @@ interface PartitionQueue {
   waiting: OutgoingRecord[]
   waitingBytes: number
   /** The batch under way. There is one at a time, so that order holds through every retry. */
-  sending: Promise<void> | null
+  isSending: boolean
+  /** Counts of records since the start: passed to `send`, delivered or failed, and due by a flush. */
+  accepted: number
+  completed: number
+  flushUpTo: number
   nextSequence: number
   /** How far the producer epoch of this partition is above the one that the producer was given. */
   epochBumps: number
+}
+
+interface Flush extends PromiseWithResolvers<void> {
+  /** The `completed` count that each unfinished queue has to reach. */
+  readonly targets: Map<PartitionQueue, number>
 }
 
 const defaultBatchBytes = 256 * 1024
@@ -74,6 +83,12 @@ export class Producer {
   #stickyPartition = -1
   /** All sends that wait for buffer space share this. */
   #freed: PromiseWithResolvers<void> | null = null
+  readonly #flushes = new Set<Flush>()
+  #isInCallback = false
+  #opened: Promise<void> | null = null
+  #isOpening = false
+  /** An exception from encoding, sending or `onDelivery`. Every later call rejects with it. */
+  #failure: { readonly error: unknown } | null = null
 
   constructor(client: ClusterClient, options: ProducerOptions) {
     this.#client = client
@@ -81,7 +96,21 @@ export class Producer {
     this.#sender = new BatchSender(client, options)
   }
 
+  /** Calls of `send` and `flush` wait while this is in progress. Opening twice has no effect. */
   async open(): Promise<void> {
+    if (this.#opened !== null) return this.#opened
+    this.#isOpening = true
+    try {
+      await (this.#opened = this.#open())
+    } catch (error) {
+      this.#opened = null
+      throw error
+    } finally {
+      this.#isOpening = false
+    }
+  }
+
+  async #open(): Promise<void> {
     await this.#sender.open()
     if (this.#options.acks !== -1) return
     const identity = await newProducerId(this.#client, this.#options.topic)
@@ -91,32 +120,45 @@ export class Producer {
 
   /** Resolves when there is room for more; the delivery itself is told to `onDelivery`. */
   async send(record: OutgoingRecord, partition?: number): Promise<void> {
+    if (this.#isOpening) await this.#opened
+    if (this.#failure !== null) throw this.#failure.error
     const queue = this.#queue(partition ?? this.#choosePartition(record))
-    queue.waiting.push(record)
     const bytes = sizeOf(record)
+    queue.waiting.push(record)
+    queue.accepted++
     queue.waitingBytes += bytes
     this.#bufferedBytes += bytes
+    if (this.#isInCallback) for (const flush of this.#flushes) this.#include(flush, queue)
     if (queue.waitingBytes >= this.#batchBytes) {
       this.#kick(queue)
       this.#stickyPartition = -1
     }
-    while (this.#bufferedBytes > bufferedBytesMax) {
+    if (this.#bufferedBytes > bufferedBytesMax) {
       this.#kickAll()
       this.#freed ??= Promise.withResolvers()
       await this.#freed.promise
     }
   }
 
-  /** Resolves when everything given so far is delivered or has failed. */
+  /**
+   * Resolves when every record sent so far is delivered or has failed. It also waits for records
+   * that `onDelivery` sends, such as retries, but not for other later sends.
+   */
   async flush(): Promise<void> {
-    for (;;) {
-      this.#kickAll()
-      const sending = [...this.#queues.values()]
-        .map(queue => queue.sending)
-        .filter(one => one !== null)
-      if (sending.length === 0) return
-      await Promise.all(sending)
-    }
+    if (this.#isOpening) await this.#opened
+    if (this.#failure !== null) throw this.#failure.error
+    const flush: Flush = { ...Promise.withResolvers<void>(), targets: new Map() }
+    for (const queue of this.#queues.values())
+      if (queue.completed < queue.accepted) this.#include(flush, queue)
+    if (flush.targets.size === 0) return
+    this.#flushes.add(flush)
+    await flush.promise
+  }
+
+  #include(flush: Flush, queue: PartitionQueue): void {
+    queue.flushUpTo = queue.accepted
+    flush.targets.set(queue, queue.accepted)
+    this.#kick(queue)
   }
 
   #kickAll(): void {
@@ -130,7 +172,10 @@ export class Producer {
         partition,
         waiting: [],
         waitingBytes: 0,
-        sending: null,
+        isSending: false,
+        accepted: 0,
+        completed: 0,
+        flushUpTo: 0,
         nextSequence: 0,
         epochBumps: 0,
       }
@@ -149,16 +194,37 @@ export class Producer {
   }
 
   #kick(queue: PartitionQueue): void {
-    if (queue.sending !== null || queue.waiting.length === 0) return
+    if (queue.isSending || queue.waiting.length === 0) return
     const { records, bytes } = takeBatch(queue, this.#batchBytes)
-    queue.sending = this.#deliver(queue, records).then(delivery => {
-      queue.sending = null
-      this.#bufferedBytes -= bytes
-      this.#options.onDelivery?.(delivery)
+    queue.isSending = true
+    this.#deliver(queue, records)
+      .then(delivery => this.#complete(queue, delivery, bytes))
+      .catch((error: unknown) => {
+        this.#failure ??= { error }
+        for (const waiter of [this.#freed, ...this.#flushes]) waiter?.reject(error)
+      })
+  }
+
+  #complete(queue: PartitionQueue, delivery: Delivery, bytes: number): void {
+    queue.isSending = false
+    queue.completed += delivery.records.length
+    this.#bufferedBytes -= bytes
+    this.#isInCallback = true
+    this.#options.onDelivery?.(delivery)
+    this.#isInCallback = false
+    const isFull = this.#bufferedBytes > bufferedBytesMax
+    if (isFull || queue.completed < queue.flushUpTo || queue.waitingBytes >= this.#batchBytes)
+      this.#kick(queue)
+    if (!isFull) {
       this.#freed?.resolve()
       this.#freed = null
-      if (queue.waitingBytes >= this.#batchBytes) this.#kick(queue)
-    })
+    }
+    for (const flush of this.#flushes) {
+      if (queue.completed >= (flush.targets.get(queue) ?? 0)) flush.targets.delete(queue)
+      if (flush.targets.size > 0) continue
+      this.#flushes.delete(flush)
+      flush.resolve()
+    }
   }
 
   get #batchBytes(): number {

@@ -52,7 +52,7 @@ export class ShareConsumer {
   readonly #origins = new WeakMap<AcquiredRecord, readonly [ShareSession, PlacedPartition]>()
   /** Fetches by their leaders. They outlive a poll, so that a leader without records holds up no other. */
   readonly #fetching = new Set<number>()
-  #wake: () => void = () => {}
+  readonly #waitingPolls = new Set<() => void>()
   #fetched: AcquiredRecord[] = []
   #error: unknown = null
   #partitions: readonly PlacedPartition[] = []
@@ -202,9 +202,14 @@ export class ShareConsumer {
     const waitMs = Math.min(isPlaced ? defaultWaitMs : pauseMs, untilMs - performance.now())
     const { promise, resolve } = Promise.withResolvers<void>()
     const timer = setTimeout(resolve, Math.max(0, waitMs))
-    this.#wake = resolve
+    this.#waitingPolls.add(resolve)
     await promise
+    this.#waitingPolls.delete(resolve)
     clearTimeout(timer)
+  }
+
+  #wake(): void {
+    for (const wake of this.#waitingPolls) wake()
   }
 
   async #fetch(leaderId: number, partitions: readonly PlacedPartition[]): Promise<void> {
