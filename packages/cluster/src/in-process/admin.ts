@@ -26,12 +26,18 @@ export class Admin {
       return Promise.reject(this.waits.error('RPC_UNAVAILABLE', 'no node is running'))
     }
     const response = first.controllerChannel.request(kind, request, requestTimeoutMs)
-    return this.waits.for(response, `the controller did not answer ${kind}`)
+    return this.waits.for(
+      this.members.of(first).unlessDown(response),
+      `the controller did not answer ${kind}`,
+    )
   }
 
   /** Resolves when the metadata fulfil the condition on every node that is connected to the controller. */
   async known(fulfils: Parameters<ClusterNode['whenImage']>[0], what: string): Promise<void> {
-    await this.waits.for(Promise.all(this.heard.map(node => node.whenImage(fulfils))), what)
+    await this.waits.for(
+      this.members.onEach(this.heard, node => node.whenImage(fulfils)),
+      what,
+    )
   }
 
   /** The nodes whose links with the controller work in both directions. */

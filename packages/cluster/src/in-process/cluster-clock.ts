@@ -1,5 +1,6 @@
 import type { Clock } from '@trimaran/common'
 import { systemClock } from '@trimaran/server/ports/clock'
+import { SerialQueue } from './serial-queue.ts'
 
 /**
  * Time advances in steps of this length, and after each step the nodes can exchange messages. The step is much shorter
@@ -19,7 +20,7 @@ export class ClusterClock implements Clock {
   /** How far the wall clock alone has jumped. */
   #jumpedMs = 0
   readonly #waiting = new Set<Wake>()
-  #advancing: Promise<void> = Promise.resolve()
+  readonly #advances = new SerialQueue()
 
   /** How far the wall clock is ahead of the machine's. */
   get aheadMs(): number {
@@ -50,9 +51,7 @@ export class ClusterClock implements Clock {
 
   /** Advances the time step by step, one call after another. `settled` resolves when the effects of a step are over. */
   advance(byMs: number, settled: () => Promise<void>): Promise<void> {
-    const done = this.#advancing.then(() => this.#advance(byMs, settled))
-    this.#advancing = done.catch(() => {})
-    return done
+    return this.#advances.run(() => this.#advance(byMs, settled))
   }
 
   async #advance(byMs: number, settled: () => Promise<void>): Promise<void> {

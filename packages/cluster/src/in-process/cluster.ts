@@ -17,6 +17,7 @@ import { administrator } from '../secure/users.ts'
 import { warn, warnOfExtraArguments } from '../warnings.ts'
 import { Access } from './access.ts'
 import { Admin } from './admin.ts'
+import { argumentCounts } from './argument-counts.ts'
 import { ClusterClock } from './cluster-clock.ts'
 import { type EventFilter, EventLog } from './event-log.ts'
 import { type ClusterReport, explain } from './explain.ts'
@@ -47,46 +48,12 @@ import { Topics } from './topics.ts'
 import { endTransactions, isTransactionalId, transactionCoordinatorOf } from './transactions.ts'
 import { Maintenance } from './maintenance.ts'
 import { addVoter, removeVoter } from './voters.ts'
-import { Waits } from './waits.ts'
+import { stoppedError, Waits } from './waits.ts'
 
 /** A step of the clock has settled after so many turns of the event loop without a frame or a write under way. */
 const quietTurnsMin = 3
 /** A step of the clock waits for frames no longer than this, since some never arrive. */
 const settleMsMax = 100
-
-const argumentCounts = {
-  start: 0,
-  reset: 0,
-  heal: 0,
-  controller: 0,
-  explain: 0,
-  topicNames: 0,
-  groupIds: 0,
-  credentials: 1,
-  consoleLink: 1,
-  node: 1,
-  kill: 1,
-  restart: 1,
-  addNode: 1,
-  addVoter: 1,
-  removeVoter: 1,
-  pause: 1,
-  resume: 1,
-  stop: 1,
-  partitionOneWay: 1,
-  failNext: 1,
-  createTopic: 1,
-  deleteTopic: 1,
-  compact: 1,
-  expire: 1,
-  coordinatorOf: 1,
-  transactionCoordinatorOf: 1,
-  membersOf: 1,
-  deleteGroup: 1,
-  configureGroup: 2,
-  leaderOf: 2,
-  lagOf: 2,
-}
 
 /**
  * Starts a real cluster in this process, with sockets, quorum and logs for each node. Resolves when it takes records.
@@ -125,6 +92,8 @@ export class Cluster implements AsyncDisposable {
   /** The voters that the quorum began with. */
   readonly #founderIds: readonly NodeId[]
   #endWatch: () => void = () => {}
+  #starting: Promise<void> | null = null
+  #stopping: Promise<void> | null = null
 
   static {
     warnOfExtraArguments(Cluster.prototype, argumentCounts)
@@ -174,6 +143,19 @@ export class Cluster implements AsyncDisposable {
     return testkitClientId
   }
 
+  /** Runs at the beginning of `reset` and `stop`, while the nodes still serve clients. */
+  protected async closeClients(): Promise<void> {}
+
+  protected throwIfStopped(): void {
+    this.#waits.throwIfStopped()
+  }
+
+  /** Nodes may start again after `stop`, but not during it: they would outlive the cluster. */
+  #prepareToStart(): void {
+    if (this.#stopping !== null) throw stoppedError()
+    this.#waits.restarted()
+  }
+
   /** The events since the start or the last `reset`. */
   protected findEvents(filter: EventFilter): ClusterEvent[] {
     return this.#events.find(filter)
@@ -212,28 +194,37 @@ export class Cluster implements AsyncDisposable {
 
   /** Opens the ports of all nodes before it starts them, since each node must know all ports. */
   async start(): Promise<void> {
+    this.#prepareToStart()
+    if (this.#members.all.some(({ node }) => node === null))
+      this.#starting ??= this.#start().finally(() => (this.#starting = null))
+    await this.#starting
+  }
+
+  async #start(): Promise<void> {
     // Other threads salt the passwords while the nodes start.
     const grants = this.#security?.grants()
     await timersMove()
+    this.throwIfStopped()
     const members = this.#members.all
     const opened = await Promise.allSettled(members.map(member => member.open()))
     // Wait for all of them first: a member that opens after the cluster was given up would stay open.
     const failed = opened.find(each => each.status === 'rejected')
     if (failed !== undefined) throw failed.reason
     for (const member of members) member.start(this.#votersFor(member.nodeId))
-    const brokerCount = members.length
-    await this.#waits.for(
-      Promise.all(
-        this.#members.live.map(node =>
-          node.whenImage(image => unfencedCount(image) === brokerCount),
-        ),
-      ),
-      'the cluster did not come up',
-    )
+    await this.#allUnfenced('the cluster did not come up')
     this.#settings.remember()
     await this.#access.begin(this.#security?.userNames ?? [], await grants)
     this.#forgetEvents()
+    this.throwIfStopped()
     this.#endWatch = watchForgotten(this.brokers)
+  }
+
+  #allUnfenced(what: string): Promise<unknown> {
+    const brokerCount = this.nodeIds.length
+    const isComplete = (image: Image): boolean => unfencedCount(image) >= brokerCount
+    const members = this.#members
+    const waits = members.live.map(node => members.of(node).unlessDown(node.whenImage(isComplete)))
+    return this.#waits.for(Promise.all(waits), what)
   }
 
   /** Returns the running node. Throws if it is down or does not exist. */
@@ -257,12 +248,13 @@ export class Cluster implements AsyncDisposable {
    */
   async restart(nodeId: NodeId): Promise<void> {
     const member = this.#members.get(nodeId)
-    await member.shutdown()
-    await member.open()
-    member.start(this.#votersFor(nodeId))
+    this.#prepareToStart()
+    await member.restart(() => this.#votersFor(nodeId))
     if (this.#links.cuts.some(({ from, to }) => from === nodeId || to === nodeId)) return
     await this.#waits.for(
-      this.node(nodeId).whenImage(image => image.brokers.get(nodeId)?.fenced === false),
+      member.unlessDown(
+        this.node(nodeId).whenImage(image => image.brokers.get(nodeId)?.fenced === false),
+      ),
       `node ${nodeId} did not come back (${this.#members.downText})`,
     )
   }
@@ -275,6 +267,8 @@ export class Cluster implements AsyncDisposable {
     checkContacts(contacts)
     const nodeId = Math.max(...this.nodeIds) + 1
     const others = contacts
+      // A node that a concurrent call is adding has no port yet.
+      .filter(id => this.#members.get(id).ports.node !== 0)
       .map(id => `${loopbackHost}:${this.#members.get(id).ports.node}`)
       .join(',')
     const options = { ...this.#options, nodes: this.#founderIds.length, secured: this.#security }
@@ -309,12 +303,14 @@ export class Cluster implements AsyncDisposable {
 
   /** Stops a node as SIGTERM does: it hands over its leaderships and leaves. Without an id, stops the whole cluster. */
   async stop(nodeId?: NodeId): Promise<void> {
-    if (nodeId !== undefined) {
-      await this.#members.get(nodeId).shutdown()
-      return
-    }
+    if (nodeId !== undefined) return this.#members.get(nodeId).shutdown()
+    await (this.#stopping ??= this.#stopAll().finally(() => (this.#stopping = null)))
+  }
+
+  async #stopAll(): Promise<void> {
     this.#endWatch()
     this.#waits.stopped()
+    await this.closeClients()
     this.#requests.cancelAll()
     const isOnDisk = this.#options.inMemory === false
     await Promise.all(
@@ -332,21 +328,16 @@ export class Cluster implements AsyncDisposable {
    * removes all topics and groups. If nothing was broken it takes a few milliseconds.
    */
   async reset(): Promise<void> {
+    this.#prepareToStart()
+    await this.closeClients()
+    this.throwIfStopped()
     this.#requests.cancelAll()
     this.#clock.jump(systemClock.wallMs())
     this.heal()
     for (const member of this.#members.all) member.resume()
     const down = this.#members.all.filter(({ node }) => node === null)
     await Promise.all(down.map(({ nodeId }) => this.restart(nodeId)))
-    const brokerCount = this.nodeIds.length
-    await this.#waits.for(
-      Promise.all(
-        this.#members.live.map(node =>
-          node.whenImage(image => unfencedCount(image) === brokerCount),
-        ),
-      ),
-      'not every node took its place again',
-    )
+    await this.#allUnfenced('not every node took its place again')
     await this.#settings.restore()
     await this.#access.restore()
     await endTransactions(this.#members, this.#waits)
@@ -581,6 +572,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   async #settled(): Promise<void> {
+    this.throwIfStopped()
     const untilMs = systemClock.monotonicMs() + settleMsMax
     for (let quiet = 0; quiet < quietTurnsMin && systemClock.monotonicMs() < untilMs;) {
       await new Promise(resolve => setImmediate(resolve))

@@ -2,6 +2,7 @@ import { ClusterError } from '@trimaran/common'
 import { effectiveTopicConfig, emptyImage, type TopicImage } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { Admin } from './admin.ts'
+import { SerialQueue } from './serial-queue.ts'
 import type { Topics } from './topics.ts'
 
 /** How long a leader waits until its followers have moved their log starts as well. */
@@ -11,19 +12,25 @@ const requestTimeoutMs = 10_000
 export class Maintenance {
   readonly #admin: Admin
   readonly #topics: Topics
+  readonly #compactions = new SerialQueue()
 
   constructor(admin: Admin, topics: Topics) {
     this.#admin = admin
     this.#topics = topics
   }
 
-  async compact(name: string): Promise<void> {
+  /** Concurrent passes over one log would restart each other forever. */
+  compact(name: string): Promise<void> {
+    return this.#compactions.run(() => this.#compact(name))
+  }
+
+  async #compact(name: string): Promise<void> {
     const topic = this.#topic('compact', name, 'compact')
     const { members, waits, heard } = this.#admin
-    const compacted = topic.partitions.flatMap(({ partition, leader }) => {
+    const compacted = topic.partitions.map(({ partition, leader }) => {
       const led = members.liveNode(leader)?.broker?.replicas.partition(topic.id, partition)
       const upTo = led?.highWatermark ?? 0
-      return heard.map(node => node.broker?.replicas.compact(topic.id, partition, upTo))
+      return members.onEach(heard, node => node.broker?.replicas.compact(topic.id, partition, upTo))
     })
     await waits.for(Promise.all(compacted), `topic ${name} was not compacted`)
   }

@@ -38,6 +38,13 @@ export class Member {
   #gate = new PauseGate()
   #host: NodeHost | null = null
   #state: MemberState = 'stopped'
+  /** A host that is shutting down, and that `kill` can still interrupt. */
+  #draining: { readonly host: NodeHost; readonly interrupt: () => void } | null = null
+  /** Resolves when every earlier open, shutdown and kill has finished with the ports and the disk. */
+  #idle: Promise<unknown> = Promise.resolve()
+  #restarting: Promise<void> | null = null
+  #stopCount = 0
+  readonly #onDown = new Set<() => void>()
 
   constructor(nodeId: NodeId, config: ServerConfig, inMemory: boolean, context: MemberContext) {
     this.nodeId = nodeId
@@ -80,7 +87,52 @@ export class Member {
     return this.#host?.node ?? null
   }
 
-  async open(): Promise<void> {
+  /** Settles like `work`, or with the result of `onDown` if the node stops first and abandons it. */
+  async unlessDown<T>(work: Promise<T>, onDown: () => T = this.#throwStopped): Promise<T> {
+    const { promise: down, resolve } = Promise.withResolvers<void>()
+    this.#onDown.add(resolve)
+    try {
+      return await Promise.race([work, down.then(onDown)])
+    } finally {
+      this.#onDown.delete(resolve)
+    }
+  }
+
+  readonly #throwStopped = (): never => {
+    throw new ClusterError(
+      'STOPPING',
+      `node ${this.nodeId} was stopped while this call waited for it`,
+    )
+  }
+
+  /** Concurrent calls share one restart. A later `kill` or `shutdown` makes it reject. */
+  restart(voters: () => readonly VoterAddress[]): Promise<void> {
+    if (this.#restarting !== null) return this.#restarting
+    const restarting = Promise.all([this.shutdown(), this.open()])
+      .then(() => this.start(voters()))
+      .finally(() => {
+        if (this.#restarting === restarting) this.#restarting = null
+      })
+    return (this.#restarting = restarting)
+  }
+
+  /** Opens the ports and the disk, unless they are open. */
+  open(): Promise<void> {
+    const stopCount = this.#stopCount
+    const opening = this.#idle.then(async () => {
+      if (this.#stopCount !== stopCount) this.#throwStopped()
+      if (this.#host === null) await this.#open(stopCount)
+    })
+    return this.#track(opening)
+  }
+
+  /** Resolves when this transition and all earlier ones have finished. */
+  async #track(transition: Promise<unknown>): Promise<void> {
+    await (this.#idle = Promise.allSettled([this.#idle, transition]).then(() => {}))
+    await transition
+  }
+
+  async #open(stopCount: number): Promise<void> {
     const { clusterId, clock, random, logEvent, links, requests } = this.#context
     const { nodeId } = this
     const gate = new PauseGate()
@@ -105,21 +157,38 @@ export class Member {
           requests.handle({ nodeId, gate, connection, frame, node, image: () => this.node?.image }),
       },
     })
-    this.#host = host
     this.#ports = { client: host.boundPorts.clients[0] ?? 0, node: host.boundPorts.nodes }
-    await this.console?.open(this.#config, host, (level, phrase, fields) =>
-      logEvent(level, phrase, { nodeId, ...fields }),
-    )
+    try {
+      await this.console?.open(this.#config, host, (level, phrase, fields) =>
+        logEvent(level, phrase, { nodeId, ...fields }),
+      )
+      if (this.#stopCount !== stopCount) this.#throwStopped()
+      this.#host = host
+    } catch (error) {
+      await this.#kill(host)
+      throw error
+    }
   }
 
   start(voters: readonly VoterAddress[]): void {
-    this.#host?.start(voters)
+    const host = this.#host ?? this.#throwStopped()
+    if (host.node === null) host.start(voters)
     this.#state = 'running'
   }
 
-  async kill(): Promise<void> {
-    const host = this.#down('killed')
-    await Promise.all([host?.kill(), this.console?.close()])
+  kill(): Promise<void> {
+    const host = this.#takeHost() ?? this.#draining?.host
+    this.#draining?.interrupt()
+    this.#draining = null
+    if (host === undefined) return this.#track(Promise.resolve())
+    this.#state = 'killed'
+    return this.#track(this.#kill(host))
+  }
+
+  async #kill(host: NodeHost): Promise<void> {
+    this.#gate.discard()
+    this.#context.links.killed(this.nodeId)
+    await Promise.all([host.kill(), this.console?.close()])
   }
 
   async shutdown(options: { readonly handOver?: boolean } = {}): Promise<void> {
@@ -127,12 +196,22 @@ export class Member {
       const text = `node ${this.nodeId} is paused and cannot stop in order: resume it first, or kill it`
       throw new ClusterError('STOPPING', text)
     }
-    const host = this.#host
-    this.#host = null
+    const host = this.#takeHost()
     this.#state = 'stopped'
-    // The node still needs its links to hand over its leaderships.
-    await Promise.all([host?.shutdown(options), this.console?.close()])
-    if (this.#host === null) this.#context.links.killed(this.nodeId)
+    await this.#track(
+      Promise.all(host === null ? [] : [this.#drain(host, options), this.console?.close()]),
+    )
+  }
+
+  async #drain(host: NodeHost, options: { readonly handOver?: boolean }): Promise<void> {
+    const { promise: interrupted, resolve: interrupt } = Promise.withResolvers<void>()
+    this.#draining = { host, interrupt }
+    await Promise.race([host.node?.shutdown(options), interrupted])
+    if (this.#draining === null) return
+    this.#draining = null
+    await host.shutdown(options)
+    // Until here the node needed its links, to hand over its leaderships.
+    this.#context.links.killed(this.nodeId)
   }
 
   pause(): void {
@@ -145,12 +224,13 @@ export class Member {
     this.#context.links.resumed(this.nodeId)
   }
 
-  #down(state: MemberState): NodeHost | null {
+  /** Marks the node as down, which cancels a start in progress. */
+  #takeHost(): NodeHost | null {
     const host = this.#host
     this.#host = null
-    if (host !== null) this.#state = state
-    this.#gate.discard()
-    this.#context.links.killed(this.nodeId)
+    this.#restarting = null
+    this.#stopCount++
+    for (const notify of this.#onDown) notify()
     return host
   }
 

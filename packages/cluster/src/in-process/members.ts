@@ -1,5 +1,5 @@
 import { types } from 'node:util'
-import { ClusterError, type NodeId } from '@trimaran/common'
+import { ClusterError, must, type NodeId } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import type { ClusterNode } from '@trimaran/server/node'
 import { shown } from '../warnings.ts'
@@ -77,6 +77,20 @@ export class Members {
   /** Returns the node with this id, or null if it is down: the metadata may name such a leader, or −1 for none. */
   liveNode(nodeId: NodeId): ClusterNode | null {
     return this.#byId.get(nodeId)?.node ?? null
+  }
+
+  /** Runs `work` on each node, and stops waiting for a node that goes down. */
+  onEach(nodes: readonly ClusterNode[], work: (node: ClusterNode) => unknown): Promise<unknown> {
+    return Promise.all(
+      nodes.map(node => this.of(node).unlessDown(Promise.resolve(work(node)), () => {})),
+    )
+  }
+
+  of(node: ClusterNode): Member {
+    return must(
+      this.all.find(member => member.node === node),
+      'a live node has a member',
+    )
   }
 
   consoleOf(nodeId?: NodeId): MemberConsole {

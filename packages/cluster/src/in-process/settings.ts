@@ -8,6 +8,7 @@ import {
 import { type Admin, mustSucceed } from './admin.ts'
 import { checkGroupSettings } from './option-rules.ts'
 import { asText, type ConfigValues } from './options.ts'
+import { SerialQueue } from './serial-queue.ts'
 
 /** A group has a dozen keys, and one request may write 10,000 records. */
 const resourcesPerRequest = 500
@@ -16,6 +17,7 @@ const resourcesPerRequest = 500
 export class Settings {
   readonly #admin: Admin
   #atStart: Image | undefined
+  readonly #updates = new SerialQueue()
 
   constructor(admin: Admin) {
     this.#admin = admin
@@ -28,6 +30,11 @@ export class Settings {
   async configureGroup(groupId: string, settings: ConfigValues): Promise<void> {
     checkGroupSettings(groupId, settings)
     const wanted = new Map(Object.entries(asText(settings)))
+    // Each update waits to see its own values, which a concurrent one could overwrite first.
+    await this.#updates.run(() => this.#updateGroup(groupId, wanted))
+  }
+
+  async #updateGroup(groupId: string, wanted: ReadonlyMap<string, string>): Promise<void> {
     const resource = { resourceType: 'group', resourceName: groupId } as const
     const { resources } = await this.#admin.ask('alterConfigs', {
       validateOnly: false,

@@ -15,6 +15,7 @@ export class Waits {
   readonly #waiting = new Set<(error: ClusterError) => void>()
   /** The error of the last node that crashed, which is nearly always the reason why a wait fails. */
   #crash: unknown
+  #isStopped = false
 
   constructor(explain: () => string) {
     this.#explain = explain
@@ -29,6 +30,7 @@ export class Waits {
     const cancel = systemClock.wakeAt(systemClock.monotonicMs() + timeoutMs, () => {
       reject(this.error('RPC_TIMEOUT', `${what} within ${timeoutMs} ms`))
     })
+    if (this.#isStopped) reject(stoppedError())
     timersMove().catch(reject)
     this.#waiting.add(reject)
     const end = (): void => {
@@ -66,7 +68,16 @@ export class Waits {
 
   /** Nothing that is waited for can come from a cluster that has stopped. */
   stopped(): void {
+    this.#isStopped = true
     for (const reject of this.#waiting) reject(stoppedError())
+  }
+
+  restarted(): void {
+    this.#isStopped = false
+  }
+
+  throwIfStopped(): void {
+    if (this.#isStopped) throw stoppedError()
   }
 
   /** Returns an error with the state of the cluster in its message, and the last crash as its cause. */

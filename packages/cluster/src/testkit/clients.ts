@@ -95,6 +95,7 @@ export class Clients {
   readonly errors = new ConsumerErrors()
   readonly #cluster: Reachable
   #closings: Closing[] = []
+  #closed: Promise<void> = Promise.resolve()
 
   constructor(cluster: Reachable) {
     this.#cluster = cluster
@@ -146,7 +147,12 @@ export class Clients {
   }
 
   /** Resolves when all are closed, or after two seconds. */
-  async close(): Promise<void> {
+  close(): Promise<void> {
+    this.#closed = Promise.all([this.#closed, this.#closeOpenClients()]).then(() => {})
+    return this.#closed
+  }
+
+  async #closeOpenClients(): Promise<void> {
     const closings = this.#closings
     this.#closings = []
     if (closings.length === 0) return

@@ -81,6 +81,7 @@ export class LocalCluster extends Cluster implements TestCluster {
     waitMs: () => this.waitMs,
     events: filter => this.findEvents(filter),
     errors: this.#clients.errors,
+    throwIfStopped: () => this.throwIfStopped(),
   })
   readonly until: Until = this.#clusterWaits
   readonly events = {
@@ -166,18 +167,14 @@ export class LocalCluster extends Cluster implements TestCluster {
     )
   }
 
-  /** Clients of `connect` are closed first: they would go on to join groups and create topics. */
-  override async reset(): Promise<void> {
-    await this.disconnect()
-    await super.reset()
+  /** Clients of `connect` would go on to join groups and create topics. */
+  protected override closeClients(): Promise<void> {
+    return this.disconnect()
   }
 
   /** Clients of `connect` are closed first. */
   override async stop(nodeId?: number): Promise<void> {
-    if (nodeId === undefined) {
-      this.#clusterWaits.stopped()
-      await this.disconnect()
-    }
+    if (nodeId === undefined) this.#clusterWaits.stopped()
     await super.stop(nodeId)
   }
 
@@ -206,6 +203,7 @@ export class LocalCluster extends Cluster implements TestCluster {
   }
 
   get #access(): TopicAccess {
+    this.throwIfStopped()
     this.#topics ??= new TopicAccess({
       bootstrapServers: this.bootstrapServers,
       clientId: this.ownClientId,

@@ -27,6 +27,7 @@ interface Sources {
   readonly waitMs: () => number
   readonly events: (filter: EventFilter) => readonly ClusterEvent[]
   readonly errors: ConsumerErrors
+  readonly throwIfStopped: () => void
 }
 
 interface Wait<T> {
@@ -192,6 +193,7 @@ export class ClusterWaits implements Until {
       if (this.#stops !== stops) throw stoppedError()
       const found = look()
       if (found !== null) return found
+      this.#sources.throwIfStopped()
       if (performance.now() >= untilMs) throw this.#error(timeoutMs, wanted, seen())
       await new Promise(resolve => setTimeout(resolve, lookAgainMs))
     }
