@@ -7,6 +7,8 @@
 export const privateApis = [
   'zlib-handle',
   'grpc-stream',
+  'tls-parent',
+  'tls-context',
   'v8-flags',
   'stdio-blocking',
   'jest-state',

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { connect } from 'node:tls'
 import { markOwned } from '@trimaran/common'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { echo, framed, listening, text } from './support/listening.ts'
 import { authority, showing, tlsListening } from './support/tls-listening.ts'
 
@@ -69,6 +69,27 @@ test('as in Java, a trust store may hold an intermediate authority alone, or the
     'User:CN=bob',
     'refused',
   ])
+})
+
+test('without private APIs, concurrent clients get their own principals and bad ones are rejected', async () => {
+  vi.stubEnv('TRIMARAN_DISABLE_PRIVATE_APIS', 'tls-parent,tls-context')
+  onTestFinished(() => void vi.unstubAllEnvs())
+  const { whoIs, listener } = await tlsListening(required)
+  const rejected = [undefined, ...Object.values(bad)]
+  expect(await Promise.all(rejected.map(own => whoIs(own)))).toEqual(rejected.map(() => 'refused'))
+  await expect.poll(() => listener.connectionCount).toBe(0)
+  expect(await Promise.all([whoIs(alice), whoIs(certificateOf('bob'))])).toEqual([
+    'User:CN=alice,O=Shop',
+    'User:CN=bob',
+  ])
+  const issuer = createAuthority({ issuer: authority })
+  const withoutRoot = await tlsListening({
+    ...required,
+    'ssl.truststore.certificates': issuer.certificate,
+  })
+  expect(await withoutRoot.whoIs(showing(issueCertificate(issuer, { subject: 'bob' })))).toBe(
+    'refused',
+  )
 })
 
 test('a resumed session has the principal of the first one', async () => {

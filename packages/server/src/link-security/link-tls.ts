@@ -13,15 +13,12 @@ import {
 } from '@trimaran/security/principal-mapping'
 import type { Settings } from '@trimaran/security/settings'
 import { haveFilesChanged, loadTls, type TlsMaterial } from '@trimaran/security/tls-options'
-import { tlsServerOf } from '../ports/tls-server.ts'
+import { addressPairOf, tlsServerOf } from '../ports/tls-server.ts'
 import { type CertificateIdentity, emptyPrincipal } from './node-identity.ts'
 import { trustedCertificateOf } from './peer-certificate.ts'
 
 /** Both sides judge the certificate after the handshake, so that they can say why they refuse it. Node's HTTP/2 needs `h2`. */
 const common = { rejectUnauthorized: false, ALPNProtocols: ['h2'] }
-
-const pairOf = (socket: Socket): string =>
-  `${socket.remoteAddress} ${socket.remotePort} ${socket.localAddress} ${socket.localPort}`
 
 /** TLS on the connections of links, with one key store and one trust store. */
 export class LinkTls {
@@ -51,7 +48,7 @@ export class LinkTls {
     this.#server = tlsServerOf({ ...material.options, ...common, requestCert: true })
     this.#server.on('secureConnection', socket => {
       socket.on('error', () => {})
-      const resolve = this.#accepting.get(pairOf(socket))
+      const resolve = this.#accepting.get(addressPairOf(socket))
       if (resolve === undefined) socket.destroy()
       else resolve(socket)
     })
@@ -68,7 +65,7 @@ export class LinkTls {
   }
 
   accept(socket: Socket): Promise<TLSSocket> {
-    const pair = pairOf(socket)
+    const pair = addressPairOf(socket)
     return new Promise<TLSSocket>((resolve, reject) => {
       this.#accepting.set(pair, resolve)
       socket.once('close', () => reject(new Error('the TLS handshake has failed')))

@@ -12,6 +12,9 @@ export function trustedCertificateOf(
   socket: TLSSocket,
   ca: readonly string[] | undefined,
 ): X509Certificate | string {
+  // The handshake is bound to the TLS session with this function, which Deno lacks.
+  if (typeof socket.exportKeyingMaterial !== 'function')
+    return 'this runtime does not support TLS between nodes; run the node on Node.js'
   const chain = chainOf(socket.getPeerCertificate(true))
   const [certificate] = chain
   if (certificate === undefined) return 'it has shown no certificate'

@@ -1,10 +1,11 @@
 import type { Socket } from 'node:net'
 import type { Server, TLSSocket } from 'node:tls'
 import { anonymous, type Principal } from '@trimaran/common'
+import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import { subjectOf } from '@trimaran/security/distinguished-name'
 import { type MappingRules, principalOfCertificate } from '@trimaran/security/principal-mapping'
 import type { TlsMaterial } from '@trimaran/security/tls-options'
-import { tlsServerOf } from '../ports/tls-server.ts'
+import { addressPairOf, tlsServerOf } from '../ports/tls-server.ts'
 import type { RareLines } from './rare-lines.ts'
 
 /** The first byte of a TLS connection. As the first of a Kafka request it would announce 352 MiB. */
@@ -38,7 +39,9 @@ interface Handshake {
 export class TlsHandshakes {
   readonly #options: TlsHandshakesOptions
   readonly #server: Server
+  readonly #usesParent = canUsePrivateApi('tls-parent')
   readonly #open = new WeakMap<Socket, Handshake>()
+  readonly #byAddressPair = new Map<string, Socket>()
 
   constructor(options: TlsHandshakesOptions) {
     this.#options = options
@@ -64,6 +67,8 @@ export class TlsHandshakes {
     }
     const { listenerName, lines, deadlineMs } = this.#options
     const { remoteAddress } = socket
+    const pair = this.#usesParent ? null : addressPairOf(socket)
+    if (pair !== null) this.#byAddressPair.set(pair, socket)
     const refuse: Handshake['refuse'] = (phrase, fields) => {
       lines.warn(phrase, listenerName, { remoteAddress, ...fields })
       this.#open.delete(socket)
@@ -75,6 +80,7 @@ export class TlsHandshakes {
       deadlineMs,
     )
     const end = (secured: Secured | null): void => {
+      if (pair !== null) this.#byAddressPair.delete(pair)
       clearTimeout(deadline)
       socket.off('close', closed)
       done(secured)
@@ -139,10 +145,15 @@ export class TlsHandshakes {
     socket.destroy()
   }
 
-  /** Node has no public way from a TLS socket to the socket under it. Without this one no client would be served. */
+  /**
+   * Node has no public way from a TLS socket to the socket under it. The fallback cannot match a
+   * socket that is already destroyed, so some failed handshakes are not logged.
+   */
   #handshakeOf(socket: TLSSocket): Handshake | undefined {
-    const { _parent: under } = socket as TLSSocket & { readonly _parent: Socket }
-    return this.#open.get(under)
+    const under = this.#usesParent
+      ? (socket as TLSSocket & { readonly _parent: Socket })['_parent']
+      : this.#byAddressPair.get(addressPairOf(socket))
+    return under && this.#open.get(under)
   }
 }
 
