@@ -147,8 +147,8 @@ export const stages: readonly Stage[] = [
   {
     tier: 'ci',
     name: 'cli',
-    about: "commands, Kafka's scripts, a node's process, examples",
-    files: [cli, slowServer, 'examples/**/*'],
+    about: "commands, Kafka's scripts, a node's process, examples, concurrent API calls",
+    files: [cli, slowServer, 'examples/**/*', 'test-cluster/async-api/*'],
     except: [slowCli],
     workers: 3,
     triesTwice: true,
@@ -383,6 +383,13 @@ export const stages: readonly Stage[] = [
     name: 'installs',
     about: 'everything after every way to install',
     files: [install],
+  },
+  {
+    tier: 'campaign',
+    name: 'runtimes',
+    about: "Node 22 to 26, Yarn Plug'n'Play, Bun, Deno, Jest and Confluent's client",
+    files: ['test-cluster/runtimes/*'],
+    triesTwice: true,
   },
   {
     tier: 'campaign',
