@@ -84,7 +84,7 @@ async function probeContinuously(cluster: SecuredCluster): Promise<string[]> {
   const running = (async () => {
     for (let round = 0; !stop.signal.aborted; round++) {
       outcomes.push(...(await probes[round % 4 === 0 ? 1 : 0]()))
-      await sleep(150)
+      await sleep(250)
     }
   })()
   onTestFinished(() => (stop.abort(), running))
@@ -126,12 +126,13 @@ test.skipIf(!hasRelease(release))(
     await roll(brokerUser('old'))
     await expectAll(asOld, 'linked')
 
-    await roll(brokerUser('new'))
+    // One roll covers two rotations: restarted nodes use SCRAM with the others, and the secret
+    // with each other.
+    await roll({ ...brokerUser('new'), ...secret, 'node.link.secret.fallback': 'true' })
     await deleteCredential(client, 'old', mechanism)
     await expectAll(asOld, 'rejected')
     await expectAll(asNew, 'linked')
 
-    await roll({ ...brokerUser('new'), ...secret, 'node.link.secret.fallback': 'true' })
     await roll({ ...brokerUser('new'), ...secret })
     await expectAll(asNew, 'rejected')
     await expectAll(await outsider(cluster, secret), 'linked')

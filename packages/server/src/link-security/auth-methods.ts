@@ -31,8 +31,8 @@ export interface LinkAuthMethod extends Passwords {
 }
 
 /**
- * Returns the node's methods, the strongest first. The list is empty only for a dedicated controller
- * without credentials. Throws BAD_CONFIG.
+ * Returns the node's methods, the strongest first. The list is empty only for a dedicated
+ * controller without credentials. Throws BAD_CONFIG.
  */
 export async function loadAuthMethods(config: LinkConfig): Promise<readonly LinkAuthMethod[]> {
   const secrets = await readSecrets(config.properties, 'node.link.secret')
@@ -142,7 +142,10 @@ async function methodOf(
 const hasKeyStore = (settings: Settings): boolean =>
   ['ssl.keystore.location', 'ssl.keystore.key'].some(key => filled(settings(key)) !== undefined)
 
-/** A broker that only dials the controller listener may have no key store for it. Then that of another listener serves. */
+/**
+ * A broker that only dials the controller listener may have no key store for it. Then that of
+ * another listener serves.
+ */
 async function tlsOf(
   asking: NodeListener | undefined,
   config: LinkConfig,

@@ -18,7 +18,10 @@ export interface Securing {
   abort(): void
 }
 
-/** Lets one client of gRPC secure its connection with our handshake, where it would make that of TLS. */
+/**
+ * Lets one client of gRPC secure its connection with our handshake, where it would make that of
+ * TLS.
+ */
 export function securedCredentials(grpc: typeof Grpc, secure: Secure): Securing {
   const underWay = new Set<AbortController>()
   let isAborted = false

@@ -1,4 +1,6 @@
-/** Checks every frame of a link, in both directions, against the scopes that the peer has proved. */
+/**
+ * Checks every frame of a link, in both directions, against the scopes that the peer has proved.
+ */
 import { type Clock, ClusterError, concatBytes, type LogEvent, type NodeId } from '@trimaran/common'
 import { controllerCalls, type ControllerRequests } from '@trimaran/metadata'
 import type { Link } from '../link-types.ts'

@@ -21,7 +21,9 @@ import {
 
 /** A handshake takes milliseconds, and on a slow link as long as a dial may. */
 const handshakeMaxMs = 10_000
-/** Each holds a message of 4 KiB or a TLS handshake. A further one takes the place of the oldest. */
+/**
+ * Each holds a message of 4 KiB or a TLS handshake. A further one takes the place of the oldest.
+ */
 const unauthenticatedMax = 256
 /** Refused nodes dial twice a second, and other peers as often as they like. */
 const refusalLinesMax = 10
@@ -40,20 +42,28 @@ export interface Connected {
   readonly grant: LinkGrant
 }
 
-/** Stands between the sockets of a node's links and gRPC, which gets a connection only when the peer is authenticated. */
+/**
+ * Stands between the sockets of a node's links and gRPC, which gets a connection only when the peer
+ * is authenticated.
+ */
 export class LinkGuard {
   readonly #config: LinkConfig
   readonly #logEvent: LogEvent
   #methods: readonly LinkAuthMethod[]
   /** Why a node without methods takes no links. */
   readonly #unavailableReason: string
-  /** The settings of stores that were changed for this broker while it ran, and those that `#methods` were loaded with. */
+  /**
+   * The settings of stores that were changed for this broker while it ran, and those that
+   * `#methods` were loaded with.
+   */
   #dynamic: Entries = []
   #loadedDynamic: Entries = []
   /** Loads run one after the other, so that an older one never replaces a newer one. */
   #lastLoad: Promise<void> = Promise.resolve()
   #reloadFailure: string | null = null
-  /** The connections that have proved nothing yet, the oldest first. The function ends their watch. */
+  /**
+   * The connections that have proved nothing yet, the oldest first. The function ends their watch.
+   */
   readonly #unauthenticated = new Map<Socket, () => void>()
   readonly #logged = new Set<string>()
   #loggedSinceMs = -Infinity
@@ -86,7 +96,10 @@ export class LinkGuard {
     return this.#config.links.mode === 'accept'
   }
 
-  /** Secures a connection that begins with the preface. Resolves with null if the peer is refused or has left. */
+  /**
+   * Secures a connection that begins with the preface. Resolves with null if the peer is refused or
+   * has left.
+   */
   async accept(
     socket: Socket,
     objectionTo: (claim: Claim) => string | null,
@@ -134,7 +147,10 @@ export class LinkGuard {
     return `${unauthenticatedPrefix}the peer refuses node ${nodeId}: ${why}`
   }
 
-  /** Secures a connection that this node has opened. The message of a refusal begins with `unauthenticatedPrefix`. */
+  /**
+   * Secures a connection that this node has opened. The message of a refusal begins with
+   * `unauthenticatedPrefix`.
+   */
   async connect(socket: Socket, dial: Dial, signal: AbortSignal): Promise<Connected> {
     const { remoteAddress: host, remotePort: port = 0 } = socket
     const { toNodeId } = dial.claim
@@ -272,7 +288,10 @@ export class LinkGuard {
     }
   }
 
-  /** Kafka's files often give separate controllers `CONTROLLER:PLAINTEXT` and no key at all. That is what they ask for. */
+  /**
+   * Kafka's files often give separate controllers `CONTROLLER:PLAINTEXT` and no key at all. That is
+   * what they ask for.
+   */
   #dialsPlainControllers(): boolean {
     const { links, roles, properties } = this.#config
     return (

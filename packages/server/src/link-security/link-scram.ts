@@ -1,6 +1,6 @@
 /**
- * Authenticates nodes with different SCRAM users against the credentials in the metadata. Proofs and
- * signatures are those of RFC 5802, with the handshake transcript as the AuthMessage. Each node
+ * Authenticates nodes with different SCRAM users against the credentials in the metadata. Proofs
+ * and signatures are those of RFC 5802, with the handshake transcript as the AuthMessage. Each node
  * proves its own password: a server signature alone shows only that its sender has the metadata.
  */
 import { isScramProofValid, scramUserAccount } from '@trimaran/broker'

@@ -17,7 +17,10 @@ import { addressPairOf, tlsServerOf } from '../ports/tls-server.ts'
 import { type CertificateIdentity, emptyPrincipal } from './node-identity.ts'
 import { trustedCertificateOf } from './peer-certificate.ts'
 
-/** Both sides judge the certificate after the handshake, so that they can say why they refuse it. Node's HTTP/2 needs `h2`. */
+/**
+ * Both sides judge the certificate after the handshake, so that they can say why they refuse it.
+ * Node's HTTP/2 needs `h2`.
+ */
 const common = { rejectUnauthorized: false, ALPNProtocols: ['h2'] }
 
 /** TLS on the connections of links, with one key store and one trust store. */
@@ -97,7 +100,10 @@ export class LinkTls {
     return checkServerIdentity(host, certificate.toLegacyObject()) === undefined
   }
 
-  /** Mapping rules may be written for clients alone. A certificate that none of them matches keeps its subject. */
+  /**
+   * Mapping rules may be written for clients alone. A certificate that none of them matches keeps
+   * its subject.
+   */
   identityOf({ raw, subjectAltName, fingerprint256 }: X509Certificate): CertificateIdentity {
     const subject = subjectOf(raw)
     const principal = principalOfCertificate(raw, this.#rules) ?? userPrincipal(subject)

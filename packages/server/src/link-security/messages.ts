@@ -72,13 +72,19 @@ export function frameOf<T>(codec: MessageCodec<T>, message: T): Buffer {
   return frame
 }
 
-/** Resolves when the socket has taken the frame. Node ends the process if HTTP/2 gets a socket with a write under way. */
+/**
+ * Resolves when the socket has taken the frame. Node ends the process if HTTP/2 gets a socket with
+ * a write under way.
+ */
 export const send = (socket: Socket, frame: Buffer): Promise<void> =>
   new Promise(
     (resolve, reject) => void socket.write(frame, error => (error ? reject(error) : resolve())),
   )
 
-/** Reads one message, and nothing of what follows it. Rejects if it is invalid or the connection ends first. */
+/**
+ * Reads one message, and nothing of what follows it. Rejects if it is invalid or the connection
+ * ends first.
+ */
 export async function readMessage<T>(
   socket: Socket,
   codec: MessageCodec<T>,

@@ -5,8 +5,8 @@ const serverAuth = '1.3.6.1.5.5.7.3.1'
 const chainLengthMax = 10
 
 /**
- * Returns the peer's certificate, or why it is not taken. TLS has shown by then that the peer has its key. Every node is
- * a server, so a certificate that is only for clients is no node's.
+ * Returns the peer's certificate, or why it is not taken. TLS has shown by then that the peer has
+ * its key. Every node is a server, so a certificate that is only for clients is no node's.
  */
 export function trustedCertificateOf(
   socket: TLSSocket,
@@ -38,7 +38,9 @@ function chainOf(first: DetailedPeerCertificate): readonly X509Certificate[] {
   return chain
 }
 
-/** Node calls the extended key usages `keyUsage`. Without them a certificate serves every purpose. */
+/**
+ * Node calls the extended key usages `keyUsage`. Without them a certificate serves every purpose.
+ */
 const isForServers = ({ keyUsage }: X509Certificate): boolean =>
   (keyUsage as readonly string[] | undefined)?.includes(serverAuth) ?? true
 
@@ -52,8 +54,9 @@ const hasIssued = (issuer: X509Certificate, certificate: X509Certificate): boole
   certificate.verify(issuer.publicKey)
 
 /**
- * Many brokers have a certificate that is only for servers, since Kafka asks for none of a broker that dials. OpenSSL
- * refuses it from the dialling side, and Node has no call that verifies a chain for another purpose.
+ * Many brokers have a certificate that is only for servers, since Kafka asks for none of a broker
+ * that dials. OpenSSL refuses it from the dialling side, and Node has no call that verifies a chain
+ * for another purpose.
  */
 function leadsToTrust(chain: readonly X509Certificate[], trustedPems: readonly string[]): boolean {
   const trusted = parsed(trustedPems)
