@@ -22,9 +22,9 @@ const authority = createAuthority()
 const token = 'a token for the monitors'
 const remote = { host: 'kafka.internal' }
 
-function writeKeyStore(name: string, issuer = authority): string {
+function writeKeyStore(name: string, issuer = authority, validity = {}): string {
   const hosts = ['127.0.0.1', remote.host]
-  const { key, certificate } = issueCertificate(issuer, { subject: 'node', hosts })
+  const { key, certificate } = issueCertificate(issuer, { subject: 'node', hosts, ...validity })
   writeFileSync(join(scratch, name), key + certificate)
   return join(scratch, name)
 }
@@ -97,6 +97,14 @@ test('a remote user logs in over TLS, and plaintext serves only probes and local
 
 test('TLS without a key store fails at startup', async () => {
   await expect(serveTls({})).rejects.toThrow(/HTTP.*ssl.keystore.location/)
+})
+
+test('an expired certificate is reported, and the node still starts', async () => {
+  const validity = { notBefore: new Date('2020-01-01'), notAfter: new Date('2021-01-01') }
+  const store = writeKeyStore('expired.pem', authority, validity)
+  const config = { 'http.ssl.enable': true, 'listener.name.http.ssl.keystore.location': store }
+  await using cluster = await startCluster({ nodes: 1, console: true, config })
+  expect((await get(`${cluster.consoleUrl}/status`)).body).toContain('cannot verify listener HTTP')
 })
 
 test('a renewed certificate is served without a restart', async () => {

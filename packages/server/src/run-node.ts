@@ -229,7 +229,7 @@ async function open(
   let door: ConsoleDoor | null = null
   const node = (): ClusterNode | null => host?.node ?? null
   // This comes first: a supervisor that restarts what hangs must hear from a node that waits, or recovers its logs.
-  const httpPort = await answerHttp(given, { faults, node, door: () => door, logEvent, onHttp })
+  const http = await answerHttp(given, { faults, node, door: () => door, logEvent, onHttp })
   const ports = { random, logEvent, host: () => host }
   const { config, clusterId } = await claim(given, stored, room, ports)
   // A cluster id that is drawn now cannot be that of other nodes.
@@ -237,10 +237,11 @@ async function open(
   const start = async (): Promise<readonly [NodeHost, ClusterNode]> => {
     const place = { config, clusterId, random, logEvent, room, faults, isAlone }
     host = await openHost(parts, place, options)
+    if (http !== null) host.warningSources.add(http)
     // The key is written before the node serves, since `cluster up` reads it then.
     const openDoor = await prepareConsole(config, logEvent, options.startedBy)
     const started = host.start(config.voters)
-    door = openDoor(host, httpPort)
+    door = openDoor(host, http?.port ?? null)
     return [host, started]
   }
   const [{ endpoints, boundPorts }, first] = await start()
@@ -372,8 +373,8 @@ interface HttpOptions {
   readonly logEvent: LogEvent
 }
 
-/** Returns the port, or null if the node has no HTTP listener. */
-async function answerHttp(config: ServerConfig, options: HttpOptions): Promise<number | null> {
+/** Returns null if the node has no HTTP listener. */
+async function answerHttp(config: ServerConfig, options: HttpOptions): Promise<HttpServer | null> {
   const { socketsOf } = await import('./exposure/sockets.ts')
   const httpListener = socketsOf(config).find(({ role }) => role === 'http')
   if (httpListener === undefined) return null
@@ -384,12 +385,14 @@ async function answerHttp(config: ServerConfig, options: HttpOptions): Promise<n
   const access = await httpAccessOf(config, logEvent)
   const serve = (address: HostPort): Promise<HttpServer> =>
     serveHttp(address, node, faults?.answer.bind(faults), access, hasConsole ? door : null)
-  const { port } = await serve(httpListener).catch((error: unknown) => {
+  const server = await serve(httpListener).catch((error: unknown) => {
     if (httpListener.isSpare !== true) throw error
     return serve({ ...httpListener, port: 0 })
   })
-  const readers =
-    access.token === null
+  const { port } = server
+  const readers = !access.trustsLoopback
+    ? 'only requests with http.token'
+    : access.token === null
       ? 'this machine; others need http.token'
       : 'this machine, and others with the token'
   logEvent('info', 'http served', {
@@ -398,7 +401,7 @@ async function answerHttp(config: ServerConfig, options: HttpOptions): Promise<n
     ...(access.isSecured && { readers }),
   })
   onHttp?.({ host: httpListener.host, port })
-  return port
+  return server
 }
 
 async function tuneV8(random: Random, memory: ServerConfig['memory']): Promise<void> {

@@ -42,6 +42,7 @@ export class MemberConsole {
       () => this.#door,
     )
     this.#port = this.#server.port
+    host.warningSources.add(this.#server)
     host.consolePort = this.#port
   }
 

@@ -30,7 +30,7 @@ export async function httpAccessOf(config: ServerConfig, logEvent: LogEvent): Pr
     token,
     trustsLoopback: new Settings(properties).boolean('http.trust.loopback'),
     https: hasHttpTls(properties)
-      ? await (await import('../http/https.ts')).openHttps(properties, logEvent)
+      ? await (await import('../http/https.ts')).openHttps(config, logEvent)
       : null,
     ownHosts: [hostname(), ...addresses.map(each => each?.host ?? '')].map(name =>
       name.toLowerCase(),

@@ -30,6 +30,7 @@ const requestTimeoutMs = 5_000
 
 export interface HttpServer {
   readonly port: number
+  warnings(): readonly string[]
   close(): void
 }
 
@@ -78,6 +79,7 @@ export async function serveHttp(
   const extra = await bind(server, address)
   return {
     port: (server.address() as AddressInfo).port,
+    warnings: () => access.https?.warnings() ?? [],
     close() {
       server.close()
       extra?.close()

@@ -6,6 +6,7 @@ import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
 import type { LogEvent } from '@trimaran/common'
 import { httpListenerName } from '../config/http-tls.ts'
+import type { ServerConfig } from '../config/server-config.ts'
 import { TlsListeners } from '../listener/tls-listeners.ts'
 import type { ConnectionTable } from './connection-table.ts'
 
@@ -15,17 +16,19 @@ const tlsHandshakeRecord = 0x16
 export interface Https {
   /** Performs the TLS handshake on the server's connections before the HTTP parser gets them. */
   attach(server: Server, connections: ConnectionTable): void
+  /** Reports an expired certificate, for the health report. */
+  warnings(): readonly string[]
   close(): void
 }
 
 /** Loads the key store, and reloads it when its files change. Throws BAD_CONFIG. */
 export async function openHttps(
-  properties: ReadonlyMap<string, string>,
+  { properties, jvmTrustStore }: ServerConfig,
   logEvent: LogEvent,
 ): Promise<Https> {
   // As with SASL_SSL, users authenticate above TLS, so the unprefixed ssl.client.auth is ignored.
   const protocols = new Map([[httpListenerName, 'SASL_SSL' as const]])
-  const tls = await TlsListeners.open({ protocols, properties, logEvent })
+  const tls = await TlsListeners.open({ protocols, properties, jvmTrustStore, logEvent })
   return {
     attach(server, connections) {
       const handlers = server.listeners('connection') as ((socket: Socket) => void)[]
@@ -44,6 +47,7 @@ export async function openHttps(
         })
       })
     },
+    warnings: () => tls.warnings(),
     close: () => tls.close(),
   }
 }
