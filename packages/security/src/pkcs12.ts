@@ -15,6 +15,7 @@ const oids = {
   encryptedKeyBag: '1.2.840.113549.1.12.10.1.2',
   certificateBag: '1.2.840.113549.1.12.10.1.3',
   localKeyId: '1.2.840.113549.1.9.21',
+  pbes2: '1.2.840.113549.1.5.13',
   pbmac1: '1.2.840.113549.1.5.14',
   /** Java marks trusted certificate entries with this attribute. */
   trustedUsage: '2.16.840.1.113894.746875.1.1',
@@ -68,7 +69,7 @@ function at(node: Asn1, ...[index, ...rest]: readonly number[]): Asn1 {
 
 function integerOf(node: Asn1, min: number, max: number): number {
   const value = forge.asn1.derToInteger(bytesOf(node))
-  if (value < min || value > max) throw new Error('unsupported MAC parameter')
+  if (value < min || value > max) throw new Error('unsupported key derivation parameter')
   return value
 }
 
@@ -106,6 +107,9 @@ function hmacOf(macData: Asn1, password: string): ReturnType<typeof createHmac> 
 
 /** Returns null for a wrong password. */
 function decrypt(algorithm: Asn1, ciphertext: Asn1, password: string): Asn1 | null {
+  const derivation = typeOf(algorithm) === oids.pbes2 ? at(algorithm, 1, 0, 1) : at(algorithm, 1)
+  // Forge does not limit the iteration count, and a store need not have a MAC that covers it.
+  integerOf(at(derivation, 1), 1, iterationsMax)
   const cipher = pbe.getCipher(typeOf(algorithm), at(algorithm, 1), password)
   cipher.update(forge.util.createBuffer(bytesOf(ciphertext)))
   try {

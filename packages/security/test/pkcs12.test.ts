@@ -1,5 +1,6 @@
 import { createHmac, createPrivateKey, pbkdf2Sync, X509Certificate } from 'node:crypto'
 import { createSecureContext } from 'node:tls'
+import fc from 'fast-check'
 import forge from 'node-forge'
 import { expect, test } from 'vitest'
 import { openPkcs12 } from '../src/pkcs12.ts'
@@ -73,4 +74,55 @@ test('a private key may have its own password', () => {
   const store = storeOf({ passphrase: 'other' })
   expect(open(store)).toEqual({ problem: 'key password' })
   expect(open(store, { keyPassword: 'other' })).toEqual(expected)
+})
+
+const withoutMac = (...bags) => sequence(integer(3), data(sequence(data(sequence(...bags)))))
+
+test('an excessive iteration count is rejected in a store without a MAC', () => {
+  const derivation = sequence(octets(Buffer.alloc(8)), tagged(2)(Buffer.of(0x4c, 0x4b, 0x41)))
+  const cipher = typed('3.7', octets(Buffer.alloc(8)))
+  for (const algorithm of [
+    typed('1.5.13', sequence(typed('1.5.12', derivation), cipher)),
+    typed('1.12.1.3', derivation),
+  ]) {
+    const bag = typed('1.12.10.1.2', explicit(sequence(algorithm, octets(Buffer.alloc(16)))))
+    expect(() => open(withoutMac(bag))).toThrow('unsupported')
+  }
+})
+
+test('a key that OpenSSL encrypted is read with any password, cipher and trailing bytes', () => {
+  const property = fc.property(
+    fc.string({ unit: 'grapheme', minLength: 1 }),
+    fc.constantFrom('aes-128-cbc', 'aes-192-cbc', 'aes-256-cbc', 'des-ede3-cbc'),
+    fc.uint8Array(),
+    (passphrase, cipher, trailing) => {
+      const store = withoutMac(typed('1.12.10.1.2', explicit(keyOf({ cipher, passphrase }))))
+      const bytes = Buffer.concat([store, trailing])
+      expect(open(bytes, { keyPassword: passphrase }).keys).toEqual(expected.keys)
+      expect(open(bytes, { keyPassword: `${passphrase}x` })).toEqual({ problem: 'key password' })
+    },
+  )
+  fc.assert(property, { seed: 52, numRuns: 25 })
+})
+
+test('a corrupt or truncated store is rejected, or yields the original entries', () => {
+  const store = storeOf()
+  const entriesOf = bytes => {
+    try {
+      const result = open(bytes)
+      return 'problem' in result ? null : result
+    } catch {
+      // The key store thread reports exceptions as configuration errors.
+      return null
+    }
+  }
+  const offsets = fc.nat(store.length - 1)
+  const property = fc.property(offsets, fc.integer({ min: 1, max: 255 }), (offset, mask) => {
+    const corrupt = Buffer.from(store)
+    corrupt[offset] ^= mask
+    expect([null, expected]).toContainEqual(entriesOf(corrupt))
+    expect(entriesOf(store.subarray(0, offset))).toBeNull()
+  })
+  expect(entriesOf(store)).toEqual(expected)
+  fc.assert(property, { seed: 52, numRuns: 300 })
 })
