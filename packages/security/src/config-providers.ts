@@ -15,11 +15,30 @@ const credentialKey =
 export const isProviderKey = (key: string): boolean => `${key}.`.startsWith(`${listKey}.`)
 
 /** Requires a plausible provider name, so that random passwords rarely match. */
-export const hasReference = (text: string): boolean => /\$\{\s*[\w.-]+\s*:[^}]*\}/.test(text)
+const plausibleReference = /\$\{\s*[\w.-]+\s*:[^}]*\}/g
+export const hasReference = (text: string): boolean => text.search(plausibleReference) !== -1
+
+/** A common provider name, a secret's name, a path or an environment variable. */
+const typicalReference = [/env|file|dir|vault|secret|pass|token|:\//i, /[A-Z]+_[A-Z]+/]
+
+/**
+ * Distinguishes a forgotten provider from a generated password such as `x9${a:b}Q`. Returns true if
+ * a reference has a typical form, or if a credential in the text consists only of references.
+ */
+export function hasPlaceholder(text: string): boolean {
+  const references = text.match(plausibleReference) ?? []
+  if (references.some(each => typicalReference.some(pattern => pattern.test(each)))) return true
+  return text
+    .replaceAll(plausibleReference, '\0')
+    .split(/[\s"'=,;:@]/)
+    .some(word => word.includes('\0') && !/[a-z\d]/i.test(word))
+}
 
 export interface ResolveOptions {
   /** A reference to an undeclared provider is an error. Otherwise it stays, as in Kafka. */
   readonly isStrict: boolean
+  /** The value names principals or resources, so it cannot be a generated password. */
+  readonly hasNames?: boolean
   /** The value comes from a client, so only providers with an allowlist may resolve it. */
   readonly isRemote?: boolean
 }
@@ -28,11 +47,13 @@ export class ConfigProviders {
   readonly #properties: ReadonlyMap<string, string>
   readonly #environment: Environment
   readonly #names: readonly string[]
+  readonly #isConfigured: boolean
 
   constructor(properties: ReadonlyMap<string, string>, environment: Environment) {
     this.#properties = properties
     this.#environment = environment
     this.#names = (properties.get(listKey) ?? '').split(/[\s,]+/).filter(name => name !== '')
+    this.#isConfigured = [...properties].some(([key, value]) => isProviderKey(key) && value !== '')
   }
 
   /** Returns the keys of undeclared providers, unsupported classes and unknown parameters. */
@@ -47,13 +68,15 @@ export class ConfigProviders {
   }
 
   /** Throws BAD_CONFIG where Kafka would use the text of the reference as the value. */
-  resolve(key: string, text: string, { isStrict, isRemote = false }: ResolveOptions): string {
+  resolve(key: string, text: string, options: ResolveOptions): string {
+    const { isStrict, hasNames = false, isRemote = false } = options
+    const isIntended = hasNames || this.#isConfigured || hasPlaceholder(text)
     const resolved = text.replaceAll(
       referencePattern,
       (reference, ...groups: (string | undefined)[]) => {
         const [name = '', path = '', entry = ''] = groups
         if (!this.#names.includes(name)) {
-          if (isStrict && hasReference(reference)) throw undeclaredProvider(key)
+          if (isStrict && isIntended && hasReference(reference)) throw undeclaredProvider(key)
           return reference
         }
         try {

@@ -177,3 +177,29 @@ test('a dynamic config resolves only store secrets, within a static allowlist', 
   expect(() => resolve('key.password', '${other:PATH}')).toThrow('does not list')
   expect(() => resolve('keystore.location', '${dir:DIR:admin}')).toThrow('only for a password')
 })
+
+test.each(['x9${a:b}Q', '${a:b}7', 'pa${ss:wo}'])(
+  'the password %s is literal, with a warning, unless providers are configured',
+  password => {
+    const file = `http.token=${password}`
+    const addScram = [`SCRAM-SHA-256=[name=a,password=${password}]`]
+    const { properties, notices } = loadConfig({ file, addScram })
+    expect(properties.get('http.token')).toBe(password)
+    const keys = ['http.token', '--add-scram']
+    expect(notices.map(({ fields }) => fields)).toContainEqual({ keys })
+    expect(() => loadConfig({ file: `${file}\nconfig.providers=env` })).toThrow('does not list')
+  },
+)
+
+test.each([
+  'http.token=${a:b}',
+  'http.token=${a:b}-${c:d}',
+  'http.token=prefix${env:token}',
+  'http.token=prefix${a:/run/secrets:token}',
+  'http.token=prefix${a:HTTP_TOKEN}',
+  'sasl.jaas.config=Module required user_a="x${a:b}" user_b="${a:b}";',
+  'initial.scram.credentials=SCRAM-SHA-256=[name=a,password=${a:b}]',
+  'super.users=User:x${a:b}',
+])('%s is an unresolved reference even if no provider is configured', file => {
+  expect(() => loadConfig({ file })).toThrow('does not list')
+})

@@ -75,3 +75,8 @@ test('ignored security properties are named', async () => {
   await securityOf(read('security.protocol=SASL_SSL', jaas('b'), 'ssl.truststore.locaton=ca.pem'))
   expect(write.mock.calls.join()).toContain('are ignored: ssl.truststore.locaton.')
 })
+
+test('a password that only resembles a reference is literal', async () => {
+  const password = 'x9${a:b}Q'
+  expect((await securityOf(read(jaas(password)))).sasl).toMatchObject({ password })
+})

@@ -33,7 +33,7 @@ export function mergeSources(sources: ConfigSources): MergedSources {
   const variables: Environment = sources.providerEnvironment ?? { ...process.env, ...environment }
   const resolver = new StaticResolver(original, variables)
   const resolved = resolver.properties()
-  const notices = [...fromEnvironment.notices, ...resolver.notices(resolved)]
+  const notices = [...fromEnvironment.notices]
   if (
     entries.some(
       ([key, text]) =>
@@ -48,7 +48,7 @@ export function mergeSources(sources: ConfigSources): MergedSources {
     resolved,
     fromEnvironment: resolveEnvironment(fromEnvironment, resolver),
     addScram: addScram.map(text => resolver.credential('--add-scram', text)),
-    notices,
+    notices: [...notices, ...resolver.notices(resolved)],
   }
 }
 

@@ -20,6 +20,7 @@ const credentialVariable = /^KAFKA_(?:CLIENT|INTER_BROKER|CONTROLLER)_(?:USER|PA
 export class StaticResolver {
   readonly #given: Properties
   readonly #providers: ConfigProviders
+  readonly #literalCredentials = new Set<string>()
 
   constructor(given: Properties, environment: Environment = process.env) {
     this.#given = given
@@ -43,12 +44,15 @@ export class StaticResolver {
   }
 
   value(key: string, text: string): string {
-    return this.#providers.resolve(key, text, { isStrict: isSecret(key) || accessKey.test(key) })
+    if (isSecret(key)) return this.credential(key, text)
+    return this.#providers.resolve(key, text, { isStrict: accessKey.test(key), hasNames: true })
   }
 
-  /** Resolves a credential from the command line or the environment. */
+  /** `source` is a key, a command-line option or an environment variable. */
   credential(source: string, text: string): string {
-    return this.#providers.resolve(source, text, { isStrict: true })
+    const value = this.#providers.resolve(source, text, { isStrict: true })
+    if (value === text && hasReference(text)) this.#literalCredentials.add(source)
+    return value
   }
 
   variables(environment: Environment): Environment {
@@ -60,6 +64,7 @@ export class StaticResolver {
     )
   }
 
+  /** Covers the credentials that have been resolved so far. */
   notices(resolved: Properties): ConfigNotice[] {
     const isLiteral = ([key, text]: readonly [string, string]): boolean =>
       isSecret(key)
@@ -68,7 +73,9 @@ export class StaticResolver {
           kindOfKey(key) === 'known' && !key.startsWith('advertised.') && hasReference(text)
     const literal = [...resolved].filter(isLiteral).map(([key]) => key)
     return [
-      ...warningOf('unresolved placeholders are used as literal text', literal),
+      ...warningOf('unresolved placeholders are used as literal text', [
+        ...new Set([...literal, ...this.#literalCredentials]),
+      ]),
       ...warningOf(
         'config provider keys ignored: unlisted provider, unsupported class or unknown parameter',
         this.#providers.ignoredKeys(),

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { textOfFile } from '@trimaran/common/text-file'
-import { hasReference } from '@trimaran/security/config-providers'
+import { hasPlaceholder } from '@trimaran/security/config-providers'
 import { itemsOf } from './listeners.ts'
 import { badConfig } from './notices.ts'
 
@@ -23,7 +23,7 @@ export async function readSecrets(
   if (value !== '' && path !== '')
     throw badConfig(`${key} and ${key}.file are both set; keep one of them`)
   const secrets = path === '' ? [value.trim()] : itemsOf(await read(fileKeys[key], path), '\n')
-  if (path !== '' && secrets.some(hasReference)) {
+  if (path !== '' && secrets.some(hasPlaceholder)) {
     throw badConfig(
       `${key}.file: ${path} contains a config provider reference, which is not resolved there; ` +
         `set ${key} to the reference instead`,
