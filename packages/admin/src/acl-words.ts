@@ -1,10 +1,5 @@
 /** ACLs as people type and read them: `alice`, `describe-configs`, `topic orders-*`. */
-import {
-  type AclResource,
-  isOperationOf,
-  operationNamed,
-  operationsByResourceType,
-} from './acls.ts'
+import { type AclResource, operationNamed } from './acls.ts'
 import { userPrincipal } from '@trimaran/common'
 import { UsageError } from '@trimaran/common/tool'
 import {
@@ -14,6 +9,8 @@ import {
   aclOperations,
   aclPermissions,
   clusterResourceName,
+  isOperationOf,
+  operationsByResourceType,
   patternTypes,
   resourceTypes,
 } from '@trimaran/protocol'

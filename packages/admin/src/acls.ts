@@ -16,30 +16,6 @@ import { brokerResource, describeConfigs as describeConfigsOf } from './configs.
 export type AclFilter = Partial<Acl>
 export type AclResource = Pick<Acl, 'resourceType' | 'resourceName' | 'patternType'>
 
-const { read, write, create, alter, describe, describeConfigs, alterConfigs } = aclOperations
-const configs = [describeConfigs, alterConfigs]
-
-/** An ACL with another operation than these, or ALL, would never be asked. */
-export const operationsByResourceType: Readonly<Record<number, readonly number[]>> = {
-  [resourceTypes.topic]: [read, write, create, aclOperations.delete, alter, describe, ...configs],
-  [resourceTypes.group]: [read, aclOperations.delete, describe, ...configs],
-  [resourceTypes.cluster]: [
-    create,
-    alter,
-    describe,
-    aclOperations.clusterAction,
-    ...configs,
-    aclOperations.idempotentWrite,
-  ],
-  [resourceTypes.transactionalId]: [write, describe, aclOperations.twoPhaseCommit],
-  [resourceTypes.delegationToken]: [describe],
-  [resourceTypes.user]: [aclOperations.createTokens, aclOperations.describeTokens],
-}
-
-export const isOperationOf = (resourceType: number, operation: number): boolean =>
-  operation === aclOperations.all ||
-  operationsByResourceType[resourceType]?.includes(operation) === true
-
 const plain = (name: string): string => name.replaceAll(/[-_\s]/g, '').toLowerCase()
 
 /** Reads `DescribeConfigs`, `describe-configs` and `DESCRIBE_CONFIGS` alike. */

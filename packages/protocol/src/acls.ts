@@ -50,3 +50,27 @@ export function aclCodeName(codes: Readonly<Record<string, number>>, code: numbe
   const name = Object.keys(codes).find(each => codes[each] === code) ?? 'unknown'
   return name.replaceAll(/[A-Z]/g, '_$&').toUpperCase()
 }
+
+const { read, write, create, alter, describe, describeConfigs, alterConfigs } = aclOperations
+const configs = [describeConfigs, alterConfigs]
+
+/** No request matches an ACL whose operation is neither ALL nor one of these. */
+export const operationsByResourceType: Readonly<Record<number, readonly number[]>> = {
+  [resourceTypes.topic]: [read, write, create, aclOperations.delete, alter, describe, ...configs],
+  [resourceTypes.group]: [read, aclOperations.delete, describe, ...configs],
+  [resourceTypes.cluster]: [
+    create,
+    alter,
+    describe,
+    aclOperations.clusterAction,
+    ...configs,
+    aclOperations.idempotentWrite,
+  ],
+  [resourceTypes.transactionalId]: [write, describe, aclOperations.twoPhaseCommit],
+  [resourceTypes.delegationToken]: [describe],
+  [resourceTypes.user]: [aclOperations.createTokens, aclOperations.describeTokens],
+}
+
+export const isOperationOf = (resourceType: number, operation: number): boolean =>
+  operation === aclOperations.all ||
+  operationsByResourceType[resourceType]?.includes(operation) === true

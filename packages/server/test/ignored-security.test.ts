@@ -52,6 +52,8 @@ test.each([
 
 test.each([
   'ssl.clientAuth=none',
+  'node.link.securty=auto',
+  'ssl.truststore.locaton=ca.pem',
   'listener.name.ssl2.ssl.client.auth=required',
   'listener.name.ssl.ssl.client.auth=none\nssl.client.auth=required',
   'ssl.password=a variable for a provider',
@@ -108,6 +110,8 @@ test.each([
   'User:shop READ Group:a*',
   'User:shop READ Group:PREFIX:a',
   'User:shop WRITE Topic:a 0.0.0.0',
+  'User:shop WRITE Group:a',
+  'User:shop READ,WRITE Cluster',
 ])('%s is an error for DENY and a warning for ALLOW', rule => {
   expect(() => loadAcls(`; DENY ${rule}`)).toThrow('initial.acls')
   expect(warningsOf(loadAcls(`; ALLOW ${rule}`))).toContain('unlikely to match')
@@ -125,3 +129,18 @@ test('replacing the DENY rules of the file by a variable is a warning', () => {
   const config = loadAcls('; DENY User:a ALL Cluster', { KAFKA_INITIAL_ACLS: '' })
   expect(warningsOf(config)).toContain('DENY rules is replaced')
 })
+
+test('a DENY rule of which only some operations apply is a warning', () => {
+  const warnings = warningsOf(loadAcls('; DENY User:shop READ,WRITE Group:a'))
+  expect(warnings).toContain('GROUP resources have no operation WRITE;')
+})
+
+test.each(['ssl.truststore.locaton', 'listener.name.SSL.ssl.truststore.location'])(
+  '%s prevents startup if client certificates from public authorities would be trusted',
+  key => {
+    const lines = `ssl.client.auth=required\n${key}=ca.pem`
+    expect(() => load(lines)).toThrow(/rename it to \S*ssl.truststore.location /)
+    expect(() => load(`${lines}\nssl.truststore.location=ca.pem`)).not.toThrow()
+    expect(() => load(lines, { KAFKA_OPTS: '-Djavax.net.ssl.trustStore=ca.jks' })).not.toThrow()
+  },
+)

@@ -16,8 +16,6 @@ import {
   describeAcls,
   describeAuthorizer,
   hasAuthorizer,
-  isOperationOf,
-  operationsByResourceType,
   type AclResource,
 } from '@trimaran/admin/acls'
 import type { ClusterClient } from '@trimaran/client'
@@ -29,6 +27,8 @@ import {
   aclPermissions,
   Authorizer,
   clusterResourceName,
+  isOperationOf,
+  operationsByResourceType,
   patternTypes,
   resourceTypes,
 } from '@trimaran/protocol'

@@ -1,10 +1,5 @@
 /** Reads which ACLs the options of kafka-acls.sh mean. */
-import {
-  type AclResource,
-  isOperationOf,
-  operationNamed,
-  operationsByResourceType,
-} from '@trimaran/admin/acls'
+import { type AclResource, operationNamed } from '@trimaran/admin/acls'
 import { UsageError } from '@trimaran/common/tool'
 import {
   type Acl,
@@ -12,6 +7,8 @@ import {
   aclOperations,
   aclPermissions,
   clusterResourceName,
+  isOperationOf,
+  operationsByResourceType,
   patternTypes,
   resourceTypes,
 } from '@trimaran/protocol'

@@ -4,6 +4,7 @@
  */
 import { type SecurityProtocol, usesSasl, usesTls } from '@trimaran/common'
 import { parseJaasConfig, systemPropertiesOf } from '@trimaran/security/jaas'
+import { jvmTrustStoreOf } from '@trimaran/security/jvm-trust-store'
 import { filled, settingsOf } from '@trimaran/security/settings'
 import type { Environment } from './environment.ts'
 import { editDistance, kindOfKey } from './known-keys.ts'
@@ -40,7 +41,7 @@ const nodeRestrictions = [
 const isRestrictive = (key: string, value: string): boolean =>
   key === 'http.trust.loopback'
     ? /^false$/i.test(value)
-    : !/^(?:false|none|off|requested|)$/i.test(value)
+    : !/^(?:auto|false|none|off|requested|)$/i.test(value)
 const typosMax = 2
 
 /** Throws BAD_CONFIG. */
@@ -49,7 +50,10 @@ export function checkIgnoredSecurity(
   environment: Environment,
   listeners: Listeners,
 ): ConfigNotice[] {
-  const restrictions = missingRestrictions(given, listeners)
+  const restrictions = [
+    ...missingRestrictions(given, listeners),
+    ...missingTrustStores(given, environment, listeners),
+  ]
   for (const [key, value] of given) {
     const isUnknown = kindOfKey(key) === 'unknown'
     if (isUnknown) rejectStrayAcl(given, key, value)
@@ -95,6 +99,21 @@ function missingRestrictions(
     }
   }
   return missing
+}
+
+/** Without a trust store, a listener accepts client certificates from any public authority. */
+function missingTrustStores(
+  given: Properties,
+  environment: Environment,
+  { securityProtocols }: Listeners,
+): Restriction[] {
+  if (jvmTrustStoreOf(systemPropertiesOf(environment)) !== undefined) return []
+  const names = ['ssl.truststore.location', 'ssl.truststore.certificates']
+  return [...securityProtocols].flatMap(([listener, protocol]) => {
+    if (!usesTls(protocol) || clientAuthOf(given, listener, protocol) === 'none') return []
+    if (names.some(name => filled(settingsOf(given, listener)(name)))) return []
+    return names.map(name => ({ name, prefixes: [prefixOf(listener), ''] }))
+  })
 }
 
 const normalize = (key: string): string => key.toLowerCase().replaceAll(/[^a-z\d]/g, '')

@@ -5,6 +5,8 @@ import {
   aclOperations,
   aclPermissions,
   clusterResourceName,
+  isOperationOf,
+  operationsByResourceType,
   patternTypes,
   resourceTypes,
 } from '@trimaran/protocol'
@@ -22,8 +24,29 @@ export const parseInitialAcls = (text: string): Acl[] =>
 /** Warns of ALLOW rules that match nothing. Such a DENY rule is an error. */
 export function initialAclNotices(given: ReadonlyMap<string, string>): ConfigNotice[] {
   const notices: ConfigNotice[] = []
-  for (const rule of rulesOf(given.get(key) ?? '')) aclsOf(rule, notices)
+  for (const rule of rulesOf(given.get(key) ?? ''))
+    notices.push(...operationNotices(rule.join(' '), aclsOf(rule, notices)))
   return notices
+}
+
+const unmatchedAllow = 'ALLOW rule is unlikely to match'
+
+/** A rule still has its intended effect if one of its operations applies to the resource type. */
+function operationNotices(rule: string, acls: readonly Acl[]): ConfigNotice[] {
+  const unused = acls.filter(acl => !isOperationOf(acl.resourceType, acl.operation))
+  if (unused[0] === undefined) return []
+  const { resourceType, permissionType } = unused[0]
+  const namesOf = (codes: readonly number[] = []): string =>
+    codes.map(code => aclCodeName(aclOperations, code)).join(', ')
+  const problem =
+    `${aclCodeName(resourceTypes, resourceType)} resources have no operation ` +
+    `${namesOf(unused.map(acl => acl.operation))}; ` +
+    `use ${namesOf(operationsByResourceType[resourceType])} or ALL`
+  const matchesNothing = unused.length === acls.length
+  if (matchesNothing && permissionType === aclPermissions.deny)
+    throw badConfig(`${key}: '${rule}': ${problem}`)
+  const phrase = matchesNothing ? unmatchedAllow : 'ACL operation has no effect'
+  return [{ level: 'warn', phrase, fields: { key, rule, problem } }]
 }
 
 /** A word with blanks, semicolons or quotes is written as a JSON string. */
@@ -91,7 +114,7 @@ function aclsOf(rule: readonly string[], notices: ConfigNotice[]): Acl[] {
   if (problem === null) return acls
   if (common.permissionType === aclPermissions.deny) refuse(problem)
   const fields = { key, rule: words.join(' '), problem }
-  notices.push({ level: 'warn', phrase: 'ALLOW rule is unlikely to match', fields })
+  notices.push({ level: 'warn', phrase: unmatchedAllow, fields })
   return acls
 }
 
