@@ -12,7 +12,6 @@ import {
   Delta,
   dynamicSecurityProblem,
   effectiveBrokerConfig,
-  isStaticAccessKey,
   type MetadataRecord,
   noConfigs,
   type Outcome,
@@ -167,8 +166,7 @@ function checkBrokerKey(
       'INVALID_REQUEST',
       `Invalid config value for resource ConfigResource(type=BROKER, name='${resource.resourceName}'): ${why}`,
     )
-  // Earlier releases stored access keys without effect, so deleting one is allowed.
-  if (def?.dynamic === 'readOnly' || (value !== null && isStaticAccessKey(name))) {
+  if (def?.dynamic === 'readOnly') {
     return refuse(
       `Cannot update these configs dynamically: Set(${name}); set it in the node's configuration and restart the node`,
     )

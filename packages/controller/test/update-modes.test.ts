@@ -39,7 +39,6 @@ test("every broker key has Kafka's update mode, except for the documented differ
     'advertised.listeners': 'per-broker',
     'ssl.allow.dn.changes': 'per-broker',
     'ssl.allow.san.changes': 'per-broker',
-    'config.providers': 'read-only',
     'listener.security.protocol.map': 'read-only',
     listeners: 'read-only',
     'principal.builder.class': 'read-only',
@@ -55,10 +54,10 @@ test.each([
   'http.token',
   'console.read.only',
   'initial.acls',
-])('a dynamic %s would protect nothing, so it can only be deleted', async name => {
+])('a dynamic %s can be set and deleted, as in Kafka', async name => {
   const cluster = await TestCluster.of([1])
   for (const broker of ['', '1']) {
-    expect(await accepts(cluster, broker, name, 'true')).toBe(false)
+    expect(await accepts(cluster, broker, name, 'true')).toBe(true)
     expect(await accepts(cluster, broker, name, null)).toBe(true)
   }
 })

@@ -49,7 +49,6 @@ export { topicConfigs } from './configs/topic-config-table.ts'
 export * from './format-version.ts'
 export {
   dynamicSecurityProblem,
-  isStaticAccessKey,
   isDynamicTlsKey,
   listenerOfStoreKey,
 } from './configs/dynamic-security.ts'

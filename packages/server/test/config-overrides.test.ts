@@ -1,5 +1,5 @@
 import { SimClock } from '@trimaran/common/testing/sim-clock'
-import { emptyImage } from '@trimaran/metadata'
+import { describeBrokerConfigs, emptyImage } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import { controllerSettingsOf } from '../src/overrides/controller-settings.ts'
 import { findOverrides } from '../src/overrides/find-overrides.ts'
@@ -144,4 +144,42 @@ test('an override is reported once after catching up, outlasts an election, and 
   ])
   expect(watch.warnings()).toEqual([])
   expect(await eventsAfter({ leaderId: 1 })).toEqual(['config.override.ended delete.topic.enable'])
+})
+
+test.each(['broker:', 'broker:1'])(
+  'a dynamic access key of %s is a health warning until it is deleted or configured',
+  async resource => {
+    const clock = new SimClock()
+    const lines = []
+    const node = { image: imageOf(), raft: { status: { leaderId: 1, hasCaughtUp: true } } }
+    const config = { nodeId: 1, properties: mapOf('super.users=User:old') }
+    const logEvent = (...line) => lines.push(line)
+    const watch = new OverrideWatch({ config, links: {} }, { clock, logEvent }, node)
+    const warningsWith = async text => {
+      node.image = imageOf({ [resource]: text })
+      await clock.run(5000)
+      return watch.warnings()
+    }
+    watch.start()
+    const unchanged = expect.stringContaining('access has not changed')
+    expect(await warningsWith('super.users=User:new')).toEqual([unchanged])
+    expect(lines).toEqual([['warn', unchanged, { keys: ['super.users'] }]])
+    expect(await warningsWith('super.users=User:old')).toEqual([])
+    expect(await warningsWith('http.token=secret')).toEqual([unchanged])
+    expect(await warningsWith('http.plugin.threads=1')).toEqual([])
+  },
+)
+
+test.each([
+  ['super.users', 'User:old', 'User:new', null],
+  ['allow.everyone.if.no.acl.found', 'false', 'true', 'false'],
+  ['config.providers', 'env', 'file', ''],
+])('a dynamic %s is never described as effective', (key, configured, stored, fallback) => {
+  const image = imageOf({ 'broker:': `${key}=${stored}`, 'broker:1': `${key}=${stored}` })
+  const describe = (text, brokerId) =>
+    describeBrokerConfigs(image, mapOf(text), brokerId).find(({ name }) => name === key)
+  expect(describe(`${key}=${configured}`, 1)).toMatchObject({ value: configured, source: 4 })
+  expect(describe('node.id=1', 1)).toMatchObject({ value: fallback, source: 5 })
+  expect(describe(`${key}=${configured}`, null)).toMatchObject({ value: null, source: 3 })
+  expect(find(`${key}=${configured}`, image)).toEqual([])
 })

@@ -1,10 +1,11 @@
 import { apis, errorCodes, type IncomingResponseOf } from '@trimaran/protocol'
+import { staticAccessWarnings } from '@trimaran/common'
 import { printable, printableWord } from '@trimaran/common/printable'
 import { outcomeText, type ClusterClient, type KafkaConnection } from '@trimaran/client'
 import { CliError, UsageError, parseSetting } from '@trimaran/common/tool'
 import { withClient } from '@trimaran/terminal/with-client'
 import { requireSuccess } from '@trimaran/admin/client'
-import { printJson, printLine, printNotice, table } from '@trimaran/terminal/output'
+import { printJson, printLine, printNotice, printWarning, table } from '@trimaran/terminal/output'
 import type { ClientVerbOptions } from '../program/options.ts'
 import {
   resourceTypes,
@@ -62,6 +63,10 @@ async function configsOf(
   return result.configs
 }
 
+function warnOfIgnored(dynamicKeys: readonly string[]): void {
+  for (const warning of staticAccessWarnings(dynamicKeys)) printWarning(warning)
+}
+
 export async function describe(
   kind: string,
   name: string,
@@ -78,6 +83,8 @@ export async function describe(
         source: sources[config.configSource] ?? 'unknown',
       }))
       .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+    const dynamic = configs.filter(config => dynamicSources.has(config.configSource))
+    warnOfIgnored(dynamic.map(config => config.name))
     if (options.json === true) printJson(shown)
     else if (shown.length === 0) printLine('Everything is at its default; --all shows it.')
     else
@@ -116,6 +123,7 @@ export async function alter(kind: string, name: string, options: AlterOptions): 
       outcomes.map(each => ({ ...each, name })),
     )
     const isDone = outcomes.every(({ errorCode }) => errorCode === errorCodes.NONE)
+    if (isDone) warnOfIgnored(keys.slice(0, options.set.length))
     if (!isDone || options.json === true) return
     const after = await configsOf(connection, resource, keys)
     printChanges({ kind, name, ownSource: ownSourceOf(resource) }, before, after)

@@ -26,7 +26,7 @@ compression.gzip.level | int | -1 | C | -1..9 | Level when the broker compresses
 compression.lz4.level | int | 9 | C | 1..17 | Level when the broker compresses with lz4.
 compression.type | string | producer | C | {uncompressed,zstd,lz4,snappy,gzip,producer} | Codec of stored batches; "producer" keeps what the producer chose.
 compression.zstd.level | int | 3 | C | -131072..22 | Level when the broker compresses with zstd.
-config.providers | list |  | R |  | Providers that resolve variables in configuration values.
+config.providers | list |  | C |  | Providers that resolve variables in configuration values.
 connection.failed.authentication.delay.ms | int | 100 | R | >=0 | How long a connection stays open after failed authentication.
 connections.max.idle.ms | long | 600000 | R |  | Idle time after which a connection is closed.
 connections.max.reauth.ms | long | 0 | R |  | Longest session of an authenticated connection; 0 is unlimited.

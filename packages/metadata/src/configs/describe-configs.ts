@@ -1,4 +1,4 @@
-import type { BrokerId } from '@trimaran/common'
+import { type BrokerId, isStaticAccessKey } from '@trimaran/common'
 import { configKey, noConfigs } from '../image.ts'
 import type { Image } from '../image-types.ts'
 import { type ConfigDef, configText, configTypeIds } from './config-def.ts'
@@ -135,9 +135,18 @@ function describeBrokerKey(
 ): DescribedConfig {
   const group = brokerSynonymGroups.find(([first]) => first === name) ?? [name]
   const synonyms = synonymsFrom(group, layers)
-  const def = authorizerKeys.includes(name) ? settingDef(name) : brokerConfigDef(name)
+  const def = brokerConfigDef(name)
   const text = synonyms.find(synonym => synonym.name === name)?.value ?? null
   const value = text === null || def === undefined ? text : configText(def, text)
+  return described(name, def, value, synonyms)
+}
+
+/** Leaves out the dynamic layers, because tools derive who has access from this value. */
+function describeStaticKey(name: string, layers: readonly BrokerConfigLayer[]): DescribedConfig {
+  const def = authorizerKeys.includes(name) ? settingDef(name) : brokerConfigDef(name)
+  const synonyms = withDefaults([name], layers.slice(2))
+  const text = synonyms[0]?.value ?? def?.defaultValue ?? null
+  const value = text === null || def === undefined ? null : configText(def, text)
   return described(name, def, value, synonyms)
 }
 
@@ -154,13 +163,17 @@ export function describeBrokerConfigs(
   const dynamic = layers.slice(0, 2).flatMap(layer => [...layer.values.keys()])
   const given = [...brokerConfigs.keys(), ...authorizerKeys.filter(key => staticConfig.has(key))]
   const names = new Set(brokerId === null ? dynamic : [...given, ...dynamic])
-  return [...names]
-    .toSorted()
-    .map(name =>
-      brokerId === null
-        ? describeBrokerKey(name, layers.slice(0, 2), synonymsOf)
-        : describeBrokerKey(name, layers, withDefaults),
-    )
+  return [...names].toSorted().map(name => {
+    if (brokerId === null) {
+      // An ignored value is hidden. Its key is listed so that it can be found and deleted.
+      return isStaticAccessKey(name)
+        ? described(name, undefined, null, synonymsOf([name], layers.slice(0, 2)))
+        : describeBrokerKey(name, layers.slice(0, 2), synonymsOf)
+    }
+    return isStaticAccessKey(name)
+      ? describeStaticKey(name, layers)
+      : describeBrokerKey(name, layers, withDefaults)
+  })
 }
 
 export function effectiveBrokerConfig(

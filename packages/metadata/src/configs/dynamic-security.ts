@@ -1,5 +1,4 @@
 /** Which keys of security a client may set while brokers run. */
-import { ownConfigs } from './settings.ts'
 
 const storeKey = /^ssl\.(?:key\.password|keystore\.[a-z.]+|truststore\.[a-z.]+)$/
 const listenerPrefix = /^listener\.name\.(?<listener>[^.]+)\./
@@ -19,13 +18,6 @@ export const isDynamicTlsKey = (key: string): boolean =>
 const securityKey = /(?:^|\.)(?:(?:ssl|sasl)\.|principal\.builder\.class$|security\.providers$)/
 /** A login module, a class or a URL that a client could set would make a node run code or read files for it. */
 const codeKey = /(?:jaas\.config|\.class|\.url|security\.providers)$/
-
-/** These keys control access, and nodes read them only from their static configuration. */
-const staticAccessKey = /^(?:super\.users$|allow\.everyone\.|(?:console|http|initial|node\.link)\.)/
-
-/** Kafka has no definition for these keys, so they would otherwise pass as those of a plugin. */
-export const isStaticAccessKey = (key: string): boolean =>
-  ownConfigs.has(key) && staticAccessKey.test(key)
 
 /**
  * Returns why the key cannot be set, or null. Only stores change, so any other key would promise protection and give none.

@@ -1,10 +1,11 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import { parseProperties } from '@trimaran/server/config/properties-file'
 import type { ClusterClient, KafkaConnection } from '@trimaran/client'
+import { staticAccessWarnings } from '@trimaran/common'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { ResponseError } from '@trimaran/admin/client'
 import { listGroups } from '@trimaran/admin/groups'
-import { printLine } from '@trimaran/terminal/output'
+import { printLine, printWarning } from '@trimaran/terminal/output'
 import { printable } from '@trimaran/common/printable'
 import { atMostOneOf } from '../actions.ts'
 import { clusterOptions, controllerOption, readText, withCluster } from '../cluster.ts'
@@ -167,6 +168,8 @@ async function alter(
   const broker = await askedFor(client, entity)
   const responses = await alterConfigs(broker, [resourceOf(type, name)], changes)
   for (const each of responses) throwIfRefused(each)
+  const setKeys = changes.filter(([, value]) => value !== null).map(([key]) => key)
+  for (const warning of staticAccessWarnings(setKeys)) printWarning(warning)
   printLine(
     name === ''
       ? `Completed updating default config for ${type} in the cluster.`

@@ -1,5 +1,5 @@
 /** Finds the values in a node's configuration that have no effect because another value wins. */
-import { type LocalFacts, type NodeId, shellWord } from '@trimaran/common'
+import { isStaticAccessKey, type LocalFacts, type NodeId, shellWord } from '@trimaran/common'
 import {
   type Acl,
   brokerConfigLayers,
@@ -60,7 +60,7 @@ function byPrecedence(
   text: string,
 ): Override | null {
   // Nodes read these keys only from their static configuration.
-  if (ownConfigs.has(key)) return null
+  if (ownConfigs.has(key) || isStaticAccessKey(key)) return null
   const def = withUnits.find(({ brokerSynonyms }) => brokerSynonyms.includes(key))
   // The controller ignores per-broker values.
   const layers = brokerConfigLayers(image, properties, controllerKeys.includes(key) ? null : nodeId)

@@ -1,4 +1,4 @@
-import type { LogEvent, NodeId } from '@trimaran/common'
+import { isStaticAccessKey, type LogEvent, type NodeId } from '@trimaran/common'
 import {
   brokerConfigLayers,
   cordonKey,
@@ -6,13 +6,14 @@ import {
   type Image,
   noConfigs,
   ownConfigs,
+  settingDef,
 } from '@trimaran/metadata'
 import { inertKind } from '../config/inert-keys.ts'
 
 function isIgnored(key: string, value: string): boolean {
   // This key is ignored only in the static configuration.
   if (key === cordonKey) return false
-  if (ownConfigs.has(key) || inertKind(key, value) !== null) return true
+  if (ownConfigs.has(key) || isStaticAccessKey(key) || inertKind(key, value) !== null) return true
   // A cluster without secured listeners stores the security keys that a secured one rejects.
   return dynamicSecurityProblem(key, { isForAllBrokers: false, isSecured: true }) !== null
 }
@@ -22,19 +23,36 @@ export class IgnoredUpdates {
   readonly #nodeId: NodeId
   readonly #logEvent: LogEvent
   #checked: ReadonlyMap<string, string> = noConfigs
+  #hasAccessUpdate = false
 
   constructor(nodeId: NodeId, logEvent: LogEvent) {
     this.#nodeId = nodeId
     this.#logEvent = logEvent
   }
 
-  check(image: Image): void {
+  check(image: Image, staticConfig: ReadonlyMap<string, string>): void {
     const layers = brokerConfigLayers(image, noConfigs, this.#nodeId)
     const dynamic = new Map(layers.toReversed().flatMap(({ values }) => [...values]))
     const keys = [...dynamic]
       .filter(([key, value]) => this.#checked.get(key) !== value && isIgnored(key, value))
       .map(([key]) => key)
     this.#checked = dynamic
-    if (keys.length > 0) this.#logEvent('warn', 'dynamic broker configs have no effect', { keys })
+    const isAccessUpdate = (key: string): boolean =>
+      isStaticAccessKey(key) &&
+      dynamic.get(key) !== (staticConfig.get(key) ?? settingDef(key)?.defaultValue)
+    this.#hasAccessUpdate = [...dynamic.keys()].some(isAccessUpdate)
+    if (keys.length === 0) return
+    const consequence = keys.some(isAccessUpdate) ? ': access has not changed' : ''
+    this.#logEvent('warn', `dynamic broker configs have no effect${consequence}`, { keys })
+  }
+
+  /** Names no key, because the health report does not require DESCRIBE_CONFIGS. */
+  warnings(): string[] {
+    if (!this.#hasAccessUpdate) return []
+    return [
+      `Node ${this.#nodeId} ignores a dynamic update of its access settings, so access has not ` +
+        "changed. Its log names the keys. Set them in the node's configuration and restart it, " +
+        "or delete them with 'trimaran configs alter broker'.",
+    ]
   }
 }

@@ -52,12 +52,13 @@ export class OverrideWatch {
     })
   }
 
-  /** Most overrides are deliberate, so only those that weaken durability affect health. */
+  /** Most overrides are deliberate, so health reports only those of durability or access. */
   warnings(): string[] {
     const { nodeId } = this.#options.config
     return [...this.#overrides.values()]
       .filter(weakensDurability)
       .map(override => overrideWarning(nodeId, override))
+      .concat(this.#ignoredUpdates.warnings())
   }
 
   #check(): void {
@@ -76,7 +77,7 @@ export class OverrideWatch {
     )
       return
     this.#checked = { ...config, image, controller }
-    this.#ignoredUpdates.check(image)
+    this.#ignoredUpdates.check(image, config.properties)
     this.#report(new Map(findOverrides(this.#checked).map(each => [each.key, each])))
   }
 

@@ -1,0 +1,24 @@
+const staticAccessKeys: readonly RegExp[] = [
+  /^(?:super\.users|allow\.everyone\.if\.no\.acl\.found|config\.providers)$/,
+  /^initial\.(?:acls|scram\.credentials)$/,
+  /^console\.(?:anonymous\.write|enable|listener\.name|password|read\.only|user)$/,
+  /^http\.(?:allowed\.hosts|listener|ssl\.enable|token(?:\.file)?|trust\.loopback)$/,
+  /^node\.link\.[a-z.]+$/,
+]
+
+/**
+ * Returns true for the broker keys that control access, and that nodes read only from their static
+ * configuration. Dynamic updates are accepted, as in Kafka, but have no effect.
+ */
+export const isStaticAccessKey = (key: string): boolean =>
+  staticAccessKeys.some(pattern => pattern.test(key))
+
+/** Returns a warning for each of these dynamic broker configs that only appears to change access. */
+export const staticAccessWarnings = (keys: readonly string[]): string[] =>
+  keys
+    .filter(isStaticAccessKey)
+    .map(
+      key =>
+        `The dynamic value of ${key} is ignored, so access has not changed. Set the key in ` +
+        "each node's configuration, restart the nodes, and delete the dynamic value.",
+    )
