@@ -8,7 +8,7 @@ export const flagDictionary = 0x01
 export const flagBlockChecksum = 0x10
 const flagContentChecksum = 0x04
 const flagReserved = 0x02
-const flagIndependentBlocks = 0x20
+export const flagIndependentBlocks = 0x20
 const frameVersion = 1
 /** The codes 4 to 7 stand for blocks of 64 KiB to 4 MiB. */
 const blockSizeCodeMin = 4
@@ -40,22 +40,29 @@ export function lz4HeaderFault(frame: Uint8Array): string | null {
   return frame[checksumAt] === checksum ? null : 'the checksum of the frame header is wrong'
 }
 
+/** The limit on each block, both compressed and decompressed. */
+export const blockBytesMaxOf = (frame: Uint8Array): number => 1 << (8 + 2 * ((frame[5]! >>> 4) & 7))
+
 /**
  * Returns what is wrong with the blocks of a frame whose header is valid, or null. Like Kafka, it
  * ignores the value of the content checksum and any bytes after the frame.
  */
 export function lz4BlocksFault(frame: Uint8Array): string | null {
   const flags = frame[4]!
-  const blockBytesMax = 1 << (8 + 2 * (frame[5]! >>> 4))
+  const blockBytesMax = blockBytesMaxOf(frame)
   const checksumBytes = flags & flagBlockChecksum ? 4 : 0
+  let hasEmptyBlock = false
   for (let at = flags & flagContentSize ? 15 : 7; at + 4 <= frame.length;) {
-    // The top bit marks an uncompressed block. Java ends the frame at any block of size 0.
-    const size = uint32Le(frame, at) & 0x7fffffff
+    const sizeField = uint32Le(frame, at)
     at += 4
-    if (size === 0) {
+    if (sizeField === 0) {
       if (flags & flagContentChecksum && at + 4 > frame.length) break
       return null
     }
+    // The top bit marks an uncompressed block.
+    const size = sizeField & 0x7fffffff
+    if (size === 0) hasEmptyBlock = true
+    else if (hasEmptyBlock) return 'data follows an empty block, where Java clients end the frame'
     if (size > blockBytesMax) return 'a block is larger than its frame allows'
     const end = at + size
     if (end + checksumBytes > frame.length) break

@@ -5,15 +5,15 @@
  */
 import { OutputTooLargeError, ProtocolError } from '../errors.ts'
 import {
+  blockBytesMaxOf,
   flagBlockChecksum,
   flagContentSize,
   flagDictionary,
+  flagIndependentBlocks,
   frameMagic,
   uint32Le,
 } from './lz4-header.ts'
 
-/** A block is at most 4 MiB by the format (§ Block Maximum Size). */
-const blockBytesMax = 4 * 1024 * 1024
 /** First size of the output, per byte of input. It doubles when that does not suffice. */
 const firstGuessRatio = 4
 /** Copies up to this long are cheaper byte by byte. */
@@ -84,10 +84,13 @@ export function decompressLz4Frame(
     if (sizeField === 0) return output.content()
     const stored = sizeField >= 0x80000000
     const size = stored ? sizeField - 0x80000000 : sizeField
-    if (size > blockBytesMax || at + size > frame.length)
-      throw new ProtocolError('lz4: the block is cut off')
+    if (at + size > frame.length) throw new ProtocolError('lz4: the block is cut off')
+    const blockStart = output.size
+    const windowStart = flags & flagIndependentBlocks ? blockStart : 0
     if (stored) copyStored(frame, at, size, output)
-    else decompressBlock(frame, at, at + size, output)
+    else decompressBlock(frame, at, at + size, output, windowStart)
+    if (output.size - blockStart > blockBytesMaxOf(frame))
+      throw new ProtocolError('lz4: a decompressed block is larger than its frame allows')
     at += size + blockTrailerBytes
   }
 }
@@ -101,7 +104,13 @@ function copyStored(frame: Uint8Array, at: number, size: number, output: Output)
  * Sequences of literals and matches (LZ4 block format); the last one has literals only. One loop over local variables:
  * this is where all the time of an lz4 batch goes.
  */
-function decompressBlock(bytes: Uint8Array, start: number, end: number, output: Output): void {
+function decompressBlock(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  output: Output,
+  windowStart: number,
+): void {
   let into = output.bytes
   let to = output.size
   let at = start
@@ -136,7 +145,8 @@ function decompressBlock(bytes: Uint8Array, start: number, end: number, output: 
         matchCount += more
       }
     }
-    if (distance === 0 || distance > to) throw new ProtocolError('lz4: match before the start')
+    if (distance === 0 || distance > to - windowStart)
+      throw new ProtocolError('lz4: match before the start')
     if (to + matchCount > into.length) into = output.reserve(to, matchCount)
     let from = to - distance
     if (distance >= matchCount && matchCount > shortCopyBytes) {
