@@ -35,11 +35,13 @@ const everyAnswersHeaders = {
 
 export class Front {
   readonly #answer: Answerer
+  readonly #hasAnonymousWrite: boolean
   #requests = 0
   #bodyBytes = 0
 
-  constructor(answer: Answerer) {
+  constructor(answer: Answerer, { hasAnonymousWrite } = { hasAnonymousWrite: false }) {
     this.#answer = answer
+    this.#hasAnonymousWrite = hasAnonymousWrite
   }
 
   /**
@@ -73,7 +75,8 @@ export class Front {
   }
 
   #refusalOf({ headers }: IncomingMessage, sizeBytes: number): Reply | null {
-    const bytesMax = headers.authorization === undefined ? strangersBodyBytesMax : bodyBytesMax
+    const mayWrite = headers.authorization !== undefined || this.#hasAnonymousWrite
+    const bytesMax = mayWrite ? bodyBytesMax : strangersBodyBytesMax
     if (headers['transfer-encoding'] !== undefined)
       return failedReply(411, 'A request with a body needs the header Content-Length.')
     if (sizeBytes > bytesMax)

@@ -14,6 +14,8 @@ export async function expectQuickStartConsole(url: string): Promise<void> {
   await expect
     .poll(async () => JSON.stringify(await guest.lines('records', { topic })), { timeout })
     .toContain('ahoy')
+  const large = { ...input, value: { text: 'x'.repeat(100_000), encoding: 'text' } }
+  expect(await guest.run('produce', large)).toHaveProperty('offset')
 
   for (const headers of [{ origin: 'https://example.org' }, { 'x-forwarded-proto': 'https' }])
     expect((await guest.send('actions/produce', { input }, { headers })).status).toBe(403)

@@ -67,7 +67,7 @@ async function* chunksOf(
 }
 
 export class ConsoleThread {
-  readonly front = new Front((question, signal) => this.#answer(question, signal))
+  readonly front: Front
   readonly #node: ConsoleNode
   #memory: Memory
   #worker: Worker | null = null
@@ -77,6 +77,7 @@ export class ConsoleThread {
   #startsAgainMs = 0
 
   constructor(node: ConsoleNode, openedMs: number) {
+    this.front = new Front((question, signal) => this.#answer(question, signal), node.own)
     this.#node = node
     this.#memory = newMemory(openedMs)
   }
