@@ -167,6 +167,14 @@ describe('clients', { timeout }, () => {
     await close()
   })
 
+  test('leave cancels a join that waits for an earlier cancelled join', async () => {
+    const { member, id, close } = await open('leave-twice')
+    const calls = [member.join(), member.leave(), member.join(), member.leave()]
+    expect(await unexpectedErrors(calls)).toEqual([])
+    expect(shared.membersOf(id)).toBe(0)
+    await close()
+  })
+
   test.for([0, 1, 2, 3, 4, 6, 8, 12])(
     'leave %i turns into a join leaves no member behind',
     async turns => {

@@ -60,6 +60,7 @@ export class GroupMember {
   /** Concurrent joins share one, because each would get its own member id and wait for the others. */
   #joining: Promise<AssignedPartition[]> | null = null
   #isJoinCancelled = false
+  #leaveCount = 0
 
   constructor(
     client: ClusterClient,
@@ -89,8 +90,10 @@ export class GroupMember {
 
   /** Joins, or joins again, and returns what this member now owns. `leave` makes it reject. */
   async join(): Promise<AssignedPartition[]> {
+    const leaveCount = this.#leaveCount
     // The caller of a cancelled join gets its error.
     if (this.#isJoinCancelled) await Promise.allSettled([this.#joining])
+    if (this.#leaveCount !== leaveCount) throw this.#cancelledError()
     this.#joining ??= this.#join().finally(() => {
       this.#joining = null
       this.#isJoinCancelled = false
@@ -100,8 +103,12 @@ export class GroupMember {
 
   /** The coordinator may have added the member after `leave` was called. */
   async #undoJoin(): Promise<never> {
-    await this.leave()
-    throw new ClientError(`The member left group ${this.#groupId} while it was joining.`)
+    await this.#leave()
+    throw this.#cancelledError()
+  }
+
+  #cancelledError(): ClientError {
+    return new ClientError(`The member left group ${this.#groupId} while it was joining.`)
   }
 
   #join(): Promise<AssignedPartition[]> {
@@ -248,7 +255,12 @@ export class GroupMember {
   }
 
   async leave(): Promise<void> {
+    this.#leaveCount++
     this.#isJoinCancelled = this.#joining !== null
+    await this.#leave()
+  }
+
+  async #leave(): Promise<void> {
     this.#stopHeartbeat()
     if (this.#memberId === '') return
     try {
