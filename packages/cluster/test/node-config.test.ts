@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
@@ -23,7 +23,7 @@ test.each([
 })
 
 /** Generates a node's file, edits it, and generates it again as `cluster up` does. */
-async function regenerate(edit: (text: string) => string) {
+async function regenerate(edit: (text: string, directory: string) => string) {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-edits-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   const write = state =>
@@ -32,7 +32,7 @@ async function regenerate(edit: (text: string) => string) {
   write(cluster)
   const file = join(directory, 'node-1/server.properties')
   const original = await settingsInFile(directory, 1)
-  writeFileSync(file, edit(readFileSync(file, 'utf8')))
+  writeFileSync(file, edit(readFileSync(file, 'utf8'), directory))
   const edited = await settingsInFile(directory, 1)
   const { state, warnings } = await withEdits(directory, cluster)
   write(state)
@@ -64,6 +64,20 @@ test.each([
   expect([regenerated, warnings]).toEqual([original, [expect.stringMatching(warning)]])
 })
 
-test('an edit of log.dirs is an error, because the data may have moved', async () => {
+test('an edit of log.dirs is an error if the data may have moved', async () => {
   await expect(regenerate(text => `${text}log.dirs=moved`)).rejects.toThrow('log.dirs cannot')
+})
+
+test('an edit of log.dirs is discarded with a warning if the data is still in place', async () => {
+  const withDataIn = (...names: string[]) =>
+    regenerate((text, directory) => {
+      for (const name of names) {
+        mkdirSync(join(directory, name))
+        writeFileSync(join(directory, name, 'meta.properties'), '')
+      }
+      return `${text}log.dirs=${join(directory, 'other')}`
+    })
+  const { original, regenerated, warnings } = await withDataIn('node-1/data')
+  expect([regenerated, warnings]).toEqual([original, [expect.stringMatching(/dirs is discarded/)]])
+  await expect(withDataIn('node-1/data', 'other')).rejects.toThrow('log.dirs cannot')
 })

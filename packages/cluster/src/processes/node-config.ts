@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { textOfFile } from '@trimaran/common/text-file'
 import { CliError } from '@trimaran/common/tool'
@@ -138,6 +138,8 @@ function changeProblem(node: LocalNode, key: string, value: string): string | nu
   return missing === undefined ? null : `the node must remain reachable at 127.0.0.1:${missing}`
 }
 
+const isFormatted = (directory: string): boolean => existsSync(join(directory, 'meta.properties'))
+
 /** Returns keys that were changed, added or, without a value, taken out. */
 async function editsOf(
   directory: string,
@@ -152,7 +154,8 @@ async function editsOf(
   const data = dataDirectory(directory, id)
   const wanted = after.get('log.dirs') ?? data
   // If the user has moved the data, discarding this edit would start the node without its records.
-  if (wanted !== before.get('log.dirs') && resolve(wanted) !== data) {
+  const hasMoved = !isFormatted(data) || isFormatted(wanted)
+  if (wanted !== before.get('log.dirs') && resolve(wanted) !== data && hasMoved) {
     throw new CliError(
       `${file}: log.dirs cannot be changed. Set it to ${data}, which may be a symbolic link.`,
     )
