@@ -68,6 +68,23 @@ test('an open loopback port fails only with --strict, and a host name is not loo
   expect((await check(...local, ...openConsole)).code).toBe(1)
 })
 
+test('mTLS with the JVM trust store is a warning', async () => {
+  vi.stubEnv('KAFKA_OPTS', `-Djavax.net.ssl.trustStore=${scratch}/ca.pem`)
+  const { code, stdout } = await checkWith(['ssl.truststore.location='])
+  expect([code, stdout]).toEqual([0, expect.stringContaining('[jvm-client-certificates]')])
+})
+
+test('the secured compose file passes', async () => {
+  const compose = readFileSync(
+    new URL('../../../deploy/secure/docker-compose.yml', import.meta.url),
+    'utf8',
+  )
+  for (const [, name, value] of compose.matchAll(/^ {2}(KAFKA_\w+): ([^|$].*)$/gm))
+    vi.stubEnv(name, value.replace('/etc/trimaran/secrets', scratch))
+  const { stdout, stderr } = await check('--container', '--strict')
+  expect(stdout + stderr).toMatch(/^Passed/m)
+})
+
 test('an expired certificate is reported for its listener', async () => {
   const expired = keyStore('old.pem', { notBefore: new Date(0), notAfter: new Date(1e12) })
   const { code, stdout } = await checkWith(

@@ -225,6 +225,7 @@ describe('a node', () => {
       file: 'zookeeper.connect=a:2182, b,[::1]:2183/apps/kafka/\nzookeeper.connection.timeout.ms=6000\nzookeeper.set.acl=false',
     })
     expect(meeting?.ensemble).toEqual({
+      usesTls: false,
       servers: [
         { host: 'a', port: 2182 },
         { host: 'b', port: 2181 },

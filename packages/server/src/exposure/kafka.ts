@@ -21,7 +21,8 @@ export function assessKafka(config: ServerConfig, socket: NodeSocket): Assessmen
       authentication = clientAuth === 'none' ? 'none' : 'optional'
       findings.push(anonymousAccess(config, socket))
     }
-    if (clientAuth !== 'none' && !hasTrustStore(config, socket)) findings.push(publicAuthorities)
+    if (clientAuth !== 'none' && !hasTrustStore(config, socket))
+      findings.push(config.jvmTrustStore === undefined ? publicAuthorities : jvmAuthorities)
   } else if (mechanisms.length === 0) {
     authentication = 'closed'
   } else if (isUnsigned) {
@@ -54,16 +55,22 @@ function anonymousAccess({ properties }: ServerConfig, { role }: NodeSocket): Fi
   return finding('warning', 'anonymous-with-acls', message, { hint })
 }
 
-function hasTrustStore({ properties, jvmTrustStore }: ServerConfig, { name }: NodeSocket): boolean {
+function hasTrustStore({ properties }: ServerConfig, { name }: NodeSocket): boolean {
   const settings = settingsOf(properties, name)
   const keys = ['ssl.truststore.location', 'ssl.truststore.certificates']
-  return jvmTrustStore !== undefined || keys.some(key => filled(settings(key)) !== undefined)
+  return keys.some(key => filled(settings(key)) !== undefined)
 }
 
 const publicAuthorities = finding(
   'error',
   'public-client-certificates',
   'listener accepts client certificates from any public CA',
+  { hint: 'set ssl.truststore.location' },
+)
+const jvmAuthorities = finding(
+  'warning',
+  'jvm-client-certificates',
+  'listener verifies clients with the JVM trust store, which often includes public CAs',
   { hint: 'set ssl.truststore.location' },
 )
 const unsignedTokens = finding(
