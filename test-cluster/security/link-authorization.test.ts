@@ -58,6 +58,7 @@ const certificateAndPassword = {
 }
 const certificateOnly = { ...protocols('PLAINTEXT', 'SSL'), ...stores('other') }
 const twoPasswords = { ...bothSasl, ...brokerLogin, ...controllerLogin }
+const oneLogin = { ...twoPasswords, ...login(null, { b: 'word-b' }) }
 const fallback = { ...secret, 'node.link.secret.fallback': 'true' }
 
 test.for([
@@ -70,6 +71,7 @@ test.for([
     { ...twoPasswords, ...login('b', { b: 'wrong' }) },
   ],
   ['only the inter-broker password', ['inter-broker'], twoPasswords, { ...sasl, ...brokerLogin }],
+  ['the only login of two SASL listeners', both, oneLogin, oneLogin],
   ['both passwords', both, twoPasswords, twoPasswords],
   ['the only credential that is configured', both, certificateOnly, certificateOnly],
   [

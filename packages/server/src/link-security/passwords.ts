@@ -48,7 +48,7 @@ export async function secretPasswords(
   return { ownKeys: keys.slice(0, 1), keys, scram: [], openTo: null }
 }
 
-/** If both listeners have passwords, each password grants only the scope of its own listener. */
+/** A password grants only its listener's scope, unless the node has no login for the other. */
 export async function jaasPasswords(
   saslListeners: readonly NodeListener[],
   methodScopes: readonly LinkScope[],
@@ -68,7 +68,8 @@ export async function jaasPasswords(
   const scram: LinkScram[] = []
   for (const { listener, own, users } of configured) {
     const scope: LinkScope = listener === plan.controller ? 'controller' : 'inter-broker'
-    const scopes = configured.length > 1 ? [scope] : methodScopes
+    const isOnlyLogin = own !== null && ownPrincipals.length === 1
+    const scopes = isOnlyLogin ? methodScopes : [scope]
     const nodes = users.filter(({ user }) => listed.isNode(userPrincipal(user)))
     otherKeys.push(...(await Promise.all(nodes.map(login => keyOf(login, scopes)))))
     if (own === null) continue
