@@ -1,3 +1,4 @@
+import { usesSasl } from '@trimaran/common'
 import type { LinkPlan } from '../config/link-plan.ts'
 import type { LinkAuthMethod } from '../link-security/auth-methods.ts'
 import { type Assessment, type Finding, finding } from './protection.ts'
@@ -35,7 +36,7 @@ export function assessInterNode(plan: LinkPlan, security: LinkSecurity): Assessm
 function assessMethods(plan: LinkPlan, methods: readonly LinkAuthMethod[]): Assessment {
   const isOptional = plan.mode === 'accept'
   const withoutTls = methods.filter(({ tls }) => tls === null).map(({ name }) => name)
-  const who = methods.find(({ openTo }) => openTo !== null)?.openTo
+  const open = methods.filter(({ openTo }) => openTo !== null)
   const findings: Finding[] = []
   if (isOptional) {
     const hint = 'set node.link.security=require once every node has credentials'
@@ -48,18 +49,57 @@ function assessMethods(plan: LinkPlan, methods: readonly LinkAuthMethod[]): Asse
     const hint = 'use SSL or SASL_SSL on the controller listener'
     findings.push(finding('warning', 'unencrypted', message, { methods: withoutTls, hint }))
   }
-  if (who !== undefined) {
-    // Without an authorizer such a client has full access anyway.
-    const severity = plan.authorizer === null ? 'info' : 'error'
-    const details = { who, hint: 'name the nodes in node.link.principals' }
-    findings.push(finding(severity, 'clients-as-nodes', 'clients may count as nodes', details))
-  }
+  if (open.length > 0) findings.push(clientsAsNodes(plan, open))
+  findings.push(...sharedCredentials(plan, methods))
   const tlsMode = isOptional || withoutTls.length > 0 ? 'optional' : 'tls'
   return {
     encryption: withoutTls.length === methods.length ? 'none' : tlsMode,
     authentication: isOptional ? 'optional' : 'required',
     methods: methods.map(({ name }) => name),
-    authorization: isOptional || who !== undefined ? 'none' : 'node-identity',
+    authorization: isOptional || open.length > 0 ? 'none' : 'node-identity',
     findings,
   }
+}
+
+function clientsAsNodes(plan: LinkPlan, open: readonly LinkAuthMethod[]): Finding {
+  const who = [...new Set(open.map(({ openTo }) => openTo))].join(', and ')
+  const report = (severity: Finding['severity'], reason: string): Finding =>
+    finding(severity, 'clients-as-nodes', 'clients may count as nodes', {
+      who,
+      reason,
+      hint: 'name the nodes in node.link.principals',
+    })
+  if (open.some(({ keys, tls }) => keys.length === 0 && tls?.material.options.ca === undefined))
+    return report('error', 'without ssl.truststore.location, every public CA is trusted')
+  if (plan.authorizer !== null) return report('error', 'a node bypasses the ACLs')
+  if (open.some(({ scram }) => scram.length > 0))
+    return report('warning', "unlike a client, a node can read other users' SCRAM credentials")
+  return report('info', 'without an authorizer, these clients already have full access')
+}
+
+/** Reports where the links cannot separate the two listeners as Kafka does. */
+function sharedCredentials(plan: LinkPlan, methods: readonly LinkAuthMethod[]): Finding[] {
+  const [interBroker, controller] = methods.filter(({ secrets }) => secrets.length === 0)
+  if (interBroker === undefined || controller === undefined) return []
+  const findings: Finding[] = []
+  const warn = (message: string, hint: string): void =>
+    void findings.push(finding('warning', 'inter-node-shared-credential', message, { hint }))
+  const bothUseSasl = usesSasl(plan.interBroker.protocol) && usesSasl(plan.controller.protocol)
+  if (bothUseSasl && interBroker.ownKeys.length === 1)
+    warn(
+      'one password authenticates nodes for both the inter-broker and the controller listener',
+      'set username and password in the JAAS configuration of each',
+    )
+  const [trusted, ofController] = [interBroker, controller].map(
+    ({ tls }) => tls?.material.options.ca,
+  )
+  const needsCertificate = controller.certificates !== null || controller.requiresClientCertificate
+  const trustsMore =
+    ofController !== undefined && (trusted?.some(pem => !ofController.includes(pem)) ?? true)
+  if (needsCertificate && trustsMore)
+    warn(
+      "a certificate that only the inter-broker listener trusts also grants the controller's scope",
+      'restrict the inter-broker listener to the controller CA, or use node.link.secret',
+    )
+  return findings
 }

@@ -1,4 +1,5 @@
 import { ClusterError, usesSasl, usesTls } from '@trimaran/common'
+import { clientAuthOf, listenerTlsSettings } from '@trimaran/security/client-auth'
 import { filled, type Settings, settingsOf } from '@trimaran/security/settings'
 import type { LinkPlan, NodeListener } from '../config/link-plan.ts'
 import { badConfig } from '../config/notices.ts'
@@ -22,6 +23,8 @@ export interface LinkAuthMethod extends Passwords {
   readonly tls: LinkTls | null
   /** Whether the initiator verifies the certificate before it proves a guessable password. */
   readonly needsTrust: boolean
+  /** Whether the initiator needs a trusted certificate, of any name, besides its password. */
+  readonly requiresClientCertificate: boolean
   /** Whether Kafka would compare this host with the certificate. */
   verifiesHost(host: string): boolean
   /** Null if certificates are not a credential in this method. */
@@ -128,6 +131,7 @@ async function methodOf(
     scopes,
     tls,
     needsTrust: tls !== null && !hasSecret,
+    requiresClientCertificate: !hasSecret && ofSasl.some(each => requiresMutualTls(each, config)),
     verifiesHost: host =>
       verifiesAll
         ? tls?.material.verifiesHostNames === true
@@ -138,6 +142,9 @@ async function methodOf(
     openTo: certificates?.isOpen === false ? null : openTo,
   }
 }
+
+const requiresMutualTls = ({ name, protocol }: NodeListener, { properties }: LinkConfig): boolean =>
+  usesTls(protocol) && clientAuthOf(listenerTlsSettings(properties, name, protocol)) === 'required'
 
 const hasKeyStore = (settings: Settings): boolean =>
   ['ssl.keystore.location', 'ssl.keystore.key'].some(key => filled(settings(key)) !== undefined)

@@ -138,7 +138,7 @@ export async function acceptHandshake(
   const connection = secured ?? socket
   const exchange = { connection, method, image, transcript: transcriptOf(frame, choice, secured) }
   const { message: proofs } = await readMessage(connection, messages.proofs)
-  const problem = method.certificates === null ? null : certificateProblem(method, secured, null)
+  const problem = initiatorCertificateProblem(method, secured)
   const proved = problem === null ? await verifyProofs(exchange, proofs, offer.clusterId) : null
   const result =
     proved === null
@@ -156,6 +156,16 @@ function wrongKeyText({ secrets }: LinkAuthMethod, { proofs: [proof] }: Proofs):
   if (secrets.length > 0) return 'it has another node.link.secret'
   const user = printable(proof?.user ?? '', 80)
   return `user ${user} is not known as a node with that password; a node authenticates as the same user as its peer, or as a SCRAM user or a user_… of the peer's JAAS text that is in super.users or node.link.principals; or give all nodes the same node.link.secret`
+}
+
+function initiatorCertificateProblem(
+  method: LinkAuthMethod,
+  secured: TLSSocket | null,
+): string | null {
+  // If the password identifies the node, a certificate with only the clientAuth usage is enough.
+  const isUnverified = method.requiresClientCertificate && secured?.authorized !== true
+  if (method.certificates === null && !isUnverified) return null
+  return certificateProblem(method, secured, null)
 }
 
 /** `host` is null if the peer is the initiator. */
