@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { readFile, realpath, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { printable } from '@trimaran/common/printable'
 import { textOfFile } from '@trimaran/common/text-file'
 import { badSetting, type Setting } from './settings.ts'
 
@@ -10,6 +11,15 @@ const storeBytesMax = 8 * 1024 * 1024
 const advice: Readonly<Record<string, string>> = {
   ENOENT: 'does not exist; check the path, and in a container the mount',
   EACCES: 'may not be read by the user of this process; change its owner or its mode',
+}
+
+/** A drive letter without a separator, or a control character such as the `\n` of `\node.pem`. */
+const unescapedWindowsPath = /^[a-z]:[^\\/]|[\t\n\f\r]/i
+
+function problemOf(path: string, code: string): string {
+  if (code === 'ENOENT' && unescapedWindowsPath.test(path))
+    return 'does not exist; in a properties file, double each backslash or use forward slashes'
+  return advice[code] ?? `cannot be read (${code})`
 }
 
 const kept = new Map<string, Buffer>()
@@ -23,7 +33,7 @@ export async function readStoreFile(location: Setting): Promise<Buffer> {
   const bytes = kept.get(path)
   if (bytes !== undefined) return bytes
   const fail = ({ code = 'unknown error' }: NodeJS.ErrnoException): never => {
-    throw badSetting(location, `${path} ${advice[code] ?? `cannot be read (${code})`}`)
+    throw badSetting(location, `${printable(path)} ${problemOf(path, code)}`)
   }
   const status = await stat(path).catch(fail)
   const pair = status.isDirectory() ? await readPair(location) : null

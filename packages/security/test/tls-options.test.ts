@@ -157,6 +157,9 @@ test.each([
     { 'listener.name.out.ssl.keystore.location': '/none' },
     /^listener.name.out.ssl.keystore.location: \/none does not exist/,
   ],
+  // What a properties file makes of C:\kafka\node.pem and C:\kafka\server.pem.
+  [{ 'ssl.keystore.location': 'C:kafka\node.pem' }, /does not exist; .* backslash/],
+  [{ 'ssl.keystore.location': 'C:kafkaserver.pem' }, /does not exist; .* backslash/],
   [{ 'ssl.keystore.location': directory }, /is not a file; Docker/],
   [storeOf(''), /is empty/],
   [storeOf(password), /is none of PEM, PKCS12 and JKS/],
