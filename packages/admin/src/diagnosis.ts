@@ -70,7 +70,7 @@ export async function diagnose(
   const brokers = await registeredBrokers(client)
   const asked = { nodes: brokers, patienceMs }
   const question = { topics: null, includeReplicas: options.includeReplicas === true }
-  const [{ answers: descriptions }, journals] = await Promise.all([
+  const [{ answers: descriptions, securityErrors }, journals] = await Promise.all([
     askEveryNode(client, connection => describeNode(connection, question), asked),
     eventsOf(client, { ...asked, limit, search: lossEvidenceAt(Date.now()) }, options.earlier),
   ])
@@ -84,7 +84,7 @@ export async function diagnose(
   const view = {
     nowMs: Date.now(),
     via,
-    nodes: nodesOf(responses, journals),
+    nodes: nodesOf(responses, journals, securityErrors),
     quorum,
     quorumRecoveredAtMs: newestOf(descriptions)?.quorumRecoveredAtMs ?? -1,
     topics: topicsOf(metadata, minimums, descriptions),
@@ -157,6 +157,7 @@ async function quorumOf(
 function nodesOf(
   { brokers, descriptions, metadata, quorum }: Responses,
   journals: DescribedEvents,
+  securityErrors: ReadonlyMap<NodeId, Error>,
 ): NodeSnapshot[] {
   const alive = new Set(metadata.brokers.map(({ nodeId }) => nodeId))
   const addresses = newestOf(descriptions)?.quorum.voters ?? []
@@ -169,6 +170,7 @@ function nodesOf(
   return ids.map(id => {
     const description = descriptions.get(id)
     const own = description?.node
+    const securityError = securityErrors.get(id)
     const broker = brokers.find(({ nodeId }) => nodeId === id)
     return {
       id,
@@ -180,7 +182,7 @@ function nodesOf(
       isFenced: !alive.has(id) && (broker !== undefined || !voters.includes(id)),
       hasFullDisk: own != null && own.disk.state !== 'hasRoom',
       diskWaitMs: own?.disk.waitMs ?? 0,
-      warnings: own?.warnings ?? [],
+      warnings: securityError === undefined ? (own?.warnings ?? []) : [securityError.message],
       replicaProblems: own?.replicaProblems ?? [],
     }
   })

@@ -1,5 +1,6 @@
 /** Asks all nodes at once, also those that are fenced, and names the silent ones instead of waiting for them. */
 import { ConnectionError, type ClusterClient, type KafkaConnection } from '@trimaran/client'
+import { isSecurityError } from '@trimaran/client/errors'
 import type { HostPort, NodeId } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import { requireSuccess } from './client.ts'
@@ -18,6 +19,8 @@ export interface Answers<T> {
   readonly answers: ReadonlyMap<NodeId, T>
   /** The nodes that could not be reached, or have not answered in time. */
   readonly silent: readonly NodeId[]
+  /** The TLS or SASL error of each silent node that has one. */
+  readonly securityErrors: ReadonlyMap<NodeId, Error>
 }
 
 /** A node answers from its memory, so one that needs longer is paused, cut off or overloaded. */
@@ -48,7 +51,9 @@ const byId = (a: NodeAddress, b: NodeAddress): number => a.nodeId - b.nodeId
 
 /**
  * Calls `ask` for each node, by default for each registered broker. Before it sends a private request it must look at
- * `connection.versionOf`, which is null for Kafka and for earlier nodes. Any error but a lost connection is passed on.
+ * `connection.versionOf`, which is null for Kafka and for earlier nodes.
+ * A lost connection makes a node silent. So does a TLS or SASL error, if another node responds.
+ * Any other error is thrown.
  */
 export async function askEveryNode<T>(
   client: ClusterClient,
@@ -58,20 +63,24 @@ export async function askEveryNode<T>(
   const nodes = options.nodes ?? (await registeredBrokers(client))
   const timeUp = Promise.withResolvers<null>()
   const timer = setTimeout(timeUp.resolve, options.patienceMs ?? silenceMs, null)
+  const securityErrors = new Map<NodeId, Error>()
   const attempt = async (node: NodeAddress): Promise<readonly [NodeId, T] | null> => {
     try {
       return [node.nodeId, await ask(await client.nodeAt(node), node.nodeId)]
     } catch (error) {
-      if (error instanceof ConnectionError) return null
-      throw error
+      if (isSecurityError(error)) securityErrors.set(node.nodeId, error)
+      else if (!(error instanceof ConnectionError)) throw error
+      return null
     }
   }
   try {
     const told = await Promise.all(nodes.map(node => Promise.race([attempt(node), timeUp.promise])))
     const answers = new Map(told.filter(each => each !== null))
+    const [securityError] = securityErrors.values()
+    if (answers.size === 0 && securityError !== undefined) throw securityError
     const silent = nodes.map(({ nodeId }) => nodeId).filter(nodeId => !answers.has(nodeId))
     for (const node of nodes) if (!answers.has(node.nodeId)) client.doubt(node)
-    return { answers, silent }
+    return { answers, silent, securityErrors }
   } finally {
     clearTimeout(timer)
   }

@@ -14,8 +14,10 @@ import {
 import type { Dial } from './channel.ts'
 import { KafkaConnection, type ConnectOptions } from './connection.ts'
 import {
+  BrokerCertificateError,
   ClientError,
   ConnectionError,
+  isSecurityError,
   NotServingError,
   RetriableError,
   TurnedAwayError,
@@ -153,19 +155,21 @@ export class ClusterClient {
 
   /** Connects to any broker that answers. It tries the known ones first, then the bootstrap list. */
   async anyBroker(): Promise<KafkaConnection> {
-    const failures: ConnectionError[] = []
+    const failures: Error[] = []
     let turnedAway: readonly [ConnectOptions, TurnedAwayError] | null = null
     for (const { host, port } of this.#candidates()) {
       try {
         return await this.#open('questions', host, port)
       } catch (error) {
-        if (!(error instanceof ConnectionError)) throw error
+        if (!this.#allowsFailover(error)) throw error
         this.#suspect(`${host}:${port}`)
         failures.push(error)
         if (error instanceof TurnedAwayError)
           turnedAway = [this.#connectOptions({ host, port }), error]
       }
     }
+    const securityError = failures.find(isSecurityError)
+    if (securityError !== undefined) throw securityError
     if (failures.some(error => error instanceof NotServingError))
       throw new RetriableError(noBrokerServes, true)
     if (turnedAway !== null && !this.#isAnswered && this.#options.dial === undefined) {
@@ -176,6 +180,15 @@ export class ClusterClient {
     throw new ClientError(`No broker can be reached (${[...reasons].join('; ')}).`, {
       kind: 'unreachable',
     })
+  }
+
+  /** Until a broker has accepted the credentials, a failed login would fail at all of them. */
+  #allowsFailover(error: unknown): error is Error {
+    return (
+      error instanceof ConnectionError ||
+      error instanceof BrokerCertificateError ||
+      (this.#isAnswered && isSecurityError(error))
+    )
   }
 
   #candidates(): HostPort[] {

@@ -54,6 +54,13 @@ export class RetriableError extends Error {
   }
 }
 
+/** The client has rejected one broker's certificate. Other brokers may have a valid one. */
+export class BrokerCertificateError extends ClientError {
+  constructor(message: string) {
+    super(message, { kind: 'authentication' })
+  }
+}
+
 export const authenticationError = (message: string): ClientError =>
   new ClientError(message, { kind: 'authentication' })
 

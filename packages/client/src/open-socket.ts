@@ -4,6 +4,7 @@ import type { HostPort } from '@trimaran/common'
 import { printable } from '@trimaran/common/printable'
 import {
   authenticationError,
+  BrokerCertificateError,
   ConnectionError,
   protocolMismatch,
   TurnedAwayError,
@@ -83,16 +84,16 @@ function distrustOf(name: string, { code, message }: NodeJS.ErrnoException): Cli
   const certificate = `The certificate of ${name}`
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     const why = printable(message.replace(/^[^:]*: /, '').trim())
-    return authenticationError(
+    return new BrokerCertificateError(
       `${certificate} is for another host (${why}). Use a name that it has, or set ssl.endpoint.identification.algorithm to nothing.`,
     )
   }
   if (code === 'CERT_HAS_EXPIRED' || code === 'CERT_NOT_YET_VALID') {
-    return authenticationError(
+    return new BrokerCertificateError(
       `${certificate} is not valid now (${message}). Renew it on the broker, or correct this machine's clock.`,
     )
   }
-  return authenticationError(
+  return new BrokerCertificateError(
     `${certificate} is not trusted (${message.split(';')[0]}). Name its authority's certificate in ssl.truststore.location or ssl.ca.location.`,
   )
 }

@@ -45,7 +45,7 @@ export interface NodeSnapshot {
   readonly hasFullDisk: boolean
   /** The age of the oldest write that its disk has not finished. */
   readonly diskWaitMs: number
-  /** The node's own messages, as in `/status`. */
+  /** The node's own messages, as in `/status`, or the TLS or SASL error that prevented a query. */
   readonly warnings: readonly string[]
   readonly replicaProblems: readonly ReplicaProblem[]
 }

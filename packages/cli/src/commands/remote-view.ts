@@ -34,8 +34,9 @@ export async function lookFromAfar(
     topicsOf(client, responses, snapshot, bootstrapServers),
   ])
   const partitions = topics.flatMap(topic => topic.partitions)
-  const nodes = snapshot.nodes.map(({ id }) => ({
+  const nodes = snapshot.nodes.map(({ id, warnings }) => ({
     ...nodeOf(id, responses, quorum),
+    warnings,
     leaderOf: partitions.filter(({ leader }) => leader === id).length,
     replicaOf: partitions.filter(({ replicas }) => replicas.includes(id)).length,
     isCordoned: cordons.answers.get(id) === true,
@@ -69,7 +70,7 @@ function nodeOf(
   id: number,
   { brokers, descriptions }: Responses,
   quorum: QuorumView,
-): Omit<NodeView, 'leaderOf' | 'replicaOf'> {
+): Omit<NodeView, 'leaderOf' | 'replicaOf' | 'warnings'> {
   const broker = brokers.find(({ nodeId }) => nodeId === id)
   const facts = descriptions.get(id)?.node ?? null
   const isVoter = quorum.voters.includes(id)
@@ -91,7 +92,6 @@ function nodeOf(
     port: broker?.port ?? -1,
     diskWaitMs: facts?.disk.waitMs ?? 0,
     lastWords: null,
-    warnings: facts?.warnings ?? [],
     unreachable: (facts?.unreachable ?? []).map(peer => ({ ...peer, address: '' })),
     isReady: facts === null ? null : facts.waitsFor.length === 0,
     waitsFor: facts?.waitsFor ?? [],

@@ -173,6 +173,8 @@ export const unanswered: Find = situation => {
   const { view, away } = situation
   const ids = (view?.nodes ?? [])
     .filter(({ id, answers }) => answers === false && !away.includes(id))
+    // The `warning` rule reports a TLS or SASL error, which waiting does not resolve.
+    .filter(({ warnings }) => warnings.length === 0)
     .map(({ id }) => id)
   if (view === null || ids.length === 0) return null
   const led = partitionCount(partitionsWhere(view, ({ leader }) => ids.includes(leader)))

@@ -1,0 +1,93 @@
+/** Tools keep working while TLS or SASL fails at one broker only. */
+import { diagnose } from '@trimaran/admin/diagnosis'
+import { askEveryNode } from '@trimaran/admin/every-node'
+import { ClusterClient } from '@trimaran/client'
+import { errorCodes } from '@trimaran/protocol'
+import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { standInBroker } from '../../packages/client/test/support/stand-in-broker.ts'
+
+vi.setConfig({ testTimeout: 30_000 })
+const patienceMs = 20_000
+const authority = createAuthority()
+
+function identity(validity = {}) {
+  const issued = issueCertificate(authority, { subject: 'a', hosts: ['127.0.0.1'], ...validity })
+  return { key: issued.key, cert: issued.certificate }
+}
+
+const startExpired = () =>
+  standInBroker({}, identity({ notBefore: new Date(1e12), notAfter: new Date(1.1e12) }))
+
+function startWithoutMechanism() {
+  const response = { errorCode: errorCodes.UNSUPPORTED_SASL_MECHANISM, mechanisms: [] }
+  return standInBroker({ SaslHandshake: () => response }, identity())
+}
+
+/** The metadata lists the faulty broker first, so that clients try it first. */
+async function startNextTo(faulty) {
+  const Metadata = () => ({
+    brokers: [faulty, healthy].map(({ host, port }, nodeId) => ({
+      nodeId,
+      host,
+      port,
+      rack: null,
+    })),
+  })
+  const healthy = await standInBroker({ Metadata }, identity())
+  return healthy
+}
+
+function clientOf(...brokers) {
+  const client = new ClusterClient({
+    bootstrapServers: brokers.map(each => each.bootstrapServers).join(),
+    queryTimeoutMs: patienceMs,
+    security: {
+      tls: { context: { ca: authority.certificate } },
+      sasl: { mechanism: 'PLAIN', username: 'alice', password: 'secret' },
+    },
+  })
+  onTestFinished(() => client.close())
+  return client
+}
+
+describe.each([
+  ['an expired certificate', startExpired, /certificate has expired/],
+  ['a disabled mechanism', startWithoutMechanism, /PLAIN/],
+])('a broker with %s', (_, startFaulty, reason) => {
+  test('does not fail requests that any broker can serve', async () => {
+    const client = clientOf(await startNextTo(await startFaulty()))
+    await client.metadata([])
+    expect((await client.metadata([])).brokers).toHaveLength(2)
+    await expect(client.broker(0)).rejects.toThrow(reason)
+  })
+
+  test('is a warning in the health report', async () => {
+    const client = clientOf(await startNextTo(await startFaulty()))
+    expect((await diagnose(client, { patienceMs })).verdict).toMatchObject({
+      status: 'unhealthy',
+      rule: 'warning',
+      why: expect.stringMatching(reason),
+    })
+  })
+
+  test('is an error if no other broker responds', async () => {
+    const faulty = await startFaulty()
+    const options = { nodes: [{ ...faulty, nodeId: 0 }], patienceMs }
+    await expect(askEveryNode(clientOf(faulty), async () => 1, options)).rejects.toThrow(reason)
+  })
+})
+
+test('a bootstrap server with an expired certificate is skipped, and gets no password', async () => {
+  const expired = await startExpired()
+  const client = clientOf(expired, await startNextTo(expired))
+  expect((await client.metadata([])).brokers).toHaveLength(2)
+  expect(expired.heard).toEqual([])
+})
+
+test('a failed first login is not repeated at the other bootstrap servers', async () => {
+  const faulty = await startWithoutMechanism()
+  const healthy = await startNextTo(faulty)
+  await expect(clientOf(faulty, healthy).metadata([])).rejects.toThrow(/PLAIN/)
+  expect(healthy.sockets).toEqual([])
+})
