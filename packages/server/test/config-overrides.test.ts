@@ -87,6 +87,18 @@ test('a dynamic config without effect is logged once for each value', async () =
   expect(await warnedAfter(3)).toEqual(['log.cleaner.threads'])
 })
 
+test('a misspelled dynamic config is logged, and a dynamic-only one is not', async () => {
+  const clock = new SimClock()
+  const warned = []
+  const logEvent = (_level, _phrase, { keys }) => warned.push(...keys)
+  const image = imageOf({ 'broker:1': 'log.retension.ms=1 leader.replication.throttled.rate=5' })
+  const node = { image, raft: { status: { leaderId: 1, hasCaughtUp: true } } }
+  const config = { nodeId: 1, properties: new Map() }
+  new OverrideWatch({ config, links: {} }, { clock, logEvent }, node).start()
+  await clock.run(2000)
+  expect(warned).toEqual(['log.retension.ms'])
+})
+
 test('an existing internal topic overrides the keys for its creation', () => {
   const topicsByName = new Map([['__transaction_state', { partitions: [{ replicas: [1] }] }]])
   const image = imageOf({ 'topic:__transaction_state': 'min.insync.replicas=1' }, { topicsByName })

@@ -13,6 +13,8 @@ import { inertKind } from '../config/inert-keys.ts'
 function isIgnored(key: string, value: string): boolean {
   // This key is ignored only in the static configuration.
   if (key === cordonKey) return false
+  // Kafka stores unknown keys for its plugins, so the controller accepts a misspelled one.
+  if (settingDef(key) === undefined) return true
   if (ownConfigs.has(key) || isStaticAccessKey(key) || inertKind(key, value) !== null) return true
   // A cluster without secured listeners stores the security keys that a secured one rejects.
   return dynamicSecurityProblem(key, { isForAllBrokers: false, isSecured: true }) !== null
