@@ -142,7 +142,7 @@ describe.each(runtimes)('$name', { timeout }, ({ install, port }) => {
     )
     await trimaran('topics create orders --partitions 1 --replication-factor 3')
     await trimaran('produce orders', 'one\ntwo\n')
-    expect(await (await fetch(`${consoleUrl}/api/topics`)).text()).toContain('orders')
+    expect(await (await fetch(`${consoleUrl}/api/v1/topics`)).text()).toContain('orders')
     await trimaran('cluster kill --leader-of orders')
     expect(await trimaran('consume orders --from-beginning --exit-at-end')).toBe('one\ntwo\n')
   })
