@@ -1,5 +1,5 @@
 /** The support matrix of docs/runtimes.md, tested with the built package. */
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { ClusterClient } from '@trimaran/client'
 import { testedNodeMajors } from '@trimaran/common/private-apis'
@@ -153,8 +153,14 @@ test.each(['29', '30'])(
   { timeout },
   async major => {
     const jest = join(await installTool(`jest@${major}`), '.bin/jest')
-    for (const file of ['fixtures.jest.cjs', 'jest.config.cjs'])
-      cpSync(join(root, 'test-cluster/install/project', file), join(project, file))
+    for (const file of ['fixtures.jest.cjs', 'jest.config.cjs']) {
+      const text = readFileSync(join(root, 'test-cluster/install/project', file), 'utf8')
+      // A documented limit: Jest 29 treats objects from outside its sandbox as another type.
+      writeFileSync(
+        join(project, file),
+        major === '29' ? text.replaceAll('toStrictEqual', 'toEqual') : text,
+      )
+    }
     const report = async (args: string[], env = {}) =>
       (await run(jest, ['--no-color', ...args], { cwd: project, env: ownEnvironment(env) })).stderr
     // One test of that file times out on purpose.

@@ -8,6 +8,7 @@ import { type Memory, newMemory } from '@trimaran/console/host'
 import type { ConsoleNode } from '../door.ts'
 import { anyBroker, serveConnection } from './connections.ts'
 import type { Chunk, FromWorker, Head, ToWorker, WorkerData } from './messages.ts'
+import { withNodeEvents } from './received-port.ts'
 
 const defaultIdleMs = 15 * 60_000
 const watchMs = 5000
@@ -139,7 +140,8 @@ export class ConsoleThread {
     const { logEvent } = this.#node
     this.#missedPings = 0
     try {
-      if (message.kind === 'dial') serveConnection(this.#node, message.to, message.by, message.port)
+      if (message.kind === 'dial')
+        serveConnection(this.#node, message.to, message.by, withNodeEvents(message.port))
       else if (message.kind === 'memory') this.#memory = message.memory
       else if (message.kind === 'mistake')
         logEvent('error', 'console request failed', { path: message.path, stack: message.stack })
