@@ -64,7 +64,7 @@ const scenarios = [
 ]
 for (const { name, options, killsCoordinator } of scenarios)
   for (const [client, startBilling] of Object.entries(services))
-    test(`${client}: ${name}`, async () => {
+    await test(`${client}: ${name}`, async () => {
       // The fixture for node:test would allow much longer waits.
       await using cluster = await startCluster(options)
       const records = [{ key: 'a', value: { total: 10 } }]
