@@ -54,7 +54,7 @@ export function aclCodeName(codes: Readonly<Record<string, number>>, code: numbe
 const { read, write, create, alter, describe, describeConfigs, alterConfigs } = aclOperations
 const configs = [describeConfigs, alterConfigs]
 
-/** No request matches an ACL whose operation is neither ALL nor one of these. */
+/** The operations that ACL tools offer for each resource type, in addition to ALL. */
 export const operationsByResourceType: Readonly<Record<number, readonly number[]>> = {
   [resourceTypes.topic]: [read, write, create, aclOperations.delete, alter, describe, ...configs],
   [resourceTypes.group]: [read, aclOperations.delete, describe, ...configs],

@@ -121,6 +121,7 @@ test.each([
   'User:CN=*.example.com,O=Shop WRITE Topic:*',
   '"User:a,b*" READ "Group:a*"',
   'User:* ALL Cluster ::1',
+  'User:shop DELETE Cluster',
 ])('DENY %s is accepted on a continuation line', rule => {
   expect(loadAcls(`; \\\n  DENY ${rule}`).initialSecurity.acls).toHaveLength(2)
 })

@@ -31,9 +31,14 @@ export function initialAclNotices(given: ReadonlyMap<string, string>): ConfigNot
 
 const unmatchedAllow = 'ALLOW rule is unlikely to match'
 
+/** DeleteTopics checks DELETE on the cluster, although kafka-acls cannot create that ACL. */
+const canMatchOperation = ({ resourceType, operation }: Acl): boolean =>
+  isOperationOf(resourceType, operation) ||
+  (resourceType === resourceTypes.cluster && operation === aclOperations.delete)
+
 /** A rule still has its intended effect if one of its operations applies to the resource type. */
 function operationNotices(rule: string, acls: readonly Acl[]): ConfigNotice[] {
-  const unused = acls.filter(acl => !isOperationOf(acl.resourceType, acl.operation))
+  const unused = acls.filter(acl => !canMatchOperation(acl))
   if (unused[0] === undefined) return []
   const { resourceType, permissionType } = unused[0]
   const namesOf = (codes: readonly number[] = []): string =>
