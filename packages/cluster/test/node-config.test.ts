@@ -23,12 +23,12 @@ test.each([
 })
 
 /** Generates a node's file, edits it, and generates it again as `cluster up` does. */
-async function regenerate(edit: (text: string, directory: string) => string) {
+async function regenerate(edit: (text: string, directory: string) => string, settings = {}) {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-edits-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   const write = state =>
     writeNodeConfig(directory, state, state.nodes[0], settingsOf(state, state.nodes[0]))
-  const cluster = { ...newCluster(1, 9092), settings: { 'num.partitions': '2' } }
+  const cluster = { ...newCluster(1, 9092), settings: { 'num.partitions': '2', ...settings } }
   write(cluster)
   const file = join(directory, 'node-1/server.properties')
   const original = await settingsInFile(directory, 1)
@@ -80,4 +80,17 @@ test('an edit of log.dirs is discarded with a warning if the data is still in pl
   const { original, regenerated, warnings } = await withDataIn('node-1/data')
   expect([regenerated, warnings]).toEqual([original, [expect.stringMatching(/dirs is discarded/)]])
   await expect(withDataIn('node-1/data', 'other')).rejects.toThrow('log.dirs cannot')
+})
+
+test.each([
+  ['a\\\\b', 'a\\b'],
+  ['a\\nb\\u0041', 'a\nbA'],
+  ['a; \\\n  b', 'a; b'],
+  ['a\\\\\nb', 'a\\\nb'],
+  ['a\nb', 'a\nb'],
+  ['a\\', 'a\\'],
+])('the saved override %j has the value %j', async (saved, value) => {
+  const settings = { 'ssl.key.password': saved }
+  const { regenerated } = await regenerate(text => text, settings)
+  expect(regenerated.get('ssl.key.password')).toBe(value)
 })

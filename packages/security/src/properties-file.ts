@@ -54,3 +54,7 @@ const unescape = (text: string): string =>
         ? (escapes[other ?? ''] ?? other ?? '')
         : String.fromCharCode(Number.parseInt(hex, 16)),
   )
+
+/** Reads one value in the properties syntax. An unescaped line break is part of the value. */
+export const parseValue = (text: string): string =>
+  unescape(text.replaceAll(/(\\\\)|\\\r?\n[ \t]*/g, '$1'))

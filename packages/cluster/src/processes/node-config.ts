@@ -111,7 +111,7 @@ export async function withEdits(directory: string, state: LocalCluster): Promise
         continue
       }
       if (value === undefined) own.delete(key)
-      else own.set(key, value)
+      else own.set(key, escapeValue(value))
       const shown = isPublic(key) ? `${key}=${value}` : key
       edits.push(`node ${node.id}: ${value === undefined ? `no ${key}` : shown}`)
     }

@@ -1,12 +1,18 @@
 import { UsageError, parseOverrides } from '@trimaran/common/tool'
+import { parseValue } from '@trimaran/security/properties-file'
 import type { LocalCluster, LocalNode } from './state.ts'
 
-/** Keys of `server.properties` that somebody gave on the command line, with their values. */
+/** Overrides of `server.properties`. Values are saved with the escapes of a properties file. */
 export type Settings = Readonly<Record<string, string>>
 
-/** Returns the settings of the cluster, overridden by those of the node. */
+/** Returns the unescaped settings of the cluster, overridden by those of the node. */
 export const settingsOf = (state: LocalCluster, node: LocalNode): ReadonlyMap<string, string> =>
-  new Map(Object.entries({ ...state.settings, ...node.settings }))
+  new Map(
+    Object.entries({ ...state.settings, ...node.settings }).map(([key, text]) => [
+      key,
+      parseValue(text),
+    ]),
+  )
 
 /**
  * Returns the cluster with new `--override` settings for every node: `key=value` sets a key, `key` alone takes it back.
