@@ -28,9 +28,14 @@ export class ToldRebalances {
   /** Returns what is missing until the journal has the state in which the group is now, or null. */
   untold(name: string): string | null {
     const { epoch, members } = this.#stored.get(name)
+    // As in Kafka, a member whose regex matches no topic joins without a rebalance.
+    const rebalanced = [...members.values()].filter(
+      ({ previousEpoch, target }) => previousEpoch > 0 || target.length > 0,
+    ).length
+    if (rebalanced === 0 && members.size > 0) return null
     // A classic generation counts: a group that converts keeps it as its epoch, without a rebalance.
     const isTold = this.#toldOf(name).some(
-      one => one.generation === epoch && one.members === members.size,
+      one => one.generation === epoch && one.members >= rebalanced && one.members <= members.size,
     )
     return isTold || this.#moved.has(name)
       ? null
