@@ -1,5 +1,5 @@
 # One node of a Trimaran cluster, in the place of apache/kafka, bitnami/kafka, confluentinc/cp-kafka or wurstmeister/kafka: what
-# these images do with variables, files and volumes is done here, too (docs/operations.md).
+# these images do with variables, files and volumes is done here, too (docs/deploy/migration.md).
 # Build from the repository's root: docker build -f deploy/Dockerfile -t trimaran .
 FROM node:24-bookworm-slim AS system
 

@@ -39,7 +39,7 @@ x-environment: &environment
   KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
   # The console needs no login: whoever reaches it also reaches the unauthenticated Kafka ports.
   KAFKA_CONSOLE_ANONYMOUS_WRITE: 'true'
-  # true: nodes can be made to lose data on command, from inside their container (docs/chaos.md). For tests only.
+  # true: nodes can be made to lose data on command, from inside their container (docs/testing/chaos.md). For tests only.
   KAFKA_TEST_FAULTS: ${TRIMARAN_TEST_FAULTS:-false}
   # For `docker exec trimaran-1 trimaran …`: the addresses that the host uses do not work inside a container.
   TRIMARAN_BOOTSTRAP_SERVER: trimaran-1:29092,trimaran-2:29092,trimaran-3:29092

@@ -24,7 +24,11 @@ const sourceName =
   /(?<=`)(?:\w[\w./*-]*\.(?:tsx?|mjs|css|proto)|[\w./-]*\b(?:src|test|test-cluster)\/(?:[\w-]+\/)*)(?=`)/g
 const placeholder = /NAME|NN/
 /** These pages name files of the reader's project, or of earlier commits. */
-const pagesWithOtherFiles = ['CHANGELOG.md', 'docs/testing.md', 'docs/exports.md']
+const pagesWithOtherFiles = [
+  'CHANGELOG.md',
+  'docs/testing/test-clusters.md',
+  'docs/reference/exports.md',
+]
 
 /** A name may leave out the beginning of its path, as `broker/src/dispatch.ts` does, and may have `*` in it. */
 export function checkReferences(files: readonly TidyFile[]): string[] {

@@ -1,4 +1,4 @@
-# One alert per health rule; `trimaran why` names the cause. See docs/monitoring.md.
+# One alert per health rule; `trimaran why` names the cause. See docs/operate/monitoring.md.
 # The labels job and namespace identify a cluster.
 groups:
   - name: trimaran

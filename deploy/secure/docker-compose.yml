@@ -64,7 +64,7 @@ x-environment: &environment
   KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3
   KAFKA_MIN_INSYNC_REPLICAS: 2
   KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
-  # true: nodes can be made to lose data on command, from inside their container (docs/chaos.md). For tests only.
+  # true: nodes can be made to lose data on command, from inside their container (docs/testing/chaos.md). For tests only.
   KAFKA_TEST_FAULTS: ${TRIMARAN_TEST_FAULTS:-false}
   # For `docker exec trimaran-secure-1 trimaran … --command-config /etc/trimaran/secrets/admin.properties`.
   TRIMARAN_BOOTSTRAP_SERVER: trimaran-1:29092,trimaran-2:29092,trimaran-3:29092

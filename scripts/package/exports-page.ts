@@ -1,4 +1,4 @@
-/** Builds docs/exports.md, which lists every exported name with the beginning of its docstring. */
+/** Builds docs/reference/exports.md, which lists every exported name with the beginning of its docstring. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileOf, publicEntries } from './entries.ts'
@@ -62,7 +62,7 @@ const reexported = (name: string): Declared => ({
 
 const introduction = `# Exports
 
-Every name that the package \`trimaran\` exports. Names are added in later releases, and none is taken away. [Testing](testing.md) shows
+Every name that the package \`trimaran\` exports. Names are added in later releases, and none is taken away. [Testing](/docs/testing/test-clusters.md) shows
 the usual ones at work.
 `
 

@@ -1,6 +1,6 @@
 /**
  *   node scripts/package/main.ts           builds generated/, unless it is up to date
- *   node scripts/package/main.ts --docs    and writes docs/exports.md
+ *   node scripts/package/main.ts --docs    and writes docs/reference/exports.md
  *   node scripts/package/main.ts --check   and fails if that page or the root manifest is not what the sources give,
  *                                          or if the console's page is above its budget
  */
@@ -13,7 +13,7 @@ import { manifestIn, manifestProblems } from './manifest.ts'
 import { budgetProblems, pageSizes } from './page-budget.ts'
 import { unlessBuilt } from './stamp.ts'
 
-const exportsFile = join(root, 'docs/exports.md')
+const exportsFile = join(root, 'docs/reference/exports.md')
 
 async function main(): Promise<void> {
   const { docs, check } = parseArgs({
@@ -27,7 +27,9 @@ async function main(): Promise<void> {
   problems.push(...budgetProblems(pageSizes(join(generated, 'web'))))
   if (missing.length > 0) problems.push(`these exports have no docstring: ${missing.join(', ')}`)
   if (page !== readFileSync(exportsFile, 'utf8'))
-    problems.push('docs/exports.md is not what the sources give; write it anew: npm run package')
+    problems.push(
+      'docs/reference/exports.md is not what the sources give; write it anew: npm run package',
+    )
   if (problems.length > 0) throw new Error(problems.join('\n'))
 }
 

@@ -4,8 +4,8 @@ import { expect, test } from 'vitest'
 import { filesOf, root } from '../tiers/stages.ts'
 
 const tables = [
-  ['docs/operations.md', '## Bounds of a node'],
-  ['docs/compatibility.md', '## Limits of a connection'],
+  ['docs/reference/limits.md', '## Bounds of a node'],
+  ['docs/reference/compatibility.md', '## Limits of a connection'],
 ]
 
 const textOf = (path: string): string => readFileSync(join(root, path), 'utf8')

@@ -55,9 +55,7 @@ if (values.list) {
       : emptyTally()
   for (const stage of chosen) await runStage(stage, tally)
   if (values['fail-on-skip'] && tally.skipped.length > 0)
-    tally.failures.push(
-      'Tests were skipped. Install the tools that they need: docs/contributing.md',
-    )
+    tally.failures.push('Tests were skipped. Install the tools that they need: CONTRIBUTING.md')
   if (file !== undefined) writeFileSync(file, JSON.stringify(tally))
   process.stdout.write(`\n${summaryText(tally)}\n`)
   process.exitCode = tally.failures.length === 0 ? 0 : 1

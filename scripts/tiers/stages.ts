@@ -299,7 +299,7 @@ export const stages: readonly Stage[] = [
   {
     tier: 'campaign',
     name: 'migration',
-    about: 'the procedure for migrating from Kafka in docs/operations.md',
+    about: 'the procedure for migrating from Kafka in docs/deploy/migration.md',
     files: [migration],
   },
   {

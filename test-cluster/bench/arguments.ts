@@ -199,7 +199,7 @@ export function usage(
                    how kafka-producer-perf-test is called here, for a second opinion on produce; kcat gives another if it
                    is installed
   --json           one JSON document instead of the table, with every sample
-  --readme         a whole run that saves its samples and rewrites the figures of docs/benchmarks.md and README.md
+  --readme         a whole run that saves its samples and rewrites the figures of docs/reference/benchmarks.md and README.md
                    (about 22 minutes, with --beside and --release 55)
   --again NAME,…   repeats these measurements into the saved samples, which must be of this commit and machine
   --pages          rewrites the two pages from the saved samples, and measures nothing

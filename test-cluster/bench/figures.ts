@@ -34,7 +34,7 @@ export interface Figure {
   readonly name: string
   /** Figures of one group share a table, whose title this is. */
   readonly group?: string
-  /** The row of the first table of docs/benchmarks.md that shows this figure. */
+  /** The row of the first table of docs/reference/benchmarks.md that shows this figure. */
   readonly headline?: HeadlineKey
   readonly unit: Unit
   /** There is one sample per round, in order, and at least one. */

@@ -1,4 +1,4 @@
-/** Takes the figures of docs/benchmarks.md on a cluster of its own, from outside; see --help. */
+/** Takes the figures of docs/reference/benchmarks.md on a cluster of its own, from outside; see --help. */
 import { join } from 'node:path'
 import { parseOptions, usage, UsageError, type BenchOptions } from './arguments.ts'
 import { BesideCluster } from './beside.ts'

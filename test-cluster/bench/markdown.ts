@@ -1,4 +1,4 @@
-/** Sets the figures of a run as the tables of docs/benchmarks.md and README.md. */
+/** Sets the figures of a run as the tables of docs/reference/benchmarks.md and README.md. */
 import {
   advantage,
   labelOf,
@@ -114,7 +114,7 @@ const headlineColumns: readonly Column[] = [
   { title: 'ratio' },
 ]
 
-/** Returns the first table of docs/benchmarks.md, with the conditions of the run. */
+/** Returns the first table of docs/reference/benchmarks.md, with the conditions of the run. */
 export function headlineMarkdown(results: Results): string {
   const rows = headlineRows.map(([key, { words }]) => {
     const found = headlineOf(results, key)

@@ -8,8 +8,8 @@ import { writeWhole } from './samples.ts'
 /** A block stands between `<!-- MARKER:start -->` and `<!-- MARKER:end -->`. */
 export const blocks = [
   { page: 'README.md', marker: 'bench', textOf: readmeMarkdown },
-  { page: 'docs/benchmarks.md', marker: 'bench', textOf: headlineMarkdown },
-  { page: 'docs/benchmarks.md', marker: 'bench-details', textOf: detailsMarkdown },
+  { page: 'docs/reference/benchmarks.md', marker: 'bench', textOf: headlineMarkdown },
+  { page: 'docs/reference/benchmarks.md', marker: 'bench-details', textOf: detailsMarkdown },
 ] as const
 
 /** Replaces what stands between the markers of a text. Null means that the text has no markers. */

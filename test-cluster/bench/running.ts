@@ -75,6 +75,6 @@ export const figureOf = <T>(
   pick: (taken: T) => number | null,
 ): Figure => ({ ...row, ...samplesOf(turns, pick), must: [] })
 
-/** Returns a sentence for the settings under the table. docs/benchmarks.md explains it once. */
+/** Returns a sentence for the settings under the table. docs/reference/benchmarks.md explains it once. */
 export const besideNote = ({ beside }: BenchContext): string =>
   beside === null ? '' : ' In turns.'

@@ -4,7 +4,7 @@ import { CliCluster } from '../support/cli-cluster.ts'
 import { kcatConsume, kcatIsThere, kcatProducer, type Line } from '../support/kcat.ts'
 import { measured, type Running, seconds, until } from '../support/run.ts'
 
-/** The million lines of docs/first-steps.md take half a minute. The kills strike midway whatever the number is. */
+/** The million lines of docs/start/quick-start.md take half a minute. The kills strike midway whatever the number is. */
 const lineCount = Number(process.env['TRIMARAN_TEST_LINES'] ?? 100_000)
 const linesPerWrite = Math.ceil(lineCount / 400)
 const pauseMs = 20

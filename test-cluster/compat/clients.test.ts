@@ -16,7 +16,7 @@ const stepsTimeoutMs = 400_000
 /** The clients write before a broker dies, and go on after it is back. */
 const beforeKillMs = 1500
 const deadMs = 2500
-const page = join(import.meta.dirname, '../../docs/compatibility.md')
+const page = join(import.meta.dirname, '../../docs/reference/compatibility.md')
 
 interface Line {
   readonly client?: string
@@ -126,7 +126,7 @@ describe.skipIf(!anyToolchain)('clients of other languages', { timeout }, () => 
     expect(stored).toEqual([...reports.keys()].map(id => [id, ...all]))
   })
 
-  test('have their rows in docs/compatibility.md', () => {
+  test('have their rows in docs/reference/compatibility.md', () => {
     const written = readFileSync(page, 'utf8')
     const rows = withTable(written, [...reports.values()]).split('\n')
     expect(rows.filter(row => !written.includes(row))).toEqual([])

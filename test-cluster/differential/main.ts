@@ -1,4 +1,4 @@
-/** Runs the fault scenarios on Kafka and Trimaran. docs/fault-comparison.md has the options. */
+/** Runs the fault scenarios on Kafka and Trimaran. docs/reference/fault-comparison.md has the options. */
 import { spawnSync } from 'node:child_process'
 import fs from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -44,7 +44,7 @@ if (options.resume && options.results === undefined) usageError('--resume needs 
 /** The script may download the jars, so it runs outside the private network. */
 async function findKafkaJars(): Promise<string> {
   const script = process.env['TRIMARAN_APACHE_KAFKA']
-  if (!script) usageError('Set TRIMARAN_APACHE_KAFKA (docs/contributing.md) or --side trimaran.')
+  if (!script) usageError('Set TRIMARAN_APACHE_KAFKA (CONTRIBUTING.md) or --side trimaran.')
   return (await runOk(script, ['libs'], { timeoutMs: downloadTimeoutMs })).stdout.trim()
 }
 

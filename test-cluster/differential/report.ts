@@ -1,4 +1,4 @@
-/** Generates the results section of docs/fault-comparison.md. */
+/** Generates the results section of docs/reference/fault-comparison.md. */
 import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -15,7 +15,7 @@ export interface Row extends Readonly<Record<Side, Result>> {
   readonly scenario: Scenario
 }
 
-const page = join(import.meta.dirname, '../../docs/fault-comparison.md')
+const page = join(import.meta.dirname, '../../docs/reference/fault-comparison.md')
 const generatedSection = /(?<=<!-- begin results -->\n)[^]*(?=<!-- end results -->)/
 
 function describeObservation({ acknowledged, lost, outage }: Observation): string {

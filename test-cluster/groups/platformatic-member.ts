@@ -33,7 +33,7 @@ consumer.on('consumer:heartbeat:start', () =>
 const stop = new AbortController()
 process.once('SIGTERM', () => stop.abort())
 
-// A stream ends with an error when a leader dies (docs/compatibility.md), while its consumer stays in the group.
+// A stream ends with an error when a leader dies (docs/reference/compatibility.md), while its consumer stays in the group.
 while (!stop.signal.aborted) {
   const stream = await consumer.consume({
     topics: [name],

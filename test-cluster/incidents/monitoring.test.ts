@@ -32,7 +32,7 @@ test('each rule has an alert, and each alert uses a series that a node exports',
 })
 
 test('the manual lists the rules in their order', () => {
-  const [, table] = read('docs/monitoring.md').split(/^## .*/m)
+  const [, table] = read('docs/operate/monitoring.md').split(/^## .*/m)
   expect(table.match(/(?<=^\| `)\w+/gm)).toEqual(ruleNames)
 })
 

@@ -108,7 +108,7 @@ describe.each([
     ? []
     : [
         { way: 'npm, from a tarball', add: 'npm install -D', source: tarball, port: 28_300 },
-        // docs/install.md has this line.
+        // docs/start/install.md has this line.
         {
           way: 'pnpm, from a git URL',
           add: pnpm,

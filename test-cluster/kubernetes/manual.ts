@@ -1,11 +1,11 @@
-/** The examples of docs/kubernetes.md, which the tests render and run as they stand there. */
+/** The examples of docs/deploy/kubernetes.md, which the tests render and run as they stand there. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 export const root = join(import.meta.dirname, '../..')
 export const chart = join(root, 'deploy/helm/trimaran')
 
-const page = readFileSync(join(root, 'docs/kubernetes.md'), 'utf8')
+const page = readFileSync(join(root, 'docs/deploy/kubernetes.md'), 'utf8')
 
 export interface Example {
   readonly heading: string

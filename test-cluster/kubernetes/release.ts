@@ -38,7 +38,7 @@ export const deploy = (values: object): Promise<Outcome> =>
 export const trimaran = (line: string): Promise<string> =>
   kubectl(`exec kafka-0 -- trimaran ${line}`)
 
-/** Runs the commands that docs/kubernetes.md has under a heading. */
+/** Runs the commands that docs/deploy/kubernetes.md has under a heading. */
 export async function follow(heading: string): Promise<string> {
   const commands = examples('sh').find(each => each.heading === heading)?.text
   assert(commands !== undefined, `"${heading}" has no commands`)

@@ -1,7 +1,7 @@
-/** A shell in an empty directory, in which a test types commands and follows the recipes of docs/operations.md. */
+/** A shell in an empty directory, in which a test types commands and follows the manual's procedures. */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -12,8 +12,11 @@ const root = join(import.meta.dirname, '../..')
 
 /** Returns the `sh` blocks under a heading. */
 export function recipe(heading: string): string[] {
-  const page = readFileSync(join(root, 'docs/operations.md'), 'utf8')
-  const section = page.split(/^#{2,3} /m).find(each => each.startsWith(`${heading}\n`)) ?? ''
+  const [section, ...others] = globSync('docs/{deploy,operate}/*.md', { cwd: root })
+    .flatMap(page => readFileSync(join(root, page), 'utf8').split(/^#{2,3} /m))
+    .filter(each => each.startsWith(`${heading}\n`))
+  if (section === undefined || others.length > 0)
+    throw new Error(`The manual must have exactly one section named "${heading}".`)
   return Array.from(section.matchAll(/^```sh\n([^]*?)^```/gm), match => match[1] as string)
 }
 

@@ -1,4 +1,4 @@
-/** The support matrix of docs/runtimes.md, tested with the built package. */
+/** The support matrix of docs/reference/runtimes.md, tested with the built package. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { ClusterClient } from '@trimaran/client'

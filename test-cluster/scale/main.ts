@@ -1,5 +1,5 @@
 /**
- * Prints what the events of a large cluster cost (docs/operations.md). `--count` prints JSON with the work in
+ * Prints what the events of a large cluster cost (docs/reference/limits.md). `--count` prints JSON with the work in
  * blocks of the product's code that have run. That number is the same on every machine, but counting spoils the times.
  */
 import { Session } from 'node:inspector'

@@ -289,7 +289,7 @@ export class Nemesis {
     return true
   }
 
-  /** A failed write or fsync ends the process (docs/decisions.md, 14). */
+  /** A failed write or fsync ends the process (docs/internals/decisions.md, 14). */
   diskStoppedNode(victim: SimNode): void {
     const { world } = this.#options
     const { incarnation } = victim.owner

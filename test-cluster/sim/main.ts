@@ -1,4 +1,4 @@
-/** `npm run sim` runs seeds through the simulator, as docs/simulator.md describes. */
+/** `npm run sim` runs seeds through the simulator, as docs/internals/simulator.md describes. */
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -21,7 +21,7 @@ export interface Scenario {
   /** The features and clients that the scenario leaves out. */
   readonly trims: readonly TrimName[]
   readonly plan: readonly Decision[]
-  /** What the scenario breaks: an id of docs/invariants.md, or the kind of the failure. */
+  /** What the scenario breaks: an id of docs/internals/invariants.md, or the kind of the failure. */
   readonly noticedBy: string
 }
 

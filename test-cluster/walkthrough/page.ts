@@ -1,4 +1,4 @@
-/** Writes the results of the walkthrough into docs/tutorials.md. */
+/** Writes the results of the walkthrough into test-cluster/walkthrough/RESULTS.md. */
 import type { Chapter, Row, Verdict } from './row.ts'
 
 const begin = '<!-- Written by `npm run walkthrough -- -u`. -->\n\n'

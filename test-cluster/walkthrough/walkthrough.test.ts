@@ -8,7 +8,7 @@ import { judge, type Chapter, type Row, type Verdict } from './row.ts'
 
 /** Several chapters run at the same time, so the first rows wait for what goes on beside them. */
 const timeout = 300_000
-const page = join(import.meta.dirname, '../../docs/tutorials.md')
+const page = join(import.meta.dirname, '../../test-cluster/walkthrough/RESULTS.md')
 const port = 27_200
 const portsOfFolder = 10
 /** This many chapters run at once. Scripts mostly start processes, and two cores cannot start more. */
@@ -71,7 +71,7 @@ describe.each(chapters)('$title', { timeout }, chapter => {
   })
 })
 
-test('every verdict stands in docs/tutorials.md', async ({ skip }) => {
+test('every verdict stands in test-cluster/walkthrough/RESULTS.md', async ({ skip }) => {
   skip(verdicts.size < pending.size, 'not every row has a verdict')
   process.stdout.write(`\n  ${summaryOf(verdicts)}\n`)
   // `npm run walkthrough -- -u` updates the page.

@@ -1,4 +1,4 @@
-# docs/kubernetes.md in Trimaran's repository is the manual.
+# docs/deploy/kubernetes.md in Trimaran's repository is the manual.
 
 image:
   # The image is in no public registry: build deploy/Dockerfile, and push it to yours.

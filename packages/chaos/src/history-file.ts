@@ -205,7 +205,7 @@ export async function readHistory(path: string): Promise<History> {
         reader.take(line)
       } catch (error) {
         if (!(error instanceof HistoryFormatError)) throw error
-        broken = `${path}:${number}: ${error.message}. docs/history-format.md has the format.`
+        broken = `${path}:${number}: ${error.message}. docs/reference/history-format.md has the format.`
         if (line.endsWith('}')) throw new UsageError(broken)
       }
     }

@@ -1,4 +1,4 @@
-/** Builds histories from lines in the format of docs/history-format.md. */
+/** Builds histories from lines in the format of docs/reference/history-format.md. */
 import { History, HistoryReader } from '../src/history/index.ts'
 
 export function historyOf(lines: readonly object[]): History {

@@ -43,7 +43,7 @@ test("a target that was not given the cluster's files harms none", async () => {
 })
 
 test('the manual lists every fault with its remedy, and every route', () => {
-  const page = readFileSync(join(import.meta.dirname, '../../../docs/chaos.md'), 'utf8')
+  const page = readFileSync(join(import.meta.dirname, '../../../docs/testing/chaos.md'), 'utf8')
   for (const fault of faults) expect(page).toContain(`| \`${fault}\` | \`${remedyOf(fault)}\` |`)
   for (const route of Object.values(routes)) expect(page).toContain(`POST ${route}`)
 })

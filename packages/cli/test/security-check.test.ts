@@ -23,7 +23,7 @@ function keyStore(name: string, options = {}): string {
   return write(name, key + certificate)
 }
 
-const page = readFileSync(new URL('../../../docs/security.md', import.meta.url), 'utf8')
+const page = readFileSync(new URL('../../../docs/security/overview.md', import.meta.url), 'utf8')
 const documented = /```properties\n([^`]*)/.exec(page)[1].replaceAll('/etc/trimaran', scratch)
 const file = write('server.properties', documented)
 keyStore('node.pem')

@@ -176,7 +176,7 @@ test('behind a partition a death goes unnoticed', async () => {
   const [target = 0] = others(controller)
   cluster.partition([target])
   await cluster.kill(target)
-  // Without the cut the killed node would be fenced within 200 ms (docs/decisions.md, 15).
+  // Without the cut the killed node would be fenced within 200 ms (docs/internals/decisions.md, 15).
   await sleep(600)
   expect(cluster.node(controller).image.brokers.get(target)?.fenced).toBe(false)
   cluster.heal()

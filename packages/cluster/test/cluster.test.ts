@@ -50,7 +50,7 @@ test('killing the node that leads and controls loses no acknowledged record, and
   const killedAtMs = performance.now()
   await cluster.kill(target)
   await produceSomewhere(cluster, 'orders', partition, 'first after')
-  // Kafka takes nine seconds. Here a broken connection is evidence (docs/decisions.md, 15).
+  // Kafka takes nine seconds. Here a broken connection is evidence (docs/internals/decisions.md, 15).
   expect(performance.now() - killedAtMs).toBeLessThan(3_000)
   acknowledged.push('first after')
   for (let index = 0; index < 20; index++) {

@@ -1,6 +1,6 @@
 /**
  * The events of a cluster's journal. An event holds facts; sentences are made on reading. Its JSON is a promised format
- * (docs/journal.md): kinds and facts may be added, and none changes its meaning.
+ * (docs/internals/journal.md): kinds and facts may be added, and none changes its meaning.
  */
 import type { NodeId } from './ids.ts'
 import type { LocalFacts } from './local-events.ts'

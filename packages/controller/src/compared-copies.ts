@@ -4,7 +4,7 @@ import { divergenceOffset, shareAnEpoch } from './log-divergence.ts'
 import type { Electable, ElectionRules } from './partition-state-machine.ts'
 import type { Copy } from './reported-copies.ts'
 
-/** Elections that compare replica reports. docs/recovery-election.md specifies the rule. */
+/** Elections that compare replica reports. docs/internals/recovery-election.md specifies the rule. */
 
 interface Candidate extends Copy {
   readonly id: BrokerId

@@ -20,7 +20,7 @@ import { TestCluster } from './harness.ts'
  * Names the rules that an image breaks. `isSettled` means that no further entry follows: brokers that fell silent
  * together are fenced one after the other, and none of them is elected meanwhile.
  *
- * P and M are ids of docs/invariants.md, as far as one image shows them; the other rules have no id.
+ * P and M are ids of docs/internals/invariants.md, as far as one image shows them; the other rules have no id.
  */
 function brokenRules(image: Image, isSettled: boolean): string[] {
   const broken: string[] = []

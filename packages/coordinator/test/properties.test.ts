@@ -11,7 +11,7 @@ const sessionTimeoutMs = 6000
 const rebalanceTimeoutMs = 8000
 
 /**
- * What must hold (ids as in docs/invariants.md), noted by the clients and checked at once:
+ * What must hold (ids as in docs/internals/invariants.md), noted by the clients and checked at once:
  * G1 one owner per partition and generation · G2 a generation has one leader and never comes again · G3 only the
  * current generation commits · G4 no acknowledged offset is lost or goes back · G6 no member hangs · G8 one live member
  * per instance · G9 the log says what the coordinator says.

@@ -1,4 +1,4 @@
-/** The journal's files and DescribeEvents have one event a line, as JSON (docs/journal.md). */
+/** The journal's files and DescribeEvents have one event a line, as JSON (docs/internals/journal.md). */
 import type { ClusterEvent, EventId, Offset } from '@trimaran/common'
 
 /** Each stream has room of its own, so that 10,000 restless groups cannot push the story of a node out. */

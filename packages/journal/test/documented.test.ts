@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { parseLines } from '../src/file-format.ts'
 
 const read = path => readFileSync(new URL(path, import.meta.url), 'utf8')
-const page = read('../../../docs/journal.md')
+const page = read('../../../docs/internals/journal.md')
 
 test('the page of the format names every kind', () => {
   const types = ['local', 'replicated'].map(each => read(`../../common/src/${each}-events.ts`))

@@ -1,6 +1,6 @@
 import type { BrokerId } from '@trimaran/common'
 
-/** Why the controller elects no leader for a partition. See docs/recovery-election.md. */
+/** Why the controller elects no leader for a partition. See docs/internals/recovery-election.md. */
 export interface ElectionBlocker {
   /** This travels as text, so a reader must tolerate reasons that a newer release adds. */
   readonly reason:

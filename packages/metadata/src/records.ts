@@ -117,7 +117,7 @@ export interface ConfigRecord {
 }
 
 /**
- * Stored replica states of a removed topic (docs/decisions.md, 5): one record per topic and broker. The state
+ * Stored replica states of a removed topic (docs/internals/decisions.md, 5): one record per topic and broker. The state
  * `nonExistent` ends the deletion.
  */
 export interface ReplicaDeletionRecord {

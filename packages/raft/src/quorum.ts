@@ -30,7 +30,7 @@ export interface StandingAside {
 
 /**
  * The state of a node of the quorum, and the few ways to change it. Every durable change goes through here, and so do
- * the assertions that stay on in production: a node votes once per epoch (R2 in docs/invariants.md), a leader never
+ * the assertions that stay on in production: a node votes once per epoch (R2 in docs/internals/invariants.md), a leader never
  * truncates (R4), and the high watermark never goes back and nothing below it is truncated (R9).
  */
 export class Quorum {

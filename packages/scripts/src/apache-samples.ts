@@ -62,7 +62,7 @@ connector.class=FileStreamSink
 topics=connect-test
 `,
   'connect-mirror-maker.properties': `# For connect-mirror-maker.sh: the topic "orders" of A becomes "A.orders" in B.
-# To move to another cluster and keep the names, see "Move from Apache Kafka" in docs/operations.md.
+# To move to another cluster and keep the names, see "Move from Apache Kafka" in docs/deploy/migration.md.
 clusters=A,B
 A.bootstrap.servers=localhost:9092
 B.bootstrap.servers=localhost:9192

@@ -34,7 +34,7 @@ import type {
   UnreachablePeer,
 } from './rpc/peer-links.ts'
 
-/** If a stream broke and a dial gets no answer in this time, the peer is gone (docs/decisions.md, 15). */
+/** If a stream broke and a dial gets no answer in this time, the peer is gone (docs/internals/decisions.md, 15). */
 const goneAfterMs = 200
 const redialBackoffMinMs = 20
 const redialBackoffMaxMs = 200

@@ -18,7 +18,7 @@ const microsecondsPerSecond = 1e6
 const msPerSecond = 1000
 /**
  * How often the delay of the event loop is measured. A stall of this length is never missed, and a shorter one is seen
- * as often as it would delay a request that comes at any time. More samples cost noticeable CPU (docs/performance.md).
+ * as often as it would delay a request that comes at any time. More samples cost noticeable CPU (docs/internals/performance.md).
  */
 const sampleIntervalMs = 100
 /** A node without clients whose loop is less busy than this has no request to delay, and is measured once per tick. */

@@ -51,7 +51,7 @@ test.each(served)('a node serves what dashboards query: $source', ({ names: quer
 })
 
 test('a series without a counterpart here is not served, and the manual gives the reason', () => {
-  const manual = read('docs/metrics.md')
+  const manual = read('docs/reference/metrics.md')
   const isServed = (beginning: string): boolean =>
     [...names].some(name => name.startsWith(beginning))
   expect(withoutCounterpart.filter(isServed)).toEqual([])

@@ -113,7 +113,7 @@ export const served: readonly PublishedBoards[] = [
   },
 ]
 
-/** What the same boards query and `/metrics` does not have: docs/metrics.md says why. */
+/** What the same boards query and `/metrics` does not have: docs/reference/metrics.md says why. */
 export const withoutCounterpart: readonly string[] = words(`
   java_lang_ jvm_ kafka_connect_ kafka_consumer_lag_millis kafka_consumergroup_uncommitted_offsets
   kafka_controller_controllereventmanager_ kafka_controller_controllerstats_uncleanleaderelections

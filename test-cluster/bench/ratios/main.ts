@@ -34,7 +34,7 @@ const usage = `Runs each job at a usual size and at ten times that, and compares
   --only JOB,…     some of ${jobNames.join(', ')}
   --scale FACTOR   multiplies the sizes: 0.1 is a quick look
   --port PORT      the first of ten ports for the nodes
-  --readme         rewrites the table of docs/benchmarks.md; takes all jobs at their full sizes
+  --readme         rewrites the table of docs/reference/benchmarks.md; takes all jobs at their full sizes
 
 Ends with 1 if a ratio is above ${ratioMax} or a job has failed, with 2 if it was called wrongly.
 `
@@ -154,7 +154,7 @@ export async function runRatios(args: readonly string[], root: string, say: Say)
   process.stdout.write(`\n${text}\n`)
   const isWhole = rows.length === new Set(options.only).size
   if (options.writesPage && isWhole) {
-    const page = join(root, 'docs/benchmarks.md')
+    const page = join(root, 'docs/reference/benchmarks.md')
     const replaced = replaceBlock(readFileSync(page, 'utf8'), text, 'bench-ratios')
     if (replaced === null) throw new Error(`${page} has no <!-- bench-ratios:start -->`)
     writeWhole(page, replaced)

@@ -120,7 +120,7 @@ test('a page says what was not measured and keeps no older figure for it, and th
   expect(writePages(root, { conditions, outcomes, failures })).toEqual([
     expect.stringContaining('--again sustained,single-node'),
   ])
-  const text = readFileSync(join(root, 'docs/benchmarks.md'), 'utf8')
+  const text = readFileSync(join(root, 'docs/reference/benchmarks.md'), 'utf8')
   expect(text).toContain('| produce zstd batches to a single node | not measured |')
   expect(text).toContain('`single-node` was not measured')
   expect(text).not.toMatch(/940 MB|\/home\/me/)
@@ -132,5 +132,5 @@ test('a page without markers is named, and the other one is written all the same
   expect(writePages(root, run)).toEqual([
     expect.stringContaining('README.md has no <!-- bench:start'),
   ])
-  expect(readFileSync(join(root, 'docs/benchmarks.md'), 'utf8')).toContain('**940 MB/s**')
+  expect(readFileSync(join(root, 'docs/reference/benchmarks.md'), 'utf8')).toContain('**940 MB/s**')
 })

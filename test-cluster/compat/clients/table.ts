@@ -1,4 +1,4 @@
-/** Builds the table of clients in docs/compatibility.md. */
+/** Builds the table of clients in docs/reference/compatibility.md. */
 
 /** What one client has reported of itself and of each step. Null means that the step went well. */
 export interface ClientReport {

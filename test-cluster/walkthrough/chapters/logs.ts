@@ -158,7 +158,7 @@ export const logs: Chapter = {
       id: 'logs-19',
       what: 'a million records a second',
       differs:
-        'where three nodes and their client share two cores, [a little fewer](benchmarks.md#throughput) of 100 B are written, and more are read',
+        'where three nodes and their client share two cores, [a little fewer](/docs/reference/benchmarks.md#throughput) of 100 B are written, and more are read',
       proof: ['test-cluster/bench/throughput.ts', '1 KiB and 100 B records'],
     },
     {

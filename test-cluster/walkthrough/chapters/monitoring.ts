@@ -59,13 +59,13 @@ export const monitoring: Chapter = {
     {
       id: 'monitoring-1',
       command: './bin/cmak -Dconfig.file=conf/application.conf -Dhttp.port=8080',
-      untried: `${noCmak}; [the console](console.md) has its functions`,
+      untried: `${noCmak}; [the console](/docs/operate/console.md) has its functions`,
     },
     {
       id: 'monitoring-2',
       what: 'CMAK on port 9000, with a password',
       differs:
-        'with our image in its place, the service is [the console](console.md#apart-from-the-nodes)',
+        'with our image in its place, the service is [the console](/docs/operate/console.md#apart-from-the-nodes)',
       proof: [
         'packages/cli/test/console.test.ts',
         "with CMAK's variables the console has its login, its health check and its paths",

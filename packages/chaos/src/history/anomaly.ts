@@ -2,7 +2,7 @@ import type { History, PartitionName } from './history.ts'
 
 /** Describes a broken promise, and where the history shows it. */
 export interface Anomaly {
-  /** The id of the invariant in docs/invariants.md. */
+  /** The id of the invariant in docs/internals/invariants.md. */
   readonly id: string
   readonly name: AnomalyName
   readonly what: string

@@ -1,6 +1,6 @@
 /**
  * A history as JSON Lines: one object per line, in the order in which things happened. Any program can write such lines
- * and have its history judged. docs/history-format.md has the format.
+ * and have its history judged. docs/reference/history-format.md has the format.
  */
 import type {
   Deletion,

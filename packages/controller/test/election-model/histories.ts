@@ -1,6 +1,6 @@
 /**
  * Enumerates what can happen to a partition of three replicas before a recovery election. It
- * imports nothing from the controller. docs/recovery-election.md lists the assumptions.
+ * imports nothing from the controller. docs/internals/recovery-election.md lists the assumptions.
  *
  * A log is a string with one digit per record: the leader epoch that wrote it.
  */

@@ -140,7 +140,7 @@ export class ClassicGroup implements GroupFace {
   add(member: Member): void {
     assert(!this.#members.has(member.memberId), `member ${member.memberId} joins twice`)
     if (member.groupInstanceId !== null) {
-      // An instance has at most one live member (docs/invariants.md, G8).
+      // An instance has at most one live member (docs/internals/invariants.md, G8).
       assert(
         !this.#memberIdByInstance.has(member.groupInstanceId),
         `instance ${member.groupInstanceId} joins twice`,

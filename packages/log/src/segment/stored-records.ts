@@ -12,7 +12,7 @@ import {
 
 /**
  * Returns the records of a whole stored batch. A leader may store compressed records without looking at them
- * (docs/decisions.md, 7), so nothing has checked what is in them.
+ * (docs/internals/decisions.md, 7), so nothing has checked what is in them.
  * @throws ClusterError CORRUPT if the batch does not unpack within bounds, or holds offsets that are not its own
  */
 export function storedRecords(

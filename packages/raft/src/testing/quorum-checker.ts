@@ -5,7 +5,7 @@ import type { CommittedEntry, DurableVote, QuorumWrite, Snapshot } from '../port
 import { checkQuorumFactor } from '../limits.ts'
 import { decodeVoters, noVoters } from '../voters.ts'
 
-/** A broken invariant of the quorum. The message begins with its id in docs/invariants.md. */
+/** A broken invariant of the quorum. The message begins with its id in docs/internals/invariants.md. */
 export class Violation extends Error {
   override readonly name = 'Violation'
 }

@@ -64,7 +64,7 @@ export function refuseKafkasData(directory: string): void {
   throw new ClusterError(
     'WRONG_DIRECTORY',
     `${directory} holds data of Apache Kafka, which Trimaran cannot open and leaves untouched; ` +
-      'give this node an empty directory, and copy the topics over while both run (docs/operations.md)',
+      'give this node an empty directory, and copy the topics over while both run (docs/deploy/migration.md)',
   )
 }
 

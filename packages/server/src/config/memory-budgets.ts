@@ -41,7 +41,7 @@ export type MemoryBudgets = Readonly<Record<keyof typeof ranges, number>> & {
   readonly frameBytes: number
   /** Buffers that may be garbage before the whole heap is collected. */
   readonly garbageBytes: number
-  /** How much V8's old generation may grow beyond what survives a collection; docs/performance.md compares values. */
+  /** How much V8's old generation may grow beyond what survives a collection; docs/internals/performance.md compares values. */
   readonly heapGrowthPercent: number
   /** The threads of the pool for which there is room. */
   readonly threadCount: number

@@ -18,7 +18,7 @@ export interface NodeRule<Identity> {
 
 export const emptyPrincipal = userPrincipal('')
 
-/** docs/inter-node-authentication.md has this rule as a table. */
+/** docs/security/inter-node-authentication.md has this rule as a table. */
 export function principalRule(
   { principals, authorizer }: LinkPlan,
   own: readonly Principal[],

@@ -11,7 +11,7 @@ const inFlightMax = 64
 const ownInFlight = 5
 /**
  * Requests that all clients together may have in flight beyond `ownInFlight` of each. All requests queue in the logs
- * and on the way to the followers, and the longer that queue, the later every response (docs/performance.md).
+ * and on the way to the followers, and the longer that queue, the later every response (docs/internals/performance.md).
  */
 const pipelinedMax = 16
 /** A client's requests wait while it has more unread bytes than this. One response of each api may exceed it. */

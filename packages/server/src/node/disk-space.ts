@@ -53,7 +53,7 @@ export const defaultReserveBytes = (totalBytes: number): number =>
   Math.max(Math.min(totalBytes / 8, 128 * mebibyte), Math.min(totalBytes / 200, 512 * mebibyte))
 
 /**
- * Knows how much room the volume of the logs has, and decides what may use it (docs/decisions.md, 14). By free bytes:
+ * Knows how much room the volume of the logs has, and decides what may use it (docs/internals/decisions.md, 14). By free bytes:
  *
  *   2 reserves   retention runs all the time, and deleted files go at once
  *   1 reserve    `full`: producers are refused; it ends an eighth higher

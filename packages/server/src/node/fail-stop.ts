@@ -9,7 +9,7 @@ type Ports = Pick<ClusterNodeOptions, 'clock' | 'logEvent' | 'onFatal'> & {
 
 /**
  * Halts a node at its first unexpected error, and lets nothing of it run afterwards. Other replicas can replace a node
- * that is down, but not one that goes on with wrong state (docs/decisions.md, 14).
+ * that is down, but not one that goes on with wrong state (docs/internals/decisions.md, 14).
  */
 export class FailStop {
   readonly #ports: Ports

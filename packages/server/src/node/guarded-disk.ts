@@ -4,7 +4,7 @@ import type { ServingDisk, ServingFile, OpenOptions, VolumeSize } from '@trimara
 /**
  * A node's disk, whose use ends in two cases. When the node is halted, its open files are closed and later calls fail.
  * When a write fails, it is unknown what is stored, and a broker has only this one log directory; so the node must stop
- * and let others lead (docs/decisions.md, 14). A failed read does not stop the node, because the file may just not
+ * and let others lead (docs/internals/decisions.md, 14). A failed read does not stop the node, because the file may just not
  * exist.
  */
 export class GuardedDisk implements ServingDisk {

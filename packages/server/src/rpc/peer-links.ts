@@ -43,7 +43,7 @@ export interface UnreachablePeer {
 /** The receiver of events from links to other nodes. */
 export interface PeerReceiver {
   frame(from: NodeId, frame: Uint8Array): void
-  /** The node's last stream broke, and a dial was refused or unanswered within 200 ms (docs/decisions.md, 15). */
+  /** The node's last stream broke, and a dial was refused or unanswered within 200 ms (docs/internals/decisions.md, 15). */
   gone(nodeId: NodeId, isRefused?: boolean): void
   /** A link came up where there was none, or to a new incarnation. Requests that had no answer yet are lost. */
   reachable(nodeId: NodeId): void
