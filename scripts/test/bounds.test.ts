@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { filesOf, root } from '../tiers/stages.ts'
 
 const tables = [
-  ['docs/reference/limits.md', '## Bounds of a node'],
+  ['docs/reference/limits.md', '## Node limits'],
   ['docs/reference/compatibility.md', '## Limits of a connection'],
 ]
 

@@ -34,3 +34,13 @@ test('a cluster that is restored from a backup is what it was then, and goes on'
   await operator.run('seq 201 300 | trimaran produce orders')
   expect(await operator.values('orders')).toEqual([...seq(1, 100), ...seq(201, 300)])
 }, 240_000)
+
+test('a node with a replaced disk replicates its partitions and becomes a voter again', async () => {
+  const operator = await withOrders()
+  await operator.follow('Replace a failed disk')
+  await operator.untilStatus(allClear)
+  const quorumStatus = (): Promise<string> => operator.run('trimaran quorum status')
+  await expect.poll(quorumStatus, { timeout: 60_000 }).not.toMatch(/observer/i)
+  await operator.run('trimaran elect')
+  expect(await operator.values('orders')).toEqual(seq(1, 100))
+}, 240_000)

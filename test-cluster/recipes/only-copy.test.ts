@@ -13,7 +13,7 @@ test('the only copy of a partition goes on with the records around a damaged pla
     rm .trimaran/cluster/node-1/data/.kafka_cleanshutdown
     trimaran cluster up --detach`)
   expect(await operator.run('trimaran cluster status')).not.toMatch(allClear)
-  await operator.follow('Go on with what is whole')
+  await operator.follow('Recover a corrupt partition')
   await operator.run('seq 301 400 | trimaran produce orders')
   const values = await operator.values('orders')
   expect(values.filter(value => value <= 100 || value > 200)).toEqual([

@@ -10,7 +10,7 @@ test('a quorum of which two voters have lost their disks is founded anew, with e
     kill -KILL $(cat .trimaran/cluster/node-[23]/node.pid)
     rm -r .trimaran/cluster/node-[23]/data`)
   await operator.untilStatus(/^NO QUORUM/)
-  await operator.follow('Found the quorum anew')
+  await operator.follow('Recover from quorum loss')
   await operator.run('trimaran cluster restart 2; trimaran cluster restart 3')
   await operator.untilStatus(allClear)
   for (const command of ['trimaran cluster status', 'trimaran why'])
@@ -28,9 +28,9 @@ test('a topic that only the lost voters knew is set aside, and comes back', asyn
     seq 1 100 | sed 's/.*/&:&/' | trimaran produce later --key-separator :
     trimaran cluster down
     rm -r .trimaran/cluster/node-[23]/data/quorum`)
-  await operator.follow('Found the quorum anew')
+  await operator.follow('Recover from quorum loss')
   await operator.run('trimaran cluster restart 2; trimaran cluster restart 3')
   await operator.untilStatus(/^RECORDS SET ASIDE: 2 partitions[^]*did not know the topic/)
-  expect(await operator.follow('Take back what was set aside')).toContain('Restored 100 records.')
+  expect(await operator.follow('Restore quarantined records')).toContain('Restored 100 records.')
   expect((await operator.values('later')).toSorted((a, b) => a - b)).toEqual(seq(1, 100))
 }, 240_000)

@@ -28,7 +28,7 @@ test('committed records that a leader lacks are reported, also after a restart, 
   )
   expect(dump).toContain('200')
 
-  expect(await operator.follow('Take back what was set aside')).toContain('Restored 100 records.')
+  expect(await operator.follow('Restore quarantined records')).toContain('Restored 100 records.')
   expect(await operator.values('orders')).toEqual([
     ...seq(1, 100),
     ...seq(201, 250),

@@ -2,7 +2,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { hasRelease, unpackRelease } from '../upgrade/release.ts'
 import { allClear, Operator, seq } from './operator.ts'
 
-const heading = 'Try a backup next to the original'
+const heading = 'Test a backup'
 
 test.for(['this release', '565b1ec'])(
   'a backup that is tried next to an original of %s shares nothing with it',

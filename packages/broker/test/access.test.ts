@@ -108,7 +108,7 @@ test('a connection asks the authorizer once for a topic, and again when the ACLs
   expect(await produce(alice, 'orders')).toBe(TOPIC_AUTHORIZATION_FAILED)
 })
 
-test('a connection remembers a limited number of topics (bound: topics that a connection is known to be allowed)', async () => {
+test('a connection remembers a limited number of topics (bound: cached topic authorizations)', async () => {
   const names = Array.from({ length: 600 }, (_, at) => `topic-${at}`)
   cluster.controller.commit(names.flatMap(name => cluster.controller.topicRecords(name, [])))
   acl('allow', 'read', '*')
@@ -259,7 +259,7 @@ test('a list that is filtered logs no denial (redpanda 21552)', async () => {
   expect(logged()).toEqual([])
 })
 
-test('invented names and users fill neither the log nor the place of others (bound: denials in the log)', async () => {
+test('invented names and users fill neither the log nor the place of others (bound: logged denials)', async () => {
   const names = Array.from({ length: 1000 }, (_, at) => `${at}`.padEnd(1000, 'x'))
   await metadata(as('mallory'), names)
   await produce(as('alice'), 'secret')

@@ -204,7 +204,7 @@ test('the most specific entity that has the key wins', () => {
   }
 })
 
-test('invented client ids fill a limited number of buckets (bound: buckets of quotas)', async () => {
+test('invented client ids fill a limited number of buckets (bound: quota buckets)', async () => {
   await using cluster = await clusterWith({ clientId: null }, { request_percentage: 1 })
   const client = cluster.client()
   for (let at = 0; at < bucketsMax + 100; at++) {

@@ -167,7 +167,7 @@ test('a voter without the broker role has a configuration, too; an unknown node 
   expect(cluster.image.configs.get('broker:7')).toEqual(new Map([['log.cleaner.threads', '2']]))
 })
 
-test('more than 10,000 changes are too many (bound: metadata records that one admin request may cause)', async () => {
+test('more than 10,000 changes are too many (bound: metadata records per admin request)', async () => {
   const cluster = await orders()
   const changes = Array.from({ length: 10_001 }, (_, at) => `plugin.${at} set 1`)
   expect(await alter(cluster, [resource('broker:1', ...changes)])).toEqual(['POLICY_VIOLATION'])

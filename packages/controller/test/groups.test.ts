@@ -112,7 +112,7 @@ describe('settings of groups', () => {
     ).toMatchObject({ errorCode: NONE })
   })
 
-  test('they take no more than their room, in which a group can still be changed (bound: settings of groups)', async () => {
+  test('they take no more than their room, in which a group can still be changed (bound: group configs)', async () => {
     const cluster = await start()
     const idLength = 2 ** 20
     const ids = Array.from({ length: groupSettingsBytesMax / (2 * idLength) }, (_, at) =>

@@ -9,7 +9,7 @@ function fill(tail: TailCache, from: number, to: number): void {
   for (let offset = from; offset < to; offset++) tail.append(offset, offset + 1, batch)
 }
 
-test('the tail that has been idle longest makes room for the others (bound: last records of each log)', () => {
+test('the tail that has been idle longest makes room for the others (bound: log tail cache)', () => {
   const budget = new TailBudget(4 * MiB, () => {})
   const tails = Array.from({ length: 6 }, () => new TailCache(budget))
   for (const tail of tails) fill(tail, 0, 10)
@@ -20,7 +20,7 @@ test.each([
   [64, 16],
   [8, 2],
 ])(
-  'with %i MiB for all tails, one that is read from further back keeps %i MiB (bound: last records of each log)',
+  'with %i MiB for all tails, one that is read from further back keeps %i MiB (bound: log tail cache)',
   (allMiB, ownMiB) => {
     const tail = new TailCache(new TailBudget(allMiB * MiB, () => {}))
     fill(tail, 0, 100)

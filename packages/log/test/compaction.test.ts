@@ -132,7 +132,7 @@ test('a pass counts the bytes that it reads, for the keys and for the copy, and 
   expect(pass.movedBytes).toBeLessThan(4 * beforeBytes)
 })
 
-test('a full table ends a pass inside a batch, and the next one goes on there, also after a restart (bound: keys in one pass of compaction)', async () => {
+test('a full table ends a pass inside a batch, and the next one goes on there, also after a restart (bound: keys per compaction pass)', async () => {
   const bench = new Bench({ config, compactionKeyBytesMax: 60 })
   appendAndRoll(
     bench,

@@ -150,7 +150,7 @@ test.each(['process', 'clean stop', null] as const)(
   },
 )
 
-test('the number of producers is bounded: the longest silent one gives way (bound: idempotent producers remembered)', () => {
+test('the number of producers is bounded: the longest silent one gives way (bound: idempotent producers)', () => {
   const states = new ProducerStates()
   const apply = (producerId: number, offset: number, isTransactional = false) =>
     states.apply(

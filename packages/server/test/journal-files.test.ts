@@ -70,7 +70,7 @@ test('an event that goes on is read in its last form, and is not written at each
   expect(sizesIn(directory)['node.000001.jsonl']).toBeLessThan(1000)
 })
 
-test('a small volume has small files, of which four are kept (bound: files of the journal)', async () => {
+test('a small volume has small files, of which four are kept (bound: journal files)', async () => {
   const directory = newDirectory()
   const { files, tell } = await opened(directory, { totalBytes: 16 * mebibyte })
   const ids = [tell(gone()), ...Array.from({ length: 1000 }, (_, n) => tell(moved(`g${n}`)))]
@@ -113,7 +113,7 @@ test('on a full disk the folder does not grow, the reserve has the news, and the
   expect(fs.readFileSync(join(directory, 'events', 'reserve.jsonl'), 'utf8').trim()).toBe('')
 })
 
-test('what waits for room is written when there is some (bound: events that wait for the disk)', async () => {
+test('what waits for room is written when there is some (bound: events queued for disk)', async () => {
   const directory = newDirectory()
   const { files, volume, phrases, tell } = await opened(directory)
   volume.usableBytes = 0

@@ -249,7 +249,7 @@ test('whatever follows the preface, the connection is closed and the node goes o
   expect(await dial(await node(1, secret), b)).toBe('linked')
 })
 
-test('strangers that stall lose their places to a node, and fill no log (bound: connections to the node port that have proved nothing)', async () => {
+test('strangers that stall lose their places to a node, and fill no log (bound: unauthenticated inter-node connections)', async () => {
   const b = await node(2, secret)
   const offerAs = nodeId =>
     frameOf(messages.offer, {

@@ -146,7 +146,7 @@ describe('the most threads of a node', () => {
     [{ 'memory.limit.bytes': String(256 * MiB) }, 64, 0],
     [{ 'memory.limit.bytes': String(512 * MiB) }, 64, 1],
   ])(
-    'with %j and %i cores are %i (bound: threads that unpack and pack batches)',
+    'with %j and %i cores are %i (bound: compression threads)',
     (given, coreCount, count) => {
       expect(threadCountMax(configOf(given), () => emptyImage, coreCount)()).toBe(count)
     },

@@ -94,7 +94,7 @@ describe('acquiring', () => {
     expect(window.startOffset).toBe(1e9 + 2)
   })
 
-  test('a giant batch is delivered in parts (bound: records in flight of one share partition)', () => {
+  test('a giant batch is delivered in parts (bound: in-flight records per share partition)', () => {
     expect(queueOf(logOf(1e6)).take('a')).toEqual([[0, 2000 + excessLocksMax - 1, 1]])
   })
 

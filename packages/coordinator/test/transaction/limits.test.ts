@@ -23,7 +23,7 @@ test.each([
   },
 )
 
-test('the largest transaction of the longest id begins in one batch, takes no more partitions, and can end (bound: partitions of one transaction)', async () => {
+test('the largest transaction of the longest id begins in one batch, takes no more partitions, and can end (bound: partitions per transaction)', async () => {
   const world = await new TransactionWorld().elect(0)
   world.holdMarkers()
   const id = { transactionalId: '€'.repeat(10_900) }
