@@ -213,7 +213,7 @@ const steps = {
     await expect(kubectl('wait --for=condition=Ready --timeout=15s pod kafka-1')).rejects.toThrow(
       /timed out/,
     )
-    await follow('A majority of the volumes is lost')
+    await follow('Recover from quorum loss on Kubernetes')
   },
 }
 
