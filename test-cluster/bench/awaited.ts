@@ -20,6 +20,6 @@ export const awaited: Measurement = {
       clusters => measureAwaited(context, clusters, rows),
       { hasRelease: true },
     )
-    return { figures, settings: `RF 3, min.insync.replicas 2; ${settings}` }
+    return { figures, settings: `RF 3, min.insync.replicas=2. ${settings}` }
   },
 }

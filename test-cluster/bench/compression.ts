@@ -52,7 +52,11 @@ export const compression: Measurement = {
     })
     return {
       figures,
-      settings: `MB of values before compression, JSON records of about 1 KB in batches of ${batchBytes / 1024} KiB compressed beforehand; else as \`throughput\`, ${partitionCount} partitions, ${durationMs / 1000} s after ${warmUpMs / 1000} s.${besideNote(context)}`,
+      settings:
+        `The setup is that of \`throughput\`, with JSON records of about 1 KB in precompressed ` +
+        `${batchBytes / 1024} KiB batches, on ${partitionCount} partitions. Rates count ` +
+        `uncompressed values. A round lasts ${durationMs / 1000} s after ${warmUpMs / 1000} s ` +
+        `of warm-up.${besideNote(context)}`,
     }
   },
 }

@@ -1,10 +1,14 @@
 /** Notes the conditions of a run, without which its figures cannot be compared. */
 import { execFileSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 import { arch, availableParallelism, cpus, loadavg, platform, release, totalmem } from 'node:os'
+import { join } from 'node:path'
 import type { ClusterFacts } from './cluster.ts'
 
 export interface Conditions {
   readonly date: string
+  /** The package version of the measured sources. */
+  readonly version: string
   readonly commit: string
   readonly cpu: string
   readonly cores: number
@@ -22,7 +26,10 @@ export interface Conditions {
 }
 
 export function readConditions(root: string): Conditions {
+  const manifest = readFileSync(join(root, 'package.json'), 'utf8')
+  const { version } = JSON.parse(manifest) as { version: string }
   return {
+    version,
     date: new Date().toISOString().slice(0, 10),
     commit: commitOf(root),
     cpu: cpus()[0]?.model.trim() ?? 'unknown',

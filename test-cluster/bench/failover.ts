@@ -58,7 +58,13 @@ export const failover: Measurement = {
           releaseMust: costIsKept,
         },
       ],
-      settings: `one node leads the quorum and the partition; a client writes one record after another with acks=all (RF 3, min.insync.replicas 2); the time runs from SIGKILL to the first acknowledgement by another node. The client asks for the new leader every ${retryPauseMs} ms; one with Kafka's defaults waits up to 100 ms more. Trimaran notices the broken connections, while Kafka waits for the end of the broker's session.${noteOf(besideCluster, needs)}`,
+      settings:
+        `One node leads both the quorum and the partition, while a client produces ` +
+        `synchronously (acks=all, RF 3, min.insync.replicas=2). The time runs from SIGKILL to ` +
+        `the first acknowledgement from another node. The client refreshes metadata every ` +
+        `${retryPauseMs} ms; Kafka's client defaults add up to 100 ms. Trimaran detects the ` +
+        `closed connections, whereas Kafka waits for the broker session to ` +
+        `expire.${noteOf(besideCluster, needs)}`,
     }
   },
 }

@@ -38,13 +38,17 @@ export const fsync: Measurement = {
     return {
       figures: [
         {
-          name: 'throughput with fsync before the ack (flush.messages=1), of that without',
+          name: 'throughput with flush.messages=1, relative to the default',
           unit: 'share',
           samples: shares,
           must: [{ of: 'median', atLeast: 0.5 }],
         },
       ],
-      settings: `1 KiB records in batches of ${batchBytes / 1024} KiB, ${partitionCount} partitions, ${producers} producers with a connection to each broker, ${durationMs / 1000} s after ${warmUpMs / 1000} s, with and without by turns.`,
+      settings:
+        `${producers} producers, each connected to every broker, send 1 KiB records in ` +
+        `${batchBytes / 1024} KiB batches to ${partitionCount} partitions, alternately with and ` +
+        `without fsync. A round lasts ${durationMs / 1000} s after ${warmUpMs / 1000} s of ` +
+        `warm-up.`,
     }
   },
 }

@@ -48,33 +48,39 @@ export const hostile: Measurement = {
       figures.push(...figuresOf(abuse, await measureAbuse(context, abuse, rounds)))
     return {
       figures,
-      settings: `each abuse on a cluster of its own and from a process of its own, to another topic than the client's. The client: ${recordsPerSecond} records/s of ${recordBytes} B by a schedule, acks=all, RF 3, one consumer; ${durationMs / 1_000} s after ${warmUpMs / 1_000} s of the same, alone and beside in turns; each sample is the p99 beside divided by that alone just before. Cluster, client and abuser share the processors. Each abuse must also show in /metrics. \`test-cluster/bench/hostile/abuses.ts\` names the series, and gives the arithmetic of each bound of memory.`,
+      settings:
+        `Each misbehaving client has its own process, cluster and topic. The measured client ` +
+        `sends ${recordsPerSecond} records/s of ${recordBytes} B to one consumer (acks=all, RF ` +
+        `3). A round lasts ${durationMs / 1000} s after ${warmUpMs / 1000} s of warm-up. The ` +
+        `baseline is the preceding round without the misbehaving client. All processes share ` +
+        `the CPUs. \`test-cluster/bench/hostile/abuses.ts\` lists the metric that reveals each ` +
+        `behavior.`,
     }
   },
 }
 
 export function figuresOf(abuse: Abuse, rounds: readonly HostileRound[]): readonly Figure[] {
   const { words, growthMaxMb } = abuse
-  const name = `beside ${words}`
+  const name = `with ${words}`
   const timesOf = (pick: (each: Percentiles) => number): readonly number[] =>
     rounds.map(({ alone, beside }) => pick(beside) / pick(alone))
   return [
     {
-      group: 'acknowledgement p99, of that alone',
+      group: 'produce p99, relative to baseline',
       name,
       unit: 'times',
       samples: timesOf(({ ackMs }) => ackMs),
       must: [{ of: 'median', below: 2 }],
     },
     {
-      group: 'end-to-end p99, of that alone',
+      group: 'end-to-end p99, relative to baseline',
       name,
       unit: 'times',
       samples: timesOf(({ endToEndMs }) => endToEndMs),
       must: [{ of: 'median', below: 2 }],
     },
     {
-      group: 'peak RSS above that alone',
+      group: 'peak RSS above baseline',
       name,
       unit: 'MB',
       samples: rounds.map(({ aloneMb, peakMb }) => peakMb - aloneMb),

@@ -52,7 +52,12 @@ export const idle: Measurement = {
           must: [{ of: 'median', below: 2 }],
         },
       ],
-      settings: `by how much RSS grows, read ${settleMs / 1000} s after the last request, of a cluster that has just started: one node with ${connectionCount.toLocaleString('en-US')} connections that asked for ApiVersions; then three nodes with ${topicCount.toLocaleString('en-US')} topics of ${partitionCount} partitions, RF 3, without a record. What the work itself leaves in the heap counts.`,
+      settings:
+        `RSS growth of a new cluster is read ${settleMs / 1000} s after the last request, and ` +
+        `includes garbage from the setup. One node holds ` +
+        `${connectionCount.toLocaleString('en-US')} connections that sent ApiVersions. Then ` +
+        `three nodes hold ${topicCount.toLocaleString('en-US')} empty topics of ` +
+        `${partitionCount} partitions, RF 3.`,
     }
   },
 }

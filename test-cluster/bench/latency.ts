@@ -52,7 +52,11 @@ export const latency: Measurement = {
     })
     return {
       figures,
-      settings: `records of ${valueBytes} B by a schedule, linger 0, acks=all, idempotent, one producer, ${partitionCount} partitions, one consumer that polls for them; each record's time counts from when it was due. ${durationMs / 1000} s after ${warmUpMs / 1000} s of the same; median of the rounds' percentiles.${besideNote(context)}`,
+      settings:
+        `One idempotent producer sends ${valueBytes} B records at a fixed rate to ` +
+        `${partitionCount} partitions (linger 0, acks=all), and one consumer reads them. ` +
+        `Latency counts from each record's scheduled send time. A round lasts ` +
+        `${durationMs / 1000} s after ${warmUpMs / 1000} s of warm-up.${besideNote(context)}`,
     }
   },
 }
@@ -62,7 +66,7 @@ type Which = 'acknowledged' | 'endToEnd'
 function rowOf(rate: number, what: Which, percentile: 'p50' | 'p99'): FigureRow {
   const isHeadline = rate === headlineRate && what === 'acknowledged'
   return {
-    group: what === 'acknowledged' ? 'until acknowledged' : 'until consumed',
+    group: what === 'acknowledged' ? 'produce latency' : 'end-to-end latency',
     name: `${rate.toLocaleString('en-US')} records/s, ${percentile}`,
     ...(isHeadline && { headline: percentile === 'p50' ? 'latencyP50' : 'latencyP99' }),
     unit: 'ms',

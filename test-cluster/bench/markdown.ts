@@ -1,25 +1,10 @@
-/** Sets the figures of a run as the tables of docs/reference/benchmarks.md and README.md. */
-import {
-  advantage,
-  labelOf,
-  ratio,
-  ratioVerdict,
-  summarize,
-  verdict,
-  type Figure,
-  type Unit,
-} from './figures.ts'
-import {
-  conditionsText,
-  mark,
-  mustText,
-  ratioMustText,
-  ratioText,
-  withUnit,
-  type Outcome,
-  type Results,
-} from './report.ts'
-import type { OtherSide } from './sides.ts'
+/**
+ * Renders a run for docs/reference/benchmarks.md and README.md. These pages compare with Kafka
+ * only. Targets, earlier releases and the floor are for maintainers, in the terminal report.
+ */
+import type { Conditions } from './conditions.ts'
+import { advantage, ratio, summarize, type Figure, type Unit } from './figures.ts'
+import { conditionsText, ratioText, withUnit, type Outcome, type Results } from './report.ts'
 import { headlineRows, headlines, subjects, type HeadlineKey } from './subjects.ts'
 
 interface Column {
@@ -82,17 +67,12 @@ function rangeText(samples: readonly number[], unit: Unit): string {
   return `${isSameUnit ? low.replace(suffixOf(low), '') : low}–${high}`
 }
 
-/** Returns each target with its verdict. That of a ratio is left out where no ratio was measured. */
-function targetText(figure: Figure): string {
-  const { must, ratioMust, unit } = figure
-  const own = `${must.map(each => mustText(each, unit)).join(', ')} ${mark(verdict(figure))}`
-  const ratioHolds = ratioVerdict(figure)
-  return [
-    ...(must.length > 0 ? [own] : []),
-    ...(ratioMust !== undefined && ratioHolds !== null
-      ? [`ratio ${ratioMustText(ratioMust)} ${mark(ratioHolds)}`]
-      : []),
-  ].join('; ')
+/** Wraps a paragraph at 100 columns. */
+const wrap = (text: string): string => text.replaceAll(/(.{1,100})(?: |$)/g, '$1\n').trimEnd()
+
+export function conditionsMarkdown({ release: _release, ...conditions }: Conditions): string {
+  const text = conditionsText({ conditions, outcomes: [], failures: [] })
+  return wrap(`Measured on Trimaran ${conditions.version}: ${text}.`)
 }
 
 const anchorOf = (title: string): string => `#${title.toLowerCase().replaceAll(' ', '-')}`
@@ -108,7 +88,7 @@ function headlineOf(results: Results, key: HeadlineKey): { figure: Figure; ancho
 }
 
 const headlineColumns: readonly Column[] = [
-  { title: 'what', isText: true },
+  { title: 'measurement', isText: true },
   { title: 'Trimaran' },
   { title: 'Kafka' },
   { title: 'ratio' },
@@ -120,11 +100,9 @@ export function headlineMarkdown(results: Results): string {
     const found = headlineOf(results, key)
     if (found === null) return [words, 'not measured']
     const { figure, anchor } = found
-    const isMissed = verdict(figure) === false || ratioVerdict(figure) === false
-    const what = `[${words}](${anchor})${isMissed ? ` ${mark(false)}` : ''}`
-    return [what, ...medianCells(figure), comparison(figure)]
+    return [`[${words}](${anchor})`, ...medianCells(figure), comparison(figure)]
   })
-  return `${table(headlineColumns, rows)}\n\nOne run of \`npm run bench\`: ${conditionsText(results)}.`
+  return `${table(headlineColumns, rows)}\n\n${conditionsMarkdown(results.conditions)}`
 }
 
 /** Returns the rows of the first table that the README repeats. */
@@ -136,7 +114,8 @@ export function readmeMarkdown(results: Results): string {
       if (figure === undefined) return [words, 'not measured']
       return [words, ...medianCells(figure), comparison(figure)]
     })
-  return table(headlineColumns, rows)
+  const columns = headlineColumns.with(1, { title: `Trimaran ${results.conditions.version}` })
+  return table(columns, rows)
 }
 
 const roundsText = ({ samples, beside }: Figure): string =>
@@ -147,93 +126,47 @@ const roundsText = ({ samples, beside }: Figure): string =>
 const withRange = (median: string, samples: readonly number[], unit: Unit): string =>
   samples.length < 2 ? median : `${median} (${rangeText(samples, unit)})`
 
-function ratioCell(figure: Figure, side: OtherSide): string {
-  const value = ratio(figure, side)
-  return value === null ? '' : ratioText(value)
-}
-
-function detailTable(title: string, figures: readonly Figure[], release: string): string {
+function detailTable(title: string, figures: readonly Figure[]): string {
   const columns = [
     { title, isText: true },
     { title: 'Trimaran' },
     { title: 'Kafka' },
     { title: 'ratio' },
-    { title: `${release} (ratio)` },
-    { title: 'floor (ratio)' },
     { title: 'rounds' },
-    { title: 'target', isText: true },
   ]
   const rows = figures.map(figure => {
     const { name, samples, beside = [], unit } = figure
     const [ours, theirs] = medianCells(figure)
-    const brief = (side: OtherSide): string => {
-      const some = figure[side]
-      return some === undefined ? '' : `${medianText(some, unit)} (${ratioCell(figure, side)})`
-    }
+    const value = ratio(figure)
     return [
       name,
       withRange(ours, samples, unit),
       withRange(theirs, beside, unit),
-      ratioCell(figure, 'beside'),
-      brief('release'),
-      brief('floor'),
+      value === null ? '' : ratioText(value),
       roundsText(figure),
-      targetText(figure),
     ]
   })
   return table(columns, rows)
 }
 
-/** Returns the section with the rows that have a target beside the earlier release, or are in the first table. */
-function releaseParts({ conditions, outcomes }: Results): string[] {
-  if (conditions.release === undefined) return []
-  const columns = [
-    { title: 'what', isText: true },
-    { title: 'Trimaran' },
-    { title: conditions.release },
-    { title: 'ratio' },
-    { title: 'target', isText: true },
-  ]
-  const rows = outcomes
-    .flatMap(({ figures }) => figures)
-    .flatMap(figure => {
-      const { samples, release, releaseMust, headline, unit } = figure
-      if (release === undefined || (releaseMust ?? headline) === undefined) return []
-      const cells = [samples, release].map(some => withRange(medianText(some, unit), some, unit))
-      const target =
-        releaseMust === undefined
-          ? ''
-          : `ratio ${ratioMustText(releaseMust)} ${mark(ratioVerdict(figure, 'release'))}`
-      return [[labelOf(figure), ...cells, ratioCell(figure, 'release'), target]]
-    })
-  return ['### Beside an earlier release', table(columns, rows)]
-}
-
-/** Returns what the first table leaves out of one of its rows: the spread and the target. */
-function headlineNote(figure: Figure, key: HeadlineKey): string {
-  const { samples, beside, unit } = figure
+/** Returns the range of a summary row. Its median appears only in the summary. */
+function headlineNote({ samples, beside, unit }: Figure, key: HeadlineKey): string {
   const spread = (some: readonly number[]): string =>
     some.length < 2 ? 'one round' : `${some.length} rounds of ${rangeText(some, unit)}`
   const theirs = beside === undefined ? '' : `, Kafka ${spread(beside)}`
-  const target = targetText(figure)
-  return `- [Above](#at-a-glance), *${headlines[key].words}*: Trimaran ${spread(samples)}${theirs}.${target === '' ? '' : ` Target: ${target}`}`
+  return `- [Summary](#summary) row *${headlines[key].words}*:\n  Trimaran ${spread(samples)}${theirs}.`
 }
 
-/** A row of the first table is repeated only if it has a floor, for which that table has no column. */
-function outcomeParts({ name, figures, settings }: Outcome, release = 'release'): string[] {
-  const others = figures.filter(
-    ({ headline, floor }) => headline === undefined || floor !== undefined,
-  )
+function outcomeParts({ name, figures, settings }: Outcome): string[] {
+  const others = figures.filter(({ headline }) => headline === undefined)
   const notes = figures.flatMap(figure =>
-    figure.headline === undefined || others.includes(figure)
-      ? []
-      : [headlineNote(figure, figure.headline)],
+    figure.headline === undefined ? [] : [headlineNote(figure, figure.headline)],
   )
-  const groups = Map.groupBy(others, ({ group = 'what' }) => group)
+  const groups = Map.groupBy(others, ({ group = 'measurement' }) => group)
   return [
     ...(notes.length > 0 ? [notes.join('\n')] : []),
-    ...[...groups].map(([title, some]) => detailTable(title, some, release)),
-    `Method of \`${name}\`: ${settings}`,
+    ...[...groups].map(([title, some]) => detailTable(title, some)),
+    wrap(`Method of \`${name}\`: ${settings}`),
   ]
 }
 
@@ -254,11 +187,11 @@ export function detailsMarkdown(results: Results): string {
     const outcome = results.outcomes.find(each => each.name === name)
     if (outcome === undefined) return [`\`${name}\` was not measured in this run.`]
     const gap = missing.includes(name) ? [`An attempt at \`${name}\` failed in this run.`] : []
-    return [...outcomeParts(outcome, results.conditions.release), ...gap]
+    return [...outcomeParts(outcome), ...gap]
   }
   const bySubject = subjects.flatMap(({ title, measurements }) => [
     `### ${title}`,
     ...measurements.flatMap(partsOf),
   ])
-  return [...bySubject, ...releaseParts(results)].join('\n\n')
+  return bySubject.join('\n\n')
 }

@@ -69,14 +69,20 @@ export const memory: Measurement = {
           releaseMust: costIsKept,
         },
         {
-          name: `cores that three idle nodes with ${idlePartitions} partitions keep busy`,
+          name: `CPU cores used by three idle nodes with ${idlePartitions} partitions`,
           unit: 'cores',
           ...samplesOf(turns, ({ idleCores }) => idleCores),
           must: [],
           releaseMust: { below: 0.5 },
         },
       ],
-      settings: `resident memory (RSS) of the three nodes together. RF 3, so ${idlePartitions * 3} replicas, a record in each; idle is read ${settleMs / 1000} s after the last record, the processor time (user and kernel) over the next ${idleMs / 1000} s, and the peak every ${sampleEveryMs} ms during ${loadMs / 1000} s of producing 1 KiB records as fast as it goes. RSS counts what the nodes share (the executable) once for each. Kafka's figures depend on the heap that it is given.${turns.note}`,
+      settings:
+        `RSS is summed over three nodes, so the shared executable counts three times. There are ` +
+        `${idlePartitions * 3} replicas with one record each. Idle memory is read ` +
+        `${settleMs / 1000} s after the last record, and CPU time over the next ` +
+        `${idleMs / 1000} s. The peak is sampled every ${sampleEveryMs} ms during ` +
+        `${loadMs / 1000} s of producing 1 KiB records at full speed. Kafka's figures depend on ` +
+        `its heap size.${turns.note}`,
     }
   },
 }

@@ -49,7 +49,7 @@ export const mixed: Measurement = {
         figureOf(
           turns,
           {
-            name: 'produce and consume at once: in and out together',
+            name: 'concurrent produce and consume: total',
             unit: 'MB/s',
             ratioMust: { atLeast: 1.2 },
           },
@@ -57,11 +57,13 @@ export const mixed: Measurement = {
         ),
         figureOf(
           turns,
-          { name: 'produce and consume at once: in', unit: 'MB/s' },
+          { name: 'concurrent produce and consume: produce', unit: 'MB/s' },
           ({ produced }) => produced,
         ),
       ],
-      settings: `as \`throughput\` with 1 KiB records, one consumer of all partitions reading at the same time for ${(warmUpMs + durationMs) / 1000} s.${besideNote(context)}`,
+      settings:
+        `The setup is that of \`throughput\` with 1 KiB records, while one consumer reads all ` +
+        `partitions for ${(warmUpMs + durationMs) / 1000} s.${besideNote(context)}`,
     }
   },
 }

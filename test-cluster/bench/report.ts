@@ -65,7 +65,7 @@ export function withUnit(value: number, unit: Unit): string {
   }
 }
 
-export function mustText(must: Must, unit: Unit): string {
+function mustText(must: Must, unit: Unit): string {
   const bound =
     'below' in must ? `< ${withUnit(must.below, unit)}` : `≥ ${withUnit(must.atLeast, unit)}`
   return must.of === 'median' ? bound : `${must.of} ${bound}`
@@ -74,10 +74,10 @@ export function mustText(must: Must, unit: Unit): string {
 /** Small ratios have one more digit, in which they differ. */
 export const ratioText = (value: number): string => value.toFixed(value < 0.1 ? 3 : 2)
 
-export const ratioMustText = (must: RatioMust): string =>
+const ratioMustText = (must: RatioMust): string =>
   'below' in must ? `< ${must.below}` : `≥ ${must.atLeast}`
 
-export const mark = (passed: boolean | null): string => (passed === null ? '' : passed ? '✓' : '✗')
+const mark = (passed: boolean | null): string => (passed === null ? '' : passed ? '✓' : '✗')
 
 const head = ['figure', 'median', 'range', 'rounds', 'must', ''] as const
 const headOfSide = (side: OtherSide): readonly string[] => [side, 'range', 'ratio', 'must', '']

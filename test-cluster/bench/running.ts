@@ -77,4 +77,4 @@ export const figureOf = <T>(
 
 /** Returns a sentence for the settings under the table. docs/reference/benchmarks.md explains it once. */
 export const besideNote = ({ beside }: BenchContext): string =>
-  beside === null ? '' : ' In turns.'
+  beside === null ? '' : ' Rounds are interleaved.'

@@ -33,7 +33,9 @@ export const simulator: Measurement = {
           must: [{ of: 'median', atLeast: 60 }],
         },
       ],
-      settings: `${seedsPerRound} seeds a round, every checker on, one thread. The time in which V8 compiles the simulator counts, so a long campaign is faster.`,
+      settings:
+        `A round runs ${seedsPerRound} seeds on one thread with all checkers. It includes V8's ` +
+        `compilation time, so longer runs are faster.`,
     }
   },
 }

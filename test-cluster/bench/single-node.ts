@@ -43,7 +43,9 @@ export const singleNode: Measurement = {
     const note = noteOf(context.besideCluster, { needsControl: true, needsProcesses: true })
     return {
       figures: [...compressed.figures, ...awaited.figures],
-      settings: `one node of each kind, replication factor 1. Compressed batches: ${compressed.settings} Awaited records, afterwards: ${awaited.settings}${note}`,
+      settings:
+        `Each cluster has one node and RF 1. ${compressed.settings} Synchronous producers run ` +
+        `next. ${awaited.settings}${note}`,
     }
   },
 }
@@ -98,6 +100,9 @@ async function measureCompressed(
   }
   return {
     figures,
-    settings: `the load of \`compression\`, in MB of values before compression, ${roundMs / 1000} s after ${warmUpMs / 1000} s, in turns. Both codecs have ${warmed}`,
+    settings:
+      `Compressed batches use the load of \`compression\`, in interleaved rounds of ` +
+      `${roundMs / 1000} s after ${warmUpMs / 1000} s of warm-up. Beforehand, a load of both ` +
+      `codecs ${warmed}`,
   }
 }

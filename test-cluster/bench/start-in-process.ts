@@ -43,14 +43,16 @@ export const startInProcess: Measurement = {
           must: [{ of: 'median', below: 1000 }],
         },
         {
-          name: 'stop of such a cluster',
+          name: 'cluster shutdown',
           unit: 'ms',
           samples: warm.map(({ stopMs }) => stopMs),
           must: [{ of: 'max', below: 200 }],
         },
       ],
       settings:
-        'in memory, real sockets; each round starts a cluster, makes a topic (RF 3, min.insync.replicas 2), gets one record acknowledged with acks=all and stops. The process uses Node’s compile cache, as a second run of a test suite does.',
+        `Each round starts an in-memory cluster with real sockets, creates a topic (RF 3, ` +
+        `min.insync.replicas=2), produces one record with acks=all and stops. Node's compile ` +
+        `cache is warm, as in the second run of a test suite.`,
     }
   },
 }

@@ -46,13 +46,18 @@ export const startProcesses: Measurement = {
           releaseMust: costIsKept,
         },
         {
-          name: 'the very first launch: sources not compiled yet',
+          name: 'first launch, with an empty compile cache',
           unit: 'ms',
           samples: [firstMs],
           must: [],
         },
       ],
-      settings: `from the launch of \`trimaran cluster up\` on empty directories to the first record with acks=all (RF 3, min.insync.replicas 2) in a topic made on the way; everything fsynced as in production.${turns.beside.length > 0 ? " Kafka's time runs from the start of its first node, so that formatting its storage does not count (if its processes are hidden, from the command)." : ''}${turns.note}`,
+      settings:
+        `The time runs from launching \`trimaran cluster up\` on empty directories to the first ` +
+        `acknowledged record in a new topic (acks=all, RF 3, min.insync.replicas=2), with fsync ` +
+        `as in production. Kafka is timed from the start of its first node, which excludes ` +
+        `storage formatting, or from the control command if its processes are not ` +
+        `visible.${turns.note}`,
     }
   },
 }

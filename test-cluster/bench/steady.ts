@@ -1,4 +1,4 @@
-/** Warms clusters up until their rate stands still, which takes ours up to a minute and a JVM several. */
+/** Warms clusters up until their rate is steady, which takes ours up to a minute and a JVM several. */
 import type { BenchContext } from './measurement.ts'
 import type { RunningCluster } from './running.ts'
 import type { Side } from './sides.ts'
@@ -14,16 +14,15 @@ export interface Pace {
 const windowStretches = 3
 const growthMax = 1.03
 
-const sideNames: Readonly<Record<Side, string>> = {
-  ours: 'ours',
+const sideNames: Readonly<Record<Exclude<Side, 'floor'>, string>> = {
+  ours: 'Trimaran',
   beside: 'Kafka',
   release: 'the release',
-  floor: 'the floor',
 }
 
 const sum = (rates: readonly number[]): number => rates.reduce((all, each) => all + each, 0)
 
-function standsStill(rates: readonly number[]): boolean {
+function isSteady(rates: readonly number[]): boolean {
   const last = rates.slice(-2 * windowStretches)
   if (last.length < 2 * windowStretches) return false
   return sum(last.slice(windowStretches)) < growthMax * sum(last.slice(0, windowStretches))
@@ -36,15 +35,17 @@ export async function warmUntilSteady(
   paces: { readonly own: Pace; readonly beside: Pace },
   rateOf: (cluster: RunningCluster, durationMs: number) => Promise<number>,
 ): Promise<string> {
-  const told: string[] = []
+  const durations: string[] = []
   for (const cluster of clusters) {
     const { stretchMs, limitMs } = cluster.side === 'beside' ? paces.beside : paces.own
     const rates: number[] = []
-    while (!standsStill(rates) && rates.length * stretchMs < limitMs)
+    while (!isSteady(rates) && rates.length * stretchMs < limitMs)
       rates.push(await rateOf(cluster, stretchMs))
     context.progress(`warm-up${cluster.label}: ${rates.map(Math.round).join(', ')}`)
-    const limit = standsStill(rates) ? '' : ' (the limit: **its rate was still rising**)'
-    told.push(`${sideNames[cluster.side]} for ${(rates.length * stretchMs) / 1000} s${limit}`)
+    // The benchmark page does not show the floor, so its method does not mention it.
+    if (cluster.side === 'floor') continue
+    const limit = isSteady(rates) ? '' : ' (the limit: **its rate was still rising**)'
+    durations.push(`${sideNames[cluster.side]} for ${(rates.length * stretchMs) / 1000} s${limit}`)
   }
-  return `warmed each up until its rate stood still: ${told.join(', ')}.`
+  return `warmed up each cluster to a steady rate: ${durations.join(', ')}.`
 }

@@ -2,27 +2,27 @@
 
 interface Headline {
   readonly words: string
-  /** True if the README repeats the row. */
+  /** True for the five rows that the README repeats. Include one where Kafka is faster. */
   readonly isInReadme?: true
 }
 
 /** The rows that a user cares about, in their order. A figure names its row in `headline`. */
 export const headlines = {
-  start: { words: 'launch → first acknowledged record', isInReadme: true },
-  failover: { words: 'leader killed → next acknowledged record', isInReadme: true },
+  start: { words: 'startup to first acknowledged record', isInReadme: true },
+  failover: { words: 'failover after the leader is killed', isInReadme: true },
   idleMemory: { words: 'memory, idle, 100 partitions', isInReadme: true },
   busyMemory: { words: 'memory at full load' },
-  idleCores: { words: 'cores that 10,000 idle partitions keep busy' },
-  awaited: { words: 'records of 32 clients that each await one after the other', isInReadme: true },
-  awaitedSingleNode: { words: 'records of 32 such clients to a single node', isInReadme: true },
-  awaitedP50: { words: 'acknowledgement for one such client, p50', isInReadme: true },
-  franzGo: { words: 'produce by franz-go, 1 KiB records', isInReadme: true },
-  apache: { words: "produce by Apache's Java client, 1 KiB records" },
-  singleNode: { words: 'produce zstd batches to a single node', isInReadme: true },
+  idleCores: { words: 'CPU cores used by 10,000 idle partitions' },
+  awaited: { words: 'records from 32 synchronous producers' },
+  awaitedSingleNode: { words: 'records from 32 synchronous producers, single node' },
+  awaitedP50: { words: 'latency of one synchronous producer, p50' },
+  franzGo: { words: 'produce with franz-go, 1 KiB records', isInReadme: true },
+  apache: { words: "produce with Apache's Java client, 1 KiB records" },
+  singleNode: { words: 'produce zstd batches to a single node' },
   consume: { words: 'consume, 1 KiB records, one consumer', isInReadme: true },
-  latencyP50: { words: 'acknowledgement at 1,000 records/s, p50', isInReadme: true },
-  latencyP99: { words: 'acknowledgement at 1,000 records/s, p99', isInReadme: true },
-  transactions: { words: 'transactions of one producer', isInReadme: true },
+  latencyP50: { words: 'produce latency at 1,000 records/s, p50' },
+  latencyP99: { words: 'produce latency at 1,000 records/s, p99' },
+  transactions: { words: 'transactions, one producer' },
 } satisfies Record<string, Headline>
 
 export type HeadlineKey = keyof typeof headlines
@@ -37,15 +37,15 @@ export interface Subject {
 
 export const subjects: readonly Subject[] = [
   { title: 'Start', measurements: ['start', 'in-process'] },
-  { title: 'Fail-over', measurements: ['failover'] },
-  { title: 'Memory and idle processor time', measurements: ['memory', 'idle'] },
-  { title: 'Awaited records', measurements: ['awaited'] },
-  { title: 'Load without a rest', measurements: ['sustained'] },
+  { title: 'Failover', measurements: ['failover'] },
+  { title: 'Memory and idle CPU', measurements: ['memory', 'idle'] },
+  { title: 'Synchronous producers', measurements: ['awaited'] },
+  { title: 'Sustained load', measurements: ['sustained'] },
   { title: 'Throughput', measurements: ['throughput', 'compression', 'mixed', 'fsync'] },
-  { title: 'A single node', measurements: ['single-node'] },
+  { title: 'Single node', measurements: ['single-node'] },
   { title: 'Latency', measurements: ['latency'] },
   { title: 'Transactions', measurements: ['transactions'] },
   { title: 'Many partitions', measurements: ['topics', 'trickle'] },
-  { title: 'Clients that misbehave', measurements: ['hostile'] },
+  { title: 'Misbehaving clients', measurements: ['hostile'] },
   { title: 'Simulator', measurements: ['simulator'] },
 ]

@@ -51,7 +51,15 @@ export const sustained: Measurement = {
     }
     return {
       figures,
-      settings: `records of 1 KiB, ${partitionCount} partitions, RF 3, acks=all, idempotent; loads of both clusters follow one another without a pause in which the disk could catch up (each time ${(stretchCount * stretchMs) / 1000} s). franz-go has its defaults but no compression; the others linger 5 ms and fill batches of 64 KiB. Each of kcat's calls counts with its start. The other client lingers 5 ms, too, and has a topic of its own. A standstill is how late a timer of 100 ms fired in a node, at worst during the load; it is rounded up to a power of two if a longer one came just before. The thread that only sleeps shows how long the machine itself stands still. Before, the generator has warmed the clusters up, ${warmUpText}.${besideNote(context)}`,
+      settings:
+        `Idempotent producers send 1 KiB records to ${partitionCount} partitions (RF 3, ` +
+        `acks=all). Rounds of ${(stretchCount * stretchMs) / 1000} s follow each other with no ` +
+        `pause for disk writeback. franz-go uses its defaults without compression; the others ` +
+        `linger 5 ms and fill 64 KiB batches. kcat's rate includes its process starts. The ` +
+        `additional client lingers 5 ms and has its own topic. An event loop stall is the worst ` +
+        `delay of a 100 ms timer in a node, rounded up to a power of two if a longer one ` +
+        `preceded the round. Machine stalls are measured by a sleeping thread. The load ` +
+        `generator first warms up ${warmUpText}.${besideNote(context)}`,
     }
   },
 }
@@ -86,7 +94,7 @@ function figuresOf(load: Load, turns: Turns<Round>): Figure[] {
     },
     {
       group,
-      name: 'slowest ten seconds, of the mean',
+      name: 'slowest 10 s, relative to the mean',
       unit: 'share',
       ...samplesOf(turns, ({ lowest }) => lowest),
       must: [{ of: 'min', atLeast: 0.7 }],
@@ -101,21 +109,21 @@ function figuresOf(load: Load, turns: Turns<Round>): Figure[] {
     },
     {
       group,
-      name: 'processor time of the nodes per MB',
+      name: 'broker CPU time per MB',
       unit: 'ms',
       ...samplesOf(turns, ({ cpuMsPerMegabyte }) => cpuMsPerMegabyte),
       must: [{ of: 'median', below: 20 }],
     },
     {
       group,
-      name: 'longest standstill of an event loop',
+      name: 'longest event loop stall',
       unit: 'ms',
       ...samplesOf(turns, ({ standstillMs }) => standstillMs),
       must: [{ of: 'max', below: 100 }],
     },
     {
       group,
-      name: 'longest standstill of a thread that only sleeps',
+      name: 'longest machine stall',
       unit: 'ms',
       ...samplesOf(turns, ({ machinePauseMs }) => machinePauseMs),
       must: [],

@@ -54,7 +54,16 @@ export const throughput: Measurement = {
       .join(', ')
     return {
       figures,
-      settings: `${partitionCount} partitions, RF 3, min.insync.replicas 2, acks=all, idempotent, batches that do not compress (${batches}), ${producerCount} producers with five requests under way per broker, ${durationMs / 1000} s after ${warmUpMs / 1000} s of warm-up; then, written back to the disk, read from the beginning to the end by one consumer, again and again for ${consumeMs / 1000} s, and so by groups of ${groupMembers} (their rate counts from the first fetch, the first one's forming is a row of its own, and depends on group.initial.rebalance.delay.ms, which \`cluster up\` sets to 0). MB are 10⁶ bytes, of values produced, of batches read. The load generator is that of \`trimaran perf\`, one thread. Kafka's default durability: replicated to page caches, flushed behind.${besideNote(context)}`,
+      settings:
+        `The single-threaded generator of \`trimaran perf\` runs ${producerCount} idempotent ` +
+        `producers with five requests in flight per broker (${partitionCount} partitions, RF 3, ` +
+        `min.insync.replicas=2, acks=all, default flush settings). Batches are incompressible ` +
+        `(${batches}). A round lasts ${durationMs / 1000} s after ${warmUpMs / 1000} s of ` +
+        `warm-up. After disk writeback, one consumer and then groups of ${groupMembers} reread ` +
+        `the topic for ${consumeMs / 1000} s. A group's rate counts from its first fetch. The ` +
+        `time to form the first group depends on group.initial.rebalance.delay.ms, which ` +
+        `\`cluster up\` sets to 0. An MB is 10⁶ bytes of produced values or consumed ` +
+        `batches.${besideNote(context)}`,
     }
   },
 }
@@ -106,7 +115,7 @@ async function measureSize(
     ),
     figureOf(
       turns,
-      { group, name: 'the group has formed', unit: 'ms' },
+      { group, name: 'time to form the group', unit: 'ms' },
       ({ groupFormedMs }) => groupFormedMs,
     ),
   ]

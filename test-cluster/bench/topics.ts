@@ -26,7 +26,7 @@ interface Taken {
 
 export const topics: Measurement = {
   name: 'topics',
-  title: `${topicCount} topics of ${partitionCount} partitions: created, all led, and what they cost idle`,
+  title: `${topicCount} topics of ${partitionCount} partitions: created, all leaders ready, and what they cost idle`,
   async measure(context) {
     const rounds = context.rounds(usualRounds)
     await fillCompileCache(context)
@@ -50,7 +50,7 @@ export const topics: Measurement = {
         },
         {
           group,
-          name: 'all led',
+          name: 'all leaders ready',
           unit: 'ms',
           ...samplesOf(turns, each => each.ledMs),
           must: [],
@@ -73,7 +73,12 @@ export const topics: Measurement = {
           must: [],
         },
       ],
-      settings: `RF 3, asked for in requests of 100 topics, one after another, by a cluster that made 100 such topics before; created: the last request is answered; all led: every leader answers ListOffsets for all that it leads. Idle: ${idleMs / 1000} s, ${settleMs / 1000} s later, processor time (user and kernel) of the three nodes. Kafka's JVMs are young here, and its time until all are led varies tenfold from run to run.${turns.note}`,
+      settings:
+        `After a warm-up of 100 topics, sequential requests create 100 topics each (RF 3). ` +
+        `Creation ends with the last response. Leaders are ready when ListOffsets succeeds for ` +
+        `every partition. Idle CPU time is measured ${settleMs / 1000} s later, for ` +
+        `${idleMs / 1000} s. Kafka's JVMs have only just started, and its time until all ` +
+        `leaders are ready varies tenfold between runs.${turns.note}`,
     }
   },
 }

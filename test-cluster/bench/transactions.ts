@@ -62,13 +62,22 @@ export const transactions: Measurement = {
     )
     return {
       figures: figuresOf(turns),
-      settings: `franz-go without compression, RF 3, min.insync.replicas=2. One producer commits ${writtenRecords} records of ${recordBytes} B over ${partitions} partitions, again and again for ${seconds.write} s, so a transaction may have to wait for the markers of the one before; the row with a pause leaves that out. Kafka backs off for 20 ms then, and also when two leaders add their partitions at once. That is probably most of its time, so the ratios say little about many producers. The copy reads up to ${copiedRecords} records as a member of a group, reverses them, and commits them with its offsets, for ${seconds.copy} s. After the loads before, ${2 * warmUp.clientsOfMode} such clients have warmed the clusters up: ours for ${warmUp.seconds} s, Kafka for ${warmUp.besideSeconds} s.${besideNote(context)}`,
+      settings:
+        `One franz-go producer repeatedly commits ${writtenRecords} records of ${recordBytes} B ` +
+        `to ${partitions} partitions for ${seconds.write} s (no compression, RF 3, ` +
+        `min.insync.replicas=2). Except in the row with a pause, a transaction may wait for the ` +
+        `previous one's markers. Kafka then backs off for 20 ms, as it does when two leaders ` +
+        `add partitions concurrently. That probably dominates its time, so the ratios say ` +
+        `little about many producers. The copy test runs for ${seconds.copy} s: a group member ` +
+        `reads up to ${copiedRecords} records, reverses them and commits them with its offsets. ` +
+        `After the earlier loads, ${2 * warmUp.clientsOfMode} such clients warm up Trimaran for ` +
+        `${warmUp.seconds} s and Kafka for ${warmUp.besideSeconds} s.${besideNote(context)}`,
     }
   },
 }
 
 function figuresOf(turns: Turns<Taken>): Figure[] {
-  const latency = 'begin → commit answered'
+  const latency = 'transaction latency'
   const half = { unit: 'ms', ratioMust: { below: 0.5 } } as const
   const rate = `transactions of one producer, ${writtenRecords} records each`
   const copy = 'records copied with their offsets'

@@ -47,14 +47,17 @@ export const trickle: Measurement = {
     return {
       figures: [
         {
-          name: `${(topicCount * partitionCount).toLocaleString('en-US')} partitions, a record every five seconds: processors busy`,
+          name: `${(topicCount * partitionCount).toLocaleString('en-US')} partitions, a record every five seconds: CPU cores used`,
           unit: 'cores',
           ...samplesOf(turns, cores => cores),
           must: [],
           ratioMust: { below: 0.7 },
         },
       ],
-      settings: `${topicCount} topics of ${partitionCount} partitions, RF 3, acks=all, ${recordBytes} B, each record a request of its own, spread evenly over the time; processor time (user and kernel) of the three nodes over ${durationMs / 1000} s after ${warmUpMs / 1000} s of the same.${turns.note}`,
+      settings:
+        `Evenly spaced requests with one ${recordBytes} B record each go to ${topicCount} ` +
+        `topics of ${partitionCount} partitions (RF 3, acks=all). A round lasts ` +
+        `${durationMs / 1000} s after ${warmUpMs / 1000} s of warm-up.${turns.note}`,
     }
   },
 }

@@ -15,7 +15,7 @@ const metadataPartitions = 10
 const secondsOf = ([large, small]: readonly [number, number]): number => (large + small) / 1000
 
 /** Says how long `warmUp` takes, for the method of a measurement. */
-export const warmUpText = `ours for ${secondsOf(produceMs.ours)} s and Kafka for ${secondsOf(produceMs.beside)} s`
+export const warmUpText = `Trimaran for ${secondsOf(produceMs.ours)} s and Kafka for ${secondsOf(produceMs.beside)} s`
 
 /** Warms up the code that produces and consumes. */
 export async function warmUp(

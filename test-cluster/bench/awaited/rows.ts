@@ -73,7 +73,13 @@ export async function measureAwaited(
   await Promise.all(brokers.map(({ addresses }) => deleteTopics(addresses, [topic])))
   return {
     figures,
-    settings: `each client has connections of its own, and awaits one record of ${recordBytes} B after the other, to ${partitionCount} partitions in turn: acks=all, linger 0, no compression; franz-go is idempotent and kafkajs is not, as their defaults are. All clients of kafkajs share one thread, which may limit their rate. Rounds of ${roundMs['franz-go'] / 1000} s (kafkajs: ${roundMs.kafkajs / 1000} s), in turns. Processor time is that of all nodes, user and kernel. ${manyClients} clients of ${first.name} have ${warmed}`,
+    settings:
+      `Each producer has its own connections and awaits each ${recordBytes} B record before ` +
+      `sending the next, round-robin over ${partitionCount} partitions (acks=all, linger 0, ` +
+      `no compression). By default, franz-go is idempotent and kafkajs is not. All kafkajs ` +
+      `producers share one thread, which may limit their rate. Rounds are interleaved and ` +
+      `last ${roundMs['franz-go'] / 1000} s (kafkajs: ${roundMs.kafkajs / 1000} s). A load of ` +
+      `${manyClients} ${first.name} producers ${warmed}`,
   }
 }
 
@@ -119,12 +125,12 @@ function figuresOf(
   count: number,
 ): Figure[] {
   const group = `${rows.nodeCount === 1 ? 'one node' : 'three nodes'}, ${client.name}`
-  const who = count === 1 ? 'one awaiting client' : `${count} awaiting clients`
+  const who = count === 1 ? 'one producer' : `${count} producers`
   const row = (what: string, unit: Figure['unit']) => ({ group, name: `${who}, ${what}`, unit })
   const marked = (ofCount: number, marks: Marks): Marks =>
     client.name === 'franz-go' && count === ofCount ? marks : {}
   const cost = {
-    ...row('processor time per record', 'µs'),
+    ...row('CPU time per record', 'µs'),
     ...marked(1, { releaseMust: { below: 0.75 } }),
   }
   return [

@@ -48,7 +48,7 @@ const unread = 'kafka_network_socketserver_unreadresponsebytes'
 export const abuses: readonly Abuse[] = [
   {
     name: 'never-reads',
-    words: 'a producer that never reads answers',
+    words: 'a producer that never reads responses',
     // The buffers of the sockets hold most of the responses of a round. At least so many bytes are left in the nodes.
     series: { name: unread, grows: 250_000 },
     growthMaxMb: workMb + 50,
@@ -58,7 +58,7 @@ export const abuses: readonly Abuse[] = [
   },
   {
     name: 'stops-reading',
-    words: 'consumers that stop reading in the middle of an answer',
+    words: 'consumers that stop reading in the middle of a response',
     series: { name: unread, grows: 10_000_000 },
     growthMaxMb: workMb + 24 * 8,
     growthWhy: '24 consumers with 4 MiB of an answer each, and the garbage of reading as much',

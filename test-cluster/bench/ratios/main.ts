@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { UsageError } from '../arguments.ts'
 import { readConditions } from '../conditions.ts'
+import { conditionsMarkdown } from '../markdown.ts'
 import { OwnCluster } from '../own-cluster.ts'
 import { replaceBlock } from '../page.ts'
 import { conditionsText } from '../report.ts'
@@ -155,7 +156,9 @@ export async function runRatios(args: readonly string[], root: string, say: Say)
   const isWhole = rows.length === new Set(options.only).size
   if (options.writesPage && isWhole) {
     const page = join(root, 'docs/reference/benchmarks.md')
-    const replaced = replaceBlock(readFileSync(page, 'utf8'), text, 'bench-ratios')
+    // Missed targets are marked in the terminal only.
+    const block = `${ratiosMarkdown(rows).replaceAll(' ✗', '')}\n\n${conditionsMarkdown(conditions)}`
+    const replaced = replaceBlock(readFileSync(page, 'utf8'), block, 'bench-ratios')
     if (replaced === null) throw new Error(`${page} has no <!-- bench-ratios:start -->`)
     writeWhole(page, replaced)
   }

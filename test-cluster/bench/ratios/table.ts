@@ -41,7 +41,7 @@ export function ratiosMarkdown(rows: readonly Row[]): string {
     return `| ${cells.join(' | ')} |`
   })
   return [
-    '| job | usual size | processor seconds | ratio | memory growth, MB | ratio |',
+    '| job | base size | CPU seconds | ratio | memory growth, MB | ratio |',
     '| --- | ---: | ---: | ---: | ---: | ---: |',
     ...lines,
   ].join('\n')

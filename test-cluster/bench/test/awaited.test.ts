@@ -97,7 +97,7 @@ test('a warm-up ends when the rate stands still, and says so if its limit came f
     paces,
     async ({ side }) => rates[side === 'ours' ? side : 'beside'].shift() ?? 0,
   )
-  expect(told).toMatch(/ours for 9 s, Kafka for 70 s \(the limit.*still rising/)
+  expect(told).toMatch(/Trimaran for 9 s, Kafka for 70 s \(the limit.*still rising/)
 })
 
 test('we and the release change places from round to round', () => {

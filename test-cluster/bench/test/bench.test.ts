@@ -89,8 +89,8 @@ test('every report shows the bound of a ratio and its verdict', () => {
   const text = textReport(taken)
   expect(text).toMatch(/< 1\.0 ms +✗ +40 ms +0\.050 +< 0\.06 +✓\n/)
   expect(text).toMatch(/10 ms +1\.10 +≥ 1\.2 +✗\n/)
-  expect(detailsMarkdown(taken)).toContain('| 40 ms | 0.050 | 1 | < 1.0 ms ✗; ratio < 0.06 ✓ |')
-  expect(detailsMarkdown(taken)).toContain('| --- | ---: | ---: | ---: | ---: | --- |')
+  expect(detailsMarkdown(taken)).toContain('| 40 ms | 0.050 | 1 |\n')
+  expect(detailsMarkdown(taken)).toContain('| --- | ---: | ---: | ---: | ---: |\n')
   expect(jsonReport(taken)).toMatchObject({
     measurements: [
       {
@@ -108,7 +108,8 @@ test('the conditions say what the cluster beside is, as far as it tells', () => 
   const beside = { clusterId: '4L6g', brokerCount: 3, metadataVersion: 30 }
   const both = { ...taken, conditions: { ...taken.conditions, beside } }
   const words = 'load before 0.5; beside: cluster 4L6g, 3 brokers, metadata.version 30'
-  for (const report of [textReport(both), headlineMarkdown(both)]) expect(report).toContain(words)
+  for (const report of [textReport(both), headlineMarkdown(both)])
+    expect(report.replaceAll('\n', ' ')).toContain(words)
   expect(jsonReport(both)).toMatchObject({ conditions: { beside } })
   expect(textReport(taken)).not.toContain('beside')
   const named = { ...both.conditions, besideName: 'Apache Kafka 4.3.1' }
@@ -147,12 +148,13 @@ test('a control command needs brokers to control, and is not empty', () => {
   )
 })
 
-test('every report names conditions, median, spread and what was promised', () => {
+test('every report names conditions, median and spread, and the terminal report adds targets', () => {
   const taken = results(figure([80, 100, 300], [{ of: 'median', below: 90 }]))
   for (const report of [textReport(taken), headlineMarkdown(taken) + detailsMarkdown(taken)]) {
-    for (const part of ['abc1234', '2 cores', '100 ms', /80( ms )?– ?300 ms/, '< 90 ms', '✗'])
+    for (const part of ['abc1234', '2 cores', '100 ms', /80( ms )?– ?300 ms/])
       expect(report).toMatch(part)
   }
+  expect(textReport(taken)).toMatch(/< 90 ms +✗/)
   expect(jsonReport(taken)).toMatchObject({
     conditions: { commit: 'abc1234' },
     measurements: [{ figures: [{ median: 100, min: 80, max: 300, count: 3, holds: false }] }],

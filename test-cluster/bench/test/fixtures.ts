@@ -7,6 +7,7 @@ import type { Figure } from '../figures.ts'
 
 export const conditions: Conditions = {
   date: '2026-01-02',
+  version: '1.2.3',
   commit: 'abc1234',
   cpu: 'a processor',
   cores: 2,

@@ -46,21 +46,26 @@ test('every measurement of a whole run has one place on the page', () => {
 
 test('the first table shows a loss as it shows a win, whether more is better or less', () => {
   const text = headlineMarkdown(run)
-  expect(text).toContain('record](#fail-over) | **58 ms** | 11.8 s | 203 × better |')
-  expect(text).toContain('node](#a-single-node) ✗ | 430 MB/s | **940 MB/s** | 2.2 × worse |')
+  expect(text).toContain('killed](#failover) | **58 ms** | 11.8 s | 203 × better |')
+  expect(text).toContain('node](#single-node) | 430 MB/s | **940 MB/s** | 2.2 × worse |')
   expect(text).toContain('p50](#latency) | 1.6 ms | 1.7 ms | about equal |')
-  expect(readmeMarkdown(run)).toContain('node | 430 MB/s | **940 MB/s** | 2.2 × worse |')
 })
 
-test('a row of the first table is not repeated below it, but its spread and target are there', () => {
+test('the README has five rows, shows a loss and names the release', () => {
+  const text = readmeMarkdown(runWith({ throughput: [{ ...lost, headline: 'consume' }] }))
+  expect(text.split('\n').slice(2)).toHaveLength(5)
+  expect(text).toContain('| Trimaran 1.2.3 | Kafka |')
+  expect(text).toContain('consumer | 430 MB/s | **940 MB/s** | 2.2 × worse |')
+})
+
+test('a row of the first table is not repeated below it, but its range is there', () => {
   const text = detailsMarkdown(run)
   expect(text).not.toMatch(/58 ms|430|940/)
   expect(text).toContain('Trimaran 3 rounds of 50–70 ms, Kafka 2 rounds of 11.0–12.6 s.')
-  expect(text).toContain('Target: ratio ≥ 0.8 ✗')
   expect(text).toContain('Method of `failover`: as it is.')
 })
 
-test('the earlier release has a table of its targets, and a row with a floor shows all sides', () => {
+test('the pages show each median once, and omit targets, the earlier release and the floor', () => {
   const rate: Figure = {
     group: 'three nodes',
     name: 'rate',
@@ -75,19 +80,10 @@ test('the earlier release has a table of its targets, and a row with a floor sho
   }
   const unjudged = { ...figure([2]), release: [4] }
   const taken = runWith({ awaited: [rate, unjudged], failover: [{ ...won, release: [100, 132] }] })
-  const text = detailsMarkdown({ ...taken, conditions: { ...conditions, release: 'b01e947' } })
-  expect(text).toContain('| Kafka | ratio | b01e947 (ratio) | floor (ratio) | rounds |')
-  expect(text).toContain(
-    '| rate | **6,000/s** | 4,000/s | 1.50 | 5,000/s (1.20) | 12,000/s (0.50) | 1 |',
-  )
-  expect(text.split('### Beside an earlier release')[1]?.trim().split('\n').slice(2)).toEqual([
-    '| kill → ack | 58 ms (50–70 ms) | 116 ms (100–132 ms) | 0.50 |  |',
-    '| three nodes: rate | 6,000/s | 5,000/s | 1.20 | ratio ≥ 1.4 ✗ |',
-  ])
-  expect(readmeMarkdown(taken)).toContain(
-    'after the other | **6,000/s** | 4,000/s | 1.5 × better |',
-  )
-  expect(detailsMarkdown(run)).not.toContain('earlier release')
+  const results = { ...taken, conditions: { ...conditions, release: 'b01e947' } }
+  const text = blocks.map(({ textOf }) => textOf(results)).join('\n')
+  expect(text.match(/6,000\/s/g)).toHaveLength(1)
+  expect(text).not.toMatch(/b01e947|release|floor|target|[✓✗]|5,000|12,000/i)
 })
 
 test('each group of figures has a table, without the columns that it does not need', () => {
@@ -107,7 +103,7 @@ test('both pages have their markers, and writing them twice changes nothing more
   const read = (): string[] => blocks.map(({ page }) => readFileSync(join(root, page), 'utf8'))
   expect(writePages(root, run)).toEqual([])
   const once = read()
-  for (const text of once) expect(text).toContain('**940 MB/s**')
+  for (const text of once) expect(text).toContain('**58 ms**')
   writePages(root, run)
   expect(read()).toEqual(once)
 })
