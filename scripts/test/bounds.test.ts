@@ -5,7 +5,7 @@ import { filesOf, root } from '../tiers/stages.ts'
 
 const tables = [
   ['docs/reference/limits.md', '## Node limits'],
-  ['docs/reference/compatibility.md', '## Limits of a connection'],
+  ['docs/reference/compatibility.md', '## Connection limits'],
 ]
 
 const textOf = (path: string): string => readFileSync(join(root, path), 'utf8')

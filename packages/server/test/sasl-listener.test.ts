@@ -132,7 +132,7 @@ test('the controller listener has SASL too', async () => {
   client.close()
 })
 
-test('600 KiB close a connection before the login, and not after it (bound: size of a frame before the login)', async () => {
+test('600 KiB close a connection before the login, and not after it (bound: frame size before authentication)', async () => {
   const large = framed(
     Buffer.concat([request(apis.apiVersions, 0).subarray(4), Buffer.alloc(600 * 1024)]),
   )
@@ -146,7 +146,7 @@ test('600 KiB close a connection before the login, and not after it (bound: size
   expect(client.socket.readyState).toBe('open')
 })
 
-test('strangers that stall in large frames hold 8 MiB of their own, and others log in (bound: bytes before the login)', async () => {
+test('strangers that stall in large frames hold 8 MiB of their own, and others log in (bound: bytes before authentication)', async () => {
   const unfinished = framed(Buffer.alloc(512 * 1024)).subarray(0, 500 * 1024)
   const stalled = Array.from({ length: 40 }, () => new Client(port))
   for (const client of stalled) client.send(unfinished)
@@ -170,7 +170,7 @@ test('a size that is announced before the login takes no memory (CVE-2022-34917)
   expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(20 * 1024 * 1024)
 })
 
-test('a connection that does not log in is closed after 10 s, however it goes on (bound: time for the login)', async () => {
+test('a connection that does not log in is closed after 10 s, however it goes on (bound: authentication time)', async () => {
   let nowMs = 0
   const sasl = await SaslListeners.open({ config, clock: systemClock, logEvent: () => {} })
   const { dial, listener } = await listening(

@@ -11,9 +11,9 @@ const columns = [
   { title: 'topics and settings', steps: ['admin'] },
   { title: 'every codec', steps: ['none', 'gzip', 'snappy', 'lz4', 'zstd'] },
   { title: 'seeks by offset and time', steps: ['seek'] },
-  { title: 'a group that rebalances', steps: ['group'] },
+  { title: 'group rebalance', steps: ['group'] },
   { title: 'commits', steps: ['commits'] },
-  { title: 'a leader dies', steps: ['failover'] },
+  { title: 'failover', steps: ['failover'] },
 ] as const
 
 export const allSteps: readonly string[] = columns.flatMap(({ steps }) => steps)
