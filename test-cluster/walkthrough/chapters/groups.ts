@@ -145,7 +145,7 @@ export const groups: Chapter = {
     },
     {
       id: 'groups-19',
-      what: 'stream processing, here with Kafka Streams; [Flink](/docs/reference/compatibility.md#on-top) runs, too',
+      what: 'stream processing, here with Kafka Streams; [Flink](/docs/reference/compatibility.md#ecosystem-tools) runs, too',
       proof: [
         'test-cluster/compat/transactions/streams.test.ts',
         'counts the words of 100,000 lines',

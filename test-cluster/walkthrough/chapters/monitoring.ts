@@ -65,7 +65,7 @@ export const monitoring: Chapter = {
       id: 'monitoring-2',
       what: 'CMAK on port 9000, with a password',
       differs:
-        'with our image in its place, the service is [the console](/docs/operate/console.md#apart-from-the-nodes)',
+        'with our image in its place, the service is [the console](/docs/operate/console.md#run-a-standalone-console)',
       proof: [
         'packages/cli/test/console.test.ts',
         "with CMAK's variables the console has its login, its health check and its paths",

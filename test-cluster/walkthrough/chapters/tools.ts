@@ -7,7 +7,7 @@ import type { Chapter } from '../row.ts'
 const bootstrap = '--bootstrap-server localhost:9092'
 const apachePrograms = 'test-cluster/on-top/apache-programs.test.ts'
 const needsJars =
-  "the script starts Apache's own program, and the first time prints [the command that fetches it](/docs/operate/kafka-scripts.md#apaches-own-programs)"
+  "the script starts Apache's own program, and the first time prints [the command that fetches it](/docs/operate/kafka-scripts.md#run-kafka-connect-mirrormaker-2-and-trogdor)"
 
 /** Writes a file beside the scripts, as the tutorials do. */
 function writeJson(kafka: KafkaFolder, name: string, content: unknown): void {
