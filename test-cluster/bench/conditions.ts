@@ -7,8 +7,8 @@ import type { ClusterFacts } from './cluster.ts'
 
 export interface Conditions {
   readonly date: string
-  /** The package version of the measured sources. */
-  readonly version: string
+  /** The package version of the measured sources. Samples saved by 0.3.0 do not have it. */
+  readonly version?: string
   readonly commit: string
   readonly cpu: string
   readonly cores: number

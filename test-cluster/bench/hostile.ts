@@ -49,7 +49,8 @@ export const hostile: Measurement = {
     return {
       figures,
       settings:
-        `Each misbehaving client has its own process, cluster and topic. The measured client ` +
+        `Each test has a new cluster, which the misbehaving and the measured client share. ` +
+        `They use separate processes and topics. The measured client ` +
         `sends ${recordsPerSecond} records/s of ${recordBytes} B to one consumer (acks=all, RF ` +
         `3). A round lasts ${durationMs / 1000} s after ${warmUpMs / 1000} s of warm-up. The ` +
         `baseline is the preceding round without the misbehaving client. All processes share ` +

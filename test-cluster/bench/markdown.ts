@@ -70,9 +70,12 @@ function rangeText(samples: readonly number[], unit: Unit): string {
 /** Wraps a paragraph at 100 columns. */
 const wrap = (text: string): string => text.replaceAll(/(.{1,100})(?: |$)/g, '$1\n').trimEnd()
 
+const productName = ({ version }: Conditions): string =>
+  version === undefined ? 'Trimaran' : `Trimaran ${version}`
+
 export function conditionsMarkdown({ release: _release, ...conditions }: Conditions): string {
   const text = conditionsText({ conditions, outcomes: [], failures: [] })
-  return wrap(`Measured on Trimaran ${conditions.version}: ${text}.`)
+  return wrap(`Measured on ${productName(conditions)}: ${text}.`)
 }
 
 const anchorOf = (title: string): string => `#${title.toLowerCase().replaceAll(' ', '-')}`
@@ -114,7 +117,7 @@ export function readmeMarkdown(results: Results): string {
       if (figure === undefined) return [words, 'not measured']
       return [words, ...medianCells(figure), comparison(figure)]
     })
-  const columns = headlineColumns.with(1, { title: `Trimaran ${results.conditions.version}` })
+  const columns = headlineColumns.with(1, { title: productName(results.conditions) })
   return table(columns, rows)
 }
 

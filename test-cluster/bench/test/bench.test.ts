@@ -78,7 +78,7 @@ test('a promise about the earlier release is judged where one was measured, and 
   })
 })
 
-test('every report shows the bound of a ratio and its verdict', () => {
+test('the terminal and JSON reports show the target of a ratio and whether it is met', () => {
   const kept = {
     ...figure([2], [{ of: 'median', below: 1 }]),
     beside: [40],

@@ -58,6 +58,13 @@ test('the README has five rows, shows a loss and names the release', () => {
   expect(text).toContain('consumer | 430 MB/s | **940 MB/s** | 2.2 × worse |')
 })
 
+test('saved samples without a version still render', () => {
+  const { version: _version, ...saved } = conditions
+  const results = { ...run, conditions: saved }
+  expect(readmeMarkdown(results)).toContain('| Trimaran | Kafka |')
+  expect(headlineMarkdown(results)).toContain('Measured on Trimaran: ')
+})
+
 test('a row of the first table is not repeated below it, but its range is there', () => {
   const text = detailsMarkdown(run)
   expect(text).not.toMatch(/58 ms|430|940/)
