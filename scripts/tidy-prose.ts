@@ -6,7 +6,7 @@ export interface TidyFile {
   readonly text: string
 }
 
-const placeOf = ({ path, text }: TidyFile, at: number): string =>
+export const placeOf = ({ path, text }: TidyFile, at: number): string =>
   `${path}:${text.slice(0, at).split('\n').length}`
 
 /** A comment that begins like this has no subject, or treats a machine as a person. */
@@ -35,7 +35,8 @@ export function checkReferences(files: readonly TidyFile[]): string[] {
   const tree = files.map(({ path }) => `/${path}`).join('\n')
   const exists = (name: string): boolean => {
     const pattern = name.replaceAll('.', '\\.').replaceAll('*', '[^/\\n]*')
-    return new RegExp(`/${pattern}${name.endsWith('/') ? '' : '$'}`, 'm').test(tree)
+    const start = name.startsWith('/') ? '^' : '/'
+    return new RegExp(`${start}${pattern}${name.endsWith('/') ? '' : '$'}`, 'm').test(tree)
   }
   return files.flatMap(file => {
     const { path, text } = file

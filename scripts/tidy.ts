@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, readdirSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { mayImport } from './layers.ts'
+import { checkLinks } from './tidy-links.ts'
 import { checkComments, checkReferences, type TidyFile } from './tidy-prose.ts'
 import { checkIsSource } from './tidy-sources.ts'
 
@@ -132,6 +133,7 @@ export function tidyProblems(root: string): string[] {
     ...files.flatMap(checkIsSource),
     ...files.flatMap(checkFile),
     ...checkReferences(files.map(file => (hasProse(file.path) ? file : { ...file, text: '' }))),
+    ...checkLinks(files),
     ...checkPackages(root),
     ...checkHandlers(root),
     ...checkTestdata(files),

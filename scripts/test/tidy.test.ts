@@ -117,6 +117,7 @@ test.each([
   ['`broker/src/gone.ts`', 'broker/src/gone.ts'],
   ['`log/src/dispatch.ts`', 'log/src/dispatch.ts'],
   ['`patch.ts`', 'patch.ts'],
+  ['/docs/architecture.md, but not /architecture.md', '/architecture.md'],
   ['`broker/src/gone-*.ts`', 'broker/src/gone-*.ts'],
   ['`broker/src/gone/`', 'broker/src/gone/'],
 ])('%s names a file that is not there', (wrong, name) => {
