@@ -33,6 +33,7 @@ const commands = {
   soak: ['test-cluster/soak/main.ts'],
   bench: ['test-cluster/bench/main.ts'],
   'bench:micro': ['scripts/micro-bench/main.ts'],
+  docs: ['scripts/docs/main.ts'],
   package: ['scripts/package/main.ts', '--docs'],
   prepare: ['scripts/package/main.ts'],
 }

@@ -146,6 +146,12 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'ci',
+    name: 'docs',
+    about: 'the generated reference pages are current',
+    command: ['node', 'scripts/docs/main.ts', '--check'],
+  },
+  {
+    tier: 'ci',
     name: 'cli',
     about: "commands, Kafka's scripts, a node's process, examples, concurrent API calls",
     files: [cli, slowServer, 'examples/**/*', 'test-cluster/async-api/*'],

@@ -3,25 +3,25 @@
  * values, never these.
  */
 export const clusterErrorCodes = {
-  /** The disk has no room; what was being written is not written. */
+  /** The disk is full, and the write failed. */
   DISK_FULL: { retriable: true },
-  /** A read, write or fsync failed; the log directory is not to be trusted any more. */
+  /** A read, write or fsync failed. The log directory is no longer reliable. */
   DISK_FAILED: { retriable: false },
-  /** Stored bytes are not what they must be: checksum, order or shape is wrong. */
+  /** Stored data is corrupt: its checksum, order or structure is invalid. */
   CORRUPT: { retriable: false },
   /** The data directory belongs to another cluster or node, or is held by another process. */
   WRONG_DIRECTORY: { retriable: false },
   /** A configuration value cannot be used; the message names the key and what it accepts. */
   BAD_CONFIG: { retriable: false },
-  /** The port is taken or the address is not of this machine. */
+  /** The port is in use, or the address does not belong to this machine. */
   CANNOT_LISTEN: { retriable: false },
   /** This node is not the active controller (any more). */
   NOT_CONTROLLER: { retriable: true },
-  /** There is no link to the peer, or it broke before the answer. The outcome is unknown. */
+  /** The link to the peer is down, or broke before the response. The outcome is unknown. */
   RPC_UNAVAILABLE: { retriable: true },
-  /** No answer came in time. The outcome is unknown. */
+  /** The request timed out. The outcome is unknown. */
   RPC_TIMEOUT: { retriable: true },
-  /** The peer sent what no peer of this cluster sends. */
+  /** The peer sent an invalid message. */
   RPC_INVALID: { retriable: false },
   /** The node is stopping. */
   STOPPING: { retriable: true },

@@ -65,6 +65,10 @@ export interface ChangedSetting {
 
 /** `about.nodes` is the node whose state the event tells: the teller, or for `peer.*` its peer. */
 export interface LocalFacts extends QuorumFacts {
+  /**
+   * The node started. `previous` is how its last process ended: `stopped`, `died`, `killed` or
+   * `unknown`. `changedSettings` covers only numeric and boolean configs.
+   */
   'node.started': {
     readonly version: string
     /** How the process before has ended: `killed` is without a last word, `unknown` without a journal. */
@@ -73,43 +77,59 @@ export interface LocalFacts extends QuorumFacts {
     /** The numbers and switches that differ from the start before. It is null for a reader who may not see settings. */
     readonly changedSettings: readonly ChangedSetting[] | null
   }
+  /** A graceful shutdown began. */
   'node.stopping': Record<never, never>
+  /** A graceful shutdown completed. */
   'node.stopped': Record<never, never>
-  /** `code` is that of a ClusterError, or the error's class. The message may name any file, so not every reader gets it. */
+  /**
+   * The node exited on an error. `code` is a ClusterError code or the error's class. `error` can
+   * name any file, so access to it is restricted.
+   */
   'node.died': { readonly code: string; readonly error: string | null }
-  /** The process stood still for `cost.pauseMs`. `time` is when it went on. */
+  /** The process was paused for `cost.pauseMs`, more than a second. `time` is when it resumed. */
   'node.paused': Record<never, never>
 
-  /** The link broke, and a dial failed. `isRefused`: the peer's machine answered that nothing listens there. */
+  /** A link broke and reconnecting failed. `isRefused` means that the connection was refused. */
   'peer.gone': { readonly isRefused: boolean }
-  /** Dials have failed for five seconds. */
+  /** Connection attempts to a peer have failed for five seconds. */
   'peer.unreachable': { readonly reason: string }
+  /** The link to a peer was restored. */
   'peer.back': { readonly awayMs: number }
-  /** This node has known no leader of the quorum for longer than an election takes. */
+  /** The node has known no quorum leader for 2 to 3 s, or for 10 s after startup. */
   'quorum.lost': { readonly voters: readonly NodeId[] }
-  /** Ends `quorum.lost`. */
+  /** The node knows a quorum leader again. Ends `quorum.lost`. */
   'quorum.found': { readonly leader: NodeId }
 
-  /** Told at each halving of the room. `fullInMs` follows from the time since the halving before. */
+  /**
+   * Free space fell to four or two times the disk reserve. `fullInMs` is extrapolated from the time
+   * since the previous halving.
+   */
   'disk.low': DiskFacts & { readonly fullInMs: number | null }
-  /** `full` refuses producers, `exhausted` also commits. */
+  /**
+   * The disk is full. The state `full` rejects produce requests, and `exhausted` also rejects
+   * commits.
+   */
   'disk.full': DiskFacts & { readonly state: 'full' | 'exhausted' }
-  /** Ends `disk.full`, or `disk.low`. */
+  /** Space is available again. Ends `disk.full` or `disk.low`. */
   'disk.freed': DiskFacts & { readonly was: 'low' | 'full' }
+  /** A write operation has been pending for a second. */
   'disk.slow': { readonly doing: string; readonly waitMs: number }
-  /** Ends `disk.slow`. */
+  /** No write operation has been slow for 10 s. Ends `disk.slow`. */
   'disk.recovered': { readonly slowMs: number }
   /** An I/O operation has been pending for `replica.lag.time.max.ms`. */
   'disk.hung': { readonly doing: string; readonly waitMs: number }
-  /** Ends `disk.hung`. */
+  /** The pending I/O completed. Ends `disk.hung`. */
   'disk.resumed': { readonly hungMs: number }
-  /** A read, a request or a deletion has met a storage error. Repeats are rate-limited. */
+  /** A read, request or deletion hit a storage error. Emitted once a minute per topic and cause. */
   'storage.error': {
     readonly reason: 'read' | 'corrupt' | 'offline' | 'missingFile'
     readonly code: string | null
   }
 
-  /** A leader refuses produce requests for partitions of one topic. `cost.refusedRequests` grows while that lasts. */
+  /**
+   * A leader rejects produce requests for a topic because of too few in-sync replicas or a full
+   * disk. `cost.refusedRequests` counts them.
+   */
   'writes.refused': {
     readonly reason: 'tooFewInSync' | 'diskFull'
     readonly inSync: number
@@ -118,10 +138,12 @@ export interface LocalFacts extends QuorumFacts {
     /** The node whose disk is full. */
     readonly fullNode: NodeId | null
   }
-  /** With `leaderMoved` this node refuses nothing any more, but the next leader may. */
+  /**
+   * The node no longer rejects writes. After `leaderMoved`, the new leader may still reject them.
+   */
   'writes.resumed': { readonly reason: 'enoughInSync' | 'diskFreed' | 'leaderMoved' }
 
-  /** A follower has cut its log from `from` back to `to`. `cost.lostRecords` of the `records` had been committed. */
+  /** A follower truncated its log. `cost.lostRecords` of the `records` had been committed. */
   'log.truncated': {
     /** Its log differed from the leader's, ended before the leader's began, or may have missed a compacted deletion. */
     readonly reason: 'diverged' | 'behind' | 'compacted'
@@ -133,7 +155,10 @@ export interface LocalFacts extends QuorumFacts {
     /** This node had acknowledged up to this many of the uncommitted `records` with acks=1. */
     readonly acknowledgedRecords?: number
   }
-  /** `corrupt` is found by a read, and the replica serves what is whole. `offline` serves nothing. */
+  /**
+   * A log is corrupt, unreadable or missing. A `corrupt` replica, detected by a read, still serves
+   * its intact records. An `offline` replica serves nothing.
+   */
   'replica.damaged': {
     readonly reason:
       | 'corrupt'
@@ -144,13 +169,18 @@ export interface LocalFacts extends QuorumFacts {
       | 'missingEnd'
     readonly code: string | null
   }
-  /** A damaged replica is set aside and copied anew from its leader. */
+  /** A damaged replica was moved aside and is replicated again from its leader. */
   'replica.reset': Record<never, never>
   /** The unreadable records of a replica can be read again, or have left the log. */
   'replica.readable': Record<never, never>
-  /** A replica leads without records that it had. `cost.lostRecords` counts their offsets, if they are known. */
+  /**
+   * A replica is the leader despite lost records. `cost.lostRecords` counts their offsets, if
+   * known.
+   */
   'replica.salvaged': { readonly reason: 'corrupt' | 'missing' }
-  /** Retention on the leader, summed for each topic and hour. `records` counts offsets. */
+  /**
+   * Retention deleted segments on the leader. Summed per topic and hour; `records` counts offsets.
+   */
   'segments.deleted': {
     readonly reason: 'time' | 'size' | 'deleteRecords'
     readonly segments: number
@@ -159,27 +189,36 @@ export interface LocalFacts extends QuorumFacts {
     readonly records: number
   }
 
-  /** The members stop consuming. `generation` is the one that ends. */
+  /** A rebalance began. `generation` is the generation that ends. */
   'group.rebalancing': RebalanceFacts
-  /** The group is stable or empty again. Reason and member are those of the `group.rebalancing` that is its cause. */
+  /**
+   * The group is stable or empty again. `reason` and `member` are those of the preceding
+   * `group.rebalancing`.
+   */
   'group.rebalanced': RebalanceFacts & {
     readonly membersBefore: number
     /** The first members that were removed while the rebalance was under way. */
     readonly removed: readonly (GroupMemberFacts & { readonly reason: RebalanceReason })[]
   }
-  /** This node has taken over a group with members. `partition` is the group's one of `__consumer_offsets`. */
+  /**
+   * This node became the coordinator of a non-empty group. `partition` is the group's partition of
+   * `__consumer_offsets`.
+   */
   'group.moved': { readonly type: string; readonly members: number; readonly partition: number }
-  /** A group with members has changed its type: from `classic` to `consumer`, or back. */
+  /** A non-empty group changed its type between `classic` and `consumer`. */
   'group.converted': { readonly from: string; readonly to: string; readonly members: number }
-  /** A group with members has committed no progress for `idleMs`, although `lag` records of the topic wait. */
+  /** A non-empty group has committed no progress for `idleMs`, despite a lag of `lag` records. */
   'group.stalled': {
     readonly type: string
     readonly members: number
     readonly lag: number
     readonly idleMs: number
   }
+  /**
+   * The group committed progress, became empty or changed its coordinator. Ends `group.stalled`.
+   */
   'group.resumed': { readonly type: string; readonly reason: 'committed' | 'empty' | 'moved' }
-  /** A share group has given up on records of a partition: each was delivered `deliveryCount` times, and never accepted. */
+  /** A share group archived records at its delivery limit. `offset` identifies one of them. */
   'share.archived': {
     readonly partition: number
     /** The offset of one of the records. */
@@ -187,7 +226,10 @@ export interface LocalFacts extends QuorumFacts {
     readonly records: number
     readonly deliveryCount: number
   }
-  /** A share group was rewound. The offsets are null if it restarts at the log start offset. */
+  /**
+   * A share group was rewound after `logTruncated` or `stateLost`. The offsets are null if it
+   * restarts at the log start offset.
+   */
   'share.reset': {
     readonly reason: 'logTruncated' | 'stateLost'
     readonly fromOffset: Offset | null
@@ -203,6 +245,7 @@ export interface LocalFacts extends QuorumFacts {
     readonly source: string
     readonly remedy: string
   }
+  /** The configured value is in effect again. */
   'config.override.ended': { readonly key: string }
 
   /** The coordinator has aborted a transaction. */
@@ -215,12 +258,12 @@ export interface LocalFacts extends QuorumFacts {
     readonly firstOffset: Offset
     readonly openMs: number
   }
-  /** Ends `transaction.hanging` on this node. */
+  /** The transaction no longer blocks the last stable offset on this node. */
   'transaction.released': {
     readonly producerId: ProducerId
     readonly reason: 'ended' | 'leaderMoved'
   }
 
-  /** This node got the metadata between the offsets as a snapshot, so only its peers can tell their events. */
+  /** The node received this metadata range as a snapshot, so only its peers have the events. */
   'journal.gap': { readonly fromOffset: Offset; readonly toOffset: Offset }
 }

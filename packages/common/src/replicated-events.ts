@@ -111,12 +111,15 @@ export interface QuotaChangeFacts {
 
 export interface ReplicatedFacts {
   /**
-   * The controller, or the node that was elected in its place, has lost touch with a node. `time` is when the link
-   * broke, or when the node was last heard.
+   * The controller, or its elected successor, lost contact with a node. `time` is when the link
+   * broke or the last message arrived.
    */
   'node.lost': { readonly reason: 'linkBroken' | 'silent' }
 
-  /** `cost.pauseMs` is the time without a leader. `votes` is empty if the reason is `unknown`. */
+  /**
+   * The quorum elected a leader. `cost.pauseMs` is the time without one. `votes` is empty if the
+   * reason is `unknown`.
+   */
   'quorum.leader': {
     readonly leader: NodeId
     readonly epoch: QuorumEpoch
@@ -124,31 +127,42 @@ export interface ReplicatedFacts {
     readonly reason: QuorumLeaderReason
     readonly votes: readonly NodeId[]
   }
-  /** A voter that lost its disk is removed, and added again when it has caught up. */
+  /**
+   * The voter set changed. A voter that lost its disk is removed, and added again when it has
+   * caught up.
+   */
   'quorum.voters': Asked & {
     readonly voters: readonly NodeId[]
     readonly added: readonly NodeId[]
     readonly removed: readonly NodeId[]
     readonly reason: 'asked' | 'diskLost' | 'diskReplaced'
   }
+  /** The quorum leader became the active controller. */
   'controller.active': { readonly epoch: QuorumEpoch }
 
-  /** `previous` is how the broker's process before has ended; `none` if the cluster did not know the broker. */
+  /** A broker registered. `previous` is how its last process ended, or `none` for a new broker. */
   'broker.registered': { readonly previous: 'none' | 'clean' | 'unclean' | 'newDisk' }
-  /** `awayMs` is null for a broker that was not fenced before, as far as the controller knows. */
+  /** A broker was unfenced. `awayMs` is null if the controller knows of no earlier fencing. */
   'broker.unfenced': ReplicaStates & { readonly awayMs: number | null }
-  /** The broker has asked for a controlled shutdown. */
+  /** A broker requested a controlled shutdown. */
   'broker.stopping': ReplicaStates
-  /** `silentMs` is the age of its last heartbeat, or null if this controller has had none. */
+  /**
+   * A broker was fenced. `silentMs` is the age of its last heartbeat, or null if this controller
+   * received none.
+   */
   'broker.fenced': ReplicaStates & {
     readonly reason: FenceReason
     readonly silentMs: number | null
     /** The silence that it was allowed, if the reason is `silent`. `silentMs` then counts from its last message. */
     readonly patienceMs?: number
   }
+  /** A broker was removed from the cluster. */
   'broker.unregistered': Asked
 
-  /** A broker has told the controller of its disk, so that the cause outlives it. `low` comes at each halving. */
+  /**
+   * A broker reported a low, full or slow disk, so that the cause is known even if the broker
+   * fails. `low` is reported each time the free space halves.
+   */
   'disk.reported': {
     readonly state: 'low' | 'full' | 'slow'
     /** The disk has stopped completing I/O, and the broker loses leaderships for it. */
@@ -159,7 +173,7 @@ export interface ReplicatedFacts {
     readonly waitMs: number | null
   }
 
-  /** The replicas of one node cannot stay in sync. The lags are the largest among them, or null if none is known. */
+  /** The replicas of one node cannot stay in sync. The lags are maximums, or null if unknown. */
   'replica.failing': {
     readonly reason: ReplicaTrouble | 'unknown'
     readonly lagMs: number | null
@@ -170,11 +184,18 @@ export interface ReplicatedFacts {
   /** Replicas of deleted topics are being deleted, are deleted, or wait for their node. */
   'replica.deletion': ReplicaStates
 
-  /** The controller gives partitions back to their first replicas. The `partition.leader` that follows names them. */
+  /**
+   * The controller ran a preferred leader election. The following `partition.leader` event lists
+   * the partitions.
+   */
   'leaders.rebalanced': Record<never, never>
+  /** A client requested a leader election. */
   'election.requested': Asked & { readonly type: 'preferred' | 'unclean' }
 
-  /** `from` is empty for partitions that had no leader. `cost.pauseMs` counts from the loss of the former leader. */
+  /**
+   * Partitions have a new leader. `from` is empty if they had none. `cost.pauseMs` counts from the
+   * loss of the previous leader.
+   */
   'partition.leader': PartitionStates & {
     readonly from: readonly NodeId[]
     readonly to: readonly NodeId[]
@@ -185,6 +206,7 @@ export interface ReplicatedFacts {
      */
     readonly rule: 'isr' | 'elr' | 'compared' | 'outOfSync'
   }
+  /** Partitions have no leader. */
   'partition.offline': PartitionStates & {
     readonly from: readonly NodeId[]
     /** The nodes that have, or may have, every committed record. */
@@ -192,24 +214,25 @@ export interface ReplicatedFacts {
     readonly reason: PartitionReason
     readonly rule: 'eligibleReplicasDown' | 'allReplicasDown' | 'copiesInDoubt'
   }
-  /** `inSync` is the size of the smallest ISR afterwards. */
+  /** Nodes left the ISR of these partitions. `inSync` is the size of the smallest resulting ISR. */
   'isr.shrunk': {
     readonly removed: readonly NodeId[]
     readonly reason: PartitionReason
     readonly inSync: number
   }
+  /** Nodes joined the ISR of these partitions. */
   'isr.expanded': {
     readonly added: readonly NodeId[]
     readonly reason: PartitionReason
     readonly inSync: number
   }
   /**
-   * The partitions may lack committed records from now on. The controller cannot count them: the `log.truncated` of a
-   * replica that returns does.
+   * The partitions may have lost committed records. The controller cannot count them, but the
+   * `log.truncated` event of a returning replica does.
    */
   'records.lost': { readonly reason: 'uncleanElection' | 'diskLost' }
 
-  /** `isAutomatic`: a client has named the topics before they existed, or the cluster needs them itself. */
+  /** Topics were created. `isAutomatic` marks auto-created and internal topics. */
   'topic.created': Asked &
     PartitionStates &
     ReplicaStates & {
@@ -217,29 +240,34 @@ export interface ReplicatedFacts {
       readonly replicationFactor: number
       readonly isAutomatic: boolean
     }
-  /** `about` has the new partitions. */
+  /** Partitions were added to a topic. `about` lists the new partitions. */
   'topic.grown': Asked & { readonly from: number; readonly to: number }
+  /** Topics were deleted. */
   'topic.deleted': Asked & PartitionStates
-  /** `cluster` is the default of all brokers. `changes` is null for a reader who may not see settings. */
+  /**
+   * Dynamic configs changed. The resource `cluster` is the default for all brokers. Secret values
+   * are omitted, and `changes` is null for unauthorized readers.
+   */
   'config.changed': Asked & {
     readonly resource: 'topic' | 'group' | 'broker' | 'cluster'
     readonly changes: readonly ConfigChangeFacts[] | null
   }
 
-  /** A move that needs no copying is started and completed at once. */
+  /** A reassignment started. It completes immediately if no data has to be copied. */
   'reassign.started': Asked & {
     readonly adding: readonly NodeId[]
     readonly removing: readonly NodeId[]
   }
+  /** A reassignment was cancelled. */
   'reassign.cancelled': Asked & { readonly removed: readonly NodeId[] }
+  /** A reassignment completed. */
   'reassign.completed': { readonly removed: readonly NodeId[] }
 
-  /**
-   * These are about the cluster, and hold what DescribeAcls, DescribeUserScramCredentials and DescribeClientQuotas show.
-   * A list has the first 20 of `count`.
-   */
+  /** ACLs were created. `acls` lists the first 20, as DescribeAcls returns them. */
   'acl.created': Asked & { readonly count: number; readonly acls: readonly AclFacts[] }
+  /** ACLs were deleted. `acls` lists the first 20. */
   'acl.deleted': Asked & { readonly count: number; readonly acls: readonly AclFacts[] }
+  /** SCRAM credentials changed. `users` lists the first 20. */
   'user.changed': Asked & {
     readonly count: number
     readonly users: readonly {
@@ -248,26 +276,29 @@ export interface ReplicatedFacts {
       readonly change: 'created' | 'replaced' | 'deleted'
     }[]
   }
+  /** Client quotas changed. `quotas` lists the first 20. */
   'quota.changed': Asked & { readonly count: number; readonly quotas: readonly QuotaChangeFacts[] }
-  /** Delegation tokens are only counted, since few may know of them. */
+  /** Delegation tokens changed. They are only counted, because few principals may describe them. */
   'token.changed': Asked & {
     readonly change: 'created' | 'renewed' | 'removed'
     readonly count: number
   }
   /** An operator has turned a feature on (level 1) or off (0). */
   'feature.changed': Asked & { readonly name: string; readonly level: number }
-  /** All nodes read this format of the metadata. */
+  /** The metadata format was upgraded to a version that all nodes support. */
   'format.raised': { readonly version: number }
 }
 
 /** What the quorum cannot replicate, because it happens to a node that does not lead. These are local events. */
 export interface QuorumFacts {
-  /** `silent` has the voters that had not fetched lately. */
+  /**
+   * This node resigned as quorum leader. `silent` lists the voters that had not fetched recently.
+   */
   'controller.resigned': {
     readonly epoch: QuorumEpoch
     readonly reason: 'stopping' | 'removed' | 'noMajority' | 'deposed'
     readonly silent: readonly NodeId[]
   }
-  /** This node has dropped entries of the metadata log that were never committed. */
+  /** This node truncated uncommitted entries from its metadata log. */
   'quorum.truncated': { readonly leader: NodeId; readonly from: number; readonly to: number }
 }

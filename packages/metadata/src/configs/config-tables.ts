@@ -14,7 +14,7 @@ export const brokerConfigs: ReadonlyMap<string, ConfigDef> = new Map(
 )
 
 /** Broker keys that are never in a file: they exist only while they are set. */
-const dynamicOnlyBrokerConfigs: ReadonlyMap<string, ConfigDef> = parseTable(
+export const dynamicOnlyBrokerConfigs: ReadonlyMap<string, ConfigDef> = parseTable(
   `
 follower.replication.throttled.rate | long | 9223372036854775807 | C | >=0 | Bytes per second that throttled followers fetch.
 leader.replication.throttled.rate | long | 9223372036854775807 | C | >=0 | Bytes per second that throttled leaders send to followers.

@@ -19,7 +19,7 @@ const olderKeys: ReadonlySet<string> = new Set([
 ])
 
 /** Keys that name Java classes, which cannot run here. Ignoring one would promise a check that never happens. */
-const refusedKeys: readonly string[] = [
+export const refusedKeys: readonly string[] = [
   'create.topic.policy.class.name',
   'alter.config.policy.class.name',
   'client.quota.callback.class',
