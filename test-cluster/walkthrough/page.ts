@@ -27,7 +27,7 @@ export const told = ({ kind, words: why }: Verdict): string =>
 function source({ command, check, proof }: Row): string {
   if (proof === undefined || command !== undefined || check !== undefined) return ''
   const [file, ...titles] = proof
-  return ` ([test](../${file} "${titles.join('; ')}"))`
+  return ` ([test](/${file} "${titles.join('; ')}"))`
 }
 
 /** A bar would end the cell. */

@@ -2,7 +2,7 @@ import { apacheSamples } from './apache-samples.ts'
 
 /** The files of Kafka's `config` that tutorials edit, with the settings that they look for. */
 export const sampleFiles: Readonly<Record<string, string>> = {
-  'server.properties': `# The settings of one node. Every key of Kafka is understood; docs/deploy/configuration.md has the rest.
+  'server.properties': `# The settings of one node. Every key of Kafka is understood; docs/reference/configs.md has the rest.
 
 # Each node of a cluster has its own id. It cannot change once there is data.
 broker.id=0

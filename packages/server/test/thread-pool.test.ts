@@ -145,12 +145,9 @@ describe('the most threads of a node', () => {
     [{ 'num.io.threads': '20' }, 64, 20],
     [{ 'memory.limit.bytes': String(256 * MiB) }, 64, 0],
     [{ 'memory.limit.bytes': String(512 * MiB) }, 64, 1],
-  ])(
-    'with %j and %i cores are %i (bound: compression threads)',
-    (given, coreCount, count) => {
-      expect(threadCountMax(configOf(given), () => emptyImage, coreCount)()).toBe(count)
-    },
-  )
+  ])('with %j and %i cores are %i (bound: compression threads)', (given, coreCount, count) => {
+    expect(threadCountMax(configOf(given), () => emptyImage, coreCount)()).toBe(count)
+  })
 
   test('follow a change of num.io.threads in the running cluster', () => {
     let image = emptyImage
