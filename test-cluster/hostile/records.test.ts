@@ -144,13 +144,13 @@ test.each(refusals)(
   },
 )
 
-/** This header is valid, because every topic refuses a wrong one. */
-const lz4Header = Buffer.from('04224d18604082', 'hex')
+/** One corrupt block in a valid frame, because every topic rejects invalid LZ4 framing. */
+const corruptLz4 = Buffer.from(`04224d1860408228000000${'ff'.repeat(40)}00000000`, 'hex')
 /** Batches that cannot be unpacked. A topic notices only if it has to look at the records. */
 const unreadable: readonly [codec: string, records: () => Uint8Array][] = [
   ['gzip', () => compressed(1, Buffer.from('no gzip'))],
   ['snappy', () => compressed(2, Buffer.alloc(40, 0xff))],
-  ['lz4', () => compressed(3, Buffer.concat([lz4Header, Buffer.alloc(40, 0xff)]))],
+  ['lz4', () => compressed(3, corruptLz4)],
   ['zstd', () => compressed(4, Buffer.alloc(40, 0xff))],
 ]
 
@@ -258,7 +258,7 @@ test('a record without a key is refused by a compacted topic, and named (K40)', 
   expect(response?.recordErrors.map(({ batchIndex }) => batchIndex)).toEqual([1])
 })
 
-test('acks of 2, an internal topic, a negative partition and a strange time-out are answered (K41, K44)', async () => {
+test('invalid acks, an internal topic and an unknown partition are rejected (K41, K44)', async () => {
   const client = await connectToLeader('target')
   const outcome = async (topic: string, partition: number, acks = -1): Promise<number> =>
     (await client.produce({ topic, partition }, good(), { acks })).errorCode
