@@ -64,6 +64,8 @@ const purePackages =
 const cli = 'packages/{cli,dump,perf,scripts}/test/**/*'
 const slowServer =
   'packages/server/test/{run-node,dashboards,jolokia,logger,relocation,zookeeper-absent}'
+const slowLibrary =
+  'packages/{client,cluster}/test/{producer,transactional-producer,testkit-*,cluster-clock,cluster-faults,voters}'
 const slowCli =
   'packages/{cli,perf}/test/{cluster-here,cluster-operations,find-cluster,perf,perf-verbs,quorum-recover,scripts-server,secure-tools}'
 const corruption = 'test-cluster/hostile/{damage,quorum-damage}'
@@ -120,7 +122,7 @@ export const stages: readonly Stage[] = [
     name: 'packages',
     about: 'the packages with sockets, files and processes',
     files: ['packages/*/test/**/*'],
-    except: [purePackages, cli, slowServer, measuring],
+    except: [purePackages, cli, slowServer, slowLibrary, measuring],
     workers: 3,
     triesTwice: true,
   },
@@ -153,8 +155,8 @@ export const stages: readonly Stage[] = [
   {
     tier: 'ci',
     name: 'cli',
-    about: "commands, Kafka's scripts, a node's process, examples, concurrent API calls",
-    files: [cli, slowServer, 'examples/**/*', 'test-cluster/async-api/*'],
+    about: "commands, Kafka's scripts, a node's process, examples, the slower library tests",
+    files: [cli, slowServer, slowLibrary, 'examples/**/*', 'test-cluster/async-api/*'],
     except: [slowCli],
     workers: 3,
     triesTwice: true,
