@@ -34,7 +34,7 @@ log.level | string | info | R |  | The least severe level that is logged, or sil
 memory.limit.bytes | long | -1 | R | >=-1 | The memory that the process may have, from which the sizes of its buffers follow; -1 is the limit of its container, 0 is none.
 node.advertised.listener | string | null | R |  | The host:port that other nodes are told; by default it follows from the voters or node.listener.
 node.id.offset | int | 0 | R | >=0 | The id of a node is its node.ordinal plus this number.
-node.link.principals | string | null | R |  | The principals that count as nodes beside this node's own, as User:a;User:b; by default those of super.users.
+node.link.principals | string | null | R |  | The principals that count as nodes in addition to this node's own, as User:a;User:b. The default depends on the authorizer and super.users.
 node.link.secret | password | null | R |  | The secret that nodes prove to each other; by default the password with which Kafka's brokers log in.
 node.link.secret.fallback | boolean | false | R |  | Whether links also use the listeners' passwords and certificates, while only some nodes have node.link.secret.
 node.link.secret.file | string | null | R |  | A file that holds node.link.secret. Further lines are secrets that are accepted, too.
