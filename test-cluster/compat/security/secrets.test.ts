@@ -235,7 +235,6 @@ const jaasFile = join(directory, 'jaas.conf')
 
 test.each<[Record<string, string>, string?]>([
   [{ [jaasKey]: `${plain} user_a=${marked('a')}" user_b="x";` }],
-  [{ [jaasKey]: `${marked('a')} required;` }],
   [{ [jaasKey]: '' }, `KafkaServer { ${plain} user_a="x"${marked('a')}"; };`],
   [{ 'ssl.key.password': marked('wrong') }],
   [{ 'ssl.keystore.key': oneLine(key).slice(0, 200) }],
@@ -260,4 +259,15 @@ test.each<[Record<string, string>, string?]>([
   const error = await start().catch((cause: unknown) => cause)
   expect(error).toMatchObject({ code: 'BAD_CONFIG' })
   expect(leaksIn({ error: printed(error), log: printed(lines) })).toEqual([])
+})
+
+test('the reason for a disabled mechanism does not quote its JAAS configuration', () => {
+  const wrong = { [jaasKey]: `${marked('a')} required;` }
+  const { sasl, notices } = loadConfig({
+    overrides: { listeners: 'PLAINTEXT://:0,CONTROLLER://:0', ...settings, ...wrong },
+    environment: {},
+  })
+  const disabled = [...sasl.values()].flatMap(listener => listener.disabled)
+  expect(disabled).toMatchObject([{ name: 'PLAIN' }])
+  expect(leaksIn({ reason: printed(disabled), log: printed(notices) })).toEqual([])
 })

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { createAcls, operationsByResourceType } from '@trimaran/admin/acls'
+import { createAcls } from '@trimaran/admin/acls'
 import { Prng } from '@trimaran/common'
 import type { Need } from '@trimaran/console/rights'
 import { routes } from '@trimaran/console/routes'
@@ -10,6 +10,7 @@ import {
   aclPermissions,
   Authorizer,
   clusterResourceName,
+  operationsByResourceType,
   patternTypes,
   resourceTypes,
 } from '@trimaran/protocol'
