@@ -24,7 +24,7 @@ const eventsMax = 10_000
 export function filterOf(verb: string, given: EventKind | EventFilter): EventFilter {
   const filter = typeof given === 'string' ? { kind: given } : given
   const rules = {
-    kind: may(is('kind of event; docs/internals/journal.md lists them', isKind)),
+    kind: may(is('kind of event; docs/reference/events.md lists them', isKind)),
     node: may(whole('node id')),
     topic: may(text('name of a topic')),
     partition: may(
