@@ -11,7 +11,7 @@ const modules = join(root, 'node_modules')
 const stamp = join(modules, '.trimaran-installed')
 const pinnedNode = join(modules, 'node/bin', process.platform === 'win32' ? 'node.exe' : 'node')
 
-const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--config', 'scripts/vitest.config.ts']
+const vitest = ['node_modules/vitest/vitest.mjs', 'run']
 const commands = {
   start: ['packages/cli/bin/trimaran.mjs', 'cluster', 'up'],
   test: ['scripts/tiers/main.ts', 'test'],
@@ -28,8 +28,7 @@ const commands = {
     'test-cluster/chaos',
   ],
   compat: [...vitest, '--no-file-parallelism', 'test-cluster/compat'],
-  // A list of slow tests would push the results off the screen.
-  walkthrough: [...vitest, '--slowTestThreshold=600000', 'test-cluster/walkthrough'],
+  walkthrough: [...vitest, 'test-cluster/walkthrough'],
   soak: ['test-cluster/soak/main.ts'],
   bench: ['test-cluster/bench/main.ts'],
   'bench:micro': ['scripts/micro-bench/main.ts'],

@@ -11,7 +11,7 @@ const fileLinesMax = 600
 /** A blob larger than this is data that belongs elsewhere. */
 const fileBytesMax = 512 * 1024
 const topLevel = new Set(
-  'package.json pnpm-workspace.yaml pnpm-lock.yaml packages deploy docker-compose.yml docs examples scripts test-cluster README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md LICENSE'.split(
+  'package.json pnpm-workspace.yaml pnpm-lock.yaml vitest.config.ts packages deploy docker-compose.yml docs examples scripts test-cluster README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md LICENSE'.split(
     ' ',
   ),
 )

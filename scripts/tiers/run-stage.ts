@@ -74,13 +74,10 @@ function runTests(stage: TestStage, tally: Tally): void {
   const errors = join(directory, 'errors.json')
   const args = [
     'run',
-    '--config=scripts/vitest.config.ts',
     '--reporter=default',
     '--reporter=json',
     '--reporter=./scripts/tiers/errors-outside-tests.ts',
     `--outputFile.json=${report}`,
-    // A list of slow tests would push the results off the screen.
-    '--slowTestThreshold=600000',
     ...(stage.sharesModules ? ['--no-isolate'] : []),
     ...(stage.workers === undefined ? [] : [`--maxWorkers=${stage.workers}`]),
     ...(stage.triesTwice ? ['--retry=1'] : []),

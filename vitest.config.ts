@@ -1,0 +1,28 @@
+import { tmpdir } from 'node:os'
+import { defineConfig } from 'vitest/config'
+
+export default defineConfig({
+  test: {
+    root: import.meta.dirname,
+    include: [
+      'packages/*/test/**/*.test.ts',
+      'examples/**/*.test.ts',
+      'scripts/test/**/*.test.ts',
+      'test-cluster/**/*.test.ts',
+    ],
+    env: {
+      // The developer's own CLI context must not point the tests at a real cluster.
+      TRIMARAN_CONTEXTS_FILE: `${import.meta.dirname}/scripts/no-contexts.json`,
+      TRIMARAN_CONTEXT: '',
+      // Otherwise processes with their own TMPDIR recompile the sources, which doubles their
+      // startup time.
+      NODE_COMPILE_CACHE: `${tmpdir()}/node-compile-cache`,
+    },
+    testTimeout: 30_000,
+    hookTimeout: 60_000,
+    // Most integration tests are slow, and listing them would push the results off the screen.
+    slowTestThreshold: 600_000,
+    // Two workers fill two cores, and the cluster tests also start their own processes.
+    maxWorkers: 2,
+  },
+})
