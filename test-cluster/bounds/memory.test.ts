@@ -5,6 +5,7 @@ import { apis, encodeRequest } from '@trimaran/protocol'
 import { runConsume, runProduce } from 'trimaran/perf'
 import { expect, onTestFinished, test } from 'vitest'
 import { ChildCluster } from '../support/child-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { runOk } from '../support/run.ts'
 
 const root = join(import.meta.dirname, '../..')
@@ -44,7 +45,7 @@ test(
     await runOk(process.execPath, [join(root, 'scripts/package/main.ts')], { timeoutMs: 200_000 })
     const main = join(root, 'generated/bin/trimaran')
     const settings = { 'memory.limit.bytes': String(limitBytes) }
-    const cluster = new ChildCluster({ port: 23_300, settings, main })
+    const cluster = new ChildCluster({ port: await allocatePorts(), settings, main })
     onTestFinished(() => cluster.down())
     await cluster.launch()
     await cluster.createTopic('load', partitionCount, { 'min.insync.replicas': '2' })

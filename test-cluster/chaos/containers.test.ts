@@ -14,6 +14,7 @@ import {
   repositoryRoot,
 } from '../support/docker.ts'
 import { kafkaJs } from '../support/kafkajs.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { cliMain, measured, run, runOk, seconds, until } from '../support/run.ts'
 import { containerFaults } from './container-faults.ts'
 import { Numbers, kept, verdict } from './numbers.ts'
@@ -21,13 +22,14 @@ import { drain } from './readers.ts'
 import { kafkaJsWriter } from './writers.ts'
 import { startWorkload } from './workload.ts'
 
+const composePort = await allocatePorts()
 const partitions = 6
 /** With this seed the first network partition ends before a broker's session does. */
 const hookSeed = '3'
 const timeout = 180_000
 
 describe.skipIf(!dockerIsThere)('containers', () => {
-  const cluster = new ComposeCluster(21_500, { environment: { TRIMARAN_TEST_FAULTS: 'true' } })
+  const cluster = new ComposeCluster(composePort, { environment: { TRIMARAN_TEST_FAULTS: 'true' } })
   const scratch = mkdtempSync(join(tmpdir(), 'trimaran-containers-'))
   afterAll(() => rmSync(scratch, { recursive: true, force: true }))
   let client: ClusterClient
@@ -255,7 +257,7 @@ describe.skipIf(!dockerIsThere)('containers', () => {
     'a single container with the settings of another image serves clients',
     { timeout },
     async () => {
-      const port = 21_510
+      const port = await allocatePorts()
       const container = await new GenericContainer('trimaran:latest')
         .withEnvironment({
           KAFKA_KRAFT_CLUSTER_ID: 'MkU3OEVBNTcwNTJENDM2Qk',

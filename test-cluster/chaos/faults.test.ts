@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { measured, seconds } from '../support/run.ts'
 import { kept, verdict } from './numbers.ts'
 import { startWorkload } from './workload.ts'
@@ -11,7 +12,7 @@ const calmMs = 700
 
 let cluster: CliCluster
 beforeAll(async () => {
-  cluster = await CliCluster.up({ port: 21_200 })
+  cluster = await CliCluster.up({ port: await allocatePorts() })
 })
 afterAll(async () => cluster?.down())
 

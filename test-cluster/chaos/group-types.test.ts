@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
+import { allocatePorts } from '../support/ports.ts'
 import { chaosRunIn } from './chaos-run.ts'
 
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-group-types-'))
@@ -12,7 +13,11 @@ test.each(['leader-kill', 'partition'])(
   { timeout: 300_000 },
   async scenario => {
     const options = ['--scenario', scenario, '--groups', '--transactions', '--duration', '30']
-    const running = chaosRunIn(scratch)(15_300, join(scratch, `${scenario}.jsonl`), ...options)
+    const running = chaosRunIn(scratch)(
+      await allocatePorts(),
+      join(scratch, `${scenario}.jsonl`),
+      ...options,
+    )
     const { code, stdout } = await running.outcome(280_000)
     const { evidence, doubts, groups } = JSON.parse(stdout)
     expect({ code, evidence, doubts }).toEqual({ code: 0, evidence: [], doubts: [] })

@@ -3,6 +3,7 @@ import { apis } from '@trimaran/protocol'
 import { ClusterClient } from 'trimaran/client'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { until } from '../support/run.ts'
 import { startGroupWorkload } from './group-workload.ts'
 import { kept } from './numbers.ts'
@@ -12,7 +13,7 @@ const timeout = 120_000
 let cluster: CliCluster
 let client: ClusterClient
 beforeAll(async () => {
-  cluster = await CliCluster.up({ port: 21_240 })
+  cluster = await CliCluster.up({ port: await allocatePorts() })
   client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
 })
 afterAll(async () => {

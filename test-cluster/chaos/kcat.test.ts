@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
 import { kcatConsume, kcatIsThere, kcatProducer, type Line } from '../support/kcat.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { measured, type Running, seconds, until } from '../support/run.ts'
 
 /** The million lines of docs/start/quick-start.md take half a minute. The kills strike midway whatever the number is. */
@@ -35,7 +36,7 @@ const numberOf = ({ text }: Line): number => Number(text.slice('line '.length))
 describe.skipIf(!kcatIsThere)('a file through kcat while its leaders die', () => {
   let cluster: CliCluster
   beforeAll(async () => {
-    cluster = await CliCluster.up({ port: 21_220 })
+    cluster = await CliCluster.up({ port: await allocatePorts() })
   })
   afterAll(async () => cluster?.down())
 

@@ -1,6 +1,7 @@
 import { History } from 'trimaran/history'
 import { expect, onTestFinished, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { until } from '../support/run.ts'
 import { kept, Numbers, verdict } from './numbers.ts'
 import { drain } from './readers.ts'
@@ -13,7 +14,7 @@ test(
   'the process of a leader is killed while kafkajs writes, and nothing is lost',
   { timeout: 90_000 },
   async () => {
-    const cluster = await CliCluster.up({ port: 23_840 })
+    const cluster = await CliCluster.up({ port: await allocatePorts() })
     onTestFinished(() => cluster.destroy())
     await cluster.createTopic('orders', 1)
     const history = new History()

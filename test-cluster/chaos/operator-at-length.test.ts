@@ -3,13 +3,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { harms, isHarm } from '@trimaran/chaos/faults'
 import { afterAll, expect, test } from 'vitest'
+import { allocatePorts } from '../support/ports.ts'
 import { faultsOfKeptRun } from './chaos-run.ts'
 
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-operator-'))
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 
 const timeout = 1_200_000
-const run = { scratch, port: 21_540, timeout }
+const run = { scratch, port: await allocatePorts(), timeout }
 
 test('five minutes of what operators do lose nothing', { timeout }, async () => {
   const faults = await faultsOfKeptRun(run, '--scenario', 'operator', '--duration', '300')

@@ -2,13 +2,14 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
+import { allocatePorts } from '../support/ports.ts'
 import { chaosRunIn, faultsOfKeptRun } from './chaos-run.ts'
 
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-operator-'))
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 
 const timeout = 240_000
-const run = { scratch, port: 21_530, timeout }
+const run = { scratch, port: await allocatePorts(), timeout }
 
 test(
   'the node that went down last loses partitions, starts first, and erases nothing',

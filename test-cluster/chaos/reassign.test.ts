@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { until } from '../support/run.ts'
 import { kept, verdict } from './numbers.ts'
 import { startWorkload } from './workload.ts'
@@ -16,7 +17,7 @@ const target = [added, 2, 3]
 let cluster: CliCluster
 beforeAll(async () => {
   // All five are voters. With the new replica and one more node down, three of them still are a majority.
-  cluster = await CliCluster.up({ port: 21_260, nodes: 5 })
+  cluster = await CliCluster.up({ port: await allocatePorts(), nodes: 5 })
 })
 afterAll(async () => cluster?.down())
 

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { History, HistoryReader, judge, type Verdict } from 'trimaran/history'
+import { allocatePorts } from '../support/ports.ts'
 import { chaosRunIn } from './chaos-run.ts'
 import { everyFault } from './every-fault.ts'
 import { measured, seconds, until } from '../support/run.ts'
@@ -81,7 +82,7 @@ test(
   async () => {
     const file = join(import.meta.dirname, 'every-fault.ts')
     const history = join(scratch, 'every-fault.jsonl')
-    const running = chaosRun(23_720, history, '--scenario', file, '--duration', '1')
+    const running = chaosRun(await allocatePorts(), history, '--scenario', file, '--duration', '1')
     const { code, stdout, stderr } = await running.outcome(110_000)
     for (const fault of everyFault.needs) expect(stderr).toMatch(new RegExp(`${fault} node \\d`))
     const verdict = JSON.parse(stdout) as Verdict
@@ -103,7 +104,14 @@ test.concurrent(
   { timeout },
   async () => {
     const history = join(scratch, 'blackout.jsonl')
-    const running = chaosRun(23_740, history, '--scenario', 'blackout', '--duration', '1')
+    const running = chaosRun(
+      await allocatePorts(),
+      history,
+      '--scenario',
+      'blackout',
+      '--duration',
+      '1',
+    )
     const { code, stdout, stderr } = await running.outcome()
     expect(stderr).toContain('cut-power node 3')
     const verdict = JSON.parse(stdout) as Verdict
@@ -122,7 +130,7 @@ test.concurrent.each([
   ['unclean-election', [], 'kill'],
 ])('chaos run finds what a %s loses despite acks=all', { timeout }, async (name, args, fault) => {
   const history = join(scratch, `${name}-lossy.jsonl`)
-  const port = name === 'blackout' ? 23_760 : 23_780
+  const port = await allocatePorts()
   const running = chaosRun(port, history, '--scenario', name, '--duration', '1', ...args)
   const { code, stdout } = await running.outcome()
   expect(code).toBe(1)
@@ -141,7 +149,7 @@ test.concurrent.each([
 test('chaos run finds what acks=1 loses, and ends with 1', { timeout }, async () => {
   const history = join(scratch, 'stranded-leader.jsonl')
   const running = chaosRun(
-    23_100,
+    await allocatePorts(),
     history,
     '--scenario',
     'stranded-leader',

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { CliCluster, votersOf } from '../support/cli-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { kept, verdict } from './numbers.ts'
 import { startWorkload } from './workload.ts'
 
@@ -13,7 +14,7 @@ const lost = 3
 
 let cluster: CliCluster
 beforeAll(async () => {
-  cluster = await CliCluster.up({ port: 21_280 })
+  cluster = await CliCluster.up({ port: await allocatePorts() })
 })
 afterAll(async () => cluster?.down())
 

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { apache, apacheIsThere, apacheOutcome, rows } from '../support/apache.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { until } from '../support/run.ts'
 
 const timeoutMs = 120_000
@@ -11,7 +12,7 @@ describe.skipIf(!apacheIsThere)("Apache's administration tools", { timeout: time
   let cluster: CliCluster
   let server: readonly [string, string]
   beforeAll(async () => {
-    cluster = await CliCluster.up({ port: 21_130 })
+    cluster = await CliCluster.up({ port: await allocatePorts() })
     server = ['--bootstrap-server', cluster.bootstrapServers]
   })
   afterAll(async () => cluster?.down())

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { apache, apacheIsThere } from '../support/apache.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { measured } from '../support/run.ts'
 
 const timeout = 120_000
@@ -23,7 +24,7 @@ describe.skipIf(!apacheIsThere)(
     let cluster: CliCluster
     let server: readonly [string, string]
     beforeAll(async () => {
-      cluster = await CliCluster.up({ port: 21_140 })
+      cluster = await CliCluster.up({ port: await allocatePorts() })
       server = ['--bootstrap-server', cluster.bootstrapServers]
     })
     afterAll(async () => cluster?.down())

@@ -2,11 +2,12 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { apache, apacheIsThere, apacheOutcome, rows } from '../support/apache.ts'
 import { ChildCluster, type NodeProcess } from '../support/child-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 
 const timeoutMs = 180_000
 /** This node is only a controller. The other three are brokers as well. */
 const controllerOnly = 4
-const port = 21_300
+const port = await allocatePorts()
 
 describe.skipIf(!apacheIsThere)(
   "Apache's tools with --bootstrap-controller",

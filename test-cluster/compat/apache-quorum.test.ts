@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { apache, apacheIsThere, apacheOutcome } from '../support/apache.ts'
 import { CliCluster, votersOf } from '../support/cli-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { until } from '../support/run.ts'
 
 const timeoutMs = 180_000
@@ -11,7 +12,7 @@ describe.skipIf(!apacheIsThere)("Apache's kafka-metadata-quorum", { timeout: tim
   let server: readonly [string, string]
   let added: number
   beforeAll(async () => {
-    cluster = await CliCluster.up({ port: 21_170 })
+    cluster = await CliCluster.up({ port: await allocatePorts() })
     server = ['--bootstrap-server', cluster.bootstrapServers]
     added = await cluster.addNode()
   })

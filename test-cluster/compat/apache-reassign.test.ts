@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { apache, apacheIsThere, apacheOutcome } from '../support/apache.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { until } from '../support/run.ts'
 
 const timeoutMs = 120_000
@@ -16,7 +17,7 @@ describe.skipIf(!apacheIsThere)(
     let cluster: CliCluster
     let server: readonly [string, string]
     beforeAll(async () => {
-      cluster = await CliCluster.up({ port: 21_150, nodes: 4 })
+      cluster = await CliCluster.up({ port: await allocatePorts(), nodes: 4 })
       server = ['--bootstrap-server', cluster.bootstrapServers]
     })
     afterAll(async () => cluster?.down())

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { readBatchHeader } from '@trimaran/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { measured, Running, seconds, until } from '../support/run.ts'
 import { isCiTier } from '../support/tier.ts'
 import { allSteps, withTable, type ClientReport } from './clients/table.ts'
@@ -93,7 +94,7 @@ describe.skipIf(!anyToolchain)('clients of other languages', { timeout }, () => 
     isWhole = built.isWhole
     measured(`${programs.length} programs were built in ${seconds(performance.now() - startedMs)}`)
     const settings = { 'group.initial.rebalance.delay.ms': '0' }
-    cluster = await CliCluster.up({ port: 21_800, settings })
+    cluster = await CliCluster.up({ port: await allocatePorts(), settings })
     const clients = programs.map(program => new RunningClient(program, cluster.bootstrapServers))
     await until('clients are ready', () => clients.every(client => client.isReady), stepsTimeoutMs)
     await cluster.whenHealed()

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
 import { copyJars, javaArguments, javaIsThere } from '../support/java.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { runOk } from '../support/run.ts'
 
 const timeout = 660_000
@@ -15,7 +16,7 @@ describe.skipIf(!javaIsThere())('consoles', () => {
     await copyJars(join(import.meta.dirname, 'clients/java/pom.xml'), jars, {
       'kafka.version': '4.3.1',
     })
-    cluster = await CliCluster.up({ port: 21_600, nodes: 1 })
+    cluster = await CliCluster.up({ port: await allocatePorts(), nodes: 1 })
   }, timeout)
   afterAll(async () => {
     rmSync(jars, { recursive: true, force: true })

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { apache, apacheIsThere } from '../support/apache.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { cliMain, ownEnvironment, runOk } from '../support/run.ts'
 
 const dumpModule = join(import.meta.dirname, '../../packages/dump/src/index.ts')
@@ -12,7 +13,7 @@ describe('trimaran dump-log on a running node', { timeout: timeoutMs }, () => {
   let cluster: CliCluster
   let data: string
   beforeAll(async () => {
-    cluster = await CliCluster.up({ port: 21_180, nodes: 1 })
+    cluster = await CliCluster.up({ port: await allocatePorts(), nodes: 1 })
     data = cluster.dataDirectory(1)
     await cluster.createTopic('dumped', 1)
     const amount = ['--num-records', '5000', '--record-size', '100']

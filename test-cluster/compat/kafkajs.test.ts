@@ -4,6 +4,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { errorCodes } from '@trimaran/protocol'
 import { CliCluster } from '../support/cli-cluster.ts'
 import { kafkaJs } from '../support/kafkajs.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { measured, seconds, until } from '../support/run.ts'
 
 const { CompressionTypes, ConfigResourceTypes, AclResourceTypes } = kafkajs
@@ -12,7 +13,7 @@ let cluster: CliCluster
 let kafka: Kafka
 let admin: Admin
 beforeAll(async () => {
-  cluster = await CliCluster.up({ port: 21_110 })
+  cluster = await CliCluster.up({ port: await allocatePorts() })
   kafka = kafkaJs(cluster.brokers)
   admin = kafka.admin()
   await admin.connect()

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
 import { kcatConsume, kcatIsThere, kcatJson, kcatProduce, parseLines } from '../support/kcat.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { measured, run, runOk, Running, seconds, until } from '../support/run.ts'
 
 const linesOf = (count: number, prefix = 'line'): string[] =>
@@ -9,7 +10,7 @@ const linesOf = (count: number, prefix = 'line'): string[] =>
 describe.skipIf(!kcatIsThere)('kcat (librdkafka)', () => {
   let cluster: CliCluster
   beforeAll(async () => {
-    cluster = await CliCluster.up({ port: 21_100 })
+    cluster = await CliCluster.up({ port: await allocatePorts() })
   })
   afterAll(async () => cluster?.down())
 

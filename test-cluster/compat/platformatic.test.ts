@@ -13,12 +13,13 @@ import {
   platformaticProducer,
 } from '../support/platformatic.ts'
 import type { StringConsumer } from '../support/platformatic.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { measured, seconds, until } from '../support/run.ts'
 
 let cluster: CliCluster
 let admin: Admin
 beforeAll(async () => {
-  cluster = await CliCluster.up({ port: 21_120 })
+  cluster = await CliCluster.up({ port: await allocatePorts() })
   admin = platformaticAdmin(cluster.brokers)
 })
 afterAll(async () => {

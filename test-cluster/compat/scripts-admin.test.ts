@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { apacheIsThere, apacheOutcome } from '../support/apache.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { cliMain, ownEnvironment, run, runOk } from '../support/run.ts'
 
 /** Each call prints the same as Kafka's script, except for the order of lines, which comes from Java's maps. */
@@ -26,7 +27,7 @@ const calls = [
 describe.skipIf(!apacheIsThere)("Kafka's scripts", { timeout: 120_000 }, () => {
   let cluster: CliCluster
   beforeAll(async () => {
-    cluster = await CliCluster.up({ port: 21_450 })
+    cluster = await CliCluster.up({ port: await allocatePorts() })
     await cluster.createTopic('orders', 3, { 'retention.ms': '1000000', 'segment.ms': '100000' })
     const produce = [cliMain, 'produce', 'orders', '-b', cluster.bootstrapServers]
     await runOk(process.execPath, produce, { input: 'a\nb\nc\nd\ne\n' })

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { measured, ownEnvironment, run } from '../support/run.ts'
 
 /** A folder with `wirediff.ts`, which compares answers field by field with those that Kafka gave (`golden.json`). */
@@ -35,7 +36,7 @@ describe.skipIf(tool === '')('answers beside those of Apache Kafka 4.3.1', { tim
       'min.insync.replicas': '1',
       'default.replication.factor': '1',
     }
-    cluster = await CliCluster.up({ port: 21_900, settings })
+    cluster = await CliCluster.up({ port: await allocatePorts(), settings })
   })
   afterAll(async () => {
     rmSync(directory, { recursive: true, force: true })

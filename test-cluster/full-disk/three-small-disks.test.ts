@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Kafka, logLevel, Partitioners } from 'kafkajs'
 import { afterAll, expect, test } from 'vitest'
 import { ChildCluster } from '../support/child-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { measured } from '../support/run.ts'
 import { cannotMount, mountSmallDisk } from '../support/small-disk.ts'
 
@@ -66,7 +67,7 @@ test(
       disks.push(disk)
     }
     const settingsOf = nodeId => ({ 'log.dirs': join(disks[nodeId - 1].directory, 'data') })
-    const cluster = new ChildCluster({ port: 28_500, settingsOf })
+    const cluster = new ChildCluster({ port: await allocatePorts(), settingsOf })
     cleanUps.push(() => cluster.down())
     await cluster.launch()
     const brokers = cluster.nodes.map(({ ports }) => `127.0.0.1:${ports.client}`)

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { apacheIsThere, startApache } from '../support/apache.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { type Client, migrate, type Nodes, quickHeartbeats, throughKills, Trial } from './trial.ts'
 
 const start = (tool: string, servers: string, name: string, more: string) =>
@@ -30,7 +31,7 @@ describe.skipIf(!apacheIsThere)(
     let cluster: CliCluster
     let nodes: Nodes
     beforeAll(async () => {
-      cluster = await CliCluster.up({ port: 21_740, settings: quickHeartbeats })
+      cluster = await CliCluster.up({ port: await allocatePorts(), settings: quickHeartbeats })
       nodes = {
         bootstrapServers: cluster.bootstrapServers,
         kill: nodeId => cluster.one('kill', nodeId),

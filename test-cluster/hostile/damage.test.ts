@@ -5,6 +5,7 @@ import { Prng } from '@trimaran/common'
 import { decodeBatch, errorCodes, forEachBatch } from '@trimaran/protocol'
 import { ClusterClient, PartitionReader, Producer } from 'trimaran/client'
 import type { NodeProcess } from '../support/child-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { until, within } from '../support/run.ts'
 import { activeSegment, append, cut, filesOf, flipBit } from './support/damage.ts'
 import { RawClient } from './support/raw-client.ts'
@@ -17,7 +18,7 @@ const prng = new Prng(7)
 let scene: Scene
 beforeAll(async () => {
   scene = await Scene.open({
-    port: 28_240,
+    port: await allocatePorts(),
     settings: { 'log.segment.bytes': String(segmentBytes) },
   })
   await scene.createTopic('filled')

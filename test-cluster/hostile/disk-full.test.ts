@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { allocatePorts } from '../support/ports.ts'
 import { until } from '../support/run.ts'
 import { cannotMount, mountSmallDisk, type SmallDisk } from '../support/small-disk.ts'
 import { Scene } from './support/scene.ts'
@@ -15,7 +16,7 @@ beforeAll(async () => {
   if (disk === null) return
   const { directory } = disk
   scene = await Scene.open({
-    port: 28_200,
+    port: await allocatePorts(),
     settingsOf: nodeId => (nodeId === 3 ? { 'log.dirs': join(directory, 'data') } : {}),
   })
 })

@@ -3,6 +3,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
 import { apis, encodeBatch, errorCodes } from '@trimaran/protocol'
 import type { NodeProcess } from '../support/child-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { until } from '../support/run.ts'
 import { fetchRequest, framed, int32, RawClient, requestBytes } from './support/raw-client.ts'
 import { Scene } from './support/scene.ts'
@@ -10,7 +11,7 @@ import { Scene } from './support/scene.ts'
 let scene: Scene
 let target: NodeProcess
 beforeAll(async () => {
-  scene = await Scene.open({ port: 28_000 })
+  scene = await Scene.open({ port: await allocatePorts() })
   target = scene.cluster.node(1)
 })
 afterEach(() => scene.expectHealthy())

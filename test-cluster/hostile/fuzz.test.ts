@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
 import { type Api, apis } from '@trimaran/protocol'
+import { allocatePorts } from '../support/ports.ts'
 import { minimalFrame, mutated, versionsOf } from './support/mutations.ts'
 import { framed, RawClient } from './support/raw-client.ts'
 import { responseTimeMs, Scene } from './support/scene.ts'
@@ -21,7 +22,7 @@ const bystanders = 2
 
 let scene: Scene
 beforeAll(async () => {
-  scene = await Scene.open({ port: 28_120 })
+  scene = await Scene.open({ port: await allocatePorts() })
   await scene.createTopic('fuzzed')
 })
 afterAll(() => scene.close())

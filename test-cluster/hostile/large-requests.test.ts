@@ -1,6 +1,7 @@
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { apis } from '@trimaran/protocol'
 import type { NodeProcess } from '../support/child-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { RawClient, requestBytes } from './support/raw-client.ts'
 import { Scene } from './support/scene.ts'
 
@@ -13,7 +14,7 @@ const stallMsMax = 4_500
 let scene: Scene
 let target: NodeProcess
 beforeAll(async () => {
-  scene = await Scene.open({ port: 28_080 })
+  scene = await Scene.open({ port: await allocatePorts() })
   target = scene.cluster.node(1)
 })
 afterEach(() => scene.expectHealthy())

@@ -1,13 +1,14 @@
 import { rmSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { cliMain, ownEnvironment, runOk, until } from '../support/run.ts'
 
 const hasty = { 'broker.session.timeout.ms': '2000', 'broker.heartbeat.interval.ms': '300' }
 
 let cluster: CliCluster
 beforeAll(async () => {
-  cluster = await CliCluster.up({ port: 27_700, settings: hasty })
+  cluster = await CliCluster.up({ port: await allocatePorts(), settings: hasty })
 })
 afterAll(() => cluster.destroy())
 

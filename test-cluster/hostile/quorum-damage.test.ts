@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
 import type { NodeProcess } from '../support/child-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { until, within } from '../support/run.ts'
 import { flipBit } from './support/damage.ts'
 import { Scene } from './support/scene.ts'
@@ -12,7 +13,7 @@ const untrusted = /cannot be trusted|No such file/
 
 let scene: Scene
 beforeAll(async () => {
-  scene = await Scene.open({ port: 28_400 })
+  scene = await Scene.open({ port: await allocatePorts() })
   // The topics fill the quorum's log.
   for (let count = 0; count < 20; count++) await scene.createTopic(`topic-${count}`)
 })

@@ -2,6 +2,7 @@ import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { apis, BATCH_OVERHEAD, encodeBatch, errorCodes, renewCrc } from '@trimaran/protocol'
+import { allocatePorts } from '../support/ports.ts'
 import { until } from '../support/run.ts'
 import { type FetchOptions, RawClient, requestBytes } from './support/raw-client.ts'
 import { Scene } from './support/scene.ts'
@@ -10,7 +11,7 @@ let scene: Scene
 beforeAll(async () => {
   // This is the harder case: damage in a compressed batch comes to light only when somebody needs its records.
   const settings = { 'log.cleaner.backoff.ms': '500', 'compressed.batches.inspect': 'false' }
-  scene = await Scene.open({ port: 28_040, settings })
+  scene = await Scene.open({ port: await allocatePorts(), settings })
   await scene.createTopic('target')
   await scene.createTopic('compacted', { configs: { 'cleanup.policy': 'compact' } })
 })

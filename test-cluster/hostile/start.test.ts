@@ -4,14 +4,16 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { NodeProcess } from '../support/child-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { cliMain, run, until, within } from '../support/run.ts'
 import { Scene } from './support/scene.ts'
 
+const port = await allocatePorts()
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-start-'))
 
 let scene: Scene
 beforeAll(async () => {
-  scene = await Scene.open({ port: 28_160 })
+  scene = await Scene.open({ port })
 })
 afterEach(() => scene.expectHealthy())
 afterAll(async () => {
@@ -81,7 +83,7 @@ test('a configuration file that is not there is named', async () => {
 })
 
 test('an unknown key is a warning that names the nearest known one, and the node starts', async () => {
-  const node = alone(28_190, { 'num.partition': '6' })
+  const node = alone(port + 30, { 'num.partition': '6' })
   await untilStarted(node)
   const [warning] = node.logged('unknown configuration key ignored')
   expect(warning).toMatchObject({ key: 'num.partition', didYouMean: 'num.partitions' })
@@ -90,11 +92,11 @@ test('an unknown key is a warning that names the nearest known one, and the node
 
 test('a port that is taken is named, and nothing stays locked behind', async () => {
   const squatter = createServer()
-  await new Promise<void>(resolve => squatter.listen(28_191, '127.0.0.1', resolve))
-  const node = alone(28_191)
+  await new Promise<void>(resolve => squatter.listen(port + 31, '127.0.0.1', resolve))
+  const node = alone(port + 31)
   const outcome = await within(node.exited, 10_000, 'the node does not give up')
   expect(outcome.code).toBeGreaterThan(0)
-  expect(node.log()).toMatch(/28191/)
+  expect(node.log()).toContain(String(port + 31))
   expect(node.log()).toMatch(/EADDRINUSE|in use/)
   await new Promise(resolve => squatter.close(resolve))
   node.start()
@@ -104,7 +106,7 @@ test('a port that is taken is named, and nothing stays locked behind', async () 
 
 test('a second process on a directory in use is refused, and the first goes on', async () => {
   const [first] = scene.cluster.nodes
-  const second = alone(28_192, {
+  const second = alone(port + 32, {
     'node.id': '1',
     'cluster.id': await clusterId(),
     'log.dirs': first?.dataDirectory ?? '',
@@ -115,7 +117,7 @@ test('a second process on a directory in use is refused, and the first goes on',
 })
 
 test('the data of another node or another cluster is refused with the name of the file that says so', async () => {
-  const node = alone(28_193, { 'cluster.id': 'mine' })
+  const node = alone(port + 33, { 'cluster.id': 'mine' })
   await untilStarted(node)
   await node.stop()
   for (const [change, says] of [
@@ -161,7 +163,7 @@ test('a second node with the id of one that lives is kept out, and the first sta
 })
 
 test('SIGTERM stops in order, a second one at once; both end with a code that tells which', async () => {
-  const node = alone(28_194)
+  const node = alone(port + 34)
   await untilStarted(node)
   node.signal('SIGTERM')
   node.signal('SIGTERM')
@@ -205,16 +207,16 @@ const started = new Set<NodeProcess>()
 afterAll(() => Promise.all([...started].map(node => node.kill())))
 
 /** Starts a node with id 7 that is a cluster of its own. */
-function alone(port: number, settings: Record<string, string> = {}): NodeProcess {
+function alone(clientPort: number, settings: Record<string, string> = {}): NodeProcess {
   const node = new NodeProcess({
     nodeId: 7,
-    directory: join(scratch, `alone-${port}`),
-    ports: { client: port, node: port + 1_000, http: port + 1_100 },
+    directory: join(scratch, `alone-${clientPort}`),
+    ports: { client: clientPort, node: clientPort + 1_000, http: clientPort + 2_000 },
     settings: {
       'node.id': '7',
-      listeners: `PLAINTEXT://127.0.0.1:${port}`,
-      'node.listener': `127.0.0.1:${port + 1_000}`,
-      'http.listener': `127.0.0.1:${port + 1_100}`,
+      listeners: `PLAINTEXT://127.0.0.1:${clientPort}`,
+      'node.listener': `127.0.0.1:${clientPort + 1_000}`,
+      'http.listener': `127.0.0.1:${clientPort + 2_000}`,
       ...settings,
     },
   })
@@ -225,7 +227,7 @@ function alone(port: number, settings: Record<string, string> = {}): NodeProcess
 
 /** Starts a node with its own ports that is given the voters of the cluster. */
 function intruder(place: number, settings: Record<string, string>): NodeProcess {
-  const base = 28_160 + place
+  const base = port + place
   const ports = { client: base, node: base + 10, http: base + 20 }
   const isVoter = Number(settings['node.id']) <= 3
   const voters = scene.cluster.nodes.map(

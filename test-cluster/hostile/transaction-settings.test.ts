@@ -2,12 +2,13 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { ChildCluster } from '../support/child-cluster.ts'
 import type { Settings } from '../support/cli-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { RawProducer } from '../support/raw-producer.ts'
 import { until } from '../support/run.ts'
 import { TransactionProbe } from '../support/transaction-probe.ts'
 
 async function oneNode(settings: Settings = {}) {
-  const cluster = new ChildCluster({ port: 28_640, nodes: 1, settings })
+  const cluster = new ChildCluster({ port: await allocatePorts(), nodes: 1, settings })
   const probe = new TransactionProbe(cluster.bootstrapServers)
   onTestFinished(async () => {
     await probe.close()

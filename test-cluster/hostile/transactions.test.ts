@@ -1,6 +1,7 @@
 import { must } from '@trimaran/common'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import type { NodeProcess } from '../support/child-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { RawProducer } from '../support/raw-producer.ts'
 import { until } from '../support/run.ts'
 import { freshName, TransactionProbe } from '../support/transaction-probe.ts'
@@ -14,7 +15,7 @@ let probe: TransactionProbe
 let topic: string
 let ids: string[]
 beforeAll(async () => {
-  scene = await Scene.open({ port: 28_600 })
+  scene = await Scene.open({ port: await allocatePorts() })
   probe = new TransactionProbe(scene.cluster.bootstrapServers)
 })
 beforeEach(async () => {

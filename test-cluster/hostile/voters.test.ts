@@ -1,13 +1,14 @@
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { ClusterClient } from 'trimaran/client'
+import { allocatePorts } from '../support/ports.ts'
 import { RawClient, requestBytes } from './support/raw-client.ts'
 import { Scene } from './support/scene.ts'
 
 let scene: Scene
 let client: ClusterClient
 beforeAll(async () => {
-  scene = await Scene.open({ port: 28_440 })
+  scene = await Scene.open({ port: await allocatePorts() })
   client = new ClusterClient({ bootstrapServers: scene.cluster.bootstrapServers })
 })
 afterEach(() => scene.expectHealthy())

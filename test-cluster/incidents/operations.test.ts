@@ -7,9 +7,12 @@ import { NodeDisk } from '@trimaran/server/ports/node-disk'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { until } from '../../packages/cluster/test/support/clusters.ts'
 import { patiently, problemsOf, Site } from '../../packages/server/test/support/sites.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { expectSameVerdict, healthy, pollOptions } from './front-ends.ts'
 import { up } from './in-process-cluster.ts'
 import { write } from './telling.ts'
+
+const firstPort = await allocatePorts()
 
 vi.setConfig({ testTimeout: 120_000 })
 
@@ -205,7 +208,7 @@ test('min.insync.replicas is overridden with a lower value', async () => {
 })
 
 test('a restored copy dials its running original', async () => {
-  const [original, copy] = [new Site(12_640), new Site(12_650)]
+  const [original, copy] = [new Site(firstPort), new Site(firstPort + 10)]
   await original.start([1, 2, 3], original.voters())
   await expect.poll(problemsOf(original), patiently).toEqual([])
   await original.stop()

@@ -8,11 +8,12 @@ import { requireNode, writeState } from '@trimaran/cluster/processes/state'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { command } from '../../packages/cli/test/support/in-process-cli.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { expectTold, write } from './telling.ts'
 
 vi.setConfig({ testTimeout: 90_000 })
 
-const port = 12_600
+const port = await allocatePorts()
 
 /** The node that is returned as `victim` leads `orders-0`, and is not the controller. */
 async function up(settings = {}) {

@@ -11,6 +11,7 @@ import {
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { allocatePorts } from '../support/ports.ts'
 import { measured, ownEnvironment, runOk, seconds } from '../support/run.ts'
 import { isCiTier } from '../support/tier.ts'
 
@@ -79,7 +80,7 @@ test(
   'after a plain npm install, the command line works in a clone, and git sees no change',
   { timeout },
   async () => {
-    expect(await recordsAfterKill(shellIn(clone), 28_340)).toBe(1000)
+    expect(await recordsAfterKill(shellIn(clone), await allocatePorts())).toBe(1000)
     expect(await shellIn(clone)('git status --porcelain')).toBe('')
   },
 )
@@ -102,22 +103,21 @@ test('npm builds a clone again only after a change', { timeout }, async () => {
 const pnpm = `npm exec --yes --package=pnpm@${config.pnpm} -- pnpm add -D`
 
 describe.each([
-  { way: 'npm, from a git URL', add: 'npm install -D', source: url, port: 28_320 },
-  { way: 'pnpm, from a tarball', add: pnpm, source: tarball, port: 28_310 },
+  { way: 'npm, from a git URL', add: 'npm install -D', source: url },
+  { way: 'pnpm, from a tarball', add: pnpm, source: tarball },
   ...(isCiTier
     ? []
     : [
-        { way: 'npm, from a tarball', add: 'npm install -D', source: tarball, port: 28_300 },
+        { way: 'npm, from a tarball', add: 'npm install -D', source: tarball },
         // docs/start/install.md has this line.
         {
           way: 'pnpm, from a git URL',
           add: pnpm,
           source: `--allow-build=trimaran@${url} ${url}`,
-          port: 28_330,
         },
       ]),
-])('$way', { timeout }, ({ add, way, source, port }) => {
-  const directory = join(scratch, String(port))
+])('$way', { timeout }, ({ add, way, source }) => {
+  const directory = join(scratch, way.replaceAll(/\W+/g, '-'))
   const shell = shellIn(directory)
 
   test('it installs without help, and is small', async () => {
@@ -132,7 +132,7 @@ describe.each([
   })
 
   test('the command line starts a cluster that survives a leader', async () => {
-    expect(await recordsAfterKill(shell, port)).toBe(1000)
+    expect(await recordsAfterKill(shell, await allocatePorts())).toBe(1000)
   })
 
   // Every way installs the same files.

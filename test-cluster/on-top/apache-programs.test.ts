@@ -6,13 +6,15 @@ import { startCluster } from 'trimaran'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { fetchJars, javaEnvironment } from '../support/apache-programs.ts'
 import { javaIsThere } from '../support/java.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { cliMain, Running, runOk, until } from '../support/run.ts'
 import { TransactionProbe } from '../support/transaction-probe.ts'
 
+const firstPort = await allocatePorts()
 const timeout = 900_000
 const patienceMs = 300_000
 const pauseMs = 500
-const ports = { connect: 16_083, agent: 16_088, coordinator: 16_089 }
+const ports = { connect: firstPort, agent: firstPort + 1, coordinator: firstPort + 2 }
 
 let home: string
 const inHome = (name: string): string => join(home, name)

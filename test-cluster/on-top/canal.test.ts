@@ -6,13 +6,20 @@ import { startCluster } from 'trimaran'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { smallJvm } from '../support/apache-programs.ts'
 import { copyJars, javaIsThere } from '../support/java.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { cliMain, installed, run, Running, runOk, until } from '../support/run.ts'
 
+const firstPort = await allocatePorts()
 const timeout = 900_000
 const patienceMs = 180_000
 const pauseMs = 500
 const version = '1.1.4'
-const ports = { database: 16_306, canal: 16_111, metrics: 16_112, admin: 16_110 }
+const ports = {
+  database: firstPort,
+  canal: firstPort + 1,
+  metrics: firstPort + 2,
+  admin: firstPort + 3,
+}
 
 const hint = 'apt-get install mariadb-server-core mariadb-client-core brings it'
 const isThere =

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest'
+import { allocatePorts } from '../support/ports.ts'
 import { allClear, Operator, seq } from './operator.ts'
 
 async function withOrders(): Promise<Operator> {
-  const operator = new Operator(23_930)
+  const operator = new Operator(await allocatePorts())
   await operator.run(`
     trimaran cluster up --detach
     trimaran topics create orders --replica-assignment 2:1:3

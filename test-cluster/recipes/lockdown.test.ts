@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest'
+import { allocatePorts } from '../support/ports.ts'
 import { Operator, recipe, seq } from './operator.ts'
 
 test('a recovery without metadata revives no user, and opens nothing until it is reviewed', async () => {
-  const operator = new Operator(26_870, 1, { isSecured: true })
+  const operator = new Operator(await allocatePorts(), 1, { isSecured: true })
   const plan = await operator.run(`
     trimaran cluster up --detach -o allow.everyone.if.no.acl.found=true
     seq 1 10 | trimaran produce orders

@@ -7,12 +7,13 @@ import { apache, apacheIsThere, startApache } from '../support/apache.ts'
 import { javaIsThere } from '../support/java.ts'
 import { kafkaJs } from '../support/kafkajs.ts'
 import { kcatIsThere } from '../support/kcat.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { measured, Running, runOk, until } from '../support/run.ts'
 import { Operator, recipe, seq } from './operator.ts'
 
 const heading = 'Move from Apache Kafka'
 const patience = { timeout: 300_000, interval: 1000 }
-const port = 16_930
+const port = await allocatePorts()
 const addresses = { old: `127.0.0.1:${port + 20}`, new: `127.0.0.1:${port + 1}` }
 
 const topics = {

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest'
+import { allocatePorts } from '../support/ports.ts'
 import { allClear, Operator, seq } from './operator.ts'
 
 test('the only copy of a partition goes on with the records around a damaged place', async () => {
-  const operator = new Operator(23_950, 1)
+  const operator = new Operator(await allocatePorts(), 1)
   await operator.run(`
     trimaran cluster up --detach
     trimaran topics create orders --partitions 1

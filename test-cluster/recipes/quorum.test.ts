@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest'
+import { allocatePorts } from '../support/ports.ts'
 import { allClear, Operator, seq } from './operator.ts'
 
 test('a quorum of which two voters have lost their disks is founded anew, with every record', async () => {
-  const operator = new Operator(23_940)
+  const operator = new Operator(await allocatePorts())
   await operator.run(`
     trimaran cluster up --detach
     trimaran topics create orders --replica-assignment 2:3:1
@@ -20,7 +21,7 @@ test('a quorum of which two voters have lost their disks is founded anew, with e
 }, 240_000)
 
 test('a topic that only the lost voters knew is set aside, and comes back', async () => {
-  const operator = new Operator(23_940)
+  const operator = new Operator(await allocatePorts())
   await operator.run(`
     trimaran cluster up --detach
     trimaran cluster stop 1

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest'
+import { allocatePorts } from '../support/ports.ts'
 import { Operator, seq } from './operator.ts'
 
 test('the removal of a dead node names commands that work, and keeps its only replica', async () => {
-  const operator = new Operator(27_890)
+  const operator = new Operator(await allocatePorts())
   await operator.run(`
     trimaran cluster up --detach
     trimaran topics create orders --replica-assignment 3 --config min.insync.replicas=1
@@ -17,7 +18,7 @@ test('the removal of a dead node names commands that work, and keeps its only re
 }, 300_000)
 
 test('a removal keeps quarantined records, and a wipe says that it deletes them', async () => {
-  const operator = new Operator(27_890)
+  const operator = new Operator(await allocatePorts())
   await operator.run(`
     trimaran cluster up --detach
     trimaran topics create orders --replica-assignment 1:2 --config min.insync.replicas=1

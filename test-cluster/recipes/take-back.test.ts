@@ -1,8 +1,11 @@
 import { expect, test } from 'vitest'
+import { allocatePorts } from '../support/ports.ts'
 import { allClear, Operator, seq } from './operator.ts'
 
+const port = await allocatePorts()
+
 test('committed records that a leader lacks are reported, also after a restart, and come back', async () => {
-  const operator = new Operator(23_920)
+  const operator = new Operator(port)
   await operator.run(`
     trimaran cluster up --detach
     trimaran topics create orders --replica-assignment 1:2 --config min.insync.replicas=1
@@ -21,7 +24,7 @@ test('committed records that a leader lacks are reported, also after a restart, 
     /^RECORDS SET ASIDE.*\n +orders-0, offsets 100 to 199, on node 1: lost in an unclean election\n.*strays restore\n/,
   )
   expect(status).not.toMatch(allClear)
-  const metrics = await (await fetch('http://127.0.0.1:23927/metrics')).text()
+  const metrics = await (await fetch(`http://127.0.0.1:${port + 7}/metrics`)).text()
   expect(metrics).toMatch(/^kafka_server_replicamanager_straylosscount 1$/m)
   const dump = await operator.run(
     'trimaran dump-log .trimaran/cluster/node-1/data/*-stray --print-data',

@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest'
+import { allocatePorts } from '../support/ports.ts'
 import { hasRelease, unpackRelease } from '../upgrade/release.ts'
 import { allClear, Operator, seq } from './operator.ts'
 
@@ -10,7 +11,7 @@ test.for(['this release', '565b1ec'])(
   async (release, { skip }) => {
     const isEarlier = release !== 'this release'
     skip(isEarlier && !hasRelease(release))
-    const operator = new Operator(27_860)
+    const operator = new Operator(await allocatePorts())
     onTestFinished(async () => void (await operator.run('kill -KILL $(cat trial/*.pid) || true')))
     const original = isEarlier
       ? `'${process.execPath}' '${await unpackRelease(release, operator.directory)}'`

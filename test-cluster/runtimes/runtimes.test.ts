@@ -6,6 +6,7 @@ import { testedNodeMajors } from '@trimaran/common/private-apis'
 import { apis, errorCodes, validateProduceBatch } from '@trimaran/protocol'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { bitFlipCorpus, frameCorpus } from '../../packages/protocol/test/frame-corpus.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { ownEnvironment, run, Running, runOk } from '../support/run.ts'
 import {
   createProject,
@@ -65,7 +66,7 @@ const runtimes = [
     name: 'Deno',
     install: () => runtimeOf('deno@2.9.6', ['run', '-A'], { DENO_NO_UPDATE_CHECK: '1' }),
   },
-].map((runtime, index) => ({ ...runtime, port: 28_700 + 10 * index }))
+]
 
 const rules = {
   apiVersion: 9,
@@ -102,9 +103,11 @@ test('private APIs are enabled on exactly the Node versions that are tested here
   expect(nodeVersions.map(version => Number.parseInt(version, 10))).toEqual(testedNodeMajors)
 })
 
-describe.each(runtimes)('$name', { timeout }, ({ install, port }) => {
+describe.each(runtimes)('$name', { timeout }, ({ install }) => {
   let runtime: Awaited<ReturnType<typeof install>>
+  let port: number
   beforeAll(async () => {
+    port = await allocatePorts()
     runtime = await install()
   }, timeout)
 

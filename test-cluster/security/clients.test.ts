@@ -11,9 +11,16 @@ import { createAuthority, issueCertificate } from '@trimaran/security/throw-away
 import { apache, apacheIsThere } from '../support/apache.ts'
 import { logEntries } from '../support/cli-cluster.ts'
 import { kcatConsume, kcatIsThere, kcatProduce } from '../support/kcat.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { cliMain, installed, ownEnvironment, Running, runOk, until } from '../support/run.ts'
 
-const ports = { SSL: 21_970, SASL_PLAINTEXT: 21_971, SASL_SSL: 21_972, CONTROLLER: 21_973 }
+const firstPort = await allocatePorts()
+const ports = {
+  SSL: firstPort,
+  SASL_PLAINTEXT: firstPort + 1,
+  SASL_SSL: firstPort + 2,
+  CONTROLLER: firstPort + 3,
+}
 const directory = mkdtempSync(join(tmpdir(), 'trimaran-secured-'))
 function written(name: string, text: string): string {
   writeFileSync(join(directory, name), text)

@@ -6,7 +6,10 @@ import { startCluster } from 'trimaran'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { apache, apacheIsThere } from '../support/apache.ts'
 import { kcatIsThere } from '../support/kcat.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { cliMain, type Outcome, run, runOk } from '../support/run.ts'
+
+const port = await allocatePorts()
 
 vi.setConfig({ testTimeout: 240_000, hookTimeout: 120_000 })
 const cwd = mkdtempSync(join(tmpdir(), 'trimaran-secure-'))
@@ -26,7 +29,7 @@ const printedArguments = (tool: string): string[] =>
   new RegExp(`^  ${tool} (.*)$`, 'm').exec(printed)[1].split(' ')
 
 beforeAll(async () => {
-  printed = await trimaran('cluster up --secure -d -p 16410')
+  printed = await trimaran(`cluster up --secure -d -p ${port}`)
   await trimaran('topics create orders --replication-factor 3')
 })
 afterAll(async () => {
@@ -39,7 +42,7 @@ test('alice writes, bob only reads, and a client without a login gets nothing', 
   const denied = await outcomeOf(`produce orders ${as('bob')}`, 'two\n')
   expect(denied).toMatchObject({ code: 1, stderr: expect.stringMatching(/authoriz/i) })
   expect(await trimaran(`consume orders --from-beginning --exit-at-end ${as('bob')}`)).toBe('one\n')
-  expect((await outcomeOf('topics list -b 127.0.0.1:16410')).stderr).toContain('TLS')
+  expect((await outcomeOf(`topics list -b 127.0.0.1:${port}`)).stderr).toContain('TLS')
 })
 
 test.skipIf(!kcatIsThere)('the line for kcat works', async () => {
@@ -72,7 +75,7 @@ test('the logins outlast a restart, and an added node takes them', async () => {
   await trimaran('cluster up -d')
   expect(readFileSync(join(directory, 'client.properties'), 'utf8')).toBe(before)
   await trimaran('cluster add')
-  const line = `consume orders --from-beginning --exit-at-end -b 127.0.0.1:16413 ${as('alice')}`
+  const line = `consume orders --from-beginning --exit-at-end -b 127.0.0.1:${port + 3} ${as('alice')}`
   expect(await trimaran(line)).toBe('one\n')
   await trimaran('cluster remove 4')
 })

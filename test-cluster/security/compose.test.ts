@@ -10,14 +10,16 @@ import {
   dockerIsThere,
   repositoryRoot,
 } from '../support/docker.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { runOk } from '../support/run.ts'
 
+const composePort = await allocatePorts()
 const timeout = 240_000
 const copies = join(repositoryRoot, 'deploy/secure/secrets')
 const as = (user: string): string => `--command-config ${join(copies, `${user}.properties`)}`
 
 describe.skipIf(!dockerIsThere)('the secured compose file', { timeout }, () => {
-  const cluster = new ComposeCluster(16_420, { file: 'deploy/secure/docker-compose.yml' })
+  const cluster = new ComposeCluster(composePort, { file: 'deploy/secure/docker-compose.yml' })
   const scratch = mkdtempSync(join(tmpdir(), 'trimaran-compose-'))
   const hadCopies = existsSync(copies)
   beforeAll(async () => {

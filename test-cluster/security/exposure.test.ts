@@ -1,7 +1,6 @@
 /** Starts a node per configuration, and compares its real sockets with `security check`. */
-import { once } from 'node:events'
+import { randomUUID } from 'node:crypto'
 import { existsSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { issueCertificate } from '@trimaran/security/throw-away-certificates'
 import { afterEach, expect, test, vi } from 'vitest'
@@ -9,6 +8,7 @@ import { command } from '../../packages/cli/test/support/in-process-cli.ts'
 import { killNodes, NodeProcess } from '../../packages/server/test/support/node-process.ts'
 import { scratchDirectory } from '../../packages/server/test/support/scratch.ts'
 import { authority, authorizer, stores } from '../../packages/server/test/support/secured-peers.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { listeningAddresses } from '../support/proc.ts'
 import { clusterId, probeHttp, probeInterNode, probeKafka } from './socket-probes.ts'
 
@@ -106,22 +106,11 @@ const matrix = [
   ],
 ] as const
 
-/** Below the ephemeral range, so that no outgoing connection takes a port before the node does. */
-let nextPort = 23_400
-async function freePort(): Promise<number> {
-  const port = nextPort++
-  const server = createServer().listen(port)
-  const isFree = await once(server, 'listening').then(
-    () => true,
-    () => false,
-  )
-  await new Promise(resolve => server.close(resolve))
-  return isFree ? port : freePort()
-}
-
 async function withPorts(settings: object): Promise<Record<string, string>> {
-  const ports = await Promise.all(Array.from({ length: 7 }, freePort))
-  return JSON.parse(JSON.stringify(settings).replaceAll(/#(\d)/g, (_, at) => String(ports[at])))
+  const first = await allocatePorts()
+  return JSON.parse(
+    JSON.stringify(settings).replaceAll(/#(\d)/g, (_, at) => String(first + Number(at))),
+  )
 }
 
 function targetsOf(address: string) {
@@ -164,7 +153,7 @@ async function expectKafkaAndLinks(target, { listener, services }, findings) {
 }
 
 test.for(matrix)('the sockets behave as reported with %s', async ([name, template, errors]) => {
-  const directory = join(scratch, `data-${nextPort}`)
+  const directory = join(scratch, `data-${randomUUID()}`)
   const settings = {
     ...(await withPorts(template)),
     'cluster.id': clusterId,

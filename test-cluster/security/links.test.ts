@@ -4,10 +4,11 @@ import { createAuthority, issueCertificate } from '@trimaran/security/throw-away
 import { afterEach, expect, test } from 'vitest'
 import { killNodes, NodeProcess } from '../../packages/server/test/support/node-process.ts'
 import { scratchDirectory } from '../../packages/server/test/support/scratch.ts'
+import { allocatePorts } from '../support/ports.ts'
 
 const scratch = scratchDirectory()
 const host = '127.0.0.1'
-const firstPort = 14_210
+const firstPort = await allocatePorts()
 const slowly = { timeout: 60_000, interval: 250 }
 const authority = createAuthority()
 writeFileSync(join(scratch, 'ca.pem'), authority.certificate)

@@ -16,6 +16,7 @@ import { Subscription } from '@trimaran/client/subscription'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { until } from '../support/run.ts'
 import { MixedCluster } from './mixed-cluster.ts'
 import { hasRelease, unpackRelease } from './release.ts'
@@ -151,7 +152,7 @@ test.skipIf(!hasRelease(release))(
     onTestFinished(() => rmSync(scratch, { recursive: true, force: true }))
     const oldMain = await unpackRelease(release, scratch)
     const cluster = new CliCluster({
-      port: 21_570,
+      port: await allocatePorts(),
       settings: { 'offsets.topic.num.partitions': '6' },
     })
     onTestFinished(() => cluster.destroy())

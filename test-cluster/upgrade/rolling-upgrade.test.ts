@@ -13,6 +13,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { startGroupWorkload } from '../chaos/group-workload.ts'
 import { kept } from '../chaos/numbers.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { measured, until } from '../support/run.ts'
 import { MixedCluster, type Version } from './mixed-cluster.ts'
 import { hasRelease, unpackRelease } from './release.ts'
@@ -65,7 +66,7 @@ test.for([
     onTestFinished(() => rmSync(scratch, { recursive: true, force: true }))
     const oldMain = await unpackRelease(commit, scratch)
     const settings = { ...cleaningSettings, ...transactionSettings }
-    const cluster = new CliCluster({ port: 21_560, settings })
+    const cluster = new CliCluster({ port: await allocatePorts(), settings })
     onTestFinished(() => cluster.destroy())
     await cluster.launch(oldMain)
     const mixed = new MixedCluster(cluster, oldMain, format)
@@ -124,7 +125,7 @@ test.skipIf(!hasRelease(release))(
     onTestFinished(() => rmSync(scratch, { recursive: true, force: true }))
     const oldMain = await unpackRelease(release, scratch)
     const cluster = new CliCluster({
-      port: 21_560,
+      port: await allocatePorts(),
       settings: { ...cleaningSettings, ...transactionSettings },
     })
     onTestFinished(() => cluster.destroy())

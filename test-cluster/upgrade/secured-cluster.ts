@@ -8,12 +8,13 @@ import { untilHealed } from '@trimaran/cluster/processes/wait-until'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
 import type { NodeStatus } from '@trimaran/server'
 import { type Settings, statusTimeoutMs } from '../support/cli-cluster.ts'
+import { allocatePorts } from '../support/ports.ts'
 import { children, ownEnvironment } from '../support/run.ts'
 
 export const host = '127.0.0.1'
 export const clusterId = '4L6g3nShT-eMCtK--X86sw'
 export const mechanism = 'SCRAM-SHA-512'
-const firstPort = 21_940
+const firstPort = await allocatePorts()
 const healTimeoutMs = 60_000
 
 export const passwordOf = (user: string): string => `${user}-password`

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { allocatePorts } from '../support/ports.ts'
 import { chapters } from './chapters/index.ts'
 import { KafkaFolder } from './kafka-folder.ts'
 import { summaryOf, told, withVerdicts } from './page.ts'
@@ -9,21 +10,17 @@ import { judge, type Chapter, type Row, type Verdict } from './row.ts'
 /** Several chapters run at the same time, so the first rows wait for what goes on beside them. */
 const timeout = 300_000
 const page = join(import.meta.dirname, '../../test-cluster/walkthrough/RESULTS.md')
-const port = 27_200
-const portsOfFolder = 10
 /** This many chapters run at once. Scripts mostly start processes, and two cores cannot start more. */
 const lanes = 4
 
 const folders: Promise<KafkaFolder>[] = []
-let nextPort = port
 const verdicts = new Map<Row, Verdict>()
 const pending = new Map(
   chapters.flatMap(({ rows }) => rows.map(row => [row, Promise.withResolvers<Verdict>()] as const)),
 )
 
 async function unpack(brokerIds: readonly number[]): Promise<KafkaFolder> {
-  const folder = KafkaFolder.unpack(nextPort, brokerIds)
-  nextPort += portsOfFolder
+  const folder = allocatePorts().then(port => KafkaFolder.unpack(port, brokerIds))
   folders.push(folder)
   return folder
 }

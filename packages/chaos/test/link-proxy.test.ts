@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterEach, expect, test } from 'vitest'
+import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { LinkNetwork } from '../src/network/link-network.ts'
 import { LinkProxy } from '../src/network/link-proxy.ts'
 import { newCluster } from '@trimaran/cluster/processes/startup'
@@ -187,7 +188,7 @@ test('a target that is not there is refused', async () => {
 })
 
 test('faults of nodes shut the right directions of the right links', async () => {
-  const network = await LinkNetwork.open(newCluster(3, 23_900))
+  const network = await LinkNetwork.open(newCluster(3, await allocatePorts()))
   closing.push(() => network.close())
   const heard = (): string =>
     [1, 2, 3]

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
+import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { LinkNetwork } from '../src/network/link-network.ts'
 import { LocalTarget } from '../src/targets/local-target.ts'
 import { faults, isHarm, remedyOf, routes } from '../src/faults.ts'
@@ -9,11 +10,12 @@ import { writeNodeConfig } from '@trimaran/cluster/processes/node-config'
 import { newCluster } from '@trimaran/cluster/processes/startup'
 import { ProcessCluster } from '@trimaran/cluster/processes/process-cluster'
 
+const port = await allocatePorts()
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-local-'))
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 
 test('disk faults need test.faults on all nodes, and link faults need proxies', async () => {
-  const state = newCluster(3, 23_700)
+  const state = newCluster(3, port)
   const configure = (...overrides: [string, string][]): void => {
     for (const node of state.nodes) writeNodeConfig(scratch, state, node, new Map(overrides))
   }
@@ -31,14 +33,14 @@ test('disk faults need test.faults on all nodes, and link faults need proxies', 
 })
 
 test('a fault for a node that has died by itself fails with an error', async () => {
-  const state = newCluster(1, 23_710)
+  const state = newCluster(1, port + 10)
   const target = new LocalTarget(new ProcessCluster(scratch, state), ['t'], null)
   await expect(target.act('kill', 1)).rejects.toThrow('Node 1 has died by itself')
   await expect(target.act('fill-disk', 1)).rejects.toThrow('POST /faults/full-disk')
 })
 
 test("a target that was not given the cluster's files harms none", async () => {
-  const target = new LocalTarget(new ProcessCluster(scratch, newCluster(1, 23_710)), ['t'], null)
+  const target = new LocalTarget(new ProcessCluster(scratch, newCluster(1, port + 10)), ['t'], null)
   await expect(target.act('new-disk', 1)).rejects.toThrow('only for a temporary cluster')
 })
 

@@ -3,8 +3,11 @@ import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ClusterView } from '@trimaran/cluster/processes/cluster-view'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { scratchDirectory } from './support/fixtures.ts'
 import { startTrimaran, type Outcome, type Running } from './support/local-cli.ts'
+
+const port = await allocatePorts()
 
 vi.setConfig({ testTimeout: 120_000 })
 const patience = { timeout: 60_000 }
@@ -23,7 +26,7 @@ async function leaderOf(partition: number): Promise<number | undefined> {
 }
 
 beforeAll(async () => {
-  const up = await trimaran('cluster up -d -p 23860')
+  const up = await trimaran(`cluster up -d -p ${port}`)
   if (up.code !== 0) throw new Error(up.stderr)
   await trimaran('topics create orders --partitions 3 --replication-factor 3')
   await trimaran('produce orders --partition 1', 'a\n')

@@ -11,11 +11,12 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { startTrimaran, trimaran, type Outcome } from './support/local-cli.ts'
 
 /** These tests cover what an operator does with a local cluster, and what it says while parts of it are down. */
 
-const port = 26_600
+const port = await allocatePorts()
 const server = `127.0.0.1:${port + 2}`
 let directory: string
 

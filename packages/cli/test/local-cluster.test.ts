@@ -2,7 +2,10 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { startTrimaran, type Outcome } from './support/local-cli.ts'
+
+const port = await allocatePorts()
 
 let directory: string
 
@@ -23,7 +26,7 @@ const clusterWith = (
 const cluster = (...args: readonly string[]): Promise<Outcome> => clusterWith({}, ...args)
 
 const up = async (...args: readonly string[]): Promise<Outcome> => {
-  const outcome = await cluster('up', '-d', '-n', '1', '-p', '23600', ...args)
+  const outcome = await cluster('up', '-d', '-n', '1', '-p', String(port), ...args)
   expect(outcome).toMatchObject({ code: 0, stderr: '' })
   return outcome
 }
@@ -65,7 +68,7 @@ test('settings with which no node starts are not remembered', async () => {
 })
 
 test('a setting that the cluster does not have cannot be taken back', async () => {
-  const { code, stderr } = await cluster('up', '-d', '-p', '23600', '-o', 'num.io.threads')
+  const { code, stderr } = await cluster('up', '-d', '-p', String(port), '-o', 'num.io.threads')
   expect(code).toBe(2)
   expect(stderr).toContain('key=value')
   expect(stderr).toContain('num.io.threads')
@@ -97,18 +100,20 @@ test("the shell's settings of some other Kafka reach no node, and that is said",
     KAFKA_CFG_LOG_DIRS: directory,
     KAFKA_HOME: '/opt/kafka',
   }
-  const args = ['up', '-d', '-n', '1', '-p', '23600', '--json']
+  const args = ['up', '-d', '-n', '1', '-p', String(port), '--json']
   const { code, stderr } = await clusterWith(environment, ...args)
   expect(code).toBe(0)
   expect(stderr.trimEnd().split('\n')).toEqual([expect.stringContaining('KAFKA_NODE_ID')])
   expect(stderr).toContain('KAFKA_CFG_LOG_DIRS')
   expect(stderr).not.toContain('KAFKA_HOME')
-  const response = await fetch('http://127.0.0.1:25600/status')
+  const response = await fetch(`http://127.0.0.1:${port + 2000}/status`)
   expect(await response.json()).toMatchObject({ nodeId: 1 })
 })
 
 test('a cluster that exists keeps its shape, and says so', async () => {
   await up()
-  const { stderr } = await cluster('up', '-d', '-n', '2', '-p', '23610')
-  expect(stderr).toMatch(/--nodes has no effect.* 1 node from port 23600.*\n.*--port has no effect/)
+  const { stderr } = await cluster('up', '-d', '-n', '2', '-p', String(port + 10))
+  expect(stderr).toMatch(
+    new RegExp(`--nodes has no effect.* 1 node from port ${port}.*\n.*--port has no effect`),
+  )
 })

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { beforeAll, expect, test } from 'vitest'
+import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { startTrimaran, type Outcome } from './support/local-cli.ts'
 import { producerProperties } from '@trimaran/perf/producer-properties'
 import { sharedCluster, scratchDirectory } from './support/fixtures.ts'
@@ -122,26 +122,10 @@ test("producer properties have Kafka's names", () => {
   expect(() => producerProperties(['nothing'])).toThrow('key=value')
 })
 
-/** Returns the first of three free ports for a node, which are a thousand apart. */
-async function freePort(): Promise<number> {
-  for (let port = 21_000; port < 22_000; port += 7) {
-    const taken = await Promise.all([port, port + 1000, port + 2000].map(isTaken))
-    if (!taken.includes(true)) return port
-  }
-  throw new Error('no port is free')
-}
-
-const isTaken = (port: number): Promise<boolean> =>
-  new Promise(settle => {
-    const server = createServer()
-    server.once('error', () => settle(true))
-    server.listen(port, '127.0.0.1', () => server.close(() => settle(false)))
-  })
-
 test('--profile leaves CPU profiles of the nodes of a local cluster', async () => {
   const directory = join(scratch, 'local')
   const profiles = join(scratch, 'profiles')
-  const port = await freePort()
+  const port = await allocatePorts()
   const bootstrap = `127.0.0.1:${port}`
   const local = ['--dir', directory]
   const up = ['cluster', 'up', '--nodes', '1', '--detach', '--port', String(port), ...local]

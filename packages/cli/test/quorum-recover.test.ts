@@ -2,9 +2,10 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, truncateSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { startTrimaran, trimaran } from './support/local-cli.ts'
 
-const port = 26_640
+const port = await allocatePorts()
 const server = `127.0.0.1:${port}`
 let directory: string
 

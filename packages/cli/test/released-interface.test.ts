@@ -4,9 +4,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { loadConfig } from '@trimaran/server/config/server-config'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { buildProgram } from '../src/program.ts'
 import { trimaran } from './support/local-cli.ts'
 import { released } from './support/released.ts'
+
+const port = await allocatePorts()
 
 /** Returns a flag in each of its spellings, with each of its values. */
 function spellings(flag: string): string[][] {
@@ -65,7 +68,6 @@ test('a node knows every key of 0.1.0', () => {
 })
 
 describe('a running node', () => {
-  const port = 21_340
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-released-'))
   const run = (line: string) => trimaran(...line.split(' '))
   const ask = (method: string, path: string) =>

@@ -5,12 +5,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { nodePortOf, noticeOfOtherMachines } from '@trimaran/scripts/server/zookeeper-era'
+import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { trimaran, type Outcome } from './support/local-cli.ts'
+
+const firstPort = await allocatePorts()
 
 /** Kafka's own folder, as a tutorial finds it after unpacking: bin and config. */
 const home = mkdtempSync(join(tmpdir(), 'trimaran-home-'))
 const nodeIds = [0, 1, 2]
-const portOf = (id: number): number => 23_650 + id
+const portOf = (id: number): number => firstPort + id
 
 /** Runs a script as a shell does. TMPDIR keeps other nodes of this machine out of it. */
 const script = (name: string, ...args: readonly string[]): Promise<Outcome> =>

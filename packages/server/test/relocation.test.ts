@@ -1,16 +1,18 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
+import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { loadConfig } from '../src/config/server-config.ts'
 import { carryOut, planRecovery } from '../src/recovery-plan.ts'
 import { forwarder, patiently, problemsOf, Site } from './support/sites.ts'
 
+const firstPort = await allocatePorts()
 const all = [1, 2, 3]
 const slow = { timeout: 180_000 }
 const locationFile = (site, id) => site.path(id, 'quorum', 'node-location.json')
 
 /** Returns a stopped cluster, and a site at other addresses with a copy of its data. */
 async function backedUp() {
-  const [original, copy] = [new Site(27_870), new Site(27_880)]
+  const [original, copy] = [new Site(firstPort), new Site(firstPort + 10)]
   await original.start(all, original.voters())
   await expect.poll(problemsOf(original), patiently).toEqual([])
   await original.stop()
@@ -45,7 +47,7 @@ describe('a restored copy stays apart from its original', slow, () => {
   })
 
   test('with static voters, which do not name a broker of the original', async () => {
-    const [original, copy] = [new Site(27_870), new Site(27_880)]
+    const [original, copy] = [new Site(firstPort), new Site(firstPort + 10)]
     const broker = { 'process.roles': 'broker' }
     await original.start([1], original.voters([1]))
     await original.start([2], { ...original.voters([1]), ...broker })
@@ -101,7 +103,7 @@ describe('nodes that move stay in their cluster', slow, () => {
   })
 
   test('one by one, as pods that get new IPs behind a service that leads to node 1', async () => {
-    const [before, after] = [new Site(27_870), new Site(27_880)]
+    const [before, after] = [new Site(firstPort), new Site(firstPort + 10)]
     await before.start(all, before.voters())
     await expect.poll(problemsOf(before), patiently).toEqual([])
     await before.stop()

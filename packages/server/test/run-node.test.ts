@@ -1,10 +1,9 @@
-import { once } from 'node:events'
-import { type AddressInfo, createServer } from 'node:net'
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
 import { errorCodes } from '@trimaran/protocol'
+import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import type { NodeStatus } from '../src/index.ts'
 import { readJournal } from '../src/journal/read-files.ts'
 import { KafkaClient } from './support/kafka-client.ts'
@@ -113,7 +112,7 @@ test('a port that is taken ends the process with a code and a reason', async () 
 })
 
 test('a node with the role controller alone and one with the role broker alone are a cluster', async () => {
-  const port = await freePort()
+  const port = await allocatePorts()
   const voters = `100@127.0.0.1:${port}`
   const common = { 'controller.quorum.voters': voters, 'offsets.topic.replication.factor': '1' }
   const controller = new NodeProcess({
@@ -144,15 +143,6 @@ test('a node with the role controller alone and one with the role broker alone a
   controller.child.kill('SIGTERM')
   expect(await controller.exited).toBe(0)
 })
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  const { port } = server.address() as AddressInfo
-  server.close()
-  await once(server, 'close')
-  return port
-}
 
 const broker = (id: number): Record<string, string> => ({
   ...anyPorts,
@@ -216,7 +206,9 @@ test('a node keeps its cluster id when the list of voters that it followed from 
     await node.exited
     return started?.['clusterId']
   }
-  const clusterId = await start('1@127.0.0.1:26651')
+  const port = await allocatePorts()
+  const voters = [1, 2, 3].map(id => `${id}@127.0.0.1:${port + id}`)
+  const clusterId = await start(voters[0])
   expect(clusterId).toHaveLength(22)
-  expect(await start('1@127.0.0.1:26651,2@127.0.0.1:26652,3@127.0.0.1:26653')).toBe(clusterId)
+  expect(await start(voters.join())).toBe(clusterId)
 })

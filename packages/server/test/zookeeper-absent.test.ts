@@ -3,6 +3,7 @@ import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { apis } from '@trimaran/protocol'
 import { afterEach, expect, onTestFinished, test } from 'vitest'
+import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { loadConfig } from '../src/config/server-config.ts'
 import { Ensemble } from '../src/meeting/ensemble.ts'
 import { startsAlone } from '../src/meeting/first-start.ts'
@@ -70,7 +71,7 @@ test.each([
 })
 
 test('a single broker starts beside a port that is only open, and nodes join it where clients connect', async () => {
-  const port = 15_010
+  const port = await allocatePorts()
   const first = new NodeProcess({
     'zookeeper.connect': `${host}:${await serve(socket => socket.resume())}`,
     listeners: `PLAINTEXT://${host}:${port}`,

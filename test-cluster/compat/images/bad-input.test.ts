@@ -4,15 +4,17 @@ import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { apache, apacheIsThere } from '../../support/apache.ts'
 import { buildTimeoutMs, ComposeCluster, docker, dockerIsThere } from '../../support/docker.ts'
+import { allocatePorts } from '../../support/ports.ts'
 import { run, until } from '../../support/run.ts'
 
+const composePort = await allocatePorts()
 const image = 'trimaran:latest'
 const data = '/data/kafka'
 
 describe.skipIf(!dockerIsThere)('a container', { timeout: 60_000 }, () => {
   const scratch = mkdtempSync(join(tmpdir(), 'trimaran-bad-input-'))
   const containers: string[] = []
-  beforeAll(() => new ComposeCluster(21_550).build(), buildTimeoutMs)
+  beforeAll(() => new ComposeCluster(composePort).build(), buildTimeoutMs)
   afterEach(async () => {
     if (containers.length > 0) await docker('rm', '-f', '-v', ...containers.splice(0))
   })

@@ -1,10 +1,11 @@
 import { afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { buildTimeoutMs, ComposeCluster, dockerIsThere } from '../../support/docker.ts'
+import { allocatePorts } from '../../support/ports.ts'
 import { measured, seconds, until } from '../../support/run.ts'
 import { ComposeProject, read, write } from './project.ts'
 import { published, severalWithZookeeper } from './published.ts'
 
-const firstPort = 21_550
+const firstPort = await allocatePorts()
 const timeout = 120_000
 
 /** The script's path in the documentation of each image. */

@@ -14,6 +14,7 @@ import { openTlsListeners } from '@trimaran/server/listener/open-tls-listeners'
 import { hashingWith } from '@trimaran/server/ports/hashing'
 import { systemRandom } from '@trimaran/server/ports/random'
 import { CliCluster } from '../../support/cli-cluster.ts'
+import { allocatePorts } from '../../support/ports.ts'
 import { cliMain, runOk } from '../../support/run.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'trimaran-secrets-'))
@@ -169,7 +170,7 @@ test(
   'no log, page, answer, bundle or dump of a node has one of its secrets',
   { timeout: 120_000 },
   async () => {
-    const cluster = await CliCluster.up({ port: 21_960, nodes: 1, settings })
+    const cluster = await CliCluster.up({ port: await allocatePorts(), nodes: 1, settings })
     try {
       const [{ nodePort, httpPort }] = cluster.state.nodes
       const { hmac, answers } = await use(nodePort)

@@ -3,6 +3,7 @@ import { partitionFor } from '@trimaran/coordinator'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { apache, apacheIsThere, rows } from '../../support/apache.ts'
 import { CliCluster } from '../../support/cli-cluster.ts'
+import { allocatePorts } from '../../support/ports.ts'
 import { RawProducer } from '../../support/raw-producer.ts'
 import { freshName, TransactionProbe } from '../../support/transaction-probe.ts'
 
@@ -14,7 +15,7 @@ describe.skipIf(!apacheIsThere)("Apache's tools for operators", { timeout }, () 
   beforeAll(async () => {
     // Without verification a client can open a transaction that its coordinator does not know, which then hangs.
     const settings = { 'transaction.partition.verification.enable': 'false' }
-    cluster = await CliCluster.up({ port: 21_720, settings })
+    cluster = await CliCluster.up({ port: await allocatePorts(), settings })
     probe = new TransactionProbe(cluster.bootstrapServers)
   })
   afterAll(async () => {

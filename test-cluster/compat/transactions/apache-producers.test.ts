@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { apacheIsThere, startApache } from '../../support/apache.ts'
 import { CliCluster } from '../../support/cli-cluster.ts'
 import { apacheVersions } from '../../support/java.ts'
+import { allocatePorts } from '../../support/ports.ts'
 import { until, type Running } from '../../support/run.ts'
 import { TransactionProbe } from '../../support/transaction-probe.ts'
 
@@ -17,7 +18,7 @@ describe.skipIf(!apacheIsThere)("transactions of Apache's tools", { timeout }, (
   let cluster: CliCluster
   let probe: TransactionProbe
   beforeAll(async () => {
-    cluster = await CliCluster.up({ port: 21_710 })
+    cluster = await CliCluster.up({ port: await allocatePorts() })
     probe = new TransactionProbe(cluster.bootstrapServers)
   })
   afterAll(async () => {

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { CliCluster } from '../../support/cli-cluster.ts'
+import { allocatePorts } from '../../support/ports.ts'
 import { TransactionProbe } from '../../support/transaction-probe.ts'
 import { buildPrograms, type Program } from '../clients/toolchains.ts'
 import type { TransactionalClient } from './client.ts'
@@ -21,7 +22,7 @@ let probe: TransactionProbe
 beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), 'trimaran-transactions-'))
   programs = (await buildPrograms(directory, 'transactions')).programs
-  cluster = await CliCluster.up({ port: 21_700 })
+  cluster = await CliCluster.up({ port: await allocatePorts() })
   probe = new TransactionProbe(cluster.bootstrapServers)
 }, buildTimeoutMs)
 afterAll(async () => {

@@ -6,6 +6,7 @@ import type { ConsumedRecord } from 'trimaran/client'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { CliCluster } from '../../support/cli-cluster.ts'
 import { copyJars, javaArguments, javaIsThere } from '../../support/java.ts'
+import { allocatePorts } from '../../support/ports.ts'
 import { measured, Running, until } from '../../support/run.ts'
 import { TransactionProbe } from '../../support/transaction-probe.ts'
 
@@ -42,7 +43,7 @@ describe.skipIf(!javaIsThere())('Kafka Streams with exactly_once_v2', { timeout 
     await copyJars(join(import.meta.dirname, 'streams/pom.xml'), directory, {
       'kafka.version': '4.3.1',
     })
-    cluster = await CliCluster.up({ port: 21_730 })
+    cluster = await CliCluster.up({ port: await allocatePorts() })
     probe = new TransactionProbe(cluster.bootstrapServers)
   }, timeout)
   afterAll(async () => {

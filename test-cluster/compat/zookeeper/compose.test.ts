@@ -5,14 +5,15 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { buildTimeoutMs, docker, dockerIsThere, repositoryRoot } from '../../support/docker.ts'
 import { javaIsThere } from '../../support/java.ts'
 import { kafkaJs } from '../../support/kafkajs.ts'
+import { allocatePorts } from '../../support/ports.ts'
 import { runOk } from '../../support/run.ts'
 import { ComposeProject, read, write } from '../images/project.ts'
 import { type Service, severalWithZookeeper } from '../images/published.ts'
 import { createReplicated, whenFormed, whenInSync, Zookeeper } from './zookeeper.ts'
 
 const image = 'trimaran-test:zookeeper'
-const zookeeperPort = 15_200
-const firstPort = 15_210
+const zookeeperPort = await allocatePorts()
+const firstPort = await allocatePorts()
 const timeout = 300_000
 const ids = [1, 2, 3]
 /** The address that containers have for this machine. It stands for the machines of the tutorials. */

@@ -4,19 +4,20 @@ import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { javaIsThere } from '../../support/java.ts'
 import { kafkaJs } from '../../support/kafkajs.ts'
+import { allocatePorts } from '../../support/ports.ts'
 import { cliMain, ownEnvironment, Running, until } from '../../support/run.ts'
 import { read, write } from '../images/project.ts'
 import { createReplicated, patienceMs, whenFormed, whenInSync, Zookeeper } from './zookeeper.ts'
 
 const host = '127.0.0.1'
-const zookeeperPort = 15_100
+const zookeeperPort = await allocatePorts()
 const timeout = 300_000
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-meeting-'))
 const running = new Map<number, Running>()
 let zookeeper: Zookeeper
 let chroot = ''
 /** Another value moves all brokers. */
-let firstPort = 15_110
+let firstPort = await allocatePorts()
 
 const addressOf = (at: number): string => `${host}:${firstPort + at}`
 const dataOf = (at: number): string => join(scratch, `${chroot.replaceAll('/', '-')}-${at}`)

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { allocatePorts } from '../../support/ports.ts'
 import { startLab } from '../support/lab.ts'
 import { launch, Viewer } from '../viewer.ts'
 
@@ -6,7 +7,7 @@ test(
   'a student kills the leader with a click, and nothing is lost',
   { timeout: 180_000 },
   async () => {
-    await using lab = await startLab(24_400)
+    await using lab = await startLab(await allocatePorts())
     await using browser = await launch()
     const stranger = await fetch(new URL('/api/v1/actions/lab-act', lab.link), {
       method: 'POST',

@@ -1,5 +1,6 @@
 import { until } from '@trimaran/cluster/processes/wait-until'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { allocatePorts } from '../../support/ports.ts'
 import { startLab } from '../support/lab.ts'
 
 let lab
@@ -25,7 +26,7 @@ async function press(name, input = {}) {
 }
 
 beforeAll(async () => {
-  lab = await startLab(24_440)
+  lab = await startLab(await allocatePorts())
   token = (await call('login', { code: new URL(lab.link).hash.replace('#code=', '') })).token
 }, 120_000)
 afterAll(() => lab[Symbol.asyncDispose]())
