@@ -1,11 +1,10 @@
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, onTestFinished, test, vi } from 'vitest'
-import { mayImport } from '../layers.ts'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { runStage } from '../tiers/run-stage.ts'
-import { filesOf, root, stages } from '../tiers/stages.ts'
+import { filesOf, purePackages, root, stages } from '../tiers/stages.ts'
 import { emptyTally, summaryText } from '../tiers/tally.ts'
 
 const testStages = stages.filter(stage => 'files' in stage)
@@ -26,13 +25,27 @@ test('CI runs no file twice', () => {
   expect(files.filter((file, at) => files.indexOf(file) !== at)).toEqual([])
 })
 
-test('pure packages, the simulator and chaos get no second try', () => {
-  // The console runs in a node's worker, and its tests have sockets.
-  const pure = mayImport.server.filter(name => name !== 'console')
-  expect(pure).toContain('broker')
-  const once = new RegExp(`^packages/(${pure.join('|')})/|^test-cluster/(sim|checkers|chaos)/`)
-  const triedTwice = testStages.filter(stage => stage.triesTwice).flatMap(filesOf)
-  expect(triedTwice.filter(file => once.test(file))).toEqual([])
+describe('retries', () => {
+  const countIn = (file, pattern) => readFileSync(join(root, file), 'utf8').match(pattern)?.length
+  const retryOption = /\bretry: [1-9]/g
+
+  test('every retried test gives its reason', () => {
+    const unexplained = filesOf({ files: ['**/*'] }).filter(
+      file => countIn(file, retryOption) !== countIn(file, /^ *\/\/ Retried because /gm),
+    )
+    expect(unexplained).toEqual([])
+  })
+
+  test('deterministic, safety and security tests are never retried', () => {
+    const files = filesOf({
+      files: [
+        purePackages,
+        'test-cluster/{sim,checkers,chaos,hostile,upgrade,recipes,full-disk,groups}/**/*',
+        'test-cluster/{security,compat/security}/**/*',
+      ],
+    })
+    expect(files.filter(file => countIn(file, retryOption) !== undefined)).toEqual([])
+  })
 })
 
 test('a command that fails is counted, and the summary repeats its last words', async () => {

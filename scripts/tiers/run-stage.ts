@@ -80,7 +80,6 @@ function runTests(stage: TestStage, tally: Tally): void {
     `--outputFile.json=${report}`,
     ...(stage.sharesModules ? ['--no-isolate'] : []),
     ...(stage.workers === undefined ? [] : [`--maxWorkers=${stage.workers}`]),
-    ...(stage.triesTwice ? ['--retry=1'] : []),
     ...filesOf(stage),
   ]
   const { status } = spawnSync(join(root, 'node_modules/.bin/vitest'), args, {

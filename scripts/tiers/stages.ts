@@ -27,11 +27,6 @@ export interface TestStage extends Named {
   readonly sharesModules?: boolean
   /** Files at a time, in the place of two: one for tests that fill the machine, more for those that mostly wait. */
   readonly workers?: number
-  /**
-   * For tests with real processes and sockets, which fail if the machine stands still for a second. A second try could
-   * only hide a fault of a pure package, and whatever judges whether a record was lost never gets one.
-   */
-  readonly triesTwice?: boolean
 }
 
 export type Stage = CommandStage | TestStage
@@ -59,7 +54,7 @@ function seedOfSources(): number {
 const sim = (...args: string[]) => ['node', 'test-cluster/sim/main.ts', ...args] as const
 const compat = (names: string): string => `test-cluster/compat/${names}`
 
-const purePackages =
+export const purePackages =
   'packages/{common,protocol,raft,security,log,metadata,controller,coordinator,journal,broker}/test/**/*'
 const cli = 'packages/{cli,dump,perf,scripts}/test/**/*'
 const slowServer =
@@ -124,7 +119,6 @@ export const stages: readonly Stage[] = [
     files: ['packages/*/test/**/*'],
     except: [purePackages, cli, slowServer, slowLibrary, measuring],
     workers: 3,
-    triesTwice: true,
   },
   {
     tier: 'test',
@@ -132,7 +126,7 @@ export const stages: readonly Stage[] = [
     about: 'whole clusters under faults, in virtual time',
     command: sim('--seeds', '10'),
   },
-  { tier: 'test', name: 'kafkajs', about: 'a real client', files: [kafkajs], triesTwice: true },
+  { tier: 'test', name: 'kafkajs', about: 'a real client', files: [kafkajs] },
   {
     tier: 'test',
     name: 'leader-kill',
@@ -159,21 +153,18 @@ export const stages: readonly Stage[] = [
     files: [cli, slowServer, slowLibrary, 'examples/**/*', 'test-cluster/async-api/*'],
     except: [slowCli],
     workers: 3,
-    triesTwice: true,
   },
   {
     tier: 'ci',
     name: 'more-cli',
     about: 'commands that start whole clusters or generate load, quorum recover among them',
     files: [slowCli],
-    triesTwice: true,
   },
   {
     tier: 'ci',
     name: 'measuring',
     about: 'slow tests of memory and of the event loop',
     files: [measuring],
-    triesTwice: true,
   },
   {
     tier: 'ci',
@@ -200,14 +191,12 @@ export const stages: readonly Stage[] = [
     about: 'invalid requests and settings',
     files: ['test-cluster/hostile/*'],
     except: [corruption, largeRequests],
-    triesTwice: true,
   },
   {
     tier: 'ci',
     name: 'large-requests',
     about: 'event loop stalls under the largest requests, measured without other load',
     files: [largeRequests],
-    triesTwice: true,
   },
   {
     tier: 'ci',
@@ -215,14 +204,12 @@ export const stages: readonly Stage[] = [
     about: 'the newest clients in JavaScript, C, Go, Python and Java',
     files: [compat('**/*'), 'test-cluster/groups/{clients,history}'],
     except: [kafkajs, apacheTools, images, zookeeper, streams, wire],
-    triesTwice: true,
   },
   {
     tier: 'ci',
     name: 'console',
     about: 'Chromium goes through every screen of the console; incidents are explained',
     files: ['test-cluster/{console,incidents}/*'],
-    triesTwice: true,
   },
   { tier: 'ci', name: 'chaos', about: 'processes under every fault', files: [everyFault] },
   // The tests of installing keep one core busy for minutes, so the others share their stage.
@@ -315,14 +302,12 @@ export const stages: readonly Stage[] = [
     name: 'bench-tests',
     about: "the benchmark's own tests",
     files: ['test-cluster/bench/test/*'],
-    triesTwice: true,
   },
   {
     tier: 'campaign',
     name: 'old-clients',
     about: "every client, Apache's back to 2.8",
     files: [compat('clients')],
-    triesTwice: true,
   },
   {
     tier: 'campaign',
@@ -330,7 +315,6 @@ export const stages: readonly Stage[] = [
     about: "Apache's own tools",
     files: [apacheTools],
     workers: 1,
-    triesTwice: true,
   },
   {
     tier: 'campaign',
@@ -358,7 +342,6 @@ export const stages: readonly Stage[] = [
     about: 'published compose files, and testcontainers',
     files: [images],
     workers: 1,
-    triesTwice: true,
   },
   {
     tier: 'campaign',
@@ -397,21 +380,18 @@ export const stages: readonly Stage[] = [
     name: 'runtimes',
     about: "Node 22 to 26, Yarn Plug'n'Play, Bun, Deno, Jest and Confluent's client",
     files: ['test-cluster/runtimes/*'],
-    triesTwice: true,
   },
   {
     tier: 'campaign',
     name: 'streams',
     about: 'Kafka Streams, exactly once',
     files: [streams],
-    triesTwice: true,
   },
   {
     tier: 'campaign',
     name: 'wire',
     about: "responses beside Apache Kafka's, field by field",
     files: [wire],
-    triesTwice: true,
   },
   {
     tier: 'campaign',

@@ -167,7 +167,8 @@ test('a sender into a cut is stopped by back-pressure, and fills no memory', asy
   await expect.poll(told.bytes, { timeout: 10_000 }).toBe(64 * chunk.length + 1)
 })
 
-test('a delay holds for each byte, and costs no throughput', async () => {
+// Retried because the throughput bound is in wall-clock time.
+test('a delay holds for each byte, and costs no throughput', { retry: 1 }, async () => {
   const { dial, proxy } = await ends(echo)
   proxy.delayMs = 100
   const told = await dial()

@@ -17,6 +17,7 @@ async function endingOf({ child, ended }: Running): Promise<number> {
 }
 
 const servers = ['--bootstrap-server', nobody]
+// Retried because the time to exit is measured in wall-clock time.
 test.each([
   ['kafka-console-consumer', ...servers, '--topic', 'a'],
   ['kafka-console-producer', ...servers, '--topic', 'a'],
@@ -26,12 +27,12 @@ test.each([
   ['kafka-e2e-latency', nobody, 'a', '10', 'all', '10'],
 ])(
   'Ctrl-C ends %s while it waits for a cluster that is not there',
+  { retry: 1, timeout: 20_000 },
   async (...args) => {
     const waiting = startTrimaran(['script', ...args], { input: 'a record\n' })
     await expect.poll(() => waiting.errors(), { timeout: 10_000 }).toContain('Waiting for it')
     expect(await endingOf(waiting)).toBeLessThan(endedWithinMs)
   },
-  20_000,
 )
 
 test.each([

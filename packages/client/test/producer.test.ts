@@ -41,39 +41,44 @@ test('the batch after one of unknown outcome is stored, and not taken for a dupl
   expect(deliveries.map(({ baseOffset }) => baseOffset)).toEqual([0, -1, 2, 3])
 })
 
-test('metadata are answered at once, while produces wait for a replica that hangs', async () => {
-  await using cluster = await startCluster({ nodes: 3 })
-  const partitions = 6
-  await cluster.createTopic({ name: 'orders', partitions, replicationFactor: 3 })
-  const queryTimeoutMs = 300
-  const client = new ClusterClient({
-    bootstrapServers: cluster.bootstrapServers,
-    queryTimeoutMs,
-    retryTimeoutMs: 10 * queryTimeoutMs,
-  })
-  const { producer, deliveries } = await openProducer(client)
-  // After these records every broker has answered, so the client suspects none of them.
-  for (let partition = 0; partition < partitions; partition++) {
-    await producer.send(text('first'), partition)
-  }
-  await producer.flush()
-  const hangs = cluster.nodeIds.find(nodeId => nodeId !== cluster.controller()) ?? 0
-  cluster.pause(hangs)
-  for (let partition = 0; partition < partitions; partition++) {
-    if (cluster.leaderOf('orders', partition) === hangs) continue
-    await producer.send(text('second'), partition)
-  }
-  const flushed = producer.flush()
-  const startedMs = performance.now()
-  await client.metadata(['orders'])
-  // The client asks the hanging broker once, and then the next one, which answers.
-  expect(performance.now() - startedMs).toBeLessThan(2 * queryTimeoutMs)
-  expect(deliveries).toHaveLength(partitions)
-  cluster.resume(hangs)
-  await flushed
-  await client.close()
-  expect(deliveries.every(({ error }) => error === null)).toBe(true)
-})
+// Retried because the response must arrive within 600 ms of wall-clock time.
+test(
+  'metadata are answered at once, while produces wait for a replica that hangs',
+  { retry: 1 },
+  async () => {
+    await using cluster = await startCluster({ nodes: 3 })
+    const partitions = 6
+    await cluster.createTopic({ name: 'orders', partitions, replicationFactor: 3 })
+    const queryTimeoutMs = 300
+    const client = new ClusterClient({
+      bootstrapServers: cluster.bootstrapServers,
+      queryTimeoutMs,
+      retryTimeoutMs: 10 * queryTimeoutMs,
+    })
+    const { producer, deliveries } = await openProducer(client)
+    // After these records every broker has answered, so the client suspects none of them.
+    for (let partition = 0; partition < partitions; partition++) {
+      await producer.send(text('first'), partition)
+    }
+    await producer.flush()
+    const hangs = cluster.nodeIds.find(nodeId => nodeId !== cluster.controller()) ?? 0
+    cluster.pause(hangs)
+    for (let partition = 0; partition < partitions; partition++) {
+      if (cluster.leaderOf('orders', partition) === hangs) continue
+      await producer.send(text('second'), partition)
+    }
+    const flushed = producer.flush()
+    const startedMs = performance.now()
+    await client.metadata(['orders'])
+    // The client asks the hanging broker once, and then the next one, which answers.
+    expect(performance.now() - startedMs).toBeLessThan(2 * queryTimeoutMs)
+    expect(deliveries).toHaveLength(partitions)
+    cluster.resume(hangs)
+    await flushed
+    await client.close()
+    expect(deliveries.every(({ error }) => error === null)).toBe(true)
+  },
+)
 
 test('a leader that the others cut off is not asked for metadata', async () => {
   await using cluster = await startCluster({

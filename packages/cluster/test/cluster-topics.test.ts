@@ -127,7 +127,8 @@ test('a reset cluster is as new, whatever was broken', async () => {
   expect(cluster.lagOf('billing', 'orders')).toBe(1)
 })
 
-test('a reset of a cluster that is whole takes a moment', async () => {
+// Retried because the reset must take less than 100 ms of wall-clock time.
+test('a reset of a cluster that is whole takes a moment', { retry: 1 }, async () => {
   const cluster = await start()
   const timesMs: number[] = []
   for (let round = 0; round < 5; round++) {

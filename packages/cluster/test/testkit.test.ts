@@ -57,13 +57,18 @@ describe('records', () => {
     expect(await reading).toEqual([])
   })
 
-  test('a topic of many leaders is read without waiting for those that have nothing', async () => {
-    await cluster.createTopic({ name: 'orders', partitions: 12, records: [{ key: 'a' }] })
-    const startedMs = performance.now()
-    // A fetch that finds no records waits for half a second.
-    for (let n = 0; n < 10; n++) expect(await cluster.until.stored('orders', 1)).toHaveLength(1)
-    expect(performance.now() - startedMs).toBeLessThan(4000)
-  })
+  // Retried because the reads are bounded in wall-clock time.
+  test(
+    'a topic of many leaders is read without waiting for those that have nothing',
+    { retry: 1 },
+    async () => {
+      await cluster.createTopic({ name: 'orders', partitions: 12, records: [{ key: 'a' }] })
+      const startedMs = performance.now()
+      // A fetch that finds no records waits for half a second.
+      for (let n = 0; n < 10; n++) expect(await cluster.until.stored('orders', 1)).toHaveLength(1)
+      expect(performance.now() - startedMs).toBeLessThan(4000)
+    },
+  )
 
   test('failNext fails the requests of clients, not those of the test kit', async () => {
     await cluster.createTopic({ name: 'orders', partitions: 1 })
@@ -144,16 +149,23 @@ describe('until', () => {
     })
   })
 
-  test('produce without a quorum ends in time, with the state of the cluster', async () => {
-    await using own = await startCluster()
-    await own.createTopic({ name: 'orders', partitions: 1 })
-    await own.kill(1)
-    await own.kill(2)
-    own.waitMs = 200
-    const startedMs = performance.now()
-    await expect(own.produce('orders', { key: 'a' })).rejects.toThrow(/\n\nCluster .*1 {2}killed/s)
-    expect(performance.now() - startedMs).toBeLessThan(5000)
-  })
+  // Retried because the timeout is checked against the wall clock.
+  test(
+    'produce without a quorum ends in time, with the state of the cluster',
+    { retry: 1 },
+    async () => {
+      await using own = await startCluster()
+      await own.createTopic({ name: 'orders', partitions: 1 })
+      await own.kill(1)
+      await own.kill(2)
+      own.waitMs = 200
+      const startedMs = performance.now()
+      await expect(own.produce('orders', { key: 'a' })).rejects.toThrow(
+        /\n\nCluster .*1 {2}killed/s,
+      )
+      expect(performance.now() - startedMs).toBeLessThan(5000)
+    },
+  )
 
   test('a wait that times out says what it has found instead', async () => {
     const options = { timeoutMs: 20 }

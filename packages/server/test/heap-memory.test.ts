@@ -30,9 +30,10 @@ const quietProcess = `
   }, 3_500)
 `
 
+// Retried because idle detection depends on wall-clock timing.
 test(
   'a process that has become quiet gives back what it does not need',
-  { timeout: 30_000 },
+  { timeout: 30_000, retry: 1 },
   async () => {
     const { stdout } = await promisify(execFile)(
       process.execPath,
@@ -61,11 +62,16 @@ const busyProcess = `
   console.log(String(count))
 `
 
-test('a process that is busy from its start on is not held up by a collection', async () => {
-  const args = ['--input-type=module', '--eval', busyProcess]
-  const { stdout } = await promisify(execFile)(process.execPath, args)
-  expect(stdout).toMatch(/^0$/m)
-})
+// Retried because idle detection depends on wall-clock timing.
+test(
+  'a process that is busy from its start on is not held up by a collection',
+  { retry: 1 },
+  async () => {
+    const args = ['--input-type=module', '--eval', busyProcess]
+    const { stdout } = await promisify(execFile)(process.execPath, args)
+    expect(stdout).toMatch(/^0$/m)
+  },
+)
 
 /** Prints how many full collections it has while it receives a gigabyte over a link. */
 const receivingProcess = `
@@ -93,12 +99,17 @@ const receivingProcess = `
   link.write([Buffer.of(1)])
 `
 
-test('replication does not make V8 mark the whole heap', { timeout: 60_000 }, async () => {
-  // Loading a node leaves its young generation this large.
-  const args = ['--min-semi-space-size=8', '--input-type=module', '--eval', receivingProcess]
-  const { stdout } = await promisify(execFile)(process.execPath, args)
-  expect(Number.parseInt(stdout)).toBeLessThan(5)
-})
+// Retried because V8 schedules marking by elapsed time.
+test(
+  'replication does not make V8 mark the whole heap',
+  { timeout: 60_000, retry: 1 },
+  async () => {
+    // Loading a node leaves its young generation this large.
+    const args = ['--min-semi-space-size=8', '--input-type=module', '--eval', receivingProcess]
+    const { stdout } = await promisify(execFile)(process.execPath, args)
+    expect(Number.parseInt(stdout)).toBeLessThan(5)
+  },
+)
 
 /** Runs a script that may ask V8 about its code, with `memory` for the module under test, and returns what it prints. */
 async function printedBy(script: string): Promise<string> {
@@ -118,9 +129,13 @@ async function printedBy(script: string): Promise<string> {
   return stdout.trim()
 }
 
-test('a warm node keeps its optimized code through a pause, and not for ever', async () => {
-  // The script counts the looks and tells each what it has cost, so that the speed of the machine does not matter.
-  const printed = await printedBy(`
+// Retried because V8 compiles and collects in the background.
+test(
+  'a warm node keeps its optimized code through a pause, and not for ever',
+  { retry: 1, timeout: 30_000 },
+  async () => {
+    // The script counts the looks and tells each what it has cost, so that the speed of the machine does not matter.
+    const printed = await printedBy(`
     let look, spent
     globalThis.setInterval = callback => { look = callback; return { unref() {} } }
     process.cpuUsage = () => ({ user: spent, system: 0 })
@@ -145,15 +160,21 @@ test('a warm node keeps its optimized code through a pause, and not for ever', a
     await sleep(500)
     console.log(String([afterPause, isOptimized()]))
   `)
-  expect(printed).toBe('true,false')
-}, 30_000)
+    expect(printed).toBe('true,false')
+  },
+)
 
-test('a node optimizes its code after less than half the calls that V8 would wait for', async () => {
-  const count = `
+// Retried because V8 compiles in the background.
+test(
+  'a node optimizes its code after less than half the calls that V8 would wait for',
+  { retry: 1, timeout: 30_000 },
+  async () => {
+    const count = `
     let calls = 0
     for (; !isOptimized(); await turn()) handle(calls++)
     console.log(String(calls))
   `
-  const usual = Number(await printedBy(count))
-  expect(Number(await printedBy(`memory.optimizeEarly()\n${count}`))).toBeLessThan(usual / 2)
-}, 30_000)
+    const usual = Number(await printedBy(count))
+    expect(Number(await printedBy(`memory.optimizeEarly()\n${count}`))).toBeLessThan(usual / 2)
+  },
+)

@@ -103,39 +103,45 @@ test('answers are written in the order of the requests, whatever the order in wh
   expect((await client.receive(21)).toString('latin1').replaceAll(/[^a-z]/g, '')).toBe('onetwosix')
 })
 
-test('metrics show the bytes that clients make a node hold, and how long requests wait', async () => {
-  const waitedMs: number[] = []
-  const responses: (() => void)[] = []
-  const { listener, dial } = await listening((connection, frame) => {
-    waitedMs.push(performance.now() - (connection.requestSinceMs ?? Number.NaN))
-    return new Promise(resolve => responses.push(() => resolve([framed(frame)])))
-  })
-  const registry = new MetricsRegistry()
-  const unwatch = watchNode(registry, listener)
-  const read = (name: string, label = 'requests'): number =>
-    readPrometheusText(registry.prometheusText())
-      .get(name)
-      ?.samples.findLast(({ labels }) => (labels.get('of') ?? label) === label)?.value ?? Number.NaN
-  const client = dial()
-  // These are two requests of one api, so the second waits for the first.
-  const request = framed(Buffer.concat([Buffer.from([0, 1]), Buffer.alloc(998)]))
-  client.send(Buffer.concat([request, request]))
-  while (responses.length < 1) await nextTurn()
-  expect(read('kafka_server_socket_server_metrics_connection_count')).toBe(1)
-  expect(read('kafka_network_socketserver_connections_total')).toBe(1)
-  expect(read('kafka_network_socketserver_memorypoolused')).toBe(2008)
-  await new Promise(resolve => setTimeout(resolve, 250))
-  expect(read('kafka_network_socketserver_bytesinflight')).toBeGreaterThan(0)
-  expect(read('kafka_network_socketserver_bytesinflight', 'unreadResponses')).toBeGreaterThan(0)
-  responses[0]?.()
-  while (responses.length < 2) await nextTurn()
-  responses[1]?.()
-  await client.receive(2008)
-  expect(waitedMs[0]).toBeLessThan(100)
-  expect(waitedMs[1]).toBeGreaterThan(245)
-  expect(read('kafka_network_socketserver_memorypoolused')).toBe(0)
-  unwatch()
-})
+// Retried because a queue time must be below 100 ms of wall-clock time.
+test(
+  'metrics show the bytes that clients make a node hold, and how long requests wait',
+  { retry: 1 },
+  async () => {
+    const waitedMs: number[] = []
+    const responses: (() => void)[] = []
+    const { listener, dial } = await listening((connection, frame) => {
+      waitedMs.push(performance.now() - (connection.requestSinceMs ?? Number.NaN))
+      return new Promise(resolve => responses.push(() => resolve([framed(frame)])))
+    })
+    const registry = new MetricsRegistry()
+    const unwatch = watchNode(registry, listener)
+    const read = (name: string, label = 'requests'): number =>
+      readPrometheusText(registry.prometheusText())
+        .get(name)
+        ?.samples.findLast(({ labels }) => (labels.get('of') ?? label) === label)?.value ??
+      Number.NaN
+    const client = dial()
+    // These are two requests of one api, so the second waits for the first.
+    const request = framed(Buffer.concat([Buffer.from([0, 1]), Buffer.alloc(998)]))
+    client.send(Buffer.concat([request, request]))
+    while (responses.length < 1) await nextTurn()
+    expect(read('kafka_server_socket_server_metrics_connection_count')).toBe(1)
+    expect(read('kafka_network_socketserver_connections_total')).toBe(1)
+    expect(read('kafka_network_socketserver_memorypoolused')).toBe(2008)
+    await new Promise(resolve => setTimeout(resolve, 250))
+    expect(read('kafka_network_socketserver_bytesinflight')).toBeGreaterThan(0)
+    expect(read('kafka_network_socketserver_bytesinflight', 'unreadResponses')).toBeGreaterThan(0)
+    responses[0]?.()
+    while (responses.length < 2) await nextTurn()
+    responses[1]?.()
+    await client.receive(2008)
+    expect(waitedMs[0]).toBeLessThan(100)
+    expect(waitedMs[1]).toBeGreaterThan(245)
+    expect(read('kafka_network_socketserver_memorypoolused')).toBe(0)
+    unwatch()
+  },
+)
 
 test('the delay of the event loop is measured while a node runs, even between scrapes', async () => {
   const { listener } = await listening(echo)

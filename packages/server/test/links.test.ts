@@ -96,15 +96,20 @@ test('a link gives back the buffers that it has sent, and passes on those that i
   }
 })
 
-test('a peer whose stream breaks and whose port refuses is gone within the dial, not within a time-out', async () => {
-  const [a, b] = await linkedPair()
-  const gone = a.next('gone 2')
-  const brokeAtMs = performance.now()
-  b.links.close()
-  await gone
-  expect(performance.now() - brokeAtMs).toBeLessThan(1_000)
-  expect(a.links.send(2, frame(1))).toBe(false)
-})
+// Retried because detection must take less than a second of wall-clock time.
+test(
+  'a peer whose stream breaks and whose port refuses is gone within the dial, not within a time-out',
+  { retry: 1 },
+  async () => {
+    const [a, b] = await linkedPair()
+    const gone = a.next('gone 2')
+    const brokeAtMs = performance.now()
+    b.links.close()
+    await gone
+    expect(performance.now() - brokeAtMs).toBeLessThan(1_000)
+    expect(a.links.send(2, frame(1))).toBe(false)
+  },
+)
 
 test('a peer that vanishes without answering a dial is gone after 200 ms', async () => {
   const [a, b] = await linkedPair()

@@ -93,7 +93,8 @@ test.skipIf(process.platform === 'win32')(
   },
 )
 
-test('a process of which nothing hangs ends with its own exit code', async () => {
+// Retried because the process must start and exit within 1.9 s of wall-clock time.
+test('a process of which nothing hangs ends with its own exit code', { retry: 1 }, async () => {
   const startMs = performance.now()
   expect(await run('endAtOnce(130)')).toMatchObject({ code: 130, signal: null })
   expect(performance.now() - startMs).toBeLessThan(1_900)

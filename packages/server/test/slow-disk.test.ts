@@ -115,61 +115,66 @@ async function useTopic(client: KafkaClient, name: string): Promise<void> {
   await client.request(apis.deleteTopics, 5, { topicNames: [name], timeoutMs: 10_000 })
 }
 
-test('a disk that takes half a second for everything never keeps the event loop waiting', async () => {
-  const clusterId = 'slowDiskSlowDiskSlowDi'
-  const config = loadConfig({
-    environment: {},
-    overrides: {
-      'node.id': '1',
-      listeners: 'PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
-      'log.dirs': directory,
-      'log.segment.bytes': '1048576',
-      'log.retention.bytes': '1100000',
-      'log.retention.check.interval.ms': '300',
-      'log.segment.delete.delay.ms': '100',
-    },
-  })
-  let isSlow = false
-  const failures: unknown[] = []
-  const host = await NodeHost.open({
-    config,
-    clusterId,
-    clock: systemClock,
-    random,
-    logEvent: () => {},
-    openStorage: async () => {
-      const storage = await openDiskStorage({
-        dataDirectory: directory,
-        metadataDirectory: config.metadataDirectory,
-        clusterId,
-        nodeId: 1,
-        random,
-        onFailure: error => failures.push(error),
-      })
-      // The wrapper of `test.faults` must not block either.
-      const faulty = new FaultyDisk(storage.disk, directory, new DiskTrouble(random))
-      const disk: AsyncDisk = slowed(faulty, () => isSlow)
-      return { ...storage, disk }
-    },
-    onFatal: error => failures.push(error),
-  })
-  const node = host.start(config.voters)
-  await node.whenImage(({ brokers }) => brokers.get(1)?.fenced === false)
-  await node.diskSettled()
-  const client = new KafkaClient(host.boundPorts.clients[0] ?? 0)
-  // The first use compiles the code.
-  await useTopic(client, 'warm')
-  isSlow = true
-  const blocking = noteBlockingCalls()
-  // A wait for the disk comes in every round. A pause of the machine, or a collection of the heap, does not.
-  const lagsMs: number[] = []
-  do lagsMs.push(await longestLagMs(() => useTopic(client, `round-${lagsMs.length}`)))
-  while (Math.min(...lagsMs) >= lagMsMax && lagsMs.length < 5)
-  isSlow = false
-  blocking.end()
-  client.close()
-  await host.shutdown()
-  expect(failures).toEqual([])
-  expect(blocking.calls).toEqual([])
-  expect(Math.min(...lagsMs), 'ms').toBeLessThan(lagMsMax)
-}, 180_000)
+// Retried because event loop lag also depends on other load on the machine.
+test(
+  'a disk that takes half a second for everything never keeps the event loop waiting',
+  { retry: 1, timeout: 180_000 },
+  async () => {
+    const clusterId = 'slowDiskSlowDiskSlowDi'
+    const config = loadConfig({
+      environment: {},
+      overrides: {
+        'node.id': '1',
+        listeners: 'PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
+        'log.dirs': directory,
+        'log.segment.bytes': '1048576',
+        'log.retention.bytes': '1100000',
+        'log.retention.check.interval.ms': '300',
+        'log.segment.delete.delay.ms': '100',
+      },
+    })
+    let isSlow = false
+    const failures: unknown[] = []
+    const host = await NodeHost.open({
+      config,
+      clusterId,
+      clock: systemClock,
+      random,
+      logEvent: () => {},
+      openStorage: async () => {
+        const storage = await openDiskStorage({
+          dataDirectory: directory,
+          metadataDirectory: config.metadataDirectory,
+          clusterId,
+          nodeId: 1,
+          random,
+          onFailure: error => failures.push(error),
+        })
+        // The wrapper of `test.faults` must not block either.
+        const faulty = new FaultyDisk(storage.disk, directory, new DiskTrouble(random))
+        const disk: AsyncDisk = slowed(faulty, () => isSlow)
+        return { ...storage, disk }
+      },
+      onFatal: error => failures.push(error),
+    })
+    const node = host.start(config.voters)
+    await node.whenImage(({ brokers }) => brokers.get(1)?.fenced === false)
+    await node.diskSettled()
+    const client = new KafkaClient(host.boundPorts.clients[0] ?? 0)
+    // The first use compiles the code.
+    await useTopic(client, 'warm')
+    isSlow = true
+    const blocking = noteBlockingCalls()
+    // A wait for the disk comes in every round. A pause of the machine, or a collection of the heap, does not.
+    const lagsMs: number[] = []
+    do lagsMs.push(await longestLagMs(() => useTopic(client, `round-${lagsMs.length}`)))
+    while (Math.min(...lagsMs) >= lagMsMax && lagsMs.length < 5)
+    isSlow = false
+    blocking.end()
+    client.close()
+    await host.shutdown()
+    expect(failures).toEqual([])
+    expect(blocking.calls).toEqual([])
+    expect(Math.min(...lagsMs), 'ms').toBeLessThan(lagMsMax)
+  },
+)

@@ -57,29 +57,34 @@ test('descriptors are bounded, however many files are created, written, synced, 
   expect([disk.openFiles.size, disk.list(root)]).toEqual([0, []])
 })
 
-test('the time to rename and remove directories grows with their number, not with its square', () => {
-  const processorMs = (count: number): number => {
-    // The disk never answers, so that every change stays pending.
-    const disk = new SimDisk({ random: new Prng(1), afterSync: () => {}, afterWork: () => {} })
-    disk.makeDirectory(root)
-    const serving = new WriteBehindDisk({ disk, root, failed, openFileCountMax: 16 })
-    serving.startWriteBehind()
-    const paths = Array.from({ length: count }, (_, number) => `${root}/${number}`)
-    const before = process.threadCpuUsage()
-    for (const path of paths) {
-      serving.makeDirectory(path)
-      serving.open(`${path}/log`, { create: true })
-      serving.inOrder(path)
+// Retried because the ratio of two CPU times varies with other load on the machine.
+test(
+  'the time to rename and remove directories grows with their number, not with its square',
+  { retry: 1 },
+  () => {
+    const processorMs = (count: number): number => {
+      // The disk never answers, so that every change stays pending.
+      const disk = new SimDisk({ random: new Prng(1), afterSync: () => {}, afterWork: () => {} })
+      disk.makeDirectory(root)
+      const serving = new WriteBehindDisk({ disk, root, failed, openFileCountMax: 16 })
+      serving.startWriteBehind()
+      const paths = Array.from({ length: count }, (_, number) => `${root}/${number}`)
+      const before = process.threadCpuUsage()
+      for (const path of paths) {
+        serving.makeDirectory(path)
+        serving.open(`${path}/log`, { create: true })
+        serving.inOrder(path)
+      }
+      for (const path of paths) serving.rename(path, `${path}-delete`)
+      for (const path of paths) serving.modifiedAtMs(`${path}-delete/log`)
+      for (const path of paths) void serving.removeDirectory(`${path}-delete`)
+      const { user, system } = process.threadCpuUsage(before)
+      return (user + system) / 1000
     }
-    for (const path of paths) serving.rename(path, `${path}-delete`)
-    for (const path of paths) serving.modifiedAtMs(`${path}-delete/log`)
-    for (const path of paths) void serving.removeDirectory(`${path}-delete`)
-    const { user, system } = process.threadCpuUsage(before)
-    return (user + system) / 1000
-  }
-  const usualMs = processorMs(500)
-  expect(processorMs(5000) / usualMs).toBeLessThan(30)
-})
+    const usualMs = processorMs(500)
+    expect(processorMs(5000) / usualMs).toBeLessThan(30)
+  },
+)
 
 /** Two directories with a file each, on a disk that makes one change of files at a time. */
 function twoFiles(onFailure: (error: unknown) => void) {

@@ -94,22 +94,27 @@ test('a process that is connected from a port does not count as its listener', a
   })
 })
 
-test.runIf(isLinux)('processor time, age and memory are those of the process', async () => {
-  const beforeMs = processorMs(process.pid)
-  const used = process.cpuUsage()
-  expect(Math.abs(beforeMs - (used.user + used.system) / 1000)).toBeLessThan(200)
-  expect(Math.abs(ageMsOf(process.pid) - process.uptime() * 1000)).toBeLessThan(1500)
-  const megabytes = residentMegabytes([process.pid])
-  expect(megabytes / (process.memoryUsage.rss() / 1e6)).toBeCloseTo(1, 0)
-  const spin = setInterval(() => {
-    for (const untilMs = performance.now() + 9; performance.now() < untilMs;);
-  }, 10)
-  const cores = await busyCores([process.pid], 1000)
-  clearInterval(spin)
-  expect(cores).toBeGreaterThan(0.2)
-  expect(() => processorMs(0x7fffffff)).toThrow('has ended')
-  expect(() => residentMegabytes([0x7fffffff])).toThrow('has ended')
-})
+// Retried because two samples of a running process are compared.
+test.runIf(isLinux)(
+  'processor time, age and memory are those of the process',
+  { retry: 1 },
+  async () => {
+    const beforeMs = processorMs(process.pid)
+    const used = process.cpuUsage()
+    expect(Math.abs(beforeMs - (used.user + used.system) / 1000)).toBeLessThan(200)
+    expect(Math.abs(ageMsOf(process.pid) - process.uptime() * 1000)).toBeLessThan(1500)
+    const megabytes = residentMegabytes([process.pid])
+    expect(megabytes / (process.memoryUsage.rss() / 1e6)).toBeCloseTo(1, 0)
+    const spin = setInterval(() => {
+      for (const untilMs = performance.now() + 9; performance.now() < untilMs;);
+    }, 10)
+    const cores = await busyCores([process.pid], 1000)
+    clearInterval(spin)
+    expect(cores).toBeGreaterThan(0.2)
+    expect(() => processorMs(0x7fffffff)).toThrow('has ended')
+    expect(() => residentMegabytes([0x7fffffff])).toThrow('has ended')
+  },
+)
 
 test('the control command gets every verb, with what belongs to it', async () => {
   const addresses = await cluster()
