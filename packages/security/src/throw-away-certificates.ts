@@ -12,6 +12,7 @@ import {
 } from 'node:crypto'
 import { isIPv4, isIPv6 } from 'node:net'
 import { domainToASCII } from 'node:url'
+import { readSubject } from './der-reader.ts'
 
 /** A private key (PKCS#8) and its certificate, both as PEM. */
 export interface CertifiedKey {
@@ -210,15 +211,5 @@ function der(tag: number, ...parts: readonly Buffer[]): Buffer {
 
 /** Verifiers compare an issuer's name byte by byte, so it is copied out of the certificate, which OpenSSL has parsed before. */
 function subjectOf(certificate: string): Buffer {
-  const { raw } = new X509Certificate(certificate)
-  const elementAt = (at: number) => {
-    const first = raw.readUInt8(at + 1)
-    const digits = first < 0x80 ? 0 : first & 0x7f
-    const content = at + 2 + digits
-    return { content, end: content + (digits === 0 ? first : raw.readUIntBE(at + 2, digits)) }
-  }
-  let at = elementAt(elementAt(0).content).content
-  // The version, the serial number, the algorithm, the issuer and the validity come first.
-  for (let skipped = 0; skipped < 5; skipped++) at = elementAt(at).end
-  return raw.subarray(at, elementAt(at).end)
+  return readSubject(new X509Certificate(certificate).raw).encoded
 }

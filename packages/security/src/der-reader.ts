@@ -1,0 +1,41 @@
+/** Reads the parts of an X.509 certificate that Node does not expose as DER. */
+
+export interface DerElement {
+  readonly tag: number
+  readonly content: Buffer
+  /** The tag, the length and the content. */
+  readonly encoded: Buffer
+}
+
+const versionTag = 0xa0
+/** The serial number, the algorithm, the issuer and the validity come first. */
+const subjectIndex = 4
+
+/** Returns the subject of a DER certificate. Throws a RangeError if the input is malformed. */
+export function readSubject(certificate: Uint8Array): DerElement {
+  const bytes = Buffer.from(certificate.buffer, certificate.byteOffset, certificate.length)
+  const signed = elementAt(readElements(elementAt(readElements(bytes), 0).content), 0)
+  const fields = readElements(signed.content)
+  return elementAt(fields, subjectIndex + (elementAt(fields, 0).tag === versionTag ? 1 : 0))
+}
+
+export function readElements(bytes: Buffer): readonly DerElement[] {
+  const elements: DerElement[] = []
+  for (let at = 0; at < bytes.length;) {
+    const short = bytes.readUInt8(at + 1)
+    const lengthBytes = short < 0x80 ? 0 : short - 0x80
+    const start = at + 2 + lengthBytes
+    const end = start + (short < 0x80 ? short : bytes.readUIntBE(at + 2, lengthBytes))
+    if (end > bytes.length) throw new RangeError('the certificate is cut short')
+    const [content, encoded] = [bytes.subarray(start, end), bytes.subarray(at, end)]
+    elements.push({ tag: bytes.readUInt8(at), content, encoded })
+    at = end
+  }
+  return elements
+}
+
+export function elementAt(elements: readonly DerElement[], index: number): DerElement {
+  const element = elements[index]
+  if (element === undefined) throw new RangeError('the certificate lacks a field')
+  return element
+}
