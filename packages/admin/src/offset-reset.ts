@@ -7,6 +7,7 @@ import {
   type ClusterClient,
 } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
+import { parseTimestamp } from '@trimaran/common/time'
 import { CliError } from '@trimaran/common/tool'
 import type { GroupType } from './group-members.ts'
 import { logOffsets } from './log-offsets.ts'
@@ -21,16 +22,13 @@ export type ResetTarget =
   | { readonly kind: 'current' }
   | { readonly kind: 'listed'; readonly offsets: ReadonlyMap<string, number> }
 
-/** A date alone is midnight in UTC, and a time without a zone is that of this machine, as in JavaScript. */
-const datePattern = /^\d{4}-\d\d-\d\d/
-
 /** Reads `earliest`, `latest`, an offset or a time; returns null for anything else. */
 export function resetTargetOf(to: string): ResetTarget | null {
   if (to === 'earliest') return { kind: 'time', timestampMs: earliest }
   if (to === 'latest') return { kind: 'time', timestampMs: latest }
-  const timestampMs = datePattern.test(to) ? Date.parse(to) : Number.NaN
+  const timestampMs = parseTimestamp(to, 'local')
   // ListOffsets takes negative times for its special positions.
-  if (!Number.isNaN(timestampMs)) return { kind: 'time', timestampMs: Math.max(0, timestampMs) }
+  if (timestampMs !== null) return { kind: 'time', timestampMs: Math.max(0, timestampMs) }
   const offset = to.trim() === '' ? Number.NaN : Number(to)
   return Number.isInteger(offset) && offset >= 0 ? { kind: 'offset', offset } : null
 }

@@ -1,5 +1,6 @@
 /** Where `consume` begins without a group. */
 import { earliest, latest, listOffsets, type ClusterClient } from '@trimaran/client'
+import { parseTimestamp } from '@trimaran/common/time'
 import { UsageError } from '@trimaran/common/tool'
 
 export interface StartOptions {
@@ -54,16 +55,13 @@ export function parseTime(text: string, nowMs: number): number {
   // Seconds since 1970 have ten digits. Fewer are more likely a duration that lacks its unit.
   if (/^\d{10}$/.test(text)) return Number(text) * 1000
   if (/^(0|\d{11,15})$/.test(text)) return Number(text)
-  const timeMs = isDate(text.slice(0, 10)) ? Date.parse(text) : Number.NaN
+  const timeMs = parseTimestamp(text, 'local')
   // Negative timestamps would mean the start or the end of the log.
-  if (!Number.isNaN(timeMs)) return Math.max(0, timeMs)
+  if (timeMs !== null) return Math.max(0, timeMs)
   throw new UsageError(
     `--since is a time as in 2026-12-01T10:00, a duration as in 90s, 15m, 2h or 7d, or milliseconds since 1970, not "${text}".`,
   )
 }
-
-/** `Date.parse` takes the 31st of February for a day in March. */
-const isDate = (text: string): boolean => new Date(text).toJSON()?.slice(0, 10) === text
 
 export interface Partitions {
   readonly topic: string

@@ -6,6 +6,7 @@
  *   one     = "not" one | "(" filter ")" | path operator literal | path "exists" | string
  *   path    = root { "." name | "[" (number | string | "*") "]" }
  */
+import { parseTimestamp } from '@trimaran/common/time'
 import { isNumeral } from './digits.ts'
 
 /** A field's name, an index, or null for every element. */
@@ -154,8 +155,9 @@ class Parser {
     const literal = this.#literal()
     if (literal.type === 'number' || root === 'key' || root === 'value' || root === 'headers')
       return literal
-    const timeMs = root === 'time' ? timeOf(literal.text) : NaN
-    if (!Number.isNaN(timeMs)) return { type: 'number', text: String(timeMs) }
+    // A filter must mean the same on every node, whatever the node's time zone is.
+    const timeMs = root === 'time' ? parseTimestamp(literal.text, 'utc') : null
+    if (timeMs !== null) return { type: 'number', text: String(timeMs) }
     this.#at = start
     return this.#fail(root === 'time' ? 'a time such as 2026-12-01T10:00' : 'a number')
   }
@@ -213,11 +215,4 @@ class Parser {
       rest === '' ? 'At its end' : `At character ${this.#at + 1}, before “${rest.slice(0, 20)}”,`
     throw new FilterError(`${place} the filter needs ${wanted}.`)
   }
-}
-
-/** Returns the milliseconds of an ISO time, or NaN. Without a zone it is UTC, whatever the zone of the node is. */
-export function timeOf(text: string): number {
-  const match =
-    /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+-]\d\d:\d\d)?)?$/.exec(text)
-  return match === null ? NaN : Date.parse(`${match[1]}T${match[2] ?? '00:00'}${match[3] ?? 'Z'}`)
 }

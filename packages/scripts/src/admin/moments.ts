@@ -1,13 +1,11 @@
+import { parseTimestamp } from '@trimaran/common/time'
 import { UsageError } from '@trimaran/common/tool'
 
 /** Parses `2026-01-31T10:00:00.000`, in UTC unless a zone follows. */
 export function momentMs(text: string): number {
-  const match = /^(\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+-]\d\d(?::?\d\d)?)?$/.exec(
-    text,
-  )
-  const [, time = '', zone = 'Z'] = match ?? []
-  const timestampMs = Date.parse(time + (/^.\d\d$/.test(zone) ? `${zone}:00` : zone))
-  if (match !== null && !Number.isNaN(timestampMs)) return timestampMs
+  // Kafka's tool requires a time of day, after a `T`.
+  const timestampMs = text[10] === 'T' ? parseTimestamp(text, 'utc') : null
+  if (timestampMs !== null) return timestampMs
   throw new UsageError(
     `"${text}" is not a time; it is written YYYY-MM-DDTHH:mm:SS.sss, as in 2026-01-31T10:00:00.000.`,
   )
