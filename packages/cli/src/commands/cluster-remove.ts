@@ -21,6 +21,7 @@ import {
   writeState,
 } from '@trimaran/cluster/processes/state'
 import { shellWord } from '@trimaran/common'
+import { capitalize, formatNodes } from '@trimaran/common/format'
 import { count, CliError, exitCodes, UsageError } from '@trimaran/common/tool'
 import { bold, printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
@@ -52,8 +53,7 @@ interface Removal {
 
 const pollEveryMs = 250
 
-const nodes = (ids: readonly number[]): string =>
-  ids.length === 1 ? `Node ${ids[0]}` : `Nodes ${ids.join(', ')}`
+const nodes = (ids: readonly number[]): string => capitalize(formatNodes(ids, null))
 const are = (ids: readonly number[]): string => `${nodes(ids)} ${ids.length === 1 ? 'is' : 'are'}`
 
 /**

@@ -23,6 +23,7 @@ import {
   setThrottles,
   topicsOf,
 } from '@trimaran/admin/replication-throttles'
+import { formatNodes } from '@trimaran/common/format'
 import { reportOutcomes } from './outcomes.ts'
 
 interface ReassignOptions extends ClientVerbOptions {
@@ -280,9 +281,8 @@ function waitingText(moving: readonly Progress[]): string {
   const down = [...new Set(moving.flatMap(each => each.down))].toSorted((a, b) => a - b)
   if (down.length === 0) return ''
   const blocked = moving.filter(each => each.down.length > 0).length
-  const nodes = down.length === 1 ? 'node' : 'nodes'
   const verb = blocked === 1 ? 'waits' : 'wait'
-  return `${count(blocked, 'partition')} ${verb} for ${nodes} ${down.join(', ')}, which ${down.length === 1 ? 'is' : 'are'} down.`
+  return `${count(blocked, 'partition')} ${verb} for ${formatNodes(down, null)}, which ${down.length === 1 ? 'is' : 'are'} down.`
 }
 
 function liveText(moving: readonly Progress[], moves: readonly Move[]): string {

@@ -1,6 +1,7 @@
 import { errorCodes } from '@trimaran/protocol'
 import { outcomeText, type ClusterClient, type Metadata } from '@trimaran/client'
 import { describeLogDirs } from '@trimaran/admin/log-dirs'
+import { formatBytes } from '@trimaran/common/format'
 import { dim, printJson, printLine, table } from '@trimaran/terminal/output'
 
 interface SizeOptions {
@@ -25,14 +26,7 @@ interface DiskSize {
   readonly totalBytes: number | null
 }
 
-const units = ['B', 'KB', 'MB', 'GB', 'TB']
-
-/** Writes a size as `1.0 GB`, in units of a thousand. Scripts read this form from the tables. */
-export function sizeText(bytes: number): string {
-  const power = bytes < 1 ? 0 : Math.min(units.length - 1, Math.floor(Math.log10(bytes) / 3))
-  const value = bytes / 1000 ** power
-  return `${power === 0 || value >= 100 ? Math.round(value) : value.toFixed(1)} ${units[power]}`
-}
+export const sizeText = (bytes: number): string => formatBytes(bytes, 'table')
 
 /** Shows how much room each topic takes, the largest first, and how much is left on each node. */
 export async function printSizes(
