@@ -1,9 +1,9 @@
 /** Looks at many partitions at once, with one request to each leader and without waiting for any leader. */
-import type { AssignedPartition, Metadata } from '@trimaran/client'
+import { earliest, latest, type AssignedPartition, type Metadata } from '@trimaran/client'
+import { requestOffsets } from '@trimaran/client/list-offsets'
 import { nameOf, partitionName } from '@trimaran/client/partition-name'
 import { apis, decodeBatch, errorCodes, forEachBatch, type BatchHeader } from '@trimaran/protocol'
 import { chunksOf, type NodeRound } from './node-round.ts'
-import { byTopic } from './partitions.ts'
 
 export interface LedPartition extends AssignedPartition {
   /** The id is −1 if the partition has no leader. */
@@ -40,9 +40,9 @@ export async function askLeaders<P extends LedPartition>(
 }
 
 const bounds = {
-  start: { timestamp: -2, isolationLevel: 0 },
-  end: { timestamp: -1, isolationLevel: 0 },
-  stable: { timestamp: -1, isolationLevel: 1 },
+  start: { timestamp: earliest, readCommitted: false },
+  end: { timestamp: latest, readCommitted: false },
+  stable: { timestamp: latest, readCommitted: true },
 }
 
 /** Returns log start offsets, high watermarks or last stable offsets by `topic-partition`, as far as leaders tell them. */
@@ -51,15 +51,14 @@ export async function logBounds(
   partitions: readonly LedPartition[],
   bound: keyof typeof bounds,
 ): Promise<Map<string, number>> {
-  const { timestamp, isolationLevel } = bounds[bound]
+  const { timestamp, readCommitted } = bounds[bound]
   const found = new Map<string, number>()
   await askLeaders(partitions, async (leaderId, own) => {
-    const topics = byTopic(own, ({ partition }) => ({ partitionIndex: partition, timestamp }))
-    const request = { replicaId: -1, isolationLevel, topics, timeoutMs: 1000 }
-    const response = await round.ask(leaderId, node => node.request(apis.listOffsets, request))
-    for (const { name, partitions: told } of response?.topics ?? [])
-      for (const { partitionIndex, errorCode, offset } of told)
-        if (errorCode === errorCodes.NONE) found.set(partitionName(name, partitionIndex), offset)
+    const results = await round.ask(leaderId, node =>
+      requestOffsets(node, own, timestamp, { readCommitted, timeoutMs: 1000 }),
+    )
+    for (const each of results ?? [])
+      if (each.errorCode === errorCodes.NONE) found.set(nameOf(each), each.offset)
   })
   return found
 }

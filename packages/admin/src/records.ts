@@ -2,17 +2,26 @@ import { byLeader, outcomeText, RetriableError, type ClusterClient } from '@trim
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { adminTimeoutMs, responseTimeoutMs } from './client.ts'
 
-/** Deletes the records before an offset of each partition, also while leaders move. Returns the error code of each. */
+export interface DeletionResult {
+  readonly errorCode: number
+  /** The new log start offset, if the deletion succeeded. */
+  readonly lowWatermark: number
+}
+
+/** Deletes the records before an offset of each partition, and retries during leader changes. */
 export async function deleteRecordsBefore(
   client: ClusterClient,
   name: string,
   offsets: ReadonlyMap<number, number>,
-): Promise<ReadonlyMap<number, number>> {
-  const codes = new Map<number, number>(
-    [...offsets.keys()].map(partition => [partition, errorCodes.LEADER_NOT_AVAILABLE]),
+): Promise<ReadonlyMap<number, DeletionResult>> {
+  const noLeader = { errorCode: errorCodes.LEADER_NOT_AVAILABLE, lowWatermark: -1 }
+  const results = new Map<number, DeletionResult>(
+    [...offsets.keys()].map(partition => [partition, noLeader]),
   )
   const open = (): number[] =>
-    [...codes].filter(([, code]) => errorInfo(code).retriable).map(([partition]) => partition)
+    [...results]
+      .filter(([, { errorCode }]) => errorInfo(errorCode).retriable)
+      .map(([partition]) => partition)
   const attempt = async (): Promise<void> => {
     for (const [leaderId, group] of byLeader(await client.topic(name), open())) {
       const partitions = group.map(each => ({
@@ -23,7 +32,7 @@ export async function deleteRecordsBefore(
       const leader = await client.broker(leaderId)
       const response = await leader.request(apis.deleteRecords, request, responseTimeoutMs)
       for (const each of response.topics[0]?.partitions ?? [])
-        codes.set(each.partitionIndex, each.errorCode)
+        results.set(each.partitionIndex, each)
     }
     if (open().length > 0)
       throw new RetriableError(outcomeText(errorCodes.LEADER_NOT_AVAILABLE), true)
@@ -32,5 +41,5 @@ export async function deleteRecordsBefore(
     // The codes say which partitions were not done in time.
     if (!(error instanceof RetriableError)) throw error
   })
-  return codes
+  return results
 }

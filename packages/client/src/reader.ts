@@ -3,6 +3,7 @@ import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { fetchedRecords, type AbortedTransaction, type FetchedRecord } from './fetched-records.ts'
 import type { ClusterClient, TopicMetadata } from './cluster-client.ts'
 import { ClientError, ConnectionError } from './errors.ts'
+import { requestOffsets } from './list-offsets.ts'
 import { outcomeText } from './outcome.ts'
 
 /** A record with the topic and partition that it was read from. */
@@ -45,22 +46,13 @@ export async function listOffsets(
       metadata,
       partitions.filter(partition => !found.has(partition)),
     )) {
-      const connection = await client.broker(leaderId)
-      const response = await connection.request(apis.listOffsets, {
-        replicaId: -1,
-        isolationLevel: readCommitted ? 1 : 0,
-        topics: [
-          { name: topic, partitions: group.map(partitionIndex => ({ partitionIndex, timestamp })) },
-        ],
-        timeoutMs: 10_000,
-      })
-      for (const partition of response.topics[0]?.partitions ?? []) {
-        if (partition.errorCode === errorCodes.NONE)
-          found.set(partition.partitionIndex, partition.offset)
-        else if (!errorInfo(partition.errorCode).retriable)
-          throw new ClientError(
-            `${topic}-${partition.partitionIndex}: ${outcomeText(partition.errorCode, null, { topic })}`,
-          )
+      const leader = await client.broker(leaderId)
+      const wanted = group.map(partition => ({ topic, partition }))
+      const results = await requestOffsets(leader, wanted, timestamp, { readCommitted })
+      for (const { partition, errorCode, offset } of results) {
+        if (errorCode === errorCodes.NONE) found.set(partition, offset)
+        else if (!errorInfo(errorCode).retriable)
+          throw new ClientError(`${topic}-${partition}: ${outcomeText(errorCode, null, { topic })}`)
       }
     }
     if (found.size < partitions.length)

@@ -9,6 +9,7 @@ import {
   type Traffic,
 } from '@trimaran/admin/nodes'
 import type { KafkaConnection, TopicMetadata } from '@trimaran/client'
+import { requestOffsets } from '@trimaran/client/list-offsets'
 import { apis, errorCodes } from '@trimaran/protocol'
 
 /** A number that the broker does not tell is −1. */
@@ -130,25 +131,19 @@ export async function offsetsAt(
   wanted: readonly { readonly name: string; readonly partitions: readonly number[] }[],
   timestamp: number,
 ): Promise<Map<string, Map<number, number>>> {
-  const topics = wanted
-    .filter(({ partitions }) => partitions.length > 0)
-    .map(({ name, partitions }) => ({
-      name,
-      partitions: partitions.map(partitionIndex => ({ partitionIndex, timestamp })),
-    }))
-  if (topics.length === 0) return new Map()
-  const response = await leader.request(
-    apis.listOffsets,
-    { replicaId: -1, topics, timeoutMs },
-    timeoutMs,
+  const partitions = wanted.flatMap(each =>
+    each.partitions.map(partition => ({ topic: each.name, partition })),
   )
+  if (partitions.length === 0) return new Map()
+  const options = { timeoutMs, responseTimeoutMs: timeoutMs }
+  const results = await requestOffsets(leader, partitions, timestamp, options)
   return new Map(
-    response.topics.map(({ name, partitions }) => [
-      name,
+    [...Map.groupBy(results, each => each.topic)].map(([topic, group]) => [
+      topic,
       new Map(
-        partitions
+        group
           .filter(each => each.errorCode === errorCodes.NONE)
-          .map(each => [each.partitionIndex, each.offset]),
+          .map(each => [each.partition, each.offset]),
       ),
     ]),
   )

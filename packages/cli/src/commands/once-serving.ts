@@ -5,8 +5,9 @@ import {
   partitionName,
   type TopicMetadata,
 } from '@trimaran/client'
+import { requestOffsets } from '@trimaran/client/list-offsets'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { byTopic, type PartitionOutcome } from '@trimaran/admin/partitions'
+import type { PartitionOutcome } from '@trimaran/admin/partitions'
 import { damagedLeadersOf } from './leaderless.ts'
 
 /** A leader with a damaged log first reads all of it, at some hundred megabytes a second. */
@@ -48,21 +49,9 @@ async function servingOf(
   const serving = new Set<string>()
   for (const [leaderId, led] of Map.groupBy(ledIn(topics), each => each.leaderId)) {
     try {
-      const response = await (
-        await client.broker(leaderId)
-      ).request(apis.listOffsets, {
-        replicaId: -1,
-        isolationLevel: 0,
-        topics: byTopic(led, ({ partition }) => ({
-          partitionIndex: partition,
-          timestamp: earliest,
-        })),
-        timeoutMs: 10_000,
-      })
-      for (const { name, partitions: answers } of response.topics) {
-        for (const { partitionIndex, errorCode } of answers)
-          if (errorCode === errorCodes.NONE) serving.add(partitionName(name, partitionIndex))
-      }
+      const results = await requestOffsets(await client.broker(leaderId), led, earliest)
+      for (const { topic, partition, errorCode } of results)
+        if (errorCode === errorCodes.NONE) serving.add(partitionName(topic, partition))
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
     }

@@ -42,8 +42,10 @@ export async function truncate(named: readonly string[], options: TruncateOption
     const outcomes: Outcome[] = []
     for (const [topic, own] of Map.groupBy(cuts, cut => cut.topic)) {
       const offsets = new Map(own.map(cut => [cut.partition, cut.toOffset]))
-      const codes = await deleteRecordsBefore(client, topic, offsets)
-      outcomes.push(...own.map(cut => ({ ...cut, error: errorOf(codes.get(cut.partition)) })))
+      const results = await deleteRecordsBefore(client, topic, offsets)
+      outcomes.push(
+        ...own.map(cut => ({ ...cut, error: errorOf(results.get(cut.partition)?.errorCode) })),
+      )
     }
     report(outcomes, options)
   })

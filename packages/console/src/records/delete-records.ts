@@ -104,19 +104,21 @@ export const deleteRecords = action({
     }
   },
   async run(visit, { topic }, { cuts }) {
-    const codes = await deleteRecordsBefore(
+    const results = await deleteRecordsBefore(
       visit.client,
       topic,
       new Map(cuts.map(({ partition, to }) => [partition, to])),
     )
-    const done = cuts.filter(({ partition }) => codes.get(partition) === errorCodes.NONE)
-    const failed = [...codes].filter(([, code]) => code !== errorCodes.NONE)
+    const done = cuts.filter(
+      ({ partition }) => results.get(partition)?.errorCode === errorCodes.NONE,
+    )
+    const failed = [...results].filter(([, { errorCode }]) => errorCode !== errorCodes.NONE)
     const sentence = `Deleted ${amountOf(done)} of ${topic}.`
     const [first] = failed
     if (first === undefined) return { sentence }
     const places = `${failed.length === 1 ? 'partition' : 'partitions'} ${someOf(failed.map(([partition]) => String(partition)))}`
     throw new ClientError(
-      `${done.length === 0 ? '' : `${sentence} `}It has failed in ${places}: ${outcomeText(first[1], null, { topic })}`,
+      `${done.length === 0 ? '' : `${sentence} `}It has failed in ${places}: ${outcomeText(first[1].errorCode, null, { topic })}`,
     )
   },
 })

@@ -9,6 +9,7 @@ import {
   type ClusterClient,
   type TopicMetadata,
 } from '@trimaran/client'
+import { requestOffsets } from '@trimaran/client/list-offsets'
 import { figure, sizeText } from '@trimaran/journal/words'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { Refusal } from '../refusal.ts'
@@ -130,17 +131,16 @@ export class TopicLog {
     partitions: readonly number[],
     timesMs: readonly number[],
   ): Promise<Map<number, Bounds | Unread>> {
-    const ask = async (timestamp: number, isolationLevel = 0) => {
+    const wanted = partitions.map(partition => ({ topic: this.name, partition }))
+    const ask = async (timestamp: number, readCommitted = false) => {
       const leader = await this.#client.broker(leaderId)
-      const asked = partitions.map(partitionIndex => ({ partitionIndex, timestamp }))
-      const topics = [{ name: this.name, partitions: asked }]
-      const request = { replicaId: -1, isolationLevel, topics, timeoutMs: answerMs }
-      const response = await leader.request(apis.listOffsets, request)
-      return new Map(response.topics[0]?.partitions.map(each => [each.partitionIndex, each]))
+      const options = { readCommitted, timeoutMs: answerMs }
+      const results = await requestOffsets(leader, wanted, timestamp, options)
+      return new Map(results.map(each => [each.partition, each]))
     }
     const answers = await Promise.all([
       ask(earliest),
-      ask(latest, 1),
+      ask(latest, true),
       ask(latest),
       ...timesMs.map(each => ask(each)),
     ]).catch(unlessDisconnected)

@@ -1,10 +1,5 @@
-import { apis, errorCodes } from '@trimaran/protocol'
-import {
-  partitionName,
-  byLeader,
-  type ClusterClient,
-  type AssignedPartition,
-} from '@trimaran/client'
+import { errorCodes } from '@trimaran/protocol'
+import { partitionName, type ClusterClient, type AssignedPartition } from '@trimaran/client'
 import { printLine } from '@trimaran/terminal/output'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { exceptionText, Refusal } from '../errors.ts'
@@ -12,8 +7,8 @@ import { one } from '../options.ts'
 import type { Script } from '../script.ts'
 import { knownTopic } from './groups.ts'
 import { partitionsIn } from './partition-file.ts'
-import { adminTimeoutMs } from '@trimaran/admin/client'
 import { byTopic } from '@trimaran/admin/partitions'
+import { deleteRecordsBefore } from '@trimaran/admin/records'
 
 /** kafka-delete-records.sh deletes the records before an offset. */
 export const deleteRecords: Script = {
@@ -51,29 +46,17 @@ async function removeFrom(
     `partition: ${partitionName(name, partition)}\t${outcome}`
   try {
     const topic = await knownTopic(client, name)
-    const partitions = places.map(({ partition }) => partition)
-    const groups = [...byLeader(topic, partitions)]
-    const responses = await Promise.all(
-      groups.map(async ([leaderId, group]) => {
-        const leader = await client.broker(leaderId)
-        const wanted = places.filter(({ partition }) => group.includes(partition))
-        return leader.request(apis.deleteRecords, {
-          topics: byTopic(wanted, ({ partition, offset }) => ({
-            partitionIndex: partition,
-            offset,
-          })),
-          timeoutMs: adminTimeoutMs,
-        })
-      }),
+    // A partition that does not exist would be retried until the timeout, as if it had no leader.
+    const existing = new Set(topic.partitions.map(each => each.partitionIndex))
+    const offsets = new Map(
+      places
+        .filter(({ partition }) => existing.has(partition))
+        .map(({ partition, offset }) => [partition, offset]),
     )
-    const told = new Map(
-      responses
-        .flatMap(({ topics }) => topics.flatMap(each => each.partitions))
-        .map(each => [each.partitionIndex, each]),
-    )
-    return partitions.map(partition => {
+    const results = await deleteRecordsBefore(client, name, offsets)
+    return places.map(({ partition }) => {
       const { errorCode = errorCodes.UNKNOWN_TOPIC_OR_PARTITION, lowWatermark = -1 } =
-        told.get(partition) ?? {}
+        results.get(partition) ?? {}
       return lineOf(
         partition,
         errorCode === errorCodes.NONE
