@@ -1,9 +1,10 @@
 /** Asks all nodes at once, also those that are fenced, and names the silent ones instead of waiting for them. */
-import { ConnectionError, type ClusterClient, type KafkaConnection } from '@trimaran/client'
+import type { ClusterClient, KafkaConnection } from '@trimaran/client'
 import { isSecurityError } from '@trimaran/client/errors'
 import type { HostPort, NodeId } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import { requireSuccess } from './client.ts'
+import { awaitNode } from './node-request.ts'
 
 export interface NodeAddress extends HostPort {
   readonly nodeId: NodeId
@@ -61,27 +62,22 @@ export async function askEveryNode<T>(
   options: { readonly nodes?: readonly NodeAddress[]; readonly patienceMs?: number } = {},
 ): Promise<Answers<T>> {
   const nodes = options.nodes ?? (await registeredBrokers(client))
-  const timeUp = Promise.withResolvers<null>()
-  const timer = setTimeout(timeUp.resolve, options.patienceMs ?? silenceMs, null)
   const securityErrors = new Map<NodeId, Error>()
-  const attempt = async (node: NodeAddress): Promise<readonly [NodeId, T] | null> => {
+  const query = async (node: NodeAddress): Promise<readonly [NodeId, T] | null> => {
+    const response = client.nodeAt(node).then(connection => ask(connection, node.nodeId))
     try {
-      return [node.nodeId, await ask(await client.nodeAt(node), node.nodeId)]
+      const result = await awaitNode(client, node, response, options.patienceMs ?? silenceMs)
+      return result.kind === 'response' ? [node.nodeId, result.value] : null
     } catch (error) {
-      if (isSecurityError(error)) securityErrors.set(node.nodeId, error)
-      else if (!(error instanceof ConnectionError)) throw error
+      if (!isSecurityError(error)) throw error
+      securityErrors.set(node.nodeId, error)
+      client.doubt(node)
       return null
     }
   }
-  try {
-    const told = await Promise.all(nodes.map(node => Promise.race([attempt(node), timeUp.promise])))
-    const answers = new Map(told.filter(each => each !== null))
-    const [securityError] = securityErrors.values()
-    if (answers.size === 0 && securityError !== undefined) throw securityError
-    const silent = nodes.map(({ nodeId }) => nodeId).filter(nodeId => !answers.has(nodeId))
-    for (const node of nodes) if (!answers.has(node.nodeId)) client.doubt(node)
-    return { answers, silent, securityErrors }
-  } finally {
-    clearTimeout(timer)
-  }
+  const answers = new Map((await Promise.all(nodes.map(query))).filter(each => each !== null))
+  const [securityError] = securityErrors.values()
+  if (answers.size === 0 && securityError !== undefined) throw securityError
+  const silent = nodes.map(({ nodeId }) => nodeId).filter(nodeId => !answers.has(nodeId))
+  return { answers, silent, securityErrors }
 }

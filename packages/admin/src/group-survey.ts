@@ -7,7 +7,7 @@ import { isDenial } from '@trimaran/client/outcome'
 import { nameOf, partitionName } from '@trimaran/client/partition-name'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { describeMemberships, groupTypes, type DescribedMember } from './group-members.ts'
-import type { ListedGroup } from './groups.ts'
+import { requestGroups, type ListedGroup } from './groups.ts'
 import { chunksOf, type NodeRound } from './node-round.ts'
 import { distinct, ledPartitionsOf, logBounds, type LedPartition } from './partition-survey.ts'
 import { byPartition } from './partitions.ts'
@@ -107,20 +107,20 @@ function placesOf({ offsets, members }: Told, known: ReadonlyMap<string, LedPart
 
 /** Resolves with null while the coordinator loads. */
 async function groupsOf(round: NodeRound, nodeId: number, only?: string): Promise<Told[] | null> {
-  const listed = await round.ask(nodeId, node => node.request(apis.listGroups, {}))
+  const listed = await round.ask(nodeId, node => requestGroups(node, nodeId))
   if (listed === null) return []
   if (listed.errorCode !== errorCodes.NONE) return null
   const wanted = listed.groups.filter(({ groupId }) => only === undefined || groupId === only)
   const told: Told[] = []
   for (const chunk of chunksOf(wanted, groupsPerRequest)) {
-    const byType = Map.groupBy(chunk, ({ groupType }) => typeOf(groupType))
+    const byType = Map.groupBy(chunk, ({ type }) => typeOf(type))
     const idsOf = (groups: typeof chunk = []): string[] => groups.map(each => each.groupId)
     const [described, fetched, shared] = await Promise.all([
       describe(round, nodeId, byType),
-      fetchOffsets(round, nodeId, idsOf(chunk.filter(each => typeOf(each.groupType) !== 'share'))),
+      fetchOffsets(round, nodeId, idsOf(chunk.filter(each => typeOf(each.type) !== 'share'))),
       fetchShareOffsets(round, nodeId, idsOf(byType.get('share'))),
     ])
-    for (const { groupId, protocolType, groupState, groupType } of chunk) {
+    for (const { groupId, protocolType, state, type } of chunk) {
       const [group, committed] = [
         described.get(groupId),
         fetched.get(groupId) ?? shared.get(groupId),
@@ -130,12 +130,12 @@ async function groupsOf(round: NodeRound, nodeId: number, only?: string): Promis
       told.push({
         groupId,
         protocolType,
-        state: isDescribed ? group.state : groupState,
-        type: typeOf(groupType),
+        state: isDescribed ? group.state : state,
+        type: typeOf(type),
         coordinatorId: nodeId,
         isDenied,
         assignor: isDescribed ? group.assignor : '',
-        members: isDescribed ? group.members : groupState === 'Empty' ? [] : null,
+        members: isDescribed ? group.members : state === 'Empty' ? [] : null,
         offsets: committed?.errorCode === errorCodes.NONE ? committed.offsets : null,
       })
     }
@@ -149,10 +149,10 @@ const typeOf = (groupType: string): string => groupType.toLowerCase() || 'classi
 async function describe(
   round: NodeRound,
   nodeId: number,
-  byType: ReadonlyMap<string, readonly { groupId: string; groupState: string }[]>,
+  byType: ReadonlyMap<string, readonly ListedGroup[]>,
 ) {
   const lists = groupTypes.map(type => {
-    const active = byType.get(type)?.filter(each => each.groupState !== 'Empty') ?? []
+    const active = byType.get(type)?.filter(each => each.state !== 'Empty') ?? []
     const ids = active.map(each => each.groupId)
     return ids.length === 0 ? null : round.ask(nodeId, node => describeMemberships(node, type, ids))
   })

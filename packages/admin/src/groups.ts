@@ -1,5 +1,5 @@
 import { apis, errorCodes } from '@trimaran/protocol'
-import type { ClusterClient, AssignedPartition } from '@trimaran/client'
+import type { ClusterClient, AssignedPartition, KafkaConnection } from '@trimaran/client'
 import { requireSuccess, retryUnlessSuccess, type ResponseStatus } from './client.ts'
 import { describeMemberships, groupTypes, type Membership } from './group-members.ts'
 import { byTopic, type PartitionOutcome } from './partitions.ts'
@@ -17,21 +17,31 @@ export interface DescribedGroup extends Membership {
   readonly coordinator: { readonly nodeId: number; readonly address: string }
 }
 
+/** Sends one ListGroups request to one coordinator. */
+export async function requestGroups(
+  coordinator: KafkaConnection,
+  coordinatorId: number,
+): Promise<ResponseStatus & { readonly groups: readonly ListedGroup[] }> {
+  const response = await coordinator.request(apis.listGroups, {})
+  const groups = response.groups.map(({ groupId, protocolType, groupState, groupType }) => ({
+    groupId,
+    protocolType,
+    state: groupState,
+    type: groupType,
+    coordinatorId,
+  }))
+  return { errorCode: response.errorCode, groups }
+}
+
 /** Returns every group of every coordinator, by name. */
 export const listGroups = (client: ClusterClient): Promise<ListedGroup[]> =>
   client.retry(async () => {
     const { brokers } = await client.metadata([])
     const lists = await Promise.all(
       brokers.map(async ({ nodeId }) => {
-        const response = await (await client.broker(nodeId)).request(apis.listGroups, {})
+        const response = await requestGroups(await client.broker(nodeId), nodeId)
         retryUnlessSuccess(response)
-        return response.groups.map(({ groupId, protocolType, groupState, groupType }) => ({
-          groupId,
-          protocolType,
-          state: groupState,
-          type: groupType,
-          coordinatorId: nodeId,
-        }))
+        return response.groups
       }),
     )
     return lists.flat().toSorted((a, b) => (a.groupId < b.groupId ? -1 : 1))

@@ -1,13 +1,8 @@
-import { setImmediate as nextTurn } from 'node:timers/promises'
-import {
-  ConnectionError,
-  type ClusterClient,
-  type KafkaConnection,
-  type Metadata,
-} from '@trimaran/client'
+import type { ClusterClient, KafkaConnection, Metadata } from '@trimaran/client'
 import { softwareOf } from '@trimaran/client/greeting'
 import { apis, ownSoftwareName } from '@trimaran/protocol'
 import { silenceMs } from './every-node.ts'
+import { awaitNode } from './node-request.ts'
 
 /** A node that is first asked late in a look still gets this long. */
 const greetingMinMs = 500
@@ -16,8 +11,6 @@ const answerMs = 5000
 
 /** The requests of each client that were given up and are still unanswered, by node. */
 const overdueByClient = new WeakMap<ClusterClient, Map<number, Promise<unknown>>>()
-
-const silence = Symbol('silence')
 
 /**
  * The requests that one look at a cluster sends to its nodes. A silent node costs the look one wait, and gets no
@@ -56,34 +49,26 @@ export class NodeRound {
 
   /** A request that costs a node nothing tells a paused one from one that has much to say. */
   #greet(nodeId: number): Promise<unknown> {
-    const patienceMs = Math.max(greetingMinMs, this.#startedMs + silenceMs - performance.now())
-    return this.#within(patienceMs, nodeId, node =>
+    const timeoutMs = Math.max(greetingMinMs, this.#startedMs + silenceMs - performance.now())
+    return this.#within(timeoutMs, nodeId, node =>
       node.requestUpTo(apis.apiVersions, 3, softwareOf(ownSoftwareName)),
     )
   }
 
   async #within<T>(
-    patienceMs: number,
+    timeoutMs: number,
     nodeId: number,
     request: (node: KafkaConnection) => Promise<T>,
   ): Promise<T | null> {
     if (this.#overdue.has(nodeId)) this.#silent.add(nodeId)
     if (this.#silent.has(nodeId)) return null
-    const answer = this.client.broker(nodeId).then(request)
-    const late = Promise.withResolvers<typeof silence>()
-    // After a long turn of this thread, the answer may already wait in the socket.
-    const timer = setTimeout(() => late.resolve(nextTurn(silence)), patienceMs)
-    try {
-      const result = await Promise.race([answer, late.promise])
-      if (result !== silence) return result
+    const response = this.client.broker(nodeId).then(request)
+    const result = await awaitNode(this.client, nodeId, response, timeoutMs)
+    if (result.kind === 'response') return result.value
+    if (result.kind === 'timeout') {
       const ended = () => this.#overdue.delete(nodeId)
-      this.#overdue.set(nodeId, answer.then(ended, ended))
-    } catch (error) {
-      if (!(error instanceof ConnectionError)) throw error
-    } finally {
-      clearTimeout(timer)
+      this.#overdue.set(nodeId, response.then(ended, ended))
     }
-    this.client.doubt(nodeId)
     this.#silent.add(nodeId)
     return null
   }

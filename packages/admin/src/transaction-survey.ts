@@ -8,7 +8,10 @@ import { askLeaders, ledPartitionsOf, logBounds, type LedPartition } from './par
 import { byPartition, byTopic } from './partitions.ts'
 import {
   describedOf,
+  hasAllCoordinators,
   openStates,
+  requestTransactions,
+  stateTopic,
   type DescribedTransaction,
   type ListedTransaction,
 } from './transactions.ts'
@@ -23,30 +26,23 @@ export interface TransactionSurvey {
 const idsPerRequest = 500
 
 export async function surveyTransactions(round: NodeRound): Promise<TransactionSurvey> {
-  const { brokers, topics } = await round.metadata(['__transaction_state'])
-  const ids = brokers.map(({ nodeId }) => nodeId)
-  const parts = await Promise.all(ids.map(nodeId => transactionsOf(round, nodeId)))
-  const hasCoordinators = (topics[0]?.partitions ?? []).every(each => ids.includes(each.leaderId))
+  const metadata = await round.metadata([stateTopic])
+  const parts = await Promise.all(
+    metadata.brokers.map(({ nodeId }) => transactionsOf(round, nodeId)),
+  )
   return {
     listed: parts.flatMap(each => each.listed),
     open: parts.flatMap(each => each.open),
-    isComplete: hasCoordinators && parts.every(each => each.isComplete),
+    isComplete: hasAllCoordinators(metadata) && parts.every(each => each.isComplete),
   }
 }
 
 async function transactionsOf(round: NodeRound, coordinator: number): Promise<TransactionSurvey> {
-  const all = { stateFilters: [], producerIdFilters: [], transactionalIdPattern: null }
   const response = await round.ask(coordinator, async node =>
-    node.versionOf(apis.listTransactions) === null
-      ? null
-      : node.request(apis.listTransactions, all),
+    node.versionOf(apis.listTransactions) === null ? null : requestTransactions(node, coordinator),
   )
   if (response?.errorCode !== errorCodes.NONE) return { listed: [], open: [], isComplete: false }
-  const listed = response.transactionStates.map(({ transactionState: state, ...each }) => ({
-    ...each,
-    state,
-    coordinator,
-  }))
+  const listed = response.transactions
   const openIds = listed.flatMap(each =>
     openStates.includes(each.state) ? each.transactionalId : [],
   )

@@ -8,10 +8,10 @@ import {
   type IncomingResponseOf,
   type OutgoingRequestOf,
 } from '@trimaran/protocol'
-import { retryUnlessSuccess } from './client.ts'
+import { retryUnlessSuccess, type ResponseStatus } from './client.ts'
 import { byPartition } from './partitions.ts'
 
-const stateTopic = '__transaction_state'
+export const stateTopic = '__transaction_state'
 
 /** In these states a transaction has begun, and some of its partitions still lack their markers. */
 export const openStates = ['Ongoing', 'PrepareCommit', 'PrepareAbort', 'PrepareEpochFence']
@@ -45,38 +45,54 @@ export function requireVersion(broker: KafkaConnection, api: Api, version = 0): 
   )
 }
 
-/** Asks every broker for the ids that it coordinates. */
-export function listTransactions(
-  client: ClusterClient,
-  filters: Partial<OutgoingRequestOf<typeof apis.listTransactions>> = {},
-): Promise<Listing> {
-  const request = {
+type TransactionFilters = Partial<OutgoingRequestOf<typeof apis.listTransactions>>
+
+/** Sends one ListTransactions request to one coordinator. */
+export async function requestTransactions(
+  broker: KafkaConnection,
+  coordinator: number,
+  filters: TransactionFilters = {},
+): Promise<ResponseStatus & { readonly transactions: readonly ListedTransaction[] }> {
+  const { errorCode, transactionStates } = await broker.request(apis.listTransactions, {
     stateFilters: [],
     producerIdFilters: [],
     transactionalIdPattern: null,
     ...filters,
-  }
-  const version =
-    request.transactionalIdPattern === null ? Number((filters.durationFilter ?? -1) >= 0) : 2
+  })
+  const transactions = transactionStates.map(each => ({
+    transactionalId: each.transactionalId,
+    state: each.transactionState,
+    producerId: each.producerId,
+    coordinator,
+  }))
+  return { errorCode, transactions }
+}
+
+/** Given the metadata of the state topic, checks that each partition has a live leader. */
+export const hasAllCoordinators = ({ brokers, topics }: Metadata): boolean =>
+  (topics[0]?.partitions ?? []).every(({ leaderId }) =>
+    brokers.some(({ nodeId }) => nodeId === leaderId),
+  )
+
+/** Asks every broker for the ids that it coordinates. */
+export function listTransactions(
+  client: ClusterClient,
+  filters: TransactionFilters = {},
+): Promise<Listing> {
+  const { transactionalIdPattern = null, durationFilter = -1 } = filters
+  const version = transactionalIdPattern === null ? Number(durationFilter >= 0) : 2
   return client.retry(async () => {
     const metadata = await client.metadata([stateTopic])
-    const brokerIds = metadata.brokers.map(({ nodeId }) => nodeId)
-    const partitions = metadata.topics[0]?.partitions ?? []
-    let isComplete = partitions.every(({ leaderId }) => brokerIds.includes(leaderId))
+    let isComplete = hasAllCoordinators(metadata)
     const transactions: ListedTransaction[] = []
-    for (const coordinator of brokerIds) {
+    for (const { nodeId: coordinator } of metadata.brokers) {
       const broker = await client.broker(coordinator)
       requireVersion(broker, apis.listTransactions, version)
       isComplete &&= await agrees(broker, metadata)
-      const response = await broker.request(apis.listTransactions, request)
+      const response = await requestTransactions(broker, coordinator, filters)
       retryUnlessSuccess(response)
       isComplete &&= await agrees(broker, metadata)
-      for (const {
-        transactionalId,
-        transactionState: state,
-        producerId,
-      } of response.transactionStates)
-        transactions.push({ transactionalId, state, producerId, coordinator })
+      for (const each of response.transactions) transactions.push(each)
     }
     transactions.sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))
     return { transactions, isComplete }
