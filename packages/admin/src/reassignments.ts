@@ -12,6 +12,14 @@ export interface Moving {
   readonly removing: readonly number[]
 }
 
+/** Returns the replicas that a partition had before its reassignment. */
+export const originalReplicas = ({ replicas, adding }: Moving): number[] =>
+  replicas.filter(id => !adding.includes(id))
+
+/** Returns the replicas that a partition will have after its reassignment. */
+export const targetReplicas = ({ replicas, removing }: Moving): number[] =>
+  replicas.filter(id => !removing.includes(id))
+
 /** Lists the partitions that are being reassigned, by name; those of all topics if `wanted` is null. */
 export async function listReassignments(
   client: ClusterClient,

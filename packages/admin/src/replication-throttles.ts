@@ -12,7 +12,7 @@ import {
   topicResource,
 } from './configs.ts'
 import { currentMoves, type Move } from './reassign-plan.ts'
-import { listReassignments } from './reassignments.ts'
+import { listReassignments, originalReplicas } from './reassignments.ts'
 
 export const rateKeys = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate']
 const leadersKey = 'leader.replication.throttled.replicas'
@@ -53,8 +53,8 @@ export async function setThrottledReplicas(
 ): Promise<readonly number[]> {
   const { brokers, topics } = await client.metadata(topicsOf(plan))
   const copyings = new Map<string, Copying>()
-  for (const [name, { replicas, adding, ...place }] of await listReassignments(client, null))
-    copyings.set(name, { ...place, from: without(replicas, adding), to: adding })
+  for (const [name, move] of await listReassignments(client, null))
+    copyings.set(name, { ...move, from: originalReplicas(move), to: move.adding })
   const now = new Map(currentMoves(topics).map(move => [nameOf(move), move.replicas]))
   for (const move of plan) {
     const from = copyings.get(nameOf(move))?.from ?? now.get(nameOf(move))

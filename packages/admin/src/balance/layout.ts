@@ -4,7 +4,7 @@ import { nameOf, partitionName } from '@trimaran/client/partition-name'
 import { permittedTopics } from '../client.ts'
 import { registeredBrokers } from '../every-node.ts'
 import { describeLogDirs, type LogDir } from '../log-dirs.ts'
-import { listReassignments } from '../reassignments.ts'
+import { listReassignments, originalReplicas, targetReplicas } from '../reassignments.ts'
 import { addedBy, type PlanInput, type PlannedMove, type Target } from './planner.ts'
 
 export interface LaidBroker extends Target {
@@ -97,8 +97,8 @@ export async function readPartitions(
         topic,
         partition,
         holders,
-        from: holders.filter(id => move?.adding.includes(id) !== true),
-        replicas: holders.filter(id => move?.removing.includes(id) !== true),
+        from: move === undefined ? holders : originalReplicas(move),
+        replicas: move === undefined ? holders : targetReplicas(move),
         sizeBytes: sizes.get(key) ?? 0,
         leader: leaderId,
         isMoving: move !== undefined,

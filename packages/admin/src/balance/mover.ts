@@ -7,8 +7,14 @@ import { ConnectionError, outcomeText, type ClusterClient } from '@trimaran/clie
 import { nameOf } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
 import { errorCodes } from '@trimaran/protocol'
-import { electLeaders } from '../partitions.ts'
-import { alterReassignments, listReassignments } from '../reassignments.ts'
+import { electLeaders, type PartitionOutcome } from '../partitions.ts'
+import {
+  cancelReassignments,
+  copyProgress,
+  reassignmentState,
+  startReassignments,
+} from '../reassignment-control.ts'
+import { listReassignments } from '../reassignments.ts'
 import { endThrottle, setRates, setThrottledReplicas, topicsOf } from '../replication-throttles.ts'
 import { logDirsOf, readPartitions, type LaidPartition } from './layout.ts'
 import { addedBy, bytesToCopy, type PlannedMove } from './planner.ts'
@@ -71,10 +77,10 @@ export async function callOff(
   client: ClusterClient,
   ids: readonly number[] | null,
 ): Promise<number> {
-  const moves = [...(await listReassignments(client, null)).values()]
-    .filter(({ removing }) => ids === null || removing.some(id => ids.includes(id)))
-    .map(({ topic, partition }) => ({ topic, partition, replicas: null }))
-  await alter(client, moves, 'moved back')
+  const moves = [...(await listReassignments(client, null)).values()].filter(
+    ({ removing }) => ids === null || removing.some(id => ids.includes(id)),
+  )
+  if (moves.length > 0) requireAccepted(await cancelReassignments(client, moves), 'moved back')
   await endAnyThrottle(client)
   return moves.length
 }
@@ -93,20 +99,10 @@ export async function electPreferred(
   return elected
 }
 
-/** A topic may have been deleted, and a move that is to be cancelled may have ended. */
-const harmless: readonly number[] = [
-  errorCodes.NONE,
-  errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
-  errorCodes.NO_REASSIGNMENT_IN_PROGRESS,
-]
+/** A topic may be deleted at any time. */
+const harmless: readonly number[] = [errorCodes.NONE, errorCodes.UNKNOWN_TOPIC_OR_PARTITION]
 
-async function alter(
-  client: ClusterClient,
-  moves: Parameters<typeof alterReassignments>[1],
-  verb: string,
-): Promise<void> {
-  if (moves.length === 0) return
-  const outcomes = await alterReassignments(client, moves)
+function requireAccepted(outcomes: readonly PartitionOutcome[], verb: string): void {
   const refused = outcomes.find(({ errorCode }) => !harmless.includes(errorCode))
   if (refused === undefined) return
   const why = outcomeText(refused.errorCode, refused.errorMessage)
@@ -175,7 +171,7 @@ class Mover {
       if (!this.#hasSetRates) await setRates(this.#client, throttle)
       this.#hasSetRates = true
     }
-    await alter(this.#client, moves, 'moved')
+    if (moves.length > 0) requireAccepted(await startReassignments(this.#client, moves), 'moved')
     for (const move of moves) this.#running.set(move, performance.now())
   }
 
@@ -191,8 +187,13 @@ class Mover {
     const arrived: LaidPartition[] = []
     for (const [move, seenMs] of this.#running) {
       const partition = now.get(nameOf(move))
-      if (partition?.isMoving === true) this.#running.set(move, performance.now())
-      else if (partition === undefined || partition.replicas.join() === move.replicas.join()) {
+      // The reassignment of a deleted partition counts as complete.
+      const state =
+        partition === undefined
+          ? 'done'
+          : reassignmentState(move.replicas, partition.replicas, partition.isMoving)
+      if (state === 'moving') this.#running.set(move, performance.now())
+      else if (state === 'done') {
         this.#running.delete(move)
         this.#doneBytes += bytesToCopy([move])
         if (partition !== undefined) arrived.push(partition)
@@ -219,11 +220,10 @@ class Mover {
     let totalBytes = this.#doneBytes + bytesToCopy(this.#waiting)
     for (const move of moves) {
       const sizeOn = (id: number): number => sizes.get(`${id} ${nameOf(move)}`) ?? 0
-      const whole = Math.max(...move.from.map(sizeOn)) || move.sizeBytes
-      for (const id of addedBy(move)) {
-        copiedBytes += Math.min(whole, sizeOn(id))
-        totalBytes += whole
-      }
+      const sourceBytes = Math.max(...move.from.map(sizeOn)) || move.sizeBytes
+      const copy = copyProgress(sourceBytes, addedBy(move).map(sizeOn))
+      copiedBytes += copy.copiedBytes
+      totalBytes += copy.totalBytes
     }
     return {
       doneCount: this.#totalCount - this.#waiting.length - moves.length,

@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { errorCodes } from '@trimaran/protocol'
 import { printable } from '@trimaran/common/printable'
 import { outcomeText, type ClusterClient, type TopicMetadata } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
@@ -16,7 +15,13 @@ import {
 import { readText } from '@trimaran/terminal/read-text'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientVerbOptions } from '../program/options.ts'
-import { listReassignments, alterReassignments, type Moving } from '@trimaran/admin/reassignments'
+import {
+  cancelReassignments,
+  reassignmentProgress,
+  startReassignments,
+  type ReassignmentProgress,
+} from '@trimaran/admin/reassignment-control'
+import { listReassignments } from '@trimaran/admin/reassignments'
 import {
   endThrottle,
   removeThrottle,
@@ -111,55 +116,6 @@ async function topicsNamed(
   return Promise.all([...new Set(names)].map(name => client.topic(name)))
 }
 
-type State = 'done' | 'moving' | 'failed' | 'elsewhere'
-
-interface Progress extends Move {
-  readonly state: State
-  readonly current: readonly number[]
-  /** Replicas of the target that are not in sync. */
-  readonly missing: readonly number[]
-  /** Those of `missing` whose node is down. */
-  readonly down: readonly number[]
-  readonly error: string | null
-}
-
-async function progressOf(
-  client: ClusterClient,
-  moves: readonly Move[],
-): Promise<readonly Progress[]> {
-  // Ask for the reassignments first. In the other order, one that ends between the two answers would seem to have ended
-  // with its old replicas.
-  const moving = await listReassignments(client, moves)
-  const topics = await topicsNamed(
-    client,
-    moves.map(({ topic }) => topic),
-  )
-  const known = new Map<string, TopicMetadata['partitions'][number]>(
-    topics.flatMap(({ name, partitions }) =>
-      partitions.map(each => [`${name}-${each.partitionIndex}`, each]),
-    ),
-  )
-  return moves.map(move => {
-    const partition = known.get(nameOf(move))
-    if (partition === undefined) {
-      const error = `There is no partition ${nameOf(move)}.`
-      return { ...move, state: 'failed', current: [], missing: [], down: [], error }
-    }
-    const current = partition.replicaNodes
-    const missing = move.replicas.filter(id => !partition.isrNodes.includes(id))
-    const down = missing.filter(id => partition.offlineReplicas.includes(id))
-    const state = stateOf(move, current, moving.get(nameOf(move)))
-    const error =
-      state === 'elsewhere' ? `Its replicas are ${current.join(',')}, and it does not move.` : null
-    return { ...move, state, current, missing, down, error }
-  })
-}
-
-function stateOf(move: Move, current: readonly number[], moving: Moving | undefined): State {
-  if (moving !== undefined) return 'moving'
-  return current.join() === move.replicas.join() ? 'done' : 'elsewhere'
-}
-
 async function execute(
   client: ClusterClient,
   moves: readonly Move[],
@@ -176,12 +132,9 @@ async function execute(
     printLine(planJson(before))
     printLine()
   }
-  if (options.throttle !== undefined) await setThrottles(client, moves, options.throttle)
-  const outcomes = await alterReassignments(client, moves, options)
+  const rejected = await startReassignments(client, moves, options)
   const errors = new Map(
-    outcomes
-      .filter(({ errorCode }) => errorCode !== errorCodes.NONE)
-      .map(each => [nameOf(each), outcomeText(each.errorCode, each.errorMessage)]),
+    rejected.map(each => [nameOf(each), outcomeText(each.errorCode, each.errorMessage)]),
   )
   const begun = moves.filter(move => !errors.has(nameOf(move)))
   const ended =
@@ -189,7 +142,7 @@ async function execute(
       ? []
       : options.wait
         ? await waited(client, begun, options)
-        : await progressOf(client, begun)
+        : await reassignmentProgress(client, begun)
   const failed = moves
     .filter(move => errors.has(nameOf(move)))
     .map(move => ({
@@ -235,7 +188,7 @@ async function waited(
   client: ClusterClient,
   moves: readonly Move[],
   options: Pick<ReassignOptions, 'json'>,
-): Promise<readonly Progress[]> {
+): Promise<readonly ReassignmentProgress[]> {
   process.once('SIGINT', leave)
   try {
     return await untilMoved(client, moves, options)
@@ -255,12 +208,12 @@ async function untilMoved(
   client: ClusterClient,
   moves: readonly Move[],
   options: Pick<ReassignOptions, 'json'>,
-): Promise<readonly Progress[]> {
+): Promise<readonly ReassignmentProgress[]> {
   let doubts = 0
   let told = ''
   const isLive = process.stderr.isTTY === true && options.json !== true
   for (;;) {
-    const progress = await progressOf(client, moves)
+    const progress = await reassignmentProgress(client, moves)
     const moving = progress.filter(({ state }) => state === 'moving')
     const waiting = waitingText(moving)
     if (isLive) {
@@ -277,7 +230,7 @@ async function untilMoved(
 }
 
 /** Says which nodes have to come back before the reassignments can end; empty if none. */
-function waitingText(moving: readonly Progress[]): string {
+function waitingText(moving: readonly ReassignmentProgress[]): string {
   const down = [...new Set(moving.flatMap(each => each.down))].toSorted((a, b) => a - b)
   if (down.length === 0) return ''
   const blocked = moving.filter(each => each.down.length > 0).length
@@ -285,7 +238,7 @@ function waitingText(moving: readonly Progress[]): string {
   return `${count(blocked, 'partition')} ${verb} for ${formatNodes(down, null)}, which ${down.length === 1 ? 'is' : 'are'} down.`
 }
 
-function liveText(moving: readonly Progress[], moves: readonly Move[]): string {
+function liveText(moving: readonly ReassignmentProgress[], moves: readonly Move[]): string {
   const moved = `${moves.length - moving.length} of ${count(moves.length, 'partition')} moved`
   const [first] = moving
   const who = first === undefined ? '' : `${nameOf(first)} waits for ${first.missing.join(', ')}`
@@ -293,9 +246,9 @@ function liveText(moving: readonly Progress[], moves: readonly Move[]): string {
 }
 
 function printResult(
-  progress: readonly Progress[],
+  progress: readonly ReassignmentProgress[],
   options: ReassignOptions,
-  alsoMoving: readonly Progress[],
+  alsoMoving: readonly ReassignmentProgress[],
 ): void {
   if (options.json === true) {
     printJson(progress.map(({ state, ...rest }) => ({ ...rest, state })))
@@ -320,7 +273,7 @@ async function verify(
   moves: readonly Move[],
   options: ReassignOptions,
 ): Promise<void> {
-  const progress = await progressOf(client, moves)
+  const progress = await reassignmentProgress(client, moves)
   if (options.json === true) printJson(progress)
   else {
     printLine(
@@ -377,15 +330,8 @@ async function cancel(
       (topics.length === 0 || topics.includes(each.topic)) &&
       (partition === undefined || each.partition === partition),
   )
-  const outcomes = await alterReassignments(
-    client,
-    moving.map(({ topic, partition: number }) => ({ topic, partition: number, replicas: null })),
-    options,
-  )
-  // A reassignment that has ended meanwhile is not a failure.
-  const items = outcomes
-    .filter(({ errorCode }) => errorCode !== errorCodes.NO_REASSIGNMENT_IN_PROGRESS)
-    .map(each => ({ ...each, name: nameOf(each) }))
+  const outcomes = await cancelReassignments(client, moving)
+  const items = outcomes.map(each => ({ ...each, name: nameOf(each) }))
   if (items.length === 0 && options.json !== true) printLine('Nothing is being reassigned.')
   else reportOutcomes(options.json, 'Cancelled the reassignment of', items)
   await leaveThrottle(client, moving, options)

@@ -3,8 +3,9 @@ import { requireSuccess } from '@trimaran/admin/client'
 import { describeConfigs, topicResource } from '@trimaran/admin/configs'
 import { NodeRound } from '@trimaran/admin/node-round'
 import type { Move } from '@trimaran/admin/reassign-plan'
-import { alterReassignments, listReassignments } from '@trimaran/admin/reassignments'
-import { endThrottle, setThrottles, topicsOf } from '@trimaran/admin/replication-throttles'
+import { startReassignments } from '@trimaran/admin/reassignment-control'
+import { listReassignments } from '@trimaran/admin/reassignments'
+import { endThrottle, topicsOf } from '@trimaran/admin/replication-throttles'
 import type { ClusterClient, Metadata } from '@trimaran/client'
 import { outcomeText } from '@trimaran/client/outcome'
 import { nameOf } from '@trimaran/client/partition-name'
@@ -146,9 +147,7 @@ export async function startMoves(
   moves: readonly Move[],
   throttle: number | undefined,
 ): Promise<void> {
-  if (throttle !== undefined) await setThrottles(client, moves, throttle)
-  const outcomes = await alterReassignments(client, moves)
-  const refused = outcomes.filter(({ errorCode }) => errorCode !== errorCodes.NONE)
+  const refused = await startReassignments(client, moves, { throttle })
   if (throttle !== undefined) await endThrottle(client, topicsOf(moves))
   const [first] = refused
   if (first === undefined) return

@@ -1,7 +1,8 @@
 import { requireSuccess } from '@trimaran/admin/client'
 import { electLeaders } from '@trimaran/admin/partitions'
 import { currentMoves, planJson, propose, type Move } from '@trimaran/admin/reassign-plan'
-import { alterReassignments, listReassignments } from '@trimaran/admin/reassignments'
+import { cancelReassignments } from '@trimaran/admin/reassignment-control'
+import { listReassignments } from '@trimaran/admin/reassignments'
 import {
   endThrottle,
   removeThrottle,
@@ -168,14 +169,7 @@ const cancelMoves = action({
   },
   async run({ client }, scope) {
     const moving = await movingIn(client, scope)
-    const outcomes = await alterReassignments(
-      client,
-      moving.map(each => ({ ...each, replicas: null })),
-    )
-    // A move that has ended meanwhile is no failure.
-    const cancelled = outcomes.filter(
-      each => each.errorCode !== errorCodes.NO_REASSIGNMENT_IN_PROGRESS,
-    )
+    const cancelled = await cancelReassignments(client, moving)
     for (const each of cancelled) requireSuccess(each)
     await endThrottle(client, topicsOf(moving))
     return { sentence: `Cancelled the move of ${counted(cancelled.length, 'partition')}.` }

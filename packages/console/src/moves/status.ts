@@ -1,7 +1,13 @@
 import { brokerResource, describeConfigs } from '@trimaran/admin/configs'
 import { NodeRound } from '@trimaran/admin/node-round'
 import { byPartition } from '@trimaran/admin/partitions'
-import { listReassignments, type Moving } from '@trimaran/admin/reassignments'
+import { copyProgress } from '@trimaran/admin/reassignment-control'
+import {
+  listReassignments,
+  originalReplicas,
+  targetReplicas,
+  type Moving,
+} from '@trimaran/admin/reassignments'
 import { rateKeys } from '@trimaran/admin/replication-throttles'
 import type { Metadata } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
@@ -34,9 +40,6 @@ export const unpreferredOf = (partitions: readonly PlacedPartition[]) =>
     .filter(({ leader, replicas }) => leader !== replicas[0])
     .map(each => ({ ...each, isElectable: each.isr.includes(each.replicas[0] ?? -1) }))
 
-export const targetOf = ({ replicas, removing }: Moving): number[] =>
-  replicas.filter(id => !removing.includes(id))
-
 export const nodeIdsOf = ({ brokers }: Metadata): number[] =>
   brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
 
@@ -61,14 +64,15 @@ function progressOf(
   live: readonly number[],
   sizes: Sizes,
 ) {
-  const from = move.replicas.filter(id => !move.adding.includes(id))
-  const to = targetOf(move)
+  const from = originalReplicas(move)
+  const to = targetReplicas(move)
   // DESCRIBE on the cluster shows a move, but not the ISR of a topic that the user may not describe.
   const isr = known ?? from
   const bytes = bytesOf(sizes, move, from)
-  const copied = move.adding.map(id =>
-    isr.includes(id) ? (bytes ?? 0) : Math.min(bytes ?? 0, bytesOf(sizes, move, [id]) ?? 0),
+  const replicaBytes = move.adding.map(
+    id => (isr.includes(id) ? bytes : bytesOf(sizes, move, [id])) ?? 0,
   )
+  const copy = bytes === null ? null : copyProgress(bytes, replicaBytes)
   const waitsFor = to.filter(id => !isr.includes(id))
   return {
     topic: move.topic,
@@ -77,8 +81,8 @@ function progressOf(
     to,
     waitsFor,
     down: waitsFor.filter(id => !live.includes(id)),
-    totalBytes: bytes === null ? null : bytes * move.adding.length,
-    copiedBytes: bytes === null ? null : copied.reduce((sum, each) => sum + each, 0),
+    totalBytes: copy?.totalBytes ?? null,
+    copiedBytes: copy?.copiedBytes ?? null,
   }
 }
 

@@ -20,6 +20,7 @@ import type { Script } from '../script.ts'
 import { knownTopic } from './groups.ts'
 import { byPartition, type PartitionOutcome } from '@trimaran/admin/partitions'
 import { clearThrottles, setThrottles, topicsOf } from '@trimaran/admin/replication-throttles'
+import { reassignmentState, startReassignments } from '@trimaran/admin/reassignment-control'
 import { listReassignments, alterReassignments } from '@trimaran/admin/reassignments'
 import { permittedTopics } from '@trimaran/admin/client'
 
@@ -175,10 +176,10 @@ async function execute(
     await setThrottles(client, plan, throttle)
     printLine(`The inter-broker throttle limit was set to ${throttle} B/s`)
   }
-  const outcomes = await alterReassignments(client, plan, {
+  const rejected = await startReassignments(client, plan, {
     disallowReplicationFactorChange: options.has('disallow-replication-factor-change'),
   })
-  checkOutcomes(outcomes, 'Error reassigning partition(s):')
+  checkOutcomes(rejected, 'Error reassigning partition(s):')
   printLine(`Successfully started partition reassignment${plural(plan)} for ${names(plan)}`)
 }
 
@@ -199,13 +200,13 @@ async function verify(
   printLine('Status of partition reassignment:')
   for (const move of plan) {
     const name = nameOf(move)
-    const replicas = now.get(name)?.replicas.join(',') ?? ''
-    const target = move.replicas.join(',')
-    if (moving.has(name)) printLine(`Reassignment of partition ${name} is still in progress.`)
-    else if (replicas === target) printLine(`Reassignment of partition ${name} is completed.`)
+    const current = now.get(name)?.replicas ?? []
+    const state = reassignmentState(move.replicas, current, moving.has(name))
+    if (state === 'moving') printLine(`Reassignment of partition ${name} is still in progress.`)
+    else if (state === 'done') printLine(`Reassignment of partition ${name} is completed.`)
     else
       printLine(
-        `There is no active reassignment of partition ${name}, but replica set is ${replicas} rather than ${target}.`,
+        `There is no active reassignment of partition ${name}, but replica set is ${current.join(',')} rather than ${move.replicas.join(',')}.`,
       )
   }
   printLine('')
@@ -221,6 +222,7 @@ async function cancel(
   const active = plan.filter(move => moving.has(nameOf(move)))
   if (active.length === 0) printLine('None of the specified partition reassignments are active.')
   else {
+    // Unlike `cancelReassignments`, Kafka's tool fails for a reassignment that has just completed.
     const outcomes = await alterReassignments(
       client,
       active.map(move => ({ ...move, replicas: null })),

@@ -1,0 +1,103 @@
+/** Starts and cancels reassignments, and reports their progress. */
+import type { AssignedPartition, ClusterClient } from '@trimaran/client'
+import { nameOf, partitionName } from '@trimaran/client/partition-name'
+import { errorCodes } from '@trimaran/protocol'
+import type { PartitionOutcome } from './partitions.ts'
+import type { Move } from './reassign-plan.ts'
+import { alterReassignments, listReassignments } from './reassignments.ts'
+import { setThrottles, topicsOf } from './replication-throttles.ts'
+
+export interface StartOptions {
+  /** Bytes per second for each broker. The caller removes the throttle with `endThrottle`. */
+  readonly throttle?: number | undefined
+  readonly disallowReplicationFactorChange?: boolean
+}
+
+/** Starts the reassignments of a plan, and returns those that the controller rejected. */
+export async function startReassignments(
+  client: ClusterClient,
+  plan: readonly Move[],
+  options: StartOptions = {},
+): Promise<PartitionOutcome[]> {
+  // The throttle comes first, so that no replica starts to copy at full speed.
+  if (options.throttle !== undefined) await setThrottles(client, plan, options.throttle)
+  const outcomes = await alterReassignments(client, plan, options)
+  return outcomes.filter(({ errorCode }) => errorCode !== errorCodes.NONE)
+}
+
+/** Cancels reassignments. One that has already completed is not an error and has no outcome. */
+export async function cancelReassignments(
+  client: ClusterClient,
+  partitions: readonly AssignedPartition[],
+): Promise<PartitionOutcome[]> {
+  const outcomes = await alterReassignments(
+    client,
+    partitions.map(({ topic, partition }) => ({ topic, partition, replicas: null })),
+  )
+  return outcomes.filter(({ errorCode }) => errorCode !== errorCodes.NO_REASSIGNMENT_IN_PROGRESS)
+}
+
+/** `elsewhere`: no reassignment is in progress, but the replicas differ from the target. */
+export type ReassignmentState = 'done' | 'moving' | 'elsewhere'
+
+/** The order of the replicas matters, because the first one is the preferred leader. */
+export function reassignmentState(
+  target: readonly number[],
+  current: readonly number[],
+  isInProgress: boolean,
+): ReassignmentState {
+  if (isInProgress) return 'moving'
+  return current.join() === target.join() ? 'done' : 'elsewhere'
+}
+
+export interface ReassignmentProgress extends Move {
+  readonly state: ReassignmentState | 'failed'
+  readonly current: readonly number[]
+  /** Target replicas that are not in the ISR. */
+  readonly missing: readonly number[]
+  /** Those of `missing` that are offline. */
+  readonly down: readonly number[]
+  readonly error: string | null
+}
+
+/** Compares a plan with the cluster. Throws if one of its topics does not exist. */
+export async function reassignmentProgress(
+  client: ClusterClient,
+  plan: readonly Move[],
+): Promise<ReassignmentProgress[]> {
+  // List the reassignments before reading the metadata. In the other order, one that completes
+  // between the two requests would appear to have kept its old replicas.
+  const inProgress = await listReassignments(client, plan)
+  const topics = await Promise.all(topicsOf(plan).map(name => client.topic(name)))
+  const known = new Map(
+    topics.flatMap(({ name, partitions }) =>
+      partitions.map(each => [partitionName(name ?? '', each.partitionIndex), each]),
+    ),
+  )
+  return plan.map(move => {
+    const partition = known.get(nameOf(move))
+    if (partition === undefined) {
+      const error = `There is no partition ${nameOf(move)}.`
+      return { ...move, state: 'failed', current: [], missing: [], down: [], error }
+    }
+    const current = partition.replicaNodes
+    const missing = move.replicas.filter(id => !partition.isrNodes.includes(id))
+    const down = missing.filter(id => partition.offlineReplicas.includes(id))
+    const state = reassignmentState(move.replicas, current, inProgress.has(nameOf(move)))
+    const error =
+      state === 'elsewhere' ? `Its replicas are ${current.join(',')}, and it does not move.` : null
+    return { ...move, state, current, missing, down, error }
+  })
+}
+
+/** Sums the progress of a partition's new replicas, given the size of the source and of each. */
+export function copyProgress(
+  sourceBytes: number,
+  replicaBytes: readonly number[],
+): { readonly copiedBytes: number; readonly totalBytes: number } {
+  return {
+    // The sizes are sampled at different times, so a new replica can appear larger than its source.
+    copiedBytes: replicaBytes.reduce((sum, bytes) => sum + Math.min(sourceBytes, bytes), 0),
+    totalBytes: sourceBytes * replicaBytes.length,
+  }
+}
