@@ -4,6 +4,7 @@ import {
   type ClusterClient,
   type TopicMetadata,
 } from '@trimaran/client'
+import { withDetails } from '@trimaran/client/error-details'
 import { denialText, isDenial } from '@trimaran/client/outcome'
 import { printable } from '@trimaran/common/printable'
 import { CliError } from '@trimaran/common/tool'
@@ -43,6 +44,7 @@ export class ResponseError extends CliError {
     const errorMessage = reasonOf(status)
     super(printable(outcomeText(errorCode, errorMessage)))
     this.status = { errorCode, errorMessage }
+    withDetails(this, { errorCode, topic: status.topic ?? status.name ?? status.resourceName })
   }
 }
 

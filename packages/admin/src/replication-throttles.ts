@@ -1,5 +1,6 @@
 import { errorCodes } from '@trimaran/protocol'
 import { type ClusterClient, outcomeText } from '@trimaran/client'
+import { withDetails } from '@trimaran/client/error-details'
 import { nameOf } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
 import type { ResponseStatus } from './client.ts'
@@ -147,5 +148,7 @@ function check(verb: string, responses: readonly ResponseStatus[]): void {
   const failed = responses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
   if (failed === undefined) return
   const why = outcomeText(failed.errorCode, failed.errorMessage ?? null)
-  throw new CliError(`The throttle cannot be ${verb}: ${why}`)
+  throw withDetails(new CliError(`The throttle cannot be ${verb}: ${why}`), {
+    errorCode: failed.errorCode,
+  })
 }

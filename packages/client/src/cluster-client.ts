@@ -13,6 +13,7 @@ import {
 } from '@trimaran/protocol'
 import type { Dial } from './channel.ts'
 import { KafkaConnection, type ConnectOptions } from './connection.ts'
+import { withDetails } from './error-details.ts'
 import {
   BrokerCertificateError,
   ClientError,
@@ -386,9 +387,12 @@ export class ClusterClient {
         const missing = errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
         if (missing && !allowAutoTopicCreation)
           throw new ClientError(`There is no topic "${name}".`, { kind: 'noTopic', topic: name })
-        throw new RetriableError(
-          outcomeText(errorCode, null, { topic: name }),
-          errorInfo(errorCode).retriable,
+        throw withDetails(
+          new RetriableError(
+            outcomeText(errorCode, null, { topic: name }),
+            errorInfo(errorCode).retriable,
+          ),
+          { errorCode, topic: name },
         )
       }
       return topic
@@ -408,9 +412,12 @@ export class ClusterClient {
     )
     const found = response.coordinators[0] ?? response
     if (found.errorCode !== errorCodes.NONE) {
-      throw new RetriableError(
-        outcomeText(found.errorCode, found.errorMessage, { group: key, transactionalId: key }),
-        errorInfo(found.errorCode).retriable,
+      throw withDetails(
+        new RetriableError(
+          outcomeText(found.errorCode, found.errorMessage, { group: key, transactionalId: key }),
+          errorInfo(found.errorCode).retriable,
+        ),
+        { errorCode: found.errorCode },
       )
     }
     this.#addresses.set(found.nodeId, { host: found.host, port: found.port })

@@ -61,6 +61,13 @@ export class BrokerCertificateError extends ClientError {
   }
 }
 
+/** The broker has rejected the SASL credentials or mechanism. */
+export class SaslRejectedError extends ClientError {
+  constructor(message: string) {
+    super(message, { kind: 'authentication' })
+  }
+}
+
 export const authenticationError = (message: string): ClientError =>
   new ClientError(message, { kind: 'authentication' })
 

@@ -11,6 +11,7 @@ import {
 import { assign, type AssignorName, isAssignor } from './assignors.ts'
 import type { KafkaConnection } from './connection.ts'
 import type { ClusterClient } from './cluster-client.ts'
+import { withDetails } from './error-details.ts'
 import { ClientError, ConnectionError, RetriableError } from './errors.ts'
 import { isDenial, outcomeText } from './outcome.ts'
 import { type AssignedPartition, partitionName } from './partition-name.ts'
@@ -323,9 +324,12 @@ export async function fetchCommittedOffsets(
     })
     const group = response.groups[0] ?? response
     if (group.errorCode !== errorCodes.NONE)
-      throw new RetriableError(
-        outcomeText(group.errorCode, null, { group: groupId }),
-        errorInfo(group.errorCode).retriable,
+      throw withDetails(
+        new RetriableError(
+          outcomeText(group.errorCode, null, { group: groupId }),
+          errorInfo(group.errorCode).retriable,
+        ),
+        { errorCode: group.errorCode },
       )
     return group.topics.flatMap(topic => {
       const name =
@@ -372,7 +376,7 @@ export async function commitOffsets(
       if (errorCode === undefined) continue
       const topic = name || metadata.topics.find(each => each.topicId === topicId)?.name
       const text = outcomeText(errorCode, null, { topic, group: groupId })
-      if (isDenial(errorCode)) throw new ClientError(text)
+      if (isDenial(errorCode)) throw withDetails(new ClientError(text), { errorCode, topic })
       const retriable =
         errorInfo(errorCode).retriable && errorCode !== errorCodes.REBALANCE_IN_PROGRESS
       throw new RetriableError(text, retriable)

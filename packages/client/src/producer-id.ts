@@ -1,6 +1,7 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { ClusterClient } from './cluster-client.ts'
 import type { Identity } from './coordinator-link.ts'
+import { withDetails } from './error-details.ts'
 import { ClientError, ConnectionError } from './errors.ts'
 import { outcomeText } from './outcome.ts'
 
@@ -15,7 +16,10 @@ export const newProducerId = (client: ClusterClient, topic: string): Promise<Ide
     if (errorCode !== errorCodes.CLUSTER_AUTHORIZATION_FAILED)
       throw new ConnectionError(outcomeText(errorCode))
     // A broker gives an id to a user that may write to any topic.
-    throw new ClientError(
-      outcomeText(errorCode, `Not authorized to write to topic ${topic}, or to any other`),
+    throw withDetails(
+      new ClientError(
+        outcomeText(errorCode, `Not authorized to write to topic ${topic}, or to any other`),
+      ),
+      { errorCode },
     )
   })

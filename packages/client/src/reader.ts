@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { fetchedRecords, type AbortedTransaction, type FetchedRecord } from './fetched-records.ts'
 import type { ClusterClient, TopicMetadata } from './cluster-client.ts'
+import { withDetails } from './error-details.ts'
 import { ClientError, ConnectionError } from './errors.ts'
 import { requestOffsets } from './list-offsets.ts'
 import { outcomeText } from './outcome.ts'
@@ -52,7 +53,10 @@ export async function listOffsets(
       for (const { partition, errorCode, offset } of results) {
         if (errorCode === errorCodes.NONE) found.set(partition, offset)
         else if (!errorInfo(errorCode).retriable)
-          throw new ClientError(`${topic}-${partition}: ${outcomeText(errorCode, null, { topic })}`)
+          throw withDetails(
+            new ClientError(`${topic}-${partition}: ${outcomeText(errorCode, null, { topic })}`),
+            { errorCode, topic },
+          )
       }
     }
     if (found.size < partitions.length)

@@ -1,9 +1,5 @@
-import {
-  ClientError,
-  type ClientOptions,
-  type ClientSecurity,
-  ClusterClient,
-} from '@trimaran/client'
+import { type ClientOptions, type ClientSecurity, ClusterClient } from '@trimaran/client'
+import { SaslRejectedError } from '@trimaran/client/errors'
 import type { PasswordLogin } from '@trimaran/client/security'
 import type { Account } from './host.ts'
 import { clientId } from './scopes.ts'
@@ -12,12 +8,6 @@ type Mechanism = PasswordLogin['mechanism']
 
 /** These come first that do not show the password to the broker. */
 export const passwordMechanisms: readonly Mechanism[] = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN']
-
-/** A refused certificate is a problem of the same kind, but not the user's. */
-const isRefusedLogin = (error: unknown): boolean =>
-  error instanceof ClientError &&
-  error.problem.kind === 'authentication' &&
-  /^The login to | does not take /.test(error.message)
 
 /**
  * Lets a broker check a password. A user may have one for only some mechanisms, so each is tried. Returns the security
@@ -37,7 +27,8 @@ export async function logInOver(
       await client.anyBroker()
       return security
     } catch (error) {
-      if (!isRefusedLogin(error)) throw error
+      // Other authentication errors, such as a rejected certificate, are not the user's fault.
+      if (!(error instanceof SaslRejectedError)) throw error
     } finally {
       await client.close()
     }

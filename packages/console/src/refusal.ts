@@ -1,4 +1,5 @@
 import { ResponseError } from '@trimaran/admin/client'
+import { detailsOf } from '@trimaran/client/error-details'
 import { ClientError, ConnectionError, RetriableError } from '@trimaran/client/errors'
 import { CliError } from '@trimaran/common/tool'
 import { errorCodes } from '@trimaran/protocol'
@@ -29,21 +30,12 @@ export class Refusal extends Error {
 export const denied = (need: Need): Refusal =>
   new Refusal(403, `You may not do this: it needs ${needText(need)}.`, needText(need))
 
-const deniedTypes = {
-  TOPIC_AUTHORIZATION_FAILED: 'topic',
-  GROUP_AUTHORIZATION_FAILED: 'group',
-  CLUSTER_AUTHORIZATION_FAILED: 'cluster',
-  TRANSACTIONAL_ID_AUTHORIZATION_FAILED: 'transactionalId',
-} as const satisfies Partial<Record<keyof typeof errorCodes, ResourceType>>
-
-/** The errors of the client carry Kafka's name of the code only in their message, at its beginning or end. */
-function deniedTypeOf(error: Error): ResourceType | undefined {
-  return Object.entries(deniedTypes).find(([name]) =>
-    error instanceof ResponseError
-      ? error.status.errorCode === errorCodes[name as keyof typeof deniedTypes]
-      : error.message.startsWith(name) || error.message.includes(`(${name})`),
-  )?.[1]
-}
+const deniedTypes: ReadonlyMap<number, ResourceType> = new Map([
+  [errorCodes.TOPIC_AUTHORIZATION_FAILED, 'topic'],
+  [errorCodes.GROUP_AUTHORIZATION_FAILED, 'group'],
+  [errorCodes.CLUSTER_AUTHORIZATION_FAILED, 'cluster'],
+  [errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, 'transactionalId'],
+])
 
 const notFoundCodes: ReadonlySet<number> = new Set([
   errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
@@ -65,10 +57,11 @@ export function refusalOf(error: unknown, needs: readonly Need[] = []): Refusal 
   const isExpected =
     error instanceof CliError || error instanceof ConnectionError || error instanceof RetriableError
   if (!isExpected) return null
-  const type = deniedTypeOf(error)
+  const { errorCode = errorCodes.NONE, topic } = detailsOf(error) ?? {}
+  const type = deniedTypes.get(errorCode)
   if (type === undefined) return new Refusal(statusOf(error), error.message)
   const candidates = needs.filter(need => need[1] === type)
-  const named = candidates.filter(([, , name]) => name && error.message.includes(`[${name}]`))
+  const named = candidates.filter(([, , name]) => type === 'topic' && name && name === topic)
   const missing = (named.length > 0 ? named : candidates).slice(0, 3).map(needText).join(' and ')
   if (missing === '') return new Refusal(403, error.message)
   return new Refusal(403, `You may not do this: it needs ${missing}.`, missing)

@@ -1,6 +1,6 @@
 import { printable } from '@trimaran/common/printable'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
-import { authenticationError, protocolMismatch } from '../errors.ts'
+import { authenticationError, protocolMismatch, SaslRejectedError } from '../errors.ts'
 import { commonVersion, type Greeting, type Versions } from '../greeting.ts'
 import type { BearerLogin, PasswordLogin } from '../security.ts'
 import { LoginFailure, type Mechanism } from './mechanism.ts'
@@ -35,7 +35,7 @@ export async function logIn(greeting: Greeting, versions: Versions, login: Login
   } catch (error) {
     if (!(error instanceof LoginFailure)) throw error
     const reason = printable(error.message.slice(0, reasonCharsMax)).replace(/\.$/, '')
-    throw authenticationError(
+    throw new SaslRejectedError(
       `The login to ${greeting.name} has failed: ${reason}. ${advice(login)}`,
     )
   }
@@ -53,7 +53,7 @@ async function shakeHands(greeting: Greeting, mechanism: string, version: number
   const { errorCode, mechanisms } = await greeting.ask(apis.saslHandshake, version, { mechanism })
   if (errorCode === errorCodes.NONE) return
   if (errorCode === errorCodes.UNSUPPORTED_SASL_MECHANISM) {
-    throw authenticationError(
+    throw new SaslRejectedError(
       `${greeting.name} does not take ${mechanism}. Set sasl.mechanism to one that it takes: ${printable(mechanisms.join(', '))}.`,
     )
   }

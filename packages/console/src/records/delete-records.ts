@@ -1,6 +1,7 @@
 /** Deletes the oldest records of a topic: all, those before a time, or those before an offset. */
 import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { ClientError, outcomeText } from '@trimaran/client'
+import { withDetails } from '@trimaran/client/error-details'
 import { shellWord } from '@trimaran/common'
 import { counted, figure, someOf } from '@trimaran/journal/words'
 import { errorCodes } from '@trimaran/protocol'
@@ -117,8 +118,11 @@ export const deleteRecords = action({
     const [first] = failed
     if (first === undefined) return { sentence }
     const places = `${failed.length === 1 ? 'partition' : 'partitions'} ${someOf(failed.map(([partition]) => String(partition)))}`
-    throw new ClientError(
-      `${done.length === 0 ? '' : `${sentence} `}It has failed in ${places}: ${outcomeText(first[1].errorCode, null, { topic })}`,
+    throw withDetails(
+      new ClientError(
+        `${done.length === 0 ? '' : `${sentence} `}It has failed in ${places}: ${outcomeText(first[1].errorCode, null, { topic })}`,
+      ),
+      { errorCode: first[1].errorCode, topic },
     )
   },
 })

@@ -7,10 +7,13 @@ import {
   type OutgoingRecord,
 } from '@trimaran/client'
 import { decoded, encodings } from '@trimaran/client/encodings'
+import { withDetails } from '@trimaran/client/error-details'
+import { outcomeText } from '@trimaran/client/outcome'
 import { fieldsOf } from '@trimaran/client/record-line'
 import { printableJson } from '@trimaran/common/printable'
 import { shellWord } from '@trimaran/common'
 import { counted, figure, sizeText } from '@trimaran/journal/words'
+import { errorCodes } from '@trimaran/protocol'
 import { equalCommand } from '../equal-command.ts'
 import { integer, listOf, nullable, oneOf, optional, shape, text, type Input } from '../input.ts'
 import { Refusal } from '../refusal.ts'
@@ -159,7 +162,13 @@ async function send(visit: Visit, { topic, partition }: Target, record: Outgoing
   await producer.send(record, partition)
   await producer.flush()
   const { error, partition: stored, baseOffset: offset } = await delivered.promise
-  if (error !== null) throw new ClientError(`The record was not acknowledged: ${error}`)
+  if (error !== null) {
+    const failure = new ClientError(`The record was not acknowledged: ${error}`)
+    // The producer's public API reports a failed delivery only as text.
+    const errorCode = errorCodes.TOPIC_AUTHORIZATION_FAILED
+    const isDenied = error === outcomeText(errorCode, null, { topic })
+    throw isDenied ? withDetails(failure, { errorCode, topic }) : failure
+  }
   return {
     sentence: `The record is at offset ${figure(offset)} of partition ${stored} of ${topic}.`,
     partition: stored,

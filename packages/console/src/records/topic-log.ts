@@ -9,6 +9,7 @@ import {
   type ClusterClient,
   type TopicMetadata,
 } from '@trimaran/client'
+import { withDetails } from '@trimaran/client/error-details'
 import { requestOffsets } from '@trimaran/client/list-offsets'
 import { figure, sizeText } from '@trimaran/journal/words'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
@@ -159,7 +160,10 @@ export class TopicLog {
 
   #refused(errorCode: number): Unread {
     if (errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED)
-      throw new ClientError(outcomeText(errorCode, null, { topic: this.name }))
+      throw withDetails(new ClientError(outcomeText(errorCode, null, { topic: this.name })), {
+        errorCode,
+        topic: this.name,
+      })
     const isGone = errorCode === errorCodes.OFFSET_OUT_OF_RANGE
     return { why: `the leader answers ${errorInfo(errorCode).name}`, isGone, isLasting: isGone }
   }
