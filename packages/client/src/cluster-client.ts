@@ -15,7 +15,9 @@ import type { Dial } from './channel.ts'
 import { KafkaConnection, type ConnectOptions } from './connection.ts'
 import { withDetails } from './error-details.ts'
 import {
+  BadAddressError,
   BrokerCertificateError,
+  BrokersDownError,
   ClientError,
   ConnectionError,
   isSecurityError,
@@ -178,9 +180,10 @@ export class ClusterClient {
       if (mismatch !== null) throw mismatch
     }
     const reasons = new Set(failures.map(error => error.message))
-    throw new ClientError(`No broker can be reached (${[...reasons].join('; ')}).`, {
-      kind: 'unreachable',
-    })
+    const message = `No broker can be reached (${[...reasons].join('; ')}).`
+    throw failures.every(error => error instanceof BadAddressError)
+      ? new ClientError(message, { kind: 'unreachable' })
+      : new BrokersDownError(message, { kind: 'unreachable' })
   }
 
   /** Until a broker has accepted the credentials, a failed login would fail at all of them. */

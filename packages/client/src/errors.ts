@@ -5,6 +5,9 @@ export class ConnectionError extends Error {
   override readonly name = 'ConnectionError'
 }
 
+/** The host is unknown or unreachable, or the port is not a Kafka listener. */
+export class BadAddressError extends ConnectionError {}
+
 /** A broker that waits for its quorum holds the first request for a while, and then closes the connection. */
 export class NotServingError extends ConnectionError {}
 
@@ -53,6 +56,9 @@ export class RetriableError extends Error {
     this.retriable = retriable
   }
 }
+
+/** No broker is reachable, but at least one address may belong to a broker that is starting. */
+export class BrokersDownError extends ClientError {}
 
 /** The client has rejected one broker's certificate. Other brokers may have a valid one. */
 export class BrokerCertificateError extends ClientError {

@@ -14,7 +14,7 @@ import {
   type Encodable,
   type Struct,
 } from '@trimaran/protocol'
-import { ConnectionError, protocolMismatch, type ClientError } from './errors.ts'
+import { BadAddressError, ConnectionError, protocolMismatch, type ClientError } from './errors.ts'
 
 /** The versions that a broker serves, by api key. */
 export type Versions = ReadonlyMap<number, { readonly min: number; readonly max: number }>
@@ -59,7 +59,7 @@ export function nextAnswer(frames: FrameReader, name: string): Buffer | null {
     if (!(error instanceof FramingError)) throw error
     // These are the first bytes of a TLS alert.
     if (error.frameBytes >>> 16 === 0x1503) throw tlsAt(name)
-    throw new ConnectionError(
+    throw new BadAddressError(
       `${name} sent a frame of ${error.frameBytes} bytes: this is not a Kafka listener`,
     )
   }

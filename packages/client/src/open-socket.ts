@@ -4,6 +4,7 @@ import type { HostPort } from '@trimaran/common'
 import { printable } from '@trimaran/common/printable'
 import {
   authenticationError,
+  BadAddressError,
   BrokerCertificateError,
   ConnectionError,
   protocolMismatch,
@@ -72,7 +73,7 @@ function failureOf(name: string, socket: Socket, error: NodeJS.ErrnoException): 
     return new TurnedAwayError(`${name} closed the connection`)
   if ((socket as Partial<TLSSocket>).authorizationError) return distrustOf(name, error)
   if (/WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG/.test(error.code ?? '')) return noTlsAt(name)
-  return tlsRefusalOf(name, error) ?? new ConnectionError(`${name}: ${error.message}`)
+  return tlsRefusalOf(name, error) ?? new BadAddressError(`${name}: ${error.message}`)
 }
 
 export const noTlsAt = (name: string): ClientError =>

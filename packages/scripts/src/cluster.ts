@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { textOfFile } from '@trimaran/common/text-file'
 import type { ClientSecurity, ClusterClient } from '@trimaran/client'
-import { isSecurityError } from '@trimaran/client/errors'
+import { BrokersDownError, isSecurityError } from '@trimaran/client/errors'
 import { CliError } from '@trimaran/common/tool'
 import {
   readClientProperties,
@@ -121,8 +121,6 @@ export function readText(path: string): string {
 /** Kafka's clients try to reach a broker for a minute. Scripts count on it: they start a broker and go on at once. */
 const patienceMs = 60_000
 const pauseMs = 100
-/** Errors of a host on which the broker does not listen yet. An unknown host is not waited for. */
-const notYet = /refused|answer|closed|reset/
 
 /**
  * Runs `work` with a client of the cluster that the options name, as soon as one of its brokers answers. `waitMs` is
@@ -177,7 +175,7 @@ export async function untilReached(
       return
     } catch (error) {
       const message = messageOf(error)
-      const mayCome = notYet.test(message) && !client.isClosed && !isSecurityError(error)
+      const mayCome = error instanceof BrokersDownError && !client.isClosed
       if (!mayCome || performance.now() >= deadlineMs) throw error
       if (!isTold) process.stderr.write(`WARN ${message} Waiting for it.\n`)
       isTold = true
