@@ -1,12 +1,12 @@
-/** Builds docs/reference/exports.md, which lists every exported name with the beginning of its docstring. */
+/** Builds docs/reference/exports.md: every export, with the first sentence of its doc comment. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileOf, publicEntries } from './entries.ts'
 
 interface Declared {
   readonly kind: string
-  /** The first sentence of the docstring, or an empty string if there is none. */
-  readonly words: string
+  /** The first sentence of the doc comment, or an empty string if there is none. */
+  readonly summary: string
 }
 
 const declaration =
@@ -15,14 +15,14 @@ const declaration =
 const firstSentence = (comment: string): string =>
   /^.*?\.(?=\s|$)|^.*$/.exec(comment.replace(/\s*\n\s*\*\s?/g, ' ').trim())?.[0] ?? ''
 
-/** Follows imports to the declaration of a name: several modules may declare the same one, such as `test`. */
+/** Follows imports to a declaration, because several modules may declare the same name. */
 function declarationOf(directory: string, file: string, local: string): Declared | undefined {
   const read = (name: string): string => readFileSync(join(directory, `${name}.d.ts`), 'utf8')
   const text = read(file)
   const own = [...text.matchAll(declaration)]
     .filter(([, , , name]) => name === local)
-    .map(([, comment = '', kind = '']) => ({ kind, words: firstSentence(comment) }))
-  if (own.length > 0) return own.find(({ words }) => words !== '') ?? own[0]
+    .map(([, comment = '', kind = '']) => ({ kind, summary: firstSentence(comment) }))
+  if (own.length > 0) return own.find(({ summary }) => summary !== '') ?? own[0]
   for (const [, list = '', from = ''] of text.matchAll(
     /^import \{([^}]*)\} from "\.\/(.*)\.js"/gm,
   )) {
@@ -36,7 +36,7 @@ function declarationOf(directory: string, file: string, local: string): Declared
   return undefined
 }
 
-/** Returns the names that a module exports, by `export { A, type B, C as D }` or `export declare class E`. */
+/** Reads both `export { A, type B, C as D }` and `export declare class E`. */
 function exportedBy(text: string): { readonly name: string; readonly local: string }[] {
   const listed = [...text.matchAll(/^export (?:type )?\{([^}]*)\}/gm)].flatMap(([, list = '']) =>
     list.split(',').map(each => each.trim().replace(/^type /, '')),
@@ -57,16 +57,17 @@ function exportedBy(text: string): { readonly name: string; readonly local: stri
 /** Describes a name that the package re-exports from the test runner. */
 const reexported = (name: string): Declared => ({
   kind: 'const',
-  words: name === 'expect' ? 'That of the test runner.' : '',
+  summary: name === 'expect' ? 'Re-exported from the test runner.' : '',
 })
 
 const introduction = `# Exports
 
-Every name that the package \`trimaran\` exports. Names are added in later releases, and none is taken away. [Testing](/docs/testing/test-clusters.md) shows
-the usual ones at work.
+Every name that the \`trimaran\` package exports. Releases add exports but never remove them. See the
+[API report](api-report.md) for signatures and [Test clusters](/docs/testing/test-clusters.md)
+for examples.
 `
 
-/** Returns the page and the names that lack a docstring. */
+/** Returns the page and the names that lack a doc comment. */
 export function exportsPage(directory: string): {
   readonly page: string
   readonly missing: string[]
@@ -77,12 +78,13 @@ export function exportsPage(directory: string): {
     const rows = exportedBy(text)
       .toSorted((a, b) => (a.name < b.name ? -1 : 1))
       .map(({ name, local }) => {
-        const { kind, words } = declarationOf(directory, fileOf(subpath), local) ?? reexported(name)
-        if (words === '') missing.push(`${subpath}: ${name}`)
-        return `| \`${name}\` | ${kind} | ${words.replaceAll('|', '\\|')} |`
+        const { kind, summary } =
+          declarationOf(directory, fileOf(subpath), local) ?? reexported(name)
+        if (summary === '') missing.push(`${subpath}: ${name}`)
+        return `| \`${name}\` | ${kind} | ${summary.replaceAll('|', '\\|')} |`
       })
     const heading = `## \`trimaran${subpath.slice(1)}\``
-    return [heading, '', '| name | kind | |', '|---|---|---|', ...rows].join('\n')
+    return [heading, '', '| Name | Kind | Description |', '|---|---|---|', ...rows].join('\n')
   })
   return { page: `${introduction}\n${sections.join('\n\n')}\n`, missing }
 }

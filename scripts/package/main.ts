@@ -1,19 +1,27 @@
 /**
- *   node scripts/package/main.ts           builds generated/, unless it is up to date
- *   node scripts/package/main.ts --docs    and writes docs/reference/exports.md
- *   node scripts/package/main.ts --check   and fails if that page or the root manifest is not what the sources give,
- *                                          or if the console's page is above its budget
+ * Builds the package into generated/, unless it is up to date.
+ *
+ *   --docs   also writes the exports page and the API report
+ *   --check  also fails if those pages or the root manifest are out of date, or if the console's
+ *            page exceeds its size budget
  */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { generated, root } from './entries.ts'
+import { fileOf, generated, publicEntries, root } from './entries.ts'
 import { exportsPage } from './exports-page.ts'
 import { manifestIn, manifestProblems } from './manifest.ts'
 import { budgetProblems, pageSizes } from './page-budget.ts'
 import { unlessBuilt } from './stamp.ts'
 
-const exportsFile = join(root, 'docs/reference/exports.md')
+async function buildApiReport(): Promise<string> {
+  // Loaded on demand, because an installation does not need the parser.
+  const { apiReport } = await import('./api-report.ts')
+  const entries = [...publicEntries().keys()].map(
+    subpath => [`trimaran${subpath.slice(1)}`, `${fileOf(subpath)}.d.ts`] as const,
+  )
+  return apiReport(generated, new Map(entries))
+}
 
 async function main(): Promise<void> {
   const { docs, check } = parseArgs({
@@ -22,14 +30,19 @@ async function main(): Promise<void> {
   await unlessBuilt(async () => (await import('./build.ts')).buildPackage())
   if (!docs && !check) return
   const { page, missing } = exportsPage(generated)
-  if (docs) writeFileSync(exportsFile, page)
   const problems = manifestProblems(manifestIn(root))
   problems.push(...budgetProblems(pageSizes(join(generated, 'web'))))
-  if (missing.length > 0) problems.push(`these exports have no docstring: ${missing.join(', ')}`)
-  if (page !== readFileSync(exportsFile, 'utf8'))
-    problems.push(
-      'docs/reference/exports.md is not what the sources give; write it anew: npm run package',
-    )
+  if (missing.length > 0) problems.push(`these exports have no doc comment: ${missing.join(', ')}`)
+  const pages = {
+    'docs/reference/exports.md': page,
+    'docs/reference/api-report.md': await buildApiReport(),
+  }
+  for (const [path, text] of Object.entries(pages)) {
+    const file = join(root, path)
+    if (docs) writeFileSync(file, text)
+    else if (!existsSync(file) || text !== readFileSync(file, 'utf8'))
+      problems.push(`${path} is out of date; run npm run package and review the diff`)
+  }
   if (problems.length > 0) throw new Error(problems.join('\n'))
 }
 
