@@ -16,7 +16,7 @@ const commands = {
   start: ['packages/cli/bin/trimaran.mjs', 'cluster', 'up'],
   test: ['scripts/tiers/main.ts', 'test'],
   'test:ci': ['scripts/tiers/main.ts', 'ci'],
-  campaign: ['scripts/tiers/main.ts', 'campaign'],
+  'test:extended': ['scripts/tiers/main.ts', 'extended'],
   check: ['scripts/tiers/main.ts', 'check'],
   fmt: ['node_modules/oxfmt/bin/oxfmt'],
   sim: ['test-cluster/sim/main.ts'],

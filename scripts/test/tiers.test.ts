@@ -21,7 +21,7 @@ test('every stage has files, since vitest would run all tests in the place of no
 })
 
 test('CI runs no file twice', () => {
-  const files = testStages.filter(({ tier }) => tier !== 'campaign').flatMap(filesOf)
+  const files = testStages.filter(({ tier }) => tier !== 'extended').flatMap(filesOf)
   expect(files.filter((file, at) => files.indexOf(file) !== at)).toEqual([])
 })
 
@@ -87,14 +87,19 @@ test.each([
   'test-cluster/recipes/{backup,only-copy,quorum,take-back}',
   'packages/*/test/**/*',
 ])('CI runs the safety and security tests %s', pattern => {
-  const inCi = new Set(testStages.filter(({ tier }) => tier !== 'campaign').flatMap(filesOf))
+  const inCi = new Set(testStages.filter(({ tier }) => tier !== 'extended').flatMap(filesOf))
   const files = filesOf({ files: [pattern] })
   expect(files).not.toEqual([])
   expect(files.filter(file => !inCi.has(file))).toEqual([])
 })
 
 test('a stage that does not exist is refused with those that do', () => {
-  const { status, stderr } = tiers('campaign', 'bnak')
+  const { status, stderr } = tiers('extended', 'mutatoins')
   expect(status).toBe(2)
-  expect(stderr).toMatch(/no stage "bnak"[^]*\n {2}bank /)
+  expect(stderr).toMatch(/no stage "mutatoins"[^]*\n {2}mutations /)
+})
+
+test('earlier stage names remain as aliases', () => {
+  const { stdout } = tiers('extended', 'bank', 'marks', '--list')
+  expect(stdout).toMatch(/^ {2}mutations .*\n {2}coverage-points .*\n$/)
 })

@@ -1,7 +1,8 @@
 /**
  * Runs the stages of one tier, or those that are named, and ends with their times and `N passed, N failed, N skipped`.
  *
- *   node scripts/tiers/main.ts check|test|ci|campaign [STAGE…] [--list] [--tally FILE] [--fail-on-skip]
+ *   node scripts/tiers/main.ts check|test|ci|extended [STAGE…] [--list] [--tally FILE]
+ *     [--fail-on-skip]
  *
  * With --tally, the summary includes the runs that were given the same file before.
  */
@@ -39,9 +40,9 @@ const [tier, ...names] = positionals
 const ofTier = stages.filter(
   each => each.tier === tier || (tier === 'test' && each.tier === 'check'),
 )
-if (ofTier.length === 0) refuse('name a tier: check, test, ci or campaign')
+if (ofTier.length === 0) refuse('name a tier: check, test, ci or extended')
 const stageNamed = (name: string): Stage =>
-  ofTier.find(each => each.name === name) ??
+  ofTier.find(each => each.name === name || each.alias === name) ??
   refuse(`this tier has no stage "${name}". It has:\n${listText(ofTier).trimEnd()}`)
 const chosen = names.length === 0 ? ofTier : names.map(stageNamed)
 

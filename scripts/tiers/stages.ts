@@ -9,8 +9,10 @@ import { join } from 'node:path'
 export const root = join(import.meta.dirname, '../..')
 
 interface Named {
-  readonly tier: 'check' | 'test' | 'ci' | 'campaign'
+  readonly tier: 'check' | 'test' | 'ci' | 'extended'
   readonly name: string
+  /** An earlier name that still selects the stage. */
+  readonly alias?: string
   readonly about: string
 }
 
@@ -241,178 +243,180 @@ export const stages: readonly Stage[] = [
   },
 
   {
-    tier: 'campaign',
-    name: 'bank',
+    tier: 'extended',
+    name: 'mutations',
+    alias: 'bank',
     about: 'are bugs noticed that are put in on purpose?',
     command: sim('--bank'),
   },
   {
-    tier: 'campaign',
-    name: 'marks',
+    tier: 'extended',
+    name: 'coverage-points',
+    alias: 'marks',
     about: 'seeds until every listed situation is met',
     command: sim('--seeds', '500', '--marks'),
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'group-seeds',
     about: 'consumer groups and share groups in every seed',
     command: sim('--seeds', '500', '--focus', 'groups'),
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'acls',
     about: 'random ACLs against a slow oracle',
     command: sim('--seeds', '1000', '--focus', 'access'),
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'scale',
     about:
       'the controllers of 100 brokers and 1,000,000 partitions work in proportion to what changes',
     files: ['test-cluster/scale/*'],
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'more-chaos',
     about: 'groups, reassignments, voters and kcat under faults',
     files: ['test-cluster/chaos/*'],
     except: [leaderKill, everyFault, operator, compose, containers],
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'operator',
     about: 'files of stopped nodes vanish, shrink, or come back from a backup',
     files: [operator],
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'bounds',
     about: 'nodes with little memory under a full load',
     files: ['test-cluster/bounds/*'],
     workers: 1,
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'migration',
     about: 'the procedure for migrating from Kafka in docs/deploy/migration.md',
     files: [migration],
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'bench-tests',
     about: "the benchmark's own tests",
     files: ['test-cluster/bench/test/*'],
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'old-clients',
     about: "every client, Apache's back to 2.8",
     files: [compat('clients')],
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'apache-tools',
     about: "Apache's own tools",
     files: [apacheTools],
     workers: 1,
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'groups',
     about: 'consumer groups and share groups of real clients, while their coordinators are killed',
     files: ['test-cluster/groups/*'],
     workers: 1,
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'tutorials',
     about: "the commands of Kafka's tutorials",
     files: ['test-cluster/walkthrough/*'],
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'on-top',
     about: 'Kafka Connect, MirrorMaker 2, Trogdor and Canal',
     files: ['test-cluster/on-top/*'],
     workers: 1,
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'images',
     about: 'published compose files, and testcontainers',
     files: [images],
     workers: 1,
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'zookeeper',
     about: "brokers that meet at a real ZooKeeper, and the tutorials' compose files",
     files: [zookeeper],
     workers: 1,
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'containers',
     about: 'containers under every fault',
     files: [containers],
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'kubernetes',
     about: 'a release of the Helm chart on three real nodes, under clients that count',
     files: ['test-cluster/kubernetes/acceptance'],
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'more-console',
     about: 'the longer tests of the console',
     files: ['test-cluster/console/campaign/*'],
     workers: 1,
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'installs',
     about: 'everything after every way to install',
     files: [install],
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'runtimes',
     about: "Node 22 to 26, Yarn Plug'n'Play, Bun, Deno, Jest and Confluent's client",
     files: ['test-cluster/runtimes/*'],
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'streams',
     about: 'Kafka Streams, exactly once',
     files: [streams],
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'wire',
     about: "responses beside Apache Kafka's, field by field",
     files: [wire],
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'differential',
     about: 'the same faults on Trimaran and Apache Kafka: lost records and availability',
     command: ['node', 'test-cluster/differential/main.ts'],
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'soak',
     about: 'seeds and chaos in turns, for half an hour',
     command: ['node', 'test-cluster/soak/main.ts', '--for', '30m'],
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'bench',
     about: 'the benchmark, without another cluster beside it',
     command: ['node', 'test-cluster/bench/main.ts'],
   },
   {
-    tier: 'campaign',
+    tier: 'extended',
     name: 'more-bench',
     about: 'the measurements for which a whole run of the benchmark has no time',
     command: [
