@@ -4,12 +4,13 @@ packages:
   - scripts
   - test-cluster
 
-# One version of every dependency. The root manifest repeats those that the package is built from, because npm knows no catalog.
+# One version of every dependency. The root manifest repeats those needed to build the package,
+# because npm does not support catalogs.
 catalog:
   '@axe-core/playwright': 4.14.1
   '@bufbuild/protobuf': 2.17.0
   '@grpc/grpc-js': 1.14.7
-  # 1.10.8 computes CRC-32C at a quarter of the speed (3.3 against 14 GB/s); the micro-benchmark of the codec would tell.
+  # 1.10.8 computes CRC-32C at 3.3 GB/s instead of 14 GB/s, which the codec micro-benchmark detects.
   '@node-rs/crc32': 1.10.7
   '@platformatic/kafka': 2.12.1
   '@preact/signals': 2.12.0

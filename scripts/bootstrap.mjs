@@ -1,4 +1,5 @@
-// This script runs on any Node from 18 on. It installs what is missing, then hands over to the pinned Node.
+// Runs on Node 18 or later. Installs the workspace if needed, then runs a command on the pinned
+// Node.
 import { spawnSync, spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -44,16 +45,16 @@ function wantedInstall() {
   return hash.digest('hex')
 }
 
-/** npm writes this file. It has then installed the root manifest alone, and in its own layout. */
+/** Only npm writes this file. npm installs just the root manifest, in a layout pnpm cannot use. */
 const isInstalledByNpm = () => existsSync(join(modules, '.package-lock.json'))
 
-/** Installs the whole workspace with pnpm, which ends by running `prepare`. */
+/** Installs the workspace with pnpm, which then runs `prepare`. */
 function install() {
   const wanted = wantedInstall()
   if (isInstalledByNpm()) rmSync(modules, { recursive: true })
   if (existsSync(stamp) && readFileSync(stamp, 'utf8') === wanted && existsSync(pinnedNode)) return
   const { config } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
-  process.stderr.write('Installing what is missing (once, about half a minute)…\n')
+  process.stderr.write('Installing dependencies (about 30 seconds)…\n')
   const pnpm = ['exec', '--yes', `--package=pnpm@${config.pnpm}`, '--', 'pnpm']
   const result = spawnSync(
     'npm',
@@ -68,7 +69,7 @@ function install() {
   if (result.status !== 0 || !existsSync(pinnedNode)) {
     process.stderr.write(`${result.stdout ?? ''}${result.stderr ?? ''}`)
     process.stderr.write(
-      'Installing failed; what the package manager said stands above. Check that the npm registry can be reached and try again.\n',
+      'Installation failed; see the output above. Check that the npm registry is reachable.\n',
     )
     process.exit(1)
   }
@@ -81,7 +82,7 @@ function run(node, args) {
     stdio: 'inherit',
     env: { ...process.env, PATH: `${join(modules, '.bin')}${delimiter}${process.env.PATH ?? ''}` },
   })
-  // The terminal sends Ctrl-C to the whole process group, so this process only waits for the child to stop.
+  // The terminal sends SIGINT to the whole process group, so it needs no forwarding.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
     process.on(signal, () => {
       if (signal !== 'SIGINT') child.kill(signal)
@@ -96,7 +97,7 @@ if (!Object.hasOwn(commands, name)) {
   process.exit(2)
 }
 if (name === 'prepare' && nodeVersion.isSupported && existsSync(join(modules, 'rolldown'))) {
-  // A user's installation needs neither the pinned Node nor the tools of the tests.
+  // A user's installation needs neither the pinned Node nor the test tools.
   run(process.execPath, ['--experimental-strip-types', '--no-warnings', ...commands.prepare])
 } else {
   install()

@@ -1,11 +1,11 @@
 /**
- * Compares our api table and internal records with a directory of Kafka's message definitions (JSON with comments):
+ * Compares our API schemas and internal records with Kafka's JSON message definitions:
  *
- *   node scripts/check-schemas.ts <directory>        or KAFKA_MESSAGES=<directory> node scripts/check-schemas.ts
+ *   node scripts/check-schemas.ts DIRECTORY    (or set KAFKA_MESSAGES)
  *
- * The directory may have subfolders, e.g. the `message` folders of a source tree. For every version that Kafka accepts
- * it compares presence and order of fields, types, nullability, tags and fallbacks. DIFFERS lines make it exit with 1;
- * MISSING lists apis of Kafka that we do not have, which is no error.
+ * The directory is searched recursively. For every version that Kafka accepts, this compares field
+ * presence, order, types, nullability, tags and defaults. DIFFERS lines cause exit code 1. MISSING
+ * lines list Kafka APIs that we do not implement, which is not an error.
  */
 import { readFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -48,7 +48,7 @@ interface KafkaMessage {
   readonly commonStructs?: readonly KafkaField[]
 }
 
-/** These types of ours equal Kafka's on the wire, although some accept a smaller range of numbers. */
+/** These types match Kafka's on the wire, although some accept a smaller numeric range. */
 const sameWire = new Map([
   ['saturatedInt64', 'int64'],
   ['boolean', 'bool'],
@@ -78,7 +78,7 @@ function readMessages(directory: string): KafkaMessage[] {
   })
 }
 
-/** Compares one struct at one version; collects what differs. */
+/** Collects the differences of one struct at one version. */
 class Comparison {
   readonly differences = new Set<string>()
   readonly #commons: ReadonlyMap<string, readonly KafkaField[]>
@@ -145,9 +145,9 @@ class Comparison {
   }
 
   /**
-   * Compares what a field is when it is not on the wire. If Kafka has no default for a nullable field, it means the
-   * empty value. Ours may be null instead, which says the same better. In a tagged field it may not, because there the
-   * fallback decides what is written.
+   * Compares the default of an absent field. If Kafka declares no default for a nullable field, it
+   * uses the empty value. Ours may be null instead, except in a tagged field, where the default
+   * determines whether the field is written.
    */
   #fallback(path: string, ours: Field, theirs: KafkaField): void {
     if (typeof ours.wire !== 'string') {
@@ -163,7 +163,7 @@ class Comparison {
       this.#differs(path, undefined, `fallback ${String(fallback)}`, String(expected))
   }
 
-  /** A struct that is left out has the fallbacks of its members. */
+  /** An omitted struct has the defaults of its members. */
   #members(path: string, ours: Struct, theirs: KafkaField): void {
     for (const member of theirs.fields ?? this.#commons.get(theirs.type) ?? []) {
       const field = ours[camel(member.name)]
@@ -246,7 +246,7 @@ for (const { key, type } of records) {
   if (theirs !== type) lines.push(`DIFFERS ${key.name}: type ${type}, Kafka has ${theirs}`)
 }
 for (const ours of [
-  // Where a key of ours has its type, Kafka's definition has version 0.
+  // Our keys store their record type where Kafka's definition has version 0.
   ...records.flatMap(({ key, value }) => [{ ...key, versions: '0' as const }, value]),
   offsetCommitValue,
   groupMetadataValue,

@@ -1,4 +1,4 @@
-/** Many metrics are registered on first use, so the list comes from a node that has had traffic. */
+/** Many metrics are registered on first use, so they are read from a node that has had traffic. */
 import { randomUUID } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,9 +1,9 @@
 import type { Contest, Measure } from '@trimaran/common/testing/measure'
 
 export interface Pace {
-  /** In a round each side has one turn. */
+  /** Each round runs both implementations once. */
   readonly rounds: number
-  /** The CPU time of one turn. */
+  /** The CPU time for which an implementation runs in one round. */
   readonly turnMs: number
   readonly warmUpMs: number
 }
@@ -13,7 +13,7 @@ export const paces = {
   whole: { rounds: 15, turnMs: 50, warmUpMs: 200 },
 } as const satisfies Record<string, Pace>
 
-/** A measurement that misses its bound is taken this often: noise seldom spoils three in a row. */
+/** A measurement below its minimum ratio is repeated, because noise rarely affects three runs. */
 const attemptsMax = 3
 
 export interface Outcome {
@@ -22,7 +22,7 @@ export interface Outcome {
   readonly oursUs: number
   readonly naiveUs: number
   readonly stepBytes: number
-  /** The median over all rounds of the naive loop's time divided by ours. */
+  /** The median over all rounds of the baseline's time divided by ours. */
   readonly ratio: number
   readonly must: number
   readonly holds: boolean
@@ -35,7 +35,7 @@ const median = (values: readonly number[]): number => {
   return sorted.length % 2 === 1 ? upper : (upper + (sorted[middle - 1] as number)) / 2
 }
 
-/** Returns the CPU time in user and system mode, which other processes do not add to. */
+/** Returns user and system CPU time, which excludes other processes. */
 const cpuUs = (): number => {
   const { user, system } = process.cpuUsage()
   return user + system
@@ -50,7 +50,7 @@ async function run(step: () => unknown, steps: number): Promise<number> {
   return (cpuUs() - startUs) / steps
 }
 
-/** Finds the number of steps in a turn by doubling it, which also warms the code up. */
+/** Calibrates the number of steps per round by doubling it, which also warms up the code. */
 async function stepsFor(
   side: 'ours' | 'naive',
   contest: Contest,
@@ -63,7 +63,7 @@ async function stepsFor(
   while (usedUs < warmUpMs * 1000) {
     await contest.reset?.()
     stepUs = await run(contest[side], steps)
-    // A clock that stands still must not make this loop for ever.
+    // Guarantees progress even if the CPU clock does not advance.
     usedUs += Math.max(stepUs * steps, 100)
     if (stepUs * steps < turnMs * 500) steps = Math.min(steps * 2, stepsMax)
   }
@@ -78,7 +78,7 @@ async function race(contest: Contest, pace: Pace) {
   const oursUs: number[] = []
   const naiveUs: number[] = []
   for (let round = 0; round < pace.rounds; round++) {
-    // The side that goes first pays for the garbage of the other one, so both do so in turns.
+    // Alternate the order, because one side pays for collecting the other's garbage.
     for (const side of round % 2 === 0
       ? (['ours', 'naive'] as const)
       : (['naive', 'ours'] as const)) {

@@ -1,4 +1,4 @@
-/** Races parts of the data path against naive loops over the same bytes, in turns; see --help. */
+/** Compares parts of the data path with naive baseline implementations; see --help. */
 import { globSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
@@ -8,22 +8,22 @@ import { letHeapGrow, MemoryDisk, NodeDisk, systemClock } from '@trimaran/server
 import { measure, paces, type Outcome } from './contest.ts'
 import { jsonReport, textReport } from './report.ts'
 
-const usage = `Races parts of the data path against naive loops over the same bytes, in turns in one process, and fails when a ratio
-is below what it must be. Compared is CPU time, so that others on the machine do not count.
+const usage = `Compares parts of the data path with naive baselines over the same bytes, alternating in one
+process. Measures CPU time, so that other load on the machine does not affect the result.
 
   npm run bench:micro -- [--quick] [--only TEXT] [--json] [--directory DIR]
 
-  --quick          shorter turns and fewer of them: a few seconds
-  --only TEXT      measures whose name contains the text, or all of a package: protocol, log, broker
-  --json           for machines; the same numbers, times in µs of CPU per step
-  --directory DIR  where files are written; the system's temporary directory unless given
-  --help           this
+  --quick          run fewer and shorter rounds, which takes a few seconds
+  --only TEXT      run benchmarks whose name contains TEXT, or a package: protocol, log, broker
+  --json           print JSON, with times in µs of CPU time per step
+  --directory DIR  write files in DIR (default: the system's temporary directory)
+  --help           show this help
 
 Examples:
   npm run bench:micro -- --quick
   npm run bench:micro -- --only append
 
-Ends with 0 if every ratio holds, 1 if one does not, 2 on wrong usage.
+Exit codes: 0 every ratio meets its minimum, 1 a ratio is too low, 2 usage error.
 `
 const root = join(import.meta.dirname, '..', '..')
 
@@ -44,7 +44,7 @@ async function measureAll(options: {
   readonly only: string
   readonly directory: string
 }): Promise<Outcome[]> {
-  // A node does this, too. Otherwise V8 would mark all the time, and that would be measured.
+  // Use the heap settings of a node. Otherwise continuous marking would dominate the result.
   letHeapGrow()
   const outcomes: Outcome[] = []
   const pace = options.quick ? paces.quick : paces.whole
@@ -92,7 +92,7 @@ else if (options.help) process.stdout.write(usage)
 else {
   const outcomes = await measureAll(options)
   if (outcomes.length === 0) {
-    process.stderr.write(`No measure's name contains "${options.only}".\n`)
+    process.stderr.write(`No benchmark name contains "${options.only}".\n`)
     process.exitCode = 2
   } else {
     process.stdout.write(options.json ? jsonReport(outcomes) : textReport(outcomes))

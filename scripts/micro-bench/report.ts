@@ -9,7 +9,7 @@ const speed = (us: number, stepBytes: number): string =>
     ? `${Math.round(stepBytes / bytesPerMb / (us / 1e6))} MB/s`
     : `${us >= 100 ? us.toFixed(0) : us.toFixed(2)} µs`
 
-const header = ['name', 'ours', 'naive', 'ratio', 'must', '', 'the naive loop']
+const header = ['name', 'ours', 'baseline', 'ratio', 'minimum', '', 'baseline implementation']
 
 export function textReport(outcomes: readonly Outcome[]): string {
   const rows = outcomes.map(({ name, naive, oursUs, naiveUs, stepBytes, ratio, must, holds }) => [

@@ -1,7 +1,7 @@
 /**
- * Most libraries are bundled into the package, LevelDB with its binaries: a process starts sooner, and an installation
- * runs no script, which pnpm would refuse. Native codecs stay dependencies, since npm picks the one binary that a
- * machine needs.
+ * Most libraries are bundled, including LevelDB's binaries, so that processes start faster and
+ * installation needs no scripts, which pnpm blocks. Native codecs remain dependencies, because npm
+ * then installs only the binary for the current platform.
  */
 import { cpSync, readFileSync, readdirSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -10,10 +10,13 @@ import { root } from './entries.ts'
 
 export const dependencies: readonly string[] = ['@node-rs/crc32', 'lz4-napi', 'snappy']
 
-/** The test kit takes the runner that its user has. */
+/** The test kit uses the user's own test runner. */
 const runners = ['vitest', '@jest/globals']
 
-/** gRPC loads the first only for services that no node has, and jks-js the second only on Node 10. */
+/**
+ * gRPC loads the first only for services that nodes do not use; jks-js loads the second only on
+ * Node 10.
+ */
 const neverLoaded = ['@grpc/proto-loader', 'node-rsa']
 
 const isLibrary = (id: string, names: readonly string[]): boolean =>
@@ -32,7 +35,7 @@ export function copyLevelBinaries(directory: string): void {
 export const libraryOf = (id: string): string | null =>
   /^(.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+)[\\/]/.exec(id)?.[1] ?? null
 
-/** Writes the licenses of the libraries, which ask that their text goes where the code goes. */
+/** Writes the bundled libraries' licenses, which must be distributed with their code. */
 export function writeLicenses(directory: string, moduleIds: readonly string[]): void {
   const texts = new Map<string, string>()
   for (const library of new Set(moduleIds.map(libraryOf))) {

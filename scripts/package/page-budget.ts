@@ -1,4 +1,4 @@
-/** The page may weigh this much, gzipped. */
+/** Enforces the size budget of the console's page, measured after gzip compression. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
@@ -7,7 +7,7 @@ const firstScreenBytesMax = 60_000
 const allBytesMax = 160_000
 
 export interface PageSizes {
-  /** `index.html` and the files that it names. They hold the bar, the login and Overview. */
+  /** `index.html` and the files it references: the navigation bar, login form and Overview. */
   readonly firstScreen: number
   readonly all: number
 }
@@ -27,9 +27,9 @@ export function budgetProblems({ firstScreen, all }: PageSizes): string[] {
   const problems: string[] = []
   if (firstScreen > firstScreenBytesMax)
     problems.push(
-      `the console's first screen has ${firstScreen} bytes gzipped, ${firstScreenBytesMax} at most; load what it does not need with lazy()`,
+      `the console's first screen is ${firstScreen} bytes gzipped (limit ${firstScreenBytesMax}); defer other code with lazy()`,
     )
   if (all > allBytesMax)
-    problems.push(`the console's page has ${all} bytes gzipped, ${allBytesMax} at most`)
+    problems.push(`the console's page is ${all} bytes gzipped (limit ${allBytesMax})`)
   return problems
 }

@@ -1,4 +1,4 @@
-/** Builds the console's page from `packages/web`. A console that runs from the sources calls this too. */
+/** Builds the console's page from `packages/web`. A console run from source also calls this. */
 import { createHash } from 'node:crypto'
 import { globSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -7,12 +7,12 @@ import { rolldown } from 'rolldown'
 const web = join(import.meta.dirname, '../../packages/web')
 
 export interface BuiltPage {
-  /** The content of each file by its name. All but `index.html` are served under `assets/`. */
+  /** File contents by name. All files except `index.html` are served under `assets/`. */
   readonly files: ReadonlyMap<string, Uint8Array>
   readonly moduleIds: readonly string[]
 }
 
-/** Joins every style sheet of the package: first those in `style/`, then those beside the screens. */
+/** Concatenates the style sheets: the shared ones in `style/` first, then those of the screens. */
 function styleSheet(): string {
   const sheets = globSync('src/**/*.css', { cwd: web }).toSorted()
   const isCommon = (file: string): boolean => /^src[\\/]style[\\/]/.test(file)
@@ -34,10 +34,10 @@ async function bundleScripts() {
     transform: { target: 'es2024' },
     preserveEntrySignatures: false,
     checks: { ineffectiveDynamicImport: false, bundlerTimings: false, pluginTimings: false },
-    onLog(level, log, tell) {
+    onLog(level, log, defaultHandler) {
       if (log.code === 'UNRESOLVED_IMPORT')
-        throw new Error(`the page cannot be built: ${log.message}`)
-      tell(level, log)
+        throw new Error(`cannot build the console page: ${log.message}`)
+      defaultHandler(level, log)
     },
   })
   try {
@@ -47,7 +47,7 @@ async function bundleScripts() {
       chunkFileNames: '[name]-[hash].js',
       minify: true,
       comments: false,
-      // All that the first screen needs is one file.
+      // Bundle everything that the first screen needs into one file.
       codeSplitting: { groups: [{ name: 'first', tags: ['$initial'] }] },
     })
     return output.filter(file => file.type === 'chunk')
@@ -64,7 +64,7 @@ export async function buildPage(): Promise<BuiltPage> {
     return `assets/${hashedName(name, text)}`
   }
   const entry = chunks.find(chunk => chunk.isEntry)
-  if (entry === undefined) throw new Error('the page has no entry')
+  if (entry === undefined) throw new Error('the console page has no entry chunk')
   const head = [
     `<link rel="icon" href="${added('icon.svg', readFileSync(join(web, 'src/icon.svg'), 'utf8'))}">`,
     `<link rel="stylesheet" href="${added('style.css', styleSheet())}">`,

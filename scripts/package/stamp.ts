@@ -1,6 +1,7 @@
 /**
- * npm runs `prepare` twice for a git URL, and npm 10 before every `npx trimaran` in a clone. A stamp of the build's
- * inputs makes those runs free, and keeps them from replacing files that a running cluster has yet to load.
+ * npm runs `prepare` twice for a git URL, and npm 10 runs it before every `npx trimaran` in a
+ * clone. A fingerprint of the inputs skips those builds, which would otherwise replace files that a
+ * running cluster has not loaded yet.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, globSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'

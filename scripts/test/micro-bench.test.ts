@@ -14,7 +14,7 @@ const named = { name: 'walk', naive: 'a walk', prepare: () => ({ ours, naive, st
 const ours = walk
 const naive = walk
 
-test('twice the work is half the ratio, and a higher bound fails', async () => {
+test('twice the work halves the ratio, and a higher minimum fails', async () => {
   const stepBytes = bytes.length
   const same = await measure({ ...named, must: 0.6 }, { ours, naive, stepBytes }, pace)
   expect(same.ratio).toBeGreaterThan(0.6)
@@ -24,14 +24,14 @@ test('twice the work is half the ratio, and a higher bound fails', async () => {
   expect(lost.holds).toBe(false)
 })
 
-test('steps that wait are waited for, turns are reset, and none has more steps than it may', async () => {
+test('async steps are awaited, and each round is reset and respects stepsMax', async () => {
   let underWay = 0
   let sinceReset = 0
   let most = 0
   const step = async (): Promise<void> => {
     most = Math.max(most, ++sinceReset)
     expect(++underWay).toBe(1)
-    // The step is so short that a turn would have room for thousands, on the slowest machine.
+    // The step is so short that thousands fit in a round, even on a slow machine.
     await Promise.resolve()
     underWay--
   }
@@ -46,7 +46,7 @@ test('steps that wait are waited for, turns are reset, and none has more steps t
   expect(most).toBe(3)
 })
 
-test('reports show speed, ratio and what does not hold', () => {
+test('reports show the speed, the ratio and missed minimums', () => {
   const outcome = {
     name: 'append',
     naive: 'a loop',

@@ -16,7 +16,7 @@ test('every test file is in a stage', () => {
   expect(filesOf({ files: ['**/*'] }).filter(file => !staged.has(file))).toEqual([])
 })
 
-test('every stage has files, since vitest would run all tests in the place of none', () => {
+test('every stage has files, because vitest runs all tests when given none', () => {
   expect(testStages.filter(stage => filesOf(stage).length === 0)).toEqual([])
 })
 
@@ -48,7 +48,7 @@ describe('retries', () => {
   })
 })
 
-test('a command that fails is counted, and the summary repeats its last words', async () => {
+test('a failed command is counted, and the summary repeats its last lines', async () => {
   const output = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
   onTestFinished(() => output.mockRestore())
   const tally = emptyTally()
@@ -56,11 +56,11 @@ test('a command that fails is counted, and the summary repeats its last words', 
   await runStage(stage('good', '0'), tally)
   await runStage(stage('bad', 'console.error("on purpose"); process.exitCode = 3'), tally)
   expect(summaryText(tally)).toMatch(
-    /✗ bad ended with 3\n +on purpose\n\n✓ good +[\d.]+ s\n✗ bad +[\d.]+ s\n +together .*\n\n1 passed, 1 failed, 0 skipped$/,
+    /✗ bad exited with 3\n +on purpose\n\n✓ good +[\d.]+ s\n✗ bad +[\d.]+ s\n +total .*\n\n1 passed, 1 failed, 0 skipped$/,
   )
 })
 
-test('a failure of the tier before fails the run that shares its tally', () => {
+test('a failure in an earlier tier fails a run that shares its tally', () => {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-tally-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   const file = join(directory, 'tally.json')
@@ -72,7 +72,7 @@ test('a failure of the tier before fails the run that shares its tally', () => {
   ])
 })
 
-test('a skipped test is named, and fails the run with --fail-on-skip', () => {
+test('a skipped test is listed, and fails the run with --fail-on-skip', () => {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-tally-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   const file = join(directory, 'tally.json')
@@ -93,7 +93,7 @@ test.each([
   expect(files.filter(file => !inCi.has(file))).toEqual([])
 })
 
-test('a stage that does not exist is refused with those that do', () => {
+test('an unknown stage is rejected with a list of the valid ones', () => {
   const { status, stderr } = tiers('extended', 'mutatoins')
   expect(status).toBe(2)
   expect(stderr).toMatch(/no stage "mutatoins"[^]*\n {2}mutations /)

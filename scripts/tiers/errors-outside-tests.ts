@@ -5,21 +5,21 @@ import type { Reporter, TestModule } from 'vitest/node'
 export const errorsFileVariable = 'TRIMARAN_TEST_ERRORS'
 
 /**
- * Reports errors that belong to no test: those of hooks, and those that nobody caught. They fail a run whose tests have
- * all passed, and the JSON report has none of them.
+ * Reports hook failures and uncaught errors. They fail a run even if all tests pass, but Vitest's
+ * JSON report omits them.
  */
 export default class ErrorsOutsideTests implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], uncaught: readonly SerializedError[]): void {
     const path = process.env[errorsFileVariable]
     if (path === undefined) return
-    const told = uncaught.map(error => `nobody caught it\n${textOf(error)}`)
+    const messages = uncaught.map(error => `uncaught error\n${textOf(error)}`)
     for (const module of modules) {
       const errors = [module, ...module.children.allSuites()].flatMap(where => where.errors())
       for (const error of errors) {
-        told.push(`${module.relativeModuleId}: outside its tests\n${textOf(error)}`)
+        messages.push(`${module.relativeModuleId}: error outside a test\n${textOf(error)}`)
       }
     }
-    writeFileSync(path, JSON.stringify(told))
+    writeFileSync(path, JSON.stringify(messages))
   }
 }
 

@@ -1,10 +1,11 @@
 /**
- * Runs the stages of one tier, or those that are named, and ends with their times and `N passed, N failed, N skipped`.
+ * Runs all stages of a tier, or the named ones, and prints a summary that ends with
+ * `N passed, N failed, N skipped`.
  *
  *   node scripts/tiers/main.ts check|test|ci|extended [STAGE…] [--list] [--tally FILE]
  *     [--fail-on-skip]
  *
- * With --tally, the summary includes the runs that were given the same file before.
+ * With --tally, the summary includes earlier runs that used the same file.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
@@ -15,7 +16,7 @@ import { emptyTally, summaryText, type Tally } from './tally.ts'
 const listText = (listed: readonly Stage[]): string =>
   listed.map(({ name, about }) => `  ${name.padEnd(16)}${about}\n`).join('')
 
-function refuse(message: string): never {
+function usageError(message: string): never {
   process.stderr.write(`error: ${message}\n`)
   process.exit(2)
 }
@@ -29,9 +30,7 @@ function parse() {
     } as const
     return parseArgs({ options, allowPositionals: true })
   } catch (error) {
-    return refuse(
-      `${(error as Error).message.split('. ')[0]}. Name stages, or see them with --list.`,
-    )
+    return usageError(`${(error as Error).message.split('. ')[0]}. Use --list to list the stages.`)
   }
 }
 
@@ -40,10 +39,10 @@ const [tier, ...names] = positionals
 const ofTier = stages.filter(
   each => each.tier === tier || (tier === 'test' && each.tier === 'check'),
 )
-if (ofTier.length === 0) refuse('name a tier: check, test, ci or extended')
+if (ofTier.length === 0) usageError('specify a tier: check, test, ci or extended')
 const stageNamed = (name: string): Stage =>
   ofTier.find(each => each.name === name || each.alias === name) ??
-  refuse(`this tier has no stage "${name}". It has:\n${listText(ofTier).trimEnd()}`)
+  usageError(`this tier has no stage "${name}". Its stages are:\n${listText(ofTier).trimEnd()}`)
 const chosen = names.length === 0 ? ofTier : names.map(stageNamed)
 
 if (values.list) {
@@ -56,7 +55,7 @@ if (values.list) {
       : emptyTally()
   for (const stage of chosen) await runStage(stage, tally)
   if (values['fail-on-skip'] && tally.skipped.length > 0)
-    tally.failures.push('Tests were skipped. Install the tools that they need: CONTRIBUTING.md')
+    tally.failures.push('Tests were skipped. Install the tools listed in CONTRIBUTING.md.')
   if (file !== undefined) writeFileSync(file, JSON.stringify(tally))
   process.stdout.write(`\n${summaryText(tally)}\n`)
   process.exitCode = tally.failures.length === 0 ? 0 : 1

@@ -1,4 +1,4 @@
-/** Runs one stage, and adds what came of it to the tally. */
+/** Runs one stage and adds its results to the tally. */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
@@ -8,12 +8,12 @@ import { errorsFileVariable } from './errors-outside-tests.ts'
 import { type CommandStage, filesOf, root, type Stage, type TestStage } from './stages.ts'
 import type { Tally } from './tally.ts'
 
-/** The summary repeats this many lines of a failure. */
+/** The number of lines that the summary shows for each failure. */
 const messageLines = 12
 
 const indented = (lines: readonly string[]): string => lines.map(line => `\n    ${line}`).join('')
 
-/** The first lines of a test's message say what was expected, and where. */
+/** The first lines of a failure contain the expectation and its location. */
 const firstLines = (message: string): string =>
   indented(
     message
@@ -51,7 +51,7 @@ async function runCommand(
   const [code, signal] = (await once(child, 'close')) as [number | null, string | null]
   const lastLines = indented(tail.trimEnd().split('\n').slice(-messageLines))
   if (code === 0) tally.passed++
-  else tally.failures.push(`${name} ended with ${String(code ?? signal)}${lastLines}`)
+  else tally.failures.push(`${name} exited with ${String(code ?? signal)}${lastLines}`)
 }
 
 interface VitestReport {
@@ -93,9 +93,9 @@ function runTests(stage: TestStage, tally: Tally): void {
     for (const error of JSON.parse(readFileSync(errors, 'utf8')) as string[])
       tally.failures.push(`${stage.name}:${firstLines(error)}`)
     if (status !== 0 && tally.failures.length === failuresBefore)
-      tally.failures.push(`${stage.name}: no test failed, and vitest ended with ${String(status)}`)
+      tally.failures.push(`${stage.name}: no test failed, but vitest exited with ${String(status)}`)
   } catch {
-    tally.failures.push(`${stage.name}: vitest ended with ${String(status)} and left no report`)
+    tally.failures.push(`${stage.name}: vitest exited with ${String(status)} without a report`)
   } finally {
     rmSync(directory, { recursive: true, force: true })
   }
@@ -116,6 +116,6 @@ function count(report: VitestReport, tally: Tally): void {
       file.status === 'failed' &&
       !file.assertionResults.some(({ status }) => status === 'failed')
     )
-      tally.failures.push(`${path}: cannot be run${firstLines(file.message)}`)
+      tally.failures.push(`${path}: failed to run${firstLines(file.message)}`)
   }
 }

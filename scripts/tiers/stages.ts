@@ -1,6 +1,7 @@
 /**
- * What each tier runs. On two cores `check` and `test` take five minutes together, and 45 with `ci`; a new test goes
- * where its time fits. Every test file is in a stage (scripts/test/tiers.test.ts).
+ * Defines the stages of each test tier. On two cores, `check` and `test` together take 5 minutes,
+ * and 45 with `ci`, so put a new test in a tier that has time for it. scripts/test/tiers.test.ts
+ * checks that every test file belongs to a stage.
  */
 import { spawnSync } from 'node:child_process'
 import { globSync } from 'node:fs'
@@ -17,7 +18,7 @@ interface Named {
 }
 
 export interface CommandStage extends Named {
-  /** A program of node_modules/.bin and its arguments. */
+  /** An executable in node_modules/.bin and its arguments. */
   readonly command: readonly [string, ...string[]]
 }
 
@@ -25,9 +26,15 @@ export interface TestStage extends Named {
   /** Patterns of test files, without `.test.ts`. */
   readonly files: readonly string[]
   readonly except?: readonly string[]
-  /** Loads each module once per worker. Loading takes longer than most tests of pure packages, which share no state. */
+  /**
+   * Disables isolation between files. Pure packages share no state, and loading their modules takes
+   * longer than most of their tests.
+   */
   readonly sharesModules?: boolean
-  /** Files at a time, in the place of two: one for tests that fill the machine, more for those that mostly wait. */
+  /**
+   * Files that run in parallel; the default is 2. Use 1 for tests that saturate the machine, and
+   * more for tests that mostly wait.
+   */
   readonly workers?: number
 }
 
@@ -43,7 +50,7 @@ export function filesOf({ files, except = [] }: Pick<TestStage, 'files' | 'excep
   return found(files).filter(file => !excepted.has(file))
 }
 
-/** Each change of the packages explores new seeds, and a repeated run explores the same ones. */
+/** Every change to the packages explores new seeds, while a rerun explores the same ones. */
 function seedOfSources(): number {
   const { status, stdout } = spawnSync('git', ['rev-parse', 'HEAD:packages'], {
     cwd: root,
@@ -86,30 +93,30 @@ const install = 'test-cluster/install/*'
 
 export const stages: readonly Stage[] = [
   { tier: 'check', name: 'format', about: 'oxfmt', command: ['oxfmt', '--check'] },
-  { tier: 'check', name: 'lint', about: 'oxlint, tests too', command: ['oxlint', '--quiet'] },
+  { tier: 'check', name: 'lint', about: 'oxlint, including tests', command: ['oxlint', '--quiet'] },
   {
     tier: 'check',
     name: 'types',
-    about: 'the source, without its tests',
+    about: 'type checking, excluding tests',
     command: ['tsc', '--build', 'packages', 'test-cluster', 'scripts'],
   },
   {
     tier: 'check',
     name: 'tidy',
-    about: 'only sources in git, small files, links',
+    about: 'repository rules: no build output, file sizes, links',
     command: ['node', 'scripts/tidy.ts'],
   },
   {
     tier: 'check',
     name: 'package',
-    about: 'the build, its manifest and its exports',
+    about: 'the package build, its manifest and its API report',
     command: ['node', 'scripts/package/main.ts', '--check'],
   },
 
   {
     tier: 'test',
     name: 'cores',
-    about: 'the pure packages, and the tools of the repository',
+    about: 'the pure packages and the repository scripts',
     files: [purePackages, 'scripts/test/*'],
     except: [largeGroups, electionModel],
     sharesModules: true,
@@ -117,7 +124,7 @@ export const stages: readonly Stage[] = [
   {
     tier: 'test',
     name: 'packages',
-    about: 'the packages with sockets, files and processes',
+    about: 'the packages that use sockets, files and processes',
     files: ['packages/*/test/**/*'],
     except: [purePackages, cli, slowServer, slowLibrary, measuring],
     workers: 3,
@@ -125,14 +132,19 @@ export const stages: readonly Stage[] = [
   {
     tier: 'test',
     name: 'seeds',
-    about: 'whole clusters under faults, in virtual time',
+    about: 'simulated clusters under faults',
     command: sim('--seeds', '10'),
   },
-  { tier: 'test', name: 'kafkajs', about: 'a real client', files: [kafkajs] },
+  {
+    tier: 'test',
+    name: 'kafkajs',
+    about: 'a smoke test with a third-party client',
+    files: [kafkajs],
+  },
   {
     tier: 'test',
     name: 'leader-kill',
-    about: 'a real process dies, and no record is lost',
+    about: 'no record loss when a leader process is killed',
     files: [leaderKill],
   },
 
@@ -151,7 +163,7 @@ export const stages: readonly Stage[] = [
   {
     tier: 'ci',
     name: 'cli',
-    about: "commands, Kafka's scripts, a node's process, examples, the slower library tests",
+    about: "the CLI, Kafka's scripts, the node process, examples and slower library tests",
     files: [cli, slowServer, slowLibrary, 'examples/**/*', 'test-cluster/async-api/*'],
     except: [slowCli],
     workers: 3,
@@ -159,32 +171,31 @@ export const stages: readonly Stage[] = [
   {
     tier: 'ci',
     name: 'more-cli',
-    about: 'commands that start whole clusters or generate load, quorum recover among them',
+    about: 'commands that start clusters or generate load, including quorum recover',
     files: [slowCli],
   },
   {
     tier: 'ci',
     name: 'measuring',
-    about: 'slow tests of memory and of the event loop',
+    about: 'memory usage and event loop lag',
     files: [measuring],
   },
   {
     tier: 'ci',
     name: 'simulator',
-    about:
-      'its own tests, its regressions, the election model, and large groups and clusters in virtual time',
+    about: 'simulator tests and regressions, the election model, large groups and clusters',
     files: ['test-cluster/{sim,scale,checkers,soak,differential}/**/*', largeGroups, electionModel],
   },
   {
     tier: 'ci',
     name: 'more-seeds',
-    about: 'more clusters under faults',
+    about: 'more simulated clusters under faults',
     command: sim('--from', '11', '--seeds', '30'),
   },
   {
     tier: 'ci',
     name: 'fresh-seeds',
-    about: 'seeds that are derived from the committed sources',
+    about: 'simulator seeds derived from the committed sources',
     command: sim('--from', String(seedOfSources()), '--seeds', '10'),
   },
   {
@@ -210,21 +221,21 @@ export const stages: readonly Stage[] = [
   {
     tier: 'ci',
     name: 'console',
-    about: 'Chromium goes through every screen of the console; incidents are explained',
+    about: 'every console screen in Chromium, and incident diagnosis',
     files: ['test-cluster/{console,incidents}/*'],
   },
-  { tier: 'ci', name: 'chaos', about: 'processes under every fault', files: [everyFault] },
-  // The tests of installing keep one core busy for minutes, so the others share their stage.
+  { tier: 'ci', name: 'chaos', about: 'real processes under every fault', files: [everyFault] },
+  // The installation tests keep one core busy for minutes, so other tests share their stage.
   {
     tier: 'ci',
     name: 'install',
-    about: 'the ways to install, earlier releases, the compose file and the Helm chart',
+    about: 'installation methods, earlier releases, the Compose file and the Helm chart',
     files: [install, compose, 'test-cluster/kubernetes/chart'],
   },
   {
     tier: 'ci',
     name: 'upgrade',
-    about: 'rolling upgrades from earlier releases under load',
+    about: 'rolling upgrades under load, and data stored by earlier releases',
     files: ['test-cluster/upgrade/*'],
   },
   {
@@ -246,14 +257,14 @@ export const stages: readonly Stage[] = [
     tier: 'extended',
     name: 'mutations',
     alias: 'bank',
-    about: 'are bugs noticed that are put in on purpose?',
+    about: 'mutation tests: deliberately injected bugs must be detected',
     command: sim('--bank'),
   },
   {
     tier: 'extended',
     name: 'coverage-points',
     alias: 'marks',
-    about: 'seeds until every listed situation is met',
+    about: 'simulator seeds until every coverage point is reached',
     command: sim('--seeds', '500', '--marks'),
   },
   {
@@ -265,14 +276,13 @@ export const stages: readonly Stage[] = [
   {
     tier: 'extended',
     name: 'acls',
-    about: 'random ACLs against a slow oracle',
+    about: 'random ACLs checked against a reference implementation',
     command: sim('--seeds', '1000', '--focus', 'access'),
   },
   {
     tier: 'extended',
     name: 'scale',
-    about:
-      'the controllers of 100 brokers and 1,000,000 partitions work in proportion to what changes',
+    about: 'controller work stays proportional to the change at 1,000,000 partitions',
     files: ['test-cluster/scale/*'],
   },
   {
@@ -285,13 +295,13 @@ export const stages: readonly Stage[] = [
   {
     tier: 'extended',
     name: 'operator',
-    about: 'files of stopped nodes vanish, shrink, or come back from a backup',
+    about: 'files of stopped nodes are deleted, truncated or restored from a backup',
     files: [operator],
   },
   {
     tier: 'extended',
     name: 'bounds',
-    about: 'nodes with little memory under a full load',
+    about: 'memory-constrained nodes under full load',
     files: ['test-cluster/bounds/*'],
     workers: 1,
   },
@@ -310,27 +320,27 @@ export const stages: readonly Stage[] = [
   {
     tier: 'extended',
     name: 'old-clients',
-    about: "every client, Apache's back to 2.8",
+    about: "every client, including Apache's Java client back to 2.8",
     files: [compat('clients')],
   },
   {
     tier: 'extended',
     name: 'apache-tools',
-    about: "Apache's own tools",
+    about: "Apache Kafka's command-line tools",
     files: [apacheTools],
     workers: 1,
   },
   {
     tier: 'extended',
     name: 'groups',
-    about: 'consumer groups and share groups of real clients, while their coordinators are killed',
+    about: 'consumer and share groups of real clients during coordinator failover',
     files: ['test-cluster/groups/*'],
     workers: 1,
   },
   {
     tier: 'extended',
     name: 'tutorials',
-    about: "the commands of Kafka's tutorials",
+    about: "the commands in Kafka's tutorials",
     files: ['test-cluster/walkthrough/*'],
   },
   {
@@ -343,14 +353,14 @@ export const stages: readonly Stage[] = [
   {
     tier: 'extended',
     name: 'images',
-    about: 'published compose files, and testcontainers',
+    about: 'published Compose files and Testcontainers',
     files: [images],
     workers: 1,
   },
   {
     tier: 'extended',
     name: 'zookeeper',
-    about: "brokers that meet at a real ZooKeeper, and the tutorials' compose files",
+    about: "discovery through a real ZooKeeper, and the tutorials' Compose files",
     files: [zookeeper],
     workers: 1,
   },
@@ -363,20 +373,20 @@ export const stages: readonly Stage[] = [
   {
     tier: 'extended',
     name: 'kubernetes',
-    about: 'a release of the Helm chart on three real nodes, under clients that count',
+    about: 'the Helm chart on a three-node Kubernetes cluster, under verified load',
     files: ['test-cluster/kubernetes/acceptance'],
   },
   {
     tier: 'extended',
     name: 'more-console',
-    about: 'the longer tests of the console',
+    about: 'the longer console tests',
     files: ['test-cluster/console/campaign/*'],
     workers: 1,
   },
   {
     tier: 'extended',
     name: 'installs',
-    about: 'everything after every way to install',
+    about: 'all installation tests with every installation method',
     files: [install],
   },
   {
@@ -388,13 +398,13 @@ export const stages: readonly Stage[] = [
   {
     tier: 'extended',
     name: 'streams',
-    about: 'Kafka Streams, exactly once',
+    about: 'Kafka Streams with exactly-once semantics',
     files: [streams],
   },
   {
     tier: 'extended',
     name: 'wire',
-    about: "responses beside Apache Kafka's, field by field",
+    about: "a field-by-field comparison of responses with Apache Kafka's",
     files: [wire],
   },
   {
@@ -406,19 +416,19 @@ export const stages: readonly Stage[] = [
   {
     tier: 'extended',
     name: 'soak',
-    about: 'seeds and chaos in turns, for half an hour',
+    about: 'alternating simulator and chaos runs for 30 minutes',
     command: ['node', 'test-cluster/soak/main.ts', '--for', '30m'],
   },
   {
     tier: 'extended',
     name: 'bench',
-    about: 'the benchmark, without another cluster beside it',
+    about: 'the benchmark, without a comparison cluster',
     command: ['node', 'test-cluster/bench/main.ts'],
   },
   {
     tier: 'extended',
     name: 'more-bench',
-    about: 'the measurements for which a whole run of the benchmark has no time',
+    about: 'the benchmark measurements that a default run omits',
     command: [
       'node',
       'test-cluster/bench/main.ts',

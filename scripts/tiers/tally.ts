@@ -1,10 +1,10 @@
-/** What a run has seen so far, and the summary with which it ends. */
+/** The accumulated results of a test run. */
 export interface Tally {
   passed: number
   readonly skipped: string[]
-  /** The summary names each failure again, since an early one is hard to find in the output. */
+  /** Repeated in the summary, because an early failure is hard to find in the output. */
   readonly failures: string[]
-  /** Tests that passed at the second try: each is a mistake of the test or of the product. */
+  /** Tests that passed only on retry. Each indicates a problem in the test or the product. */
   readonly flaky: string[]
   readonly stages: { readonly name: string; readonly ms: number; readonly ok: boolean }[]
 }
@@ -30,11 +30,11 @@ export function summaryText({ passed, skipped, failures, flaky, stages }: Tally)
   const list = (title: string, mark: string, items: readonly string[]): string[] =>
     items.length === 0 ? [] : [title, ...items.map(item => `${mark} ${item}`), '']
   return [
-    ...list('Failed once, and passed when tried again:', '!', flaky),
+    ...list('Passed on retry:', '!', flaky),
     ...list('Skipped:', '-', skipped),
     ...list('Failed:', '✗', failures),
     ...stages.map(({ name, ms, ok }) => row(ok ? '✓' : '✗', name, ms)),
-    row(' ', 'together', totalMs),
+    row(' ', 'total', totalMs),
     '',
     `${passed} passed, ${failures.length} failed, ${skipped.length} skipped`,
   ].join('\n')

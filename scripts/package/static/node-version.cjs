@@ -1,6 +1,6 @@
 'use strict'
 
-/** The oldest Node that is maintained and can do all that the brokers need: see "engines" in package.json. */
+/** The oldest supported Node version. Keep it in sync with "engines" in package.json. */
 const needed = [22, 15]
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
 

@@ -3,7 +3,7 @@
 const { runInThisContext } = require('node:vm')
 const { demand } = require('./node-version.cjs')
 
-// Jest's context has an `Error` of its own, of which the errors of this package would be no instances.
+// Jest's sandbox has its own `Error`, so this package's errors would fail `instanceof Error`.
 const OuterError = runInThisContext('Error')
 if (OuterError !== Error && !Object.hasOwn(Error, Symbol.hasInstance)) {
   const isInstance = Function.prototype[Symbol.hasInstance]
@@ -16,8 +16,8 @@ if (OuterError !== Error && !Object.hasOwn(Error, Symbol.hasInstance)) {
 }
 
 /**
- * Node's own `require`, which loads ES modules. Jest runs tests in a context of their own with another one, which does not,
- * and which would load the brokers anew for each test file.
+ * Loads a module with Node's native `require`. The one in Jest's sandbox cannot load ES modules,
+ * and would reload the broker for every test file.
  */
 exports.outside = path => {
   demand()
