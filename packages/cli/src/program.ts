@@ -20,6 +20,8 @@ import { transactions } from './program/transactions.ts'
 import type { Verb } from './program/verb.ts'
 import { why } from './program/why.ts'
 import { firstVerb, verbFirst } from './program/word-order.ts'
+import { bootstrapVariable, chooseBrokers } from './program/which-cluster.ts'
+import type { CommandLine } from './image/command-line.ts'
 
 /** The help lists the verbs in this order. */
 const verbs: readonly Verb[] = [
@@ -66,6 +68,15 @@ export function buildProgram(wanted = ''): Command {
   return program
 }
 
+const commandLine: CommandLine = {
+  run: args => run(['node', 'trimaran', ...args]),
+  hasCommand: name => buildProgram().commands.some(command => command.name() === name),
+  async connection() {
+    const { security } = await chooseBrokers({})
+    return { bootstrapServer: process.env[bootstrapVariable] ?? '', security }
+  },
+}
+
 /** Runs one command line; the result is the exit code. */
 export async function run(argv: readonly string[]): Promise<number> {
   // The options after `script` are Kafka's; commander would read them as its own.
@@ -76,7 +87,7 @@ export async function run(argv: readonly string[]): Promise<number> {
   try {
     if (argv[2] === 'container') {
       const { runContainer } = await import('./image/container.ts')
-      return await runContainer(argv.slice(3), process.env)
+      return await runContainer(argv.slice(3), process.env, commandLine)
     }
     if (argv[2] === '__complete') {
       const { complete } = await import('./completion/complete.ts')

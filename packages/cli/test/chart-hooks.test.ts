@@ -6,14 +6,16 @@ import { startCluster } from '@trimaran/cluster'
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { prepare as prepareAloud } from '../src/chart/prepare.ts'
 import { provision as provisionAloud } from '../src/chart/provision.ts'
+import { run } from '../src/program.ts'
 import { scratchDirectory } from './support/fixtures.ts'
 import { command } from './support/in-process-cli.ts'
 
+const runCommand = args => run(['node', 'trimaran', ...args])
 const quiet =
   hook =>
-  (...args) => {
+  (namespace, plan, ...rest) => {
     const output = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
-    return hook(...args).finally(() => output.mockRestore())
+    return hook(namespace, plan, runCommand, ...rest).finally(() => output.mockRestore())
   }
 const [prepare, provision] = [quiet(prepareAloud), quiet(provisionAloud)]
 

@@ -5,7 +5,8 @@ import { settingsOf } from '@trimaran/security/settings'
 import { ClientError } from './errors.ts'
 import { resolveClientProperties } from './provider-references.ts'
 import { loginOf } from './sasl/login-properties.ts'
-import { type ClientSecurity, isSecurityProperty } from './security.ts'
+import { isSecurityProperty } from './security-keys.ts'
+import type { ClientSecurity } from './security.ts'
 import { tlsOf, type PropertyReader } from './tls-properties.ts'
 
 const badOption = (message: string): ClientError => new ClientError(message, { kind: 'badOption' })

@@ -1,5 +1,7 @@
 import type { SecureContextOptions } from 'node:tls'
 
+export { isSecurityProperty } from './security-keys.ts'
+
 /**
  * Says how a client encrypts and logs in; `{}` is PLAINTEXT. It is plain data, so a thread can be given it, and it holds
  * secrets. What is costly to derive from it is kept as long as the object lives, so use one object for all clients.
@@ -70,7 +72,3 @@ export async function clientSecurityOf(
   const { readSecurity } = await import('./security-properties.ts')
   return readSecurity(all, environment)
 }
-
-/** Returns true for the properties that `clientSecurityOf` is about. */
-export const isSecurityProperty = (key: string): boolean =>
-  /^(config\.providers|security\.|ssl\.|sasl\.|https\.ca\.|enable\.(ssl|sasl)\.)/.test(key)

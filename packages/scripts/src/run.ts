@@ -37,7 +37,7 @@ export async function runScript(called: string, args: readonly string[]): Promis
       process.stdout.write(`${kafkaRelease} (Trimaran)\n`)
       return 0
     }
-    const context = { name, environment: process.env, args }
+    const context = { name, environment: process.env, args, runScript }
     return (await script.run(checkedOptions(script, options), context)) ?? 0
   } catch (error) {
     process.stderr.write(`${messageOf(error)}\n`)

@@ -26,6 +26,8 @@ export interface ScriptContext {
   readonly environment: Readonly<Record<string, string | undefined>>
   /** The arguments as typed, for scripts that pass them on. */
   readonly args: readonly string[]
+  /** Runs another script, and returns its exit code. */
+  readonly runScript: (name: string, args: readonly string[]) => Promise<number>
 }
 
 export type ScriptLoaders = Readonly<Record<string, () => Promise<Script>>>

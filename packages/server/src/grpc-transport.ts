@@ -4,7 +4,7 @@ import type * as Grpc from '@grpc/grpc-js'
 import { must } from '@trimaran/common'
 import type { LogEvent } from '@trimaran/common'
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
-import type { BindAddress } from './config/listeners.ts'
+import type { BindAddress } from './ports/addresses.ts'
 import { CallStream } from './grpc/call-stream.ts'
 import {
   acceptedStream,

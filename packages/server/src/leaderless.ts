@@ -1,7 +1,6 @@
 import { type BrokerId, type Offset, shellWord } from '@trimaran/common'
 import { figure } from '@trimaran/common/tool'
 import type { ElectionBlocker } from '@trimaran/metadata'
-import type { NodeStatus, PartitionStatus } from './node/node-status.ts'
 
 /**
  * Explains why a partition has no leader, and what an operator may do about it. This is pure and loads nothing of a
@@ -105,8 +104,12 @@ export function explainDamagedLeader(
 
 /** Explains a partition from what nodes report on /status; null if it has a leader. */
 export function explainStatus(options: {
-  readonly partition: PartitionStatus
-  readonly brokers: NodeStatus['brokers']
+  readonly partition: Omit<LeaderlessPartition, 'up' | 'copies'> & { readonly leader: BrokerId }
+  readonly brokers: readonly {
+    readonly id: BrokerId
+    readonly fenced: boolean
+    readonly inControlledShutdown: boolean
+  }[]
   readonly hasController: boolean
   readonly copies: readonly KnownCopy[]
   readonly bootstrapServers: string

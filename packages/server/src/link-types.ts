@@ -1,7 +1,7 @@
 /** The options of the gRPC links, and what they keep for each peer. */
 import type { Socket } from 'node:net'
 import type { Clock, HostPort, LogEvent, NodeId, Uuid } from '@trimaran/common'
-import type { BindAddress } from './config/listeners.ts'
+import type { BindAddress } from './ports/addresses.ts'
 import type { Dialer } from './dialer.ts'
 import type { LookUp } from './host-names.ts'
 import type { LinkGrant } from './link-security/grant.ts'

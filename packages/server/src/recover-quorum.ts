@@ -1,12 +1,5 @@
 import { shareGroupStateTopic } from '@trimaran/broker'
-import {
-  type BrokerId,
-  type LeaderEpoch,
-  noLeader,
-  type TopicId,
-  type Uuid,
-  type Voter,
-} from '@trimaran/common'
+import { type BrokerId, noLeader, type Uuid, type Voter } from '@trimaran/common'
 import {
   Delta,
   encodeRecords,
@@ -26,6 +19,7 @@ import {
   unnamedHistory,
   type VoterSet,
 } from '@trimaran/raft'
+import type { StoredPartition } from './quorum-store/survivor-files.ts'
 
 /**
  * The lost voters may have begun epochs that the survivor has not heard of, and other nodes may still act in them. All
@@ -61,14 +55,6 @@ export function survivorOf({ vote, snapshot, logStartOffset, entries }: DurableS
     voters: voters === undefined ? { voters: [], lost: [] } : decodeVoters(voters),
     image: loader.image,
   }
-}
-
-/** A partition's folder on the survivor. */
-export interface StoredPartition {
-  readonly topicName: string
-  readonly topicId: TopicId
-  readonly partition: number
-  readonly leaderEpoch: LeaderEpoch
 }
 
 export interface Adoption {

@@ -8,7 +8,7 @@ import {
   type ClientSecurity,
 } from '@trimaran/client/security'
 import { UsageError } from '@trimaran/common/tool'
-import { parseProperties } from '@trimaran/server/config/properties-file'
+import { parseProperties } from '@trimaran/security/properties-file'
 import { printWarning } from './output.ts'
 import { readText } from './read-text.ts'
 

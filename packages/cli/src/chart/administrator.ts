@@ -22,7 +22,7 @@ import { usesTls } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { errorInfo } from '@trimaran/protocol'
 import { messageOf, printLine } from '@trimaran/terminal/output'
-import { run } from '../program.ts'
+import type { RunCommand } from '../image/command-line.ts'
 import type { Plan } from './plan.ts'
 
 /** Volumes and images may take long to come. Helm's own time-out usually ends first. */
@@ -87,6 +87,7 @@ export const logIn = (plan: Plan, wanted: Login, known: string | undefined): Pro
 
 /** Runs `trimaran cluster remove`, and throws `failure` unless it succeeds. */
 export async function clusterRemove(
+  run: RunCommand,
   { bootstrapServer }: Plan,
   login: Login,
   args: readonly (string | number)[],
@@ -96,7 +97,7 @@ export async function clusterRemove(
   const file = join(directory, 'client.properties')
   writeFileSync(file, propertiesOf(forJava(login)))
   const words = ['cluster', 'remove', ...args.map(String), '-b', bootstrapServer]
-  const code = await run(['node', 'trimaran', ...words, '--command-config', file])
+  const code = await run([...words, '--command-config', file])
   rmSync(directory, { recursive: true })
   if (code !== 0) throw new CliError(failure)
 }

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { administrator } from '@trimaran/cluster/secure/users'
 import { usesSasl } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
+import type { RunCommand } from '../image/command-line.ts'
 import { clusterRemove, logIn } from './administrator.ts'
 import type { Listed, Namespace } from './kubernetes.ts'
 import { nothingManaged, readState, shapeOf, writeState, type Plan, type State } from './plan.ts'
@@ -16,6 +17,7 @@ const readyPatienceMs = 30_000
 export async function prepare(
   namespace: Namespace,
   plan: Plan,
+  run: RunCommand,
   patienceMs = readyPatienceMs,
 ): Promise<void> {
   // An ACL that could never apply is refused before anything changes.
@@ -62,6 +64,7 @@ export async function prepare(
     ? 'They could not be drained; the same upgrade goes on from here.'
     : `Drain them first, or set scaleDown=drain: trimaran cluster remove --above ${plan.replicas - 1} --drain-only`
   await clusterRemove(
+    run,
     plan,
     await logIn(plan, admin, known),
     ['--above', plan.replicas - 1, isDraining ? '--drain-only' : '--check'],

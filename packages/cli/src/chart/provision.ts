@@ -7,6 +7,7 @@ import { usualLogin } from '@trimaran/cluster/secure/node-settings'
 import { usesSasl, usesTls } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
+import type { RunCommand } from '../image/command-line.ts'
 import { ask, clusterRemove, isTaken, logIn, patiently } from './administrator.ts'
 import type { Namespace } from './kubernetes.ts'
 import { reconcileMinInsync } from './min-insync.ts'
@@ -19,7 +20,7 @@ const brokersPatienceMs = 120_000
 /** The pods that a scale-down takes away get this long to end. */
 const stopPatienceSeconds = 120
 
-export async function provision(namespace: Namespace, plan: Plan): Promise<void> {
+export async function provision(namespace: Namespace, plan: Plan, run: RunCommand): Promise<void> {
   const before = await readState(namespace, plan)
   if (before === null)
     throw new CliError(`The config map ${plan.name}-state is gone. Repeat the upgrade.`)
@@ -57,7 +58,7 @@ export async function provision(namespace: Namespace, plan: Plan): Promise<void>
       ]
     }),
   )
-  await finishScaling(plan, before, admin)
+  await finishScaling(run, plan, before, admin)
   await writeState(namespace, plan, {
     ...shapeOf(plan),
     drainedFrom: null,
@@ -89,16 +90,22 @@ async function waitForBrokers(client: ClusterClient, { topics, replicas }: Plan)
   }
 }
 
-async function finishScaling(plan: Plan, before: State, admin: Login): Promise<void> {
+async function finishScaling(
+  run: RunCommand,
+  plan: Plan,
+  before: State,
+  admin: Login,
+): Promise<void> {
   const { replicas } = plan
   const first = before.drainedFrom ?? replicas
   if (first < replicas) {
     const staying = Array.from({ length: replicas - first }, (_, at) => first + at)
     const failure = 'The scale-down that was broken off could not be undone. Repeat the upgrade.'
-    await clusterRemove(plan, admin, [...staying, '--cancel'], failure)
+    await clusterRemove(run, plan, admin, [...staying, '--cancel'], failure)
   }
   if (before.replicas <= replicas) return
   await clusterRemove(
+    run,
     plan,
     admin,
     ['--above', replicas - 1, '--wait', stopPatienceSeconds],

@@ -3,24 +3,24 @@ import { writeFileSync } from 'node:fs'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { readText } from '@trimaran/terminal/read-text'
 import { withClient } from '@trimaran/terminal/with-client'
-import { bootstrapVariable, chooseBrokers } from '../program/which-cluster.ts'
+import type { CommandLine } from '../image/command-line.ts'
 import { labelsOfNode, namespaceOf } from './kubernetes.ts'
 import type { Plan } from './plan.ts'
 import { prepare } from './prepare.ts'
 import { provision } from './provision.ts'
 import { roundTrip } from './round-trip.ts'
 
-export async function runChartStep([step, first = '', second = '']: readonly string[]) {
+export async function runChartStep(
+  [step, first = '', second = '']: readonly string[],
+  cli: CommandLine,
+) {
   if (step === 'rack') return writeRack(first, second)
-  if (step === 'test') {
-    const { security } = await chooseBrokers({})
-    const bootstrapServer = process.env[bootstrapVariable] ?? ''
-    return withClient({ bootstrapServer, security }, client => roundTrip(client, Number(first)))
-  }
+  if (step === 'test')
+    return withClient(await cli.connection(), client => roundTrip(client, Number(first)))
   if (step !== 'prepare' && step !== 'provision')
     throw new UsageError(`This image has no step "${step}"; use the chart of its own release.`)
   const plan = JSON.parse(readText(first)) as Plan
-  return { prepare, provision }[step](namespaceOf(plan.namespace, plan.name), plan)
+  return { prepare, provision }[step](namespaceOf(plan.namespace, plan.name), plan, cli.run)
 }
 
 async function writeRack(label: string, file: string): Promise<void> {

@@ -1,4 +1,4 @@
-import { buildProgram, run } from '../program.ts'
+import type { CommandLine } from './command-line.ts'
 import { prepareImageConsole, standsForCmak } from './console-container.ts'
 import { readVariables, type Variables } from './environment.ts'
 import { findProgram, replaceBy } from './other-program.ts'
@@ -16,6 +16,7 @@ const variable = /^([A-Za-z_][A-Za-z0-9_]*)=(.*)$/s
 export async function runContainer(
   args: readonly string[],
   environment: Variables,
+  cli: CommandLine,
 ): Promise<number> {
   const first = args.findIndex(arg => !variable.test(arg))
   const rest = first < 0 ? [] : args.slice(first)
@@ -23,12 +24,12 @@ export async function runContainer(
   const [name] = rest
   if (name === 'console' || (name === undefined && standsForCmak({ ...environment, ...given }))) {
     prepareImageConsole(given)
-    return run(['node', 'trimaran', 'console', ...rest.slice(1)])
+    return cli.run(['console', ...rest.slice(1)])
   }
   if (name === 'security') Object.assign(process.env, given, { TRIMARAN_CONTAINER: 'true' })
   if (name === 'chart') {
     const { runChartStep } = await import('../chart/steps.ts')
-    await runChartStep(rest.slice(1))
+    await runChartStep(rest.slice(1), cli)
     return 0
   }
   if (name === undefined || name === 'start' || kafkaStart.test(name)) {
@@ -41,8 +42,7 @@ export async function runContainer(
     const variables = { ...environment, ...given }
     return startContainer([], variables, translateRedpanda(redpanda, variables))
   }
-  const isOwn = buildProgram().commands.some(command => command.name() === name)
-  const program = isOwn ? null : findProgram(name, environment['PATH'])
+  const program = cli.hasCommand(name) ? null : findProgram(name, environment['PATH'])
   if (program !== null) replaceBy(program, rest.slice(1), { ...environment, ...given })
-  return run(['node', 'trimaran', ...rest])
+  return cli.run(rest)
 }

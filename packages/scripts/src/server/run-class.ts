@@ -99,10 +99,8 @@ export const runClass: Script = {
     // These come first, since MirrorMaker 2 has the last name of the old MirrorMaker.
     const apache = apachePrograms.find(({ mainClass }) => mainClass === className)
     const script = apache === undefined ? scriptFor(className) : undefined
-    if (script !== undefined) {
-      const { runScript } = await import('../run.ts')
-      return runScript(script, isDaemon ? ['-daemon', ...args] : args)
-    }
+    if (script !== undefined)
+      return context.runScript(script, isDaemon ? ['-daemon', ...args] : args)
     const program = apache ?? programOf(className, context)
     return launch({ ...program, name: name ?? program.name }, { args, isDaemon }, context)
   },

@@ -7,10 +7,28 @@ import {
   parseHostCounts,
 } from '@trimaran/metadata'
 import { spanSeconds } from '@trimaran/broker'
-import type { ConnectionRules, Limit } from '../listener/connection-gate.ts'
 import { addressesOf, plainAddress } from '../ports/addresses.ts'
 import { controllerNames } from './quorum-config.ts'
 import type { ServerConfig } from './server-config.ts'
+
+/** Open connections, and new ones per second. Infinity is no limit. */
+export interface Limit {
+  readonly count: number
+  readonly perSecond: number
+}
+
+export interface ConnectionRules {
+  readonly broker: Limit
+  ofListener(name: string): Limit
+  /** It holds for each address that the two maps do not have. */
+  readonly anyIp: Limit
+  readonly countByIp: ReadonlyMap<string, number>
+  readonly rateByIp: ReadonlyMap<string, number>
+  /** This listener has `reservedCount` places beyond the broker's count, and the broker's rate does not hold for it. */
+  readonly reservedListener: string
+  /** As in Kafka, the connections of so many seconds may come at once: a client opens several when it starts. */
+  readonly spanSeconds: number
+}
 
 /** Kafka's default of all these limits, which means none. */
 const intMax = 2 ** 31 - 1

@@ -1,11 +1,7 @@
 /** Bind addresses of ports that the configuration does not list. They follow `listeners`. */
 import { type HostPort, isEveryInterface } from '@trimaran/common'
-import {
-  type BindAddress,
-  isLoopbackHost,
-  type NamedAddress,
-  optionalAddress,
-} from './listeners.ts'
+import { isLoopbackHost, type NamedAddress, optionalAddress } from './listeners.ts'
+import type { BindAddress } from '../ports/addresses.ts'
 
 interface Listeners {
   readonly listeners: readonly NamedAddress[]

@@ -2,16 +2,7 @@ import { isIP } from 'node:net'
 import type { HostPort } from '@trimaran/common'
 import { isLoopback } from '@trimaran/security/sites'
 import { badConfig } from './notices.ts'
-
-/** An empty host, `0.0.0.0` and `::` all mean every IPv4 and IPv6 interface. */
-export interface BindAddress extends HostPort {
-  /** A second host, which is bound too if it is an address of this machine. */
-  readonly extraHost?: string
-  /** `0.0.0.0` excludes IPv6, because another listener has this port on an IPv6 address. */
-  readonly isIpv4Only?: boolean
-  /** The port is only a default, and the node also starts if it is in use. */
-  readonly isSpare?: boolean
-}
+import type { BindAddress } from '../ports/addresses.ts'
 
 export interface NamedAddress extends BindAddress {
   readonly name: string

@@ -4,10 +4,9 @@
  * leader, and a response to a follower has less than 1 MiB beside its first batch.
  */
 import { Settings } from '@trimaran/metadata'
-import type { ConfigNotice } from './notices.ts'
 
 const MiB = 1024 * 1024
-const limitKey = 'memory.limit.bytes'
+export const memoryLimitKey = 'memory.limit.bytes'
 
 /** Each budget without a limit, and the least with which a node still works. */
 const ranges = {
@@ -31,9 +30,6 @@ const baseBytes = 128 * MiB
 const ampleBytes = 2048 * MiB
 /** A thread takes 20 MiB, and some 100 MiB while it packs the largest batch anew. Half of the memory is for the budgets. */
 const spareBytesPerThread = 256 * MiB
-/** The smallest limit under which a node has held a full load (test-cluster/bounds). */
-const limitBytesMin = 192 * MiB
-
 export type MemoryBudgets = Readonly<Record<keyof typeof ranges, number>> & {
   /** This is infinite if the process has no limit. */
   readonly limitBytes: number
@@ -48,7 +44,7 @@ export type MemoryBudgets = Readonly<Record<keyof typeof ranges, number>> & {
 }
 
 export function memoryBudgets(settings: Settings): MemoryBudgets {
-  const given = settings.number(limitKey)
+  const given = settings.number(memoryLimitKey)
   const limitBytes = given > 0 ? given : Infinity
   const spareBytes = Math.max(limitBytes - baseBytes, 0)
   const share = Math.min(spareBytes / (ampleBytes - baseBytes), 1)
@@ -69,56 +65,4 @@ export function memoryBudgets(settings: Settings): MemoryBudgets {
     heapGrowthPercent: Math.round(Math.min(Math.max(spareBytes / MiB / 2, 25), 150)),
     threadCount: Math.floor(spareBytes / spareBytesPerThread),
   }
-}
-
-/**
- * Adds the limit of the process to the properties, and lowers those of Kafka's defaults that do not fit into it.
- * `constrainedBytes` is the value of `process.constrainedMemory()`: the lower of a cgroup's hard and soft limit, 0 if
- * there is no cgroup, and 2^64 if the cgroup has no limit. Returns warnings about given values that do not fit.
- */
-export function fitToMemory(
-  properties: Map<string, string>,
-  constrainedBytes: number,
-): ConfigNotice[] {
-  const settings = new Settings(properties)
-  const isConstrained = constrainedBytes > 0 && constrainedBytes <= Number.MAX_SAFE_INTEGER
-  if (isConstrained && settings.number(limitKey) < 0) {
-    properties.set(limitKey, String(constrainedBytes))
-  }
-  const { limitBytes, frameBytes, compactionKeyBytes } = memoryBudgets(settings)
-  if (limitBytes === Infinity) return []
-  const lower = (key: string, bytes: number): void => {
-    if (!properties.has(key) && bytes < settings.number(key)) properties.set(key, String(bytes))
-  }
-  // A request has a header around its largest batch.
-  lower(
-    'socket.request.max.bytes',
-    Math.max(frameBytes, settings.number('message.max.bytes') + MiB),
-  )
-  lower('log.cleaner.dedupe.buffer.size', compactionKeyBytes)
-  return warningsOf(settings, limitBytes, frameBytes)
-}
-
-function warningsOf(settings: Settings, limitBytes: number, frameBytes: number): ConfigNotice[] {
-  const tooLarge = [
-    'message.max.bytes',
-    'socket.request.max.bytes',
-    'queued.max.request.bytes',
-    'log.cleaner.dedupe.buffer.size',
-  ].filter(key => settings.number(key) > frameBytes)
-  const limit = `this node may have ${Math.floor(limitBytes / MiB)} MiB of memory`
-  const texts = tooLarge.map(
-    key =>
-      `${key} is ${settings.text(key)}, but ${limit} and may be killed under load; set it to ${frameBytes} or less, or give the node more memory`,
-  )
-  if (limitBytes < limitBytesMin) {
-    texts.unshift(
-      `${limit} and may be killed under load; give it ${limitBytesMin / MiB} MiB or more`,
-    )
-  }
-  return texts.map(text => ({
-    level: 'warn',
-    phrase: 'memory may not suffice',
-    fields: { hint: text },
-  }))
 }

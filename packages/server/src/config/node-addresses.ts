@@ -2,13 +2,13 @@ import { hostname } from 'node:os'
 import { type HostPort, isEveryInterface, type NodeId } from '@trimaran/common'
 import { implicitNodeHosts } from './implicit-addresses.ts'
 import {
-  type BindAddress,
   isLoopbackHost,
   type NamedAddress,
   optionalAddress,
   parseListeners,
   type VoterAddress,
 } from './listeners.ts'
+import type { BindAddress } from '../ports/addresses.ts'
 import { type ListenerProtocols, protocolsOf } from './listener-protocols.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 import { controllerListener, controllerNames, defaultNodePort } from './quorum-config.ts'

@@ -7,7 +7,7 @@ import { type JvmTrustStore, jvmTrustStoreOf } from '@trimaran/security/jvm-trus
 import { isProviderKey, redactResolved } from '@trimaran/security/config-providers'
 import { authorizerNotices } from './authorizer-notices.ts'
 import { consoleConfigOf } from './console-config.ts'
-import type { ListenerLimits } from '../listener/kafka-listener.ts'
+import type { ListenerLimits } from './listener-limits.ts'
 import { settleEmptyValues } from './empty-values.ts'
 import type { Environment } from './environment.ts'
 import { checkIgnoredSecurity } from './ignored-security.ts'
@@ -18,14 +18,10 @@ import { type InitialTopic, parseInitialTopics } from './initial-topics.ts'
 import { jmxNotices } from './jmx-notice.ts'
 import { checkKeys } from './known-keys.ts'
 import { type LinkPlan, linkPlanOf } from './link-plan.ts'
-import {
-  type BindAddress,
-  itemsOf,
-  nodeIdMax,
-  parseVoters,
-  type VoterAddress,
-} from './listeners.ts'
-import { fitToMemory, type MemoryBudgets, memoryBudgets } from './memory-budgets.ts'
+import { itemsOf, nodeIdMax, parseVoters, type VoterAddress } from './listeners.ts'
+import type { BindAddress } from '../ports/addresses.ts'
+import { type MemoryBudgets, memoryBudgets } from './memory-budgets.ts'
+import { fitToMemory } from './fit-to-memory.ts'
 import { type MergedSources, mergeSources } from './merge-sources.ts'
 import { addressesOf, type NodeAddresses, withReleasedPort } from './node-addresses.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'

@@ -3,12 +3,14 @@ import { isIP } from 'node:net'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import type { HostPort, NodeId } from '@trimaran/common'
-import { isGeneratedHost } from '../meeting/roll.ts'
 import { type MeetingRole, storedIdentity, storedRole } from './data-directory.ts'
 import { itemsOf, type NamedAddress } from './listeners.ts'
 import type { NodeAddresses } from './node-addresses.ts'
 import type { ConfigNotice } from './notices.ts'
 import { controllerListener } from './quorum-config.ts'
+
+/** Docker names a container's machine like this unless it is given a name. */
+export const isGeneratedHost = (host: string): boolean => /^[0-9a-f]{12}$/.test(host)
 
 export interface EnsembleAddress {
   readonly servers: readonly HostPort[]

@@ -2,15 +2,7 @@ import { usesSasl } from '@trimaran/common'
 import type { LinkPlan } from '../config/link-plan.ts'
 import type { LinkAuthMethod } from '../link-security/auth-methods.ts'
 import { type Assessment, type Finding, finding } from './protection.ts'
-
-/** The outcome of loading the inter-node credentials, which depends on the contents of files. */
-export type LinkSecurity =
-  | { readonly kind: 'open' }
-  | { readonly kind: 'closed'; readonly reason: string }
-  | { readonly kind: 'secured'; readonly methods: readonly LinkAuthMethod[] }
-
-export const secureLinksHint =
-  'give all nodes the same node.link.secret, or map the inter-broker or the controller listener to SSL or SASL'
+import { type LinkSecurity, secureLinksHint } from '../link-security/open-guard.ts'
 
 export function assessInterNode(plan: LinkPlan, security: LinkSecurity): Assessment {
   const bare = { encryption: 'none', methods: [], authorization: 'none' } as const

@@ -4,7 +4,7 @@
  */
 import { consoleConfigOf } from '../config/console-config.ts'
 import { httpListenerName } from '../config/http-tls.ts'
-import type { BindAddress } from '../config/listeners.ts'
+import type { BindAddress } from '../ports/addresses.ts'
 import type { ServerConfig } from '../config/server-config.ts'
 
 /** One socket can serve several protocols, each with its own protection. */

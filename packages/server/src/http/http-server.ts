@@ -14,7 +14,7 @@ import {
   type Visit,
 } from './gate.ts'
 import { answerJolokia } from './jolokia/answer.ts'
-import type { BindAddress } from '../config/listeners.ts'
+import type { BindAddress } from '../ports/addresses.ts'
 import type { ConsoleDoor } from '../console/door.ts'
 import { healthEvents } from '../health/health-events.ts'
 import type { ClusterNode } from '../node.ts'

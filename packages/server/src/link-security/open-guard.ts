@@ -1,8 +1,16 @@
 import { ClusterError, type LogEvent } from '@trimaran/common'
 import { hasSecret } from '../config/secrets.ts'
-import { type LinkSecurity, secureLinksHint } from '../exposure/inter-node.ts'
-import type { LinkConfig } from './auth-methods.ts'
+import type { LinkAuthMethod, LinkConfig } from './auth-methods.ts'
 import type { LinkGuard } from './link-guard.ts'
+
+/** The outcome of loading the inter-node credentials, which depends on the contents of files. */
+export type LinkSecurity =
+  | { readonly kind: 'open' }
+  | { readonly kind: 'closed'; readonly reason: string }
+  | { readonly kind: 'secured'; readonly methods: readonly LinkAuthMethod[] }
+
+export const secureLinksHint =
+  'give all nodes the same node.link.secret, or map the inter-broker or the controller listener to SSL or SASL'
 
 /** Throws BAD_CONFIG if the node has peers and lacks the credentials that its settings require. */
 export async function loadLinkSecurity(config: LinkConfig): Promise<LinkSecurity> {

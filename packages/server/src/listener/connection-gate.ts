@@ -1,25 +1,7 @@
 import type { Socket } from 'node:net'
 import { type LogEvent, TokenBucket, TokenBuckets } from '@trimaran/common'
 import { plainAddress } from '../ports/addresses.ts'
-
-/** Open connections, and new ones per second. Infinity is no limit. */
-export interface Limit {
-  readonly count: number
-  readonly perSecond: number
-}
-
-export interface ConnectionRules {
-  readonly broker: Limit
-  ofListener(name: string): Limit
-  /** It holds for each address that the two maps do not have. */
-  readonly anyIp: Limit
-  readonly countByIp: ReadonlyMap<string, number>
-  readonly rateByIp: ReadonlyMap<string, number>
-  /** This listener has `reservedCount` places beyond the broker's count, and the broker's rate does not hold for it. */
-  readonly reservedListener: string
-  /** As in Kafka, the connections of so many seconds may come at once: a client opens several when it starts. */
-  readonly spanSeconds: number
-}
+import type { ConnectionRules, Limit } from '../config/connection-rules.ts'
 
 const noLimit: Limit = { count: Infinity, perSecond: Infinity }
 export const noRules: ConnectionRules = {

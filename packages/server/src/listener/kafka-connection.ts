@@ -20,6 +20,7 @@ import { Admission, type RequestInFlight, type SharedLimits } from './admission.
 import { Login, type LoginRules, waitsForSasl } from './login.ts'
 import type { RareLines } from './rare-lines.ts'
 import { Mute } from './mute.ts'
+import type { ConnectionLimits } from '../config/listener-limits.ts'
 
 /** Frames of one connection per turn of the event loop, so that a thousand small requests do not block it. */
 const framesPerTurn = 64
@@ -32,15 +33,6 @@ const readAheadBytes = 64 * 1024
 const defaultHalfClosedMaxMs = 10_000
 const sizeFieldBytes = 4
 const lingerMs = 1_000
-
-export interface ConnectionLimits {
-  /** The value of `socket.request.max.bytes`. */
-  readonly requestMaxBytes: number
-  /** The value of `connections.max.idle.ms`. If it is negative, idle connections stay open. */
-  readonly connectionsMaxIdleMs: number
-  /** How long a connection may be without progress after the client has sent FIN. */
-  readonly halfClosedMaxMs?: number
-}
 
 export interface ConnectionHost {
   readonly limits: ConnectionLimits

@@ -12,11 +12,12 @@ import type { NamedAddress } from '../config/listeners.ts'
 import { plainAddress } from '../ports/addresses.ts'
 import { BacklogPace } from './backlog-pace.ts'
 import { ByteBudget } from './byte-budget.ts'
-import { ConnectionGate, type ConnectionRules, noRules } from './connection-gate.ts'
+import { ConnectionGate, noRules } from './connection-gate.ts'
+import type { ConnectionRules } from '../config/connection-rules.ts'
 import { FirstFetches } from './first-fetches.ts'
 import { Reservation, ResponseBudget } from './response-budget.ts'
 import { ClosableContext, KafkaConnection } from './kafka-connection.ts'
-import type { ConnectionHost, ConnectionLimits } from './kafka-connection.ts'
+import type { ConnectionHost } from './kafka-connection.ts'
 import { repeat, systemClock } from '../ports/clock.ts'
 import { eventLoopBusyShare } from '../ports/event-loop.ts'
 import { NodePort } from './node-port.ts'
@@ -24,13 +25,7 @@ import { RareLines } from './rare-lines.ts'
 import type { SaslListeners } from './sasl-listeners.ts'
 import type { TlsListeners } from './tls-listeners.ts'
 import { TcpPorts } from './tcp-ports.ts'
-
-export interface ListenerLimits extends ConnectionLimits {
-  /** The value of `queued.max.request.bytes`, which limits the requests held, unfinished ones included. */
-  readonly queuedMaxBytes: number
-  /** The limit on all clients' unread response bytes. */
-  readonly unreadMaxBytes: number
-}
+import type { ListenerLimits } from '../config/listener-limits.ts'
 
 export interface KafkaListenerOptions {
   readonly listeners: readonly NamedAddress[]

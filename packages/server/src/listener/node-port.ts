@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
 import type { LogEvent } from '@trimaran/common'
-import type { BindAddress } from '../config/listeners.ts'
+import type { BindAddress } from '../ports/addresses.ts'
 import { TcpPorts } from './tcp-ports.ts'
 
 /** The first bytes of HTTP/2, and so of gRPC. As the size of a Kafka request they would be 1.25 GiB. */

@@ -1,7 +1,6 @@
 import { type LogEvent, type NodeId, usesTls } from '@trimaran/common'
-import { configKey, noConfigs } from '@trimaran/metadata'
+import { configKey, type Image, noConfigs } from '@trimaran/metadata'
 import type { ServerConfig } from '../config/server-config.ts'
-import type { ClusterNode } from '../node.ts'
 import type { TlsListeners } from './tls-listeners.ts'
 
 /** Returns null, and loads nothing of TLS, if no listener has it. Throws BAD_CONFIG. */
@@ -22,7 +21,7 @@ export async function openTlsListeners(
 /** Hands this node's dynamic settings to its listeners or its links whenever they change. It never resolves. */
 export async function followDynamicStores(
   tls: Pick<TlsListeners, 'follow'>,
-  node: Pick<ClusterNode, 'image' | 'whenImage'>,
+  node: { readonly image: Image; whenImage(isMet: (image: Image) => boolean): Promise<unknown> },
   nodeId: NodeId,
 ): Promise<never> {
   const key = configKey('broker', String(nodeId))

@@ -1,6 +1,6 @@
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import { ClusterError, type HostPort, type LogEvent } from '@trimaran/common'
-import type { BindAddress } from '../config/listeners.ts'
+import type { BindAddress } from '../ports/addresses.ts'
 import { bindHostsOf } from '../ports/addresses.ts'
 
 /** Connections that the kernel keeps while the event loop is busy. */

@@ -1,4 +1,5 @@
 import type { HostPort, NodeId } from '@trimaran/common'
+import { isGeneratedHost } from '../config/zookeeper.ts'
 
 /**
  * The rules by which brokers meet, without any I/O. All that they share is one roll, which is replaced only by a broker
@@ -132,9 +133,6 @@ export function newcomerStep(roll: Roll, arrival: Arrival): NewcomerStep {
   const nodeId = self.nodeId ?? freeId({ ...founded, members: [] })
   return { kind: 'write', write: { ...founded, members: [{ ...self, nodeId }] } }
 }
-
-/** Docker names a container's machine like this unless it is given a name. */
-export const isGeneratedHost = (host: string): boolean => /^[0-9a-f]{12}$/.test(host)
 
 /**
  * Returns the members in whose place no newcomer has come. A newcomer without an id is known by its address. If Docker

@@ -1,6 +1,16 @@
 import { lookup } from 'node:dns/promises'
 import { isIP, SocketAddress } from 'node:net'
-import type { BindAddress } from '../config/listeners.ts'
+import type { HostPort } from '@trimaran/common'
+
+/** An empty host, `0.0.0.0` and `::` all mean every IPv4 and IPv6 interface. */
+export interface BindAddress extends HostPort {
+  /** A second host, which is bound too if it is an address of this machine. */
+  readonly extraHost?: string
+  /** `0.0.0.0` excludes IPv6, because another listener has this port on an IPv6 address. */
+  readonly isIpv4Only?: boolean
+  /** The port is only a default, and the node also starts if it is in use. */
+  readonly isSpare?: boolean
+}
 
 /**
  * Returns the addresses on which to listen for a host: all that its name has. On most machines `localhost` is ::1 and

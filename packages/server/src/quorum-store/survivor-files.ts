@@ -8,11 +8,19 @@ import {
   parsePartitionMetadata,
 } from '@trimaran/log/formats'
 import type { DurableState, Entry, QuorumWrite, Snapshot } from '@trimaran/raft'
-import type { StoredPartition } from '../recover-quorum.ts'
+import type { LeaderEpoch, TopicId } from '@trimaran/common'
 import { syncDirectoryAt } from '../ports/sync-directory.ts'
 import { LevelQuorumStore } from './level-quorum-store.ts'
 import { emptyStoredState } from './quorum-log-codec.ts'
 import { readQuorum } from './quorum-reader.ts'
+
+/** A partition's folder on the survivor. */
+export interface StoredPartition {
+  readonly topicName: string
+  readonly topicId: TopicId
+  readonly partition: number
+  readonly leaderEpoch: LeaderEpoch
+}
 
 export interface Readable {
   readonly durable: DurableState

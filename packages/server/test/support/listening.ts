@@ -3,7 +3,8 @@ import { afterEach } from 'vitest'
 import { emptyImage } from '@trimaran/metadata'
 import { connectionRules } from '../../src/config/connection-rules.ts'
 import { KafkaListener } from '../../src/listener/kafka-listener.ts'
-import type { KafkaListenerOptions, ListenerLimits } from '../../src/listener/kafka-listener.ts'
+import type { ListenerLimits } from '../../src/config/listener-limits.ts'
+import type { KafkaListenerOptions } from '../../src/listener/kafka-listener.ts'
 
 export type Handle = KafkaListenerOptions['handle']
 
