@@ -172,8 +172,8 @@ importers:
         specifier: 'catalog:'
         version: 2.2.4
       trimaran:
-        specifier: workspace:@trimaran/cli@*
-        version: link:../packages/cli
+        specifier: workspace:@trimaran/trimaran@*
+        version: link:../packages/trimaran
       vitest:
         specifier: 'catalog:'
         version: 5.1.1(@types/node@24.10.1)(vite@8.3.8(@types/node@24.10.1)(yaml@2.9.1))
@@ -186,12 +186,19 @@ importers:
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
+      '@trimaran/diagnostics':
+        specifier: workspace:*
+        version: link:../diagnostics
       '@trimaran/journal':
         specifier: workspace:*
         version: link:../journal
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
 
   packages/broker:
     dependencies:
@@ -226,28 +233,21 @@ importers:
       '@trimaran/client':
         specifier: workspace:*
         version: link:../client
-      '@trimaran/cluster':
-        specifier: workspace:*
-        version: link:../cluster
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
       '@trimaran/console':
         specifier: workspace:*
         version: link:../console
-      '@trimaran/journal':
+      '@trimaran/local-cluster':
         specifier: workspace:*
-        version: link:../journal
+        version: link:../local-cluster
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
       '@trimaran/server':
         specifier: workspace:*
         version: link:../server
-    devDependencies:
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
 
   packages/cli:
     dependencies:
@@ -260,21 +260,33 @@ importers:
       '@trimaran/client':
         specifier: workspace:*
         version: link:../client
-      '@trimaran/cluster':
-        specifier: workspace:*
-        version: link:../cluster
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
+      '@trimaran/config':
+        specifier: workspace:*
+        version: link:../config
       '@trimaran/console':
         specifier: workspace:*
         version: link:../console
+      '@trimaran/container':
+        specifier: workspace:*
+        version: link:../container
+      '@trimaran/diagnostics':
+        specifier: workspace:*
+        version: link:../diagnostics
       '@trimaran/dump':
         specifier: workspace:*
         version: link:../dump
       '@trimaran/journal':
         specifier: workspace:*
         version: link:../journal
+      '@trimaran/kafka-scripts':
+        specifier: workspace:*
+        version: link:../kafka-scripts
+      '@trimaran/local-cluster':
+        specifier: workspace:*
+        version: link:../local-cluster
       '@trimaran/log':
         specifier: workspace:*
         version: link:../log
@@ -287,31 +299,24 @@ importers:
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
-      '@trimaran/scripts':
+      '@trimaran/runtime':
         specifier: workspace:*
-        version: link:../scripts
+        version: link:../runtime
       '@trimaran/security':
         specifier: workspace:*
         version: link:../security
       '@trimaran/server':
         specifier: workspace:*
         version: link:../server
+      '@trimaran/storage':
+        specifier: workspace:*
+        version: link:../storage
       '@trimaran/terminal':
         specifier: workspace:*
         version: link:../terminal
       commander:
         specifier: 'catalog:'
         version: 15.1.0
-    devDependencies:
-      '@platformatic/kafka':
-        specifier: 'catalog:'
-        version: 2.12.1
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
-      kafkajs:
-        specifier: 'catalog:'
-        version: 2.2.4
 
   packages/client:
     dependencies:
@@ -329,50 +334,35 @@ importers:
         specifier: 'catalog:'
         version: 4.10.2
 
-  packages/cluster:
+  packages/common: {}
+
+  packages/config:
     dependencies:
       '@trimaran/broker':
         specifier: workspace:*
         version: link:../broker
-      '@trimaran/client':
-        specifier: workspace:*
-        version: link:../client
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
-      '@trimaran/coordinator':
-        specifier: workspace:*
-        version: link:../coordinator
-      '@trimaran/journal':
-        specifier: workspace:*
-        version: link:../journal
       '@trimaran/metadata':
         specifier: workspace:*
         version: link:../metadata
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
-      '@trimaran/raft':
+      '@trimaran/runtime':
         specifier: workspace:*
-        version: link:../raft
+        version: link:../runtime
       '@trimaran/security':
         specifier: workspace:*
         version: link:../security
-      '@trimaran/server':
+      '@trimaran/storage':
         specifier: workspace:*
-        version: link:../server
+        version: link:../storage
     devDependencies:
-      '@platformatic/kafka':
-        specifier: 'catalog:'
-        version: 2.12.1
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
-      kafkajs:
-        specifier: 'catalog:'
-        version: 2.2.4
-
-  packages/common: {}
 
   packages/console:
     dependencies:
@@ -388,6 +378,9 @@ importers:
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
+      '@trimaran/diagnostics':
+        specifier: workspace:*
+        version: link:../diagnostics
       '@trimaran/journal':
         specifier: workspace:*
         version: link:../journal
@@ -405,6 +398,39 @@ importers:
         specifier: 'catalog:'
         version: 4.10.2
 
+  packages/container:
+    dependencies:
+      '@trimaran/admin':
+        specifier: workspace:*
+        version: link:../admin
+      '@trimaran/client':
+        specifier: workspace:*
+        version: link:../client
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/config':
+        specifier: workspace:*
+        version: link:../config
+      '@trimaran/kafka-scripts':
+        specifier: workspace:*
+        version: link:../kafka-scripts
+      '@trimaran/local-cluster':
+        specifier: workspace:*
+        version: link:../local-cluster
+      '@trimaran/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@trimaran/security':
+        specifier: workspace:*
+        version: link:../security
+      '@trimaran/server':
+        specifier: workspace:*
+        version: link:../server
+      '@trimaran/terminal':
+        specifier: workspace:*
+        version: link:../terminal
+
   packages/controller:
     dependencies:
       '@trimaran/common':
@@ -413,10 +439,6 @@ importers:
       '@trimaran/metadata':
         specifier: workspace:*
         version: link:../metadata
-    devDependencies:
-      '@trimaran/journal':
-        specifier: workspace:*
-        version: link:../journal
 
   packages/coordinator:
     dependencies:
@@ -437,6 +459,22 @@ importers:
         specifier: 'catalog:'
         version: 2.10.0
 
+  packages/diagnostics:
+    dependencies:
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/journal':
+        specifier: workspace:*
+        version: link:../journal
+      '@trimaran/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+
   packages/dump:
     dependencies:
       '@trimaran/common':
@@ -451,9 +489,9 @@ importers:
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
-      '@trimaran/server':
+      '@trimaran/storage':
         specifier: workspace:*
-        version: link:../server
+        version: link:../storage
       '@trimaran/terminal':
         specifier: workspace:*
         version: link:../terminal
@@ -466,13 +504,104 @@ importers:
       '@trimaran/metadata':
         specifier: workspace:*
         version: link:../metadata
-      '@trimaran/protocol':
-        specifier: workspace:*
-        version: link:../protocol
     devDependencies:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+
+  packages/kafka-scripts:
+    dependencies:
+      '@trimaran/admin':
+        specifier: workspace:*
+        version: link:../admin
+      '@trimaran/client':
+        specifier: workspace:*
+        version: link:../client
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/config':
+        specifier: workspace:*
+        version: link:../config
+      '@trimaran/dump':
+        specifier: workspace:*
+        version: link:../dump
+      '@trimaran/local-cluster':
+        specifier: workspace:*
+        version: link:../local-cluster
+      '@trimaran/perf':
+        specifier: workspace:*
+        version: link:../perf
+      '@trimaran/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@trimaran/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@trimaran/server':
+        specifier: workspace:*
+        version: link:../server
+      '@trimaran/terminal':
+        specifier: workspace:*
+        version: link:../terminal
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+
+  packages/listener:
+    dependencies:
+      '@trimaran/broker':
+        specifier: workspace:*
+        version: link:../broker
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/config':
+        specifier: workspace:*
+        version: link:../config
+      '@trimaran/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@trimaran/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@trimaran/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@trimaran/security':
+        specifier: workspace:*
+        version: link:../security
+      jose:
+        specifier: 'catalog:'
+        version: 6.3.1
+
+  packages/local-cluster:
+    dependencies:
+      '@trimaran/client':
+        specifier: workspace:*
+        version: link:../client
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/config':
+        specifier: workspace:*
+        version: link:../config
+      '@trimaran/diagnostics':
+        specifier: workspace:*
+        version: link:../diagnostics
+      '@trimaran/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@trimaran/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@trimaran/security':
+        specifier: workspace:*
+        version: link:../security
+      '@trimaran/server':
+        specifier: workspace:*
+        version: link:../server
 
   packages/log:
     dependencies:
@@ -507,13 +636,6 @@ importers:
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
-    devDependencies:
-      '@trimaran/cluster':
-        specifier: workspace:*
-        version: link:../cluster
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
 
   packages/protocol:
     dependencies:
@@ -536,35 +658,26 @@ importers:
         specifier: workspace:*
         version: link:../common
 
-  packages/scripts:
+  packages/runtime:
     dependencies:
-      '@trimaran/admin':
-        specifier: workspace:*
-        version: link:../admin
-      '@trimaran/client':
-        specifier: workspace:*
-        version: link:../client
-      '@trimaran/cluster':
-        specifier: workspace:*
-        version: link:../cluster
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
-      '@trimaran/dump':
+      '@trimaran/log':
         specifier: workspace:*
-        version: link:../dump
-      '@trimaran/perf':
+        version: link:../log
+      '@trimaran/metadata':
         specifier: workspace:*
-        version: link:../perf
+        version: link:../metadata
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
-      '@trimaran/server':
+      '@trimaran/security':
         specifier: workspace:*
-        version: link:../server
-      '@trimaran/terminal':
-        specifier: workspace:*
-        version: link:../terminal
+        version: link:../security
+      pino:
+        specifier: 'catalog:'
+        version: 10.4.0
 
   packages/security:
     dependencies:
@@ -596,18 +709,24 @@ importers:
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
+      '@trimaran/config':
+        specifier: workspace:*
+        version: link:../config
       '@trimaran/console':
         specifier: workspace:*
         version: link:../console
       '@trimaran/controller':
         specifier: workspace:*
         version: link:../controller
-      '@trimaran/coordinator':
+      '@trimaran/diagnostics':
         specifier: workspace:*
-        version: link:../coordinator
+        version: link:../diagnostics
       '@trimaran/journal':
         specifier: workspace:*
         version: link:../journal
+      '@trimaran/listener':
+        specifier: workspace:*
+        version: link:../listener
       '@trimaran/log':
         specifier: workspace:*
         version: link:../log
@@ -620,25 +739,45 @@ importers:
       '@trimaran/raft':
         specifier: workspace:*
         version: link:../raft
+      '@trimaran/runtime':
+        specifier: workspace:*
+        version: link:../runtime
       '@trimaran/security':
         specifier: workspace:*
         version: link:../security
-      jose:
-        specifier: 'catalog:'
-        version: 6.3.1
+      '@trimaran/storage':
+        specifier: workspace:*
+        version: link:../storage
+      '@trimaran/transport':
+        specifier: workspace:*
+        version: link:../transport
       level:
         specifier: 'catalog:'
         version: 10.0.0
-      pino:
+
+  packages/storage:
+    dependencies:
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/log':
+        specifier: workspace:*
+        version: link:../log
+      '@trimaran/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@trimaran/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@trimaran/raft':
+        specifier: workspace:*
+        version: link:../raft
+      '@trimaran/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      level:
         specifier: 'catalog:'
-        version: 10.4.0
-      protobufjs:
-        specifier: 'catalog:'
-        version: 8.8.1
-    devDependencies:
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
+        version: 10.0.0
 
   packages/terminal:
     dependencies:
@@ -648,24 +787,140 @@ importers:
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
+      '@trimaran/security':
+        specifier: workspace:*
+        version: link:../security
+
+  packages/testkit:
+    dependencies:
+      '@trimaran/broker':
+        specifier: workspace:*
+        version: link:../broker
+      '@trimaran/client':
+        specifier: workspace:*
+        version: link:../client
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/config':
+        specifier: workspace:*
+        version: link:../config
+      '@trimaran/coordinator':
+        specifier: workspace:*
+        version: link:../coordinator
+      '@trimaran/diagnostics':
+        specifier: workspace:*
+        version: link:../diagnostics
+      '@trimaran/journal':
+        specifier: workspace:*
+        version: link:../journal
+      '@trimaran/local-cluster':
+        specifier: workspace:*
+        version: link:../local-cluster
+      '@trimaran/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@trimaran/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@trimaran/raft':
+        specifier: workspace:*
+        version: link:../raft
+      '@trimaran/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@trimaran/security':
+        specifier: workspace:*
+        version: link:../security
       '@trimaran/server':
         specifier: workspace:*
         version: link:../server
+      '@trimaran/transport':
+        specifier: workspace:*
+        version: link:../transport
+    devDependencies:
+      '@platformatic/kafka':
+        specifier: 'catalog:'
+        version: 2.12.1
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      kafkajs:
+        specifier: 'catalog:'
+        version: 2.2.4
+
+  packages/transport:
+    dependencies:
+      '@grpc/grpc-js':
+        specifier: 'catalog:'
+        version: 1.14.7
+      '@trimaran/broker':
+        specifier: workspace:*
+        version: link:../broker
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/config':
+        specifier: workspace:*
+        version: link:../config
+      '@trimaran/listener':
+        specifier: workspace:*
+        version: link:../listener
+      '@trimaran/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@trimaran/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@trimaran/raft':
+        specifier: workspace:*
+        version: link:../raft
+      '@trimaran/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@trimaran/security':
+        specifier: workspace:*
+        version: link:../security
+      protobufjs:
+        specifier: 'catalog:'
+        version: 8.8.1
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+
+  packages/trimaran:
+    dependencies:
+      '@trimaran/chaos':
+        specifier: workspace:*
+        version: link:../chaos
+      '@trimaran/client':
+        specifier: workspace:*
+        version: link:../client
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/perf':
+        specifier: workspace:*
+        version: link:../perf
+      '@trimaran/server':
+        specifier: workspace:*
+        version: link:../server
+      '@trimaran/testkit':
+        specifier: workspace:*
+        version: link:../testkit
 
   packages/web:
     dependencies:
       '@preact/signals':
         specifier: 'catalog:'
         version: 2.12.0(preact@10.29.8)
-      '@trimaran/common':
-        specifier: workspace:*
-        version: link:../common
       '@trimaran/console':
         specifier: workspace:*
         version: link:../console
-      '@trimaran/journal':
+      '@trimaran/diagnostics':
         specifier: workspace:*
-        version: link:../journal
+        version: link:../diagnostics
       preact:
         specifier: 'catalog:'
         version: 10.29.8
@@ -679,6 +934,9 @@ importers:
       '@trimaran/common':
         specifier: workspace:*
         version: link:../packages/common
+      '@trimaran/config':
+        specifier: workspace:*
+        version: link:../packages/config
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../packages/protocol
@@ -704,8 +962,8 @@ importers:
         specifier: 'catalog:'
         version: 0.31.0(rolldown@1.5.1)(typescript@7.0.2)
       trimaran:
-        specifier: workspace:@trimaran/cli@*
-        version: link:../packages/cli
+        specifier: workspace:@trimaran/trimaran@*
+        version: link:../packages/trimaran
       vitest:
         specifier: 'catalog:'
         version: 5.1.1(@types/node@24.10.1)(vite@8.3.8(@types/node@24.10.1)(yaml@2.9.1))
@@ -733,24 +991,30 @@ importers:
       '@trimaran/client':
         specifier: workspace:*
         version: link:../packages/client
-      '@trimaran/cluster':
-        specifier: workspace:*
-        version: link:../packages/cluster
       '@trimaran/common':
         specifier: workspace:*
         version: link:../packages/common
+      '@trimaran/config':
+        specifier: workspace:*
+        version: link:../packages/config
       '@trimaran/console':
         specifier: workspace:*
         version: link:../packages/console
-      '@trimaran/controller':
-        specifier: workspace:*
-        version: link:../packages/controller
       '@trimaran/coordinator':
         specifier: workspace:*
         version: link:../packages/coordinator
+      '@trimaran/diagnostics':
+        specifier: workspace:*
+        version: link:../packages/diagnostics
       '@trimaran/journal':
         specifier: workspace:*
         version: link:../packages/journal
+      '@trimaran/listener':
+        specifier: workspace:*
+        version: link:../packages/listener
+      '@trimaran/local-cluster':
+        specifier: workspace:*
+        version: link:../packages/local-cluster
       '@trimaran/log':
         specifier: workspace:*
         version: link:../packages/log
@@ -763,12 +1027,24 @@ importers:
       '@trimaran/raft':
         specifier: workspace:*
         version: link:../packages/raft
+      '@trimaran/runtime':
+        specifier: workspace:*
+        version: link:../packages/runtime
       '@trimaran/security':
         specifier: workspace:*
         version: link:../packages/security
       '@trimaran/server':
         specifier: workspace:*
         version: link:../packages/server
+      '@trimaran/storage':
+        specifier: workspace:*
+        version: link:../packages/storage
+      '@trimaran/testkit':
+        specifier: workspace:*
+        version: link:../packages/testkit
+      '@trimaran/transport':
+        specifier: workspace:*
+        version: link:../packages/transport
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -782,8 +1058,8 @@ importers:
         specifier: 'catalog:'
         version: 12.2.0(bare-buffer@3.7.1)
       trimaran:
-        specifier: workspace:@trimaran/cli@*
-        version: link:../packages/cli
+        specifier: workspace:@trimaran/trimaran@*
+        version: link:../packages/trimaran
       vitest:
         specifier: 'catalog:'
         version: 5.1.1(@types/node@24.10.1)(vite@8.3.8(@types/node@24.10.1)(yaml@2.9.1))

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { layers, mayImport, onlyTypes } from './layers.ts'
 
 const nameOf = (specifier: string): string | null => {
-  if (specifier === 'trimaran' || specifier.startsWith('trimaran/')) return 'cli'
+  if (specifier === 'trimaran' || specifier.startsWith('trimaran/')) return 'trimaran'
   const match = /^@trimaran\/([a-z-]+)/.exec(specifier)
   return match?.[1] ?? null
 }

@@ -73,7 +73,7 @@ export function checkFile({ path, text }: TidyFile): string[] {
   if (/@ts-(ignore|nocheck)\b/.test(text)) problems.push(`${path}: silences the compiler`)
   if (/\b(it|test|describe)\.(only|skip|todo)[.(]/.test(text))
     problems.push(`${path}: a test that does not run`)
-  if (/^packages\/[a-z]+\/src\//.test(path) && /vi\.(mock|fn|spyOn)\(/.test(text))
+  if (/^packages\/[a-z-]+\/src\//.test(path) && /vi\.(mock|fn|spyOn)\(/.test(text))
     problems.push(`${path}: a mock`)
   if (
     path.startsWith('packages/web/src/') &&

@@ -1,5 +1,5 @@
-import { fallbackBehaviorOf, inertKind } from '@trimaran/server/config/inert-keys'
-import { refusedKeys } from '@trimaran/server/config/known-keys'
+import { fallbackBehaviorOf, inertKind } from '@trimaran/config/inert-keys'
+import { refusedKeys } from '@trimaran/config/known-keys'
 import type { ConfigDef } from '../../packages/metadata/src/configs/config-def.ts'
 import {
   brokerConfigs,

@@ -40,12 +40,15 @@ export async function buildPackage(): Promise<void> {
 
 /** Lets the packages find each other, since npm does not know the workspace. */
 function linkWorkspace(): void {
-  const links = join(root, 'packages/node_modules/@trimaran')
-  rmSync(links, { recursive: true, force: true })
+  const modules = join(root, 'packages/node_modules')
+  const links = join(modules, '@trimaran')
+  rmSync(modules, { recursive: true, force: true })
   mkdirSync(links, { recursive: true })
   const manifests = globSync('*/package.json', { cwd: join(root, 'packages') })
   for (const name of manifests.map(file => dirname(file)))
     symlinkSync(join('../..', name), join(links, name), 'junction')
+  // Tests import the public API by its published name.
+  symlinkSync('../trimaran', join(modules, 'trimaran'), 'junction')
 }
 
 /** Types are not checked here: npm ignores the lock file, and a newer library's types must not fail an installation. */

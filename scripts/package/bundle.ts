@@ -10,14 +10,17 @@ import { fileOf, processEntries, publicEntries, root } from './entries.ts'
 const wholeFolders: Readonly<Record<string, readonly string[]>> = {
   chaos: [],
   cli: ['program'],
-  cluster: ['in-process', 'processes'],
+  container: [],
+  'local-cluster': ['processes'],
+  testkit: ['in-process'],
+  trimaran: [],
 }
 
 /** Every command loads these modules. Within the chunks of their packages they would bring the whole server along. */
 const smallChunks: readonly (readonly [RegExp, string])[] = [
   [/packages\/common\/src\/(tool|text-file)\.ts$/, 'tool'],
   [/packages\/server\/src\/console\/key-file\.ts$/, 'console-key'],
-  [/packages\/cluster\/src\/processes\/state\.ts$/, 'cluster-state'],
+  [/packages\/local-cluster\/src\/processes\/state\.ts$/, 'cluster-state'],
 ]
 
 /** Libraries that are loaded together, and the name of their module. All others belong to LevelDB. */
@@ -42,13 +45,13 @@ function chunkOf(id: string): string | null {
   const own = smallChunks.find(([paths]) => paths.test(id))
   if (own !== undefined) return own[1]
   // Only OAUTHBEARER needs these, and they import its library.
-  if (/packages\/server\/src\/ports\/(token-verifier|jwks)\.ts$/.test(id)) return 'token-verifier'
+  if (/packages\/listener\/src\/(token-verifier|jwks)\.ts$/.test(id)) return 'token-verifier'
   // A node loads these at the first visit of its console. The rest of that package is for the worker alone.
   if (/packages\/console\/src\/(exchange|front|host)\.ts$/.test(id)) return 'console-front'
   if (id.includes('packages/server/src/console/visited/')) return 'console-thread'
   const library = libraryOf(id)
   if (library !== null) return libraryChunks.find(([names]) => names.test(library))?.[1] ?? 'level'
-  const [, name, part] = /packages\/([a-z]+)\/src\/(?:([a-z-]+)\/)?/.exec(id) ?? []
+  const [, name, part] = /packages\/([a-z-]+)\/src\/(?:([a-z-]+)\/)?/.exec(id) ?? []
   if (name === undefined) return null
   const folders = wholeFolders[name]
   if (folders === undefined) return name
@@ -56,7 +59,7 @@ function chunkOf(id: string): string | null {
 }
 
 /** Kafka's scripts, dump-log and the console are not part of the API that users step through. */
-const unmappedPackages = /packages\/(scripts|dump|console)\/src\//
+const unmappedPackages = /packages\/(kafka-scripts|dump|console)\/src\//
 
 /**
  * Source maps of these packages and of libraries would add megabytes. The bundled code keeps its

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 
 export const root = join(import.meta.dirname, '../..')
 export const generated = join(root, 'generated')
-export const cli = join(root, 'packages/cli')
+export const publicPackage = join(root, 'packages/trimaran')
 
 interface Manifest {
   readonly version: string
@@ -13,8 +13,12 @@ interface Manifest {
 
 /** Maps each subpath of the package (`.`, `./client`) to its source file. */
 export const publicEntries = (): ReadonlyMap<string, string> => {
-  const { exports } = JSON.parse(readFileSync(join(cli, 'package.json'), 'utf8')) as Manifest
-  return new Map(Object.entries(exports).map(([subpath, file]) => [subpath, join(cli, file)]))
+  const { exports } = JSON.parse(
+    readFileSync(join(publicPackage, 'package.json'), 'utf8'),
+  ) as Manifest
+  return new Map(
+    Object.entries(exports).map(([subpath, file]) => [subpath, join(publicPackage, file)]),
+  )
 }
 
 /** Returns the file name of a subpath without its ending: `./vitest/setup` gives `vitest-setup`. */
@@ -24,9 +28,9 @@ export const fileOf = (subpath: string): string =>
 /** Finds the command line and the modules that are started by path, as in `beside(import.meta, 'node-process')`. */
 function findProcesses(): ReadonlyMap<string, string> {
   const found = new Map([
-    ['main', join(cli, 'src/main.ts')],
+    ['main', join(root, 'packages/cli/src/main.ts')],
     // static/jest.cjs loads this one.
-    ['jest-tests', join(root, 'packages/cluster/src/testkit/jest-tests.ts')],
+    ['jest-tests', join(root, 'packages/testkit/src/jest-tests.ts')],
   ])
   for (const file of globSync(join(root, 'packages/*/src/**/*.ts'))) {
     const text = readFileSync(file, 'utf8')

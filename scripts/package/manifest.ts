@@ -5,7 +5,7 @@
 import { globSync, readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import { join } from 'node:path'
-import { cli, exportOf, publicEntries, root } from './entries.ts'
+import { exportOf, publicEntries, publicPackage, root } from './entries.ts'
 import { dependencies } from './libraries.ts'
 
 export interface Manifest {
@@ -39,7 +39,7 @@ function pinned(names: readonly string[]): Record<string, string | undefined> {
 export function manifestProblems(manifest: Manifest): string[] {
   const bundled = productLibraries().filter(name => !dependencies.includes(name))
   const wanted = {
-    version: manifestIn(cli).version,
+    version: manifestIn(publicPackage).version,
     dependencies: pinned(dependencies),
     devDependencies: pinned([...bundled, ...buildTools]),
     exports: {

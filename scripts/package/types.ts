@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { type OutputChunk, type Plugin, rolldown } from 'rolldown'
 import { dts } from 'rolldown-plugin-dts'
 import { isOwn } from './bundle.ts'
-import { fileOf, publicEntries, root } from './entries.ts'
+import { fileOf, publicEntries, publicPackage, root } from './entries.ts'
 
 const types = join(root, '.types')
 
@@ -26,7 +26,7 @@ const declared: Plugin = {
 export async function bundleTypes(directory: string): Promise<void> {
   const input = [...publicEntries()].map(([subpath, file]) => [
     fileOf(subpath),
-    file.replace(join(root, 'packages/cli/src'), join(types, 'cli')).replace(/\.ts$/, '.d.ts'),
+    file.replace(join(publicPackage, 'src'), join(types, 'trimaran')).replace(/\.ts$/, '.d.ts'),
   ])
   const bundle = await rolldown({
     cwd: root,

@@ -64,16 +64,17 @@ const sim = (...args: string[]) => ['node', 'test-cluster/sim/main.ts', ...args]
 const compat = (names: string): string => `test-cluster/compat/${names}`
 
 export const purePackages =
-  'packages/{common,protocol,raft,security,log,metadata,controller,coordinator,journal,broker}/test/**/*'
-const cli = 'packages/{cli,dump,perf,scripts}/test/**/*'
+  'packages/{common,protocol,raft,security,log,metadata,controller,coordinator,journal,diagnostics,broker}/test/**/*'
+const cli = 'packages/{admin,cli,container,dump,kafka-scripts,perf,trimaran}/test/**/*'
 const slowServer =
-  'packages/server/test/{run-node,dashboards,jolokia,logger,relocation,zookeeper-absent}'
+  'packages/{runtime,server}/test/{run-node,dashboards,jolokia,logger,relocation,zookeeper-absent}'
 const slowLibrary =
-  'packages/{client,cluster}/test/{producer,transactional-producer,testkit-*,cluster-clock,cluster-faults,voters}'
+  'packages/{client,testkit}/test/{producer,transactional-producer,testkit-*,cluster-clock,cluster-faults,voters}'
 const slowCli =
-  'packages/{cli,perf}/test/{cluster-here,cluster-operations,find-cluster,perf,perf-verbs,quorum-recover,scripts-server,secure-tools}'
+  'packages/{cli,kafka-scripts,perf}/test/{cluster-here,cluster-operations,find-cluster,perf,perf-verbs,quorum-recover,server,secure-tools}'
 const corruption = 'test-cluster/hostile/{damage,quorum-damage}'
-const measuring = 'packages/{cluster,server}/test/{leaks,idle-replicas,heap-memory,slow-disk}'
+const measuring =
+  'packages/{runtime,server,testkit}/test/{leaks,idle-replicas,heap-memory,slow-disk}'
 const largeGroups = 'packages/coordinator/test/consumer/large-groups'
 const electionModel = 'packages/controller/test/election-model'
 const largeRequests = 'test-cluster/hostile/large-requests'

@@ -1,7 +1,7 @@
 /** Every exported function and method that returns a promise, with a way to call it. */
-import { startCluster } from '@trimaran/cli'
-import * as api from '@trimaran/cli/client'
-import { runConsume, runEndToEnd, runProduce } from '@trimaran/cli/perf'
+import { startCluster } from 'trimaran'
+import * as api from 'trimaran/client'
+import { runConsume, runEndToEnd, runProduce } from 'trimaran/perf'
 import { apis, encodeBatch } from '@trimaran/protocol'
 
 export const record = { key: Buffer.from('a'), value: Buffer.from('tea') }

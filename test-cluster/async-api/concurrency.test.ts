@@ -1,11 +1,11 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import * as main from '@trimaran/cli'
-import * as chaos from '@trimaran/cli/chaos'
-import * as client from '@trimaran/cli/client'
-import * as history from '@trimaran/cli/history'
-import * as perf from '@trimaran/cli/perf'
+import * as main from 'trimaran'
+import * as chaos from 'trimaran/chaos'
+import * as client from 'trimaran/client'
+import * as history from 'trimaran/history'
+import * as perf from 'trimaran/perf'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import {
   clientCalls,

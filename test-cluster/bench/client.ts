@@ -1,5 +1,5 @@
 /** The bench sends prepared batches over single connections, so that no queue or linger adds to a time. */
-import { until } from '@trimaran/cluster/processes/wait-until'
+import { until } from '@trimaran/local-cluster/processes/wait-until'
 import { apis, encodeBatch, errorCodes, errorInfo } from '@trimaran/protocol'
 import { KafkaConnection } from 'trimaran/client'
 

@@ -1,4 +1,4 @@
-import { endOfLog } from '@trimaran/cluster/processes/node-log'
+import { endOfLog } from '@trimaran/local-cluster/processes/node-log'
 import { logEntries } from '../support/cli-cluster.ts'
 import { untilHealthy } from './cluster.ts'
 import { megabytesPerSecond, produceTo, withTopic } from './load.ts'

@@ -3,7 +3,7 @@ import { lookup } from 'node:dns/promises'
 import { writeFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { processFields } from '@trimaran/cluster/processes/state'
+import { processFields } from '@trimaran/local-cluster/processes/state'
 import { listenerOf, memoryBytes, procText, residentBytes } from '../support/proc.ts'
 import type { Address } from './client.ts'
 

@@ -1,5 +1,5 @@
 /** Measures how long the event loops of nodes stand still during a load, by what their metrics tell. */
-import { httpPortOffset } from '@trimaran/cluster/processes/state'
+import { httpPortOffset } from '@trimaran/local-cluster/processes/state'
 import type { Address } from './client.ts'
 
 /** The nodes remember their longest delay for a minute, so a longer load needs readings in between. */

@@ -1,4 +1,4 @@
-import { startCluster, type Cluster } from '@trimaran/cluster'
+import { startCluster, type Cluster } from '@trimaran/testkit'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { apache, apacheIsThere, apacheOutcome } from '../support/apache.ts'
 import { cliMain, ownEnvironment, run, type Outcome } from '../support/run.ts'

@@ -1,3 +1,3 @@
-import { compareWithApache } from '../../packages/cli/test/apache-answers/comparison.ts'
+import { compareWithApache } from '../../packages/kafka-scripts/test/apache-answers/comparison.ts'
 
 await compareWithApache({ isSlow: true })

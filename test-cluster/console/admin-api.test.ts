@@ -4,7 +4,7 @@ import { alterShareOffsets } from '@trimaran/admin/share-offsets'
 import { apis } from '@trimaran/protocol'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { handOver, joinShareGroup } from '../../packages/cli/test/support/modern-groups.ts'
-import { begin, hang, hangingProducerId } from '../../packages/cluster/test/support/transactions.ts'
+import { begin, hang, hangingProducerId } from '../../packages/testkit/test/support/transactions.ts'
 import { adminCluster, commit, fill, join, withAuthorizer } from './support/admin-cluster.ts'
 
 const { cluster, client, api, stranger } = await adminCluster({

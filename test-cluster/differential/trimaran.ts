@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Verdict } from '@trimaran/journal/verdict'
+import type { Verdict } from '@trimaran/diagnostics/verdict'
 import { cliMain, type Outcome, run, runOk } from '../support/run.ts'
 import { type Cluster, type Product, stepTimeoutMs } from './cluster.ts'
 import type { Health } from './comparison.ts'

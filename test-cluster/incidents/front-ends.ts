@@ -1,6 +1,6 @@
 /** Asserts that every front end gives the same verdict for a running cluster. */
 import { serveConsole } from '@trimaran/console/serve'
-import type { Verdict } from '@trimaran/journal/verdict'
+import type { Verdict } from '@trimaran/diagnostics/verdict'
 import { expect } from 'vitest'
 import { command } from '../../packages/cli/test/support/in-process-cli.ts'
 

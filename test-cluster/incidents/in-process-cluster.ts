@@ -7,7 +7,7 @@ import { errorCodes } from '@trimaran/protocol'
 import { healthMetricsText } from '@trimaran/server/health/health-metrics'
 import { expect, onTestFinished } from 'vitest'
 import { command } from '../../packages/cli/test/support/in-process-cli.ts'
-import { start } from '../../packages/cluster/test/support/clusters.ts'
+import { start } from '../../packages/testkit/test/support/clusters.ts'
 import { pollOptions } from './front-ends.ts'
 import { write } from './telling.ts'
 

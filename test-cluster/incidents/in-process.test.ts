@@ -1,9 +1,9 @@
 /** The incidents that nodes in this process can have. Their journals are on a disk, as any node's. */
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test, vi } from 'vitest'
-import { until } from '../../packages/cluster/test/support/clusters.ts'
-import { joinGroup } from '../../packages/cluster/test/support/group-member.ts'
-import { allowsHanging, hang } from '../../packages/cluster/test/support/transactions.ts'
+import { until } from '../../packages/testkit/test/support/clusters.ts'
+import { joinGroup } from '../../packages/testkit/test/support/group-member.ts'
+import { allowsHanging, hang } from '../../packages/testkit/test/support/transactions.ts'
 import { pollOptions, verdictAt } from './front-ends.ts'
 import { up } from './in-process-cluster.ts'
 import { expectTold, write } from './telling.ts'

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs'
-import { ruleNames } from '@trimaran/journal/findings'
+import { ruleNames } from '@trimaran/diagnostics/findings'
 import { healthEvents } from '@trimaran/server/health/health-events'
 import { healthMetricsText } from '@trimaran/server/health/health-metrics'
 import { serveHttp } from '@trimaran/server/http/http-server'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { command } from '../../packages/cli/test/support/in-process-cli.ts'
-import { start } from '../../packages/cluster/test/support/clusters.ts'
+import { start } from '../../packages/testkit/test/support/clusters.ts'
 
 vi.setConfig({ testTimeout: 60_000 })
 

@@ -2,7 +2,7 @@
 import { appendFileSync } from 'node:fs'
 import type { ClusterClient } from '@trimaran/client'
 import { serveConsole } from '@trimaran/console/serve'
-import type { Verdict } from '@trimaran/journal/verdict'
+import type { Verdict } from '@trimaran/diagnostics/verdict'
 import { apis, encodeBatch } from '@trimaran/protocol'
 import { expect } from 'vitest'
 import { command } from '../../packages/cli/test/support/in-process-cli.ts'

@@ -1,8 +1,8 @@
 /** Renders the chart without a Kubernetes, and gives the settings that come out to the node's own reader. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { parseProperties } from '@trimaran/server/config/properties-file'
-import { loadConfig } from '@trimaran/server/config/server-config'
+import { parseProperties } from '@trimaran/config/properties-file'
+import { loadConfig } from '@trimaran/config/server-config'
 import { describe, expect, test } from 'vitest'
 import { installed, run, runOk } from '../support/run.ts'
 import { chart, examples, root } from './manual.ts'

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterClient, clientSecurityOf, earliest, Producer } from '@trimaran/client'
 import { Subscription } from '@trimaran/client/subscription'
-import { parseProperties } from '@trimaran/server/config/properties-file'
+import { parseProperties } from '@trimaran/config/properties-file'
 
 const [bootstrapServers = '', topic = '', run = ''] = process.argv.slice(2)
 const security = await clientSecurityOf(parseProperties(process.env['CLIENT_PROPERTIES'] ?? ''))

@@ -5,7 +5,7 @@ import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { defaultDirectory, writeState } from '@trimaran/cluster/processes/state'
+import { defaultDirectory, writeState } from '@trimaran/local-cluster/processes/state'
 import { onTestFinished, vi } from 'vitest'
 
 const root = join(import.meta.dirname, '../..')

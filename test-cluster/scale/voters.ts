@@ -1,7 +1,7 @@
 import { assert, concatBytes, type NodeId, Prng, randomUuid } from '@trimaran/common'
 import { settled, SimClock } from '@trimaran/common/testing/sim-clock'
 import { ClusterNode, type PeerReceiver } from '@trimaran/server'
-import { MemoryQuorumStore } from '@trimaran/server/quorum-store/memory-quorum-store'
+import { MemoryQuorumStore } from '@trimaran/storage/quorum-store/memory-quorum-store'
 import { MemoryDisk } from '@trimaran/server/testing'
 
 export const clusterId = 'simulatedClusterAAAAAA'

@@ -6,8 +6,12 @@ import { issueCertificate } from '@trimaran/security/throw-away-certificates'
 import { afterEach, expect, test, vi } from 'vitest'
 import { command } from '../../packages/cli/test/support/in-process-cli.ts'
 import { killNodes, NodeProcess } from '../../packages/server/test/support/node-process.ts'
-import { scratchDirectory } from '../../packages/server/test/support/scratch.ts'
-import { authority, authorizer, stores } from '../../packages/server/test/support/secured-peers.ts'
+import { scratchDirectory } from '../../packages/runtime/test/support/scratch.ts'
+import {
+  authority,
+  authorizer,
+  stores,
+} from '../../packages/transport/test/support/secured-peers.ts'
 import { allocatePorts } from '../support/ports.ts'
 import { listeningAddresses } from '../support/proc.ts'
 import { clusterId, probeHttp, probeInterNode, probeKafka } from './socket-probes.ts'

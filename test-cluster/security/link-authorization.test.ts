@@ -2,12 +2,12 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { concatBytes } from '@trimaran/common'
 import { controllerCalls, emptyImage } from '@trimaran/metadata'
-import { parseCredentials } from '@trimaran/server/config/initial-users'
-import { calls, decodeEnvelope, encodeEnvelope } from '@trimaran/server/rpc/envelope'
-import { delimitedTag, encodePieces } from '@trimaran/server/rpc/wire'
+import { parseCredentials } from '@trimaran/config/initial-users'
+import { calls, decodeEnvelope, encodeEnvelope } from '@trimaran/transport/rpc/envelope'
+import { delimitedTag, encodePieces } from '@trimaran/transport/rpc/wire'
 import { afterEach, expect, test, vi } from 'vitest'
-import { closePeers, frame } from '../../packages/server/test/support/peers.ts'
-import { scratchDirectory } from '../../packages/server/test/support/scratch.ts'
+import { closePeers, frame } from '../../packages/transport/test/support/peers.ts'
+import { scratchDirectory } from '../../packages/runtime/test/support/scratch.ts'
 import {
   authorizer,
   configOf,
@@ -17,7 +17,7 @@ import {
   node,
   protocols,
   stores,
-} from '../../packages/server/test/support/secured-peers.ts'
+} from '../../packages/transport/test/support/secured-peers.ts'
 
 afterEach(closePeers)
 vi.setConfig({ testTimeout: 60_000 })

@@ -2,7 +2,7 @@
 import { createAuthority } from '@trimaran/security/throw-away-certificates'
 import { checkExposure } from '@trimaran/server/exposure/check'
 import { afterEach, expect, test, vi } from 'vitest'
-import { closePeers } from '../../packages/server/test/support/peers.ts'
+import { closePeers } from '../../packages/transport/test/support/peers.ts'
 import {
   authority,
   configOf,
@@ -12,7 +12,7 @@ import {
   node,
   protocols,
   stores,
-} from '../../packages/server/test/support/secured-peers.ts'
+} from '../../packages/transport/test/support/secured-peers.ts'
 
 afterEach(closePeers)
 vi.setConfig({ testTimeout: 60_000 })

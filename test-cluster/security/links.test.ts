@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
 import { afterEach, expect, test } from 'vitest'
 import { killNodes, NodeProcess } from '../../packages/server/test/support/node-process.ts'
-import { scratchDirectory } from '../../packages/server/test/support/scratch.ts'
+import { scratchDirectory } from '../../packages/runtime/test/support/scratch.ts'
 import { allocatePorts } from '../support/ports.ts'
 
 const scratch = scratchDirectory()

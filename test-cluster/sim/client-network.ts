@@ -1,7 +1,7 @@
 import { anonymous } from '@trimaran/common'
 import { CloseConnection, type ConnectionContext } from '@trimaran/broker'
 import { apis } from '@trimaran/protocol'
-import type { Reservation } from '@trimaran/server/listener/response-budget'
+import type { Reservation } from '@trimaran/listener/response-budget'
 import type { SimNetwork } from './network.ts'
 import type { SimNode } from './node-host.ts'
 import type { World } from './world.ts'
@@ -46,7 +46,7 @@ export const clientPlace = 'clients'
 
 /**
  * One TCP connection of a client to a node's Kafka listener. Frames arrive in order in both directions, and responses
- * have the order of the requests (server/src/listener/kafka-connection.ts). The connection closes when the node dies or its
+ * have the order of the requests (listener/src/kafka-connection.ts). The connection closes when the node dies or its
  * broker asks for it.
  */
 export class ClientPort {

@@ -1,5 +1,5 @@
 import type { Offset } from '@trimaran/common'
-import { verdictOf } from '@trimaran/journal/verdict'
+import { verdictOf } from '@trimaran/diagnostics/verdict'
 import type { Image, PartitionImage } from '@trimaran/metadata'
 import { healthEvents } from '@trimaran/server/health/health-events'
 import { snapshotOfStatuses } from '@trimaran/server/health/status-snapshot'

@@ -6,7 +6,7 @@ import type { Direction, Lane, Transfer } from '@trimaran/server/testing'
 import { NarrowEnd } from './network-bandwidth.ts'
 import type { Owner, World } from './world.ts'
 
-/** These times equal those of the links over gRPC (server/src/grpc-links.ts). */
+/** These times equal those of the links over gRPC (transport/src/grpc-links.ts). */
 const goneAfterUs = 200_000
 const dialTimeoutUs = 1_000_000
 const redialBackoffMinUs = 20_000
@@ -401,7 +401,7 @@ interface Peer {
   cancelRedial: (() => void) | null
 }
 
-/** The links of one process. They behave like those over gRPC (server/src/grpc-links.ts). */
+/** The links of one process. They behave like those over gRPC (transport/src/grpc-links.ts). */
 export class SimLinks implements PeerLinks {
   readonly #network: SimNetwork
   readonly #host: Host

@@ -1,5 +1,5 @@
 import type { Prng } from '@trimaran/common'
-import { Reservation, type ResponseBudget } from '@trimaran/server/listener/response-budget'
+import { Reservation, type ResponseBudget } from '@trimaran/listener/response-budget'
 import type { Swarm } from './swarm.ts'
 
 /** Budgets of memory that are so small that the few kilobytes of a seed reach them. */

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 
-export { until } from '@trimaran/cluster/processes/wait-until'
+export { until } from '@trimaran/local-cluster/processes/wait-until'
 
 /** Node runs this file as the `trimaran` command. */
 export const cliMain = join(import.meta.dirname, '../../packages/cli/src/main.ts')

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { fetchStatus } from '@trimaran/cluster/processes/node-status'
+import { fetchStatus } from '@trimaran/local-cluster/processes/node-status'
 import type { CliCluster } from '../support/cli-cluster.ts'
 import { procText } from '../support/proc.ts'
 import { cliMain, until } from '../support/run.ts'

@@ -2,17 +2,17 @@
 import { ClientError, ConnectionError, type ClusterClient, type Metadata } from '@trimaran/client'
 import type { ClusterEvent, NodeId } from '@trimaran/common'
 import { latestOfEach } from '@trimaran/journal/file-format'
-import { lossEvidenceAt } from '@trimaran/journal/findings/unchecked'
-import { Story } from '@trimaran/journal/story'
-import { verdictOf, type Setting, type Verdict } from '@trimaran/journal/verdict'
+import { lossEvidenceAt } from '@trimaran/diagnostics/findings/unchecked'
+import { Story } from '@trimaran/diagnostics/story'
+import { verdictOf, type Setting, type Verdict } from '@trimaran/diagnostics/verdict'
 import {
   knowsQuorumLeader,
   mostCurrent,
   type HealthSnapshot,
   type NodeSnapshot,
   type TopicSnapshot,
-} from '@trimaran/journal/health-snapshot'
-import { ascending } from '@trimaran/journal/words'
+} from '@trimaran/diagnostics/health-snapshot'
+import { ascending } from '@trimaran/diagnostics/words'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { ResponseError } from './client.ts'
 import { describeConfigs, topicResource } from './configs.ts'

@@ -1,7 +1,7 @@
 import { ConnectionError, type ClusterClient } from '@trimaran/client'
 import { isDenial } from '@trimaran/client/outcome'
 import type { NodeId } from '@trimaran/common'
-import type { QuorumSnapshot } from '@trimaran/journal/health-snapshot'
+import type { QuorumSnapshot } from '@trimaran/diagnostics/health-snapshot'
 import { apis } from '@trimaran/protocol'
 import { ResponseError } from './client.ts'
 import { describedQuorum } from './quorum.ts'

@@ -5,7 +5,7 @@ import { defaultLogConfig, SimDisk } from '@trimaran/log/testing'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { Broker, brokerConfig, type ControllerChannel } from '../src/index.ts'
-import { hashingWith } from '../../server/src/ports/hashing.ts'
+import { hashingWith } from '../../runtime/src/hashing.ts'
 
 const disk = new SimDisk({ random: new Prng(1) })
 const clock = new SimClock()

@@ -12,7 +12,7 @@ import { readResponse, requestFrame, TestClient } from './support/client.ts'
 import { minimalRequest } from './support/minimal-request.ts'
 import { settled } from '@trimaran/common/testing/sim-clock'
 import { TestCluster } from './support/test-cluster.ts'
-import { hashingWith } from '../../server/src/ports/hashing.ts'
+import { hashingWith } from '../../runtime/src/hashing.ts'
 
 const cluster = await TestCluster.start()
 afterAll(() => cluster.stop())

@@ -1,4 +1,4 @@
-import { statusPauseMs, until } from '@trimaran/cluster/processes/wait-until'
+import { statusPauseMs, until } from '@trimaran/local-cluster/processes/wait-until'
 import { remedyOf, type Action, type Fault, type Remedy } from './faults.ts'
 import type { Leaders, Target } from './targets/target.ts'
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { until } from '@trimaran/cluster/processes/wait-until'
+import { until } from '@trimaran/local-cluster/processes/wait-until'
 import { Prng } from '@trimaran/common'
 import type { HistoryFile } from './history-file.ts'
 import { Load, type LoadOptions } from './load/load.ts'

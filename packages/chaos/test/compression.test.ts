@@ -1,7 +1,7 @@
 import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { startCluster } from '@trimaran/cluster'
+import { startCluster } from '@trimaran/testkit'
 import { readBatchHeader } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
 import { HistoryFile } from '../src/history-file.ts'

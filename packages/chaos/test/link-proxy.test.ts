@@ -5,7 +5,7 @@ import { afterEach, expect, test } from 'vitest'
 import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { LinkNetwork } from '../src/network/link-network.ts'
 import { LinkProxy } from '../src/network/link-proxy.ts'
-import { newCluster } from '@trimaran/cluster/processes/startup'
+import { newCluster } from '@trimaran/local-cluster/processes/startup'
 
 const closing: (() => void)[] = []
 afterEach(() => {

@@ -6,9 +6,9 @@ import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { LinkNetwork } from '../src/network/link-network.ts'
 import { LocalTarget } from '../src/targets/local-target.ts'
 import { faults, isHarm, remedyOf, routes } from '../src/faults.ts'
-import { writeNodeConfig } from '@trimaran/cluster/processes/node-config'
-import { newCluster } from '@trimaran/cluster/processes/startup'
-import { ProcessCluster } from '@trimaran/cluster/processes/process-cluster'
+import { writeNodeConfig } from '@trimaran/local-cluster/processes/node-config'
+import { newCluster } from '@trimaran/local-cluster/processes/startup'
+import { ProcessCluster } from '@trimaran/local-cluster/processes/process-cluster'
 
 const port = await allocatePorts()
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-local-'))

@@ -1,18 +1,18 @@
 /** Finds the cluster that a command means if none is named: that of `cluster up`, or that of `docker-compose up`. */
 import { basename, relative, resolve } from 'node:path'
 import type { ClientSecurity } from '@trimaran/client'
-import { ComposeCluster } from '@trimaran/cluster/containers/compose-cluster'
-import { composeDirectory } from '@trimaran/cluster/containers/compose-file'
-import { findNodeContainers } from '@trimaran/cluster/containers/compose-project'
-import { DockerError } from '@trimaran/cluster/containers/docker'
-import { clientPropertiesIn } from '@trimaran/cluster/processes/local-bootstrap'
-import { LocalNodes } from '@trimaran/cluster/processes/local-nodes'
+import { ComposeCluster } from '@trimaran/local-cluster/containers/compose-cluster'
+import { composeDirectory } from '@trimaran/local-cluster/containers/compose-file'
+import { findNodeContainers } from '@trimaran/local-cluster/containers/compose-project'
+import { DockerError } from '@trimaran/local-cluster/containers/docker'
+import { clientPropertiesIn } from '@trimaran/local-cluster/processes/local-bootstrap'
+import { LocalNodes } from '@trimaran/local-cluster/processes/local-nodes'
 import {
   defaultDirectory,
   readPid,
   readState,
   requireState,
-} from '@trimaran/cluster/processes/state'
+} from '@trimaran/local-cluster/processes/state'
 import { UsageError } from '@trimaran/common/tool'
 import type { AnyClusterOptions } from './program/options.ts'
 import type { PropertyOptions } from './program/typed-properties.ts'

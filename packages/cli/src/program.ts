@@ -21,7 +21,7 @@ import type { Verb } from './program/verb.ts'
 import { why } from './program/why.ts'
 import { firstVerb, verbFirst } from './program/word-order.ts'
 import { bootstrapVariable, chooseBrokers } from './program/which-cluster.ts'
-import type { CommandLine } from './image/command-line.ts'
+import type { CommandLine } from '@trimaran/container/image/command-line'
 
 /** The help lists the verbs in this order. */
 const verbs: readonly Verb[] = [
@@ -81,12 +81,12 @@ const commandLine: CommandLine = {
 export async function run(argv: readonly string[]): Promise<number> {
   // The options after `script` are Kafka's; commander would read them as its own.
   if (argv[2] === 'script') {
-    const { runScript } = await import('@trimaran/scripts/run')
+    const { runScript } = await import('@trimaran/kafka-scripts/run')
     return runScript(argv[3] ?? '', argv.slice(4))
   }
   try {
     if (argv[2] === 'container') {
-      const { runContainer } = await import('./image/container.ts')
+      const { runContainer } = await import('@trimaran/container/image/container')
       return await runContainer(argv.slice(3), process.env, commandLine)
     }
     if (argv[2] === '__complete') {

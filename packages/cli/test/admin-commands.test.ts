@@ -1,5 +1,5 @@
 import { PassThrough, Writable } from 'node:stream'
-import { startCluster } from '@trimaran/cluster'
+import { startCluster } from '@trimaran/testkit'
 import { expect, test } from 'vitest'
 import { confirmed } from '@trimaran/terminal/confirm'
 import { sizeText } from '../src/commands/topic-sizes.ts'

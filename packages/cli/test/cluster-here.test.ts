@@ -1,7 +1,7 @@
 /** `cluster kill --leader-of` and `chaos run` against the cluster of `cluster up`, which no option names. */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import type { ClusterView } from '@trimaran/cluster/processes/cluster-view'
+import type { ClusterView } from '@trimaran/local-cluster/processes/cluster-view'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { scratchDirectory } from './support/fixtures.ts'

@@ -1,4 +1,4 @@
-import { startCluster } from '@trimaran/cluster'
+import { startCluster } from '@trimaran/testkit'
 import { apis, decodeResponse, encodeRequest, errorCodes, responseReader } from '@trimaran/protocol'
 import { ConsoleDoor } from '@trimaran/server/console/door'
 import { serveHttp } from '@trimaran/server/http/http-server'

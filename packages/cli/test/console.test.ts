@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { startCluster } from '@trimaran/cluster'
+import { startCluster } from '@trimaran/testkit'
 import { serveConsole } from '@trimaran/console/serve'
 import { keepKey } from '@trimaran/server/console/key-file'
 import { expect, onTestFinished, test } from 'vitest'
 import { apiOf, testConsole } from '../../console/test/support/console-api.ts'
-import { standsForCmak } from '../src/image/console-container.ts'
+import { standsForCmak } from '../../container/src/image/console-container.ts'
 import { scratchDirectory, sharedCluster } from './support/fixtures.ts'
 import { startTrimaran, trimaran } from './support/local-cli.ts'
 

@@ -1,13 +1,13 @@
 import { readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ClusterClient } from '@trimaran/client'
-import { startCluster } from '@trimaran/cluster'
+import { startCluster } from '@trimaran/testkit'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { onceServing } from '../src/commands/once-serving.ts'
 import { scratchDirectory } from './support/fixtures.ts'
 import { trimaran } from './support/local-cli.ts'
-import { leaderClient, produceSomewhere } from '../../cluster/test/support/clusters.ts'
+import { leaderClient, produceSomewhere } from '../../testkit/test/support/clusters.ts'
 
 const directory = scratchDirectory()
 const segment = (baseOffset: number): string =>

@@ -1,9 +1,9 @@
 /** Which containers the commands take for their cluster, and what they do where Docker does not help. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { startCluster } from '@trimaran/cluster'
-import { newCluster } from '@trimaran/cluster/processes/startup'
-import { writeState } from '@trimaran/cluster/processes/state'
+import { startCluster } from '@trimaran/testkit'
+import { newCluster } from '@trimaran/local-cluster/processes/startup'
+import { writeState } from '@trimaran/local-cluster/processes/state'
 import { expect, test } from 'vitest'
 import { FakeDocker, type FakeContainer } from './support/fake-docker.ts'
 import { closedPort, scratchDirectory, sharedCluster } from './support/fixtures.ts'

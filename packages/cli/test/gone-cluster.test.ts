@@ -1,4 +1,4 @@
-import { startCluster } from '@trimaran/cluster'
+import { startCluster } from '@trimaran/testkit'
 import { expect, test } from 'vitest'
 import { startTrimaran, trimaran, type Running } from './support/local-cli.ts'
 import { closedPort } from './support/fixtures.ts'

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { sharedCluster } from './support/fixtures.ts'
 import { command } from './support/in-process-cli.ts'
-import { fill } from './support/kafka-script.ts'
+import { fill } from '../../kafka-scripts/test/support/kafka-script.ts'
 
 const { cluster, client, script } = await sharedCluster(1)
 await cluster.createTopic({ name: 'jobs', partitions: 1 })

@@ -1,6 +1,6 @@
 import { beforeAll, expect, test } from 'vitest'
 import { sharedCluster } from './support/fixtures.ts'
-import { fill, kafkaScript } from './support/kafka-script.ts'
+import { fill, kafkaScript } from '../../kafka-scripts/test/support/kafka-script.ts'
 import { startTrimaran } from './support/local-cli.ts'
 import { handOver, joinShareGroup } from './support/modern-groups.ts'
 

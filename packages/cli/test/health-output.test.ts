@@ -1,6 +1,6 @@
 import { diagnose } from '@trimaran/admin/diagnosis'
 import { createTopics } from '@trimaran/admin/topics'
-import { verdictOf } from '@trimaran/journal/verdict'
+import { verdictOf } from '@trimaran/diagnostics/verdict'
 import { expect, test } from 'vitest'
 import { draw } from '../src/commands/cluster-status.ts'
 import { lookFromAfar } from '../src/commands/remote-view.ts'

@@ -1,4 +1,4 @@
-import { startCluster } from '@trimaran/cluster'
+import { startCluster } from '@trimaran/testkit'
 import { expect, test } from 'vitest'
 import { ClusterClient, ConnectionError } from '@trimaran/client'
 import { leaderlessOf } from '../src/commands/leaderless.ts'

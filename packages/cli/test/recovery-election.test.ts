@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, afterAll, test } from 'vitest'
-import { start, until } from '../../cluster/test/support/clusters.ts'
+import { start, until } from '../../testkit/test/support/clusters.ts'
 import { trimaran } from './support/local-cli.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'trimaran-election-'))

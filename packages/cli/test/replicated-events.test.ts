@@ -1,7 +1,7 @@
 import { ClusterClient } from '@trimaran/client'
 import { apis } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
-import { start, until } from '../../cluster/test/support/clusters.ts'
+import { start, until } from '../../testkit/test/support/clusters.ts'
 
 const replicated = (cluster, nodeId) =>
   cluster

@@ -2,7 +2,7 @@
 import { chmodSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { clientSecurityOf, withClient } from '@trimaran/client'
-import { startCluster } from '@trimaran/cluster'
+import { startCluster } from '@trimaran/testkit'
 import { runEndToEnd, runProduce } from '@trimaran/perf'
 import { apis } from '@trimaran/protocol'
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest'

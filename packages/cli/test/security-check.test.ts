@@ -2,8 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { issueCertificate } from '@trimaran/security/throw-away-certificates'
 import { afterEach, expect, test, vi } from 'vitest'
-import { scratchDirectory } from '../../server/test/support/scratch.ts'
-import { authority } from '../../server/test/support/secured-peers.ts'
+import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
+import { authority } from '../../transport/test/support/secured-peers.ts'
 import { command } from './support/in-process-cli.ts'
 
 vi.setConfig({ testTimeout: 60_000 })

@@ -1,12 +1,12 @@
 import { ClusterClient, fetchCommitted } from '@trimaran/client'
-import { startCluster } from '@trimaran/cluster'
+import { startCluster } from '@trimaran/testkit'
 import { beforeEach, describe, expect, onTestFinished, test } from 'vitest'
 import {
   allowsHanging,
   begin,
   hang,
   hangingProducerId,
-} from '../../cluster/test/support/transactions.ts'
+} from '../../testkit/test/support/transactions.ts'
 import { openTransactions } from '@trimaran/admin/partition-producers'
 import { sharedCluster } from './support/fixtures.ts'
 import { startTrimaran, trimaran } from './support/local-cli.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { parseBootstrap, murmur2, partitionForKey } from '@trimaran/client'
-import { serverProperties } from '@trimaran/cluster/processes/node-config'
+import { serverProperties } from '@trimaran/local-cluster/processes/node-config'
 import { count } from '@trimaran/common/tool'
 import { formatter as bytesFormatter } from '../src/records/formats.ts'
 import { painted, table } from '@trimaran/terminal/output'

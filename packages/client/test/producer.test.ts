@@ -1,6 +1,6 @@
 import { createServer, type AddressInfo, type Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { startCluster } from '@trimaran/cli'
+import { startCluster } from 'trimaran'
 import { expect, test } from 'vitest'
 import { ClusterClient, ConnectionError, Producer, type Delivery } from '../src/index.ts'
 import type { Delay, ProducerOptions } from '../src/index.ts'

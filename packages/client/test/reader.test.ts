@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { apis } from '@trimaran/protocol'
-import { startCluster } from '@trimaran/cli'
+import { startCluster } from 'trimaran'
 import { ClusterClient, PartitionReader, Producer } from '../src/index.ts'
 
 test('partitions that have a leader are read while another one of the topic has none', async () => {

@@ -1,4 +1,4 @@
-import { startCluster } from '@trimaran/cli'
+import { startCluster } from 'trimaran'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { ClusterClient, TransactionalProducer } from '../src/index.ts'
 

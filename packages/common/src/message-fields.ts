@@ -1,7 +1,7 @@
 /**
  * The language in which messages between nodes are written down: tables of fields, as in protobuf. A number stands for
  * its field on the wire, so it keeps its meaning for ever, and a new field takes a new number. TypeScript infers the
- * type of a message from its table, and `server/src/rpc/wire.ts` compiles its codec.
+ * type of a message from its table, and `transport/src/rpc/wire.ts` compiles its codec.
  */
 export interface Field<T = unknown> {
   readonly number: number

@@ -6,7 +6,7 @@ export interface Parcel<T> {
   readonly bytes: readonly Uint8Array[]
 }
 
-/** A pure function, which leaves its input as it is. A thread finds it by its name in `server/src/threads/jobs.ts`. */
+/** A pure function, which leaves its input as it is. A thread finds it by its name in `runtime/src/threads/jobs.ts`. */
 export interface Job<Input, Output> {
   readonly name: string
   run(input: Parcel<Input>): Parcel<Output>

@@ -6,7 +6,7 @@ import {
   MetricsRegistry,
   RecentValues,
   timeBounds,
-} from '@trimaran/common/metrics'
+} from '../src/metrics/index.ts'
 
 const minutes = (count: number): number => count * 60_000
 

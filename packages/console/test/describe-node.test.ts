@@ -1,5 +1,5 @@
 import { describeNode, describeNodes } from '@trimaran/admin/nodes'
-import { type LocalCluster, startCluster } from '@trimaran/cli'
+import { type LocalCluster, startCluster } from 'trimaran'
 import { ClusterClient, clientSecurityOf, softwareOf } from '@trimaran/client'
 import { apis, privateApis } from '@trimaran/protocol'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'

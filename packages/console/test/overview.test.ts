@@ -1,4 +1,4 @@
-import { type LocalCluster, startCluster } from '@trimaran/cli'
+import { type LocalCluster, startCluster } from 'trimaran'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { testConsole } from './support/console-api.ts'
 

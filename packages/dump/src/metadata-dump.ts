@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { ClusterError } from '@trimaran/common'
 import { brokerConfigDef, decodeRecords, type MetadataRecord } from '@trimaran/metadata'
-import { readQuorum, type QuorumItem } from '@trimaran/server/quorum-store/quorum-reader'
+import { readQuorum, type QuorumItem } from '@trimaran/storage/quorum-store/quorum-reader'
 import { CliError } from '@trimaran/common/tool'
 import type { DumpRun } from './dump-run.ts'
 

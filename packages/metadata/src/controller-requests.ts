@@ -127,7 +127,7 @@ const quorumReplica = {
 export type QuorumReplica = MessageOf<typeof quorumReplica>
 
 export interface ControllerCall {
-  /** Stands for the call on the wire. The calls between brokers have 14, 19 to 21 and 40 to 42 (server/src/rpc/envelope.ts). */
+  /** Stands for the call on the wire. The calls between brokers have 14, 19 to 21 and 40 to 42 (transport/src/rpc/envelope.ts). */
   readonly number: number
   readonly request: Fields
   readonly response: Fields

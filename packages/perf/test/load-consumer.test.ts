@@ -1,4 +1,4 @@
-import { startCluster, type Cluster } from '@trimaran/cluster'
+import { startCluster, type Cluster } from '@trimaran/testkit'
 import { apis } from '@trimaran/protocol'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { earliest, listOffsets } from '@trimaran/client'

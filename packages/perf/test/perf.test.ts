@@ -1,4 +1,4 @@
-import { startCluster, type Cluster } from '@trimaran/cluster'
+import { startCluster, type Cluster } from '@trimaran/testkit'
 import { writeFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

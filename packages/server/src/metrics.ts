@@ -9,9 +9,9 @@ import {
   type MetricsRegistry,
   sizeBounds,
 } from '@trimaran/common/metrics'
-import type { KafkaListener } from './listener/kafka-listener.ts'
-import { openFileLimit } from './ports/open-file-limit.ts'
-import { diskBytes, openFileCount } from './ports/process-files.ts'
+import type { KafkaListener } from '@trimaran/listener/kafka-listener'
+import { openFileLimit } from '@trimaran/runtime/open-file-limit'
+import { diskBytes, openFileCount } from '@trimaran/runtime/process-files'
 import { RecentMax } from './recent-max.ts'
 
 const microsecondsPerSecond = 1e6

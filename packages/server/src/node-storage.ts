@@ -1,16 +1,16 @@
 import { mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { ClusterError, AsyncDisk, LogEvent, NodeId, Random } from '@trimaran/common'
-import { claimDirectory, type DirectoryIdentity } from './config/data-directory.ts'
+import { claimDirectory, type DirectoryIdentity } from '@trimaran/config/data-directory'
 import { JournalFiles } from './journal/journal-files.ts'
 import { Journal } from './journal/journal.ts'
 import { deathOf } from './journal/node-events.ts'
 import type { NodeStorage } from './node-host.ts'
-import { LevelQuorumStore, type WhenFull } from './quorum-store/level-quorum-store.ts'
-import { MemoryDisk } from './ports/memory-disk.ts'
-import { MemoryQuorumStore } from './quorum-store/memory-quorum-store.ts'
-import { NodeDisk } from './ports/node-disk.ts'
-import { SmallWrites } from './small-writes/small-writes.ts'
+import { LevelQuorumStore, type WhenFull } from '@trimaran/storage/quorum-store/level-quorum-store'
+import { MemoryDisk } from '@trimaran/storage/memory-disk'
+import { MemoryQuorumStore } from '@trimaran/storage/quorum-store/memory-quorum-store'
+import { NodeDisk } from '@trimaran/storage/node-disk'
+import { SmallWrites } from '@trimaran/storage/small-writes/small-writes'
 
 export interface StorageOnDisk extends NodeStorage {
   readonly disk: AsyncDisk

@@ -3,21 +3,21 @@ import module from 'node:module'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { errorCodes } from '@trimaran/common/error-codes'
 import { textOfFile } from '@trimaran/common/text-file'
-import type { ServerConfig } from './config/server-config.ts'
-import type { Environment } from './config/environment.ts'
+import type { ServerConfig } from '@trimaran/config/server-config'
+import type { Environment } from '@trimaran/config/environment'
 import { ClusterError } from '@trimaran/common'
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import type { HostPort, LogEvent, Random } from '@trimaran/common'
 import type { ConsoleDoor, ConsoleNode } from './console/door.ts'
-import type { FaultSwitches } from './faults/switches.ts'
-import type { StoredMeeting } from './config/zookeeper.ts'
-import type { MeetingPorts } from './meeting/meeting.ts'
+import type { FaultSwitches } from './fault-switches.ts'
+import type { StoredMeeting } from '@trimaran/config/zookeeper'
+import type { MeetingPorts } from './zookeeper-discovery/meeting.ts'
 import type { StartRoom } from './start-room.ts'
 import type { ClusterNode } from './node.ts'
 import type { HttpServer } from './http/http-server.ts'
 import type { NodeHost } from './node-host.ts'
-import { endAtOnce } from './ports/end-at-once.ts'
-import type { Logger } from './ports/logger.ts'
+import { endAtOnce } from '@trimaran/runtime/end-at-once'
+import type { Logger } from '@trimaran/runtime/logger'
 
 export interface RunNodeOptions {
   /** The path of a server.properties file. If it is null, only the environment and the overrides count. */
@@ -70,7 +70,7 @@ export async function runNode(options: RunNodeOptions): Promise<void> {
 }
 
 export async function loadNodeConfig(options: RunNodeOptions): Promise<ServerConfig> {
-  const { loadConfig } = await import('./config/server-config.ts')
+  const { loadConfig } = await import('@trimaran/config/server-config')
   return loadConfig({
     ...(options.configFile === null ? {} : { file: readConfigFile(options.configFile) }),
     environment: options.environment,
@@ -86,7 +86,7 @@ export async function runConfiguredNode(
   options: Pick<RunNodeOptions, 'logFile' | 'outputFile' | 'onHttp' | 'onStarted' | 'startedBy'>,
 ): Promise<void> {
   widenThreadPool()
-  const { joinLoggers, openLogger } = await import('./ports/logger.ts')
+  const { joinLoggers, openLogger } = await import('@trimaran/runtime/logger')
   const roles = [config.roles.broker ? 'broker' : '', config.roles.controller ? 'controller' : '']
   const stored = await meetingInDirectory(config)
   // A broker without an id in its settings gets one at its first meeting.
@@ -136,7 +136,7 @@ export async function runConfiguredNode(
 /** Returns null unless the node meets others at a ZooKeeper, or has done so: its settings may no longer name one. */
 async function meetingInDirectory(config: ServerConfig): Promise<StoredMeeting | null> {
   if (config.meeting === null) return null
-  const { storedMeeting } = await import('./config/zookeeper.ts')
+  const { storedMeeting } = await import('@trimaran/config/zookeeper')
   try {
     const stored = storedMeeting(config)
     return stored.role === null && config.meeting.ensemble === null ? null : stored
@@ -199,12 +199,12 @@ async function loadParts() {
   const [host, storage, clock, random, room, recovery] = await Promise.all([
     import('./node-host.ts'),
     import('./node-storage.ts'),
-    import('./ports/clock.ts'),
-    import('./ports/random.ts'),
+    import('@trimaran/runtime/clock'),
+    import('@trimaran/runtime/random'),
     import('./start-room.ts'),
-    import('./recovery-request.ts'),
+    import('./recovery/recovery-request.ts'),
     import('@grpc/grpc-js'),
-    import('./quorum-store/load-level.ts').then(({ loadLevel }) => loadLevel()),
+    import('@trimaran/storage/quorum-store/load-level').then(({ loadLevel }) => loadLevel()),
   ])
   return { ...host, ...storage, ...clock, ...random, ...room, ...recovery }
 }
@@ -310,7 +310,7 @@ function afterStart(
   const { config, logEvent } = started
   const whenServing = (): Promise<void> => unfenced(node)
   const becomeVoter = async (): Promise<void> =>
-    (await import('./meeting/voters.ts')).becomeVoter(node, config.nodeId)
+    (await import('./zookeeper-discovery/voters.ts')).becomeVoter(node, config.nodeId)
   if (stored !== null) void becomeVoter()
   onStarted?.({ ...started, whenServing, becomeVoter })
   if (config.initialTopics.length > 0) void createInitialTopics(config, node, logEvent)
@@ -323,12 +323,14 @@ async function claim(
   room: StartRoom,
   ports: MeetingPorts,
 ): Promise<{ readonly config: ServerConfig; readonly clusterId: string }> {
-  const { claimDirectory, storedClusterId } = await import('./config/data-directory.ts')
+  const { claimDirectory, storedClusterId } = await import('@trimaran/config/data-directory')
   const met =
     stored === null || given.meeting === null
       ? null
-      : await (await import('./meeting/meeting.ts')).meet(given, given.meeting, stored, ports)
-  const { withKeptCredentials } = await import('./config/initial-security.ts')
+      : await (
+          await import('./zookeeper-discovery/meeting.ts')
+        ).meet(given, given.meeting, stored, ports)
+  const { withKeptCredentials } = await import('@trimaran/config/initial-security')
   const config = withKeptCredentials(met?.config ?? given)
   const wanted = clusterIdToClaim(config, storedClusterId(config.dataDirectory))
   const { clusterId } = await room.with(() =>
@@ -348,7 +350,7 @@ async function prepareConsole(
   logEvent: LogEvent,
   startedBy: ConsoleNode['startedBy'] = 'unknown',
 ): Promise<(host: NodeHost, port: number | null) => ConsoleDoor | null> {
-  const own = (await import('./config/console-config.ts')).consoleConfigOf(config)
+  const own = (await import('@trimaran/config/console-config')).consoleConfigOf(config)
   if (own === null) return () => null
   const [{ ConsoleDoor: Door }, { keepKey }] = await Promise.all([
     import('./console/door.ts'),
@@ -381,7 +383,7 @@ async function answerHttp(config: ServerConfig, options: HttpOptions): Promise<H
   const { faults, node, door, logEvent, onHttp } = options
   const hasConsole = httpListener.services.includes('console')
   const { serveHttp } = await import('./http/http-server.ts')
-  const { httpAccessOf } = await import('./config/http-access.ts')
+  const { httpAccessOf } = await import('./http/http-access.ts')
   const access = await httpAccessOf(config, logEvent)
   const serve = (address: HostPort): Promise<HttpServer> =>
     serveHttp(address, node, faults?.answer.bind(faults), access, hasConsole ? door : null)
@@ -406,7 +408,7 @@ async function answerHttp(config: ServerConfig, options: HttpOptions): Promise<H
 
 async function tuneV8(random: Random, memory: ServerConfig['memory']): Promise<void> {
   const { letHeapGrow, limitGarbage, optimizeEarly, releaseMemoryWhenQuiet } =
-    await import('./heap-memory.ts')
+    await import('@trimaran/runtime/heap-memory')
   letHeapGrow(memory)
   limitGarbage(memory)
   optimizeEarly()
@@ -428,7 +430,7 @@ function clusterIdToClaim(
 
 /** Loads the fault switches, which only a node with `test.faults` has. */
 async function openFaults(logger: Logger, random: Random): Promise<FaultSwitches> {
-  const { FaultSwitches: Switches } = await import('./faults/switches.ts')
+  const { FaultSwitches: Switches } = await import('./fault-switches.ts')
   const { logEvent } = logger
   logEvent('warn', 'test.faults is set: any process on this machine can make this node lose data')
   const die = (): void => {

@@ -2,10 +2,10 @@ import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { LogEvent } from '@trimaran/common'
-import type { Ballast } from './node/disk-space.ts'
-import { BallastFile } from './ports/ballast-file.ts'
-import { diskError, isNoRoom } from './ports/disk-errors.ts'
-import { hasSomeRoom } from './ports/room-probe.ts'
+import type { Ballast } from '@trimaran/storage/ballast'
+import { BallastFile } from '@trimaran/storage/ballast-file'
+import { diskError, isNoRoom } from '@trimaran/storage/disk-errors'
+import { hasSomeRoom } from '@trimaran/storage/room-probe'
 
 const retryEveryMs = 1000
 const reportEveryMs = 60_000

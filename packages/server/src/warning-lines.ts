@@ -1,5 +1,5 @@
 import type { NodeId } from '@trimaran/common'
-import type { UnreachablePeer } from './rpc/peer-links.ts'
+import type { UnreachablePeer } from '@trimaran/transport/rpc/peer-links'
 
 /** Returns a line for each warning of the nodes. Several nodes often give the same one. */
 export function warningLines(

@@ -2,7 +2,7 @@ import { consumerOffsetsTopic, shareGroupStateTopic } from '@trimaran/broker'
 import { Prng, randomUuid } from '@trimaran/common'
 import { configKey, emptyImage } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { withStoredPartitions } from '../src/recover-quorum.ts'
+import { withStoredPartitions } from '../src/recovery/recover-quorum.ts'
 
 test.each([
   [consumerOffsetsTopic, { 'cleanup.policy': 'compact' }],

@@ -1,6 +1,6 @@
 import { encodeBatch } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { loadConfig } from '../src/config/server-config.ts'
+import { loadConfig } from '../../config/src/server-config.ts'
 import { Nodes } from './support/nodes.ts'
 
 const MiB = 1024 * 1024

@@ -1,7 +1,7 @@
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { describeBrokerConfigs, emptyImage } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { controllerSettingsOf } from '../src/overrides/controller-settings.ts'
+import { controllerSettingsOf } from '../../transport/src/controller-settings.ts'
 import { findOverrides } from '../src/overrides/find-overrides.ts'
 import { OverrideWatch } from '../src/overrides/override-watch.ts'
 

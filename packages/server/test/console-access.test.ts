@@ -1,11 +1,11 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { afterEach, expect, test } from 'vitest'
-import { consoleConfigOf } from '../src/config/console-config.ts'
+import { consoleConfigOf } from '../../config/src/console-config.ts'
 import { InnerRequests } from '../src/console/inner-requests.ts'
 import { keepKey, keyFileOf } from '../src/console/key-file.ts'
-import { relayTo, serveRelayed } from '../src/rpc/client-request.ts'
-import { closePeers } from './support/peers.ts'
-import { scratchDirectory } from './support/scratch.ts'
+import { relayTo, serveRelayed } from '../../transport/src/rpc/client-request.ts'
+import { closePeers } from '../../transport/test/support/peers.ts'
+import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
 import {
   authorizer,
   configOf,
@@ -14,7 +14,7 @@ import {
   login,
   node,
   protocols,
-} from './support/secured-peers.ts'
+} from '../../transport/test/support/secured-peers.ts'
 
 afterEach(closePeers)
 

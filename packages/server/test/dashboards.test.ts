@@ -6,7 +6,7 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import { served, withoutCounterpart } from './published-dashboards.ts'
 import type { KafkaClient } from './support/kafka-client.ts'
 import { killNodes, nodeWithOrders } from './support/node-process.ts'
-import { scratchDirectory } from './support/scratch.ts'
+import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
 
 const directory = scratchDirectory()
 const read = (path: string): string =>

@@ -9,7 +9,7 @@ import {
   errorCodes,
   responseReader,
 } from '@trimaran/protocol'
-import { loadConfig } from '../src/config/server-config.ts'
+import { loadConfig } from '../../config/src/server-config.ts'
 import { Nodes } from './support/nodes.ts'
 
 vi.setConfig({ testTimeout: 60_000 })

@@ -3,10 +3,10 @@ import { concatBytes } from '@trimaran/common'
 import { encodeSnapshot } from '@trimaran/metadata'
 import { apis, encodeRequest } from '@trimaran/protocol'
 import { DurableLog } from '@trimaran/raft/testing'
-import { ClosableContext } from '../src/listener/kafka-connection.ts'
+import { ClosableContext } from '../../listener/src/kafka-connection.ts'
 import { newHistoryName } from '../src/node/raft-config.ts'
-import { recoverQuorum, survivorOf } from '../src/recover-quorum.ts'
-import { decodeEnvelope, encodeEnvelope } from '../src/rpc/envelope.ts'
+import { recoverQuorum, survivorOf } from '../src/recovery/recover-quorum.ts'
+import { decodeEnvelope, encodeEnvelope } from '../../transport/src/rpc/envelope.ts'
 import { Nodes } from './support/nodes.ts'
 
 const all = [1, 2, 3]

@@ -2,7 +2,7 @@ import { MetricsRegistry } from '@trimaran/common/metrics'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
 import { serveHttp } from '../src/http/http-server.ts'
-import { HungDiskDetector } from '../src/node/hung-disk-detector.ts'
+import { HungDiskDetector } from '../../storage/src/hung-disk-detector.ts'
 import { BadDisks, recordCount, timeoutMs } from './support/bad-disks.ts'
 
 const failoverMs = timeoutMs + 4_000

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest'
-import { loadConfig } from '../src/config/server-config.ts'
-import { decodeEnvelope } from '../src/rpc/envelope.ts'
+import { loadConfig } from '../../config/src/server-config.ts'
+import { decodeEnvelope } from '../../transport/src/rpc/envelope.ts'
 import { Nodes } from './support/nodes.ts'
 
 const ids = [1, 2, 3]

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest'
-import { loadConfig } from '../src/config/server-config.ts'
+import { loadConfig } from '../../config/src/server-config.ts'
 import { serveHttp } from '../src/http/http-server.ts'
 
 const broker = {

@@ -5,7 +5,7 @@ import { answerRequest } from '../src/http/jolokia/agent.ts'
 import { BeanTable } from '../src/http/jolokia/bean-table.ts'
 import { pathParts, requestOfPath } from '../src/http/jolokia/requests.ts'
 import { killNodes, nodeWithOrders } from './support/node-process.ts'
-import { scratchDirectory } from './support/scratch.ts'
+import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
 
 const directory = scratchDirectory()
 let url = ''

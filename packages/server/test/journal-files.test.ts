@@ -8,7 +8,7 @@ import { Journal } from '../src/journal/journal.ts'
 import { readJournal } from '../src/journal/read-files.ts'
 import { openDiskStorage } from '../src/node-storage.ts'
 import { about, allPages, begun, gone, moved, replicated } from './support/journals.ts'
-import { scratchDirectory } from './support/scratch.ts'
+import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
 
 const scratch = scratchDirectory()
 const newDirectory = () => fs.mkdtempSync(join(scratch, 'data-'))

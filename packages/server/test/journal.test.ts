@@ -2,7 +2,7 @@ import { MetricsRegistry } from '@trimaran/common/metrics'
 import { expect, test } from 'vitest'
 import { DiskEvents } from '../src/journal/disk-events.ts'
 import { deathOf, NodeEvents } from '../src/journal/node-events.ts'
-import { DiskWatch } from '../src/write-behind/disk-watch.ts'
+import { DiskWatch } from '../../storage/src/write-behind/disk-watch.ts'
 import { about, allPages, begun, gone, moved, replicated } from './support/journals.ts'
 
 const kindsOf = journal => journal.events().map(({ kind }) => kind)

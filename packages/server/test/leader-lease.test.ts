@@ -2,9 +2,9 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { TestClient } from '../../broker/test/support/client.ts'
 import { batchOf } from '../../broker/test/support/test-cluster.ts'
-import { loadConfig } from '../src/config/server-config.ts'
+import { loadConfig } from '../../config/src/server-config.ts'
 import { concatBytes } from '@trimaran/common'
-import { decodeEnvelope, encodeEnvelope } from '../src/rpc/envelope.ts'
+import { decodeEnvelope, encodeEnvelope } from '../../transport/src/rpc/envelope.ts'
 import { Nodes } from './support/nodes.ts'
 
 /** `leader` leads orders-0 and the groups. `next` succeeds it; one of them is the controller. */

@@ -1,7 +1,7 @@
 import { networkInterfaces } from 'node:os'
 import { afterEach, expect, test } from 'vitest'
 import { serveHttp, type HttpServer } from '../src/http/http-server.ts'
-import { isLoopback } from '../src/ports/addresses.ts'
+import { isLoopback } from '../../runtime/src/addresses.ts'
 
 let server: HttpServer | null = null
 afterEach(() => {

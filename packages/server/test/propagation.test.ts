@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { concatBytes } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import { TestClient } from '../../broker/test/support/client.ts'
-import { decodeEnvelope, encodeEnvelope } from '../src/rpc/envelope.ts'
+import { decodeEnvelope, encodeEnvelope } from '../../transport/src/rpc/envelope.ts'
 import { Nodes } from './support/nodes.ts'
 
 /** Starts three nodes. `asked` takes the requests of a client, and `other` is a third node beside the controller. */

@@ -3,7 +3,7 @@ import { serveHttp } from '../src/http/http-server.ts'
 import { openAccess } from '../src/http/gate.ts'
 import { Readiness } from '../src/readiness/readiness.ts'
 import { isBehind, replicasWait, waitText } from '../src/readiness/waits.ts'
-import { decodeEnvelope } from '../src/rpc/envelope.ts'
+import { decodeEnvelope } from '../../transport/src/rpc/envelope.ts'
 import { Nodes } from './support/nodes.ts'
 
 const voters = [1, 2, 3]

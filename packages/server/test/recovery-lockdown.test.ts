@@ -1,9 +1,9 @@
 import { standardAuthorizer } from '@trimaran/broker'
 import { emptyImage } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { loadConfig } from '../src/config/server-config.ts'
+import { loadConfig } from '../../config/src/server-config.ts'
 import { offerInitialSecurity } from '../src/node/initial-security.ts'
-import { lockdownWarnings, mayBeSecured, withLockdown } from '../src/recovery-lockdown.ts'
+import { lockdownWarnings, mayBeSecured, withLockdown } from '../src/recovery/recovery-lockdown.ts'
 
 const mapOf = properties => new Map(Object.entries(properties))
 const open = { listeners: 'PLAINTEXT://:9092' }

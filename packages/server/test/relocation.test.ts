@@ -1,8 +1,8 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { allocatePorts } from '../../../test-cluster/support/ports.ts'
-import { loadConfig } from '../src/config/server-config.ts'
-import { carryOut, planRecovery } from '../src/recovery-plan.ts'
+import { loadConfig } from '../../config/src/server-config.ts'
+import { carryOut, planRecovery } from '../src/recovery/recovery-plan.ts'
 import { forwarder, patiently, problemsOf, Site } from './support/sites.ts'
 
 const firstPort = await allocatePorts()

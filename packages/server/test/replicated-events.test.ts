@@ -5,7 +5,7 @@ import { decodeSnapshot, encodeRecords, MetadataLoader, Settings } from '@trimar
 import { DiskSpace } from '../src/node/disk-space.ts'
 import { QuorumMetadataLog, snapshotSliceRecords } from '../src/node/metadata-log.ts'
 import { ReplicatedEvents } from '../src/node/replicated-events.ts'
-import { DiskWatch } from '../src/write-behind/disk-watch.ts'
+import { DiskWatch } from '../../storage/src/write-behind/disk-watch.ts'
 
 /** A metadata log whose every commit is due for a snapshot. */
 function rig() {

@@ -8,7 +8,7 @@ import type { NodeStatus } from '../src/index.ts'
 import { readJournal } from '../src/journal/read-files.ts'
 import { KafkaClient } from './support/kafka-client.ts'
 import { anyPorts, killNodes, NodeProcess, portOf } from './support/node-process.ts'
-import { scratchDirectory } from './support/scratch.ts'
+import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
 
 const scratch = scratchDirectory()
 afterEach(killNodes)

@@ -2,9 +2,9 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { afterEach, expect, test } from 'vitest'
 import { concatBytes } from '@trimaran/common'
 import { apis, encodeRequest } from '@trimaran/protocol'
-import { ResponseBudget, Reservation } from '../src/listener/response-budget.ts'
+import { ResponseBudget, Reservation } from '../../listener/src/response-budget.ts'
 import { KafkaClient } from './support/kafka-client.ts'
-import { echo, framed, listening, text } from './support/listening.ts'
+import { echo, framed, listening, text } from '../../listener/test/support/listening.ts'
 import { Nodes } from './support/nodes.ts'
 
 const KiB = 1024

@@ -4,12 +4,12 @@ import { join } from 'node:path'
 import { apis } from '@trimaran/protocol'
 import { afterEach, expect, onTestFinished, test } from 'vitest'
 import { allocatePorts } from '../../../test-cluster/support/ports.ts'
-import { loadConfig } from '../src/config/server-config.ts'
-import { Ensemble } from '../src/meeting/ensemble.ts'
-import { startsAlone } from '../src/meeting/first-start.ts'
+import { loadConfig } from '../../config/src/server-config.ts'
+import { Ensemble } from '../src/zookeeper-discovery/ensemble.ts'
+import { startsAlone } from '../src/zookeeper-discovery/first-start.ts'
 import { KafkaClient } from './support/kafka-client.ts'
 import { anyPorts, killNodes, NodeProcess } from './support/node-process.ts'
-import { scratchDirectory } from './support/scratch.ts'
+import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
 
 /** A real ZooKeeper is in test-cluster/compat/zookeeper. */
 

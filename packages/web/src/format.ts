@@ -1,5 +1,5 @@
 /** Numbers and times as every screen writes them. Times are in the browser's zone, which the bar names. */
-import { duration as durationText } from '@trimaran/journal/words'
+import { duration as durationText } from '@trimaran/diagnostics/words'
 
 type Maybe<T> = T | null | undefined
 
@@ -13,7 +13,7 @@ export function count(value: Maybe<number | bigint | string>): string {
   return /^-?\d+$/.test(digits) ? digits.replace(/\B(?=(\d{3})+$)/g, ',') : digits
 }
 
-export { counted, listed } from '@trimaran/journal/words'
+export { counted, listed } from '@trimaran/diagnostics/words'
 
 /** Records or requests in a second: `0.3`, `4`, `7,940`. */
 export function rate(value: Maybe<number>): string {

@@ -1,6 +1,6 @@
 /** Runs a node of the floor. It tells its parent its ports, gets those of all nodes, and says when it is linked. */
 import { once } from 'node:events'
-import { GrpcTransport } from '@trimaran/server/grpc-transport'
+import { GrpcTransport } from '@trimaran/transport/grpc-transport'
 import { FloorNode, type FloorPorts } from './node.ts'
 
 const [directory = '', nodeId, partitionCount] = process.argv.slice(2)

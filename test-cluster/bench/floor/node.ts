@@ -19,8 +19,8 @@ import {
   type ResponseOf,
   versionRange,
 } from '@trimaran/protocol'
-import type { GrpcTransport } from '@trimaran/server/grpc-transport'
-import type { LinkStream } from '@trimaran/server/link-stream'
+import type { GrpcTransport } from '@trimaran/transport/grpc-transport'
+import type { LinkStream } from '@trimaran/transport/link-stream'
 import { LogFile } from './log-file.ts'
 import { type Append, Peer } from './peer.ts'
 

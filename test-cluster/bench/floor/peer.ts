@@ -1,4 +1,4 @@
-import type { LinkStream } from '@trimaran/server/link-stream'
+import type { LinkStream } from '@trimaran/transport/link-stream'
 
 /** Each batch of a message has its partition in one byte and its length in four before it. */
 const headBytes = 5

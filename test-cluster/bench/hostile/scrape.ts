@@ -1,5 +1,5 @@
 /** Reads the /metrics of nodes and adds up their series. */
-import { fetchText } from '@trimaran/cluster/processes/node-status'
+import { fetchText } from '@trimaran/local-cluster/processes/node-status'
 import { must } from '@trimaran/common'
 
 const timeoutMs = 60_000

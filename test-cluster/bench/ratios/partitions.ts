@@ -1,6 +1,6 @@
 /** The life of many partitions, on three nodes: a fail-over needs two replicas and a majority that is left. */
 import { readdir } from 'node:fs/promises'
-import { spawnNode } from '@trimaran/cluster/processes/processes'
+import { spawnNode } from '@trimaran/local-cluster/processes/processes'
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { KafkaConnection } from 'trimaran/client'
 import { connect, prepareBatch, untilGiven, withConnection } from '../client.ts'

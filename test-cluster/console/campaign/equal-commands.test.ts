@@ -18,7 +18,7 @@ import { groupRoutes } from '@trimaran/console/groups/routes'
 import { moveRoutes } from '@trimaran/console/moves/routes'
 import { aclOperations, aclPermissions, patternTypes, resourceTypes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { begin, hang } from '../../../packages/cluster/test/support/transactions.ts'
+import { begin, hang } from '../../../packages/testkit/test/support/transactions.ts'
 import { adminCluster, commit, fill, withAuthorizer } from '../support/admin-cluster.ts'
 
 const { cluster, client, api } = await adminCluster(withAuthorizer)

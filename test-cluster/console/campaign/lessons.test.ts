@@ -1,4 +1,4 @@
-import { until } from '@trimaran/cluster/processes/wait-until'
+import { until } from '@trimaran/local-cluster/processes/wait-until'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { allocatePorts } from '../../support/ports.ts'
 import { startLab } from '../support/lab.ts'

@@ -1,6 +1,6 @@
 import { createTopics } from '@trimaran/admin/topics'
 import { ClusterClient } from '@trimaran/client'
-import { startCluster } from '@trimaran/cluster'
+import { startCluster } from '@trimaran/testkit'
 import { apis } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
 import { apiOf } from '../../../packages/console/test/support/console-api.ts'

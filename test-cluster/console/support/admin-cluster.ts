@@ -1,8 +1,8 @@
 import { ClusterClient, commitOffsets, GroupMember, Producer } from '@trimaran/client'
-import { startCluster, type ConfigValues } from '@trimaran/cluster'
+import { startCluster, type ConfigValues } from '@trimaran/testkit'
 import { serveConsole } from '@trimaran/console/serve'
 import { afterAll, onTestFinished } from 'vitest'
-import { allowsHanging } from '../../../packages/cluster/test/support/transactions.ts'
+import { allowsHanging } from '../../../packages/testkit/test/support/transactions.ts'
 import { apiOf } from '../../../packages/console/test/support/console-api.ts'
 
 /** Every client is a super user, so that ACLs can be changed without a login. */

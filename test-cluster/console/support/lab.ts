@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { until } from '@trimaran/cluster/processes/wait-until'
+import { until } from '@trimaran/local-cluster/processes/wait-until'
 import { cliMain, ownEnvironment, Running } from '../../support/run.ts'
 
 /** Starts `trimaran lab` as a person does. */

@@ -20,7 +20,7 @@ import {
   GroupMember,
   TransactionalProducer,
 } from '@trimaran/client'
-import { startCluster } from '@trimaran/cluster'
+import { startCluster } from '@trimaran/testkit'
 import {
   aclOperations,
   aclPermissions,
@@ -28,7 +28,7 @@ import {
   patternTypes,
   resourceTypes,
 } from '@trimaran/protocol'
-import { allowsHanging, hang } from '../../../packages/cluster/test/support/transactions.ts'
+import { allowsHanging, hang } from '../../../packages/testkit/test/support/transactions.ts'
 import { commit, fill } from './admin-cluster.ts'
 
 const shopOf = (fruit: string, digit: number) => ({

@@ -3,7 +3,7 @@ import { at, type Mutation } from './mutation.ts'
 const causes = at('raft/src/causes.ts')
 const partitions = at('journal/src/derive-partitions.ts')
 const derive = at('journal/src/derive.ts')
-const verdict = at('journal/src/verdict.ts')
+const verdict = at('diagnostics/src/verdict.ts')
 const telling = at('controller/src/stamps/telling.ts')
 
 /** These mutations make the journal tell too little, too much, or of a cause that never was. */

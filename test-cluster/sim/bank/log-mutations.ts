@@ -95,7 +95,7 @@ export const logMutations = {
     edits: [
       flusher('await segment.file.sync()', 'await segment.file.sync().catch(() => undefined)'),
       {
-        file: 'server/src/node/guarded-disk.ts',
+        file: 'storage/src/guarded-disk.ts',
         find: 'if (isFailure && !this.#halted) this.#onFailure(error)',
         replace: 'void isFailure',
       },

@@ -302,7 +302,7 @@ export const replicationMutations = {
     row: null,
     rule: 'a fetch is timed out while its response moves, so a batch that is large for its link is never replicated',
     edits: [
-      at('server/src/rpc/peer-rpc.ts')(
+      at('transport/src/rpc/peer-rpc.ts')(
         'isOvertaken ? nowMs : this.transferDeadlineMs(to, call)',
         'nowMs',
       ),

@@ -107,7 +107,7 @@ export const compose: Chapter = {
       id: 'compose-3',
       what: '`restart: always`',
       proof: [
-        'packages/cluster/test/cluster.test.ts',
+        'packages/testkit/test/cluster.test.ts',
         'a killed node on disk is recovered with what',
       ],
     },

@@ -61,7 +61,10 @@ export const groups: Chapter = {
     {
       id: 'groups-6',
       what: 'where a consumer is, and what it has committed, are two offsets',
-      proof: ['packages/cli/test/scripts-groups.test.ts', 'members are shown with what they read'],
+      proof: [
+        'packages/kafka-scripts/test/groups.test.ts',
+        'members are shown with what they read',
+      ],
     },
     {
       id: 'groups-7',

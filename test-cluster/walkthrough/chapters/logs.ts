@@ -165,7 +165,7 @@ export const logs: Chapter = {
       id: 'logs-20',
       what: 'a broker is added, another one is lost, and no record is',
       proof: [
-        'packages/cluster/test/voters.test.ts',
+        'packages/testkit/test/voters.test.ts',
         'a lost node is replaced by another one while',
       ],
     },

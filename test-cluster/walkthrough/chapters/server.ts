@@ -70,7 +70,7 @@ export const server: Chapter = {
       check: async kafka => {
         expect(existsSync(join(kafka.data(0), 'meta.properties'))).toBe(true)
       },
-      proof: ['packages/server/test/config.test.ts', 'of a file for ZooKeeper names its servers'],
+      proof: ['packages/config/test/config.test.ts', 'of a file for ZooKeeper names its servers'],
     },
     {
       id: 'server-9',

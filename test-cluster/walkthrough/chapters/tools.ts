@@ -93,7 +93,10 @@ export const tools: Chapter = {
       command:
         'kafka-consumer-groups.sh --bootstrap-server localhost:9092 --describe --group readers',
       says: /GROUP +TOPIC +PARTITION +CURRENT-OFFSET +LOG-END-OFFSET +LAG +CONSUMER-ID +HOST +CLIENT-ID/,
-      proof: ['packages/cli/test/scripts-groups.test.ts', 'a shift starts at the committed offset'],
+      proof: [
+        'packages/kafka-scripts/test/groups.test.ts',
+        'a shift starts at the committed offset',
+      ],
     },
     {
       id: 'programs-9',
@@ -126,7 +129,7 @@ export const tools: Chapter = {
       id: 'programs-13',
       what: '`kafka-mirror-maker.sh --consumer.config config/consumer.properties --producer.config config/producer.properties --whitelist tools`',
       proof: [
-        'packages/cli/test/scripts-data.test.ts',
+        'packages/kafka-scripts/test/data.test.ts',
         'what is copied to another cluster keeps key',
       ],
     },

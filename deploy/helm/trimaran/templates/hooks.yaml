@@ -1,6 +1,6 @@
 {{- /*
 Nothing in this chart is random or looked up, so it renders the same each time, also for Argo CD. What depends on the cluster
-is done there by two jobs: packages/cli/src/chart/ has their code. Their account exists only while they run.
+is done there by two jobs: packages/container/src/chart/ has their code. Their account exists only while they run.
 */}}
 {{- $name := include "trimaran.name" . }}
 {{- $hook := printf "%s-hook" $name }}

@@ -6,7 +6,7 @@ import {
   shareUpdateRecord,
 } from '@trimaran/protocol'
 import { describe, expect, test, vi } from 'vitest'
-import { queueLag } from '../../../cluster/src/in-process/lag.ts'
+import { queueLag } from '../../../testkit/src/in-process/lag.ts'
 import { acknowledgeTypes } from '../../src/share/acknowledgements.ts'
 import { consumerOffsetsTopic, shareGroupStateTopic } from '../../src/topics.ts'
 import { groupId, shareCluster } from '../support/share-cluster.ts'

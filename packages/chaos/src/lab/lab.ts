@@ -3,7 +3,7 @@ import type { ResponseStatus } from '@trimaran/admin/client'
 import { alterConfigs, topicResource } from '@trimaran/admin/configs'
 import { createTopics } from '@trimaran/admin/topics'
 import { outcomeText, withClient } from '@trimaran/client'
-import { until } from '@trimaran/cluster/processes/wait-until'
+import { until } from '@trimaran/local-cluster/processes/wait-until'
 import { CliError, count } from '@trimaran/common/tool'
 import type {
   LabAction,

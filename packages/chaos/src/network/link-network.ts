@@ -1,4 +1,4 @@
-import type { LocalCluster, LocalNode } from '@trimaran/cluster/processes/state'
+import type { LocalCluster, LocalNode } from '@trimaran/local-cluster/processes/state'
 import type { Fault } from '../faults.ts'
 import { LinkProxy } from './link-proxy.ts'
 

@@ -1,4 +1,4 @@
-import type { ComposeCluster } from '@trimaran/cluster/containers/compose-cluster'
+import type { ComposeCluster } from '@trimaran/local-cluster/containers/compose-cluster'
 import { CliError } from '@trimaran/common/tool'
 import { faults, meansOf, routes, type Action, type Fault } from '../faults.ts'
 import type { Injector } from './remote-target.ts'

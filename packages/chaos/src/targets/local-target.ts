@@ -1,13 +1,18 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { postToNode } from '@trimaran/cluster/processes/node-control'
+import { postToNode } from '@trimaran/local-cluster/processes/node-control'
 import { textOfFile } from '@trimaran/common/text-file'
-import { signal, spawnNode, stopNodes, waitUntilGone } from '@trimaran/cluster/processes/processes'
-import { waitUntilReady } from '@trimaran/cluster/processes/startup'
-import { nodeDirectory, readPid, requireNode } from '@trimaran/cluster/processes/state'
+import {
+  signal,
+  spawnNode,
+  stopNodes,
+  waitUntilGone,
+} from '@trimaran/local-cluster/processes/processes'
+import { waitUntilReady } from '@trimaran/local-cluster/processes/startup'
+import { nodeDirectory, readPid, requireNode } from '@trimaran/local-cluster/processes/state'
 import { CliError } from '@trimaran/common/tool'
-import type { ProcessCluster } from '@trimaran/cluster/processes/process-cluster'
-import { untilHealed, type Obstacle } from '@trimaran/cluster/processes/wait-until'
+import type { ProcessCluster } from '@trimaran/local-cluster/processes/process-cluster'
+import { untilHealed, type Obstacle } from '@trimaran/local-cluster/processes/wait-until'
 import type { LinkNetwork } from '../network/link-network.ts'
 import { faults, meansOf, routes, type Action, type Fault } from '../faults.ts'
 import type { NodeFiles } from './node-files.ts'

@@ -1,6 +1,6 @@
 import { appendFile, cp, open, readdir, rm, stat, truncate } from 'node:fs/promises'
 import { join, relative } from 'node:path'
-import { nodeDirectory, readPid } from '@trimaran/cluster/processes/state'
+import { nodeDirectory, readPid } from '@trimaran/local-cluster/processes/state'
 import { equalBytes, type Prng } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import type { Harm } from '../faults.ts'

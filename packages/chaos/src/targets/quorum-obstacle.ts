@@ -1,5 +1,5 @@
 import { withClient } from '@trimaran/client'
-import type { Obstacle } from '@trimaran/cluster/processes/wait-until'
+import type { Obstacle } from '@trimaran/local-cluster/processes/wait-until'
 import { apis } from '@trimaran/protocol'
 
 const askTimeoutMs = 2000

@@ -1,6 +1,6 @@
 import { apis } from '@trimaran/protocol'
 import { ClusterClient, type ClientSecurity } from '@trimaran/client'
-import { untilHealed, type Obstacle } from '@trimaran/cluster/processes/wait-until'
+import { untilHealed, type Obstacle } from '@trimaran/local-cluster/processes/wait-until'
 import type { Action, Fault } from '../faults.ts'
 import type { Leaders, Target } from './target.ts'
 

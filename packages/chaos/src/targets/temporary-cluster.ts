@@ -1,9 +1,9 @@
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ProcessCluster } from '@trimaran/cluster/processes/process-cluster'
-import { stopNodes } from '@trimaran/cluster/processes/processes'
-import { newCluster, startNodes } from '@trimaran/cluster/processes/startup'
+import { ProcessCluster } from '@trimaran/local-cluster/processes/process-cluster'
+import { stopNodes } from '@trimaran/local-cluster/processes/processes'
+import { newCluster, startNodes } from '@trimaran/local-cluster/processes/startup'
 import { LinkNetwork } from '../network/link-network.ts'
 
 export interface TemporaryOptions {

@@ -101,7 +101,7 @@ async function filtersToRemove(options: RemoveOptions): Promise<readonly AclFilt
   if (options.recoveryLockdown !== true) return filters
   if (filters.some(filter => Object.keys(filter).length > 0))
     throw new UsageError('--recovery-lockdown names its ACLs itself; leave out the other filters.')
-  return (await import('@trimaran/server/recovery-lockdown')).lockdownAcls
+  return (await import('@trimaran/server/recovery/recovery-lockdown')).lockdownAcls
 }
 
 /** Deleting even an ALLOW can grant access: a resource without ACLs may be open to everybody. */

@@ -5,8 +5,8 @@ import {
   look,
   type ClusterView,
   type PartitionView,
-} from '@trimaran/cluster/processes/cluster-view'
-import type { ManagedCluster } from '@trimaran/cluster/processes/managed-cluster'
+} from '@trimaran/local-cluster/processes/cluster-view'
+import type { ManagedCluster } from '@trimaran/local-cluster/processes/managed-cluster'
 import { CliError, count, UsageError } from '@trimaran/common/tool'
 import { dirOption, requireCluster } from '../find-cluster.ts'
 import { dim, printJson, printLine } from '@trimaran/terminal/output'

@@ -11,15 +11,15 @@ import {
   votersOf,
 } from '@trimaran/admin/balance/removal'
 import { registeredBrokers } from '@trimaran/admin/every-node'
-import { LocalNodes } from '@trimaran/cluster/processes/local-nodes'
-import { stopNodes } from '@trimaran/cluster/processes/processes'
+import { LocalNodes } from '@trimaran/local-cluster/processes/local-nodes'
+import { stopNodes } from '@trimaran/local-cluster/processes/processes'
 import {
   bootstrapServersOf,
   nodeDirectory,
   readPid,
   requireNode,
   writeState,
-} from '@trimaran/cluster/processes/state'
+} from '@trimaran/local-cluster/processes/state'
 import { shellWord } from '@trimaran/common'
 import { capitalize, formatNodes } from '@trimaran/common/format'
 import { count, CliError, exitCodes, UsageError } from '@trimaran/common/tool'

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { leaderlessLines } from '@trimaran/server/leaderless'
+import { leaderlessLines } from '@trimaran/diagnostics/leaderless'
 import { printableJson } from '@trimaran/common/printable'
 import type { Cell } from '@trimaran/common/text-table'
 import { directoryOfLosses, otherStrayLines } from '@trimaran/server/stray-lines'
 import { unreachableLines } from '@trimaran/server/warning-lines'
-import { ComposeCluster } from '@trimaran/cluster/containers/compose-cluster'
+import { ComposeCluster } from '@trimaran/local-cluster/containers/compose-cluster'
 import {
   isLed,
   lookWithHealth,
@@ -12,9 +12,9 @@ import {
   type ClusterView,
   type NodeView,
   type PartitionView,
-} from '@trimaran/cluster/processes/cluster-view'
-import { isInternal } from '@trimaran/cluster/processes/node-status'
-import { isUnderReplicated } from '@trimaran/journal/partition-health'
+} from '@trimaran/local-cluster/processes/cluster-view'
+import { isInternal } from '@trimaran/local-cluster/processes/node-status'
+import { isUnderReplicated } from '@trimaran/diagnostics/partition-health'
 import { count, exitCodes } from '@trimaran/common/tool'
 import {
   dirOption,

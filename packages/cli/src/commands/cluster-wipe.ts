@@ -1,10 +1,10 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { type LocalCluster, nodeDirectory } from '@trimaran/cluster/processes/state'
+import { type LocalCluster, nodeDirectory } from '@trimaran/local-cluster/processes/state'
 import { count } from '@trimaran/common/tool'
 import { emptyImage } from '@trimaran/metadata'
-import { readStore } from '@trimaran/server/quorum-store/survivor-files'
-import { survivorOf } from '@trimaran/server/recover-quorum'
+import { readStore } from '@trimaran/storage/quorum-store/survivor-files'
+import { survivorOf } from '@trimaran/server/recovery/recover-quorum'
 import { printWarning } from '@trimaran/terminal/output'
 import { removedNodeDirectories } from '../strays/folders.ts'
 import { unrestoredFoldersOf } from '../strays/removed-nodes.ts'
@@ -21,7 +21,7 @@ export async function wipe(directory: string, state: LocalCluster) {
   })
   for (const path of all) await rm(path, { recursive: true, force: true })
   if (state.isSecured === true)
-    (await import('@trimaran/cluster/processes/secured')).removeSecrets(directory)
+    (await import('@trimaran/local-cluster/processes/secured')).removeSecrets(directory)
   await rm(join(directory, 'cluster.json'), { force: true })
   if (deleted === null) return { deleted, text: 'Deleted all data.' }
   const { topics, users, aclCount, quarantinedPartitions: quarantined } = deleted

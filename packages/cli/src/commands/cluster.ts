@@ -1,16 +1,16 @@
 import { count, CliError, parseOverrides, UsageError } from '@trimaran/common/tool'
 import { printable } from '@trimaran/common/printable'
-import { withEdits } from '@trimaran/cluster/processes/node-config'
-import { fetchStatus, isInternal } from '@trimaran/cluster/processes/node-status'
-import { stopNodes } from '@trimaran/cluster/processes/processes'
+import { withEdits } from '@trimaran/local-cluster/processes/node-config'
+import { fetchStatus, isInternal } from '@trimaran/local-cluster/processes/node-status'
+import { stopNodes } from '@trimaran/local-cluster/processes/processes'
 import {
   settingsOf,
   shownSettings,
   withOverrides,
   type Settings,
-} from '@trimaran/cluster/processes/settings'
-import { printIgnored } from '@trimaran/cluster/processes/shell-environment'
-import { joinNode, newCluster, startNodes } from '@trimaran/cluster/processes/startup'
+} from '@trimaran/local-cluster/processes/settings'
+import { printIgnored } from '@trimaran/local-cluster/processes/shell-environment'
+import { joinNode, newCluster, startNodes } from '@trimaran/local-cluster/processes/startup'
 import {
   bootstrapServersOf,
   clientPropertiesFile,
@@ -23,8 +23,8 @@ import {
   writeState,
   type LocalCluster,
   type LocalNode,
-} from '@trimaran/cluster/processes/state'
-import { isInCharge, leaveAlone, takeOver } from '@trimaran/cluster/processes/terminal'
+} from '@trimaran/local-cluster/processes/state'
+import { isInCharge, leaveAlone, takeOver } from '@trimaran/local-cluster/processes/terminal'
 import {
   composeCommand,
   dirOption,
@@ -101,7 +101,7 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
 
 async function newClusterOf({ nodes, port, secure, dir }: UpOptions): Promise<LocalCluster> {
   if (secure !== true) return newCluster(nodes, port)
-  const { requireRoomForSecrets } = await import('@trimaran/cluster/processes/secured')
+  const { requireRoomForSecrets } = await import('@trimaran/local-cluster/processes/secured')
   requireRoomForSecrets(dir)
   return { ...newCluster(nodes, port), isSecured: true }
 }

@@ -1,20 +1,20 @@
 /** Makes a link to the console that a node serves. Being able to read the node's key is the proof of the right to one. */
 import { join } from 'node:path'
-import { ComposeCluster } from '@trimaran/cluster/containers/compose-cluster'
-import { docker } from '@trimaran/cluster/containers/docker'
-import { settingsOf } from '@trimaran/cluster/processes/settings'
+import { ComposeCluster } from '@trimaran/local-cluster/containers/compose-cluster'
+import { docker } from '@trimaran/local-cluster/containers/docker'
+import { settingsOf } from '@trimaran/local-cluster/processes/settings'
 import {
   type LocalCluster,
   nodeDirectory,
   processState,
   readState,
-} from '@trimaran/cluster/processes/state'
+} from '@trimaran/local-cluster/processes/state'
 import { isEveryInterface, type HostPort } from '@trimaran/common'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { linkOf } from '@trimaran/security/link-codes'
 import { keyFileOf, readKey } from '@trimaran/server/console/key-file'
 import { isRunning, searchCluster } from '../find-cluster.ts'
-import { readConsolePlace } from '../image/health.ts'
+import { readConsolePlace } from '@trimaran/container/image/health'
 
 export interface ConsoleLink {
   readonly url: string
@@ -52,9 +52,9 @@ export async function localLink(
 
 export async function linkByConfig(file: string, url: string | undefined): Promise<ConsoleLink> {
   const [{ loadConfig }, { consoleConfigOf }, { hasHttpTls }, { readText }] = await Promise.all([
-    import('@trimaran/server/config/server-config'),
-    import('@trimaran/server/config/console-config'),
-    import('@trimaran/server/config/http-tls'),
+    import('@trimaran/config/server-config'),
+    import('@trimaran/config/console-config'),
+    import('@trimaran/config/http-tls'),
     import('@trimaran/terminal/read-text'),
   ])
   const config = loadConfig({ file: readText(file), environment: process.env })

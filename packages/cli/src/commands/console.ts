@@ -6,7 +6,11 @@ import type { Account } from '@trimaran/console/host'
 import type { ServedConsole } from '@trimaran/console/serve'
 import { bold, dim, printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
-import { isImageConsole, readConsolePlace, writeHealthAddress } from '../image/health.ts'
+import {
+  isImageConsole,
+  readConsolePlace,
+  writeHealthAddress,
+} from '@trimaran/container/image/health'
 import { readContexts } from '../program/context-file.ts'
 import type { ClientVerbOptions } from '../program/options.ts'
 import { bootstrapVariable, clusterVariable, contextVariable } from '../program/which-cluster.ts'

@@ -4,7 +4,7 @@ import {
   explainLeaderless,
   type KnownCopy,
   type LeaderlessReport,
-} from '@trimaran/server/leaderless'
+} from '@trimaran/diagnostics/leaderless'
 import {
   ConnectionError,
   partitionName,

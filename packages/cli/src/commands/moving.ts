@@ -5,7 +5,7 @@ import { carryOut, type MoveProgress } from '@trimaran/admin/balance/mover'
 import { addedBy, bytesToCopy, type PlannedMove } from '@trimaran/admin/balance/planner'
 import { nameOf } from '@trimaran/client/partition-name'
 import { count } from '@trimaran/common/tool'
-import { roughly, sizeText } from '@trimaran/journal/words'
+import { roughly, sizeText } from '@trimaran/diagnostics/words'
 import { printNotice, table } from '@trimaran/terminal/output'
 
 export interface ThrottleOptions {

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http'
 import { join, resolve } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { parseBootstrap } from '@trimaran/client'
-import { readState, type LocalNode } from '@trimaran/cluster/processes/state'
+import { readState, type LocalNode } from '@trimaran/local-cluster/processes/state'
 import { CliError, UsageError } from '@trimaran/common/tool'
 
 /** `fetch` and an `import` of node:http load modules that take more time than the rest of a command. */

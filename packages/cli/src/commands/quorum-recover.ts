@@ -2,21 +2,25 @@ import { join, resolve } from 'node:path'
 import { ClusterClient, type ClientSecurity } from '@trimaran/client'
 import { isSecurityError } from '@trimaran/client/errors'
 import { isDenial, outcomeText } from '@trimaran/client/outcome'
-import type { LocalNodes } from '@trimaran/cluster/processes/local-nodes'
-import { stopNodes } from '@trimaran/cluster/processes/processes'
-import { nodeDirectory } from '@trimaran/cluster/processes/state'
+import type { LocalNodes } from '@trimaran/local-cluster/processes/local-nodes'
+import { stopNodes } from '@trimaran/local-cluster/processes/processes'
+import { nodeDirectory } from '@trimaran/local-cluster/processes/state'
 import { ClusterError, type Voter } from '@trimaran/common'
 import { CliError, count, parseOverrides, UsageError } from '@trimaran/common/tool'
 import { apis } from '@trimaran/protocol'
-import { loadConfig } from '@trimaran/server/config/server-config'
+import { loadConfig } from '@trimaran/config/server-config'
 import {
   carryOut,
   compareSurvivors,
   planRecovery,
   type RecoveryPlan,
-} from '@trimaran/server/recovery-plan'
-import { isLockedDown, liftLockdownCommand, lockdownAcls } from '@trimaran/server/recovery-lockdown'
-import { askForRecovery } from '@trimaran/server/recovery-request'
+} from '@trimaran/server/recovery/recovery-plan'
+import {
+  isLockedDown,
+  liftLockdownCommand,
+  lockdownAcls,
+} from '@trimaran/server/recovery/recovery-lockdown'
+import { askForRecovery } from '@trimaran/server/recovery/recovery-request'
 import { readConfigFile } from '@trimaran/server/run-node'
 import { confirmed } from '@trimaran/terminal/confirm'
 import { requireLocalNodes, securityFor } from '../find-cluster.ts'

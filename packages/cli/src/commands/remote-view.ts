@@ -4,17 +4,17 @@ import { isCordoned } from '@trimaran/admin/balance/layout'
 import { askEveryNode } from '@trimaran/admin/every-node'
 import { describeLogDirs } from '@trimaran/admin/log-dirs'
 import { diagnose, type Responses } from '@trimaran/admin/diagnosis'
-import { healthOf, type Health } from '@trimaran/cluster/health'
+import { healthOf, type Health } from '@trimaran/diagnostics/health'
 import {
   withTotals,
   type ClusterView,
   type NodeView,
   type PartitionView,
   type ViewWithHealth,
-} from '@trimaran/cluster/processes/cluster-view'
-import type { QuorumView } from '@trimaran/cluster/processes/quorum-view'
-import type { HealthSnapshot } from '@trimaran/journal/health-snapshot'
-import { isUnderMinIsr } from '@trimaran/journal/partition-health'
+} from '@trimaran/local-cluster/processes/cluster-view'
+import type { QuorumView } from '@trimaran/local-cluster/processes/quorum-view'
+import type { HealthSnapshot } from '@trimaran/diagnostics/health-snapshot'
+import { isUnderMinIsr } from '@trimaran/diagnostics/partition-health'
 import { leaderlessOf } from './leaderless.ts'
 
 export async function lookFromAfar(

@@ -1,6 +1,6 @@
 import { printable } from '@trimaran/common/printable'
 import { CliError, exitCodes, parseOverrides } from '@trimaran/common/tool'
-import type { ServerConfig } from '@trimaran/server/config/server-config'
+import type { ServerConfig } from '@trimaran/config/server-config'
 import { checkExposure } from '@trimaran/server/exposure/check'
 import type { ExposedSocket } from '@trimaran/server/exposure/exposure'
 import type { Finding } from '@trimaran/server/exposure/protection'
@@ -52,8 +52,8 @@ async function configOf(
     const config = await loadNodeConfig({ ...sources, environment })
     return { config, settings: options.config ?? 'environment' }
   }
-  const { fillIn } = await import('../image/environment.ts')
-  const { configure } = await import('../image/start.ts')
+  const { fillIn } = await import('@trimaran/container/image/environment')
+  const { configure } = await import('@trimaran/container/image/start')
   const { config, settings } = await configure(sources, fillIn(environment))
   if ((environment['CUSTOM_INIT_SCRIPT'] ?? '') === '') return { config, settings }
   const phrase = 'CUSTOM_INIT_SCRIPT was not run, and may change the configuration at startup'

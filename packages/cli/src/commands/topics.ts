@@ -1,5 +1,5 @@
 import { apis, errorCodes, type IncomingResponseOf } from '@trimaran/protocol'
-import { leaderlessLines } from '@trimaran/server/leaderless'
+import { leaderlessLines } from '@trimaran/diagnostics/leaderless'
 import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
 import { count, CliError, UsageError, parseSetting } from '@trimaran/common/tool'

@@ -1,5 +1,5 @@
 import { withClient } from '@trimaran/client'
-import { bootstrapOf } from '@trimaran/cluster/processes/local-bootstrap'
+import { bootstrapOf } from '@trimaran/local-cluster/processes/local-bootstrap'
 import { apis } from '@trimaran/protocol'
 import type { TypedOptions } from '../program/verb.ts'
 import { bootstrapVariable, chooseBrokers, clusterVariable } from '../program/which-cluster.ts'

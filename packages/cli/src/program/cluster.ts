@@ -1,4 +1,4 @@
-import type { NodeAction } from '@trimaran/cluster/processes/managed-cluster'
+import type { NodeAction } from '@trimaran/local-cluster/processes/managed-cluster'
 import {
   anyClusterOptions,
   clusterOptions,

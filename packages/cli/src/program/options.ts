@@ -1,6 +1,6 @@
 import type { ClientSecurity } from '@trimaran/client'
-import { bootstrapOf } from '@trimaran/cluster/processes/local-bootstrap'
-import { defaultDirectory } from '@trimaran/cluster/processes/state'
+import { bootstrapOf } from '@trimaran/local-cluster/processes/local-bootstrap'
+import { defaultDirectory } from '@trimaran/local-cluster/processes/state'
 import {
   orVariable,
   repeatable,

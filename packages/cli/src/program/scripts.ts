@@ -5,7 +5,7 @@ export const scripts = verb('scripts', {
   summary: "write kafka-topics.sh and Kafka's others into a directory",
   arguments: ['<directory>'],
   examples: ['trimaran scripts kafka/bin', 'PATH=$PATH:$PWD/kafka/bin'],
-  load: async () => (await import('@trimaran/scripts/write')).writeScripts,
+  load: async () => (await import('@trimaran/kafka-scripts/write')).writeScripts,
 })
 
 /** This verb is declared for the help: `run` in program.ts carries it out before commander sees Kafka's options. */
@@ -13,7 +13,7 @@ export const script = verb('script', {
   description: "run one of Kafka's scripts with Kafka's options",
   arguments: ['<name>', '[arguments...]'],
   examples: ['trimaran script kafka-topics.sh --list'],
-  load: async () => (await import('@trimaran/scripts/run')).runScript,
+  load: async () => (await import('@trimaran/kafka-scripts/run')).runScript,
 })
 
 export const completion = verb('completion', {

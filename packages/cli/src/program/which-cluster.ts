@@ -1,6 +1,9 @@
 /** Decides which cluster a client asks: that of an option, of a variable, of the current context, or the one that runs here. */
-import { composeDirectory } from '@trimaran/cluster/containers/compose-file'
-import { clientPropertiesIn, runningBootstrapOf } from '@trimaran/cluster/processes/local-bootstrap'
+import { composeDirectory } from '@trimaran/local-cluster/containers/compose-file'
+import {
+  clientPropertiesIn,
+  runningBootstrapOf,
+} from '@trimaran/local-cluster/processes/local-bootstrap'
 import { UsageError } from '@trimaran/common/tool'
 import {
   exposureWarning,
@@ -113,7 +116,7 @@ async function unnamedBrokers(): Promise<Found> {
     return { ...current, warning: [current.warning ?? [], warning].flat().join(' ') }
   }
   if (compose === null) return local
-  const { findComposeBrokers } = await import('@trimaran/cluster/containers/compose-project')
+  const { findComposeBrokers } = await import('@trimaran/local-cluster/containers/compose-project')
   const found = await findComposeBrokers(compose, dockerTimeoutMs)
   if (found === null) return { source }
   return { value: found.addresses, source, properties: found.clientProperties }

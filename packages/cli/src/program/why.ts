@@ -1,4 +1,4 @@
-import { runningBootstrapOf } from '@trimaran/cluster/processes/local-bootstrap'
+import { runningBootstrapOf } from '@trimaran/local-cluster/processes/local-bootstrap'
 import { clientOptions } from './options.ts'
 import { verb, type TypedOptions } from './verb.ts'
 

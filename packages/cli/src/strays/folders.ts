@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { LocalNodes } from '@trimaran/cluster/processes/local-nodes'
-import { nodeDirectory } from '@trimaran/cluster/processes/state'
+import type { LocalNodes } from '@trimaran/local-cluster/processes/local-nodes'
+import { nodeDirectory } from '@trimaran/local-cluster/processes/state'
 import { UsageError } from '@trimaran/common/tool'
 import {
   draftNoteFileName,

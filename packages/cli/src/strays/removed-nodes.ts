@@ -1,7 +1,7 @@
 /** Keeps the directory of a removed local node if it may have the last copy of any record. */
 import * as fs from 'node:fs'
 import { join } from 'node:path'
-import { nodeDirectory } from '@trimaran/cluster/processes/state'
+import { nodeDirectory } from '@trimaran/local-cluster/processes/state'
 import {
   formatStrayNote,
   parsePartitionDirectoryName,

@@ -1,11 +1,11 @@
 /** The text of `trimaran why`, in 80 columns. */
 import { offsetOf } from '@trimaran/journal/file-format'
-import type { Step } from '@trimaran/journal/incidents'
-import { tellingOf, type Severity } from '@trimaran/journal/sentences'
-import type { Story, StoryEvent } from '@trimaran/journal/story'
-import { wrapped, type TextStyle } from '@trimaran/journal/text'
-import type { Verdict } from '@trimaran/journal/verdict'
-import { duration, figure, named, partitionList } from '@trimaran/journal/words'
+import type { Step } from '@trimaran/diagnostics/incidents'
+import { tellingOf, type Severity } from '@trimaran/diagnostics/sentences'
+import type { Story, StoryEvent } from '@trimaran/diagnostics/story'
+import { wrapped, type TextStyle } from '@trimaran/diagnostics/text'
+import type { Verdict } from '@trimaran/diagnostics/verdict'
+import { duration, figure, named, partitionList } from '@trimaran/diagnostics/words'
 import { bold, dim, green, red, yellow } from '@trimaran/terminal/output'
 
 const columns = 80

@@ -2,21 +2,21 @@
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { ClientError, ConnectionError, RetriableError, type ClusterClient } from '@trimaran/client'
-import { composeDirectory } from '@trimaran/cluster/containers/compose-file'
-import { settingsInFile } from '@trimaran/cluster/processes/node-config'
+import { composeDirectory } from '@trimaran/local-cluster/containers/compose-file'
+import { settingsInFile } from '@trimaran/local-cluster/processes/node-config'
 import {
   bootstrapServersOf,
   defaultDirectory,
   nodeDirectory,
   processState,
   readState,
-} from '@trimaran/cluster/processes/state'
+} from '@trimaran/local-cluster/processes/state'
 import type { ClusterEvent, NodeId } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { diagnose, type Diagnosis } from '@trimaran/admin/diagnosis'
-import { Story } from '@trimaran/journal/story'
-import { lastVerdictOf, type Setting, type Verdict } from '@trimaran/journal/verdict'
-import type { HealthSnapshot } from '@trimaran/journal/health-snapshot'
+import { Story } from '@trimaran/diagnostics/story'
+import { lastVerdictOf, type Setting, type Verdict } from '@trimaran/diagnostics/verdict'
+import type { HealthSnapshot } from '@trimaran/diagnostics/health-snapshot'
 import { journalFolderName, readJournal } from '@trimaran/server/journal/read-files'
 import { clusterVariable } from '../program/which-cluster.ts'
 

@@ -4,9 +4,9 @@ import { createServer, type AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ClusterClient } from '@trimaran/client'
-import { startCluster, type ConfigValues } from '@trimaran/cluster'
+import { startCluster, type ConfigValues } from '@trimaran/testkit'
 import { afterAll } from 'vitest'
-import { kafkaScript } from './kafka-script.ts'
+import { kafkaScript } from '../../../kafka-scripts/test/support/kafka-script.ts'
 
 /** Starts a cluster that the tests of a file share, and stops it after them. */
 export async function sharedCluster(nodes: number, config: ConfigValues = {}) {

@@ -20,7 +20,7 @@ import {
 } from '@trimaran/admin/acls'
 import type { ClusterClient } from '@trimaran/client'
 import { printableWord } from '@trimaran/common/printable'
-import { counted } from '@trimaran/journal/words'
+import { counted } from '@trimaran/diagnostics/words'
 import {
   type Acl,
   aclOperations,

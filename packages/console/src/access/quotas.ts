@@ -7,7 +7,7 @@ import {
   quotaEntityTypes,
   type QuotaEntity,
 } from '@trimaran/admin/quotas'
-import { someOf } from '@trimaran/journal/words'
+import { someOf } from '@trimaran/diagnostics/words'
 import { equalCommand } from '../equal-command.ts'
 import {
   decimal,

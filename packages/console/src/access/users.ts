@@ -7,7 +7,7 @@ import {
   setCredential,
 } from '@trimaran/admin/users'
 import { userPrincipal } from '@trimaran/common'
-import { counted, someOf } from '@trimaran/journal/words'
+import { counted, someOf } from '@trimaran/diagnostics/words'
 import { scramMechanisms } from '@trimaran/protocol'
 import { equalCommand } from '../equal-command.ts'
 import { integer, oneOf, optional, pageOf, paging, text, type Input } from '../input.ts'

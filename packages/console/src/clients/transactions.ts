@@ -11,7 +11,7 @@ import {
 import { fenceProducer } from '@trimaran/admin/transactions'
 import { nameOf, partitionName } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
-import { counted, someOf } from '@trimaran/journal/words'
+import { counted, someOf } from '@trimaran/diagnostics/words'
 import { equalCommand } from '../equal-command.ts'
 import { integer, long, optional, pageOf, paging, rowsMax, text } from '../input.ts'
 import { denied, Refusal } from '../refusal.ts'

@@ -10,7 +10,7 @@ import {
 import { partitionsOfTopics } from '@trimaran/admin/partitions'
 import { nameOf } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
-import { counted, someOf } from '@trimaran/journal/words'
+import { counted, someOf } from '@trimaran/diagnostics/words'
 import { equalCommand } from '../equal-command.ts'
 import { integer, long, oneOf, optional, paging, text, type Input } from '../input.ts'
 import { Refusal } from '../refusal.ts'

@@ -1,5 +1,5 @@
 import { describeEvents } from '@trimaran/admin/events'
-import { tellingOf } from '@trimaran/journal/sentences'
+import { tellingOf } from '@trimaran/diagnostics/sentences'
 import type { Visit } from '../route.ts'
 
 const dayMs = 86_400_000

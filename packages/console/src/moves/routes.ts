@@ -12,7 +12,7 @@ import {
 import type { ClusterClient } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { shellWord } from '@trimaran/common'
-import { counted, nodes as nodesText, sizeText, someOf } from '@trimaran/journal/words'
+import { counted, nodes as nodesText, sizeText, someOf } from '@trimaran/diagnostics/words'
 import { errorCodes } from '@trimaran/protocol'
 import { equalCommand } from '../equal-command.ts'
 import {

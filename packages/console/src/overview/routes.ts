@@ -1,6 +1,6 @@
 /** The first screen, the state in the bar, and the names that Ctrl-K finds. */
 import { NodeRound } from '@trimaran/admin/node-round'
-import { incidentsOf } from '@trimaran/journal/incidents'
+import { incidentsOf } from '@trimaran/diagnostics/incidents'
 import { apis } from '@trimaran/protocol'
 import { equalCommand } from '../equal-command.ts'
 import { groupRows } from '../groups/rows.ts'

@@ -8,11 +8,11 @@ import {
   severities,
   type Incident,
   type Subject,
-} from '@trimaran/journal/incidents'
-import { lanesOf } from '@trimaran/journal/lanes'
-import { reportOf } from '@trimaran/journal/report'
-import type { Story } from '@trimaran/journal/story'
-import { isInternal } from '@trimaran/journal/words'
+} from '@trimaran/diagnostics/incidents'
+import { lanesOf } from '@trimaran/diagnostics/lanes'
+import { reportOf } from '@trimaran/diagnostics/report'
+import type { Story } from '@trimaran/diagnostics/story'
+import { isInternal } from '@trimaran/diagnostics/words'
 import { equalCommand } from '../equal-command.ts'
 import { curveStepMs } from '../curve.ts'
 import { type Input, integer, long, optional, pageOf, paging, text } from '../input.ts'

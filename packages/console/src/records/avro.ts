@@ -1,5 +1,5 @@
 /** Writes Avro's binary encoding as JSON for people: a union is its value, bytes are base64, and numbers keep their digits. */
-import { sizeText } from '@trimaran/journal/words'
+import { sizeText } from '@trimaran/diagnostics/words'
 import type { AvroType, Logical } from './avro-schema.ts'
 import { DecodeError, parsedBytesMax } from './content.ts'
 

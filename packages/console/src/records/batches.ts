@@ -1,7 +1,7 @@
 /** The records in the answer to a fetch. A batch is unpacked when it is its turn, and a record made when it is looked at. */
 import { bufferOf } from '@trimaran/client/encodings'
 import { AbortedProducers, type AbortedTransaction } from '@trimaran/client/fetched-records'
-import { figure, sizeText } from '@trimaran/journal/words'
+import { figure, sizeText } from '@trimaran/diagnostics/words'
 import {
   BATCH_OVERHEAD,
   forEachBatch,

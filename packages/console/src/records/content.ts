@@ -1,6 +1,6 @@
 /** The bytes of a key, a value or a header, and what they mean. Each step of decoding is taken when first needed. */
 import { isUtf8 } from 'node:buffer'
-import { sizeText } from '@trimaran/journal/words'
+import { sizeText } from '@trimaran/diagnostics/words'
 import { parseWithDigits } from './digits.ts'
 
 export type Format = 'json' | 'text' | 'binary' | 'avro' | 'protobuf' | 'kafka'

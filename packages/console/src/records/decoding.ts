@@ -1,5 +1,5 @@
 /** Finds the schema of each key and value: by a header, by the registry's five bytes in front, or by the topic's name. */
-import { sizeText } from '@trimaran/journal/words'
+import { sizeText } from '@trimaran/diagnostics/words'
 import {
   decodeConsumerOffsetsKey,
   decodeGroupMetadataValue,

@@ -1,7 +1,7 @@
 /** Exports whole records, one partition after the other and the oldest first, so that producing them again keeps their order. */
 import { jsonLineOf } from '@trimaran/client/record-line'
 import { printableLines } from '@trimaran/common/printable'
-import { figure, sizeText } from '@trimaran/journal/words'
+import { figure, sizeText } from '@trimaran/diagnostics/words'
 import { integer, oneOf, optional, type Input } from '../input.ts'
 import { Refusal } from '../refusal.ts'
 import type { Visit } from '../route.ts'

@@ -1,6 +1,6 @@
 /** One record with all that is known of it, and its bytes for a download. */
 import { Slots } from '@trimaran/common'
-import { figure } from '@trimaran/journal/words'
+import { figure } from '@trimaran/diagnostics/words'
 import type { BatchHeader } from '@trimaran/protocol'
 import { integer, long, oneOf, text, type Input } from '../input.ts'
 import { Refusal } from '../refusal.ts'

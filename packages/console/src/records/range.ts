@@ -1,5 +1,5 @@
 /** Which offsets a request means, and the cursor by which the next request goes on. The node keeps nothing in between. */
-import { figure, someOf } from '@trimaran/journal/words'
+import { figure, someOf } from '@trimaran/diagnostics/words'
 import { flag, integer, listOf, long, oneOf, optional, text, type Input } from '../input.ts'
 import { Refusal } from '../refusal.ts'
 import { filterLengthMax } from './filter-parser.ts'

@@ -1,5 +1,5 @@
 /** Records as the rows of a list. */
-import { counted } from '@trimaran/journal/words'
+import { counted } from '@trimaran/diagnostics/words'
 import { Refusal } from '../refusal.ts'
 import type { Scope, Visit } from '../route.ts'
 import type { Transaction } from './batches.ts'

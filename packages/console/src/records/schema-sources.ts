@@ -2,7 +2,7 @@
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { DescMessage } from '@bufbuild/protobuf'
-import { sizeText } from '@trimaran/journal/words'
+import { sizeText } from '@trimaran/diagnostics/words'
 import { parseAvroSchema, type AvroType } from './avro-schema.ts'
 import { DecodeError } from './content.ts'
 import { parseDescriptors, parseDescriptorSet, type ProtobufSchema } from './protobuf.ts'

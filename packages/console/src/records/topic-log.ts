@@ -11,7 +11,7 @@ import {
 } from '@trimaran/client'
 import { withDetails } from '@trimaran/client/error-details'
 import { requestOffsets } from '@trimaran/client/list-offsets'
-import { figure, sizeText } from '@trimaran/journal/words'
+import { figure, sizeText } from '@trimaran/diagnostics/words'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { Refusal } from '../refusal.ts'
 import { firstDenied, isBelowCeiling, needText } from '../rights.ts'

@@ -1,5 +1,5 @@
 /** What a setting may cost. Keys are those of topics; a broker's key is first given the name that it has for topics. */
-import { counted, duration, sizeText } from '@trimaran/journal/words'
+import { counted, duration, sizeText } from '@trimaran/diagnostics/words'
 
 const topicKeys: ReadonlyMap<string, string> = new Map([
   ['log.retention.ms', 'retention.ms'],

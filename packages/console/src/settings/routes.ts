@@ -12,7 +12,7 @@ import {
 } from '@trimaran/admin/configs'
 import type { KafkaConnection } from '@trimaran/client'
 import { isDenial } from '@trimaran/client/outcome'
-import { counted } from '@trimaran/journal/words'
+import { counted } from '@trimaran/diagnostics/words'
 import { equalCommand } from '../equal-command.ts'
 import { mapOf, nullable, oneOf, text, type Input } from '../input.ts'
 import { Refusal } from '../refusal.ts'

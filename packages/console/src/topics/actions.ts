@@ -1,7 +1,7 @@
 import { reasonOf, requireSuccess } from '@trimaran/admin/client'
 import { createPartitions, createTopics } from '@trimaran/admin/topics'
 import { deleteTopics } from '@trimaran/client/delete-topics'
-import { counted, figure, nodes, sizeText, someOf } from '@trimaran/journal/words'
+import { counted, figure, nodes, sizeText, someOf } from '@trimaran/diagnostics/words'
 import { errorCodes } from '@trimaran/protocol'
 import { equalCommand } from '../equal-command.ts'
 import { integer, listOf, mapOf, optional, text, type Input } from '../input.ts'

@@ -2,7 +2,7 @@
 import { describeEvents } from '@trimaran/admin/events'
 import type { ClusterEvent, EventFacts, NodeId } from '@trimaran/common'
 import { concerns } from '@trimaran/journal/partition-ranges'
-import { nodes } from '@trimaran/journal/words'
+import { nodes } from '@trimaran/diagnostics/words'
 import type { Visit } from '../route.ts'
 import { sightOf } from '../sight.ts'
 

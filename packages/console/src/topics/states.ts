@@ -5,7 +5,7 @@ import {
   partitionHealth,
   partitionHealths as healths,
   type PartitionHealth as Health,
-} from '@trimaran/journal/partition-health'
+} from '@trimaran/diagnostics/partition-health'
 import type { TopicFigures } from '../sight.ts'
 
 export interface State {

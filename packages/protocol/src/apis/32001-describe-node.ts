@@ -73,7 +73,7 @@ const node = struct({
   waitsFor: array(string),
   /** False on older nodes, whose empty `replicaProblems` proves nothing. */
   reportsReplicaProblems: tagged(0, '0+', boolean),
-  /** See `ReplicaProblem` in `journal/src/health-snapshot.ts`. */
+  /** See `ReplicaProblem` in `diagnostics/src/health-snapshot.ts`. */
   replicaProblems: tagged(
     1,
     '0+',

@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { LogEvent } from '@trimaran/common'
 import type { ConsoleSettings } from '@trimaran/console/route'
-import type { ConsoleConfig } from '../config/console-config.ts'
-import type { ServerConfig } from '../config/server-config.ts'
+import type { ConsoleConfig } from '@trimaran/config/console-config'
+import type { ServerConfig } from '@trimaran/config/server-config'
 import type { NodeHost } from '../node-host.ts'
 import type { ConsoleThread } from './visited/console-thread.ts'
 

@@ -2,11 +2,15 @@
 import { type Ceiling, CloseConnection } from '@trimaran/broker'
 import { anonymous, free, type NodeId, totalLength, usesSasl } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
-import type { ServerConfig } from '../config/server-config.ts'
-import { ClosableContext } from '../listener/kafka-connection.ts'
-import type { KafkaListener } from '../listener/kafka-listener.ts'
+import type { ServerConfig } from '@trimaran/config/server-config'
+import { ClosableContext } from '@trimaran/listener/kafka-connection'
+import type { KafkaListener } from '@trimaran/listener/kafka-listener'
 import type { ClusterNode } from '../node.ts'
-import { type ClientRequest, type ClientResponse, closedFor } from '../rpc/client-request.ts'
+import {
+  type ClientRequest,
+  type ClientResponse,
+  closedFor,
+} from '@trimaran/transport/rpc/client-request'
 
 /** Replication shares the link, and the lanes take turns. A first batch that is larger still comes whole. */
 const relayedRecordBytesMax = 256 << 10

@@ -1,8 +1,8 @@
 import type { LogEvent } from '@trimaran/common'
-import { httpAccessOf } from '../config/http-access.ts'
-import type { ServerConfig } from '../config/server-config.ts'
-import { loadLinkSecurity, openLinkGuard } from '../link-security/open-guard.ts'
-import { openTlsListeners } from '../listener/open-tls-listeners.ts'
+import { httpAccessOf } from '../http/http-access.ts'
+import type { ServerConfig } from '@trimaran/config/server-config'
+import { loadLinkSecurity, openLinkGuard } from '@trimaran/transport/link-security/open-guard'
+import { openTlsListeners } from '@trimaran/listener/open-tls-listeners'
 import { type Exposure, exposureOf } from './exposure.ts'
 import { type Finding, finding } from './protection.ts'
 

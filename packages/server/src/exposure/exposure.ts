@@ -1,10 +1,10 @@
 /** What a configuration exposes. Binding, the startup log and `security check` all use this. */
 import { isEveryInterface, type LogEvent } from '@trimaran/common'
-import { isLoopbackHost } from '../config/listeners.ts'
-import type { ServerConfig } from '../config/server-config.ts'
+import { isLoopbackHost } from '@trimaran/config/listeners'
+import type { ServerConfig } from '@trimaran/config/server-config'
 import { assessConsole, assessHttp } from './http.ts'
 import { assessInterNode } from './inter-node.ts'
-import { type LinkSecurity, secureLinksHint } from '../link-security/open-guard.ts'
+import { type LinkSecurity, secureLinksHint } from '@trimaran/transport/link-security/open-guard'
 import { assessKafka } from './kafka.ts'
 import { type Assessment, type Finding, finding, type Protection } from './protection.ts'
 import { type NodeSocket, type Service, socketsOf } from './sockets.ts'

@@ -1,11 +1,11 @@
 import { must } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
 import { clientAuthOf, listenerTlsSettings } from '@trimaran/security/client-auth'
-import { consoleConfigOf } from '../config/console-config.ts'
-import { requiresHttpToken } from '../config/http-access.ts'
-import { hasHttpTls, httpListenerName } from '../config/http-tls.ts'
-import { hasSecret } from '../config/secrets.ts'
-import type { ServerConfig } from '../config/server-config.ts'
+import { consoleConfigOf } from '@trimaran/config/console-config'
+import { requiresHttpToken } from '../http/http-access.ts'
+import { hasHttpTls, httpListenerName } from '@trimaran/config/http-tls'
+import { hasSecret } from '@trimaran/config/secrets'
+import type { ServerConfig } from '@trimaran/config/server-config'
 import { type Assessment, type Finding, finding } from './protection.ts'
 
 const requiresCertificate = ({ properties }: ServerConfig): boolean =>

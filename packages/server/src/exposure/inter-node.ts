@@ -1,8 +1,8 @@
 import { usesSasl } from '@trimaran/common'
-import type { LinkPlan } from '../config/link-plan.ts'
-import type { LinkAuthMethod } from '../link-security/auth-methods.ts'
+import type { LinkPlan } from '@trimaran/config/link-plan'
+import type { LinkAuthMethod } from '@trimaran/transport/link-security/auth-methods'
 import { type Assessment, type Finding, finding } from './protection.ts'
-import { type LinkSecurity, secureLinksHint } from '../link-security/open-guard.ts'
+import { type LinkSecurity, secureLinksHint } from '@trimaran/transport/link-security/open-guard'
 
 export function assessInterNode(plan: LinkPlan, security: LinkSecurity): Assessment {
   const bare = { encryption: 'none', methods: [], authorization: 'none' } as const

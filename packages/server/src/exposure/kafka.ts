@@ -2,7 +2,7 @@ import { authorizerSettingsOf } from '@trimaran/broker'
 import { anonymous, usesSasl, usesTls } from '@trimaran/common'
 import { clientAuthOf, listenerTlsSettings } from '@trimaran/security/client-auth'
 import { filled, settingsOf } from '@trimaran/security/settings'
-import type { ServerConfig } from '../config/server-config.ts'
+import type { ServerConfig } from '@trimaran/config/server-config'
 import { type Assessment, type Finding, finding, type Protection } from './protection.ts'
 import type { NodeSocket } from './sockets.ts'
 

@@ -2,10 +2,10 @@
  * The sockets that a node binds. To add a listener, add its `Service` and its socket here. The
  * compiler then asks for its protection in exposure.ts.
  */
-import { consoleConfigOf } from '../config/console-config.ts'
-import { httpListenerName } from '../config/http-tls.ts'
-import type { BindAddress } from '../ports/addresses.ts'
-import type { ServerConfig } from '../config/server-config.ts'
+import { consoleConfigOf } from '@trimaran/config/console-config'
+import { httpListenerName } from '@trimaran/config/http-tls'
+import type { BindAddress } from '@trimaran/runtime/addresses'
+import type { ServerConfig } from '@trimaran/config/server-config'
 
 /** One socket can serve several protocols, each with its own protection. */
 export type Service = 'kafka' | 'inter-node' | 'http' | 'console'

@@ -4,17 +4,17 @@
  */
 import { itemsText } from '@trimaran/broker'
 import type { NodeId } from '@trimaran/common'
-import { findingsOf, ruleNames, statusOf } from '@trimaran/journal/findings'
-import { uncheckedOf } from '@trimaran/journal/findings/unchecked'
+import { findingsOf, ruleNames, statusOf } from '@trimaran/diagnostics/findings'
+import { uncheckedOf } from '@trimaran/diagnostics/findings/unchecked'
 import {
   knowsQuorumLeader,
   type HealthSnapshot,
   type NodeSnapshot,
-} from '@trimaran/journal/health-snapshot'
-import { Remedies } from '@trimaran/journal/remedies'
-import { Story } from '@trimaran/journal/story'
-import { situationOfView } from '@trimaran/journal/view'
-import { ascending } from '@trimaran/journal/words'
+} from '@trimaran/diagnostics/health-snapshot'
+import { Remedies } from '@trimaran/diagnostics/remedies'
+import { Story } from '@trimaran/diagnostics/story'
+import { situationOfView } from '@trimaran/diagnostics/view'
+import { ascending } from '@trimaran/diagnostics/words'
 import { effectiveTopicConfig } from '@trimaran/metadata'
 import type { Journal } from '../journal/journal.ts'
 import type { ClusterNode } from '../node.ts'

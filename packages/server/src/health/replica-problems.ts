@@ -1,5 +1,5 @@
 import type { Broker, StrayStatus } from '@trimaran/broker'
-import type { ReplicaProblem } from '@trimaran/journal/health-snapshot'
+import type { ReplicaProblem } from '@trimaran/diagnostics/health-snapshot'
 
 /** Bounds a DescribeNode response. The limit is per kind, so that no kind hides another. */
 const problemsMax = 1000

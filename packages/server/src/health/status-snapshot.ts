@@ -6,8 +6,8 @@ import {
   type HealthSnapshot,
   type NodeSnapshot,
   type TopicSnapshot,
-} from '@trimaran/journal/health-snapshot'
-import { ascending } from '@trimaran/journal/words'
+} from '@trimaran/diagnostics/health-snapshot'
+import { ascending } from '@trimaran/diagnostics/words'
 import type { NodeStatus } from '../node/node-status.ts'
 import { recoveryTimeOf } from './recovery-time.ts'
 import { replicaProblems } from './replica-problems.ts'

@@ -5,9 +5,9 @@
 import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
 import type { LogEvent } from '@trimaran/common'
-import { httpListenerName } from '../config/http-tls.ts'
-import type { ServerConfig } from '../config/server-config.ts'
-import { TlsListeners } from '../listener/tls-listeners.ts'
+import { httpListenerName } from '@trimaran/config/http-tls'
+import type { ServerConfig } from '@trimaran/config/server-config'
+import { TlsListeners } from '@trimaran/listener/tls-listeners'
 import type { ConnectionTable } from './connection-table.ts'
 
 /** No HTTP method begins with this byte. */

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Session } from 'node:inspector/promises'
 import type { Profiler } from 'node:inspector'
-import { systemClock } from '../ports/clock.ts'
+import { systemClock } from '@trimaran/runtime/clock'
 
 /** Bounds the memory of a profile: some 8 bytes a sample, a thousand samples a second, kept until it is sent. */
 const secondsMax = 120

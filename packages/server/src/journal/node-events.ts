@@ -11,7 +11,7 @@ import type { ChangedSetting, LocalFacts, NewEvent } from '@trimaran/common'
 import { productVersion } from '@trimaran/common/tool'
 import { settingDef } from '@trimaran/metadata'
 import type { RaftStatus } from '@trimaran/raft'
-import type { PeerLinks } from '../rpc/peer-links.ts'
+import type { PeerLinks } from '@trimaran/transport/rpc/peer-links'
 import type { Journal, StartRecord } from './journal.ts'
 
 const lookEveryMs = 1000

@@ -1,7 +1,7 @@
 import type { HostPort, NodeId, Voter } from '@trimaran/common'
 import { type Delta, emptyImage, type Image } from '@trimaran/metadata'
 import type { Message } from '@trimaran/raft'
-import type { PeerAddress, PeerLinks } from '../rpc/peer-links.ts'
+import type { PeerAddress, PeerLinks } from '@trimaran/transport/rpc/peer-links'
 import type { NodeConfig } from './node-options.ts'
 
 /**

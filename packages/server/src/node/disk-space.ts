@@ -12,6 +12,7 @@ import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
 import { diskRemedy } from '@trimaran/journal/log-lines'
 import type { DiskReport } from '@trimaran/metadata'
 import { DiskEvents } from '../journal/disk-events.ts'
+import type { Ballast } from '@trimaran/storage/ballast'
 
 const mebibyte = 1024 * 1024
 /** Other programs write to the volume too. The node's own writes are counted, and bring the next look forward. */
@@ -25,14 +26,6 @@ const retryEveryMs = 250
 const segmentsPerVolume = 32
 /** A compaction step writes about 1 MiB, which a concurrent free space check counts twice. */
 const compactionMarginMinBytes = 2 * mebibyte
-
-/** A file that takes up room, so that there is some to give when another program has filled the volume. */
-export interface Ballast {
-  /** Frees a part of it before it returns. Returns false if nothing is left. */
-  release(): boolean
-  /** Grows it back in the background, if the volume has room to spare. */
-  restore(): void
-}
 
 export interface DiskSpaceOptions {
   readonly volume: () => Promise<VolumeSize | null>

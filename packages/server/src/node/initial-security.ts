@@ -2,7 +2,7 @@ import { ClusterError, type LogEvent } from '@trimaran/common'
 import { authorizerSettingsOf, type ControllerChannel, standardAuthorizer } from '@trimaran/broker'
 import { type Image, type InitialSecurity, securityFormatVersion } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import { isLockedDown } from '../recovery-lockdown.ts'
+import { isLockedDown } from '../recovery/recovery-lockdown.ts'
 
 interface RunningNode {
   readonly image: Image

@@ -12,12 +12,12 @@ import type {
 import type { MetricsRegistry } from '@trimaran/common/metrics'
 import type { Endpoint, InitialSecurity } from '@trimaran/metadata'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
-import type { MemoryBudgets } from '../config/memory-budgets.ts'
+import type { MemoryBudgets } from '@trimaran/runtime/memory-budgets'
 import type { Journal } from '../journal/journal.ts'
 import type { Wait } from '../readiness/waits.ts'
-import type { PeerAddress, PeerLinks } from '../rpc/peer-links.ts'
-import type { ClientRequest, ClientResponse } from '../rpc/client-request.ts'
-import type { Ballast } from './disk-space.ts'
+import type { PeerAddress, PeerLinks } from '@trimaran/transport/rpc/peer-links'
+import type { ClientRequest, ClientResponse } from '@trimaran/transport/rpc/client-request'
+import type { Ballast } from '@trimaran/storage/ballast'
 import type { FormerDisk } from './former-disk.ts'
 
 /** The identity and the addresses of a node. They are settled before the node runs, with the ports that were bound. */

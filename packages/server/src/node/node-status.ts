@@ -21,9 +21,9 @@ import type {
 import type { ControllerRequests, ElectionBlocker, Image, QuorumReplica } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { RaftDriver, RaftStatus } from '@trimaran/raft'
-import { explainDamagedLeader, leaderlessLines } from '../leaderless.ts'
+import { explainDamagedLeader, leaderlessLines } from '@trimaran/diagnostics/leaderless'
 import { type Wait, waitText } from '../readiness/waits.ts'
-import type { UnreachablePeer } from '../rpc/peer-links.ts'
+import type { UnreachablePeer } from '@trimaran/transport/rpc/peer-links'
 import type { NodeConfig } from './node-options.ts'
 
 /** What a node reports on /status, for the CLI and for tests. Ids are −1 where there is none. */

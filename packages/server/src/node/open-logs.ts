@@ -2,10 +2,10 @@ import { type BrokerConfig, type BrokerMetrics, topicReplicaConfig } from '@trim
 import type { Threads } from '@trimaran/common'
 import { LogDirectory } from '@trimaran/log'
 import { emptyImage, type Image } from '@trimaran/metadata'
-import { compactionKeyBytes } from '../config/compaction-keys.ts'
-import type { MemoryBudgets } from '../config/memory-budgets.ts'
+import { compactionKeyBytes } from '@trimaran/config/compaction-keys'
+import type { MemoryBudgets } from '@trimaran/runtime/memory-budgets'
 import type { DiskSpace } from './disk-space.ts'
-import type { GuardedDisk } from './guarded-disk.ts'
+import type { GuardedDisk } from '@trimaran/storage/guarded-disk'
 import type { ClusterNodeOptions } from './node-options.ts'
 
 interface LogParts extends Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEvent'> {

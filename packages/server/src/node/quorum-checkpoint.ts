@@ -1,7 +1,7 @@
 import { ClusterError } from '@trimaran/common'
 import type { Clock, DiskCalls, ServingDisk, Uuid } from '@trimaran/common'
 import { continues, type DurableState, type QuorumCheckpoint } from '@trimaran/raft'
-import { quorumCheckpointFileName } from './quorum-checkpoint-name.ts'
+import { quorumCheckpointFileName } from '@trimaran/storage/quorum-checkpoint-name'
 
 /** Each write costs two syncs, and a busy controller commits a thousand times a second. */
 const writeIntervalMinMs = 1_000

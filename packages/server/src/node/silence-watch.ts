@@ -3,8 +3,8 @@ import { type Clock, ClusterError, type LogEvent, type NodeId } from '@trimaran/
 import type { Controller } from '@trimaran/controller'
 import { type Image, Settings } from '@trimaran/metadata'
 import { type RaftDriver, SilenceDetector } from '@trimaran/raft'
-import { lanes } from '../rpc/peer-links.ts'
-import type { PeerRpc } from '../rpc/peer-rpc.ts'
+import { lanes } from '@trimaran/transport/rpc/peer-links'
+import type { PeerRpc } from '@trimaran/transport/rpc/peer-rpc'
 import type { ClusterNodeOptions } from './node-options.ts'
 import { QuorumLease } from './quorum-lease.ts'
 

@@ -14,7 +14,7 @@ import {
   topicConfigs,
   topicDefaultText,
 } from '@trimaran/metadata'
-import { controllerKeys, type ControllerSettings } from './controller-settings.ts'
+import { controllerKeys, type ControllerSettings } from '@trimaran/transport/controller-settings'
 
 export type Override = LocalFacts['config.overridden']
 

@@ -8,7 +8,7 @@ import {
   ownConfigs,
   settingDef,
 } from '@trimaran/metadata'
-import { inertKind } from '../config/inert-keys.ts'
+import { inertKind } from '@trimaran/config/inert-keys'
 
 function isIgnored(key: string, value: string): boolean {
   // This key is ignored only in the static configuration.

@@ -1,7 +1,7 @@
 import { type Clock, type LogEvent, nextRunMs, overrideWarning, type Tell } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import type { RaftStatus } from '@trimaran/raft'
-import type { PeerLinks } from '../rpc/peer-links.ts'
+import type { PeerLinks } from '@trimaran/transport/rpc/peer-links'
 import {
   findOverrides,
   type Override,

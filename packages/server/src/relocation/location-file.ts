@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { HostPort } from '@trimaran/common'
-import { NodeDisk } from '../ports/node-disk.ts'
-import type { LocationRecord } from './copy-guard.ts'
-import { relocationStates } from './messages.ts'
+import { NodeDisk } from '@trimaran/storage/node-disk'
+import type { LocationRecord } from '@trimaran/transport/relocation/copy-guard'
+import { relocationStates } from '@trimaran/transport/relocation/messages'
 
 /** It is in the metadata directory, so a node that is restored without that is not a copy. */
 const fileName = 'node-location.json'

@@ -2,12 +2,16 @@
 import { hostname } from 'node:os'
 import { type LogEvent, type Random, randomUuid } from '@trimaran/common'
 import type { DurableState } from '@trimaran/raft'
-import type { ServerConfig } from '../config/server-config.ts'
-import { authority } from '../grpc-transport.ts'
-import type { PeerAddress } from '../rpc/peer-links.ts'
-import { CopyGuard, isSameAddress, type LocationRecord } from './copy-guard.ts'
+import type { ServerConfig } from '@trimaran/config/server-config'
+import { authority } from '@trimaran/transport/grpc-transport'
+import type { PeerAddress } from '@trimaran/transport/rpc/peer-links'
+import {
+  CopyGuard,
+  isSameAddress,
+  type LocationRecord,
+} from '@trimaran/transport/relocation/copy-guard'
 import { readLocation, writeLocation } from './location-file.ts'
-import type { Lineage, RelocationState } from './messages.ts'
+import type { Lineage, RelocationState } from '@trimaran/transport/relocation/messages'
 
 /** At 24 bytes each, they fit into the 4 KiB that the hello of a rejected peer may have. */
 const startIdsMax = 64
@@ -121,7 +125,7 @@ async function storedAddresses({
   durable,
   logEvent,
 }: Start): Promise<Record<'brokers' | 'voters', readonly PeerAddress[]>> {
-  const { survivorOf } = await import('../recover-quorum.ts')
+  const { survivorOf } = await import('../recovery/recover-quorum.ts')
   try {
     const { image, voters } = survivorOf(durable)
     const brokers = Array.from(image.brokers.values(), ({ id, nodeHost, nodePort }) => ({

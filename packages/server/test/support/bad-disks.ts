@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { concatBytes } from '@trimaran/common'
 import { SimDisk } from '@trimaran/log/testing'
 import { decodeResponse, encodeRequest, responseReader } from '@trimaran/protocol'
-import { loadConfig } from '../../src/config/server-config.ts'
+import { loadConfig } from '../../../config/src/server-config.ts'
 import { KafkaClient } from './kafka-client.ts'
 import { Nodes } from './nodes.ts'
 

@@ -2,9 +2,9 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { concatBytes, Prng, randomUuid } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { DurableLog } from '@trimaran/raft/testing'
-import { loadConfig } from '../../src/config/server-config.ts'
+import { loadConfig } from '../../../config/src/server-config.ts'
 import { ClusterNode } from '../../src/node.ts'
-import { MemoryDisk } from '../../src/ports/memory-disk.ts'
+import { MemoryDisk } from '../../../storage/src/memory-disk.ts'
 
 const addressOf = nodeId => ({ nodeId, host: `node${nodeId}`, port: 9093 })
 

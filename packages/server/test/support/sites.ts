@@ -6,11 +6,11 @@ import { connect, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { onTestFinished, vi } from 'vitest'
-import { loadConfig } from '../../src/config/server-config.ts'
+import { loadConfig } from '../../../config/src/server-config.ts'
 import { NodeHost } from '../../src/node-host.ts'
 import { openDiskStorage } from '../../src/node-storage.ts'
-import { systemClock } from '../../src/ports/clock.ts'
-import { systemRandom } from '../../src/ports/random.ts'
+import { systemClock } from '../../../runtime/src/clock.ts'
+import { systemRandom } from '../../../runtime/src/random.ts'
 
 export const patiently = { timeout: 60_000 }
 

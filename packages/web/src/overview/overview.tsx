@@ -1,4 +1,4 @@
-import type { Verdict } from '@trimaran/journal/verdict'
+import type { Verdict } from '@trimaran/diagnostics/verdict'
 import type { VNode } from 'preact'
 import { useEffect } from 'preact/hooks'
 import { type AnswerOf, useApi } from '../api.ts'

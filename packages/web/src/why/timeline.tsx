@@ -1,4 +1,4 @@
-import type { Lane, Mark, Span } from '@trimaran/journal/lanes'
+import type { Lane, Mark, Span } from '@trimaran/diagnostics/lanes'
 import type { VNode } from 'preact'
 import type { AnswerOf } from '../api.ts'
 import { clock, day, rate } from '../format.ts'

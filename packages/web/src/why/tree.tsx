@@ -1,5 +1,5 @@
-import type { Incident, Step } from '@trimaran/journal/incidents'
-import { partitionList } from '@trimaran/journal/words'
+import type { Incident, Step } from '@trimaran/diagnostics/incidents'
+import { partitionList } from '@trimaran/diagnostics/words'
 import type { VNode } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
 import { count } from '../format.ts'

@@ -3,7 +3,7 @@ import type { MessagePort } from 'node:worker_threads'
 import type { HostPort, NodeId } from '@trimaran/common'
 import type { Endpoint } from '@trimaran/metadata'
 import type { ClusterNode } from '../../node.ts'
-import { closedFor } from '../../rpc/client-request.ts'
+import { closedFor } from '@trimaran/transport/rpc/client-request'
 import type { ConsoleNode } from '../door.ts'
 import type { Answer, Dialler } from './messages.ts'
 

@@ -7,7 +7,7 @@ import type { HostPort } from '@trimaran/common'
 import type { Question, Reply } from '@trimaran/console/exchange'
 import type { Identity, Login, Memory, Policy } from '@trimaran/console/host'
 import type { ConsoleSettings } from '@trimaran/console/route'
-import type { ConsoleConfig } from '../../config/console-config.ts'
+import type { ConsoleConfig } from '@trimaran/config/console-config'
 
 export interface WorkerData {
   readonly settings: ConsoleSettings

@@ -2,8 +2,8 @@ import { availableParallelism, freemem, hostname, loadavg, release, totalmem, ty
 import { getHeapStatistics } from 'node:v8'
 import type { Bean, BeanValue } from '@trimaran/broker'
 import { cpuLoad } from '../../metrics.ts'
-import { openFileLimit } from '../../ports/open-file-limit.ts'
-import { openFileCount } from '../../ports/process-files.ts'
+import { openFileLimit } from '@trimaran/runtime/open-file-limit'
+import { openFileCount } from '@trimaran/runtime/process-files'
 
 const nanosecondsPerMicrosecond = 1000
 const msPerSecond = 1000

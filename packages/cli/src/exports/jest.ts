@@ -1,1 +1,0 @@
-export * from '@trimaran/cluster/testkit/jest'

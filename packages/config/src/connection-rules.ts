@@ -1,0 +1,126 @@
+import { isIP } from 'node:net'
+import type { LogEvent } from '@trimaran/common'
+import {
+  effectiveBrokerConfig,
+  type Image,
+  isListenerConnectionLimit,
+  parseHostCounts,
+} from '@trimaran/metadata'
+import { spanSeconds } from '@trimaran/broker'
+import { addressesOf, plainAddress } from '@trimaran/runtime/addresses'
+import { controllerNames } from './quorum-config.ts'
+import type { ServerConfig } from './server-config.ts'
+
+/** Open connections, and new ones per second. Infinity is no limit. */
+export interface Limit {
+  readonly count: number
+  readonly perSecond: number
+}
+
+export interface ConnectionRules {
+  readonly broker: Limit
+  ofListener(name: string): Limit
+  /** It holds for each address that the two maps do not have. */
+  readonly anyIp: Limit
+  readonly countByIp: ReadonlyMap<string, number>
+  readonly rateByIp: ReadonlyMap<string, number>
+  /** This listener has `reservedCount` places beyond the broker's count, and the broker's rate does not hold for it. */
+  readonly reservedListener: string
+  /** As in Kafka, the connections of so many seconds may come at once: a client opens several when it starts. */
+  readonly spanSeconds: number
+}
+
+/** Kafka's default of all these limits, which means none. */
+const intMax = 2 ** 31 - 1
+
+type Config = Pick<ServerConfig, 'nodeId' | 'properties' | 'listeners'>
+
+/** Returns a function that tells the present limits on connections: those of the metadata, else those of the file. */
+export function connectionRules(
+  config: Config,
+  imageNow: () => Image,
+  logEvent: LogEvent,
+): () => ConnectionRules {
+  warnOfOtherListeners(config, logEvent)
+  let seen = imageNow()
+  let rules = rulesOf(seen, config, logEvent, null)
+  return () => {
+    const image = imageNow()
+    if (image.configs !== seen.configs || image.clientQuotas !== seen.clientQuotas) {
+      seen = image
+      rules = rulesOf(image, config, logEvent, rules)
+    }
+    return rules
+  }
+}
+
+function warnOfOtherListeners({ properties, listeners }: Config, logEvent: LogEvent): void {
+  const names = [...listeners.map(({ name }) => name), ...controllerNames(properties)]
+  const keys = [...properties.keys()].filter(
+    key =>
+      isListenerConnectionLimit(key) &&
+      !names.some(name => key.startsWith(`listener.name.${name.toLowerCase()}.max.`)),
+  )
+  if (keys.length > 0)
+    logEvent('warn', 'configuration keys without effect: this node has no such listener', { keys })
+}
+
+interface Rules extends ConnectionRules {
+  /** The addresses of the hosts that limits name. They are kept, so that a change of other settings leaves no gap. */
+  readonly addresses: Map<string, readonly string[]>
+}
+
+function rulesOf(image: Image, config: Config, logEvent: LogEvent, former: Rules | null): Rules {
+  const { nodeId, properties, listeners } = config
+  const text = (key: string): string => effectiveBrokerConfig(image, properties, nodeId, key) ?? ''
+  const limit = (key: string): number =>
+    Number(text(key)) >= intMax ? Infinity : Number(text(key))
+  const limitOf = (prefix: string): Limit => ({
+    count: limit(`${prefix}max.connections`),
+    perSecond: limit(`${prefix}max.connection.creation.rate`),
+  })
+  const addresses = new Map<string, readonly string[]>()
+  const byAddress = (byHost: Iterable<readonly [string, number]>): Map<string, number> => {
+    const values = new Map<string, number>()
+    for (const [host, value] of byHost) {
+      const take = (found: readonly string[]): void => {
+        addresses.set(host, found)
+        for (const address of found) values.set(plainAddress(address), value)
+      }
+      const known = isIP(host) === 0 ? former?.addresses.get(host) : [host]
+      if (known !== undefined) take(known)
+      else void lookUp(host, logEvent).then(found => found !== null && take(found))
+    }
+    return values
+  }
+  const rates = new Map<string | null, number>()
+  for (const { entity, values } of image.clientQuotas.values()) {
+    const rate = values.get('connection_creation_rate')
+    if (entity.ip !== undefined && rate !== undefined) rates.set(entity.ip, rate)
+  }
+  const named = [...rates].filter((entry): entry is [string, number] => entry[0] !== null)
+  const byListener = new Map<string, Limit>()
+  const reserved = text('inter.broker.listener.name').trim().toUpperCase()
+  return {
+    addresses,
+    broker: limitOf(''),
+    ofListener: name => {
+      const known = byListener.get(name) ?? limitOf(`listener.name.${name.toLowerCase()}.`)
+      byListener.set(name, known)
+      return known
+    },
+    anyIp: { count: limit('max.connections.per.ip'), perSecond: rates.get(null) ?? Infinity },
+    countByIp: byAddress(parseHostCounts(text('max.connections.per.ip.overrides')) ?? []),
+    rateByIp: byAddress(named),
+    reservedListener: new Set(listeners.map(({ name }) => name)).size > 1 ? reserved : '',
+    spanSeconds: spanSeconds(limit('quota.window.num'), limit('quota.window.size.seconds')),
+  }
+}
+
+async function lookUp(host: string, logEvent: LogEvent): Promise<readonly string[] | null> {
+  const found = await addressesOf(host)
+  if (found[0] !== host) return found
+  const hint = 'its limit on connections holds for no client; name an address instead'
+  logEvent('warn', 'host name has no address', { host, hint })
+  return null
+}

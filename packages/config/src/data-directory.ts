@@ -1,0 +1,138 @@
+import * as fs from 'node:fs'
+import { join } from 'node:path'
+import { ClusterError, type NodeId, type Random, randomUuid, type Uuid } from '@trimaran/common'
+import { diskError } from '@trimaran/storage/disk-errors'
+import { NodeDisk } from '@trimaran/storage/node-disk'
+import { parseProperties } from './properties-file.ts'
+
+export interface DirectoryIdentity {
+  readonly clusterId: string
+  readonly nodeId: NodeId
+  /** A wiped disk gets a new directory id, which makes the node another voter (KIP-853). */
+  readonly directoryId: Uuid
+}
+
+/**
+ * How a broker with `zookeeper.connect` came into its cluster: it founded it alone or with others waiting, or joined it.
+ * A joiner never founds a quorum, even if its log is still empty.
+ */
+const roles = ['alone', 'founder', 'joiner'] as const
+export type MeetingRole = (typeof roles)[number]
+const roleKey = 'zookeeper.role'
+
+/** The file has the format of Kafka's meta.properties, version 1. */
+const identityFile = 'meta.properties'
+
+/**
+ * Reads from meta.properties which node and cluster the data belong to, or writes it there at the first start. Throws
+ * WRONG_DIRECTORY if the directory belongs to another node or cluster.
+ */
+export function claimDirectory(
+  directory: string,
+  own: { readonly clusterId: string | null; readonly nodeId: NodeId },
+  random: Random,
+  role: MeetingRole | null = null,
+): DirectoryIdentity {
+  refuseKafkasData(directory)
+  const path = join(directory, identityFile)
+  const stored = readIdentity(path)
+  const newUuid = (): Uuid => randomUuid(random)
+  if (stored !== null) checkOwner(path, stored, own)
+  const identity: DirectoryIdentity = {
+    clusterId: stored?.get('cluster.id') ?? own.clusterId ?? newUuid(),
+    nodeId: own.nodeId,
+    directoryId: stored?.get('directory.id') ?? newUuid(),
+  }
+  const isWhole = stored?.has('directory.id') === true && (role === null || stored.has(roleKey))
+  if (!isWhole) writeIdentity(directory, identity, role)
+  return identity
+}
+
+/** One or both of these names are in every directory that Kafka has formatted for a quorum. */
+const signsOfKafka = ['__cluster_metadata-0', 'bootstrap.checkpoint']
+
+/**
+ * Throws WRONG_DIRECTORY for data of Apache Kafka, before anything is changed. The segments have the same format, but
+ * Kafka's metadata are in a log and in checkpoints that are not read here. So all topics would seem to be deleted, and
+ * their directories would count as strays.
+ */
+export function refuseKafkasData(directory: string): void {
+  const sign = signsOfKafka.find(name => fs.existsSync(join(directory, name)))
+  const hasBrokerId =
+    sign === undefined && readIdentity(join(directory, identityFile))?.has('broker.id')
+  if (sign === undefined && hasBrokerId !== true) return
+  throw new ClusterError(
+    'WRONG_DIRECTORY',
+    `${directory} holds data of Apache Kafka, which Trimaran cannot open and leaves untouched; ` +
+      'give this node an empty directory, and copy the topics over while both run (docs/deploy/migration.md)',
+  )
+}
+
+/** Returns null where there is no data yet. */
+export const storedClusterId = (directory: string): string | null =>
+  readIdentity(join(directory, identityFile))?.get('cluster.id') ?? null
+
+export function storedRole(directory: string): MeetingRole | null {
+  const role = readIdentity(join(directory, identityFile))?.get(roleKey)
+  return roles.find(known => known === role) ?? null
+}
+
+/** Returns null unless a node has claimed the directory. */
+export function storedIdentity(directory: string): DirectoryIdentity | null {
+  const stored = readIdentity(join(directory, identityFile))
+  const [clusterId, nodeId, directoryId] = ['cluster.id', 'node.id', 'directory.id'].map(key =>
+    stored?.get(key),
+  )
+  if (clusterId === undefined || nodeId === undefined || directoryId === undefined) return null
+  return { clusterId, nodeId: Number(nodeId), directoryId }
+}
+
+function readIdentity(path: string): Map<string, string> | null {
+  try {
+    return parseProperties(fs.readFileSync(path, 'utf8'))
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null
+    throw diskError('read', path, error)
+  }
+}
+
+function checkOwner(
+  path: string,
+  stored: ReadonlyMap<string, string>,
+  own: { readonly clusterId: string | null; readonly nodeId: NodeId },
+): void {
+  const refuse = (what: string): never => {
+    throw new ClusterError('WRONG_DIRECTORY', `${path}: ${what}; give this node its own log.dirs`)
+  }
+  if (stored.get('version') !== '1') {
+    refuse(`version ${stored.get('version') ?? 'missing'} is not 1: the file is damaged`)
+  }
+  if (stored.get('node.id') !== String(own.nodeId)) {
+    refuse(`the data is of node ${stored.get('node.id') ?? '?'}, this is node ${own.nodeId}`)
+  }
+  const clusterId = stored.get('cluster.id')
+  if (clusterId === undefined) refuse('it has no cluster.id')
+  if (own.clusterId !== null && clusterId !== own.clusterId) {
+    refuse(
+      `the data is of cluster ${clusterId ?? '?'}, this node is configured for ${own.clusterId}`,
+    )
+  }
+}
+
+function writeIdentity(
+  directory: string,
+  { clusterId, nodeId, directoryId }: DirectoryIdentity,
+  role: MeetingRole | null,
+): void {
+  fs.mkdirSync(directory, { recursive: true })
+  const lines = [
+    '#',
+    'version=1',
+    `cluster.id=${clusterId}`,
+    `node.id=${nodeId}`,
+    `directory.id=${directoryId}`,
+    ...(role === null ? [] : [`${roleKey}=${role}`]),
+    '',
+  ]
+  new NodeDisk(directory).writeFileAtomic(identityFile, Buffer.from(lines.join('\n')))
+}

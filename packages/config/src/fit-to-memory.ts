@@ -1,0 +1,59 @@
+import { Settings } from '@trimaran/metadata'
+import { memoryBudgets, memoryLimitKey } from '@trimaran/runtime/memory-budgets'
+import type { ConfigNotice } from './notices.ts'
+
+const MiB = 1024 * 1024
+/** The smallest limit under which a node has held a full load (test-cluster/bounds). */
+const limitBytesMin = 192 * MiB
+
+/**
+ * Adds the limit of the process to the properties, and lowers those of Kafka's defaults that do not fit into it.
+ * `constrainedBytes` is the value of `process.constrainedMemory()`: the lower of a cgroup's hard and soft limit, 0 if
+ * there is no cgroup, and 2^64 if the cgroup has no limit. Returns warnings about given values that do not fit.
+ */
+export function fitToMemory(
+  properties: Map<string, string>,
+  constrainedBytes: number,
+): ConfigNotice[] {
+  const settings = new Settings(properties)
+  const isConstrained = constrainedBytes > 0 && constrainedBytes <= Number.MAX_SAFE_INTEGER
+  if (isConstrained && settings.number(memoryLimitKey) < 0) {
+    properties.set(memoryLimitKey, String(constrainedBytes))
+  }
+  const { limitBytes, frameBytes, compactionKeyBytes } = memoryBudgets(settings)
+  if (limitBytes === Infinity) return []
+  const lower = (key: string, bytes: number): void => {
+    if (!properties.has(key) && bytes < settings.number(key)) properties.set(key, String(bytes))
+  }
+  // A request has a header around its largest batch.
+  lower(
+    'socket.request.max.bytes',
+    Math.max(frameBytes, settings.number('message.max.bytes') + MiB),
+  )
+  lower('log.cleaner.dedupe.buffer.size', compactionKeyBytes)
+  return warningsOf(settings, limitBytes, frameBytes)
+}
+
+function warningsOf(settings: Settings, limitBytes: number, frameBytes: number): ConfigNotice[] {
+  const tooLarge = [
+    'message.max.bytes',
+    'socket.request.max.bytes',
+    'queued.max.request.bytes',
+    'log.cleaner.dedupe.buffer.size',
+  ].filter(key => settings.number(key) > frameBytes)
+  const limit = `this node may have ${Math.floor(limitBytes / MiB)} MiB of memory`
+  const texts = tooLarge.map(
+    key =>
+      `${key} is ${settings.text(key)}, but ${limit} and may be killed under load; set it to ${frameBytes} or less, or give the node more memory`,
+  )
+  if (limitBytes < limitBytesMin) {
+    texts.unshift(
+      `${limit} and may be killed under load; give it ${limitBytesMin / MiB} MiB or more`,
+    )
+  }
+  return texts.map(text => ({
+    level: 'warn',
+    phrase: 'memory may not suffice',
+    fields: { hint: text },
+  }))
+}

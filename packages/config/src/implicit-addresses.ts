@@ -1,0 +1,55 @@
+/** Bind addresses of ports that the configuration does not list. They follow `listeners`. */
+import { type HostPort, isEveryInterface } from '@trimaran/common'
+import { isLoopbackHost, type NamedAddress, optionalAddress } from './listeners.ts'
+import type { BindAddress } from '@trimaran/runtime/addresses'
+
+interface Listeners {
+  readonly listeners: readonly NamedAddress[]
+  readonly advertised: readonly NamedAddress[]
+  readonly interBrokerListenerName: string
+}
+
+const interBrokerOf = ({ listeners, interBrokerListenerName }: Listeners) =>
+  listeners.find(({ name }) => name === interBrokerListenerName) ?? listeners[0]
+
+/**
+ * The inter-node port carries replication, so it binds the host of the inter-broker listener.
+ * `configured` is the address that the configuration tells peers to connect to, if there is one.
+ */
+export function implicitNodeHosts(
+  place: Listeners & { readonly isAlone: boolean },
+  configured: HostPort | null,
+): { readonly bind: Omit<BindAddress, 'port'>; readonly advertisedHost: string | null } {
+  const { name, host } = interBrokerOf(place) ?? { host: '' }
+  if (isEveryInterface(host)) return { bind: { host: '' }, advertisedHost: null }
+  // Existing single nodes have this address in their metadata; another would be a relocation.
+  if (place.isAlone && place.listeners.every(each => each.host === host))
+    return { bind: { host }, advertisedHost: host }
+  const advertisedHost = place.advertised.find(each => each.name === name)?.host ?? host
+  if (configured === null || [host, advertisedHost].includes(configured.host))
+    return { bind: { host }, advertisedHost }
+  // A voter's address may be on another interface, or be translated to the listener's by NAT.
+  const extraHost = isEveryInterface(configured.host) ? 'localhost' : configured.host
+  return { bind: { host, extraHost }, advertisedHost }
+}
+
+/** Narrows the container's default HTTP address. Health checks and tools still get loopback. */
+export function httpAddressOf(
+  given: ReadonlyMap<string, string>,
+  isExplicit: boolean,
+  place: Listeners & { readonly nodeListener: HostPort },
+): BindAddress | null {
+  const wanted = optionalAddress(given, 'http.listener')
+  if (wanted === null || isExplicit) return wanted
+  const hosts = [interBrokerOf(place) ?? [], place.listeners, place.nodeListener]
+    .flat()
+    .map(({ host }) => host)
+  const address = { ...wanted, isSpare: true }
+  if (!isEveryInterface(wanted.host) || hosts.some(isEveryInterface)) return address
+  const host = hosts.find(each => !isLoopbackHost(each))
+  const loopback = '127.0.0.1'
+  return {
+    ...address,
+    ...(host === undefined ? { host: loopback } : { host, extraHost: loopback }),
+  }
+}

@@ -1,0 +1,180 @@
+/** Reads SCRAM credentials as `kafka-storage format --add-scram` takes them. No message quotes a value. */
+import { pbkdf2Sync, randomBytes } from 'node:crypto'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import {
+  credentialProblem,
+  type InitialSecurity,
+  scramIterationsMax,
+  scramIterationsMin,
+} from '@trimaran/metadata'
+import {
+  scramAlgorithms,
+  scramKeysOf,
+  type ScramMechanism,
+  scramMechanismOf,
+  scramMechanisms,
+} from '@trimaran/protocol'
+import { hashingWith } from '@trimaran/runtime/hashing'
+import { systemRandom } from '@trimaran/runtime/random'
+import { badConfig } from './notices.ts'
+
+export type InitialCredential = InitialSecurity['credentials'][number]
+type Refuse = (why: string) => never
+
+const example = 'SCRAM-SHA-512=[name=admin,password=secret]'
+const knownParts = [
+  'name',
+  'password',
+  'iterations',
+  'salt',
+  'saltedpassword',
+  'storedkey',
+  'serverkey',
+]
+const keyBytes = { sha256: 32, sha512: 64 }
+const saltBytes = 24
+
+/** Reads a list of credentials. Semicolons, commas or blanks separate them. `source` is the key, for messages. */
+export function parseCredentials(source: string, text: string): InitialCredential[] {
+  const items = text
+    .trim()
+    .split(/(?<=\])[\s;,]+(?=SCRAM-[\w-]+=\[|$)/)
+    .filter(item => item !== '')
+  return items.map((item, at) => parseCredential(`${source}, credential ${at + 1}`, item))
+}
+
+/** Returns the values of `--add-scram` and `-S` among the arguments of `kafka-storage format`. */
+export const addScramOf = (formatArguments: string): string[] =>
+  [
+    ...formatArguments.matchAll(
+      /(?:^|\s)(?:--add-scram|-S)[\s=]+(["']?)(.*?(?:\]|$))\1(?=\s+-|\s*$)/gs,
+    ),
+  ].map(([, , value = '']) => value)
+
+/** Throws BAD_CONFIG. It runs PBKDF2 for some milliseconds, so it is for the start of a node. */
+export function parseCredential(source: string, text: string): InitialCredential {
+  const refuse: Refuse = why => {
+    throw badConfig(`${source}: ${why}`)
+  }
+  const [, name, inner = ''] = /^([\w-]+)=\[(.*)\]$/s.exec(text.trim()) ?? []
+  if (name === undefined) refuse(`write it as ${example}`)
+  if (!Object.hasOwn(scramMechanisms, name))
+    refuse('the mechanism is neither SCRAM-SHA-256 nor SCRAM-SHA-512')
+  const mechanism = name as ScramMechanism
+  const parts = partsOf(inner, refuse)
+  const iterations = Number(parts.get('iterations') ?? scramIterationsMin)
+  if (
+    !Number.isInteger(iterations) ||
+    iterations < scramIterationsMin ||
+    iterations > scramIterationsMax
+  ) {
+    refuse(`'iterations' must be between ${scramIterationsMin} and ${scramIterationsMax}`)
+  }
+  const credential = {
+    name: parts.get('name') ?? refuse("'name' is missing"),
+    mechanism: scramMechanisms[mechanism],
+    iterations,
+    ...keysOf(mechanism, iterations, parts, refuse),
+  }
+  const problem = credentialProblem(credential)
+  return problem === null ? credential : refuse(problem)
+}
+
+/** As in Kafka nothing is escaped. A value in double quotes ends at the first quote before a comma or the end. */
+function partsOf(text: string, refuse: Refuse): ReadonlyMap<string, string> {
+  const parts = new Map<string, string>()
+  const part = /\s*(\w+)=(?:"(.*?)"|([^,]*))(?:,|$)/sy
+  while (part.lastIndex < text.length) {
+    const [, key = '', quoted, bare = ''] = part.exec(text) ?? []
+    if (!knownParts.includes(key)) {
+      refuse(
+        `part ${parts.size + 1} is none of ${knownParts.join('=, ')}=; put a value with a comma in double quotes`,
+      )
+    }
+    if (parts.has(key)) refuse(`'${key}' is given twice`)
+    parts.set(key, quoted ?? bare)
+  }
+  return parts
+}
+
+function keysOf(
+  mechanism: ScramMechanism,
+  iterations: number,
+  parts: ReadonlyMap<string, string>,
+  refuse: Refuse,
+): Pick<InitialCredential, 'salt' | 'storedKey' | 'serverKey'> {
+  const algorithm = scramAlgorithms[mechanism]
+  const bytesOf = (key: string): Uint8Array => {
+    const text =
+      parts.get(key) ?? refuse(`'${key}' is missing; it is needed unless 'password' is given`)
+    if (!/^[A-Za-z0-9+/]+={0,2}$/.test(text)) refuse(`'${key}' is not base64`)
+    return Buffer.from(text, 'base64')
+  }
+  const keyOf = (key: string): Uint8Array => {
+    const bytes = bytesOf(key)
+    return bytes.length === keyBytes[algorithm]
+      ? bytes
+      : refuse(`'${key}' does not have the ${keyBytes[algorithm]} bytes of ${mechanism}`)
+  }
+  const password = parts.get('password')
+  if (password === '') refuse("'password' is empty")
+  if (['password', 'saltedpassword', 'storedkey'].filter(key => parts.has(key)).length !== 1) {
+    refuse("give one of 'password' and 'saltedpassword'")
+  }
+  const salt =
+    password !== undefined && !parts.has('salt') ? randomBytes(saltBytes) : bytesOf('salt')
+  if (parts.has('storedkey') || parts.has('serverkey')) {
+    return { salt, storedKey: keyOf('storedkey'), serverKey: keyOf('serverkey') }
+  }
+  const salted =
+    password === undefined
+      ? keyOf('saltedpassword')
+      : pbkdf2Sync(password, salt, iterations, keyBytes[algorithm], algorithm)
+  return { salt, ...scramKeysOf(hashingWith(systemRandom()), mechanism, salted) }
+}
+
+/** Returns the text of a credential, with its keys in place of a password. */
+export function credentialText(credential: InitialCredential): string {
+  const { name, mechanism, iterations, salt, storedKey, serverKey } = credential
+  const [saltText, stored, server] = [salt, storedKey, serverKey].map(bytes =>
+    Buffer.from(bytes).toString('base64'),
+  )
+  return `${scramMechanismOf(mechanism)}=[name="${name}",iterations=${iterations},salt=${saltText},storedkey=${stored},serverkey=${server}]`
+}
+
+/** Returns the text of a credential for a password that may hold any character. */
+export function credentialTextOf(
+  mechanism: ScramMechanism,
+  name: string,
+  password: string,
+): string {
+  const refuse: Refuse = why => {
+    throw badConfig(`user ${name}: ${why}`)
+  }
+  if (/",|\][\s;,]/.test(name))
+    refuse('the name cannot be written in a credential; add the user with kafka-configs')
+  const keys = keysOf(mechanism, scramIterationsMin, new Map([['password', password]]), refuse)
+  return credentialText({
+    name,
+    mechanism: scramMechanisms[mechanism],
+    iterations: scramIterationsMin,
+    ...keys,
+  })
+}
+
+/** A file beside meta.properties that keeps the credentials of `kafka-storage format`. */
+const fileName = 'initial-scram-credentials'
+
+export function keepCredentials(
+  dataDirectory: string,
+  credentials: readonly InitialCredential[],
+): void {
+  const text = credentials.map(each => `${credentialText(each)}\n`).join('')
+  writeFileSync(join(dataDirectory, fileName), text, { mode: 0o600 })
+}
+
+export function keptCredentials(dataDirectory: string): InitialCredential[] {
+  const file = join(dataDirectory, fileName)
+  return existsSync(file) ? parseCredentials(file, readFileSync(file, 'utf8')) : []
+}

@@ -1,0 +1,176 @@
+import { hostname } from 'node:os'
+import { type HostPort, isEveryInterface, type NodeId } from '@trimaran/common'
+import { implicitNodeHosts } from './implicit-addresses.ts'
+import {
+  isLoopbackHost,
+  type NamedAddress,
+  optionalAddress,
+  parseListeners,
+  type VoterAddress,
+} from './listeners.ts'
+import type { BindAddress } from '@trimaran/runtime/addresses'
+import { type ListenerProtocols, protocolsOf } from './listener-protocols.ts'
+import { badConfig, type ConfigNotice } from './notices.ts'
+import { controllerListener, controllerNames, defaultNodePort } from './quorum-config.ts'
+import { checkTlsKeys } from './tls-keys.ts'
+
+const defaultBrokerPort = 9092
+
+export interface NodeAddresses extends ListenerProtocols {
+  /** Where clients connect; empty without the broker role. */
+  readonly listeners: readonly NamedAddress[]
+  /** The addresses that clients are told. Port 0 stands for the one that was bound. */
+  readonly advertised: readonly NamedAddress[]
+  /** Where nodes connect (gRPC), and the address that they are told. */
+  readonly nodeListener: BindAddress
+  readonly nodeAdvertised: HostPort
+}
+
+interface Place {
+  readonly nodeId: NodeId
+  readonly roles: { readonly broker: boolean }
+  readonly voters: readonly VoterAddress[] | null
+  readonly joins: readonly HostPort[]
+  /** The node is configured as a cluster of its own. */
+  readonly isAlone: boolean
+}
+
+export function addressesOf(
+  given: ReadonlyMap<string, string>,
+  place: Place,
+  notices: ConfigNotice[],
+): NodeAddresses {
+  const isBare = !given.has('listeners') && !given.has('advertised.listeners')
+  const all = parseListeners('listeners', given.get('listeners') ?? olderListener(given))
+  const names = controllerNames(given)
+  const isClients = ({ name }: NamedAddress): boolean => !names.includes(name)
+  const listeners = place.roles.broker ? all.filter(isClients) : []
+  if (place.roles.broker && listeners.length === 0) {
+    throw badConfig(
+      'listeners: there is none for clients; add one beside the controller listener, as in PLAINTEXT://:9092',
+    )
+  }
+  const ownHost = isBare ? 'localhost' : hostname()
+  const advertised = advertisedOf(given, listeners, { ownHost, isClients })
+  const voter = place.voters?.find(({ nodeId }) => nodeId === place.nodeId)
+  const protocols = protocolsOf(given, all, listeners, notices)
+  const explicit = optionalAddress(given, 'node.listener') ?? controllerListener(given, 'listeners')
+  const configured =
+    optionalAddress(given, 'node.advertised.listener') ??
+    voter ??
+    withHost(controllerListener(given, 'advertised.listeners'), ownHost)
+  const { bind, advertisedHost } =
+    explicit === null
+      ? implicitNodeHosts({ ...place, ...protocols, listeners: all, advertised }, configured)
+      : { bind: explicit, advertisedHost: reachable(explicit.host) }
+  const nodeListener = { ...bind, port: explicit?.port ?? voter?.port ?? freeNodePort(all) }
+  requireOwnPort(given, nodeListener, listeners)
+  if (explicit === null) notices.push(...loopbackNotices(nodeListener, place))
+  const { host, port } = configured ?? {
+    host: advertisedHost ?? advertised[0]?.host ?? ownHost,
+    port: nodeListener.port,
+  }
+  notices.push(...checkTlsKeys(given, protocols))
+  return { ...protocols, listeners, advertised, nodeListener, nodeAdvertised: { host, port } }
+}
+
+function loopbackNotices({ host, extraHost = host }: BindAddress, place: Place): ConfigNotice[] {
+  const otherVoters = (place.voters ?? []).filter(({ nodeId }) => nodeId !== place.nodeId)
+  const remote = [...otherVoters, ...place.joins].find(peer => !isLoopbackHost(peer.host))
+  if (remote === undefined || ![host, extraHost].every(isLoopbackHost)) return []
+  const phrase = 'the inter-node port is bound to loopback, like the inter-broker listener'
+  const hint =
+    'if nodes on other hosts must connect, set inter.broker.listener.name or node.listener'
+  return [{ level: 'warn', phrase, fields: { controller: remote.host, hint } }]
+}
+
+/** Without this check the node would end with "address already in use", and that would be its own doing. */
+function requireOwnPort(
+  given: ReadonlyMap<string, string>,
+  { host, port }: HostPort,
+  listeners: readonly NamedAddress[],
+): void {
+  const isOnHost = (other: string): boolean =>
+    other === host || isEveryInterface(other) || isEveryInterface(host)
+  const taken = listeners.find(each => port !== 0 && each.port === port && isOnHost(each.host))
+  if (taken === undefined) return
+  const clash = `listener ${taken.name} is for clients, but its port ${port} is the one at which other nodes reach this one`
+  if (optionalAddress(given, 'node.listener') !== null)
+    throw badConfig(`${clash}; give node.listener another port`)
+  const state = given.get('controller.listener.names') === '' ? 'is empty' : 'does not name it'
+  throw badConfig(
+    `${clash}, and controller.listener.names ${state}; set controller.listener.names=${taken.name}, or give the listener another port`,
+  )
+}
+
+function olderPort(text: string): number {
+  const port = Number(text)
+  if (Number.isInteger(port) && port >= 0 && port <= 65_535) return port
+  throw badConfig(`advertised.port: '${text}' is not a port; use a number up to 65535`)
+}
+
+/** Returns the default port of nodes, or a higher one if clients are served there, as brokers with ZooKeeper may do. */
+function freeNodePort(listeners: readonly NamedAddress[]): number {
+  let port = defaultNodePort
+  while (listeners.some(listener => listener.port === port)) port += 1000
+  return port
+}
+
+/** `host.name` and `port` are from before 0.9 and still in files. */
+const olderListener = (given: ReadonlyMap<string, string>): string =>
+  `PLAINTEXT://${given.get('host.name') ?? ''}:${given.get('port') ?? defaultBrokerPort}`
+
+function advertisedOf(
+  given: ReadonlyMap<string, string>,
+  listeners: readonly NamedAddress[],
+  {
+    ownHost,
+    isClients,
+  }: { readonly ownHost: string; readonly isClients: (address: NamedAddress) => boolean },
+): readonly NamedAddress[] {
+  const text = given.get('advertised.listeners') ?? ''
+  if (text === '') {
+    const host = given.get('advertised.host.name')
+    const port = given.get('advertised.port')
+    return listeners.map(listener => ({
+      name: listener.name,
+      host: host ?? reachable(listener.host) ?? ownHost,
+      port: port === undefined ? listener.port : olderPort(port),
+    }))
+  }
+  const advertised = parseListeners('advertised.listeners', text).filter(isClients)
+  for (const { name, host } of advertised) {
+    if (host !== '' && reachable(host) === null) {
+      throw badConfig(
+        `advertised.listeners: clients cannot connect to '${host}' (${name}); name the host that they reach`,
+      )
+    }
+  }
+  // A listener that is not advertised can still serve a probe, or a tool on this machine.
+  const [first] = listeners
+  const isAnyAdvertised = listeners.some(({ name }) => advertised.some(each => each.name === name))
+  if (first !== undefined && !isAnyAdvertised) {
+    throw badConfig(
+      `advertised.listeners names none of the listeners for clients; add ${first.name}://host:port`,
+    )
+  }
+  return advertised.map(address => withHost(address, ownHost))
+}
+
+/** As in Kafka, an empty host stands for the machine's own name. */
+function withHost<T extends HostPort | null>(address: T, ownHost: string): T {
+  return address === null || address.host !== '' ? address : { ...address, host: ownHost }
+}
+
+const reachable = (host: string): string | null => (isEveryInterface(host) ? null : host)
+
+/**
+ * The first build of 0.1.0 listened on 9092 whatever KAFKA_ADVERTISED_LISTENERS said, and there are compose files that
+ * map a port to it. So 9092 is served as well if it is free.
+ */
+export function withReleasedPort(listeners: readonly NamedAddress[]): readonly NamedAddress[] {
+  const hasPort = listeners.some(({ port }) => port === defaultBrokerPort)
+  const plain = listeners.find(({ name }) => name === 'PLAINTEXT')
+  if (hasPort || plain === undefined) return listeners
+  return [...listeners, { ...plain, port: defaultBrokerPort, isSpare: true }]
+}

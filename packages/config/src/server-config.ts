@@ -1,0 +1,356 @@
+import { createHash } from 'node:crypto'
+import { ClusterError, uuidFromBytes } from '@trimaran/common'
+import type { HostPort, LogLevel, NodeId, Uuid } from '@trimaran/common'
+import { type InitialSecurity, settingDef, Settings } from '@trimaran/metadata'
+import { systemPropertiesOf } from '@trimaran/security/jaas'
+import { type JvmTrustStore, jvmTrustStoreOf } from '@trimaran/security/jvm-trust-store'
+import { isProviderKey, redactResolved } from '@trimaran/security/config-providers'
+import { authorizerNotices } from './authorizer-notices.ts'
+import { consoleConfigOf } from './console-config.ts'
+import type { ListenerLimits } from './listener-limits.ts'
+import { settleEmptyValues } from './empty-values.ts'
+import type { Environment } from './environment.ts'
+import { checkIgnoredSecurity } from './ignored-security.ts'
+import { initialAclNotices } from './initial-acls.ts'
+import { httpAddressOf } from './implicit-addresses.ts'
+import { initialSecurityOf } from './initial-security.ts'
+import { type InitialTopic, parseInitialTopics } from './initial-topics.ts'
+import { jmxNotices } from './jmx-notice.ts'
+import { checkKeys } from './known-keys.ts'
+import { type LinkPlan, linkPlanOf } from './link-plan.ts'
+import { itemsOf, nodeIdMax, parseVoters, type VoterAddress } from './listeners.ts'
+import type { BindAddress } from '@trimaran/runtime/addresses'
+import { type MemoryBudgets, memoryBudgets } from '@trimaran/runtime/memory-budgets'
+import { fitToMemory } from './fit-to-memory.ts'
+import { type MergedSources, mergeSources } from './merge-sources.ts'
+import { addressesOf, type NodeAddresses, withReleasedPort } from './node-addresses.ts'
+import { badConfig, type ConfigNotice } from './notices.ts'
+import { applyOrdinal } from './ordinal.ts'
+import { dropPlaceholders } from './placeholders.ts'
+import { type MeetingConfig, meetingOf, zookeeperNotices } from './zookeeper.ts'
+import { type QuorumConfig, quorumOf } from './quorum-config.ts'
+import { readRackFile } from './rack-file.ts'
+import { type SaslListenerConfig, saslListenersOf } from './sasl.ts'
+
+export interface ServerConfig extends NodeAddresses {
+  readonly nodeId: NodeId
+  readonly roles: { readonly broker: boolean; readonly controller: boolean }
+  /** The id is null unless it is given or follows from the voters. A lone node then makes one up at first start. */
+  readonly clusterId: Uuid | null
+  /** The voters that a new quorum begins with; empty for a node that joins one. */
+  readonly voters: readonly VoterAddress[]
+  /** Where a node that joins finds the quorum; empty for all others. */
+  readonly bootstrapServers: readonly HostPort[]
+  /** This is null if the settings name a quorum. */
+  readonly meeting: MeetingConfig | null
+  /** Nodes connect to the port of this listener for clients, too. Only a meeting sets it. */
+  readonly sharedListenerName: string | null
+  readonly links: LinkPlan
+  readonly httpListener: BindAddress | null
+  /** If false, `clusterId` is only for a new directory: the list of voters that it follows from may change. */
+  readonly isClusterIdGiven: boolean
+  readonly dataDirectory: string
+  readonly metadataDirectory: string
+  /** The listeners with SASL that this node serves, by name. */
+  readonly sasl: ReadonlyMap<string, SaslListenerConfig>
+  readonly jvmTrustStore: JvmTrustStore | undefined
+  readonly limits: ListenerLimits
+  readonly memory: MemoryBudgets
+  readonly logLevel: LogLevel | 'silent'
+  readonly logFormat: 'json' | 'text'
+  /** The known keys that are given, and the defaults that differ from Kafka's. `Settings` reads them. */
+  readonly properties: ReadonlyMap<string, string>
+  /** The node sets V8's flags and starts collections of its own (heap-memory.ts). */
+  readonly tunesV8: boolean
+  /** The node can be failed on command (faults/). */
+  readonly testFaults: boolean
+  /** Where peers are dialled, whatever they advertise: proxies that make links fail on command. */
+  readonly testPeerAddresses: readonly VoterAddress[]
+  readonly initialTopics: readonly InitialTopic[]
+  readonly initialSecurity: InitialSecurity
+  /** Notices to log as soon as the log is open. */
+  readonly notices: readonly ConfigNotice[]
+}
+
+export interface ConfigSources {
+  /** Values for keys that no other source has, such as those of a container image. */
+  readonly defaults?: Readonly<Record<string, string>>
+  /** Text of a server.properties file. */
+  readonly file?: string
+  readonly environment?: Environment
+  /** The variables for config providers; by default `environment` on top of this process's. */
+  readonly providerEnvironment?: Environment
+  readonly overrides?: Readonly<Record<string, string>>
+  /** The values of `--add-scram`. */
+  readonly addScram?: readonly string[] | undefined
+  /** The value of `process.constrainedMemory()`, for a node that has its process to itself. */
+  readonly constrainedBytes?: number
+}
+
+/** Kafka's /tmp/kafka-logs is emptied by many systems at boot. */
+const defaultDataDirectory = 'data'
+/** With less, the small requests of long polls could fill the budget. */
+const queuedBytesMin = 1024 * 1024
+
+/** Later sources win: defaults, file, environment, overrides. Throws BAD_CONFIG with the key and its valid values. */
+export function loadConfig(sources: ConfigSources): ServerConfig {
+  const merged = mergeSources(sources)
+  try {
+    const config = configOf(sources, merged)
+    const notices = [...config.notices, ...initialAclNotices(config.properties)]
+    consoleConfigOf(config, notices)
+    return { ...config, notices }
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error
+    const message = redactResolved(error.message, merged.original, merged.resolved)
+    throw message === error.message ? error : new ClusterError(error.code, message)
+  }
+}
+
+function configOf(sources: ConfigSources, merged: MergedSources): ServerConfig {
+  const { given, fromEnvironment, isDerived, isHttpGiven, givenId, notices } = readSources(
+    sources,
+    merged,
+  )
+  const nodeId = givenId ?? 1
+  const { voters, joins } = quorumOf(given, nodeId, fromEnvironment.formatArguments)
+  const roles = rolesOf(given, nodeId, { voters, joins }, notices)
+  const isAlone = voters === null && joins.length === 0
+  const addresses = addressesOf(given, { nodeId, roles, voters, joins, isAlone }, notices)
+  const sasl = saslListenersOf(given, fromEnvironment.variables, addresses, notices)
+  const ownVoters = voters ?? (isAlone ? [{ nodeId, ...addresses.nodeAdvertised }] : [])
+  const isOnly = roles.broker && ownVoters.length === 1 && ownVoters[0]?.nodeId === nodeId
+  const properties = withOwnDefaults(given, isOnly)
+  properties.set('node.id', String(nodeId))
+  notices.push(...fitToMemory(properties, sources.constrainedBytes ?? 0))
+  const settings = new Settings(properties)
+  const memory = memoryBudgets(settings)
+  const isContainer = fromEnvironment.properties.has('zookeeper.connect')
+  const place = { nodeId, isIdGiven: givenId !== null, isContainer, ...addresses }
+  const meeting = isAlone ? meetingOf(given, place, withoutLoneDefaults(properties, given)) : null
+  const zookeeper = zookeeperNotices(given, meeting)
+  const httpListener = httpAddressOf(given, isHttpGiven, addresses)
+  const givenClusterId = fromEnvironment.clusterId ?? given.get('cluster.id') ?? null
+  return {
+    nodeId,
+    roles,
+    clusterId: clusterIdOf(givenClusterId, voters),
+    isClusterIdGiven: givenClusterId !== null,
+    voters: ownVoters,
+    bootstrapServers: joins,
+    meeting,
+    sharedListenerName: null,
+    ...addresses,
+    listeners:
+      isDerived && !addresses.isSecured
+        ? withReleasedPort(addresses.listeners)
+        : addresses.listeners,
+    links: linkPlanOf(given, {
+      ...addresses,
+      meeting,
+      isSoleVoter: isOnly,
+      controllers: [...ownVoters, ...joins],
+    }),
+    httpListener,
+    sasl,
+    jvmTrustStore: jvmTrustStoreOf(systemPropertiesOf(fromEnvironment.variables)),
+    ...directoriesOf(given),
+    limits: limitsOf(settings, memory),
+    memory,
+    ...testSettingsOf(settings),
+    logLevel: logLevelOf(settings),
+    tunesV8: settings.boolean('v8.tuning'),
+    logFormat: logFormatOf(settings),
+    properties,
+    initialTopics: parseInitialTopics(
+      fromEnvironment.createTopics,
+      fromEnvironment.createTopicsSeparator,
+    ),
+    initialSecurity: initialSecurityOf(given, fromEnvironment.formatArguments, merged.addScram),
+    notices: [
+      ...notices,
+      ...zookeeper,
+      ...authorizerNotices(given),
+      ...checkIgnoredSecurity(given, fromEnvironment.variables, { ...addresses, sasl }),
+      ...jmxNotices(sources.environment ?? {}, httpListener),
+    ],
+  }
+}
+
+function readSources({ defaults = {} }: ConfigSources, merged: MergedSources) {
+  const { fromEnvironment } = merged
+  const given = new Map(merged.resolved)
+  const ofEmpty = settleEmptyValues(given, defaults)
+  const isDerived = fromEnvironment.listeners !== null && !given.has('listeners')
+  if (isDerived) given.set('listeners', fromEnvironment.listeners)
+  const givenId = applyOrdinal(given, nodeIdOf(given))
+  const placeholders = dropPlaceholders(given)
+  const isHttpGiven = given.has('http.listener')
+  setDefaults(given, defaults)
+  const notices = [...merged.notices, ...placeholders, ...ofEmpty, ...checkKeys(given)]
+  notices.push(...readRackFile(given))
+  return { given, fromEnvironment, isDerived, isHttpGiven, givenId, notices }
+}
+
+function setDefaults(given: Map<string, string>, defaults: Readonly<Record<string, string>>): void {
+  for (const [key, value] of Object.entries(defaults)) {
+    // `log.dir` is the older name of `log.dirs`, and a default for `log.dirs` would win over it.
+    if (key === 'log.dirs' && given.has('log.dir')) given.delete(key)
+    else if (!given.has(key)) given.set(key, value)
+  }
+}
+
+function nodeIdOf(given: ReadonlyMap<string, string>): NodeId | null {
+  const idOf = (key: string): number | null => {
+    const text = given.get(key)
+    if (text === undefined || text === '' || text === '-1') return null
+    const id = Number(text)
+    if (!Number.isInteger(id) || id < 0 || id > nodeIdMax)
+      throw badConfig(`${key}: '${text}' is not an id; use 0 to ${nodeIdMax}`)
+    return id
+  }
+  const [nodeId, brokerId] = [idOf('node.id'), idOf('broker.id')]
+  if (nodeId !== null && brokerId !== null && nodeId !== brokerId) {
+    throw badConfig(
+      `node.id is ${nodeId} and broker.id is ${brokerId}: they are two names of one thing; keep one of them`,
+    )
+  }
+  return nodeId ?? brokerId
+}
+
+function rolesOf(
+  given: ReadonlyMap<string, string>,
+  nodeId: NodeId,
+  { voters, joins }: QuorumConfig,
+  notices: ConfigNotice[],
+): ServerConfig['roles'] {
+  const isVoter =
+    voters === null ? joins.length === 0 : voters.some(voter => voter.nodeId === nodeId)
+  const text = given.get('process.roles') ?? ''
+  if (text === '') return { broker: true, controller: isVoter }
+  const words = itemsOf(text)
+  const roles = { broker: words.includes('broker'), controller: words.includes('controller') }
+  // A node that joins is an observer. With the role controller it can be made a voter.
+  if (joins.length > 0) return roles
+  // All pods of a StatefulSet have the same settings, also those beyond the voters.
+  if (roles.controller && roles.broker && !isVoter) {
+    notices.push({
+      level: given.has('node.ordinal') ? 'info' : 'warn',
+      phrase: 'controller.quorum.voters does not name this node, so it is a broker only',
+      fields: {
+        hint: 'a node that shall become a voter needs controller.quorum.bootstrap.servers instead',
+      },
+    })
+    return { broker: true, controller: false }
+  }
+  if (roles.controller && !isVoter) {
+    throw badConfig(
+      `node ${nodeId} has the role controller, but controller.quorum.voters does not name it; add ${nodeId}@host:port, or, if it joins a quorum that runs already, give it controller.quorum.bootstrap.servers=host:port,… instead`,
+    )
+  }
+  if (!roles.controller && voters === null) {
+    throw badConfig(
+      'process.roles=broker needs controller.quorum.voters=id@host:port,… or controller.quorum.bootstrap.servers=host:port,…: where the controllers are',
+    )
+  }
+  if (!roles.controller && isVoter) {
+    throw badConfig(
+      `controller.quorum.voters names node ${nodeId}, which does not have the role controller; add it to process.roles or take the voter out`,
+    )
+  }
+  return roles
+}
+
+/** One node cannot hold several replicas of internal topics. Kafka's own file for one node sets these to 1, too. */
+const loneKeys = [
+  'offsets.topic.replication.factor',
+  'transaction.state.log.replication.factor',
+  'transaction.state.log.min.isr',
+]
+
+function withOwnDefaults(given: ReadonlyMap<string, string>, isOnly: boolean): Map<string, string> {
+  const properties = new Map(
+    [...given].filter(([key]) => settingDef(key) !== undefined || isProviderKey(key)),
+  )
+  if (isOnly) for (const key of loneKeys) if (!properties.has(key)) properties.set(key, '1')
+  return properties
+}
+
+const withoutLoneDefaults = (
+  properties: ReadonlyMap<string, string>,
+  given: ReadonlyMap<string, string>,
+): ReadonlyMap<string, string> =>
+  new Map(
+    [...properties].filter(([key]) => !loneKeys.includes(key) || (given.get(key) ?? '') !== ''),
+  )
+
+export function directoriesOf(
+  given: ReadonlyMap<string, string>,
+): Pick<ServerConfig, 'dataDirectory' | 'metadataDirectory'> {
+  const dataDirectory = dataDirectoryOf(given)
+  const metadataDirectory = given.get('metadata.log.dir') ?? `${dataDirectory}/quorum`
+  return { dataDirectory, metadataDirectory }
+}
+
+function dataDirectoryOf(given: ReadonlyMap<string, string>): string {
+  const text = given.get('log.dirs') ?? given.get('log.dir') ?? defaultDataDirectory
+  const directories = itemsOf(text)
+  const [first] = directories
+  if (first === undefined)
+    throw badConfig('log.dirs is empty; name the directory that holds the data')
+  if (directories.length > 1) {
+    throw badConfig(
+      `log.dirs names ${directories.length} directories, and this broker keeps its data in one; keep ${first} or join the disks below it`,
+    )
+  }
+  return first
+}
+
+/** Without a given id the id follows from the voters, so that all nodes with the same voters have the same one. */
+function clusterIdOf(given: string | null, voters: readonly VoterAddress[] | null): Uuid | null {
+  if (given !== null) {
+    // Kafka and Bitnami's images accept any text, such as the output of `openssl rand -base64 16`.
+    if (/^[A-Za-z0-9_+/=-]{1,64}$/.test(given)) return given
+    throw badConfig(`cluster id '${given}' is not valid; 'kafka-storage random-uuid' makes one`)
+  }
+  if (voters === null) return null
+  const text = voters.map(({ nodeId, host, port }) => `${nodeId}@${host}:${port}`).join(',')
+  return uuidFromBytes(createHash('sha256').update(text).digest().subarray(0, 16))
+}
+
+function limitsOf(settings: Settings, memory: MemoryBudgets): ListenerLimits {
+  const queued = settings.number('queued.max.request.bytes')
+  return {
+    requestMaxBytes: settings.number('socket.request.max.bytes'),
+    queuedMaxBytes: queued <= 0 ? memory.requestBytes : Math.max(queued, queuedBytesMin),
+    unreadMaxBytes: memory.responseBytes,
+    connectionsMaxIdleMs: settings.number('connections.max.idle.ms'),
+  }
+}
+
+function testSettingsOf(
+  settings: Settings,
+): Pick<ServerConfig, 'testFaults' | 'testPeerAddresses'> {
+  const testFaults = settings.boolean('test.faults')
+  const key = 'test.peer.addresses'
+  const peers = settings.text(key) ?? ''
+  if (!testFaults && peers !== '') {
+    throw badConfig(`${key} is for tests; it needs test.faults=true beside it`)
+  }
+  return { testFaults, testPeerAddresses: parseVoters(peers, key) }
+}
+
+const levels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const
+
+function logFormatOf(settings: Settings): 'json' | 'text' {
+  const text = settings.text('log.format')
+  if (text === 'json' || text === 'text') return text
+  throw badConfig(`log.format: '${text}' is none of json, text`)
+}
+
+function logLevelOf(settings: Settings): LogLevel | 'silent' {
+  const text = settings.text('log.level')
+  const level = levels.find(known => known === text?.toLowerCase())
+  if (level === undefined) throw badConfig(`log.level: '${text}' is none of ${levels.join(', ')}`)
+  return level
+}

@@ -1,0 +1,111 @@
+import { globSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { brokerConfig } from '@trimaran/broker'
+import {
+  brokerConfigs,
+  effectiveTopicConfig,
+  emptyImage,
+  groupConfigs,
+  groupSettingsOf,
+  groupSettingsWarnings,
+  ownConfigs,
+  topicConfigs,
+} from '@trimaran/metadata'
+import { inertKind } from '../src/inert-keys.ts'
+import { loadConfig } from '../src/server-config.ts'
+
+const load = overrides => loadConfig({ overrides })
+const keys = [...brokerConfigs.keys(), ...ownConfigs.keys()]
+
+/** The names of most keys of groups are put together, so the sources do not have them. */
+function keysReadByGroups(): Set<string> {
+  const read = new Set<string>()
+  const properties = { get: (key: string) => void read.add(key) }
+  const own = new Map([...groupConfigs].map(([name, { defaultValue }]) => [name, defaultValue]))
+  groupSettingsOf({ configs: new Map([['group:g', own]]) }, properties, 'g')
+  groupSettingsWarnings(properties)
+  return read
+}
+
+test('every key is read by a part of the node, or is on the list of those without effect', () => {
+  const packages = join(import.meta.dirname, '../..')
+  // Tools and samples write keys, and tables list them. Neither gives a key an effect.
+  const sources = globSync(
+    '{broker,controller,coordinator,metadata,security,runtime,storage,config,listener,transport,server}/src/**/*.ts',
+    {
+      cwd: packages,
+    },
+  )
+    // A cordon counts only if it is set in the running cluster, so its key is inert in a node's properties.
+    .filter(
+      path =>
+        !/(?:-table|inert-keys|ignored-security|topic-config|empty-values|cordon)\.ts$/.test(path),
+    )
+    .map(path => readFileSync(join(packages, path), 'utf8'))
+    .join()
+  const topicKeysRead = [...topicConfigs.values()].filter(({ name }) => {
+    const property = name.replace(/\.(?<letter>.)/g, (_dot, letter) => letter.toUpperCase())
+    return sources.includes(property)
+  })
+  const readByTopics = new Set(topicKeysRead.flatMap(({ brokerSynonyms }) => brokerSynonyms))
+  const readByGroups = keysReadByGroups()
+  const isRead = key =>
+    sources.includes(`'${key}'`) || readByTopics.has(key) || readByGroups.has(key)
+  expect(keys.filter(key => !isRead(key) && inertKind(key) === null)).toEqual([])
+  expect(keys.filter(key => isRead(key) && inertKind(key) !== null)).toEqual([])
+})
+
+test.each([
+  'producer.acks',
+  'confluent.support.metrics.enable',
+  'listener.name.outside.max.connections.per.ip',
+  'replica.alter.log.dirs.io.max.bytes.per.second',
+  'log.initial.task.delay.ms',
+])('%s is in no list of the test above, and is named at the start', key => {
+  expect(JSON.stringify(load({ [key]: '1' }).notices)).toContain(`"${key}"`)
+})
+
+test.each([
+  ['group.share.assignors', 'com.example.Mine'],
+  ['group.coordinator.rebalance.protocols', 'consumer'],
+])('%s=%s is not taken as given, and the node says so', (key, value) => {
+  expect(load({ [key]: value }).notices).toMatchObject([
+    { level: 'warn', fields: { problem: expect.stringContaining(key) } },
+  ])
+})
+
+test('an empty value is kept as a value, or named in a warning, and a node starts with either', () => {
+  for (const key of keys.filter(each => !/^log\.dirs?$/.test(each))) {
+    const { properties, notices } = load({ [key]: '' })
+    const isNamed = notices.some(
+      ({ phrase, fields }) => /cannot be empty/.test(phrase) && fields.keys.includes(key),
+    )
+    expect([key, isNamed]).toEqual([key, properties.get(key) !== ''])
+    expect(brokerConfig(properties, { endpoints: [] }).rack).toBe(null)
+    expect(effectiveTopicConfig(emptyImage, properties, 'orders').retentionMs).toBe(604_800_000)
+  }
+})
+
+test.each(['advertised.host.name', 'advertised.port', 'port', 'metadata.log.dir', 'cluster.id'])(
+  'an empty %s changes nothing',
+  key => {
+    expect({ ...load({ [key]: ' ' }), notices: [] }).toEqual(load({}))
+  },
+)
+
+test('an empty log.cleanup.policy neither deletes nor compacts, and the node says so', () => {
+  const { properties, notices } = loadConfig({ file: 'log.cleanup.policy=' })
+  expect(effectiveTopicConfig(emptyImage, properties, 'orders').cleanupPolicy).toEqual([])
+  expect(notices).toMatchObject([{ level: 'warn', phrase: expect.stringContaining('for ever') }])
+})
+
+test.each([
+  ['topic:orders', 'cleanup.policy'],
+  ['broker:', 'log.cleanup.policy'],
+  ['broker:1', 'log.cleanup.policy'],
+])('an empty policy that is set for %s wins over the file', (resource, key) => {
+  const image = { configs: new Map([[resource, new Map([[key, '']])]]) }
+  const { properties } = load({ 'log.cleanup.policy': 'delete' })
+  expect(effectiveTopicConfig(image, properties, 'orders', 1).cleanupPolicy).toEqual([])
+})

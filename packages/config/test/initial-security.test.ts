@@ -1,0 +1,164 @@
+import { createHash, createHmac, pbkdf2Sync } from 'node:crypto'
+import { ClusterError } from '@trimaran/common'
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { parseInitialAcls } from '../src/initial-acls.ts'
+import {
+  addScramOf,
+  credentialText,
+  credentialTextOf,
+  parseCredential,
+  parseCredentials,
+} from '../src/initial-users.ts'
+import { isPublic } from '../src/known-keys.ts'
+import { loadConfig } from '../src/server-config.ts'
+
+const seeded = { seed: 37, numRuns: 300 }
+const authorizer = {
+  KAFKA_AUTHORIZER_CLASS_NAME: 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+}
+
+function isPasswordOf({ mechanism, salt, iterations, storedKey, serverKey }, password) {
+  const [hash, length] = mechanism === 1 ? ['sha256', 32] : ['sha512', 64]
+  const keyOf = name =>
+    createHmac(hash, pbkdf2Sync(password, salt, iterations, length, hash))
+      .update(name)
+      .digest()
+  return (
+    createHash(hash).update(keyOf('Client Key')).digest().equals(storedKey) &&
+    keyOf('Server Key').equals(serverKey)
+  )
+}
+
+function refusalOf(parse) {
+  try {
+    parse()
+    return null
+  } catch (error) {
+    if (error instanceof ClusterError && error.code === 'BAD_CONFIG') return error.message
+    throw error
+  }
+}
+
+test('users come from the key, from the arguments of format, and from --add-scram', () => {
+  const { credentials, acls } = loadConfig({
+    environment: {
+      ...authorizer,
+      KAFKA_INITIAL_SCRAM_CREDENTIALS:
+        'SCRAM-SHA-256=[name=a,password="x,y];z"]; SCRAM-SHA-512=[name=b,iterations=5000,password=p=\\"q]',
+      KAFKA_INITIAL_ACLS: 'ALLOW User:a READ Group:g',
+      STORAGE_FORMAT_ARGS: `--add-scram 'SCRAM-SHA-256=[name=c,password=ü ]c]' --standalone -S=SCRAM-SHA-256=[name="d",password="d"]`,
+    },
+    addScram: ['SCRAM-SHA-256=[name=e,password=e]'],
+  }).initialSecurity
+  expect(credentials.map(({ name }) => name)).toEqual(['a', 'b', 'c', 'd', 'e'])
+  const passwords = ['x,y];z', 'p=\\"q', 'ü ]c', 'd', 'e']
+  expect(passwords.filter((password, at) => !isPasswordOf(credentials[at], password))).toEqual([])
+  expect(acls).toHaveLength(1)
+})
+
+test('bundles and status pages do not show the key with the users', () => {
+  expect(['initial.scram.credentials', 'initial.acls'].map(isPublic)).toEqual([false, true])
+})
+
+test('a salted password gives the keys of its password', () => {
+  const salted = pbkdf2Sync('pencil', 'salt', 4096, 32, 'sha256').toString('base64')
+  const credential = parseCredential(
+    'x',
+    `SCRAM-SHA-256=[name=a,salt="${btoa('salt')}",saltedpassword="${salted}"]`,
+  )
+  expect(isPasswordOf(credential, 'pencil')).toBe(true)
+})
+
+test('a password of any characters can be written as a credential, and that has no password', () => {
+  const password = 'MARK",];\n SCRAM-SHA-256=['
+  const text = credentialTextOf('SCRAM-SHA-512', 'a,b="c"', password)
+  const [credential] = parseCredentials('x', text)
+  expect([credential.name, isPasswordOf(credential, password)]).toEqual(['a,b="c"', true])
+  expect(credentialText(credential)).toBe(text)
+  expect(text).not.toContain('MARK')
+})
+
+test.each([
+  ['MARK', 'write it as'],
+  ['SCRAM-SHA-1=[name=a,password=MARK]', 'neither'],
+  ['SCRAM-SHA-256=[name=a,password=MARK', 'write it as'],
+  ['SCRAM-SHA-256=[password=MARK]', "'name' is missing"],
+  ['SCRAM-SHA-256=[name=,password=MARK]', 'must not be empty'],
+  ['SCRAM-SHA-256=[name=a]', 'give one of'],
+  ['SCRAM-SHA-256=[name=a,password=]', 'is empty'],
+  ['SCRAM-SHA-256=[name=a,password=x,MARK=y]', 'in double quotes'],
+  ['SCRAM-SHA-256=[name=a,password=x,password=MARK]', 'twice'],
+  ['SCRAM-SHA-256=[name=a,password=MARK,iterations=4095]', 'between 4096 and 16384'],
+  ['SCRAM-SHA-256=[name=a,saltedpassword=MARK]', "'salt' is missing"],
+  ['SCRAM-SHA-256=[name=a,salt=MARK,saltedpassword=MARK]', '32 bytes'],
+  ['SCRAM-SHA-256=[name=a,salt=MARK!,password=x]', 'not base64'],
+])('%s stops the start with the key, and without the password', (text, why) => {
+  const message = refusalOf(() => loadConfig({ overrides: { 'initial.scram.credentials': text } }))
+  expect(message).toMatch(/^initial\.scram\.credentials, credential 1: /)
+  expect(message).toContain(why)
+  expect(message).not.toContain('MARK')
+})
+
+test('a rule is an ACL for each of its operations', () => {
+  const acls = parseInitialAcls(`allow "User:CN=a b;c" read,Describe_Configs Topic:PREFIXED:orders-
+    DENY User:* ALL Cluster 10.0.0.7; ALLOW User:b WRITE TransactionalId:a:b;`)
+  expect(acls.map(acl => Object.values(acl).join('|'))).toEqual([
+    '2|orders-|4|User:CN=a b;c|*|3|3',
+    '2|orders-|4|User:CN=a b;c|*|3|10',
+    '4|kafka-cluster|3|User:*|10.0.0.7|2|2',
+    '5|a:b|3|User:b|*|3|4',
+  ])
+})
+
+test.each([
+  ['ALLOW User:a READ', 'write a rule as'],
+  ['MAYBE User:a READ Topic:t', 'none of DENY, ALLOW'],
+  ['ALLOW User:a ANY Topic:t', 'none of ALL, READ'],
+  ['ALLOW alice READ Topic:t', 'Could not parse principal'],
+  ['ALLOW User:a READ Topic', 'empty resource name'],
+  ['ALLOW User:a READ Topic:orders*', 'Topic:PREFIXED:NAME'],
+  ['DENY User:a READ Topic:t 10.0.0.0/8', 'must be an IP address'],
+  ['ALLOW "User:a READ Topic:t', 'close the quotes'],
+])('initial.acls=%s stops the start', (text, why) => {
+  expect(refusalOf(() => parseInitialAcls(text))).toContain(why)
+})
+
+test('initial ACLs without an authorizer stop the start', () => {
+  const overrides = { 'initial.acls': 'DENY User:* ALL Cluster' }
+  expect(refusalOf(() => loadConfig({ overrides }))).toContain('set authorizer.class.name')
+})
+
+test('more initial ACLs than the controller records at once stop the start', () => {
+  const environment = {
+    ...authorizer,
+    KAFKA_INITIAL_ACLS: `DENY User:* ${'READ,'.repeat(5000)}READ Cluster`,
+  }
+  expect(refusalOf(() => loadConfig({ environment }))).toContain('more than 5000 items')
+})
+
+test('principals and names of any characters survive a rule', () => {
+  const anyText = fc.string({ unit: fc.constantFrom(...'aü \n\t;:,"*\\'.split('')), minLength: 1 })
+  const survives = fc.property(anyText, anyText, (user, name) => {
+    const [principal, resource] = [`User:${user}`, `Group:LITERAL:${name}`].map(word =>
+      JSON.stringify(word),
+    )
+    expect(parseInitialAcls(`ALLOW ${principal} READ ${resource}`)).toMatchObject([
+      { principal: `User:${user}`, resourceName: name },
+    ])
+  })
+  fc.assert(survives, seeded)
+})
+
+test('any text is read or is BAD_CONFIG', () => {
+  const pieces =
+    'SCRAM-SHA-256=[|]|name=a|name=|salt=AA|saltedpassword=|storedkey=|iterations=|,|"|\\|;| |\n|=|:|*|--add-scram |ALLOW User:a |READ |Topic:'
+  const texts = fc.array(fc.constantFrom(...pieces.split('|')), { maxLength: 12 })
+  const isReadOrRefused = fc.property(texts, parts => {
+    const text = parts.join('')
+    refusalOf(() => parseCredentials('x', text))
+    refusalOf(() => parseInitialAcls(text))
+    expect(addScramOf(text).filter(value => !text.includes(value))).toEqual([])
+  })
+  fc.assert(isReadOrRefused, { ...seeded, numRuns: 2000 })
+})

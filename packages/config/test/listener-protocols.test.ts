@@ -1,0 +1,62 @@
+import { expect, test } from 'vitest'
+import { loadConfig } from '../src/server-config.ts'
+
+const map = 'listener.security.protocol.map'
+const configOf = overrides => loadConfig({ overrides })
+const warningsOf = overrides => configOf(overrides).notices.filter(({ level }) => level === 'warn')
+const secured = { listeners: 'SSL://:9092' }
+
+test('each listener has the protocol of the map, or that of its name', () => {
+  const config = configOf({
+    listeners: 'SSL://:1,in://:2,CONTROLLER://:3',
+    [map]: 'In:plaintext, CONTROLLER:SSL',
+  })
+  expect(Object.fromEntries(config.securityProtocols)).toEqual({
+    SSL: 'SSL',
+    IN: 'PLAINTEXT',
+    CONTROLLER: 'SSL',
+  })
+  expect(config.nodePortListenerName).toBe('CONTROLLER')
+})
+
+test('a name without an entry is PLAINTEXT with a warning where nothing is secured', () => {
+  const overrides = { listeners: 'OUT://:1,CONTROLLER://:2', [map]: 'SSL:SSL,SASL_SSL:SASL_SSL' }
+  expect(configOf(overrides).securityProtocols.get('OUT')).toBe('PLAINTEXT')
+  expect(warningsOf(overrides)).toMatchObject([{ fields: { listeners: ['OUT'] } }])
+})
+
+test.each([
+  [/no entry for listener OUT/, { listeners: 'SSL://:1,OUT://:2' }],
+  [/no entry for listener CONTROLLER/, { listeners: 'SSL://:1,CONTROLLER://:2' }],
+  [/no entry for listener SECURE/, { listeners: 'SECURE://:1', [map]: 'SECUR:SSL' }],
+  [/TLS is none of/, { listeners: 'OUT://:1', [map]: 'OUT:TLS' }],
+  [/INNER is none of the listeners/, { ...secured, 'inter.broker.listener.name': 'inner' }],
+  [
+    /both set/,
+    { ...secured, 'inter.broker.listener.name': 'SSL', 'security.inter.broker.protocol': 'SSL' },
+  ],
+  [
+    /^principal.builder.class: a.B is a Java class/,
+    { ...secured, 'principal.builder.class': 'a.B' },
+  ],
+])('the start is refused: %s', (why, overrides) => {
+  expect(() => configOf(overrides)).toThrow(why)
+})
+
+test('a secured node serves clients at no port that its settings do not name', () => {
+  expect([configOf({}).nodePortListenerName, configOf(secured).nodePortListenerName]).toEqual([
+    'CONTROLLER',
+    null,
+  ])
+  const environment = { KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://kafka:29092,SSL://kafka:29093' }
+  expect(loadConfig({ environment }).listeners.map(({ port }) => port)).toEqual([29_092, 29_093])
+})
+
+test('keys for TLS that reach no listener are named', () => {
+  const keys = { 'ssl.keystore.location': 'x', 'listener.name.ssl.ssl.client.auth': 'required' }
+  const keysIn = overrides => warningsOf(overrides).flatMap(({ fields }) => fields.keys ?? [])
+  expect(keysIn(keys)).toEqual(Object.keys(keys))
+  expect(keysIn({ ...secured, ...keys, 'listener.name.sll.ssl.client.auth': 'required' })).toEqual([
+    'listener.name.sll.ssl.client.auth',
+  ])
+})

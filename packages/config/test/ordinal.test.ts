@@ -1,0 +1,89 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { loadConfig } from '../src/server-config.ts'
+import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
+
+const template = {
+  KAFKA_PROCESS_ROLES: 'broker,controller',
+  KAFKA_CONTROLLER_QUORUM_VOTERS: '0@k-0:9093,1@k-1:9093,2@k-2:9093',
+  KAFKA_LISTENERS: 'PLAINTEXT://:9092,OUT://:9094,CONTROLLER://:9093',
+  KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'PLAINTEXT:PLAINTEXT,OUT:PLAINTEXT,CONTROLLER:PLAINTEXT',
+  KAFKA_ADVERTISED_LISTENERS:
+    'PLAINTEXT://k-{ordinal}:9092,OUT://{ordinal:a|b|c|d}.example:{ordinal+30090},CONTROLLER://k-{ordinal}:9093',
+}
+const pod = more => loadConfig({ environment: { ...template, ...more } })
+const warningsOf = ({ notices }) => notices.filter(({ level }) => level === 'warn')
+
+test('one template serves the voters and the pods beyond them', () => {
+  const [voter, fourth] = ['my-3-kafka-2', 'k-3'].map(name => pod({ KAFKA_NODE_ORDINAL: name }))
+  expect(voter).toMatchObject({ nodeId: 2, roles: { broker: true, controller: true } })
+  expect(fourth).toMatchObject({
+    nodeId: 3,
+    clusterId: voter.clusterId,
+    roles: { broker: true, controller: false },
+    advertised: [
+      { host: 'k-3', port: 9092 },
+      { host: 'd.example', port: 30_093 },
+    ],
+    nodeAdvertised: { host: 'k-3', port: 9093 },
+  })
+  expect(warningsOf(fourth)).toEqual([])
+})
+
+test('a node with a plain id that the voters do not name is a broker, and warns', () => {
+  const config = pod({ KAFKA_NODE_ID: '3' })
+  expect(config.roles).toEqual({ broker: true, controller: false })
+  expect(warningsOf(config)).toMatchObject([{ phrase: expect.stringContaining('broker only') }])
+})
+
+test.each([{ KAFKA_NODE_ORDINAL: 'k-1.k.ns.svc' }, { KAFKA_NODE_ID: '101' }])(
+  'an offset moves the id and not the addresses: %j',
+  own => {
+    const config = pod({ ...own, KAFKA_NODE_ID_OFFSET: '100' })
+    expect([config.nodeId, config.advertised[0].host]).toEqual([101, 'k-1'])
+  },
+)
+
+test('braces in other keys stay as they are', () => {
+  const { properties } = pod({ KAFKA_NODE_ORDINAL: '0', KAFKA_SUPER_USERS: 'User:{ordinal}' })
+  expect(properties.get('super.users')).toBe('User:{ordinal}')
+})
+
+test.each([
+  [{ KAFKA_NODE_ORDINAL: 'k-7d9f-x2b4q' }, /nor the name of a StatefulSet's pod/],
+  [{ KAFKA_NODE_ORDINAL: 'k-1', KAFKA_NODE_ID: '2' }, /make it 1; keep node\.id or node\.ordinal/],
+  [{ KAFKA_NODE_ORDINAL: 'k-4' }, /no item for ordinal 4/],
+  [{ KAFKA_NODE_ORDINAL: '0', KAFKA_BROKER_RACK: '{ordinal%3}' }, /broker\.rack: .* is none of/],
+  [{ KAFKA_NODE_ORDINAL: '1', KAFKA_NODE_ID_OFFSET: '2147483647' }, /use 0 to 2147483647/],
+  [{ KAFKA_NODE_ID_OFFSET: '100' }, /node\.ordinal, which is missing/],
+  [{}, /needs node\.ordinal or node\.id/],
+  [{ KAFKA_NODE_ID: '0', KAFKA_BROKER_RACK_FILE: '/none' }, /cannot read \/none/],
+  [{ KAFKA_NODE_ID: '0', KAFKA_BROKER_RACK_FILE: 'f', KAFKA_BROKER_RACK: 'a' }, /both set/],
+])('%j is refused', (more, words) => {
+  expect(() => pod(more)).toThrow(words)
+})
+
+test('the rack comes from a file, and an empty one is worth a warning', () => {
+  const file = join(scratchDirectory(), 'rack')
+  const load = text => {
+    writeFileSync(file, text)
+    return pod({ KAFKA_NODE_ID: '0', KAFKA_BROKER_RACK_FILE: file })
+  }
+  expect(load('zone-a\n').properties.get('broker.rack')).toBe('zone-a')
+  expect(warningsOf(load(''))).toMatchObject([{ phrase: expect.stringContaining('no rack') }])
+})
+
+test('the variables that Kubernetes sets for a service kafka-0 are no settings', () => {
+  const environment = {
+    KAFKA_0_SERVICE_HOST: '10.0.0.7',
+    KAFKA_0_SERVICE_PORT: '9092',
+    KAFKA_0_SERVICE_PORT_CLIENTS: '9092',
+    KAFKA_0_PORT: 'tcp://10.0.0.7:9092',
+    KAFKA_0_PORT_9092_TCP: 'tcp://10.0.0.7:9092',
+    KAFKA_0_PORT_9092_TCP_PROTO: 'tcp',
+    KAFKA_0_PORT_9092_TCP_PORT: '9092',
+    KAFKA_0_PORT_9092_TCP_ADDR: '10.0.0.7',
+  }
+  expect(loadConfig({ environment }).notices).toEqual([])
+})

@@ -1,0 +1,103 @@
+/** How the hooks get into a cluster that may be starting, or restarting pod by pod. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { ResponseError } from '@trimaran/admin/client'
+import {
+  ClientError,
+  ConnectionError,
+  RetriableError,
+  withClient,
+  type ClusterClient,
+} from '@trimaran/client'
+import { isSecurityError } from '@trimaran/client/errors'
+import {
+  forJava,
+  forOwnClient,
+  propertiesOf,
+  type Login,
+} from '@trimaran/local-cluster/secure/credentials'
+import { usesTls } from '@trimaran/common'
+import { CliError } from '@trimaran/common/tool'
+import { errorInfo } from '@trimaran/protocol'
+import { messageOf, printLine } from '@trimaran/terminal/output'
+import type { RunCommand } from '../image/command-line.ts'
+import type { Plan } from './plan.ts'
+
+/** Volumes and images may take long to come. Helm's own time-out usually ends first. */
+const patienceMs = 15 * 60_000
+/** A password that has just been set reaches every broker well within this time. */
+const loginPatienceMs = 20_000
+const pauseMs = 500
+
+export function ask<T>(
+  { bootstrapServer }: Plan,
+  login: Login,
+  work: (client: ClusterClient) => Promise<T>,
+): Promise<T> {
+  // Without an authority of its own, the certificate is of a public one.
+  const security = {
+    ...(usesTls(login.protocol) && { tls: { context: {} } }),
+    ...forOwnClient(login),
+  }
+  return withClient({ bootstrapServer, security }, work)
+}
+
+const mayPass = (error: unknown): boolean =>
+  error instanceof ConnectionError ||
+  (error instanceof RetriableError && error.retriable) ||
+  (error instanceof ClientError && error.problem.kind === 'unreachable') ||
+  (error instanceof ResponseError && errorInfo(error.status.errorCode).retriable)
+
+/** Repeats an attempt while the cluster is away, and says once for each reason why it waits. */
+export async function patiently<T>(attempt: () => Promise<T>): Promise<T> {
+  const startedMs = performance.now()
+  let refusedSinceMs = Infinity
+  for (let said = ''; ; await sleep(pauseMs)) {
+    try {
+      return await attempt()
+    } catch (error) {
+      const nowMs = performance.now()
+      if (isSecurityError(error)) refusedSinceMs = Math.min(refusedSinceMs, nowMs)
+      else if (!mayPass(error)) throw error
+      if (nowMs > Math.min(startedMs + patienceMs, refusedSinceMs + loginPatienceMs)) throw error
+      if (said !== messageOf(error)) printLine(`Waiting: ${messageOf(error)}`)
+      said = messageOf(error)
+    }
+  }
+}
+
+export const isTaken = (plan: Plan, login: Login): Promise<boolean> =>
+  ask(plan, login, client => client.metadata([])).then(
+    () => true,
+    (error: unknown) => (isSecurityError(error) ? false : Promise.reject(error as Error)),
+  )
+
+/** Returns the login that the cluster takes: the wanted one, or that with the password from before a change. */
+export const logIn = (plan: Plan, wanted: Login, known: string | undefined): Promise<Login> =>
+  patiently(async () => {
+    if (known !== undefined && wanted.password !== undefined && known !== wanted.password) {
+      const former = { ...wanted, password: known }
+      if (await isTaken(plan, former)) return former
+    }
+    await ask(plan, wanted, client => client.metadata([]))
+    return wanted
+  })
+
+/** Runs `trimaran cluster remove`, and throws `failure` unless it succeeds. */
+export async function clusterRemove(
+  run: RunCommand,
+  { bootstrapServer }: Plan,
+  login: Login,
+  args: readonly (string | number)[],
+  failure: string,
+): Promise<void> {
+  const directory = mkdtempSync(join(tmpdir(), 'trimaran-hook-'))
+  const file = join(directory, 'client.properties')
+  writeFileSync(file, propertiesOf(forJava(login)))
+  const words = ['cluster', 'remove', ...args.map(String), '-b', bootstrapServer]
+  const code = await run([...words, '--command-config', file])
+  rmSync(directory, { recursive: true })
+  if (code !== 0) throw new CliError(failure)
+}

@@ -1,0 +1,95 @@
+import { gunzipSync, gzipSync } from 'node:zlib'
+import type { Login } from '@trimaran/local-cluster/secure/credentials'
+import type { Acl } from '@trimaran/protocol'
+import type { Namespace } from './kubernetes.ts'
+
+type OneOrMore = string | readonly string[]
+
+export interface WantedAcl {
+  readonly allow?: OneOrMore
+  readonly deny?: OneOrMore
+  readonly topic?: OneOrMore
+  readonly group?: OneOrMore
+  readonly transactionalId?: OneOrMore
+  readonly cluster?: boolean
+}
+
+export interface WantedUser {
+  readonly acls?: readonly WantedAcl[]
+  readonly quotas?: Readonly<Record<string, number>>
+  readonly passwordSecret?: { readonly name: string; readonly key?: string }
+}
+
+export interface WantedTopic {
+  readonly partitions?: number
+  readonly replicationFactor?: number
+  readonly config?: Readonly<Record<string, string | number | boolean | null>>
+}
+
+/** What the pods of a release are like. */
+export interface Shape {
+  readonly protocol: Login['protocol']
+  readonly clusterId: string
+  readonly voters: number
+  readonly controllers: number
+  readonly replicas: number
+  readonly volumeBytes: number
+  /** The pods restart if this changes. */
+  readonly podsChecksum: string
+}
+
+/** The values of a release, as the chart's `hooks.yaml` hands them on. Its schema has checked them. */
+export interface Plan extends Shape {
+  readonly name: string
+  readonly namespace: string
+  readonly bootstrapServer: string
+  /** 0 if `extraEnv` takes the value from a reference; absent in the chart of 0.3.0. */
+  readonly minInsyncReplicas?: number
+  readonly scaleDown: 'drain' | 'refuse'
+  readonly restartWhileUnready: boolean
+  readonly tlsSecret: string
+  /** This is null if the certificate comes from the user or from cert-manager. */
+  readonly ownCertificateHosts: readonly string[] | null
+  readonly users: Readonly<Record<string, WantedUser>>
+  readonly topics: Readonly<Record<string, WantedTopic>>
+}
+
+/** What the values have put into the cluster. Only this is taken out again when it leaves the values. */
+export interface Managed {
+  readonly users: readonly string[]
+  readonly acls: readonly Acl[]
+  readonly quotas: readonly (readonly [user: string, key: string])[]
+  readonly configs: readonly (readonly [topic: string, key: string])[]
+}
+
+export const nothingManaged: Managed = { users: [], acls: [], quotas: [], configs: [] }
+
+/** What the hooks remember. Like the claims, it outlives the release. Its `replicas` are the brokers that may hold data. */
+export interface State extends Shape {
+  readonly managed: Managed
+  /** The lowest broker that an unfinished scale-down has begun to drain. */
+  readonly drainedFrom: number | null
+}
+
+export async function readState(namespace: Namespace, { name }: Plan): Promise<State | null> {
+  const { state, managed } = (await namespace.read('configmaps', `${name}-state`)) ?? {}
+  if (state === undefined || managed === undefined) return null
+  const unpacked = gunzipSync(Buffer.from(managed, 'base64')).toString()
+  return { ...(JSON.parse(state) as State), managed: JSON.parse(unpacked) as Managed }
+}
+
+/** A config map takes 1 MiB, which 7,000 ACLs would fill if they were not packed. */
+export const writeState = (
+  namespace: Namespace,
+  { name }: Plan,
+  { managed, ...state }: State,
+): Promise<void> =>
+  namespace.write('configmaps', `${name}-state`, {
+    state: JSON.stringify(state),
+    managed: gzipSync(JSON.stringify(managed)).toString('base64'),
+  })
+
+export function shapeOf(plan: Plan): Shape {
+  const { protocol, clusterId, voters, controllers, replicas, volumeBytes, podsChecksum } = plan
+  return { protocol, clusterId, voters, controllers, replicas, volumeBytes, podsChecksum }
+}

@@ -1,0 +1,87 @@
+/** The hook before an installation, an upgrade or a rollback. If it fails, Helm changes nothing. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { administrator } from '@trimaran/local-cluster/secure/users'
+import { usesSasl } from '@trimaran/common'
+import { CliError } from '@trimaran/common/tool'
+import type { RunCommand } from '../image/command-line.ts'
+import { clusterRemove, logIn } from './administrator.ts'
+import type { Listed, Namespace } from './kubernetes.ts'
+import { nothingManaged, readState, shapeOf, writeState, type Plan, type State } from './plan.ts'
+import { managedBy } from './reconcile.ts'
+import { missingInRollout, refusalOf } from './refusals.ts'
+import { ReleaseSecrets } from './release-secrets.ts'
+
+/** A pod that has just been replaced gets this long to become ready. */
+const readyPatienceMs = 30_000
+
+export async function prepare(
+  namespace: Namespace,
+  plan: Plan,
+  run: RunCommand,
+  patienceMs = readyPatienceMs,
+): Promise<void> {
+  // An ACL that could never apply is refused before anything changes.
+  managedBy(plan)
+  const own = new RegExp(`^(data-)?${plan.name}(-controller)?-\\d+$`)
+  const listOwn = async (kind: Parameters<Namespace['list']>[0]): Promise<Listed[]> =>
+    (await namespace.list(kind)).filter(({ name }) => own.test(name))
+  const hasData = (await listOwn('persistentvolumeclaims')).length > 0
+  const before = hasData ? await readState(namespace, plan) : null
+  const refusal = before && refusalOf(plan, before, await listOwn('pods'))
+  if (refusal !== null) throw new CliError(refusal)
+  if (before !== null && before.podsChecksum !== plan.podsChecksum && !plan.restartWhileUnready)
+    await requireSafeRollout(() => listOwn('pods'), patienceMs)
+
+  const secrets = new ReleaseSecrets(namespace, plan)
+  const known = hasData ? await secrets.knownPassword() : undefined
+  const hadLogins = hasData && usesSasl(plan.protocol) && usesSasl((before ?? plan).protocol)
+  if (hadLogins && (known ?? (await secrets.passwordOf(administrator))) === undefined) {
+    throw new CliError(
+      `The claims data-${plan.name}-… have a cluster whose secrets are gone, and a new password would not open it. Create the secret ${plan.name}-user-admin with the former "password", or delete the claims for a new cluster.`,
+    )
+  }
+  await secrets.keepNodeSecrets()
+  await secrets.keepCertificate()
+  const [admin] = await secrets.keepLogins()
+  if (known === undefined && admin.password !== undefined)
+    await secrets.setKnownPassword(admin.password)
+
+  const isShrinking = before !== null && plan.replicas < before.replicas
+  const isDraining = isShrinking && plan.scaleDown === 'drain'
+  const drainedFrom = before?.drainedFrom ?? null
+  const state: State = {
+    ...shapeOf(plan),
+    // These three change when the second hook has seen the upgrade happen.
+    replicas: Math.max(plan.replicas, before?.replicas ?? 0),
+    podsChecksum: (before ?? plan).podsChecksum,
+    volumeBytes: (before ?? plan).volumeBytes,
+    managed: before?.managed ?? nothingManaged,
+    drainedFrom: isDraining ? Math.min(plan.replicas, drainedFrom ?? Infinity) : drainedFrom,
+  }
+  await writeState(namespace, plan, state)
+  if (!isShrinking) return
+  const advice = isDraining
+    ? 'They could not be drained; the same upgrade goes on from here.'
+    : `Drain them first, or set scaleDown=drain: trimaran cluster remove --above ${plan.replicas - 1} --drain-only`
+  await clusterRemove(
+    run,
+    plan,
+    await logIn(plan, admin, known),
+    ['--above', plan.replicas - 1, isDraining ? '--drain-only' : '--check'],
+    `The brokers from ${plan.replicas} on still hold partitions, so they stay. ${advice}`,
+  )
+}
+
+async function requireSafeRollout(
+  pods: () => Promise<Listed[]>,
+  patienceMs: number,
+): Promise<void> {
+  for (const deadlineMs = performance.now() + patienceMs; ; await sleep(1000)) {
+    const missing = missingInRollout(await pods()).map(({ name }) => name)
+    if (missing.length === 0) return
+    if (performance.now() < deadlineMs) continue
+    throw new CliError(
+      `This upgrade restarts the pods, and would stop a ready one while these are not ready: ${missing.join(', ')}. Wait for them, or set restartWhileUnready=true if the upgrade is their cure.`,
+    )
+  }
+}

@@ -1,0 +1,114 @@
+/** The hook after an installation, an upgrade or a rollback. Pods may still be starting or restarting. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { describeUsers, scramIterations, setCredential } from '@trimaran/admin/users'
+import { RetriableError, type ClusterClient } from '@trimaran/client'
+import type { Login } from '@trimaran/local-cluster/secure/credentials'
+import { usualLogin } from '@trimaran/local-cluster/secure/node-settings'
+import { usesSasl, usesTls } from '@trimaran/common'
+import { CliError } from '@trimaran/common/tool'
+import { printLine } from '@trimaran/terminal/output'
+import type { RunCommand } from '../image/command-line.ts'
+import { ask, clusterRemove, isTaken, logIn, patiently } from './administrator.ts'
+import type { Namespace } from './kubernetes.ts'
+import { reconcileMinInsync } from './min-insync.ts'
+import { readState, shapeOf, writeState, type Plan, type State } from './plan.ts'
+import { droppedFrom, managedBy, reconcileAccess, reconcileTopics, together } from './reconcile.ts'
+import { ReleaseSecrets } from './release-secrets.ts'
+
+/** New topics wait this long for all brokers, so that their partitions are spread over them. */
+const brokersPatienceMs = 120_000
+/** The pods that a scale-down takes away get this long to end. */
+const stopPatienceSeconds = 120
+
+export async function provision(namespace: Namespace, plan: Plan, run: RunCommand): Promise<void> {
+  const before = await readState(namespace, plan)
+  if (before === null)
+    throw new CliError(`The config map ${plan.name}-state is gone. Repeat the upgrade.`)
+  const managed = managedBy(plan)
+  const dropped = droppedFrom(before.managed, managed)
+  // If this hook is broken off, the next one must know what either may have made.
+  const begun = { ...before, ...shapeOf(plan), replicas: before.replicas }
+  await writeState(namespace, plan, { ...begun, managed: together(managed, dropped) })
+
+  await patiently(async () => {
+    if (usesTls(plan.protocol) && !(await namespace.read('secrets', plan.tlsSecret))?.['tls.crt'])
+      throw new RetriableError(`the secret ${plan.tlsSecret} has no tls.crt`, true)
+  })
+  const secrets = new ReleaseSecrets(namespace, plan)
+  const [admin, ...users] = await secrets.keepLogins()
+  const taken = await logIn(plan, admin, await secrets.knownPassword())
+  if (taken !== admin) await patiently(() => ask(plan, taken, client => setPassword(client, admin)))
+  if (admin.password !== undefined) await secrets.setKnownPassword(admin.password)
+
+  const problems = await patiently(() =>
+    ask(plan, admin, async client => {
+      if (usesSasl(plan.protocol)) {
+        await reconcileAccess(client, plan, dropped)
+        const existing = new Set((await describeUsers(client)).map(({ name }) => name))
+        for (const login of users) {
+          const isSet = existing.has(login.username ?? '') && (await isTaken(plan, login))
+          if (!isSet) await setPassword(client, login)
+        }
+      }
+      await waitForBrokers(client, plan)
+      const { minInsyncReplicas = 0 } = plan
+      return [
+        ...(await reconcileTopics(client, plan, dropped)),
+        ...(minInsyncReplicas > 0 ? await reconcileMinInsync(client, minInsyncReplicas) : []),
+      ]
+    }),
+  )
+  await finishScaling(run, plan, before, admin)
+  await writeState(namespace, plan, {
+    ...shapeOf(plan),
+    drainedFrom: null,
+    managed:
+      problems.length === 0
+        ? managed
+        : { ...managed, configs: [...managed.configs, ...dropped.configs] },
+  })
+  if (problems.length > 0)
+    throw new CliError(`All else is in place, but not this:\n${problems.join('\n')}`)
+  printLine('The cluster is as the values say.')
+}
+
+async function setPassword(client: ClusterClient, { username = '', password = '' }: Login) {
+  const { mechanism } = usualLogin
+  await setCredential(client, username, { mechanism, password, iterations: scramIterations.min })
+  printLine(`Set the password of ${username}.`)
+}
+
+async function waitForBrokers(client: ClusterClient, { topics, replicas }: Plan): Promise<void> {
+  const deadlineMs = performance.now() + brokersPatienceMs
+  while (performance.now() < deadlineMs) {
+    const found = await client.metadata(Object.keys(topics))
+    const isAnyNew = found.topics.some(
+      ({ name, partitions }) => partitions.length < (topics[name ?? '']?.partitions ?? 1),
+    )
+    if (!isAnyNew || found.brokers.length >= replicas) return
+    await sleep(500)
+  }
+}
+
+async function finishScaling(
+  run: RunCommand,
+  plan: Plan,
+  before: State,
+  admin: Login,
+): Promise<void> {
+  const { replicas } = plan
+  const first = before.drainedFrom ?? replicas
+  if (first < replicas) {
+    const staying = Array.from({ length: replicas - first }, (_, at) => first + at)
+    const failure = 'The scale-down that was broken off could not be undone. Repeat the upgrade.'
+    await clusterRemove(run, plan, admin, [...staying, '--cancel'], failure)
+  }
+  if (before.replicas <= replicas) return
+  await clusterRemove(
+    run,
+    plan,
+    admin,
+    ['--above', replicas - 1, '--wait', stopPatienceSeconds],
+    `The brokers from ${replicas} on are still registered. Repeat the upgrade when their pods have ended.`,
+  )
+}

@@ -1,0 +1,217 @@
+/** Brings the users, ACLs, quotas and topics of a cluster to what the values say. Each step can be repeated. */
+import { aclText, operationsOn, principalOf, resourcesOf } from '@trimaran/admin/acl-words'
+import { aclKey, createAcls, deleteAcls, describeAcls } from '@trimaran/admin/acls'
+import { reasonOf, type ItemStatus } from '@trimaran/admin/client'
+import {
+  alterConfigs,
+  configSources,
+  describeConfigs,
+  topicResource,
+  type ConfigChange,
+} from '@trimaran/admin/configs'
+import { alterQuotas } from '@trimaran/admin/quotas'
+import { createPartitions, createTopics } from '@trimaran/admin/topics'
+import { deleteCredential, describeUsers, isScramMechanism } from '@trimaran/admin/users'
+import {
+  outcomeText,
+  RetriableError,
+  type ClusterClient,
+  type TopicMetadata,
+} from '@trimaran/client'
+import { administrator } from '@trimaran/local-cluster/secure/users'
+import { printable } from '@trimaran/common/printable'
+import { CliError } from '@trimaran/common/tool'
+import { aclPermissions, errorCodes, errorInfo, type Acl } from '@trimaran/protocol'
+import { messageOf, printLine } from '@trimaran/terminal/output'
+import type { Managed, Plan, WantedAcl, WantedTopic } from './plan.ts'
+
+type Wanted = Pick<Plan, 'users' | 'topics'>
+
+/** The controller takes 10,000 records in one request. */
+const aclsPerRequest = 1000
+
+const listOf = (words: string | readonly string[] = []): string[] => [words].flat()
+
+function aclsOf(user: string, rule: WantedAcl): Acl[] {
+  const names = {
+    topic: listOf(rule.topic),
+    group: listOf(rule.group),
+    transactionalId: listOf(rule.transactionalId),
+    cluster: rule.cluster === true,
+  }
+  const entry = { principal: principalOf(user), host: '*' }
+  try {
+    return (['allow', 'deny'] as const)
+      .filter(permission => rule[permission] !== undefined)
+      .flatMap(permission =>
+        operationsOn(resourcesOf(names, true), listOf(rule[permission]).join(',')).map(each => ({
+          ...each,
+          ...entry,
+          permissionType: aclPermissions[permission],
+        })),
+      )
+  } catch (error) {
+    throw new CliError(`users.${user}.acls: ${messageOf(error)}`)
+  }
+}
+
+const configOf = ({ config = {} }: WantedTopic): [key: string, value: string][] =>
+  Object.entries(config).flatMap(([key, value]) => (value === null ? [] : [[key, String(value)]]))
+
+/** Throws for an ACL that could never apply. */
+export function managedBy({ users, topics }: Wanted): Managed {
+  const named = Object.entries(users)
+  return {
+    users: Object.keys(users).filter(user => user !== administrator),
+    acls: named.flatMap(([user, { acls = [] }]) => acls.flatMap(rule => aclsOf(user, rule))),
+    quotas: named.flatMap(([user, { quotas = {} }]) =>
+      Object.keys(quotas).map(key => [user, key] as const),
+    ),
+    configs: Object.entries(topics).flatMap(([name, topic]) =>
+      configOf(topic).map(([key]) => [name, key] as const),
+    ),
+  }
+}
+
+function without<T>(all: readonly T[], others: readonly T[], keyOf: (item: T) => string = String) {
+  const keys = new Set(others.map(each => keyOf(each)))
+  return all.filter(each => !keys.has(keyOf(each)))
+}
+
+/** Returns what `before` has and `now` lacks. */
+export const droppedFrom = (before: Managed, now: Managed): Managed => ({
+  users: without(before.users, now.users),
+  acls: without(before.acls, now.acls, aclKey),
+  quotas: without(before.quotas, now.quotas),
+  configs: without(before.configs, now.configs),
+})
+
+export const together = (a: Managed, b: Managed): Managed => ({
+  users: [...a.users, ...b.users],
+  acls: [...a.acls, ...b.acls],
+  quotas: [...a.quotas, ...b.quotas],
+  configs: [...a.configs, ...b.configs],
+})
+
+async function inParts(
+  acls: readonly Acl[],
+  verb: string,
+  send: (part: Acl[]) => Promise<unknown>,
+) {
+  for (let at = 0; at < acls.length; at += aclsPerRequest) {
+    const part = acls.slice(at, at + aclsPerRequest)
+    await send(part)
+    for (const acl of part) printLine(printable(`${verb}: ${aclText(acl)}`))
+  }
+}
+
+export async function reconcileAccess(
+  client: ClusterClient,
+  wanted: Wanted,
+  dropped: Managed,
+): Promise<void> {
+  // Denials come first and go last, so that no moment allows more than the old or the new values do.
+  const isDenial = (acl: Acl): number => Number(acl.permissionType === aclPermissions.deny)
+  const missing = without(managedBy(wanted).acls, await describeAcls(client), aclKey)
+  const added = missing.toSorted((a, b) => isDenial(b) - isDenial(a))
+  const deleted = dropped.acls.toSorted((a, b) => isDenial(a) - isDenial(b))
+  await inParts(added, 'Added', part => createAcls(client, part))
+  await inParts(deleted, 'Deleted', part => deleteAcls(client, part))
+  for (const [user, { quotas }] of Object.entries(wanted.users))
+    if (quotas !== undefined) await alterQuotas(client, { user }, Object.entries(quotas))
+  for (const [user, key] of dropped.quotas) await alterQuotas(client, { user }, [[key, null]])
+  for (const { name, credentials } of await describeUsers(client)) {
+    if (!dropped.users.includes(name)) continue
+    for (const { mechanism } of credentials)
+      if (isScramMechanism(mechanism)) await deleteCredential(client, name, mechanism)
+    printLine(`Deleted user ${name}.`)
+  }
+}
+
+/** Prints what is done, or returns the refusal. Throws if another attempt may succeed. */
+export function settled(statuses: readonly ItemStatus[], done: string): string[] {
+  const failed = statuses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
+  if (failed === undefined) {
+    printLine(printable(done))
+    return []
+  }
+  const { errorCode } = failed
+  const text = outcomeText(errorCode, reasonOf(failed))
+  if (errorInfo(errorCode).retriable || errorCode === errorCodes.TOPIC_ALREADY_EXISTS)
+    throw new RetriableError(text, true)
+  return [text]
+}
+
+async function reshape(
+  client: ClusterClient,
+  name: string,
+  { partitions }: TopicMetadata,
+  { partitions: count = partitions.length, replicationFactor }: WantedTopic,
+): Promise<string[]> {
+  const problems: string[] = []
+  // A partition has more replicas while it moves.
+  const copies = partitions.reduce(
+    (least, each) => Math.min(least, each.replicaNodes.length),
+    Infinity,
+  )
+  if (replicationFactor !== undefined && replicationFactor !== copies) {
+    problems.push(
+      `it has ${copies} replicas, not ${replicationFactor}. Change them with trimaran reassign first, or leave replicationFactor out.`,
+    )
+  }
+  if (count < partitions.length)
+    problems.push(`it has ${partitions.length} partitions, and a topic cannot go down to ${count}.`)
+  if (count <= partitions.length) return problems
+  const grown = await createPartitions(client, [{ name, count, assignments: null }])
+  return [...problems, ...settled(grown, `Topic ${name} has ${count} partitions now.`)]
+}
+
+async function configure(
+  client: ClusterClient,
+  name: string,
+  wanted: readonly ConfigChange[],
+): Promise<string[]> {
+  if (wanted.length === 0) return []
+  const [described] = await describeConfigs(client, [topicResource(name)])
+  const own = described?.configs.filter(each => each.configSource === configSources.topic) ?? []
+  const changes = wanted.filter(
+    ([key, value]) => (own.find(each => each.name === key)?.value ?? null) !== value,
+  )
+  if (changes.length === 0) return []
+  const text = changes.map(([key, value]) => `${key}=${value ?? '(default)'}`).join(', ')
+  return settled(
+    await alterConfigs(client, [topicResource(name)], changes),
+    `Topic ${name}: ${text}`,
+  )
+}
+
+/** Does all that the cluster takes, and returns what it has refused. A topic that has left the values stays as it is. */
+export async function reconcileTopics(
+  client: ClusterClient,
+  { topics }: Wanted,
+  dropped: Managed,
+): Promise<string[]> {
+  const { topics: found } = await client.metadata(Object.keys(topics))
+  const existing = new Map(
+    found.filter(each => each.partitions.length > 0).map(each => [each.name, each]),
+  )
+  const reconcile = async (name: string, wanted: WantedTopic): Promise<string[]> => {
+    const [topic, configs] = [existing.get(name), configOf(wanted)]
+    if (topic === undefined)
+      return settled(
+        await createTopics(client, [{ ...wanted, name, configs }]),
+        `Created topic ${name}.`,
+      )
+    const resets = dropped.configs
+      .filter(([of]) => of === name)
+      .map(([, key]) => [key, null] as const)
+    return [
+      ...(await reshape(client, name, topic, wanted)),
+      ...(await configure(client, name, [...configs, ...resets])),
+    ]
+  }
+  const problems: string[] = []
+  for (const [name, wanted] of Object.entries(topics))
+    problems.push(...(await reconcile(name, wanted)).map(text => `topics.${name}: ${text}`))
+  return problems
+}

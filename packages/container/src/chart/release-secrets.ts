@@ -1,0 +1,132 @@
+/** Makes the secrets of a release. A key or a password that exists is never drawn again. */
+import { X509Certificate } from 'node:crypto'
+import { isIP } from 'node:net'
+import { forJava, propertiesOf, type Login } from '@trimaran/local-cluster/secure/credentials'
+import { usualLogin } from '@trimaran/local-cluster/secure/node-settings'
+import { administrator, randomPassword } from '@trimaran/local-cluster/secure/users'
+import { usesSasl, usesTls } from '@trimaran/common'
+import { CliError } from '@trimaran/common/tool'
+import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { credentialTextOf } from '@trimaran/config/initial-users'
+import { printLine } from '@trimaran/terminal/output'
+import type { Namespace, Texts } from './kubernetes.ts'
+import type { Plan } from './plan.ts'
+
+/** Nothing renews the chart's own certificates. */
+const validityMs = 10 * 365 * 24 * 3_600_000
+
+export class ReleaseSecrets {
+  readonly #namespace: Namespace
+  readonly #plan: Plan
+
+  constructor(namespace: Namespace, plan: Plan) {
+    this.#namespace = namespace
+    this.#plan = plan
+  }
+
+  async #read(name: string): Promise<Texts> {
+    return (await this.#namespace.read('secrets', name)) ?? {}
+  }
+
+  /** Sets the keys that `wanted` returns for what the secret has, and returns all its keys. */
+  async #keep(suffix: string, wanted: (present: Texts) => Texts): Promise<Texts> {
+    const name = `${this.#plan.name}-${suffix}`
+    const present = await this.#read(name)
+    const changed = Object.entries(wanted(present)).filter(([key, text]) => present[key] !== text)
+    if (changed.length > 0) {
+      await this.#namespace.write('secrets', name, Object.fromEntries(changed))
+      printLine(`Wrote ${changed.map(([key]) => key).join(', ')} of the secret ${name}.`)
+    }
+    return { ...present, ...Object.fromEntries(changed) }
+  }
+
+  async keepNodeSecrets(): Promise<void> {
+    if (this.#plan.protocol === 'PLAINTEXT') return
+    await this.#keep('nodes', present => ({ 'link-secret': randomPassword(), ...present }))
+    await this.#keep('metrics', present => ({ token: randomPassword(), ...present }))
+  }
+
+  /** A certificate that lacks a name is issued again by the same authority, so clients need no change. */
+  async keepCertificate(): Promise<void> {
+    const { protocol, ownCertificateHosts: hosts, tlsSecret, name } = this.#plan
+    if (!usesTls(protocol) || hosts === null) return
+    const present = (await this.#read(tlsSecret))['tls.crt']
+    if (present !== undefined && hosts.every(host => isFor(present, host))) return
+    const notAfter = new Date(Date.now() + validityMs)
+    const { 'ca.key': key = '', 'ca.crt': certificate = '' } = await this.#keep(
+      'authority',
+      kept => {
+        if (kept['ca.key'] !== undefined) return kept
+        const made = createAuthority({ subject: `Trimaran ${this.#plan.clusterId}`, notAfter })
+        return { 'ca.key': made.key, 'ca.crt': made.certificate }
+      },
+    )
+    const node = issueCertificate({ key, certificate }, { subject: name, hosts, notAfter })
+    await this.#keep('tls', () => ({
+      'tls.key': node.key,
+      'tls.crt': node.certificate,
+      'ca.crt': certificate,
+    }))
+  }
+
+  /** Returns the password that the values or the user's own secret give. */
+  async passwordOf(user: string): Promise<string | undefined> {
+    const source = this.#plan.users[user]?.passwordSecret
+    const { name, key = 'password' } = source ?? { name: `${this.#plan.name}-user-${user}` }
+    // `kubectl create secret --from-file` keeps the end of the line.
+    const password = (await this.#read(name))[key]?.replace(/[\r\n]+$/, '') || undefined
+    if (password !== undefined || source === undefined) return password
+    throw new CliError(
+      `users.${user}.passwordSecret: there is no secret ${name} with the key ${key} in the namespace ${this.#plan.namespace}. Create it first.`,
+    )
+  }
+
+  /** Gives each user a secret with all that a client needs. The administrator's login comes first. */
+  async keepLogins(): Promise<[Login, ...Login[]]> {
+    const { protocol, tlsSecret, users, bootstrapServer } = this.#plan
+    if (protocol === 'PLAINTEXT') return [{ protocol }]
+    // cert-manager writes its secret only after the first hook, and a public authority is in none.
+    const ca = usesTls(protocol) ? (await this.#read(tlsSecret))['ca.crt'] : undefined
+    const keep = async (username: string): Promise<Login> => {
+      const password = (await this.passwordOf(username)) ?? randomPassword()
+      const named = usesSasl(protocol) && { username, password }
+      const login = {
+        protocol,
+        ...(ca && { ca }),
+        ...(named && { ...usualLogin, ...named, protocol }),
+      }
+      await this.#keep(`user-${username}`, () => ({
+        ...named,
+        ...(ca && { 'ca.crt': ca }),
+        'bootstrap.servers': bootstrapServer,
+        'client.properties': propertiesOf(forJava(login)),
+      }))
+      return login
+    }
+    const logins: [Login, ...Login[]] = [await keep(administrator)]
+    for (const user of Object.keys(users)) if (user !== administrator) logins.push(await keep(user))
+    return logins
+  }
+
+  /** Returns the administrator's password as the cluster was last known to have it. */
+  async knownPassword(): Promise<string | undefined> {
+    return (await this.#read(`${this.#plan.name}-nodes`))['admin-password']
+  }
+
+  /** A new cluster begins with this password, and the hooks log in with it to set the next one. */
+  async setKnownPassword(password: string): Promise<void> {
+    if ((await this.knownPassword()) === password) return
+    await this.#keep('nodes', () => ({
+      'admin-password': password,
+      'first-users': credentialTextOf(usualLogin.mechanism, administrator, password),
+    }))
+  }
+}
+
+function isFor(pem: string, host: string): boolean {
+  const certificate = new X509Certificate(pem)
+  const found = isIP(host)
+    ? certificate.checkIP(host)
+    : certificate.checkHost(host.replace('*', 'any'))
+  return found !== undefined
+}

@@ -1,0 +1,197 @@
+/** Translates `redpanda start ...`, the `command` of compose files written for Redpanda's image. */
+import { existsSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { isEveryInterface } from '@trimaran/common'
+import { UsageError } from '@trimaran/common/tool'
+import type { ConfigNotice } from '@trimaran/config/notices'
+import type { Variables } from './environment.ts'
+
+export interface TranslatedCommand {
+  readonly overrides: Readonly<Record<string, string>>
+  /** Redpanda's defaults. `KAFKA_*` variables take precedence. */
+  readonly defaults: Readonly<Record<string, string>>
+  readonly notices: readonly ConfigNotice[]
+}
+
+type Option = readonly [name: string, value: string]
+
+const [kafkaPort, rpcPort] = [9092, 33_145]
+const instead =
+  'remove the redpanda command, and configure the node with KAFKA_LISTENERS and the other KAFKA_* variables'
+
+/** The address options, each with the variable that supplies its default. */
+const addressVariables = {
+  '--kafka-addr': 'REDPANDA_KAFKA_ADDRESS',
+  '--advertise-kafka-addr': 'REDPANDA_ADVERTISE_KAFKA_ADDRESS',
+  '--rpc-addr': 'REDPANDA_RPC_ADDRESS',
+  '--advertise-rpc-addr': 'REDPANDA_ADVERTISE_RPC_ADDRESS',
+  '--seeds': 'REDPANDA_SEEDS',
+} as const
+
+const kafkaKeys: ReadonlyMap<string, string> = new Map([
+  ['--node-id', 'node.id'],
+  ['node_id', 'node.id'],
+  ['rack', 'broker.rack'],
+  ['data_directory', 'log.dirs'],
+  ['auto_create_topics_enabled', 'auto.create.topics.enable'],
+  ['default_topic_partitions', 'num.partitions'],
+  ['default_topic_replications', 'default.replication.factor'],
+  ['kafka_batch_max_bytes', 'message.max.bytes'],
+  ['log_cleanup_policy', 'log.cleanup.policy'],
+  ['log_retention_ms', 'log.retention.ms'],
+  ['delete_retention_ms', 'log.retention.ms'],
+  ['retention_bytes', 'log.retention.bytes'],
+])
+
+const securityWords =
+  /sasl|scram|tls|ssl|auth|acl|user|password|oidc|kerberos|audit|fips|cert|nodelete|noproduce/i
+/** Ignoring these could bind a wider address, split a cluster, or hide security settings. */
+const untranslatable = /^(?:--config$|redpanda$|(?:advertised_)?kafka_api|rpc_server|seed_servers)/
+const configFiles = ['etc/redpanda/redpanda.yaml', 'etc/redpanda/.bootstrap.yaml']
+const dataVolume = 'var/lib/redpanda/data'
+
+/** Returns the words after `[rpk] redpanda start`, or null for any other command. */
+export function redpandaArgumentsOf(command: readonly string[]): readonly string[] | null {
+  // Compose files often put an option and its value in one list item.
+  const [program = '', ...rest] = command.join(' ').trim().split(/\s+/)
+  const words = basename(program) === 'rpk' ? rest : [basename(program), ...rest]
+  return words[0] === 'redpanda' && words[1] === 'start' ? words.slice(2) : null
+}
+
+/** `--set redpanda.KEY=VALUE` becomes the option KEY. */
+function optionsOf(words: readonly string[]): readonly Option[] {
+  if (words.length === 0) return []
+  return words
+    .join(' ')
+    .split(/ (?=--|-[A-Za-z])/)
+    .map(text => {
+      const option = text
+        .replace(/^--set[= ]["']?(?:redpanda\.)?/, '')
+        .replace(/^-s[= ]?/, '--seeds=')
+      const [name = ''] = option.split(/[= ]/, 1)
+      return [name, option.slice(name.length + 1).replaceAll(/^["']|["']$/g, '')]
+    })
+}
+
+interface Address {
+  readonly name: string
+  readonly host: string
+  readonly port: number
+}
+
+const hostPortOf = ({ host, port }: Address): string => `${host}:${port}`
+const listenersOf = (addresses: readonly Address[]): string =>
+  addresses.map(each => `${each.name}://${hostPortOf(each)}`).join(',')
+
+function addressesOf(
+  option: keyof typeof addressVariables,
+  options: readonly Option[],
+  environment: Variables,
+): readonly Address[] {
+  const values = options.filter(([name]) => name === option).map(([, value]) => value)
+  if (values.includes('')) throw new UsageError(`redpanda start: ${option} needs an address`)
+  const text = values.join(',') || (environment[addressVariables[option]] ?? '')
+  return text
+    .split(/[, ]/)
+    .filter(item => item !== '')
+    .map(item => {
+      const [, name = 'PLAINTEXT', host, port = option.includes('kafka') ? kafkaPort : rpcPort] =
+        /^(?:([\w-]+):\/\/)?(\[[\da-f:.]+\]|[\w.-]*)(?::(\d+))?$/i.exec(item) ?? []
+      if (host === undefined)
+        throw new UsageError(
+          `redpanda start: ${option} takes [NAME://]HOST[:PORT], not ${JSON.stringify(item)}`,
+        )
+      return { name: name.toUpperCase(), host, port: Number(port) }
+    })
+}
+
+function translateAddresses(
+  options: readonly Option[],
+  environment: Variables,
+): Pick<TranslatedCommand, 'overrides' | 'defaults'> {
+  const read = (option: keyof typeof addressVariables) => addressesOf(option, options, environment)
+  const [listeners, advertised] = [read('--kafka-addr'), read('--advertise-kafka-addr')]
+  const own = [...read('--rpc-addr'), ...read('--advertise-rpc-addr')].map(hostPortOf)
+  if (read('--seeds').some(seed => !own.includes(hostPortOf(seed))))
+    throw new UsageError(
+      `redpanda start: --seeds names other nodes, and a cluster needs KAFKA_CONTROLLER_QUORUM_VOTERS; on every node, ${instead}`,
+    )
+  // A listener that is named after a secure protocol keeps that protocol.
+  const protocols = listeners.map(
+    ({ name }) => `${name}:${/^(?:SSL|SASL_SSL|SASL_PLAINTEXT)$/.test(name) ? name : 'PLAINTEXT'}`,
+  )
+  const local = listeners.map(each =>
+    isEveryInterface(each.host) ? { ...each, host: '127.0.0.1' } : each,
+  )
+  return {
+    overrides: {
+      ...(listeners.length > 0 && { listeners: listenersOf(listeners) }),
+      ...(advertised.length > 0 && { 'advertised.listeners': listenersOf(advertised) }),
+    },
+    defaults: {
+      // A single node has no peers, so this port need not be reachable from outside.
+      'node.listener': `127.0.0.1:${read('--rpc-addr')[0]?.port ?? rpcPort}`,
+      ...(listeners.length > 0 && {
+        'listener.security.protocol.map': protocols.join(','),
+        'advertised.listeners': listenersOf(local),
+      }),
+    },
+  }
+}
+
+/** Messages name options, never their values, which may be secrets. */
+function rejectUnsafe(ignored: readonly Option[], environment: Variables, root: string): void {
+  const asksForSecurity = ([name, value]: Option): boolean =>
+    // A property's value can hold further properties.
+    securityWords.test(name.startsWith('-') ? name : `${name} ${value}`) &&
+    !/^(?:false|none|disabled|\[\])$/i.test(value)
+  const security = environment['RP_BOOTSTRAP_USER']
+    ? 'RP_BOOTSTRAP_USER'
+    : ignored.find(asksForSecurity)?.[0]
+  if (security !== undefined)
+    throw new UsageError(
+      `redpanda start: ${security} is a security setting that Trimaran cannot translate; ${instead}`,
+    )
+  const unread =
+    ignored.find(([name]) => untranslatable.test(name))?.[0] ??
+    configFiles.map(file => join(root, file)).find(existsSync)
+  if (unread !== undefined)
+    throw new UsageError(
+      `redpanda start: Trimaran cannot translate ${unread}, which may configure addresses or security; ${instead}`,
+    )
+  if (existsSync(join(root, dataVolume, 'redpanda/controller')))
+    throw new UsageError(
+      `redpanda start: /${dataVolume} holds Redpanda's data, which Trimaran cannot read; mount a new volume`,
+    )
+}
+
+/** Throws UsageError for settings that can be neither translated nor safely ignored. */
+export function translateRedpanda(
+  words: readonly string[],
+  environment: Variables,
+  root = '/',
+): TranslatedCommand {
+  const options = optionsOf(words)
+  const ignored = options.filter(
+    ([name]) => !kafkaKeys.has(name) && !Object.hasOwn(addressVariables, name),
+  )
+  rejectUnsafe(ignored, environment, root)
+  const { overrides, defaults } = translateAddresses(options, environment)
+  const mapped = options.flatMap(([name, value]) => {
+    const key = kafkaKeys.get(name)
+    return key === undefined ? [] : [[key, value] as const]
+  })
+  const notice: ConfigNotice = {
+    level: 'warn',
+    phrase: 'Redpanda options without an equivalent are ignored',
+    fields: {
+      options: ignored.map(([name]) => name),
+      hint: "Redpanda's schema registry, HTTP proxy and admin API are not served",
+    },
+  }
+  return {
+    overrides: { ...overrides, ...Object.fromEntries(mapped) },
+    defaults,
+    notices: ignored.length === 0 ? [] : [notice],
+  }
+}

@@ -1,0 +1,129 @@
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { parseArgs } from 'node:util'
+import type { ServerConfig } from '@trimaran/config/server-config'
+import { UsageError, parseOverrides } from '@trimaran/common/tool'
+import { announce } from '@trimaran/kafka-scripts/server/start'
+import { keepingStores } from './certificates.ts'
+import { fillIn, type Variables } from './environment.ts'
+import { writeHealthAddress, announceServing } from './health.ts'
+import { runCustomScript, runFirstScripts } from './init-scripts.ts'
+import { requireRights, stopBeingRoot } from './owner.ts'
+import { dataDirectory, mountedSettings, readMountPoints } from './places.ts'
+import type { TranslatedCommand } from './redpanda.ts'
+
+/** An option of `kafka-server-start` for the JVM, which has no effect here. */
+const forJvm = '-loggc'
+const daemon = /^--?daemon$/
+/** Another port is used if this one is taken: a compose file written for Kafka may give it to another service. */
+const httpDefault = '0.0.0.0:8080'
+
+/** Runs the node of this container until it is told to stop, or starts it in the background with -daemon. */
+export async function startContainer(
+  args: readonly string[],
+  given: Variables,
+  translated?: TranslatedCommand,
+): Promise<number> {
+  const environment = fillIn(given)
+  runCustomScript(environment)
+  const { config, settings } = await configure(
+    { ...readArguments(args), ...translated },
+    environment,
+  )
+  const { refuseKafkasData } = await import('@trimaran/config/data-directory')
+  refuseKafkasData(config.dataDirectory)
+  const directories = [config.dataDirectory, config.metadataDirectory]
+  const isRoot = process.getuid?.() === 0
+  const jvmStore = config.jvmTrustStore?.get('ssl.truststore.location')
+  const stores = new Map(config.properties)
+  if (jvmStore !== undefined) stores.set(jvmStore.key, jvmStore.value)
+  const ofStores = isRoot ? await keepingStores(stores, () => stopBeingRoot(directories)) : []
+  requireRights(directories)
+  runFirstScripts(environment, config.dataDirectory)
+  if (args.some(arg => daemon.test(arg))) {
+    const { runScript } = await import('@trimaran/kafka-scripts/run')
+    process.env['LOG_DIR'] ??= join(tmpdir(), 'logs')
+    return runScript('kafka-server-start.sh', args)
+  }
+  const notice = {
+    level: 'info',
+    phrase: 'container prepared',
+    fields: { settings, dataDirectory: config.dataDirectory, uid: process.getuid?.() },
+  } as const
+  const { runConfiguredNode } = await import('@trimaran/server/run-node')
+  const { consoleConfigOf } = await import('@trimaran/config/console-config')
+  const hasConsole = consoleConfigOf(config) !== null
+  await runConfiguredNode(
+    {
+      ...config,
+      notices: [notice, ...(translated?.notices ?? []), ...ofStores, ...config.notices],
+    },
+    {
+      startedBy: 'container',
+      onHttp: address => writeHealthAddress(address, hasConsole ? config.dataDirectory : ''),
+      onStarted(node) {
+        announce(node, null)
+        void announceServing(node)
+      },
+    },
+  )
+  return 0
+}
+
+interface Arguments {
+  readonly configFile: string | null
+  readonly overrides: Readonly<Record<string, string>>
+  readonly defaults?: Readonly<Record<string, string>>
+}
+
+/** Reads the options of `trimaran start` and those of `kafka-server-start`, which takes the file without an option. */
+function readArguments(args: readonly string[]): Arguments {
+  try {
+    const { values, positionals } = parseArgs({
+      args: args.filter(arg => arg !== forJvm && !daemon.test(arg)),
+      allowPositionals: true,
+      options: {
+        config: { type: 'string', short: 'c' },
+        override: { type: 'string', short: 'o', multiple: true },
+      },
+    })
+    const configFile = values.config ?? positionals[0] ?? null
+    return { configFile, overrides: Object.fromEntries(parseOverrides(values.override ?? [])) }
+  } catch (error) {
+    throw new UsageError((error as Error).message)
+  }
+}
+
+/** Returns the configuration, and the file that it is from. */
+export async function configure(
+  { configFile, overrides, defaults }: Arguments,
+  environment: Variables,
+): Promise<{ readonly config: ServerConfig; readonly settings: string }> {
+  const [{ loadConfig }, { parseServerProperties }, { readConfigFile }] = await Promise.all([
+    import('@trimaran/config/server-config'),
+    import('@trimaran/config/properties-file'),
+    import('@trimaran/server/run-node'),
+  ])
+  const place = configFile === null ? mountedSettings() : { file: configFile, isAbove: false }
+  const file = place === null ? '' : readConfigFile(place.file)
+  const config = loadConfig({
+    defaults: {
+      'http.listener': httpDefault,
+      'log.dirs': dataDirectory(readMountPoints()),
+      ...defaults,
+    },
+    environment,
+    constrainedBytes: process.constrainedMemory(),
+    ...(place?.isAbove === true
+      ? { overrides: { ...Object.fromEntries(parseServerProperties(file)), ...overrides } }
+      : { file, overrides }),
+  })
+  const { httpListener } = config
+  const isSpare =
+    httpListener?.isSpare ?? `${httpListener?.host}:${httpListener?.port}` === httpDefault
+  return {
+    config:
+      httpListener === null ? config : { ...config, httpListener: { ...httpListener, isSpare } },
+    settings: place?.file ?? 'environment',
+  }
+}

@@ -1,0 +1,117 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { loadConfig } from '@trimaran/config/server-config'
+import { expect, onTestFinished, test } from 'vitest'
+import { findBitnamiJaasFile } from '../src/image/environment.ts'
+import { dataDirectory } from '../src/image/places.ts'
+import { redpandaArgumentsOf, translateRedpanda } from '../src/image/redpanda.ts'
+
+function rootWith(files: Record<string, string> = {}): string {
+  const root = mkdtempSync(join(tmpdir(), 'trimaran-image-'))
+  onTestFinished(() => rmSync(root, { recursive: true }))
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(root, path)), { recursive: true })
+    writeFileSync(join(root, path), text)
+  }
+  return root
+}
+
+test.each(['opt/bitnami/kafka/config', 'bitnami/kafka/config', 'opt/bitnami/kafka/conf'])(
+  'a JAAS file in /%s is read unless KAFKA_OPTS names another',
+  directory => {
+    const jaas = user =>
+      `KafkaServer { org.apache.kafka.common.security.plain.PlainLoginModule required user_${user}="x"; };`
+    const root = rootWith({
+      [`${directory}/kafka_jaas.conf`]: jaas('mounted'),
+      other: jaas('named'),
+    })
+    const usersWith = own => {
+      const environment = { KAFKA_CFG_LISTENERS: 'SASL_PLAINTEXT://:9092', ...own }
+      findBitnamiJaasFile(environment, root)
+      return [
+        ...loadConfig({ environment }).sasl.get('SASL_PLAINTEXT').mechanisms[0].passwords.keys(),
+      ]
+    }
+    expect(usersWith({ KAFKA_OPTS: '-Xmx1g' })).toEqual(['mounted'])
+    expect(
+      usersWith({
+        KAFKA_OPTS: `-Djava.security.auth.login.config=${root}/other`,
+        KAFKA_CFG_SASL_ENABLED_MECHANISMS: 'PLAIN',
+      }),
+    ).toEqual(['named'])
+  },
+)
+
+const translate = (options: string, environment = {}, files = {}) =>
+  translateRedpanda(
+    redpandaArgumentsOf(['redpanda', 'start', options]),
+    environment,
+    rootWith(files),
+  )
+
+test('only the start command of Redpanda is recognized', () => {
+  expect(redpandaArgumentsOf(['/usr/bin/rpk', 'redpanda start', '--smp 1'])).toEqual(['--smp', '1'])
+  for (const command of [[], ['start'], ['rpk', 'topic', 'list'], ['sh', '-c', 'redpanda start']])
+    expect(redpandaArgumentsOf(command)).toBeNull()
+})
+
+test('redpanda start sets listeners and broker settings, and warns about other options', () => {
+  const command = translate(`--kafka-addr internal://0.0.0.0 --kafka-addr=external://[::1]:9093
+    --advertise-kafka-addr internal://auth-broker:9092,external://localhost:19092 --overprovisioned
+    --rpc-addr auth-broker:33146 --seeds auth-broker:33146 --node-id 0 --schema-registry-addr :8081
+    --set redpanda.log_retention_ms=-1 --set=redpanda.enable_sasl=false`)
+  const config = loadConfig(command)
+  expect(config).toMatchObject({
+    nodeId: 0,
+    listeners: [
+      { name: 'INTERNAL', port: 9092 },
+      { name: 'EXTERNAL', host: '::1', port: 9093 },
+    ],
+    advertised: [
+      { host: 'auth-broker', port: 9092 },
+      { host: 'localhost', port: 19_092 },
+    ],
+    nodeListener: { host: '127.0.0.1', port: 33_146 },
+  })
+  expect(config.properties.get('log.retention.ms')).toBe('-1')
+  expect(command.notices[0].fields.options).toEqual([
+    '--overprovisioned',
+    '--schema-registry-addr',
+    'enable_sasl',
+  ])
+})
+
+test.each([
+  ['', {}, { port: 9092 }],
+  ['--advertise-kafka-addr broker', {}, { host: 'broker', port: 9092 }],
+  ['', { REDPANDA_KAFKA_ADDRESS: '0.0.0.0:9094' }, { host: '127.0.0.1', port: 9094 }],
+])('redpanda start %s with %j advertises %j', (options, environment, address) => {
+  expect(loadConfig(translate(options, environment)).advertised).toMatchObject([address])
+})
+
+test.each<[string, string, object?, object?]>([
+  ['--set redpanda.enable_sasl=true', 'enable_sasl is a security setting'],
+  ['--set "redpanda.kafka_enable_authorization" true', 'security setting'],
+  ['--set=redpanda.superusers=["secret"]', 'security setting'],
+  ['--set redpanda.kafka_api_tls={enabled: true}', 'security setting'],
+  ['--set redpanda.developer_mode=true,redpanda.enable_sasl=true', 'security setting'],
+  ['--set redpanda.kafka_api=[{authentication_method: sasl}]', 'kafka_api'],
+  ['--set redpanda.kafka_api[0].address=127.0.0.1', 'cannot translate kafka_api'],
+  ['--set redpanda={enable_sasl: true}', 'cannot translate'],
+  ['--kafka-addr in://0.0.0.0:9092|sasl', 'takes [NAME://]HOST[:PORT]'],
+  ['--kafka-addr --smp 1', 'needs an address'],
+  ['--config /my.yaml', 'cannot translate --config'],
+  ['-s other:33145', 'KAFKA_CONTROLLER_QUORUM_VOTERS'],
+  ['', 'RP_BOOTSTRAP_USER', { RP_BOOTSTRAP_USER: 'admin:secret' }],
+  ['', '.bootstrap.yaml', {}, { 'etc/redpanda/.bootstrap.yaml': 'enable_sasl: true' }],
+  ['', 'mount a new volume', {}, { 'var/lib/redpanda/data/redpanda/controller/0_0': '' }],
+])('redpanda start %s is rejected: %s', (options, message, environment = {}, files = {}) => {
+  expect(() => translate(options, environment, files)).toThrow(message)
+  expect(() => translate(options, environment, files)).not.toThrow('secret')
+})
+
+test("data goes to a volume at Redpanda's path", () => {
+  const path = '/var/lib/redpanda/data'
+  expect(dataDirectory(new Set([path]), { hasData: () => false })).toBe(path)
+})

@@ -1,0 +1,247 @@
+import { execFileSync } from 'node:child_process'
+import {
+  chownSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { afterAll, describe, expect, test } from 'vitest'
+import { findBitnamiStores } from '../src/image/certificates.ts'
+import { fillIn } from '../src/image/environment.ts'
+import { findProgram } from '../src/image/other-program.ts'
+import { runCustomScript, runFirstScripts } from '../src/image/init-scripts.ts'
+import { imageOwner, requireRights, takeOver } from '../src/image/owner.ts'
+import { dataDirectory, mountedSettings, readMountPoints } from '../src/image/places.ts'
+import { readEnvironment } from '@trimaran/config/environment'
+import { sampleFiles } from '@trimaran/kafka-scripts/samples'
+
+const scratch = mkdtempSync(join(tmpdir(), 'trimaran-image-'))
+afterAll(() => rmSync(scratch, { recursive: true, force: true }))
+const isRoot = process.getuid?.() === 0
+
+function file(path: string, text: string): string {
+  const full = join(scratch, path)
+  mkdirSync(dirname(full), { recursive: true })
+  writeFileSync(full, text)
+  return full
+}
+
+describe('the data directory', () => {
+  const place = (mounts: readonly string[], withData = ''): string =>
+    dataDirectory(new Set(mounts), { machine: 'box', hasData: path => path === withData })
+
+  test.each([
+    [['/bitnami'], '/bitnami/kafka/data'],
+    [['/bitnami/kafka', '/var/lib/trimaran'], '/bitnami/kafka/data'],
+    [['/var/lib/kafka/data'], '/var/lib/kafka/data'],
+    [['/tmp/kraft-combined-logs'], '/tmp/kraft-combined-logs'],
+    [['/kafka'], '/kafka/data'],
+    [['/kafka/kafka-logs-box'], '/kafka/kafka-logs-box'],
+    [['/var/lib/trimaran'], '/var/lib/trimaran/data'],
+    [[], '/var/lib/trimaran/data'],
+  ])('is where a volume is mounted: %j', (mounts, directory) => {
+    expect(place(mounts)).toBe(directory)
+  })
+
+  test('stays where an earlier release has put it', () => {
+    const own = '/var/lib/trimaran/data'
+    expect(place(['/bitnami/kafka', '/var/lib/trimaran'], own)).toBe(own)
+  })
+
+  test('is found by the list of mounts that Linux has', () => {
+    const list = file(
+      'mountinfo',
+      '22 1 0:20 / / rw - overlay overlay rw\n23 22 8:1 /a /my\\040data rw shared:1 - ext4 /dev/sda1 rw\n',
+    )
+    expect(readMountPoints(list)).toContain('/my data')
+  })
+})
+
+describe('a mounted file of settings', () => {
+  test('is found where each image has it, and the sample beside the scripts is ignored', () => {
+    const root = join(scratch, 'root')
+    expect(mountedSettings(root)).toBe(null)
+    file('root/opt/kafka/config/server.properties', sampleFiles['server.properties'] ?? '')
+    expect(mountedSettings(root)).toBe(null)
+    const bitnami = file('root/bitnami/kafka/config/server.properties', 'node.id=4')
+    expect(mountedSettings(root)).toEqual({ file: bitnami, isAbove: true })
+  })
+
+  test('that is a directory was not there to be mounted', () => {
+    const root = join(scratch, 'mistyped')
+    mkdirSync(join(root, 'mnt/shared/config/server.properties'), { recursive: true })
+    expect(() => mountedSettings(root)).toThrow(/is a directory.*`volumes:`/)
+  })
+})
+
+describe('variables', () => {
+  test('may be what a command prints', () => {
+    const filled = fillIn({
+      PATH: process.env['PATH'],
+      HOSTNAME_COMMAND: 'echo outside',
+      PORT_COMMAND: 'echo 9094',
+      KAFKA_ADVERTISED_LISTENERS: 'IN://:9092,OUT://_{HOSTNAME_COMMAND}:_{PORT_COMMAND}',
+      BROKER_ID_COMMAND: 'echo 7',
+      KAFKA_CONTROLLER_QUORUM_VOTERS_COMMAND: 'echo 7@a:1',
+    })
+    expect(filled).toMatchObject({
+      KAFKA_ADVERTISED_LISTENERS: 'IN://:9092,OUT://outside:9094',
+      KAFKA_BROKER_ID: '7',
+      KAFKA_CONTROLLER_QUORUM_VOTERS: '7@a:1',
+    })
+    expect(filled['KAFKA_ADVERTISED_HOST_NAME']).toBeUndefined()
+    const alone = fillIn({ PATH: process.env['PATH'], HOSTNAME_COMMAND: 'echo outside' })
+    expect(alone['KAFKA_ADVERTISED_HOST_NAME']).toBe('outside')
+  })
+
+  test('whose command prints nothing are named, with what it said', () => {
+    const variables = { PATH: process.env['PATH'], HOSTNAME_COMMAND: 'echo no engine >&2' }
+    expect(() => fillIn(variables)).toThrow('HOSTNAME_COMMAND printed nothing but "no engine"')
+  })
+
+  test('may be in files, as secrets are', () => {
+    const secret = file('secrets/password', 'hidden\n')
+    const filled = fillIn(
+      {
+        KAFKA_KRAFT_CLUSTER_ID_FILE: file('id', 'abc\n'),
+        KAFKA_SSL_KEYSTORE_FILENAME: 'store.jks',
+        KAFKA_SSL_KEYSTORE_CREDENTIALS: 'password',
+      },
+      dirname(secret),
+    )
+    expect(filled).toEqual({
+      KAFKA_KRAFT_CLUSTER_ID: 'abc',
+      KAFKA_SSL_KEYSTORE_LOCATION: join(dirname(secret), 'store.jks'),
+      KAFKA_SSL_KEYSTORE_PASSWORD: 'hidden',
+    })
+    expect(() => fillIn({ CLUSTER_ID_FILE: '/nowhere' })).toThrow(/^CLUSTER_ID_FILE.*\/nowhere/)
+  })
+})
+
+test("scripts of the file are run before the node, bitnami's once for each volume", () => {
+  const trace = join(scratch, 'trace')
+  const variables = { PATH: process.env['PATH'], TRACE: trace }
+  runCustomScript({ ...variables, CUSTOM_INIT_SCRIPT: 'echo custom >>$TRACE' })
+  const scripts = dirname(file('init/b.sh', 'echo b >>$TRACE'))
+  file('init/a.sh', 'echo a >>$TRACE')
+  file('init/notes.txt', 'echo notes >>$TRACE')
+  const volume = dirname(file('volume/.keep', ''))
+  runFirstScripts(variables, volume, scripts)
+  file('volume/meta.properties', '')
+  runFirstScripts(variables, volume, scripts)
+  expect(readFileSync(trace, 'utf8')).toBe('custom\na\nb\n')
+  expect(() => runCustomScript({ ...variables, CUSTOM_INIT_SCRIPT: 'exit 3' })).toThrow(
+    'CUSTOM_INIT_SCRIPT ended with 3',
+  )
+})
+
+test('a program is found on the path or by its own', () => {
+  expect(findProgram('sh', '/nowhere:/bin')).toBe('/bin/sh')
+  expect(findProgram('/bin/sh')).toBe('/bin/sh')
+  expect(findProgram('no-such-program', '/bin')).toBe(null)
+})
+
+describe.runIf(isRoot)('root gives the data', () => {
+  test('of nobody to the user of the image, and keeps every other owner', () => {
+    const fresh = join(scratch, 'fresh/data')
+    expect(takeOver([fresh])).toEqual(imageOwner)
+    expect(statSync(fresh).uid).toBe(imageOwner.uid)
+    const owned = join(scratch, 'owned')
+    mkdirSync(owned)
+    chownSync(owned, 1234, 1235)
+    expect(takeOver([join(owned, 'data')])).toEqual({ uid: 1234, gid: 1235 })
+    expect(existsSync(join(owned, 'data'))).toBe(false)
+  })
+
+  test('that a node has stored as root to the same user, file by file', () => {
+    const stored = file('stored/t-0/0.log', 'records')
+    file('stored/meta.properties', 'version=1')
+    takeOver([join(scratch, 'stored')])
+    expect(statSync(stored).uid).toBe(imageOwner.uid)
+  })
+})
+
+test.each([
+  ['EACCES', true, /^user \d+ cannot write to .* set `fsGroup: 1001`/],
+  ['EACCES', false, /^user \d+ cannot write to .* leave `user:` out/],
+  ['EROFS', false, /data is read-only here; mount a volume/],
+])('without the right to write (%s, in a pod: %s), a node says what to do', (code, isPod, says) => {
+  // Tests may run as root, which may write everywhere. So this is what the system answers to another user.
+  const refuse = () => {
+    throw Object.assign(new Error(code), { code })
+  }
+  expect(() => requireRights([join(scratch, 'data')], refuse, isPod)).toThrow(says)
+})
+
+describe('stores for TLS', () => {
+  function keysOf(directory, variables) {
+    findBitnamiStores(variables, (_name, path) => readFileSync(path, 'utf8'), [
+      join(scratch, directory),
+    ])
+    return Object.fromEntries(readEnvironment(variables).properties)
+  }
+
+  test("are found where Bitnami's image has them, and then clients need certificates", () => {
+    const [keys, trusted] = ['key', 'trust'].map(kind =>
+      file(`jks/certs/kafka.${kind}store.jks`, ''),
+    )
+    expect(
+      keysOf('jks', { KAFKA_CERTIFICATE_PASSWORD: 'a;b', KAFKA_TLS_OUT_CLIENT_AUTH: 'none' }),
+    ).toEqual({
+      'ssl.keystore.location': keys,
+      'ssl.truststore.location': trusted,
+      'ssl.client.auth': 'required',
+      'listener.name.out.ssl.client.auth': 'none',
+      'ssl.key.password': 'a;b',
+      'ssl.keystore.password': 'a;b',
+      'ssl.truststore.password': 'a;b',
+    })
+    file('jks/server.properties', '')
+    expect([keysOf('jks', {}), keysOf('nowhere', {})]).toEqual([{}, {}])
+  })
+
+  test("may be Bitnami's three PEM files", () => {
+    file('pem/certs/kafka.keystore.key', 'key')
+    file('pem/certs/kafka.keystore.pem', 'chain')
+    const trusted = file('pem/certs/ca.crt', '')
+    const variables = {
+      KAFKA_TLS_TYPE: 'pem',
+      KAFKA_TLS_CLIENT_AUTH: 'none',
+      KAFKA_TLS_TRUSTSTORE_FILE: 'ca.crt',
+      KAFKA_CERTIFICATE_PASSWORD: 'x',
+    }
+    expect(keysOf('pem', variables)).toEqual({
+      'ssl.keystore.location': '',
+      'ssl.keystore.key': 'key',
+      'ssl.keystore.certificate.chain': 'chain',
+      'ssl.truststore.location': trusted,
+      'ssl.client.auth': 'none',
+      'ssl.key.password': 'x',
+    })
+  })
+
+  test('keep their location if the name beside it is not among the secrets', () => {
+    const located = { KAFKA_SSL_KEYSTORE_LOCATION: '/certs/store.jks' }
+    expect(fillIn({ ...located, KAFKA_SSL_KEYSTORE_FILENAME: 'store.jks' }, scratch)).toEqual(
+      located,
+    )
+  })
+
+  test.runIf(isRoot)('that only root may read still serve a node that is no longer root', () => {
+    const path = file('own/store.pem', 'bytes')
+    const program = `
+      import { keepingStores } from '${new URL('../src/image/certificates.ts', import.meta.url)}'
+      import { readStoreFile } from '${new URL('../../security/src/store-files.ts', import.meta.url)}'
+      const [notice] = await keepingStores(new Map([['ssl.keystore.location', '${path}']]), () => process.setuid(1001))
+      console.log(notice.fields.files.length, String(await readStoreFile({ key: '', value: '${path}' })))`
+    expect(
+      execFileSync(process.execPath, ['--input-type=module', '-e', program], { encoding: 'utf8' }),
+    ).toMatch(/1.* bytes/)
+  })
+})

@@ -1,0 +1,116 @@
+/** The rule for acknowledged records that were lost recently. */
+import { overlap } from '../causes.ts'
+import { summed } from '../incidents.ts'
+import { concerns } from '@trimaran/journal/partition-ranges'
+import type { StoryEvent } from '../story.ts'
+import type { Situation } from '../view.ts'
+import { counted, partitionCount, partitions } from '../words.ts'
+import type { Find } from './finding.ts'
+import { problemsOf, topicsOf } from './replicas.ts'
+
+/** A loss is a single event, so it stays in the verdict long enough for an operator to see it. */
+export const lossReportedForMs = 3_600_000
+/** A folder is quarantined just before its event, and the clocks of nodes differ. */
+const clockSlackMs = 2000
+
+const lastTimeOf = ({ time, lastTime }: StoryEvent): number => lastTime ?? time
+
+/** Records that a deposed leader had acknowledged with `acks=1`, and has truncated. */
+const uncommittedCountOf = (event: StoryEvent): number =>
+  event.kind === 'log.truncated' ? (event.facts.acknowledgedRecords ?? 0) : 0
+
+const isCommittedLoss = ({ kind, cost }: StoryEvent): boolean =>
+  kind === 'records.lost' ||
+  kind === 'replica.salvaged' ||
+  (kind !== 'segments.deleted' && (cost.lostRecords ?? 0) > 0)
+
+export const isLossEvent = (event: StoryEvent): boolean =>
+  isCommittedLoss(event) || uncommittedCountOf(event) > 0
+
+/** Only the leader reports the loss of deleted segments, but it takes a deletion on each replica. */
+function deletionsBehind(loss: StoryEvent | undefined, { story }: Situation): StoryEvent[] {
+  if (loss?.kind !== 'replica.salvaged' || loss.facts.reason !== 'missing') return []
+  const deletions = story.events.filter(
+    each =>
+      each.kind === 'replica.damaged' &&
+      each.facts.reason === 'missingStart' &&
+      each.node !== loss.node &&
+      each.time <= lastTimeOf(loss) + clockSlackMs &&
+      each.time > loss.time - lossReportedForMs &&
+      overlap(each.about, { topics: loss.about.topics ?? [] }),
+  )
+  return [...new Map(deletions.map(each => [each.node, each])).values()]
+}
+
+/** Returns the recent losses, except those that `trimaran strays restore` has undone. */
+function lossesOf(situation: Situation): StoryEvent[] {
+  const restored = problemsOf(situation, 'restored')
+  const outstanding = { topics: topicsOf(problemsOf(situation, 'quarantined')) }
+  const isRestored = (loss: StoryEvent): boolean => {
+    // Corrupt and missing records are in no stray folder.
+    if (loss.kind === 'replica.salvaged' || overlap(loss.about, outstanding)) return false
+    const folders = restored.filter(
+      ({ topic, partition, timeMs }) =>
+        timeMs >= loss.time - clockSlackMs && concerns(loss.about, topic, partition),
+    )
+    return (
+      folders.some(({ timeMs }) => timeMs >= lastTimeOf(loss) - clockSlackMs) &&
+      partitionCount(topicsOf(folders)) >= partitionCount(loss.about.topics)
+    )
+  }
+  return situation.story.events.filter(
+    each =>
+      isLossEvent(each) &&
+      situation.nowMs - lastTimeOf(each) < lossReportedForMs &&
+      !isRestored(each),
+  )
+}
+
+export const recordsLost: Find = (situation, remedies) => {
+  const all = lossesOf(situation)
+  if (all.length === 0) return null
+  const heading = { rule: 'recordsLost', severity: 'bad', label: 'Records lost' } as const
+  const losses = all.filter(isCommittedLoss)
+  if (losses.length === 0) {
+    const count = all.reduce((sum, each) => sum + uncommittedCountOf(each), 0)
+    return {
+      ...heading,
+      sentence: `${partitions(summed(all).about.topics)} lost up to ${counted(count, 'record')} acknowledged with acks=1.`,
+      symptoms: all.toReversed(),
+      note: 'The leader was replaced before it had replicated them. acks=all prevents this.',
+      remedies: [
+        {
+          text: 'The former leader keeps them in a stray folder for up to a week. Preview a restore.',
+          command: remedies.restoreStrays('--all', '--dry-run'),
+        },
+      ],
+    }
+  }
+  // Each replica of a partition cuts the same records.
+  const counts = Map.groupBy(losses, ({ about }) => JSON.stringify(about.topics))
+  const count = [...counts.values()].reduce(
+    (sum, same) => sum + Math.max(...same.map(({ cost }) => cost.lostRecords ?? 0)),
+    0,
+  )
+  const reasons = new Set(
+    losses.map(each => (each.kind === 'records.lost' ? each.facts.reason : each.kind)),
+  )
+  const isUnclean = reasons.has('uncleanElection')
+  const how = isUnclean ? ' in an unclean election' : reasons.has('diskLost') ? ' with a disk' : ''
+  const where = partitions(summed(losses).about.topics)
+  const text = 'A replica that had them quarantines them when it returns. Restore them from there.'
+  return {
+    ...heading,
+    sentence:
+      count > 0
+        ? `${where} lost ${counted(count, 'committed record')}${how}.`
+        : `${where} may have lost committed records${how}.`,
+    symptoms: losses.toReversed().toSpliced(1, 0, ...deletionsBehind(losses.at(-1), situation)),
+    remedies: [
+      ...(isUnclean && count === 0 ? situation.away.flatMap(node => remedies.forAway(node)) : []),
+      ...(isUnclean || reasons.has('log.truncated')
+        ? [{ text, command: remedies.restoreStrays() }]
+        : []),
+    ],
+  }
+}

@@ -1,0 +1,20 @@
+/** The part of the verdict that `cluster status` and `explain()` report. */
+import type { HealthSnapshot } from './health-snapshot.ts'
+import type { Story } from './story.ts'
+import { verdictOf, type Verdict } from './verdict.ts'
+
+export type Health = Pick<
+  Verdict,
+  'status' | 'rule' | 'sentence' | 'why' | 'risk' | 'conditions' | 'unchecked'
+>
+
+export function healthOf(
+  snapshot: HealthSnapshot,
+  story: Story,
+  includesTopic: (topic: string) => boolean = () => true,
+): Health {
+  const topics = snapshot.topics.filter(({ name }) => includesTopic(name))
+  const verdict = verdictOf({ ...snapshot, topics }, story)
+  const { status, rule, sentence, why, risk, conditions, unchecked } = verdict
+  return { status, rule, sentence, why, risk, conditions, unchecked }
+}

@@ -1,0 +1,229 @@
+/** An incident is an event without a known cause, and the tree of all that followed from it. */
+import type { ClusterEvent, EventId, NodeId, TopicPartitions } from '@trimaran/common'
+import { concerns, rangesOf } from '@trimaran/journal/partition-ranges'
+import { tellingOf, type Severity, type Telling } from './sentences.ts'
+import { storyOf, type Story, type StoryEvent } from './story.ts'
+import { ascending } from './words.ts'
+
+export interface Step extends Telling {
+  readonly event: StoryEvent
+  /** The first cause has depth 0. */
+  readonly depth: number
+  /** The link to its cause is inferred. */
+  readonly isProbable: boolean
+  /** The state that the event began still goes on. */
+  readonly isOngoing: boolean
+  /** So many further effects of the same kind and cause are left out after this one. */
+  readonly omitted: number
+}
+
+export interface Incident {
+  /** The id of its first cause. */
+  readonly id: EventId
+  /** The first step that is bad, or else the first one. Its sentence is the title. */
+  readonly mainId: EventId
+  readonly title: string
+  /** The worst of its steps. */
+  readonly severity: Severity
+  readonly startMs: number
+  readonly lastMs: number
+  readonly isOngoing: boolean
+  /** The nodes that decided or saw its events. */
+  readonly tellers: readonly NodeId[]
+  readonly eventCount: number
+  /** The tree from top to bottom: each step is followed by its effects. */
+  readonly steps: readonly Step[]
+}
+
+/** What a reader asks about. */
+export type Subject =
+  | { readonly topic: string; readonly partition?: number | undefined }
+  | { readonly node: NodeId }
+  | { readonly group: string }
+
+export interface Selection {
+  /** Only events about this are shown, each with its causes. */
+  readonly about?: Subject | undefined
+  /** Only incidents that went on at this time or later are shown. */
+  readonly sinceMs?: number | undefined
+  /** Only the incident of this event is shown. */
+  readonly event?: EventId | undefined
+}
+
+export function isAbout({ about }: StoryEvent, subject: Subject): boolean {
+  if ('topic' in subject) return concerns(about, subject.topic, subject.partition)
+  return 'node' in subject
+    ? about.nodes?.includes(subject.node) === true
+    : about.group === subject.group
+}
+
+export const severities: readonly Severity[] = ['good', 'plain', 'warn', 'bad']
+
+/** An event has at most so many effects of one kind in a tree, and a tree so many steps. */
+const alikeMax = 4
+const stepsMax = 200
+
+/** Returns the incidents in the order of their beginnings. */
+export function incidentsOf(
+  events: Story | Iterable<ClusterEvent>,
+  { about, sinceMs = -Infinity, event: wanted }: Selection = {},
+): Incident[] {
+  const story = storyOf(events)
+  const shown = about === undefined ? story.events : withCauses(story, about)
+  const rootOf = new Map<EventId, EventId>()
+  for (const { id, cause } of shown) rootOf.set(id, rootOf.get(cause ?? '') ?? id)
+  const ongoing = new Set(story.conditions.open.map(({ event }) => event.id))
+  const kept = new Set(story.chainOf(wanted ?? '').map(({ id }) => id))
+  return [...Map.groupBy(shown, ({ id }) => rootOf.get(id) ?? id)]
+    .filter(([id, members]) =>
+      wanted === undefined
+        ? members.some(each => (each.lastTime ?? each.time) >= sinceMs || ongoing.has(each.id))
+        : kept.has(id),
+    )
+    .map(([, members]) => incidentOf(members, ongoing, kept))
+    .sort((a, b) => a.startMs - b.startMs)
+}
+
+function withCauses(story: Story, subject: Subject): StoryEvent[] {
+  const kept = new Set<EventId | null>()
+  for (const event of story.events.toReversed()) {
+    if (kept.has(event.id) || isAbout(event, subject)) kept.add(event.id).add(event.cause)
+  }
+  return story.events.filter(({ id }) => kept.has(id)).map(event => narrowed(event, subject))
+}
+
+/** A reader who asks about a topic sees only its partitions in an event. */
+function narrowed(event: StoryEvent, subject: Subject): StoryEvent {
+  if (!('topic' in subject) || !isAbout(event, subject) || !/^(partition|isr)\./.test(event.kind))
+    return event
+  const { topic, partition } = subject
+  const topics: readonly TopicPartitions[] =
+    partition === undefined
+      ? (event.about.topics ?? []).filter(({ name }) => name === topic)
+      : [{ name: topic, partitions: [[partition, partition]] }]
+  return { ...event, about: { ...event.about, topics } }
+}
+
+function incidentOf(
+  members: readonly StoryEvent[],
+  ongoing: ReadonlySet<EventId>,
+  kept: ReadonlySet<EventId>,
+): Incident {
+  const root = members[0] as StoryEvent
+  const effects = Map.groupBy(members.slice(1), ({ cause }) => cause)
+  const steps: Step[] = []
+  const waiting = [{ events: [root], depth: 0, omitted: 0 }]
+  for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
+    const { events, depth, omitted } = next
+    if (steps.length >= stepsMax && !events.some(({ id }) => kept.has(id))) continue
+    const isOngoing = events.some(({ id }) => ongoing.has(id))
+    steps.push({ ...stepOf(summed(events), depth, isOngoing), omitted })
+    const rows = rowsOf(
+      events.flatMap(({ id }) => effects.get(id) ?? []),
+      kept,
+    )
+    for (const row of rows.reverse()) waiting.push({ ...row, depth: depth + 1 })
+  }
+  const main = (steps.find(({ severity }) => severity === 'bad') ?? steps[0]) as Step
+  const worst = Math.max(...steps.map(({ severity }) => severities.indexOf(severity)))
+  return {
+    id: root.id,
+    mainId: main.event.id,
+    title: main.sentence,
+    severity: severities[worst] ?? 'plain',
+    startMs: root.time,
+    lastMs: members.reduce((last, each) => Math.max(last, each.lastTime ?? each.time), root.time),
+    isOngoing: members.some(({ id }) => ongoing.has(id)),
+    tellers: ascending(
+      members.flatMap(each => (each.kind === 'node.away' ? each.facts.seenBy : each.node)),
+    ),
+    eventCount: members.length,
+    steps,
+  }
+}
+
+export const stepOf = (event: StoryEvent, depth: number, isOngoing: boolean): Step => ({
+  ...tellingOf(event),
+  event,
+  depth,
+  isProbable: depth > 0 && event.certainty === 'probable',
+  isOngoing,
+  omitted: 0,
+})
+
+/** Returns what the effects that make one row have in common. Each leader, or each node, tells those by itself. */
+function rowKeyOf(event: StoryEvent): string {
+  switch (event.kind) {
+    case 'writes.refused':
+      return JSON.stringify([event.kind, event.facts])
+    case 'writes.resumed':
+      return event.facts.reason === 'leaderMoved' ? event.id : event.kind
+    case 'isr.expanded':
+      return `${event.kind} ${event.facts.added.join()}`
+    case 'isr.shrunk':
+      return `${event.kind} ${event.facts.removed.join()} ${event.facts.inSync}`
+    case 'replica.failing':
+      return `${event.kind} ${event.about.nodes?.join()} ${event.facts.reason}`
+    case 'quorum.lost':
+      return event.kind
+    default:
+      return event.id
+  }
+}
+
+/** Effects that are further apart are not of one moment. */
+const rowSpanMs = 60_000
+
+function rowsOf(effects: readonly StoryEvent[], kept: ReadonlySet<EventId>) {
+  const rows: { events: StoryEvent[]; omitted: number }[] = []
+  const byKey = new Map<string, StoryEvent[]>()
+  const byKind = new Map<string, typeof rows>()
+  for (const event of effects) {
+    const key = rowKeyOf(event)
+    const same = byKey.get(key)
+    if (same !== undefined && event.time - (same[0]?.time ?? 0) < rowSpanMs) {
+      if (kept.has(event.id)) same.unshift(event)
+      else same.push(event)
+      continue
+    }
+    const row = { events: [event], omitted: 0 }
+    const alike = byKind.get(event.kind) ?? []
+    const last = alike.at(-1)
+    if (last !== undefined && alike.length >= alikeMax && !kept.has(event.id)) {
+      last.omitted++
+      continue
+    }
+    byKey.set(key, row.events)
+    byKind.set(event.kind, [...alike, row])
+    rows.push(row)
+  }
+  return rows
+}
+
+/** Returns the first event, with the partitions and the refusals of all. */
+export function summed(events: readonly StoryEvent[]): StoryEvent {
+  const first = events[0] as StoryEvent
+  if (events.length === 1 || first.about.topics === undefined) return first
+  const topics = unionOf(events.flatMap(({ about }) => about.topics ?? []))
+  const refusedRequests = events.reduce((sum, { cost }) => sum + (cost.refusedRequests ?? 0), 0)
+  return {
+    ...first,
+    about: { ...first.about, topics },
+    cost: { ...first.cost, ...(refusedRequests > 0 && { refusedRequests }) },
+  }
+}
+
+export const unionOf = (topics: readonly TopicPartitions[]): TopicPartitions[] =>
+  Array.from(
+    Map.groupBy(topics, ({ name }) => name),
+    ([name, parts]) => ({
+      name,
+      partitions: rangesOf(
+        parts
+          .flatMap(({ partitions = [] }) => partitions)
+          .flatMap(([first, last]) =>
+            Array.from({ length: last - first + 1 }, (_, at) => first + at),
+          ),
+      ),
+    }),
+  )

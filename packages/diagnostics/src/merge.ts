@@ -1,0 +1,53 @@
+/** Makes one list of what several nodes tell. */
+import type { ClusterEvent, EventId } from '@trimaran/common'
+import { lastTimeOf, offsetOf } from '@trimaran/journal/file-format'
+
+interface Linked {
+  readonly id: EventId
+  readonly cause: EventId | null
+}
+
+/** The metadata log is one sequence, and so are the events of each process. */
+function placeOf(id: EventId): readonly [sequence: string, major: number, minor: number] {
+  const dot = id.lastIndexOf('.')
+  const offset = offsetOf(id)
+  return [offset === null ? id.slice(0, dot) : 'm', offset ?? 0, Number(id.slice(dot + 1))]
+}
+
+/**
+ * Keeps the newest form of each event. Clocks differ and jump, so the order within a sequence and that of cause and
+ * effect count before the time.
+ */
+export function merged(events: Iterable<ClusterEvent>): ClusterEvent[] {
+  const newest = new Map<EventId, ClusterEvent>()
+  for (const event of events) {
+    const other = newest.get(event.id)
+    if (other === undefined || lastTimeOf(event) >= lastTimeOf(other)) newest.set(event.id, event)
+  }
+  const byTime = Array.from(newest.values(), event => ({ event, place: placeOf(event.id) })).sort(
+    (a, b) => a.event.time - b.event.time || (a.event.id < b.event.id ? -1 : 1),
+  )
+  // Each sequence keeps the places that its times give it, and fills them in its own order.
+  const sequences = Map.groupBy(byTime, ({ place }) => place[0])
+  for (const members of sequences.values())
+    members.sort((a, b) => b.place[1] - a.place[1] || b.place[2] - a.place[2])
+  return causesFirst(byTime.flatMap(({ place }) => sequences.get(place[0])?.pop()?.event ?? []))
+}
+
+/** Moves each cause in front of its effects. A circle, which only a damaged file has, is cut. */
+export function causesFirst<Event extends Linked>(events: readonly Event[]): Event[] {
+  const waiting = new Map(events.map(event => [event.id, event]))
+  const ordered: Event[] = []
+  for (const { id } of events) {
+    const chain: Event[] = []
+    for (let next = waiting.get(id); next !== undefined; next = waiting.get(next.cause ?? '')) {
+      waiting.delete(next.id)
+      chain.push(next)
+    }
+    const first = chain.at(-1)
+    if (first !== undefined && chain.some(each => each.id === first.cause))
+      chain[chain.length - 1] = { ...first, cause: null }
+    for (const each of chain.reverse()) ordered.push(each)
+  }
+  return ordered
+}

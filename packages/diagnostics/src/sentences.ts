@@ -1,0 +1,53 @@
+/** Events hold facts. This says them in words. */
+import type { StoryEvent } from './absences.ts'
+import { changeTellers } from './descriptions/changes.ts'
+import { clientTellers } from './descriptions/clients.ts'
+import { faultTellers } from './descriptions/faults.ts'
+import { nodeTellers } from './descriptions/nodes.ts'
+import { partitionTellers } from './descriptions/partitions.ts'
+import type { Tellers, Telling, Told } from './descriptions/teller.ts'
+import { named } from './words.ts'
+
+export type { Severity, Telling } from './descriptions/teller.ts'
+
+/** A new kind of event does not compile until it has its sentence. */
+const tellers: Tellers<StoryEvent['kind']> = {
+  ...nodeTellers,
+  ...partitionTellers,
+  ...clientTellers,
+  ...changeTellers,
+  ...faultTellers,
+}
+
+/** Says whether nodes tell events of this kind. */
+export const isKind = (kind: unknown): boolean =>
+  typeof kind === 'string' && Object.hasOwn(tellers, kind) && !/^fault\.|^node\.away$/.test(kind)
+
+export function tellingOf(event: StoryEvent): Telling {
+  const { sentence, detail, severity = 'plain', rule, loss, cost, next } = toldOf(event)
+  const times = (event.count ?? 1) > 1 && !isSummed(event) ? [`${event.count} times`] : []
+  return {
+    sentence,
+    detail: [detail ?? [], times].flat().join(', ') || null,
+    severity,
+    rule: rule ?? null,
+    loss: loss ?? null,
+    cost: cost ?? null,
+    next: next ?? null,
+  }
+}
+
+const isSummed = ({ kind }: StoryEvent): boolean =>
+  kind === 'writes.refused' || kind === 'segments.deleted' || kind === 'share.archived'
+
+/** A later release adds kinds and reasons, and a file may have been edited. Such an event is told by its kind. */
+function toldOf(event: StoryEvent): Told {
+  const plain = { sentence: `Node ${event.node} tells of ${named(event.kind)}` }
+  if (!Object.hasOwn(tellers, event.kind)) return plain
+  try {
+    return (tellers[event.kind] as (event: StoryEvent) => Told)(event)
+  } catch (error) {
+    if (error instanceof TypeError) return plain
+    throw error
+  }
+}

@@ -1,0 +1,311 @@
+/** The first sentence: what clients feel, then why, then what is safe, and what ends it. */
+import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
+import { subjectOf, type Absence } from './absences.ts'
+import { offsetOf } from '@trimaran/journal/file-format'
+import { findingsOf, statusOf, type HealthStatus } from './findings.ts'
+import { rackRiskOf, riskOf, type Finding, type Rule } from './findings/finding.ts'
+import { uncheckedOf } from './findings/unchecked.ts'
+import type { HealthSnapshot } from './health-snapshot.ts'
+import { stepOf, summed, type Step } from './incidents.ts'
+import { Remedies, type Remedy, type Setting } from './remedies.ts'
+import { tellingOf, type Severity } from './sentences.ts'
+import { Story, storyOf, type StoryEvent } from './story.ts'
+import { openOf, situationOfEvents, situationOfView, type Situation } from './view.ts'
+import { clause, counted, partitionCount } from './words.ts'
+
+export type { Remedy, Setting } from './remedies.ts'
+
+export interface Verdict {
+  readonly status: HealthStatus
+  /** What could not be checked, and why. */
+  readonly unchecked: readonly string[]
+  /** Every rule that applies, including those that follow from the first. */
+  readonly conditions: readonly Pick<Finding, 'rule' | 'severity' | 'sentence' | 'topics'>[]
+  /** The first rule that applies. With `well` none does, and `status` is healthy or unknown. */
+  readonly rule: Rule | 'well'
+  readonly severity: Severity
+  /** Two or three words for the bar. */
+  readonly label: string
+  readonly sentence: string
+  /** The cause in a sentence or two. It is null if the sentence is its own cause, or none is known. */
+  readonly why: string | null
+  /** That nothing is lost, if the journal shows it. */
+  readonly safe: string | null
+  /** What else clients feel, and what one more failure would stop. */
+  readonly risk: string | null
+  /** The time that the verdict is about, and when its trouble began. */
+  readonly atMs: number
+  readonly sinceMs: number | null
+  /** The way from the first cause to what clients feel. */
+  readonly chain: readonly Step[]
+  /** The incident of the chain. */
+  readonly incidentId: EventId | null
+  readonly remedies: readonly Remedy[]
+  /** What else is wrong, and does not follow from the same causes. */
+  readonly others: readonly Pick<Finding, 'rule' | 'severity' | 'sentence'>[]
+}
+
+/** Judges a running cluster. A cluster without a journal has no events, and gets a verdict without a chain. */
+export const verdictOf = (
+  view: HealthSnapshot,
+  events: Story | Iterable<ClusterEvent>,
+  setting: Setting = {},
+): Verdict => judge(situationOfView(storyOf(events), view), setting)
+
+/** The nodes of a cluster that is stopped as a whole begin to stop within this time. */
+const stopSpanMs = 2000
+
+/** Judges a cluster by its events alone, as it was before its last nodes stopped. */
+export function lastVerdictOf(
+  events: readonly ClusterEvent[],
+  setting: Setting = {},
+  paused: readonly NodeId[] = [],
+): Verdict {
+  const lastMs = events.reduce((last, { time, lastTime }) => Math.max(last, lastTime ?? time), 0)
+  const whole = new Story(events, { paused })
+  const untilMs = finalStopOf(events, whole, lastMs)
+  const story = untilMs === null ? whole : new Story(events, { paused, untilMs })
+  return judge(situationOfEvents(story, untilMs ?? lastMs), setting)
+}
+
+/** Returns when the last nodes began to stop together; null if the events end without that. */
+function finalStopOf(events: readonly ClusterEvent[], story: Story, lastMs: number): number | null {
+  const absences = openOf(story, 'away').flatMap(({ event }) =>
+    event.kind === 'node.away' ? [event] : [],
+  )
+  const fenced = new Set(
+    story.events.filter(({ kind }) => kind === 'broker.fenced').map(({ cause }) => cause),
+  )
+  const away = new Set(absences.map(({ about }) => about.nodes?.[0]))
+  const isAllAway = events.every(({ id, node }) => offsetOf(id) !== null || away.has(node))
+  // A node whose disk is full may die of its shutdown.
+  const stopping = new Set(
+    events.filter(({ kind }) => kind === 'node.stopping').map(({ id }) => story.find(id)?.id),
+  )
+  const isStop = ({ id, facts }: Absence): boolean =>
+    facts.how === 'shutDown' || (facts.how === 'died' && stopping.has(id))
+  const stops = absences.filter(isStop).map(({ time }) => time)
+  const endMs = isAllAway && stops.length > 0 ? Math.max(...stops) : lastMs
+  // Nodes that are killed together see each other go, and no quorum is left to fence them.
+  const wave = absences.filter(
+    each =>
+      each.time > endMs - stopSpanMs &&
+      (isStop(each)
+        ? isAllAway
+        : each.facts.how === 'killed' && !fenced.has(each.id) && !isMissed(story, each.time)),
+  )
+  return wave.length === 0 ? null : Math.min(...wave.map(({ time }) => time))
+}
+
+/** Says whether a node has lived long enough after this time to miss the quorum. */
+const isMissed = (story: Story, timeMs: number): boolean =>
+  openOf(story, 'noQuorum').some(({ event }) => event.time >= timeMs)
+
+/** These follow from a node that is away, and say nothing new after a worse finding. */
+const implied: ReadonlySet<Rule> = new Set(['fragile', 'unanswered'])
+const outages: ReadonlySet<Rule> = new Set(['noQuorum', 'diskHung', 'offline', 'writesRefused'])
+
+function judge(situation: Situation, setting: Setting): Verdict {
+  const { story, nowMs } = situation
+  const findings = findingsOf(situation, new Remedies(situation, setting))
+  const unchecked = uncheckedOf(situation)
+  const status = statusOf(findings, unchecked.length === 0)
+  const [finding, ...others] = findings
+  if (finding === undefined) return withoutFindings(situation, status, unchecked)
+  const symptoms = finding.symptoms.flatMap(({ id }) => story.find(id) ?? [])
+  const chain = chainTo(symptoms, story)
+  const absence = chain.find(({ event }) => event.kind === 'node.away')?.event
+  const beginning = finding.rule === 'writesRefused' ? symptoms[0] : (absence ?? symptoms[0])
+  const isKnown = finding.rule !== 'cutOff'
+  // A fresh loss outranks an outage, but the operator has to end the outage first.
+  const outage =
+    finding.rule === 'recordsLost' ? others.find(({ rule }) => outages.has(rule)) : null
+  const seen = new Set<string>()
+  return {
+    status,
+    unchecked,
+    conditions: findings.map(({ rule, severity, sentence, topics = [] }) => ({
+      rule,
+      severity,
+      sentence,
+      topics,
+    })),
+    rule: finding.rule,
+    severity: finding.severity,
+    label: finding.label,
+    sentence: finding.sentence,
+    why: whyOf(finding, symptoms, story),
+    safe: isKnown ? safeOf(situation, finding, chain) : null,
+    risk:
+      [
+        finding.note ?? [],
+        (situation.away.length + situation.behind.length > 0 && riskOf(situation)) || [],
+      ]
+        .flat()
+        .join(' ') || null,
+    atMs: nowMs,
+    sinceMs: untimed.has(finding.rule) ? null : (beginning?.time ?? null),
+    chain,
+    incidentId: chain[0]?.event.id ?? null,
+    remedies: [...(outage?.remedies ?? []), ...finding.remedies]
+      .filter(({ text }) => !seen.has(text) && seen.add(text))
+      .slice(0, remediesMax),
+    others: others
+      .filter(({ rule }) => isKnown && !implied.has(rule))
+      .filter(each => !each.symptoms.some(({ id }) => chain.some(({ event }) => event.id === id)))
+      .map(({ rule, severity, sentence, why }) => ({
+        rule,
+        severity,
+        sentence: rule === 'warning' ? `${sentence} ${why}` : sentence,
+      })),
+  }
+}
+
+const remediesMax = 4
+/** The sentences of these have their time, or are about a moment. */
+const untimed: ReadonlySet<Rule> = new Set([
+  'recordsLost',
+  'hanging',
+  'stuck',
+  'soonFull',
+  'retention',
+])
+
+function withoutFindings(
+  situation: Situation,
+  status: HealthStatus,
+  unchecked: readonly string[],
+): Verdict {
+  const { view, nowMs } = situation
+  const risk = riskOf(situation)
+  const count = view?.nodes.length ?? 0
+  const isAllKnown =
+    view?.quorum != null && view.topics.every(({ minInSync }) => minInSync !== null)
+  const spare = count > 1 && risk === null && isAllKnown ? ' Any one node may fail.' : ''
+  const isHealthy = status === 'healthy'
+  const live = isHealthy
+    ? `All is well.${spare}`
+    : view?.nodes.some(each => each.unchecked === 'unauthorized')
+      ? 'Health is unknown. Nothing that you may see is wrong.'
+      : 'Health is unknown. The checks that could run found no problem.'
+  const risks = [
+    count === 1 ? 'The cluster has one node, which may not fail.' : risk,
+    rackRiskOf(situation),
+  ]
+  const total = (view?.topics ?? []).reduce((sum, { partitions }) => sum + partitions.length, 0)
+  return {
+    status,
+    unchecked,
+    conditions: [],
+    rule: 'well',
+    severity: isHealthy ? 'good' : 'plain',
+    label: isHealthy ? 'All is well' : 'Health unknown',
+    sentence: view === null ? 'The journal shows nothing that was wrong.' : live,
+    why:
+      total === 0
+        ? null
+        : `${counted(total, 'partition')} ${total === 1 ? 'has a leader' : 'have leaders'}, and no replica has fallen behind.`,
+    safe: null,
+    risk: view === null ? null : risks.filter(each => each !== null).join(' ') || null,
+    atMs: nowMs,
+    sinceMs: null,
+    chain: [],
+    incidentId: null,
+    remedies: [],
+    others: [],
+  }
+}
+
+/** The last step stands for all symptoms of its kind and cause. */
+function chainTo(symptoms: readonly StoryEvent[], story: Story): Step[] {
+  const [first] = symptoms
+  if (first === undefined) return []
+  const ongoing = new Set(story.conditions.open.map(({ event }) => event.id))
+  const alike = symptoms.filter(
+    each =>
+      each.kind === first.kind && each.cause === first.cause && each.kind === 'writes.refused',
+  )
+  return story
+    .chainOf(first.id)
+    .map((event, depth) =>
+      stepOf(
+        event.id === first.id && alike.length > 1 ? summed(alike) : event,
+        depth,
+        ongoing.has(event.id),
+      ),
+    )
+}
+
+const causesMax = 3
+
+/** Names the first cause of each symptom. A node that is away is always named, since that is what one sees first. */
+function whyOf(finding: Finding, symptoms: readonly StoryEvent[], story: Story): string | null {
+  const told = new Map<EventId, string>()
+  for (const symptom of symptoms) {
+    if (told.size >= causesMax) break
+    const chain = story.chainOf(symptom.id)
+    // The latest storage fault is the cause, not an earlier warning or the restart that revealed it.
+    const at = Math.max(
+      0,
+      chain.findLastIndex(({ kind }) => kind.startsWith('disk.') || kind === 'replica.damaged'),
+    )
+    const root = chain[at] as StoryEvent
+    const away = chain.findIndex(({ kind }, index) => index >= at && kind === 'node.away')
+    const isDoubted = (from: number, to?: number): boolean =>
+      chain.slice(from + 1, to).some(each => each.certainty === 'probable')
+    const { sentence, detail } = tellingOf(root)
+    const text = root.by === null || detail === null ? sentence : `${sentence} ${detail}`
+    const named = chain[away]
+    const back =
+      named?.kind === 'node.away' && named.facts.backTime !== null
+        ? ` Node ${subjectOf(named)} has since returned.`
+        : ''
+    if (named !== undefined && away > at) {
+      told.set(
+        root.id,
+        `${tellingOf(named).sentence}, ${isDoubted(at, away + 1) ? 'probably ' : ''}because ${clause(text)}.${back}`,
+      )
+    } else if (!(told.has(root.id) && isDoubted(at)) && !saysItself(finding, root, symptom)) {
+      told.set(root.id, `${isDoubted(at) ? `Probably because ${clause(text)}` : text}.${back}`)
+    }
+  }
+  return [...told.values()].join(' ') || (finding.why ?? null)
+}
+
+/** A symptom without a cause is no reason for itself. */
+const saysItself = ({ rule }: Finding, root: StoryEvent, symptom: StoryEvent): boolean =>
+  root.kind.startsWith('disk.')
+    ? rule === 'diskFull' || rule === 'diskHung' || rule === 'slowDisk'
+    : root === symptom &&
+      !['node.away', 'config.changed', 'transaction.hanging', 'replica.damaged'].includes(root.kind)
+
+/** With these rules a reader may fear for records. */
+const feared: ReadonlySet<Rule> = new Set(['writesRefused', 'diskFull', 'slowDisk', 'fragile'])
+
+/**
+ * Only a partition with a leader that was in sync or eligible is sure to have every committed record. Without the
+ * journal of the whole time, nobody knows how the leaders were chosen.
+ */
+function safeOf(
+  { story, view, away, offline, lacksQuorum }: Situation,
+  finding: Finding,
+  chain: readonly Step[],
+): string | null {
+  const [root] = chain
+  if (root === undefined || !feared.has(finding.rule) || lacksQuorum || partitionCount(offline) > 0)
+    return null
+  // Only a fencing shows what has become of the partitions of a node.
+  const isFenced = (node: NodeId): boolean =>
+    story.events.findLast(
+      ({ kind, about }) => /^broker\.(un)?fenced$/.test(kind) && about.nodes?.[0] === node,
+    )?.kind === 'broker.fenced'
+  if (view === null && !away.every(isFenced)) return null
+  const isInDoubt = (event: StoryEvent): boolean =>
+    event.time >= root.event.time &&
+    (['records.lost', 'replica.damaged', 'replica.salvaged'].includes(event.kind) ||
+      (event.kind === 'log.truncated' && (event.cost.lostRecords ?? 0) > 0) ||
+      (event.kind === 'partition.leader' &&
+        event.facts.rule !== 'isr' &&
+        event.facts.rule !== 'elr'))
+  return story.events.some(isInDoubt) ? null : 'No committed record is lost.'
+}

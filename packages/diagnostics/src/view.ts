@@ -1,0 +1,117 @@
+/** The state of a cluster that a verdict is about: as its nodes tell it now, or as its events leave it. */
+import type { NodeId, TopicPartitions } from '@trimaran/common'
+import type { Condition, ConditionKind } from './conditions.ts'
+import type {
+  HealthSnapshot,
+  NodeSnapshot,
+  PartitionSnapshot,
+  TopicSnapshot,
+} from './health-snapshot.ts'
+import { isOffline, isUnderMinIsr, isUnderReplicated } from './partition-health.ts'
+import { rangesOf } from '@trimaran/journal/partition-ranges'
+import type { Story } from './story.ts'
+import { ascending, isInternal } from './words.ts'
+
+/** What the rules of a verdict look at. */
+export interface Situation {
+  readonly story: Story
+  /** This is null if only the events are known. */
+  readonly view: HealthSnapshot | null
+  readonly nowMs: number
+  readonly voters: readonly NodeId[]
+  readonly lacksQuorum: boolean
+  /** The nodes that the cluster does without. */
+  readonly away: readonly NodeId[]
+  readonly offline: readonly TopicPartitions[]
+  readonly refusing: readonly TopicPartitions[]
+  /** The partitions with replicas that are out of sync, and the nodes of those replicas. */
+  readonly short: readonly TopicPartitions[]
+  readonly behind: readonly NodeId[]
+}
+
+export const openOf = ({ conditions }: Story, kind: ConditionKind): Condition[] =>
+  conditions.open.filter(each => each.kind === kind)
+
+export const partitionsWhere = (
+  { topics }: HealthSnapshot,
+  test: (partition: PartitionSnapshot, topic: TopicSnapshot) => boolean,
+): TopicPartitions[] =>
+  topics.flatMap(topic => {
+    const numbers = topic.partitions.filter(each => test(each, topic)).map(each => each.partition)
+    return numbers.length === 0 ? [] : [{ name: topic.name, partitions: rangesOf(numbers) }]
+  })
+
+export function situationOfView(story: Story, view: HealthSnapshot): Situation {
+  const { voters = [], hasLeader = true, missing = [] } = view.quorum ?? {}
+  const missed = new Set(openOf(story, 'away').map(({ node }) => node))
+  const isGone = ({ id, answers }: NodeSnapshot): boolean =>
+    answers !== true && (missed.has(id) || missing.includes(id))
+  const goneVoters = view.nodes.filter(each => voters.includes(each.id) && isGone(each))
+  // A leader that has lost its majority needs some seconds to notice.
+  const lacksQuorum = !hasLeader || (voters.length > 0 && goneVoters.length * 2 >= voters.length)
+  // While there is a controller, it decides which broker is away, and not what this reader can reach.
+  const away = view.nodes
+    .filter(
+      each =>
+        each.isFenced || (each.answers === null ? isGone(each) : lacksQuorum && !each.answers),
+    )
+    .map(({ id }) => id)
+  const full = new Set(view.nodes.filter(each => each.hasFullDisk).map(({ id }) => id))
+  const lacking = ({ replicas, isr }: PartitionSnapshot): NodeId[] =>
+    replicas.filter(id => !isr.includes(id))
+  // The new replicas of a move are not in sync yet, and nothing is wrong with them.
+  const moving = story.conditions.partitionsIn(openOf(story, 'moving'))
+  const moved = new Map(moving.map(({ name, partitions = [] }) => [name, partitions]))
+  const behind = new Set<NodeId>()
+  const short = partitionsWhere(view, (each, { name }) => {
+    if (!isUnderReplicated(each)) return false
+    const isMoving = moved
+      .get(name)
+      ?.some(([from, to]) => from <= each.partition && each.partition <= to)
+    const ids = isMoving === true ? lacking(each).filter(id => away.includes(id)) : lacking(each)
+    for (const id of ids) behind.add(id)
+    return ids.length > 0
+  })
+  return {
+    story,
+    view,
+    nowMs: view.nowMs,
+    voters,
+    lacksQuorum,
+    away,
+    offline: partitionsWhere(view, each => isOffline(each, away)),
+    refusing: partitionsWhere(
+      view,
+      (each, { name, minInSync }) =>
+        isUnderMinIsr(each, minInSync) ||
+        (each.leader >= 0 && !isInternal(name) && each.isr.some(id => full.has(id))),
+    ),
+    short,
+    behind: ascending(behind),
+  }
+}
+
+export function situationOfEvents(story: Story, nowMs: number): Situation {
+  const partitionsIn = (kind: ConditionKind): TopicPartitions[] =>
+    story.conditions.partitionsIn(openOf(story, kind))
+  const away = ascending(openOf(story, 'away').map(({ node }) => node))
+  const told = story.events.findLast(
+    each => each.kind === 'quorum.voters' || each.kind === 'quorum.lost',
+  )
+  const voters = told?.facts.voters ?? []
+  const left = voters.filter(id => !away.includes(id))
+  const leaderless = new Set(openOf(story, 'noQuorum').map(({ node }) => node))
+  return {
+    story,
+    view: null,
+    nowMs,
+    voters,
+    lacksQuorum:
+      voters.length > 0 && left.filter(id => !leaderless.has(id)).length * 2 <= voters.length,
+    away,
+    offline: partitionsIn('offline'),
+    refusing: partitionsIn('refused'),
+    short: partitionsIn('outOfSync'),
+    behind: ascending(openOf(story, 'outOfSync').map(({ node }) => node)),
+  }
+}

@@ -1,0 +1,129 @@
+/** Numbers, durations and names as sentences write them. */
+import type { NodeId, PartitionRange, TopicPartitions } from '@trimaran/common'
+import { printable } from '@trimaran/common/printable'
+import { figure } from '@trimaran/common/tool'
+import { countOf } from '@trimaran/journal/partition-ranges'
+
+export { figure }
+
+export const counted = (value: number, one: string, many = `${one}s`): string =>
+  `${figure(value)} ${value === 1 ? one : many}`
+
+export const listed = (items: readonly (string | number)[], word = 'and'): string =>
+  items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} ${word} ${items.at(-1)}`
+
+/** Lists the first items, and counts the others. */
+export const someOf = (items: readonly (string | number)[], max = 3): string =>
+  listed(
+    items.length > max ? [...items.slice(0, max), `${figure(items.length - max)} more`] : items,
+  )
+
+export const ascending = (ids: Iterable<number>): number[] =>
+  [...new Set(ids)].sort((a, b) => a - b)
+
+export function nodes(ids: readonly NodeId[], word = 'and'): string {
+  if (ids.length === 0) return 'no node'
+  return `${ids.length === 1 || word === 'or' ? 'node' : 'nodes'} ${listed(ascending(ids), word)}`
+}
+
+/** A group id may have 32,000 characters. The event keeps the whole name. */
+const nameLengthMax = 64
+
+/** Returns a text of a client for a sentence. */
+export const named = (name: string, lengthMax = nameLengthMax): string =>
+  printable(name.length > lengthMax ? `${name.slice(0, lengthMax - 1).toWellFormed()}…` : name)
+
+/** This is for our own words only: a name keeps its letters. */
+export const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
+
+const ownFirstWord = /^(?:A|An|The|No|Nodes?|Groups?|Topics?|Retention|Transaction) /
+
+/** Turns a sentence into a part of another. */
+export const clause = (sentence: string): string =>
+  sentence.replace(ownFirstWord, word => word.toLowerCase()).replace(/\.$/, '')
+
+/** Writes `52 ms`, `8.2 s`, `3 min 11 s`, `2 h 5 min` or `12 days`. */
+export function duration(ms: number): string {
+  if (ms < 999.5) return `${Math.max(0, Math.round(ms))} ms`
+  if (ms < 9950) return `${Number((ms / 1000).toFixed(1))} s`
+  const seconds = Math.round(ms / 1000)
+  if (seconds < 60) return `${seconds} s`
+  const minutes = Math.floor(seconds / 60)
+  if (minutes < 60) return withRest(`${minutes} min`, seconds % 60, 's')
+  const hours = Math.floor(minutes / 60)
+  return hours < 48 ? withRest(`${hours} h`, minutes % 60, 'min') : `${figure(hours / 24)} days`
+}
+
+const withRest = (large: string, rest: number, unit: string): string =>
+  rest === 0 ? large : `${large} ${rest} ${unit}`
+
+/** Writes only the largest unit, for an estimate. */
+export const roughly = (ms: number): string =>
+  duration(Math.max(1000, Math.round(ms / 1000) * 1000))
+    .split(' ', 2)
+    .join(' ')
+
+const sizeUnits = ['B', 'kB', 'MB', 'GB', 'TB']
+
+/** Writes a size as `1.2 GB`, in units of a thousand, as disks are sold. */
+export function sizeText(bytes: number): string {
+  const power = bytes < 1 ? 0 : Math.min(sizeUnits.length - 1, Math.floor(Math.log10(bytes) / 3))
+  const value = Math.max(0, bytes) / 1000 ** power
+  return `${power === 0 || value >= 100 ? Math.round(value) : Number(value.toFixed(1))} ${sizeUnits[power]}`
+}
+
+export const isInternal = (topic: string): boolean => topic.startsWith('__')
+
+/** Users' topics come before the cluster's own. */
+export const usersFirst = <Topic extends { readonly name: string }>(
+  topics: readonly Topic[],
+): Topic[] => topics.toSorted((a, b) => Number(isInternal(a.name)) - Number(isInternal(b.name)))
+
+export const partitionCount = (topics: readonly TopicPartitions[] = []): number =>
+  topics.reduce((sum, { partitions = [] }) => sum + countOf(partitions), 0)
+
+export const topicNames = (topics: readonly TopicPartitions[] = [], max = 3): string =>
+  topics.length === 0
+    ? 'a topic'
+    : someOf(
+        usersFirst(topics).map(({ name }) => named(name)),
+        max,
+      )
+
+/** Up to so many partitions of one topic are named by their numbers. */
+const numbersMax = 3
+
+const numbersOf = (ranges: readonly PartitionRange[]): number[] =>
+  ranges.flatMap(([first, last]) => Array.from({ length: last - first + 1 }, (_, at) => first + at))
+
+/** Writes `orders-3`, `orders 0 and 1`, `8 partitions of orders` or `35 partitions`. */
+export function partitions(topics: readonly TopicPartitions[] = []): string {
+  const count = partitionCount(topics)
+  const [only] = topics
+  if (count === 0) return topicNames(topics)
+  if (only === undefined || topics.length > 1) return counted(count, 'partition')
+  const name = named(only.name)
+  if (count > numbersMax) return `${counted(count, 'partition')} of ${name}`
+  return `${name}${count === 1 ? '-' : ' '}${listed(numbersOf(only.partitions ?? []))}`
+}
+
+/** Writes `partitions` with the verb that fits their number. */
+export function partitionsThat(
+  topics: readonly TopicPartitions[] | undefined,
+  one: string,
+  many: string,
+): string {
+  const count = partitionCount(topics) || (topics?.length ?? 0)
+  return `${partitions(topics)} ${count > 1 ? many : one}`
+}
+
+/** Writes `clicks (8), orders 1, 4 and 20 more topics`. */
+export function partitionList(topics: readonly TopicPartitions[] = [], max = 6): string {
+  const items = usersFirst(topics).map(({ name, partitions: ranges = [] }) => {
+    const count = countOf(ranges)
+    if (count === 0) return named(name)
+    return `${named(name)} ${count > 4 ? `(${figure(count)})` : numbersOf(ranges).join(', ')}`
+  })
+  const rest = items.length > max ? [counted(items.length - max, 'more topic')] : []
+  return [...items.slice(0, max), ...rest].join(' · ')
+}

@@ -1,0 +1,285 @@
+import { uuidFromBytes } from '@trimaran/common'
+import { expect, test } from 'vitest'
+import {
+  explainLeaderless,
+  explainStatus,
+  leaderlessLines,
+  type KnownCopy,
+  type LeaderlessPartition,
+} from '../src/leaderless.ts'
+import type { PartitionStatus } from '../../server/src/node/node-status.ts'
+
+const ends = (of: Readonly<Record<number, number>>): readonly KnownCopy[] =>
+  Object.entries(of).map(([id, logEndOffset]) => ({
+    nodeId: Number(id),
+    logEndOffset,
+    sizeBytes: logEndOffset * 70,
+  }))
+const sizes = (of: Readonly<Record<number, number>>): readonly KnownCopy[] =>
+  Object.entries(of).map(([id, sizeBytes]) => ({ nodeId: Number(id), sizeBytes }))
+
+const orders = (what: Partial<LeaderlessPartition>): LeaderlessPartition => ({
+  topic: 'orders',
+  partition: 0,
+  replicas: [1, 2, 3],
+  isr: [1],
+  up: [],
+  copies: [],
+  ...what,
+})
+
+interface Case extends Partial<LeaderlessPartition> {
+  readonly it: string
+  readonly state: string
+  /** The text after "orders-0 has no leader". */
+  readonly why: string
+  /** The text after "To go on with", or null if there is nothing to choose. */
+  readonly means: string | null
+}
+
+const cases: readonly Case[] = [
+  {
+    it: 'the only copy is damaged',
+    replicas: [1],
+    lastKnownElr: [1],
+    up: [1],
+    copies: [{ nodeId: 1, sizeBytes: 9000, missingCount: 1200 }],
+    state: 'needsChoice',
+    why: '. Node 1 has lost at least 1,200 offsets to missing or damaged files.',
+    means: 'what is whole on node 1, and without the lost offsets',
+  },
+  {
+    it: 'the last whole replica has lost its files, and another one is down',
+    lastKnownElr: [1],
+    up: [1, 2],
+    copies: [{ nodeId: 1, sizeBytes: 0, missingCount: 1000 }, ...ends({ 2: 900 })],
+    state: 'waitsForAll',
+    why: ': it waits for node 3, which may have more. Node 1 has lost at least 1,000 offsets to missing or damaged files. Node 2 has records up to offset 899.',
+    means: 'what node 2 has, and without what only node 3 may have',
+  },
+  {
+    it: 'the last whole replica is down',
+    up: [2, 3],
+    copies: ends({ 2: 900, 3: 0 }),
+    state: 'waitsForWhole',
+    why: ': it waits for node 1, the only one known to have all of its records. Node 2 has records up to offset 899 and node 3 has no records.',
+    means: 'what node 2 has, and without what only node 1 has',
+  },
+  {
+    it: 'the last whole replica is cut off, and tells what it has committed',
+    up: [2],
+    copies: [...ends({ 2: 900 }), { ...ends({ 1: 1000 })[0]!, highWatermark: 990 }],
+    state: 'waitsForWhole',
+    why: ': it waits for node 1, the only one known to have all of its records. Node 2 has records up to offset 899.',
+    means: 'what node 2 has, and without what only node 1 has (at least offsets 900 to 989)',
+  },
+  {
+    it: 'several whole replicas are down, and nothing is known of the last copy',
+    isr: [1],
+    elr: [3],
+    up: [2],
+    state: 'waitsForWhole',
+    why: ': it waits for one of nodes 1 and 3, which have all of its records.',
+    means: 'what node 2 has, and without what only nodes 1 and 3 have',
+  },
+  {
+    it: 'every replica is down',
+    isr: [1, 2, 3],
+    state: 'waitsForWhole',
+    why: ': it waits for one of nodes 1, 2 and 3, which have all of its records.',
+    means: null,
+  },
+  {
+    it: 'a whole replica has just come back',
+    elr: [2],
+    up: [2, 3],
+    state: 'electing',
+    why: ': node 2 has all of its records and will lead in a moment.',
+    means: null,
+  },
+  {
+    it: 'one of several copies in doubt is down',
+    lastKnownElr: [1, 3],
+    up: [1, 2],
+    copies: ends({ 1: 950, 2: 700 }),
+    state: 'waitsForAll',
+    why: ': it waits for node 3. Nodes 1 and 3 had all of its records, and may have lost the last ones. When all of them are back, the copy with most will lead. Node 2 has records up to offset 699.',
+    means: 'the best copy of nodes 1 and 2, and without what only node 3 may have',
+  },
+  {
+    it: 'the only copy in doubt is down',
+    lastKnownElr: [1],
+    up: [2],
+    state: 'waitsForAll',
+    why: ': it waits for node 1. Node 1 had all of its records, and may have lost the last ones. When it is back, the copy with most will lead.',
+    means: 'what node 2 has, and without what only node 1 may have',
+  },
+  {
+    it: 'the replica that lost its disk is down again',
+    lastKnownElr: [1],
+    recovering: true,
+    up: [2],
+    state: 'waitsForAll',
+    why: ': it waits for node 1. Node 1 had all of its records, and may have lost them with a disk.',
+    means: 'what node 2 has, and without what only node 1 may have',
+  },
+  {
+    it: 'the last whole replica has lost its disk',
+    replicas: [1, 2],
+    lastKnownElr: [1],
+    recovering: true,
+    up: [1, 2],
+    copies: ends({ 1: 0, 2: 1000 }),
+    state: 'needsChoice',
+    why: '. Node 1, which had all of its records, came back with an empty disk. Node 2 has records up to offset 999.',
+    means: 'what node 2 has, and without what only node 1 had',
+  },
+  {
+    it: 'the last whole replica has lost its disk, as seen through the protocol of Kafka',
+    replicas: [1, 2],
+    lastKnownElr: [1],
+    up: [1, 2],
+    copies: sizes({ 1: 0, 2: 15_230 }),
+    state: 'needsChoice',
+    why: '. Node 1, which had all of its records, came back without them. Node 2 has 15,230 bytes of records.',
+    means: 'what node 2 has, and without what only node 1 had',
+  },
+  {
+    it: 'only the empty disk is up',
+    replicas: [1, 2],
+    lastKnownElr: [1],
+    recovering: true,
+    up: [1],
+    copies: ends({ 1: 0 }),
+    state: 'needsChoice',
+    why: '. Node 1, which had all of its records, came back with an empty disk. Node 2 is down and may have some.',
+    means: 'an empty partition, and without what only node 1 had or node 2 may have',
+  },
+  {
+    it: 'all copies are damaged',
+    replicas: [1, 2],
+    lastKnownElr: [1, 2],
+    up: [1, 2],
+    state: 'needsChoice',
+    why: '. Nodes 1 and 2, which had all of its records, cannot lead: a copy is empty, damaged or still being examined.',
+    means: 'the best copy of nodes 1 and 2, and without what is lost',
+  },
+  {
+    it: 'an older Kafka has an empty ISR',
+    isr: [],
+    up: [2],
+    state: 'needsChoice',
+    why: ', and no node is known to have all of its records.',
+    means: 'what node 2 has, and without what only others had',
+  },
+  {
+    it: 'there is no controller',
+    up: [1, 2],
+    hasController: false,
+    state: 'noController',
+    why: ', and gets none while the cluster has no active controller.',
+    means: null,
+  },
+]
+
+test.each(cases)('$it', ({ it: _, state, why, means, ...what }) => {
+  const account = explainLeaderless(orders(what), null)
+  expect(account).toEqual({
+    topic: 'orders',
+    partition: 0,
+    state,
+    why: `orders-0 has no leader${why}`,
+    choice:
+      means === null
+        ? null
+        : {
+            means: `To go on with ${means}`,
+            command: 'trimaran elect --type unclean --topic orders --partition 0',
+          },
+  })
+})
+
+test('nodes of 0.1.0 tell less on /status, and a partition that has a leader needs no explanation', () => {
+  const told = {
+    ...orders({ isr: [1, 2] }),
+    topicId: uuidFromBytes(new Uint8Array(16)),
+    leader: -1,
+    leaderEpoch: 3,
+    partitionEpoch: 4,
+    local: null,
+  }
+  const explain = (partition: object) =>
+    explainStatus({
+      partition: partition as PartitionStatus,
+      brokers: [],
+      hasController: true,
+      copies: [],
+      bootstrapServers: 'a:1',
+    })
+  expect(explain(told)).toMatchObject({
+    state: 'waitsForWhole',
+    why: 'orders-0 has no leader: it waits for one of nodes 1 and 2, which have all of its records.',
+    choice: null,
+  })
+  expect(explain({ ...told, leader: 1 })).toBe(null)
+})
+
+test('the command finds the cluster that was asked, whatever a shell makes of its address', () => {
+  const commandWith = (servers: string): string | undefined =>
+    explainLeaderless(orders({ up: [2] }), servers).choice?.command
+  expect(commandWith('a:1,b:2')).toMatch(/ -b a:1,b:2$/)
+  expect(commandWith('[::1]:9092, b:2')).toMatch(/ -b '\[::1\]:9092, b:2'$/)
+})
+
+const many = (topic: string, count: number, what: Partial<LeaderlessPartition> = {}) =>
+  Array.from({ length: count }, (_, partition) =>
+    explainLeaderless(orders({ topic, partition, up: [2], ...what }), 'a:1'),
+  )
+
+test('a few partitions are explained one by one, each with its command', () => {
+  expect(leaderlessLines([], null)).toEqual([])
+  const lines = leaderlessLines([...many('orders', 1), ...many('quiet', 1, { up: [] })], 'a:1')
+  expect(lines).toEqual([
+    expect.stringMatching(/^orders-0 has no leader: /),
+    '  To go on with what node 2 has, and without what only node 1 has: trimaran elect --type unclean --topic orders --partition 0 -b a:1',
+    expect.stringMatching(/^quiet-0 has no leader: /),
+  ])
+})
+
+test('of many partitions a few are explained, first those that need a choice, and there is a command for each topic', () => {
+  const lost = many('lost', 1, { lastKnownElr: [1], up: [1, 2], copies: ends({ 1: 0, 2: 5 }) })
+  const lines = leaderlessLines([...many('orders', 17), ...lost], 'a:1')
+  expect(lines).toEqual([
+    expect.stringMatching(/^lost-0 has no leader/),
+    expect.stringMatching(/^orders-0 has no leader/),
+    expect.stringMatching(/^orders-1 has no leader/),
+    '15 more partitions have no leader.',
+    'To go on with the best copies that are up, and without what only others have or had:',
+    '  trimaran elect --type unclean --topic orders -b a:1',
+    '  trimaran elect --type unclean --topic lost -b a:1',
+  ])
+  const topics = ['a', 'b', 'c', 'd', 'e'].flatMap(topic => many(topic, 1))
+  expect(leaderlessLines(topics, null).at(-1)).toBe('  and the same for 2 more topics')
+  expect(leaderlessLines(many('orders', 4, { up: [] }), null).at(-1)).toBe(
+    '1 more partition has no leader.',
+  )
+})
+
+test.each([
+  ['recordsMayBeMissing', [3], 'waitsForAll', 'it waits for node 3, which may have more'],
+  ['diverged', [1, 2], 'needsChoice', 'The logs of nodes 1 and 2 diverge'],
+  ['corrupt', [2], 'needsChoice', 'Node 2 has lost records'],
+  ['unreported', [2], 'electing', 'replica report of node 2'],
+  ['ofANewerRelease', [2], 'needsChoice', 'Node 3 is down'],
+])(
+  "the controller's reason %s is explained, and a stale one ignored",
+  (reason, nodes, state, text) => {
+    const copies = [
+      { nodeId: 1, sizeBytes: 0, electionBlocker: { reason: 'inDoubtDown', nodes: [2] } },
+      { nodeId: 2, sizeBytes: 0, electionBlocker: { reason, nodes } },
+    ]
+    const report = explainLeaderless(orders({ lastKnownElr: [1, 2], up: [1, 2], copies }), null)
+    expect(report).toMatchObject({ state, why: expect.stringContaining(text) })
+    expect(report.choice === null).toBe(state === 'electing')
+  },
+)

@@ -1,0 +1,499 @@
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
+import { lossEvidenceAt } from '../src/findings/unchecked.ts'
+import { amended } from '../../journal/src/folding.ts'
+import { incidentsOf } from '../src/incidents.ts'
+import { lanesOf } from '../src/lanes.ts'
+import { merged } from '../src/merge.ts'
+import { tellingOf } from '../src/sentences.ts'
+import { Story } from '../src/story.ts'
+import { textOf } from '../src/text.ts'
+import { lastVerdictOf, verdictOf } from '../src/verdict.ts'
+
+const second = 1000
+const hour = 3600 * second
+
+/** Returns a function that makes events, each with the next id of its teller. The teller `m` is the metadata log. */
+function journal() {
+  let count = 0
+  return (teller, time, kind, about, facts = {}, more = {}) => ({
+    v: 1,
+    id: teller === 'm' ? `m${++count}.0` : `${teller}.1.${++count}`,
+    time,
+    node: teller === 'm' ? 1 : teller,
+    kind,
+    about: typeof about === 'number' ? { nodes: [about] } : about,
+    cause: null,
+    certainty: 'known',
+    by: null,
+    facts,
+    cost: {},
+    ...more,
+  })
+}
+
+const of = (name, first = 0, last = first) => ({ topics: [{ name, partitions: [[first, last]] }] })
+
+function fencing(
+  tell,
+  node,
+  time,
+  { reason = 'linkBroken', about = of('orders'), rule = 'isr' } = {},
+) {
+  const lost = tell('m', time, 'node.lost', node, {
+    reason: reason === 'linkBroken' ? reason : 'silent',
+  })
+  const at = time + (reason === 'linkBroken' ? 50 : 9 * second)
+  const fenced = tell(
+    'm',
+    at,
+    'broker.fenced',
+    node,
+    { reason, silentMs: at - time },
+    { cause: lost.id },
+  )
+  const effect = (kind, facts) => tell('m', at, kind, about, facts, { cause: fenced.id })
+  return [
+    lost,
+    fenced,
+    effect('partition.leader', { from: [node], to: [1], reason: 'fenced', rule }),
+    effect('isr.shrunk', { removed: [node], reason: 'fenced', inSync: 2 }),
+  ]
+}
+
+function viewOf({
+  down = [],
+  silent = down,
+  hasLeader = true,
+  nowMs = hour,
+  via = null,
+  ...partition
+} = {}) {
+  const node = id => ({
+    id,
+    host: `kafka-${id}`,
+    answers: !silent.includes(id),
+    isFenced: down.includes(id),
+    hasFullDisk: false,
+    diskWaitMs: 0,
+    warnings: [],
+    rack: null,
+    hasController: true,
+    unchecked: null,
+    replicaProblems: [],
+  })
+  const isr = [1, 2, 3].filter(id => !down.includes(id))
+  const partitions = [
+    { partition: 0, leader: 1, replicas: [1, 2, 3], isr, isBelowMinimum: false, ...partition },
+  ]
+  const quorum = { voters: [1, 2, 3], hasLeader }
+  return {
+    nowMs,
+    via,
+    nodes: [1, 2, 3].map(node),
+    quorum,
+    topics: [{ name: 'orders', minInSync: 2, partitions }],
+  }
+}
+
+const titles = events => incidentsOf(events).map(({ title }) => title)
+
+describe('the story', () => {
+  test('offsets and causes count before clocks, and the newest form of an event before earlier ones', () => {
+    const tell = journal()
+    const first = tell('m', 5000, 'topic.created', of('orders'))
+    const next = tell('m', 1000, 'topic.deleted', of('orders'))
+    const effect = tell(2, 0, 'writes.refused', of('orders'), {}, { cause: next.id })
+    const longer = { ...effect, lastTime: 9, cost: { refusedRequests: 7 } }
+    expect(merged([longer, effect, next, first, next]).filter(each => each !== first)).toEqual([
+      next,
+      longer,
+    ])
+    expect(merged([next, first])).toEqual([first, next])
+  })
+
+  test('a node that died of a full disk is one tree, with what the survivors saw', () => {
+    const tell = journal()
+    const events = [
+      tell('m', 0, 'disk.reported', 2, { state: 'full', usableBytes: 31e6, waitMs: null }),
+      tell(3, 566 * second, 'peer.gone', 2, { isRefused: true }),
+      ...fencing(tell, 2, 566 * second, { about: of('clicks', 0, 9999) }),
+    ]
+    expect(textOf(events)).toMatchInlineSnapshot(`
+      "00:00:00  the disk of node 2 is full                                  31 MB free
+      00:09:26  └ probably: node 2 stopped without a shutdown          seen by 1 and 3
+        +50 ms    └ node 2 is fenced, because its link is gone
+        +50 ms      └ 10,000 partitions of clicks moved from node 2 to node 1
+        +50 ms      └ 10,000 partitions of clicks lost node 2 from their ISR
+                                                                             2 in sync"
+    `)
+    expect(verdictOf(viewOf({ down: [2] }), events).why).toBe(
+      'Node 2 stopped without a shutdown, probably because the disk of node 2 is full.',
+    )
+  })
+
+  test('the peers that a cut-off node misses are not away', () => {
+    const tell = journal()
+    const others = fencing(tell, 2, 0, { reason: 'sessionTimeout' })
+    const own = [1, 3].map(peer => tell(2, 9 * second, 'peer.gone', peer, { isRefused: false }))
+    expect(titles(others)).toEqual(['Node 2 went silent'])
+    expect(titles([...others, ...own])).toEqual(['Node 2 is cut off from the other nodes'])
+    const pause = tell(2, 20 * second, 'node.paused', 2, {}, { cost: { pauseMs: 19 * second } })
+    expect(titles([...others, pause])).toEqual(['Node 2 stood still for 19 s'])
+  })
+
+  test('a leader of the quorum that was silent only until the election is not away for ever', () => {
+    const tell = journal()
+    const lost = tell('m', 0, 'node.lost', 2, { reason: 'silent' })
+    const facts = { leader: 1, epoch: 2, former: 2, reason: 'silent', votes: [1, 3] }
+    const events = [lost, tell('m', 2 * second, 'quorum.leader', 1, facts, { cause: lost.id })]
+    const isOngoingAt = nowMs => incidentsOf(new Story(events, { nowMs }))[0].isOngoing
+    expect([isOngoingAt(5 * second), isOngoingAt(hour)]).toEqual([true, false])
+    expect(titles([...events, ...fencing(tell, 2, hour)])).toEqual([
+      'Node 2 went silent',
+      'Node 2 stopped without a shutdown',
+    ])
+  })
+
+  test('a restart that nobody has noticed is an absence, and not the end of an earlier pause', () => {
+    const tell = journal()
+    const pause = tell(2, 2 * second, 'node.paused', 2, {}, { cost: { pauseMs: 2 * second } })
+    const registered = tell('m', hour / 2, 'broker.registered', 2, { previous: 'unclean' })
+    const fenced = tell(
+      'm',
+      hour / 2,
+      'broker.fenced',
+      2,
+      { reason: 'restarted' },
+      { cause: registered.id },
+    )
+    expect(titles([pause, registered, fenced])).toEqual([
+      'Node 2 stood still for 2 s',
+      'Node 2 stopped without a shutdown',
+    ])
+  })
+
+  test('a write that a pause has held up does not make the disk slow', () => {
+    const tell = journal()
+    const slow = waitMs => tell(2, 20 * second, 'disk.slow', 2, { waitMs })
+    const pause = tell(2, 20 * second, 'node.paused', 2, {}, { cost: { pauseMs: 9 * second } })
+    expect(titles([pause, slow(9800)])).toEqual(['Node 2 stood still for 9 s'])
+    expect(titles([pause, slow(15_000)])).toContain('The disk of node 2 is slow')
+  })
+
+  test('an incident goes on until the last replica is back, and the next absence is another', () => {
+    const tell = journal()
+    const events = fencing(tell, 2, 0, { about: of('orders', 0, 1) })
+    const back = tell('m', 60 * second, 'broker.unfenced', 2, { awayMs: 60 * second })
+    const joined = (partition, time) =>
+      tell('m', time, 'isr.expanded', of('orders', partition), { added: [2] }, { cause: back.id })
+    events.push(back, joined(0, 61 * second))
+    expect(incidentsOf(events).map(each => each.isOngoing)).toEqual([true])
+    events.push(joined(1, 62 * second), ...fencing(tell, 2, hour))
+    expect(incidentsOf(events).map(each => each.isOngoing)).toEqual([false, true])
+    expect(incidentsOf(events, { sinceMs: 2 * hour })).toHaveLength(1)
+    expect(lanesOf(events).find(({ name }) => name === 'Node 2').spans).toMatchObject([
+      { label: 'down', time: 0, endMs: 60 * second },
+      { label: 'down', time: hour, endMs: null },
+    ])
+  })
+
+  test('10,000 effects of one kind are four rows, and the one that is asked for is among the rows', () => {
+    const tell = journal()
+    const events = fencing(tell, 2, 0)
+    const facts = { type: 'classic', members: 1, partition: 0 }
+    for (let n = 0; n < 10_000; n++)
+      events.push(tell(1, 60, 'group.moved', { group: `g${n}` }, facts, { cause: events[2].id }))
+    const story = new Story(events)
+    expect(textOf(story)).toContain('and 9,996 more like it')
+    expect(textOf(story, { event: events.at(-1).id })).toContain('group g9999 has')
+  })
+
+  test('a short retention is a harmful change only if it is a change', () => {
+    const tell = journal()
+    const created = tell('m', hour, 'topic.created', of('orders'), {
+      partitions: 1,
+      replicationFactor: 3,
+    })
+    const changes = [{ key: 'retention.ms', from: null, to: '1000', isSecret: false }]
+    const set = tell('m', hour, 'config.changed', of('orders'), { resource: 'topic', changes })
+    const deleted = tell(
+      1,
+      hour,
+      'segments.deleted',
+      of('orders'),
+      { records: 5, bytes: 9 },
+      { cause: set.id },
+    )
+    const ruleOf = (...events) => verdictOf(viewOf(), [created, ...events, deleted]).rule
+    const back = tell('m', hour + 1, 'config.changed', of('orders'), set.facts)
+    expect([ruleOf(set), ruleOf({ ...set, cause: created.id }), ruleOf(set, back)]).toEqual([
+      'retention',
+      'well',
+      'well',
+    ])
+  })
+
+  test('an event of a later release is told by its kind', () => {
+    const tell = journal()
+    for (const kind of ['share.expired', 'constructor', 'partition.leader'])
+      expect(tellingOf(tell(2, 0, kind, {})).sentence).toBe(`Node 2 tells of ${kind}`)
+  })
+
+  test('whatever the order, the clocks and the causes, each cause is told before its effects', () => {
+    const kinds = fc.constantFrom(
+      ['peer.gone', { isRefused: true }],
+      ['peer.back', { awayMs: 5 }],
+      ['node.paused', {}],
+      ['node.stopping', {}],
+      [
+        'node.started',
+        { previous: 'killed', version: '1', previousVersion: null, changedSettings: [] },
+      ],
+      ['broker.fenced', { reason: 'sessionTimeout', silentMs: 9000 }],
+      ['broker.unfenced', { awayMs: 1 }],
+      ['disk.slow', { waitMs: 1000 }],
+      ['disk.reported', { state: 'slow', waitMs: 1000, usableBytes: null }],
+      ['quorum.lost', { voters: [1, 2, 3] }],
+    )
+    const node = fc.integer({ min: 1, max: 3 })
+    const rows = fc.array(
+      fc.tuple(fc.constantFrom('m', 1, 2, 3), fc.nat(20_000), kinds, node, fc.nat(40)),
+      { maxLength: 25 },
+    )
+    fc.assert(
+      fc.property(rows, drawn => {
+        const tell = journal()
+        const events = drawn
+          .map(([teller, time, [kind, facts], subject]) => tell(teller, time, kind, subject, facts))
+          .map((event, at, all) => ({ ...event, cause: all[drawn[at][4]]?.id ?? null }))
+        const story = new Story(events)
+        const places = new Map(story.events.map(({ id }, at) => [id, at]))
+        expect(places.size).toBe(story.events.length)
+        for (const [at, { cause }] of story.events.entries())
+          expect(places.get(cause) ?? -1).toBeLessThan(at)
+        expect(new Story(events.toReversed()).events).toEqual(story.events)
+        const text = textOf(story)
+        expect(text.split('\n').filter(line => line.length > 80)).toEqual([])
+        expect(text + JSON.stringify(lastVerdictOf(events))).not.toMatch(/undefined|NaN/)
+      }),
+      { seed: 38, numRuns: 60 },
+    )
+  })
+})
+
+describe('the verdict', () => {
+  test('it says that nothing is lost only if the journal shows how the leaders were chosen', () => {
+    const safeWith = events => verdictOf(viewOf({ down: [2] }), events).safe
+    expect(safeWith(fencing(journal(), 2, 0))).toBe('No committed record is lost.')
+    expect(safeWith(fencing(journal(), 2, 0, { rule: 'compared' }))).toBe(null)
+    expect(safeWith([])).toBe(null)
+  })
+
+  test('its command fits the way the cluster was started', () => {
+    const commandWith = setting => verdictOf(viewOf({ down: [2] }), [], setting).remedies[0].command
+    expect(commandWith({ startedBy: 'cluster up', directory: 'my dir' })).toBe(
+      "trimaran cluster restart 2 --dir 'my dir'",
+    )
+    expect(commandWith({ startedBy: 'container' })).toBe('docker compose restart kafka-2')
+    expect(commandWith({})).toBe(null)
+  })
+
+  test('a name in a command stays one word, and is no option', () => {
+    const facts = { members: 1, lag: 5, idleMs: 1 }
+    const stalled = journal()(
+      1,
+      hour,
+      'group.stalled',
+      { group: '--x;\u001b', ...of('orders') },
+      facts,
+    )
+    expect(verdictOf(viewOf(), [stalled], { clientWords: ['-b', 'a:1'] }).remedies[0].command).toBe(
+      String.raw`trimaran groups describe -b a:1 -- $'--x;\x1b'`,
+    )
+  })
+
+  test.each([
+    [{}, 'All is well. Any one node may fail.'],
+    [{ silent: [1] }, 'Node 1 does not answer, and leads 1 partition.'],
+    [
+      { down: [2], leader: -1, replicas: [2], isr: [] },
+      'orders-0 has no leader. It waits for node 2.',
+    ],
+    [{ down: [2], isr: [1], isBelowMinimum: true }, 'orders refuses writes.'],
+    [{ silent: [2, 3], hasLeader: false }, 'No leader can be elected: 1 of 3 voters answers.'],
+    [{ silent: [2, 3], hasLeader: false, via: 1 }, 'Node 1 reaches no other node.'],
+    [{ hasLeader: false }, 'The quorum has no leader, although a majority of its voters runs.'],
+  ])('without a journal, %j is: %s', (state, sentence) => {
+    expect(verdictOf(viewOf(state), []).sentence).toBe(sentence)
+  })
+
+  const withNode2 = (change, view = viewOf()) => ({
+    ...view,
+    nodes: view.nodes.with(1, { ...view.nodes[1], ...change }),
+  })
+
+  test.each([
+    [{ answers: false }, 'node 2 (no response)'],
+    [{ hasController: false }, 'metadata on node 2'],
+    [{ unchecked: 'unsupported' }, 'data loss on node 2'],
+    [{ unchecked: 'unauthorized' }, 'needs DESCRIBE'],
+    [{ unchecked: 'journalUnavailable' }, 'events on node 2'],
+  ])('a node with %j makes it unknown, and hides no outage', (change, text) => {
+    expect(verdictOf(withNode2(change), [])).toMatchObject({
+      status: 'unknown',
+      unchecked: [expect.stringContaining(text)],
+    })
+    expect(verdictOf(withNode2(change, viewOf({ leader: -1 })), []).status).toBe('unhealthy')
+  })
+
+  test.each([
+    ['unknown if the former leader', 1, 'unknown'],
+    ['healthy if another replica', 3, 'healthy'],
+  ])('after an outage it is %s makes a follower truncate', (_, former, status) => {
+    const emit = journal()
+    const offline = emit('m', 0, 'partition.offline', of('orders'), {
+      from: [former],
+      waitsFor: [1, 3],
+    })
+    const election = emit('m', 1, 'partition.leader', of('orders'), {
+      from: [],
+      to: [1],
+      rule: 'elr',
+    })
+    const facts = { reason: 'diverged', leader: 1, records: 5 }
+    const about = { nodes: [2], ...of('orders') }
+    const truncation = emit(2, 2, 'log.truncated', about, facts, { cause: election.id })
+    const all = [offline, election, truncation]
+    // Beyond its limit, a collector keeps only the events that its search matches.
+    for (const events of [all, all.filter(lossEvidenceAt(second).matches)])
+      expect(verdictOf(viewOf({ nowMs: second }), events).status).toBe(status)
+  })
+
+  test('it is unknown for an hour after a recovery election', () => {
+    const election = journal()('m', 0, 'partition.leader', of('orders'), {
+      from: [],
+      to: [1],
+      rule: 'compared',
+    })
+    const statusAt = nowMs => verdictOf(viewOf({ nowMs }), [election]).status
+    expect([statusAt(second), statusAt(hour)]).toEqual(['unknown', 'healthy'])
+  })
+
+  test('a restore ends only the loss that it undoes, and quarantined records never expire', () => {
+    const loss = journal()('m', hour, 'records.lost', of('orders', 0, 1), {
+      reason: 'uncleanElection',
+    })
+    const ruleWith = (kinds, timeMs = hour, nowMs = hour) => {
+      const replicaProblems = kinds.map((kind, partition) => ({
+        topic: 'orders',
+        partition,
+        kind,
+        timeMs,
+      }))
+      return verdictOf(withNode2({ replicaProblems }, viewOf({ nowMs })), [loss]).rule
+    }
+    expect(ruleWith(['restored', 'restored'])).toBe('well')
+    expect(ruleWith(['restored'])).toBe('recordsLost')
+    expect(ruleWith(['restored', 'restored'], 0)).toBe('recordsLost')
+    expect(ruleWith(['restored', 'quarantined'], hour, 99 * hour)).toBe('quarantined')
+  })
+
+  test('a later truncation that is folded into an acks=1 loss does not hide it', () => {
+    const tell = journal()
+    const cut = facts =>
+      tell(1, hour, 'log.truncated', of('orders'), { reason: 'diverged', records: 9, ...facts })
+    const folded = amended(cut({ acknowledgedRecords: 7 }), cut({}), true)
+    expect(verdictOf(viewOf(), [folded]).sentence).toContain('up to 7 records')
+  })
+
+  test('it names partitions whose replicas share a rack', () => {
+    const riskWith = replicas => {
+      const view = viewOf({ replicas, isr: replicas })
+      const nodes = view.nodes.map(node => ({ ...node, rack: node.id === 3 ? 'b' : 'a' }))
+      return verdictOf({ ...view, nodes }, []).risk
+    }
+    expect(riskWith([1, 2])).toContain('orders-0 has all replicas in one rack.')
+    expect(riskWith([1, 3])).not.toContain('rack')
+  })
+
+  test("the controller's reason for an outage wins over a node that happens to be down", () => {
+    const blockers = [{ reason: 'diverged', nodes: [1, 2] }]
+    expect(
+      verdictOf(viewOf({ down: [3], leader: -1, blockers }), fencing(journal(), 3, 0)),
+    ).toMatchObject({
+      sentence: 'orders-0 has no leader.',
+      why: expect.stringMatching(/^The logs of nodes 1 and 2 diverge/),
+    })
+  })
+
+  test('the replicas of a move are not behind', () => {
+    const move = journal()('m', 0, 'reassign.started', of('orders'), { adding: [3], removing: [] })
+    const view = viewOf({ isr: [1, 2] })
+    expect([verdictOf(view, []).rule, verdictOf(view, [move]).rule]).toEqual(['fragile', 'well'])
+  })
+
+  test('a loss is the verdict for an hour, and hides an outage only while it is fresh', () => {
+    const loss = journal()('m', 0, 'records.lost', of('orders'), { reason: 'uncleanElection' })
+    const ruleAt = (nowMs, hasLeader) => verdictOf(viewOf({ nowMs, hasLeader }), [loss]).rule
+    expect([
+      ruleAt(second, false),
+      ruleAt(hour / 2, false),
+      ruleAt(hour / 2, true),
+      ruleAt(hour, true),
+    ]).toEqual(['recordsLost', 'noQuorum', 'recordsLost', 'well'])
+  })
+
+  test('a fresh loss does not hide the remedy for an outage', () => {
+    const loss = journal()('m', 0, 'records.lost', of('orders'), { reason: 'uncleanElection' })
+    const view = viewOf({ nowMs: second, leader: -1 })
+    const [remedy] = verdictOf(view, []).remedies
+    const { rule, remedies } = verdictOf(view, [loss])
+    expect(remedy).toBeDefined()
+    expect([rule, remedies[0]]).toEqual(['recordsLost', remedy])
+  })
+
+  test('a disk is soon full only until its estimate has passed, and an old report of a slow one says nothing', () => {
+    const tell = journal()
+    const events = [
+      tell('m', 0, 'disk.reported', 3, { state: 'slow', waitMs: 2000 }),
+      tell(2, hour, 'disk.low', 2, { usableBytes: 1e9, fullInMs: 600 * second }),
+    ]
+    expect(verdictOf(viewOf({ nowMs: hour + 60 * second }), events)).toMatchObject({
+      sentence: 'At this rate, the disk of node 2 is full in about 9 min.',
+      others: [],
+    })
+    expect(verdictOf(viewOf({ nowMs: 2 * hour }), events).rule).toBe('well')
+  })
+
+  test('a slow disk does not hide a node that is away', () => {
+    const slow = journal()(1, hour, 'disk.slow', 1, { waitMs: 1100 })
+    expect(verdictOf(viewOf(), [slow]).rule).toBe('slowDisk')
+    expect(verdictOf(viewOf({ down: [2] }), [slow])).toMatchObject({
+      rule: 'fragile',
+      others: [{ rule: 'slowDisk' }],
+    })
+  })
+
+  test('a node that has died alone is told with its error and no promise, unless it died of its shutdown', () => {
+    const tell = journal()
+    const stopping = tell(1, 0, 'node.stopping', 1)
+    const died = tell(1, 10, 'node.died', 1, { code: 'DISK', error: 'fsync failed' })
+    expect(lastVerdictOf([died])).toMatchObject({
+      why: 'Node 1 ended with an error: fsync failed.',
+      safe: null,
+    })
+    expect(lastVerdictOf([stopping, died]).rule).toBe('well')
+  })
+
+  test('the stop of the whole cluster is not what was wrong with it', () => {
+    const tell = journal()
+    const stops = (...nodes) => nodes.map(node => tell(node, hour + node, 'node.stopping', node))
+    expect(lastVerdictOf([...fencing(tell, 2, 0), ...stops(1, 3)])).toMatchObject({
+      why: 'Node 2 stopped without a shutdown.',
+      atMs: hour + 1,
+    })
+    expect(lastVerdictOf(stops(1, 2, 3)).rule).toBe('well')
+    expect(lastVerdictOf([tell(1, hour, 'peer.gone', 2, { isRefused: true })]).rule).toBe('well')
+  })
+})

@@ -1,0 +1,278 @@
+import { apis, errorCodes } from '@trimaran/protocol'
+import { parseProperties } from '@trimaran/config/properties-file'
+import type { ClusterClient, KafkaConnection } from '@trimaran/client'
+import { staticAccessWarnings } from '@trimaran/common'
+import { CliError, UsageError } from '@trimaran/common/tool'
+import { ResponseError } from '@trimaran/admin/client'
+import { listGroups } from '@trimaran/admin/groups'
+import { printLine, printWarning } from '@trimaran/terminal/output'
+import { printable } from '@trimaran/common/printable'
+import { atMostOneOf } from '../actions.ts'
+import { clusterOptions, controllerOption, readText, withCluster } from '../cluster.ts'
+import { exceptionText, Refusal, refusalOf, throwIfRefused } from '../errors.ts'
+import { flag, many, noEffect, one, type ScriptOptions } from '../options.ts'
+import type { Script } from '../script.ts'
+import { alterClient, describeClient, isClientPart } from './client-configs.ts'
+import { entitiesOf, entityOptions, singular, type Entity } from './config-entity.ts'
+import {
+  topicResource,
+  brokerResource,
+  groupResource,
+  resourceTypes,
+  ownSourceOf,
+  describeConfigs,
+  alterConfigs,
+  toDefault,
+  type Resource,
+  type ConfigChange,
+} from '@trimaran/admin/configs'
+
+export const configs: Script = {
+  purpose:
+    'Shows and changes the settings of topics, brokers and groups, quotas, and the users of SCRAM.',
+  actions: {
+    describe: { takes: [...entityOptions, 'all'], ignores: ['add-config-file'] },
+    alter: {
+      takes: [...entityOptions, 'add-config', 'add-config-file', 'delete-config'],
+      ignores: ['all'],
+    },
+  },
+  options: {
+    ...clusterOptions,
+    ...controllerOption,
+    describe: flag('Show settings.'),
+    alter: flag('Change settings.'),
+    all: flag('With --describe: those at their defaults, too.'),
+    'entity-type': many('topics, brokers, …'),
+    'entity-name': many('The topic, the group, or the id of the broker.'),
+    'entity-default': flag('What applies to all brokers.'),
+    topic: one('Short for --entity-type topics --entity-name.'),
+    broker: one('Short for --entity-type brokers --entity-name.'),
+    'broker-defaults': flag('Short for --entity-type brokers --entity-default.'),
+    'broker-logger': one('The loggers of a broker.'),
+    user: one('A user.'),
+    'user-defaults': flag('All users.'),
+    client: one('A client id.'),
+    'client-defaults': flag('All client ids.'),
+    ip: one('An address.'),
+    'ip-defaults': flag('All addresses.'),
+    group: one('Short for --entity-type groups --entity-name.'),
+    'client-metrics': one('A subscription to metrics of clients.'),
+    'add-config': one('Settings to set: a=1,b=[x,y].'),
+    'add-config-file': one('A properties file with settings to set.'),
+    'delete-config': many('Settings that go back to their defaults: a,b.'),
+    force: noEffect(flag('Nothing is asked.')),
+    'zk-tls-config-file': noEffect(one('ZooKeeper is not asked.')),
+  },
+  run: async (options, context) => {
+    const entities = entitiesOf(options, context.args)
+    const changes = options.has('alter') ? changesOf(options) : null
+    try {
+      await withCluster(options, context, async client => {
+        const parts = entities.filter(isClientPart)
+        const isPair = parts[0]?.type !== parts.at(-1)?.type
+        for (const each of isPair ? [parts] : parts.map(part => [part]))
+          await (changes === null
+            ? describeClient(client, each)
+            : alterClient(client, each, changes))
+        for (const entity of parts.length === 0 ? entities : [])
+          await (changes === null
+            ? describe(client, entity, options)
+            : alter(client, entity, changes))
+      })
+      return 0
+    } catch (error) {
+      if (!(error instanceof Refusal || error instanceof ResponseError)) throw error
+      process.stderr.write(
+        `Error while executing config command with args '${context.args.map(withoutSecrets).join(' ')}'\n${exceptionText(error)}\n`,
+      )
+      return 1
+    }
+  },
+}
+
+/** Hides the rest of an argument from the first value that may be a secret. */
+const withoutSecrets = (arg: string): string =>
+  arg.replace(/(password|secret|jaas\.config|keystore\.key)([\w.]*\s*=).*/is, '$1$2[hidden]')
+
+const resourceOf = (type: Entity['type'], name: string): Resource =>
+  type === 'topics'
+    ? topicResource(name)
+    : type === 'groups'
+      ? groupResource(name)
+      : brokerResource(name)
+
+/** These texts say what to do instead where a type of entity has no settings. */
+const unsupported: Partial<Record<Entity['type'], string>> = {
+  'broker-loggers': 'log levels are set when a node starts: log.level in its properties',
+  'client-metrics': 'clients are not asked for metrics',
+}
+
+function checkSupported({ type }: Entity): void {
+  const why = unsupported[type]
+  if (why !== undefined) throw new CliError(`Settings of ${type} are not supported: ${why}.`)
+}
+
+function changesOf(options: ScriptOptions): ConfigChange[] {
+  atMostOneOf(options, ['add-config', 'add-config-file'])
+  const file = options.one('add-config-file')
+  const settings = [
+    ...(file === undefined ? [] : parseProperties(readText(file))),
+    ...settingsOf(options.one('add-config')),
+  ]
+  const removed = options.all('delete-config').flatMap(text => text.split(','))
+  const changes = [...settings, ...removed.map(key => toDefault(key.trim()))]
+  if (changes.length === 0)
+    throw new UsageError(
+      'At least one of --add-config, --add-config-file, or --delete-config must be specified with --alter',
+    )
+  return changes
+}
+
+/** Reads `a=1,b=[x,y]`. Brackets enclose a value that has commas in it. */
+export function settingsOf(text: string | undefined): [string, string][] {
+  if (text === undefined) return []
+  return text.split(/,(?=[^\]]*(?:\[|$))/).map(part => {
+    const at = part.indexOf('=')
+    if (at <= 0)
+      throw new UsageError(
+        'requirement failed: Invalid entity config: all configs to be added must be in the format "key=val" or  "key=[val1,val2]" to group values which contain commas.',
+      )
+    return [
+      part.slice(0, at).trim(),
+      part
+        .slice(at + 1)
+        .replaceAll(/[[\]]/g, '')
+        .trim(),
+    ]
+  })
+}
+
+/** Only the broker itself knows its own settings. */
+async function askedFor(client: ClusterClient, { type, name }: Entity): Promise<KafkaConnection> {
+  if (type !== 'brokers' || name === undefined || name === '') return client.anyBroker()
+  if (!/^\d+$/.test(name))
+    throw new UsageError(
+      `The entity name for brokers must be a valid integer broker id, found: ${name}`,
+    )
+  return client.broker(Number(name))
+}
+
+async function alter(
+  client: ClusterClient,
+  entity: Entity,
+  changes: readonly ConfigChange[],
+): Promise<void> {
+  checkSupported(entity)
+  const { type, name = '' } = entity
+  const broker = await askedFor(client, entity)
+  const responses = await alterConfigs(broker, [resourceOf(type, name)], changes)
+  for (const each of responses) throwIfRefused(each)
+  const setKeys = changes.filter(([, value]) => value !== null).map(([key]) => key)
+  for (const warning of staticAccessWarnings(setKeys)) printWarning(warning)
+  printLine(
+    name === ''
+      ? `Completed updating default config for ${type} in the cluster.`
+      : `Completed updating config for ${singular(type)} ${name}.`,
+  )
+}
+
+async function describe(
+  client: ClusterClient,
+  entity: Entity,
+  options: ScriptOptions,
+): Promise<void> {
+  if (entity.type in unsupported) {
+    // Other entities of these types have no settings, and Kafka's tool then prints nothing.
+    if (entity.type !== 'broker-loggers') return
+    checkSupported(entity)
+  }
+  if (entity.type === 'groups') return describeGroups(client, entity, options)
+  const names = entity.name === undefined ? await allOf(client, entity) : [entity.name]
+  for (const name of names) await describeOne(client, { ...entity, name }, options)
+}
+
+/** A group counts if it exists or has settings. */
+async function describeGroups(
+  client: ClusterClient,
+  { type, name }: Entity,
+  options: ScriptOptions,
+): Promise<void> {
+  const listed = await client.request(apis.listConfigResources, {
+    resourceTypes: [resourceTypes.groups],
+  })
+  const known = new Set([
+    ...listed.configResources.map(({ resourceName }) => resourceName),
+    ...(await listGroups(client)).map(({ groupId }) => groupId),
+  ])
+  // A client that may describe only its own group is not told which groups have settings.
+  const isListed = listed.errorCode === errorCodes.NONE
+  if (name !== undefined && isListed && !known.has(name) && !options.has('all')) {
+    printLine(printable(`The group '${name}' doesn't exist and doesn't have dynamic config.`))
+    return
+  }
+  for (const each of name === undefined ? [...known].toSorted() : [name])
+    await describeOne(client, { type, name: each }, options)
+}
+
+async function allOf(client: ClusterClient, { type }: Entity): Promise<string[]> {
+  const { topics, brokers } = await client.metadata(type === 'topics' ? null : [])
+  if (type === 'topics') return topics.map(({ name }) => name ?? '').toSorted()
+  const ids = brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
+  return [...ids.map(String), '']
+}
+
+async function isLive(client: ClusterClient, name: string): Promise<boolean> {
+  const { brokers } = await client.metadata([])
+  return brokers.some(({ nodeId }) => String(nodeId) === name)
+}
+
+const sources: Readonly<Record<number, string>> = {
+  1: 'DYNAMIC_TOPIC_CONFIG',
+  2: 'DYNAMIC_BROKER_CONFIG',
+  3: 'DYNAMIC_DEFAULT_BROKER_CONFIG',
+  4: 'STATIC_BROKER_CONFIG',
+  5: 'DEFAULT_CONFIG',
+  8: 'DYNAMIC_GROUP_CONFIG',
+}
+
+async function describeOne(
+  client: ClusterClient,
+  entity: Entity & { readonly name: string },
+  options: ScriptOptions,
+): Promise<void> {
+  const { type, name } = entity
+  const isThere = type !== 'brokers' || !/^\d+$/.test(name) || (await isLive(client, name))
+  if (!isThere) {
+    printLine(`The broker '${name}' doesn't exist and doesn't have dynamic config.`)
+    return
+  }
+  const resource = resourceOf(type, name)
+  const broker = await askedFor(client, entity)
+  const [result] = await describeConfigs(broker, [resource], { includeSynonyms: true })
+  if (result?.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) {
+    printLine(`The topic '${name}' doesn't exist and doesn't have dynamic config.`)
+    return
+  }
+  if (result === undefined || result.errorCode !== errorCodes.NONE)
+    throw refusalOf(result ?? { errorCode: errorCodes.UNKNOWN_SERVER_ERROR })
+  const isAll = options.has('all')
+  printLine(
+    name === ''
+      ? `Default configs for ${type} in the cluster are:`
+      : `${isAll ? 'All' : 'Dynamic'} configs for ${singular(type)} ${printable(name)} are:`,
+  )
+  const shown = result.configs
+    .filter(({ configSource }) => isAll || configSource === ownSourceOf(resource))
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+  for (const config of shown) {
+    const synonyms = config.synonyms.map(
+      each => `${sources[each.source] ?? 'UNKNOWN'}:${each.name}=${each.value}`,
+    )
+    printLine(
+      printable(
+        `  ${config.name}=${config.value} sensitive=${config.isSensitive} synonyms={${synonyms.join(', ')}}`,
+      ),
+    )
+  }
+}

@@ -1,0 +1,185 @@
+import { readFileSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { textOfFile } from '@trimaran/common/text-file'
+import type { ClientSecurity, ClusterClient } from '@trimaran/client'
+import { BrokersDownError, isSecurityError } from '@trimaran/client/errors'
+import { CliError } from '@trimaran/common/tool'
+import {
+  readClientProperties,
+  readFoundProperties,
+  securityOf,
+  type ClientProperties,
+} from '@trimaran/terminal/client-properties'
+import { messageOf } from '@trimaran/terminal/output'
+import {
+  clientPropertiesIn,
+  kafkaDefault,
+  runningBootstrapOf,
+} from '@trimaran/local-cluster/processes/local-bootstrap'
+import { atMostOneOf } from './actions.ts'
+import { hosts, one, type OptionTable, type ScriptOptions } from './options.ts'
+import { runningNodes } from './running-nodes.ts'
+import type { ScriptContext } from './script.ts'
+import { withClient } from '@trimaran/terminal/with-client'
+
+/** The options by which the tools of all releases name the cluster. Scripts spread this into their own table. */
+export const clusterOptions: OptionTable = {
+  'bootstrap-server': hosts('The brokers to connect to, as host:port,host:port.'),
+  'broker-list': hosts('What --bootstrap-server was called until 3.x.'),
+  zookeeper: hosts('Where Kafka 1.x and 2.x looked; the cluster on this machine is asked instead.'),
+  'command-config': one('A properties file for the client.'),
+}
+
+/** An option of tools that can ask controllers instead of brokers. */
+export const controllerOption: OptionTable = {
+  'bootstrap-controller': {
+    ...hosts('The controllers to connect to, in place of brokers.'),
+    letter: 'C',
+  },
+}
+
+/** Returns `host:port,…` without the blanks that people type after the commas. */
+export const tidyHosts = (text: string): string =>
+  text
+    .split(',')
+    .map(each => each.trim())
+    .filter(each => each !== '')
+    .join(',')
+
+/** Says where a script's clients connect, and as whom. */
+export interface ScriptCluster {
+  readonly bootstrapServers: string
+  readonly security: ClientSecurity
+}
+
+/**
+ * Returns the cluster that a script asks. With --zookeeper that is the nodes that run on this machine, since there is
+ * no ZooKeeper that knows others. `settings` are all client properties that the script was given.
+ */
+export async function clusterFor(
+  options: ScriptOptions,
+  context: ScriptContext,
+  settings = clientSettings(options.one('command-config')),
+): Promise<ScriptCluster> {
+  const named = namedBrokers(options) ?? settings.get('bootstrap.servers')
+  if (named !== undefined) return clusterAt(named, settings)
+  const directory = context.environment['TRIMARAN_CLUSTER_DIR']
+  const found =
+    context.environment['TRIMARAN_BOOTSTRAP_SERVER'] ??
+    runningNodes()
+      .map(({ bootstrapServer }) => bootstrapServer)
+      .join(',')
+  const local = found === '' ? runningBootstrapOf(directory) : null
+  const bootstrapServers = local ?? (found || kafkaDefault)
+  if (options.has('zookeeper')) {
+    process.stderr.write(
+      `notice: there is no ZooKeeper; asking ${bootstrapServers}. --bootstrap-server names other brokers.\n`,
+    )
+  }
+  // Startup scripts create users before they start the broker, and would only see a timeout.
+  const createsUser =
+    options.has('zookeeper') && context.args.some(arg => /SCRAM-SHA-\d+=/.test(arg))
+  if (createsUser && found === '' && local === null)
+    process.stderr.write(`notice: ${zookeeperAdvice}\n`)
+  const isOwn = local === null || settings.has('security.protocol')
+  const inherited = readFoundProperties(isOwn ? null : clientPropertiesIn(directory))
+  return clusterAt(bootstrapServers, new Map([...inherited, ...settings]))
+}
+
+export const clusterAt = async (
+  servers: string,
+  settings: ClientProperties,
+): Promise<ScriptCluster> => ({
+  bootstrapServers: tidyHosts(servers),
+  security: await securityOf(settings),
+})
+
+function namedBrokers(options: ScriptOptions): string | undefined {
+  if (options.knows('bootstrap-controller'))
+    atMostOneOf(options, ['bootstrap-server', 'bootstrap-controller'])
+  const old = options.one('broker-list')
+  // For some scripts, --broker-list is a list of broker ids.
+  return (
+    options.one('bootstrap-server') ??
+    (old?.includes(':') === true ? old : undefined) ??
+    (options.knows('bootstrap-controller') ? options.one('bootstrap-controller') : undefined)
+  )
+}
+
+/** Reads a properties file, as given to --command-config and its older names. */
+export const clientSettings = (path: string | undefined): ClientProperties =>
+  path === undefined ? new Map() : readClientProperties(path)
+
+export function readText(path: string): string {
+  try {
+    return textOfFile(readFileSync(path))
+  } catch (error) {
+    throw new CliError(`${path} cannot be read: ${(error as Error).message}`)
+  }
+}
+
+/** Kafka's clients try to reach a broker for a minute. Scripts count on it: they start a broker and go on at once. */
+const patienceMs = 60_000
+const pauseMs = 100
+
+/**
+ * Runs `work` with a client of the cluster that the options name, as soon as one of its brokers answers. `waitMs` is
+ * how long that may take; a health check has 0.
+ */
+export async function withCluster<T>(
+  options: ScriptOptions,
+  context: ScriptContext,
+  work: (client: ClusterClient) => Promise<T>,
+  { waitMs, cluster }: { readonly waitMs?: number; readonly cluster?: ScriptCluster } = {},
+): Promise<T> {
+  const { bootstrapServers, security } = cluster ?? (await clusterFor(options, context))
+  return withClient(
+    {
+      bootstrapServer: bootstrapServers,
+      security,
+      ...(waitMs === undefined ? {} : { retryTimeoutMs: waitMs }),
+    },
+    async client => {
+      await untilReached(client, waitMs ?? patienceMs)
+      return work(client)
+    },
+  ).catch((error: unknown) => {
+    if (isSecurityError(error) && expectsZookeeper(options))
+      throw new CliError(`${error.message}\n${zookeeperAdvice}`)
+    throw error
+  })
+}
+
+/** With these options Kafka's tools write to ZooKeeper, bypassing the brokers' authentication. */
+const expectsZookeeper = (options: ScriptOptions): boolean =>
+  ['zookeeper', 'authorizer-properties'].some(name => options.knows(name) && options.has(name))
+
+const zookeeperAdvice =
+  'Trimaran stores no metadata in ZooKeeper, so this command needs a running broker, and credentials in --command-config. ' +
+  "To create the first users, set initial.scram.credentials (KAFKA_INITIAL_SCRAM_CREDENTIALS) to 'SCRAM-SHA-256=[name=NAME,password=PASSWORD]' " +
+  'on the brokers and restart them. initial.acls does the same for ACLs.'
+
+/**
+ * Resolves when a broker takes connections. Fails after `waitMs`, and at once for an unknown host, a refused login or
+ * a closed client.
+ */
+export async function untilReached(
+  client: ClusterClient,
+  waitMs: number = patienceMs,
+): Promise<void> {
+  const deadlineMs = performance.now() + waitMs
+  let isTold = false
+  for (;;) {
+    try {
+      await client.anyBroker()
+      return
+    } catch (error) {
+      const message = messageOf(error)
+      const mayCome = error instanceof BrokersDownError && !client.isClosed
+      if (!mayCome || performance.now() >= deadlineMs) throw error
+      if (!isTold) process.stderr.write(`WARN ${message} Waiting for it.\n`)
+      isTold = true
+      await sleep(pauseMs)
+    }
+  }
+}

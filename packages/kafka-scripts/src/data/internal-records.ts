@@ -1,0 +1,39 @@
+import { inVersions, Reader } from '@trimaran/protocol'
+import { messageText } from '@trimaran/dump/message-text'
+import { groupMessages } from '@trimaran/dump/messages/group-messages'
+import { transactionMessages } from '@trimaran/dump/messages/transaction-messages'
+
+export type RecordKind = 'offsets' | 'groups' | 'transactions'
+
+/** The kinds of records, with the numbers that their keys begin with. */
+const kinds = {
+  offsets: { messages: groupMessages, types: [0, 1] },
+  groups: { messages: groupMessages, types: [2] },
+  transactions: { messages: transactionMessages, types: [0] },
+} as const
+
+interface Part {
+  readonly version: number
+  /** JSON as Kafka's tools write it. */
+  readonly data: string
+}
+
+/** Returns null for a record of another kind: topics hold several. A value of null deletes what the key names. */
+export function internalRecord(
+  kind: RecordKind,
+  key: Uint8Array | null,
+  value: Uint8Array | null,
+): { readonly key: Part; readonly value: Part | null } | null {
+  if (key === null) return null
+  const { messages, types } = kinds[kind]
+  const keyReader = new Reader(key)
+  const type = keyReader.int16()
+  const found = types.some(each => each === type) ? messages.get(type) : undefined
+  if (found === undefined) return null
+  const readKey = { version: type, data: messageText(found.key, 0, keyReader) }
+  if (value === null) return { key: readKey, value: null }
+  const reader = new Reader(value)
+  const version = reader.int16()
+  if (!inVersions(found.value.versions, version)) return { key: readKey, value: null }
+  return { key: readKey, value: { version, data: messageText(found.value, version, reader) } }
+}

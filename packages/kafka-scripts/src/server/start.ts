@@ -1,0 +1,172 @@
+import { spawn } from 'node:child_process'
+import { closeSync, openSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { isEveryInterface } from '@trimaran/common'
+import { parseProperties } from '@trimaran/config/properties-file'
+import { StaticResolver } from '@trimaran/config/provider-references'
+import type { StartedNode } from '@trimaran/server/run-node'
+import { RetriableError } from '@trimaran/client'
+import { shellEnvironment } from '@trimaran/local-cluster/processes/shell-environment'
+import { mallocSettings, threadPoolSettings } from '@trimaran/local-cluster/processes/processes'
+import { UsageError, parseOverrides } from '@trimaran/common/tool'
+import { readText } from '../cluster.ts'
+import { flag, many, one } from '../options.ts'
+import { announceNode, runningNodes, type RunningNode } from '../running-nodes.ts'
+import type { Script, ScriptContext } from '../script.ts'
+import { logDirectory } from './folders.ts'
+import { formatArgumentsOf } from '@trimaran/config/format-arguments'
+import { meetsAtZookeeper, noticeOfOtherMachines, settingsBeside } from './zookeeper-era.ts'
+import { withClient } from '@trimaran/terminal/with-client'
+
+/** How long the command waits for a daemon. A node with a large log needs longer, and goes on starting without it. */
+const startedWithinMs = 10_000
+const pollEveryMs = 20
+/** A node that has all it needs serves clients within this time. */
+const servesWithinMs = 5_000
+
+/** kafka-server-start.sh starts a node from a server.properties, in the foreground or as a daemon. */
+export const serverStart: Script = {
+  purpose:
+    'Starts a node: kafka-server-start.sh [-daemon] server.properties [--override key=value]*',
+  takesWords: true,
+  options: {
+    daemon: flag('Return when the node serves, and leave it running.'),
+    override: many('A setting that wins over the file: key=value.'),
+    name: one('Accepted, as the JVM is told it.'),
+    loggc: flag('Accepted, as the JVM is told it.'),
+  },
+  run: async (options, context) => {
+    const [file, ...others] = options.rest
+    if (file === undefined || others.length > 0)
+      throw new UsageError(
+        'USAGE: kafka-server-start.sh [-daemon] server.properties [--override property=value]*',
+      )
+    // Read the file before a daemon starts: an error belongs at the terminal, not in the daemon's log.
+    const inFile = parseProperties(readText(file))
+    const overrides = Object.fromEntries(parseOverrides(options.all('override')))
+    const given = new StaticResolver(
+      new Map([...inFile, ...Object.entries(overrides)]),
+    ).properties()
+    const hasMet = await meetsAtZookeeper(given)
+    const notice = hasMet ? null : noticeOfOtherMachines(given)
+    if (notice !== null) process.stderr.write(`${notice}\n`)
+    const logs = logDirectory(context)
+    if (options.has('daemon')) return startDaemon(context, logs)
+    await runInForeground({ file, overrides, given, logs, hasMet })
+    return 0
+  },
+}
+
+const outFileName = 'kafkaServer.out'
+
+async function startDaemon(context: ScriptContext, logs: string): Promise<number> {
+  const outFile = join(logs, outFileName)
+  const out = openSync(outFile, 'a')
+  const args = context.args.filter(arg => !/^--?daemon$/.test(arg))
+  const child = spawn(process.execPath, [process.argv[1] ?? '', 'script', context.name, ...args], {
+    detached: true,
+    stdio: ['ignore', out, out],
+    env: { ...mallocSettings, ...threadPoolSettings, ...process.env },
+  })
+  closeSync(out)
+  child.unref()
+  const deadlineMs = performance.now() + startedWithinMs
+  while (child.exitCode === null && child.signalCode === null) {
+    const node = runningNodes().find(({ pid }) => pid === child.pid)
+    if (node !== undefined) {
+      await printIfWaiting(node)
+      return 0
+    }
+    if (performance.now() > deadlineMs) {
+      process.stderr.write(`The node is still starting; ${outFile} says how far it is.\n`)
+      return 0
+    }
+    await sleep(pollEveryMs)
+  }
+  const last = readFileSync(outFile, 'utf8').trimEnd().split('\n').at(-1) ?? ''
+  process.stderr.write(`The node has ended: ${wordsOf(last)}\n${outFile} has all of its log.\n`)
+  return 1
+}
+
+/** Says so if the node waits for others: nothing else would show that one of several was started alone. */
+async function printIfWaiting({
+  isBroker,
+  isSecured,
+  bootstrapServer,
+}: RunningNode): Promise<void> {
+  // A secured node would log the question as a client that failed to get in.
+  if (!isBroker || isSecured === true) return
+  const client = { bootstrapServer, retryTimeoutMs: servesWithinMs }
+  await withClient(client, asked => asked.metadata([])).catch((error: unknown) => {
+    if (error instanceof RetriableError) process.stderr.write(`The node runs. ${error.message}\n`)
+  })
+}
+
+/** Returns the reason in a line of the log, without the fields that are for machines. */
+function wordsOf(line: string): string {
+  try {
+    const { err, msg } = JSON.parse(line) as { err?: { message?: string }; msg?: string }
+    return err?.message ?? msg ?? line
+  } catch {
+    return line
+  }
+}
+
+interface Foreground {
+  readonly file: string
+  readonly overrides: Readonly<Record<string, string>>
+  /** The settings of the file, with the overrides applied. */
+  readonly given: ReadonlyMap<string, string>
+  readonly logs: string
+  /** The node meets the others at a real ZooKeeper. */
+  readonly hasMet: boolean
+}
+
+async function runInForeground({
+  file,
+  overrides,
+  given,
+  logs,
+  hasMet,
+}: Foreground): Promise<void> {
+  const beside = hasMet ? {} : await settingsBeside(given)
+  const { runNode } = await import('@trimaran/server/run-node')
+  await runNode({
+    configFile: file,
+    // `settingsBeside` has used zookeeper.connect, so the node must not look for that ZooKeeper.
+    overrides: { ...beside, ...overrides, ...(!hasMet && { 'zookeeper.connect': '' }) },
+    // Kafka itself does not take settings from the environment; only its images do.
+    environment: { ...shellEnvironment(), STORAGE_FORMAT_ARGS: formatArgumentsOf(given) },
+    logFile: join(logs, 'server.log'),
+    outputFile: join(logs, outFileName),
+    onStarted: node => {
+      void printIfWaiting(announce(node, given.get('zookeeper.connect') ?? null))
+      if (beside['controller.quorum.bootstrap.servers'] !== undefined) void node.becomeVoter()
+    },
+  })
+}
+
+/** Announces a node to the other scripts on this machine, and returns what they will find. */
+export function announce(
+  { config, clusterId, endpoints }: StartedNode,
+  zookeeper: string | null,
+): RunningNode {
+  const [first] = config.listeners
+  const isNamed = first !== undefined && !isEveryInterface(first.host)
+  const host = isNamed ? first.host : '127.0.0.1'
+  const node: RunningNode = {
+    pid: process.pid,
+    nodeId: config.nodeId,
+    clusterId,
+    isController: config.roles.controller,
+    isBroker: config.roles.broker,
+    bootstrapServer: `${host}:${first?.port ?? endpoints[0]?.port ?? 0}`,
+    isSecured: (config.securityProtocols.get(first?.name ?? '') ?? 'PLAINTEXT') !== 'PLAINTEXT',
+    nodeAddress: `${config.nodeAdvertised.host}:${config.nodeAdvertised.port}`,
+    zookeeper,
+    hasMet: config.meeting?.ensemble != null,
+  }
+  announceNode(node)
+  return node
+}

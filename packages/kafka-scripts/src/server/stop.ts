@@ -1,0 +1,43 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { signal } from '@trimaran/local-cluster/processes/processes'
+import { one } from '../options.ts'
+import { runningNodes } from '../running-nodes.ts'
+import type { Script } from '../script.ts'
+
+/** A node gives itself 30 s for an orderly stop. */
+const stoppedWithinMs = 35_000
+const pollEveryMs = 20
+
+/** kafka-server-stop.sh stops in order the nodes that kafka-server-start started on this machine. */
+export const serverStop: Script = {
+  purpose: 'Stops the nodes that kafka-server-start started on this machine.',
+  options: {
+    'node-id': one('Only the node with this id.'),
+    'process-role': one('Only nodes with this role: broker or controller.'),
+  },
+  run: async options => {
+    const role = options.one('process-role')
+    const id = options.wholeNumber('node-id')
+    const meant = runningNodes().filter(
+      node =>
+        (id === undefined || node.nodeId === id) &&
+        (role === undefined || (role === 'broker' ? node.isBroker : node.isController)),
+    )
+    if (meant.length === 0) {
+      process.stdout.write('No kafka server to stop\n')
+      return 1
+    }
+    for (const { pid } of meant) signal(pid, 'SIGTERM')
+    const deadlineMs = performance.now() + stoppedWithinMs
+    const isThere = ({ pid }: { readonly pid: number }): boolean =>
+      runningNodes().some(node => node.pid === pid)
+    while (meant.some(isThere)) {
+      if (performance.now() > deadlineMs) {
+        process.stderr.write('The node has not stopped yet; its log says what it waits for.\n')
+        return 1
+      }
+      await sleep(pollEveryMs)
+    }
+    return 0
+  },
+}

@@ -1,0 +1,77 @@
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
+import {
+  flag,
+  hosts,
+  many,
+  one,
+  optional,
+  parseOptions,
+  type ScriptOptions,
+} from '../src/options.ts'
+
+const table = {
+  list: flag('List.'),
+  topic: one('The topic.'),
+  'topic-id': one('Its id.'),
+  config: { ...many('A setting.'), letter: 'f' },
+  'broker-list': hosts('The brokers.'),
+  'compression-codec': optional('The codec.'),
+  time: one('The time.'),
+}
+
+const parse = (line: string): ScriptOptions =>
+  parseOptions(table, line === '' ? [] : line.split(' '))
+
+describe('options of scripts', () => {
+  test.each([
+    '--topic orders --list',
+    '-topic orders -list',
+    '--topic=orders --li',
+    '--list=true --topic orders --list',
+  ])('are read in every spelling: %s', line => {
+    const options = parse(line)
+    expect(options.one('topic')).toBe('orders')
+    expect(options.has('list')).toBe(true)
+    expect(options.has('config')).toBe(false)
+  })
+
+  test('have values with dashes, equals signs and commas in them', () => {
+    const options = parse('--time -1 --config a=b=c -f x=1,2 --broker-list a:1, b:2, c:3 rest')
+    expect(options.wholeNumber('time')).toBe(-1)
+    expect(options.all('config')).toEqual(['a=b=c', 'x=1,2'])
+    expect(options.one('broker-list')).toBe('a:1,b:2,c:3')
+    expect(options.rest).toEqual(['rest'])
+  })
+
+  test('may do without a value where Kafka lets them', () => {
+    expect(parse('--compression-codec --list').all('compression-codec')).toEqual([])
+    expect(parse('--compression-codec lz4').one('compression-codec')).toBe('lz4')
+  })
+
+  test.each([
+    ['--bogus', 'bogus is not a recognized option'],
+    ['--topic', 'Option topic requires an argument'],
+    ['--topic --list', 'Option topic requires an argument'],
+    ['--t x', '--t may be --topic, --topic-id, --time'],
+  ])('are refused in words: %s', (line, words) => {
+    expect(() => parse(line)).toThrow(words)
+  })
+
+  test('come back as they were given, whatever their values are', () => {
+    const value = fc.string().filter(text => !/^--?[A-Za-z]/.test(text))
+    fc.assert(
+      fc.property(value, fc.array(value), fc.boolean(), (topic, configs, isAttached) => {
+        const args = [
+          ...(isAttached ? [`--topic=${topic}`] : ['--topic', topic]),
+          ...configs.flatMap(config => ['--config', config]),
+        ]
+        const options = parseOptions(table, args)
+        expect(options.one('topic')).toBe(topic)
+        expect(options.all('config')).toEqual(configs)
+        expect(options.rest).toEqual([])
+      }),
+      { seed: 20 },
+    )
+  })
+})

@@ -1,0 +1,197 @@
+import type { Socket } from 'node:net'
+import { type LogEvent, TokenBucket, TokenBuckets } from '@trimaran/common'
+import { plainAddress } from '@trimaran/runtime/addresses'
+import type { ConnectionRules, Limit } from '@trimaran/config/connection-rules'
+
+const noLimit: Limit = { count: Infinity, perSecond: Infinity }
+export const noRules: ConnectionRules = {
+  broker: noLimit,
+  ofListener: () => noLimit,
+  anyIp: noLimit,
+  countByIp: new Map(),
+  rateByIp: new Map(),
+  reservedListener: '',
+  spanSeconds: 1,
+}
+
+/** These are enough for a few tools of an administrator. */
+export const reservedCount = 16
+/** So many connections may wait for a rate, as many as the kernel keeps for a port. More are closed. */
+export const waitingMax = 1024
+/** A connection over the rate of its address is closed after this time at the latest, so that its client slows down. */
+const closeDelayMaxMs = 1_000
+/** Waiting connections notice a changed rate within this time. */
+const rateCheckMs = 1_000
+/** Refused connections are counted, not logged one by one. */
+const refusalLogIntervalMs = 10_000
+
+/**
+ * Decides on each connection that TCP has accepted, before a byte of it is read. Over a count it is closed at once, over
+ * the rate of its address a moment later, and over the rate of the broker or the listener it waits.
+ */
+export class ConnectionGate {
+  refusedCount = 0
+  delayedCount = 0
+  readonly #rules: () => ConnectionRules
+  readonly #nowMs: () => number
+  readonly #logEvent: LogEvent
+  #count = 0
+  readonly #countByIp = new Map<string, number>()
+  readonly #countByListener = new Map<string, number>()
+  readonly #ipBuckets = new TokenBuckets()
+  /** The broker's bucket has the empty name. */
+  readonly #buckets = new Map<string, TokenBucket>()
+  /** By listener, the oldest first. */
+  readonly #waiting = new Map<string, Map<Socket, () => void>>()
+  /** The connections that wait to be served or to be closed. */
+  readonly #held = new Set<Socket>()
+  #timer: NodeJS.Timeout | undefined
+  #loggedCount = 0
+  #loggedMs = -Infinity
+
+  constructor(rules: () => ConnectionRules, nowMs: () => number, logEvent: LogEvent) {
+    this.#rules = rules
+    this.#nowMs = nowMs
+    this.#logEvent = logEvent
+  }
+
+  /** Calls `serve` now or later, or closes the socket. */
+  admit(socket: Socket, listenerName: string, serve: () => void): void {
+    const rules = this.#rules()
+    const ip = plainAddress(socket.remoteAddress ?? '')
+    // `close` follows every error.
+    socket.on('error', () => {})
+    const reached = this.#reachedCount(rules, listenerName, ip)
+    if (reached !== null) return this.#refuse(socket, ip, reached)
+    const overMs = this.#overIpRateMs(rules, ip)
+    if (overMs > 0) return this.#refuse(socket, ip, 'connection_creation_rate', overMs)
+    const mustWait = this.#waiting.has(listenerName) || this.#takeTurn(rules, listenerName) > 0
+    if (mustWait && this.#held.size >= waitingMax)
+      return this.#refuse(socket, ip, 'max.connection.creation.rate')
+    this.#change(listenerName, ip, 1)
+    socket.once('close', () => this.#change(listenerName, ip, -1))
+    return mustWait ? this.#wait(socket, listenerName, serve) : serve()
+  }
+
+  close(): void {
+    clearTimeout(this.#timer)
+    this.#waiting.clear()
+    for (const socket of this.#held) socket.destroy()
+  }
+
+  /** Returns the key of the limit that leaves no place, or null. */
+  #reachedCount(rules: ConnectionRules, listenerName: string, ip: string): string | null {
+    const spare = listenerName === rules.reservedListener ? reservedCount : 0
+    if (this.#count >= rules.broker.count + spare) return 'max.connections'
+    if ((this.#countByListener.get(listenerName) ?? 0) >= rules.ofListener(listenerName).count)
+      return `listener.name.${listenerName.toLowerCase()}.max.connections`
+    const override = rules.countByIp.get(ip)
+    if ((this.#countByIp.get(ip) ?? 0) < (override ?? rules.anyIp.count)) return null
+    return override === undefined ? 'max.connections.per.ip' : 'max.connections.per.ip.overrides'
+  }
+
+  #change(listenerName: string, ip: string, by: number): void {
+    this.#count += by
+    add(this.#countByListener, listenerName, by)
+    add(this.#countByIp, ip, by)
+  }
+
+  /** Returns for how long the address is over its rate. With 0 the connection has been counted. */
+  #overIpRateMs({ rateByIp, anyIp, spanSeconds }: ConnectionRules, ip: string): number {
+    const perSecond = rateByIp.get(ip) ?? anyIp.perSecond
+    if (perSecond === Infinity) return 0
+    const nowMs = this.#nowMs()
+    const burst = perSecond * spanSeconds
+    const make = (): TokenBucket => new TokenBucket(perSecond, burst, nowMs)
+    const bucket = this.#ipBuckets.get(ip, rateByIp.has(ip) ? ip : '', nowMs, make)
+    bucket.setRate(perSecond, burst, nowMs)
+    const waitMs = bucket.waitMs(nowMs, 1)
+    if (waitMs === 0) bucket.take(1, nowMs)
+    return waitMs
+  }
+
+  /** Returns how long the listener's next connection has to wait. With 0 it has been counted. */
+  #takeTurn(rules: ConnectionRules, listenerName: string): number {
+    const nowMs = this.#nowMs()
+    const rates = [
+      ['', listenerName === rules.reservedListener ? Infinity : rules.broker.perSecond],
+      [listenerName, rules.ofListener(listenerName).perSecond],
+    ] as const
+    const buckets = rates
+      .filter(([, perSecond]) => perSecond !== Infinity)
+      .map(([name, perSecond]) => {
+        const burst = perSecond * rules.spanSeconds
+        const bucket = this.#buckets.get(name) ?? new TokenBucket(perSecond, burst, nowMs)
+        this.#buckets.set(name, bucket)
+        bucket.setRate(perSecond, burst, nowMs)
+        return bucket
+      })
+    const waitMs = Math.max(0, ...buckets.map(bucket => bucket.waitMs(nowMs, 1)))
+    if (waitMs === 0) for (const bucket of buckets) bucket.take(1, nowMs)
+    return waitMs
+  }
+
+  #wait(socket: Socket, listenerName: string, serve: () => void): void {
+    this.delayedCount++
+    const queue = this.#waiting.get(listenerName) ?? new Map<Socket, () => void>()
+    this.#waiting.set(listenerName, queue)
+    // A socket that is not read ends only if its client has sent nothing.
+    const leave = (): void => void socket.destroy()
+    socket.once('end', leave).once('close', () => queue.delete(socket))
+    this.#hold(socket)
+    queue.set(socket, () => {
+      this.#held.delete(socket.off('end', leave))
+      serve()
+    })
+    if (queue.size === 1) this.#serveWaiting()
+  }
+
+  #serveWaiting(): void {
+    clearTimeout(this.#timer)
+    const rules = this.#rules()
+    let nextMs = rateCheckMs
+    for (const [listenerName, queue] of Array.from(this.#waiting)) {
+      const before = queue.size
+      for (const [socket, serve] of queue) {
+        const waitMs = socket.destroyed ? 0 : this.#takeTurn(rules, listenerName)
+        if (waitMs > 0) {
+          nextMs = Math.min(nextMs, waitMs)
+          break
+        }
+        queue.delete(socket)
+        if (!socket.destroyed) serve()
+      }
+      // A listener that was served goes to the back, so that all get their part of the broker's rate.
+      if (queue.size < before || queue.size === 0) this.#waiting.delete(listenerName)
+      if (queue.size > 0) this.#waiting.set(listenerName, queue)
+    }
+    if (this.#waiting.size > 0) this.#timer = setTimeout(() => this.#serveWaiting(), nextMs)
+  }
+
+  #hold(socket: Socket): void {
+    this.#held.add(socket)
+    socket.once('close', () => this.#held.delete(socket))
+  }
+
+  #refuse(socket: Socket, ip: string, limit: string, afterMs = 0): void {
+    // These take at most half of the places, so that one address cannot keep others from waiting.
+    if (afterMs === 0 || this.#held.size >= waitingMax / 2) socket.destroy()
+    else {
+      this.#hold(socket)
+      setTimeout(() => socket.destroy(), Math.min(afterMs, closeDelayMaxMs)).unref()
+    }
+    this.refusedCount++
+    const nowMs = this.#nowMs()
+    if (nowMs - this.#loggedMs < refusalLogIntervalMs) return
+    const refused = this.refusedCount - this.#loggedCount
+    this.#logEvent('warn', 'too many connections', { ip, limit, refused, open: this.#count })
+    this.#loggedMs = nowMs
+    this.#loggedCount = this.refusedCount
+  }
+}
+
+function add(counts: Map<string, number>, key: string, by: number): void {
+  const count = (counts.get(key) ?? 0) + by
+  if (count === 0) counts.delete(key)
+  else counts.set(key, count)
+}

@@ -1,0 +1,168 @@
+import { createReadStream } from 'node:fs'
+import { get as getHttp, type IncomingMessage } from 'node:http'
+import { get as getHttps, type RequestOptions } from 'node:https'
+import type { Readable } from 'node:stream'
+import { backoffMs, type Clock, type LogEvent } from '@trimaran/common'
+import { withJvmTrustStore } from '@trimaran/security/jvm-trust-store'
+import { badSetting, settingsOf } from '@trimaran/security/settings'
+import { createLocalJWKSet, type JSONWebKeySet } from 'jose'
+import type { KeySource } from '@trimaran/config/sasl-oauth'
+
+const documentBytesMax = 1024 * 1024
+/** A login that waits for the keys still ends within its 10 s. */
+const readMaxMs = 5_000
+/** Strangers choose the `kid` of their tokens, so these cause one request to the provider in this time. */
+const unknownKeyIntervalMs = 30_000
+const intervalMinMs = 100
+
+type KeySet = ReturnType<typeof createLocalJWKSet>
+
+/** The keys of an identity provider. Those that were read last stay in use while the provider is down. */
+export class Jwks {
+  readonly #source: KeySource
+  readonly #clock: Clock
+  readonly #logEvent: LogEvent
+  readonly #closed = new AbortController()
+  #keys: KeySet | null = null
+  #reading: Promise<void> | null = null
+  #failureCount = 0
+  #lastFailure = ''
+  #askedForUnknownMs = Number.NEGATIVE_INFINITY
+  #cancelRefresh = (): void => {}
+
+  /** Throws BAD_CONFIG for a file that cannot be used. The start does not wait for a server, which may start later. */
+  static async open(source: KeySource, clock: Clock, logEvent: LogEvent): Promise<Jwks> {
+    // Errors in the login module's own TLS options stop startup, as in Kafka.
+    await requestOptionsOf({ tls: source.tls })
+    const jwks = new Jwks(source, clock, logEvent)
+    if (new URL(source.url).protocol !== 'file:') void jwks.#refresh()
+    else {
+      jwks.#keys = await jwks.#read().catch((error: unknown) => {
+        throw badSetting(source, `${reasonOf(error)}; name a readable file with a JSON Web Key Set`)
+      })
+      jwks.#refreshIn(source.refreshMs)
+    }
+    return jwks
+  }
+
+  private constructor(source: KeySource, clock: Clock, logEvent: LogEvent) {
+    this.#source = source
+    this.#clock = clock
+    this.#logEvent = logEvent
+  }
+
+  /** True if the last attempt has failed, so that the provider may have keys that are unknown here. */
+  get isStale(): boolean {
+    return this.#failureCount > 0
+  }
+
+  /** Why there are no keys. Null once any were read, and during the first attempt. */
+  get problem(): string | null {
+    if (this.#keys !== null || !this.isStale) return null
+    return `the keys at ${this.#source.key} cannot be read (${this.#lastFailure})`
+  }
+
+  /** Resolves with null if the keys have never been read. */
+  async keys(): Promise<KeySet | null> {
+    if (this.#keys === null) await this.#reading
+    return this.#keys
+  }
+
+  /** A token names an unknown key, which the provider may have added. */
+  async keysAfterMiss(): Promise<KeySet | null> {
+    const nowMs = this.#clock.monotonicMs()
+    if (nowMs - this.#askedForUnknownMs >= unknownKeyIntervalMs) {
+      this.#askedForUnknownMs = nowMs
+      void this.#refresh()
+    }
+    await this.#reading
+    return this.#keys
+  }
+
+  close(): void {
+    this.#closed.abort()
+    this.#cancelRefresh()
+  }
+
+  #refresh(): Promise<void> {
+    const source = this.#source
+    this.#reading ??= this.#read().then(
+      keys => {
+        this.#keys = keys
+        if (this.isStale) this.#logEvent('info', 'keys for OAUTHBEARER read', { key: source.key })
+        this.#failureCount = 0
+        this.#refreshIn(source.refreshMs)
+      },
+      (error: unknown) => {
+        this.#lastFailure = reasonOf(error)
+        if (this.#failureCount++ === 0 && !this.#closed.signal.aborted) {
+          const fields = {
+            key: source.key,
+            reason: this.#lastFailure,
+            hasKeys: this.#keys !== null,
+          }
+          this.#logEvent('warn', 'keys for OAUTHBEARER cannot be read', fields)
+        }
+        this.#refreshIn(backoffMs(source.backoffMs, this.#failureCount, source.backoffMaxMs))
+      },
+    )
+    return this.#reading
+  }
+
+  #refreshIn(delayMs: number): void {
+    this.#reading = null
+    this.#cancelRefresh()
+    if (this.#closed.signal.aborted) return
+    const atMs = this.#clock.monotonicMs() + Math.max(intervalMinMs, delayMs)
+    this.#cancelRefresh = this.#clock.wakeAt(atMs, () => void this.#refresh())
+  }
+
+  async #read(): Promise<KeySet> {
+    const url = new URL(this.#source.url)
+    // The stores are loaded for each request, so a corrected trust store needs no restart.
+    const request = url.protocol === 'https:' ? await requestOptionsOf(this.#source) : {}
+    const signal = AbortSignal.any([this.#closed.signal, AbortSignal.timeout(readMaxMs)])
+    const chunks: Buffer[] = []
+    let sizeBytes = 0
+    for await (const chunk of await openUrl(url, request, signal)) {
+      sizeBytes += (chunk as Buffer).length
+      if (sizeBytes > documentBytesMax) throw new Error('the key set is larger than 1 MiB')
+      chunks.push(chunk as Buffer)
+    }
+    return createLocalJWKSet(
+      JSON.parse(Buffer.concat(chunks).toString(), verifyOnly) as JSONWebKeySet,
+    )
+  }
+}
+
+/** Providers may list the operations of the key pair. WebCrypto rejects `sign` on a public key. */
+const verifyOnly = (name: string, value: unknown): unknown =>
+  name === 'key_ops' && Array.isArray(value) ? value.filter(each => each === 'verify') : value
+
+/** The message of JSON.parse quotes the text, and the file may be any file. */
+const reasonOf = (error: unknown): string =>
+  error instanceof SyntaxError ? 'the key set is not JSON' : (error as Error).message
+
+async function requestOptionsOf({
+  tls,
+  jvmTrustStore,
+}: Pick<KeySource, 'tls' | 'jvmTrustStore'>): Promise<RequestOptions> {
+  if (tls.size === 0 && jvmTrustStore === undefined) return {}
+  const { loadTls } = await import('@trimaran/security/tls-options')
+  const settings = withJvmTrustStore(settingsOf(tls), jvmTrustStore)
+  const { options, verifiesHostNames } = await loadTls(settings, 'client')
+  return verifiesHostNames ? options : { ...options, checkServerIdentity: () => undefined }
+}
+
+async function openUrl(url: URL, options: RequestOptions, signal: AbortSignal): Promise<Readable> {
+  if (url.protocol === 'file:') return createReadStream(url, { signal })
+  const get = url.protocol === 'https:' ? getHttps : getHttp
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    get(url, { ...options, agent: false, signal }, resolve).on('error', reject)
+  })
+  if (response.statusCode === 200) return response
+  response.destroy()
+  throw new Error(
+    `the provider answers with status ${response.statusCode}; redirects are not followed`,
+  )
+}

@@ -1,0 +1,436 @@
+import type { Socket } from 'node:net'
+import {
+  CloseConnection,
+  type ConnectionContext,
+  type OpenConnection,
+  type RecordRoom,
+  type SaslSession,
+} from '@trimaran/broker'
+import {
+  anonymous,
+  free,
+  isOwned,
+  type LogEvent,
+  type Principal,
+  type SecurityProtocol,
+  usesSasl,
+} from '@trimaran/common'
+import { apis, FrameReader, FramingError, tlsOnPlaintext } from '@trimaran/protocol'
+import { Admission, type RequestInFlight, type SharedLimits } from './admission.ts'
+import { Login, type LoginRules, waitsForSasl } from './login.ts'
+import type { RareLines } from './rare-lines.ts'
+import { Mute } from './mute.ts'
+import type { ConnectionLimits } from '@trimaran/config/listener-limits'
+
+/** Frames of one connection per turn of the event loop, so that a thousand small requests do not block it. */
+const framesPerTurn = 64
+/**
+ * Bytes read ahead while earlier requests are handled, which is room for a few hundred small requests. A socket that is
+ * not read never reports a reset, so a dead client would keep its memory until its long poll ends.
+ */
+const readAheadBytes = 64 * 1024
+/** TCP does not tell whether a client that has sent FIN still reads. It may be gone, with a 24-day long poll open. */
+const defaultHalfClosedMaxMs = 10_000
+const sizeFieldBytes = 4
+const lingerMs = 1_000
+
+export interface ConnectionHost {
+  readonly limits: ConnectionLimits
+  readonly shared: SharedLimits
+  readonly logEvent: LogEvent
+  readonly rareLines: RareLines
+  /** Resolves with null if there is no response. A rejection closes the connection after the responses before it. */
+  handle(context: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null>
+  nowMs(): number
+  /** Reports a rejection other than `CloseConnection`, because a broken invariant may be behind it. */
+  failed(error: unknown): void
+  closed(connection: KafkaConnection): void
+}
+
+/** The place of a response in the order of the requests. */
+interface Slot extends RequestInFlight {
+  response: readonly Uint8Array[] | null | undefined
+  responseBytes: number
+  closeReason: string | null
+}
+
+/**
+ * The connection of one client. Requests are handled without waiting for earlier responses, and responses are written
+ * in the order of the requests. `Admission` says when the next request may be handled.
+ */
+export class KafkaConnection {
+  readonly context: ClosableContext
+  readonly #socket: Socket
+  readonly #host: ConnectionHost
+  readonly #frames: FrameReader
+  readonly #admission: Admission
+  /** It gets all that arrives until the client has logged in; null from then on, and without SASL. */
+  #login: Login | null = null
+  readonly #mute: Mute
+  readonly #slots: Slot[] = []
+  /** Buffers whose write has failed. */
+  readonly #unsent: Uint8Array[] = []
+  /** The next frame, if it has been read and has to wait. */
+  #next: Uint8Array | null = null
+  /** When the next frame began to wait; null if it does not. */
+  #waitsSinceMs: number | null = null
+  readonly #openedMs: number
+  #lastActiveMs: number
+  #turnPending = false
+  #uncorkPending = false
+  /** When the client sent FIN; null if it has not. What it sent before is still handled. */
+  #inputEndedMs: number | null = null
+  /** No further request is handled, and what still arrives is dropped. */
+  #closing = false
+  #ended = false
+
+  constructor(socket: Socket, context: ClosableContext, host: ConnectionHost, login?: LoginRules) {
+    this.#socket = socket
+    this.context = context
+    this.#host = host
+    this.#frames = new FrameReader(host.limits.requestMaxBytes)
+    this.#openedMs = host.nowMs()
+    this.#lastActiveMs = this.#openedMs
+    this.#admission = new Admission(socket, host.shared, host.nowMs, () => this.#work())
+    this.#mute = new Mute(context, () => this.#afterMute())
+    context.recordRoom = this.#admission.recordRoom
+    if (login !== undefined) {
+      this.#login = new Login(socket, context, host, login, {
+        succeeded: rest => this.#loggedIn(rest),
+        failed: () => this.finish(),
+      })
+    }
+    socket.setNoDelay(true)
+    socket.on('data', chunk => this.#received(chunk))
+    socket.on('drain', () => {
+      this.#admission.countUnread()
+      this.#work()
+    })
+    socket.on('end', () => this.#halfClosed())
+    socket.on('error', err =>
+      this.#host.logEvent('debug', 'connection failed', { ...this.#names(), err }),
+    )
+    socket.on('close', () => this.#gone())
+  }
+
+  /** Returns whether the client has made no progress for longer than it may. */
+  isStalled(): boolean {
+    if (this.#login?.isOverdue() === true) return true
+    const { connectionsMaxIdleMs, halfClosedMaxMs = defaultHalfClosedMaxMs } = this.#host.limits
+    const nowMs = this.#host.nowMs()
+    const isBusy = this.#slots.length > 0
+    this.#admission.countUnread()
+    if (this.#inputEndedMs !== null) {
+      // Such a client only waits for a request to be handled, or has not read a response.
+      const { readMs } = this.#admission
+      const sinceMs = isBusy ? this.#inputEndedMs : Math.max(this.#inputEndedMs, readMs)
+      if (nowMs - sinceMs > halfClosedMaxMs) return true
+    }
+    const reason = this.#admission.stallReason(nowMs)
+    if (reason !== null) {
+      this.#logClose(reason)
+      return true
+    }
+    if (isBusy || this.context.mutedForMs !== undefined) return false
+    const idleMs = nowMs - this.#lastActiveMs
+    return connectionsMaxIdleMs >= 0 && idleMs > connectionsMaxIdleMs
+  }
+
+  destroy(): void {
+    this.#socket.destroy()
+  }
+
+  /** Takes no further requests. Responses under way are still written. */
+  finish(): void {
+    this.#closing = true
+    this.#flush()
+  }
+
+  #received(chunk: Buffer): void {
+    if (this.#closing) return
+    this.#lastActiveMs = this.#host.nowMs()
+    if (this.#login !== null) {
+      this.#login.received(chunk)
+      return
+    }
+    this.#frames.add(chunk)
+    this.#admission.received(chunk.length)
+    this.#work()
+  }
+
+  #loggedIn(rest: readonly Buffer[]): void {
+    this.#login = null
+    if (rest.length > 0) this.#received(Buffer.concat(rest))
+    else this.#work()
+  }
+
+  /** Handles the complete frames as far as the limits allow, and decides whether to read on. */
+  #work(): void {
+    if (this.#turnPending || this.#closing || this.#login !== null) return
+    let isFull = false
+    for (let handled = 0; !isFull; handled++) {
+      if (handled === framesPerTurn) {
+        this.#nextTurn()
+        return
+      }
+      // No frame is completed meanwhile, so a muted client holds little of the memory that all clients share.
+      if (this.#mute.holds()) {
+        isFull = this.#next !== null || this.#frames.bufferedBytes > 0
+        break
+      }
+      const frame = this.#peek()
+      if (frame === null) {
+        this.#admission.caughtUp()
+        break
+      }
+      const apiKey = apiKeyOf(frame)
+      isFull =
+        waitsForSasl(this.context, apiKey, this.#slots) ||
+        wouldOvertake(this.context, apiKey) ||
+        !this.#admission.mayHandle(apiKey, this.#slots)
+      if (isFull) this.#waitsSinceMs ??= this.#lastActiveMs
+      else this.#handle(frame)
+    }
+    if (this.#closing) return
+    if (!isFull && this.#inputEndedMs !== null) this.finish()
+    else if (isFull && this.#frames.bufferedBytes >= readAheadBytes) this.#admission.holdBack()
+    else this.#admission.readOn(isFull)
+  }
+
+  /** The time of a mute does not count against the client, whose last requests may wait behind its FIN. */
+  #afterMute(): void {
+    this.#lastActiveMs = this.#host.nowMs()
+    if (this.#inputEndedMs !== null) this.#inputEndedMs = this.#lastActiveMs
+    this.#work()
+  }
+
+  #peek(): Uint8Array | null {
+    if (this.#next !== null) return this.#next
+    try {
+      this.#next = this.#frames.next()
+      if (this.#next !== null) this.#admission.finished(sizeFieldBytes + this.#next.length)
+      return this.#next
+    } catch (error) {
+      if (!(error instanceof FramingError)) throw error
+      // The error takes its place in the order, so that the responses to earlier requests are still written.
+      const ended = { heldBytes: 0, isPipelined: false, response: null, closeReason: error.message }
+      this.#slots.push({ apiKey: -1, responseBytes: 0, ...ended })
+      this.finish()
+      return null
+    }
+  }
+
+  get described(): OpenConnection {
+    const { bytesRead, bytesWritten = 0 } = this.#socket
+    return {
+      context: this.context,
+      openedMs: this.#openedMs,
+      bytesIn: bytesRead,
+      bytesOut: bytesWritten,
+    }
+  }
+
+  #handle(frame: Uint8Array): void {
+    const slot: Slot = {
+      apiKey: apiKeyOf(frame),
+      heldBytes: sizeFieldBytes + frame.length,
+      isPipelined: false,
+      response: undefined,
+      responseBytes: 0,
+      closeReason: null,
+    }
+    this.#next = null
+    this.context.requestSinceMs = this.#waitsSinceMs ?? this.#lastActiveMs
+    this.#waitsSinceMs = null
+    this.#admission.begin(slot, this.#slots.length, this.#lastActiveMs)
+    this.#slots.push(slot)
+    this.#host.handle(this.context, frame).then(
+      response => {
+        slot.response = response
+        if (this.context.sasl?.hasFailed === true)
+          slot.closeReason = 'its re-authentication has failed'
+        this.#settled(slot)
+      },
+      (error: unknown) => {
+        slot.response = null
+        const wanted = error instanceof CloseConnection
+        slot.closeReason = wanted ? error.message : 'internal error'
+        if (!wanted) this.#host.failed(error)
+        this.#settled(slot)
+      },
+    )
+  }
+
+  #settled(slot: Slot): void {
+    for (const part of slot.response ?? []) slot.responseBytes += part.length
+    this.#admission.end(slot, slot.responseBytes)
+    if (this.context.closed) return
+    this.#lastActiveMs = this.#host.nowMs()
+    this.#flush()
+    this.#work()
+  }
+
+  #flush(): void {
+    let done = 0
+    let writtenBytes = 0
+    let reason: string | null = null
+    while (done < this.#slots.length && reason === null) {
+      const slot = this.#slots[done] as Slot
+      if (slot.response === undefined) break
+      if (slot.response !== null) this.#write(slot.response)
+      writtenBytes += slot.responseBytes
+      reason = slot.closeReason
+      done++
+    }
+    if (done > 0) {
+      this.#slots.splice(0, done)
+      this.#uncork()
+      this.#admission.countUnread(writtenBytes)
+    }
+    if (reason !== null) this.#close(reason)
+    else if (this.#closing && this.#slots.length === 0) this.#end()
+  }
+
+  #write(response: readonly Uint8Array[]): void {
+    const isAlone = response.length === 1 && this.#slots.length === 1
+    if (!isAlone && this.#socket.writableCorked === 0) this.#socket.cork()
+    for (const part of response) {
+      if (isOwned(part)) this.#socket.write(part, error => this.#giveBack(part, error))
+      else this.#socket.write(part)
+    }
+  }
+
+  /** Gives a buffer back after it was written. After a failure the system may read it until the socket is closed. */
+  #giveBack(part: Uint8Array, error: Error | null | undefined): void {
+    if (error === null || error === undefined || this.context.closed) free(part)
+    else this.#unsent.push(part)
+  }
+
+  /**
+   * The responses of a turn of the event loop are sent together, which gives several times the rate for small ones. But
+   * a lone response would lose a tenth of its latency by waiting for the rest of the turn. So if no request is left,
+   * the responses are sent right after the current event.
+   */
+  #uncork(): void {
+    const isLast = this.#slots.length === 0
+    if (this.#socket.writableCorked === 0 || (this.#uncorkPending && !isLast)) return
+    this.#uncorkPending = true
+    const uncork = (): void => {
+      this.#uncorkPending = false
+      this.#socket.uncork()
+      this.#admission.countUnread()
+    }
+    if (isLast) process.nextTick(uncork)
+    else setImmediate(uncork)
+  }
+
+  #nextTurn(): void {
+    this.#turnPending = true
+    this.#socket.pause()
+    setImmediate(() => {
+      this.#turnPending = false
+      this.#work()
+    })
+  }
+
+  /** The client has sent FIN. As in Kafka, what it sent before is still answered. */
+  #halfClosed(): void {
+    this.#inputEndedMs = this.#host.nowMs()
+    this.#login?.inputEnded()
+    this.#work()
+  }
+
+  #logClose(reason: string): void {
+    const [phrase, fields] = ['connection closed by this broker', { ...this.#names(), reason }]
+    if (reason === tlsOnPlaintext) {
+      const hint = 'give the client a security.protocol without SSL, or the port of a TLS listener'
+      this.#host.rareLines.warn(phrase, this.context.listenerName, { ...fields, hint })
+    } else this.#host.logEvent('info', phrase, fields)
+  }
+
+  #close(reason: string): void {
+    this.#logClose(reason)
+    this.#closing = true
+    this.#slots.length = 0
+    this.#end()
+  }
+
+  /**
+   * Closing a socket with unread input resets the connection, and a reset can overtake the last responses. So this
+   * sends FIN, and then reads and drops what still comes until the client closes or `lingerMs` are over.
+   */
+  #end(): void {
+    if (this.#ended) return
+    this.#ended = true
+    this.#socket.end()
+    this.#socket.resume()
+    if (this.#inputEndedMs !== null) return
+    const linger = setTimeout(() => this.#socket.destroy(), lingerMs)
+    this.#socket.once('close', () => clearTimeout(linger))
+  }
+
+  #gone(): void {
+    this.#closing = true
+    this.#admission.leave(this.context.pendingProduce)
+    this.#mute.stop()
+    this.#slots.length = 0
+    for (const part of this.#unsent.splice(0)) free(part)
+    this.context.close()
+    this.#host.closed(this)
+  }
+
+  #names(): Record<string, unknown> {
+    const { listenerName, remoteAddress } = this.context
+    return { listener: listenerName, remoteAddress }
+  }
+}
+
+/** Returns the api key, with which the header begins; −1 if the frame is too short for one. */
+const apiKeyOf = (frame: Uint8Array): number =>
+  frame.length < 2 ? -1 : ((frame[0] as number) << 8) | (frame[1] as number)
+
+/** Produces queue behind one that is not in the log yet. Any other request waits here, and then finds its records. */
+const wouldOvertake = ({ pendingProduce }: ConnectionContext, apiKey: number): boolean =>
+  pendingProduce !== undefined && apiKey !== apis.produce.key
+
+/** What handlers see of a connection. They can ask to be called when it closes. */
+export class ClosableContext implements ConnectionContext {
+  readonly id: number
+  readonly listenerName: string
+  readonly securityProtocol: SecurityProtocol
+  principal: Principal | null
+  readonly remoteAddress: string
+  closed = false
+  requestSinceMs = 0
+  clientId: string | null = null
+  mutedForMs: (() => number) | undefined = undefined
+  recordRoom: RecordRoom | undefined = undefined
+  sasl: SaslSession | undefined = undefined
+  pendingProduce: Promise<void> | undefined = undefined
+  readonly #listeners = new Set<() => void>()
+
+  constructor(
+    id: number,
+    listenerName: string,
+    remoteAddress: string,
+    securityProtocol: SecurityProtocol = 'PLAINTEXT',
+  ) {
+    this.id = id
+    this.securityProtocol = securityProtocol
+    this.principal = usesSasl(securityProtocol) ? null : anonymous
+    this.listenerName = listenerName
+    this.remoteAddress = remoteAddress
+  }
+
+  onClose(listener: () => void): () => void {
+    this.#listeners.add(listener)
+    return () => this.#listeners.delete(listener)
+  }
+
+  close(): void {
+    if (this.closed) return
+    this.closed = true
+    for (const listener of this.#listeners) listener()
+    this.#listeners.clear()
+  }
+}

@@ -1,0 +1,257 @@
+import type { Socket } from 'node:net'
+import {
+  assert,
+  type Clock,
+  type LogEvent,
+  type SecurityProtocol,
+  usesSasl,
+  usesTls,
+} from '@trimaran/common'
+import type { ConnectionContext, OpenConnection } from '@trimaran/broker'
+import type { NamedAddress } from '@trimaran/config/listeners'
+import { plainAddress } from '@trimaran/runtime/addresses'
+import { BacklogPace } from './backlog-pace.ts'
+import { ByteBudget } from './byte-budget.ts'
+import { ConnectionGate, noRules } from './connection-gate.ts'
+import type { ConnectionRules } from '@trimaran/config/connection-rules'
+import { FirstFetches } from './first-fetches.ts'
+import { Reservation, ResponseBudget } from './response-budget.ts'
+import { ClosableContext, KafkaConnection } from './kafka-connection.ts'
+import type { ConnectionHost } from './kafka-connection.ts'
+import { repeat, systemClock } from '@trimaran/runtime/clock'
+import { eventLoopBusyShare } from '@trimaran/runtime/event-loop'
+import { NodePort } from './node-port.ts'
+import { RareLines } from './rare-lines.ts'
+import type { SaslListeners } from './sasl-listeners.ts'
+import type { TlsListeners } from './tls-listeners.ts'
+import { TcpPorts } from './tcp-ports.ts'
+import type { ListenerLimits } from '@trimaran/config/listener-limits'
+
+export interface KafkaListenerOptions {
+  readonly listeners: readonly NamedAddress[]
+  /** By the listener's name. Without it all are PLAINTEXT. */
+  readonly securityProtocols?: ReadonlyMap<string, SecurityProtocol>
+  /** It has each listener whose protocol is SSL or SASL_SSL, and is closed with this one. */
+  readonly tls?: TlsListeners | null
+  /** The same for SASL_PLAINTEXT and SASL_SSL. */
+  readonly sasl?: SaslListeners | null
+  readonly limits: ListenerLimits
+  /** The present limits on the number of connections. Without it there are none. */
+  readonly connectionRules?: () => ConnectionRules
+  readonly logEvent: LogEvent
+  /** The default is the machine's clock. */
+  readonly clock?: Pick<Clock, 'monotonicMs'>
+  /** For which share of the time since the last call the event loop was busy; measured by default. */
+  readonly busyShare?: () => number
+  /** Nodes connect to the port of this listener, too. `grpc` gets their connections. */
+  readonly nodes?: { readonly listenerName: string; readonly grpc: (socket: Socket) => void }
+  handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null>
+  failed(error: unknown): void
+}
+
+const sweepIntervalMs = 1_000
+
+const isNeeded = ({ isSpare }: NamedAddress): boolean => isSpare !== true
+
+export class KafkaListener {
+  readonly #options: KafkaListenerOptions
+  readonly #host: ConnectionHost
+  readonly #ports: TcpPorts
+  readonly #nodePort: NodePort | null
+  readonly #connections = new Set<KafkaConnection>()
+  readonly #handshakes = new Set<Socket>()
+  readonly #rareLines: RareLines
+  readonly #gate: ConnectionGate
+  #nextId = 1
+  #stopSweeping = (): void => {}
+  #isClosed = false
+  /** Resolves when the last connection is closed after `close`. */
+  readonly #emptied = Promise.withResolvers<void>()
+
+  constructor(options: KafkaListenerOptions) {
+    this.#options = options
+    this.#ports = new TcpPorts(options.logEvent)
+    const { nodes, logEvent } = options
+    this.#nodePort =
+      nodes === undefined
+        ? null
+        : new NodePort({
+            logEvent,
+            grpc: nodes.grpc,
+            clients: socket => this.accept(socket, nodes.listenerName),
+          })
+    const { limits, clock = systemClock, busyShare = eventLoopBusyShare() } = options
+    const nowMs = (): number => clock.monotonicMs()
+    this.#rareLines = new RareLines(logEvent, nowMs)
+    this.#gate = new ConnectionGate(options.connectionRules ?? (() => noRules), nowMs, logEvent)
+    this.#host = {
+      ...options,
+      rareLines: this.#rareLines,
+      shared: {
+        requests: new ByteBudget(limits.queuedMaxBytes),
+        responses: new ResponseBudget(limits.unreadMaxBytes),
+        pace: new BacklogPace(nowMs, busyShare),
+        firstFetches: new FirstFetches(),
+        pipelinedCount: 0,
+      },
+      nowMs,
+      closed: connection => this.#forget(connection),
+    }
+  }
+
+  nowMs(): number {
+    return this.#host.nowMs()
+  }
+
+  /** A request that has come without a socket takes the same way as the others, and memory of the same budget. */
+  forInnerRequest(): Pick<ConnectionHost, 'handle' | 'failed'> & { readonly room: Reservation } {
+    const { handle, failed, shared } = this.#host
+    return { handle, failed, room: new Reservation(shared.responses) }
+  }
+
+  get connectionCount(): number {
+    return this.#connections.size + this.#handshakes.size
+  }
+
+  *connections(): Iterable<OpenConnection> {
+    for (const connection of this.#connections) yield connection.described
+  }
+
+  get tls(): TlsListeners | null {
+    return this.#options.tls ?? null
+  }
+
+  get accepted(): number {
+    return this.#nextId - 1
+  }
+
+  get refused(): number {
+    return this.#gate.refusedCount
+  }
+
+  get delayed(): number {
+    return this.#gate.delayedCount
+  }
+
+  get sasl(): SaslListeners | null {
+    return this.#options.sasl ?? null
+  }
+
+  get requestBytes(): number {
+    return this.#host.shared.requests.heldBytes
+  }
+
+  get unreadBytes(): number {
+    return this.#host.shared.responses.heldBytes
+  }
+
+  get backlogWaitMs(): number {
+    return this.#host.shared.pace.presentWaitMs
+  }
+
+  /**
+   * Opens the ports. Clients may connect at once, and are answered from the moment `handle` can. Throws CANNOT_LISTEN.
+   */
+  async listen(): Promise<readonly NamedAddress[]> {
+    const { listeners } = this.#options
+    const bound = await Promise.all(listeners.filter(isNeeded).map(one => this.#listenOn(one)))
+    for (const spare of listeners.filter(address => !isNeeded(address))) {
+      await this.#listenOn(spare).catch((err: unknown) => {
+        const { host, port } = spare
+        this.#options.logEvent('info', 'port not served, it is taken', { host, port, err })
+      })
+    }
+    this.#stopSweeping = repeat(sweepIntervalMs, () => this.#closeStalled())
+    return bound
+  }
+
+  /** Accepts no further connections and requests. Resolves when the last connection is closed. */
+  async close(): Promise<void> {
+    this.#stopAccepting()
+    for (const connection of this.#connections) connection.finish()
+    if (this.#connections.size > 0) await this.#emptied.promise
+  }
+
+  destroyAfter(delayMs: number): void {
+    setTimeout(() => this.destroy(), delayMs).unref()
+  }
+
+  /** Closes all connections at once, as if the process had been killed. */
+  destroy(): void {
+    this.#stopAccepting()
+    for (const connection of this.#connections) connection.destroy()
+  }
+
+  #stopAccepting(): void {
+    this.#isClosed = true
+    this.#stopSweeping()
+    this.#ports.close()
+    this.#gate.close()
+    this.#nodePort?.close()
+    this.#options.tls?.close()
+    this.#options.sasl?.close()
+    for (const socket of this.#handshakes) socket.destroy()
+  }
+
+  async #listenOn(address: NamedAddress): Promise<NamedAddress> {
+    const { name, host, port } = address
+    const where = `on ${name}://${host}:${port}`
+    const nodePort = name === this.#options.nodes?.listenerName ? this.#nodePort : null
+    const bound = await this.#ports.listen(address, where, socket =>
+      nodePort === null ? this.accept(socket, name) : nodePort.accept(socket),
+    )
+    return { ...address, port: bound }
+  }
+
+  /** Takes a connection to one of the ports, or to the port that is shared with gRPC. That one may have no listener. */
+  accept(socket: Socket, listenerName: string | null): void {
+    if (listenerName === null) {
+      const hint =
+        'use a listener for clients, or give a controller a controller listener in listeners'
+      const fields = { remoteAddress: socket.remoteAddress, hint }
+      this.#rareLines.warn('a client at the port of nodes, which is no listener', '', fields)
+      socket.destroy()
+      return
+    }
+    this.#host.shared.firstFetches.accepted()
+    if (this.#isClosed) socket.on('error', () => {}).destroy()
+    else this.#gate.admit(socket, listenerName, () => this.#admitted(socket, listenerName))
+  }
+
+  #admitted(socket: Socket, listenerName: string): void {
+    const ip = plainAddress(socket.remoteAddress ?? '')
+    const protocol = this.#options.securityProtocols?.get(listenerName)
+    const context = new ClosableContext(this.#nextId++, listenerName, ip, protocol)
+    if (usesTls(context.securityProtocol)) this.#shakeHands(socket, context)
+    else this.#serve(socket, context)
+  }
+
+  #serve(socket: Socket, context: ClosableContext): void {
+    const login = usesSasl(context.securityProtocol)
+      ? this.#options.sasl?.begin(context)
+      : undefined
+    this.#connections.add(new KafkaConnection(socket, context, this.#host, login))
+  }
+
+  #shakeHands(socket: Socket, context: ClosableContext): void {
+    const { tls } = this
+    assert(tls !== null, 'a TLS listener has no certificate')
+    this.#handshakes.add(socket)
+    tls.accept(socket, context.listenerName, secured => {
+      this.#handshakes.delete(socket)
+      if (secured === null) return
+      if (!usesSasl(context.securityProtocol)) context.principal = secured.principal
+      this.#serve(secured.socket, context)
+    })
+  }
+
+  #forget(connection: KafkaConnection): void {
+    if (!this.#connections.delete(connection)) return
+    if (this.#isClosed && this.#connections.size === 0) this.#emptied.resolve()
+  }
+
+  #closeStalled(): void {
+    for (const connection of this.#connections) if (connection.isStalled()) connection.destroy()
+    this.#host.shared.requests.unblock()
+  }
+}

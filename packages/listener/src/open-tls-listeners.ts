@@ -1,0 +1,33 @@
+import { type LogEvent, type NodeId, usesTls } from '@trimaran/common'
+import { configKey, type Image, noConfigs } from '@trimaran/metadata'
+import type { ServerConfig } from '@trimaran/config/server-config'
+import type { TlsListeners } from './tls-listeners.ts'
+
+/** Returns null, and loads nothing of TLS, if no listener has it. Throws BAD_CONFIG. */
+export async function openTlsListeners(
+  { listeners, nodePortListenerName, securityProtocols, properties, jvmTrustStore }: ServerConfig,
+  logEvent: LogEvent,
+): Promise<TlsListeners | null> {
+  const isServed = (name: string): boolean =>
+    name === nodePortListenerName || listeners.some(listener => listener.name === name)
+  const protocols = new Map(
+    [...securityProtocols].filter(([name, protocol]) => isServed(name) && usesTls(protocol)),
+  )
+  if (protocols.size === 0) return null
+  const { TlsListeners } = await import('./tls-listeners.ts')
+  return TlsListeners.open({ protocols, properties, jvmTrustStore, logEvent })
+}
+
+/** Hands this node's dynamic settings to its listeners or its links whenever they change. It never resolves. */
+export async function followDynamicStores(
+  tls: Pick<TlsListeners, 'follow'>,
+  node: { readonly image: Image; whenImage(isMet: (image: Image) => boolean): Promise<unknown> },
+  nodeId: NodeId,
+): Promise<never> {
+  const key = configKey('broker', String(nodeId))
+  for (;;) {
+    const dynamic = node.image.configs.get(key)
+    tls.follow(dynamic ?? noConfigs)
+    await node.whenImage(image => image.configs.get(key) !== dynamic)
+  }
+}

@@ -1,0 +1,38 @@
+/** Resolves config provider references before dynamic configs reach the TLS stores. */
+import { ClusterError, type LogEvent } from '@trimaran/common'
+import { resolveDynamicStores } from '@trimaran/config/provider-references'
+import type { TlsListeners } from './tls-listeners.ts'
+
+type Properties = ReadonlyMap<string, string>
+type Follower = Pick<TlsListeners, 'follow'>
+
+function tryResolve(staticConfig: Properties, dynamic: Properties): Properties | ClusterError {
+  try {
+    return resolveDynamicStores(staticConfig, dynamic)
+  } catch (error) {
+    if (error instanceof ClusterError) return error
+    throw error
+  }
+}
+
+export const resolvingCheck =
+  (tls: TlsListeners, staticConfig: Properties): TlsListeners['check'] =>
+  (dynamic, listenerNames) => {
+    const resolved = tryResolve(staticConfig, dynamic)
+    return resolved instanceof ClusterError
+      ? Promise.resolve(resolved.message)
+      : tls.check(resolved, listenerNames)
+  }
+
+export const resolvingFollower = (
+  stores: Follower,
+  staticConfig: Properties,
+  logEvent: LogEvent,
+): Follower => ({
+  follow(dynamic) {
+    const resolved = tryResolve(staticConfig, dynamic)
+    if (resolved instanceof ClusterError)
+      logEvent('error', 'dynamic TLS stores not applied', { problem: resolved.message })
+    else stores.follow(resolved)
+  },
+})

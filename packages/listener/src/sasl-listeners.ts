@@ -1,0 +1,165 @@
+import {
+  type ConnectionContext,
+  DelegationTokens,
+  type Exchange,
+  oauthBearerExchange,
+  plainExchange,
+  type SaslEvent,
+  type SaslListener,
+  type SaslMechanism,
+  SaslSession,
+  scramExchange,
+} from '@trimaran/broker'
+import { type Clock, type LogEvent, must } from '@trimaran/common'
+import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
+import { Settings } from '@trimaran/metadata'
+import type { MechanismConfig } from '@trimaran/config/sasl'
+import type { ServerConfig } from '@trimaran/config/server-config'
+import { saltPasswordsInTurn } from './salt-password.ts'
+import type { OpenTokenVerifier } from './token-verifier.ts'
+import type { LoginRules } from './login.ts'
+import { LoginPool } from './login-pool.ts'
+import { RareLines } from './rare-lines.ts'
+
+/** A login takes a few round trips. Without a deadline strangers would keep their places for `connections.max.idle.ms`. */
+const defaultLoginMaxMs = 10_000
+/** This is room for sixteen frames of the default limit, or for thousands of real logins. */
+const poolBytesMin = 8 * 1024 * 1024
+
+/** Kafka's names. */
+const counted: readonly (readonly [SaslEvent, string, string])[] = [
+  ['authenticated', 'successful-authentication-total', 'Connections that have logged in'],
+  ['authenticationFailed', 'failed-authentication-total', 'Connections whose login has failed'],
+  ['reauthenticated', 'successful-reauthentication-total', 'Sessions that were renewed'],
+  ['reauthenticationFailed', 'failed-reauthentication-total', 'Renewals that have failed'],
+  ['sessionEnded', 'expired-connections-killed-count', 'Connections closed after their session'],
+]
+
+export interface SaslListenersOptions {
+  readonly config: Pick<ServerConfig, 'sasl' | 'properties'>
+  readonly clock: Clock
+  readonly logEvent: LogEvent
+  readonly loginMaxMs?: number
+}
+
+/** The mechanisms of a node's listeners, and what is counted and logged of logins. */
+export class SaslListeners {
+  readonly #options: SaslListenersOptions
+  readonly #listeners = new Map<string, SaslListener>()
+  readonly #counts = new Map<string, number>()
+  readonly #lines: RareLines
+  readonly #pool: LoginPool
+  readonly #tokens: DelegationTokens | null
+  readonly #verifiers = new Map<string, OpenTokenVerifier>()
+
+  /** Returns null if no listener has SASL. Throws BAD_CONFIG. */
+  static async open(options: SaslListenersOptions): Promise<SaslListeners | null> {
+    if (options.config.sasl.size === 0) return null
+    const all = new SaslListeners(options)
+    try {
+      for (const [name, config] of options.config.sasl) {
+        const mechanisms = new Map<string, SaslMechanism>()
+        for (const each of config.mechanisms)
+          mechanisms.set(each.name, {
+            first: await all.#open(name, each),
+            sessionMaxMs: each.sessionMaxMs,
+          })
+        all.#listeners.set(name, { ...config, mechanisms, report: all.#report })
+      }
+    } catch (error) {
+      all.close()
+      throw error
+    }
+    return all
+  }
+
+  private constructor(options: SaslListenersOptions) {
+    const { config, clock, logEvent } = options
+    this.#options = options
+    this.#lines = new RareLines(logEvent, () => clock.monotonicMs())
+    const frameSizes = [...config.sasl.values()].map(({ receiveBytesMax }) => receiveBytesMax)
+    this.#pool = new LoginPool(Math.max(poolBytesMin, 2 * Math.max(...frameSizes)))
+    const secretKey = new Settings(config.properties).text('delegation.token.secret.key') ?? ''
+    this.#tokens = secretKey === '' ? null : new DelegationTokens(secretKey, saltPasswordsInTurn())
+  }
+
+  get heldBytes(): number {
+    return this.#pool.heldBytes
+  }
+
+  /** Gives a new connection its SASL state, and returns the rules for its login. */
+  begin(context: ConnectionContext): LoginRules {
+    const { listenerName, remoteAddress } = context
+    const listener = must(this.#listeners.get(listenerName), 'a listener with SASL has mechanisms')
+    const { loginMaxMs = defaultLoginMaxMs } = this.#options
+    context.sasl = new SaslSession(listener, context)
+    return {
+      pool: this.#pool,
+      frameBytesMax: listener.receiveBytesMax,
+      // OAUTHBEARER answers a failure twice.
+      loginMaxMs: loginMaxMs + 2 * listener.failureDelayMs,
+      closed: reason =>
+        this.#lines.warn('connection closed before its login', listenerName, {
+          remoteAddress,
+          reason,
+        }),
+    }
+  }
+
+  registerMetrics(registry: MetricsRegistry): void {
+    for (const listener of this.#listeners.keys()) {
+      for (const [event, name, help] of counted) {
+        const count = (): number => this.#counts.get(`${listener} ${event}`) ?? 0
+        registry.gauge(bean('kafka.server', 'socket-server-metrics', name, help), count, {
+          listener,
+        })
+      }
+    }
+    const help = 'Bytes held for connections that have not logged in'
+    registry.gauge(
+      bean('kafka.network', 'SocketServer', 'LoginPoolUsed', help),
+      () => this.heldBytes,
+    )
+  }
+
+  /** Returns a health warning for each configured mechanism that cannot authenticate clients. */
+  warnings(): string[] {
+    return [...this.#options.config.sasl].flatMap(([listener, { disabled }]) => {
+      const problem = this.#verifiers.get(listener)?.problem() ?? null
+      return [
+        ...disabled.map(
+          ({ name, reason }) => `${name} is disabled on listener ${listener}: ${reason}`,
+        ),
+        ...(problem === null
+          ? []
+          : [`OAUTHBEARER is unavailable on listener ${listener}: ${problem}`]),
+      ]
+    })
+  }
+
+  close(): void {
+    for (const verifier of this.#verifiers.values()) verifier.close()
+  }
+
+  async #open(listener: string, config: MechanismConfig): Promise<Exchange> {
+    if (config.name === 'PLAIN') return plainExchange(config.passwords)
+    if (config.name !== 'OAUTHBEARER') return scramExchange(config.name, this.#tokens)
+    const { openTokenVerifier } = await import('./token-verifier.ts')
+    const verifier = await openTokenVerifier(
+      config.bearer,
+      this.#options.clock,
+      this.#options.logEvent,
+    )
+    this.#verifiers.set(listener, verifier)
+    return oauthBearerExchange(verifier.verify)
+  }
+
+  readonly #report: SaslListener['report'] = (event, connection, reason) => {
+    const { listenerName: listener, remoteAddress, principal } = connection
+    const key = `${listener} ${event}`
+    this.#counts.set(key, (this.#counts.get(key) ?? 0) + 1)
+    if (reason !== undefined) this.#lines.warn('login failed', listener, { remoteAddress, reason })
+    else if (event === 'authenticated')
+      this.#options.logEvent('debug', 'client logged in', { listener, remoteAddress, principal })
+  }
+}

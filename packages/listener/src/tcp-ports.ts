@@ -1,0 +1,63 @@
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
+import { ClusterError, type HostPort, type LogEvent } from '@trimaran/common'
+import type { BindAddress } from '@trimaran/runtime/addresses'
+import { bindHostsOf } from '@trimaran/runtime/addresses'
+
+/** Connections that the kernel keeps while the event loop is busy. */
+const acceptBacklog = 1024
+
+const absentAddressCodes: ReadonlySet<string> = new Set(['EADDRNOTAVAIL', 'EAFNOSUPPORT'])
+
+export class TcpPorts {
+  readonly #logEvent: LogEvent
+  readonly #servers: Server[] = []
+
+  constructor(logEvent: LogEvent) {
+    this.#logEvent = logEvent
+  }
+
+  /** Listens on every address of the host, and resolves with their common port. Throws CANNOT_LISTEN with `where`. */
+  async listen(
+    address: BindAddress,
+    where: string,
+    accept: (socket: Socket) => void,
+  ): Promise<number> {
+    const [first = '', ...others] = await bindHostsOf(address)
+    const port = await this.#listenAt({ host: first, port: address.port }, where, accept)
+    for (const other of others) {
+      await this.#listenAt({ host: other, port }, where, accept).catch((error: ClusterError) => {
+        const { code = '' } = (error.cause ?? {}) as NodeJS.ErrnoException
+        // The name may have an address for which the machine has no interface, as without IPv6.
+        if (!absentAddressCodes.has(code)) throw error
+      })
+    }
+    return port
+  }
+
+  /** Accepts no further connections. Those that are open stay open. */
+  close(): void {
+    for (const server of this.#servers) server.close(() => {})
+  }
+
+  #listenAt(
+    { host, port }: HostPort,
+    where: string,
+    accept: (socket: Socket) => void,
+  ): Promise<number> {
+    // Without keep-alive, the connection of a client that lost its power would stay until the idle timeout.
+    const options = { allowHalfOpen: true, noDelay: true, keepAlive: true }
+    const server = createServer(options, accept)
+    this.#servers.push(server)
+    return new Promise((resolve, reject) => {
+      server.once('error', cause => {
+        const text = `cannot listen ${where}: ${cause.message}`
+        reject(new ClusterError('CANNOT_LISTEN', text, { cause }))
+      })
+      server.listen({ ...(host === '' ? {} : { host }), port, backlog: acceptBacklog }, () => {
+        // A failed accept (no file descriptor left) concerns that one connection.
+        server.on('error', err => this.#logEvent('warn', 'accept failed', { err }))
+        resolve((server.address() as AddressInfo).port)
+      })
+    })
+  }
+}

@@ -1,0 +1,241 @@
+import type { X509Certificate } from 'node:crypto'
+import type { Socket } from 'node:net'
+import {
+  assert,
+  ClusterError,
+  type LogEvent,
+  type SecurityProtocol,
+  usesSasl,
+} from '@trimaran/common'
+import { isDynamicTlsKey, listenerOfStoreKey } from '@trimaran/metadata'
+import {
+  expiryWarningOf,
+  requireSameNames,
+  validityProblemOf,
+} from '@trimaran/security/certificate-checks'
+import { clientAuthOf, listenerTlsSettings } from '@trimaran/security/client-auth'
+import { subjectOf } from '@trimaran/security/distinguished-name'
+import { type JvmTrustStore, withJvmTrustStore } from '@trimaran/security/jvm-trust-store'
+import { mappingRulesOf } from '@trimaran/security/principal-mapping'
+import { type Settings, settingsOf } from '@trimaran/security/settings'
+import { haveFilesChanged, loadTls, type TlsMaterial } from '@trimaran/security/tls-options'
+import { systemClock } from '@trimaran/runtime/clock'
+import { RareLines } from './rare-lines.ts'
+import { type HandshakeDone, TlsHandshakes } from './tls-handshakes.ts'
+
+const defaultHandshakeMaxMs = 10_000
+/** Contents are compared, since a watcher misses the link that Kubernetes swaps. */
+const defaultLookIntervalMs = 10_000
+const expiryLineIntervalMs = 24 * 60 * 60 * 1000
+
+type Properties = ReadonlyMap<string, string>
+
+export interface TlsListenersOptions {
+  /** The listeners with TLS, by name. */
+  readonly protocols: ReadonlyMap<string, SecurityProtocol>
+  readonly properties: Properties
+  readonly jvmTrustStore?: JvmTrustStore | undefined
+  readonly logEvent: LogEvent
+  readonly handshakeMaxMs?: number
+  readonly lookIntervalMs?: number
+}
+
+interface Served {
+  readonly handshakes: TlsHandshakes
+  /** The dynamic settings of its stores with which it was loaded, as a text to compare. */
+  readonly stores: string
+  /** Why the last change was not taken. */
+  problem: string | null
+}
+
+/**
+ * The certificates of a node's listeners. New connections get the newest that passed the checks, and old connections
+ * live on.
+ */
+export class TlsListeners {
+  readonly #options: TlsListenersOptions
+  readonly #lines: RareLines
+  readonly #served = new Map<string, Served>()
+  readonly #timers: NodeJS.Timeout[] = []
+  #dynamic: Properties = new Map()
+  /** Loads run one after the other, so that an older one never replaces a newer one. */
+  #last: Promise<unknown> = Promise.resolve()
+  #isRefreshDue = false
+
+  /** Throws BAD_CONFIG. */
+  static async open(options: TlsListenersOptions): Promise<TlsListeners> {
+    const listeners = new TlsListeners(options)
+    for (const name of options.protocols.keys()) {
+      const material = await listeners.#load(name, listeners.#dynamic).catch((error: unknown) => {
+        if (!(error instanceof ClusterError)) throw error
+        throw new ClusterError(error.code, `listener ${name}: ${error.message}`)
+      })
+      listeners.#serve(name, material, '')
+    }
+    listeners.#timers.push(
+      setInterval(
+        () => listeners.#refreshSoon(),
+        options.lookIntervalMs ?? defaultLookIntervalMs,
+      ).unref(),
+      setInterval(() => listeners.#warnOfExpiry(), expiryLineIntervalMs).unref(),
+    )
+    return listeners
+  }
+
+  private constructor(options: TlsListenersOptions) {
+    this.#options = options
+    this.#lines = new RareLines(options.logEvent, () => systemClock.monotonicMs())
+  }
+
+  accept(socket: Socket, listenerName: string, done: HandshakeDone): void {
+    const served = this.#served.get(listenerName)
+    assert(served !== undefined, 'a TLS listener has no certificate')
+    served.handshakes.accept(socket, done)
+  }
+
+  /** Takes this broker's dynamic settings from the metadata. */
+  follow(dynamic: Properties): void {
+    this.#dynamic = dynamic
+    this.#refreshSoon()
+  }
+
+  /** See CheckStores. As in Kafka, naming the same file again reads it again. */
+  check(dynamic: Properties, listenerNames: ReadonlySet<string>): Promise<string | null> {
+    return this.#inTurn(async () => {
+      try {
+        for (const name of listenerNames) {
+          const served = this.#served.get(name)
+          if (served !== undefined) await this.#load(name, dynamic, served.handshakes.material)
+          else if (storesOf(name, dynamic) !== '')
+            return `listener ${name} is not a listener with TLS`
+        }
+      } catch (error) {
+        return textOf(error)
+      }
+      await this.#refresh()
+      return null
+    })
+  }
+
+  /** Returns a health warning for each listener whose certificate is not valid now. */
+  warnings(): string[] {
+    return [...this.#served].flatMap(([name, { handshakes }]) => {
+      const { certificate } = handshakes.material
+      const problem = certificate && validityProblemOf(certificate, Date.now())
+      return problem === null ? [] : `Clients cannot verify listener ${name}: ${problem}.`
+    })
+  }
+
+  close(): void {
+    for (const timer of this.#timers) clearInterval(timer)
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#last.then(work)
+    this.#last = result
+    return result
+  }
+
+  #refreshSoon(): void {
+    if (this.#isRefreshDue) return
+    this.#isRefreshDue = true
+    void this.#inTurn(() => {
+      this.#isRefreshDue = false
+      return this.#refresh()
+    })
+  }
+
+  async #refresh(): Promise<void> {
+    const { logEvent } = this.#options
+    const dynamic = this.#dynamic
+    for (const [listener, served] of this.#served) {
+      const stores = storesOf(listener, dynamic)
+      const old = served.handshakes.material
+      try {
+        if (stores === served.stores && !(await haveFilesChanged(old))) continue
+        // New settings have passed `check`. After a restart they replace those of the file, whatever their names.
+        const material = await this.#load(listener, dynamic, stores === served.stores ? old : null)
+        this.#serve(listener, material, stores)
+        logEvent('info', 'TLS stores reloaded', { listener, ...fieldsOf(material.certificate) })
+      } catch (error) {
+        const problem = textOf(error)
+        if (problem !== served.problem)
+          logEvent('error', 'new TLS stores not taken, the old ones stay', { listener, problem })
+        served.problem = problem
+      }
+    }
+  }
+
+  #settingsOf(listenerName: string, dynamic: Properties): Settings {
+    const changed = [...dynamic].filter(([key]) => isDynamicTlsKey(key))
+    const { properties, protocols } = this.#options
+    const protocol = protocols.get(listenerName) ?? 'SSL'
+    return listenerTlsSettings(new Map([...properties, ...changed]), listenerName, protocol)
+  }
+
+  #isSasl(listenerName: string): boolean {
+    return usesSasl(this.#options.protocols.get(listenerName) ?? 'SSL')
+  }
+
+  async #load(
+    listenerName: string,
+    dynamic: Properties,
+    old: TlsMaterial | null = null,
+  ): Promise<TlsMaterial> {
+    const settings = this.#settingsOf(listenerName, dynamic)
+    // The JVM option is usually meant for outgoing connections, so it is read only if needed.
+    const trust = clientAuthOf(settings) === 'none' ? undefined : this.#options.jvmTrustStore
+    const current = this.#served.get(listenerName)?.handshakes.material.certificate
+    const material = await loadTls(withJvmTrustStore(settings, trust), 'server', {
+      // An expired certificate blocks neither startup nor a trust store update, but it never
+      // replaces another certificate.
+      allowsInvalidDates: ({ raw }) => current?.raw.equals(raw) ?? true,
+    })
+    if (old?.certificate && material.certificate)
+      requireSameNames(old.certificate, material.certificate, settings)
+    return material
+  }
+
+  #serve(listenerName: string, material: TlsMaterial, stores: string): void {
+    const {
+      properties,
+      logEvent,
+      handshakeMaxMs: deadlineMs = defaultHandshakeMaxMs,
+    } = this.#options
+    for (const warning of material.warnings)
+      logEvent('warn', 'TLS settings', { listener: listenerName, warning })
+    const rules = this.#isSasl(listenerName)
+      ? null
+      : mappingRulesOf(settingsOf(properties, listenerName))
+    const handshakes = new TlsHandshakes({
+      listenerName,
+      material,
+      rules,
+      deadlineMs,
+      lines: this.#lines,
+    })
+    this.#served.set(listenerName, { handshakes, stores, problem: null })
+  }
+
+  #warnOfExpiry(): void {
+    for (const [listener, { handshakes }] of this.#served) {
+      const { certificate } = handshakes.material
+      const warning = certificate && expiryWarningOf(certificate, Date.now())
+      if (warning !== null) this.#options.logEvent('warn', 'TLS settings', { listener, warning })
+    }
+  }
+}
+
+const storesOf = (listenerName: string, dynamic: Properties): string =>
+  [...dynamic]
+    .filter(([key]) => listenerOfStoreKey(key) === listenerName)
+    .map(entry => JSON.stringify(entry))
+    .toSorted()
+    .join('')
+
+const textOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
+
+const fieldsOf = (certificate: X509Certificate | null): Record<string, string> =>
+  certificate === null
+    ? {}
+    : { subject: subjectOf(certificate.raw), validTo: new Date(certificate.validTo).toISOString() }

@@ -1,0 +1,144 @@
+/** Checks the JWTs of OAUTHBEARER. Only a node with that mechanism loads this file, and with it the library. */
+import { CloseConnection, type TokenVerifier } from '@trimaran/broker'
+import type { Clock, LogEvent } from '@trimaran/common'
+import {
+  errors,
+  type JWTPayload,
+  jwtVerify,
+  type JWTVerifyGetKey,
+  type JWTVerifyOptions,
+  UnsecuredJWT,
+} from 'jose'
+import type { BearerConfig, SignedTokens, UnsignedTokens } from '@trimaran/config/sasl-oauth'
+import { Jwks } from './jwks.ts'
+
+/** Not `none`, and not HS256, for which anybody could sign with the public key. */
+const algorithms = ['RS', 'PS', 'ES'].flatMap(family => [256, 384, 512].map(bits => family + bits))
+
+/** Its message is for the log, and quotes nothing of the token. */
+class BadToken extends Error {}
+
+/** Bounds the signature checks that one unauthenticated client can cause. */
+const candidateKeysMax = 8
+
+export interface OpenTokenVerifier {
+  readonly verify: TokenVerifier
+  /** Returns why no token can be verified, or null. */
+  problem(): string | null
+  close(): void
+}
+
+/** Throws BAD_CONFIG. */
+export async function openTokenVerifier(
+  config: BearerConfig,
+  clock: Clock,
+  logEvent: LogEvent,
+): Promise<OpenTokenVerifier> {
+  if (config.kind === 'unsigned') {
+    const verify = verifierOf(config, async token => unsignedClaims(token, config, clock))
+    return { verify, problem: () => null, close: () => {} }
+  }
+  const jwks = await Jwks.open(config.keys, clock, logEvent)
+  const verify = verifierOf(config, token => signedClaims(token, config, jwks, clock))
+  return { verify, problem: () => jwks.problem, close: () => jwks.close() }
+}
+
+const verifierOf =
+  ({ userClaim }: BearerConfig, claimsOf: (token: string) => Promise<JWTPayload>): TokenVerifier =>
+  async token => {
+    try {
+      const { [userClaim]: user, exp = 0 } = await claimsOf(token)
+      if (typeof user !== 'string' || user.trim() === '')
+        return { reason: `the token has no user in the claim ${userClaim}` }
+      return { user, expiresAtMs: exp * 1000 }
+    } catch (error) {
+      if (error instanceof CloseConnection) throw error
+      return { reason: reasonOf(error) }
+    }
+  }
+
+/** The library's messages may quote the header of the token, which a stranger has written. */
+function reasonOf(error: unknown): string {
+  if (error instanceof BadToken) return error.message
+  if (error instanceof errors.JWTExpired) return 'the token has expired'
+  if (error instanceof errors.JWTClaimValidationFailed)
+    return `the claim ${error.claim} of the token is ${error.reason === 'missing' ? 'missing' : 'not as expected'}`
+  return `the token is not valid (${error instanceof errors.JOSEError ? error.code : 'its key cannot be used'})`
+}
+
+const timeOf = ({ skewMs }: BearerConfig, clock: Clock) => ({
+  clockTolerance: skewMs / 1000,
+  currentDate: new Date(clock.wallMs()),
+})
+
+async function signedClaims(
+  token: string,
+  config: SignedTokens,
+  jwks: Jwks,
+  clock: Clock,
+): Promise<JWTPayload> {
+  const { audiences, issuer } = config
+  const payload = await verifyWithKeySet(token, jwks, {
+    ...timeOf(config, clock),
+    algorithms,
+    requiredClaims: ['exp', 'iat'],
+    ...(audiences.length > 0 && { audience: [...audiences] }),
+    ...(issuer !== null && { issuer }),
+  })
+  // As in Kafka. Otherwise every token of the provider would do, for whichever application it was made.
+  if (audiences.length === 0 && payload.aud !== undefined)
+    throw new BadToken('the token has an audience; name it in sasl.oauthbearer.expected.audience')
+  return payload
+}
+
+/** Several keys match if the provider lists one twice, reuses a `kid`, or the token has no `kid`. */
+async function verifyWithKeySet(
+  token: string,
+  jwks: Jwks,
+  options: JWTVerifyOptions,
+): Promise<JWTPayload> {
+  try {
+    return (await jwtVerify(token, keyFrom(jwks), options)).payload
+  } catch (candidates) {
+    if (!(candidates instanceof errors.JWKSMultipleMatchingKeys)) throw candidates
+    let count = 0
+    for await (const key of candidates) {
+      if (++count > candidateKeysMax) throw candidates
+      try {
+        return (await jwtVerify(token, key, options)).payload
+      } catch (error) {
+        if (!(error instanceof errors.JWSSignatureVerificationFailed)) throw error
+      }
+    }
+    throw new errors.JWSSignatureVerificationFailed()
+  }
+}
+
+const keyFrom =
+  (jwks: Jwks): JWTVerifyGetKey =>
+  async (header, token) => {
+    const unavailable = (): never => {
+      throw new CloseConnection('the keys for OAUTHBEARER cannot be read')
+    }
+    const known = (await jwks.keys()) ?? unavailable()
+    try {
+      return await known(header, token)
+    } catch (error) {
+      if (!(error instanceof errors.JWKSNoMatchingKey)) throw error
+      const newer = await jwks.keysAfterMiss()
+      return newer === null || jwks.isStale ? unavailable() : newer(header, token)
+    }
+  }
+
+function unsignedClaims(token: string, config: UnsignedTokens, clock: Clock): JWTPayload {
+  // Kafka also takes a token without the dot before the empty signature.
+  const whole = token.split('.', 3).length === 2 ? `${token}.` : token
+  const { payload } = UnsecuredJWT.decode(whole, {
+    ...timeOf(config, clock),
+    requiredClaims: ['exp'],
+  })
+  const scopes = [payload[config.scopeClaim]].flat()
+  if (!config.requiredScopes.every(scope => scopes.includes(scope)))
+    throw new BadToken('the token lacks a scope of unsecuredValidatorRequiredScope')
+  return payload
+}

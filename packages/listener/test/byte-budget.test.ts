@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest'
+import { ByteBudget } from '../src/byte-budget.ts'
+
+test('over the budget no client is read until bytes are released, and then the oldest waiter is first', () => {
+  const budget = new ByteBudget(100)
+  const [a, b, c] = [{}, {}, {}]
+  const resumed: object[] = []
+  budget.hold(100)
+  budget.finished(a, 100)
+  expect(budget.mayRead(b)).toBe(false)
+  budget.wait(b, () => resumed.push(b))
+  budget.wait(c, () => resumed.push(c))
+  expect(resumed).toEqual([])
+  budget.release(50, 50)
+  expect(resumed).toEqual([b, c])
+})
+
+test('if unfinished frames fill their half, one of them may be finished, and then the next, beside a long poll', () => {
+  const budget = new ByteBudget(100)
+  const [a, b, polling] = [{}, {}, {}]
+  const resumed: object[] = []
+  budget.hold(51)
+  budget.finished(polling, 1)
+  budget.wait(a, () => resumed.push(a))
+  budget.wait(b, () => resumed.push(b))
+  expect(resumed).toEqual([a])
+  expect(budget.mayRead(a)).toBe(true)
+  expect(budget.mayRead(b)).toBe(false)
+  budget.leave(a)
+  expect(resumed).toEqual([a, b])
+})
+
+test('any number of waiters is resumed, although each calls back', () => {
+  const budget = new ByteBudget(100)
+  budget.hold(100)
+  budget.finished({}, 100)
+  let resumed = 0
+  for (let at = 0; at < 20_000; at++) {
+    const client = {}
+    budget.wait(client, () => {
+      resumed++
+      budget.leave(client)
+    })
+  }
+  budget.release(100, 100)
+  expect(resumed).toBe(20_000)
+})
+
+test('long polls that never end do not keep unfinished frames from being finished', () => {
+  const budget = new ByteBudget(100)
+  const producer = {}
+  budget.hold(100)
+  budget.finished({}, 40)
+  budget.wait(producer, () => {})
+  expect(budget.mayRead(producer)).toBe(false)
+  budget.unblock()
+  expect(budget.mayRead(producer)).toBe(true)
+})

@@ -1,0 +1,135 @@
+import { type ClientHttp2Session, connect, createServer } from 'node:http2'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { afterEach, expect, test } from 'vitest'
+import { NodePort } from '../src/node-port.ts'
+import { Client, echo, limitedBy, listening, text } from './support/listening.ts'
+
+const open = new Set<() => void>()
+afterEach(() => {
+  for (const close of open) close()
+  open.clear()
+})
+
+/** A port as a node has it, with a bare HTTP/2 server in the place of gRPC. */
+async function shared(properties = {}) {
+  const { listener, log } = await listening(echo, {}, limitedBy(properties))
+  const http2 = createServer()
+  const ports = new NodePort({
+    logEvent: (level, phrase, fields) => level === 'trace' || log.push({ phrase, fields }),
+    grpc: socket => http2.emit('connection', socket),
+    clients: socket => listener.accept(socket, 'CONTROLLER'),
+  })
+  open.add(() => ports.close())
+  const port = await ports.listen({ host: '127.0.0.1', port: 0 })
+  const node = async (): Promise<ClientHttp2Session> => {
+    const session = connect(`http://127.0.0.1:${port}`)
+    session.on('error', () => {})
+    open.add(() => session.destroy())
+    await new Promise(resolve => session.once('connect', resolve))
+    return session
+  }
+  return { ports, listener, log, node, client: () => new Client(port) }
+}
+
+const answersPing = (session: ClientHttp2Session): Promise<boolean> =>
+  new Promise(resolve => session.ping(error => resolve(error === null)))
+
+async function drip(client: Client, bytes: Uint8Array): Promise<void> {
+  for (const byte of bytes) {
+    client.send(Buffer.of(byte))
+    await nextTurn()
+  }
+}
+
+/** The preface, and an empty SETTINGS frame. */
+const http2Greeting = Buffer.concat([
+  Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'),
+  Buffer.of(0, 0, 0, 4, 0, 0, 0, 0, 0),
+])
+const settingsFrame = 4
+
+test('the first bytes of a connection tell HTTP/2 from Kafka, however they are cut', async () => {
+  const { client } = await shared()
+  const [node, tool] = [client(), client()]
+  await Promise.all([drip(node, http2Greeting), drip(tool, text('request'))])
+  expect((await node.receive(9))[3]).toBe(settingsFrame)
+  expect(await tool.receive(11)).toEqual(text('request'))
+})
+
+test('a node that has ended its half of the connection is gone', async () => {
+  const { client } = await shared()
+  const node = client()
+  node.send(http2Greeting)
+  await node.receive(9)
+  node.socket.end()
+  await expect(node.ended).resolves.toBeUndefined()
+})
+
+test('a connection of neither protocol is named in one log line and closed, and nodes do not notice', async () => {
+  const { client, node, log } = await shared()
+  const link = await node()
+  expect(await answersPing(link)).toBe(true)
+  const tls = Buffer.from([0x16, 3, 1, 2, 0, 1, 0, 1, 0xfc, 3, 3])
+  const noise = Buffer.from('\u007fnoise and more of it', 'latin1')
+  for (const bytes of [tls, Buffer.from('GET / HTTP/1.1\r\n\r\n'), noise]) {
+    const hostile = client()
+    hostile.send(bytes)
+    await hostile.ended
+    expect(hostile.received).toHaveLength(0)
+  }
+  expect(log.map(({ fields }) => fields)).toEqual([
+    expect.objectContaining({
+      listener: 'CONTROLLER',
+      reason: 'a TLS handshake on a plaintext listener',
+    }),
+    expect.objectContaining({ reason: 'an HTTP request on a Kafka listener' }),
+    expect.objectContaining({ reason: expect.stringMatching(/^a request of \d+ bytes; /) }),
+  ])
+  expect(await answersPing(link)).toBe(true)
+})
+
+test('a preface with noise behind it ends that connection alone', async () => {
+  const { client, node } = await shared()
+  const link = await node()
+  const hostile = client()
+  hostile.send(Buffer.concat([http2Greeting, Buffer.alloc(100, 0xff)]))
+  await hostile.ended
+  expect(await answersPing(link)).toBe(true)
+})
+
+test('max.connections holds for clients on this port, and never for nodes (bound: connections)', async () => {
+  const { client, node, listener } = await shared({ 'max.connections': '1' })
+  const first = client()
+  first.send(text('first'))
+  await first.receive(9)
+  const second = client()
+  second.send(text('second'))
+  await second.ended
+  expect(second.received).toHaveLength(0)
+  expect(listener.refused).toBe(1)
+  expect(await answersPing(await node())).toBe(true)
+})
+
+test('silent connections count as clients when there are many, and may speak later', async () => {
+  const { client, listener } = await shared()
+  const silent = Array.from({ length: 260 }, client)
+  await expect.poll(() => listener.connectionCount).toBe(4)
+  for (const one of silent) one.send(text('late'))
+  for (const one of silent) expect(await one.receive(8)).toEqual(text('late'))
+})
+
+test('a connection that is closed without a word leaves nothing behind', async () => {
+  const { client, log, listener } = await shared()
+  const probe = client()
+  probe.socket.end()
+  await probe.ended
+  expect([log.length, listener.accepted]).toEqual([0, 0])
+})
+
+test('a connection that its peer has forgotten does not outlive the port', async () => {
+  const { ports, node } = await shared()
+  const session = await node()
+  expect(await answersPing(session)).toBe(true)
+  ports.close()
+  await expect.poll(() => session.destroyed, { timeout: 5000 }).toBe(true)
+})

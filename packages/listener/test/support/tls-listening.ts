@@ -1,0 +1,66 @@
+import { connect, type ConnectionOptions } from 'node:tls'
+import type { SecurityProtocol } from '@trimaran/common'
+import {
+  type CertifiedKey,
+  createAuthority,
+  issueCertificate,
+} from '@trimaran/security/throw-away-certificates'
+import { TlsListeners, type TlsListenersOptions } from '../../src/tls-listeners.ts'
+import { Client, framed, type Handle, limitedBy, listening, text } from './listening.ts'
+
+export const authority = createAuthority()
+export const ofNode = issueCertificate(authority, { subject: 'node', hosts: ['127.0.0.1'] })
+export const pemSettings = {
+  'ssl.keystore.key': ofNode.key,
+  'ssl.keystore.certificate.chain': ofNode.certificate,
+  'ssl.truststore.certificates': authority.certificate,
+}
+export const showing = ({ key, certificate }: CertifiedKey) => ({ key, cert: certificate })
+
+const tellPrincipal: Handle = ({ principal }) =>
+  Promise.resolve([framed(Buffer.from(String(principal)))])
+
+interface Options extends Partial<TlsListenersOptions> {
+  readonly protocol?: SecurityProtocol
+  readonly handle?: Handle
+  readonly maxConnections?: number
+}
+
+/** A listener with the name OUT that answers each request with the principal of its connection. */
+export async function tlsListening(settings: Record<string, string> = {}, options: Options = {}) {
+  const lines: Record<string, unknown>[] = []
+  const protocols = new Map([['OUT', options.protocol ?? 'SSL']])
+  const tls = await TlsListeners.open({
+    protocols,
+    properties: new Map(Object.entries({ ...pemSettings, ...settings })),
+    logEvent: (level, phrase, fields) => level === 'trace' || lines.push({ phrase, ...fields }),
+    ...options,
+  })
+  const listeners = [{ name: 'OUT', host: '127.0.0.1', port: 0 }]
+  const server = await listening(
+    options.handle ?? tellPrincipal,
+    {},
+    {
+      listeners,
+      securityProtocols: protocols,
+      tls,
+      ...(options.maxConnections && limitedBy({ 'max.connections': `${options.maxConnections}` })),
+    },
+  )
+  const dialTls = (own: ConnectionOptions = {}) =>
+    new Client(connect({ host: '127.0.0.1', port: server.port, ca: authority.certificate, ...own }))
+  const ask = async (client: Client): Promise<string> => {
+    const before = client.received.length
+    client.send(text('who'))
+    await Promise.race([client.receive(before + 5), client.ended])
+    return client.received.subarray(before + 4).toString() || 'refused'
+  }
+  return {
+    ...server,
+    tls,
+    lines,
+    dialTls,
+    ask,
+    whoIs: (own?: ConnectionOptions) => ask(dialTls(own)),
+  }
+}

@@ -1,0 +1,303 @@
+import { once } from 'node:events'
+import { mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { connect } from 'node:tls'
+import { Prng } from '@trimaran/common'
+import { apis, errorCodes } from '@trimaran/protocol'
+import { jvmTrustStoreOf } from '@trimaran/security/jvm-trust-store'
+import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
+import { loadConfig } from '../../config/src/server-config.ts'
+import { NodeHost } from '../../server/src/node-host.ts'
+import { openDiskStorage } from '../../server/src/node-storage.ts'
+import { systemClock } from '../../runtime/src/clock.ts'
+import { KafkaClient } from '../../server/test/support/kafka-client.ts'
+import { authority, showing, tlsListening } from './support/tls-listening.ts'
+
+const directory = mkdtempSync(join(tmpdir(), 'trimaran-reload-'))
+afterAll(() => rmSync(directory, { recursive: true }))
+const patiently = { timeout: 10_000, interval: 20 }
+
+const inDays = days => new Date(Date.now() + days * 86_400_000)
+const expired = { notBefore: inDays(-9), notAfter: inDays(-1) }
+
+/** Swaps a link, as Kubernetes does. */
+function place(name, text) {
+  const [path, target] = [join(directory, name), mkdtempSync(join(directory, 'data-'))]
+  writeFileSync(join(target, 'store'), text)
+  symlinkSync(join(target, 'store'), join(target, 'link'))
+  renameSync(join(target, 'link'), path)
+  return path
+}
+
+function storeOf(more = {}) {
+  const { key, certificate } = issueCertificate(authority, {
+    subject: 'node',
+    hosts: ['127.0.0.1'],
+    ...more,
+  })
+  return { text: key + certificate, certificate }
+}
+
+async function shownAt(port) {
+  const socket = connect({ host: '127.0.0.1', port, ca: authority.certificate })
+  await once(socket, 'secureConnect')
+  const shown = String(socket.getPeerX509Certificate())
+  socket.destroy()
+  return shown
+}
+
+test('new connections get a changed file, old ones live on, and a bad file leaves the old certificate', async () => {
+  const [first, second] = [storeOf(), storeOf({ hosts: ['127.0.0.1', 'more'] })]
+  const settings = { 'listener.name.out.ssl.keystore.location': place('watched', first.text) }
+  const { port, lines, dialTls, ask } = await tlsListening(settings, { lookIntervalMs: 10 })
+  const old = dialTls()
+  await ask(old)
+  const bad = [
+    [second.text.slice(0, -40), /cut short/],
+    [storeOf(expired).text, /expired at/],
+    [storeOf({ subject: 'other' }).text, /^ssl.allow.dn.changes: /],
+    [storeOf({ hosts: ['other'] }).text, /^ssl.allow.san.changes: .* lacks IP Address:127.0.0.1/],
+  ]
+  for (const [text, problem] of bad) {
+    place('watched', text)
+    await expect.poll(() => lines.at(-1)?.problem, patiently).toMatch(problem)
+    expect(await shownAt(port)).toBe(first.certificate)
+  }
+  place('watched', second.text)
+  await expect.poll(() => shownAt(port), patiently).toBe(second.certificate)
+  expect(await ask(old)).toBe('User:ANONYMOUS')
+  expect(lines.filter(({ problem }) => problem)).toHaveLength(bad.length)
+})
+
+test('an authority that leaves the trust store gets in no more, not even by an old session', async () => {
+  const former = createAuthority()
+  const location = place('trusted', authority.certificate + former.certificate)
+  const settings = {
+    'listener.name.out.ssl.truststore.location': location,
+    'ssl.client.auth': 'required',
+  }
+  const { whoIs, dialTls, lines } = await tlsListening(settings, { lookIntervalMs: 10 })
+  const own = showing(issueCertificate(former, { subject: 'old' }))
+  const [session] = await once(dialTls(own).socket, 'session')
+  expect(await whoIs({ ...own, session })).toBe('User:CN=old')
+  place('trusted', authority.certificate)
+  await expect.poll(() => lines.at(-1)?.phrase, patiently).toBe('TLS stores reloaded')
+  expect(await whoIs({ ...own, session })).toBe('refused')
+})
+
+test('a listener with an expired certificate still authenticates clients and reloads stores', async () => {
+  const former = createAuthority()
+  const settings = {
+    'listener.name.out.ssl.keystore.location': place('expired', storeOf(expired).text),
+    'listener.name.out.ssl.truststore.location': place('revoked', former.certificate),
+    'ssl.client.auth': 'required',
+  }
+  const { tls, whoIs } = await tlsListening(settings, { lookIntervalMs: 10 })
+  const own = showing(issueCertificate(former, { subject: 'old' }))
+  const unverifying = { ...own, rejectUnauthorized: false }
+  expect(await whoIs(own)).toBe('refused')
+  expect(await whoIs({ rejectUnauthorized: false })).toBe('refused')
+  expect(await whoIs(unverifying)).toBe('User:CN=old')
+  place('revoked', authority.certificate)
+  await expect.poll(() => whoIs(unverifying), patiently).toBe('refused')
+  expect(tls.warnings()).toHaveLength(1)
+  place('expired', storeOf().text)
+  await expect.poll(() => tls.warnings(), patiently).toEqual([])
+})
+
+test('a certificate that expires while the listener runs is reported', async () => {
+  const location = place('expiring', storeOf({ notAfter: inDays(1) }).text)
+  const { tls } = await tlsListening({ 'listener.name.out.ssl.keystore.location': location })
+  expect(tls.warnings()).toEqual([])
+  vi.setSystemTime(inDays(2))
+  onTestFinished(() => void vi.useRealTimers())
+  expect(tls.warnings()).toEqual([expect.stringMatching(/listener OUT: .* expired at/)])
+})
+
+test('the JVM trust store applies to client certificates unless the listener has its own', async () => {
+  const company = createAuthority()
+  const jvm = path => ({
+    jvmTrustStore: jvmTrustStoreOf(new Map([['javax.net.ssl.trustStore', path]])),
+  })
+  const options = jvm(place('jvm', company.certificate))
+  const [required, unset] = [
+    { 'ssl.client.auth': 'required' },
+    { 'ssl.truststore.certificates': '' },
+  ]
+  const client = showing(issueCertificate(company, { subject: 'app' }))
+  const principalWith = async (settings, more) => (await tlsListening(settings, more)).whoIs(client)
+  expect(await principalWith({ ...required, ...unset }, options)).toBe('User:CN=app')
+  expect(await principalWith(required, options)).toBe('refused')
+  const missing = jvm(join(directory, 'missing'))
+  expect(await principalWith(unset, missing)).toBe('User:ANONYMOUS')
+  await expect(principalWith({ ...required, ...unset }, missing)).rejects.toThrow('does not exist')
+})
+
+async function startNode(overrides) {
+  const [clusterId, random, log] = ['c', new Prng(1), []]
+  const config = loadConfig({
+    overrides: { 'log.dirs': mkdtempSync(join(directory, 'node-')), ...overrides },
+  })
+  const onFailure = error => log.push(error)
+  const host = await NodeHost.open({
+    config,
+    clusterId,
+    clock: systemClock,
+    random,
+    logEvent: (...line) => log.push(line),
+    openStorage: () => openDiskStorage({ ...config, clusterId, random, onFailure }),
+    onFatal: onFailure,
+  })
+  onTestFinished(() => host.kill())
+  const node = host.start(config.voters)
+  await node.whenImage(({ brokers }) => brokers.get(1)?.fenced === false)
+  const clientAt = port =>
+    new KafkaClient(connect({ host: '127.0.0.1', port, ca: authority.certificate }))
+  return { ...host.boundPorts, node, log, clientAt }
+}
+
+test('an expired certificate and an unusable mechanism affect only their listeners, and are health warnings', async () => {
+  const { clients, node } = await startNode({
+    listeners: ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'CONTROLLER']
+      .map(name => `${name}://127.0.0.1:0`)
+      .join(),
+    'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT',
+    'ssl.keystore.location': place('outdated', storeOf(expired).text),
+    'sasl.enabled.mechanisms': 'OAUTHBEARER',
+  })
+  const [plaintext, ssl, sasl] = clients
+  expect((await new KafkaClient(plaintext).metadata()).brokers).toHaveLength(1)
+  await expect(shownAt(ssl)).rejects.toThrow('certificate has expired')
+  expect(
+    await new KafkaClient(sasl).request(apis.saslHandshake, 1, { mechanism: 'OAUTHBEARER' }),
+  ).toMatchObject({ errorCode: errorCodes.UNSUPPORTED_SASL_MECHANISM, mechanisms: [] })
+  await expect(new KafkaClient(sasl).metadata()).rejects.toThrow(/closed/)
+  expect(node.status().warnings).toEqual([
+    expect.stringMatching(/listener SSL: .* expired at/),
+    expect.stringContaining('OAUTHBEARER is disabled on listener SASL_PLAINTEXT'),
+  ])
+})
+
+test('a client changes the stores of one broker, which checks them first and tells no secret', async () => {
+  const [first, second, third] = [storeOf(), storeOf(), storeOf()]
+  const {
+    clients: [port],
+    node,
+    log,
+    clientAt,
+  } = await startNode({
+    listeners: 'SSL://127.0.0.1:0',
+    'node.listener': '127.0.0.1:0',
+    'ssl.keystore.location': place('static', first.text),
+  })
+  expect(node.image.brokers.get(1).endpoints).toMatchObject([{ securityProtocol: 'SSL' }])
+  const client = clientAt(port)
+  const alter = async (changes, resourceName = '1') => {
+    const configs = Object.entries(changes).map(([key, value]) => ({
+      name: `listener.name.ssl.ssl.${key}`,
+      configOperation: value === null ? 1 : 0,
+      value,
+    }))
+    const resources = [{ resourceType: 4, resourceName, configs }]
+    const { responses } = await client.request(apis.incrementalAlterConfigs, 1, {
+      resources,
+      validateOnly: false,
+    })
+    return responses[0].errorCode === errorCodes.NONE ? 'done' : responses[0].errorMessage
+  }
+  const location = place('dynamic', second.text)
+  expect(await alter({ 'keystore.location': '/none' })).toMatch(
+    /ssl.keystore.location: \/none does not exist/,
+  )
+  expect(
+    await alter({ 'keystore.location': place('other', storeOf({ subject: 'x' }).text) }),
+  ).toMatch(/ssl.allow.dn.changes/)
+  expect(await alter({ 'keystore.location': location }, '2')).toMatch(/Unexpected broker id/)
+  expect(await alter({ 'keystore.location': location, 'key.password': 'marked' })).toBe('done')
+  await expect.poll(() => shownAt(port), patiently).toBe(second.certificate)
+  place('dynamic', third.text)
+  expect(await alter({ 'keystore.location': location })).toBe('done')
+  expect(await shownAt(port)).toBe(third.certificate)
+  const described = await client.request(apis.describeConfigs, 4, {
+    resources: [{ resourceType: 4, resourceName: '1', configurationKeys: null }],
+    includeSynonyms: true,
+    includeDocumentation: false,
+  })
+  expect(JSON.stringify(described)).toContain('listener.name.ssl.ssl.key.password')
+  expect(JSON.stringify([described, log, node.status()])).not.toContain('marked')
+  expect(await alter({ 'keystore.location': null })).toBe('done')
+  await expect.poll(() => shownAt(port), patiently).toBe(first.certificate)
+})
+
+test('the port of nodes serves clients with the protocol of the controller listener, and none without one', async () => {
+  const keys = {
+    'ssl.keystore.location': place('of-controller', storeOf().text),
+    'ssl.truststore.certificates': authority.certificate,
+  }
+  const ask = client =>
+    client.request(apis.apiVersions, 0, {}).then(
+      ({ errorCode }) => errorCode,
+      () => 'closed',
+    )
+  const named = await startNode({
+    ...keys,
+    listeners: 'SSL://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
+    'listener.security.protocol.map': 'CONTROLLER:SSL',
+  })
+  expect([await ask(named.clientAt(named.nodes)), await ask(new KafkaClient(named.nodes))]).toEqual(
+    [0, 'closed'],
+  )
+  const unnamed = await startNode({
+    ...keys,
+    listeners: 'SSL://127.0.0.1:0',
+    'node.listener': '127.0.0.1:0',
+  })
+  expect(await ask(new KafkaClient(unnamed.nodes))).toBe('closed')
+})
+
+test('a dynamic key store comes from a config provider, within its allowed paths', async () => {
+  const [first, second] = [
+    storeOf(),
+    issueCertificate(authority, { subject: 'node', hosts: ['127.0.0.1'] }),
+  ]
+  const allowed = mkdtempSync(join(directory, 'allowed-'))
+  for (const each of [allowed, directory]) writeFileSync(join(each, 'key'), second.key)
+  const {
+    clients: [port],
+    node,
+    log,
+    clientAt,
+  } = await startNode({
+    listeners: 'SSL://127.0.0.1:0',
+    'node.listener': '127.0.0.1:0',
+    'ssl.keystore.location': place('provided', first.text),
+    'config.providers': 'dir',
+    'config.providers.dir.class': 'org.apache.kafka.common.config.provider.DirectoryConfigProvider',
+    'config.providers.dir.param.allowed.paths': allowed,
+  })
+  const client = clientAt(port)
+  const alter = async path => {
+    const changes = {
+      location: '',
+      key: `\${dir:${path}:key}`,
+      'certificate.chain': second.certificate,
+    }
+    const configs = Object.entries(changes).map(([key, value]) => ({
+      name: `listener.name.ssl.ssl.keystore.${key}`,
+      configOperation: 0,
+      value,
+    }))
+    const resources = [{ resourceType: 4, resourceName: '1', configs }]
+    const { responses } = await client.request(apis.incrementalAlterConfigs, 1, {
+      resources,
+      validateOnly: false,
+    })
+    return responses[0]
+  }
+  expect((await alter(directory)).errorMessage).toContain('outside allowed.paths')
+  expect(await alter(allowed)).toMatchObject({ errorCode: errorCodes.NONE })
+  await expect.poll(() => shownAt(port), patiently).toBe(second.certificate)
+  expect(JSON.stringify([log, ...node.image.configs.get('broker:1')])).not.toContain('PRIVATE KEY')
+})

@@ -1,0 +1,233 @@
+import { mostCurrent } from '@trimaran/diagnostics/health-snapshot'
+import { isOffline, isUnderMinIsr, isUnderReplicated } from '@trimaran/diagnostics/partition-health'
+import { Story } from '@trimaran/diagnostics/story'
+import type { NodeStatus } from '@trimaran/server'
+import { snapshotOfStatuses } from '@trimaran/server/health/status-snapshot'
+import { explainStatus, type LeaderlessReport } from '@trimaran/diagnostics/leaderless'
+import { healthOf, type Health } from '@trimaran/diagnostics/health'
+import type { ManagedCluster, NodeObservation } from './managed-cluster.ts'
+import { quorumView, type QuorumView } from './quorum-view.ts'
+import type { ProcessState } from './state.ts'
+
+export interface NodeView {
+  readonly id: number
+  readonly pid: number | null
+  readonly state: ProcessState | 'starting' | 'fenced' | 'unresponsive' | 'stopping'
+  readonly roles: readonly string[]
+  /** Only a view through Kafka's protocol has these two. The host is null for a node that is no broker. */
+  readonly host?: string | null
+  readonly isCordoned?: boolean
+  readonly port: number
+  readonly leaderOf: number
+  readonly replicaOf: number
+  /** How long the oldest unfinished change of the node's disk has taken so far. */
+  readonly diskWaitMs: number
+  /** Why the node ended by itself; null if it runs, or was stopped or killed. */
+  readonly lastWords: string | null
+  /** What needs an operator, in the node's words. */
+  readonly warnings: readonly string[]
+  /** The nodes that this one does not reach. */
+  readonly unreachable: NodeStatus['unreachable']
+  /** This is null if the node does not answer, or is of 0.1.0. */
+  readonly isReady: boolean | null
+  /** What keeps the node from being ready since its start. */
+  readonly waitsFor: readonly string[]
+  /** The copies of logs that the node has set aside. */
+  readonly strays: NodeStatus['strays']
+}
+export interface PartitionView {
+  readonly topic: string
+  readonly partition: number
+  readonly leader: number
+  readonly leaderEpoch: number
+  readonly replicas: readonly number[]
+  readonly isr: readonly number[]
+  /** The leader reports this; it is null while no leader answers. */
+  readonly highWatermark: number | null
+  readonly logStartOffset: number | null
+  readonly logEndOffset: number | null
+  /** Log end of each replica that answers. */
+  readonly logEndOffsets: Readonly<Record<number, number>>
+  /** A write with acks=all needs an ISR of this size. It is 0 while no replica answers. */
+  readonly minInSyncReplicas: number
+  /** This is true if there is a leader, and the ISR is smaller than `minInSyncReplicas`. */
+  readonly refusesWrites: boolean
+  /** Says why the partition has no leader, and what can be done. It is null if there is a leader. */
+  readonly leaderless: LeaderlessReport | null
+}
+export interface ClusterView {
+  readonly clusterId: string
+  /** The id is −1 if no active controller answers. */
+  readonly controller: number
+  readonly epoch: number
+  readonly quorum: QuorumView
+  readonly nodes: readonly NodeView[]
+  readonly topics: readonly {
+    readonly name: string
+    readonly topicId: string
+    readonly partitions: readonly PartitionView[]
+  }[]
+  readonly offlinePartitions: number
+  /** Partitions whose leader refuses records with acks=all. */
+  readonly partitionsThatRefuseWrites: number
+  readonly underReplicatedPartitions: number
+}
+
+/** Asks every node. The one with the newest metadata tells the state of the cluster. */
+export async function look(
+  cluster: ManagedCluster,
+  isAsked: (topic: string) => boolean = () => true,
+): Promise<ClusterView> {
+  return viewOf(cluster, await cluster.observe(), isAsked)
+}
+
+export interface ViewWithHealth extends ClusterView {
+  readonly health: Health
+}
+
+/** Like `look`, but also fetches recent events and evaluates the health rules. */
+export async function lookWithHealth(
+  cluster: ManagedCluster,
+  isAsked: (topic: string) => boolean,
+): Promise<ViewWithHealth> {
+  const asked = await cluster.observe('/status?events')
+  const nowMs = Date.now()
+  const observed = asked.map(node => ({ ...node, hasJournal: node.status?.events !== undefined }))
+  const events = asked.flatMap(({ status }) => status?.events ?? [])
+  const paused = asked.filter(({ state }) => state === 'paused').map(({ id }) => id)
+  const story = new Story(events, { paused, nowMs })
+  const health = healthOf(snapshotOfStatuses(observed, nowMs), story, isAsked)
+  return { ...viewOf(cluster, asked, isAsked), health }
+}
+
+function viewOf(
+  cluster: ManagedCluster,
+  asked: readonly NodeObservation[],
+  isAsked: (topic: string) => boolean,
+): ClusterView {
+  const statuses = asked.flatMap(({ status: one }) => (one === null ? [] : [one]))
+  const newest = mostCurrent(statuses) ?? null
+  const known = newest === null ? [] : topicViews(newest, statuses, cluster.bootstrapServers)
+  const topics = known.filter(({ name }) => isAsked(name))
+  const nodes = asked.map(node => nodeView(node, newest))
+  const quorum = quorumView(nodes, statuses)
+  return withTotals({
+    clusterId: cluster.clusterId,
+    controller: quorum.leader,
+    epoch: newest?.quorum.epoch ?? -1,
+    quorum,
+    nodes,
+    topics,
+  })
+}
+
+type Totals = 'offlinePartitions' | 'partitionsThatRefuseWrites' | 'underReplicatedPartitions'
+
+export function withTotals(view: Omit<ClusterView, Totals>): ClusterView {
+  const { nodes, topics } = view
+  const partitions = topics.flatMap(topic => topic.partitions)
+  return {
+    ...view,
+    offlinePartitions: partitions.filter(partition => !isLed(partition, nodes)).length,
+    partitionsThatRefuseWrites: partitions.filter(partition => partition.refusesWrites).length,
+    underReplicatedPartitions: partitions.filter(isUnderReplicated).length,
+  }
+}
+
+/** Returns false if the leader is down or paused: without a quorum it stays the named leader. */
+export function isLed(partition: PartitionView, nodes: readonly NodeView[]): boolean {
+  const down = nodes
+    .filter(({ state }) => state === 'down' || state === 'paused')
+    .map(({ id }) => id)
+  return !isOffline(partition, down)
+}
+
+function nodeView(node: NodeObservation, newest: NodeStatus | null): NodeView {
+  const { state: process, status: own } = node
+  const registered = newest?.brokers.find(broker => broker.id === node.id)
+  const hosts = newest?.partitions.filter(partition => partition.replicas.includes(node.id)) ?? []
+  return {
+    id: node.id,
+    pid: node.pid,
+    state: process !== 'running' ? process : liveState(own, registered?.fenced ?? true),
+    roles: own?.roles ?? [],
+    port: node.port,
+    leaderOf: hosts.filter(partition => partition.leader === node.id).length,
+    replicaOf: hosts.length,
+    // Nodes of the first build of 0.1.0 do not report it.
+    diskWaitMs: own?.diskWaitMs ?? 0,
+    lastWords: node.lastWords,
+    warnings: own?.warnings ?? [],
+    unreachable: own?.unreachable ?? [],
+    isReady: own?.readiness?.isReady ?? null,
+    waitsFor: own?.readiness?.waitsFor ?? [],
+    strays: own?.strays ?? [],
+  }
+}
+
+function liveState(own: NodeStatus | null, fenced: boolean): NodeView['state'] {
+  if (own === null) return 'unresponsive'
+  if (own.broker === null) return 'running'
+  if (
+    own.broker.state === 'STARTING' ||
+    own.broker.state === 'RECOVERY' ||
+    own.broker.state === 'NOT_RUNNING'
+  )
+    return 'starting'
+  if (own.broker.state !== 'RUNNING') return 'stopping'
+  return fenced ? 'fenced' : 'running'
+}
+
+function topicViews(
+  newest: NodeStatus,
+  statuses: readonly NodeStatus[],
+  bootstrapServers: string,
+): ClusterView['topics'] {
+  const locals = new Map<
+    string,
+    Map<number, NonNullable<NodeStatus['partitions'][number]['local']>>
+  >()
+  for (const status of statuses) {
+    for (const { topicId, partition, local } of status.partitions) {
+      if (local === null) continue
+      const key = `${topicId}/${partition}`
+      locals.set(key, (locals.get(key) ?? new Map()).set(status.nodeId, local))
+    }
+  }
+  const views = newest.partitions.map(each => {
+    const { topic, topicId, partition, leader, leaderEpoch, replicas, isr } = each
+    const hosted = [...(locals.get(`${topicId}/${partition}`) ?? [])]
+    const copies = hosted.map(([nodeId, local]) => ({ nodeId, ...local }))
+    const minInSyncReplicas = copies[0]?.minInSyncReplicas ?? 0
+    const led = copies.find(({ nodeId }) => nodeId === leader)
+    return {
+      topic,
+      topicId,
+      partition,
+      leader,
+      leaderEpoch,
+      replicas,
+      isr,
+      highWatermark: led?.highWatermark ?? null,
+      logStartOffset: led?.logStartOffset ?? null,
+      logEndOffset: led?.logEndOffset ?? null,
+      logEndOffsets: Object.fromEntries(
+        copies.map(({ nodeId, logEndOffset }) => [nodeId, logEndOffset]),
+      ),
+      minInSyncReplicas,
+      refusesWrites: isUnderMinIsr(each, minInSyncReplicas),
+      leaderless: explainStatus({
+        partition: each,
+        brokers: newest.brokers,
+        hasController: newest.controllerId >= 0,
+        copies,
+        bootstrapServers,
+      }),
+    }
+  })
+  return [...Map.groupBy(views, view => view.topicId)].map(([topicId, partitions]) => ({
+    name: partitions[0]?.topic ?? '',
+    topicId,
+    partitions: partitions.map(({ topicId: _, ...partition }) => partition),
+  }))
+}

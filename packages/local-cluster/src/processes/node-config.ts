@@ -1,0 +1,212 @@
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { textOfFile } from '@trimaran/common/text-file'
+import { CliError } from '@trimaran/common/tool'
+import { settingsOf } from './settings.ts'
+import { shellEnvironment } from './shell-environment.ts'
+import { nodeDirectory, type LocalCluster, type LocalNode } from './state.ts'
+
+const configFile = (directory: string, id: number): string =>
+  join(nodeDirectory(directory, id), 'server.properties')
+/** This is a copy of that file as it was written here. What differs from it was changed by the user. */
+const writtenFile = (directory: string, id: number): string =>
+  join(nodeDirectory(directory, id), '.server.properties.written')
+
+const dataDirectory = (directory: string, id: number): string =>
+  resolve(nodeDirectory(directory, id), 'data')
+
+/** Returns what Kafka's own server.properties would say, with the ports of this cluster. */
+export function nodeSettings(state: LocalCluster, node: LocalNode): Map<string, string> {
+  const founders = state.nodes.filter(each => each.joined !== true)
+  const voters = founders.map(voter => `${voter.id}@127.0.0.1:${voter.nodePort}`).join(',')
+  const servers = state.nodes
+    .filter(each => each.id !== node.id)
+    .map(each => `127.0.0.1:${each.nodePort}`)
+    .join(',')
+  const replicas = String(Math.min(3, state.nodes.length))
+  const inSyncMin = state.nodes.length >= 3 ? '2' : '1'
+  const listener = `${state.isSecured === true ? 'SASL_SSL' : 'PLAINTEXT'}://127.0.0.1:${node.port}`
+  return new Map([
+    ['process.roles', 'broker,controller'],
+    ['node.id', String(node.id)],
+    node.joined === true
+      ? ['controller.quorum.bootstrap.servers', servers]
+      : ['controller.quorum.voters', voters],
+    ['controller.listener.names', 'CONTROLLER'],
+    ['listeners', `${listener},CONTROLLER://127.0.0.1:${node.nodePort}`],
+    ['advertised.listeners', listener],
+    ['http.listener', `127.0.0.1:${node.httpPort}`],
+    ['default.replication.factor', replicas],
+    ['offsets.topic.replication.factor', replicas],
+    ['transaction.state.log.replication.factor', replicas],
+    ['transaction.state.log.min.isr', inSyncMin],
+    ['share.coordinator.state.topic.min.isr', inSyncMin],
+    // The cluster stores this value at its first start, so nodes that join later cannot change it.
+    ...(founders.length >= 3 ? [['min.insync.replicas', '2'] as const] : []),
+    ['group.initial.rebalance.delay.ms', '0'],
+  ])
+}
+
+const escapeValue = (text: string): string =>
+  text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('\r', '\\r')
+
+export const propertiesText = (settings: Iterable<readonly [string, string]>): string =>
+  [...settings].map(([key, value]) => `${key}=${escapeValue(value)}\n`).join('')
+
+export const serverProperties = (
+  state: LocalCluster,
+  node: LocalNode,
+  overrides: ReadonlyMap<string, string>,
+): string => propertiesText(new Map([...nodeSettings(state, node), ...overrides]))
+
+export function writeNodeConfig(
+  directory: string,
+  state: LocalCluster,
+  node: LocalNode,
+  overrides: ReadonlyMap<string, string>,
+): void {
+  // Other users of the machine must not read in the files what the ACLs deny them.
+  const mode = state.isSecured === true ? 0o700 : 0o777
+  mkdirSync(nodeDirectory(directory, node.id), { recursive: true, mode })
+  const data = propertiesText([['log.dirs', dataDirectory(directory, node.id)]])
+  const text = `${preface}${serverProperties(state, node, overrides)}${data}`
+  writeFileSync(configFile(directory, node.id), text)
+  writeFileSync(writtenFile(directory, node.id), text)
+}
+
+const preface = `# Written by trimaran cluster up. A key that you change or add here stays with this node,
+# except for its ID, roles, quorum, assigned ports and log.dirs. Comments are not kept.
+# For every node: trimaran cluster up --override key=value
+`
+
+interface EditedCluster {
+  readonly state: LocalCluster
+  readonly edits: readonly string[]
+  /** One for each edit that is not kept. */
+  readonly warnings: readonly string[]
+}
+
+/** Returns the cluster with the user's changes to the nodes' files since they were written here. */
+export async function withEdits(directory: string, state: LocalCluster): Promise<EditedCluster> {
+  const edits: string[] = []
+  const warnings: string[] = []
+  const nodes: LocalNode[] = []
+  for (const node of state.nodes) {
+    const edited = await editsOf(directory, node.id)
+    if (edited.length === 0) {
+      nodes.push(node)
+      continue
+    }
+    const { isPublic } = await import('@trimaran/config/known-keys')
+    const own = new Map(Object.entries(node.settings ?? {}))
+    const before = settingsOf(state, node)
+    for (const [key, value] of edited) {
+      if (value !== undefined && before.get(key) === value) continue
+      const problem =
+        value === undefined ? removalProblem(state, node, key) : changeProblem(node, key, value)
+      if (problem !== null) {
+        warnings.push(
+          `${configFile(directory, node.id)}: the edit of ${key} is discarded: ${problem}.`,
+        )
+        continue
+      }
+      if (value === undefined) own.delete(key)
+      else own.set(key, escapeValue(value))
+      const shown = isPublic(key) ? `${key}=${value}` : key
+      edits.push(`node ${node.id}: ${value === undefined ? `no ${key}` : shown}`)
+    }
+    nodes.push({ ...node, settings: Object.fromEntries(own) })
+  }
+  return { state: { ...state, nodes }, edits, warnings }
+}
+
+function removalProblem(state: LocalCluster, node: LocalNode, key: string): string | null {
+  if (node.settings?.[key] !== undefined) return null
+  return state.settings?.[key] === undefined
+    ? 'a generated key cannot be removed'
+    : 'it is set for all nodes; remove it by passing the key alone to --override'
+}
+
+/** The other nodes and the cluster commands connect to the assigned ports on 127.0.0.1. */
+function changeProblem(node: LocalNode, key: string, value: string): string | null {
+  if (managedKeys.has(key)) return 'the cluster manages this key'
+  if (key !== 'listeners' && key !== 'http.listener') return null
+  const ports = key === 'listeners' ? [node.port, node.nodePort] : [node.httpPort]
+  const loopback = /(?:^|\/\/)(?:127\.0\.0\.1|localhost|0\.0\.0\.0|\[::\])?:(\d+)\s*(?:,|$)/g
+  const bound = new Set([...value.matchAll(loopback)].map(([, port]) => Number(port)))
+  const missing = ports.find(port => !bound.has(port))
+  return missing === undefined ? null : `the node must remain reachable at 127.0.0.1:${missing}`
+}
+
+const isFormatted = (directory: string): boolean => existsSync(join(directory, 'meta.properties'))
+
+/** Returns keys that were changed, added or, without a value, taken out. */
+async function editsOf(
+  directory: string,
+  id: number,
+): Promise<readonly (readonly [key: string, value: string | undefined])[]> {
+  const file = configFile(directory, id)
+  const [now, written] = [file, writtenFile(directory, id)].map(textOf)
+  if (now === undefined || written === undefined || now === written) return []
+  const { parseProperties, parseServerProperties } =
+    await import('@trimaran/config/properties-file')
+  const [after, before] = [parseServerProperties(now), parseProperties(written)]
+  const data = dataDirectory(directory, id)
+  const wanted = after.get('log.dirs') ?? data
+  // If the user has moved the data, discarding this edit would start the node without its records.
+  const hasMoved = !isFormatted(data) || isFormatted(wanted)
+  if (wanted !== before.get('log.dirs') && resolve(wanted) !== data && hasMoved) {
+    throw new CliError(
+      `${file}: log.dirs cannot be changed. Set it to ${data}, which may be a symbolic link.`,
+    )
+  }
+  return [...new Set([...before.keys(), ...after.keys()])]
+    .filter(key => before.get(key) !== after.get(key))
+    .map(key => [key, after.get(key)])
+}
+
+/** Returns what the node's server.properties says now, as the node reads it. */
+export async function settingsInFile(
+  directory: string,
+  id: number,
+): Promise<ReadonlyMap<string, string>> {
+  const { parseProperties } = await import('@trimaran/config/properties-file')
+  return parseProperties(textOf(configFile(directory, id)) ?? '')
+}
+
+/** Throws the error with which the node itself would refuse its file. */
+export async function requireUsableConfig(
+  directory: string,
+  state: LocalCluster,
+  id: number,
+): Promise<void> {
+  const { loadConfig } = await import('@trimaran/config/server-config')
+  const file = configFile(directory, id)
+  try {
+    loadConfig({
+      file: textOf(file) ?? '',
+      environment: { CLUSTER_ID: state.clusterId },
+      providerEnvironment: shellEnvironment(),
+    })
+  } catch (error) {
+    const what = error instanceof Error ? error.message : String(error)
+    throw new CliError(`${file}: ${what}. The node is left as it is.`)
+  }
+}
+
+function textOf(file: string): string | undefined {
+  try {
+    return textOfFile(readFileSync(file))
+  } catch {
+    return undefined
+  }
+}
+
+const managedKeys: ReadonlySet<string> = new Set([
+  'process.roles',
+  'node.id',
+  'controller.quorum.bootstrap.servers',
+  'controller.quorum.voters',
+  'controller.listener.names',
+  'log.dirs',
+])

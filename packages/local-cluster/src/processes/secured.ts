@@ -1,0 +1,68 @@
+/** What `cluster up --secure` adds to the directory of a cluster. */
+import { existsSync, lstatSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { CliError, UsageError } from '@trimaran/common/tool'
+import { aclCodeName, aclOperations, resourceTypes } from '@trimaran/protocol'
+import { parseProperties } from '@trimaran/config/properties-file'
+import { secretFiles, securedSettings, usualLogin } from '../secure/node-settings.ts'
+import { hasSecrets, makeSecrets } from '../secure/secrets-directory.ts'
+import { aclsOf, administrator, defaultUserNames, defaultUsers } from '../secure/users.ts'
+import { clientPropertiesFile, type LocalCluster, nodeDirectory, secretsIn } from './state.ts'
+
+const isThere = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false }) !== undefined
+const madePaths = (directory: string): string[] => [
+  clientPropertiesFile(directory),
+  secretsIn(directory),
+]
+
+/** A new cluster must not take over files of the user, since `cluster down --wipe` would remove them. */
+export function requireRoomForSecrets(directory: string): void {
+  const taken = madePaths(directory).find(isThere)
+  if (taken !== undefined)
+    throw new UsageError(
+      `--secure would make ${taken}, which exists. Move it, or give another --dir.`,
+    )
+}
+
+export function removeSecrets(directory: string): void {
+  for (const path of madePaths(directory)) rmSync(path, { recursive: true, force: true })
+}
+
+/** Returns the keys that secure each node. The first call makes the certificates and the passwords. */
+export function prepareSecurity(directory: string, { nodes }: LocalCluster): Map<string, string> {
+  const secrets = resolve(secretsIn(directory))
+  if (!hasSecrets(secrets)) {
+    // The cluster has recorded its users, and would not take new passwords.
+    const hasRun = nodes.some(({ id }) => existsSync(join(nodeDirectory(directory, id), 'data')))
+    if (hasRun || isThere(secrets)) {
+      throw new CliError(
+        `${secrets} lacks one of ${Object.values(secretFiles).join(', ')}. Put it back, or give up the cluster's data with: trimaran cluster down --wipe --dir ${directory}`,
+      )
+    }
+    makeSecrets(secrets, defaultUserNames)
+  }
+  // A link keeps every secret in the one directory that neither other users nor git look into.
+  if (!isThere(clientPropertiesFile(directory)))
+    symlinkSync(
+      join(secretsIn('.'), `${administrator}.properties`),
+      clientPropertiesFile(directory),
+    )
+  return new Map([
+    ...Object.entries(securedSettings(usualLogin.protocol)),
+    ['sasl.enabled.mechanisms', usualLogin.mechanism],
+    ['ssl.keystore.location', join(secrets, secretFiles.node)],
+    ['ssl.truststore.location', join(secrets, secretFiles.authority)],
+    ['initial.acls', initialAcls()],
+    ...parseProperties(readFileSync(join(secrets, secretFiles.users), 'utf8')),
+  ])
+}
+
+/** The default users have only ACLs that allow, for literal names. */
+const initialAcls = (): string =>
+  Object.entries(defaultUsers)
+    .flatMap(([name, user]) => aclsOf(name, user))
+    .map(
+      ({ principal, operation, resourceType, resourceName }) =>
+        `ALLOW ${principal} ${aclCodeName(aclOperations, operation)} ${aclCodeName(resourceTypes, resourceType)}:${resourceName}`,
+    )
+    .join('; ')

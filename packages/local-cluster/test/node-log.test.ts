@@ -1,0 +1,20 @@
+import { logText } from '@trimaran/runtime/log-text'
+import { expect, test } from 'vitest'
+import { fatalMessage } from '../src/processes/node-log.ts'
+
+test.each([
+  ['{"level":60,"msg":"node stops at once","err":{"message":"no room"}}\n', 'no room'],
+  ['10:00:00.000 FATAL node stops at once: no room\n    at write (disk.ts:1:1)\n', 'no room'],
+  ['10:00:00.000 FATAL power is cut, on command\n', 'power is cut, on command'],
+  ['error: log.format is wrong\n', 'log.format is wrong'],
+  ['10:00:00.000 FATAL earlier\n10:00:01.000 INFO  node stopped\n', null],
+  ['', null],
+])('the last words of the log %j are %j', (log, words) => {
+  expect(fatalMessage(log)).toBe(words)
+})
+
+test('a log of text shows the control characters of an error escaped', () => {
+  const event = { level: 40, time: '2026-01-01T10:00:00.000Z', msg: 'refused' }
+  const json = JSON.stringify({ ...event, err: { message: 'group \u001b[2J' } })
+  expect(logText(json, [])).toBe('10:00:00.000 WARN  refused: group \\x1b[2J\n')
+})

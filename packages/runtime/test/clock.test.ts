@@ -1,0 +1,39 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { repeat, systemClock } from '../src/clock.ts'
+
+test('a wake that is due already runs in the next turn of the event loop, not in the call and not a timer later', async () => {
+  let isAwake = false
+  systemClock.wakeAt(systemClock.monotonicMs() - 1, () => (isAwake = true))
+  expect(isAwake).toBe(false)
+  await Promise.resolve()
+  expect(isAwake).toBe(false)
+  await nextTurn()
+  expect(isAwake).toBe(true)
+})
+
+test('a wake is never early, and one that was cancelled never comes', async () => {
+  let cancelledCame = false
+  const cancel = systemClock.wakeAt(systemClock.monotonicMs() + 5, () => (cancelledCame = true))
+  const cancelDue = systemClock.wakeAt(0, () => (cancelledCame = true))
+  cancel()
+  cancelDue()
+  const deadlineMs = systemClock.monotonicMs() + 20
+  await new Promise<void>(settle => systemClock.wakeAt(deadlineMs, settle))
+  expect(systemClock.monotonicMs()).toBeGreaterThanOrEqual(deadlineMs)
+  expect(cancelledCame).toBe(false)
+})
+
+test('repeated jobs run together at whole seconds, whenever they began', () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const runs: number[] = []
+  vi.advanceTimersByTime(300)
+  const stop = repeat(1000, () => runs.push(performance.now()))
+  vi.advanceTimersByTime(400)
+  repeat(2000, () => runs.push(performance.now()))
+  vi.advanceTimersByTime(1400)
+  stop()
+  vi.advanceTimersByTime(2000)
+  expect(runs).toEqual([1000, 2000, 2000, 4000])
+})

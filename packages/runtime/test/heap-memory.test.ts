@@ -1,0 +1,180 @@
+import { execFile } from 'node:child_process'
+import { promisify } from 'node:util'
+import { expect, test } from 'vitest'
+import { collectGarbage } from '../src/heap-memory.ts'
+
+test('an unreferenced object is gone after a collection, and the process has no gc function', async () => {
+  const garbage = (() => new WeakRef(new Uint8Array(1024)))()
+  await collectGarbage('last-resort')
+  expect(garbage.deref()).toBeUndefined()
+  expect(globalThis.gc).toBeUndefined()
+})
+
+/** Prints the size of its heap before it becomes quiet, and again as soon as that has halved. */
+const quietProcess = `
+  import { getHeapStatistics } from 'node:v8'
+  import { releaseMemoryWhenQuiet } from '${new URL('../src/heap-memory.ts', import.meta.url).href}'
+  import { systemRandom } from '${new URL('../src/random.ts', import.meta.url).href}'
+  releaseMemoryWhenQuiet(systemRandom())
+  const takes = () => getHeapStatistics().total_physical_size
+  // This runs after the first look, which frees what loading has left.
+  setTimeout(() => {
+    let garbage = Array.from({ length: 300_000 }, (_, at) => ({ at, twice: [at, at] }))
+    const before = takes()
+    garbage = null
+    const timer = setInterval(() => {
+      if (takes() > before / 2) return
+      console.log(before, takes())
+      clearInterval(timer)
+    }, 100)
+  }, 3_500)
+`
+
+// Retried because idle detection depends on wall-clock timing.
+test(
+  'a process that has become quiet gives back what it does not need',
+  { timeout: 30_000, retry: 1 },
+  async () => {
+    const { stdout } = await promisify(execFile)(
+      process.execPath,
+      ['--input-type=module', '--eval', quietProcess],
+      { timeout: 25_000 },
+    )
+    const [before = 0, after = 0] = stdout.trim().split(' ').map(Number)
+    expect(before).toBeGreaterThan(20_000_000)
+    expect(after).toBeLessThan(before / 2)
+  },
+)
+
+/** Works from its start on, and prints how many full collections it has from the first look on. */
+const busyProcess = `
+  import { constants, PerformanceObserver } from 'node:perf_hooks'
+  import { releaseMemoryWhenQuiet } from '${new URL('../src/heap-memory.ts', import.meta.url).href}'
+  globalThis.kept = Array.from({ length: 100_000 }, (_, at) => ({ at }))
+  releaseMemoryWhenQuiet({ between: min => min })
+  const lookMs = performance.now() + 1_900
+  const isFull = ({ detail }) => detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR
+  let count = 0
+  new PerformanceObserver(list => {
+    count += list.getEntries().filter(entry => isFull(entry) && entry.startTime > lookMs).length
+  }).observe({ entryTypes: ['gc'] })
+  for (const endMs = performance.now() + 3_000; performance.now() < endMs; ) await new Promise(done => setImmediate(done))
+  console.log(String(count))
+`
+
+// Retried because idle detection depends on wall-clock timing.
+test(
+  'a process that is busy from its start on is not held up by a collection',
+  { retry: 1 },
+  async () => {
+    const args = ['--input-type=module', '--eval', busyProcess]
+    const { stdout } = await promisify(execFile)(process.execPath, args)
+    expect(stdout).toMatch(/^0$/m)
+  },
+)
+
+/** Prints how many full collections it has while it receives a gigabyte over a link. */
+const receivingProcess = `
+  import { constants, PerformanceObserver } from 'node:perf_hooks'
+  import { free } from '${import.meta.resolve('@trimaran/common')}'
+  import { GrpcTransport } from '${new URL('../../transport/src/grpc-transport.ts', import.meta.url).href}'
+  import { letHeapGrow } from '${new URL('../src/heap-memory.ts', import.meta.url).href}'
+  const transport = await GrpcTransport.load()
+  const megabyte = Buffer.alloc(1024 * 1024)
+  const accept = link => link.onMessage(() => link.write([megabyte]))
+  const port = await transport.listen({ host: '127.0.0.1', port: 0 }, { accept, logEvent() {} })
+  letHeapGrow()
+  let count = 0
+  new PerformanceObserver(list => {
+    count += list.getEntries().filter(({ detail }) => detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR).length
+  }).observe({ entryTypes: ['gc'] })
+  const link = transport.dial('127.0.0.1', port)
+  let left = 1024
+  link.onMessage(message => {
+    free(message)
+    if (--left > 0) return link.write([Buffer.of(1)])
+    console.log(String(count))
+    transport.close()
+  })
+  link.write([Buffer.of(1)])
+`
+
+// Retried because V8 schedules marking by elapsed time.
+test(
+  'replication does not make V8 mark the whole heap',
+  { timeout: 60_000, retry: 1 },
+  async () => {
+    // Loading a node leaves its young generation this large.
+    const args = ['--min-semi-space-size=8', '--input-type=module', '--eval', receivingProcess]
+    const { stdout } = await promisify(execFile)(process.execPath, args)
+    expect(Number.parseInt(stdout)).toBeLessThan(5)
+  },
+)
+
+/** Runs a script that may ask V8 about its code, with `memory` for the module under test, and returns what it prints. */
+async function printedBy(script: string): Promise<string> {
+  const prelude = `
+    import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises'
+    import * as memory from '${new URL('../src/heap-memory.ts', import.meta.url).href}'
+    class Request { constructor(size) { this.size = size } }
+    const handle = size => { globalThis.last = new Request(size); globalThis.last = null }
+    const isOptimized = () => %ActiveTierIsMaglev(handle) || %ActiveTierIsTurbofan(handle)
+  `
+  const flags = ['--allow-natives-syntax', '--no-concurrent-recompilation', '--input-type=module']
+  const { stdout } = await promisify(execFile)(process.execPath, [
+    ...flags,
+    '--eval',
+    prelude + script,
+  ])
+  return stdout.trim()
+}
+
+// Retried because V8 compiles and collects in the background.
+test(
+  'a warm node keeps its optimized code through a pause, and not for ever',
+  { retry: 1, timeout: 30_000 },
+  async () => {
+    // The script counts the looks and tells each what it has cost, so that the speed of the machine does not matter.
+    const printed = await printedBy(`
+    let look, spent
+    globalThis.setInterval = callback => { look = callback; return { unref() {} } }
+    process.cpuUsage = () => ({ user: spent, system: 0 })
+    const looks = async (count, user) => { for (spent = user; count-- > 0; await turn()) look() }
+    const { constants, PerformanceObserver } = await import('node:perf_hooks')
+    const untilV8Collects = () => new Promise(done => {
+      const alive = setTimeout(() => {}, 25_000)
+      new PerformanceObserver(list => {
+        if (list.getEntries().some(({ detail }) => detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR)) done(clearTimeout(alive))
+      }).observe({ entryTypes: ['gc'] })
+    })
+    globalThis.kept = Array.from({ length: 400_000 }, (_, at) => ({ at }))
+    // After a collection that finds the heap grown, V8 plans one of its own for an idle time.
+    await memory.collectGarbage('regular')
+    memory.releaseMemoryWhenQuiet({ between: min => min })
+    for (let at = 0; !isOptimized(); at++) handle(at)
+    await looks(5, 1_000_000)
+    await looks(100, 0)
+    await untilV8Collects()
+    const afterPause = isOptimized()
+    await looks(20, 0)
+    await sleep(500)
+    console.log(String([afterPause, isOptimized()]))
+  `)
+    expect(printed).toBe('true,false')
+  },
+)
+
+// Retried because V8 compiles in the background.
+test(
+  'a node optimizes its code after less than half the calls that V8 would wait for',
+  { retry: 1, timeout: 30_000 },
+  async () => {
+    const count = `
+    let calls = 0
+    for (; !isOptimized(); await turn()) handle(calls++)
+    console.log(String(calls))
+  `
+    const usual = Number(await printedBy(count))
+    expect(Number(await printedBy(`memory.optimizeEarly()\n${count}`))).toBeLessThan(usual / 2)
+  },
+)

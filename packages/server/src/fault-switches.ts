@@ -1,0 +1,115 @@
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { LogEvent, Random } from '@trimaran/common'
+import type { NodeStorage } from './node-host.ts'
+import type { StorageOnDisk } from './node-storage.ts'
+import { isLoopback } from '@trimaran/runtime/addresses'
+import { DiskTrouble, FaultyDisk } from '@trimaran/storage/faults/faulty-disk'
+import { FaultyQuorumStore } from '@trimaran/storage/faults/faulty-quorum-store'
+
+export interface FaultSwitchesOptions {
+  readonly random: Random
+  readonly logEvent: LogEvent
+  /** Ends the process as `kill -9` does. */
+  readonly die: () => void
+}
+
+const delayMaxMs = 10_000
+const slowDefaultMs = 300
+const bytesPerMegabyte = 1024 * 1024
+const plainText = 'text/plain; charset=utf-8'
+
+/**
+ * Makes a node under test fail on command: POST /faults/… at its http.listener, from this machine only. Unless the
+ * setting `test.faults` is true, there are neither these paths nor wrappers around the ports.
+ */
+export class FaultSwitches {
+  readonly #options: FaultSwitchesOptions
+  readonly #trouble: DiskTrouble
+  #disk: FaultyDisk | null = null
+
+  constructor(options: FaultSwitchesOptions) {
+    this.#options = options
+    this.#trouble = new DiskTrouble(options.random)
+  }
+
+  wrap(storage: StorageOnDisk): NodeStorage {
+    this.#disk = new FaultyDisk(storage.disk, storage.logDirectory, this.#trouble)
+    const store = new FaultyQuorumStore(storage.store, this.#trouble)
+    return {
+      identity: storage.identity,
+      durable: storage.durable,
+      logDirectory: storage.logDirectory,
+      disk: this.#disk,
+      ...(storage.ballast && { ballast: storage.ballast }),
+      store,
+      journal: storage.journal,
+      close: () => storage.close(),
+      abandon: () => storage.abandon(),
+    }
+  }
+
+  /** Returns false if the request is not for these paths. */
+  answer(request: IncomingMessage, response: ServerResponse): boolean {
+    const { url = '' } = request
+    if (!url.startsWith('/faults/')) return false
+    const { pathname, searchParams } = new URL(url, 'http://localhost')
+    const send = (code: number, text: string): void => {
+      response.writeHead(code, { 'content-type': plainText, 'cache-control': 'no-store' })
+      response.end(`${text}\n`)
+    }
+    if (!isLoopback(request.socket.remoteAddress)) send(403, 'faults are for this machine only')
+    else if (request.method !== 'POST') send(405, 'only POST')
+    else {
+      const refusal = this.#act(pathname.slice('/faults/'.length), searchParams)
+      send(refusal === null ? 200 : 400, refusal ?? 'done')
+    }
+    return true
+  }
+
+  #act(fault: string, parameters: URLSearchParams): string | null {
+    const { logEvent } = this.#options
+    switch (fault) {
+      case 'slow-disk': {
+        const rate = parameters.get('mbPerSecond')
+        const megabytes = numberIn(rate)
+        if (rate !== null && megabytes < 1) return 'mbPerSecond must be a whole number from 1 on'
+        const slowMs = numberIn(parameters.get('ms') ?? (rate === null ? slowDefaultMs : 0))
+        if (slowMs > delayMaxMs || (slowMs < 1 && rate === null))
+          return `ms must be 1 to ${delayMaxMs}`
+        logEvent('warn', 'disk is slow, on command', { slowMs, mbPerSecond: rate })
+        this.#trouble.slowMaxMs = slowMs
+        this.#trouble.bytesPerSecond = rate === null ? Infinity : megabytes * bytesPerMegabyte
+        return null
+      }
+      case 'full-disk':
+        logEvent('warn', 'disk is full, on command')
+        this.#trouble.isFull = true
+        return null
+      case 'repaired-disk':
+        logEvent('warn', 'disk is repaired, on command')
+        this.#trouble.slowMaxMs = 0
+        this.#trouble.bytesPerSecond = Infinity
+        this.#trouble.isFull = false
+        return null
+      case 'power-cut':
+        return this.#cutPower()
+      default:
+        return 'there are slow-disk?ms=300&mbPerSecond=30, full-disk, repaired-disk and power-cut'
+    }
+  }
+
+  #cutPower(): string | null {
+    const disk = this.#disk
+    if (disk === null) return 'the node has no disk yet'
+    disk.betweenNameChanges(() => {
+      const lost = disk.unsynced.cutPower(this.#options.random)
+      this.#options.logEvent('fatal', 'power is cut, on command', { ...lost })
+      this.#options.die()
+    })
+    return null
+  }
+}
+
+/** Returns 0 if the text is not a whole number. */
+const numberIn = (text: string | number | null): number =>
+  /^\d{1,5}$/.test(String(text)) ? Number(text) : 0

@@ -1,0 +1,40 @@
+import { hostname } from 'node:os'
+import type { LogEvent } from '@trimaran/common'
+import { Settings } from '@trimaran/metadata'
+import type { HttpAccess } from './gate.ts'
+import { hasHttpTls } from '@trimaran/config/http-tls'
+import { itemsOf } from '@trimaran/config/listeners'
+import { badConfig } from '@trimaran/config/notices'
+import { hasSecret, readSecrets } from '@trimaran/config/secrets'
+import type { ServerConfig } from '@trimaran/config/server-config'
+
+/** Whether remote requests need `http.token` for everything but health probes and the console. */
+export const requiresHttpToken = ({ properties, links }: ServerConfig): boolean =>
+  hasSecret(properties, 'http.token') || links.isAnythingSecured
+
+/** Reads `http.token.file` and the key store. Throws BAD_CONFIG. */
+export async function httpAccessOf(config: ServerConfig, logEvent: LogEvent): Promise<HttpAccess> {
+  const { properties, advertised, listeners, nodeAdvertised, httpListener } = config
+  const [token = null, ...others] = await readSecrets(properties, 'http.token')
+  if (others.length > 0) throw badConfig('http.token.file has several lines; keep only the token')
+  const allowedHosts = itemsOf(properties.get('http.allowed.hosts')?.toLowerCase() ?? '')
+  const invalid = allowedHosts.find(name => !/^[\w.-]+$/.test(name))
+  if (invalid !== undefined) {
+    throw badConfig(
+      `http.allowed.hosts: '${invalid}' is not a host name; write names without scheme and port, or .example.com for a domain`,
+    )
+  }
+  const addresses = [...advertised, ...listeners, nodeAdvertised, httpListener]
+  return {
+    isSecured: requiresHttpToken(config),
+    token,
+    trustsLoopback: new Settings(properties).boolean('http.trust.loopback'),
+    https: hasHttpTls(properties)
+      ? await (await import('./https.ts')).openHttps(config, logEvent)
+      : null,
+    ownHosts: [hostname(), ...addresses.map(each => each?.host ?? '')].map(name =>
+      name.toLowerCase(),
+    ),
+    allowedHosts,
+  }
+}

@@ -1,0 +1,160 @@
+import { shareGroupStateTopic } from '@trimaran/broker'
+import { type BrokerId, noLeader, type Uuid, type Voter } from '@trimaran/common'
+import {
+  Delta,
+  encodeRecords,
+  type Image,
+  MetadataLoader,
+  type MetadataRecord,
+  snapshotRecords,
+} from '@trimaran/metadata'
+import {
+  decodeVoters,
+  type DurableState,
+  encodeVoters,
+  type HistoryName,
+  type LogEnd,
+  type QuorumWrite,
+  recoveredName,
+  unnamedHistory,
+  type VoterSet,
+} from '@trimaran/raft'
+import type { StoredPartition } from '@trimaran/storage/quorum-store/survivor-files'
+
+/**
+ * The lost voters may have begun epochs that the survivor has not heard of, and other nodes may still act in them. All
+ * epochs go on this far above the survivor's, which is hours of elections without a pause.
+ */
+export const epochMargin = 10_000
+/** The same holds for producer ids, which brokers get in blocks of a thousand. */
+const producerIdMargin = 10_000_000
+
+/** What a store holds, with its last entries taken as committed: they may have been. */
+export interface Survivor extends LogEnd {
+  readonly history: HistoryName | null
+  readonly epoch: number
+  readonly voters: VoterSet
+  readonly image: Image
+}
+
+export function survivorOf({ vote, snapshot, logStartOffset, entries }: DurableState): Survivor {
+  const loader = new MetadataLoader({ publishers: [] })
+  if (snapshot !== null) loader.snapshotLoaded(snapshot.state, snapshot.id.endOffset)
+  const endOffset = logStartOffset + entries.length
+  const data = entries.flatMap(({ kind, payload }, at) =>
+    kind === 'data' ? [{ offset: logStartOffset + at, payload }] : [],
+  )
+  loader.committed(data, endOffset)
+  const voters = entries.findLast(({ kind }) => kind === 'voters')?.payload ?? snapshot?.voters
+  const lastEpoch = entries.at(-1)?.epoch ?? snapshot?.id.epoch ?? 0
+  return {
+    history: vote.history ?? (lastEpoch > 0 ? unnamedHistory : null),
+    epoch: vote.epoch,
+    lastEpoch,
+    endOffset,
+    voters: voters === undefined ? { voters: [], lost: [] } : decodeVoters(voters),
+    image: loader.image,
+  }
+}
+
+export interface Adoption {
+  readonly brokerId: BrokerId
+  readonly stored: readonly StoredPartition[]
+  /** The partitions of each internal topic. Those without records have no folder, and keys are hashed by the number. */
+  readonly internalCounts: ReadonlyMap<string, number>
+  /** No producer has had this id, or a higher one. */
+  readonly nextProducerId: number
+}
+
+/**
+ * Adds the partitions that have a folder on the broker, and that metadata which are lost had. Each gets this one replica.
+ * The settings of their topics are unknown, so they are made to delete nothing.
+ */
+export function withStoredPartitions(image: Image, adoption: Adoption): Image {
+  const { brokerId, stored, internalCounts } = adoption
+  const delta = new Delta(image)
+  const deleted = new Set([...image.deletions.values()].map(({ topicId }) => topicId))
+  for (const [topicId, folders] of Map.groupBy(stored, folder => folder.topicId)) {
+    const name = folders[0]?.topicName ?? ''
+    const known = delta.view.topicsByName.get(name)
+    if (deleted.has(topicId) || (known !== undefined && known.id !== topicId)) continue
+    if (known === undefined) {
+      delta.replay({ kind: 'topic', topicId, name })
+      const isCompacted = internalCounts.has(name) && name !== shareGroupStateTopic
+      const settings = isCompacted ? compacted : keptForEver
+      for (const [key, value] of Object.entries(settings)) {
+        delta.replay({ kind: 'config', resourceType: 'topic', resourceName: name, key, value })
+      }
+    }
+    const epochs = new Map(folders.map(({ partition, leaderEpoch }) => [partition, leaderEpoch]))
+    const count = folders.reduce(
+      (most, { partition }) => Math.max(most, partition + 1),
+      known === undefined ? (internalCounts.get(name) ?? 0) : 0,
+    )
+    for (let partition = known?.partitions.length ?? 0; partition < count; partition++) {
+      delta.replay({
+        kind: 'partition',
+        topicId,
+        partition,
+        replicas: [brokerId],
+        isr: [brokerId],
+        addingReplicas: [],
+        removingReplicas: [],
+        leader: noLeader,
+        leaderEpoch: epochs.get(partition) ?? 0,
+        partitionEpoch: 0,
+        recovering: false,
+      })
+    }
+  }
+  const nextProducerId = Math.max(image.nextProducerId, adoption.nextProducerId)
+  return { ...delta.apply(image.endOffset), nextProducerId }
+}
+
+const compacted = { 'cleanup.policy': 'compact' }
+const keptForEver = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }
+
+export interface Recovery {
+  /** The node that is the only voter afterwards, with the id of its data directory. */
+  readonly voter: Voter & { readonly directoryId: Uuid }
+  /** A new name, which becomes the last part of the history's. */
+  readonly name: HistoryName
+}
+
+/**
+ * Returns the write that founds a quorum anew from the survivor's metadata. It replaces all that a store holds. The other
+ * voters count as having lost their disks, so each gets its place back when it has caught up.
+ */
+export function recoverQuorum(
+  survivor: Survivor,
+  { voter, name }: Recovery,
+): Required<Pick<QuorumWrite, 'vote' | 'truncateTo' | 'snapshot'>> {
+  const epoch = survivor.epoch + epochMargin
+  const history = survivor.history === null ? name : recoveredName(survivor.history, name, survivor)
+  const { voters, lost } = survivor.voters
+  const others = [...voters, ...lost].filter(({ nodeId }) => nodeId !== voter.nodeId)
+  // The snapshot ends after every log that may follow it, so that each of them is replaced.
+  const endOffset = survivor.endOffset + 1
+  return {
+    vote: { epoch, votedFor: null, led: false, history },
+    truncateTo: endOffset,
+    snapshot: {
+      id: { endOffset, epoch },
+      voters: encodeVoters({ voters: [voter], lost: others }),
+      state: encodeRecords(withMargins(survivor.image)),
+    },
+  }
+}
+
+function withMargins(image: Image): MetadataRecord[] {
+  const nextProducerId = image.nextProducerId + producerIdMargin
+  return [...snapshotRecords({ ...image, nextProducerId })].map(record =>
+    record.kind === 'partition'
+      ? {
+          ...record,
+          leaderEpoch: record.leaderEpoch + epochMargin,
+          partitionEpoch: record.partitionEpoch + epochMargin,
+        }
+      : record,
+  )
+}

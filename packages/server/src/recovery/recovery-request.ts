@@ -1,0 +1,113 @@
+/**
+ * Lets `trimaran quorum recover` work on a node that runs. The main process of a pod cannot be stopped while a command
+ * works on its volume. The two talk through files in the metadata directory, so the command needs the same rights as
+ * for a stopped node, and no port takes such a request.
+ */
+import { readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { LogEvent } from '@trimaran/common'
+import type { ServerConfig } from '@trimaran/config/server-config'
+import type { ClusterNode } from '../node.ts'
+import { repeat } from '@trimaran/runtime/clock'
+
+interface Request {
+  readonly from?: string | undefined
+  /** A command that is killed leaves its request behind, and a later election must not carry it out. */
+  readonly untilMs: number
+}
+
+export type Outcome = { readonly formerLog: string | null } | { readonly failure: string }
+
+const requestFile = 'recovery-request'
+const outcomeFile = 'recovery-outcome'
+const lookEveryMs = 1_000
+const takenWithinMs = 4 * lookEveryMs
+/** The node closes all its logs first. */
+const doneWithinMs = 300_000
+const pauseMs = 50
+
+async function put(path: string, value: Request | Outcome): Promise<void> {
+  await writeFile(`${path}.tmp`, JSON.stringify(value))
+  await rename(`${path}.tmp`, path)
+}
+
+/** Reads and removes the file. Of two processes that try at once, one gets null. */
+async function take<T>(path: string): Promise<T | null> {
+  const taken = `${path}.${crypto.randomUUID()}`
+  try {
+    await rename(path, taken)
+    return JSON.parse(await readFile(taken, 'utf8')) as T
+  } catch {
+    return null
+  } finally {
+    await rm(taken, { force: true }).catch(() => {})
+  }
+}
+
+/** Returns null if the node has not taken the request: it has a leader, or is of an earlier release. */
+export async function askForRecovery(directory: string, from?: string): Promise<Outcome | null> {
+  const [request, answer] = [join(directory, requestFile), join(directory, outcomeFile)]
+  await rm(answer, { force: true })
+  const untilMs = Date.now() + takenWithinMs
+  await put(request, { from, untilMs })
+  while (Date.now() < untilMs + doneWithinMs) {
+    const outcome = await take<Outcome>(answer)
+    if (outcome !== null) return outcome
+    if (Date.now() > untilMs && (await take(request)) !== null) return null
+    await sleep(pauseMs)
+  }
+  return { failure: 'it has taken the request and has not answered; see its log' }
+}
+
+export interface RunningNode {
+  readonly config: ServerConfig
+  readonly logEvent: LogEvent
+  readonly node: () => ClusterNode | null
+  /** Closes the node, does the work, and opens the node again. */
+  readonly whileClosed: (work: () => Promise<void>) => Promise<void>
+}
+
+/** Looks for requests while the node has no leader. The returned function ends that, and waits for a recovery under way. */
+export function takeRecoveryRequests(running: RunningNode): () => Promise<void> {
+  let busy: Promise<void> | null = null
+  const stopLooking = repeat(lookEveryMs, () => {
+    if (!lacksLeader(running.node())) return
+    busy ??= serve(running).finally(() => (busy = null))
+  })
+  return async () => {
+    stopLooking()
+    await busy
+  }
+}
+
+function lacksLeader(node: ClusterNode | null): boolean {
+  if (node === null) return false
+  const { leaderId, role } = node.raft.status
+  return (
+    leaderId === null || role === 'prospective' || role === 'candidate' || node.raft.standsAside
+  )
+}
+
+async function serve({ config, logEvent, whileClosed }: RunningNode): Promise<void> {
+  const request = await take<Request>(join(config.metadataDirectory, requestFile))
+  if (request === null || !(Date.now() <= request.untilMs)) return
+  const answer = (outcome: Outcome): Promise<void> =>
+    put(join(config.metadataDirectory, outcomeFile), outcome).catch((err: unknown) =>
+      logEvent('warn', 'outcome of the recovery not written', { err }),
+    )
+  if (!config.roles.controller)
+    return answer({ failure: 'it lacks the role controller; recover on a controller, with --from' })
+  const { carryOut, planRecovery } = await import('./recovery-plan.ts')
+  logEvent('warn', 'node closes to found the quorum anew, as trimaran quorum recover has asked')
+  await whileClosed(async () => {
+    try {
+      const formerLog = await carryOut(await planRecovery(config, request.from))
+      logEvent('warn', 'quorum founded anew', { formerLog })
+      await answer({ formerLog })
+    } catch (err) {
+      logEvent('error', 'quorum not founded anew', { err })
+      await answer({ failure: (err as Error).message })
+    }
+  })
+}

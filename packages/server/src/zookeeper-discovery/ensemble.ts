@@ -1,0 +1,127 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { HostPort } from '@trimaran/common'
+import type { EnsembleAddress } from '@trimaran/config/zookeeper'
+import { HostNames } from '@trimaran/runtime/host-names'
+import { isLoopback } from '@trimaran/runtime/addresses'
+import { systemClock } from '@trimaran/runtime/clock'
+import { decodeRoll, encodeRoll, type Roll } from './roll.ts'
+import { type FailureKind, ZookeeperFailure, ZookeeperSession } from './zookeeper-session.ts'
+
+/** Why ZooKeeper could not be asked. */
+export interface Absence {
+  readonly reason: string
+  /**
+   * `gone`: nothing suggests that there is one. `expected`: it may be starting. `present`: it
+   * responds with an error or unreadable data. `denied`: it requires authentication or TLS.
+   */
+  readonly zookeeper: 'gone' | 'expected' | 'present' | 'denied'
+}
+
+/** Other brokers may depend on a ZooKeeper that runs, even if this one cannot use it. */
+export const isRunning = (zookeeper: Absence['zookeeper']): boolean =>
+  zookeeper === 'present' || zookeeper === 'denied'
+
+const stateAfter: Readonly<Record<FailureKind, Absence['zookeeper']>> = {
+  foreign: 'gone',
+  unreachable: 'expected',
+  closed: 'expected',
+  silent: 'expected',
+  failed: 'present',
+  denied: 'denied',
+}
+
+export type Visit<T> = { readonly step: T } | { readonly absence: Absence }
+
+/** How long the first visit waits for a name server. Later ones take the addresses that are known. */
+const lookUpWithinMs = 1_000
+const lookUpPollMs = 10
+
+/** The servers of `zookeeper.connect`, and the one node that this cluster has there. Nothing else is written. */
+export class Ensemble {
+  readonly path: string
+  readonly #address: EnsembleAddress
+  readonly #names = new HostNames(systemClock, () => {})
+  #session: ZookeeperSession | null = null
+
+  constructor(address: EnsembleAddress) {
+    this.#address = address
+    this.path = `${address.chroot}/trimaran`
+  }
+
+  /** Reads the roll, and writes what `decide` makes of it until it has nothing to write. */
+  async visit<T extends { readonly write?: Roll }>(decide: (roll: Roll) => T): Promise<Visit<T>> {
+    const session = this.#session ?? (await this.#connect())
+    if (!(session instanceof ZookeeperSession)) return { absence: session }
+    this.#session = session
+    try {
+      for (;;) {
+        const found = await session.read(this.path)
+        const roll = decodeRoll(found?.data ?? '')
+        if (roll === null) {
+          const reason = `its node ${this.path} cannot be read by this version of Trimaran`
+          return { absence: { reason, zookeeper: 'present' } }
+        }
+        const step = decide(roll)
+        if (step.write === undefined) return { step }
+        if (found === null) await session.create(this.path, encodeRoll(step.write))
+        else await session.replace(this.path, encodeRoll(step.write), found.version)
+      }
+    } catch (error) {
+      if (!(error instanceof ZookeeperFailure)) throw error
+      this.#session = null
+      return { absence: { reason: error.message, zookeeper: stateAfter[error.kind] } }
+    }
+  }
+
+  /** Returns how many brokers of Apache Kafka are registered here; 0 if that is not known. */
+  async countKafkasBrokers(): Promise<number> {
+    const path = `${this.#address.chroot}/brokers/ids`
+    return (await this.#session?.countChildren(path).catch(() => 0)) ?? 0
+  }
+
+  /** Returns true if a server responds as a ZooKeeper. */
+  async isThere(): Promise<boolean> {
+    const visit = await this.visit(() => ({}))
+    this.#session?.close()
+    this.#session = null
+    return 'step' in visit || isRunning(visit.absence.zookeeper)
+  }
+
+  /** Asks all servers at once, so that those that are down cost no time. */
+  async #connect(): Promise<ZookeeperSession | Absence> {
+    const { servers } = this.#address
+    await this.#lookUp(servers)
+    const reasons = servers.flatMap(({ host }) => this.#names.troubleOf(host) ?? [])
+    let isExpected = false
+    let isRejected = false
+    const attempts = servers.flatMap(({ host, port }) =>
+      this.#names.addressesOf(host).map(address =>
+        ZookeeperSession.open({ host: address, port }).catch((failure: ZookeeperFailure) => {
+          const { kind, message } = failure
+          reasons.push(`${host}:${port}: ${message}`)
+          // The samples of Kafka name this machine, whether a ZooKeeper runs on it or not.
+          isExpected ||= kind === 'closed' || (kind === 'unreachable' && !isLoopback(address))
+          isRejected ||= kind === 'closed' || kind === 'foreign'
+          throw failure
+        }),
+      ),
+    )
+    const first = await Promise.any(attempts).catch(() => null)
+    const closeOther = (session: ZookeeperSession): void => {
+      if (session !== first) session.close()
+    }
+    for (const attempt of attempts) attempt.then(closeOther, () => {})
+    const reason = [...new Set(reasons)].toSorted().join('; ')
+    // A TLS port responds to plaintext with an alert, or closes the connection.
+    if (first === null && isRejected && this.#address.usesTls === true)
+      return { reason: `it is configured for TLS; ${reason}`, zookeeper: 'denied' }
+    return first ?? { reason, zookeeper: isExpected ? 'expected' : 'gone' }
+  }
+
+  async #lookUp(servers: readonly HostPort[]): Promise<void> {
+    for (const { host } of servers) this.#names.refresh(host)
+    const untilMs = performance.now() + lookUpWithinMs
+    const isPending = (): boolean => servers.some(({ host }) => this.#names.isFirstPending(host))
+    while (isPending() && performance.now() < untilMs) await sleep(lookUpPollMs)
+  }
+}

@@ -1,0 +1,199 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { ClusterError, HostPort, LogEvent, NodeId } from '@trimaran/common'
+import { badConfig } from '@trimaran/config/notices'
+import type { MeetingConfig } from '@trimaran/config/zookeeper'
+import { GrpcTransport } from '@trimaran/transport/grpc-transport'
+import type { LinkGuard } from '@trimaran/transport/link-security/link-guard'
+import { type Hello, helloIn } from '@trimaran/transport/rpc/envelope'
+import { type Absence, type Ensemble, isRunning } from './ensemble.ts'
+import {
+  type Admission,
+  attendance,
+  isClusterId,
+  type Member,
+  type Newcomer,
+  newcomerStep,
+} from './roll.ts'
+
+const askEveryMs = 200
+/** Members visit ZooKeeper every second. This leaves them two visits, and one to connect. */
+const answerMs = 3_000
+/** Members dial a broker that they miss every second. This leaves them two attempts. */
+const dialledWithinMs = 2_000
+const reportAfterMs = 5_000
+const reportEveryMs = 30_000
+
+export interface FirstStart {
+  readonly meeting: MeetingConfig
+  readonly ensemble: Ensemble
+  readonly self: Newcomer
+  /** Where this broker will listen for nodes. */
+  readonly listen: HostPort
+  /** Authenticates the nodes that dial meanwhile. */
+  readonly guard?: LinkGuard | null
+  /** The id that the broker has if it starts alone. */
+  readonly loneId: NodeId
+  /** The id of a cluster that this broker founds. If `isClusterIdGiven`, it joins no other. */
+  readonly clusterId: string
+  readonly isClusterIdGiven: boolean
+  readonly logEvent: LogEvent
+}
+
+/** What a broker has found while it could not ask ZooKeeper. */
+export interface Wait {
+  readonly waitedMs: number
+  readonly zookeeper: Absence['zookeeper']
+}
+
+/** Says whether a new broker stops waiting for ZooKeeper, and founds a cluster of its own. */
+export function startsAlone(
+  { signOfOthers, isContainer, timeoutMs }: MeetingConfig,
+  { waitedMs, zookeeper }: Wait,
+): boolean {
+  if (isRunning(zookeeper) || (signOfOthers !== null && isContainer)) return false
+  const isAwaited = zookeeper === 'expected' || signOfOthers !== null
+  return waitedMs >= Math.max(dialledWithinMs, isAwaited ? timeoutMs : 0)
+}
+
+/** Resolves when a broker with a new disk knows its cluster. It writes nothing to that disk. */
+export async function findCluster(start: FirstStart): Promise<Admission> {
+  const { meeting, ensemble, self, clusterId, logEvent } = start
+  const callers = await hearCallers(start)
+  const startMs = performance.now()
+  let reportAtMs = startMs + reportAfterMs
+  let quiet = { attendance: '', sinceMs: startMs }
+  let [hasMet, wasLate] = [false, false]
+  try {
+    for (;;) {
+      const visit = await ensemble.visit(roll => {
+        const [nowMs, present] = [performance.now(), attendance(roll)]
+        if (present !== quiet.attendance) quiet = { attendance: present, sinceMs: nowMs }
+        return newcomerStep(roll, {
+          self,
+          clusterId,
+          quietMs: nowMs - quiet.sinceMs,
+          answerMs,
+          patienceMs: Math.max(answerMs, meeting.timeoutMs),
+          suspectsLoneBroker: wasLate && meeting.mayHaveLoneNeighbour,
+        })
+      })
+      const step = 'step' in visit ? visit.step : null
+      if (step?.kind === 'start') return await admitted(step.admission, start)
+      if (step?.kind === 'refused') throw idInUse(start)
+      if (callers.admission !== null) return callers.admission
+      const waitedMs = performance.now() - startMs
+      hasMet ||= 'step' in visit || isRunning(visit.absence.zookeeper)
+      if ('absence' in visit) {
+        quiet = { ...quiet, attendance: '' }
+        wasLate ||= waitedMs > dialledWithinMs
+        const zookeeper = hasMet ? 'present' : visit.absence.zookeeper
+        if (startsAlone(meeting, { waitedMs, zookeeper })) return alone(visit.absence, start)
+      }
+      const isQuiet = performance.now() - quiet.sinceMs > reportAfterMs
+      const missing = step?.kind === 'wait' && isQuiet ? step.missing : []
+      if (performance.now() >= reportAtMs && ('absence' in visit || missing.length > 0)) {
+        reportAtMs = performance.now() + reportEveryMs
+        const reason =
+          'absence' in visit ? absenceText(visit.absence, start) : missingText(missing, start)
+        logEvent('warn', 'new broker waits', { reason })
+      }
+      await sleep(askEveryMs)
+    }
+  } finally {
+    callers.close()
+  }
+}
+
+/**
+ * Listens for nodes that dial this broker as one of their cluster. So a broker that has lost its disk finds its cluster
+ * even if ZooKeeper is gone, or has lost its data too.
+ */
+async function hearCallers(
+  start: FirstStart,
+): Promise<{ admission: Admission | null; close(): void }> {
+  const { self, listen, logEvent } = start
+  const transport = await GrpcTransport.load(start.guard)
+  const callers = { admission: null as Admission | null, close: () => transport.close() }
+  const hear = ({ clusterId, nodeId: caller, toNodeId: nodeId }: Hello): void => {
+    const isMeant = self.nodeId === null ? nodeId >= 0 : nodeId === self.nodeId
+    if (
+      !isMeant ||
+      !isClusterId(clusterId) ||
+      (start.isClusterIdGiven && clusterId !== start.clusterId)
+    )
+      return
+    if (callers.admission === null)
+      logEvent('info', 'cluster joined', { clusterId, brokerId: nodeId, dialledBy: caller })
+    callers.admission ??= { role: 'joiner', nodeId, clusterId, brokerCount: 2 }
+  }
+  await transport.listen(listen, {
+    logEvent,
+    clients: socket => socket.destroy(),
+    objectionTo: () => null,
+    accept: stream =>
+      stream.onMessage(message => {
+        const hello = helloIn(message)
+        if (hello !== null) hear(hello)
+        stream.destroy()
+      }),
+  })
+  return callers
+}
+
+async function admitted(admission: Admission, start: FirstStart): Promise<Admission> {
+  const { role, clusterId, nodeId: brokerId } = admission
+  const { meeting, ensemble, logEvent } = start
+  if (start.isClusterIdGiven && clusterId !== start.clusterId) {
+    throw badConfig(
+      `the brokers at ${meeting.connect} are cluster ${clusterId}, and this one is configured for ${start.clusterId}; give it their id, or none`,
+    )
+  }
+  const phrase = role === 'founder' ? 'cluster founded' : 'cluster joined'
+  logEvent('info', phrase, { clusterId, brokerId, zookeeper: meeting.connect })
+  const count = await ensemble.countKafkasBrokers()
+  if (count > 0) {
+    const reason = `Apache Kafka has registered brokers at ${meeting.connect}. They are another cluster, whose nodes in ZooKeeper stay as they are.`
+    logEvent('warn', 'zookeeper is shared with Kafka', { count, reason })
+  }
+  return admission
+}
+
+function alone({ reason }: Absence, start: FirstStart): Admission {
+  const { meeting, loneId: nodeId, clusterId, logEvent } = start
+  logEvent('warn', 'no zookeeper answers: this node is a cluster of its own', {
+    reason,
+    hint: `new brokers join it when ${meeting.connect} answers; a single broker does not need zookeeper.connect`,
+  })
+  return { role: 'founder', nodeId, clusterId, brokerCount: 1 }
+}
+
+const idInUse = ({ self, meeting }: FirstStart): ClusterError =>
+  badConfig(
+    self.nodeId === null
+      ? `a broker that runs has the address ${self.host}:${self.port} at ${meeting.connect}; give each its own in advertised.listeners`
+      : `a broker that runs has the id ${self.nodeId} at ${meeting.connect}; give each its own broker.id, or each cluster its own path in zookeeper.connect`,
+  )
+
+function absenceText({ reason, zookeeper }: Absence, { meeting }: FirstStart): string {
+  const { connect, signOfOthers, votersLine } = meeting
+  if (zookeeper === 'denied') {
+    return (
+      `ZooKeeper at ${connect} denies access (${reason}), and Trimaran connects to it without authentication or TLS. ` +
+      `For a single broker, remove zookeeper.connect. For several, give every broker an empty data directory and the same ${votersLine}.`
+    )
+  }
+  const why = signOfOthers === null ? '' : `, and ${signOfOthers} says that there are several`
+  return (
+    `New brokers meet at the ZooKeeper ${connect}${why}. It cannot be asked (${reason}). Start it. ` +
+    `To do without it, give every broker an empty data directory and the same ${votersLine} (a broker that is alone names only itself).`
+  )
+}
+
+function missingText(missing: readonly Member[], { meeting, ensemble }: FirstStart): string {
+  const names = missing.map(({ nodeId, host, port }) => `${nodeId} (${host}:${port})`).join(', ')
+  return (
+    `The ZooKeeper ${meeting.connect} knows a cluster with the brokers ${names}, and none of them answers. This broker has a new disk, ` +
+    'and founds no second cluster while they may have their data. Start them: if all come with new disks, they begin anew. ' +
+    `If they are gone for good, run "delete ${ensemble.path}" in zkCli.sh, or end zookeeper.connect with a new path, such as /new.`
+  )
+}

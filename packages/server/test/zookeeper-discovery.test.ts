@@ -1,0 +1,247 @@
+import { describe, expect, test } from 'vitest'
+import { loadConfig } from '../../config/src/server-config.ts'
+import { startsAlone } from '../src/zookeeper-discovery/first-start.ts'
+import {
+  decodeRoll,
+  emptyRoll,
+  encodeRoll,
+  memberStep,
+  newcomerStep,
+} from '../src/zookeeper-discovery/roll.ts'
+import type {
+  Admission,
+  Arrival,
+  Newcomer,
+  Presence,
+  Roll,
+} from '../src/zookeeper-discovery/roll.ts'
+import { nextVoter } from '../src/zookeeper-discovery/voters.ts'
+
+const [answerMs, patienceMs] = [3_000, 18_000]
+let tickets = 0
+const newcomer = (nodeId: number | null, host = `kafka${nodeId}`): Newcomer => ({
+  ticket: `ticket-${++tickets}`,
+  nodeId,
+  host,
+  port: 9092,
+})
+
+/** A ZooKeeper that brokers visit one after the other. Each roll goes through its stored form. */
+class Place {
+  roll = emptyRoll
+
+  #store(roll: Roll): void {
+    this.roll = decodeRoll(encodeRoll(roll))!
+  }
+
+  arrive(self: Newcomer, quietMs = 0, more: Partial<Arrival> = {}) {
+    const clusterId = `of-${self.ticket}`
+    const arrival = { self, clusterId, answerMs, patienceMs, suspectsLoneBroker: false, ...more }
+    for (;;) {
+      const step = newcomerStep(this.roll, { ...arrival, quietMs })
+      if (step.kind !== 'write') return step
+      this.#store(step.write)
+    }
+  }
+
+  admission(self: Newcomer, quietMs = 0): Admission | undefined {
+    const step = this.arrive(self, quietMs)
+    return step.kind === 'start' ? step.admission : undefined
+  }
+
+  attend(nodeId: number, more: Partial<Presence> = {}) {
+    const self = { nodeId, host: `kafka${nodeId}`, port: 9092 }
+    const clusterId = this.roll.clusterId ?? 'kept'
+    for (;;) {
+      const step = memberStep(this.roll, {
+        self,
+        clusterId,
+        hasHistory: true,
+        brokers: [],
+        ...more,
+      })
+      if (step.kind !== 'write') return step
+      this.#store(step.write)
+    }
+  }
+
+  static of(...ids: readonly number[]): Place {
+    const place = new Place()
+    for (const id of ids) place.attend(id)
+    return place
+  }
+}
+
+const broker = (nodeId: number, isLive: boolean) => ({
+  nodeId,
+  host: `kafka${nodeId}`,
+  port: 9092,
+  isLive,
+})
+
+describe('new brokers', () => {
+  test('found exactly one cluster, and the founder admits the others when it has a quorum', () => {
+    const place = new Place()
+    const [one, two, three] = [newcomer(1), newcomer(2), newcomer(3)]
+    for (const each of [one, two, three]) expect(place.arrive(each, answerMs - 1).kind).toBe('wait')
+    const clusterId = `of-${two.ticket}`
+    expect(place.admission(two, answerMs)).toEqual({
+      role: 'founder',
+      nodeId: 2,
+      clusterId,
+      brokerCount: 3,
+    })
+    place.attend(2, { hasHistory: false })
+    for (const each of [one, three]) expect(place.arrive(each, Infinity).kind).toBe('wait')
+    place.attend(2)
+    for (const each of [one, three])
+      expect(place.admission(each)).toMatchObject({
+        role: 'joiner',
+        nodeId: each.nodeId,
+        clusterId,
+      })
+  })
+
+  test('wait for a founder that has died after its claim, which founds when it is back', () => {
+    const place = new Place()
+    const two = newcomer(2)
+    place.arrive(newcomer(1), answerMs)
+    expect(place.arrive(two, Infinity)).toMatchObject({ kind: 'wait', missing: [{ nodeId: 1 }] })
+    expect(place.admission(newcomer(1), answerMs)?.role).toBe('founder')
+    place.attend(1)
+    expect(place.admission(two)?.role).toBe('joiner')
+  })
+
+  test('found nothing while any member may have its disk, and begin anew when none has', () => {
+    const place = Place.of(1, 2, 3)
+    expect(place.arrive(newcomer(1), Infinity).kind).toBe('wait')
+    expect(place.arrive(newcomer(4), Infinity).kind).toBe('wait')
+    expect(place.arrive(newcomer(2), Infinity)).toMatchObject({ missing: [{ nodeId: 3 }] })
+    const three = newcomer(3)
+    expect(place.arrive(three, answerMs - 1).kind).toBe('wait')
+    expect(place.admission(three, answerMs)).toMatchObject({
+      role: 'founder',
+      clusterId: `of-${three.ticket}`,
+    })
+  })
+
+  test('do not count a broker as new that has come back with its disk', () => {
+    const place = Place.of(1, 2)
+    place.arrive(newcomer(1))
+    place.attend(1)
+    expect(place.arrive(newcomer(2), Infinity)).toMatchObject({ missing: [{ nodeId: 1 }] })
+  })
+
+  test('are refused with the id of a member that runs, and no other member admits them', () => {
+    const place = Place.of(1, 2)
+    const twin = newcomer(2, 'elsewhere')
+    place.arrive(twin)
+    place.attend(1, { brokers: [broker(2, true)] })
+    expect(place.arrive(twin).kind).toBe('wait')
+    place.attend(2)
+    expect(place.arrive(twin).kind).toBe('refused')
+  })
+
+  test('wait longer where a broker may have started alone', () => {
+    const [place, two] = [new Place(), newcomer(2)]
+    expect(place.arrive(two, answerMs, { suspectsLoneBroker: true }).kind).toBe('wait')
+    expect(place.arrive(two, patienceMs, { suspectsLoneBroker: true }).kind).toBe('start')
+  })
+
+  test('without ids are numbered from 1001, and get the id of the member that had their address', () => {
+    const place = new Place()
+    const [a, b, c] = ['a', 'b', 'c'].map(host => newcomer(null, host))
+    expect(place.admission(a, answerMs)?.nodeId).toBe(1001)
+    for (const each of [b, c]) place.arrive(each)
+    place.attend(1001)
+    expect([b, c].map(each => place.admission(each)?.nodeId)).toEqual([1002, 1003])
+    const again = newcomer(null, 'b')
+    expect(place.arrive(again, Infinity).kind).toBe('wait')
+    place.attend(1001)
+    expect(place.admission(again)?.nodeId).toBe(1002)
+  })
+
+  test('without an id or a name replace such a member only after a long silence', () => {
+    const place = new Place()
+    place.arrive(newcomer(null, '0123456789ab'), answerMs)
+    const next = newcomer(null, 'ba9876543210')
+    expect(place.arrive(next, patienceMs - 1).kind).toBe('wait')
+    expect(place.admission(next, patienceMs)?.role).toBe('founder')
+  })
+})
+
+describe('a member', () => {
+  test('writes a lost roll again, with the brokers that are down', () => {
+    const place = new Place()
+    place.attend(2, { brokers: [broker(1, false), broker(2, true), broker(3, false)] })
+    expect(place.roll.clusterId).toBe('kept')
+    expect(place.arrive(newcomer(2), Infinity)).toMatchObject({
+      missing: [{ nodeId: 1 }, { nodeId: 3 }],
+    })
+  })
+
+  test('tells its new address, which older metadata of the others do not overwrite', () => {
+    const place = Place.of(1, 2)
+    place.attend(2, { self: { nodeId: 2, host: 'moved', port: 9093 } })
+    expect(place.attend(1, { brokers: [broker(2, true)] })).toMatchObject({
+      members: [{ nodeId: 1 }, { nodeId: 2, host: 'moved', port: 9093 }],
+    })
+  })
+
+  test('leaves the roll of another cluster as it is', () => {
+    const place = Place.of(1)
+    const { roll } = place
+    expect(place.attend(1, { clusterId: 'mine' })).toEqual({
+      kind: 'otherCluster',
+      clusterId: 'kept',
+    })
+    expect(place.roll).toBe(roll)
+  })
+})
+
+test.each([
+  'text',
+  'null',
+  encodeRoll(emptyRoll).replace('"version":1', '"version":2'),
+  encodeRoll({ ...emptyRoll, clusterId: 'a\nnode.id=7' }),
+  encodeRoll({ ...emptyRoll, clusterId: 'a', members: [{ nodeId: 1, host: 'a', port: 70_000 }] }),
+])('%j is no roll', text => expect(decodeRoll(text)).toBeNull())
+
+test.each([
+  // settings, in a container, ZooKeeper, the wait
+  [{ 'broker.id': '1' }, true, 'gone', 2_000],
+  [{}, true, 'expected', 18_000],
+  [{ 'zookeeper.connection.timeout.ms': '6000' }, true, 'expected', 6_000],
+  [{ 'broker.id': '2' }, false, 'gone', 18_000],
+  [{ 'broker.id': '2' }, true, 'gone', Infinity],
+  [{ 'min.insync.replicas': '2' }, true, 'gone', Infinity],
+  [{}, false, 'present', Infinity],
+] as const)(
+  'a new broker with %j (container: %s) whose ZooKeeper is %s starts alone after %d ms',
+  (overrides, isContainer, zookeeper, waitMs) => {
+    const { meeting } = loadConfig({
+      overrides,
+      ...(isContainer
+        ? { environment: { KAFKA_ZOOKEEPER_CONNECT: 'zookeeper' } }
+        : { file: 'zookeeper.connect=zookeeper' }),
+    })
+    expect(startsAlone(meeting!, { zookeeper, waitedMs: waitMs - 1 })).toBe(false)
+    expect(startsAlone(meeting!, { zookeeper, waitedMs: waitMs })).toBe(waitMs < Infinity)
+  },
+)
+
+test.each([
+  // voters, observers that have caught up, the next voter
+  [[2], [1], undefined],
+  [[2], [3, 1], 1],
+  [[1, 2], [4, 3], 3],
+  [[1, 2], [2], undefined],
+  [[1, 2], [9], undefined],
+  [[1, 2, 3], [4], undefined],
+])('with the voters %j and the observers %j, the next voter is %s', (voters, observers, next) => {
+  const replicas = (ids: readonly number[], logEndOffset = 5): never[] =>
+    ids.map(nodeId => ({ nodeId, logEndOffset }) as never)
+  const all = [...replicas([0], 4), ...replicas(observers)]
+  const quorum = { voters: replicas(voters), observers: all, highWatermark: 5 }
+  expect(nextVoter(quorum, nodeId => nodeId !== 9)?.nodeId).toBe(next)
+})

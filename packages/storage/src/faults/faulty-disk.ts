@@ -1,0 +1,314 @@
+import { access } from 'node:fs/promises'
+import { dirname, isAbsolute, join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import {
+  type AsyncDisk,
+  type AsyncFile,
+  type ClusterError,
+  type OpenOptions,
+  type Random,
+  totalLength,
+  type VolumeSize,
+} from '@trimaran/common'
+import { diskError } from '../disk-errors.ts'
+import { type FileState, UnsyncedWrites } from './unsynced-writes.ts'
+
+/** The faults of a device that holds all files of a node and its quorum log. */
+export class DiskTrouble {
+  /** The most by which an fsync, a read or a stalled write is delayed; 0 for no delay. */
+  slowMaxMs = 0
+  isFull = false
+  /** The device writes no faster than this. */
+  bytesPerSecond = Infinity
+  #busyUntilMs = 0
+  readonly #random: Random
+
+  constructor(random: Random) {
+    this.#random = random
+  }
+
+  async delay(): Promise<void> {
+    if (this.slowMaxMs > 0) await sleep(this.#drawMs())
+  }
+
+  /** Delays a write for a device with a limited speed, which writes the data of all files one after another. */
+  async delayWrite(sizeBytes: number): Promise<void> {
+    const isStalled = this.slowMaxMs > 0 && this.#random.between(1, stallOneIn) === 1
+    if (isStalled) await this.delay()
+    if (this.bytesPerSecond === Infinity) return
+    const nowMs = performance.now()
+    this.#busyUntilMs =
+      Math.max(this.#busyUntilMs, nowMs) + (sizeBytes / this.bytesPerSecond) * 1000
+    await sleep(this.#busyUntilMs - nowMs)
+  }
+
+  /** Blocks the event loop, as a system call that waits for the device. */
+  stall(): void {
+    const waitMs = this.#drawMs()
+    if (waitMs > 0) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, waitMs)
+  }
+
+  /** Blocks few calls only: a write into the page cache waits only if the kernel has too much to write back. */
+  stallSometimes(): void {
+    if (this.slowMaxMs > 0 && this.#random.between(1, stallOneIn) === 1) this.stall()
+  }
+
+  requireRoom(doing: string, path: string): void {
+    if (this.isFull) throw noRoom(doing, path)
+  }
+
+  #drawMs(): number {
+    return this.slowMaxMs === 0 ? 0 : this.#random.between(this.slowMaxMs >> 2, this.slowMaxMs)
+  }
+}
+
+const stallOneIn = 100
+
+const noRoom = (doing: string, path: string): ClusterError =>
+  diskError(doing, path, { code: 'ENOSPC', message: 'no space left on device, on command' })
+
+/** The disk of a node under test. It is slow or full on command, and knows what a power cut would take. */
+export class FaultyDisk implements AsyncDisk {
+  readonly unsynced = new UnsyncedWrites()
+  readonly #disk: AsyncDisk
+  readonly #root: string
+  readonly #nameChanges = new Set<Promise<void>>()
+  readonly #trouble: DiskTrouble
+
+  constructor(disk: AsyncDisk, root: string, trouble: DiskTrouble) {
+    this.#disk = disk
+    this.#root = root
+    this.#trouble = trouble
+  }
+
+  open(path: string, options?: OpenOptions): AsyncFile {
+    const isNew = options?.create === true && !this.#disk.exists(path)
+    if (isNew) this.#trouble.requireRoom('open', path)
+    return this.#opened(path, isNew, this.#disk.open(path, options))
+  }
+
+  async openAsync(path: string, options?: OpenOptions): Promise<AsyncFile> {
+    const isNew = options?.create === true && !(await this.#existsAsync(path))
+    if (isNew) this.#trouble.requireRoom('open', path)
+    return this.#opened(path, isNew, await this.#disk.openAsync(path, options))
+  }
+
+  #existsAsync(path: string): Promise<boolean> {
+    return access(this.#full(path)).then(
+      () => true,
+      () => false,
+    )
+  }
+
+  #opened(path: string, isNew: boolean, file: AsyncFile): AsyncFile {
+    const state = this.unsynced.opened(this.#full(path), isNew, file.sizeBytes)
+    return new FaultyFile(file, this.#trouble, state)
+  }
+
+  async makeDirectoryAsync(directory: string): Promise<void> {
+    await this.#trouble.delay()
+    const made: string[] = []
+    for (let at = this.#full(directory); !(await this.#existsAsync(at)); at = dirname(at))
+      made.unshift(at)
+    if (made.length === 0) return
+    this.#trouble.requireRoom('make directory', directory)
+    await this.#changeName(this.#disk.makeDirectoryAsync(directory), () => {
+      for (const path of made) this.unsynced.madeDirectory(path)
+    })
+  }
+
+  async renameAsync(from: string, to: string): Promise<void> {
+    await this.#trouble.delay()
+    const replaces = await this.#existsAsync(to)
+    await this.#changeName(this.#disk.renameAsync(from, to), () =>
+      this.unsynced.renamed(this.#full(from), this.#full(to), replaces),
+    )
+  }
+
+  async removeFileAsync(path: string): Promise<void> {
+    await this.#trouble.delay()
+    await this.#changeName(this.#disk.removeFileAsync(path), () =>
+      this.unsynced.removed(this.#full(path)),
+    )
+  }
+
+  async #changeName(change: Promise<void>, note: () => void): Promise<void> {
+    const noted: Promise<void> = change.then(note).finally(() => this.#nameChanges.delete(noted))
+    this.#nameChanges.add(noted)
+    await noted
+  }
+
+  /** Calls `use` at a moment when no name is being changed, so that `unsynced` knows where every file is. */
+  betweenNameChanges(use: () => void): void {
+    if (this.#nameChanges.size === 0) use()
+    else void Promise.allSettled(this.#nameChanges).then(() => this.betweenNameChanges(use))
+  }
+
+  async writeFileAtomicAsync(path: string, content: Uint8Array): Promise<void> {
+    this.#trouble.requireRoom('write', path)
+    const names = this.unsynced.namesIn(dirname(this.#full(path)))
+    await this.#trouble.delay()
+    await this.#disk.writeFileAtomicAsync(path, content)
+    this.unsynced.directorySynced(names)
+  }
+
+  exists(path: string): boolean {
+    return this.#disk.exists(path)
+  }
+
+  list(directory: string): readonly string[] {
+    return this.#disk.list(directory)
+  }
+
+  makeDirectory(directory: string): void {
+    if (this.#disk.exists(directory)) return
+    this.#trouble.requireRoom('make directory', directory)
+    const made: string[] = []
+    for (let at = this.#full(directory); !this.#disk.exists(at); at = dirname(at)) made.push(at)
+    this.#disk.makeDirectory(directory)
+    for (const path of made.toReversed()) this.unsynced.madeDirectory(path)
+  }
+
+  rename(from: string, to: string): void {
+    const replaces = this.#disk.exists(to)
+    this.#disk.rename(from, to)
+    this.unsynced.renamed(this.#full(from), this.#full(to), replaces)
+  }
+
+  removeFile(path: string): void {
+    this.#disk.removeFile(path)
+    this.unsynced.removed(this.#full(path))
+  }
+
+  async removeDirectory(directory: string): Promise<void> {
+    await this.#disk.removeDirectory(directory)
+    this.unsynced.removed(this.#full(directory))
+  }
+
+  readFile(path: string): Uint8Array {
+    return this.#disk.readFile(path)
+  }
+
+  readFileAsync(path: string): Promise<Uint8Array> {
+    return this.#disk.readFileAsync(path)
+  }
+
+  writeFileAtomic(path: string, content: Uint8Array): void {
+    this.#trouble.requireRoom('write', path)
+    this.#trouble.stall()
+    const names = this.unsynced.namesIn(dirname(this.#full(path)))
+    this.#disk.writeFileAtomic(path, content)
+    this.unsynced.directorySynced(names)
+  }
+
+  syncDirectory(directory: string): void {
+    this.#trouble.stall()
+    const names = this.unsynced.namesIn(this.#full(directory))
+    this.#disk.syncDirectory(directory)
+    this.unsynced.directorySynced(names)
+  }
+
+  async syncDirectoryAsync(directory: string): Promise<void> {
+    const names = this.unsynced.namesIn(this.#full(directory))
+    await this.#disk.syncDirectoryAsync(directory)
+    await this.#trouble.delay()
+    this.unsynced.directorySynced(names)
+  }
+
+  /**
+   * The id need not change with a power cut on command: such a cut takes the last byte of every file that was not
+   * synced, and so damages the marker that contains this id (`life-marker.ts`).
+   */
+  pageCacheId(path: string): string | null {
+    return this.#disk.pageCacheId(path)
+  }
+
+  async volume(): Promise<VolumeSize | null> {
+    const size = await this.#disk.volume()
+    return size !== null && this.#trouble.isFull ? { ...size, usableBytes: 0 } : size
+  }
+
+  modifiedAtMs(path: string): number | null {
+    return this.#disk.modifiedAtMs(path)
+  }
+
+  async modifiedAtMsAsync(path: string): Promise<number | null> {
+    return this.#disk.modifiedAtMsAsync(path)
+  }
+
+  #full(path: string): string {
+    return isAbsolute(path) ? join(path) : join(this.#root, path)
+  }
+}
+
+class FaultyFile implements AsyncFile {
+  readonly path: string
+  readonly #file: AsyncFile
+  readonly #trouble: DiskTrouble
+  readonly #state: FileState
+
+  constructor(file: AsyncFile, trouble: DiskTrouble, state: FileState) {
+    this.path = file.path
+    this.#file = file
+    this.#trouble = trouble
+    this.#state = state
+  }
+
+  get sizeBytes(): number {
+    return this.#file.sizeBytes
+  }
+
+  /** A full disk still takes a part of the data, as into its last free block. */
+  append(parts: readonly Uint8Array[]): void {
+    if (this.#trouble.isFull) {
+      const [first] = parts
+      if (first !== undefined) this.#file.append([first.subarray(0, first.length >> 1)])
+      throw noRoom('append to', this.path)
+    }
+    this.#trouble.stallSometimes()
+    this.#file.append(parts)
+  }
+
+  async appendAsync(parts: readonly Uint8Array[]): Promise<void> {
+    if (this.#trouble.isFull) this.append(parts)
+    await this.#trouble.delayWrite(totalLength(parts))
+    await this.#file.appendAsync(parts)
+  }
+
+  async truncateAsync(sizeBytes: number): Promise<void> {
+    await this.#file.truncateAsync(sizeBytes)
+    this.#state.truncated(sizeBytes)
+  }
+
+  read(position: number, lengthBytes: number): Uint8Array {
+    return this.#file.read(position, lengthBytes)
+  }
+
+  async readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
+    const bytes = await this.#file.readAsync(position, lengthBytes)
+    await this.#trouble.delay()
+    return bytes
+  }
+
+  truncate(sizeBytes: number): void {
+    this.#file.truncate(sizeBytes)
+    this.#state.truncated(sizeBytes)
+  }
+
+  async sync(): Promise<void> {
+    const synced = this.#state.syncing(this.#file.sizeBytes)
+    await this.#file.sync()
+    await this.#trouble.delay()
+    synced()
+  }
+
+  syncNow(): void {
+    this.#trouble.stall()
+    this.#file.syncNow()
+    this.#state.syncing(this.#file.sizeBytes)()
+  }
+
+  close(): void {
+    this.#file.close()
+  }
+}

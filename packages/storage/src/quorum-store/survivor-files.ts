@@ -1,0 +1,119 @@
+/** What `trimaran quorum recover` reads and writes in the directories of a stopped node. */
+import * as fs from 'node:fs'
+import { join } from 'node:path'
+import { ClusterError, type Offset } from '@trimaran/common'
+import {
+  parseEpochs,
+  parsePartitionDirectoryName,
+  parsePartitionMetadata,
+} from '@trimaran/log/formats'
+import type { DurableState, Entry, QuorumWrite, Snapshot } from '@trimaran/raft'
+import type { LeaderEpoch, TopicId } from '@trimaran/common'
+import { syncDirectoryAt } from '../sync-directory.ts'
+import { LevelQuorumStore } from './level-quorum-store.ts'
+import { emptyStoredState } from './quorum-log-codec.ts'
+import { readQuorum } from './quorum-reader.ts'
+
+/** A partition's folder on the survivor. */
+export interface StoredPartition {
+  readonly topicName: string
+  readonly topicId: TopicId
+  readonly partition: number
+  readonly leaderEpoch: LeaderEpoch
+}
+
+export interface Readable {
+  readonly durable: DurableState
+  /** Why the rest cannot be read; null if nothing is damaged. */
+  readonly problem: string | null
+}
+
+/** Reads a quorum's store up to its first damage, even while its node runs. A store that is not there is empty. */
+export async function readStore(directory: string): Promise<Readable> {
+  let { vote } = emptyStoredState
+  let snapshot: Snapshot | null = null
+  let logStartOffset: Offset = 0
+  const entries: Entry[] = []
+  let problem: string | null = null
+  try {
+    for await (const item of readQuorum(directory)) {
+      if (item.kind === 'state') ({ vote } = item.state)
+      else if (item.kind === 'snapshot') {
+        snapshot = { id: item.id, voters: item.voters, state: item.records }
+        logStartOffset = item.id.endOffset
+      } else if (item.kind === 'entry') entries.push(item.entry)
+      else {
+        problem = item.message
+        break
+      }
+    }
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error
+    if (error.code === 'CORRUPT') problem = 'its database does not open'
+    else if (error.code !== 'WRONG_DIRECTORY') throw error
+  }
+  return { durable: { vote, snapshot, logStartOffset, entries }, problem }
+}
+
+/** Returns the partitions whose folders say which topic they are of. */
+export function storedPartitions(dataDirectory: string): StoredPartition[] {
+  const read = (...names: string[]): Buffer => {
+    const path = join(dataDirectory, ...names)
+    return fs.existsSync(path) ? fs.readFileSync(path) : Buffer.alloc(0)
+  }
+  return fs.readdirSync(dataDirectory).flatMap(name => {
+    const parsed = parsePartitionDirectoryName(name)
+    const topicId = parsed && parsePartitionMetadata(read(name, 'partition.metadata').toString())
+    if (parsed === null || topicId === null) return []
+    const leaderEpoch = parseEpochs(read(name, 'leader-epoch-checkpoint'))?.at(-1)?.epoch ?? 0
+    return [{ ...parsed, topicId, leaderEpoch }]
+  })
+}
+
+const storeNames = ['level', 'last-durable']
+
+/**
+ * Puts a store with nothing but this write in the place of the present one, which goes into a folder within it. Returns
+ * that folder, or null if there was no store. The directory itself stays, since it may be a mount point.
+ * @throws ClusterError WRONG_DIRECTORY if a node has the store open
+ */
+export async function replaceStore(
+  directory: string,
+  write: QuorumWrite,
+  suffix: string,
+): Promise<string | null> {
+  await requireUnused(directory)
+  const made = join(directory, 'recovering')
+  fs.rmSync(made, { recursive: true, force: true })
+  const written = Promise.withResolvers<void>()
+  const store = await LevelQuorumStore.open({ directory: made, onFailure: written.reject })
+  store.write(write, written.resolve)
+  await written.promise.finally(() => store.close())
+  const former = join(directory, `before-${suffix}`)
+  const present = storeNames.filter(name => fs.existsSync(join(directory, name)))
+  if (present.length > 0) fs.mkdirSync(former)
+  for (const name of present) fs.renameSync(join(directory, name), join(former, name))
+  for (const name of storeNames) fs.renameSync(join(made, name), join(directory, name))
+  fs.rmdirSync(made)
+  syncDirectoryAt(directory)
+  return present.length > 0 ? former : null
+}
+
+/** LevelDB's lock tells whether a node runs. A damaged store is in no node's use. */
+async function requireUnused(directory: string): Promise<void> {
+  if (!fs.existsSync(join(directory, 'level', 'CURRENT'))) return
+  try {
+    await (await LevelQuorumStore.open({ directory, onFailure: () => {} })).close()
+  } catch (error) {
+    if (!(error instanceof ClusterError) || error.code === 'WRONG_DIRECTORY') throw error
+  }
+}
+
+/** Files that root has made in a container must belong to the user that the node runs as. */
+export function giveToOwnerOf(model: string, directory: string): void {
+  if (process.getuid?.() !== 0) return
+  const { uid, gid } = fs.statSync(model)
+  for (const name of ['', ...fs.readdirSync(directory, { recursive: true, encoding: 'utf8' })]) {
+    fs.chownSync(join(directory, name), uid, gid)
+  }
+}

@@ -1,0 +1,141 @@
+import * as fs from 'node:fs'
+import { getSystemErrorMessage, getSystemErrorName } from 'node:util'
+import { Worker } from 'node:worker_threads'
+import { beside, type LogEvent } from '@trimaran/common'
+import { lightThread } from '@trimaran/runtime/threads/light-thread'
+import { batchBytesMax, countAt, newWriteBatch, turnAt, turns, writesMax } from './write-batch.ts'
+
+export interface Write {
+  readonly fd: number
+  readonly parts: readonly Uint8Array[]
+  readonly sizeBytes: number
+  readonly position: number
+  readonly done: (error: NodeJS.ErrnoException | null, writtenBytes: number) => void
+}
+
+export const writeInPool = ({ fd, parts, position, done }: Write): void =>
+  fs.writev(fd, parts, position, done)
+
+/** Is worded like an error of node:fs. */
+function writeError(errno: number): NodeJS.ErrnoException {
+  const code = getSystemErrorName(errno)
+  const message = `${code}: ${getSystemErrorMessage(errno)}, write`
+  return Object.assign(new Error(message), { errno, code, syscall: 'write' })
+}
+
+const failedPhrase = "write thread failed, Node's pool makes its writes"
+
+/** Gives all writes of a turn of the event loop to one thread at once. Those that come meanwhile form the next batch. */
+export class WriteThread {
+  readonly #batch = newWriteBatch()
+  readonly #worker: Worker
+  #waiting: Write[] = []
+  #underWay: readonly Write[] = []
+  #isSendingSoon = false
+  #state: 'starting' | 'ready' | 'ended' = 'starting'
+
+  /** Returns null if the system has no thread to spare. */
+  static start(logEvent: LogEvent): WriteThread | null {
+    try {
+      return new WriteThread(logEvent)
+    } catch (err) {
+      logEvent('warn', failedPhrase, { err })
+      return null
+    }
+  }
+
+  private constructor(logEvent: LogEvent) {
+    this.#worker = new Worker(new URL(beside(import.meta, 'write-worker')), {
+      ...lightThread(),
+      name: 'writes',
+      workerData: this.#batch,
+    })
+    this.#worker.once('message', () => {
+      if (this.#state === 'starting') this.#state = 'ready'
+    })
+    // `exit` follows every error.
+    let err: unknown
+    this.#worker.on('error', error => (err = error))
+    this.#worker.on('exit', () => {
+      if (this.#state !== 'ended') logEvent('warn', failedPhrase, { err })
+      this.#exited()
+    })
+    this.#worker.unref()
+  }
+
+  get isReady(): boolean {
+    return this.#state === 'ready'
+  }
+
+  write(write: Write): void {
+    this.#waiting.push(write)
+    this.#sendSoon()
+  }
+
+  /** Writes that the thread has not answered by its end go to the pool. */
+  end(): void {
+    this.#state = 'ended'
+    void this.#worker.terminate()
+  }
+
+  #sendSoon(): void {
+    if (this.#isSendingSoon || this.#underWay.length > 0 || this.#waiting.length === 0) return
+    this.#isSendingSoon = true
+    setImmediate(this.#send)
+  }
+
+  readonly #send = (): void => {
+    this.#isSendingSoon = false
+    const { control, descriptors, positions, sizes, bytes } = this.#batch
+    let count = 0
+    let at = 0
+    for (const { fd, parts, sizeBytes, position } of this.#waiting) {
+      if (count === writesMax || at + sizeBytes > batchBytesMax) break
+      descriptors[count] = fd
+      positions[count] = position
+      sizes[count++] = sizeBytes
+      for (const part of parts) {
+        bytes.set(part, at)
+        at += part.length
+      }
+    }
+    if (count === 0) return
+    this.#underWay = this.#waiting.splice(0, count)
+    control[countAt] = count
+    Atomics.store(control, turnAt, turns.thread)
+    // Like a write in the pool, a batch keeps the process alive.
+    this.#worker.ref()
+    this.#awaitTurn()
+    Atomics.notify(control, turnAt)
+  }
+
+  readonly #awaitTurn = (): void => {
+    const wait = Atomics.waitAsync(this.#batch.control, turnAt, turns.thread)
+    if (wait.async) void wait.value.then(this.#awaitTurn)
+    else this.#written()
+  }
+
+  #written(): void {
+    const writes = this.#underWay
+    this.#underWay = []
+    this.#worker.unref()
+    for (const [index, write] of writes.entries()) {
+      const result = this.#batch.sizes[index] as number
+      if (result >= 0) write.done(null, result)
+      else write.done(writeError(result), 0)
+    }
+    this.#sendSoon()
+  }
+
+  /** A write that was made already is made again, with the same bytes at the same place. */
+  #exited(): void {
+    this.#state = 'ended'
+    const writes = [...this.#underWay, ...this.#waiting]
+    this.#underWay = []
+    this.#waiting = []
+    for (const write of writes) writeInPool(write)
+    // A wait that nothing ends would keep the batch in memory.
+    Atomics.store(this.#batch.control, turnAt, turns.loop)
+    Atomics.notify(this.#batch.control, turnAt)
+  }
+}

@@ -1,0 +1,588 @@
+import { assert, ClusterError, emptyBytes } from '@trimaran/common'
+import type {
+  ServingDisk,
+  ServingFile,
+  AsyncDisk,
+  AsyncFile,
+  OpenOptions,
+  Slots,
+  VolumeSize,
+} from '@trimaran/common'
+import { deletedSuffix, isMarkerPath, systemCodeOf } from '@trimaran/log'
+import type { HungDiskDetector, IoKind } from '../hung-disk-detector.ts'
+import { Descriptors } from './descriptors.ts'
+import type { DiskWatch } from './disk-watch.ts'
+import { KeyedQueue } from './keyed-queue.ts'
+import { WriteBehindFile, type NextWrite } from './write-behind-file.ts'
+import { KnownNames } from './known-names.ts'
+import { isBelow, parentOf, PathMap } from './path-map.ts'
+import { PendingNames } from './pending-names.ts'
+
+/**
+ * A disk that never makes the event loop wait. A change is visible to every caller at once, and is made on the disk off
+ * the event loop. Code that tells others what is stored must first wait for `written` of the file.
+ *
+ * The changes of one directory are made in the order of the calls, so that a process that is killed leaves the
+ * directory as it was a moment earlier. Files directly below the root are checkpoints, each with an order of its own.
+ * `inOrder` makes a directory or a checkpoint wait for all others.
+ */
+export class WriteBehindDisk implements ServingDisk {
+  readonly #disk: AsyncDisk
+  readonly #root: string
+  readonly #queue: KeyedQueue
+  readonly #watch: DiskWatch | null
+  readonly #hungDisk: HungDiskDetector | undefined
+  readonly #alreadyDeleted: ((error: ClusterError) => void) | undefined
+  readonly #names = new PendingNames()
+  readonly #known: KnownNames
+  /** Files that are open or have changes under way, by their paths. */
+  readonly #files = new PathMap<WriteBehindFile>()
+  readonly #descriptors: Descriptors
+  #isWriteBehind = false
+  #hasFailed = false
+
+  /** `failed` is called with the first failure. No further change is made after it. */
+  constructor(options: {
+    readonly disk: AsyncDisk
+    readonly root: string
+    readonly failed: (error: unknown) => void
+    readonly watch?: DiskWatch
+    readonly hungDisk?: HungDiskDetector
+    readonly alreadyDeleted?: (error: ClusterError) => void
+    /** Descriptors that may be open at a time, those of calls under way included. */
+    readonly openFileCountMax?: number | undefined
+  }) {
+    this.#descriptors = new Descriptors(options.openFileCountMax ?? Infinity, file =>
+      this.#hasName(file),
+    )
+    this.#watch = options.watch ?? null
+    this.#hungDisk = options.hungDisk
+    this.#alreadyDeleted = options.alreadyDeleted
+    this.#disk = options.disk
+    this.#root = options.root
+    this.#known = new KnownNames(options.root, directory => this.#listNow(directory))
+    this.#queue = new KeyedQueue(error => {
+      // All that is left to do is to note the failure on the disk, which must happen at once.
+      this.#isWriteBehind = false
+      options.failed(error)
+    })
+  }
+
+  /**
+   * From now on changes are made off the event loop. Before, each is done when its call returns: a node that starts
+   * serves nobody yet, and what it finds on the disk decides what it does next.
+   */
+  startWriteBehind(): void {
+    this.#isWriteBehind = true
+  }
+
+  get waitMs(): number {
+    return this.#watch?.waitMs ?? 0
+  }
+
+  settled(directory?: string): Promise<void> {
+    return this.#queue.settled(directory)
+  }
+
+  inOrder(path: string, after?: string): void {
+    if (after === undefined) this.#queue.waitForAll(path)
+    else this.#queue.waitFor(path, after)
+  }
+
+  open(path: string, options: OpenOptions = {}): ServingFile {
+    const file = this.#files.get(path) ?? this.#find(path, options)
+    return new WriteBehindHandle(this, file)
+  }
+
+  #find(path: string, options: OpenOptions): WriteBehindFile {
+    const isThere = this.exists(path)
+    if (options.create !== true && !isThere) throw missing('open', path)
+    const isNew = this.#isWriteBehind && !isThere
+    const file = new WriteBehindFile(
+      path,
+      options.sizeBytes ?? (isNew ? 0 : () => this.#realNow(file).sizeBytes),
+    )
+    if (isNew) {
+      this.#known.made(path)
+      const made = this.#names.made(path)
+      const done = this.#change('create', file, async () => {
+        await this.#real(file, path, { create: true })
+        made()
+        if (file.written === done) file.written = null
+      })
+      file.written = done
+    } else if (!this.#isWriteBehind && options.sizeBytes === undefined) {
+      this.#descriptors.keep(file, this.#disk.open(path, options))
+      if (!isThere) this.#known.made(path)
+    }
+    this.#files.set(path, file)
+    return file
+  }
+
+  exists(path: string): boolean {
+    return this.#holdsRoot(path) ? this.#disk.exists(path) : this.#known.has(path)
+  }
+
+  list(directory: string): readonly string[] {
+    return this.#known.list(directory)
+  }
+
+  /** Returns true for the root and the directories above it, which exist from the beginning. */
+  #holdsRoot(path: string): boolean {
+    return path === this.#root || isBelow(this.#root, path)
+  }
+
+  #listNow(directory: string): readonly string[] {
+    return this.#names.placesOf(directory).flatMap(place => this.#disk.list(place))
+  }
+
+  makeDirectory(directory: string): void {
+    if (!this.#isWriteBehind) this.#disk.makeDirectory(directory)
+    if (this.#holdsRoot(directory) || this.exists(directory)) return undefined
+    this.#known.madeDirectory(directory)
+    if (!this.#isWriteBehind) return undefined
+    const made = this.#names.made(directory)
+    void this.#run('make directory', [directory], async () => {
+      await this.#disk.makeDirectoryAsync(directory)
+      made()
+    })
+    return undefined
+  }
+
+  rename(from: string, to: string): void {
+    if (this.#isWriteBehind) {
+      if (!this.exists(from)) throw missing('rename', from)
+      this.#known.moved(from, to)
+      const moved = this.#names.moved(from, to)
+      void this.#run('rename', [from, to], async () => {
+        const renamed = this.#disk.renameAsync(from, to)
+        try {
+          await (to.endsWith(deletedSuffix) ? renamed.catch(this.#tolerateMissing) : renamed)
+        } catch (error) {
+          // An operator who deletes old files by age also deletes the markers.
+          if (!isMarkerPath(to)) throw error
+          this.#tolerateMissing(error)
+          await this.#disk.writeFileAtomicAsync(to, emptyBytes)
+        }
+        moved()
+      })
+    } else {
+      this.#disk.rename(from, to)
+      this.#known.moved(from, to)
+    }
+    this.#files.delete(to)
+    for (const [path, file] of this.#files.take(from)) {
+      file.path = to + path.slice(from.length)
+      this.#files.set(file.path, file)
+    }
+  }
+
+  /** A file that is to be deleted may have been removed by an operator already. */
+  readonly #tolerateMissing = (error: unknown): void => {
+    if (!(error instanceof ClusterError) || systemCodeOf(error) !== 'ENOENT') throw error
+    this.#alreadyDeleted?.(error)
+  }
+
+  removeFile(path: string): void {
+    if (this.#isWriteBehind) {
+      if (!this.exists(path)) throw missing('remove', path)
+      this.#known.removed(path)
+      const removed = this.#names.removed(path)
+      void this.#run('remove', [path], async () => {
+        await this.#disk.removeFileAsync(path).catch(this.#tolerateMissing)
+        removed()
+      })
+    } else {
+      this.#disk.removeFile(path)
+      this.#known.removed(path)
+    }
+    this.#files.delete(path)
+  }
+
+  /**
+   * Rejects if the directory cannot be removed. That is no failure of the disk, and the caller decides what follows.
+   */
+  async removeDirectory(directory: string): Promise<void> {
+    this.#known.removed(directory)
+    const removed = this.#names.removed(directory)
+    this.#files.take(directory)
+    let failure: unknown = null
+    const remove = async (): Promise<void> => {
+      await this.#disk.removeDirectory(directory).catch((error: unknown) => {
+        failure = error
+      })
+      removed()
+    }
+    await this.#run('remove directory', [directory], remove, this.#descriptors.removals)
+    if (failure === null) return
+    this.#known.made(directory)
+    throw failure
+  }
+
+  readFile(path: string): Uint8Array {
+    const file = this.#files.get(path)
+    if (file === undefined) {
+      if (!this.exists(path)) throw missing('read', path)
+      return this.#whereItIs(path, real => this.#disk.readFile(real))
+    }
+    return this.read(file, 0, file.sizeBytes)
+  }
+
+  async readFileAsync(path: string): Promise<Uint8Array> {
+    if (!this.exists(path)) throw missing('read', path)
+    return this.#look('read', path, async () => {
+      const file = await this.#disk.openAsync(path)
+      try {
+        return await file.readAsync(0, file.sizeBytes)
+      } finally {
+        file.close()
+      }
+    })
+  }
+
+  modifiedAtMsAsync(path: string): Promise<number | null> {
+    return this.#look('look at', path, () => this.#disk.modifiedAtMsAsync(path))
+  }
+
+  /** Looks at a file between the earlier and the later changes of its directory. A failure is not one of the disk. */
+  #look<T>(doing: string, path: string, look: () => Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      void this.#queue.run([this.#keyOf(path)], () =>
+        this.#timed(doing, path, () => this.#monitored('read', path, look()).then(resolve, reject)),
+      )
+    })
+  }
+
+  replaceFile(path: string, content: Uint8Array): void {
+    if (!this.#isWriteBehind) this.#disk.writeFileAtomic(path, content)
+    this.#known.made(path)
+    if (!this.#isWriteBehind) return undefined
+    const file = new WriteBehindFile(path, 0)
+    const made = this.#names.made(path)
+    const write = { parts: [] }
+    file.append([content], write)
+    this.#files.set(path, file)
+    void this.#change('replace', file, async () => {
+      await this.#disk.writeFileAtomicAsync(path, content)
+      file.landed(write)
+      made()
+    })
+    return undefined
+  }
+
+  queueDirectorySync(directory: string): void {
+    if (this.#isWriteBehind) void this.syncDirectoryAsync(directory)
+    else this.#disk.syncDirectory(directory)
+  }
+
+  syncDirectoryAsync(directory: string): Promise<void> {
+    // The names in the root are those of all directories, whose changes are under other keys.
+    if (directory === this.#root) this.#queue.waitForAll(directory)
+    return this.#run(
+      'sync directory',
+      [directory],
+      () => this.#disk.syncDirectoryAsync(directory),
+      this.#descriptors.changes,
+    )
+  }
+
+  pageCacheId(path: string): string | null {
+    return this.#whereItIs(path, real => this.#disk.pageCacheId(real))
+  }
+
+  modifiedAtMs(path: string): number | null {
+    return this.#whereItIs(path, real => this.#disk.modifiedAtMs(real))
+  }
+
+  async volume(): Promise<VolumeSize | null> {
+    return this.#disk.volume()
+  }
+
+  append(file: WriteBehindFile, parts: readonly Uint8Array[]): void {
+    if (!this.#isWriteBehind) {
+      const real = this.#realNow(file)
+      try {
+        real.append(parts)
+      } finally {
+        file.sizeBytes = real.sizeBytes
+      }
+      return
+    }
+    const next = file.nextWrite
+    if (next?.done != null && this.#queue.isLast(this.#keyOf(file.path), next.done)) {
+      file.append(parts, next)
+      return
+    }
+    const write: NextWrite = { parts: [], done: null }
+    file.append(parts, write)
+    if (write.parts.length === 0) return
+    file.nextWrite = write
+    const done = this.#change('append to', file, async path => {
+      // This may run within the call of `#change`. From here on the write takes no further parts.
+      if (file.nextWrite === write) file.nextWrite = null
+      const real = file.real ?? (await this.#real(file, path))
+      await real.appendAsync(write.parts)
+      file.landed(write)
+      if (file.written === done) file.written = null
+    })
+    write.done = done
+    file.written = done
+  }
+
+  truncate(file: WriteBehindFile, sizeBytes: number): void {
+    file.truncate(sizeBytes)
+    if (this.#isWriteBehind) {
+      // An index that is rebuilt because its file has vanished needs a new file.
+      void this.#change('truncate', file, async path =>
+        (await this.#real(file, path, { create: sizeBytes === 0 })).truncateAsync(sizeBytes),
+      )
+    } else this.#realNow(file).truncate(sizeBytes)
+  }
+
+  read(file: WriteBehindFile, position: number, lengthBytes: number): Uint8Array {
+    const { end, landedEnd } = rangeOf(file, position, lengthBytes)
+    if (position >= landedEnd) return file.read(position, end - position)
+    const landed = this.#realNow(file).read(position, landedEnd - position)
+    return landedEnd === end ? landed : joined(landed, file.read(landedEnd, end - landedEnd))
+  }
+
+  async readAsync(
+    file: WriteBehindFile,
+    position: number,
+    lengthBytes: number,
+  ): Promise<Uint8Array> {
+    const { end, landedEnd } = rangeOf(file, position, lengthBytes)
+    if (position >= landedEnd) return file.read(position, end - position)
+    // Copied now, because these bytes may be written, and then cut off, before the file answers.
+    const late = landedEnd === end ? null : file.read(landedEnd, end - landedEnd)
+    file.useCount++
+    try {
+      const read = async (): Promise<Uint8Array> => {
+        // The file is opened in order, because its name may belong to another one before or after a rename.
+        const { path } = file
+        if (this.#isGone(file)) throw missing('read', path)
+        const real = file.real ?? (await this.#look('open', path, () => this.#real(file, path)))
+        return this.#monitored('read', path, real.readAsync(position, landedEnd - position))
+      }
+      const landed = await this.#descriptors.reads.run(() => this.#descriptors.using(file, read))
+      return late === null ? landed : joined(landed, late)
+    } finally {
+      this.release(file)
+    }
+  }
+
+  /** Waits for earlier changes, and does not hold up later ones. */
+  async sync(file: WriteBehindFile): Promise<void> {
+    file.useCount++
+    try {
+      await this.#descriptors.syncs.run(() =>
+        this.#descriptors.using(file, async () => {
+          if (this.#isGone(file)) return
+          if (this.#isWriteBehind)
+            await this.#change('open', file, async path => void (await this.#real(file, path)))
+          await this.#monitored('sync', file.path, this.#realNow(file).sync())
+        }),
+      )
+    } finally {
+      this.release(file)
+    }
+  }
+
+  #monitored<T>(kind: IoKind, path: string, call: Promise<T>): Promise<T> {
+    const operation = this.#hungDisk?.begin(kind, path)
+    return operation ? call.finally(() => this.#hungDisk?.end(operation)) : call
+  }
+
+  /** Later changes in the directory wait until the file is durable. */
+  queueSync(file: WriteBehindFile): void {
+    if (this.#isWriteBehind)
+      void this.#change('sync', file, async path => (await this.#real(file, path)).sync())
+    else this.#realNow(file).syncNow()
+  }
+
+  release(file: WriteBehindFile): void {
+    file.useCount--
+    if (file.useCount > 0) return
+    this.#descriptors.close(file)
+    if (this.#hasName(file)) this.#files.delete(file.path)
+  }
+
+  /** Returns false if the file was removed, or another one has taken its name. */
+  #hasName(file: WriteBehindFile): boolean {
+    return this.#files.get(file.path) === file
+  }
+
+  #isGone(file: WriteBehindFile): boolean {
+    return file.real === null && !this.#hasName(file)
+  }
+
+  /** Queues work on a file in the order of its directory. */
+  #change(
+    doing: string,
+    file: WriteBehindFile,
+    work: (path: string) => Promise<void>,
+  ): Promise<void> {
+    file.useCount++
+    const { path } = file
+    // When the work begins, the disk has the file at this path, even if it has been renamed here since.
+    return this.#queue.run([this.#keyOf(path)], () =>
+      this.#timed(doing, path, work, this.#descriptors.changes, file),
+    )
+  }
+
+  #run(
+    doing: string,
+    paths: readonly string[],
+    work: () => Promise<void>,
+    slots: Slots = this.#descriptors.names,
+  ): Promise<void> {
+    const keys = new Set(paths.flatMap(path => [path, this.#keyOf(path)]))
+    return this.#queue.run([...keys], () => this.#timed(doing, paths[0] ?? '', work, slots))
+  }
+
+  /**
+   * Does the work when it has a slot, and measures it from then on. `file` keeps its descriptor meanwhile, and is released
+   * afterwards. Each append passes here, so this is one function and not a promise for each concern.
+   */
+  async #timed(
+    doing: string,
+    path: string,
+    work: (path: string) => Promise<void>,
+    slots = this.#descriptors.changes,
+    file: WriteBehindFile | null = null,
+  ): Promise<void> {
+    const wait = slots.take()
+    if (wait !== null) await wait
+    // As in the queue, no work begins after a failure. The queue learns of it only after the slot is given on.
+    if (this.#hasFailed) await new Promise(() => {})
+    const watched = this.#watch?.begin(doing, path)
+    // Removing a large directory takes many system calls, and no client waits for it.
+    const isRemoval = slots === this.#descriptors.removals
+    const operation = isRemoval ? undefined : this.#hungDisk?.begin('write', path)
+    if (file !== null) this.#descriptors.callBegins(file)
+    try {
+      await work(path)
+    } catch (error) {
+      this.#hasFailed = true
+      throw error
+    } finally {
+      if (file !== null) this.#descriptors.callEnded(file)
+      if (operation !== undefined) this.#hungDisk?.end(operation)
+      slots.giveBack()
+    }
+    if (watched !== undefined) this.#watch?.end(watched)
+    if (file !== null) this.release(file)
+  }
+
+  #keyOf(path: string): string {
+    const parent = parentOf(path)
+    return parent === this.#root ? path : parent
+  }
+
+  #whereItIs<T>(path: string, look: (place: string) => T): T {
+    const places = this.#names.placesOf(path)
+    for (const place of places.slice(0, -1)) {
+      try {
+        return look(place)
+      } catch {
+        // The disk has moved the path to one of the later places.
+      }
+    }
+    return look(places.at(-1) ?? path)
+  }
+
+  #realNow(file: WriteBehindFile): AsyncFile {
+    if (file.real !== null) return file.real
+    const opened = this.#whereItIs(file.path, real => this.#disk.open(real))
+    return this.#descriptors.keep(file, opened)
+  }
+
+  /** `path` is where the disk has the file at the moment. */
+  async #real(file: WriteBehindFile, path: string, options?: OpenOptions): Promise<AsyncFile> {
+    if (file.real !== null) return file.real
+    const opened = await this.#disk.openAsync(path, options)
+    // A read may have opened it meanwhile.
+    if (file.real === null) return this.#descriptors.keep(file, opened)
+    opened.close()
+    return file.real
+  }
+}
+
+class WriteBehindHandle implements ServingFile {
+  readonly #disk: WriteBehindDisk
+  readonly #file: WriteBehindFile
+  #isOpen = true
+
+  constructor(disk: WriteBehindDisk, file: WriteBehindFile) {
+    this.#disk = disk
+    this.#file = file
+    file.useCount++
+  }
+
+  get path(): string {
+    return this.#file.path
+  }
+
+  get sizeBytes(): number {
+    return this.#file.sizeBytes
+  }
+
+  get written(): Promise<void> | null {
+    return this.#file.written
+  }
+
+  append(parts: readonly Uint8Array[]): void {
+    this.#disk.append(this.#open, parts)
+  }
+
+  read(position: number, lengthBytes: number): Uint8Array {
+    return this.#disk.read(this.#open, position, lengthBytes)
+  }
+
+  readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
+    return this.#disk.readAsync(this.#open, position, lengthBytes)
+  }
+
+  truncate(sizeBytes: number): void {
+    this.#disk.truncate(this.#open, sizeBytes)
+  }
+
+  sync(): Promise<void> {
+    return this.#disk.sync(this.#open)
+  }
+
+  queueSync(): void {
+    this.#disk.queueSync(this.#open)
+  }
+
+  close(): void {
+    if (!this.#isOpen) return
+    this.#isOpen = false
+    this.#disk.release(this.#file)
+  }
+
+  get #open(): WriteBehindFile {
+    assert(this.#isOpen, `${this.#file.path} is used after it was closed`)
+    return this.#file
+  }
+}
+
+const missing = (doing: string, path: string): ClusterError =>
+  new ClusterError('DISK_FAILED', `${doing} ${path}: it is not there`)
+
+/** Returns the range to read. The file itself has it up to `landedEnd`, and memory has the rest. */
+function rangeOf(
+  file: WriteBehindFile,
+  position: number,
+  lengthBytes: number,
+): { readonly end: number; readonly landedEnd: number } {
+  const end = Math.max(position, Math.min(position + lengthBytes, file.sizeBytes))
+  return { end, landedEnd: Math.min(end, file.landedBytes) }
+}
+
+function joined(first: Uint8Array, second: Uint8Array): Uint8Array {
+  const both = new Uint8Array(first.length + second.length)
+  both.set(first)
+  both.set(second, first.length)
+  return both
+}

@@ -1,0 +1,23 @@
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { syncDirectoryAsyncAt, syncDirectoryAt } from '../src/sync-directory.ts'
+import { loadLevel } from '../src/quorum-store/load-level.ts'
+import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
+
+const scratch = scratchDirectory()
+
+test('on Windows a directory is not opened for a sync', async () => {
+  const missing = join(scratch, 'missing')
+  expect(() => syncDirectoryAt(missing)).toThrow('ENOENT')
+  await expect(syncDirectoryAsyncAt(missing)).rejects.toThrow('ENOENT')
+  const platform = Object.getOwnPropertyDescriptor(process, 'platform')
+  onTestFinished(() => void Object.defineProperty(process, 'platform', platform))
+  Object.defineProperty(process, 'platform', { value: 'win32' })
+  syncDirectoryAt(missing)
+  await syncDirectoryAsyncAt(missing)
+})
+
+test('a system without a binary of LevelDB is told so, with a way out', async () => {
+  const load = () => Promise.reject(new Error('Error relocating classic-level.armv8.node\nmore'))
+  await expect(loadLevel(load)).rejects.toThrow(/^LevelDB.*Error relocating.*node:24-slim/)
+})

@@ -1,0 +1,213 @@
+import { ClusterError } from '@trimaran/common'
+import {
+  type Credentials,
+  forConfluent,
+  forOwnClient,
+  forPlatformatic,
+} from '@trimaran/local-cluster/secure/credentials'
+import { warnOfExtraArguments } from './warnings.ts'
+import { confluentConsumerDefaults } from './confluent.ts'
+import { ConsumerErrors } from './consumer-errors.ts'
+import { silentLog } from './kafkajs-log.ts'
+
+/** These are saved when the module loads, since tests may replace the global ones by fake timers. */
+const { setTimeout, clearTimeout } = globalThis
+
+/** Every client gets these options, under the names that its class uses. */
+interface Given {
+  readonly clientId: string
+  readonly bootstrapBrokers: string[]
+}
+
+/** On a secured cluster, a client logs in as this user, by default as `admin`. */
+interface As {
+  /** The name of one of the cluster's users, or a name with a password of your own. */
+  readonly as?: string | { readonly username: string; readonly password: string }
+}
+
+/** Makes a client of any of the usual packages from its class and, if need be, more of its options. */
+export interface Connect {
+  /** This form takes `ShareConsumer` of `trimaran/client`. */
+  <
+    Client extends { readonly acknowledge: unknown },
+    Options extends { readonly bootstrapServers: string },
+  >(
+    Class: new (options: Options) => Client,
+    more: Omit<Options, 'bootstrapServers'> & As,
+  ): Client
+  /** This form takes `Producer`, `Consumer` and `Admin` of `@platformatic/kafka`. */
+  <Client, Options extends object>(
+    Class: new (options: Options & Given) => Client,
+    more?: Options & As,
+  ): Client
+  /** This form takes `Kafka` of kafkajs, or of Confluent's client. */
+  <Client, Options extends object>(
+    Class: new (options: Options) => Client,
+    more?: Partial<Options> & As,
+  ): Client
+}
+
+type Fields = Record<string, unknown>
+type Closing = () => Promise<unknown>
+
+/** The levels are those of kafkajs. */
+const logNothing = 0
+const logEverything = 5
+
+const silent = (): object => ({ logLevel: logEverything, logCreator: silentLog })
+
+/** Closing a client may hang when its node is dead, and must not delay the test. */
+const closeMsMax = 2000
+
+/**
+ * Many quick retries: a new leader is there after some 100 ms, so a producer finds it, and what will never succeed
+ * fails within a few seconds.
+ */
+const retry = { initialRetryTime: 20, maxRetryTime: 200, retries: 20 }
+
+/**
+ * A consumer of kafkajs looks for a new coordinator only when its retries are over, so it has few of them. It then
+ * joins as a new member, and the group waits for the old one until its session ends.
+ */
+const consumerOfKafkajs = {
+  sessionTimeout: 2000,
+  heartbeatInterval: 200,
+  maxWaitTimeInMs: 50,
+  retry: { ...retry, retries: 5 },
+}
+
+const platformatic = {
+  retries: 20,
+  retryDelay: 50,
+  sessionTimeout: 2000,
+  rebalanceTimeout: 10_000,
+  heartbeatInterval: 200,
+  maxWaitTime: 50,
+}
+
+interface Reachable {
+  readonly brokers: string[]
+  credentials(user?: As['as']): Credentials
+}
+
+/** Clients of a cluster, each made with settings for tests, and closed together. */
+export class Clients {
+  readonly errors = new ConsumerErrors()
+  readonly #cluster: Reachable
+  #closings: Closing[] = []
+  #closed: Promise<void> = Promise.resolve()
+
+  constructor(cluster: Reachable) {
+    this.#cluster = cluster
+    warnOfExtraArguments<Clients>(this, { connect: 2 })
+  }
+
+  readonly connect: Connect = <Client>(
+    Class: new (options: never) => Client,
+    given: object = {},
+  ): Client => {
+    if (typeof Class !== 'function')
+      throw new ClusterError('BAD_CONFIG', `connect: ${String(Class)} is no class; ${examples}`)
+    const methods = Class.prototype as Fields
+    const { as: user, ...more }: As = given ?? {}
+    const { brokers } = this.#cluster
+    const login = this.#cluster.credentials(user)
+    const clientId = 'test'
+    if (hasAll(methods, ['producer', 'consumer', 'admin'])) {
+      // Only the class of kafkajs has a `logger`. Confluent's takes the same options one level lower.
+      const isKafkajs = typeof methods['logger'] === 'function'
+      const common = { clientId, brokers, retry }
+      const options = isKafkajs
+        ? merged({ ...common, ...login.kafkajs, ...('logLevel' in more ? {} : silent()) }, more)
+        : merged(
+            merged({ kafkaJS: { ...common, logLevel: logNothing } }, forConfluent(login)),
+            more,
+          )
+      return this.#watch(new Class(options as never), isKafkajs, options)
+    }
+    if (hasAll(methods, ['close', 'listApis', 'metadata'])) {
+      const secured = merged(forPlatformatic(login), more)
+      const options = { clientId, bootstrapBrokers: brokers, ...platformatic, ...secured }
+      const client = new Class(options as never)
+      // Clients with streams close them only by force. The others take no such argument.
+      const isForced = (methods['close'] as Closing).length > 1
+      this.#closings.push(() => call(client, 'close', ...(isForced ? [true] : [])))
+      return client
+    }
+    if (hasAll(methods, ['poll', 'acknowledge', 'close'])) {
+      const own = { clientId, bootstrapServers: brokers.join(), security: forOwnClient(login) }
+      const client = new Class({ ...own, maxWaitMs: 50, ...more } as never)
+      this.#closings.push(() => call(client, 'close'))
+      return client
+    }
+    throw new ClusterError(
+      'BAD_CONFIG',
+      `connect: ${Class.name} is of no client that is known here; ${examples}. Any other one connects to cluster.brokers`,
+    )
+  }
+
+  /** Resolves when all are closed, or after two seconds. */
+  close(): Promise<void> {
+    this.#closed = Promise.all([this.#closed, this.#closeOpenClients()]).then(() => {})
+    return this.#closed
+  }
+
+  async #closeOpenClients(): Promise<void> {
+    const closings = this.#closings
+    this.#closings = []
+    if (closings.length === 0) return
+    const { promise: late, resolve } = Promise.withResolvers<void>()
+    const timer = setTimeout(resolve, closeMsMax)
+    await Promise.race([Promise.allSettled(closings.map(close => close())), late])
+    clearTimeout(timer)
+    this.errors.clear()
+  }
+
+  /** `Kafka` has no connections of its own. The clients that it makes do, and have to be closed. */
+  #watch<Client>(kafka: Client, isKafkajs: boolean, common: Fields): Client {
+    const consumerDefaults = (options: object): object =>
+      isKafkajs ? consumerOfKafkajs : confluentConsumerDefaults(merged(common, options))
+    const made = kafka as Fields
+    for (const kind of ['producer', 'consumer', 'admin']) {
+      const make = made[kind] as (options?: object) => unknown
+      made[kind] = (options?: object) => {
+        const defaults = kind === 'consumer' ? consumerDefaults(options ?? {}) : {}
+        const client = make.call(kafka, merged(defaults, options ?? {}))
+        this.#closings.push(() => call(client, 'disconnect'))
+        if (kind === 'consumer') this.errors.watch(client, groupOf(options), isKafkajs)
+        return client
+      }
+    }
+    return kafka
+  }
+}
+
+const examples = 'give it Kafka of kafkajs, or Producer, Consumer or Admin of @platformatic/kafka'
+
+function groupOf(options: object = {}): string {
+  const { groupId, kafkaJS, 'group.id': ofLibrdkafka } = options as Fields
+  return String(groupId ?? (kafkaJS as Fields | undefined)?.['groupId'] ?? ofLibrdkafka)
+}
+
+const hasAll = (methods: Fields | undefined, names: readonly string[]): boolean =>
+  names.every(name => typeof methods?.[name] === 'function')
+
+const call = async (client: unknown, method: string, ...args: unknown[]): Promise<unknown> =>
+  ((client as Fields)[method] as (...args: unknown[]) => unknown)(...args)
+
+/** The prototype is not compared with Object.prototype, since Jest gives each test file its own. */
+function isPlain(value: unknown): value is Fields {
+  if (typeof value !== 'object' || value === null) return false
+  const prototype: unknown = Object.getPrototypeOf(value)
+  return prototype === null || Object.getPrototypeOf(prototype) === null
+}
+
+/** The caller's options win, key by key: `{ retry: { retries: 0 } }` leaves the pauses as they are. */
+function merged(defaults: object, more: object): Fields {
+  const all: Fields = { ...defaults }
+  for (const [key, value] of Object.entries(more)) {
+    const known = all[key]
+    all[key] = isPlain(known) && isPlain(value) ? merged(known, value) : value
+  }
+  return all
+}

@@ -1,0 +1,362 @@
+import { isAbsolute } from 'node:path'
+import type { ClusterEvent, NodeId, Offset } from '@trimaran/common'
+import { Story } from '@trimaran/diagnostics/story'
+import { textOf as incidentsText } from '@trimaran/diagnostics/text'
+import { printable } from '@trimaran/common/printable'
+import { snapshotOfStatuses } from '@trimaran/server/health/status-snapshot'
+import {
+  explainStatus,
+  leaderlessLines,
+  type LeaderlessReport,
+} from '@trimaran/diagnostics/leaderless'
+import type { NodeStatus, PartitionStatus } from '@trimaran/server/node/node-status'
+import { directoryOfLosses, lossLines, otherStrayLines } from '@trimaran/server/stray-lines'
+import { warningLines } from '@trimaran/server/warning-lines'
+import { textTable } from '@trimaran/common/text-table'
+import { healthOf } from '@trimaran/diagnostics/health'
+import { effectOf } from './failing-rule.ts'
+import type { Cut } from './link-faults.ts'
+import type { MemberState } from './member.ts'
+import type { Members } from './members.ts'
+import { type Refusal, refusalText } from './refusals.ts'
+import { groupColumns, groupRows } from './group-rows.ts'
+import type { RequestFaults } from './request-faults.ts'
+import { openTransactionsIn, transactionsOf } from './transactions.ts'
+import type { OpenTransactionReport, TransactionReport } from './transactions.ts'
+
+/** The state of a cluster, for assertions; as a string, for people. Ids are −1 where there is none. */
+export interface ClusterReport {
+  readonly clusterId: string
+  /** The verdict of `trimaran why`. It is healthy only if nothing is `unchecked`. */
+  readonly health: {
+    readonly status: 'healthy' | 'unhealthy' | 'unknown'
+    /** The first health rule that applies, or `well`. */
+    readonly rule: string
+    readonly sentence: string
+    readonly why: string | null
+    readonly unchecked: readonly string[]
+  }
+  readonly controller: NodeId | null
+  readonly nodes: readonly NodeReport[]
+  /** These are the partitions as the node with the newest metadata knows them. */
+  readonly partitions: readonly PartitionReport[]
+  /** These transactions have begun and are not over, as the running coordinators know them. */
+  readonly transactions: readonly TransactionReport[]
+  readonly cuts: readonly Cut[]
+  /** Requests that `failNext` will still fail. */
+  readonly failing: readonly FailingReport[]
+  /** The latest operations that ACLs have denied and logins that have failed, since the start or the last `reset`. */
+  readonly refusals: readonly Refusal[]
+  /** The last 100 events of the journal since the start or the last `reset`. */
+  readonly events: readonly ClusterEvent[]
+  /** The wall clock is this far ahead of the machine's. A negative value means that it is behind. */
+  readonly clockAheadMs: number
+  toString(): string
+}
+
+/** One node in `explain()`: its state, its address and what it says of itself. */
+export interface NodeReport {
+  readonly nodeId: NodeId
+  readonly state: MemberState
+  readonly address: string
+  /** This many connections of clients are open. */
+  readonly clients: number
+  /** This is null while the node is down. A paused node shows the state in which it was paused. */
+  readonly status: NodeStatus | null
+}
+
+/** One partition in `explain()`: its leader, its epoch, and how far each replica is. */
+export interface PartitionReport {
+  readonly topic: string
+  readonly partition: number
+  readonly leader: NodeId
+  readonly leaderEpoch: number
+  readonly replicas: readonly NodeId[]
+  readonly isr: readonly NodeId[]
+  /** The leader's high watermark; null while no leader runs. */
+  readonly highWatermark: Offset | null
+  /** Consumers with read_committed get only the records below this offset; null while no leader runs. */
+  readonly lastStableOffset: Offset | null
+  /** The first of these holds the last stable offset back. */
+  readonly openTransactions: readonly OpenTransactionReport[]
+  /** The log end offset of every replica that runs. */
+  readonly logEndOffsets: readonly { readonly nodeId: NodeId; readonly logEndOffset: Offset }[]
+  /** Nodes that believe they lead this partition. There may be several during a network partition. */
+  readonly leading: readonly NodeId[]
+  /** Why the partition has no leader, and what can be done; null if it has one. */
+  readonly leaderless: LeaderlessReport | null
+}
+
+/** Requests that `failNext` will still fail, in `explain()`. */
+export interface FailingReport {
+  readonly api: string
+  /** Kafka's name of the error, and what else happens to the request. */
+  readonly error: string
+  readonly left: number
+  readonly nodeId: NodeId | null
+  readonly topic: string | null
+}
+
+const eventsMax = 100
+/** A failing test's message has room for so many causes with their effects. */
+const incidentsMax = 6
+
+export function explain(sources: {
+  readonly clusterId: string
+  readonly controller: NodeId | null
+  readonly members: Members
+  readonly cuts: readonly Cut[]
+  readonly requests: RequestFaults
+  readonly refusals: readonly Refusal[]
+  readonly events: readonly ClusterEvent[]
+  readonly clockAheadMs: number
+}): ClusterReport {
+  const { clusterId, controller, members, cuts, requests, refusals, clockAheadMs } = sources
+  const nodes = members.all.map(({ nodeId, state, address, connectionCount, node }) => ({
+    nodeId,
+    state,
+    address,
+    clients: connectionCount,
+    status: node?.status() ?? null,
+  }))
+  const transactions = transactionsOf(members)
+  const nowMs = Date.now() + clockAheadMs
+  const paused = nodes.filter(({ state }) => state === 'paused').map(({ nodeId }) => nodeId)
+  const story = new Story(sources.events, { paused, nowMs })
+  const observed = nodes.map(({ nodeId: id, status }) => ({
+    id,
+    status: paused.includes(id) ? null : status,
+    hasJournal: true,
+  }))
+  const report = {
+    clusterId,
+    health: healthOf(snapshotOfStatuses(observed, nowMs), story),
+    controller,
+    nodes,
+    partitions: partitionsOf(nodes, controller !== null, each =>
+      openTransactionsIn(members, each, transactions),
+    ),
+    transactions,
+    cuts,
+    failing: requests.rules.map(rule => ({
+      api: rule.failing.api.name,
+      error: effectOf(rule),
+      left: rule.left,
+      nodeId: rule.nodeId ?? null,
+      topic: rule.topic ?? null,
+    })),
+    refusals,
+    events: sources.events.slice(-eventsMax),
+    clockAheadMs,
+  }
+  const groups = table(groupColumns, groupRows(members))
+  const groupsText = groups.length === 0 ? '' : `\n\n${groups.join('\n')}`
+  const toString = (): string => textOf(report) + groupsText + storyText(story)
+  return { ...report, toString }
+}
+
+function storyText(story: Story): string {
+  const text = incidentsText(story, { incidentsMax })
+  return text === '' ? '' : `\n\nWhat happened last (UTC):\n${text}`
+}
+
+const healthLines = ({ status, sentence, why }: ClusterReport['health']): string[] =>
+  status === 'healthy'
+    ? []
+    : [`${status.toUpperCase()}: ${sentence}${why === null ? '' : ` ${why}`}`]
+
+const bootstrapServersOf = (nodes: readonly NodeReport[]): string =>
+  nodes.map(({ address }) => address).join(',')
+
+function partitionsOf(
+  nodes: readonly NodeReport[],
+  hasController: boolean,
+  openIn: (partition: PartitionStatus) => OpenTransactionReport[],
+): PartitionReport[] {
+  const told = nodes.flatMap(({ nodeId, status }) => (status === null ? [] : [{ nodeId, status }]))
+  const [newest] = told.toSorted((a, b) => b.status.metadataOffset - a.status.metadataOffset)
+  if (newest === undefined) return []
+  const locals = new Map<
+    string,
+    { nodeId: NodeId; local: NonNullable<PartitionStatus['local']> }[]
+  >()
+  for (const { nodeId, status } of told) {
+    for (const { topicId, partition, local } of status.partitions) {
+      if (local === null) continue
+      const key = `${topicId}/${partition}`
+      locals.set(key, [...(locals.get(key) ?? []), { nodeId, local }])
+    }
+  }
+  const { partitions, brokers } = newest.status
+  const bootstrapServers = bootstrapServersOf(nodes)
+  return partitions.map(each => {
+    const { topic, topicId, partition, leader, leaderEpoch, replicas, isr } = each
+    const here = locals.get(`${topicId}/${partition}`) ?? []
+    const led = here.find(({ nodeId }) => nodeId === leader)
+    const copies = here.map(({ nodeId, local }) => ({ nodeId, ...local }))
+    return {
+      topic,
+      partition,
+      leader,
+      leaderEpoch,
+      replicas,
+      isr,
+      highWatermark: led?.local.highWatermark ?? null,
+      lastStableOffset: led?.local.lastStableOffset ?? null,
+      openTransactions: openIn(each),
+      logEndOffsets: copies.map(({ nodeId, logEndOffset }) => ({ nodeId, logEndOffset })),
+      leading: copies.filter(({ role }) => role === 'leader').map(({ nodeId }) => nodeId),
+      leaderless: explainStatus({
+        partition: each,
+        brokers,
+        hasController,
+        copies,
+        bootstrapServers,
+      }),
+    }
+  })
+}
+
+// The functions below write the report as text.
+
+function textOf(report: Omit<ClusterReport, 'toString'>): string {
+  const { clusterId, controller, nodes, partitions, cuts, failing, clockAheadMs } = report
+  const quorum = nodes.find(({ nodeId }) => nodeId === controller)?.status?.quorum
+  const led =
+    quorum === undefined
+      ? 'no active controller'
+      : `controller ${controller}, epoch ${quorum.epoch}, metadata committed up to ${quorum.highWatermark}`
+  const states = new Map(nodes.map(({ nodeId, state }) => [nodeId, state]))
+  const leaderless = leaderlessLines(
+    partitions.flatMap(one => one.leaderless ?? []),
+    bootstrapServersOf(nodes),
+  )
+  return [
+    ...report.refusals.map(refusalText),
+    ...(report.refusals.length === 0 ? [] : ['']),
+    `Cluster ${clusterId}: ${led}.`,
+    ...healthLines(report.health),
+    ...warningLines(
+      nodes.map(({ nodeId, status }) => ({ id: nodeId, warnings: status?.warnings ?? [] })),
+    ),
+    ...strayLines(nodes),
+    '',
+    ...table(
+      ['NODE', 'STATE', 'QUORUM', 'EPOCH', 'BROKER', 'METADATA', 'CLIENTS', 'ADDRESS'],
+      nodes.map(nodeRow),
+    ),
+    ...(partitions.length === 0 ? [] : ['']),
+    ...table(
+      ['TOPIC', 'PARTITION', 'LEADER', 'EPOCH', 'REPLICAS', 'ISR', 'HW', 'ENDS', ''],
+      partitions.map(one => partitionRow(one, states)),
+    ),
+    ...(leaderless.length === 0 ? [] : ['', ...leaderless]),
+    ...transactionLines(report.transactions, partitions),
+    ...(cuts.length + failing.length === 0 && clockAheadMs === 0 ? [] : ['']),
+    ...(cuts.length === 0
+      ? []
+      : [`Cut: ${cuts.map(({ from, to }) => `${from} → ${to}`).join(', ')}.`]),
+    ...failing.map(failingText),
+    ...(clockAheadMs === 0
+      ? []
+      : [`The clock is ${Math.abs(clockAheadMs)} ms ${clockAheadMs > 0 ? 'ahead' : 'behind'}.`]),
+  ].join('\n')
+}
+
+function strayLines(reports: readonly NodeReport[]): string[] {
+  const nodes = reports.map(({ nodeId, status }) => ({ id: nodeId, strays: status?.strays ?? [] }))
+  // No command reaches a disk in memory.
+  const directories = nodes.flatMap(node => directoryOfLosses(node) ?? []).filter(isAbsolute)
+  const command = `trimaran strays restore ${directories.join(' ')} -b ${bootstrapServersOf(reports)}`
+  return [
+    ...lossLines(nodes),
+    ...(directories.length === 0 ? [] : [`  To take them back: ${command}`]),
+    ...otherStrayLines(nodes),
+  ]
+}
+
+function nodeRow({ nodeId, state, address, clients, status }: NodeReport): string[] {
+  if (status === null) return [String(nodeId), state, '-', '-', '-', '-', '-', address]
+  const { quorum, broker, metadataOffset } = status
+  const isFenced = broker?.fenced === true
+  return [
+    String(nodeId),
+    state,
+    quorum.role,
+    String(quorum.epoch),
+    broker === null ? '-' : `${broker.state}${isFenced ? ', fenced' : ''}`,
+    String(metadataOffset),
+    String(clients),
+    address,
+  ]
+}
+
+function partitionRow(one: PartitionReport, states: ReadonlyMap<NodeId, MemberState>): string[] {
+  const ends = one.logEndOffsets.map(({ nodeId, logEndOffset }) => `${nodeId}:${logEndOffset}`)
+  return [
+    one.topic,
+    String(one.partition),
+    one.leader < 0 ? 'none' : String(one.leader),
+    String(one.leaderEpoch),
+    one.replicas.join(','),
+    one.isr.join(','),
+    one.highWatermark === null ? '-' : String(one.highWatermark),
+    ends.join(' '),
+    remarks(one, states).join('; '),
+  ]
+}
+
+function remarks(
+  { leader, replicas, isr, leading }: PartitionReport,
+  states: ReadonlyMap<NodeId, MemberState>,
+): string[] {
+  const state = states.get(leader)
+  const pretenders = leading.filter(nodeId => nodeId !== leader)
+  return [
+    ...(leader < 0 ? ['no leader'] : []),
+    ...(state !== undefined && state !== 'running' ? [`its leader is ${state}`] : []),
+    ...(isr.length < replicas.length ? [`${replicas.length - isr.length} not in sync`] : []),
+    ...pretenders.map(nodeId => `node ${nodeId} still believes to lead it`),
+  ]
+}
+
+function transactionLines(
+  transactions: readonly TransactionReport[],
+  partitions: readonly PartitionReport[],
+): string[] {
+  const rows = transactions.map(each => [
+    each.transactionalId,
+    each.state,
+    ...[each.coordinator, each.producerId, each.producerEpoch].map(String),
+    `${each.timeoutMs} ms`,
+    each.partitions.map(({ topic, partition }) => `${topic}-${partition}`).join(', '),
+  ])
+  const lines = [
+    ...table(
+      ['TRANSACTION', 'STATE', 'COORDINATOR', 'PRODUCER', 'EPOCH', 'TIMEOUT', 'PARTITIONS'],
+      rows,
+    ),
+    ...partitions.filter(one => one.lastStableOffset !== one.highWatermark).map(heldBackText),
+  ]
+  return lines.length === 0 ? [] : ['', ...lines]
+}
+
+function heldBackText(one: PartitionReport): string {
+  const { topic, partition, lastStableOffset, highWatermark, openTransactions } = one
+  const holder = openTransactions.find(({ firstOffset }) => firstOffset <= (lastStableOffset ?? 0))
+  return `${topic}-${partition} is stable up to offset ${lastStableOffset} of ${highWatermark}: read_committed consumers wait for ${holderText(holder)}.`
+}
+
+function holderText(holder: OpenTransactionReport | undefined): string {
+  if (holder === undefined) return 'a marker that is not replicated yet'
+  if (holder.transactionalId !== null) return `transaction ${printable(holder.transactionalId)}`
+  return `a transaction of producer ${holder.producerId} that no running coordinator knows`
+}
+
+function failingText({ api, error, left, nodeId, topic }: FailingReport): string {
+  const where = `${nodeId === null ? '' : ` to node ${nodeId}`}${topic === null ? '' : ` of topic ${topic}`}`
+  return `The next ${left === 1 ? `${api} request` : `${left} ${api} requests`}${where}: ${error}.`
+}
+
+const table = (head: readonly string[], rows: readonly (readonly string[])[]): string[] =>
+  rows.length === 0 ? [] : textTable(head, rows, { rightAligned: /^(-|none|\d+)$/ })

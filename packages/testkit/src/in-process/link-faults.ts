@@ -1,0 +1,209 @@
+import { type HostPort, type NodeId, totalLength } from '@trimaran/common'
+import type {
+  Direction,
+  Lane,
+  LinkQuality,
+  PeerAddress,
+  PeerLinks,
+  PeerReceiver,
+  Transfer,
+} from '@trimaran/transport/rpc/peer-links'
+import type { PauseGate } from './pause-gate.ts'
+
+/** Up to this many bytes of frames wait for a paused node, as in the kernels' buffers. Further frames are dropped. */
+const heldBytesMax = 64 * 1024 * 1024
+
+/** One direction between two nodes that delivers nothing. */
+export interface Cut {
+  readonly from: NodeId
+  readonly to: NodeId
+}
+
+const keyOf = (from: NodeId, to: NodeId): string => `${from}→${to}`
+
+/**
+ * The links between the nodes that are cut on command. The nodes notice only silence: a frame into a cut is taken and
+ * lost, no link breaks, and what happens at the other end stays unknown until the links are healed.
+ */
+export class LinkFaults {
+  readonly #cuts = new Map<string, Cut>()
+  readonly #ends = new Map<NodeId, FaultyLinks>()
+  /** Frames sent and not received yet. */
+  readonly #underWay = new Map<string, number>()
+
+  wrap(nodeId: NodeId, links: PeerLinks, gate: PauseGate): PeerLinks {
+    const end = new FaultyLinks(nodeId, links, gate, this)
+    this.#ends.set(nodeId, end)
+    return end
+  }
+
+  get cuts(): readonly Cut[] {
+    return [...this.#cuts.values()]
+  }
+
+  get framesUnderWay(): number {
+    let count = 0
+    for (const frames of this.#underWay.values()) count += frames
+    return count
+  }
+
+  isCut(from: NodeId, to: NodeId): boolean {
+    return this.#cuts.has(keyOf(from, to))
+  }
+
+  cut(from: NodeId, to: NodeId): void {
+    if (from !== to) this.#cuts.set(keyOf(from, to), { from, to })
+  }
+
+  heal(): void {
+    const healed = this.cuts
+    this.#cuts.clear()
+    const pairs = new Map<string, Cut>()
+    for (const { from, to } of healed) {
+      pairs.set(keyOf(from, to), { from, to })
+      pairs.set(keyOf(to, from), { from: to, to: from })
+    }
+    for (const { from, to } of pairs.values()) this.#ends.get(to)?.healed(from)
+  }
+
+  /** A paused node answers again, so nodes that connected to it meanwhile learn that it is reachable. */
+  resumed(nodeId: NodeId): void {
+    for (const end of this.#ends.values()) end.tell(nodeId)
+  }
+
+  /** Frames on the way from or to a killed node are lost. */
+  killed(nodeId: NodeId): void {
+    this.#ends.delete(nodeId)
+    for (const other of this.#ends.keys()) this.lost(nodeId, other)
+  }
+
+  isPaused(nodeId: NodeId): boolean {
+    return this.#ends.get(nodeId)?.isPaused === true
+  }
+
+  sent(from: NodeId, to: NodeId): void {
+    const key = keyOf(from, to)
+    this.#underWay.set(key, (this.#underWay.get(key) ?? 0) + 1)
+  }
+
+  received(from: NodeId, to: NodeId): void {
+    const key = keyOf(from, to)
+    const left = (this.#underWay.get(key) ?? 0) - 1
+    if (left > 0) this.#underWay.set(key, left)
+    else this.#underWay.delete(key)
+  }
+
+  lost(one: NodeId, other: NodeId): void {
+    this.#underWay.delete(keyOf(one, other))
+    this.#underWay.delete(keyOf(other, one))
+  }
+}
+
+/** The links of one node, which can fail on command. Only startCluster uses them. */
+class FaultyLinks implements PeerLinks {
+  readonly #nodeId: NodeId
+  readonly #links: PeerLinks
+  readonly #gate: PauseGate
+  readonly #faults: LinkFaults
+  readonly #linked = new Set<NodeId>()
+  /** Holds the changes of peers that the node cannot have noticed yet. */
+  readonly #untold = new Map<NodeId, 'gone' | 'reachable'>()
+  #receiver: PeerReceiver | null = null
+  #heldBytes = 0
+
+  constructor(nodeId: NodeId, links: PeerLinks, gate: PauseGate, faults: LinkFaults) {
+    this.#nodeId = nodeId
+    this.#links = links
+    this.#gate = gate
+    this.#faults = faults
+  }
+
+  get isPaused(): boolean {
+    return this.#gate.isPaused
+  }
+
+  learn(peer: PeerAddress): void {
+    this.#links.learn(peer)
+  }
+
+  seek(servers: readonly HostPort[]): void {
+    this.#links.seek?.(servers)
+  }
+
+  addressOf(nodeId: NodeId): HostPort | null {
+    return this.#links.addressOf?.(nodeId) ?? null
+  }
+
+  transfer(peer: NodeId, lane: Lane, direction: Direction): Transfer | null {
+    return this.#links.transfer?.(peer, lane, direction) ?? null
+  }
+
+  qualityOf(peer: NodeId): LinkQuality | null {
+    return this.#links.qualityOf?.(peer) ?? null
+  }
+
+  send(to: NodeId, frame: readonly Uint8Array[], lane?: Lane): boolean {
+    // Work that was under way when the node was paused may still end. What it sends then waits.
+    if (this.#gate.isPaused) return this.#hold(totalLength(frame), () => this.send(to, frame, lane))
+    if (this.#faults.isCut(this.#nodeId, to)) return true
+    const isSent = this.#links.send(to, frame, lane)
+    if (isSent) this.#faults.sent(this.#nodeId, to)
+    return isSent
+  }
+
+  start(receiver: PeerReceiver): void {
+    this.#receiver = receiver
+    this.#links.start({
+      frame: (from, frame) => this.#received(from, frame),
+      gone: nodeId => {
+        this.#faults.lost(this.#nodeId, nodeId)
+        this.#linked.delete(nodeId)
+        this.#untold.set(nodeId, 'gone')
+        this.tell(nodeId)
+      },
+      reachable: nodeId => {
+        this.#faults.lost(this.#nodeId, nodeId)
+        this.#linked.add(nodeId)
+        this.#untold.set(nodeId, 'reachable')
+        this.tell(nodeId)
+      },
+    })
+  }
+
+  /** The peer can be heard again. `reachable` says that earlier requests without an answer are lost. */
+  healed(peer: NodeId): void {
+    if (!this.#untold.has(peer) && this.#linked.has(peer)) this.#untold.set(peer, 'reachable')
+    this.tell(peer)
+  }
+
+  /**
+   * Tells the node what happened to a peer, if it can know. A broken stream is noticed if the peer's frames arrive. A
+   * new connection also needs an answer, and so both directions.
+   */
+  tell(peer: NodeId): void {
+    const news = this.#untold.get(peer)
+    if (news === undefined || this.#faults.isCut(peer, this.#nodeId)) return
+    const isSilent = this.#faults.isCut(this.#nodeId, peer) || this.#faults.isPaused(peer)
+    if (news === 'reachable' && isSilent) return
+    this.#untold.delete(peer)
+    // A cut and a pause are silent, so a link breaks only when its node has ended.
+    this.#gate.run(() => this.#receiver?.[news](peer, true))
+  }
+
+  #received(from: NodeId, frame: Uint8Array): void {
+    this.#faults.received(from, this.#nodeId)
+    if (this.#faults.isCut(from, this.#nodeId)) return
+    if (this.#gate.isPaused) this.#hold(frame.length, () => this.#receiver?.frame(from, frame))
+    else this.#gate.run(() => this.#receiver?.frame(from, frame))
+  }
+
+  #hold(sizeBytes: number, action: () => void): boolean {
+    if (this.#heldBytes + sizeBytes > heldBytesMax) return false
+    this.#heldBytes += sizeBytes
+    this.#gate.run(() => {
+      this.#heldBytes -= sizeBytes
+      action()
+    })
+    return true
+  }
+}

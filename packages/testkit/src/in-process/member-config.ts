@@ -1,0 +1,79 @@
+import { join } from 'node:path'
+import type { LogEvent, NodeId } from '@trimaran/common'
+import { loadConfig, type ServerConfig } from '@trimaran/config/server-config'
+import { asText, type StartClusterOptions } from './options.ts'
+import type { ClusterSecurity } from './security.ts'
+
+export const loopbackHost = '127.0.0.1'
+
+export interface MemberPorts {
+  readonly client: number
+  readonly node: number
+}
+
+/** Returns where a node of a cluster on disk has its data. */
+export const dataDirectoryOf = (directory: string, nodeId: NodeId): string =>
+  join(directory, `node-${nodeId}`)
+
+export function memberConfig(
+  nodeId: NodeId,
+  options: StartClusterOptions & {
+    readonly nodes: number
+    readonly secured: ClusterSecurity | null
+  },
+  logEvent: LogEvent,
+  /** Addresses of other nodes, `host:port,…`, for a node that joins a running cluster. */
+  joins: string | null = null,
+): ServerConfig {
+  const { directory, config, ports, inMemory = true, secured } = options
+  const given = asText(config)
+  const superUsers = [secured?.settings['super.users'] ?? [], given['super.users'] ?? []].flat()
+  const replicas = String(Math.min(3, options.nodes))
+  const loaded = loadConfig({
+    overrides: {
+      'offsets.topic.replication.factor': replicas,
+      'transaction.state.log.replication.factor': replicas,
+      'transaction.state.log.min.isr': options.nodes >= 3 ? '2' : '1',
+      'share.coordinator.state.topic.min.isr': options.nodes >= 3 ? '2' : '1',
+      'default.replication.factor': replicas,
+      'group.initial.rebalance.delay.ms': '0',
+      // Members of the newer groups learn of a change by their next heartbeat, which Kafka has them send every 5 s.
+      'group.consumer.heartbeat.interval.ms': '200',
+      'group.consumer.assignment.interval.ms': '100',
+      'group.share.heartbeat.interval.ms': '200',
+      'group.share.assignment.interval.ms': '100',
+      // Kafka's default of 50 is for clusters with thousands of groups. The first consumer waits until all are created.
+      'offsets.topic.num.partitions': '3',
+      'transaction.state.log.num.partitions': '3',
+      'share.coordinator.state.topic.num.partitions': '3',
+      // Here a node is silent only on command, and tests count on the time that Kafka's time-outs leave them.
+      'silence.detection.enable': 'false',
+      ...secured?.settings,
+      ...given,
+      // The cluster's own client stays a super user.
+      ...(superUsers.length > 1 && { 'super.users': superUsers.join(';') }),
+      ...(options.console === true && {
+        'http.listener': `${loopbackHost}:0`,
+        'console.enable': 'true',
+      }),
+      'node.id': String(nodeId),
+      'process.roles': 'broker,controller',
+      listeners: `${secured?.protocol ?? 'PLAINTEXT'}://${loopbackHost}:${ports?.[nodeId - 1] ?? 0},CONTROLLER://${loopbackHost}:0`,
+      'controller.listener.names': 'CONTROLLER',
+      ...(joins !== null && { 'controller.quorum.bootstrap.servers': joins }),
+      ...(inMemory ? {} : { 'log.dirs': dataDirectoryOf(directory ?? '', nodeId) }),
+    },
+  })
+  for (const { level, phrase, fields } of loaded.notices) logEvent(level, phrase, fields)
+  // The voters are not in the settings, since their ports are known only when all nodes listen.
+  return { ...loaded, links: { ...loaded.links, peers: options.nodes > 1 ? 'some' : 'unknown' } }
+}
+
+/** Returns the configuration for a restart, with the ports that the node got at its first start. */
+export const onPorts = (config: ServerConfig, ports: MemberPorts): ServerConfig => ({
+  ...config,
+  listeners: config.listeners.map(listener => ({ ...listener, port: ports.client })),
+  advertised: config.advertised.map(listener => ({ ...listener, port: ports.client })),
+  nodeListener: { ...config.nodeListener, port: ports.node },
+  nodeAdvertised: { ...config.nodeAdvertised, port: ports.node },
+})

@@ -1,0 +1,56 @@
+import { must, type LogEvent } from '@trimaran/common'
+import { linkOf, newSecret } from '@trimaran/security/link-codes'
+import { consoleConfigOf } from '@trimaran/config/console-config'
+import type { ServerConfig } from '@trimaran/config/server-config'
+import { ConsoleDoor } from '@trimaran/server/console/door'
+import type { HttpServer } from '@trimaran/server/http/http-server'
+import type { NodeHost } from '@trimaran/server/node-host'
+import { loopbackHost } from './member-config.ts'
+
+/** The HTTP port of one node, with its console. The port and the key outlive the node's restarts. */
+export class MemberConsole {
+  readonly #key = newSecret()
+  #hasKey = false
+  #port = 0
+  #server: HttpServer | null = null
+  #door: ConsoleDoor | null = null
+
+  get url(): string {
+    return `http://${loopbackHost}:${this.#port}`
+  }
+
+  get link(): string {
+    return linkOf(this.url, this.#hasKey ? this.#key : null)
+  }
+
+  async open(config: ServerConfig, host: NodeHost, logEvent: LogEvent): Promise<void> {
+    const [{ serveHttp }, { httpAccessOf }] = await Promise.all([
+      import('@trimaran/server/http/http-server'),
+      import('@trimaran/server/http/http-access'),
+    ])
+    const own = must(consoleConfigOf(config), 'a member with a console has its settings')
+    this.#hasKey = own.hasKey
+    const key = own.hasKey ? this.#key : null
+    this.#door = new ConsoleDoor({ config, own, host, key, startedBy: 'unknown', logEvent })
+    const address = { host: loopbackHost, port: this.#port }
+    const access = await httpAccessOf(config, logEvent)
+    this.#server = await serveHttp(
+      address,
+      () => host.node,
+      null,
+      access,
+      () => this.#door,
+    )
+    this.#port = this.#server.port
+    host.warningSources.add(this.#server)
+    host.consolePort = this.#port
+  }
+
+  async close(): Promise<void> {
+    const door = this.#door
+    this.#server?.close()
+    this.#server = null
+    this.#door = null
+    await door?.close()
+  }
+}

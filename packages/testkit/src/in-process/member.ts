@@ -1,0 +1,249 @@
+import { ClusterError, randomUuid } from '@trimaran/common'
+import type { Clock, ClusterEvent, LogEvent, NodeId, Random } from '@trimaran/common'
+import type { ServerConfig } from '@trimaran/config/server-config'
+import type { VoterAddress } from '@trimaran/config/listeners'
+import type { ClusterNode } from '@trimaran/server/node'
+import { NodeHost, type NodeStorage } from '@trimaran/server/node-host'
+import { MemoryStorage, openDiskStorage } from '@trimaran/server/node-storage'
+import { systemClock } from '@trimaran/runtime/clock'
+import type { LinkFaults } from './link-faults.ts'
+import { loopbackHost, type MemberPorts, onPorts } from './member-config.ts'
+import { MemberConsole } from './member-console.ts'
+import { PauseGate } from './pause-gate.ts'
+import type { RequestFaults } from './request-faults.ts'
+
+export type MemberState = 'running' | 'paused' | 'stopped' | 'killed'
+
+export interface MemberContext {
+  readonly clusterId: string
+  readonly hasConsole: boolean
+  readonly clock: Clock
+  readonly random: Random
+  readonly logEvent: LogEvent
+  readonly onEvent: (event: ClusterEvent) => void
+  readonly links: LinkFaults
+  readonly requests: RequestFaults
+  /** The node has halted itself. */
+  failed(nodeId: NodeId, error: unknown): void
+}
+
+/** One node of the cluster. Its ports and the data on its disk outlive its restarts. */
+export class Member {
+  readonly nodeId: NodeId
+  readonly console: MemberConsole | null
+  readonly #config: ServerConfig
+  readonly #context: MemberContext
+  readonly #memory: MemoryStorage | null
+  #ports: MemberPorts = { client: 0, node: 0 }
+  #gate = new PauseGate()
+  #host: NodeHost | null = null
+  #state: MemberState = 'stopped'
+  /** A host that is shutting down, and that `kill` can still interrupt. */
+  #draining: { readonly host: NodeHost; readonly interrupt: () => void } | null = null
+  /** Resolves when every earlier open, shutdown and kill has finished with the ports and the disk. */
+  #idle: Promise<unknown> = Promise.resolve()
+  #restarting: Promise<void> | null = null
+  #stopCount = 0
+  readonly #onDown = new Set<() => void>()
+
+  constructor(nodeId: NodeId, config: ServerConfig, inMemory: boolean, context: MemberContext) {
+    this.nodeId = nodeId
+    this.console = context.hasConsole ? new MemberConsole() : null
+    this.#config = config
+    this.#context = context
+    const { clusterId, random } = context
+    const identity = { clusterId, nodeId, directoryId: randomUuid(random) }
+    this.#memory = inMemory ? new MemoryStorage(identity) : null
+  }
+
+  get state(): MemberState {
+    return this.#host !== null && this.#gate.isPaused ? 'paused' : this.#state
+  }
+
+  /** Kafka's broker keys, as the node was started with them. */
+  get properties(): ReadonlyMap<string, string> {
+    return this.#config.properties
+  }
+
+  get ports(): MemberPorts {
+    return this.#ports
+  }
+
+  get address(): string {
+    return `${loopbackHost}:${this.#ports.client}`
+  }
+
+  get connectionCount(): number {
+    return this.#host?.listener.connectionCount ?? 0
+  }
+
+  /** Unfinished writes to the quorum's log; 0 for a dead node, because nothing waits for its last writes. */
+  get writesUnderWay(): number {
+    return this.#host === null ? 0 : this.#gate.writesUnderWay
+  }
+
+  /** Returns null while the node is down. A paused node is not down. */
+  get node(): ClusterNode | null {
+    return this.#host?.node ?? null
+  }
+
+  /** Settles like `work`, or with the result of `onDown` if the node stops first and abandons it. */
+  async unlessDown<T>(work: Promise<T>, onDown: () => T = this.#throwStopped): Promise<T> {
+    const { promise: down, resolve } = Promise.withResolvers<void>()
+    this.#onDown.add(resolve)
+    try {
+      return await Promise.race([work, down.then(onDown)])
+    } finally {
+      this.#onDown.delete(resolve)
+    }
+  }
+
+  readonly #throwStopped = (): never => {
+    throw new ClusterError(
+      'STOPPING',
+      `node ${this.nodeId} was stopped while this call waited for it`,
+    )
+  }
+
+  /** Concurrent calls share one restart. A later `kill` or `shutdown` makes it reject. */
+  restart(voters: () => readonly VoterAddress[]): Promise<void> {
+    if (this.#restarting !== null) return this.#restarting
+    const restarting = Promise.all([this.shutdown(), this.open()])
+      .then(() => this.start(voters()))
+      .finally(() => {
+        if (this.#restarting === restarting) this.#restarting = null
+      })
+    return (this.#restarting = restarting)
+  }
+
+  /** Opens the ports and the disk, unless they are open. */
+  open(): Promise<void> {
+    const stopCount = this.#stopCount
+    const opening = this.#idle.then(async () => {
+      if (this.#stopCount !== stopCount) this.#throwStopped()
+      if (this.#host === null) await this.#open(stopCount)
+    })
+    return this.#track(opening)
+  }
+
+  /** Resolves when this transition and all earlier ones have finished. */
+  async #track(transition: Promise<unknown>): Promise<void> {
+    await (this.#idle = Promise.allSettled([this.#idle, transition]).then(() => {}))
+    await transition
+  }
+
+  async #open(stopCount: number): Promise<void> {
+    const { clusterId, clock, random, logEvent, links, requests } = this.#context
+    const { nodeId } = this
+    const gate = new PauseGate()
+    this.#gate = gate
+    const host = await NodeHost.open({
+      config: this.#ports.node === 0 ? this.#config : onPorts(this.#config, this.#ports),
+      clusterId,
+      // Links wait for the kernel, so their timeouts use the machine's time.
+      clock: systemClock,
+      random,
+      logEvent: (level, phrase, fields) => logEvent(level, phrase, { nodeId, ...fields }),
+      openStorage: async () => {
+        const storage = await this.#openStorage()
+        storage.journal.subscribe(this.#context.onEvent)
+        return { ...storage, store: gate.store(storage.store) }
+      },
+      onFatal: error => this.#context.failed(nodeId, error),
+      faults: {
+        clock: gate.clock(clock),
+        links: real => links.wrap(nodeId, real, gate),
+        handle: (connection, frame, node) =>
+          requests.handle({ nodeId, gate, connection, frame, node, image: () => this.node?.image }),
+      },
+    })
+    this.#ports = { client: host.boundPorts.clients[0] ?? 0, node: host.boundPorts.nodes }
+    try {
+      await this.console?.open(this.#config, host, (level, phrase, fields) =>
+        logEvent(level, phrase, { nodeId, ...fields }),
+      )
+      if (this.#stopCount !== stopCount) this.#throwStopped()
+      this.#host = host
+    } catch (error) {
+      await this.#kill(host)
+      throw error
+    }
+  }
+
+  start(voters: readonly VoterAddress[]): void {
+    const host = this.#host ?? this.#throwStopped()
+    if (host.node === null) host.start(voters)
+    this.#state = 'running'
+  }
+
+  kill(): Promise<void> {
+    const host = this.#takeHost() ?? this.#draining?.host
+    this.#draining?.interrupt()
+    this.#draining = null
+    if (host === undefined) return this.#track(Promise.resolve())
+    this.#state = 'killed'
+    return this.#track(this.#kill(host))
+  }
+
+  async #kill(host: NodeHost): Promise<void> {
+    this.#gate.discard()
+    this.#context.links.killed(this.nodeId)
+    await Promise.all([host.kill(), this.console?.close()])
+  }
+
+  async shutdown(options: { readonly handOver?: boolean } = {}): Promise<void> {
+    if (this.#gate.isPaused) {
+      const text = `node ${this.nodeId} is paused and cannot stop in order: resume it first, or kill it`
+      throw new ClusterError('STOPPING', text)
+    }
+    const host = this.#takeHost()
+    this.#state = 'stopped'
+    await this.#track(
+      Promise.all(host === null ? [] : [this.#drain(host, options), this.console?.close()]),
+    )
+  }
+
+  async #drain(host: NodeHost, options: { readonly handOver?: boolean }): Promise<void> {
+    const { promise: interrupted, resolve: interrupt } = Promise.withResolvers<void>()
+    this.#draining = { host, interrupt }
+    await Promise.race([host.node?.shutdown(options), interrupted])
+    if (this.#draining === null) return
+    this.#draining = null
+    await host.shutdown(options)
+    // Until here the node needed its links, to hand over its leaderships.
+    this.#context.links.killed(this.nodeId)
+  }
+
+  pause(): void {
+    if (this.#host !== null) this.#gate.pause()
+  }
+
+  resume(): void {
+    if (this.#host === null || !this.#gate.isPaused) return
+    this.#gate.resume()
+    this.#context.links.resumed(this.nodeId)
+  }
+
+  /** Marks the node as down, which cancels a start in progress. */
+  #takeHost(): NodeHost | null {
+    const host = this.#host
+    this.#host = null
+    this.#restarting = null
+    this.#stopCount++
+    for (const notify of this.#onDown) notify()
+    return host
+  }
+
+  #openStorage(): Promise<NodeStorage> {
+    if (this.#memory !== null) return Promise.resolve(this.#memory.open())
+    return openDiskStorage({
+      logEvent: this.#context.logEvent,
+      dataDirectory: this.#config.dataDirectory,
+      metadataDirectory: this.#config.metadataDirectory,
+      clusterId: this.#context.clusterId,
+      nodeId: this.nodeId,
+      random: this.#context.random,
+      onFailure: error => this.#context.failed(this.nodeId, error),
+    })
+  }
+}

@@ -1,0 +1,133 @@
+import { aclOperations } from '@trimaran/protocol'
+import {
+  type AclOptions,
+  administrator,
+  namedResources,
+  type QuotaOptions,
+  type UserOptions,
+} from '@trimaran/local-cluster/secure/users'
+import { shown } from '../warnings.ts'
+import { is, isObject, may, type Rule, type Rules, unknownName, whole } from './arguments.ts'
+import type { SecurityOptions } from './options.ts'
+
+/**
+ * An unknown name refuses the call: a test that misspells `acls` would pass with rights that it did not mean to give.
+ * A value of the wrong shape is not shown, since it may hold a password.
+ */
+const fields =
+  <T>(rules: Rules<T>, otherNames: Readonly<Record<string, keyof T & string>> = {}): Rule =>
+  (value, name) => {
+    const names = Object.keys(rules)
+    if (!isObject(value)) return [`${name} is no object of ${names.join(', ')}`]
+    return [
+      ...Object.keys(value)
+        .filter(key => !names.includes(key))
+        .map(key => `${name}: ${unknownName(key, names, otherNames[key])}`),
+      ...Object.entries<Rule>(rules).flatMap(([key, rule]) =>
+        may(rule)(value[key], `${name}.${key}`),
+      ),
+    ]
+  }
+
+const oneOf =
+  (choices: readonly string[]): Rule =>
+  (value, name) =>
+    choices.includes(value as string)
+      ? []
+      : [`${name}: ${shown(value)} is none of ${choices.join(', ')}`]
+
+const oneOrMore =
+  (rule: Rule): Rule =>
+  (value, name) =>
+    [value].flat().flatMap(each => rule(each, name))
+
+const notOperations = ['any', 'createTokens', 'describeTokens', 'twoPhaseCommit']
+const operations = oneOrMore(
+  oneOf(Object.keys(aclOperations).filter(name => !notOperations.includes(name))),
+)
+const names = oneOrMore(is('name', value => typeof value === 'string' && value !== ''))
+
+const aclFields = fields<AclOptions>(
+  {
+    allow: operations,
+    deny: operations,
+    topic: names,
+    group: names,
+    transactionalId: names,
+    cluster: is('true or false', value => typeof value === 'boolean'),
+  },
+  { operation: 'allow', operations: 'allow' },
+)
+
+const acl: Rule = (value, name) => {
+  const problems = aclFields(value, name)
+  if (problems.length > 0) return problems
+  const options = value as AclOptions
+  const has = (key: keyof AclOptions): boolean => [options[key] || []].flat().length > 0
+  if (!has('allow') && !has('deny')) return [`${name} needs allow or deny`]
+  return has('cluster') || namedResources.some(has)
+    ? []
+    : [`${name} needs ${namedResources.join(', ')} or cluster`]
+}
+
+const rate = is('number above 0', value => Number.isFinite(value) && Number(value) > 0)
+
+const user = fields<UserOptions>(
+  {
+    password: (value, name) =>
+      typeof value === 'string' && value !== '' && !value.includes('\0')
+        ? []
+        : [`${name} must be a text that is not empty and has no NUL`],
+    acls: (value, name) =>
+      Array.isArray(value)
+        ? value.flatMap((each, at) => acl(each, `${name}[${at}]`))
+        : [`${name} is no list, as in [{ allow: 'write', topic: 'orders' }]`],
+    quotas: fields<QuotaOptions>({
+      producer_byte_rate: whole('number of bytes above 0', 1),
+      consumer_byte_rate: whole('number of bytes above 0', 1),
+      request_percentage: rate,
+      controller_mutation_rate: rate,
+    }),
+  },
+  { allow: 'acls', deny: 'acls' },
+)
+
+const securityFields = fields<SecurityOptions>(
+  {
+    protocol: oneOf(['SASL_SSL', 'SASL_PLAINTEXT', 'SSL']),
+    mechanism: oneOf(['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN', 'OAUTHBEARER']),
+    users: (value, name) =>
+      isObject(value)
+        ? Object.entries(value).flatMap(([key, own]) => user(own, `${name}.${key}`))
+        : [`${name} is no object of users, as in { alice: {}, bob: { password: '…' } }`],
+  },
+  { sasl: 'mechanism', ssl: 'protocol', tls: 'protocol', acls: 'users', quotas: 'users' },
+)
+
+export const security: Rule = (value, name) => {
+  if (typeof value === 'boolean') return []
+  const problems = securityFields(value, name)
+  return problems.length > 0 ? problems : withoutEffect(value as SecurityOptions, name)
+}
+
+/** Returns the options that are well formed, and cannot do what they say. */
+function withoutEffect(
+  { protocol, mechanism, users = {} }: SecurityOptions,
+  name: string,
+): string[] {
+  const problems: string[] = []
+  const isByCertificate = protocol === 'SSL'
+  if (isByCertificate && mechanism !== undefined)
+    problems.push(`${name}.mechanism: with SSL users log in by certificate; use SASL_SSL`)
+  if (users[administrator]?.acls !== undefined)
+    problems.push(`${name}.users.${administrator}.acls: no ACL binds the super user`)
+  // A distinguished name escapes these characters, so the principal would have another name than the user.
+  const unfit = isByCertificate ? /^[ #]| $|[\p{Cc},+"\\<>;=]/u : /\p{Cc}/u
+  for (const [key, { password }] of Object.entries(users)) {
+    if (key === '' || key === '*' || unfit.test(key))
+      problems.push(`${name}.users: ${shown(key)} cannot be the name of a user here`)
+    if (password !== undefined && (isByCertificate || mechanism === 'OAUTHBEARER'))
+      problems.push(`${name}.users.${key}.password: ${mechanism ?? protocol} has no passwords`)
+  }
+  return problems
+}

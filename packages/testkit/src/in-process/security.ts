@@ -1,0 +1,170 @@
+import { pbkdf2, randomBytes } from 'node:crypto'
+import { promisify } from 'node:util'
+import { usesTls } from '@trimaran/common'
+import { scramAlgorithms, scramKeysOf, type ScramMechanism } from '@trimaran/protocol'
+import { scramIterationsMin } from '@trimaran/metadata'
+import {
+  type CertifiedKey,
+  createAuthority,
+  issueCertificate,
+} from '@trimaran/security/throw-away-certificates'
+import { hashingWith } from '@trimaran/runtime/hashing'
+import { systemRandom } from '@trimaran/runtime/random'
+import { jaasConfig, type Login, type Mechanism } from '@trimaran/local-cluster/secure/credentials'
+import {
+  loopbackHosts,
+  nodeSubject,
+  securedSettings,
+  usualLogin,
+} from '@trimaran/local-cluster/secure/node-settings'
+import {
+  aclsOf,
+  administrator,
+  defaultUsers,
+  randomPassword,
+  type UserOptions,
+} from '@trimaran/local-cluster/secure/users'
+import { shown } from '../warnings.ts'
+import type { Grants, UserCredential } from './access.ts'
+import { bad, isObject } from './arguments.ts'
+import type { SecurityOptions } from './options.ts'
+
+/** A user by its name, or a name with a password that the cluster need not know. */
+export type User = string | { readonly username: string; readonly password: string }
+
+/** Clients set a timer for the end of their session, and Node's timers overflow at 24.8 days. */
+const tokenSeconds = 20 * 24 * 3600
+
+/** The certificates, users and passwords of one secured cluster. They are in memory only. */
+export class ClusterSecurity {
+  readonly protocol: NonNullable<SecurityOptions['protocol']>
+  /** The broker keys that secure each node. */
+  readonly settings: Readonly<Record<string, string>>
+  readonly #mechanism: Mechanism | null
+  readonly #authority: CertifiedKey | null
+  readonly #users: ReadonlyMap<string, UserOptions & { readonly password: string }>
+  readonly #certificates = new Map<string, CertifiedKey>()
+
+  constructor(options: SecurityOptions) {
+    const {
+      protocol = usualLogin.protocol,
+      mechanism = usualLogin.mechanism,
+      users = defaultUsers,
+    } = options
+    this.protocol = protocol
+    this.#mechanism = protocol === 'SSL' ? null : mechanism
+    this.#authority = usesTls(protocol) ? createAuthority() : null
+    this.#users = new Map(
+      Object.entries<UserOptions>({ [administrator]: {}, ...users }).map(([name, user]) => [
+        name,
+        { ...user, password: user.password ?? randomPassword() },
+      ]),
+    )
+    this.settings = {
+      ...securedSettings(protocol),
+      // No client can tell, and the handshakes of six links take longer than the whole start of a plain cluster.
+      'node.link.security': 'none',
+      ...this.#tlsSettings(),
+      ...this.#saslSettings(),
+    }
+  }
+
+  get userNames(): string[] {
+    return [...this.#users.keys()]
+  }
+
+  async grants(): Promise<Grants> {
+    const users = [...this.#users]
+    const mechanism = this.#mechanism
+    const isScram = mechanism === 'SCRAM-SHA-256' || mechanism === 'SCRAM-SHA-512'
+    return {
+      acls: users.flatMap(([name, user]) => aclsOf(name, user)),
+      credentials: isScram
+        ? await Promise.all(users.map(([name, user]) => scramOf(mechanism, name, user.password)))
+        : [],
+      quotas: users.flatMap(([user, { quotas = {} }]) => {
+        const values = new Map(Object.entries(quotas).filter(([, value]) => value !== undefined))
+        return values.size === 0 ? [] : [{ entity: { user }, values }]
+      }),
+    }
+  }
+
+  /** A token's expiry counts from `nowMs`, the cluster's time. */
+  loginOf(user: User, nowMs: number): Login {
+    if (typeof user !== 'string') return this.#withPassword(user)
+    const password = this.#users.get(user)?.password
+    if (password === undefined)
+      throw bad('login', [
+        `there is no user ${shown(user)}; the users are ${this.userNames.join(', ')}`,
+      ])
+    const username = user
+    if (this.#mechanism === 'OAUTHBEARER')
+      return this.#withPassword({ username, password: unsignedToken(username, nowMs) })
+    if (this.#mechanism !== null || this.#authority === null)
+      return this.#withPassword({ username, password })
+    const own =
+      this.#certificates.get(username) ??
+      issueCertificate(this.#authority, { subject: username, usages: ['client'] })
+    this.#certificates.set(username, own)
+    return { protocol: this.protocol, username, ca: this.#authority.certificate, ...own }
+  }
+
+  #withPassword(user: unknown): Login {
+    const { username, password } = isObject(user) ? user : {}
+    if (typeof username !== 'string' || typeof password !== 'string')
+      throw bad('login', ['a user is a name, or { username, password }'])
+    if (this.#mechanism === null)
+      throw bad('login', ['SSL has no passwords; name a user, who logs in by certificate'])
+    const trust = this.#authority && { ca: this.#authority.certificate }
+    return { protocol: this.protocol, mechanism: this.#mechanism, username, password, ...trust }
+  }
+
+  #tlsSettings(): Record<string, string> {
+    if (this.#authority === null) return {}
+    const node = issueCertificate(this.#authority, { subject: nodeSubject, hosts: loopbackHosts })
+    return {
+      'ssl.keystore.key': node.key,
+      'ssl.keystore.certificate.chain': node.certificate,
+      'ssl.truststore.certificates': this.#authority.certificate,
+    }
+  }
+
+  #saslSettings(): Record<string, string> {
+    const mechanism = this.#mechanism
+    if (mechanism === null) {
+      return {
+        'ssl.client.auth': 'required',
+        'ssl.principal.mapping.rules': 'RULE:^CN=([^,]*)$/$1/,DEFAULT',
+      }
+    }
+    const passwords = [...this.#users].map(([name, { password }]) => [`user_${name}`, password])
+    const optionsByMechanism: Partial<Record<Mechanism, Record<string, string>>> = {
+      PLAIN: Object.fromEntries(passwords),
+      OAUTHBEARER: { unsecuredLoginStringClaim_sub: administrator },
+    }
+    const prefix = `listener.name.${this.protocol}.${mechanism}`.toLowerCase()
+    return {
+      'sasl.enabled.mechanisms': mechanism,
+      [`${prefix}.sasl.jaas.config`]: jaasConfig(mechanism, optionsByMechanism[mechanism]),
+    }
+  }
+}
+
+async function scramOf(
+  mechanism: ScramMechanism,
+  name: string,
+  password: string,
+): Promise<UserCredential> {
+  const [salt, iterations] = [randomBytes(24), scramIterationsMin]
+  const algorithm = scramAlgorithms[mechanism]
+  const keyBytes = algorithm === 'sha256' ? 32 : 64
+  const salted = await promisify(pbkdf2)(password, salt, iterations, keyBytes, algorithm)
+  const keys = scramKeysOf(hashingWith(systemRandom()), mechanism, salted)
+  return { name, mechanism, salt, iterations, ...keys }
+}
+
+function unsignedToken(sub: string, nowMs: number): string {
+  const claims = { sub, exp: Math.floor(nowMs / 1000) + tokenSeconds }
+  const parts = [{ alg: 'none' }, claims].map(part => Buffer.from(JSON.stringify(part)))
+  return `${parts.map(part => part.toString('base64url')).join('.')}.`
+}

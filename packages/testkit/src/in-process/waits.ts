@@ -1,0 +1,87 @@
+import { ClusterError, type NodeId } from '@trimaran/common'
+import { systemClock } from '@trimaran/runtime/clock'
+import { timersMove } from './fake-timers.ts'
+
+const defaultTimeoutMs = 30_000
+/** The cause of a failed attempt is usually over within a few round trips. */
+const retryMs = 5
+
+export const stoppedError = (): ClusterError =>
+  new ClusterError('STOPPING', 'the cluster was stopped while this call waited for it')
+
+/** Waits for the cluster. Each wait ends with its result, with a timeout, or when a node crashes or all stop. */
+export class Waits {
+  readonly #explain: () => string
+  readonly #waiting = new Set<(error: ClusterError) => void>()
+  /** The error of the last node that crashed, which is nearly always the reason why a wait fails. */
+  #crash: unknown
+  #isStopped = false
+
+  constructor(explain: () => string) {
+    this.#explain = explain
+  }
+
+  /**
+   * Rejects after the timeout with an error that begins with `what`, as in 'node 2 did not come back'. Rejects at once
+   * when a node crashes or when the test has frozen the time.
+   */
+  for<T>(done: Promise<T>, what: string, timeoutMs: number = defaultTimeoutMs): Promise<T> {
+    const { promise, resolve, reject } = Promise.withResolvers<T>()
+    const cancel = systemClock.wakeAt(systemClock.monotonicMs() + timeoutMs, () => {
+      reject(this.error('RPC_TIMEOUT', `${what} within ${timeoutMs} ms`))
+    })
+    if (this.#isStopped) reject(stoppedError())
+    timersMove().catch(reject)
+    this.#waiting.add(reject)
+    const end = (): void => {
+      cancel()
+      this.#waiting.delete(reject)
+    }
+    done.then(resolve, reject)
+    promise.then(end, end)
+    return promise
+  }
+
+  /** Repeats `attempt` until it has a result that is not null. */
+  async until<T>(attempt: () => Promise<T | null> | T | null, what: string): Promise<T> {
+    let isOver = false
+    const again = async (): Promise<T> => {
+      for (;;) {
+        const result = await attempt()
+        if (result !== null || isOver) return result as T
+        await new Promise(resolve => setTimeout(resolve, retryMs))
+      }
+    }
+    try {
+      return await this.for(again(), what)
+    } finally {
+      isOver = true
+    }
+  }
+
+  crashed(nodeId: NodeId, cause: unknown): void {
+    const why = cause instanceof Error ? cause.message : String(cause)
+    this.#crash = cause
+    const error = this.error('RPC_UNAVAILABLE', `node ${nodeId} crashed: ${why}`)
+    for (const reject of this.#waiting) reject(error)
+  }
+
+  /** Nothing that is waited for can come from a cluster that has stopped. */
+  stopped(): void {
+    this.#isStopped = true
+    for (const reject of this.#waiting) reject(stoppedError())
+  }
+
+  restarted(): void {
+    this.#isStopped = false
+  }
+
+  throwIfStopped(): void {
+    if (this.#isStopped) throw stoppedError()
+  }
+
+  /** Returns an error with the state of the cluster in its message, and the last crash as its cause. */
+  error(code: 'RPC_TIMEOUT' | 'RPC_UNAVAILABLE', text: string): ClusterError {
+    return new ClusterError(code, `${text}\n\n${this.#explain()}`, { cause: this.#crash })
+  }
+}

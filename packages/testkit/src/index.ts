@@ -1,0 +1,26 @@
+/** A whole cluster of real nodes in this process, with the faults that a test may want. */
+export { Cluster, startCluster } from './in-process/cluster.ts'
+export type {
+  ClusterReport,
+  FailingReport,
+  NodeReport,
+  PartitionReport,
+} from './in-process/explain.ts'
+export type { FailNextOptions } from './in-process/failing-rule.ts'
+export type {
+  ConfigValues,
+  NewTopicOptions,
+  OneWayCut,
+  SecurityOptions,
+  StartClusterOptions,
+} from './in-process/options.ts'
+export type { Failure } from './in-process/request-faults.ts'
+export type { OpenTransactionReport, TransactionReport } from './in-process/transactions.ts'
+export type { Refusal } from './in-process/refusals.ts'
+export type { Credentials, Login, Mechanism } from '@trimaran/local-cluster/secure/credentials'
+export type {
+  AclOperation,
+  AclOptions,
+  QuotaOptions,
+  UserOptions,
+} from '@trimaran/local-cluster/secure/users'

@@ -1,0 +1,239 @@
+/**
+ * Jest has no fixtures, and tells neither a hook which test comes next nor a test its time limit. Both are in the state
+ * of its runner, jest-circus, which lies in the global object of each test file.
+ */
+import { canUsePrivateApi } from '@trimaran/common/private-apis'
+import type { StartClusterOptions } from './index.ts'
+import {
+  acquireMsMax,
+  type ClusterProvider,
+  type Lease,
+  openProvider,
+  waitWithin,
+} from './cluster-provider.ts'
+import {
+  type ClusterTest,
+  clusterTests,
+  endLease,
+  type Fixtures,
+  loadMsMax,
+  type Runner,
+} from './cluster-tests.ts'
+
+type Define<Args extends readonly unknown[]> = (
+  name: string,
+  body: (...args: [...Args, Fixtures]) => unknown,
+  timeoutMs?: number,
+) => void
+
+/** `test.each`: the function gets the values of a row, and then the cluster. */
+interface Each {
+  <Row extends readonly [unknown, ...unknown[]]>(table: readonly Row[]): Define<Row>
+  <Row>(table: readonly Row[]): Define<[Row]>
+  <Row = Record<string, unknown>>(table: TemplateStringsArray, ...values: unknown[]): Define<[Row]>
+}
+
+type Variant = Define<[]> & { readonly each: Each }
+
+/** A test of Jest that has a cluster, alone or for each row of a table. */
+export interface JestTest extends ClusterTest {
+  readonly each: Each
+  readonly only: Variant
+  readonly skip: Variant
+  readonly todo: (name: string) => void
+}
+
+/** A hook of Jest whose function gets the cluster of the test: `beforeEach(async ({ cluster }) => …)`. */
+export type JestHook = (hook: (fixtures: Fixtures) => unknown, timeoutMs?: number) => void
+
+interface JestTests {
+  readonly test: JestTest
+  readonly testWith: (options: StartClusterOptions) => JestTest
+  readonly beforeEach: JestHook
+  readonly afterEach: JestHook
+}
+
+type Body = (...args: unknown[]) => unknown
+type Run = (name: string, body: Body, timeoutMs?: number) => unknown
+type RunEach = Run & { readonly each: (...table: unknown[]) => Run }
+type Hook = (hook: () => Promise<void>, timeoutMs?: number) => unknown
+
+export interface JestGlobals {
+  readonly test: RunEach & {
+    readonly only: RunEach
+    readonly skip: RunEach
+    readonly todo: (name: string) => void
+  }
+  readonly beforeAll: Hook
+  readonly afterAll: Hook
+  readonly beforeEach: Hook
+  readonly afterEach: Hook
+}
+
+interface Entry {
+  readonly timeout?: number
+  readonly errors: readonly unknown[]
+}
+
+interface Block {
+  readonly children: readonly (Block | Entry)[]
+  readonly hooks: { readonly type: string; readonly timeout?: number; fn: Body }[]
+}
+
+interface State {
+  readonly currentDescribeBlock: Block
+  readonly currentlyRunningTest: Entry | null
+  readonly testTimeout: number
+}
+
+/** Matches a function whose first parameter is `{ cluster }`. Jest would give it `done`, and wait for that to be called. */
+const wantsCluster = /^[^(]*\(\s*\{[^}]*\bcluster\b/
+
+/** Lends a cluster to the test that runs, and to its hooks. */
+class Lender {
+  readonly #provider: ClusterProvider
+  readonly #state: State
+  readonly #optionsOf = new WeakMap<object, StartClusterOptions>()
+  #held: { readonly entry: Entry; readonly lease: Promise<Lease> } | null = null
+
+  constructor(provider: ClusterProvider, state: State) {
+    this.#provider = provider
+    this.#state = state
+  }
+
+  /** Notes the kind of cluster for the tests that `define` adds. */
+  defining(options: StartClusterOptions, define: () => void): void {
+    const { children } = this.#state.currentDescribeBlock
+    const known = children.length
+    define()
+    for (const entry of children.slice(known)) this.#optionsOf.set(entry, options)
+  }
+
+  /** Runs before each test, so that its own time begins when its cluster is ready. */
+  async prepare(): Promise<void> {
+    if (this.#optionsOf.has(this.#state.currentlyRunningTest ?? {})) await this.#hold().lease
+  }
+
+  /** Returns a function without parameters, so that Jest gives it no `done`. Without `hookMs` it is that of a test. */
+  lendingTo(body: Body, hookMs?: number): (...row: unknown[]) => Promise<void> {
+    return async (...row) => {
+      const { entry, lease } = this.#hold()
+      const limitMs = (hookMs ?? entry.timeout) || this.#state.testTimeout
+      await body(...row, { cluster: (await lease).begin(waitWithin(limitMs)) })
+    }
+  }
+
+  async end(): Promise<void> {
+    const held = this.#held
+    this.#held = null
+    // The test has got the error of a cluster that did not start.
+    const lease = await held?.lease.catch(() => undefined)
+    if (held !== null && lease !== undefined) await endLease(lease, held.entry.errors.length > 0)
+  }
+
+  /** Gives the cluster also to hooks that were defined with Jest's own functions. */
+  adoptHooks({ hooks, children }: Block): void {
+    for (const hook of hooks.filter(({ fn }) => wantsCluster.test(String(fn)))) {
+      hook.fn = hook.type.endsWith('Each')
+        ? this.lendingTo(hook.fn, hook.timeout ?? 0)
+        : () =>
+            Promise.reject(
+              new TypeError(
+                `${hook.type} has no cluster, since each test has its own: use ${hook.type.replace('All', 'Each')}`,
+              ),
+            )
+    }
+    for (const child of children) if ('children' in child) this.adoptHooks(child)
+  }
+
+  #hold(): { readonly entry: Entry; readonly lease: Promise<Lease> } {
+    const entry = this.#state.currentlyRunningTest ?? { errors: [] }
+    this.#held ??= { entry, lease: this.#provider.acquire(this.#optionsOf.get(entry) ?? {}) }
+    return this.#held
+  }
+}
+
+/** Jest does not expose its version to a test file, so this checks for the tested layout instead. */
+function circusState(global: object): State | null {
+  const key = Object.getOwnPropertySymbols(global).find(
+    ({ description }) => description === 'JEST_STATE_SYMBOL',
+  )
+  if (key === undefined || !canUsePrivateApi('jest-state')) return null
+  const state = Reflect.get(global, key) as Partial<State> | undefined
+  const hasTestedLayout =
+    typeof state?.testTimeout === 'number' &&
+    state.currentlyRunningTest !== undefined &&
+    Array.isArray(state.currentDescribeBlock?.children) &&
+    Array.isArray(state.currentDescribeBlock.hooks)
+  return hasTestedLayout ? (state as State) : null
+}
+
+const unavailable = (name: string) => (): never => {
+  throw new TypeError(
+    `${name} of trimaran/jest needs the private state of jest-circus. Use Jest 29 or 30, and do ` +
+      'not disable jest-state in TRIMARAN_DISABLE_PRIVATE_APIS.',
+  )
+}
+
+/** The fallback, which uses only Jest's public API. */
+function plainTests(jest: JestGlobals, provider: ClusterProvider): JestTests {
+  const tests = clusterTests(jest as Runner, provider)
+  const testWith = (options: StartClusterOptions): JestTest => {
+    const test = Object.assign(tests.testWith(options), { todo: jest.test.todo })
+    for (const variant of [test, test.only, test.skip])
+      Object.assign(variant, { each: unavailable('test.each') })
+    return test as JestTest
+  }
+  const hooks = { beforeEach: unavailable('beforeEach'), afterEach: unavailable('afterEach') }
+  return { test: testWith({}), testWith, ...hooks }
+}
+
+/** Returns Jest's functions with clusters. `global` is the global object of the test file. */
+export function jestTests(
+  jest: JestGlobals,
+  global: object,
+  provider: ClusterProvider = openProvider(() => import('./pool.ts')),
+): JestTests {
+  const state = circusState(global)
+  if (state === null) return plainTests(jest, provider)
+  const block = state.currentDescribeBlock
+  const lender = new Lender(provider, state)
+  const end = (): Promise<void> => lender.end()
+  jest.beforeAll(() => {
+    lender.adoptHooks(block)
+    // Jest runs hooks in the order of their definition, and those of the test file still need the cluster.
+    block.hooks.push(
+      ...block.hooks.splice(
+        block.hooks.findIndex(({ fn }) => fn === end),
+        1,
+      ),
+    )
+    return provider.load()
+  }, loadMsMax)
+  jest.beforeEach(() => lender.prepare(), acquireMsMax)
+  jest.afterEach(end, loadMsMax)
+  jest.afterAll(() => provider.close(), loadMsMax)
+
+  const testWith = (options: StartClusterOptions): JestTest => {
+    provider.announce(options)
+    const lending =
+      (run: Run): Run =>
+      (name, body, timeoutMs) =>
+        lender.defining(options, () => run(name, lender.lendingTo(body), timeoutMs))
+    const variant = (run: RunEach): RunEach =>
+      Object.assign(lending(run), { each: (...table: unknown[]) => lending(run.each(...table)) })
+    const { only, skip, todo } = jest.test
+    const more = { only: variant(only), skip: variant(skip), todo }
+    return Object.assign(variant(jest.test), more) as unknown as JestTest
+  }
+  const hook =
+    (define: Hook): JestHook =>
+    (body, timeoutMs) =>
+      void define(lender.lendingTo(body as Body, timeoutMs ?? 0), timeoutMs)
+  return {
+    test: testWith({}),
+    testWith,
+    beforeEach: hook(jest.beforeEach),
+    afterEach: hook(jest.afterEach),
+  }
+}

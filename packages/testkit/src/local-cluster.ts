@@ -1,0 +1,223 @@
+import { ClusterError } from '@trimaran/common'
+import { count } from '@trimaran/common/tool'
+import { Cluster, type StartClusterOptions } from './index.ts'
+import { check, is, isObject, may, tolerating } from './in-process/arguments.ts'
+import { filterOf } from './in-process/event-log.ts'
+import { warnOfExtraArguments } from './warnings.ts'
+import { Clients, type Connect } from './clients.ts'
+import type { ConsumerErrors } from './consumer-errors.ts'
+import { encodeSeed, type Seed, type StoredRecord, toStored } from './record.ts'
+import type { Events, RecordsOptions, TestCluster, TopicOptions, Until } from './test-cluster.ts'
+import { TopicAccess } from './topic-access.ts'
+import { areOptions, ClusterWaits, duration } from './until.ts'
+
+/** Test runners give a test five seconds: a wait should say what is missing before they say "timed out". */
+const defaultWaitMs = 4000
+
+/** A late wait still has time to find what is there already. */
+const waitMsMin = 100
+
+/** Allows short sessions and locks: a group waits for a dead member until they end. */
+const testConfig = {
+  'group.min.session.timeout.ms': 1000,
+  'group.consumer.min.session.timeout.ms': 1000,
+  'group.share.min.session.timeout.ms': 1000,
+  'group.share.min.record.lock.duration.ms': 1000,
+}
+
+function withTestConfig(options: StartClusterOptions): StartClusterOptions {
+  // Spreading what is no object would hide the mistake.
+  const { config = {} } = isObject(options) ? options : {}
+  if (!isObject(options) || !isObject(config)) return options
+  return { ...options, config: { ...testConfig, ...config } }
+}
+
+const isolations: readonly unknown[] = ['read_committed', 'read_uncommitted']
+
+/** Earlier releases ignored the options of `records`, so none is refused. */
+function recordsOptions(options: RecordsOptions): RecordsOptions {
+  if (!areOptions('records', options)) return {}
+  const isolation = is(`isolation level; there are ${isolations.join(' and ')}`, value =>
+    isolations.includes(value),
+  )
+  const rules = {
+    isolation: may(tolerating(() => true, isolation)),
+    timeoutMs: may(tolerating(() => true, duration)),
+  }
+  check('records', rules, options, { isolationLevel: 'isolation', timeout: 'timeoutMs' })
+  const { timeoutMs, ...rest } = options
+  return duration(timeoutMs, '').length === 0 ? options : rest
+}
+
+/** Fixtures ask for the errors of a cluster's consumers, which are no part of its interface. */
+export const consumerErrors = new WeakMap<LocalCluster, ConsumerErrors>()
+
+/**
+ * Starts a real cluster in this process: three nodes unless told otherwise, each with its own sockets, quorum and logs.
+ * Resolves when it takes records.
+ */
+export async function startCluster(options: StartClusterOptions = {}): Promise<LocalCluster> {
+  const cluster = new LocalCluster(options)
+  try {
+    await cluster.start()
+    return cluster
+  } catch (error) {
+    await cluster.stop()
+    throw error
+  }
+}
+
+/** A cluster in this process, with everything that tests want of it. */
+export class LocalCluster extends Cluster implements TestCluster {
+  readonly #clients: Clients = new Clients(this)
+  #topics: TopicAccess | null = null
+  readonly #nodeCount = this.nodeIds.length
+  #waitMs = defaultWaitMs
+  #lastWaitEndsMs = Infinity
+
+  readonly #clusterWaits = new ClusterWaits({
+    cluster: this,
+    topics: () => this.#access,
+    waitMs: () => this.waitMs,
+    events: filter => this.findEvents(filter),
+    errors: this.#clients.errors,
+    throwIfStopped: () => this.throwIfStopped(),
+  })
+  readonly until: Until = this.#clusterWaits
+  readonly events = {
+    all: (filter = {}) => this.findEvents(filterOf('events.all', filter)),
+    until: (filter, options) => this.#clusterWaits.event(filter, options),
+  } as Events
+
+  static {
+    const counts = { createTopic: 1, records: 2, reset: 0, stop: 1, disconnect: 0 }
+    warnOfExtraArguments(LocalCluster.prototype, counts)
+  }
+
+  constructor(options: StartClusterOptions = {}) {
+    super(withTestConfig(options))
+    consumerErrors.set(this, this.#clients.errors)
+  }
+
+  get waitMs(): number {
+    const leftMs = Math.round(this.#lastWaitEndsMs - performance.now())
+    return Math.min(this.#waitMs, Math.max(leftMs, waitMsMin))
+  }
+
+  set waitMs(waitMs: number) {
+    this.#waitMs = waitMs
+    this.#lastWaitEndsMs = Infinity
+  }
+
+  /** From now on, all waits together take no longer than `testMs`, which is left of the test's time. */
+  endWaitsIn(testMs: number): void {
+    this.#waitMs = testMs
+    this.#lastWaitEndsMs = performance.now() + testMs
+  }
+
+  get connect(): Connect {
+    return this.#clients.connect
+  }
+
+  override async createTopic(options: TopicOptions): Promise<void> {
+    // Destructuring a plain name would hide the mistake. The cluster answers it with an error that helps.
+    if (typeof options !== 'object' || options === null) return super.createTopic(options)
+    const { records = [], ...topic } = options
+    const seeds = records.map(encodeSeed)
+    await super.createTopic(topic)
+    if (seeds.length > 0) await this.#produce(topic.name, seeds)
+  }
+
+  async produce(topic: string, ...records: readonly Seed[]): Promise<StoredRecord[]> {
+    if (typeof topic !== 'string')
+      throw new ClusterError(
+        'BAD_CONFIG',
+        "produce: first the name of a topic, then its records, as in ('orders', { key: 'a' })",
+      )
+    const seeds = records.map(encodeSeed)
+    this.#mustExist(topic)
+    return seeds.length === 0 ? [] : this.#produce(topic, seeds)
+  }
+
+  async records<Value = unknown>(
+    topic: string,
+    options: RecordsOptions = {},
+  ): Promise<StoredRecord<Value>[]> {
+    const { isolation, timeoutMs: ownMs } = recordsOptions(options)
+    this.#mustExist(topic)
+    await this.#clusterWaits.markers(topic, ownMs ?? this.waitMs)
+    const timeoutMs = ownMs ?? this.waitMs
+    const untilMs = performance.now() + timeoutMs
+    const reading = this.#access.read(topic, untilMs, isolation !== 'read_uncommitted')
+    const wanted = `the records of topic ${topic}`
+    const found = await this.#clusterWaits.answer(reading, { wanted, timeoutMs, untilMs })
+    return found.map(toStored<Value>)
+  }
+
+  /**
+   * Returns false if `reset` is not enough: nodes or voters have changed, all nodes are dead, or a client of a test is
+   * still connected, which would go on to join groups and create topics.
+   */
+  get isAsStarted(): boolean {
+    const { nodes } = this.explain()
+    return (
+      nodes.every(({ clients }) => clients === 0) &&
+      nodes.length === this.#nodeCount &&
+      nodes.some(({ status }) => status?.quorum.voters.length === nodes.length)
+    )
+  }
+
+  /** Clients of `connect` would go on to join groups and create topics. */
+  protected override closeClients(): Promise<void> {
+    return this.disconnect()
+  }
+
+  /** Clients of `connect` are closed first. */
+  override async stop(nodeId?: number): Promise<void> {
+    if (nodeId === undefined) this.#clusterWaits.stopped()
+    await super.stop(nodeId)
+  }
+
+  /** Closes what `connect` has made; the cluster goes on. */
+  async disconnect(): Promise<void> {
+    const topics = this.#topics
+    this.#topics = null
+    await Promise.all([this.#clients.close(), topics?.close()])
+  }
+
+  async #produce(topic: string, seeds: ReturnType<typeof encodeSeed>[]): Promise<StoredRecord[]> {
+    const timeoutMs = this.waitMs
+    let batches = 0
+    const producing = this.#access.produce(topic, seeds, {
+      nowMs: this.clock.nowMs(),
+      timeoutMs,
+      onStored: () => batches++,
+    })
+    const stored = await this.#clusterWaits.answer(producing, {
+      wanted: `topic ${topic} to store ${count(seeds.length, 'record')}`,
+      timeoutMs,
+      untilMs: performance.now() + timeoutMs,
+      progress: () => batches,
+    })
+    return stored.map(toStored)
+  }
+
+  get #access(): TopicAccess {
+    this.throwIfStopped()
+    this.#topics ??= new TopicAccess({
+      bootstrapServers: this.bootstrapServers,
+      clientId: this.ownClientId,
+      timeoutMs: this.waitMs,
+      login: this.credentials(),
+    })
+    return this.#topics
+  }
+
+  #mustExist(topic: string): void {
+    const names = this.topicNames()
+    // Internal topics are not listed, and may be read all the same.
+    if (names.includes(topic) || String(topic).startsWith('__')) return
+    const known = names.length === 0 ? 'there are none' : `the topics are ${names.join(', ')}`
+    throw new ClusterError('BAD_CONFIG', `there is no topic ${topic}; ${known}`)
+  }
+}

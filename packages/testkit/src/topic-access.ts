@@ -1,0 +1,209 @@
+import { Buffer } from 'node:buffer'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { ClusterError } from '@trimaran/common'
+import {
+  ClusterClient,
+  Producer,
+  earliest,
+  latest,
+  listOffsets,
+  PartitionReader,
+  type ConsumedRecord,
+  type Position,
+} from '@trimaran/client'
+import { CliError } from '@trimaran/common/tool'
+import { forOwnClient, type Login } from '@trimaran/local-cluster/secure/credentials'
+import { inOrder, type EncodedSeed, type RawRecord } from './record.ts'
+
+/** Pause between two looks for new records. */
+const lookAgainMs = 5
+
+interface Reading {
+  /** Returns true while a partition may still have wanted records. */
+  readonly isOpen: (position: Position) => boolean
+  readonly untilMs: number
+  readonly readCommitted: boolean
+}
+
+/** Writes and reads topics as any client does, over one set of connections that lives as long as the cluster. */
+export class TopicAccess {
+  readonly #client: ClusterClient
+
+  constructor(options: {
+    readonly bootstrapServers: string
+    readonly clientId: string
+    readonly timeoutMs: number
+    readonly login: Login
+  }) {
+    const { timeoutMs, login, ...rest } = options
+    this.#client = new ClusterClient({
+      ...rest,
+      security: forOwnClient(login),
+      retryTimeoutMs: timeoutMs,
+    })
+  }
+
+  /** Resolves with where each record is stored; throws what the cluster said if one is not. */
+  async produce(
+    topic: string,
+    seeds: readonly EncodedSeed[],
+    options: { readonly nowMs: number; readonly timeoutMs: number; readonly onStored: () => void },
+  ): Promise<RawRecord[]> {
+    const untilMs = performance.now() + options.timeoutMs
+    const { partitions } = await this.#again(untilMs, () => this.#client.topic(topic))
+    const stray = seeds.find(({ partition }) => (partition ?? 0) >= partitions.length)
+    if (stray !== undefined) {
+      const text = `topic ${topic} has no partition ${stray.partition}; it has ${partitions.length}, counted from 0`
+      throw new ClusterError('BAD_CONFIG', text)
+    }
+    const places = new Map<unknown, { readonly partition: number; readonly offset: number }>()
+    const failures: string[] = []
+    const producer = new Producer(this.#client, {
+      topic,
+      acks: -1,
+      deliveryTimeoutMs: options.timeoutMs,
+      // The producer gives a broker a third more than this.
+      requestTimeoutMs: Math.ceil((options.timeoutMs * 3) / 4),
+      onDelivery: ({ partition, records, baseOffset, error }) => {
+        if (error !== null) return void failures.push(error)
+        for (const [at, record] of records.entries())
+          places.set(record, { partition, offset: baseOffset + at })
+        options.onStored()
+      },
+    })
+    await producer.open()
+    const records = seeds.map(seed => ({ ...seed, timestampMs: seed.timestampMs ?? options.nowMs }))
+    for (const record of records) await producer.send(record, record.partition ?? undefined)
+    await producer.flush()
+    const [failure] = failures
+    if (failure !== undefined)
+      throw new ClusterError('RPC_UNAVAILABLE', `topic ${topic}: ${failure}`)
+    return records.map(record => {
+      const { partition, offset } = places.get(record) ?? { partition: -1, offset: -1 }
+      const { key, value, headers = [], timestampMs } = record
+      return { partition, offset, timestamp: timestampMs, bytes: bytesOf({ key, value, headers }) }
+    })
+  }
+
+  /** Returns all records that a consumer could read now. */
+  read(topic: string, untilMs: number, readCommitted: boolean): Promise<RawRecord[]> {
+    return this.#again(untilMs, () => this.#read(topic, untilMs, readCommitted))
+  }
+
+  /** Reads from the beginning until it has `count` records or the time is over. */
+  wait(topic: string, count: number, untilMs: number): Promise<RawRecord[]> {
+    return this.#again(untilMs, async () => {
+      const positions = await this.#positions(topic)
+      const isOpen = (): boolean => true
+      return this.#gather(positions, found => found.length < count, {
+        isOpen,
+        untilMs,
+        readCommitted: true,
+      })
+    })
+  }
+
+  async close(): Promise<void> {
+    await this.#client.close()
+  }
+
+  async #read(topic: string, untilMs: number, readCommitted: boolean): Promise<RawRecord[]> {
+    const positions = await this.#positions(topic)
+    const ends = await this.#offsets(topic, positions, latest, readCommitted)
+    const isOpen = ({ partition, nextOffset }: Position): boolean =>
+      nextOffset < (ends.get(partition) ?? 0)
+    const found = await this.#gather(positions, () => positions.some(isOpen), {
+      isOpen,
+      untilMs,
+      readCommitted,
+    })
+    const left = positions.filter(isOpen).map(({ partition }) => partition)
+    if (left.length === 0) return found
+    const text = `topic ${topic}: partition ${left.join(', ')} could not be read to its end`
+    throw new ClusterError('RPC_TIMEOUT', text)
+  }
+
+  async #positions(topic: string): Promise<Position[]> {
+    const { partitions } = await this.#client.topic(topic)
+    const positions = partitions
+      .map(({ partitionIndex: partition }) => ({
+        topic,
+        partition,
+        nextOffset: 0,
+        highWatermark: -1,
+      }))
+      .toSorted((a, b) => a.partition - b.partition)
+    const starts = await this.#offsets(topic, positions, earliest)
+    for (const position of positions) position.nextOffset = starts.get(position.partition) ?? 0
+    return positions
+  }
+
+  #offsets(
+    topic: string,
+    positions: readonly Position[],
+    timestamp: number,
+    readCommitted = true,
+  ): Promise<Map<number, number>> {
+    const partitions = positions.map(({ partition }) => partition)
+    return listOffsets(this.#client, topic, partitions, timestamp, readCommitted)
+  }
+
+  async #gather(
+    positions: readonly Position[],
+    wantsMore: (found: readonly RawRecord[]) => boolean,
+    { isOpen, untilMs, readCommitted }: Reading,
+  ): Promise<RawRecord[]> {
+    const reader = new PartitionReader(this.#client, { readCommitted, maxWaitMs: 0 })
+    const found: RawRecord[] = []
+    // Look at least once, however short the time is.
+    for (
+      let isOver = false;
+      wantsMore(found) && !isOver;
+      isOver = this.#client.isClosed || performance.now() > untilMs
+    ) {
+      // Do not ask for partitions that have been read to their ends.
+      reader.assign(positions.filter(isOpen))
+      const records = await reader.poll()
+      found.push(...records.map(toRaw))
+      if (records.length === 0) await sleep(lookAgainMs)
+    }
+    return inOrder(found)
+  }
+
+  /**
+   * The client gives up on a topic that its broker does not know, and on records that are gone. The topic is there,
+   * though: this broker hears of it a moment later than others, or its log begins elsewhere by now.
+   */
+  async #again<T>(untilMs: number, attempt: () => Promise<T>): Promise<T> {
+    for (;;) {
+      try {
+        return await attempt()
+      } catch (error) {
+        const isOver = this.#client.isClosed || performance.now() > untilMs
+        if (!(error instanceof CliError) || isOver) throw error
+        await sleep(lookAgainMs)
+      }
+    }
+  }
+}
+
+const toRaw = (record: ConsumedRecord): RawRecord => ({
+  partition: record.partition,
+  offset: record.offset,
+  timestamp: record.timestampMs,
+  bytes: bytesOf(record),
+})
+
+/** Copies the bytes: what was fetched is a view on the whole answer, and would keep it in memory. */
+const bytesOf = ({
+  key,
+  value,
+  headers,
+}: Pick<ConsumedRecord, 'key' | 'value' | 'headers'>): RawRecord['bytes'] => ({
+  key: copy(key),
+  value: copy(value),
+  headers: headers.map(header => ({ key: header.key, value: copy(header.value) })),
+})
+
+const copy = (bytes: Uint8Array | null): Buffer | null =>
+  bytes === null ? null : Buffer.from(bytes)

@@ -1,0 +1,233 @@
+import { ClusterError, type ClusterEvent, type EventKind, type NodeId } from '@trimaran/common'
+import type { Cluster, TransactionReport } from './index.ts'
+import { check, is, isObject, may } from './in-process/arguments.ts'
+import { type EventFilter, filterOf } from './in-process/event-log.ts'
+import { checkPartition } from './in-process/option-rules.ts'
+import { stoppedError } from './in-process/waits.ts'
+import { shown, warn, warnOfExtraArguments } from './warnings.ts'
+import { amend } from './amend.ts'
+import type { ConsumerErrors } from './consumer-errors.ts'
+import { type StoredRecord, toStored } from './record.ts'
+import type { Until, WaitOptions } from './test-cluster.ts'
+import type { TopicAccess } from './topic-access.ts'
+
+/** These are saved when the module loads, since tests may replace the global ones by fake timers. */
+const { setTimeout, clearTimeout, performance } = globalThis
+
+const lookAgainMs = 5
+
+/** A client that gives up by itself knows more of the reason, so it gets a little longer than its limit. */
+const graceMs = 300
+/** Even the shortest wait asks the brokers once, which takes a while on a busy machine. */
+const askingMsMin = 1500
+
+interface Sources {
+  readonly cluster: Cluster
+  readonly topics: () => TopicAccess
+  readonly waitMs: () => number
+  readonly events: (filter: EventFilter) => readonly ClusterEvent[]
+  readonly errors: ConsumerErrors
+  readonly throwIfStopped: () => void
+}
+
+interface Wait<T> {
+  /** Returns null while the cluster is not in the wanted state. */
+  readonly look: () => T | null
+  /** These texts complete the error's sentences about the wanted state and the actual one. */
+  readonly wanted: string
+  readonly seen: () => string
+}
+
+interface Asking {
+  readonly wanted: string
+  readonly timeoutMs: number
+  readonly untilMs: number
+  readonly progress?: () => number
+}
+
+/** Waits for states of a cluster by looking at it, without a request of a client. */
+export class ClusterWaits implements Until {
+  readonly #sources: Sources
+  #stops = 0
+
+  static {
+    const counts = { stored: 3, consumed: 3, members: 3, leader: 3 }
+    warnOfExtraArguments(ClusterWaits.prototype, counts, 'until.')
+  }
+
+  constructor(sources: Sources) {
+    this.#sources = sources
+  }
+
+  async stored<Value = unknown>(
+    topic: string,
+    count: number,
+    options?: WaitOptions,
+  ): Promise<StoredRecord<Value>[]> {
+    const { cluster, topics } = this.#sources
+    const timeoutMs = this.#limit('until.stored', options)
+    checkCount('stored', count)
+    const untilMs = performance.now() + timeoutMs
+    const wanted = `${text(count, 'record')} in topic ${topic}`
+    await this.#until(timeoutMs, {
+      look: () => (cluster.topicNames().includes(topic) ? true : null),
+      wanted,
+      seen: () => `there is no such topic; ${listed('topic', cluster.topicNames())}`,
+    })
+    const reading = topics().wait(topic, count, untilMs)
+    const found = await this.answer(reading, { wanted, timeoutMs, untilMs })
+    if (found.length < count)
+      throw this.#error(timeoutMs, wanted, `it has ${text(found.length, 'record')}`)
+    return found.map(toStored<Value>)
+  }
+
+  async consumed(group: string, topic?: string, options?: WaitOptions): Promise<void> {
+    const { cluster } = this.#sources
+    await this.#until(this.#limit('until.consumed', options), {
+      look: () => (cluster.lagOf(group, topic) === 0 ? true : null),
+      wanted: `group ${group} to commit all of ${topic === undefined ? 'its topics' : `topic ${topic}`}`,
+      seen: () => {
+        const lag = cluster.lagOf(group, topic)
+        const members = text(cluster.membersOf(group), 'member')
+        if (lag !== Infinity)
+          return `${text(lag, 'record')} ${lag === 1 ? 'is' : 'are'} left, and the group has ${members}`
+        if (!cluster.groupIds().includes(group))
+          return `there is no such group; ${listed('group', cluster.groupIds())}`
+        return `its lag is unknown, and the group has ${members}`
+      },
+    })
+  }
+
+  async members(group: string, count: number, options?: WaitOptions): Promise<void> {
+    const { cluster } = this.#sources
+    checkCount('members', count)
+    await this.#until(this.#limit('until.members', options), {
+      look: () => (cluster.membersOf(group) === count ? true : null),
+      wanted: `group ${group} to have ${text(count, 'member')}`,
+      seen: () =>
+        cluster.groupIds().includes(group)
+          ? `it has ${text(cluster.membersOf(group), 'member')}`
+          : `there is no such group; ${listed('group', cluster.groupIds())}`,
+    })
+  }
+
+  async leader(topic: string, partition: number, options?: WaitOptions): Promise<NodeId> {
+    const { cluster } = this.#sources
+    checkPartition('until.leader', topic, partition)
+    return this.#until(this.#limit('until.leader', options), {
+      look: () => cluster.leaderOf(topic, partition),
+      wanted: `a leader of partition ${partition} of topic ${topic}`,
+      seen: () =>
+        cluster.topicNames().includes(topic)
+          ? 'it has none'
+          : `there is no such topic; ${listed('topic', cluster.topicNames())}`,
+    })
+  }
+
+  async event(given: EventKind | EventFilter, options?: WaitOptions): Promise<ClusterEvent> {
+    const { events } = this.#sources
+    const filter = filterOf('events.until', given)
+    const { after, ...asked } = filter
+    return this.#until(this.#limit('events.until', options), {
+      look: () => events(filter)[0] ?? null,
+      wanted: `an event with ${shown(asked)}${after === undefined ? '' : ` after ${after.id}`}`,
+      seen: () => `none fits; ${listed('kind', [...new Set(events({}).map(({ kind }) => kind))])}`,
+    })
+  }
+
+  /** Waits until the topic has the markers of the transactions that are decided now. A commit is answered before that. */
+  async markers(topic: string, timeoutMs: number): Promise<void> {
+    const { cluster } = this.#sources
+    const due = (): TransactionReport[] =>
+      cluster
+        .explain()
+        .transactions.filter(
+          ({ state, partitions }) =>
+            state !== 'Ongoing' && partitions.some(each => each.topic === topic),
+        )
+    for (const { transactionalId, startedMs, state } of due()) {
+      const isSame = (other: TransactionReport): boolean =>
+        other.transactionalId === transactionalId && other.startedMs === startedMs
+      await this.#until(timeoutMs, {
+        look: () => (due().some(isSame) ? null : true),
+        wanted: `the markers in topic ${topic}`,
+        seen: () => `transaction ${transactionalId} is in ${state}`,
+      })
+    }
+  }
+
+  /**
+   * Waits for requests of the cluster's own client, whose retries add up to more than any one of their limits. While
+   * `progress` grows, it goes on. A failure gets the state of the cluster.
+   */
+  async answer<T>(asked: Promise<T>, { wanted, timeoutMs, untilMs, progress }: Asking): Promise<T> {
+    const { promise: late, reject } = Promise.withResolvers<never>()
+    let seen = progress?.()
+    const look = (): void => {
+      if (progress?.() === seen)
+        reject(this.#error(timeoutMs, wanted, 'the brokers did not get it done'))
+      else timer = setTimeout(look, Math.max(timeoutMs + graceMs, askingMsMin))
+      seen = progress?.()
+    }
+    let timer = setTimeout(look, Math.max(untilMs + graceMs - performance.now(), askingMsMin))
+    const explained = asked.catch((error: unknown) => {
+      const isMistake = error instanceof ClusterError && error.code === 'BAD_CONFIG'
+      if (isMistake || !(error instanceof Error)) throw error
+      throw amend(error, String(this.#sources.cluster.explain()))
+    })
+    try {
+      return await Promise.race([explained, late])
+    } finally {
+      clearTimeout(timer)
+    }
+  }
+
+  /** Ends the waits that are under way. */
+  stopped(): void {
+    this.#stops++
+  }
+
+  async #until<T>(timeoutMs: number, { look, wanted, seen }: Wait<T>): Promise<T> {
+    const untilMs = performance.now() + timeoutMs
+    for (const stops = this.#stops; ;) {
+      if (this.#stops !== stops) throw stoppedError()
+      const found = look()
+      if (found !== null) return found
+      this.#sources.throwIfStopped()
+      if (performance.now() >= untilMs) throw this.#error(timeoutMs, wanted, seen())
+      await new Promise(resolve => setTimeout(resolve, lookAgainMs))
+    }
+  }
+
+  #limit(name: string, options: WaitOptions = {}): number {
+    if (!areOptions(name, options)) return this.#sources.waitMs()
+    check(name, { timeoutMs: may(duration) }, options, { timeout: 'timeoutMs' })
+    return options.timeoutMs ?? this.#sources.waitMs()
+  }
+
+  #error(timeoutMs: number, wanted: string, seen: string): ClusterError {
+    const report = this.#sources.cluster.explain()
+    const text = `waited ${Math.round(timeoutMs)} ms for ${wanted}, but ${seen}.\n\n${String(report)}`
+    return this.#sources.errors.quoteIn(new ClusterError('RPC_TIMEOUT', text))
+  }
+}
+
+export const duration = is('duration', value => Number.isFinite(value) && Number(value) >= 0)
+
+/** Returns false, with a warning, for options that are no object. */
+export function areOptions(verb: string, options: unknown): boolean {
+  if (isObject(options)) return true
+  warn(`${verb}: ${shown(options)} is no object of options, as in { timeoutMs: … }`)
+  return false
+}
+
+function checkCount(verb: keyof Until, count: number): void {
+  if (Number.isInteger(count) && count >= 0) return
+  throw new ClusterError('BAD_CONFIG', `until.${verb}: ${shown(count)} is not a count`)
+}
+
+const text = (count: number, noun: string): string =>
+  `${count === 0 ? 'no' : count} ${noun}${count === 1 ? '' : 's'}`
+
+const listed = (noun: string, names: readonly string[]): string =>
+  names.length === 0 ? 'there are none' : `the ${noun}s are ${names.join(', ')}`

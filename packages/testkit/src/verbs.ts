@@ -1,0 +1,102 @@
+import type { Failure } from './index.ts'
+import type { LocalCluster } from './local-cluster.ts'
+import { type RawRecord, type StoredRecord, toRaw } from './record.ts'
+
+/** Members of a cluster that another process may use as they are. The others need a conversion. */
+export const plainVerbs = [
+  'addNode',
+  'addVoter',
+  'brokers',
+  'clock.advance',
+  'clock.jump',
+  'clock.nowMs',
+  'compact',
+  'configureGroup',
+  'controller',
+  'coordinatorOf',
+  'createTopic',
+  'deleteGroup',
+  'deleteTopic',
+  'events.all',
+  'events.until',
+  'expire',
+  'groupIds',
+  'heal',
+  'kill',
+  'lagOf',
+  'leaderOf',
+  'membersOf',
+  'nodeIds',
+  'partition',
+  'partitionOneWay',
+  'pause',
+  'removeVoter',
+  'reset',
+  'restart',
+  'resume',
+  'stop',
+  'topicNames',
+  'transactionCoordinatorOf',
+  'until.consumed',
+  'until.leader',
+  'until.members',
+  'waitMs',
+] as const
+
+/** Verbs whose records travel as bytes. */
+const recordVerbs = ['produce', 'records', 'until.stored'] as const
+
+type Method = (...args: readonly unknown[]) => unknown
+
+/** Uses a cluster on behalf of another process. Each result is one that `v8.serialize` takes. */
+export class Verbs {
+  readonly #cluster: LocalCluster
+  /** The results of `failNext`. The caller refers to them by their index. */
+  readonly #failures: Failure[] = []
+
+  constructor(cluster: LocalCluster) {
+    this.#cluster = cluster
+  }
+
+  async execute(verb: string, args: readonly unknown[]): Promise<unknown> {
+    if (isOneOf(plainVerbs, verb)) return this.#call(verb, args)
+    if (isOneOf(recordVerbs, verb))
+      return ((await this.#call(verb, args)) as StoredRecord[]).map(toRaw) satisfies RawRecord[]
+    switch (verb) {
+      case 'explain': {
+        const { toString: _, ...report } = this.#cluster.explain()
+        return { report, text: String(this.#cluster.explain()) }
+      }
+      case 'credentials': {
+        // The settings of kafkajs may hold a function, so the caller derives them again.
+        const { kafkajs: _, ...login } = this.#cluster.credentials(args[0] as never)
+        return login
+      }
+      case 'setWaitMs':
+        this.#cluster.waitMs = args[0] as number
+        return undefined
+      case 'failNext':
+        return this.#failures.push(this.#cluster.failNext(args[0] as never)) - 1
+      case 'failure.left':
+        return this.#failures[args[0] as number]?.left
+      case 'failure.cancel':
+        return this.#failures[args[0] as number]?.cancel()
+      case 'failure.happened':
+        return this.#failures[args[0] as number]?.happened
+      default:
+        throw new TypeError(`a cluster in another process has no ${verb}`)
+    }
+  }
+
+  #call(verb: string, args: readonly unknown[]): unknown {
+    const path = verb.split('.')
+    const name = path.pop() ?? ''
+    const owner = path.reduce((at, key) => at[key] as Members, this.#cluster as unknown as Members)
+    const member = owner[name]
+    return typeof member === 'function' ? (member as Method).apply(owner, [...args]) : member
+  }
+}
+
+type Members = Record<string, unknown>
+
+const isOneOf = (verbs: readonly string[], verb: string): boolean => verbs.includes(verb)

@@ -1,0 +1,220 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { ClusterClient, earliest, ShareConsumer, TransactionalProducer } from '@trimaran/client'
+import { Subscription } from '@trimaran/client/subscription'
+import { afterAll, afterEach, describe, expect, onTestFinished, test } from 'vitest'
+import { startCluster } from '../src/local-cluster.ts'
+
+const cluster = await startCluster({
+  nodes: 1,
+  config: { 'group.consumer.heartbeat.interval.ms': 20 },
+})
+const soon = { interval: 5, timeout: 10_000 }
+afterEach(() => cluster.reset())
+afterAll(() => cluster.stop())
+
+const values = (count: number, partition?: number) =>
+  Array.from({ length: count }, (_, at) => ({ value: `${at}`, partition }))
+
+/** Reads `orders` in the background, and commits only at a rebalance and at its end. */
+function consumer(groupId = 'billing') {
+  const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
+  const told: string[] = []
+  const read: string[] = []
+  const tell = (what: string) => partitions =>
+    void told.push(`${what} ${partitions.map(({ partition }) => partition).toSorted()}`)
+  const subscription = new Subscription(client, {
+    findTopics: async () => [await client.topic('orders')],
+    groupId,
+    readCommitted: false,
+    startAt: earliest,
+    autoCommitMs: 600_000,
+    member: { protocol: 'consumer', remoteAssignor: 'uniform' },
+    onGone: () => {},
+    onAssigned: tell('assigned'),
+    onRevoked: tell('revoked'),
+  })
+  const state = { isStopped: false }
+  const running = (async () => {
+    while (!state.isStopped) {
+      for (const record of await subscription.poll(5)) {
+        read.push(`${record.partition}@${record.offset}`)
+        subscription.done(record)
+      }
+    }
+    await subscription.close()
+  })().finally(() => client.close())
+  const stop = (): Promise<void> => Object.assign(state, { isStopped: true }) && running
+  onTestFinished(stop)
+  return { told, read, stop }
+}
+
+describe('a consumer group', () => {
+  test('moves only what must move, with its offset, and the waits see it', async () => {
+    await cluster.createTopic({
+      name: 'orders',
+      partitions: 2,
+      records: [...values(1, 0), ...values(1, 1)],
+    })
+    const first = consumer()
+    await expect.poll(() => first.read, soon).toHaveLength(2)
+    expect(cluster.lagOf('billing')).toBe(2)
+    const second = consumer()
+    await cluster.until.members('billing', 2)
+    await expect.poll(() => second.told, soon).toHaveLength(1)
+    const moved = second.told[0].at(-1)
+    expect(first.told).toEqual(['assigned 0,1', `revoked ${moved}`])
+    await cluster.produce('orders', ...values(1, Number(moved)))
+    await expect.poll(() => second.read, soon).toEqual([`${moved}@1`])
+    await Promise.all([first.stop(), second.stop()])
+    await cluster.until.consumed('billing')
+    expect(cluster.membersOf('billing')).toBe(0)
+  })
+
+  test('takes back a member that it has fenced, which commits nothing of before', async () => {
+    await cluster.createTopic({ name: 'orders', partitions: 1, records: values(1) })
+    const member = consumer()
+    await expect.poll(() => member.read, soon).toHaveLength(1)
+    cluster.failNext({ api: 'consumerGroupHeartbeat', error: 'FENCED_MEMBER_EPOCH' })
+    await expect.poll(() => member.read, soon).toEqual(['0@0', '0@0'])
+    expect(member.told).toEqual(['assigned 0', 'revoked 0', 'assigned 0'])
+    await member.stop()
+  })
+
+  test('keeps a member whose answers get lost', async () => {
+    await cluster.createTopic({ name: 'orders', partitions: 1, records: values(1) })
+    cluster.failNext({ api: 'consumerGroupHeartbeat', after: 'stored', times: 2 })
+    const member = consumer()
+    await expect.poll(() => member.read, soon).toEqual(['0@0'])
+    expect([member.told, cluster.membersOf('billing')]).toEqual([['assigned 0'], 1])
+    await member.stop()
+  })
+})
+
+describe('a share group', () => {
+  const queue = async (count: number) => {
+    await cluster.createTopic({ name: 'jobs', partitions: 1, records: values(count) })
+    await cluster.configureGroup('workers', { 'share.auto.offset.reset': 'earliest' })
+  }
+  const worker = (more = {}) =>
+    cluster.connect(ShareConsumer, { groupId: 'workers', topics: ['jobs'], ...more })
+  const deliveries = records => records.map(each => `${each.offset}×${each.deliveryCount}`)
+
+  test('delivers again what is released or left, and the lag counts what is not done', async () => {
+    await queue(5)
+    const first = worker()
+    const [left, accepted, released, rejected, renewed] = await first.poll(soon.timeout)
+    expect([cluster.membersOf('workers'), cluster.lagOf('workers')]).toEqual([1, 5])
+    first.acknowledge(accepted)
+    first.acknowledge(released, 'release')
+    first.acknowledge(rejected, 'reject')
+    first.acknowledge(renewed, 'renew')
+    expect(await first.commit()).toEqual([])
+    expect([left.offset, cluster.lagOf('workers', 'jobs')]).toEqual([0, 3])
+    await expect(cluster.until.consumed('workers', 'jobs', { timeoutMs: 0 })).rejects.toThrow(
+      'group workers to commit all of topic jobs, but 3 records are left',
+    )
+    await first.close()
+    const second = worker()
+    const again = await second.poll(soon.timeout)
+    expect(deliveries(again)).toEqual(['0×2', '2×2', '4×2'])
+    for (const record of again) second.acknowledge(record)
+    await second.close()
+    await cluster.until.consumed('workers')
+  })
+
+  test('passes the offsets that compaction has emptied', async () => {
+    const records = ['a', 'a', 'b', 'b'].map(key => ({ key, value: key }))
+    const configs = { 'cleanup.policy': 'compact' }
+    await queue(0)
+    await cluster.createTopic({ name: 'table', partitions: 1, configs, records })
+    await cluster.compact('table')
+    const member = worker({ topics: ['table'] })
+    const got = await member.poll(soon.timeout)
+    expect(deliveries(got)).toEqual(['1×1', '3×1'])
+    for (const record of got) member.acknowledge(record)
+    await member.commit()
+    expect(cluster.lagOf('workers')).toBe(0)
+  })
+
+  test('has no lag for markers, nor with read_committed for aborted records', async () => {
+    await queue(0)
+    await cluster.configureGroup('workers', { 'share.isolation.level': 'read_committed' })
+    const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
+    onTestFinished(() => client.close())
+    const producer = await TransactionalProducer.open(client, { transactionalId: 'shop' })
+    for (const end of ['commit', 'abort']) {
+      await producer.send('jobs', 0, [{ key: null, value: null }])
+      await producer[end]()
+    }
+    await cluster.records('jobs')
+    const member = worker()
+    const got = await member.poll(soon.timeout)
+    expect([deliveries(got), cluster.lagOf('workers')]).toEqual([['0×1'], 1])
+    member.acknowledge(got[0])
+    await member.close()
+    expect(cluster.lagOf('workers')).toBe(0)
+  })
+
+  test('gives a record to the next member when its lock runs out, and refuses the first one', async () => {
+    await queue(1)
+    await cluster.configureGroup('workers', { 'share.record.lock.duration.ms': 1000 })
+    const [slow, next] = [worker(), worker()]
+    const [record] = await slow.poll(soon.timeout)
+    await cluster.clock.advance(record.lockMs)
+    expect(deliveries(await next.poll(soon.timeout))).toEqual(['0×2'])
+    slow.acknowledge(record)
+    expect((await slow.commit())[0].reason).toContain('INVALID_RECORD_STATE')
+  })
+
+  test('tells of an acknowledgement that has failed, also if a poll has sent it', async () => {
+    await queue(1)
+    const member = worker()
+    member.acknowledge((await member.poll(soon.timeout))[0])
+    cluster.failNext({ api: 'shareAcknowledge', error: 'NOT_LEADER_OR_FOLLOWER' })
+    expect(deliveries(await member.poll(soon.timeout))).toEqual(['0×2'])
+    expect(await member.commit()).toEqual([
+      { topic: 'jobs', partition: 0, reason: expect.stringContaining('NOT_LEADER_OR_FOLLOWER') },
+    ])
+    expect(await member.commit()).toEqual([])
+  })
+
+  test('is gone after a reset, with its members, its progress and its settings', async () => {
+    await queue(1)
+    const { bootstrapServers } = cluster
+    await using stray = new ShareConsumer({
+      bootstrapServers,
+      groupId: 'workers',
+      topics: ['jobs'],
+    })
+    await stray.poll(soon.timeout)
+    await cluster.reset()
+    expect(cluster.groupIds()).toEqual([])
+    await cluster.createTopic({ name: 'jobs', partitions: 1, records: values(1) })
+    const next = worker()
+    const polled = next.poll(soon.timeout)
+    while (cluster.lagOf('workers') !== 0) await sleep(5)
+    await cluster.produce('jobs', { value: 'new' })
+    expect(deliveries(await polled)).toEqual(['1×1'])
+  })
+
+  test('is joined again by a member that it drops during the join', async () => {
+    await queue(1)
+    cluster.failNext({ api: 'shareGroupHeartbeat', error: 'UNKNOWN_MEMBER_ID' })
+    expect(deliveries(await worker().poll(soon.timeout))).toEqual(['0×1'])
+  })
+
+  test('says what is wrong with a call', async () => {
+    expect(() => worker({ topics: 'jobs' })).toThrow("needs topics, as in topics: ['jobs']")
+    expect(() => worker({ maxRecords: 0 })).toThrow('maxRecords is a whole number from 1')
+    expect(() => worker().acknowledge({ offset: 0 })).toThrow("as this consumer's poll has")
+    await expect(cluster.configureGroup('workers', { 'auto.offset.reset': 'x' })).rejects.toThrow(
+      /configureGroup: .*auto\.offset\.reset/,
+    )
+    await expect(
+      cluster.configureGroup('workers', { 'share.delivery.count.limit': 99 }),
+    ).rejects.toThrow(/group workers: .*limit must be less/)
+    await queue(0)
+    cluster.failNext({ api: 'shareGroupHeartbeat', error: 'GROUP_AUTHORIZATION_FAILED' })
+    await expect(worker().poll()).rejects.toThrow('Not authorized to access group: workers')
+  })
+})

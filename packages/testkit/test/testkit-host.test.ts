@@ -1,0 +1,184 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync } from 'node:fs'
+import { createConnection } from 'node:net'
+import { createInterface } from 'node:readline'
+import { Kafka } from 'kafkajs'
+import { ClusterError } from 'trimaran'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { hostVariable, startHost } from '../src/host-process.ts'
+import { HostProvider } from '../src/cluster-provider.ts'
+import { startFailingConsumer } from './support/failing-consumer.ts'
+
+let endHost: () => Promise<void>
+/** Two workers of a test runner. */
+const [one, other] = [new HostProvider(), new HostProvider()]
+beforeAll(async () => {
+  endHost = await startHost({ nodes: 1 })
+})
+afterAll(async () => {
+  await Promise.all([one.close(), other.close()])
+  await endHost()
+})
+
+const options = { nodes: 1 }
+
+async function begun(provider: HostProvider, waitMs = 10_000) {
+  const lease = await provider.acquire(options)
+  return { cluster: lease.begin(waitMs), end: (hasFailed = false) => lease.end(hasFailed) }
+}
+
+test('workers have clusters of their own, and names that do not collide', async () => {
+  const leases = await Promise.all([begun(one), begun(other)])
+  const [a, b] = leases.map(({ cluster }) => cluster)
+  expect(a?.clusterId).not.toBe(b?.clusterId)
+  await a?.createTopic({ name: 'orders', partitions: 1, records: [{ key: 'a' }] })
+  await b?.createTopic({ name: 'orders', partitions: 2 })
+  await b?.kill(1)
+  expect(await a?.events.until('topic.created')).toEqual(a?.events.all({ topic: 'orders' })[0])
+  expect(await a?.records('orders')).toMatchObject([{ key: 'a' }])
+  await Promise.all(leases.map(lease => lease.end()))
+  await using next = (await begun(one)).cluster
+  expect(next.topicNames()).toEqual([])
+  expect(next.leaderOf('orders', 0)).toBe(null)
+})
+
+test('a cluster in another process answers synchronously where a local one does', async () => {
+  await using cluster = (await begun(one)).cluster
+  await cluster.createTopic({
+    name: 'orders',
+    partitions: 1,
+    records: [{ key: 'a', value: { total: 10 } }],
+  })
+  expect(cluster.leaderOf('orders', 0)).toBe(1)
+  expect(cluster.brokers).toHaveLength(1)
+  expect(cluster.lagOf('billing', 'orders')).toBe(1)
+  expect(cluster.lagOf('billing')).toBe(Infinity)
+  const account = cluster.explain()
+  expect(account.partitions).toMatchObject([{ topic: 'orders', leader: 1 }])
+  expect(String(account)).toMatch(/^Cluster .*orders/s)
+  await cluster.clock.advance(1000)
+  expect(cluster.clock.nowMs()).toBeGreaterThan(Date.now() + 900)
+  const [record] = await cluster.until.stored('orders', 1)
+  expect(record).toMatchObject({ key: 'a', value: { total: 10 } })
+  expect(record?.bytes.value).toEqual(Buffer.from('{"total":10}'))
+})
+
+test('waits end before their test does, one after the other', async () => {
+  await using cluster = (await begun(one, 300)).cluster
+  await expect(cluster.until.leader('orders', 0)).rejects.toThrow(/^waited (300|[12]\d\d) ms/)
+  await expect(cluster.until.leader('orders', 0)).rejects.toThrow(/^waited 100 ms/)
+  cluster.waitMs = 10
+  await expect(cluster.until.leader('orders', 0)).rejects.toThrow(/^waited 10 ms/)
+})
+
+test('a failure on command is followed from another process', async () => {
+  await using cluster = (await begun(one)).cluster
+  await cluster.createTopic({ name: 'orders', partitions: 1 })
+  const producer = cluster.connect(Kafka).producer()
+  await producer.connect()
+  const failure = cluster.failNext({ api: 'produce', error: 'NOT_LEADER_OR_FOLLOWER', times: 2 })
+  expect(failure.left).toBe(2)
+  await producer.send({ topic: 'orders', messages: [{ key: 'a', value: 'b' }] })
+  await failure.happened
+  expect(failure.left).toBe(0)
+  const cancelled = cluster.failNext({ api: 'produce', after: 'stored' })
+  cancelled.cancel()
+  await expect(cancelled.happened).rejects.toThrow('cancelled')
+})
+
+test('errors keep their class and code on the way, and lead to the line that asked', async () => {
+  await using cluster = (await begun(one)).cluster
+  const later = await cluster.kill(7).catch((error: unknown) => error)
+  expect(later).toBeInstanceOf(ClusterError)
+  expect(later).toMatchObject({
+    code: 'BAD_CONFIG',
+    message: expect.stringContaining('there is no node 7'),
+  })
+  expect((later as ClusterError).stack?.split('\n')[1]).toContain('testkit-host.test.ts')
+  expect(() => cluster.pause(7)).toThrow(ClusterError)
+  const read = await cluster.records('ordres').catch((error: unknown) => error)
+  expect((read as ClusterError).stack?.split('\n')[1]).toContain('testkit-host.test.ts')
+  await cluster.createTopic({ name: 'orders' })
+  await expect(cluster.createTopic({ name: 'orders' })).rejects.toMatchObject({
+    kafkaError: 'TOPIC_ALREADY_EXISTS',
+  })
+})
+
+test('a host that cannot start says why', async () => {
+  await expect(startHost({ nodes: 0 })).rejects.toMatchObject({
+    code: 'BAD_CONFIG',
+    message: expect.stringContaining('nodes: 0'),
+  })
+})
+
+test('a cluster that was given back refuses further calls', async () => {
+  const { cluster, end } = await begun(one)
+  await end()
+  expect(() => cluster.controller()).toThrow('the test has ended')
+})
+
+test('a failed test is told what its handler threw and what it waited for, and its cluster is replaced', async () => {
+  const { cluster, end } = await begun(one)
+  await cluster.createTopic({ name: 'orders', records: [{ key: 'a' }] })
+  const thrown = await startFailingConsumer(cluster)
+  await expect(cluster.until.consumed('billing', 'orders', { timeoutMs: 0 })).rejects.toMatchObject(
+    {
+      message: expect.stringContaining('eachMessage of group billing threw TypeError: my bug'),
+      cause: thrown,
+    },
+  )
+  const waiting = cluster.until.leader('never', 0).catch((error: Error) => error.message)
+  expect(await end(true)).toContainEqual(expect.stringContaining('waited for until.leader'))
+  expect(await waiting).toContain('the cluster was stopped')
+})
+
+test('the host refuses a connection without the secret', async () => {
+  const path = process.env[hostVariable]?.split('@')[1] ?? ''
+  const socket = createConnection(path)
+  const wrong = Buffer.alloc(68, 'x')
+  wrong.writeUInt32BE(64)
+  socket.write(wrong)
+  socket.on('error', () => {})
+  await once(socket, 'close')
+  expect(socket.bytesRead).toBe(0)
+})
+
+/** A test runner that starts a host with one cluster and then waits. */
+const runner = `
+  import { hostVariable, startHost } from '${import.meta.dirname}/../src/host-process.ts'
+  await startHost({ nodes: 1, clusters: 1 })
+  console.log(process.env[hostVariable])
+  setInterval(() => {}, 1000)`
+
+test('one cluster for all: tests wait for each other; it ends with a runner that is killed', async () => {
+  const child = spawn(process.execPath, ['--input-type=module-typescript', '-e', runner], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  })
+  const [address] = (await once(createInterface(child.stdout), 'line')) as [string]
+  const own = process.env[hostVariable]
+  process.env[hostVariable] = address
+  const [first, second] = [new HostProvider(), new HostProvider()]
+  await Promise.all([first.load(), second.load()])
+  process.env[hostVariable] = own
+  const { cluster } = await begun(first)
+  const waiting = begun(second)
+  expect(await Promise.race([waiting, cluster.kill(1)])).toBe(undefined)
+  // The host takes the cluster back when the worker's connection ends, as it does when the worker dies.
+  await first.close()
+  const next = await waiting
+  expect(next.cluster.topicNames()).toEqual([])
+  child.kill('SIGKILL')
+  await expect.poll(() => existsSync(address.split('@')[1] ?? '')).toBe(false)
+  await expect(next.cluster.records('orders')).rejects.toThrow('has ended')
+})
+
+test('a secured cluster in another process lends its logins, and tells its denials', async () => {
+  const lease = await one.acquire({ nodes: 1, security: { mechanism: 'OAUTHBEARER' } })
+  await using cluster = lease.begin(10_000)
+  await cluster.createTopic({ name: 'orders' })
+  const admin = cluster.connect(Kafka, { as: 'bob' }).admin()
+  await expect(admin.deleteTopics({ topics: ['orders'] })).rejects.toThrow(/authorized/)
+  const wait = cluster.until.members('billing', 1, { timeoutMs: 0 })
+  await expect(wait).rejects.toThrow('Denied: User:bob may not DELETE TOPIC orders')
+})

@@ -1,0 +1,580 @@
+import type { Socket } from 'node:net'
+import { type HostPort, type NodeId, totalLength } from '@trimaran/common'
+import { authorizerDifference } from './authorizer-digest.ts'
+import { BootstrapSeeker, redundantLink } from './bootstrap-seeker.ts'
+import { Dialer, type DialEvents } from './dialer.ts'
+import { authority, GrpcTransport } from './grpc-transport.ts'
+import { HostNames } from '@trimaran/runtime/host-names'
+import { LinkAuthorizer } from './link-security/link-authorizer.ts'
+import type { LinkGuard } from './link-security/link-guard.ts'
+import type { LinkStream } from './link-stream.ts'
+import { LinkTroubles } from './link-troubles.ts'
+import type { GrpcLinksOptions, Link, Peer } from './link-types.ts'
+import { AddressGossip } from './relocation/address-gossip.ts'
+import { type CopyGuard, isSameAddress, unconfirmedAddressText } from './relocation/copy-guard.ts'
+import { ChunkFraming } from './rpc/chunk-framing.ts'
+import { encodeEnvelope, type Hello, helloIn } from './rpc/envelope.ts'
+import { LaneFraming, latestTransfer, waitingBytesMax } from './rpc/lane-framing.ts'
+import {
+  anyNodeId,
+  type Claim,
+  objectionTo,
+  otherClusterText,
+  refusalPrefix,
+  unauthenticatedPrefix,
+} from './rpc/objections.ts'
+import type {
+  Direction,
+  Lane,
+  LinkQuality,
+  PeerAddress,
+  PeerLinks,
+  PeerReceiver,
+  Transfer,
+  UnreachablePeer,
+} from './rpc/peer-links.ts'
+
+/** If a stream broke and a dial gets no answer in this time, the peer is gone (docs/internals/decisions.md, 15). */
+const goneAfterMs = 200
+const redialBackoffMinMs = 20
+const redialBackoffMaxMs = 200
+/**
+ * A pause before the next dial to a peer that has refused the link by name: it is of another cluster, is another node,
+ * or is still linked to a former process of this node.
+ */
+const refusedBackoffMs = 500
+/** A peer to which nothing was sent for this long is dialled again only if it is a member, and less often. */
+const interestMs = 10_000
+const memberBackoffMs = 1_000
+/** Interval at which the receiver hears of look-ups that are under way. A sole voter waits 500 ms before it founds. */
+const lookingUpIntervalMs = 100
+/** A stream that sends no hello for this long is closed. */
+const helloTimeoutMs = 2_000
+
+/**
+ * Links to peers over gRPC: one long-lived link per pair, of raw envelope frames. Either side may dial; both sides
+ * write to the link that came first. The first frame in each direction is a hello; no other frame is looked at before.
+ */
+export class GrpcLinks implements PeerLinks {
+  readonly #options: GrpcLinksOptions
+  readonly #transport: GrpcTransport
+  readonly #names: HostNames
+  readonly #troubles: LinkTroubles
+  readonly #authorizer: LinkAuthorizer
+  readonly #seeker: BootstrapSeeker
+  readonly #copyGuard: CopyGuard | null
+  readonly #gossip: AddressGossip | null
+  readonly #peers = new Map<NodeId, Peer>()
+  readonly #anonymous = new Set<LinkStream>()
+  #receiver: PeerReceiver | null = null
+  #port: number
+  #closed = false
+  #cancelLookingUp: () => void = () => {}
+
+  /** Loads gRPC and listens. Frames are accepted after `start`. */
+  static async open(options: GrpcLinksOptions): Promise<GrpcLinks> {
+    const [transport, copyGuard = null] = await Promise.all([
+      GrpcTransport.load(options.guard),
+      options.copyGuard,
+    ])
+    const waiting: LinkStream[] = []
+    let links: GrpcLinks | undefined
+    const accept = (stream: LinkStream): void => {
+      if (links === undefined) waiting.push(stream)
+      else links.#accept(stream)
+    }
+    const vet = (claim: Claim): string | null => {
+      const objection = objectionTo(claim, options)
+      if (objection !== null && links !== undefined)
+        links.#refused(links.#peer(claim.nodeId), objection)
+      return objection
+    }
+    const { clients, logEvent } = options
+    const bound = await transport
+      .listen(options.listen, { accept, clients, objectionTo: vet, logEvent })
+      .catch((error: unknown) => {
+        transport.close()
+        throw error
+      })
+    links = new GrpcLinks(options, transport, bound, copyGuard)
+    for (const stream of waiting) links.#accept(stream)
+    return links
+  }
+
+  private constructor(
+    options: GrpcLinksOptions,
+    transport: GrpcTransport,
+    port: number,
+    copyGuard: CopyGuard | null,
+  ) {
+    this.#options = options
+    this.#transport = transport
+    this.#port = port
+    this.#names = new HostNames(options.clock, host => this.#resolved(host), options.lookUp)
+    this.#troubles = new LinkTroubles(options)
+    this.#authorizer = new LinkAuthorizer(options)
+    this.#copyGuard = copyGuard
+    this.#gossip =
+      copyGuard &&
+      new AddressGossip(copyGuard, (to, peers) => void this.send(to, this.#hello(to, peers)))
+    this.#seeker = new BootstrapSeeker({
+      ...options,
+      troubles: this.#troubles,
+      dialer: failed => this.#serverDialer(failed),
+      linkedAddresses: () =>
+        [...this.#peers.values()].flatMap(({ links, address }) =>
+          links.length > 0 && address !== null ? [address] : [],
+        ),
+    })
+  }
+
+  get port(): number {
+    return this.#port
+  }
+
+  get guard(): LinkGuard | null {
+    return this.#options.guard ?? null
+  }
+
+  /** Dials the known peers, which are the voters, so that the quorum's first message need not wait for a connection. */
+  start(receiver: PeerReceiver): void {
+    this.#receiver = receiver
+    const wantedUntilMs = this.#options.clock.monotonicMs() + interestMs
+    for (const peer of this.#peers.values()) {
+      peer.wantedUntilMs = wantedUntilMs
+      if (peer.links.length > 0) receiver.reachable(peer.nodeId)
+      else this.#dial(peer)
+    }
+    this.#seeker.seek()
+    if (this.#peers.size === 0) this.#names.refresh(this.#options.advertised.host)
+    this.#tellLookUps()
+  }
+
+  learn(told: PeerAddress): void {
+    if (told.nodeId === this.#options.nodeId) return
+    const address = this.#options.detours?.find(({ nodeId }) => nodeId === told.nodeId) ?? told
+    const peer = this.#peer(address.nodeId)
+    const known = peer.address
+    if (known !== null && isSameAddress(known, address)) return
+    peer.address = address
+    peer.backoffMs = redialBackoffMinMs
+    // The address must be known before a link breaks: the dial that follows has 200 ms.
+    this.#names.refresh(address.host)
+    if (peer.cancelRedial !== null) this.#dial(peer)
+  }
+
+  /** Dials the peers without a link at these addresses, which may be newer than those in the metadata. */
+  suggest(peers: readonly PeerAddress[]): void {
+    for (const { nodeId, host, port } of peers) {
+      if (nodeId === this.#options.nodeId) continue
+      const peer = this.#peer(nodeId)
+      if (peer.links.length > 0) continue
+      this.#copyGuard?.confirm([{ nodeId, host, port }])
+      this.learn({ nodeId, host, port })
+      if (peer.cancelRedial === null && !peer.dialer.isDialing) this.#dial(peer)
+    }
+  }
+
+  /** Returns true if there is a link to the node. Otherwise the node is dialled. */
+  reach(nodeId: NodeId): boolean {
+    const peer = this.#peer(nodeId)
+    peer.wantedUntilMs = this.#options.clock.monotonicMs() + interestMs
+    if (peer.links.length === 0 && (peer.cancelRedial === null || peer.isIdle)) this.#dial(peer)
+    return peer.links.length > 0
+  }
+
+  /** Takes the connection of a node that has come to a listener for clients. */
+  inject(socket: Socket): void {
+    this.#transport.inject(socket)
+  }
+
+  seek(servers: readonly HostPort[]): void {
+    const { advertised } = this.#options
+    this.#seeker.setServers(servers.filter(server => !isSameAddress(server, advertised)))
+    if (this.#receiver !== null) this.#seeker.seek()
+  }
+
+  addressOf(nodeId: NodeId): HostPort | null {
+    return this.#peers.get(nodeId)?.address ?? null
+  }
+
+  send(to: NodeId, frame: readonly Uint8Array[], lane: Lane = 'quorum'): boolean {
+    if (this.#closed) return false
+    const link = this.reach(to) ? this.#peer(to).links[0] : undefined
+    if (link === undefined) {
+      this.#troubles.droppedWithoutLink(to)
+      return false
+    }
+    if (!this.#authorizer.authorize(to, link, frame, 'outgoing')) return false
+    const refusal =
+      link.stream.queuedBytes > waitingBytesMax
+        ? 'the peer does not read what is sent to it'
+        : link.framing.send(frame, lane)
+    if (refusal !== null) this.#troubles.dropped(to, totalLength(frame), refusal)
+    return refusal === null
+  }
+
+  transfer(nodeId: NodeId, lane: Lane, direction: Direction): Transfer | null {
+    const framings = this.#peers.get(nodeId)?.links.map(({ framing }) => framing) ?? []
+    return latestTransfer(framings, lane, direction)
+  }
+
+  qualityOf(nodeId: NodeId): LinkQuality | null {
+    const links = this.#peers.get(nodeId)?.links ?? []
+    if (links.length === 0) return null
+    const isPlain = links.some(({ grant }) => !grant.isAuthenticated)
+    const relaysClients = links.every(link => link.relaysClients)
+    const controllerSettings = links.at(-1)?.controllerSettings ?? []
+    return { relaysClients, controllerSettings, isBelowOwnSecurity: isPlain && this.guard !== null }
+  }
+
+  unreachable(): readonly UnreachablePeer[] {
+    return this.#troubles.unreachable()
+  }
+
+  warnings(): readonly string[] {
+    const isPlain = ({ links: [link] }: Peer): boolean => link?.grant.isAuthenticated === false
+    const plainPeers = [...this.#peers.values()].filter(isPlain).map(({ nodeId }) => nodeId)
+    return [
+      ...this.#troubles.warnings(),
+      ...this.#authorizer.warnings(),
+      ...(this.guard?.warnings(plainPeers) ?? []),
+    ]
+  }
+
+  /** Breaks every link at once and stops listening. To the peers it looks like a killed process. */
+  close(): void {
+    if (this.#closed) return
+    this.#closed = true
+    this.#seeker.setServers([])
+    this.#cancelLookingUp()
+    for (const peer of this.#peers.values()) {
+      peer.cancelRedial?.()
+      peer.cancelJudgement()
+      peer.dialer.stop()
+      for (const { stream } of peer.links) stream.destroy()
+    }
+    for (const stream of this.#anonymous) stream.destroy()
+    this.#transport.close()
+  }
+
+  #peer(nodeId: NodeId): Peer {
+    let peer = this.#peers.get(nodeId)
+    if (peer === undefined) {
+      peer = {
+        nodeId,
+        address: null,
+        links: [],
+        dialer: this.#peerDialer(nodeId),
+        cancelJudgement: () => {},
+        suspect: false,
+        failedDialCount: 0,
+        backoffMs: redialBackoffMinMs,
+        wantedUntilMs: 0,
+        isIdle: false,
+        cancelRedial: null,
+        refusal: null,
+      }
+      this.#peers.set(nodeId, peer)
+    }
+    return peer
+  }
+
+  #hello(toNodeId: NodeId, linkedPeers: readonly PeerAddress[] = []): readonly Uint8Array[] {
+    const { clusterId, nodeId, incarnationId, advertised } = this.#options
+    const port = advertised.port === 0 ? this.#port : advertised.port
+    return encodeEnvelope({
+      kind: 'hello',
+      hello: {
+        clusterId,
+        nodeId,
+        incarnationId,
+        host: advertised.host,
+        port,
+        toNodeId,
+        hasLanes: true,
+        relaysClients: true,
+        controllerSettings: this.#options.controllerSettings ?? [],
+        authorizerDigest: this.#options.authorizerDigest ?? '',
+        relocation: this.#copyGuard?.info(linkedPeers) ?? null,
+      },
+    })
+  }
+
+  #dialer(
+    toNodeId: NodeId,
+    greeted: (stream: LinkStream, hello: Hello) => string | null,
+    failed: DialEvents['failed'],
+  ): Dialer {
+    const { clock, clusterId, nodeId } = this.#options
+    const open = (address: string, { host, port }: HostPort): LinkStream =>
+      this.#transport.dial(address, port, {
+        claim: { clusterId, nodeId, toNodeId },
+        host,
+        mayBeController: this.#receiver?.isBroker?.(toNodeId) === false,
+        // The 200 ms are for this answer, and not for the handshake. If the dial fails after all, the peer is judged then.
+        answered: () => this.#peers.get(toNodeId)?.cancelJudgement(),
+      })
+    return new Dialer(
+      { clock, open, names: this.#names },
+      {
+        opened: (stream, answered) => {
+          this.#firstFrame(stream, hello => answered(() => greeted(stream, hello)))
+          stream.write(this.#hello(toNodeId))
+        },
+        failed,
+      },
+    )
+  }
+
+  #peerDialer(nodeId: NodeId): Dialer {
+    const greeted = (stream: LinkStream, hello: Hello): string | null => {
+      const objection = this.#objection(hello, nodeId)
+      if (objection === null) this.#established(this.#peer(nodeId), stream, hello)
+      return objection
+    }
+    return this.#dialer(nodeId, greeted, (reason, refusal) =>
+      this.#dialFailed(this.#peer(nodeId), reason, refusal),
+    )
+  }
+
+  #dial(peer: Peer): void {
+    peer.cancelRedial?.()
+    peer.cancelRedial = null
+    if (this.#closed || peer.address === null) return
+    const target =
+      this.#copyGuard === null
+        ? peer.address
+        : this.#copyGuard.addressToDial(peer.address, peer.failedDialCount)
+    if (target === null) return this.#dialFailed(peer, unconfirmedAddressText, null)
+    peer.dialer.dial(target)
+  }
+
+  /** A name has its first addresses, or other ones than before. Dials to the former ones are given up. */
+  #resolved(host: string): void {
+    if (this.#closed) return
+    for (const peer of this.#peers.values()) {
+      const isDialled = peer.dialer.isDialing || peer.cancelRedial !== null
+      if (peer.address?.host !== host || !isDialled) continue
+      peer.dialer.stop()
+      this.#dial(peer)
+    }
+    this.#seeker.resolved(host)
+  }
+
+  /** Tells the receiver which of the names that it has started with have no answer yet, until all have one. */
+  #tellLookUps(): void {
+    const { clock, nodeId, advertised } = this.#options
+    const own = [advertised, ...this.#seeker.servers]
+    const waiting = [...own.map(address => ({ nodeId, address })), ...this.#peers.values()]
+    this.#cancelLookingUp = clock.wakeAt(clock.monotonicMs() + lookingUpIntervalMs, () => {
+      const pending = waiting.filter(
+        ({ address }) => address !== null && this.#names.isFirstPending(address.host),
+      )
+      if (pending.length > 0) this.#tellLookUps()
+      for (const each of pending) this.#receiver?.lookingUp?.(each.nodeId)
+    })
+  }
+
+  #dialFailed(peer: Peer, reason: string, refusal: string | null): void {
+    if (this.#closed) return
+    const { clock, logEvent } = this.#options
+    const { nodeId, address } = peer
+    logEvent('debug', 'dial failed', { peer: nodeId, reason })
+    if (refusal !== null) this.#refused(peer, refusal)
+    if (refusal?.startsWith(unauthenticatedPrefix) === true) peer.suspect = false
+    this.#judge(peer, reason.includes('ECONNREFUSED'))
+    if (peer.links.length > 0 || address === null) return
+    const nowMs = clock.monotonicMs()
+    const isWanted = nowMs <= peer.wantedUntilMs
+    if (!isWanted && this.#receiver?.isMember?.(nodeId) !== true) {
+      this.#troubles.forget(nodeId)
+      return
+    }
+    const { host, port } = this.#copyGuard?.addressToDial(address, peer.failedDialCount) ?? address
+    peer.failedDialCount++
+    this.#troubles.dialFailed(nodeId, authority(host, port), reason)
+    this.#seeker.seek()
+    if (peer.cancelRedial !== null) return
+    const wantedMs = peer.refusal === null ? peer.backoffMs : refusedBackoffMs
+    peer.backoffMs = Math.min(peer.backoffMs * 2, redialBackoffMaxMs)
+    peer.isIdle = !isWanted
+    peer.cancelRedial = clock.wakeAt(nowMs + (isWanted ? wantedMs : memberBackoffMs), () =>
+      this.#dial(peer),
+    )
+  }
+
+  /** Reports a peer as gone if its last link broke and the dial after that was refused or not answered in time. */
+  #judge(peer: Peer, isRefused = false): void {
+    if (this.#closed || !peer.suspect || peer.links.length > 0) return
+    peer.suspect = false
+    this.#receiver?.gone(peer.nodeId, isRefused)
+  }
+
+  #refused(peer: Peer, reason: string): void {
+    const isCredible = !reason.startsWith(unauthenticatedPrefix)
+    if (isCredible && reason.includes(otherClusterText))
+      this.#receiver?.ofOtherCluster?.(peer.nodeId)
+    if (isCredible) this.#troubles.refused(reason)
+    if (peer.refusal === reason) return
+    peer.refusal = reason
+    this.#options.logEvent('warn', 'link refused', { peer: peer.nodeId, reason })
+  }
+
+  #serverDialer(failed: DialEvents['failed']): Dialer {
+    const greeted = (stream: LinkStream, hello: Hello): string | null => {
+      const objection = this.#objection(hello, null)
+      if (objection !== null) return objection
+      // A second link is kept: the peer may have dialled at the same time, and may use this one.
+      if (this.#peer(hello.nodeId).links.length > 1) return redundantLink
+      this.#learnFromHello(stream, hello)
+      this.#established(this.#peer(hello.nodeId), stream, hello)
+      return null
+    }
+    return this.#dialer(anyNodeId, greeted, failed)
+  }
+
+  #accept(stream: LinkStream): void {
+    if (this.#closed) {
+      stream.destroy()
+      return
+    }
+    this.#anonymous.add(stream)
+    const { clock } = this.#options
+    const cancel = clock.wakeAt(clock.monotonicMs() + helloTimeoutMs, () => stream.destroy())
+    const settled = (): void => {
+      cancel()
+      this.#anonymous.delete(stream)
+    }
+    stream.onClose(settled)
+    this.#firstFrame(stream, hello => {
+      settled()
+      const peer = this.#peer(hello.nodeId)
+      const objection = this.#objection(hello, null)
+      if (objection === null) {
+        this.#learnFromHello(stream, hello)
+        stream.write(this.#hello(hello.nodeId))
+        this.#established(peer, stream, hello)
+      } else {
+        this.#refused(peer, objection)
+        stream.destroy(`${refusalPrefix}${objection}`)
+      }
+    })
+  }
+
+  /** Addresses are cluster metadata. A peer without that scope must not redirect our dials. */
+  #isTrustedForAddresses(stream: LinkStream): boolean {
+    return this.#transport.grantOf(stream).scopes.includes('controller')
+  }
+
+  #learnFromHello(stream: LinkStream, { nodeId, host, port }: Hello): void {
+    if (this.#isTrustedForAddresses(stream)) this.learn({ nodeId, host, port })
+  }
+
+  #firstFrame(stream: LinkStream, greeted: (hello: Hello) => void): void {
+    stream.onMessage(message => {
+      const hello = helloIn(message)
+      if (hello !== null) return greeted(hello)
+      this.#options.logEvent('warn', 'link without a hello closed')
+      stream.destroy()
+    })
+  }
+
+  /**
+   * Returns why the sender of this hello is refused, or null. `expected` is the node that this side has dialled, if it
+   * knows.
+   */
+  #objection(hello: Hello, expected: NodeId | null): string | null {
+    const objection = objectionTo(hello, this.#options, expected)
+    if (objection !== null) return objection
+    const copy = this.#copyGuard?.objectionTo(hello) ?? null
+    const linked = this.#peers.get(hello.nodeId)?.links[0]
+    if (linked !== undefined && linked.incarnationId !== hello.incarnationId) {
+      // The links of a dead process break within milliseconds, those of a vanished machine within the keepalive time.
+      const inUse = `node id ${hello.nodeId} is in use by another process that is linked already`
+      return copy === null ? inUse : `${inUse}; ${copy}`
+    }
+    return copy
+  }
+
+  #established(peer: Peer, stream: LinkStream, hello: Hello): void {
+    const { incarnationId, hasLanes, relaysClients, controllerSettings } = hello
+    const isFirst = peer.links.length === 0
+    const ports = {
+      clock: this.#options.clock,
+      write: (message: readonly Uint8Array[]) => stream.write(message),
+      quorumFrameMoved: (way: Direction) => this.#receiver?.quorumFrameMoved?.(peer.nodeId, way),
+    }
+    const framing = hasLanes ? new LaneFraming(ports) : new ChunkFraming(ports)
+    const grant = this.#transport.grantOf(stream)
+    const link = { stream, grant, framing, incarnationId, relaysClients, controllerSettings }
+    peer.links.push(link)
+    peer.cancelJudgement()
+    peer.suspect = false
+    peer.refusal = null
+    peer.failedDialCount = 0
+    peer.backoffMs = redialBackoffMinMs
+    peer.cancelRedial?.()
+    peer.cancelRedial = null
+    stream.onMessage(message => this.#received(peer, link, message))
+    stream.onClose(reason => this.#linkClosed(peer, link, reason))
+    // Each side sends on its first link, so one with fewer scopes would hide this one.
+    const narrower = peer.links.filter(each => each.grant.scopes.length < grant.scopes.length)
+    for (const each of narrower) each.stream.destroy()
+    const isInUse = isFirst || narrower.length > 0
+    if (isInUse && this.#isTrustedForAddresses(stream)) this.#gossip?.heard(hello)
+    if (!isFirst) return
+    this.#troubles.linked(peer.nodeId)
+    const { logEvent, authorizerDigest = '' } = this.#options
+    logEvent('debug', 'link is up', { peer: peer.nodeId })
+    if (hello.authorizerDigest !== authorizerDigest) {
+      const reason = authorizerDifference(authorizerDigest, hello.authorizerDigest)
+      logEvent('warn', 'nodes differ in their authorizers', { peer: peer.nodeId, reason })
+    }
+    this.#receiver?.reachable(peer.nodeId)
+  }
+
+  #received(peer: Peer, link: Link, message: Buffer): void {
+    if (this.#closed) return
+    const { stream, framing } = link
+    let frame: Uint8Array | null
+    try {
+      frame = framing.receive(message)
+    } catch (err) {
+      this.#options.logEvent('warn', 'link closed after an invalid frame', {
+        peer: peer.nodeId,
+        err,
+      })
+      stream.destroy()
+      return
+    }
+    if (frame === null || !this.#authorizer.authorize(peer.nodeId, link, [frame], 'incoming'))
+      return
+    const hello = helloIn(frame)
+    if (hello === null) this.#receiver?.frame(peer.nodeId, frame)
+    else if (this.#isTrustedForAddresses(stream))
+      this.#gossip?.heard({ ...hello, nodeId: peer.nodeId })
+  }
+
+  #linkClosed(peer: Peer, link: Link, reason: string | null): void {
+    const at = peer.links.indexOf(link)
+    if (this.#closed || at < 0) return
+    const { clock, logEvent } = this.#options
+    peer.links.splice(at, 1)
+    this.#authorizer.linkClosed(link)
+    const unsentBytes = link.framing.queuedBytes + link.stream.queuedBytes
+    if (at === 0) logEvent('info', 'link closed', { peer: peer.nodeId, reason, unsentBytes })
+    if (peer.links.length === 0) {
+      this.#gossip?.unlinked(peer.nodeId)
+      peer.suspect = true
+      peer.cancelJudgement = clock.wakeAt(clock.monotonicMs() + goneAfterMs, () =>
+        this.#judge(peer),
+      )
+      this.#dial(peer)
+      this.#seeker.seek()
+    } else if (at === 0) {
+      // Frames under way on the broken stream are lost. The other stream takes over.
+      this.#receiver?.reachable(peer.nodeId)
+    }
+  }
+}

@@ -1,0 +1,298 @@
+import { randomUUID } from 'node:crypto'
+import type { Socket } from 'node:net'
+import type * as Grpc from '@grpc/grpc-js'
+import { must } from '@trimaran/common'
+import type { LogEvent } from '@trimaran/common'
+import { canUsePrivateApi } from '@trimaran/common/private-apis'
+import type { BindAddress } from '@trimaran/runtime/addresses'
+import { CallStream } from './grpc/call-stream.ts'
+import {
+  acceptedStream,
+  linkIdKey,
+  onDialledStream,
+  servicePath,
+  watchStreams,
+  windowBytes,
+} from './grpc/http2-streams.ts'
+import { type Secure, securedCredentials } from './link-security/credentials.ts'
+import { grantKey, type LinkGrant, plaintextGrant } from './link-security/grant.ts'
+import type { Dial, LinkGuard } from './link-security/link-guard.ts'
+import { declineOffer } from './link-security/messages.ts'
+import { joinStreams, type LinkStream, StreamPairs } from './link-stream.ts'
+import { NodePort, securedPreface } from '@trimaran/listener/node-port'
+import { helloIn } from './rpc/envelope.ts'
+import type { Claim } from './rpc/objections.ts'
+
+/** Parts and chunks have 1 MiB at most (rpc/frame-assembler.ts); nothing larger is ever sent, so nothing larger is taken. */
+const messageBytesMax = 2 * 1024 * 1024
+/** A node that is refused for dialling in plaintext is heard only for its hello. */
+const helloBytesMax = 4_096
+/** A half-open connection (a pulled cable) is found within the sum of these two. Session timeouts are near 9 s. */
+const keepaliveTimeMs = 5_000
+const keepaliveTimeoutMs = 4_000
+/** This leaves room for one link per peer and direction, and dials that are about to be refused. */
+const streamsPerConnectionMax = 16
+/** MB that one HTTP/2 session of a peer may hold: windows, and frames written but not sent. */
+const sessionMemoryMbMax = 64
+
+/** The dialling node writes to the first stream, and the accepting node to the second (link-stream.ts says why). */
+const linkPath = `${servicePath}Link`
+const linkBackPath = `${servicePath}LinkBack`
+
+type ServerCall = Grpc.ServerDuplexStream<Buffer, Buffer>
+
+const commonOptions: Grpc.ChannelOptions = {
+  'grpc.max_receive_message_length': messageBytesMax,
+  'grpc.max_send_message_length': messageBytesMax,
+  'grpc.keepalive_time_ms': keepaliveTimeMs,
+  'grpc.keepalive_timeout_ms': keepaliveTimeoutMs,
+  'grpc.enable_channelz': 0,
+}
+
+export interface Visitors {
+  readonly accept: (stream: LinkStream) => void
+  readonly clients: (socket: Socket) => void
+  /** Returns why an authenticated node is not the one to link with, or null. */
+  readonly objectionTo: (claim: Claim) => string | null
+  readonly logEvent: LogEvent
+}
+
+/** The part of gRPC that touches the network: a server, and two clients per dial. Loaded when a node opens its links. */
+export class GrpcTransport {
+  readonly #grpc: typeof Grpc
+  readonly #clients = new Set<Grpc.Client>()
+  readonly #guard: LinkGuard | null
+  readonly #servers = new Set<Grpc.Server>()
+  readonly #grants = new WeakMap<LinkStream, LinkGrant>()
+  readonly #pairs = new StreamPairs()
+  readonly #takesOverStreams = canUsePrivateApi('grpc-stream')
+  readonly #stopWatching = watchStreams()
+  #nodePort: NodePort | null = null
+  #serve: ((socket: Socket) => void) | null = null
+  #port = 0
+  #closed = false
+
+  /** Without a guard the links are in plaintext. The transport closes the guard. */
+  static async load(guard: LinkGuard | null = null): Promise<GrpcTransport> {
+    return new GrpcTransport(await import('@grpc/grpc-js'), guard)
+  }
+
+  private constructor(grpc: typeof Grpc, guard: LinkGuard | null) {
+    this.#grpc = grpc
+    this.#guard = guard
+  }
+
+  get port(): number {
+    return this.#port
+  }
+
+  /** Listens, on every interface if the host is empty; resolves with the port. Throws CANNOT_LISTEN. */
+  async listen(address: BindAddress, visitors: Visitors): Promise<number> {
+    const { accept, clients, logEvent } = visitors
+    this.#serve =
+      this.#guard === null ? this.#unguarded(accept) : this.#guarded(this.#guard, visitors)
+    this.#nodePort = new NodePort({ logEvent, grpc: socket => this.inject(socket), clients })
+    this.#port = await this.#nodePort.listen(address)
+    return this.#port
+  }
+
+  /** Returns the rights of the peer on a link that has delivered a message. */
+  grantOf(link: LinkStream): LinkGrant {
+    return must(this.#grants.get(link), 'the grant of a link')
+  }
+
+  #unguarded(accept: Visitors['accept']): (socket: Socket) => void {
+    const { serve } = this.#server(accept, plaintextGrant())
+    return socket => (isSecuredOffer(socket) ? declineOffer(socket) : serve(socket))
+  }
+
+  #guarded(guard: LinkGuard, { accept, objectionTo }: Visitors): (socket: Socket) => void {
+    const refuse = (link: LinkStream, remoteAddress: string): void =>
+      link.onMessage(message => {
+        const hello = helloIn(message)
+        link.destroy(
+          hello === null ? undefined : guard.refusePlaintext(hello.nodeId, remoteAddress),
+        )
+      })
+    const plain = guard.acceptsPlaintext
+      ? this.#server(accept, plaintextGrant())
+      : this.#server(refuse, plaintextGrant([]), helloBytesMax)
+    return socket => {
+      if (!isSecuredOffer(socket)) {
+        if (!guard.acceptsPlaintext) guard.watchUnauthenticated(socket)
+        return plain.serve(socket)
+      }
+      void guard.accept(socket, objectionTo).then(secured => {
+        if (this.#closed) secured?.socket.destroy()
+        if (secured === null || secured.socket.destroyed) return
+        // grpc-js does not reveal the socket of a call, so each grant needs its own server.
+        const { serve, server } = this.#server(accept, secured.grant)
+        secured.socket.once('close', () => this.#servers.delete(server))
+        serve(secured.socket)
+      })
+    }
+  }
+
+  /** `serve` gives the server a connection. */
+  #server(
+    accept: (link: LinkStream, remoteAddress: string) => void,
+    grant: LinkGrant,
+    receivedBytesMax = messageBytesMax,
+  ): { readonly server: Grpc.Server; readonly serve: (socket: Socket) => void } {
+    const grpc = this.#grpc
+    const server = new grpc.Server({
+      ...commonOptions,
+      'grpc.max_receive_message_length': receivedBytesMax,
+      'grpc.max_concurrent_streams': streamsPerConnectionMax,
+      'grpc-node.max_session_memory': sessionMemoryMbMax,
+    })
+    const serve = (direction: 'incoming' | 'outgoing') => (call: ServerCall) => {
+      const [linkId] = call.metadata.get(linkIdKey)
+      // A client writes to its stream directly from these headers on. One of 0.1.0 keeps what it has sent until they come.
+      call.sendMetadata(new grpc.Metadata())
+      const stream = serverStream(call, receivedBytesMax)
+      const http2Stream = typeof linkId === 'string' ? acceptedStream(call.getPath(), linkId) : null
+      if (http2Stream !== null && this.#takesOverStreams) stream.takeOver(http2Stream)
+      stream.begun()
+      // A stream with fewer rights must not become half of a link with more.
+      const pairKey = `${grantKey(grant)} ${String(linkId)}`
+      // The first build of 0.1.0 sends no id, and uses one stream for both directions.
+      const link = typeof linkId === 'string' ? this.#pairs.add(pairKey, stream, direction) : stream
+      if (link === null) return
+      this.#grants.set(link, grant)
+      accept(link, call.getPeer().replace(/:\d+$/, ''))
+    }
+    server.addService(
+      { link: methodAt(linkPath), linkBack: methodAt(linkBackPath) },
+      { link: serve('incoming'), linkBack: serve('outgoing') },
+    )
+    this.#servers.add(server)
+    const injector = server.createConnectionInjector(grpc.ServerCredentials.createInsecure())
+    return { server, serve: socket => injector.injectConnection(socket) }
+  }
+
+  /** Serves a connection that has begun with the first bytes of a link, on whichever port. */
+  inject(socket: Socket): void {
+    if (this.#closed || this.#serve === null) socket.destroy()
+    else this.#serve(socket)
+  }
+
+  /**
+   * Makes one attempt on connections of its own, so that gRPC's back-off cannot delay it. `host` is an IP address. A
+   * transport with a guard needs `dial`.
+   */
+  dial(host: string, port: number, dial?: Dial): LinkStream {
+    const linkId = randomUUID()
+    const address = authority(host, port)
+    const guard = this.#guard
+    const secure: Secure | null =
+      guard &&
+      (async (socket, signal) => {
+        const connected = await guard.connect(socket, must(dial, 'the claim of a dial'), signal)
+        const first = this.#grants.get(link) ?? connected.grant
+        this.#grants.set(link, first)
+        if (grantKey(first) === grantKey(connected.grant)) return connected
+        connected.socket.destroy()
+        throw new Error('the two connections of the link have different rights')
+      })
+    const link = joinStreams(
+      this.#call(address, linkPath, linkId, secure),
+      this.#call(address, linkBackPath, linkId, secure),
+    )
+    if (guard === null) this.#grants.set(link, plaintextGrant())
+    return link
+  }
+
+  #call(address: string, path: string, linkId: string, secure: Secure | null): LinkStream {
+    const securing = secure && securedCredentials(this.#grpc, secure)
+    const credentials = securing?.credentials ?? this.#grpc.credentials.createInsecure()
+    const client = new this.#grpc.Client(address, credentials, {
+      ...commonOptions,
+      'grpc.keepalive_permit_without_calls': 1,
+      'grpc.enable_http_proxy': 0,
+      'grpc.enable_retries': 0,
+      // With room to keep a message for another attempt, grpc-js calls its write done before it is.
+      'grpc.per_rpc_retry_buffer_size': 0,
+      'grpc.use_local_subchannel_pool': 1,
+      'grpc.service_config_disable_resolution': 1,
+      'grpc-node.flow_control_window': windowBytes,
+      'grpc-node.max_session_memory': sessionMemoryMbMax,
+    })
+    this.#clients.add(client)
+    const metadata = new this.#grpc.Metadata()
+    metadata.set(linkIdKey, linkId)
+    const stopWaiting = onDialledStream(path, linkId, created => {
+      if (this.#takesOverStreams) stream.takeOver(created)
+    })
+    const call = client.makeBidiStreamRequest<Buffer, Buffer>(path, asIs, asIs, metadata)
+    const stream = new CallStream({
+      call,
+      receivedBytesMax: messageBytesMax,
+      end: () => call.cancel(),
+      ...(securing && { mayReceive: securing.checkHandshake }),
+    })
+    call.on('metadata', () => stream.begun())
+    // A status follows every error and says the same.
+    call.on('error', () => {})
+    call.on('status', ({ code, details }) => {
+      stopWaiting()
+      client.close()
+      securing?.abort()
+      this.#clients.delete(client)
+      const { OK, UNIMPLEMENTED } = this.#grpc.status
+      // The first build of 0.1.0 does not know the second stream, and answers on the first.
+      if (path !== linkBackPath || code !== UNIMPLEMENTED)
+        stream.finish(code === OK ? null : (securing?.refusal ?? details))
+    })
+    return stream
+  }
+
+  /** Ends every connection at once. To the peers it looks like a killed process. */
+  close(): void {
+    if (this.#closed) return
+    this.#closed = true
+    this.#stopWatching()
+    this.#nodePort?.close()
+    this.#guard?.close()
+    for (const server of this.#servers) server.forceShutdown()
+    for (const client of this.#clients) client.close()
+    this.#clients.clear()
+  }
+}
+
+function isSecuredOffer(socket: Socket): boolean {
+  const beginning = socket.read(securedPreface.length) as Buffer | null
+  if (beginning !== null) socket.unshift(beginning)
+  return beginning?.toString('latin1') === securedPreface
+}
+
+const asIs = (message: Buffer): Buffer => message
+
+export const authority = (host: string, port: number): string =>
+  host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
+
+const methodAt = (path: string) => ({
+  path,
+  requestStream: true,
+  responseStream: true,
+  requestSerialize: asIs,
+  requestDeserialize: asIs,
+  responseSerialize: asIs,
+  responseDeserialize: asIs,
+})
+
+function serverStream(call: ServerCall, receivedBytesMax: number): CallStream {
+  const end = (reason?: string): void => {
+    if (reason === undefined) call.end()
+    else call.emit('error', { code: failedPrecondition, details: reason })
+    stream.finish(null)
+  }
+  const stream = new CallStream({ call, receivedBytesMax, end })
+  call.on('error', (error: Error) => stream.finish(error.message))
+  call.on('cancelled', () => stream.finish(null))
+  call.on('end', () => stream.destroy())
+  return stream
+}
+
+/** gRPC's status of a refusal by name: it holds as long as the peer belongs to another cluster or is another node. */
+const failedPrecondition = 9

@@ -1,0 +1,153 @@
+import type { Http2Stream } from 'node:http2'
+import { ClusterError, free, markOwned } from '@trimaran/common'
+import { noteDeadBuffers } from '@trimaran/runtime/heap-memory'
+import type { LinkStream } from '../link-stream.ts'
+import { frameMessages, Gathered, MessageReader } from './message-framing.ts'
+
+/** What grpc-js's calls of servers and clients have in common. */
+export interface Call {
+  /** `done` is called when the connection has taken the message. */
+  write(message: Buffer, done: () => void): unknown
+  on(event: 'data', receive: (message: Buffer) => void): unknown
+}
+
+export interface CallStreamOptions {
+  readonly call: Call
+  readonly receivedBytesMax: number
+  /** Ends the call. The peer gets the reason, if the call can carry one. */
+  readonly end: (reason?: string) => void
+  /** If this returns false, a received message ends the call and is not delivered. */
+  readonly mayReceive?: () => boolean
+}
+
+/** One buffer takes messages until it has this size. Larger ones gain nothing from company, and their pieces are freed sooner. */
+const joinedBytesMax = 64 * 1024
+
+/**
+ * The messages of one gRPC call. grpc-js makes the connection, keeps it alive, and begins and ends the call. But it passes
+ * each message through two streams and several promises, and writes each by itself. So messages are read from and
+ * written to the call's HTTP/2 stream directly, where Node shows that stream; the bytes on the wire are the same.
+ */
+export class CallStream implements LinkStream {
+  readonly #options: CallStreamOptions
+  #stream: Http2Stream | null = null
+  #hasBegun = false
+  /** Messages that grpc-js has not written yet. No later one may overtake them. */
+  #heldByCallCount = 0
+  #waiting: Gathered[] = []
+  #waitingBytes = 0
+  #queuedBytes = 0
+  #receive: ((message: Buffer) => void) | null = null
+  #closed: (reason: string | null) => void = () => {}
+  #isFinished = false
+
+  constructor(options: CallStreamOptions) {
+    this.#options = options
+  }
+
+  get queuedBytes(): number {
+    return this.#queuedBytes
+  }
+
+  /** Reads this stream in place of grpc-js, which must not have read from it yet. */
+  takeOver(stream: Http2Stream): void {
+    this.#stream = stream
+    stream.removeAllListeners('data').pause()
+    if (this.#receive !== null) this.#read(stream)
+  }
+
+  /** The headers of the response have been sent or received, so grpc-js tries no other stream. */
+  begun(): void {
+    this.#hasBegun = true
+  }
+
+  write(pieces: readonly Uint8Array[]): void {
+    if (this.#isFinished) return
+    const message = new Gathered(pieces)
+    this.#queuedBytes += message.length
+    if (this.#stream === null || !this.#hasBegun || this.#heldByCallCount > 0)
+      return this.#writeThroughCall(message)
+    // The messages that one event causes share a system call, and wake the peer once.
+    if (this.#waiting.push(message) === 1) process.nextTick(this.#flush)
+    this.#waitingBytes += message.length
+    if (this.#waitingBytes >= joinedBytesMax) this.#flush()
+  }
+
+  #writeThroughCall(message: Gathered): void {
+    const joined = Buffer.allocUnsafe(message.length)
+    message.copy(joined, 0)
+    this.#heldByCallCount++
+    this.#options.call.write(joined, () => {
+      noteDeadBuffers(joined.length)
+      this.#queuedBytes -= message.length
+      this.#heldByCallCount--
+    })
+  }
+
+  readonly #flush = (): void => {
+    const stream = this.#stream
+    if (this.#waiting.length === 0 || stream === null) return
+    const framed = frameMessages(this.#waiting)
+    const sizeBytes = this.#waitingBytes
+    this.#waiting = []
+    this.#waitingBytes = 0
+    // grpc-js reports why a stream has ended.
+    if (!stream.writable) return
+    stream.write(framed, error => {
+      if (error) return
+      this.#queuedBytes -= sizeBytes
+      free(framed)
+    })
+  }
+
+  destroy(reason?: string): void {
+    if (this.#isFinished) return
+    this.#flush()
+    this.#options.end(reason)
+  }
+
+  onMessage(receive: (message: Buffer) => void): void {
+    const isFirst = this.#receive === null
+    this.#receive = receive
+    if (!isFirst) return
+    // A call that is not read does not report its end, even if it has no messages.
+    this.#options.call.on('data', message => {
+      noteDeadBuffers(message.length)
+      this.#deliver(markOwned(message))
+    })
+    if (this.#stream !== null) this.#read(this.#stream)
+  }
+
+  #read(stream: Http2Stream): void {
+    let reader: MessageReader | null = new MessageReader(this.#options.receivedBytesMax)
+    stream.on('data', (chunk: Buffer) => {
+      noteDeadBuffers(chunk.length)
+      let messages: readonly Buffer[] = []
+      try {
+        messages = reader?.add(chunk) ?? messages
+      } catch (error) {
+        if (!(error instanceof ClusterError)) throw error
+        reader = null
+        this.destroy(error.message)
+      }
+      for (const message of messages) this.#deliver(message)
+    })
+    stream.resume()
+  }
+
+  #deliver(message: Buffer): void {
+    if (this.#options.mayReceive?.() === false) this.destroy()
+    else if (!this.#isFinished) this.#receive?.(message)
+  }
+
+  onClose(closed: (reason: string | null) => void): void {
+    this.#closed = closed
+  }
+
+  /** The call has ended. */
+  finish(reason: string | null): void {
+    if (this.#isFinished) return
+    this.#isFinished = true
+    this.#closed(reason)
+  }
+}

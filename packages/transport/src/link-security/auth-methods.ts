@@ -1,0 +1,185 @@
+import { ClusterError, usesSasl, usesTls } from '@trimaran/common'
+import { clientAuthOf, listenerTlsSettings } from '@trimaran/security/client-auth'
+import { filled, type Settings, settingsOf } from '@trimaran/security/settings'
+import type { LinkPlan, NodeListener } from '@trimaran/config/link-plan'
+import { badConfig } from '@trimaran/config/notices'
+import { readSecrets } from '@trimaran/config/secrets'
+import type { ServerConfig } from '@trimaran/config/server-config'
+import { allScopes, type LinkScope } from './grant.ts'
+import type { LinkTls } from './link-tls.ts'
+import { type CertificateIdentity, certificateRule, type NodeRule } from './node-identity.ts'
+import { jaasPasswords, type Passwords, secretPasswords } from './passwords.ts'
+
+export type LinkConfig = Pick<
+  ServerConfig,
+  'links' | 'properties' | 'roles' | 'listeners' | 'meeting' | 'jvmTrustStore'
+>
+
+export interface LinkAuthMethod extends Passwords {
+  /** As in `inter-broker TLS+password`. Nodes negotiate by this string, so it must not change. */
+  readonly name: string
+  /** The most that a peer can be granted by this method. */
+  readonly scopes: readonly LinkScope[]
+  readonly tls: LinkTls | null
+  /** Whether the initiator verifies the certificate before it proves a guessable password. */
+  readonly needsTrust: boolean
+  /** Whether the initiator needs a trusted certificate, of any name, besides its password. */
+  readonly requiresClientCertificate: boolean
+  /** Whether Kafka would compare this host with the certificate. */
+  verifiesHost(host: string): boolean
+  /** Null if certificates are not a credential in this method. */
+  readonly certificates: NodeRule<CertificateIdentity> | null
+  /** The lines of `node.link.secret` from which the keys come. */
+  readonly secrets: readonly string[]
+}
+
+/**
+ * Returns the node's methods, the strongest first. The list is empty only for a dedicated
+ * controller without credentials. Throws BAD_CONFIG.
+ */
+export async function loadAuthMethods(config: LinkConfig): Promise<readonly LinkAuthMethod[]> {
+  const secrets = await readSecrets(config.properties, 'node.link.secret')
+  const pairs = [await methodPairOf(config, secrets)]
+  if (config.links.hasSecretFallback) pairs.push(await methodPairOf(config, []))
+  return allScopes.flatMap(listener => pairs.flatMap(pair => pair[listener] ?? []))
+}
+
+/**
+ * The inter-broker method has the protection of both listeners. The controller method exists for
+ * dedicated controllers, which may know nothing of the inter-broker listener.
+ */
+async function methodPairOf(
+  config: LinkConfig,
+  secrets: readonly string[],
+): Promise<Partial<Record<LinkScope, LinkAuthMethod | null>>> {
+  const { links: plan, roles } = config
+  const isControllerSecured = plan.controller.protocol !== 'PLAINTEXT'
+  const controller =
+    isControllerSecured || secrets.length > 0 ? await methodOf('controller', config, secrets) : null
+  if (isControllerSecured && (!roles.broker || plan.interBroker.protocol === 'PLAINTEXT'))
+    return { controller }
+  try {
+    return {
+      controller,
+      'inter-broker': await methodOf('inter-broker', config, secrets, controller),
+    }
+  } catch (error) {
+    // Kafka's controllers read no key of the inter-broker listener, so theirs may be incomplete.
+    const isOptional = !roles.broker && (plan.mode === 'auto' || controller !== null)
+    if (isOptional && error instanceof ClusterError) return { controller }
+    throw error
+  }
+}
+
+/** The controller method grants both scopes only if the inter-broker listener demands no more. */
+function scopesOfControllerMethod(
+  { links: { interBroker, controller }, roles }: LinkConfig,
+  hasSecret: boolean,
+): readonly LinkScope[] {
+  const isEnough = hasSecret
+    ? !usesTls(interBroker.protocol) || usesTls(controller.protocol)
+    : interBroker.protocol === 'PLAINTEXT'
+  // A dedicated controller stores no records, and cannot verify inter-broker credentials.
+  return isEnough || !roles.broker ? allScopes : ['controller']
+}
+
+async function methodOf(
+  listener: LinkScope,
+  config: LinkConfig,
+  secrets: readonly string[],
+  controllerMethod: LinkAuthMethod | null = null,
+): Promise<LinkAuthMethod> {
+  const { links: plan, meeting } = config
+  const hasSecret = secrets.length > 0
+  const isInterBroker = listener === 'inter-broker'
+  const listeners = isInterBroker ? [plan.interBroker, plan.controller] : [plan.controller]
+  const scopes = isInterBroker ? allScopes : scopesOfControllerMethod(config, hasSecret)
+  const ofTls = listeners.find(({ protocol }) => usesTls(protocol))
+  const ofSasl = listeners.filter(({ protocol }) => usesSasl(protocol))
+  // With a secret, or where no listener says anything, a key store is used if there is one.
+  const mayUseAny = isInterBroker && (hasSecret || ofSasl.length === 0)
+  const tls = ofTls !== undefined || mayUseAny ? await tlsOf(ofTls, config) : null
+  const passwords = hasSecret
+    ? await secretPasswords(secrets, scopes)
+    : await jaasPasswords(ofSasl, scopes, config)
+  const hasKeys = passwords.ownKeys.length > 0
+  if (tls === null && !hasKeys) throw missingCredentials(ofSasl[0], plan)
+  const isCertified =
+    !hasSecret && (!hasKeys || listeners.some(({ protocol }) => protocol === 'SSL'))
+  // A certificate replaces a password only by its name, and public authorities certify anybody.
+  const mayBeOpen =
+    ofTls === undefined ? tls?.hasOwnTrustStore === true : hasKeys || ofSasl.length === 0
+  const certificates =
+    isCertified && tls !== null ? certificateRule(plan, tls.ownIdentity, mayBeOpen) : null
+  const ofControllers = isInterBroker ? (controllerMethod?.tls ?? null) : tls
+  const verifiesControllers =
+    ofControllers?.material.verifiesHostNames === true &&
+    ofControllers.material.options.cert === tls?.material.options.cert
+  const verifiesAll =
+    ofTls !== undefined && meeting?.ensemble != null && meeting.sharedListener?.name === ofTls.name
+  const parts = [
+    tls && 'TLS',
+    certificates && 'certificate',
+    hasKeys && (hasSecret ? 'secret' : 'password'),
+  ]
+  const openTo = hasKeys
+    ? passwords.openTo
+    : 'every certificate for servers that the trust store accepts'
+  return {
+    ...passwords,
+    name: `${listener} ${parts.filter(Boolean).join('+')}`,
+    scopes,
+    tls,
+    needsTrust: tls !== null && !hasSecret,
+    requiresClientCertificate: !hasSecret && ofSasl.some(each => requiresMutualTls(each, config)),
+    verifiesHost: host =>
+      verifiesAll
+        ? tls?.material.verifiesHostNames === true
+        : verifiesControllers && plan.controllerHosts.includes(host),
+    certificates,
+    secrets,
+    // A peer needs every credential of the method, so one restricted credential is enough.
+    openTo: certificates?.isOpen === false ? null : openTo,
+  }
+}
+
+const requiresMutualTls = ({ name, protocol }: NodeListener, { properties }: LinkConfig): boolean =>
+  usesTls(protocol) && clientAuthOf(listenerTlsSettings(properties, name, protocol)) === 'required'
+
+const hasKeyStore = (settings: Settings): boolean =>
+  ['ssl.keystore.location', 'ssl.keystore.key'].some(key => filled(settings(key)) !== undefined)
+
+/**
+ * A broker that only dials the controller listener may have no key store for it. Then that of
+ * another listener serves.
+ */
+async function tlsOf(
+  asking: NodeListener | undefined,
+  config: LinkConfig,
+): Promise<LinkTls | null> {
+  const { links, listeners, properties } = config
+  const names = [
+    asking ?? links.interBroker,
+    links.interBroker,
+    links.controller,
+    ...listeners,
+  ].map(({ name }) => name)
+  const settings = names
+    .map(name => settingsOf(properties, ...names.slice(0, 1), name))
+    .find(hasKeyStore)
+  if (settings !== undefined)
+    return (await import('./link-tls.ts')).LinkTls.load(settings, config.jvmTrustStore)
+  if (asking === undefined) return null
+  throw badConfig(
+    `listener ${asking.name} asks for TLS between nodes, and each node needs a certificate for that; set ssl.keystore.location`,
+  )
+}
+
+function missingCredentials(ofSasl: NodeListener | undefined, { mode }: LinkPlan): ClusterError {
+  const secret = "give all nodes the same node.link.secret ('openssl rand -base64 32' makes one)"
+  return badConfig(
+    ofSasl === undefined
+      ? `node.link.security=${mode} needs something by which nodes know each other; ${secret}, or set ssl.keystore.location`
+      : `listener ${ofSasl.name} asks for SASL between nodes, and its JAAS text for ${ofSasl.mechanismKey} has no username and password; add them, or ${secret}`,
+  )
+}

@@ -1,0 +1,190 @@
+/**
+ * Authenticates a connection before gRPC gets it. docs/security/inter-node-authentication.md specifies it.
+ *
+ *   initiator ── preface, offer ─▶  ◀─ choice ──  ◀═ TLS ═▶  ── proofs ─▶  ◀─ result ── acceptor
+ */
+import { randomBytes } from 'node:crypto'
+import type { Socket } from 'node:net'
+import type { TLSSocket } from 'node:tls'
+import type { Image } from '@trimaran/metadata'
+import { securedPreface } from '@trimaran/listener/node-port'
+import type { Claim } from '../rpc/objections.ts'
+import type { LinkAuthMethod } from './auth-methods.ts'
+import {
+  choiceOfNone,
+  frameOf,
+  handshakeVersion,
+  messages,
+  type Proofs,
+  readMessage,
+  send,
+} from './messages.ts'
+import { emptyResult, type Proved, sendProofs, verifyProofs } from './proof-exchange.ts'
+import { transcriptOf } from './transcript.ts'
+
+const nonceBytes = 32
+
+/** One node has rejected the other's credentials. The message says which, and why. */
+export class LinkAuthError extends Error {}
+/** The peer has responded that its links are not secured. */
+export class UnsecuredPeerError extends LinkAuthError {}
+/** The peer is authenticated, but has another cluster id or node id than expected. */
+export class WrongPeerError extends Error {}
+
+/** An unauthenticated peer has written this text, and it will reach terminals. */
+const printable = (text: string, lengthMax = 500): string =>
+  text.slice(0, lengthMax).replaceAll(/\p{C}/gu, '?')
+
+export const namesOf = (methods: readonly LinkAuthMethod[]): string =>
+  methods.map(({ name }) => `'${name}'`).join(' or ')
+
+export interface Authenticated extends Proved {
+  readonly socket: Socket
+}
+
+interface LocalCredentials {
+  readonly methods: readonly LinkAuthMethod[]
+  /** The metadata with the SCRAM credentials. */
+  readonly image: () => Image
+}
+
+export interface Initiator {
+  readonly claim: Claim
+  /** The name under which the peer is dialled. */
+  readonly host: string
+  /** A process has responded, although its proof may yet take a while. */
+  answered(): void
+}
+
+/** Rejects with one of the errors above, or with the error of the connection. */
+export async function initiateHandshake(
+  socket: Socket,
+  { methods, image }: LocalCredentials,
+  initiator: Initiator,
+): Promise<Authenticated> {
+  const { claim, host } = initiator
+  const rejection = (why: string): LinkAuthError =>
+    new LinkAuthError(`node ${claim.nodeId} refuses this peer: ${why}`)
+  const offer = frameOf(messages.offer, {
+    ...claim,
+    nonce: randomBytes(nonceBytes),
+    methods: methods.map(({ name }) => name),
+  })
+  socket.write(Buffer.concat([Buffer.from(securedPreface), offer]))
+  const { message: choice, frame } = await readMessage(socket, messages.choice)
+  initiator.answered()
+  if (choice.refusal !== '') throw new LinkAuthError(printable(choice.refusal))
+  const method = methods.find(({ name }) => name === choice.method)
+  if (method === undefined) {
+    throw new UnsecuredPeerError(
+      `the peer's links are not secured, and those of node ${claim.nodeId} need ${namesOf(methods)}; give the peer the same ssl.* keys, JAAS text or node.link.secret, and node.link.security=require`,
+    )
+  }
+  const secured =
+    (await method.tls?.connect(socket).catch((error: Error & { code?: string }) => {
+      if (error.code?.startsWith('ERR_SSL') !== true) throw error
+      throw rejection(
+        `the TLS handshake has failed (${error.code}); compare ssl.enabled.protocols and ssl.cipher.suites`,
+      )
+    })) ?? null
+  const problem = method.needsTrust ? certificateProblem(method, secured, host) : null
+  if (problem !== null) throw rejection(problem)
+  const connection = secured ?? socket
+  const exchange = { connection, method, image, transcript: transcriptOf(offer, frame, secured) }
+  const { result, scopes, scram } = await sendProofs(exchange, choice.version)
+  if (result.refusal !== '') throw new LinkAuthError(printable(result.refusal))
+  if (scopes.length === 0) throw rejection('it does not know the password or secret')
+  if (result.objection !== '') throw new WrongPeerError(printable(result.objection))
+  return { socket: connection, scopes, scram }
+}
+
+export interface Acceptor {
+  /** Why this node has no method. */
+  readonly unavailableReason: string
+  /** Returns why an authenticated peer is still not the one to link with, or null. */
+  objectionTo(claim: Claim): string | null
+  refused(claim: Claim, reason: string): void
+}
+
+/** Starts after the preface. Resolves with null if the peer is denied, and rejects if it leaves. */
+export async function acceptHandshake(
+  socket: Socket,
+  { methods, image }: LocalCredentials,
+  acceptor: Acceptor,
+): Promise<Authenticated | null> {
+  const { message: offer, frame } = await readMessage(socket, messages.offer)
+  const refusalOf = (why: string): string => {
+    acceptor.refused(offer, why)
+    return `the peer refuses node ${offer.nodeId}: ${why}`
+  }
+  const method = methods.find(({ name }) => offer.methods.includes(name))
+  if (method === undefined) {
+    const offered = printable(offer.methods.join("' or '"), 120)
+    const why =
+      methods.length === 0
+        ? acceptor.unavailableReason
+        : `it offers '${offered}', and ${namesOf(methods)} is needed; give all nodes the same protocols between nodes, and set node.link.secret.fallback=true while only some have node.link.secret`
+    socket.resume().end(choiceOfNone(refusalOf(why)))
+    return null
+  }
+  const choice = frameOf(messages.choice, {
+    nonce: randomBytes(nonceBytes),
+    method: method.name,
+    refusal: '',
+    version: handshakeVersion,
+  })
+  socket.write(choice)
+  const secured = (await method.tls?.accept(socket)) ?? null
+  const connection = secured ?? socket
+  const exchange = { connection, method, image, transcript: transcriptOf(frame, choice, secured) }
+  const { message: proofs } = await readMessage(connection, messages.proofs)
+  const problem = initiatorCertificateProblem(method, secured)
+  const proved = problem === null ? await verifyProofs(exchange, proofs, offer.clusterId) : null
+  const result =
+    proved === null
+      ? { ...emptyResult, refusal: refusalOf(problem ?? wrongKeyText(method, proofs)) }
+      : { ...proved.result, objection: printable(acceptor.objectionTo(offer) ?? '') }
+  await send(connection, frameOf(messages.result, result))
+  if (proved !== null && result.objection === '')
+    return { socket: connection, scopes: proved.scopes, scram: proved.scram }
+  connection.resume().end()
+  return null
+}
+
+/** The text is the same for a user that is unknown, is no node, or has another password. */
+function wrongKeyText({ secrets }: LinkAuthMethod, { proofs: [proof] }: Proofs): string {
+  if (secrets.length > 0) return 'it has another node.link.secret'
+  const user = printable(proof?.user ?? '', 80)
+  return `user ${user} is not known as a node with that password; a node authenticates as the same user as its peer, or as a SCRAM user or a user_… of the peer's JAAS text that is in super.users or node.link.principals; or give all nodes the same node.link.secret`
+}
+
+function initiatorCertificateProblem(
+  method: LinkAuthMethod,
+  secured: TLSSocket | null,
+): string | null {
+  // If the password identifies the node, a certificate with only the clientAuth usage is enough.
+  const isUnverified = method.requiresClientCertificate && secured?.authorized !== true
+  if (method.certificates === null && !isUnverified) return null
+  return certificateProblem(method, secured, null)
+}
+
+/** `host` is null if the peer is the initiator. */
+function certificateProblem(
+  { tls, certificates, verifiesHost }: LinkAuthMethod,
+  secured: TLSSocket | null,
+  host: string | null,
+): string | null {
+  if (tls === null || secured === null) return 'the connection has no TLS'
+  const certificate = tls.certificateOf(secured)
+  if (typeof certificate === 'string') return certificate
+  if (host !== null && verifiesHost(host)) {
+    // As in Kafka, the name of a configured host identifies the node that responds there.
+    if (tls.isForHost(certificate, host)) return null
+    return `its certificate is not for the host ${host}; add the name to it, or set ssl.endpoint.identification.algorithm to the empty value`
+  }
+  const identity = tls.identityOf(certificate)
+  if (certificates?.isNode(identity) ?? true) return null
+  if (identity.principal === null)
+    return `its certificate has an empty subject, and its alternative names (${printable(identity.alternativeNames.join(', '), 200)}) do not count as a node; give it a subject, or add DNS:NAME to node.link.principals`
+  return `its certificate is that of ${printable(identity.principal, 200)}, which does not count as a node; add it to super.users or, if that is set, to node.link.principals`
+}

@@ -1,0 +1,316 @@
+import { connect, type Socket } from 'node:net'
+import { isDeepStrictEqual } from 'node:util'
+import { ClusterError, type LogEvent, type NodeId } from '@trimaran/common'
+import { emptyImage, type Image, isDynamicTlsKey } from '@trimaran/metadata'
+import { badConfig } from '@trimaran/config/notices'
+import { hasSecret, readSecrets } from '@trimaran/config/secrets'
+import { securedPreface } from '@trimaran/listener/node-port'
+import { type Claim, refusalPrefix, unauthenticatedPrefix } from '../rpc/objections.ts'
+import { type LinkAuthMethod, type LinkConfig, loadAuthMethods } from './auth-methods.ts'
+import { allScopes, type LinkGrant, plaintextGrant } from './grant.ts'
+import {
+  acceptHandshake,
+  type Authenticated,
+  initiateHandshake,
+  type Initiator,
+  LinkAuthError,
+  namesOf,
+  UnsecuredPeerError,
+  WrongPeerError,
+} from './handshake.ts'
+
+/** A handshake takes milliseconds, and on a slow link as long as a dial may. */
+const handshakeMaxMs = 10_000
+/**
+ * Each holds a message of 4 KiB or a TLS handshake. A further one takes the place of the oldest.
+ */
+const unauthenticatedMax = 256
+/** Refused nodes dial twice a second, and other peers as often as they like. */
+const refusalLinesMax = 10
+const refusalLinesIntervalMs = 60_000
+const filesIntervalMs = 10_000
+
+type Entries = readonly (readonly [key: string, value: string])[]
+
+export interface Dial extends Initiator {
+  /** The peer is not known to be a broker. */
+  readonly mayBeController: boolean
+}
+
+export interface Connected {
+  readonly socket: Socket
+  readonly grant: LinkGrant
+}
+
+/**
+ * Stands between the sockets of a node's links and gRPC, which gets a connection only when the peer
+ * is authenticated.
+ */
+export class LinkGuard {
+  readonly #config: LinkConfig
+  readonly #logEvent: LogEvent
+  #methods: readonly LinkAuthMethod[]
+  /** Why a node without methods takes no links. */
+  readonly #unavailableReason: string
+  /**
+   * The settings of stores that were changed for this broker while it ran, and those that
+   * `#methods` were loaded with.
+   */
+  #dynamic: Entries = []
+  #loadedDynamic: Entries = []
+  /** Loads run one after the other, so that an older one never replaces a newer one. */
+  #lastLoad: Promise<void> = Promise.resolve()
+  #reloadFailure: string | null = null
+  /**
+   * The connections that have proved nothing yet, the oldest first. The function ends their watch.
+   */
+  readonly #unauthenticated = new Map<Socket, () => void>()
+  readonly #logged = new Set<string>()
+  #loggedSinceMs = -Infinity
+  /** Why the last dial to a peer went on in plaintext. */
+  readonly #fallbacks = new Map<NodeId, string>()
+  readonly #timer: NodeJS.Timeout
+  #image: () => Image = () => emptyImage
+
+  constructor(
+    config: LinkConfig,
+    methodsOrReason: readonly LinkAuthMethod[] | string,
+    logEvent: LogEvent,
+  ) {
+    this.#config = config
+    this.#logEvent = logEvent
+    this.#methods = typeof methodsOrReason === 'string' ? [] : methodsOrReason
+    this.#unavailableReason = typeof methodsOrReason === 'string' ? methodsOrReason : ''
+    this.#timer = setInterval(() => void this.reload(), filesIntervalMs).unref()
+    const hasNoSubject = this.#methods.some(
+      ({ tls, certificates }) =>
+        certificates?.isOpen === false && tls?.ownIdentity.principal === null,
+    )
+    if (hasNoSubject && config.links.principals?.some(name => name.startsWith('DNS:')) !== true)
+      logEvent('warn', "this node's certificate has an empty subject, which identifies no node", {
+        hint: 'unless all nodes have the same alternative names, list them in node.link.principals as DNS:NAME;DNS:NAME',
+      })
+  }
+
+  get acceptsPlaintext(): boolean {
+    return this.#config.links.mode === 'accept'
+  }
+
+  /**
+   * Secures a connection that begins with the preface. Resolves with null if the peer is refused or
+   * has left.
+   */
+  async accept(
+    socket: Socket,
+    objectionTo: (claim: Claim) => string | null,
+  ): Promise<Connected | null> {
+    const { remoteAddress } = socket
+    this.watchUnauthenticated(socket)
+    socket.read(securedPreface.length)
+    try {
+      const secured = await acceptHandshake(socket, this.#credentials(), {
+        unavailableReason: this.#unavailableReason,
+        objectionTo,
+        refused: ({ nodeId }, reason) => this.#logRefusal(nodeId, remoteAddress, reason),
+      })
+      if (secured === null) return null
+      this.#unauthenticated.get(socket)?.()
+      return this.#granted(secured, 'acceptor')
+    } catch {
+      // Whatever an unauthenticated peer sends concerns only its own connection.
+      socket.destroy()
+      return null
+    }
+  }
+
+  /** Closes the connection after a while, or when too many others have come. */
+  watchUnauthenticated(socket: Socket): void {
+    const timer = setTimeout(() => socket.destroy(), handshakeMaxMs).unref()
+    const forget = (): void => {
+      clearTimeout(timer)
+      this.#unauthenticated.delete(socket)
+    }
+    this.#unauthenticated.set(socket.once('close', forget), forget)
+    const [oldest] = this.#unauthenticated
+    if (oldest === undefined || this.#unauthenticated.size <= unauthenticatedMax) return
+    oldest[1]()
+    oldest[0].destroy()
+  }
+
+  /** Returns what a node that has dialled in plaintext is told. */
+  refusePlaintext(nodeId: NodeId, remoteAddress: string): string {
+    const why =
+      this.#methods.length === 0
+        ? this.#unavailableReason
+        : `it dials in plaintext, and ${namesOf(this.#methods)} is needed; give it the same ssl.* keys, JAAS text or node.link.secret as the other nodes, or set node.link.security=accept on these`
+    this.#logRefusal(nodeId, remoteAddress, why)
+    return `${unauthenticatedPrefix}the peer refuses node ${nodeId}: ${why}`
+  }
+
+  /**
+   * Secures a connection that this node has opened. The message of a refusal begins with
+   * `unauthenticatedPrefix`.
+   */
+  async connect(socket: Socket, dial: Dial, signal: AbortSignal): Promise<Connected> {
+    const { remoteAddress: host, remotePort: port = 0 } = socket
+    const { toNodeId } = dial.claim
+    signal.addEventListener('abort', () => socket.destroy())
+    socket.on('error', () => {})
+    let hasAnswered = false
+    const answered = (): void => {
+      hasAnswered = true
+      dial.answered()
+    }
+    try {
+      if (this.#methods.length === 0) throw new LinkAuthError(this.#unavailableReason)
+      const secured = await initiateHandshake(socket, this.#credentials(), { ...dial, answered })
+      this.#fallbacks.delete(toNodeId)
+      return this.#granted(secured, 'initiator')
+    } catch (error) {
+      socket.destroy()
+      if (error instanceof WrongPeerError)
+        throw new Error(`${refusalPrefix}${error.message}`, { cause: error })
+      // Releases without secured links close the connection, as they do for any request of that size.
+      const isUnsecured = error instanceof UnsecuredPeerError || !hasAnswered
+      const mayFallBack =
+        this.acceptsPlaintext ||
+        (isUnsecured && dial.mayBeController && this.#dialsPlainControllers())
+      if (signal.aborted || !mayFallBack)
+        throw error instanceof LinkAuthError
+          ? new Error(`${unauthenticatedPrefix}${error.message}`)
+          : error
+      this.#fallbacks.set(
+        toNodeId,
+        isUnsecured ? 'that node has no secured links' : (error as Error).message,
+      )
+    }
+    const grant = plaintextGrant(this.acceptsPlaintext ? allScopes : ['controller'])
+    return new Promise((resolve, reject) => {
+      const plain: Socket = connect({ ...(host && { host }), port, noDelay: true, signal }, () =>
+        resolve({ socket: plain, grant }),
+      ).on('error', reject)
+    })
+  }
+
+  /** Returns what an operator must hear. `plainPeers` are the nodes whose links are not secured. */
+  warnings(plainPeers: readonly NodeId[]): readonly string[] {
+    const lines = plainPeers.map(
+      nodeId =>
+        `The link to node ${nodeId} is in plaintext: ${this.#fallbacks.get(nodeId) ?? 'that node has dialled so'}.`,
+    )
+    if (this.acceptsPlaintext)
+      lines.push(
+        'node.link.security=accept lets anybody act as a node. Set it to require when no link is in plaintext.',
+      )
+    const verified = this.#methods.filter(({ needsTrust }) => needsTrust)
+    for (const problem of new Set(verified.flatMap(({ tls }) => tls?.validityProblem() ?? [])))
+      lines.push(`New inter-node links will fail: ${problem}.`)
+    if (this.#config.links.hasSecretFallback)
+      lines.push(
+        "node.link.secret.fallback=true still accepts the listeners' credentials. Remove it when every node has node.link.secret.",
+      )
+    if (this.#reloadFailure !== null)
+      lines.push(`New links get the former keys: ${this.#reloadFailure}`)
+    return lines
+  }
+
+  /** Sets the metadata against which SCRAM users are verified. */
+  useMetadata(image: () => Image): void {
+    this.#image = image
+  }
+
+  /** Takes this broker's dynamic settings from the metadata. */
+  follow(dynamic: ReadonlyMap<string, string>): void {
+    this.#dynamic = [...dynamic].filter(([key]) => isDynamicTlsKey(key))
+    void this.reload()
+  }
+
+  /** Reads the keys again if their files or settings have changed. Links that exist go on. */
+  reload(): Promise<void> {
+    this.#lastLoad = this.#lastLoad.then(() => this.#reload())
+    return this.#lastLoad
+  }
+
+  close(): void {
+    clearInterval(this.#timer)
+    for (const socket of this.#unauthenticated.keys()) socket.destroy()
+  }
+
+  #credentials() {
+    return { methods: this.#methods, image: () => this.#image() }
+  }
+
+  #granted({ socket, scopes, scram }: Authenticated, side: 'initiator' | 'acceptor'): Connected {
+    // As in Kafka, a controller knows a broker's password, but the broker need not know the
+    // controller's. Only a connection that the broker opens proves the controller scope then.
+    const mustInitiate = side === 'acceptor' && !this.#config.roles.controller
+    const grant: LinkGrant = {
+      isAuthenticated: true,
+      // With `accept`, a peer has every scope even without credentials.
+      scopes: this.acceptsPlaintext ? allScopes : scopes,
+      mayGain: scope =>
+        (scope === 'controller' && mustInitiate) || scram.some(each => each.isOutdated()),
+    }
+    return { socket, grant }
+  }
+
+  async #hasChanged(): Promise<boolean> {
+    const [first] = this.#methods
+    if (first === undefined) return false
+    if (this.#reloadFailure !== null || !isDeepStrictEqual(this.#dynamic, this.#loadedDynamic))
+      return true
+    for (const { tls } of this.#methods) if ((await tls?.haveFilesChanged()) === true) return true
+    return !isDeepStrictEqual(
+      first.secrets,
+      await readSecrets(this.#config.properties, 'node.link.secret'),
+    )
+  }
+
+  /** If the new files are of no use, new links get the former keys. */
+  async #reload(): Promise<void> {
+    try {
+      if (!(await this.#hasChanged())) return
+      const dynamic = this.#dynamic
+      const properties = new Map([...this.#config.properties, ...dynamic])
+      const methods = await loadAuthMethods({ ...this.#config, properties })
+      if (methods.length < this.#methods.length) throw badConfig('the key store cannot be read')
+      this.#methods = methods
+      this.#loadedDynamic = dynamic
+      this.#reloadFailure = null
+      this.#logEvent('info', 'keys of the links reloaded')
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error
+      if (this.#reloadFailure !== error.message)
+        this.#logEvent('error', 'keys of the links not reloaded, the former ones stay', {
+          reason: error.message,
+        })
+      this.#reloadFailure = error.message
+    }
+  }
+
+  /**
+   * Kafka's files often give separate controllers `CONTROLLER:PLAINTEXT` and no key at all. That is
+   * what they ask for.
+   */
+  #dialsPlainControllers(): boolean {
+    const { links, roles, properties } = this.#config
+    return (
+      links.mode === 'auto' &&
+      links.controller.protocol === 'PLAINTEXT' &&
+      !roles.controller &&
+      (links.hasSecretFallback || !hasSecret(properties, 'node.link.secret'))
+    )
+  }
+
+  #logRefusal(peer: NodeId, remoteAddress: string | undefined, reason: string): void {
+    const nowMs = performance.now()
+    if (nowMs - this.#loggedSinceMs > refusalLinesIntervalMs) {
+      this.#loggedSinceMs = nowMs
+      this.#logged.clear()
+    }
+    const line = `${peer} ${reason}`
+    if (this.#logged.has(line) || this.#logged.size >= refusalLinesMax) return
+    this.#logged.add(line)
+    this.#logEvent('warn', 'link refused', { peer, remoteAddress, reason })
+  }
+}

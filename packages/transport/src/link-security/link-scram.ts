@@ -1,0 +1,150 @@
+/**
+ * Authenticates nodes with different SCRAM users against the credentials in the metadata. Proofs
+ * and signatures are those of RFC 5802, with the handshake transcript as the AuthMessage. Each node
+ * proves its own password: a server signature alone shows only that its sender has the metadata.
+ */
+import { isScramProofValid, scramUserAccount } from '@trimaran/broker'
+import { type Principal, userPrincipal } from '@trimaran/common'
+import {
+  type Image,
+  type ScramCredential,
+  scramIterationsMax,
+  scramIterationsMin,
+} from '@trimaran/metadata'
+import { scramAlgorithms, scramKeysOf, type ScramMechanism } from '@trimaran/protocol'
+import { hashingWith } from '@trimaran/runtime/hashing'
+import { systemRandom } from '@trimaran/runtime/random'
+import { saltPasswordsInTurn } from '@trimaran/listener/salt-password'
+import type { LinkScope } from './grant.ts'
+import type { Login } from './logins.ts'
+import type { ScramChallenge, ScramProof } from './messages.ts'
+import { noBytes, type Transcript } from './transcript.ts'
+
+const hashing = hashingWith(systemRandom())
+const saltPassword = saltPasswordsInTurn()
+
+type Salting = Pick<ScramCredential, 'salt' | 'iterations'>
+
+export interface ScramContext {
+  readonly transcript: Transcript
+  image(): Image
+}
+
+export interface ScramResult {
+  readonly scopes: readonly LinkScope[]
+  /** Whether the metadata now have a credential that the peer's proof was not checked against. */
+  isOutdated(): boolean
+}
+
+interface LinkScramOptions {
+  readonly listener: LinkScope
+  readonly mechanism: ScramMechanism
+  readonly login: Login
+  /** What a valid proof grants. */
+  readonly scopes: readonly LinkScope[]
+  readonly isNode: (principal: Principal) => boolean
+}
+
+/** The SCRAM user of this node at one inter-node listener. */
+export class LinkScram {
+  readonly listener: LinkScope
+  readonly user: string
+  readonly scopes: readonly LinkScope[]
+  readonly #options: LinkScramOptions
+  /** A rejected node reconnects twice a second, and gets the same salt each time. */
+  #salted: { readonly key: string; readonly password: Promise<Uint8Array> } | null = null
+
+  constructor(options: LinkScramOptions) {
+    this.#options = options
+    this.listener = options.listener
+    this.user = options.login.user
+    this.scopes = options.scopes
+  }
+
+  /** An unknown user gets the same decoy as at a SASL listener. */
+  challenge(user: string, clusterId: string, { image }: ScramContext): ScramChallenge {
+    const services = { clusterId, hashing, image }
+    const { salt, iterations } = scramUserAccount(user, this.#options.mechanism, services)
+    return { listener: this.listener, salt, iterations }
+  }
+
+  /** Returns the initiator's proof, which is empty if the challenge is out of range. */
+  async respond(challenge: Salting, { transcript }: ScramContext): Promise<ScramProof> {
+    const proof = await this.#proof(challenge, transcript.initiator)
+    return { listener: this.listener, user: this.user, proof, signature: noBytes }
+  }
+
+  verifyInitiator(shown: ScramProof, context: ScramContext): ScramResult {
+    return this.#verify(shown, context.transcript.initiator, context)
+  }
+
+  /** Returns the acceptor's proof, with a server signature if the initiator's user was verified. */
+  async confirm(verifiedUser: string | null, context: ScramContext): Promise<ScramProof> {
+    const signed = context.transcript.acceptor
+    const own = this.#credentialOf(this.user, context)
+    const peer = verifiedUser === null ? undefined : this.#credentialOf(verifiedUser, context)
+    return {
+      listener: this.listener,
+      user: this.user,
+      proof: own === undefined ? noBytes : await this.#proof(own, signed),
+      signature: peer === undefined ? noBytes : this.#hmac(peer.serverKey, signed),
+    }
+  }
+
+  /** A node with an empty disk can verify only the signature, which lets it fetch the metadata. */
+  async verifyAcceptor(
+    shown: ScramProof,
+    challenge: Salting,
+    context: ScramContext,
+  ): Promise<ScramResult> {
+    const signed = context.transcript.acceptor
+    const result = this.#verify(shown, signed, context)
+    const salted = await this.#saltedPassword(challenge)
+    if (result.scopes.length > 0 || salted === null) return result
+    const { serverKey } = scramKeysOf(hashing, this.#options.mechanism, salted)
+    if (!hashing.equal(shown.signature, this.#hmac(serverKey, signed))) return result
+    return { ...result, scopes: this.scopes.filter(scope => scope === 'controller') }
+  }
+
+  #verify({ user, proof }: ScramProof, signed: Uint8Array, context: ScramContext): ScramResult {
+    const { mechanism, isNode } = this.#options
+    const current = (): ScramCredential | undefined =>
+      isNode(userPrincipal(user)) ? this.#credentialOf(user, context) : undefined
+    const checked = proof.length === 0 ? undefined : current()
+    // An unknown user takes the same time. No hash equals the empty key.
+    const keys = checked ?? { storedKey: noBytes, serverKey: noBytes }
+    const isValid = isScramProofValid(hashing, scramAlgorithms[mechanism], keys, signed, proof)
+    return {
+      scopes: isValid ? this.scopes : [],
+      isOutdated: () => !isValid && !hashing.equal((current() ?? keys).storedKey, keys.storedKey),
+    }
+  }
+
+  async #proof(salting: Salting, signed: Uint8Array): Promise<Uint8Array> {
+    const salted = await this.#saltedPassword(salting)
+    if (salted === null) return noBytes
+    const { storedKey } = scramKeysOf(hashing, this.#options.mechanism, salted)
+    const clientKey = this.#hmac(salted, Buffer.from('Client Key'))
+    return this.#hmac(storedKey, signed).map((byte, at) => byte ^ (clientKey[at] as number))
+  }
+
+  async #saltedPassword({ salt, iterations }: Salting): Promise<Uint8Array | null> {
+    // An unauthenticated peer must not make a proof cheap to guess or slow to compute.
+    if (iterations < scramIterationsMin || iterations > scramIterationsMax) return null
+    const { mechanism, login } = this.#options
+    const key = `${iterations} ${Buffer.from(salt).toString('hex')}`
+    if (this.#salted?.key !== key) {
+      const password = saltPassword(scramAlgorithms[mechanism], login.password, salt, iterations)
+      this.#salted = { key, password }
+    }
+    return this.#salted.password
+  }
+
+  #credentialOf(user: string, { image }: ScramContext): ScramCredential | undefined {
+    return image().scramCredentials.get(user)?.get(this.#options.mechanism)
+  }
+
+  #hmac(key: Uint8Array, data: Uint8Array): Uint8Array {
+    return hashing.hmac(scramAlgorithms[this.#options.mechanism], key, data)
+  }
+}

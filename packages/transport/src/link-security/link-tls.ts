@@ -1,0 +1,118 @@
+import type { X509Certificate } from 'node:crypto'
+import type { Socket } from 'node:net'
+import { checkServerIdentity, connect, createSecureContext } from 'node:tls'
+import type { SecureContext, Server, TLSSocket } from 'node:tls'
+import { userPrincipal } from '@trimaran/common'
+import { validityProblemOf } from '@trimaran/security/certificate-checks'
+import { subjectOf } from '@trimaran/security/distinguished-name'
+import { type JvmTrustStore, withJvmTrustStore } from '@trimaran/security/jvm-trust-store'
+import {
+  type MappingRules,
+  mappingRulesOf,
+  principalOfCertificate,
+} from '@trimaran/security/principal-mapping'
+import type { Settings } from '@trimaran/security/settings'
+import { haveFilesChanged, loadTls, type TlsMaterial } from '@trimaran/security/tls-options'
+import { addressPairOf, tlsServerOf } from '@trimaran/listener/tls-server'
+import { type CertificateIdentity, emptyPrincipal } from './node-identity.ts'
+import { trustedCertificateOf } from './peer-certificate.ts'
+
+/**
+ * Both sides judge the certificate after the handshake, so that they can say why they refuse it.
+ * Node's HTTP/2 needs `h2`.
+ */
+const common = { rejectUnauthorized: false, ALPNProtocols: ['h2'] }
+
+/** TLS on the connections of links, with one key store and one trust store. */
+export class LinkTls {
+  readonly material: TlsMaterial
+  readonly ownIdentity: CertificateIdentity
+  /** The default stores of Node and the JVM usually include public CAs. */
+  readonly hasOwnTrustStore: boolean
+  readonly #rules: MappingRules
+  readonly #context: SecureContext
+  readonly #server: Server
+  readonly #accepting = new Map<string, (secured: TLSSocket) => void>()
+
+  /** Throws BAD_CONFIG. */
+  static async load(own: Settings, jvmTrustStore: JvmTrustStore | undefined): Promise<LinkTls> {
+    const settings = withJvmTrustStore(own, jvmTrustStore)
+    const material = await loadTls(settings, 'server')
+    const hasOwnTrustStore = settings === own && material.options.ca !== undefined
+    return new LinkTls(material, mappingRulesOf(settings), hasOwnTrustStore)
+  }
+
+  private constructor(material: TlsMaterial, rules: MappingRules, hasOwnTrustStore: boolean) {
+    this.hasOwnTrustStore = hasOwnTrustStore
+    this.material = material
+    this.#rules = rules
+    this.ownIdentity = this.identityOf(material.certificate as X509Certificate)
+    this.#context = createSecureContext(material.options)
+    this.#server = tlsServerOf({ ...material.options, ...common, requestCert: true })
+    this.#server.on('secureConnection', socket => {
+      socket.on('error', () => {})
+      const resolve = this.#accepting.get(addressPairOf(socket))
+      if (resolve === undefined) socket.destroy()
+      else resolve(socket)
+    })
+    this.#server.on('tlsClientError', (_error, socket) => socket.destroy())
+  }
+
+  /** Returns why peers reject this node's certificate by now, or null. */
+  validityProblem(): string | null {
+    return validityProblemOf(this.material.certificate as X509Certificate, Date.now())
+  }
+
+  haveFilesChanged(): Promise<boolean> {
+    return haveFilesChanged(this.material)
+  }
+
+  accept(socket: Socket): Promise<TLSSocket> {
+    const pair = addressPairOf(socket)
+    return new Promise<TLSSocket>((resolve, reject) => {
+      this.#accepting.set(pair, resolve)
+      socket.once('close', () => reject(new Error('the TLS handshake has failed')))
+      this.#server.emit('connection', socket)
+    }).finally(() => this.#accepting.delete(pair))
+  }
+
+  connect(socket: Socket): Promise<TLSSocket> {
+    return new Promise((resolve, reject) => {
+      const options = {
+        ...common,
+        socket,
+        secureContext: this.#context,
+        checkServerIdentity: () => undefined,
+      }
+      const secured: TLSSocket = connect(options, () => resolve(secured))
+      secured
+        .on('error', reject)
+        .once('close', () => reject(new Error('the connection was closed')))
+    })
+  }
+
+  /** Returns the peer's certificate, or why it is not taken. */
+  certificateOf(socket: TLSSocket): X509Certificate | string {
+    return trustedCertificateOf(socket, this.material.options.ca)
+  }
+
+  isForHost(certificate: X509Certificate, host: string): boolean {
+    return checkServerIdentity(host, certificate.toLegacyObject()) === undefined
+  }
+
+  /**
+   * Mapping rules may be written for clients alone. A certificate that none of them matches keeps
+   * its subject.
+   */
+  identityOf({ raw, subjectAltName, fingerprint256 }: X509Certificate): CertificateIdentity {
+    const subject = subjectOf(raw)
+    const principal = principalOfCertificate(raw, this.#rules) ?? userPrincipal(subject)
+    // Node escapes a comma within a name, and prints all names of an unknown type alike.
+    const names = subjectAltName?.split(', ').filter(name => !name.endsWith('<unsupported>')) ?? []
+    return {
+      principal: subject === '' || principal === emptyPrincipal ? null : principal,
+      alternativeNames: names.toSorted(),
+      fingerprint: fingerprint256,
+    }
+  }
+}

@@ -1,0 +1,27 @@
+import { parseJaasConfig } from '@trimaran/security/jaas'
+import { jaasOf, type NodeListener } from '@trimaran/config/link-plan'
+
+export interface Login {
+  readonly user: string
+  readonly password: string
+}
+
+export interface Logins {
+  /** What Kafka's broker would log in with at the listener. */
+  readonly own: Login | null
+  /** The users whose passwords the JAAS text has. */
+  readonly users: readonly Login[]
+}
+
+/** Throws BAD_CONFIG. */
+export function loginsOf(properties: ReadonlyMap<string, string>, listener: NodeListener): Logins {
+  const jaas = jaasOf(properties, listener)
+  const options =
+    jaas === undefined ? new Map<string, string>() : parseJaasConfig(jaas.key, jaas.value).options
+  const user = options.get('username') ?? options.get('clientId') ?? ''
+  const password = options.get('password') ?? options.get('clientSecret') ?? ''
+  const users = [...options]
+    .filter(([key, value]) => /^user_./.test(key) && value !== '')
+    .map(([key, value]) => ({ user: key.slice('user_'.length), password: value }))
+  return { own: user === '' || password === '' ? null : { user, password }, users }
+}

@@ -1,0 +1,59 @@
+/** Decides which authenticated users and certificates are nodes, and which are only clients. */
+import { anonymous, type Principal, userPrincipal } from '@trimaran/common'
+import type { LinkPlan } from '@trimaran/config/link-plan'
+
+export interface CertificateIdentity {
+  /** Null if the subject is empty, or the mapping rules reduce it to an empty name. */
+  readonly principal: Principal | null
+  /** The subject alternative names, sorted, as in `DNS:broker-1`. */
+  readonly alternativeNames: readonly string[]
+  readonly fingerprint: string
+}
+
+export interface NodeRule<Identity> {
+  /** Every authenticated peer counts as a node. */
+  readonly isOpen: boolean
+  readonly isNode: (identity: Identity) => boolean
+}
+
+export const emptyPrincipal = userPrincipal('')
+
+/** docs/security/inter-node-authentication.md has this rule as a table. */
+export function principalRule(
+  { principals, authorizer }: LinkPlan,
+  own: readonly Principal[],
+  mayBeOpen: boolean,
+): NodeRule<Principal> {
+  const superUsers = authorizer?.superUsers ?? []
+  const isListed = own.some(principal => superUsers.includes(principal))
+  // Kafka lets anybody act as a broker then, and its files name the brokers nowhere.
+  const isOpenInKafka =
+    authorizer === null ||
+    (!isListed && (authorizer.allowsEveryone || superUsers.includes(anonymous)))
+  const isOpen = mayBeOpen && principals === null && isOpenInKafka
+  const known = new Set([...own, ...(principals ?? superUsers)])
+  known.delete(emptyPrincipal)
+  return { isOpen, isNode: principal => isOpen || known.has(principal) }
+}
+
+/** A certificate without a subject is identified by its alternative names (RFC 5280, 4.1.2.6). */
+export function certificateRule(
+  plan: LinkPlan,
+  own: CertificateIdentity,
+  mayBeOpen: boolean,
+): NodeRule<CertificateIdentity> {
+  const { isOpen, isNode } = principalRule(plan, [own.principal ?? emptyPrincipal], mayBeOpen)
+  const ownNames = own.principal === null ? own.alternativeNames.join() : ''
+  const isListed = (name: string): boolean =>
+    name.startsWith('DNS:') && plan.principals?.includes(name) === true
+  return {
+    isOpen,
+    isNode: ({ principal, alternativeNames, fingerprint }) =>
+      principal !== null
+        ? isNode(principal)
+        : isOpen ||
+          fingerprint === own.fingerprint ||
+          (ownNames !== '' && alternativeNames.join() === ownNames) ||
+          alternativeNames.some(isListed),
+  }
+}

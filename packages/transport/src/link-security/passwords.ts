@@ -1,0 +1,97 @@
+/** Derives the keys of an authentication method from `node.link.secret` or the JAAS passwords. */
+import { pbkdf2 } from 'node:crypto'
+import { promisify } from 'node:util'
+import { userPrincipal } from '@trimaran/common'
+import { mechanismOf, type NodeListener } from '@trimaran/config/link-plan'
+import type { LinkConfig } from './auth-methods.ts'
+import type { LinkScope } from './grant.ts'
+import { LinkScram } from './link-scram.ts'
+import { type Login, type Logins, loginsOf } from './logins.ts'
+import { principalRule } from './node-identity.ts'
+
+export interface SharedKey {
+  /** This is empty for `node.link.secret`. */
+  readonly user: string
+  readonly bytes: Buffer
+  /** What a proof of this key grants. */
+  readonly scopes: readonly LinkScope[]
+}
+
+/** The lists are empty if certificates are the only credential. */
+export interface Passwords {
+  /** The keys that this node proves. */
+  readonly ownKeys: readonly SharedKey[]
+  /** The keys that it accepts. */
+  readonly keys: readonly SharedKey[]
+  readonly scram: readonly LinkScram[]
+  /** The peers that count as nodes although they may be clients; null if there are none. */
+  readonly openTo: string | null
+}
+
+/** SCRAM's default, so that an eavesdropper guesses a password no faster than with Kafka. */
+const iterations = 4_096
+
+const keyOf = async (
+  { user, password }: Login,
+  scopes: readonly LinkScope[],
+): Promise<SharedKey> => ({
+  user,
+  bytes: await promisify(pbkdf2)(password, `trimaran link ${user}`, iterations, 32, 'sha256'),
+  scopes,
+})
+
+export async function secretPasswords(
+  secrets: readonly string[],
+  scopes: readonly LinkScope[],
+): Promise<Passwords> {
+  const keys = await Promise.all(secrets.map(password => keyOf({ user: '', password }, scopes)))
+  return { ownKeys: keys.slice(0, 1), keys, scram: [], openTo: null }
+}
+
+/** A password grants only its listener's scope, unless the node has no login for the other. */
+export async function jaasPasswords(
+  saslListeners: readonly NodeListener[],
+  methodScopes: readonly LinkScope[],
+  config: LinkConfig,
+): Promise<Passwords> {
+  const { links: plan, properties } = config
+  const configured = saslListeners
+    .map(listener => ({ listener, ...withOwnLogin(loginsOf(properties, listener), config) }))
+    .filter(({ own, users }) => own !== null || users.length > 0)
+  const ownPrincipals = configured.flatMap(({ own }) => (own ? [userPrincipal(own.user)] : []))
+  if (ownPrincipals.length === 0) return { ownKeys: [], keys: [], scram: [], openTo: null }
+  const listed = principalRule(plan, ownPrincipals, true)
+  // SCRAM users belong to no listener, so with an authorizer only those that are named are nodes.
+  const stored = principalRule(plan, ownPrincipals, plan.authorizer === null)
+  const ownKeys: SharedKey[] = []
+  const otherKeys: SharedKey[] = []
+  const scram: LinkScram[] = []
+  for (const { listener, own, users } of configured) {
+    const scope: LinkScope = listener === plan.controller ? 'controller' : 'inter-broker'
+    const isOnlyLogin = own !== null && ownPrincipals.length === 1
+    const scopes = isOnlyLogin ? methodScopes : [scope]
+    const nodes = users.filter(({ user }) => listed.isNode(userPrincipal(user)))
+    otherKeys.push(...(await Promise.all(nodes.map(login => keyOf(login, scopes)))))
+    if (own === null) continue
+    ownKeys.push(await keyOf(own, scopes))
+    const mechanism = mechanismOf(properties, listener)
+    if (mechanism === 'SCRAM-SHA-256' || mechanism === 'SCRAM-SHA-512')
+      scram.push(
+        new LinkScram({ listener: scope, mechanism, login: own, scopes, isNode: stored.isNode }),
+      )
+  }
+  const hasOtherUsers = otherKeys.some(({ user }) => !ownPrincipals.includes(userPrincipal(user)))
+  const openTo = [
+    listed.isOpen && hasOtherUsers && 'every user in the JAAS text of the listeners between nodes',
+    stored.isOpen && scram.length > 0 && 'every SCRAM user',
+  ]
+  const keys = [...ownKeys, ...otherKeys]
+  return { ownKeys, keys, scram, openTo: openTo.filter(Boolean).join(', and ') || null }
+}
+
+/** Kafka's only controller connects to nobody, so it may list users and have no login itself. */
+function withOwnLogin({ own, users }: Logins, { links, roles }: LinkConfig): Logins {
+  if (own !== null || roles.broker) return { own, users }
+  const { isNode } = principalRule(links, [], true)
+  return { own: users.find(({ user }) => isNode(userPrincipal(user))) ?? null, users }
+}

@@ -1,0 +1,51 @@
+/** The package `trimaran` exports a real cluster that runs in the caller's process, and its types. */
+export { Cluster } from '@trimaran/testkit'
+export type {
+  AclOperation,
+  AclOptions,
+  ClusterReport,
+  ConfigValues,
+  Credentials,
+  FailingReport,
+  FailNextOptions,
+  Failure,
+  NewTopicOptions,
+  NodeReport,
+  OneWayCut,
+  OpenTransactionReport,
+  PartitionReport,
+  QuotaOptions,
+  Refusal,
+  SecurityOptions,
+  StartClusterOptions,
+  TransactionReport,
+  UserOptions,
+} from '@trimaran/testkit'
+export type { Connect } from '@trimaran/testkit/clients'
+export { LocalCluster, startCluster } from '@trimaran/testkit/local-cluster'
+export type { Content, RecordBytes, Seed, StoredRecord } from '@trimaran/testkit/record'
+export type { EventFilter } from '@trimaran/testkit/in-process/event-log'
+export type {
+  Events,
+  RecordsOptions,
+  TestCluster,
+  TopicOptions,
+  Until,
+  WaitOptions,
+} from '@trimaran/testkit/test-cluster'
+export { ClusterError } from '@trimaran/common'
+export type { ClusterErrorCode, ClusterEvent, NodeId } from '@trimaran/common'
+export { ClusterNode } from '@trimaran/server'
+export type {
+  BrokerStateName,
+  ClusterNodeOptions,
+  LeaderlessReport,
+  LeaderlessState,
+  NodeConfig,
+  NodeStatus,
+  PartitionStatus,
+  PeerAddress,
+  PeerLinks,
+  PeerReceiver,
+} from '@trimaran/server'
+export type * from './former-names.ts'

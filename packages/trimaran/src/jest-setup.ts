@@ -1,0 +1,2 @@
+export * from '@trimaran/testkit/jest-setup'
+export { default } from '@trimaran/testkit/jest-setup'

@@ -1,0 +1,1 @@
+export * from '@trimaran/testkit/runner'

@@ -1,0 +1,2 @@
+export * from '@trimaran/testkit/vitest-setup'
+export { default } from '@trimaran/testkit/vitest-setup'
