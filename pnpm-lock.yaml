@@ -915,6 +915,9 @@ importers:
       '@preact/signals':
         specifier: 'catalog:'
         version: 2.12.0(preact@10.29.8)
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
       '@trimaran/console':
         specifier: workspace:*
         version: link:../console

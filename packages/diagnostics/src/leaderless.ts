@@ -1,4 +1,9 @@
 import { type BrokerId, type Offset, shellWord } from '@trimaran/common'
+import {
+  capitalize as capital,
+  formatList as listed,
+  formatNodes as nodes,
+} from '@trimaran/common/format'
 import { figure } from '@trimaran/common/tool'
 import type { ElectionBlocker } from '@trimaran/metadata'
 
@@ -407,13 +412,3 @@ function knownLoss(partition: LeaderlessPartition): string {
   if (others.length > 0 || end === undefined || end >= committed) return ''
   return ` (at least offsets ${end} to ${committed - 1})`
 }
-
-const nodes = (ids: readonly BrokerId[]): string =>
-  `${ids.length === 1 ? 'node' : 'nodes'} ${listed(ids.map(String))}`
-
-const listed = (items: readonly string[]): string =>
-  items.length < 2
-    ? items.join('')
-    : `${items.slice(0, -1).join(', ')} and ${items[items.length - 1]}`
-
-const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)

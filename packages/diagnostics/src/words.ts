@@ -1,5 +1,6 @@
 /** Numbers, durations and names as sentences write them. */
 import type { NodeId, PartitionRange, TopicPartitions } from '@trimaran/common'
+import { capitalize, formatBytes, formatList, formatNodes } from '@trimaran/common/format'
 import { printable } from '@trimaran/common/printable'
 import { figure } from '@trimaran/common/tool'
 import { countOf } from '@trimaran/journal/partition-ranges'
@@ -9,8 +10,7 @@ export { figure }
 export const counted = (value: number, one: string, many = `${one}s`): string =>
   `${figure(value)} ${value === 1 ? one : many}`
 
-export const listed = (items: readonly (string | number)[], word = 'and'): string =>
-  items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} ${word} ${items.at(-1)}`
+export const listed = formatList
 
 /** Lists the first items, and counts the others. */
 export const someOf = (items: readonly (string | number)[], max = 3): string =>
@@ -23,7 +23,7 @@ export const ascending = (ids: Iterable<number>): number[] =>
 
 export function nodes(ids: readonly NodeId[], word = 'and'): string {
   if (ids.length === 0) return 'no node'
-  return `${ids.length === 1 || word === 'or' ? 'node' : 'nodes'} ${listed(ascending(ids), word)}`
+  return formatNodes(ascending(ids), word)
 }
 
 /** A group id may have 32,000 characters. The event keeps the whole name. */
@@ -34,7 +34,7 @@ export const named = (name: string, lengthMax = nameLengthMax): string =>
   printable(name.length > lengthMax ? `${name.slice(0, lengthMax - 1).toWellFormed()}…` : name)
 
 /** This is for our own words only: a name keeps its letters. */
-export const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
+export const capital = capitalize
 
 const ownFirstWord = /^(?:A|An|The|No|Nodes?|Groups?|Topics?|Retention|Transaction) /
 
@@ -63,14 +63,7 @@ export const roughly = (ms: number): string =>
     .split(' ', 2)
     .join(' ')
 
-const sizeUnits = ['B', 'kB', 'MB', 'GB', 'TB']
-
-/** Writes a size as `1.2 GB`, in units of a thousand, as disks are sold. */
-export function sizeText(bytes: number): string {
-  const power = bytes < 1 ? 0 : Math.min(sizeUnits.length - 1, Math.floor(Math.log10(bytes) / 3))
-  const value = Math.max(0, bytes) / 1000 ** power
-  return `${power === 0 || value >= 100 ? Math.round(value) : Number(value.toFixed(1))} ${sizeUnits[power]}`
-}
+export const sizeText = (bytes: number): string => formatBytes(Math.max(0, bytes), 'prose')
 
 export const isInternal = (topic: string): boolean => topic.startsWith('__')
 

@@ -1,4 +1,5 @@
 /** Numbers and times as every screen writes them. Times are in the browser's zone, which the bar names. */
+import { formatBytes } from '@trimaran/common/format'
 import { duration as durationText } from '@trimaran/diagnostics/words'
 
 type Maybe<T> = T | null | undefined
@@ -22,17 +23,8 @@ export function rate(value: Maybe<number>): string {
   return value < 10 ? String(Number(value.toFixed(1))) : count(value)
 }
 
-const byteUnits = ['B', 'kB', 'MB', 'GB', 'TB', 'PB']
-
-/** `830 MB`, `14.6 GB`, in powers of 1,000. */
-export function bytes(value: Maybe<number>): string {
-  if (value === null || value === undefined) return unknown
-  let unit = 0
-  let scaled = value
-  for (; Math.abs(scaled) >= 999.5 && unit < byteUnits.length - 1; unit++) scaled /= 1000
-  const decimals = unit > 0 && Math.abs(scaled) < 99.95 ? 1 : 0
-  return `${unit === 0 ? Math.round(scaled) : scaled.toFixed(decimals)} ${byteUnits[unit]}`
-}
+export const bytes = (value: Maybe<number>): string =>
+  value === null || value === undefined ? unknown : formatBytes(value, 'web')
 
 export const bytesPerSecond = (value: Maybe<number>): string =>
   value === null || value === undefined ? unknown : `${bytes(value)}/s`

@@ -1,6 +1,7 @@
 import type { QuorumPicture, Voter } from '@trimaran/console/nodes/quorum'
 import type { VNode } from 'preact'
-import { count, duration, listed, roughly } from '../format.ts'
+import { formatNodes } from '@trimaran/common/format'
+import { count, duration, roughly } from '../format.ts'
 import { Card, UserText } from '../kit/index.ts'
 import { href } from '../location.ts'
 
@@ -162,7 +163,7 @@ function sentencesOf({ voters, leaderId }: QuorumPicture): readonly [fact: strin
     ]
   return [
     `${present} of ${voters.length} voters are a majority`,
-    `, so leaders can still be elected without ${away.length === 1 ? 'node' : 'nodes'} ${listed(away)}. ${margin}`,
+    `, so leaders can still be elected without ${formatNodes(away)}. ${margin}`,
   ]
 }
 

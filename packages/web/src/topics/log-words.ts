@@ -1,12 +1,9 @@
 /** What the picture of a partition says in words. */
+import { capitalize as capital, formatNodes as nodes } from '@trimaran/common/format'
 import type { Picture } from '@trimaran/console/topics/partitions'
-import { count, counted, listed, roughly } from '../format.ts'
+import { count, counted, roughly } from '../format.ts'
 
 type Copy = Picture['copies'][number]
-
-const nodes = (ids: readonly number[]): string =>
-  `${ids.length === 1 ? 'node' : 'nodes'} ${listed(ids)}`
-const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
 
 /** Returns the records of a copy that the leader does not have, and how many of them the copy knew as committed. */
 export function doomedOf({

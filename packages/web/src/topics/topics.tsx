@@ -3,7 +3,8 @@ import type { Balance, TopicRow } from '@trimaran/console/topics/rows'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi, useSettled, type AnswerOf } from '../api.ts'
-import { bytes, bytesPerSecond, clock, count, counted, listed, percent, rate } from '../format.ts'
+import { formatNodes } from '@trimaran/common/format'
+import { bytes, bytesPerSecond, clock, count, counted, percent, rate } from '../format.ts'
 import {
   Card,
   Check,
@@ -172,7 +173,7 @@ const Deletions = ({ list: { deletions } }: { readonly list: List }): VNode => (
     {deletions.slice(0, 5).map(({ name, awaited }) => (
       <Notice
         key={name}
-      >{`${name} is deleted. Its files are still on ${awaited.length === 1 ? 'node' : 'nodes'} ${listed(awaited)}.`}</Notice>
+      >{`${name} is deleted. Its files are still on ${formatNodes(awaited)}.`}</Notice>
     ))}
     {deletions.length > 5 && <Notice>Further deleted topics wait for a node.</Notice>}
   </>

@@ -1,7 +1,8 @@
 import type { VNode } from 'preact'
 import { useRef } from 'preact/hooks'
 import { type AnswerOf, asApiError, save, useApi } from '../api.ts'
-import { clock, count, counted, duration, listed } from '../format.ts'
+import { formatNodes } from '@trimaran/common/format'
+import { clock, count, counted, duration } from '../format.ts'
 import {
   Card,
   Choice,
@@ -38,8 +39,7 @@ const spans = new Map([
   ['30d', ['30 d', 30 * 24 * 60 * minuteMs]],
 ] as const)
 
-const nodesText = (ids: readonly number[]): string =>
-  `${ids.length === 1 ? 'node' : 'nodes'} ${listed(ids)}`
+const nodesText = formatNodes
 
 function sourcesOf({ incident, silent, unable, isCut }: Answer): string {
   return [
