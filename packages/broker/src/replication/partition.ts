@@ -49,6 +49,11 @@ export class Partition implements HostedPartition {
    * that, because the leader may lack the same files without having noticed.
    */
   hasLostPrefixOnline = false
+  /**
+   * When last compared, this log had records that others lack because segments were deleted by
+   * hand. It outlasts fetch errors and leader changes, which can precede the replica's removal.
+   */
+  mayHaveLastCopyOfPrefix = false
   /** The latest epoch that this replica began as the leader of an unclean election, since the broker's start. */
   uncleanEpoch: LeaderEpoch = -1
   /** A log from an earlier process may once have been longer. This is true until it has reached a leader's end. */

@@ -27,12 +27,13 @@ export function fateOfRemoved(
   return isCopy || replica.sizeBytes === 0 ? 'delete' : 'moved'
 }
 
-function hasLastCopyOfPrefix(replica: Partition, remaining: readonly BrokerId[]): boolean {
+export function hasLastCopyOfPrefix(replica: Partition, remaining: readonly BrokerId[]): boolean {
   // The replica with the oldest records usually leads, but not if its disk is full or hung.
-  if (replica.following) return replica.following.leaderMissingFrom !== null
-  const others = replica.leading?.progress.filter(each => remaining.includes(each.brokerId)) ?? []
+  const { leading, mayHaveLastCopyOfPrefix } = replica
+  if (!leading) return mayHaveLastCopyOfPrefix
+  const others = leading.progress.filter(each => remaining.includes(each.brokerId))
   return (
-    others.some(each => each.lacksPrefix) &&
+    others.some(each => each.lacksPrefix || (each.logStartOffset < 0 && mayHaveLastCopyOfPrefix)) &&
     !others.some(each => each.logStartOffset >= 0 && each.logStartOffset <= replica.logStartOffset)
   )
 }

@@ -90,6 +90,41 @@ test.each([
   expect(straysOf(cluster)).toMatchObject(strays)
 })
 
+test.each([
+  ['learns of its removal after a failed fetch', false],
+  ['is removed before its first fetch in a new leader epoch', true],
+])('a follower that %s keeps the last copy of a prefix', async (_, changesEpoch) => {
+  const cluster = await append(await startedCluster(), 4)
+  cluster.controller.ignoresSuccessor = true
+  erase(cluster, [2, 2, 0])
+  await cluster.clock.run(2_000)
+  cluster.elect(1)
+  await cluster.clock.run(2_000)
+  const held = (cluster.node(3).held = [])
+  if (changesEpoch) cluster.elect(1)
+  const replicas = [1, 2]
+  cluster.commit({ kind: 'partitionChange', topicId, partition: 0, isr: replicas, replicas })
+  if (!changesEpoch) await cluster.clock.run(2_000)
+  for (const deliver of held) deliver()
+  await cluster.clock.run(2_000)
+  expect(straysOf(cluster)).toMatchObject([{ reason: 'moved' }])
+})
+
+test.each([1, 2])(
+  'a leader that is removed right after the election of broker %i keeps the last copy of a prefix',
+  async leader => {
+    const cluster = await append(await startedCluster(), 4)
+    erase(cluster, [0, 2, 2])
+    await cluster.clock.run(2_000)
+    cluster.elect(leader)
+    const replicas = [2, 3]
+    const change = { leader: 2, isr: replicas, replicas }
+    cluster.commit({ kind: 'partitionChange', topicId, partition: 0, ...change })
+    await cluster.clock.run(2_000)
+    expect(straysOf(cluster)).toMatchObject([{ reason: 'moved' }])
+  },
+)
+
 test('a prefix that every replica lacks is reported once as lost', async () => {
   const cluster = await append(await startedCluster(), 4)
   erase(cluster, [2, 2, 2])

@@ -112,6 +112,8 @@ export class FollowerSide {
     const action = follower.decide(asked, result, partition.log)
     if (result.wasElectedUncleanly) follower.isLeaderUnclean = true
     follower.leaderMissingFrom = result.missingFromOffset
+    if (action.kind === 'append')
+      partition.mayHaveLastCopyOfPrefix = result.missingFromOffset !== null
     try {
       if (follower.isProbing) return this.#restorePrefix(partition, follower, result)
       return this.#perform(partition, follower, action)

@@ -6,6 +6,7 @@ import type { ReplicationContext } from '../context.ts'
 import { DeletedPrefixes } from '../damage/deleted-prefixes.ts'
 import type { Flusher } from '../flusher.ts'
 import type { Partition } from '../partition.ts'
+import { hasLastCopyOfPrefix } from '../removal.ts'
 import { settleDeletions } from './delete-records.ts'
 import { FetchSessions } from './fetch-sessions.ts'
 import { HandOvers } from './hand-overs.ts'
@@ -128,6 +129,7 @@ export class LeaderSide {
   /** Fails everything that is parked. Whether its records survive is up to the next leader. */
   resign(partition: Partition, errorCode: number): void {
     if (!partition.leading) return
+    partition.mayHaveLastCopyOfPrefix = hasLastCopyOfPrefix(partition, partition.replicas)
     partition.leading = null
     this.isrChanges.withdraw(partition)
     this.underReplicated.delete(partition)
