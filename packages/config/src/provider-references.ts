@@ -12,6 +12,12 @@ const isSecret = (key: string): boolean => settingDef(key)?.sensitive === true
 
 /** A literal reference in these keys would name a principal, an audience or a rule. */
 const accessKey = /^(?:initial\.acls|super\.users|node\.link\.principals)$|oauthbearer\.expected\./
+/** An empty value in these keys turns off a protection. */
+const protectionKeys = [
+  /^(?:authorizer\.class\.name|http\.token\.file|initial\.acls)$/,
+  /^node\.link\.(?:principals|secret\.file|security)$/,
+  /(?:^|\.)(?:ssl\.client\.auth|sasl\.oauthbearer\.(?:expected\.\w+|jwks\.endpoint\.url))$/,
+]
 const directoryKeys = ['log.dirs', 'log.dir', 'metadata.log.dir']
 /** These variables hold credentials but do not map to a key. */
 const credentialVariable = /^KAFKA_(?:CLIENT|INTER_BROKER|CONTROLLER)_(?:USER|PASSWORD)S?$/
@@ -35,6 +41,10 @@ export class StaticResolver {
         kindOfKey(key) === 'known' || key === 'cluster.id' || key === 'zookeeper.connect'
       if (!isRead || !isSelected(key) || isProviderKey(key)) continue
       const value = this.value(key, text)
+      if (value === '' && value !== text && protectionKeys.some(pattern => pattern.test(key)))
+        throw badConfig(
+          `${key}: the value is empty after resolving ${text}; set it or remove the key`,
+        )
       // Releases without providers used the reference itself as the directory name.
       if (value !== text && directoryKeys.includes(key) && existsSync(text))
         throw badConfig(`${key}: a directory named ${text} exists; move it to the resolved path`)

@@ -203,3 +203,19 @@ test.each([
 ])('%s is an unresolved reference even if no provider is configured', file => {
   expect(() => loadConfig({ file })).toThrow('does not list')
 })
+
+test.each([
+  'authorizer.class.name',
+  'http.token.file',
+  'initial.acls',
+  'node.link.principals',
+  'node.link.secret.file',
+  'node.link.security',
+  'sasl.oauthbearer.expected.audience',
+  'sasl.oauthbearer.expected.issuer',
+  'sasl.oauthbearer.jwks.endpoint.url',
+  'listener.name.ssl.ssl.client.auth',
+])('an empty value from a provider does not turn off %s', key => {
+  expect(() => load({ [key]: '${env:APP_EMPTY}' })).toThrow(`${key}: the value is empty`)
+  expect(() => load({ [key]: '' })).not.toThrow()
+})
