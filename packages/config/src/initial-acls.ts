@@ -124,6 +124,7 @@ function aclsOf(rule: readonly string[], notices: ConfigNotice[]): Acl[] {
 }
 
 const quoteAdvice = 'if this is the exact name, put the whole word in double quotes'
+const unexpandedVariable = `the name contains an unexpanded variable; ${quoteAdvice}`
 
 /** Returns why the principal does not match the users that it appears to name. */
 function principalMismatch(principal: string, isExact: boolean): string | null {
@@ -131,6 +132,7 @@ function principalMismatch(principal: string, isExact: boolean): string | null {
     return 'write the principal as User:NAME, which is case-sensitive'
   const name = principal.slice('User:'.length)
   if (isExact || name === '*') return null
+  if (name.includes('${')) return unexpandedVariable
   // Distinguished names contain commas, and those of wildcard certificates an asterisk.
   const suspicious = name.includes('=') ? /,User:|^["']|\*(?!\.)/i : /[*,]|^["']/
   return suspicious.test(name) ? `a rule names one user or User:*; ${quoteAdvice}` : null
@@ -145,6 +147,7 @@ function resourceMismatch(
   const advice = 'a rule names one resource: TYPE:NAME, TYPE:PREFIXED:NAME or TYPE:*'
   if (resourceType === resourceTypes.topic)
     return /^[\w.-]+$/.test(resourceName) ? null : `no topic can have this name; ${advice}`
+  if (!isExact && resourceName.includes('${')) return unexpandedVariable
   const isSuspicious = /[*,]|^["']|^(?:prefix|match|any):/i.test(resourceName)
   return isSuspicious && !isExact ? `${advice}; ${quoteAdvice}` : null
 }
