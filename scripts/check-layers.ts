@@ -1,4 +1,4 @@
-/** Fails when a package declares or imports what its layer may not. As a script it also prints the layers. */
+/** Checks that packages depend only on lower layers. As a script, it also prints the layers. */
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { layers, mayImport, onlyTypes } from './layers.ts'
@@ -19,7 +19,7 @@ export function importedPackages(source: string): string[] {
   return found
 }
 
-/** `import { type A }` stays in the code as an import, so only whole statements count as types. */
+/** `import { type A }` still loads the module, so only `import type` statements are removed. */
 const withoutTypeImports = (source: string): string =>
   source.replaceAll(/^(?:import|export) type [^']*'[^']+'/gm, '')
 
@@ -56,7 +56,7 @@ export function layerViolations(root: string): string[] {
   return violations
 }
 
-function describeTower(): string {
+function describeLayers(): string {
   const level = (index: number): string => `L${index}  ${(layers[index] ?? []).join('   ')}`
   return layers.map((_, index) => level(layers.length - 1 - index)).join('\n')
 }
@@ -64,7 +64,7 @@ function describeTower(): string {
 if (import.meta.main) {
   const violations = layerViolations(join(import.meta.dirname, '..'))
   process.stdout.write(
-    `${describeTower()}\n${violations.map(violation => `✗ ${violation}\n`).join('')}`,
+    `${describeLayers()}\n${violations.map(violation => `✗ ${violation}\n`).join('')}`,
   )
   process.exitCode = violations.length === 0 ? 0 : 1
 }
