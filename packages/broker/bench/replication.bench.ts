@@ -37,7 +37,10 @@ const config: ReplicaConfig = {
   producerExpirationCheckIntervalMs: neverMs,
 }
 
-/** A leader and two followers with logs on the lab's disk, connected without a delay. Broker 1 leads everything. */
+/**
+ * A leader and two followers with logs on the lab's disk, connected without a delay. Broker 1 leads
+ * everything.
+ */
 class Trio {
   readonly #controller = new IsrController()
   readonly #managers = new Map<BrokerId, ReplicaManager>()
@@ -97,7 +100,7 @@ class Trio {
       if (errorCode !== errorCodes.NONE) throw new Error(`error ${errorCode}`)
   }
 
-  /** Nothing is made durable: the files go with the lab. */
+  /** Nothing is synced, because the files are deleted with the lab. */
   async close(): Promise<void> {
     await Promise.all([...this.#managers.values()].map(manager => manager.shutdown()))
     for (const logs of this.#directories) for (const log of logs.logs()) log.abandon()
@@ -114,7 +117,7 @@ function partOf(partition: number, recordCount: number, valueBytes: number): App
   return { topicId, partition, batch, header: readBatchHeader(batch, 0) }
 }
 
-/** Replicates six partitions, with `batches` batches under way in each. */
+/** Replicates six partitions, with `batches` batches in flight in each. */
 async function replicate(
   lab: Lab,
   of: { readonly recordCount: number; readonly valueBytes: number; readonly batches: number },
@@ -158,7 +161,10 @@ async function replicate(
   }
 }
 
-/** Runs `replicate` without files, which leaves a copy for the leader's tail and two followers' checksums. */
+/**
+ * Runs `replicate` without files, which leaves a copy for the leader's tail and two followers'
+ * checksums.
+ */
 async function replicateUnwritten(lab: Lab): Promise<Contest> {
   const partitions = Array.from({ length: 6 }, (_, partition) => partOf(partition, 580, 100))
   const trio = new Trio({ ...lab, disk: unwritten(lab.disk) }, 'trio', partitions.length)
@@ -180,7 +186,10 @@ async function replicateUnwritten(lab: Lab): Promise<Contest> {
 
 const idleCount = 1000
 
-/** Replicates one small append at a time: by followers that fetch nothing else, and by some that fetch 1,000 more. */
+/**
+ * Replicates one small append at a time: by followers that fetch nothing else, and by some that
+ * fetch 1,000 more.
+ */
 async function idle(lab: Lab): Promise<Contest> {
   const inMemory = { ...lab, disk: lab.memory }
   const alone = new Trio(inMemory, 'alone', 1)

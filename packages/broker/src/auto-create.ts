@@ -13,14 +13,17 @@ import {
   transactionStateTopic,
 } from './topics.ts'
 
-/** Clients may ask for any number of names, so creations in flight are limited. A name has up to 249 characters. */
+/**
+ * Limits concurrent creations, because clients can request any number of names of up to 249
+ * characters.
+ */
 const inFlightMax = 1000
-/** A creation that failed is not tried again before this time. Clients ask every tenth of a second. */
+/** Backoff after a failed creation. Clients retry every 100 ms. */
 const retryAfterMs = 250
 
 const { LEADER_NOT_AVAILABLE, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes
 
-/** After these a later attempt may succeed: a cluster that is starting has no controller, or too few brokers. */
+/** Retriable errors: a starting cluster may have no controller yet, or too few brokers. */
 const passingErrors: ReadonlySet<number> = new Set([
   errorCodes.REQUEST_TIMED_OUT,
   errorCodes.NOT_CONTROLLER,
@@ -29,8 +32,8 @@ const passingErrors: ReadonlySet<number> = new Set([
 ])
 
 /**
- * Creates topics that clients name before they exist (`auto.create.topics.enable`) and the internal ones. A name is asked
- * for once at a time, however many clients ask.
+ * Creates internal topics, and topics that clients use before they exist
+ * (`auto.create.topics.enable`). Concurrent requests for the same name share one creation.
  */
 export class TopicAutoCreator {
   readonly #clock: Clock
@@ -58,8 +61,9 @@ export class TopicAutoCreator {
   }
 
   /**
-   * Begins or joins the creation of a topic. Resolves when the live brokers know it, when the controller has refused it,
-   * or a moment after the creation began. The result is the error for a client if the topic is still unknown then.
+   * Starts or joins the creation of a topic. Resolves when the live brokers have the topic, when
+   * the controller rejects it, or after a short timeout. The result is the error to return if the
+   * topic is still unknown.
    */
   create(name: string, asker: Asker | null, client: MutatingClient | null = null): Promise<number> {
     const underWay = this.#inFlight.get(name)
@@ -136,7 +140,10 @@ const keyPrefixes: ReadonlyMap<string, string> = new Map([
   [shareGroupStateTopic, 'share.coordinator.state.topic'],
 ])
 
-/** Tells the operator which key keeps an internal topic from being created, since clients only see that they wait. */
+/**
+ * Names the config that prevents an internal topic from being created, since clients see only
+ * retriable errors.
+ */
 function adviceFor(
   { name, replicationFactor }: TopicToCreate,
   errorCode: number,

@@ -13,7 +13,7 @@ import type { HostedPartition } from './replication/types.ts'
 
 export type BeanValue = number | string | { readonly [item: string]: number }
 
-/** A metric as Kafka's JMX has it: the parts of its name, and its attributes, which are computed when they are read. */
+/** A metric in Kafka's JMX form: the parts of its object name, and lazily computed attributes. */
 export interface Bean {
   readonly domain: string
   readonly properties: readonly (readonly [key: string, value: string])[]
@@ -56,7 +56,7 @@ function ownAttributes(families: readonly Family[]): Record<string, BeanValue> {
     for (const { labels, metric } of series.values()) {
       if (metric instanceof Histogram) continue
       const value = valueOf(metric)
-      // A state is a label to Prometheus, and the value to JMX.
+      // A state is a label in Prometheus, but the attribute value in JMX.
       if (!Number.isNaN(value)) attributes[name.name] = Object.values(labels)[0] ?? value
     }
   }
@@ -96,7 +96,10 @@ const eventTypes = [
   ['IsrUpdates', 'failedUpdates'],
 ] as const
 
-/** Beans of one type and name, one per partition: there may be ten thousand, so they are made only when they are read. */
+/**
+ * Per-partition beans of one type and name. They are created lazily, because there may be ten
+ * thousand.
+ */
 export interface PartitionBeans {
   readonly domain: string
   readonly type: string
@@ -104,7 +107,10 @@ export interface PartitionBeans {
   readonly beans: () => Iterable<Bean>
 }
 
-/** kafka.log:type=Log of every replica, kafka.cluster:type=Partition of every partition that this broker leads. */
+/**
+ * kafka.log:type=Log of every replica, kafka.cluster:type=Partition of every partition that this
+ * broker leads.
+ */
 export function partitionBeans(broker: Broker): readonly PartitionBeans[] {
   const replicas = (): readonly HostedPartition[] => [...broker.partitions()]
   return [

@@ -7,7 +7,7 @@ import type { StrayStatus } from './replication/strays.ts'
 import type { ReplicationStatus } from './replication/types.ts'
 import type { TransactionStatus } from './transactions/transactions.ts'
 
-/** The numbers of Kafka's BrokerState. */
+/** The numeric values of Kafka's BrokerState. */
 const stateNumbers: Readonly<Record<LifecycleState, number>> = {
   notRunning: 0,
   starting: 1,
@@ -35,31 +35,33 @@ const modernGroupStates = {
 
 const replicaGauges: readonly (readonly [name: string, count: CountOf, help: string])[] = [
   ['PartitionCount', 'partitionCount', 'Replicas on this broker'],
-  ['LeaderCount', 'leaderCount', 'Partitions led here'],
-  ['OfflineReplicaCount', 'offlineReplicaCount', 'Replicas whose log failed or is damaged'],
+  ['LeaderCount', 'leaderCount', 'Partitions led by this broker'],
+  ['OfflineReplicaCount', 'offlineReplicaCount', 'Replicas whose log has failed or is corrupt'],
   [
     'UnderReplicatedPartitions',
     'underReplicatedPartitions',
-    'Partitions led here with fewer in-sync than assigned replicas',
+    'Leader partitions with fewer in-sync replicas than assigned replicas',
   ],
   [
     'UnderMinIsrPartitionCount',
     'underMinIsrPartitionCount',
-    'Partitions led here that are below min.insync.replicas',
+    'Leader partitions below min.insync.replicas',
   ],
   [
     'AtMinIsrPartitionCount',
     'atMinIsrPartitionCount',
-    'Partitions led here that are exactly at min.insync.replicas',
+    'Leader partitions exactly at min.insync.replicas',
   ],
 ]
 const replicaCounters: readonly (readonly [name: string, count: CountOf, help: string])[] = [
-  ['IsrShrinksPerSec', 'isrShrinks', 'Replicas that fell out of sync'],
-  ['IsrExpandsPerSec', 'isrExpands', 'Replicas that came in sync'],
-  ['FailedIsrUpdatesPerSec', 'failedIsrUpdates', 'ISR changes that the controller refused'],
+  ['IsrShrinksPerSec', 'isrShrinks', 'Replicas removed from an ISR'],
+  ['IsrExpandsPerSec', 'isrExpands', 'Replicas added to an ISR'],
+  ['FailedIsrUpdatesPerSec', 'failedIsrUpdates', 'ISR changes rejected by the controller'],
 ]
 
-/** Registers the metrics that describe the state of a broker. They are computed when they are read. */
+/**
+ * Registers the metrics that describe the state of a broker. They are computed when they are read.
+ */
 export function registerBrokerGauges(
   registry: MetricsRegistry,
   clock: Clock,
@@ -84,7 +86,7 @@ export function registerBrokerGauges(
     'kafka.server',
     'DelayedOperationPurgatory',
     'PurgatorySize',
-    'Requests that wait',
+    'Requests waiting in the purgatory',
   )
   registry.gauge(purgatory, () => replication().parkedProduces, { delayedOperation: 'Produce' })
   registry.gauge(purgatory, () => replication().parkedFetches, { delayedOperation: 'Fetch' })
@@ -93,7 +95,7 @@ export function registerBrokerGauges(
       'kafka.server',
       'FetchSessionCache',
       'NumIncrementalFetchSessions',
-      'Consumers and followers that fetch from this broker in a session',
+      'Fetch sessions of consumers and followers',
     ),
     () => replication().fetchSessions + consumerSessions().size,
   )
@@ -102,7 +104,7 @@ export function registerBrokerGauges(
       'kafka.server',
       'FetchSessionCache',
       'NumIncrementalFetchPartitionsCached',
-      'Partitions that consumers read in a session',
+      'Partitions cached in consumer fetch sessions',
     ),
     () => consumerSessions().partitionCount,
   )
@@ -111,7 +113,7 @@ export function registerBrokerGauges(
       'kafka.server',
       'ReplicaFetcherManager',
       'MaxLag',
-      'Records that the slowest replica here is behind its leader',
+      'Maximum lag of a follower on this broker, in records',
     ),
     () => replication().maxLag,
     // Confluent's dashboard selects the metric by this label, in this spelling.
@@ -122,7 +124,7 @@ export function registerBrokerGauges(
       'kafka.server',
       'KafkaServer',
       'BrokerState',
-      '1 starting, 2 recovery, 3 running, 6 handing over, 7 shutting down',
+      '1 starting, 2 recovery, 3 running, 6 pending controlled shutdown, 7 shutting down',
     ),
     () => stateNumbers[read.state()],
   )
@@ -137,13 +139,13 @@ function registerStrayGauges(
 ): void {
   const gauge = (name: string, help: string, read: () => number): void =>
     registry.gauge(bean('kafka.server', 'ReplicaManager', name, help), read)
-  gauge('StrayPartitionsCount', 'Folders with records that were set aside', () => strays().length)
-  gauge('StrayPartitionsTotalSize', 'Bytes of records in them', () =>
+  gauge('StrayPartitionsCount', 'Stray directories with quarantined records', () => strays().length)
+  gauge('StrayPartitionsTotalSize', 'Bytes of records in stray directories', () =>
     strays().reduce((sum, { sizeBytes }) => sum + (sizeBytes ?? 0), 0),
   )
   gauge(
     'StrayLossCount',
-    'Of these folders, those with committed records that the cluster lacks',
+    'Stray directories with committed records that the cluster has lost',
     () => strays().filter(({ isLoss }) => isLoss).length,
   )
 }
@@ -157,21 +159,29 @@ function registerTransactionGauges(
     (name: string, count: keyof TransactionStatus, help: string) =>
       registry.gauge(bean(domain, type, name, help), () => status()[count])
   const coordinator = gaugesOf('kafka.coordinator.transaction', 'TransactionStateManager')
-  coordinator('NumTransactionalIds', 'ids', 'Transactional ids coordinated here')
-  coordinator('NumOngoing', 'ongoing', 'Transactions that have begun and are not decided')
-  coordinator('NumCompleting', 'completing', 'Decided transactions that wait for their markers')
-  coordinator('OldestCompletingMs', 'oldestCompletingMs', 'How long the oldest of them has waited')
-  coordinator('NumMarkersDue', 'markersDue', 'Markers that no partition has acknowledged yet')
+  coordinator('NumTransactionalIds', 'ids', 'Transactional ids coordinated by this broker')
+  coordinator('NumOngoing', 'ongoing', 'Ongoing transactions')
+  coordinator(
+    'NumCompleting',
+    'completing',
+    'Committed or aborted transactions waiting for their markers',
+  )
+  coordinator(
+    'OldestCompletingMs',
+    'oldestCompletingMs',
+    'Longest wait of a transaction for its markers, ms',
+  )
+  coordinator('NumMarkersDue', 'markersDue', 'Transaction markers not yet acknowledged')
   const leader = gaugesOf('kafka.server', 'ReplicaManager')
   leader(
     'OpenTransactionMaxIdleMs',
     'idleMaxMs',
-    'Longest time since an open transaction last wrote to a partition led here',
+    'Longest idle time of an open transaction on a leader partition, ms',
   )
   leader(
     'PartitionsWithLateTransactionsCount',
     'latePartitions',
-    'Partitions led here with a transaction that should have timed out',
+    'Leader partitions with a transaction that should have timed out',
   )
 }
 
@@ -180,17 +190,17 @@ function registerGroupGauges(registry: MetricsRegistry, groups: () => GroupStatu
     bean('kafka.coordinator.group', 'GroupMetadataManager', name, help)
   const countIn = (state: (typeof groupStates)[number]): number =>
     groups().groups.classic[state] ?? 0
-  registry.gauge(groupBean('NumGroups', 'Classic groups coordinated here'), () =>
+  registry.gauge(groupBean('NumGroups', 'Classic groups coordinated by this broker'), () =>
     groupStates.reduce((sum, state) => sum + countIn(state), 0),
   )
   for (const state of groupStates) {
-    registry.gauge(groupBean(`NumGroups${state}`, `Of these, in state ${state}`), () =>
+    registry.gauge(groupBean(`NumGroups${state}`, `Classic groups in state ${state}`), () =>
       countIn(state),
     )
   }
   registerGroupCounts(registry, groups)
   registry.gauge(
-    groupBean('NumPartitions', 'Partitions of __consumer_offsets led here'),
+    groupBean('NumPartitions', 'Partitions of __consumer_offsets led by this broker'),
     () => groups().partitions,
   )
   registry.gauge(
@@ -208,9 +218,14 @@ function registerGroupCounts(registry: MetricsRegistry, status: () => GroupStatu
   for (const protocol of ['classic', 'consumer', 'share'] as const) {
     const count = () =>
       Object.values(status().groups[protocol]).reduce((sum, each) => sum + each, 0)
-    registry.gauge(countBean('group-count', 'Groups coordinated here'), count, { protocol })
+    registry.gauge(countBean('group-count', 'Groups coordinated by this broker'), count, {
+      protocol,
+    })
     if (protocol === 'classic') continue
-    const byState = countBean(`${protocol}-group-count`, `The ${protocol} groups here, by state`)
+    const byState = countBean(
+      `${protocol}-group-count`,
+      `Number of ${protocol} groups on this broker, by state`,
+    )
     for (const state of modernGroupStates[protocol]) {
       const labels = { state: state.toLowerCase() }
       registry.gauge(byState, () => status().groups[protocol][state] ?? 0, labels)
@@ -218,7 +233,10 @@ function registerGroupCounts(registry: MetricsRegistry, status: () => GroupStatu
   }
 }
 
-/** A scrape reads a dozen numbers, for which one walk over the partitions is enough. */
+/**
+ * Caches a result for 10 ms, so that the gauges of one scrape share a single pass over the
+ * partitions.
+ */
 function oncePerMoment<T>(clock: Clock, read: () => T): () => T {
   let readAtMs = Number.NEGATIVE_INFINITY
   let value: T

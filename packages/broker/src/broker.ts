@@ -75,7 +75,7 @@ export interface BrokerOptions {
   readonly metrics?: BrokerMetrics
   readonly diskReport?: LifecycleOptions['diskReport']
   readonly hungDisk?: LifecycleOptions['hungDisk']
-  /** The number of replicas that metadata may change in one turn of the event loop. */
+  /** Maximum replicas to update per event loop iteration when applying metadata. */
   readonly replicasPerTurn?: number
 }
 
@@ -90,8 +90,8 @@ export interface BrokerStatus {
 }
 
 /**
- * The data plane of one node: takes requests of clients and peers, follows the metadata, holds its place in the
- * cluster. This class only wires the parts together, and has no rules of its own.
+ * The data plane of one node: serves clients and peers, applies metadata and maintains the broker's
+ * registration. This class only wires the components together.
  */
 export class Broker implements MetadataPublisher {
   readonly metrics: BrokerMetrics
@@ -183,14 +183,17 @@ export class Broker implements MetadataPublisher {
   }
 
   /**
-   * The broker epoch for the marker of a clean stop. A process that was never registered has led and followed nothing,
-   * so the logs are as the process before left them. The marker then takes over what is known of that one.
+   * The broker epoch to write to the clean shutdown marker. A process that never registered has not
+   * touched the logs, so it carries over the previous process's epoch.
    */
   get cleanStopEpoch(): BrokerEpoch {
     return this.brokerEpoch === noEpoch ? this.#options.logs.previousBrokerEpoch : this.brokerEpoch
   }
 
-  /** True if the metadata here say that this very process may serve. So they have all that was committed at its start. */
+  /**
+   * True if the local metadata shows this incarnation as registered and unfenced, which implies
+   * that it includes everything committed before startup.
+   */
   get isAdmitted(): boolean {
     const registered = this.#image.brokers.get(this.#options.nodeId)
     return registered?.epoch === this.brokerEpoch && !registered.fenced
@@ -212,7 +215,7 @@ export class Broker implements MetadataPublisher {
     return this.#dispatcher.quotas
   }
 
-  /** Registers the broker and begins to send heartbeats. Metadata may come before and after. */
+  /** Registers the broker and starts heartbeats. Metadata may arrive before or after this call. */
   start(): void {
     this.#lifecycle.start()
     this.#stalls.start()
@@ -236,8 +239,8 @@ export class Broker implements MetadataPublisher {
   }
 
   /**
-   * `frame` is a request without its size; the result is the answer with it, null for none. Rejects with
-   * CloseConnection when the connection must be closed.
+   * `frame` is a request without its size prefix. Resolves with the size-prefixed response, or null
+   * if there is none. Rejects with CloseConnection if the connection must be closed.
    */
   handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
     if (this.#lifecycle.isMetadataStale && !isServedWithStaleMetadata(frame))
@@ -250,17 +253,17 @@ export class Broker implements MetadataPublisher {
     return this.#replicas.replicaFetches.fetch(request)
   }
 
-  /** Serves a node that is about to tell a client of a change. */
+  /** Serves a node that is waiting for a change to propagate before it responds to a client. */
   awaitMetadata({ metadataOffset }: AwaitMetadataRequest): Promise<void> {
     return this.#imageWaiters.until(image => image.endOffset >= metadataOffset, awaitMetadataMaxMs)
   }
 
-  /** Hands its leaderships over while it still serves; resolves when it may stop. */
+  /** Transfers leadership away while still serving. Resolves when the broker may stop. */
   controlledShutdown(): Promise<void> {
     return this.#lifecycle.controlledShutdown()
   }
 
-  /** Stops serving and answers everything that is parked. The node closes the logs afterwards. */
+  /** Stops serving and completes all parked requests. The node closes the logs afterwards. */
   stop(): Promise<void> {
     this.#stopped ??= this.#stop()
     return this.#stopped
@@ -281,12 +284,12 @@ export class Broker implements MetadataPublisher {
     return this.#groups.coordinator
   }
 
-  /** The replicas of this broker, for the program that runs it. Clients use `handle`. */
+  /** Direct replica access for the embedding program. Clients use `handle`. */
   get replicas(): ReplicaManager {
     return this.#replicas
   }
 
-  /** The replicas change in place, so callers read them at once. */
+  /** The replicas are mutated in place, so callers must read them synchronously. */
   partitions(): Iterable<HostedPartition> {
     return this.#replicas.partitions()
   }

@@ -19,11 +19,12 @@ import type {
 import type { ControllerRequests } from '@trimaran/metadata'
 import type { MarkerResult, TransactionMarker } from '@trimaran/protocol'
 
-/** Sends requests to the active controller, and finds it again after it has moved. */
+/** Sends requests to the active controller, and rediscovers it after a failover. */
 export interface ControllerChannel {
   /**
-   * Resolves with the controller's answer. Rejects with ClusterError NOT_CONTROLLER, RPC_UNAVAILABLE or RPC_TIMEOUT when
-   * there was none within `timeoutMs`; the outcome is then unknown.
+   * Resolves with the controller's response. Rejects with ClusterError NOT_CONTROLLER,
+   * RPC_UNAVAILABLE or RPC_TIMEOUT if none arrives within `timeoutMs`, in which case the outcome is
+   * unknown.
    */
   request<K extends keyof ControllerRequests>(
     kind: K,
@@ -34,51 +35,68 @@ export interface ControllerChannel {
 
 /** Followers fetch from a leader broker: many partitions in one request, long-polled. */
 export interface ReplicaFetchChannel {
-  /** Rejects with ClusterError RPC_UNAVAILABLE as soon as the link breaks, RPC_TIMEOUT if the response is lost or stands still. */
+  /**
+   * Rejects with ClusterError RPC_UNAVAILABLE as soon as the link breaks, or RPC_TIMEOUT if the
+   * response is lost or stalls.
+   */
   fetch(leader: BrokerId, request: ReplicaFetchRequest): Promise<ReplicaFetchResponse>
-  /** Returns true while a large response of this leader is on its way. */
+  /** Returns true while a large response from this leader is being received. */
   isResponseArriving?(leader: BrokerId): boolean
 }
 
-/** Incremental (after KIP-227): a request names only the partitions that changed since the last one of the session. */
+/**
+ * Incremental, like KIP-227: lists only the partitions that changed since the session's previous
+ * request.
+ */
 export interface ReplicaFetchRequest {
   readonly replicaId: BrokerId
   readonly brokerEpoch: BrokerEpoch
   /** The follower chooses this id. A new one starts an empty session. */
   readonly sessionId: number
-  /** The epoch 0 starts the session, and 1, 2, … follow. The leader answers any other with `sessionUnknown`. */
+  /** Epoch 0 starts the session, followed by 1, 2, … An unexpected epoch gets `sessionUnknown`. */
   readonly sessionEpoch: number
   readonly maxWaitMs: number
   readonly minBytes: number
   readonly maxBytes: number
   readonly partitions: readonly ReplicaFetchPartition[]
   readonly forgotten: readonly { readonly topicId: TopicId; readonly partition: number }[]
-  /** The state of the follower's disk. Earlier releases do not send it, which reads as `hasRoom`. */
+  /**
+   * The state of the follower's disk. Earlier releases do not send it, which reads as `hasRoom`.
+   */
   readonly diskState: DiskState
 }
 export interface ReplicaFetchPartition {
   readonly topicId: TopicId
   readonly partition: number
   readonly currentLeaderEpoch: LeaderEpoch
-  /** The partition epoch that the follower knows. A claim from before it left the ISR does not bring it back. */
+  /**
+   * The follower's view of the partition epoch. A fetch sent before it left the ISR must not add it
+   * back.
+   */
   readonly partitionEpoch: PartitionEpoch
   /** The follower's log end offset: everything below is replicated to it. */
   readonly fetchOffset: Offset
   readonly lastFetchedEpoch: LeaderEpoch
   readonly logStartOffset: Offset
-  /** The log starts there because segment files are missing, and not because of retention. */
+  /** True if the log start is due to missing segment files rather than retention. */
   readonly lacksPrefix: boolean
   readonly maxBytes: number
 }
 export interface ReplicaFetchResponse {
   readonly sessionUnknown: boolean
-  /** A partition is listed only with records, an error, a divergence, or a new high watermark or log start. */
+  /**
+   * A partition is listed only with records, an error, a divergence, or a new high watermark or log
+   * start.
+   */
   readonly partitions: readonly ReplicaFetchResult[]
 }
 export interface ReplicaFetchResult {
   readonly topicId: TopicId
   readonly partition: number
-  /** A Kafka error code: 0, NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, OFFSET_OUT_OF_RANGE, … */
+  /**
+   * A Kafka error code: 0, NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH,
+   * OFFSET_OUT_OF_RANGE, …
+   */
   readonly errorCode: number
   readonly leaderEpoch: LeaderEpoch
   readonly highWatermark: Offset
@@ -90,17 +108,24 @@ export interface ReplicaFetchResult {
    * if the follower has some of them.
    */
   readonly missingFromOffset: Offset | null
-  /** The leader's largest epoch up to the follower's last one, and its end, where the follower truncates. */
+  /**
+   * The leader's largest epoch not above the follower's last epoch, and its end offset, to which
+   * the follower truncates.
+   */
   readonly diverging: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | null
-  /** The leader was elected uncleanly after the follower's last record, so it may lack committed ones. */
+  /**
+   * The leader won an unclean election after the follower's last record, so it may be missing
+   * committed records.
+   */
   readonly wasElectedUncleanly: boolean
-  /** The records are whole batches, as they are on disk. */
+  /** Complete batches, in their on-disk format. */
   readonly records: Uint8Array
 }
 
 /**
- * The calls between transaction coordinators and the leaders of partitions. Both may be repeated. They reject with a
- * ClusterError if the link breaks or no answer comes within seconds; the outcome is then unknown.
+ * RPCs between transaction coordinators and partition leaders. Both are safe to retry. They reject
+ * with a ClusterError if the link breaks or they time out after a few seconds, in which case the
+ * outcome is unknown.
  */
 export interface TransactionChannel {
   addOrVerify(coordinator: BrokerId, request: AddOrVerifyRequest): Promise<AddOrVerifyResponse>
@@ -108,64 +133,74 @@ export interface TransactionChannel {
 }
 
 export interface MetadataChannel {
-  /** Resolves when the broker has applied the metadata, or after `awaitMetadataMaxMs`. May reject with a ClusterError. */
+  /**
+   * Resolves when the broker has applied the metadata, or after `awaitMetadataMaxMs`. May reject
+   * with a ClusterError.
+   */
   awaitMetadata(broker: BrokerId, request: AwaitMetadataRequest): Promise<unknown>
 }
 export interface AwaitMetadataRequest {
-  /** The end of the metadata that the broker is to have. */
+  /** The metadata end offset to wait for. */
   readonly metadataOffset: Offset
 }
-/** This is above the default of `broker.session.timeout.ms`, so a broker that stays behind is fenced before it is asked again. */
+/**
+ * Exceeds the default `broker.session.timeout.ms`, so that a lagging broker is fenced before the
+ * call is repeated.
+ */
 export const awaitMetadataMaxMs = 10_000
 
-/** Everything that one broker asks of another. */
+/** All broker-to-broker RPCs. */
 export interface BrokerChannel
   extends ReplicaFetchChannel, TransactionChannel, MetadataChannel, SharePeerChannel {}
 
-/** A leader asks this before it appends a transaction's first batch to a partition (KIP-890). */
+/** A leader sends this before it appends a transaction's first batch to a partition (KIP-890). */
 export type AddOrVerifyRequest = Required<Omit<AddPartitionsRequest, 'connection'>>
 export interface AddOrVerifyResponse {
-  /** There is one Kafka error code per partition of the request, in the same order. */
+  /** One Kafka error code per requested partition, in order. */
   readonly errorCodes: readonly number[]
 }
 
 export interface WriteMarkersRequest {
   readonly brokerId: BrokerId
   readonly brokerEpoch: BrokerEpoch
-  /** The number rises with every call of the sending broker. */
+  /** Increases with every call from the sending broker. */
   readonly sequence: number
   readonly writes: readonly MarkerWrite[]
 }
 export interface MarkerWrite {
-  /** All attempts of one broker to bring one marker to one partition have the same id. */
+  /** Stays the same across a broker's retries of one marker for one partition. */
   readonly id: number
   readonly topicId: TopicId
   readonly partition: number
-  /** The marker is refused in any other leader epoch, because a later leader may have taken it already. */
+  /**
+   * The marker is rejected in any other leader epoch, because a later leader may already have
+   * written it.
+   */
   readonly leaderEpoch: LeaderEpoch
   readonly marker: TransactionMarker
 }
 export interface WriteMarkersResponse {
-  /** There is one result per write, in the same order. A marker that is not committed yet has REQUEST_TIMED_OUT. */
+  /** One result per write, in order. A marker that is not committed yet gets REQUEST_TIMED_OUT. */
   readonly results: readonly MarkerResult[]
 }
 
 /**
- * The stored state of share partitions, for their leaders. The channel finds the share coordinator, and tries again for
- * some seconds while that loads or moves. The calls of one share partition take effect in their order. No promise
- * rejects; the error codes are
- * - FENCED_LEADER_EPOCH: a later leader has read the state;
- * - FENCED_STATE_EPOCH: the state was reset or made anew since this leader read it;
- * - INVALID_REQUEST: the group has no state for the partition, not yet or no longer;
- * - UNKNOWN_TOPIC_OR_PARTITION: the topic is deleted;
- * - COORDINATOR_NOT_AVAILABLE: no answer came, and a write may still take effect.
+ * Gives partition leaders access to persisted share partition state. The channel locates the share
+ * coordinator, and retries for a few seconds while it loads or fails over. Calls for one share
+ * partition take effect in order. Promises never reject. The error codes are:
+ *
+ * - FENCED_LEADER_EPOCH: a later leader has read the state.
+ * - FENCED_STATE_EPOCH: the state was reset or recreated since this leader read it.
+ * - INVALID_REQUEST: the group has no state for the partition (uninitialized or deleted).
+ * - UNKNOWN_TOPIC_OR_PARTITION: the topic was deleted.
+ * - COORDINATOR_NOT_AVAILABLE: there was no response, and a write may still take effect.
  */
 export interface ShareStateChannel {
-  /** Resolves when the leader epoch is stored, so that earlier leaders can write no more. */
+  /** Resolves once the leader epoch is persisted, which fences writes from earlier leaders. */
   read(request: ReadShareStateRequest): Promise<ShareStateResult>
   /**
-   * Resolves when the change is committed. State only moves forward: the start offset and the delivery counts never
-   * fall, and an acknowledged or archived record stays so.
+   * Resolves once the change is committed. State is monotonic: the start offset and delivery counts
+   * never decrease, and the acknowledged and archived states are final.
    */
   write(request: WriteShareStateRequest): Promise<{ readonly errorCode: number }>
 }
@@ -185,7 +220,7 @@ export interface WriteShareStateRequest extends SharePartitionKey {
   readonly batches: readonly StateBatch[]
 }
 
-/** The calls between brokers for share groups. They reject like those of transactions. */
+/** Broker-to-broker RPCs for share groups. They reject in the same way as `TransactionChannel`. */
 export interface SharePeerChannel {
   shareState(coordinator: BrokerId, request: ShareStateRequest): Promise<ShareStateResponse>
   endOffsets(leader: BrokerId, request: EndOffsetsRequest): Promise<EndOffsetsResponse>
@@ -194,7 +229,7 @@ export interface ShareStateRequest {
   readonly operations: readonly ShareStateOperation[]
 }
 export interface ShareStateResponse {
-  /** There is one result per operation, in the same order. */
+  /** One result per operation, in order. */
   readonly results: readonly ShareStateResult[]
 }
 export interface EndOffsetsRequest {
@@ -206,7 +241,7 @@ export interface EndOffsetsRequest {
   }[]
 }
 export interface EndOffsetsResponse {
-  /** There is one high watermark per partition, in the same order; −1 if the broker does not lead it. */
+  /** One high watermark per partition, in order, or −1 if the broker is not its leader. */
   readonly offsets: readonly Offset[]
   /** In the same order. Empty if the broker runs release 0.3.0. */
   readonly logs: readonly ComparedLog[]

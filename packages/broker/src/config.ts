@@ -9,9 +9,9 @@ import {
 import type { ReplicaConfig } from './replication/types.ts'
 import { consumerOffsetsTopic, shareGroupStateTopic, transactionStateTopic } from './topics.ts'
 
-/** What the node knows of itself, apart from its properties. */
+/** The parts of a node's identity that do not come from its properties. */
 export interface BrokerIdentity {
-  /** The addresses that clients are told, with the ports that were bound. */
+  /** The advertised client endpoints, with the ports that were actually bound. */
   readonly endpoints: readonly Endpoint[]
   /** The host at which other nodes reach this one over gRPC. */
   readonly nodeHost: string
@@ -28,9 +28,12 @@ export interface TopicToCreate {
   readonly configs: readonly { readonly name: string; readonly value: string | null }[]
 }
 
-/** The broker's configuration as numbers and booleans. `brokerConfig` shows the key behind each. */
+/** The parsed broker configuration. See `brokerConfig` for the key behind each field. */
 export interface BrokerConfig extends BrokerIdentity {
-  /** The properties as given, without defaults. The configurations of topics and brokers are derived from them. */
+  /**
+   * The properties as given, without defaults. The configurations of topics and brokers are derived
+   * from them.
+   */
   readonly properties: ReadonlyMap<string, string>
   readonly rack: string | null
   /** The directory that DescribeLogDirs shows. */
@@ -41,14 +44,14 @@ export interface BrokerConfig extends BrokerIdentity {
   readonly inspectCompressed: boolean
   readonly fetchSessionSlots: number
   readonly shareSessionsMax: number
-  /** Consumers are sent to a replica in their own rack. */
+  /** Whether consumers are redirected to a replica in their own rack. */
   readonly readsByRack: boolean
   readonly fetchMaxBytes: number
   readonly servesConsumerProtocol: boolean
   /** This timeout applies to requests to the controller that have no timeout of their own. */
   readonly requestTimeoutMs: number
   readonly maxRequestPartitionSizeLimit: number
-  /** A group without progress and an open transaction are told after this time. */
+  /** A group without progress, or an open transaction, is reported as stalled after this time. */
   readonly stalledAfterMs: number
   readonly heartbeatIntervalMs: number
   readonly idleHeartbeatIntervalMs?: number
@@ -56,7 +59,7 @@ export interface BrokerConfig extends BrokerIdentity {
   readonly consumerOffsetsTopic: TopicToCreate
   readonly transactionStateTopic: TopicToCreate
   readonly shareGroupStateTopic: TopicToCreate
-  /** The internal topics that get fewer replicas while there are fewer brokers, and the least that each gets. */
+  /** Minimum replication factors of the internal topics that adapt to a small cluster. */
   readonly fewestReplicas: ReadonlyMap<string, number>
   readonly replication: Omit<ReplicaConfig, 'topic'>
   readonly groups: Omit<
@@ -127,7 +130,8 @@ function fewestReplicas(
   ] as const
   const open = keys.filter(([, key]) => least > 0 && !given.has(key))
   const fewest = new Map<string, number>(open.map(([name]) => [name, least]))
-  // Share groups need no setting of their own: wherever groups can be stored, so can their state.
+  // Share groups need no config of their own: a cluster large enough for the offsets topic can also
+  // store share state.
   if (!given.has('share.coordinator.state.topic.replication.factor')) {
     const ofGroups =
       fewest.get(consumerOffsetsTopic) ?? settings.number('offsets.topic.replication.factor')
@@ -187,7 +191,10 @@ function shareTopic(settings: Settings): TopicToCreate {
   }
 }
 
-/** A heartbeat is one small frame on an open stream, so a broker that has no setting sends more of them than Kafka's. */
+/**
+ * A heartbeat is one small frame on an open stream, so the default interval is shorter than
+ * Kafka's.
+ */
 const ownHeartbeatIntervalMs = 500
 
 function heartbeatIntervals(
@@ -202,8 +209,9 @@ function heartbeatIntervals(
 const idleFetchWaitMaxMs = 10_000
 
 /**
- * A leader answers a parked fetch as soon as it has news, so a long wait only delays the notice of a lost answer. That
- * must come before the replica leaves the ISR. Fewer records than a minimum of bytes would wait for the end, too.
+ * A leader completes a parked fetch as soon as it has data, so a long wait only delays the
+ * detection of a lost response, which must happen before the replica drops out of the ISR. With a
+ * minimum fetch size, a long wait would also delay small writes.
  */
 function idleFetchWaitMs(settings: Settings): number {
   const key = 'replica.fetch.wait.max.ms'

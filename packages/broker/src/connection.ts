@@ -2,52 +2,69 @@ import type { Principal, SecurityProtocol } from '@trimaran/common'
 import type { SaslSession } from './sasl/session.ts'
 import type { Ceiling } from './access/caller.ts'
 
-/** The memory that the records of a connection's fetch may take. All connections of a node share one budget. */
+/** A connection's share of the node-wide memory budget for fetched records. */
 export interface RecordRoom {
   /**
-   * Reserves room before records are read, and returns how many bytes of them the response may have. The first batch is
-   * read whole, so `batchBytes` are reserved if that is more. Without room it returns 0, and calls `granted` as soon as
-   * the next call will succeed.
+   * Reserves memory before a read, and returns how many record bytes the response may have. The
+   * first batch is always read in full, so at least `batchBytes` are reserved. If no memory is
+   * available, it returns 0 and calls `granted` once the next call will succeed.
    */
   reserve(wantedBytes: number, batchBytes: number, granted: () => void): number
-  /** Ends the reservation, or the wait for one. `sizeBytes` stay reserved until the listener has the response. */
+  /**
+   * Releases the reservation or cancels the wait. `sizeBytes` stay reserved until the listener has
+   * the response.
+   */
   keep(sizeBytes: number): void
 }
 
-/** The listener describes a client connection with this. Handlers may keep state by `id` until `onClose`. */
+/** The listener's view of a client connection. Handlers may keep state by `id` until `onClose`. */
 export interface ConnectionContext {
   readonly id: number
-  /** The listener that accepted the connection. Metadata answers with the endpoints of the same one. */
+  /**
+   * The listener that accepted the connection. Metadata responses use this listener's endpoints.
+   */
   readonly listenerName: string
   readonly securityProtocol: SecurityProtocol
-  /** On a listener with SASL it is null until the client has logged in. Once set, it never changes. */
+  /** On a SASL listener, null until the client authenticates. Once set, it never changes. */
   principal: Principal | null
-  /** True if the client has logged in with a delegation token. The principal is then the owner of the token. */
+  /**
+   * True if the client authenticated with a delegation token. The principal is then the token's
+   * owner.
+   */
   isTokenSession?: boolean
-  /** Each connection of a listener with SASL has this. */
+  /** Set on every connection of a SASL listener. */
   sasl?: SaslSession | undefined
-  /** Without a ceiling only the ACLs restrict the connection. It never changes. */
+  /** An upper bound on permissions, applied in addition to the ACLs. It never changes. */
   readonly ceiling?: Ceiling | undefined
-  /** The console's own sampler, which only its ceiling restricts. It has no user whose ACLs could count. */
+  /**
+   * True for the console's background sampler. It acts for no user, so only its ceiling applies,
+   * not the ACLs.
+   */
   readonly isObserver?: boolean
   readonly remoteAddress: string
   readonly closed: boolean
   /** When the request that is being handled arrived, on the node's monotonic clock. */
   readonly requestSinceMs?: number
-  /** Set when the client is over a quota. While it returns more than 0, the listener hands over no further request. */
+  /**
+   * Set when the client exceeds a quota. While it returns more than 0, the listener dispatches no
+   * further requests.
+   */
   mutedForMs?: (() => number) | undefined
   readonly recordRoom?: RecordRoom | undefined
-  /** Calls `gone` once when the connection is gone. Returns a function that removes the callback. */
+  /** Calls `gone` once when the connection closes. Returns a function that removes the callback. */
   onClose(gone: () => void): () => void
   /** The client names its software in ApiVersions v3 and later (KIP-511). */
   clientSoftware?: { readonly name: string; readonly version: string }
   /** The client id of the last request. */
   clientId?: string | null
-  /** This is set while produces of the connection wait for a thread or a transaction coordinator: see `inConnectionOrder`. */
+  /**
+   * Set while produce requests on the connection wait for a worker thread or a transaction
+   * coordinator. See `inConnectionOrder`.
+   */
   pendingProduce?: Promise<void> | undefined
 }
 
-/** The connection must be closed without an answer; nothing else of the node is concerned. */
+/** Closes the connection without a response. The rest of the node is unaffected. */
 export class CloseConnection extends Error {
   override readonly name = 'CloseConnection'
 }

@@ -1,7 +1,7 @@
 /**
- * Fetch sessions of consumers (KIP-227): the broker remembers what a consumer reads, a fetch names only what has changed of
- * that, and an answer only the partitions with news. A consumer of five hundred partitions with traffic on three sends and
- * gets three.
+ * Incremental fetch sessions for consumers (KIP-227). The broker caches each consumer's partitions,
+ * so that requests and responses list only those that changed. A consumer of 500 partitions with
+ * traffic on three sends and receives three.
  */
 import type { Clock, Principal, Random, TopicId } from '@trimaran/common'
 import { errorCodes, type apis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
@@ -12,7 +12,7 @@ type PartitionRequest = TopicRequest['partitions'][number]
 type TopicResponse = ResponseOf<typeof apis.fetch>['responses'][number]
 type PartitionResponse = TopicResponse['partitions'][number]
 
-/** All sessions together remember no more partitions than this, at 200 bytes each: 40 MB. */
+/** Maximum partitions cached across all sessions: 40 MB at 200 bytes each. */
 const partitionsMax = 200_000
 /** This is min.incremental.fetch.session.eviction.ms, which cannot be set in Kafka either. */
 const idleBeforeEvictionMs = 120_000
@@ -22,12 +22,14 @@ interface SessionPartition {
   readonly topic: string
   readonly topicId: TopicId
   asked: PartitionRequest
-  /** The high watermark that the consumer was told last. It is −1 before the first, and after an error. */
+  /** The last high watermark sent to the consumer. It is −1 initially and after an error. */
   highWatermark: number
   logStartOffset: number
 }
 
-/** A fetch is answered either about everything that it names, or about what its session remembers. */
+/**
+ * A fetch covers either the partitions in the request (full) or those in its session (incremental).
+ */
 export type SessionFetch =
   | { readonly kind: 'refused'; readonly errorCode: number }
   | { readonly kind: 'full'; readonly session: ConsumerSession | null }
@@ -36,14 +38,21 @@ export type SessionFetch =
 /** Remembers which partitions one consumer reads from this broker, and from which offsets. */
 export class ConsumerSession {
   readonly sessionId: number
-  /** True from request version 13 on, where topics are named by id. A session never changes over. */
+  /**
+   * True from request version 13, which identifies topics by id. Fixed for the life of the session.
+   */
   readonly usesTopicIds: boolean
-  /** For every other principal the session does not exist: its answers would name the topics. */
+  /**
+   * The session is invisible to other principals, because its responses would reveal topic names.
+   */
   readonly owner: Principal | null
   /** The next request must have this epoch. */
   nextEpoch = 1
   lastUsedMs: number
-  /** The partitions are served in this order. A partition that has delivered records goes to the end. */
+  /**
+   * The partitions are served in this order. A partition that has delivered records goes to the
+   * end.
+   */
   readonly #partitions = new Map<string, SessionPartition>()
 
   constructor(sessionId: number, usesTopicIds: boolean, owner: Principal | null, nowMs: number) {
@@ -86,7 +95,7 @@ export class ConsumerSession {
     }
   }
 
-  /** Lists all partitions of the session, as a request would name them. */
+  /** Lists all partitions of the session in request format. */
   topics(): TopicRequest[] {
     const topics: { topic: string; topicId: TopicId; partitions: PartitionRequest[] }[] = []
     for (const { topic, topicId, asked } of this.#partitions.values()) {
@@ -97,7 +106,7 @@ export class ConsumerSession {
     return topics
   }
 
-  /** Takes out of an answer what the consumer knows already, and remembers what it learns from the rest. */
+  /** Removes unchanged partitions from a response, and caches the state sent for the others. */
   news(responses: readonly TopicResponse[]): TopicResponse[] {
     const topics: TopicResponse[] = []
     for (const response of responses) {
@@ -123,7 +132,8 @@ export class ConsumerSession {
       logStartOffset !== known.logStartOffset ||
       response.divergingEpoch !== undefined ||
       (response.preferredReadReplica ?? -1) >= 0
-    // An error is reported each time, and so is its end.
+    // An error is reported in every response, and the partition is reported once more when it
+    // clears.
     known.highWatermark = response.errorCode === errorCodes.NONE ? highWatermark : -1
     known.logStartOffset = logStartOffset
     if (hasRecords) {
@@ -149,7 +159,10 @@ export class ConsumerSessions {
   readonly #options: ConsumerSessionsOptions
   /** The least recently used session comes first. */
   readonly #sessions = new Map<number, ConsumerSession>()
-  /** The session that each connection began last. Some clients begin one with each fetch and never continue it. */
+  /**
+   * The latest session created by each connection. Some clients create one per fetch and never
+   * reuse it.
+   */
   readonly #begun = new WeakMap<object, ConsumerSession>()
   #partitionCount = 0
 
@@ -186,7 +199,7 @@ export class ConsumerSessions {
     if (session.size > 0 && this.#partitionCount <= partitionsMax) {
       return { kind: 'incremental', session }
     }
-    // An empty session ends, as in Kafka. So does one that would take the broker past its limit.
+    // Close an empty session, as Kafka does, or one that would exceed the partition limit.
     this.#end(session)
     return session.size === 0
       ? { kind: 'full', session: null }
@@ -207,7 +220,7 @@ export class ConsumerSessions {
     return session
   }
 
-  /** Ends sessions that were idle for long if room is needed. */
+  /** Evicts long-idle sessions if necessary. Returns whether the new session fits. */
   #hasRoomFor(partitionCount: number): boolean {
     const { clock, slots } = this.#options
     const isFull = (): boolean =>

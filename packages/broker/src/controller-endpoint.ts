@@ -30,11 +30,14 @@ export interface ControllerEndpointOptions {
   /** The newest metadata that the node has applied. */
   readonly image: () => Image
   readonly quorum: () => QuorumView
-  /** False while the image may be from long before the node's start. */
+  /** False during startup, while the metadata image may still be stale. */
   readonly knowsMetadata: () => boolean
 }
 
-/** These are answered from the node's own image. The others go to the active controller, or are about the quorum. */
+/**
+ * APIs that read the node's own metadata image. The others are forwarded to the active controller
+ * or concern the quorum.
+ */
 const keysThatReadTheImage: ReadonlySet<number> = new Set(
   [
     apis.describeConfigs,
@@ -49,8 +52,8 @@ const keysThatReadTheImage: ReadonlySet<number> = new Set(
 )
 
 /**
- * Answers Kafka clients on the port to which nodes connect: Apache's tools with `--bootstrap-controller`. Every node
- * has this endpoint, with and without the broker role.
+ * Serves Kafka clients on the inter-node port, such as the Kafka tools with
+ * `--bootstrap-controller`. Every node has this endpoint, with or without the broker role.
  */
 export class ControllerEndpoint {
   readonly #dispatcher: Dispatcher<ControllerServices>
@@ -69,12 +72,12 @@ export class ControllerEndpoint {
     return this.#dispatcher.advertised
   }
 
-  /** Answers a request under the same contract as `Broker.handle`. */
+  /** Has the same contract as `Broker.handle`. */
   handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
     const apiKey = ((frame[0] ?? 0) << 8) | (frame[1] ?? 0)
     const readsImage = keysThatReadTheImage.has(apiKey) || connection.sasl?.readsImage === true
     if (readsImage && !this.#knowsMetadata()) {
-      return Promise.reject(new CloseConnection('the node does not know the metadata yet'))
+      return Promise.reject(new CloseConnection('the node has not loaded the metadata yet'))
     }
     return this.#dispatcher.handle(connection, frame)
   }

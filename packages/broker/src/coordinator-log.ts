@@ -32,7 +32,10 @@ interface Coordinator {
   resigned(partition: number): void
 }
 
-/** Appends to an internal topic like an acks=all produce, but waits past any timeout for a certain outcome. */
+/**
+ * Appends to an internal topic like an acks=all produce, but waits without a timeout until the
+ * outcome is known.
+ */
 export class ReplicatedLog implements OffsetsLog {
   readonly #topic: string
   readonly #options: ReplicatedLogOptions
@@ -44,7 +47,7 @@ export class ReplicatedLog implements OffsetsLog {
     this.#options = options
   }
 
-  /** Tells the coordinator which partitions of the topic this broker leads, until `stop`. */
+  /** Notifies the coordinator of this broker's leadership changes for the topic, until `stop`. */
   reportLeadershipTo(coordinator: Coordinator): void {
     this.#endListening = this.#options.replicas.onLeadership({
       onElected: (topicName, partition, leaderEpoch) => {
@@ -129,7 +132,8 @@ export class ReplicatedLog implements OffsetsLog {
       case errorCodes.KAFKA_STORAGE_ERROR:
         return { kind: 'lost' }
       default:
-        // Without an offset the batch never got into the log. With one it is there, and its outcome is open.
+        // Without an offset, the batch was never appended. With one, it is in the log and may still
+        // commit.
         if (baseOffset < 0) return { kind: 'refused', errorCode }
         return this.#awaitOutcome({ ...target, baseOffset, endOffset: lastOffset + 1 })
     }
@@ -196,7 +200,7 @@ export class ReplicatedLog implements OffsetsLog {
     while (!this.#stopped && this.#led(topicId, partition, leaderEpoch) !== undefined) {
       const errorCode = await this.#options.replicas.produces.whenCommitted(record, endOffset)
       if (errorCode === errorCodes.NONE) return { kind: 'committed', baseOffset }
-      // Only too small an ISR fails a wait and leaves the leadership as it is.
+      // An undersized ISR is the only failure that does not also end the leadership.
       if (errorCode !== errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND) break
     }
     return { kind: 'lost' }

@@ -1,10 +1,10 @@
 /**
- * Turns the bytes of a request into the bytes of its answer: header, version, body, gate, handler, answer. A request that
- * cannot be parsed closes its connection, and only that one. Any other mistake is answered with an error code by the
- * handler.
+ * Turns request bytes into response bytes: parses the header and body, authorizes, runs the handler
+ * and encodes the result. A malformed request closes only its own connection. Handlers report all
+ * other problems with error codes.
  *
- * Everything up to the handler's first wait happens inside the call, so that the effects of one connection's requests
- * have the order of the requests, although none waits for an earlier answer.
+ * Everything up to the handler's first `await` runs synchronously, so a connection's requests take
+ * effect in order without waiting for earlier responses.
  */
 import { AssertionError } from '@trimaran/common'
 import {
@@ -27,7 +27,7 @@ import { CloseConnection, type ConnectionContext } from './connection.ts'
 import type { RequestMetrics } from './metrics.ts'
 import { ClientQuotas, type RequestQuota } from './quotas/client-quotas.ts'
 
-/** The size of key, version and correlation id, with which the header of every version begins. */
+/** The size of the API key, version and correlation id, which start the header in every version. */
 const headerStartBytes = 8
 
 interface Entry<S> {
@@ -43,7 +43,7 @@ export class Dispatcher<S extends AdminServices> {
   readonly #entries = new Map<number, Entry<S>>()
   readonly #advertised: readonly AdvertisedApi[]
 
-  /** `knowsAcls` is false while the image may be from long before the node's start. */
+  /** `knowsAcls` returns false during startup, while the metadata image may still be stale. */
   constructor(
     services: S,
     handlers: readonly Handler<S & RequestOrigin>[],
@@ -63,14 +63,15 @@ export class Dispatcher<S extends AdminServices> {
     this.#advertised = advertised([...this.#entries.values()].map(entry => entry.handler))
   }
 
-  /** ApiVersions answers with this list, which is made from the table of handlers. */
+  /** The list that ApiVersions returns, derived from the handler table. */
   get advertised(): readonly AdvertisedApi[] {
     return this.#advertised.filter(({ apiKey }) => !isPrivateKey(apiKey))
   }
 
   /**
-   * `frame` is a request without its size; the result is the answer with it, or null for none. Rejects with
-   * CloseConnection when the connection must be closed, with AssertionError when the node is broken.
+   * `frame` is a request without its size prefix. Resolves with the size-prefixed response, or null
+   * if there is none. Rejects with CloseConnection if the connection must be closed, or
+   * AssertionError if an invariant is violated.
    */
   handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
     const startMs = this.#services.clock.monotonicMs()
@@ -87,7 +88,7 @@ export class Dispatcher<S extends AdminServices> {
       const caller = this.#gate.callerOf(connection, entry.handler.api.name, header)
       const quota = this.quotas.of(connection, header)
       const context = contextOf(this.#services, connection, header, caller, quota)
-      // The handler may take the request's bytes away, and they are freed while the answer waits.
+      // Read the size now, because the handler may transfer or free the request buffer.
       const requestBytes = frame.length
       const outcome = handleAllowed(entry.handler, request, context)
       quota?.handled(requestBytes, startMs)
@@ -111,19 +112,19 @@ export class Dispatcher<S extends AdminServices> {
 
   #parse(connection: ConnectionContext, frame: Uint8Array, nowMs: number): Parsed<S> {
     if (frame.length < headerStartBytes)
-      throw new CloseConnection(`a header of ${frame.length} bytes`)
+      throw new CloseConnection(`request header too short: ${frame.length} bytes`)
     const reader = new Reader(frame)
     const apiKey = reader.int16()
     const apiVersion = reader.int16()
     if (connection.sasl !== undefined) connection.sasl.admit(apiKey, nowMs)
     else if (connection.principal === null)
-      throw new CloseConnection('the client has not logged in')
+      throw new CloseConnection('the client has not authenticated')
     const entry = this.#entries.get(apiKey)
     if (entry === undefined) throw new CloseConnection(`unknown api key ${apiKey}`)
     const { min, max } = entry.handler.versions
     if (apiVersion < min || apiVersion > max) {
       if (apiKey !== apis.apiVersions.key) {
-        throw new CloseConnection(`${entry.handler.api.name} v${apiVersion} is not served`)
+        throw new CloseConnection(`${entry.handler.api.name} v${apiVersion} is not supported`)
       }
       return { kind: 'answered', response: this.#versionsInOldest(reader.int32()) }
     }
@@ -133,8 +134,8 @@ export class Dispatcher<S extends AdminServices> {
   }
 
   /**
-   * KIP-511: a client that asks in an unknown version is told the versions of ApiVersions, in the oldest encoding. Given
-   * the whole table, franz-go would not ask again, and never learn the features.
+   * KIP-511: an unsupported ApiVersions version gets a v0 response that lists only ApiVersions
+   * itself. Given the full table, franz-go would not retry and would never discover the features.
    */
   #versionsInOldest(correlationId: number): readonly Uint8Array[] {
     return encodeResponse(apis.apiVersions, 0, correlationId, {
@@ -160,15 +161,15 @@ export class Dispatcher<S extends AdminServices> {
   }
 
   /**
-   * A broken invariant is passed on and ends the node. Any other error closes the connection that it came from, since
-   * no client may have the power to stop a broker.
+   * An assertion failure propagates and terminates the node. Any other error closes only its
+   * connection, because a client must never be able to stop a broker.
    */
   #reject(error: unknown): never {
     this.#services.metrics.rejectedRequests.add()
     if (error instanceof AssertionError || error instanceof CloseConnection) throw error
     if (error instanceof ProtocolError) throw new CloseConnection(error.message, { cause: error })
     this.#services.logEvent('error', 'request failed', { err: error })
-    throw new CloseConnection('the request failed here', { cause: error })
+    throw new CloseConnection('internal error while handling the request', { cause: error })
   }
 }
 
@@ -210,7 +211,7 @@ const encode = (
     ? encodeResponse(api, header.apiVersion, header.correlationId, body as Record<string, never>)
     : quota.respond(body, throttled => encode(api, header, throttled, null))
 
-/** The error code of the whole answer. Handlers count the errors of single items. */
+/** The top-level error code of a response. Handlers count per-item errors themselves. */
 function errorCodeIn(body: unknown): number {
   if (typeof body !== 'object' || body === null || !('errorCode' in body)) return errorCodes.NONE
   return typeof body.errorCode === 'number' ? body.errorCode : errorCodes.NONE

@@ -4,21 +4,25 @@ import type { AppendPartition, HostedPartition } from './replication/types.ts'
 import { topicNameProblem } from './topics.ts'
 import { FirstSequences } from './transactions/first-sequences.ts'
 
-/** Clients retry within a second or two. One that has given a batch up is held back for no longer than this. */
+/**
+ * Clients retry within a second or two. This bounds how long an abandoned batch can block its
+ * producer.
+ */
 const retryMaxMs = 5000
 
 const overtaking = {
   errorCode: errorCodes.NOT_ENOUGH_REPLICAS,
   errorMessage:
-    'an earlier batch of this producer came before this broker led the partition: send that one first',
+    'an earlier batch from this producer arrived before this broker became the leader: retry that batch first',
 }
 
 /**
- * A batch may come a moment before this broker learns that it leads a new partition, and the next one a moment after. A
- * partition takes any sequence of a producer that it does not know, so the retry of the first would be out of order for
- * ever (KAFKA-15591). Demanding sequence 0 instead would end the producers of a topic that is made again.
+ * Preserves a producer's batch order on a new partition. One batch may arrive just before this
+ * broker becomes the leader, and the next just after. A partition accepts any sequence from an
+ * unknown producer, so the retry of the first batch would be out of order forever (KAFKA-15591).
+ * Requiring sequence 0 instead would break the producers of a recreated topic.
  *
- * `topic` is the name or the id, as the request has it.
+ * `topic` is the name or the id, whichever the request uses.
  */
 export class EarlyBatches {
   readonly #sequences: FirstSequences
@@ -27,14 +31,16 @@ export class EarlyBatches {
     this.#sequences = new FirstSequences(clock, () => retryMaxMs)
   }
 
-  /** Notes a batch for a partition that this broker does not lead. It may be unchecked. */
+  /**
+   * Records a batch for a partition that this broker does not lead. The batch may be unvalidated.
+   */
   note(topic: string, partition: number, batch: Uint8Array | null): void {
     const header = batch !== null && topicNameProblem(topic) === null ? headerOf(batch) : null
     if (header !== null && header.producerId >= 0 && header.baseSequence >= 0)
       this.#sequences.lowest({ topicId: topic, partition }, header)
   }
 
-  /** Returns the batch with a refusal if it would overtake one that was noted. */
+  /** Marks the batch as rejected if it would overtake a recorded one. */
   inOrder(topic: string, part: AppendPartition, hosted: HostedPartition): AppendPartition {
     const { partition, header } = part
     if (!this.#sequences.hasEarlier({ topicId: topic, partition }, header)) return part

@@ -3,7 +3,7 @@ import type { ControllerRequests } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { ControllerChannel } from './channels.ts'
 
-/** The longest time that a client may wait for the controller, whatever its request says. */
+/** Upper bound on the timeout that a client can request. */
 const forwardMaxMs = 5 * 60_000
 
 export type Forwarded<K extends keyof ControllerRequests> =
@@ -11,8 +11,9 @@ export type Forwarded<K extends keyof ControllerRequests> =
   | { readonly kind: 'failed'; readonly errorCode: number; readonly errorMessage: string }
 
 /**
- * Passes an admin request on to the active controller, since clients may send it to any broker. If there is no answer,
- * the client gets REQUEST_TIMED_OUT or NOT_CONTROLLER, both retriable. Whether the request took effect is then unknown.
+ * Forwards an admin request to the active controller. Without a response, the client gets
+ * REQUEST_TIMED_OUT or NOT_CONTROLLER. Both are retriable, and the request may or may not have
+ * taken effect.
  */
 export async function forward<K extends keyof ControllerRequests>(
   controller: ControllerChannel,
@@ -30,12 +31,16 @@ export async function forward<K extends keyof ControllerRequests>(
 }
 
 /**
- * One request to the controller creates or removes at most this many partitions. The controller decides it in one turn
- * of its event loop and one entry of the metadata log. At some 40 µs per partition this takes 20 ms.
+ * Maximum partitions created or deleted per controller request. The controller handles a request in
+ * one event loop iteration and one metadata log entry, which takes 20 ms at about 40 µs per
+ * partition.
  */
 export const partitionsPerForwardMax = 500
 
-/** Cuts a request about many topics into parts of at most that many partitions. A larger topic is a part of its own. */
+/**
+ * Splits topics into parts of at most `partitionsPerForwardMax` partitions. A larger topic gets its
+ * own part.
+ */
 export function inParts<T>(topics: readonly T[], partitionCount: (topic: T) => number): T[][] {
   const parts: T[][] = []
   let room = 0

@@ -24,7 +24,7 @@ const offsetFamilies: readonly ItemFamily<Position>[] = [
   },
   {
     name: 'kafka_consumergroup_lag',
-    help: 'Records behind the committed offset',
+    help: 'Consumer group lag, in records',
     value: each => each.lag,
   },
 ]
@@ -38,12 +38,12 @@ const sumOf = (values: readonly (number | undefined)[]): number | undefined =>
 const topicFamilies: readonly ItemFamily<TopicPosition>[] = [
   {
     name: 'kafka_consumergroup_current_offset_sum',
-    help: 'Committed offsets of a topic, added up',
+    help: 'Sum of the committed offsets of a topic',
     value: ({ positions }) => sumOf(positions.map(({ offset }) => offset)),
   },
   {
     name: 'kafka_consumergroup_lag_sum',
-    help: 'Records of a topic behind the committed offsets',
+    help: 'Consumer group lag summed over a topic, in records',
     value: ({ positions }) => sumOf(positions.map(({ lag }) => lag)),
   },
 ]
@@ -64,9 +64,9 @@ const byGroup = { keyOf: ofGroup, labelsOf: ofGroup }
 const byTopic = { keyOf: ofTopic, labelsOf: ofTopic }
 
 /**
- * Returns the series of the groups that this broker coordinates, under the names of kafka_exporter. `endOf` gives the
- * end of a partition if this broker has a replica of it. Otherwise the lag is unknown and left out, and so is a sum
- * that it belongs to.
+ * Returns the series of the groups that this broker coordinates, using kafka_exporter's names.
+ * `endOf` returns a partition's end offset if this broker has a replica. Otherwise the lag is
+ * unknown and omitted, as is any sum that includes it.
  */
 export function groupsText(
   groups: Iterable<GroupOffsets>,
@@ -79,7 +79,7 @@ export function groupsText(
       topic,
       positions: [...committed].map(([partition, { offset, topicId }]) => {
         const { lag } = consumerLag({ offset, end: endOf(topic, partition, topicId) ?? null })
-        // A follower learns the high watermark after the leader's consumers, so the offset may be above it.
+        // A follower's high watermark trails the leader's, so the committed offset may be above it.
         return {
           groupId,
           topic,

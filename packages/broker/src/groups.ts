@@ -18,11 +18,11 @@ export interface GroupsOptions extends ReplicatedLogOptions {
   readonly tell: Tell
 }
 
-/** Ties the group coordinator to this broker: its log is `__consumer_offsets`, and it coordinates what is led here. */
+/** Runs the group coordinator for the `__consumer_offsets` partitions that this broker leads. */
 export class Groups {
   readonly coordinator: GroupCoordinator
   readonly #log: ReplicatedLog
-  /** The view is made when a group first asks for it. */
+  /** Created lazily on first use. */
   #topics: TopicsView | null = null
 
   constructor(options: GroupsOptions) {
@@ -47,7 +47,9 @@ export class Groups {
     this.#log.reportLeadershipTo(this.coordinator)
   }
 
-  /** A deleted topic takes the offsets of all groups with it, even if a new topic has its name by now. */
+  /**
+   * Deleting a topic deletes every group's offsets for it, even if the name has been reused since.
+   */
   onMetadata(delta: Delta, image: Image): void {
     if (this.#topics !== null && outdatesView(this.#topics, delta, image)) this.#topics = null
     for (const topic of delta.removedTopics.values()) this.coordinator.topicDeleted(topic)

@@ -1,9 +1,14 @@
 import type { Clock } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 
-/** A broker is at most a few heartbeats behind the controller. After this time a client is answered all the same. */
+/**
+ * A broker lags the controller by at most a few heartbeats. After this time the client gets its
+ * response anyway.
+ */
 export const metadataWaitMs = 1000
-/** Every waiter is tested at each new image. If there are this many, further admin clients get their answer at once. */
+/**
+ * Every waiter is checked on each new image. Beyond this limit, requests respond without waiting.
+ */
 const waitersMax = 100
 
 interface Waiter {
@@ -11,7 +16,9 @@ interface Waiter {
   readonly settle: () => void
 }
 
-/** Waits for a moment until this broker's metadata has a change that the controller has confirmed. */
+/**
+ * Waits briefly until this broker's metadata includes a change that the controller has committed.
+ */
 export class ImageWaiters {
   readonly #clock: Clock
   readonly #image: () => Image
@@ -36,7 +43,7 @@ export class ImageWaiters {
     return promise
   }
 
-  /** Waits however long it takes. This is for the node's own waits, which no client can multiply. */
+  /** Waits indefinitely. For internal use only, because these waiters are not limited in number. */
   withoutDeadline(isMet: (image: Image) => boolean): Promise<void> {
     if (isMet(this.#image())) return Promise.resolve()
     return new Promise(settle => this.#waiting.add({ isMet, settle }))

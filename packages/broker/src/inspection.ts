@@ -14,7 +14,7 @@ export interface OpenConnection {
   readonly bytesOut: number
 }
 
-/** What DescribeNode reads of the whole node, on the broker's listeners and on the controller's. */
+/** The node-wide state that DescribeNode reads, on both broker and controller listeners. */
 export interface Inspection {
   facts(): NodeFacts
   connections(): Iterable<OpenConnection>

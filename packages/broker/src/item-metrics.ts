@@ -4,11 +4,15 @@ import { groupsText } from './group-series.ts'
 import { partitionsText } from './partition-series.ts'
 import { quotasText } from './quotas/quota-series.ts'
 
-/** Returns the Prometheus text of what a broker knows of each partition, group and client with a quota, made at each scrape. */
+/**
+ * Builds the Prometheus text for per-partition, per-group and per-client quota metrics on each
+ * scrape.
+ */
 export function itemMetricsText(broker: Broker): string {
   const endOf = (topic: string, partition: number, committedFor?: TopicId): number | undefined => {
     const topicId = broker.image.topicsByName.get(topic)?.id
-    // An offset that was committed for a deleted topic says nothing about a new topic of the same name.
+    // An offset that was committed for a deleted topic says nothing about a new topic of the same
+    // name.
     if (topicId === undefined || (committedFor ?? topicId) !== topicId) return undefined
     const hosted = broker.replicas.partition(topicId, partition)
     return hosted === undefined || hosted.role === 'offline' ? undefined : hosted.highWatermark

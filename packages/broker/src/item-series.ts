@@ -1,7 +1,10 @@
 import { must } from '@trimaran/common'
 import { braced, pushHead } from '@trimaran/common/metrics'
 
-/** A value per partition, or per partition of a group: computed at each scrape, as there may be tens of thousands. */
+/**
+ * A value per partition, or per partition of a group: computed at each scrape, as there may be tens
+ * of thousands.
+ */
 export interface ItemFamily<T> {
   readonly name: string
   readonly help: string
@@ -14,12 +17,13 @@ export interface ItemFamily<T> {
 }
 
 /**
- * A scrape has at most this many series of each family. It would otherwise have ten megabytes with ten thousand
- * partitions. Above this the items are added up: per topic, and if there are too many topics, all together.
+ * Maximum series per family in a scrape, which would otherwise reach 10 MB with ten thousand
+ * partitions. Above the limit, items are summed per topic, or into one total if there are too many
+ * topics.
  */
 export const itemSeriesMax = 1_000
 
-/** A level adds items up if there are too many: those with an equal key become one series. */
+/** An aggregation level: items with the same key are summed into one series. */
 export interface Level<T> {
   readonly keyOf: (item: T) => string
   /** Items with equal keys must get equal labels. */
@@ -58,7 +62,7 @@ interface Group<T> {
   readonly members: readonly T[]
 }
 
-/** Groups the items by the finest level that makes few enough series, or else puts all of them together. */
+/** Groups the items by the finest level that fits the series limit, or else into a single group. */
 function grouped<T>(items: readonly T[], levels: readonly Level<T>[]): readonly Group<T>[] {
   for (const { keyOf, labelsOf } of levels) {
     const groups = Map.groupBy(items, keyOf)

@@ -1,7 +1,8 @@
 /**
  * Evidence from the metadata quorum that this broker's leaderships are current. Fast failure
  * detection replaces a broker after a pause or network partition that Kafka would wait out, so the
- * broker cannot rely on its own metadata alone (docs/internals/failure-detection.md). Times are monotonic.
+ * broker cannot rely on its own metadata alone (docs/internals/failure-detection.md). Times are
+ * monotonic.
  */
 export interface LeaderLease {
   /** False if fast failure detection cannot fence this broker. The lease is then always valid. */

@@ -15,13 +15,14 @@ import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { ControllerChannel } from './channels.ts'
 
 /**
- * The broker's side of its membership: it registers, sends heartbeats, learns whether it is fenced, leaves in order.
+ * The broker's side of cluster membership: registration, heartbeats, fencing and controlled
+ * shutdown.
  *
- *   starting ──registered, caught up──▶ recovery ──unfenced──▶ running
- *       └────────────────────────────────────┴───────────────────┴──▶ pendingControlledShutdown ──▶ shuttingDown
+ * The states advance from `starting` to `recovery` (registered and caught up) to `running`
+ * (unfenced). A shutdown leads through `pendingControlledShutdown` to `shuttingDown`.
  *
- * Every step is driven by an event (an answer, a newer image), the interval only keeps the session alive: a broker serves
- * as soon as the controller can know that it may.
+ * Transitions are driven by responses and metadata updates, so a broker starts serving as early as
+ * possible. The heartbeat interval only keeps the session alive.
  */
 export type LifecycleState =
   | 'notRunning'
@@ -41,7 +42,9 @@ export interface LifecycleOptions {
   readonly random: Random
   readonly controller: ControllerChannel
   readonly registration: Registration
-  /** The broker epoch of the process before this one, if nothing that it wrote can be lost, and otherwise −1. */
+  /**
+   * The previous process's broker epoch if none of its writes can have been lost, and otherwise −1.
+   */
   readonly previousBrokerEpoch: BrokerEpoch
   readonly heartbeatIntervalMs: number
   /** The interval of a running broker that has nothing to report, if the controller allows it. */
@@ -52,24 +55,32 @@ export interface LifecycleOptions {
   readonly hungDisk?:
     | { readonly stall: DiskStall | null; readonly areReadsStalled: boolean }
     | undefined
-  /** The controller has given this broker an epoch, and nothing was written in it yet. */
+  /**
+   * Called when the controller assigns a broker epoch, before anything is written in that epoch.
+   */
   readonly onRegistered: (brokerEpoch: BrokerEpoch) => void
   /** This broker does not belong to the cluster: it must stop. */
   readonly onFatal: (error: ClusterError) => void
 }
 
 /**
- * The pause after a refused or lost request, to which a random time of up to the same length is added. It doubles up to
- * `retryMaxMs`, the longest that a quick restart waits after its former session has ended. With 1000 brokers that makes
- * 1300 requests a second.
+ * Backoff after a rejected or lost request, plus up to 100% jitter. It doubles up to `retryMaxMs`,
+ * which bounds how long a quick restart waits after its previous session expires. With 1000
+ * brokers, that is 1300 requests per second.
  */
 const retryMs = 50
 const retryMaxMs = 500
-/** An answer that is lost must not cost the session: there is time to ask twice more. */
+/** One lost response must not expire the session, so there is time for two retries. */
 const heartbeatsPerSession = 3
-/** The heartbeat interval while leaving: the controller learns that others have caught up without an event here. */
+/**
+ * Poll quickly during controlled shutdown, because no local event signals that the other brokers
+ * have caught up.
+ */
 const shutdownHeartbeatIntervalMs = 100
-/** After this time the broker stops although it still leads, and is fenced. Kafka retries 3 times for 5 s. */
+/**
+ * After this time the broker stops even if it still leads partitions, and is fenced. Kafka retries
+ * 3 times for 5 s.
+ */
 const controlledShutdownMaxMs = 15_000
 
 export class BrokerLifecycle {
@@ -81,10 +92,13 @@ export class BrokerLifecycle {
   #brokerEpoch: BrokerEpoch = noEpoch
   #fenced = true
   #image: Image | null = null
-  /** Another broker is in controlled shutdown, which ends when the controller has heard that all others know. */
+  /**
+   * Another broker is in controlled shutdown, which completes once all other brokers report that
+   * they have seen it.
+   */
   #isAnotherLeaving = false
   #busy = false
-  /** Something has happened while a request was under way, so the next one follows at once. */
+  /** Something changed while a request was in flight, so the next one is sent immediately. */
   #isNextDue = false
   #failures = 0
   #requiredMetadataOffset = 0
@@ -108,7 +122,7 @@ export class BrokerLifecycle {
     return this.#brokerEpoch
   }
 
-  /** True if the controller's last answer said that this broker is fenced. */
+  /** Whether the controller's last response reported this broker as fenced. */
   get isFenced(): boolean {
     return this.#fenced
   }
@@ -125,8 +139,9 @@ export class BrokerLifecycle {
   }
 
   /**
-   * Sends a heartbeat at once if others wait for its news: this broker has caught up, was fenced by surprise, has
-   * nothing left to lead, or knows that another broker is leaving.
+   * Sends an immediate heartbeat if the controller may be waiting for one: this broker has caught
+   * up, was fenced unexpectedly, has no leaderships left, or has seen that another broker is
+   * shutting down.
    */
   onMetadata(image: Image): void {
     const before = this.#image
@@ -140,7 +155,10 @@ export class BrokerLifecycle {
     if (changed || waitsForMetadata || this.#isAnotherLeaving) this.#sendNext()
   }
 
-  /** A new controller knows only the brokers that it has heard from, so this one sends a heartbeat at once. */
+  /**
+   * A new controller tracks only the brokers that have contacted it, so send a heartbeat
+   * immediately.
+   */
   controllerMoved(): void {
     if (this.#brokerEpoch !== noEpoch) this.#sendNext()
   }
@@ -153,7 +171,7 @@ export class BrokerLifecycle {
     return false
   }
 
-  /** Resolves when the controller has moved everything away, or it took too long. */
+  /** Resolves when the controller has transferred all leaderships, or on timeout. */
   controlledShutdown(): Promise<void> {
     if (this.#leaving !== null) return this.#leaving.promise
     const { promise, resolve } = Promise.withResolvers<void>()
@@ -166,7 +184,7 @@ export class BrokerLifecycle {
     this.#become('pendingControlledShutdown')
     const { clock } = this.#options
     this.#cancelDeadline = clock.wakeAt(clock.monotonicMs() + controlledShutdownMaxMs, () => {
-      this.#finish('took too long')
+      this.#finish('timed out')
     })
     this.#sendNext()
     return promise
@@ -183,14 +201,14 @@ export class BrokerLifecycle {
     this.#cancelTimer?.()
     this.#cancelDeadline?.()
     if (from === 'pendingControlledShutdown') {
-      this.#options.logEvent('info', 'controlled shutdown ends', { why })
+      this.#options.logEvent('info', 'controlled shutdown finished', { why })
     }
     this.#leaving?.settle()
   }
 
   #become(state: LifecycleState): void {
     if (state === this.#state) return
-    this.#options.logEvent('info', 'broker state changes', { from: this.#state, to: state })
+    this.#options.logEvent('info', 'broker state changed', { from: this.#state, to: state })
     this.#state = state
   }
 
@@ -248,7 +266,7 @@ export class BrokerLifecycle {
     this.#busy = false
     if (!(error instanceof ClusterError)) throw error
     if (this.#isOver()) return
-    this.#options.logEvent('debug', 'controller does not answer', { err: error })
+    this.#options.logEvent('debug', 'no response from the controller', { err: error })
     this.#retryLater()
   }
 
@@ -280,13 +298,13 @@ export class BrokerLifecycle {
     )
     if (this.#isOver()) return true
     if (response.errorCode !== errorCodes.NONE) {
-      this.#refused('registration refused', response)
+      this.#refused('registration rejected', response)
       return false
     }
     this.#options.onRegistered(response.brokerEpoch)
     this.#brokerEpoch = response.brokerEpoch
     this.#options.logEvent('info', 'broker registered', { brokerEpoch: response.brokerEpoch })
-    // The first heartbeat does not wait for the interval, because it lifts the fence.
+    // Send the first heartbeat immediately, because it unfences the broker.
     this.#isNextDue = true
     return true
   }
@@ -310,7 +328,7 @@ export class BrokerLifecycle {
     )
     if (this.#isOver()) return true
     if (response.errorCode !== errorCodes.NONE) {
-      this.#refused('heartbeat refused', response)
+      this.#refused('heartbeat rejected', response)
       return false
     }
     this.#fenced = response.isFenced
@@ -334,7 +352,7 @@ export class BrokerLifecycle {
         if (!response.isFenced) this.#become('running')
         return
       case 'pendingControlledShutdown':
-        if (response.shouldShutDown) this.#finish('nothing is led here any more')
+        if (response.shouldShutDown) this.#finish('all leaderships transferred')
         return
       case 'running':
       case 'notRunning':
@@ -358,8 +376,8 @@ export class BrokerLifecycle {
         return
       case errorCodes.STALE_BROKER_EPOCH:
       case errorCodes.BROKER_ID_NOT_REGISTERED:
-        // Another incarnation has taken the id, or somebody has unregistered it. The broker registers again with the
-        // same incarnation id, so that it does not throw out another one that lives.
+        // Another incarnation has taken the broker id, or the broker was unregistered. Register
+        // again with the same incarnation id, so as not to displace a live incarnation.
         this.#brokerEpoch = noEpoch
         this.#fenced = true
         if (this.#state === 'pendingControlledShutdown') this.#finish(error)

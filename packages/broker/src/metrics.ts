@@ -28,7 +28,7 @@ export interface TopicMetrics {
   readonly messagesIn: Counter
   readonly bytesIn: Counter
   readonly bytesOut: Counter
-  /** Bytes of batches that were refused for being over max.message.bytes. */
+  /** Bytes of batches rejected for exceeding max.message.bytes. */
   readonly bytesRejected: Counter
   readonly produceRequests: Counter
   readonly fetchRequests: Counter
@@ -41,7 +41,10 @@ export interface ReplicationMetrics {
   readonly batchBytes: Histogram
   readonly batchRecords: Histogram
   readonly appendTime: Histogram
-  /** The time from the leader's append until the high watermark has passed the batch. acks=all waits for it. */
+  /**
+   * The time from the leader's append until the high watermark has passed the batch. acks=all waits
+   * for it.
+   */
   readonly replicationTime: Histogram
   readonly followerFetchBytes: Histogram
   readonly bytesOut: Counter
@@ -58,7 +61,10 @@ export class BrokerMetrics {
   readonly consumerFetchBytes: Histogram
   /** Time of one fsync of a segment. */
   readonly flushTime: Histogram
-  /** Counts requests that closed their connection by an unknown key or version, or bytes that do not decode. */
+  /**
+   * Requests that closed their connection because of an unknown API key or version, or malformed
+   * bytes.
+   */
   readonly rejectedRequests: Counter
   readonly #byApi = new Map<number, RequestMetrics>()
   readonly #apiNames = new Map<number, string>()
@@ -87,11 +93,17 @@ export class BrokerMetrics {
       const time = (name: string, help: string): Histogram =>
         this.registry.histogram(requestBean(name, help), timeBounds, labels)
       metrics = {
-        requests: counter('RequestsPerSec', 'Requests answered'),
+        requests: counter('RequestsPerSec', 'Requests handled'),
         requestBytes: counter('RequestBytes', 'Bytes of requests'),
-        responseBytes: counter('ResponseBytes', 'Bytes of answers'),
-        queueTime: time('RequestQueueTimeMs', 'From arrival to handling, first in line, ms'),
-        totalTime: time('TotalTimeMs', 'From handling to the answer, waits included, ms'),
+        responseBytes: counter('ResponseBytes', 'Bytes of responses'),
+        queueTime: time(
+          'RequestQueueTimeMs',
+          'Time from arrival at the head of the queue until handling starts, ms',
+        ),
+        totalTime: time(
+          'TotalTimeMs',
+          'Time from the start of handling until the response, including waits, ms',
+        ),
       }
       this.#byApi.set(apiKey, metrics)
       this.#apiNames.set(apiKey, apiName)
@@ -99,18 +111,18 @@ export class BrokerMetrics {
     return metrics
   }
 
-  /** An api has this series from its first throttled request on. */
+  /** An API gets this series with its first throttled request. */
   throttleTime(apiKey: number): Histogram {
-    const name = requestBean('ThrottleTimeMs', 'Waits that quotas have imposed, ms')
+    const name = requestBean('ThrottleTimeMs', 'Throttle time imposed by quotas, ms')
     return this.registry.histogram(name, timeBounds, { request: this.#apiNames.get(apiKey) ?? '' })
   }
 
   countError(apiName: string, error: string): void {
-    const name = requestBean('ErrorsPerSec', 'Answers with an error as a whole')
+    const name = requestBean('ErrorsPerSec', 'Responses with a top-level error')
     this.registry.counter(name, { request: apiName, error }).add()
   }
 
-  /** Call this only for topics that exist, so that a client cannot make up labels. */
+  /** Call this only for existing topics, so that clients cannot create arbitrary labels. */
   ofTopic(topic: string): TopicMetrics {
     let metrics = this.#byTopic.get(topic)
     if (metrics === undefined) {
@@ -120,7 +132,10 @@ export class BrokerMetrics {
     return metrics
   }
 
-  /** Returns the traffic of a topic, or with null of all topics. A topic that no client has used here has none. */
+  /**
+   * Returns a topic's traffic, or the total if `topic` is null. Returns null for a topic that no
+   * client has used on this broker.
+   */
   trafficOf(topic: string | null, withRates: boolean): Traffic | null {
     const counters = topic === null ? this.allTopics : this.#byTopic.get(topic)
     if (counters === undefined) return null
@@ -156,7 +171,7 @@ const fetchedBytes = bean(
   'kafka.server',
   'FetchStats',
   'FetchedBytes',
-  'Bytes of records in one answer to a fetch, by consumers and by followers',
+  'Record bytes per fetch response, for consumers and followers',
 )
 
 const topicBean = (name: string, help: string): MetricName =>
@@ -167,10 +182,19 @@ const topicBeans: Readonly<Record<keyof TopicMetrics, MetricName>> = {
   bytesIn: topicBean('BytesInPerSec', 'Bytes of batches appended for clients'),
   bytesOut: topicBean('BytesOutPerSec', 'Bytes of batches sent to consumers'),
   bytesRejected: topicBean('BytesRejectedPerSec', 'Bytes of batches over max.message.bytes'),
-  produceRequests: topicBean('TotalProduceRequestsPerSec', 'Partitions named in produce requests'),
-  fetchRequests: topicBean('TotalFetchRequestsPerSec', 'Partitions named in fetch requests'),
-  failedProduceRequests: topicBean('FailedProduceRequestsPerSec', 'Partitions failed in produces'),
-  failedFetchRequests: topicBean('FailedFetchRequestsPerSec', 'Partitions failed in fetches'),
+  produceRequests: topicBean(
+    'TotalProduceRequestsPerSec',
+    'Produce requests, counted per partition',
+  ),
+  fetchRequests: topicBean('TotalFetchRequestsPerSec', 'Fetch requests, counted per partition'),
+  failedProduceRequests: topicBean(
+    'FailedProduceRequestsPerSec',
+    'Failed produces, counted per partition',
+  ),
+  failedFetchRequests: topicBean(
+    'FailedFetchRequestsPerSec',
+    'Failed fetches, counted per partition',
+  ),
 }
 
 function topicMetrics(registry: MetricsRegistry, labels: MetricLabels): TopicMetrics {
@@ -193,9 +217,9 @@ function replicationMetrics(registry: MetricsRegistry): ReplicationMetrics {
   return {
     batchBytes: ofAppends('BatchBytes', 'Bytes of a batch appended as leader', sizeBounds),
     batchRecords: ofAppends('BatchRecords', 'Records of a batch appended as leader', countBounds),
-    appendTime: ofAppends('AppendTimeMs', 'Append of a batch to its log, ms', shortTimeBounds),
+    appendTime: ofAppends('AppendTimeMs', 'Time to append a batch to the log, ms', shortTimeBounds),
     replicationTime: registry.histogram(
-      requestBean('RemoteTimeMs', 'From append until every in-sync replica has it, ms'),
+      requestBean('RemoteTimeMs', 'Time from append until all in-sync replicas have the batch, ms'),
       timeBounds,
       { request: 'Produce' },
     ),

@@ -8,8 +8,8 @@ interface Wanted {
 }
 
 /**
- * Finds a replica in the consumer's rack that has the record it wants (KIP-392); null if this broker is in that rack
- * itself, or if no replica there has the record.
+ * Finds a replica in the consumer's rack that has the record it wants (KIP-392); null if this
+ * broker is in that rack itself, or if no replica there has the record.
  */
 export function nearReplica(
   { image, replicas, nodeId }: Pick<BrokerServices, 'image' | 'replicas' | 'nodeId'>,

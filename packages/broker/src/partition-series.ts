@@ -27,7 +27,7 @@ export const logFamilies: readonly PartitionFamily[] = [
 
 export interface Led {
   readonly partition: HostedPartition
-  /** The ISR is counted once for all series, because a leader builds its ISR list anew at every call. */
+  /** Computed once for all series, because a leader rebuilds its ISR list on every access. */
   readonly inSyncCount: number
 }
 const flag = (isSo: boolean): number => (isSo ? 1 : 0)
@@ -36,8 +36,8 @@ const inSyncCount = (led: Led): number => led.inSyncCount
 const underReplicated = (led: Led): number => flag(led.inSyncCount < replicaCount(led))
 
 /**
- * Only the leader of a partition has these series, so that a sum over the nodes counts each once. They are those of the
- * beans kafka.cluster:type=Partition and of kafka_exporter.
+ * Only the leader of a partition has these series, so that a sum over the nodes counts each once.
+ * They are those of the beans kafka.cluster:type=Partition and of kafka_exporter.
  */
 export const leaderFamilies: readonly ItemFamily<Led>[] = [
   {
@@ -67,12 +67,12 @@ export const leaderFamilies: readonly ItemFamily<Led>[] = [
   {
     name: 'kafka_cluster_partition_atminisr',
     beanName: 'AtMinIsr',
-    help: '1 if as many replicas are in sync as min.insync.replicas',
+    help: '1 if the ISR size equals min.insync.replicas',
     value: each => flag(each.inSyncCount === each.partition.effectiveMinIsr),
   },
   {
     name: 'kafka_topic_partition_current_offset',
-    help: 'End of what consumers may read',
+    help: 'High watermark',
     value: ({ partition }) => partition.highWatermark,
   },
   {
@@ -98,7 +98,7 @@ export const leaderFamilies: readonly ItemFamily<Led>[] = [
   },
   {
     name: 'kafka_topic_partition_leader_is_preferred',
-    help: '1 if the first replica leads',
+    help: '1 if the preferred leader is the leader',
     value: each => flag(each.partition.leader === each.partition.replicas[0]),
   },
   {

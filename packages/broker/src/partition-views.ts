@@ -17,8 +17,9 @@ export interface PartitionView {
 }
 
 /**
- * The partitions as the clients of one listener see them. One answer may have ten thousand, so each broker is looked up
- * once, and so is each list of replicas, which equal partitions share.
+ * Describes partitions as seen by the clients of one listener. A response may have ten thousand, so
+ * lookups are cached per broker and per replica list (which partitions with the same assignment
+ * share).
  */
 export class PartitionViews {
   readonly #image: Image
@@ -71,7 +72,7 @@ const errorOfLeader = {
   down: errorCodes.LEADER_NOT_AVAILABLE,
 } as const
 
-/** Both apis answer this for a topic that they cannot describe. */
+/** The entry that both APIs return for a topic that they cannot describe. */
 export const failedTopic = <N extends string | null>(
   errorCode: number,
   name: N,

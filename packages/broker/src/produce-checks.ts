@@ -1,4 +1,7 @@
-/** What a Produce request must pass before it is appended. The batches that need a codec are one job for `Threads`. */
+/**
+ * Validates a Produce request before the append. Batches that need decompression or recompression
+ * are sent to `Threads` as one job.
+ */
 import type { Parcel, TopicId } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
 import {
@@ -39,7 +42,7 @@ export interface TopicCheck {
   readonly outcomes: readonly BatchOutcome[]
 }
 
-/** A batch for the job, and the place of its outcome. */
+/** A batch deferred to the job, and where to store its outcome. */
 interface Deferred {
   readonly batch: Uint8Array
   readonly rules: BatchRules
@@ -49,7 +52,7 @@ interface Deferred {
   readonly at: number
 }
 
-/** The result is a promise only if another thread has taken the job. */
+/** Returns a promise only if the job runs on a worker thread. */
 export function checkProduce(
   request: Request,
   context: HandlerContext,
@@ -107,14 +110,14 @@ function checkTopic(
 
 const unknownTopicId: Refused = { errorCode: errorCodes.UNKNOWN_TOPIC_ID }
 const unknownPartition: Refused = { errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION }
-/** This holds the place of a verdict. */
+/** A placeholder until the job returns. */
 const unchecked: Refused = { errorCode: errorCodes.UNKNOWN_SERVER_ERROR }
 
 function refusalOf({ acks }: Request, topic: TopicImage | undefined): Refused | null {
   if (acks !== 0 && acks !== 1 && acks !== -1)
     return { errorCode: errorCodes.INVALID_REQUIRED_ACKS }
   if (topic === undefined || !internalTopics.has(topic.name)) return null
-  const errorMessage = `${topic.name} is written by brokers alone`
+  const errorMessage = `${topic.name} is an internal topic that only brokers can write to`
   return { errorCode: errorCodes.INVALID_TOPIC_EXCEPTION, errorMessage }
 }
 
@@ -129,7 +132,7 @@ function rulesOf(topic: TopicImage, context: HandlerContext): BatchRules {
     timestampAfterMaxMs: config.messageTimestampAfterMaxMs,
     timestampType: config.messageTimestampType === 'LogAppendTime' ? 'logAppendTime' : 'createTime',
     nowMs: context.clock.wallMs(),
-    // Encoding a batch anew unpacks it without a bound, so it has to be inspected first.
+    // Recompression decompresses without a size limit, so the batch must be inspected first.
     inspectCompressed: context.config.inspectCompressed || type !== 'producer',
     codec: type === 'producer' ? null : type === 'uncompressed' ? 'none' : type,
     level: type === 'gzip' ? config.compressionGzipLevel : config.compressionZstdLevel,

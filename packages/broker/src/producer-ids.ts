@@ -4,9 +4,12 @@ import { errorCodes } from '@trimaran/protocol'
 import type { ControllerChannel } from './channels.ts'
 import { forward } from './forward.ts'
 
-/** The next block is requested when this many ids are left: a tenth of the controller's blocks of 1000. */
+/**
+ * The next block is requested when this many ids are left: a tenth of the controller's blocks of
+ * 1000.
+ */
 const prefetchAtLeft = 100
-/** A producer that starts waits no longer than this, and then asks again. */
+/** A starting producer waits at most this long, and then retries. */
 const blockTimeoutMs = 5000
 
 interface Block {
@@ -16,8 +19,9 @@ interface Block {
 }
 
 /**
- * Hands out producer ids from blocks that the controller has committed to this incarnation of the broker (KIP-730). No
- * id is given twice, because no block is. What is left of a block when the broker stops is lost, which does no harm.
+ * Assigns producer ids from blocks that the controller has allocated to this broker incarnation
+ * (KIP-730). Blocks are never reused, so ids are unique. The rest of a block is discarded on
+ * shutdown, which is harmless.
  */
 export class ProducerIds {
   readonly #controller: ControllerChannel
@@ -25,7 +29,10 @@ export class ProducerIds {
   readonly #brokerEpoch: () => BrokerEpoch
   #current: Block = { next: 0, end: 0 }
   #following: Block | null = null
-  /** The request for a block that is in flight, shared by all waiting producers. Its result is an error code. */
+  /**
+   * The request for a block that is in flight, shared by all waiting producers. Its result is an
+   * error code.
+   */
   #asking: Promise<number> | null = null
 
   constructor(options: {
@@ -73,7 +80,7 @@ export class ProducerIds {
       { brokerId: this.#brokerId, brokerEpoch: this.#brokerEpoch() },
       blockTimeoutMs,
     )
-    // Clients take this code as "soon": Kafka's brokers answer the same while a block is under way.
+    // Clients retry on this code. Kafka returns the same while a block is being allocated.
     if (response.kind === 'failed') return errorCodes.COORDINATOR_LOAD_IN_PROGRESS
     const { errorCode, firstProducerId, count } = response.response
     if (errorCode !== errorCodes.NONE || count <= 0) return errorCodes.COORDINATOR_LOAD_IN_PROGRESS

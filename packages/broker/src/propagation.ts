@@ -11,7 +11,10 @@ import type { ControllerChannel, MetadataChannel } from './channels.ts'
 import { forward } from './forward.ts'
 import { type ImageWaiters, metadataWaitMs } from './image-waiters.ts'
 
-/** Nodes of an older format do not know `awaitMetadata`. They would log a warning and never answer. */
+/**
+ * Nodes with an older format do not support `awaitMetadata`. They would log a warning and never
+ * respond.
+ */
 const firstFormatWithCall = 2
 
 interface PropagationOptions {
@@ -24,14 +27,17 @@ interface PropagationOptions {
 }
 
 /**
- * Waits until every live broker has applied what the controller has committed, because a client that has changed the
- * cluster may ask any broker next. The waits share rounds of one second at most, one round at a time, so a wait takes
- * two at worst.
+ * Waits until every live broker has applied what the controller has committed, because a client
+ * that changed the cluster may query any broker next. Waiters share sequential rounds of at most
+ * one second each, so a wait takes at most two seconds.
  */
 export class Propagation {
   readonly #options: PropagationOptions
   readonly #rounds: SharedSync
-  /** Brokers with an open call. One that is still here when a round begins is late, and is not waited for again. */
+  /**
+   * Brokers with a call in flight. One that is still pending when a round starts is lagging, and is
+   * not waited for again.
+   */
   readonly #asked = new Set<BrokerId>()
 
   constructor(options: PropagationOptions) {

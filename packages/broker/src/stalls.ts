@@ -22,7 +22,7 @@ interface Seen {
   readonly sinceMs: number
 }
 
-/** The partitions of one topic in which records wait for one group. */
+/** The partitions of one topic in which one group has lag. */
 interface Waiting {
   readonly about: About
   readonly partitions: ReadonlyMap<number, Seen>
@@ -40,8 +40,9 @@ const looksPerStall = 4
 const stepsPerTurn = 500
 
 /**
- * Notices what does not happen: groups that commit no progress, and transactions that stay open. No request shows
- * that, so it looks from time to time. A coordinator knows the end of a partition only if it holds a replica of it.
+ * Detects stalls: groups that commit no progress, and transactions that stay open. No request
+ * signals these, so they are found by periodic checks. A coordinator knows a partition's end offset
+ * only if its broker hosts a replica.
  */
 export class Stalls {
   readonly #options: StallsOptions
@@ -107,7 +108,7 @@ export class Stalls {
     before.clear()
   }
 
-  /** Takes the topic's entry out of `before`, unless its stall has ended. */
+  /** Removes the topic's entry from `before`, unless its stall has ended. */
   #lookAtGroup(group: GroupOffsets, name: string, before: Map<string, Waiting>): void {
     const { clock, config, image, replicas, tell } = this.#options
     const key = `${name} ${group.groupId}`

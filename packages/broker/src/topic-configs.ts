@@ -11,7 +11,10 @@ import type { BrokerConfig } from './config.ts'
 import { spanSeconds } from './quotas/byte-rates.ts'
 import type { IoRates, TopicReplicaConfig } from './replication/types.ts'
 
-/** The configuration in force for a topic on this broker. It is cheap: the metadata keeps what it has resolved. */
+/**
+ * The effective config of a topic on this broker. It is cheap, because the metadata image caches
+ * resolved configs.
+ */
 export const topicConfig = (
   image: Image,
   config: BrokerConfig,
@@ -84,7 +87,7 @@ export function cleanerBackoffMs(
   return Math.min(Number(backoffMs), Number.MAX_SAFE_INTEGER)
 }
 
-/** Returns the limits on copying and compacting that are in force on this broker. */
+/** Returns the effective replication and compaction rate limits of this broker. */
 export function ioRates(image: Image, { properties }: BrokerConfig, brokerId: BrokerId): IoRates {
   const rate = (key: string): number => {
     const value = Number(effectiveBrokerConfig(image, properties, brokerId, key))

@@ -9,7 +9,7 @@ import {
 export const consumerOffsetsTopic = '__consumer_offsets'
 export const transactionStateTopic = '__transaction_state'
 export const shareGroupStateTopic = '__share_group_state'
-/** The quorum's own log: no topic that a client could read or write, but a name that DescribeQuorum knows. */
+/** The metadata log. Clients cannot read or write it, but DescribeQuorum uses its name. */
 export const clusterMetadataTopic = '__cluster_metadata'
 /** Clients may read these topics, but only brokers write them. */
 export const internalTopics: ReadonlySet<string> = new Set([
@@ -33,7 +33,7 @@ export function topicNameProblem(name: string): string | null {
   return null
 }
 
-/** True if clients may be told of this broker. */
+/** True if the broker is registered and unfenced, and so visible to clients. */
 export const isAlive = (image: Image, id: BrokerId): boolean =>
   image.brokers.get(id)?.fenced === false
 
@@ -44,7 +44,7 @@ export interface BrokerNode {
   readonly rack: string | null
 }
 
-/** Tells how a client that came in on that listener reaches a broker. */
+/** Returns a broker's advertised endpoint for a listener. */
 export function nodeOf(
   image: Image,
   nodeId: BrokerId,
@@ -55,7 +55,10 @@ export function nodeOf(
   return address && { nodeId, host: address.host, port: address.port, rack: broker?.rack ?? null }
 }
 
-/** Live brokers that have the client's listener, and the one that takes admin requests: this one, if it is live. */
+/**
+ * Returns the live brokers that have the client's listener. This broker is advertised as the
+ * controller if it is live, since it forwards admin requests.
+ */
 export function clusterView(context: {
   readonly nodeId: BrokerId
   image(): Image
@@ -73,7 +76,9 @@ export function clusterView(context: {
   return { brokers, controllerId: (me ?? brokers[0])?.nodeId ?? -1 }
 }
 
-/** The current leaders, which clients get with the error that sends them away (KIP-951). */
+/**
+ * Collects the current leaders and their endpoints for errors that redirect the client (KIP-951).
+ */
 export class LeaderHints {
   readonly #image: Image
   readonly #listenerName: string

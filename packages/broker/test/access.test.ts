@@ -93,7 +93,7 @@ test('of two ACLs on a topic, the one that is not removed still counts (CVE-2024
   expect(await produce(alice, 'orders')).toBe(NONE)
 })
 
-test('a connection asks the authorizer once for a topic, and again when the ACLs have changed', async () => {
+test('a connection calls the authorizer once per topic, and again after an ACL change', async () => {
   const decide = vi.spyOn(Authorizer.prototype, 'decide')
   onTestFinished(() => decide.mockRestore())
   const alice = as('alice')
@@ -152,7 +152,7 @@ test.for([
   },
 )
 
-test('a produce that waits behind another does not reach a topic whose id was unknown at the gate', async () => {
+test('a queued produce cannot reach a topic whose id was unknown when it was authorized', async () => {
   const pending = Promise.withResolvers<void>()
   const alice = as('alice', { pendingProduce: pending.promise })
   const records = cluster.controller.topicRecords('later', [[1]])
@@ -181,7 +181,7 @@ test('WRITE on one topic is enough for an idempotent producer (redpanda 2280)', 
   expect((await init()).errorCode).toBe(NONE)
 })
 
-test('a fetch session loses a topic with its ACL, and has it again with the next', async () => {
+test('a fetch session loses access to a topic when its ACL is deleted, and regains it with a new one', async () => {
   await produce(as('admin'), 'orders')
   const alice = as('alice')
   const remove = acl('allow', 'read', 'orders')
@@ -259,7 +259,7 @@ test('a list that is filtered logs no denial (redpanda 21552)', async () => {
   expect(logged()).toEqual([])
 })
 
-test('invented names and users fill neither the log nor the place of others (bound: logged denials)', async () => {
+test('made-up names and users neither flood the audit log nor crowd out others (bound: logged denials)', async () => {
   const names = Array.from({ length: 1000 }, (_, at) => `${at}`.padEnd(1000, 'x'))
   await metadata(as('mallory'), names)
   await produce(as('alice'), 'secret')

@@ -36,7 +36,7 @@ const asker = {
 const topicResource = 2
 const brokerResource = 4
 
-test('a topic is created through any broker, and that broker knows it when it answers', async () => {
+test('a topic is created through any broker, which has it in its metadata when it responds', async () => {
   const response = await createTopics([newTopic('orders', 3, 2)])
   const topic = cluster.topic('orders')
   expect(response.topics[0]).toMatchObject({
@@ -95,7 +95,7 @@ test('when the controller is lost in the middle, the finished parts are reported
   expect(asked).toBe(2)
 })
 
-test('duplicates and the topic of the quorum are refused, the rest is created', async () => {
+test('duplicates and the cluster metadata topic are rejected, and the rest is created', async () => {
   const topics = [newTopic('a'), newTopic('b'), newTopic('a'), newTopic('__cluster_metadata')]
   const response = await client.call(apis.createTopics, 5, {
     topics,
@@ -178,7 +178,7 @@ test('a request may name as many topics as fit into it', async () => {
   expect(response.responses).toHaveLength(topicNames.length)
 })
 
-test('partitions are added, duplicates refused', async () => {
+test('partitions are added, duplicates rejected', async () => {
   await cluster.addTopic('a', [[1]])
   await cluster.addTopic('b', [[1]])
   const grow = (name: string, count: number) => ({ name, count, assignments: null })
@@ -197,7 +197,7 @@ test('partitions are added, duplicates refused', async () => {
   expect(cluster.broker(2).image.topicsByName.get('a')?.partitions).toHaveLength(3)
 })
 
-test('DescribeConfigs tells value, source and synonyms of a topic', async () => {
+test('DescribeConfigs returns the value, source and synonyms of topic configs', async () => {
   await cluster.addTopic('orders', [[1]])
   cluster.setTopicConfig('orders', 'retention.ms', '5000')
   const response = await client.call(apis.describeConfigs, 4, {
@@ -236,7 +236,7 @@ test('DescribeConfigs lists every key when none is named, without synonyms unles
   expect(response.results[1]?.configs.every(config => config.synonyms.length === 0)).toBe(true)
 })
 
-test('a broker describes itself alone', async () => {
+test('a broker describes only itself', async () => {
   const describe = async (resourceType: number, resourceName: string) => {
     const response = await client.call(apis.describeConfigs, 4, {
       resources: [{ resourceType, resourceName, configurationKeys: null }],
@@ -293,7 +293,7 @@ test('single configurations are altered by operation', async () => {
   })
 })
 
-test('invalid alterations are refused, each resource separately', async () => {
+test('invalid alterations are rejected, each resource separately', async () => {
   const set = (name: string, value: string | null = '1', configOperation = 0) => ({
     name,
     configOperation,
@@ -350,7 +350,7 @@ test('AlterConfigs replaces all overrides', async () => {
   expect(noValue.responses[0]?.errorCode).toBe(errorCodes.INVALID_REQUEST)
 })
 
-test('elections are asked of the controller and grouped by topic', async () => {
+test('elections are forwarded to the controller and grouped by topic', async () => {
   await cluster.addTopic('a', [[1], [2]])
   const elect = (
     electionType: number,
@@ -395,7 +395,7 @@ const reassign = (
     })),
   })
 
-test('a reassignment is asked of the controller, and listed by this broker when it is answered', async () => {
+test('a reassignment is forwarded to the controller, and this broker lists it after the response', async () => {
   await cluster.addTopic('a', [[1], [2]])
   const response = await reassign([['a', 1, [1]]], false)
   expect(response).toMatchObject({
@@ -427,7 +427,7 @@ test('a reassignment is asked of the controller, and listed by this broker when 
   })
 })
 
-test('a reassignment that names a partition twice refuses that one and moves the others', async () => {
+test('a reassignment rejects a duplicate partition and applies the others', async () => {
   await cluster.addTopic('a', [[1], [2]])
   const response = await reassign([
     ['a', 0, [2]],
@@ -498,7 +498,7 @@ test('an item that a request repeats is answered once', async () => {
   expect(configs.results).toHaveLength(1)
 })
 
-test('a broker that is gone for good is unregistered', async () => {
+test('a decommissioned broker is unregistered', async () => {
   expect((await client.call(apis.unregisterBroker, 0, { brokerId: 9 })).errorCode).toBe(
     errorCodes.BROKER_ID_NOT_REGISTERED,
   )

@@ -117,7 +117,7 @@ for (const [apiKey, [advertisedMin, max]] of kafka) {
   }
 }
 
-test('ApiVersions v3 keeps the name of the client and refuses a malformed one', async () => {
+test('ApiVersions v3 keeps the name of the client and rejects a malformed one', async () => {
   const client = cluster.client()
   await client.call(apis.apiVersions, 3, {
     clientSoftwareName: 'kafkajs',

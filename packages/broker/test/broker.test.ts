@@ -52,7 +52,7 @@ test('a broker completes a controlled shutdown', async () => {
   expect(cluster.controller.count('heartbeat')).toBe(beats)
 })
 
-test('a topic that cannot be created is not requested again for every Metadata request', async () => {
+test('a topic that cannot be created is not requested again forevery Metadata request', async () => {
   await using cluster = await TestCluster.start()
   cluster.controller.overrides.createTopics = ({ topics }) => ({
     topics: topics.map(({ name }) => ({
@@ -76,7 +76,7 @@ test('a topic that cannot be created is not requested again for every Metadata r
   expect(cluster.controller.count('createTopics')).toBe(2)
 })
 
-test('a bug in a handler ends the connection, a broken invariant is told to the node', async () => {
+test('a bug in a handler closes the connection, and an assertion failure propagates to the node', async () => {
   await using cluster = await TestCluster.start()
   const ask = () => cluster.client().call(apis.unregisterBroker, 0, { brokerId: 1 })
   for (const error of [new TypeError('a bug'), new RangeError('another')]) {
@@ -93,7 +93,7 @@ test('a bug in a handler ends the connection, a broken invariant is told to the 
   delete cluster.controller.overrides.unregisterBroker
 })
 
-test('the configuration has the defaults of Kafka and refuses invalid values', () => {
+test('the configuration has the defaults of Kafka and rejects invalid values', () => {
   const config = brokerConfig(new Map(), identity)
   expect(config).toMatchObject({
     autoCreateTopicsEnable: true,

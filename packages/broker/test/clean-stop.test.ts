@@ -39,7 +39,7 @@ const brokerOn = (logs: LogDirectory, controller: ControllerChannel): Broker =>
     onFatal: () => {},
   })
 
-test('a stop before the registration leaves the clean stop before it valid', async () => {
+test('stopping before registration keeps the previous clean shutdown marker valid', async () => {
   const first = open()
   const registered = brokerOn(first, {
     request: (() =>
@@ -55,7 +55,8 @@ test('a stop before the registration leaves the clean stop before it valid', asy
   await registered.stop()
   await first.close({ brokerEpoch: registered.cleanStopEpoch })
 
-  // Without a controller the broker is never registered. It leads and follows nothing, so its logs stay as they were.
+  // Without a controller the broker is never registered. It leads and follows nothing, so its logs
+  // stay as they were.
   const second = open()
   const unregistered = brokerOn(second, { request: () => new Promise(() => {}) })
   unregistered.start()

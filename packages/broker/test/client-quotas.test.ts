@@ -26,7 +26,7 @@ const mutedMs = ({ connection }: TestClient): number => Math.max(0, connection.m
 const smallRequest = (client: TestClient) =>
   client.call(apis.listOffsets, 4, { replicaId: -1, topics: [] })
 
-/** Lets time pass until the request is answered. */
+/** Advances the clock until the response arrives. */
 async function answered<T>(cluster: TestCluster, response: Promise<T>): Promise<T> {
   let isAnswered = false
   void response.finally(() => (isAnswered = true))
@@ -48,7 +48,10 @@ async function fetch(cluster: TestCluster, client: TestClient, fetchOffset: numb
   return { ...response, bytes: response.responses[0]?.partitions[0]?.records?.length ?? 0 }
 }
 
-/** A client that honours the throttle time stays away by itself, 20 ms longer. The listener holds every client back. */
+/**
+ * A client that honors the throttle time backs off by itself, for 20 ms longer. The listener mutes
+ * every client.
+ */
 async function bytesPerSecond(
   cluster: TestCluster,
   client: TestClient,
@@ -101,7 +104,7 @@ describe.each([
   })
 })
 
-test('an idle client may use ten seconds of its quota at once, however long it was idle', async () => {
+test('an idle client may burst ten seconds of its quota, however long it was idle', async () => {
   await using cluster = await clusterWith({ clientId: 'test' }, { producer_byte_rate: rate })
   const client = cluster.client()
   for (const idleMs of [0, 60_000]) {
@@ -112,7 +115,7 @@ test('an idle client may use ten seconds of its quota at once, however long it w
   }
 })
 
-test('a throttled request is answered at once, and the mute ends with the throttle time', async () => {
+test('a throttled request is answered immediately, and the mute ends with the throttle time', async () => {
   await using cluster = await clusterWith({ clientId: 'test' }, { producer_byte_rate: 1000 })
   const client = cluster.client()
   const startMs = cluster.clock.monotonicMs()
@@ -128,7 +131,7 @@ test('a throttled request is answered at once, and the mute ends with the thrott
   expect(mutedMs(client)).toBe(0)
 })
 
-test('a produce with acks=0 mutes without an answer, and other connections of the client go on', async () => {
+test('a produce with acks=0 mutes its connection without a response, and other connections continue', async () => {
   await using cluster = await clusterWith({ clientId: 'test' }, { producer_byte_rate: 1000 })
   const [producer, other] = [cluster.client(), cluster.client()]
   const topicData = [{ name: 'orders', partitionData: [{ index: 0, records: records(15_000) }] }]
@@ -138,7 +141,7 @@ test('a produce with acks=0 mutes without an answer, and other connections of th
   expect([(await smallRequest(other)).throttleTimeMs, mutedMs(other)]).toEqual([0, 0])
 })
 
-test('a consumer gets nothing by connecting again', async () => {
+test('a consumer cannot escape throttling by reconnecting', async () => {
   await using cluster = await clusterWith({ clientId: null }, { consumer_byte_rate: 1000 })
   await produce(cluster, cluster.client(), 15_000)
   expect((await fetch(cluster, cluster.client(), 0)).bytes).toBeGreaterThan(15_000)
@@ -222,7 +225,7 @@ test.each([
   [5, false],
   [6, true],
 ])(
-  'CreateTopics v%i names its client to the controller, and passes the throttle time on',
+  'CreateTopics v%i identifies its client to the controller, and returns the throttle time',
   async (version, isStrict) => {
     await using cluster = await clusterWith({ clientId: 'test' }, { controller_mutation_rate: 1 })
     let named: unknown

@@ -16,7 +16,7 @@ async function produced(
   }
 }
 
-/** Fetches once. An answer has batches of one segment only. */
+/** Fetches once. A response has batches from only one segment. */
 async function fetched(
   cluster: TestCluster,
   fetchOffset: number,
@@ -77,7 +77,10 @@ test('with log.cleaner.enable=false nothing is compacted', async () => {
   expect(await consumed(cluster)).toHaveLength(6)
 })
 
-/** Puts each record into a segment of its own and compacts the topic, which leaves nothing of the first one. */
+/**
+ * Puts each record into a segment of its own and compacts the topic, which leaves nothing of the
+ * first one.
+ */
 async function emptied(last: string | null): Promise<TestCluster> {
   const cluster = await TestCluster.start({ properties: { 'log.cleaner.backoff.ms': '1000' } })
   await cluster.addTopic('latest')
@@ -100,7 +103,7 @@ const recordCounts = (records: Uint8Array): number[] => {
   return counts
 }
 
-test('an answer never has emptied batches alone while records follow them', async () => {
+test('a response never has only emptied batches while records follow them', async () => {
   await using cluster = await emptied('b')
   expect(recordCounts(await fetched(cluster, 0))).toEqual([1])
 })

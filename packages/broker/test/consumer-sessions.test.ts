@@ -64,7 +64,7 @@ const inSession = (sessionId: number, sessionEpoch: number): Partial<FetchReques
   sessionEpoch,
 })
 
-test('in a session a fetch names what has changed, and an answer what is new', async () => {
+test('in a session, requests and responses list only the partitions that changed', async () => {
   await produce(0)
   const first = await ask(fetchOf({ 0: 0, 1: 0, 2: 0 }, inSession(0, 0)))
   expect(first.told).toEqual(['0:records', '1:none', '2:none'])
@@ -80,7 +80,7 @@ test('in a session a fetch names what has changed, and an answer what is new', a
   expect(last.sessionId).toBe(sessionId)
 })
 
-test('a session reports an error in every answer, and also when it has ended', async () => {
+test('a session reports an error in every response, and once more when it clears', async () => {
   const { sessionId } = await ask(fetchOf({ 0: 0 }, inSession(0, 0)))
   const bad = fetchOf({ 0: 99 }, inSession(sessionId, 1))
   expect((await ask(bad)).partitions[0]?.errorCode).toBe(errorCodes.OFFSET_OUT_OF_RANGE)
@@ -91,7 +91,7 @@ test('a session reports an error in every answer, and also when it has ended', a
   expect((await ask(fetchOf({}, inSession(sessionId, 4)))).told).toEqual([])
 })
 
-test('a request out of order is refused, and the session goes on; one that ended is not found', async () => {
+test('an out-of-order request is rejected without closing the session, and a closed session is not found', async () => {
   const { sessionId } = await ask(fetchOf({ 0: 0 }, inSession(0, 0)))
   const codeOf = async (id: number, epoch: number): Promise<number> =>
     (await ask(fetchOf({}, inSession(id, epoch)))).errorCode

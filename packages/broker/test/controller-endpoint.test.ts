@@ -38,7 +38,10 @@ const endpoint = new ControllerEndpoint({
 })
 const tool = new TestClient(endpoint)
 
-/** A controller of Kafka 4.3.1 advertises these apis, apart from those that only nodes and transactions need. */
+/**
+ * A controller of Kafka 4.3.1 advertises these apis, apart from those that only nodes and
+ * transactions need.
+ */
 const kafka = [
   [17, 0, 1],
   [18, 0, 4],
@@ -121,7 +124,7 @@ test('a node without the broker role describes its own configuration', async () 
   expect(results).toMatchObject([{ configs: [{ name: 'process.roles', value: 'controller' }] }])
 })
 
-test('while the metadata are unknown PLAIN logs in, and SCRAM is closed instead of refused', async () => {
+test('before the metadata is loaded, PLAIN authenticates and SCRAM is disconnected instead of rejected', async () => {
   knowsMetadata = false
   onTestFinished(() => void (knowsMetadata = true))
   const logIn = async (mechanism: string, first, message: string) => {
@@ -140,5 +143,5 @@ test('while the metadata are unknown PLAIN logs in, and SCRAM is closed instead 
   expect((await logIn('PLAIN', plainExchange(new Map([['a', 'b']])), '\0a\0b')).errorCode).toBe(0)
   await expect(
     logIn('SCRAM-SHA-256', scramExchange('SCRAM-SHA-256', null), 'n,,n=a,r=x'),
-  ).rejects.toThrow('does not know the metadata')
+  ).rejects.toThrow('has not loaded the metadata')
 })

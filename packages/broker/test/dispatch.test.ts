@@ -56,7 +56,7 @@ for (const [what, frame] of hostileFrames) {
   })
 }
 
-test('a frame cut off anywhere closes the connection or is answered, and nothing else', async () => {
+test('a frame truncated anywhere either closes the connection or gets a response', async () => {
   const frame = requestFrame(apis.createTopics, 7, {
     topics: [{ name: 'a', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }],
     timeoutMs: 100,
@@ -85,7 +85,7 @@ test('an unknown version of ApiVersions gets the versions of that key alone, in 
   expect(body.apiKeys).toEqual([{ apiKey: 18, minVersion: 0, maxVersion: 4 }])
 })
 
-test('the answer to ApiVersions has a header without tagged fields in every version', async () => {
+test('the ApiVersions response has a header without tagged fields in every version', async () => {
   for (let version = 0; version <= 4; version++) {
     const response = await client.raw(
       requestFrame(apis.apiVersions, version, {
@@ -98,7 +98,7 @@ test('the answer to ApiVersions has a header without tagged fields in every vers
   }
 })
 
-test('a refused request is counted, and so is an error in an answer', async () => {
+test('rejected requests and error responses are counted', async () => {
   await expect(client.raw(header(9999, 0))).rejects.toBeInstanceOf(CloseConnection)
   await client.call(apis.apiVersions, 3, {
     clientSoftwareName: 'no way\n',
@@ -112,7 +112,7 @@ test('a refused request is counted, and so is an error in an answer', async () =
   expect(text).toContain('kafka_network_requestmetrics_requests_total{request="ApiVersions"} 1\n')
 })
 
-test('answers carry the size of their frame', async () => {
+test('responses are prefixed with their size', async () => {
   const response = concatBytes(
     (await client.raw(
       requestFrame(apis.metadata, 12, { topics: null, allowAutoTopicCreation: true }),

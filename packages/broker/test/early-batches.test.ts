@@ -23,14 +23,14 @@ test('a batch does not overtake one that came before its topic (KAFKA-15591)', a
   expect([await send(1), await send(0), await send(1)]).toEqual([NOT_ENOUGH_REPLICAS, NONE, NONE])
 })
 
-test('other producers begin at any sequence, and so does one that has given its first batch up', async () => {
+test('other producers may start at any sequence, as may one that abandoned its first batch', async () => {
   const { cluster, send } = await afterEarlyBatch()
   expect(await send(7, 2)).toBe(NONE)
   await cluster.clock.run(5000)
   expect(await send(1)).toBe(NONE)
 })
 
-test('bytes that are no batch get the error of their unknown topic', async () => {
+test('a malformed batch for an unknown topic gets the unknown topic error', async () => {
   await using cluster = await TestCluster.start()
   const { responses } = await cluster.client().produce('orders', new Uint8Array(100))
   expect(responses[0]?.partitionResponses[0]?.errorCode).toBe(UNKNOWN_TOPIC_OR_PARTITION)

@@ -32,7 +32,7 @@ const refusedKeys = (situation): number[] =>
 const consumerKeys = [68, 69]
 const shareKeys = [76, 77, 78, 79, 90, 91, 92]
 
-test('a feature that is off refuses its own apis, and no other', () => {
+test('a disabled feature rejects its own APIs and no others', () => {
   expect(refusedKeys({})).toEqual([])
   expect(refusedKeys({ off: ['group.version'] })).toEqual(consumerKeys)
   expect(refusedKeys({ servesConsumerProtocol: false })).toEqual(consumerKeys)
@@ -40,7 +40,7 @@ test('a feature that is off refuses its own apis, and no other', () => {
   expect(refusedKeys({ formatVersion: 1 })).toEqual([...consumerKeys, ...shareKeys])
 })
 
-test('the refusal says what turns the feature on, also in each group of a description', () => {
+test('the error explains how to enable the feature, also for each described group', () => {
   expect(ask(apis.shareFetch, { formatVersion: 1 }).errorMessage).toContain('run this release')
   expect(
     ask(apis.shareGroupDescribe, { off: ['share.version'] }, errorCode => ({

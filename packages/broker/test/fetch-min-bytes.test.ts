@@ -5,7 +5,10 @@ import { batchOf, TestCluster } from './support/test-cluster.ts'
 
 const batchBytes = batchOf(['a']).length
 
-/** `stored` counts the batches of each partition. Limits are in halves of a batch, and that of a partition is 5. */
+/**
+ * `stored` counts the batches of each partition. Limits are in halves of a batch, and that of a
+ * partition is 5.
+ */
 test.each([
   ['a backlog above the limit of its partition', { stored: [9], min: 5, max: 100 }, true],
   ['such a backlog beside an idle partition', { stored: [9, 0], min: 5, max: 100 }, true],
@@ -18,7 +21,7 @@ test.each([
     false,
   ],
 ])(
-  'a fetch with a large minBytes that finds %s (%j) is answered at once: %s',
+  'a fetch with a large minBytes that finds %s (%j) is answered immediately: %s',
   async (_what, { stored, min, max }, isAnswered) => {
     await using cluster = await TestCluster.start()
     await cluster.addTopic(

@@ -42,7 +42,7 @@ async function replicated(brokerCount: number, more: Record<string, string> = {}
   return cluster
 }
 
-test('the first FindCoordinator has __consumer_offsets created, once, as it is configured, and waits for it', async () => {
+test('the first FindCoordinator creates __consumer_offsets once, as configured, and waits for it', async () => {
   const cluster = await TestCluster.start({ properties })
   const consumer = new GroupClient(cluster, cluster.client(1, 'OUTSIDE'))
   const request = { keyType: 0, coordinatorKeys: ['g', 'h'] }
@@ -74,7 +74,7 @@ test.each(versions(0, 3))('FindCoordinator v%i answers one key', async version =
   expect(found).toMatchObject({ errorCode: errorCodes.NONE, nodeId: 1, host: 'host1', port: 9092 })
 })
 
-test('coordinators of unknown types are refused for good', async () => {
+test('unknown coordinator types get a non-retriable error', async () => {
   const { cluster } = await started()
   const ask = async (keyType: number) =>
     (await cluster.client().call(apis.findCoordinator, 6, { keyType, coordinatorKeys: ['k'] }))
@@ -205,7 +205,7 @@ test.each(versions(2, 10))('OffsetCommit v%i: only the unknown partitions fail',
   expect(await consumer.committed()).toBe(7)
 })
 
-test('a generation of a group that is not there: GROUP_ID_NOT_FOUND since OffsetCommit v9', async () => {
+test('a commit with a generation for an unknown group is GROUP_ID_NOT_FOUND from OffsetCommit v9', async () => {
   const { consumer } = await started()
   const code = async (version: number) =>
     firstCode(await consumer.commit(version, 1, { generationIdOrMemberEpoch: 5, memberId: 'm' }))
@@ -267,7 +267,7 @@ test.each(versions(8, 10))('OffsetFetch v%i answers several groups', async versi
   expect(nobody?.topics).toEqual([])
 })
 
-test('before there is a coordinator OffsetFetch says so, in v1 on every partition', async () => {
+test('OffsetFetch fails while there is no coordinator, in v1 on every partition', async () => {
   const cluster = await TestCluster.start({ properties })
   const consumer = new GroupClient(cluster, cluster.client())
   const request = {
@@ -361,7 +361,7 @@ test('DeleteGroups deletes groups, and OffsetDelete single offsets', async () =>
   ])
 })
 
-test('commits that one connection sends at once take effect in their order', async () => {
+test('pipelined commits from one connection take effect in order', async () => {
   const { cluster, consumer } = await started()
   const request = (offset: number) => ({
     groupId: 'g',
@@ -378,7 +378,7 @@ test('commits that one connection sends at once take effect in their order', asy
   expect(await consumer.committed()).toBe(1)
 })
 
-test('a deleted topic takes the offsets of groups with it', async () => {
+test('deleting a topic deletes its committed offsets', async () => {
   const { cluster, consumer } = await started()
   await consumer.commit(9, 11)
   await settles(
@@ -425,7 +425,7 @@ test('__consumer_offsets is readable by any consumer', async () => {
   expect([...(record?.key ?? [])].slice(0, 5)).toEqual([0, 1, 0, 1, 103])
 })
 
-test('a group and its offsets survive the fail-over to another broker, members go on', async () => {
+test('a group and its offsets survive a failover to another broker, and members continue', async () => {
   const cluster = await replicated(3)
   await cluster.addTopic('orders', [[2, 3]])
   const first = new GroupClient(cluster, cluster.client(1))
@@ -450,7 +450,7 @@ test('a group and its offsets survive the fail-over to another broker, members g
   expect(await now.committed()).toBe(43)
 })
 
-test('a commit that the replicas do not get in time is answered, stays invisible, and counts when they are back', async () => {
+test('a commit that is not replicated in time fails, stays invisible, and takes effect when the replicas return', async () => {
   const cluster = await replicated(2, { 'replica.lag.time.max.ms': '600000' })
   await cluster.addTopic('orders')
   const leader = await new GroupClient(cluster, cluster.client(1)).ready()
@@ -467,7 +467,7 @@ test('a commit that the replicas do not get in time is answered, stays invisible
   expect(await consumer.committed()).toBe(2)
 })
 
-test('a commit that the ISR shrinks under counts when it has grown again, and later ones are refused', async () => {
+test('a commit pending during an ISR shrink takes effect after the ISR grows, and later ones are rejected', async () => {
   const cluster = await replicated(2, {
     'replica.lag.time.max.ms': '2000',
     'min.insync.replicas': '2',

@@ -19,7 +19,7 @@ function given() {
   return { clock, waiters, publish, wait }
 }
 
-test('a waiter goes on when the metadata shows its change', async () => {
+test('a waiter resolves when the metadata has its change', async () => {
   const { clock, publish, wait } = given()
   const waiting = wait(5)
   publish(4)
@@ -30,14 +30,14 @@ test('a waiter goes on when the metadata shows its change', async () => {
   expect(waiting.done).toBe(true)
 })
 
-test('a waiter goes on after a time limit if its change does not come', async () => {
+test('a waiter resolves after a timeout if its change does not arrive', async () => {
   const { clock, wait } = given()
   const waiting = wait(5)
   await clock.run(1000)
   expect(waiting.done).toBe(true)
 })
 
-test('more waiters than there is room for are not kept waiting', async () => {
+test('waiters beyond the limit resolve immediately', async () => {
   const { clock, wait } = given()
   const all = Array.from({ length: 101 }, () => wait(5))
   await clock.run(0)

@@ -33,7 +33,7 @@ function given() {
       heartbeatIntervalMs: 2000,
       sessionTimeoutMs: 9000,
       logEvent: (_level, phrase, fields) => {
-        if (phrase === 'broker state changes') states.push(fields?.['to'] as LifecycleState)
+        if (phrase === 'broker state changed') states.push(fields?.['to'] as LifecycleState)
       },
       onRegistered: brokerEpoch => registered.push(brokerEpoch),
       onFatal: error => fatal.push(error),
@@ -61,7 +61,7 @@ test('a broker registers, catches up and runs without waiting for an interval', 
   expect(controller.image.brokers.get(1)?.fenced).toBe(false)
 })
 
-test('a new controller hears of a broker at once, and not an interval later', async () => {
+test('a broker sends a heartbeat to a new controller immediately', async () => {
   const { clock, controller, lifecycle } = given()
   lifecycle.controllerMoved()
   lifecycle.start()
@@ -84,14 +84,14 @@ test('a broker that has caught up but is still fenced is in recovery', async () 
   expect(states).toEqual(['starting', 'recovery', 'running'])
 })
 
-test('heartbeats go on every interval, one at a time', async () => {
+test('heartbeats are sent every interval, one at a time', async () => {
   const { clock, controller } = await started()
   const before = controller.count('heartbeat')
   await clock.run(10_000)
   expect(controller.count('heartbeat') - before).toBe(5)
 })
 
-test('a broker that finds itself fenced asks to come back at once', async () => {
+test('a fenced broker sends a heartbeat immediately', async () => {
   const { clock, controller, lifecycle } = given()
   lifecycle.start()
   await clock.run(100)
@@ -102,7 +102,7 @@ test('a broker that finds itself fenced asks to come back at once', async () => 
   expect(controller.image.brokers.get(1)?.fenced).toBe(false)
 })
 
-test('without a controller a broker asks again, ever more slowly but at least each two seconds', async () => {
+test('without a controller a broker retries with backoff, at least every two seconds', async () => {
   const { clock, controller, lifecycle } = given()
   controller.failure = new ClusterError('NOT_CONTROLLER', 'election under way')
   lifecycle.start()
@@ -115,7 +115,7 @@ test('without a controller a broker asks again, ever more slowly but at least ea
   expect(lifecycle.state).toBe('running')
 })
 
-test('a broker whose place was taken registers anew with the same incarnation', async () => {
+test('a displaced broker registers again with the same incarnation', async () => {
   const { clock, controller, lifecycle } = await started()
   controller.commit([{ kind: 'unregisterBroker', brokerId: 1, brokerEpoch: 0 }])
   controller.overrides.heartbeat = () => ({
@@ -151,7 +151,7 @@ test('a broker of another cluster stops', async () => {
   expect(controller.count('registerBroker')).toBe(1)
 })
 
-test('a controlled shutdown ends when the controller has moved everything away', async () => {
+test('a controlled shutdown completes when the controller has transferred all leaderships', async () => {
   const { clock, controller, lifecycle } = await started()
   let leads = true
   controller.overrides.heartbeat = () => ({ ...caughtUp, isFenced: false, shouldShutDown: !leads })
@@ -166,7 +166,7 @@ test('a controlled shutdown ends when the controller has moved everything away',
   expect(lifecycle.state).toBe('shuttingDown')
 })
 
-test('a controlled shutdown does not wait for a controller for ever', async () => {
+test('a controlled shutdown does not wait for a controller forever', async () => {
   const { clock, controller, lifecycle } = await started()
   controller.failure = new ClusterError('RPC_UNAVAILABLE', 'gone')
   let done = false
@@ -177,7 +177,7 @@ test('a controlled shutdown does not wait for a controller for ever', async () =
   expect(done).toBe(true)
 })
 
-test('a broker that never became a member leaves at once', async () => {
+test('a broker that never registered shuts down immediately', async () => {
   const { clock, controller, lifecycle } = given()
   controller.failure = new ClusterError('RPC_UNAVAILABLE', 'gone')
   lifecycle.start()
@@ -186,7 +186,7 @@ test('a broker that never became a member leaves at once', async () => {
   expect(lifecycle.state).toBe('shuttingDown')
 })
 
-test('while another broker leaves, this one reports its metadata offset at once, because the shutdown waits for that', async () => {
+test('a broker reports its metadata offset immediately during the controlled shutdown of another', async () => {
   const { clock, controller } = await started()
   const other = {
     ...registration,
@@ -215,7 +215,7 @@ test('while another broker leaves, this one reports its metadata offset at once,
   expect(await toldAfter({ fenced: true, inControlledShutdown: null })).toEqual([])
 })
 
-test('a heartbeat whose answer is lost is sent again while the session still lasts', async () => {
+test('a heartbeat whose response is lost is retried before the session expires', async () => {
   const { clock, controller, lifecycle } = given()
   const request = controller.request.bind(controller) as ControllerChannel['request']
   let isLossy = false
@@ -231,7 +231,7 @@ test('a heartbeat whose answer is lost is sent again while the session still las
   lifecycle.start()
   await clock.run(0)
   isLossy = true
-  // The session lasts 9 s after the last heartbeat that was answered.
+  // The session lasts 9 s after the last successful heartbeat.
   await clock.run(8_500)
   expect(asked).toBeGreaterThan(1)
 })

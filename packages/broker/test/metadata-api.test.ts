@@ -65,7 +65,7 @@ test('the empty array asks for all topics in v0 and for none later, null for all
   expect((await client.call(apis.metadata, 1, { topics: null })).topics).toHaveLength(2)
 })
 
-test('a topic is found by its id from v12 on, and refused by it before', async () => {
+test('a topic is found by its id from v12 on, and rejected by it before', async () => {
   const topic = await cluster.addTopic('orders')
   const client = cluster.client()
   const byId = { topics: [{ name: null, topicId: topic.id }], allowAutoTopicCreation: false }
@@ -124,7 +124,7 @@ test('a partition without a leader is LEADER_NOT_AVAILABLE', async () => {
   })
 })
 
-test('an unknown topic is created once however many clients ask, and is in their answers', async () => {
+test('an unknown topic is created once however many clients request it, and appears in their responses', async () => {
   const ask = { topics: [{ name: 'fresh', topicId: zeroUuid }], allowAutoTopicCreation: true }
   const first = await Promise.all(
     [1, 2, 3].map(() => cluster.client(1).call(apis.metadata, 8, ask)),
@@ -148,7 +148,7 @@ test('from version 9 a topic is unknown to the request that creates it', async (
 test.each([
   ['INVALID_REPLICATION_FACTOR', 'LEADER_NOT_AVAILABLE'],
   ['INVALID_TOPIC_EXCEPTION', 'UNKNOWN_TOPIC_OR_PARTITION'],
-])('a topic that the controller refuses with %s is %s at once', async (refusal, error) => {
+])('a topic that the controller rejects with %s is %s immediately', async (refusal, error) => {
   cluster.controller.overrides.createTopics = () => ({
     topics: [{ errorCode: errorCodes[refusal] }],
   })
@@ -156,7 +156,7 @@ test.each([
   expect(topics[0]?.errorCode).toBe(errorCodes[error])
 })
 
-test('a topic whose creation takes long is LEADER_NOT_AVAILABLE after a second, and from then on at once', async () => {
+test('a slow topic creation is LEADER_NOT_AVAILABLE after a second, and immediately from then on', async () => {
   cluster.controller.overrides.createTopics = () => new Promise(() => {})
   const ask = () => cluster.client().call(apis.metadata, 1, { topics: [{ name: 'fresh' }] })
   const first = ask()
@@ -165,14 +165,14 @@ test('a topic whose creation takes long is LEADER_NOT_AVAILABLE after a second, 
     expect(topics[0]?.errorCode).toBe(errorCodes.LEADER_NOT_AVAILABLE)
 })
 
-test('a topic that a client names gets the number of partitions that is set for the broker that it asked', async () => {
+test('an auto-created topic gets the num.partitions of the broker that received the request', async () => {
   await using own = await TestCluster.start({ properties: { 'num.partitions': '5' } })
   await own.client().call(apis.metadata, 1, { topics: [{ name: 'fresh', topicId: zeroUuid }] })
   await own.clock.run(10)
   expect(own.topic('fresh').partitions).toHaveLength(5)
 })
 
-test('nothing is created when the client or the broker says no, or the name is invalid', async () => {
+test('nothing is created if the client or the broker disallows it, or the name is invalid', async () => {
   const client = cluster.client()
   const asked = (name: string, allowAutoTopicCreation: boolean) =>
     client.call(apis.metadata, 12, {
@@ -197,7 +197,7 @@ test('nothing is created when the client or the broker says no, or the name is i
   expect(closed.controller.count('createTopics') + cluster.controller.count('createTopics')).toBe(0)
 })
 
-test('the log of the quorum is not created as a topic', async () => {
+test('the cluster metadata log is not auto-created as a topic', async () => {
   const topics = [{ name: '__cluster_metadata' }]
   const response = await cluster.client().call(apis.metadata, 1, { topics })
   expect(response.topics.map(topic => topic.errorCode)).toEqual([
@@ -221,7 +221,7 @@ test('the offsets topic is created with its own settings', async () => {
   expect(response.topics[0]?.isInternal).toBe(true)
 })
 
-/** Without an authorizer Kafka tells these bits. */
+/** Kafka returns these bits when there is no authorizer. */
 const clusterOperations = 8096
 const topicOperations = 3576
 
@@ -308,7 +308,7 @@ test('DescribeTopicPartitions shows the replicas that are eligible to lead witho
   })
 })
 
-test('DescribeTopicPartitions reports unknown topics, and refuses a cursor outside the request', async () => {
+test('DescribeTopicPartitions reports unknown topics, and rejects a cursor outside the request', async () => {
   await cluster.addTopic('a', [[1]])
   const topics = [{ name: 'nope' }, { name: 'a/b' }, { name: 'a' }, { name: 'a' }]
   const response = await describePartitions(topics)
@@ -327,7 +327,7 @@ test('DescribeTopicPartitions reports unknown topics, and refuses a cursor outsi
   expect(beyond.nextCursor).toBeNull()
 })
 
-test('ListPartitionReassignments lists what an earlier target added with those that leave', async () => {
+test('ListPartitionReassignments lists replicas of a superseded target as removing', async () => {
   const topic = await cluster.addTopic('a', [[1]])
   cluster.changePartition(topic, 0, {
     replicas: [3, 2, 1],
@@ -340,7 +340,7 @@ test('ListPartitionReassignments lists what an earlier target added with those t
   ])
 })
 
-test('ListPartitionReassignments lists what is being moved and nothing else', async () => {
+test('ListPartitionReassignments lists only ongoing reassignments', async () => {
   const topic = await cluster.addTopic('a', [[1], [2]])
   await cluster.addTopic('b', [[1]])
   const none = await listReassignments(null)

@@ -61,7 +61,7 @@ test('a percentile is the end of its bucket', () => {
   expect(histogram.percentile(99.9)).toBe(Number.POSITIVE_INFINITY)
 })
 
-test('all that a broker counts is text that Prometheus takes, with help', () => {
+test('all broker metrics are valid Prometheus text, with help', () => {
   const metrics = new BrokerMetrics()
   metrics.ofApi(0, 'Produce').totalTime.record(3)
   metrics.ofTopic('q"\\\n').bytesIn.add(5)
@@ -69,7 +69,7 @@ test('all that a broker counts is text that Prometheus takes, with help', () => 
   expect(readPrometheusText(metrics.registry.prometheusText()).size).toBeGreaterThan(15)
 })
 
-test('the parser of these tests refuses invalid Prometheus text', () => {
+test('the parser of these tests rejects invalid Prometheus text', () => {
   const head = '# HELP a_b A thing\n# TYPE a_b '
   const buckets = 'a_b_bucket{le="1"} 2\na_b_bucket{le="2"} 1\na_b_bucket{le="+Inf"} 2\n'
   for (const [what, text] of [
@@ -100,7 +100,7 @@ test('label values are escaped', () => {
   expect(registry.prometheusText()).toContain('a_b_c_total{x="q\\"\\n\\\\"} 1')
 })
 
-test('a family of metrics cannot grow without end', () => {
+test('the size of a metric family is bounded', () => {
   const registry = new MetricsRegistry()
   for (let at = 0; at < 10_100; at++)
     registry.counter(bean('a', 'b', 'c'), { at: String(at) }).add()

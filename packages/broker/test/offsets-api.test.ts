@@ -59,7 +59,7 @@ test('a timestamp finds the first record at or after it, or none', async () => {
   })
 })
 
-test('each unknown partition gets an error, and one that is named twice is refused', async () => {
+test('each unknown partition gets an error, and one that is named twice is rejected', async () => {
   expect((await offsetAt(5, -1, 7))?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
   expect((await offsetAt(5, -1, 0, 'nope'))?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
   const partition = { partitionIndex: 0, timestamp: -1 }
@@ -102,7 +102,7 @@ async function remove(offset: number, name = 'orders') {
   return (await answered).topics[0]?.partitions[0]
 }
 
-test('DeleteRecords moves the log start and refuses invalid requests', async () => {
+test('DeleteRecords moves the log start and rejects invalid requests', async () => {
   expect(await remove(2)).toMatchObject({ errorCode: errorCodes.NONE, lowWatermark: 2 })
   expect(await offsetAt(5, -2)).toMatchObject({ offset: 2 })
   expect((await remove(100))?.errorCode).toBe(errorCodes.OFFSET_OUT_OF_RANGE)
@@ -113,7 +113,7 @@ test('DeleteRecords moves the log start and refuses invalid requests', async () 
   )
 })
 
-test('DeleteRecords refuses a topic that only compacts, but not one that also deletes', async () => {
+test('DeleteRecords rejects a topic that only compacts, but not one that also deletes', async () => {
   const removeUnder = async (policy: string) => {
     cluster.setTopicConfig('orders', 'cleanup.policy', policy)
     await cluster.clock.run(10)

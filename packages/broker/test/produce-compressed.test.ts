@@ -29,7 +29,7 @@ async function outcomes(cluster: TestCluster, ...batches: Uint8Array[]): Promise
   return partitions.map(partition => partition.errorCode)
 }
 
-/** A batch with a valid header and checksum whose records cannot be unpacked. */
+/** A batch with a valid header and checksum whose records cannot be decompressed. */
 function unreadable(): Uint8Array {
   const bytes = batchOf(['a'], { compression: 'gzip' })
   bytes.fill(0xee, BATCH_OVERHEAD)
@@ -37,7 +37,7 @@ function unreadable(): Uint8Array {
   return bytes
 }
 
-test('a compressed batch that no consumer can read is refused', async () => {
+test('a compressed batch that no consumer can read is rejected', async () => {
   await using cluster = await TestCluster.start()
   await cluster.addTopic('orders', [[1]])
   expect(await outcomes(cluster, unreadable())).toEqual([errorCodes.INVALID_RECORD])
@@ -60,7 +60,7 @@ test('a compressed batch may be stored uninspected, unless its topic needs its r
   }
 })
 
-test('the batches of one request share one limit of unpacked bytes', async () => {
+test('the batches of one request share one limit on decompressed bytes', async () => {
   await using cluster = await TestCluster.start()
   await cluster.addTopic('orders', Array<number[]>(10).fill([1]))
   const large = encodeBatch({
@@ -68,7 +68,7 @@ test('the batches of one request share one limit of unpacked bytes', async () =>
     compression: 'zstd',
   })
   const produced = outcomes(cluster, ...Array<Uint8Array>(10).fill(large))
-  // New logs get their files in later turns, after the inventory is synced.
+  // New logs get their files in later event loop iterations, after the inventory is synced.
   await cluster.clock.run(10)
   expect(await produced).toEqual([
     ...Array<number>(8).fill(errorCodes.NONE),

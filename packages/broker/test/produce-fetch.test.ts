@@ -109,7 +109,7 @@ function valuesIn(records: Uint8Array | null | undefined): string[] {
   return values
 }
 
-test('a request can be garbage-collected while its answer waits for the followers', async () => {
+test('a request can be garbage-collected while its response waits for the followers', async () => {
   cluster.unreachable.add(2)
   cluster.unreachable.add(3)
   await cluster.clock.run(10)
@@ -126,7 +126,7 @@ test('a request can be garbage-collected while its answer waits for the follower
   expect(request.deref()).toBeUndefined()
 })
 
-test('a request is given back when its records are in the log, before its answer', async () => {
+test('a request buffer is freed once its records are in the log, before the response', async () => {
   const value = 'x'.repeat(200_000)
   const frame = markOwned(
     Uint8Array.from(requestFrame(apis.produce, 9, produceOf(batchOf([value]), { acks: -1 }), 1)),
@@ -168,13 +168,13 @@ test('requests of one connection are appended in their order although none waits
   expect(offsets).toEqual([0, 1, 2, 3])
 })
 
-test('acks 0 has no answer, and an error closes the connection', async () => {
+test('acks 0 has no response, and an error closes the connection', async () => {
   expect(await client.ask(apis.produce, 9, produceOf(batchOf(['a']), { acks: 0 }))).toBeNull()
   const failing = client.ask(apis.produce, 9, produceOf(batchOf(['a']), { acks: 0, name: 'nope' }))
   await expect(failing).rejects.toBeInstanceOf(CloseConnection)
 })
 
-test('other acks than 0, 1 and all are refused', async () => {
+test('other acks than 0, 1 and all are rejected', async () => {
   for (const acks of [2, -2]) {
     const response = await produce(batchOf(['a']), { acks })
     expect(firstProduced(response)?.errorCode).toBe(errorCodes.INVALID_REQUIRED_ACKS)
@@ -235,7 +235,7 @@ const refusals: readonly (readonly [string, () => ProduceRequest, number])[] = [
   ],
 ]
 for (const [what, request, errorCode] of refusals) {
-  test(`${what} is refused and nothing is appended`, async () => {
+  test(`${what} is rejected and nothing is appended`, async () => {
     const response = await client.call(apis.produce, 9, request())
     expect(firstProduced(response)).toMatchObject({ errorCode, baseOffset: -1 })
     const read = await calledInTime(consume())
@@ -245,7 +245,7 @@ for (const [what, request, errorCode] of refusals) {
   })
 }
 
-test('v13 finds topics by id and refuses unknown ones as such', async () => {
+test('v13 finds topics by id and rejects unknown ones as such', async () => {
   const response = await client.call(
     apis.produce,
     13,
@@ -261,7 +261,7 @@ test('v13 finds topics by id and refuses unknown ones as such', async () => {
   expect(firstFetched(zero)?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_ID)
 })
 
-test('internal topics are written by brokers alone', async () => {
+test('only brokers can write to internal topics', async () => {
   await cluster.addTopic('__consumer_offsets', [[1]])
   const response = await produce(batchOf(['a'], { key: 'k' }), { name: '__consumer_offsets' })
   expect(firstProduced(response)?.errorCode).toBe(errorCodes.INVALID_TOPIC_EXCEPTION)
@@ -276,7 +276,7 @@ test('records of a compacted topic need keys, and the faulty ones are listed fro
   expect(firstProduced(keyed)?.errorCode).toBe(errorCodes.NONE)
 })
 
-test('timestamps out of bounds are refused', async () => {
+test('timestamps out of bounds are rejected', async () => {
   cluster.setTopicConfig('orders', 'message.timestamp.before.max.ms', '1000')
   await cluster.clock.run(10_000)
   const response = await produce(batchOf(['a']))
@@ -304,7 +304,7 @@ test('compression.type of the topic decides what is stored', async () => {
   )
 })
 
-test('an idempotent producer that repeats itself gets the first offset again', async () => {
+test('a retry from an idempotent producer gets the original offset', async () => {
   const batch = () => batchOf(['a'], { producerId: 9, producerEpoch: 0, baseSequence: 0 })
   const first = await produce(batch())
   const again = await produce(batch())
@@ -313,7 +313,7 @@ test('an idempotent producer that repeats itself gets the first offset again', a
   expect(firstProduced(gap)?.errorCode).toBe(errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER)
 })
 
-test('every replica tells once what it remembers of each producer', async () => {
+test('every replica describes each of its producers once', async () => {
   for (const baseSequence of [0, 1])
     await produce(batchOf(['a'], { producerId: 9, producerEpoch: 2, baseSequence }))
   const request = { topics: [{ name: 'orders', partitionIndexes: [0, 0, 7] }] }
@@ -334,7 +334,7 @@ test('every replica tells once what it remembers of each producer', async () => 
   expect(misnamed.topics[0]?.partitions[0]?.errorCode).toBe(errorCodes.INVALID_TOPIC_EXCEPTION)
 })
 
-test('a client that asks a follower is told the leader and where it is (KIP-951)', async () => {
+test('a follower returns the leader and its endpoint (KIP-951)', async () => {
   const follower = cluster.client(2, 'OUTSIDE')
   const produced = await follower.call(apis.produce, 10, produceOf(batchOf(['a'])))
   expect(firstProduced(produced)).toMatchObject({
@@ -363,7 +363,7 @@ test('a broker without a replica sends clients to the leader', async () => {
   })
 })
 
-test('acks=all is refused while too few replicas are in sync', async () => {
+test('acks=all is rejected while too few replicas are in sync', async () => {
   cluster.setTopicConfig('orders', 'min.insync.replicas', '2')
   cluster.changePartition(topic, 0, { isr: [1] })
   const response = await produce(batchOf(['a']), { acks: -1 })
@@ -386,7 +386,7 @@ test('a fetch waits for data and is answered as soon as there is some', async ()
   expect(valuesIn(firstFetched(await waiting)?.records)).toEqual(['a'])
 })
 
-test('a fetch that waits in vain is answered empty after maxWaitMs', async () => {
+test('a fetch without data gets an empty response after maxWaitMs', async () => {
   const waiting = consume({ maxWaitMs: 500 })
   await cluster.clock.run(500)
   expect(firstFetched(await waiting)).toMatchObject({
@@ -395,7 +395,7 @@ test('a fetch that waits in vain is answered empty after maxWaitMs', async () =>
   })
 })
 
-test('a connection that closes lets go of its parked fetch', async () => {
+test('closing a connection releases its parked fetch', async () => {
   const waiting = consume({ maxWaitMs: 300_000 })
   await settled()
   client.connection.close()
@@ -413,7 +413,7 @@ test('offsets outside the log are out of range, and leader epochs are checked', 
   expect(firstFetched(unknown)?.errorCode).toBe(errorCodes.UNKNOWN_LEADER_EPOCH)
 })
 
-test('the first batch is whole however little was asked for', async () => {
+test('the first batch is returned in full, however small the limit', async () => {
   await calledInTime(produce(batchOf(['x'.repeat(1000)]), { acks: -1 }))
   await cluster.clock.run(1000)
   const response = await calledInTime(consume({ maxBytes: 1, partitionMaxBytes: 1 }))
@@ -422,7 +422,7 @@ test('the first batch is whole however little was asked for', async () => {
   expect(firstFetched(nothing)?.errorCode).toBe(errorCodes.NONE)
 })
 
-test('fetch.max.bytes caps what one answer holds', async () => {
+test('fetch.max.bytes caps the size of a response', async () => {
   await using small = await TestCluster.start({ properties: { 'fetch.max.bytes': '5000' } })
   const bulk = await small.addTopic('orders', [[1]])
   const asking = small.client()
@@ -434,7 +434,7 @@ test('fetch.max.bytes caps what one answer holds', async () => {
   expect(valuesIn(firstFetched(response)?.records).length).toBeLessThan(5)
 })
 
-test('no answer is so large that reading it keeps everybody else waiting (bound: records in responses)', async () => {
+test('no response is large enough for its read to block other clients (bound: records in responses)', async () => {
   await using large = await TestCluster.start({})
   await large.addTopic('orders', [[1]])
   const asking = large.client()
@@ -450,7 +450,7 @@ test('no answer is so large that reading it keeps everybody else waiting (bound:
   expect(valuesIn(rest?.records).length).toBe(2)
 })
 
-test('a small answer keeps no large buffer alive while it waits for its client', async () => {
+test('a small response does not retain a large buffer while it waits for its client', async () => {
   await using small = await TestCluster.start({})
   await small.addTopic('orders', [[1]])
   const asking = small.client()
@@ -462,7 +462,7 @@ test('a small answer keeps no large buffer alive while it waits for its client',
   expect(records?.buffer.byteLength).toBeLessThan(20_000)
 })
 
-test('a fetch in a session that was never made is told so', async () => {
+test('a fetch with an unknown session id gets an error', async () => {
   for (const [sessionId, sessionEpoch] of [
     [0, 1],
     [77, 3],
@@ -474,7 +474,7 @@ test('a fetch in a session that was never made is told so', async () => {
   expect(fresh.errorCode).toBe(errorCodes.NONE)
 })
 
-test('a client cannot pass for a replica', async () => {
+test('a client cannot impersonate a replica', async () => {
   await calledInTime(produce(batchOf(['a'])))
   const old = await client.call(apis.fetch, 11, fetchOf({ replicaId: 2 }))
   expect(firstFetched(old)?.errorCode).toBe(errorCodes.TOPIC_AUTHORIZATION_FAILED)
@@ -524,7 +524,7 @@ test('requests that outlive their topic do not recreate its metrics', async () =
   expect(cluster.broker(1).metrics.registry.prometheusText()).not.toContain('topic="orders"')
 })
 
-test('histograms tell how large batches and answers are, and how long replication takes', async () => {
+test('histograms record batch sizes, response sizes and replication time', async () => {
   const batch = batchOf(['a', 'b', 'c'])
   cluster.unreachable.add(1)
   await cluster.clock.run(1000)
@@ -555,7 +555,7 @@ test('histograms tell how large batches and answers are, and how long replicatio
   expect(waits?.samples.at(-1)).toMatchObject({ value: 1 })
 })
 
-test('a produce that was not replicated in time is no measurement of replication', async () => {
+test('a produce that timed out is not recorded as replication time', async () => {
   cluster.unreachable.add(1)
   const response = produce(batchOf(['a']), { acks: -1 })
   await cluster.clock.run(1500)
@@ -563,7 +563,7 @@ test('a produce that was not replicated in time is no measurement of replication
   expect(cluster.broker(1).metrics.replication.replicationTime.count).toBe(0)
 })
 
-test('how long a request waited for its turn is measured if the listener gives its time of arrival', async () => {
+test('queue time is measured if the listener provides the arrival time', async () => {
   const nowMs = cluster.clock.monotonicMs()
   const connection = Object.assign(new TestConnection(), { requestSinceMs: nowMs - 40 })
   const request = { clientSoftwareName: 'a', clientSoftwareVersion: '1' }

@@ -45,7 +45,7 @@ async function leader() {
   return { cluster, threads, client, send, finish, stored, values }
 }
 
-test('the produces of a connection are checked side by side and appended in order, and other connections do not wait', async () => {
+test('the produces of a connection are validated in parallel and appended in order, without blocking other connections', async () => {
   const { cluster, threads, send, finish, values } = await leader()
   const sent = [send([packed('a')]), send([batchOf(['b'])], { acks: 0 }), send([packed('c')])]
   expect(threads.heldCount).toBe(2)
@@ -59,7 +59,7 @@ test('the produces of a connection are checked side by side and appended in orde
   expect(await values()).toBe('xabcd')
 })
 
-test('each batch of a job gets its own verdict, and what the thread has corrected or encoded anew is stored', async () => {
+test('each batch of a job gets its own result, and corrected or recompressed batches are stored', async () => {
   const { cluster, send, finish, stored } = await leader()
   cluster.setTopicConfig('orders', 'compression.type', 'zstd')
   const damaged = packed('-')
@@ -76,7 +76,7 @@ test('each batch of a job gets its own verdict, and what the thread has correcte
   ).toEqual([97, 98, 99].map(letter => ['zstd', 1_700_000_001_000, letter]))
 })
 
-test('with acks=0 a batch is appended although its connection has closed, and a refused one closes it', async () => {
+test('with acks=0 a batch is appended although its connection has closed, and a rejected one closes it', async () => {
   const { client, send, finish, values } = await leader()
   const sent = Promise.allSettled([
     send([packed('a')], { acks: 0 }),
@@ -103,7 +103,7 @@ test('a transactional batch is verified after its check, and later produces wait
   expect(await values()).toBe('ab')
 })
 
-test('a batch does not overtake one whose partition was made while it waited', async () => {
+test('a batch does not overtake one whose partition was created while it waited', async () => {
   const { cluster, send, finish } = await leader()
   const ofSequence = baseSequence =>
     batchOf(['a'], { producerId: 1, producerEpoch: 0, baseSequence })
@@ -120,7 +120,7 @@ test('a batch does not overtake one whose partition was made while it waited', a
   ])
 })
 
-test('a broker that stops while a batch is in a thread refuses it', async () => {
+test('a broker that stops while a batch is in a thread rejects it', async () => {
   const { cluster, send, finish } = await leader()
   const sent = send([packed('a')])
   await cluster.stop()

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { batchOf, TestCluster } from './support/test-cluster.ts'
 
-test('a silent producer is forgotten within one producer.id.expiration.check.interval.ms of its time', async () => {
+test('an idle producer expires within one producer.id.expiration.check.interval.ms of its deadline', async () => {
   const properties = {
     'producer.id.expiration.ms': '10000',
     'producer.id.expiration.check.interval.ms': '500',

@@ -27,13 +27,13 @@ test('all producers that wait for the first block share one request', async () =
   expect(controller.count('allocateProducerIds')).toBe(1)
 })
 
-test('the next block is asked for before the current one is used up', async () => {
+test('the next block is prefetched before the current one is used up', async () => {
   const { controller, ids } = given()
   for (let at = 0; at < 910; at++) await ids.next()
   expect(controller.count('allocateProducerIds')).toBe(2)
 })
 
-test('without a controller the client is told to come back', async () => {
+test('without a controller the client gets a retriable error', async () => {
   const { controller, ids } = given()
   controller.failure = new ClusterError('RPC_TIMEOUT', 'nobody there')
   expect(await ids.next()).toEqual({

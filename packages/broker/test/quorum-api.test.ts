@@ -48,7 +48,7 @@ const addVoter = (
     ackWhenCommitted: true,
   })
 
-test('a voter is added where its controller listener is, whatever else it names', async () => {
+test('a voter is added with its controller listener, and other listeners are ignored', async () => {
   const others = { name: 'PLAINTEXT', host: 'a', port: 1 }
   const quorum = { name: 'CONTROLLER', host: 'b', port: 2 }
   expect(await addVoter([others, quorum])).toMatchObject({
@@ -80,7 +80,7 @@ test.each([
   expect(asked).toBe(Math.min(at, 6))
 })
 
-test('a voter without a reachable address is refused', async () => {
+test('a voter without a reachable address is rejected', async () => {
   for (const listeners of [
     [],
     [{ name: 'CONTROLLER', host: '', port: 9093 }],

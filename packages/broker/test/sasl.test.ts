@@ -80,7 +80,7 @@ function connect({ sessionMaxMs = 0, brokerId = 1 } = {}) {
     securityProtocol: 'SASL_PLAINTEXT',
     sasl: new SaslSession(listener, connection),
   })
-  /** Time moves only for an answer that waits. */
+  /** Advances the clock only if the response is delayed. */
   const answered = async <T>(answer: Promise<T>): Promise<T> => {
     let isSettled = false
     void answer.catch(() => {}).then(() => (isSettled = true))
@@ -113,23 +113,23 @@ function connect({ sessionMaxMs = 0, brokerId = 1 } = {}) {
   return { client, connection, reports, handshake, send, logIn, scram, metadata, raw }
 }
 
-test('before the login every api but ApiVersions and SaslHandshake closes the connection, and its body is not read', async () => {
+test('before authentication every API but ApiVersions and SaslHandshake closes the connection, and its body is not read', async () => {
   for (const api of Object.values(apis).filter(({ key }) => key !== 17 && key !== 18)) {
     const cutShort = Uint8Array.of(0, api.key, 0, 0, 0, 0, 0, 1)
     await expect(connect().client.raw(cutShort)).rejects.toThrow(
-      /before the login.*security.protocol=SASL_PLAINTEXT/,
+      /before authentication.*security.protocol=SASL_PLAINTEXT/,
     )
   }
   const { client } = connect()
   const versions = () => client.call(apis.apiVersions, 0, minimalRequest(apis.apiVersions))
   for (let count = 0; count < 4; count++) expect((await versions()).errorCode).toBe(0)
-  await expect(versions()).rejects.toThrow('before the login')
+  await expect(versions()).rejects.toThrow('before authentication')
 })
 
 test('a connection without a principal and without SASL is served nothing', async () => {
   const client = cluster.client()
   client.connection.principal = null
-  await expect(client.call(apis.metadata, 1, { topics: [] })).rejects.toThrow('not logged in')
+  await expect(client.call(apis.metadata, 1, { topics: [] })).rejects.toThrow('not authenticated')
 })
 
 test('a listener without SASL answers both requests with ILLEGAL_SASL_STATE', async () => {
@@ -147,7 +147,7 @@ test('an unknown mechanism is answered with the enabled ones, and ends the conne
   await expect(metadata()).rejects.toThrow('during the SASL exchange')
 })
 
-test.each(['\0alice\0word', 'alice\0alice\0word'])('PLAIN takes %j', async message => {
+test.each(['\0alice\0word', 'alice\0alice\0word'])('PLAIN accepts %j', async message => {
   const { logIn, connection, metadata, reports } = connect()
   expect(await logIn('PLAIN', message)).toMatchObject({ errorCode: 0, sessionLifetimeMs: 0 })
   expect([connection.principal, connection.isTokenSession, reports]).toEqual([
@@ -167,7 +167,7 @@ test.each([
   '\0ali\0ce\0word',
   '\0\0word',
   '',
-])('PLAIN refuses %j after 100 ms, with the same text (CVE-2017-12610)', async message => {
+])('PLAIN rejects %j after 100 ms, with the same text (CVE-2017-12610)', async message => {
   const { handshake, client, connection, reports } = connect()
   await handshake('PLAIN')
   let response
@@ -185,7 +185,7 @@ test.each([
   expect(reports.join()).not.toMatch(/mallory|\bword\b/)
 })
 
-test('after SaslHandshake v0 messages have no header, and a failure has no answer', async () => {
+test('after SaslHandshake v0 messages have no header, and a failure has no response', async () => {
   const plain = connect()
   await plain.handshake('PLAIN', 0)
   expect([...(await plain.raw('\0admin\0a;b="c"'))]).toEqual([0, 0, 0, 0])
@@ -199,7 +199,7 @@ test('after SaslHandshake v0 messages have no header, and a failure has no answe
   )
   const wrong = connect()
   await wrong.handshake('PLAIN', 0)
-  await expect(wrong.raw('\0admin\0other')).rejects.toThrow('the login has failed')
+  await expect(wrong.raw('\0admin\0other')).rejects.toThrow('authentication failed')
 })
 
 test.each<[string, string, string, string, ScramVariant]>([
@@ -216,7 +216,7 @@ test.each<[string, string, string, string, ScramVariant]>([
     { nonce: (whole, own) => own + whole },
   ],
 ])(
-  'SCRAM takes %s, and proves that it knows the keys',
+  'SCRAM accepts %s, and proves that it knows the keys',
   async (_name, mechanism, user, password, variant) => {
     const { scram, connection } = connect()
     const { authBytes, expected } = await scram(mechanism, user, password, variant)
@@ -242,7 +242,7 @@ test.each<[string, string, string, ScramVariant]>([
   ['a name of 1 MiB', 'a'.repeat(2 ** 20), 'word', {}],
   ['a name of 8 KiB', 'a'.repeat(2 ** 13), 'word', {}],
   ["a user's password as that of a token", 'alice', 'word', { extensions: ',tokenauth=true' }],
-])('SCRAM refuses %s', async (_name, user, password, variant) => {
+])('SCRAM rejects %s', async (_name, user, password, variant) => {
   const { scram, connection } = connect()
   expect(await scram(sha256, user, password, variant)).toMatchObject({
     errorCode: 58,
@@ -251,7 +251,7 @@ test.each<[string, string, string, ScramVariant]>([
   expect(connection.principal).toBeNull()
 })
 
-test('a recorded SCRAM login does not work a second time', async () => {
+test('a recorded SCRAM exchange cannot be replayed', async () => {
   const { message } = await connect().scram(sha256, 'alice', 'word')
   const { logIn, send } = connect()
   await logIn(sha256, scramClient(sha256, 'alice', '').first)
@@ -267,7 +267,7 @@ test('an unknown user gets a salt of its own that is the same on every broker, a
   const unknown = await saltOf(sha256, 'mallory')
   expect(unknown).toEqual({ salt: expect.stringMatching(/^[0-9a-z]{24,26}$/), iterations: '4096' })
   expect(await saltOf(sha256, 'mallory', 2)).toEqual(unknown)
-  // Otherwise a stranger could try out passwords against the salt.
+  // Otherwise an attacker could test passwords against the salt.
   addUser('a,b=ü', sha256, 'changed')
   addUser('alice', sha256, 'changed')
   await clock.run(10)
@@ -283,7 +283,7 @@ test('an unknown user gets a salt of its own that is the same on every broker, a
   })
 })
 
-test('a user that is deleted during the exchange does not get in', async () => {
+test('a user that is deleted during the exchange is rejected', async () => {
   addUser('gone', sha256, 'word')
   await clock.run(10)
   const { logIn, send } = connect()
@@ -294,7 +294,7 @@ test('a user that is deleted during the exchange does not get in', async () => {
   expect((await send(own.final(textOf(authBytes)).message)).errorCode).toBe(58)
 })
 
-test('a delegation token logs in as its owner until it expires, and costs one PBKDF2', async () => {
+test('a delegation token authenticates as its owner until it expires, and costs one PBKDF2', async () => {
   const expiryTimestampMs = clock.wallMs() + 2010
   const times = { issueTimestampMs: 0, expiryTimestampMs, maxTimestampMs: expiryTimestampMs + 1000 }
   cluster.controller.commit([
@@ -334,7 +334,7 @@ test.each([
   bearer('good'),
   bearer('good', 'n,a=alice,', 'trace=1\x01'),
   bearer('good', 'n,"a=alice,'),
-])('OAUTHBEARER takes %j, for as long as the token lasts', async message => {
+])('OAUTHBEARER accepts %j until the token expires', async message => {
   const { logIn, connection } = connect({ sessionMaxMs: 60_000 })
   expect(await logIn('OAUTHBEARER', message)).toMatchObject({
     errorCode: 0,
@@ -343,7 +343,7 @@ test.each([
   expect(connection.principal).toBe('User:alice')
 })
 
-test('OAUTHBEARER tells of a bad token in JSON, and fails whatever the client says to that', async () => {
+test('OAUTHBEARER reports a bad token in JSON, and fails whatever the client replies', async () => {
   const { logIn, send, connection, reports } = connect()
   const { errorCode, authBytes } = await logIn('OAUTHBEARER', bearer('bad'))
   expect([errorCode, textOf(authBytes), connection.principal]).toEqual([
@@ -364,12 +364,12 @@ test.each([0, 2])(
     await clock.run(2999)
     await metadata()
     await clock.run(1)
-    expect(await metadata().then(() => 'served', String)).toContain('session has ended')
+    expect(await metadata().then(() => 'served', String)).toContain('session expired')
     expect(reports).toEqual(['authenticated', 'sessionEnded'])
   },
 )
 
-test('a session is renewed, also after its end, but at most once a second and only if it has an end', async () => {
+test('a session can be renewed, even after expiry, but at most once a second and only if it expires', async () => {
   const { logIn, handshake, send, metadata, reports } = connect({ sessionMaxMs: 3000 })
   await logIn('PLAIN', '\0alice\0word')
   await clock.run(4000)
@@ -417,7 +417,7 @@ test('a Fetch in the middle of a re-authentication closes that connection (platf
   await expect(send('\0alice\0word')).rejects.toThrow('during the SASL exchange')
 })
 
-test('no message of pieces and noise logs in, or causes anything but an answer', async () => {
+test('fuzzed messages never authenticate, and cause nothing but a response', async () => {
   const pieces = [
     'n,,',
     'n=alice',
@@ -453,7 +453,7 @@ test('no message of pieces and noise logs in, or causes anything but an answer',
   })
 })
 
-test('secrets are compared by the port alone, in constant time (CVE-2021-38153)', () => {
+test('secrets are compared only through the hashing port, in constant time (CVE-2021-38153)', () => {
   const secret = String.raw`\b(?:password|expected|proof|signature|hmac|clientKey|storedKey|serverKey)\b`
   const comparison = new RegExp(
     String.raw`${secret} [!=]== (?!undefined|null)|[!=]== (?:\w+\.)*${secret}(?!\.length)|equalBytes`,

@@ -70,7 +70,7 @@ async function joined(brokerCount: number, properties = {}) {
 }
 
 test.each([1, 2, 4])(
-  'the first join on %i brokers makes the topic of the state, and is answered with all partitions',
+  'the first join on %i brokers creates the state topic, and returns all partitions',
   async count => {
     await using group = await joined(count)
     expect(group.answer.assignment.topicPartitions[0].partitions).toHaveLength(count)
@@ -126,7 +126,7 @@ test('the lag counts the records of every leader that are neither acknowledged n
   expect(await group.offsets()).toEqual([])
 })
 
-test('state outlives the pruning of its log and the move of its coordinator', async () => {
+test('state survives the pruning of its log and a coordinator failover', async () => {
   await using group = await joined(3, {
     'share.coordinator.state.topic.num.partitions': '1',
     'share.coordinator.state.topic.prune.interval.ms': '1000',

@@ -7,7 +7,7 @@ import { shareGroupStateTopic } from '../src/topics.ts'
 
 const { NONE, COORDINATOR_NOT_AVAILABLE, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes
 
-/** A test answers the calls itself. */
+/** The test responds to the calls itself. */
 function persisterWithCalls() {
   const clock = new SimClock()
   const state = { leader: 1 }
@@ -84,7 +84,7 @@ test('a topic is unknown only when this broker has seen it deleted', async () =>
   expect(codes).toEqual([UNKNOWN_TOPIC_OR_PARTITION])
 })
 
-test('a stop answers what waits', async () => {
+test('stopping completes pending operations', async () => {
   const { clock, persister, codes, write } = persisterWithCalls()
   write(10)
   write(11)

@@ -36,7 +36,7 @@ const requestOf = (...batches: Uint8Array[]) => ({
   ],
 })
 
-/** Starts a broker whose questions to the coordinator wait until the test answers them. */
+/** Starts a broker whose coordinator calls wait until the test responds. */
 async function leader(properties: Record<string, string> = {}) {
   const cluster = await TestCluster.start({ properties })
   onTestFinished(() => cluster.stop())
@@ -76,7 +76,7 @@ test.each([
   [11, true],
   [12, false],
 ])(
-  'Produce v%i asks once for all partitions, and not again while the transaction is open',
+  'Produce v%i verifies all partitions in one call, and not again while the transaction is open',
   async (version, verifyOnly) => {
     const { asked, answer, send, hosted } = await leader()
     const sent = send(version, inTransaction(), inTransaction())
@@ -118,7 +118,7 @@ test('later produces of the connection wait behind a verification, and those of 
   expect(hosted.logEndOffset).toBe(8)
 })
 
-test('the bytes of a request are given back after its append, and acks 0 is verified like the others', async () => {
+test('a request buffer is freed after the append, and acks 0 is verified like the others', async () => {
   const { client, answer, hosted } = await leader()
   const request = { ...requestOf(inTransaction({}, 'x'.repeat(10_000))), acks: 0 }
   const frame = markOwned(Uint8Array.from(requestFrame(apis.produce, 9, request)))
@@ -190,7 +190,7 @@ test('under version 2 a producer begins at 0 (KAFKA-15591)', async () => {
 })
 
 test.each(['nothing', 'a marker'])(
-  'under version 1 sequences run on in a topic that was made again and has %s',
+  'under version 1 sequences continue in a topic that was recreated and has %s',
   async content => {
     const { send, sendAnswered, mark } = await leader()
     if (content === 'a marker') await mark()
@@ -215,7 +215,7 @@ test('first sequences are forgotten after their time, and when there are too man
   expect(offer(8)).toBe(8)
 })
 
-test('a repeat gets its offset and a fenced batch its error, without the coordinator (KAFKA-19690)', async () => {
+test('a duplicate gets its offset and a fenced batch its error, without the coordinator (KAFKA-19690)', async () => {
   const { send, sendAnswered, mark, hosted } = await leader()
   await sendAnswered(9, inTransaction())
   await mark({ isCommit: true })
@@ -225,7 +225,7 @@ test('a repeat gets its offset and a fenced batch its error, without the coordin
   expect([hosted.lastStableOffset, hosted.logEndOffset]).toEqual([3, 3])
 })
 
-test('a request with two producers is refused', async () => {
+test('a request with two producers is rejected', async () => {
   const { send } = await leader()
   const refused = errorCodes.INVALID_PRODUCER_ID_MAPPING
   for (const other of [{ producerId: 2 }, { producerEpoch: 1 }])
@@ -245,7 +245,7 @@ test('without verification the coordinator is still asked to add partitions, and
   expect(await sendAnswered(12, inTransaction({ producerId: 2 }))).toBe(NONE)
 })
 
-test('a batch that the topic compresses anew stays in its transaction', async () => {
+test('a batch that the topic recompresses stays in its transaction', async () => {
   const { cluster, sendAnswered, hosted } = await leader()
   cluster.setTopicConfig('orders', 'compression.type', 'gzip')
   await settled()
@@ -253,7 +253,7 @@ test('a batch that the topic compresses anew stays in its transaction', async ()
   expect([hosted.lastStableOffset, hosted.highWatermark]).toEqual([0, 1])
 })
 
-test('a read_committed fetch in a session waits for the marker, and then tells what was aborted', async () => {
+test('a read_committed fetch in a session waits for the marker, and then lists the aborted transaction', async () => {
   const { cluster, client, sendAnswered, mark } = await leader()
   await sendAnswered(12, inTransaction())
   const fetch = { minBytes: 1, maxBytes: 1000, isolationLevel: 1 }

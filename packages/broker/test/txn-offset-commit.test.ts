@@ -8,7 +8,10 @@ import { responseOf, producerOn, transactionCluster } from './support/transactio
 const { NONE, INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes
 type Change = Partial<OutgoingRequestOf<typeof apis.txnOffsetCommit>>
 
-/** Broker 1 coordinates the transaction. Broker 2 coordinates the group, until `failOver` hands it to broker 3. */
+/**
+ * Broker 1 coordinates the transaction. Broker 2 coordinates the group, until `failOver` moves it
+ * to broker 3.
+ */
 async function started(properties: Record<string, string> = {}) {
   const { cluster } = await transactionCluster(properties)
   const { id: topicId } = await cluster.addTopic(consumerOffsetsTopic, [[2, 3]])
@@ -89,7 +92,7 @@ test('a commit outside the transaction, or of a fenced producer, writes nothing'
   expect(hosted().logEndOffset).toBe(0)
 })
 
-test('topics and partitions that do not exist fail alone', async () => {
+test('unknown topics and partitions fail individually', async () => {
   const { cluster, stage } = await started()
   const topics = [
     topicOffsets(cluster, 'none', 7),
@@ -133,7 +136,7 @@ test('a commit that needs no verification waits behind one of its connection tha
   expect(await fetched()).toBe(8)
 })
 
-test('a refused marker tells what the partition has, and leaves the offsets pending', async () => {
+test('a rejected marker returns the producer state, and leaves the offsets pending', async () => {
   const { cluster, identity, groups, stage, end, fetched } = await started()
   await end(5, false)
   await stage(5, 7)
@@ -145,7 +148,7 @@ test('a refused marker tells what the partition has, and leaves the offsets pend
   expect(await fetched()).toBe('unstable')
 })
 
-test('a coordinator that loads says so only to clients that know the code', async () => {
+test('a loading coordinator returns COORDINATOR_LOAD_IN_PROGRESS only to clients that support it', async () => {
   const { cluster, stage, failOver, send } = await started()
   await stage(5, 7)
   const loaded = failOver()
@@ -161,7 +164,8 @@ test('offsets that the partition aborts for a newer epoch are gone, before and a
   const { cluster, stage, end, fetched, failOver } = await started({
     'transaction.partition.verification.enable': 'false',
   })
-  // Without verification the coordinator does not know of this commit, so its abort sends no marker.
+  // Without verification the coordinator does not know of this commit, so its abort sends no
+  // marker.
   expect(await stage(3, 7)).toEqual([NONE])
   await end(5, false)
   expect(await fetched()).toBe('unstable')
@@ -173,7 +177,7 @@ test('offsets that the partition aborts for a newer epoch are gone, before and a
 })
 
 test.each([1, 2, 3])(
-  'the cleaner and a fail-over change no offset, pending or not (seed %i)',
+  'the cleaner and a failover change no offset, pending or not (seed %i)',
   async seed => {
     const { cluster, groups, stage, end, fetched, failOver, hosted } = await started({
       'log.cleaner.backoff.ms': '200',

@@ -40,7 +40,7 @@ test.each([
   expect(seenWith([...rights, right], event).facts[fact]).toBe('told')
 })
 
-test('an event keeps only the topics that are seen, and loses its sums and its asker', () => {
+test('an event keeps only the visible topics, and loses its totals and its requester', () => {
   const facts = { client: { id: 'deploy', host: '10.0.0.1' }, reason: 'fenced' }
   const cost = { pauseMs: 52, lostRecords: 9 }
   const seen = seenWith(['describe topic a'], {

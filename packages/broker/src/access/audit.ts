@@ -18,18 +18,18 @@ export interface AuditedRequest {
 }
 
 const windowMs = 1000
-/** A window has no more denials than this, at some 400 bytes each: 40 kB/s, however many requests are denied. */
+/** Maximum denials logged per window. At about 400 bytes each, this caps the log at 40 kB/s. */
 const linesMax = 100
 /** One principal cannot crowd out the denials of the others. */
 const linesPerPrincipalMax = 20
-/** Clients choose names, of up to 32,767 characters. A topic's has 249 at most. */
+/** Client-supplied names can have 32,767 characters. Valid topic names have at most 249. */
 const textLengthMax = 256
 
-/** Logs denials at info, and what is allowed at debug. */
+/** Logs denied operations at info level and allowed operations at debug level. */
 export class Audit {
   readonly #clock: Clock
   readonly #logEvent: LogEvent
-  /** The denials that this window has logged, by principal. A client that retries gets one line a window. */
+  /** Denials logged in this window, by principal, so that retries produce one line per window. */
   readonly #logged = new Map<Principal, Set<string>>()
   #lineCount = 0
   #windowEndMs = Number.NEGATIVE_INFINITY

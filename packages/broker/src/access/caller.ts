@@ -4,25 +4,29 @@ export type Operation = Exclude<keyof typeof aclOperations, 'any' | 'all'>
 export type ResourceType = Exclude<keyof typeof resourceTypes, 'any'>
 
 /**
- * The most that a connection may do, whatever the ACLs say and also without an authorizer. An entry is an operation on
- * every resource, like `describe`, or on those of one type, like `read topic`. No entry implies another.
+ * An upper bound on a connection's permissions. It applies regardless of ACLs, even without an
+ * authorizer. An entry is an operation on any resource (`describe`) or on one resource type
+ * (`read topic`). No entry implies another.
  */
 export type Ceiling = ReadonlySet<Operation | `${Operation} ${ResourceType}`>
 
 /**
- * Tells what the sender of one request may do. All its answers follow from the ACLs as they were when the request
- * arrived. The cluster needs no name.
+ * Authorizes the sender of one request, using the ACLs in effect when the request arrived. `name`
+ * is omitted for the cluster resource.
  */
 export interface Caller {
-  /** Returns NONE, or the error code for a resource of that type. The audit log gets the decision. */
+  /** Returns NONE or the resource type's authorization error, and writes to the audit log. */
   check(operation: Operation, type: ResourceType, name?: string): number
-  /** Answers without a line in the audit log: for what filters a list, or is the first of two ways to be allowed. */
+  /**
+   * Checks without audit logging. Use it to filter lists, or for the first of two alternative
+   * permissions.
+   */
   may(operation: Operation, type: ResourceType, name?: string): boolean
   /** True if the operation is allowed on at least one resource of the type. */
   mayOnAny(operation: Operation, type: ResourceType): boolean
 }
 
-/** The caller of every request where there is neither an authorizer nor a ceiling. */
+/** Used for every request when there is neither an authorizer nor a permission ceiling. */
 export const unrestricted: Caller = {
   check: () => errorCodes.NONE,
   may: () => true,
@@ -38,7 +42,7 @@ export const denialCodes: Readonly<Record<ResourceType, number>> = {
   user: errorCodes.DELEGATION_TOKEN_AUTHORIZATION_FAILED,
 }
 
-/** The authorized operations in the response to a request that has not asked for them. */
+/** The authorized operations value to return when the request did not ask for it. */
 export const notAsked = -2_147_483_648
 
 const configOperations = ['describeConfigs', 'alterConfigs'] as const
@@ -48,7 +52,10 @@ const operationsOn = {
   cluster: ['create', 'alter', 'describe', 'clusterAction', 'idempotentWrite', ...configOperations],
 } as const satisfies Partial<Record<ResourceType, readonly Operation[]>>
 
-/** Returns a bit for each operation that is allowed (KIP-430). The cluster tells them only to those who may describe it. */
+/**
+ * Returns the bit field of authorized operations (KIP-430). For the cluster resource, it is 0
+ * unless the caller has DESCRIBE.
+ */
 export function authorizedOperations(
   caller: Caller,
   type: keyof typeof operationsOn,

@@ -16,19 +16,24 @@ import { denialCodes, unrestricted } from './caller.ts'
 import type { Caller, Operation, ResourceType } from './caller.ts'
 import { authorizerSettingsOf } from './settings.ts'
 
-/** A connection remembers this many topics for each of READ and WRITE. The names are the image's, so that is 2 × 20 kB. */
+/**
+ * Allowed topics cached per connection, for each of READ and WRITE. The strings are shared with the
+ * metadata image, so this costs 2 × 20 kB.
+ */
 const cachedTopicsMax = 512
 
-/** What a connection may do while the ACLs stay as they are. */
+/** A connection's cached permissions, valid until the ACLs change. */
 interface Rights {
   readonly connection: ConnectionContext
   /** This is null if only a ceiling restricts the connection. */
   readonly authorizer: Authorizer | null
-  /** The topics that were allowed, so that a Produce or Fetch costs one lookup for each. */
+  /** Topics already authorized, so that Produce and Fetch need only one lookup per topic. */
   readonly topics: { readonly [operation in Operation]?: Set<string> }
 }
 
-/** Stands between the dispatcher and the handlers, and enforces their rules by the ACLs of the node's image. */
+/**
+ * Enforces each handler's access rule before dispatch, using the ACLs in the node's metadata image.
+ */
 export class Gate {
   readonly audit: Audit
   readonly services: AdminServices
@@ -37,7 +42,7 @@ export class Gate {
   readonly #rights = new WeakMap<ConnectionContext, Rights>()
   #current: { readonly acls: Image['acls']; readonly authorizer: Authorizer } | null = null
 
-  /** `knowsAcls` is false while the image may be from long before the node's start. */
+  /** `knowsAcls` returns false during startup, while the metadata image may still be stale. */
   constructor(services: AdminServices, knowsAcls: () => boolean) {
     this.services = services
     this.audit = new Audit(services.clock, services.logEvent)
@@ -57,11 +62,14 @@ export class Gate {
     return new RestrictedCaller(this, rights, { api, clientId })
   }
 
-  /** Closes a connection about which nothing can be decided. A denial would be final for the client. */
+  /**
+   * Closes the connection if it cannot be authorized yet, because clients do not retry an
+   * authorization error.
+   */
   principalOf({ principal }: ConnectionContext): Principal {
-    if (principal === null) throw new CloseConnection('the client has not logged in')
+    if (principal === null) throw new CloseConnection('the client has not authenticated')
     if (this.#settings === null || this.#settings.superUsers.has(principal)) return principal
-    if (!this.#knowsAcls()) throw new CloseConnection('the node does not know the ACLs yet')
+    if (!this.#knowsAcls()) throw new CloseConnection('the node has not loaded the ACLs yet')
     return principal
   }
 
@@ -75,7 +83,7 @@ export class Gate {
   }
 }
 
-/** Calls the handler with as much of the request as its rule allows, and returns what the client is to get. */
+/** Calls the handler with the authorized part of the request and returns the client's response. */
 export function handleAllowed<C extends AdminContext>(
   handler: Handler<C>,
   request: unknown,
@@ -131,7 +139,7 @@ class RestrictedCaller implements Caller {
     return this.#rights.authorizer?.allowsOnAny(this.#question(operation, type, '')) ?? true
   }
 
-  /** Returns null if nothing stands in the way and there is no authorizer to ask. */
+  /** Returns null if the ceiling permits the operation and no authorizer is configured. */
   #decide(question: AccessQuestion, operation: Operation, type: ResourceType): Decision | null {
     if (!this.#isBelowCeiling(operation, type)) return { isAllowed: false, rule: 'ceiling' }
     return this.#rights.authorizer?.decide(question) ?? null

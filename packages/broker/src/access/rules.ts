@@ -1,11 +1,11 @@
-/** The words in which each handler declares what its request needs. `gate.ts` enforces them. */
+/** Building blocks for the handlers' access rules. `gate.ts` enforces the rules. */
 import { errorCodes } from '@trimaran/protocol'
 import type { AdminContext } from '../api/handler.ts'
 import type { Operation } from './caller.ts'
 
 /**
- * Decides about a request before its handler sees it. A rule changes nothing and does not wait. It is not called where
- * there is neither an authorizer nor a ceiling.
+ * Authorizes a request before its handler runs. A rule is synchronous and has no side effects. It
+ * is skipped when there is neither an authorizer nor a permission ceiling.
  */
 export type Access<Request, Response> = (
   request: Request,
@@ -13,12 +13,15 @@ export type Access<Request, Response> = (
 ) => Verdict<Request, Response>
 
 /**
- * NONE lets the request pass, and any other code refuses it with the handler's `errorResponse`. So `a || b` demands
- * both.
+ * NONE allows the request. Any other code denies it with the handler's `errorResponse`, so `a || b`
+ * requires both checks to pass.
  */
 export type Verdict<Request, Response> = number | Restriction<Request, Response>
 
-/** Is given the handler's `errorResponse`, and says what the handler gets and what the client does. */
+/**
+ * A partial denial. Receives the handler's `errorResponse` and determines what the handler and the
+ * client each get.
+ */
 export type Restriction<Request, Response> = (
   fail: (request: Request, errorCode: number) => Response,
 ) => Restricted<Request, Response>
@@ -26,13 +29,13 @@ export type Restriction<Request, Response> = (
 export type Restricted<Request, Response> =
   /** The handler is not called. */
   | { readonly response: Response }
-  /** The handler gets `rest`, and the client what `joined` makes of its response. */
+  /** The handler receives `rest`, and `joined` turns its response into the client's response. */
   | { readonly rest: Request; readonly joined: (response: Response) => Response }
 
 /** For a request that any client may send. */
 export const needsNothing = (): number => errorCodes.NONE
 
-/** For a request whose handler walks through the topics itself, and asks `context.caller` about each. */
+/** For a request whose handler authorizes each topic itself through `context.caller`. */
 export const checkedByHandler = (): number => errorCodes.NONE
 
 export const needsCluster =
@@ -45,7 +48,7 @@ export const needsGroup =
   ({ groupId }: { readonly groupId: string }, { caller }: AdminContext): number =>
     caller.check(operation, 'group', groupId)
 
-/** For the heartbeat of a consumer group or a share group, whose answer tells of the topics that it subscribes to. */
+/** For consumer and share group heartbeats, whose responses reveal the subscribed topics. */
 export const needsGroupAndSubscription = (
   request: { readonly groupId: string; readonly subscribedTopicNames: readonly string[] | null },
   { caller }: AdminContext,
@@ -55,12 +58,12 @@ export const needsGroupAndSubscription = (
     caller.check('read', 'group', request.groupId),
   )
 
-/** Refuses a request with a response of the rule's own making. */
+/** Responds directly, without calling the handler. */
 export const answered =
   <Request, Response>(response: NoInfer<Response>): Restriction<Request, Response> =>
   () => ({ response })
 
-/** Lets a request pass, and takes out of its response what the caller may not see. */
+/** Allows the request and removes from the response whatever the caller may not see. */
 export const showing =
   <Request, Response>(
     request: Request,
@@ -75,9 +78,9 @@ type ItemOf<List> = List extends readonly (infer Item)[] ? Item : never
 type Lists = Readonly<Record<PropertyKey, readonly unknown[] | null | undefined>>
 
 /**
- * Decides about each item of the request's list `asked`. `check` returns NONE, an error code, or the item's answer. The
- * handler gets the allowed items, and is not called if there are none. The answers to the others are added to the
- * response's list `told`.
+ * Authorizes each item in the request's `requestField` list. `check` returns NONE, an error code,
+ * or the item's response. The handler receives the allowed items and is not called if there are
+ * none. Results for denied items are appended to the response's `responseField` list.
  */
 export function each<Request, Response, Asked extends keyof Request>(
   request: Request,
@@ -101,7 +104,9 @@ export function each<Request, Response, Asked extends keyof Request>(
   }
 }
 
-/** This closure is made apart from the request, so that a response that waits does not hold the request's bytes. */
+/**
+ * A separate function, so that the closure of a pending response does not retain the request bytes.
+ */
 const joining =
   <Response>(told: keyof Response, denied: readonly unknown[]) =>
   (response: Response): Response => ({
@@ -109,7 +114,7 @@ const joining =
     [told]: [...((response as Lists)[told] ?? []), ...denied],
   })
 
-/** Decides about each of the request's `topics` by its `name`, for a response that has `topics` too. */
+/** Authorizes each of the request's `topics` by `name`. The response must also have `topics`. */
 export const eachTopic = <
   Request extends { readonly topics: readonly { readonly name: string }[] },
   Response extends { readonly topics: readonly unknown[] },
@@ -122,7 +127,7 @@ export const eachTopic = <
     caller.check(operation, 'topic', (topic as { readonly name: string }).name),
   )
 
-/** Checks a topic that is named by its id. An id that this node does not know is refused: it has no name to check. */
+/** Authorizes a topic by id. An unknown id is rejected, because there is no name to check. */
 export function checkTopicId(operation: Operation, topicId: string, context: AdminContext): number {
   const topic = context.image().topicsById.get(topicId)
   if (topic === undefined) return errorCodes.UNKNOWN_TOPIC_ID

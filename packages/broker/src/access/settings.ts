@@ -3,7 +3,7 @@ import { Settings } from '@trimaran/metadata'
 import type { AuthorizerSettings } from '@trimaran/protocol'
 
 export const standardAuthorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
-/** The authorizers of the time of ZooKeeper decide by the same rules. */
+/** The ZooKeeper-era authorizers apply the same rules. */
 const olderAuthorizers: ReadonlySet<string> = new Set([
   'kafka.security.authorizer.AclAuthorizer',
   'kafka.security.auth.SimpleAclAuthorizer',
@@ -29,7 +29,7 @@ export function authorizerSettingsOf(
   const superUsers = (settings.text('super.users') ?? '').split(';').map(each => each.trim())
   return {
     superUsers: new Set(superUsers.filter(each => each !== '')),
-    // Kafka takes every other text as false.
+    // Kafka treats any other value as false.
     allowsIfNoAclFound: settings.text('allow.everyone.if.no.acl.found')?.toLowerCase() === 'true',
   }
 }

@@ -1,10 +1,13 @@
-/** Gives a reader of the journal no more than Kafka's requests would tell it. */
+/**
+ * Filters journal events so that they reveal no more than the Kafka APIs would to the same caller.
+ */
 import type { About, ClusterEvent } from '@trimaran/common'
 import { type Caller, unrestricted } from './caller.ts'
 
 /**
- * An event needs DESCRIBE on its group and its transactional id, and keeps only the topics that the caller may
- * describe. One that is about none of these needs DESCRIBE on the cluster, and so does knowing who has asked.
+ * An event requires DESCRIBE on its group and transactional id, and keeps only the topics that the
+ * caller may describe. DESCRIBE on the cluster is required for all other events, and to see who
+ * requested a change.
  */
 export function visibleEvents(
   events: readonly ClusterEvent[],
@@ -44,7 +47,7 @@ export const seesStall = ({ group, topics = [] }: About, caller: Caller): boolea
     ? topics.every(({ name }) => caller.may('read', 'topic', name))
     : caller.may('describe', 'group', group)
 
-/** The counts of the cost are sums over all topics, also the hidden ones. */
+/** Drops the cost counters, because they are totals that include the hidden topics. */
 function narrowed(
   event: ClusterEvent,
   topics: NonNullable<ClusterEvent['about']['topics']>,
@@ -62,7 +65,7 @@ function anonymous(event: ClusterEvent): ClusterEvent {
   return { ...event, by: null, facts } as ClusterEvent
 }
 
-/** Returns null if the event is nothing but what the caller may not see. */
+/** Redacts facts that the caller may not see. Returns null if the whole event must be hidden. */
 function withVisibleFacts(event: ClusterEvent, caller: Caller): ClusterEvent | null {
   const { topics = [], group } = event.about
   const seesSettings = (): boolean => {
@@ -86,14 +89,15 @@ function withVisibleFacts(event: ClusterEvent, caller: Caller): ClusterEvent | n
       return seesSettings() ? event : without('required')
     case 'quota.changed':
       return seesSettings() ? event : null
-    // DescribeLogDirs tells sizes to those who may describe the cluster.
+    // DescribeLogDirs requires DESCRIBE on the cluster to see sizes.
     case 'segments.deleted':
       return caller.may('describe', 'cluster') ? event : without('bytes')
     // DescribeProducers needs READ.
     case 'transaction.hanging':
     case 'transaction.released':
       return seesStall({ topics }, caller) ? event : null
-    // The message may name the file of any topic. Whoever may alter the cluster can grant itself every right.
+    // The error may contain a file path of any topic. A caller with ALTER on the cluster could
+    // grant itself any permission anyway.
     case 'node.died':
       return caller.may('alter', 'cluster') ? event : without('error')
     default:

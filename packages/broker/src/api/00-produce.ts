@@ -1,22 +1,28 @@
 /**
- * Produce v3–13: appends one record batch per partition and answers when `acks` is met.
+ * Produce v3–13: appends one record batch per partition and responds once `acks` is satisfied.
  *
- * - acks 0: no answer; an error closes the connection, which is how the client learns of it. acks 1: the leader has it.
- *   With fast failure detection, so do the followers that keep up (`leader-acks.ts`).
- *   acks −1: every in-sync replica has it, and those are at least min.insync.replicas.
- * - Validation before anything is appended, per partition (protocol's validateProduceBatch): one batch, magic 2, CRC,
- *   size, offsets, keys of compacted topics, timestamps, zstd from v7; v8+ lists the records at fault (KIP-467).
- *   compressed.batches.inspect=false stores compressed records unseen, unless their topic wants them checked.
- * - A request is checked when it arrives, by the metadata of that moment (`produce-checks.ts`). It is appended at once,
- *   unless another thread has its batches; later produces of the connection then wait behind it.
- * - With NOT_LEADER_OR_FOLLOWER, v10+ names the present leader and its endpoint (KIP-951). v13 names topics by id
- *   (KIP-516).
- * - Internal topics refuse clients with INVALID_TOPIC_EXCEPTION, whatever the client calls itself.
- * - A producer's batch does not overtake one that came before this broker led the partition: `early-batches.ts`.
- * - `compression.type` other than `producer`: a batch in another codec is encoded anew.
- * - A transactional batch needs the transactional id in its request, or it is TRANSACTIONAL_ID_AUTHORIZATION_FAILED.
- *   Before it opens a transaction, the coordinator verifies the partition, or from v12 on adds it (KIP-890). Later
- *   produces of the connection wait behind it.
+ * - acks=0: no response. An error closes the connection, which is the only way to signal it.
+ * - acks=1: the leader has the batch. With fast failure detection, so do the followers that are
+ *   keeping up (`leader-acks.ts`).
+ * - acks=−1: every in-sync replica has the batch, and the ISR has at least min.insync.replicas
+ *   members.
+ * - Each partition is validated before anything is appended (`validateProduceBatch`): one batch,
+ *   magic 2, CRC, size, offsets, keys on compacted topics, timestamps, and zstd only from v7. v8+
+ *   lists the invalid records (KIP-467). With compressed.batches.inspect=false, compressed records
+ *   are stored without inspection unless the topic's config requires it.
+ * - A request is validated on arrival against the current metadata (`produce-checks.ts`). It is
+ *   appended immediately, unless a worker thread is validating its batches. In that case, later
+ *   produce requests on the connection queue behind it.
+ * - With NOT_LEADER_OR_FOLLOWER, v10+ returns the current leader and its endpoint (KIP-951). v13
+ *   identifies topics by id (KIP-516).
+ * - Writes to internal topics fail with INVALID_TOPIC_EXCEPTION, regardless of the client id.
+ * - A batch cannot overtake one that its producer sent before this broker became leader
+ *   (`early-batches.ts`).
+ * - Unless `compression.type` is `producer`, batches in a different codec are recompressed.
+ * - A transactional batch without a transactional id in the request fails with
+ *   TRANSACTIONAL_ID_AUTHORIZATION_FAILED. Before a transaction's first batch, the coordinator
+ *   verifies the partition, or adds it from v12 on (KIP-890). Later produce requests on the
+ *   connection queue behind it.
  */
 import { free, type TopicId } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
@@ -38,10 +44,13 @@ type TopicResponse = Response['responses'][number]
 type PartitionResponse = TopicResponse['partitionResponses'][number]
 type RecordErrors = NonNullable<PartitionResponse['recordErrors']>
 
-/** A client waits no longer than this for its acknowledgement, whatever it asks for. */
+/** Upper bound on the timeout that a client can request. */
 const timeoutMaxMs = 15 * 60_000
 
-/** The answer needs this much of a topic in the request. It is kept while the produce waits, so it holds no records. */
+/**
+ * The per-topic data needed for the response. It holds no records, because it is retained while
+ * waiting for acks.
+ */
 interface CheckedTopic {
   readonly name: string
   readonly topicId: TopicId
@@ -52,7 +61,7 @@ interface CheckedPartition {
   readonly index: number
   readonly sizeBytes: number
   readonly recordCount: number
-  /** The answer if the check has refused the batch, or else the batch's index among those that are appended. */
+  /** The error response if validation failed, or else the index among the appended batches. */
   readonly outcome: PartitionResponse | number
 }
 
@@ -94,7 +103,8 @@ function access(request: Request, context: AdminContext): Verdict<Request, Respo
 function checkTopic({ name, topicId }: TopicRequest, context: AdminContext): number {
   if (context.header.apiVersion < 13) return context.caller.check('write', 'topic', name)
   const errorCode = checkTopicId('write', topicId, context)
-  // The handler goes by the same metadata: it refuses the batches of an unknown topic, and notes them as early.
+  // The handler uses the same metadata: it rejects batches for an unknown topic and records them as
+  // early batches.
   return errorCode === errorCodes.UNKNOWN_TOPIC_ID ? errorCodes.NONE : errorCode
 }
 
@@ -107,7 +117,8 @@ function appendWhenChecked(
   checking: Promise<readonly TopicCheck[]>,
   context: HandlerContext,
 ): Promise<Response | null> {
-  // A failure is reported when it is this request's turn. Until then it must not count as unhandled.
+  // A failure is handled when this request reaches the head of the queue. Until then it must not
+  // count as an unhandled rejection.
   checking.catch(() => {})
   return inConnectionOrder(context.connection, () =>
     checking.then(checks => verifyAndAppend(request, checks, context)),
@@ -130,7 +141,10 @@ function verifyAndAppend(
   )
 }
 
-/** Appends the batches that have passed their checks, and answers when `acks` is met. None has if `acks` is invalid. */
+/**
+ * Appends the valid batches and responds once `acks` is satisfied. If `acks` is invalid, there are
+ * no valid batches.
+ */
 function append(
   request: Request,
   topics: readonly CheckedTopic[],
@@ -142,7 +156,7 @@ function append(
     timeoutMs: Math.min(Math.max(request.timeoutMs, 0), timeoutMaxMs),
     partitions: batches,
   })
-  // The log has the records by now, so the request's memory is freed while the answer waits.
+  // The log has copied the records, so free the request's memory while waiting for acks.
   freeRecords(request)
   const finish = request.acks === 0 ? closeOnError : responseOf
   return acknowledged.then(results => finish(topics, results, context))
@@ -154,7 +168,7 @@ function freeRecords({ topicData }: Request): void {
   }
 }
 
-/** Returns the batches that are to be appended. It is called in the order of the connection's requests. */
+/** Returns the batches to append. Must be called in the order of the connection's requests. */
 function admit(
   checks: readonly TopicCheck[],
   context: HandlerContext,
@@ -165,7 +179,7 @@ function admit(
     const asked = byId ? topicId : name
     const partitions = partitionData.map(({ index, records }, at): CheckedPartition => {
       const sizeBytes = records?.length ?? 0
-      // A partition that was made after the request's check has refused its batch all the same.
+      // A batch stays rejected even if its partition was created after validation.
       const hosted =
         topic && partitionOf(topic, index) && context.replicas.partition(topic.id, index)
       const isLeader = hosted?.role === 'leader'
@@ -228,7 +242,8 @@ function partitionResponseOf(
   }
   const result = results[outcome] as AppendResult
   count(checked, result.errorCode, context)
-  // Clients of v3 do not know KAFKA_STORAGE_ERROR and would not retry it, so Kafka sends them this instead.
+  // Clients of v3 do not know KAFKA_STORAGE_ERROR and would not retry it, so Kafka sends them this
+  // instead.
   const isUnknown =
     result.errorCode === errorCodes.KAFKA_STORAGE_ERROR && context.header.apiVersion <= 3
   const partition: PartitionResponse = {
@@ -247,7 +262,7 @@ function partitionResponseOf(
   return { ...partition, currentLeader: leader }
 }
 
-/** With acks 0 there is no answer that could carry an error, so an error closes the connection. */
+/** acks=0 has no response to carry an error, so an error closes the connection. */
 function closeOnError(
   topics: readonly CheckedTopic[],
   results: readonly AppendResult[],

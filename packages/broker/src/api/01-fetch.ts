@@ -1,21 +1,24 @@
 /**
- * Fetch v4–18: records of many partitions, whole batches as they were stored, served in the order of the request.
+ * Fetch v4–18: returns complete batches, as stored, from many partitions.
  *
- * - Waits until minBytes are there, or for maxWaitMs; maxBytes is capped by `fetch.max.bytes`, and by 4 MiB: an answer
- *   is read in one go, and held until its client takes it. The first batch of the first partition with data is always
- *   whole (KIP-74). The order of the request is the order of service: clients rotate it for fairness.
- * - While the node's memory for responses is short, an answer has fewer records or none: see `fetch-room.ts`.
- * - Under `consumer_byte_rate` an answer has a tenth of a second of it, or one batch.
- * - v9+ checks leader epochs (KIP-320). v12+ tells divergence (KIP-595) and the present leader, v16+ its endpoint as
- *   well (KIP-951). v13+ names topics by id (KIP-516). Consumers of v11+ may read from followers (KIP-392), as with
- *   Kafka.
- * - Sessions (KIP-227): `consumer-sessions.ts`. In one, an answer has only the partitions with news. Each fetch needs
- *   READ on all topics of its session anew.
- * - With the rack-aware `replica.selector.class` a consumer that says its rack is sent to a replica there (KIP-392).
- * - Followers of this cluster fetch on the nodes' own channel: a replica id ≥ 0 here moves nothing and gets
- *   TOPIC_AUTHORIZATION_FAILED. −2 (kafka-replica-verification) may read from any replica.
+ * - Waits up to maxWaitMs for minBytes. maxBytes is capped by `fetch.max.bytes` and by 4 MiB,
+ *   because a response is read in one step and held until the client receives it. The first batch
+ *   of the first partition with data is always returned in full (KIP-74). Partitions are served in
+ *   request order, which clients rotate for fairness.
+ * - When response memory is low, a response has fewer records or none (`fetch-room.ts`).
+ * - Under a `consumer_byte_rate` quota, a response holds 100 ms worth of the quota, or one batch.
+ * - v9+ checks leader epochs (KIP-320). v12+ reports divergence (KIP-595) and the current leader,
+ *   and v16+ also its endpoint (KIP-951). v13+ identifies topics by id (KIP-516). v11+ consumers
+ *   may fetch from followers (KIP-392).
+ * - In a fetch session (KIP-227, `consumer-sessions.ts`), a response has only the partitions that
+ *   changed. Every fetch rechecks READ on all topics in the session.
+ * - With the rack-aware `replica.selector.class`, a consumer that sends its rack is redirected to a
+ *   replica in that rack (KIP-392).
+ * - Followers replicate over the inter-node channel. Here a replica id ≥ 0 has no effect and gets
+ *   TOPIC_AUTHORIZATION_FAILED. Replica id −2 (kafka-replica-verification) may read from any
+ *   replica.
  *
- * Not done: a debugging consumer reads to the high watermark only.
+ * Limitation: a debugging consumer can read only up to the high watermark.
  */
 import { emptyBytes, type BrokerId } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
@@ -32,11 +35,11 @@ type TopicRequest = Request['topics'][number]
 type Response = ResponseOf<typeof apis.fetch>
 type PartitionResponse = Response['responses'][number]['partitions'][number]
 
-/** Longer waits end after this time, because a connection that is silent for ten minutes is closed. */
+/** Caps the wait, because connections are closed after ten idle minutes. */
 export const waitMaxMs = 5 * 60_000
 /**
- * Bytes of records in one answer, whatever the client asks for. Reading 55 MiB (`fetch.max.bytes`) in one go would
- * block the event loop. The next fetch goes on where this answer ends.
+ * Maximum record bytes per response, regardless of the request. Reading 55 MiB (`fetch.max.bytes`)
+ * in one step would block the event loop.
  */
 export const responseMaxBytes = 4 * 1024 * 1024
 
@@ -56,7 +59,7 @@ interface Slot {
 interface Plan {
   readonly reads: FetchPartition[]
   readonly topics: { readonly request: TopicRequest; readonly slots: readonly Slot[] }[]
-  /** A consumer that is sent elsewhere does not wait for records here. */
+  /** True if the consumer is being redirected, in which case the fetch must not wait. */
   readonly isUrgent: boolean
   readonly batchBytesMax: number
 }
@@ -70,8 +73,8 @@ export const fetch = handler({
         context.caller.check('clusterAction', 'cluster') && errorCodes.TOPIC_AUTHORIZATION_FAILED
       )
     }
-    // `planReads` checks each topic, since a session has topics that the request does not name, and keeps denied ones.
-    // A consumer that may read nothing of what it asks for is served without a session.
+    // `planReads` authorizes each topic, because a session includes topics that the request omits,
+    // denied ones too. A consumer that may read none of the requested topics gets no session.
     const readsNothing =
       request.sessionEpoch === 0 &&
       request.topics.every(asked => {
@@ -84,7 +87,7 @@ export const fetch = handler({
   handle: async (request, context) => {
     const { consumerSessions, connection, header } = context
     const quotaBytes = context.quota?.fetchBytes() ?? Infinity
-    // As from Kafka, a throttled answer has no partitions and no session.
+    // As in Kafka, a throttled response has no partitions and no session.
     if (quotaBytes === 0) return failedSession(errorCodes.NONE)
     const about = consumerSessions.fetch(request, header.apiVersion >= 13, connection)
     if (about.kind === 'refused') {
@@ -113,7 +116,8 @@ export const fetch = handler({
     if (context.lease.isRequired && plan.reads.some((read, at) => isBeyondLog(read, results[at])))
       results = await withoutStaleResets(plan, results, context)
     const { responses, ...rest } = answer(plan, results, context)
-    // The first answer of a session has everything, and the session remembers from it what the consumer knows.
+    // A session's first response is complete, but still passes through the session, which caches
+    // what was sent.
     const news = about.session?.news(responses) ?? responses
     return {
       ...rest,
@@ -268,7 +272,7 @@ function partitionResponse(
   }
 }
 
-/** These errors concern a fetch as a whole. Every other error concerns a partition. */
+/** Top-level errors. All other errors are returned per partition. */
 const sessionErrors: ReadonlySet<number> = new Set([
   errorCodes.FETCH_SESSION_ID_NOT_FOUND,
   errorCodes.INVALID_FETCH_SESSION_EPOCH,
@@ -292,7 +296,10 @@ const failed = (partitionIndex: number, errorCode: number): PartitionResponse =>
   records: emptyBytes,
 })
 
-/** For an unknown or denied partition Kafka answers an empty list of aborted transactions, and null for other errors. */
+/**
+ * Kafka returns an empty list of aborted transactions for an unknown or denied partition, and null
+ * for other errors.
+ */
 const isUnread = (errorCode: number): boolean =>
   errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION ||
   errorCode === errorCodes.UNKNOWN_TOPIC_ID ||

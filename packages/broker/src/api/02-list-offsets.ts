@@ -1,15 +1,19 @@
 /**
- * ListOffsets v1–11: offsets by time. Answered by the partition's leader.
+ * ListOffsets v1–11: looks up offsets by timestamp on the partition leader.
  *
- * - −1 latest (high watermark, or last stable offset for read_committed; v2+), −2 earliest, v7+ −3 the record with the
- *   largest timestamp (KIP-734), v8+ −4 earliest on local disk (KIP-405), v9+ −5 latest in tiered storage (KIP-1005),
- *   v11+ −6 earliest still to be uploaded (KIP-1023). On an older version such a number is UNSUPPORTED_VERSION.
- * - Any other timestamp: the first record at or after it; none → offset −1 without an error.
- * - v4+ leader epochs are checked (KIP-320). A new leader whose high watermark is still below its epoch's start answers
- *   OFFSET_NOT_AVAILABLE for latest (KIP-207).
- * - A partition asked for twice is INVALID_REQUEST.
+ * - −1: latest (the high watermark, or from v2 the last stable offset for read_committed).
+ * - −2: earliest.
+ * - −3 (v7+): the record with the largest timestamp (KIP-734).
+ * - −4 (v8+): earliest on local disk (KIP-405).
+ * - −5 (v9+): latest in tiered storage (KIP-1005).
+ * - −6 (v11+): earliest pending upload (KIP-1023).
+ * - Any other timestamp: the first record at or after it, or offset −1 without an error.
  *
- * Not done: tiered storage, so −5 and −6 find nothing (offset −1), as in a Kafka without it.
+ * A special timestamp in too old a version is UNSUPPORTED_VERSION. A duplicate partition is
+ * INVALID_REQUEST. v4+ checks leader epochs (KIP-320). A new leader returns OFFSET_NOT_AVAILABLE
+ * for the latest offset until its high watermark reaches the start of its epoch (KIP-207).
+ *
+ * Tiered storage is not supported, so −5 and −6 return offset −1, as Kafka does without it.
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { eachTopic } from '../access/rules.ts'
@@ -22,7 +26,7 @@ type Request = RequestOf<typeof apis.listOffsets>
 type PartitionRequest = Request['topics'][number]['partitions'][number]
 type PartitionResponse = ResponseOf<typeof apis.listOffsets>['topics'][number]['partitions'][number]
 
-/** The first request version that knows each special timestamp. */
+/** The first request version that supports each special timestamp. */
 const sinceVersion: ReadonlyMap<number, number> = new Map([
   [-1, 1],
   [-2, 1],
@@ -46,7 +50,7 @@ export const listOffsets = handler({
       ),
     )
     const topics = []
-    // One lookup by time follows the other, so that a request for many partitions reads one file at a time.
+    // Look up sequentially, so that a request for many partitions reads one file at a time.
     for (const { name, partitions } of request.topics) {
       const responses: PartitionResponse[] = []
       for (const partition of partitions) {

@@ -1,22 +1,25 @@
 /**
- * Metadata v0–13: which brokers live and where each partition is led. Answered from this broker's image alone.
+ * Metadata v0–13: returns the live brokers and partition leaders from this broker's metadata image.
  *
- * - v0 knows no null: the empty array asks for all topics; from v1 null does, and the empty array asks for none.
- * - v0–3 always allow automatic creation, v4+ say whether they do. `auto.create.topics.enable` must be on as well.
- *   From v9 such a topic is UNKNOWN_TOPIC_OR_PARTITION at once, as with KRaft. Clients of older versions, like kafkajs,
- *   do not retry that. Their answer waits a moment for the topic, and is LEADER_NOT_AVAILABLE after that.
- * - v0 leaves brokers that are down out of replicas and ISR (REPLICA_NOT_AVAILABLE); v5+ lists them as offline.
- * - A live leader without the client's listener is LISTENER_NOT_FOUND from v6, LEADER_NOT_AVAILABLE before.
- * - When asked, v8–10 tell the operations allowed on the cluster, v8+ those on topics (KIP-430). v10+ tells topic ids,
- *   v12+ may ask by them (KIP-516).
- * - The endpoints are those of the listener the connection came in on. Fenced brokers are not shown. The controller id
- *   is a live broker, which forwards: clients send admin requests there.
- * - A topic named twice is answered once.
- * - A topic needs DESCRIBE. Without it, it is left out of the list of all, and refused by name whether it exists or not.
- *   Automatic creation needs CREATE on the cluster or on the topic.
+ * - In v0, an empty array requests all topics. From v1, null requests all and an empty array none.
+ * - v0–3 always allow automatic topic creation, and v4+ have a flag. `auto.create.topics.enable`
+ *   must also be on. From v9, a topic being created gets UNKNOWN_TOPIC_OR_PARTITION immediately, as
+ *   with KRaft. Older clients such as kafkajs do not retry that error, so their response waits
+ *   briefly for the topic and then falls back to LEADER_NOT_AVAILABLE.
+ * - v0 omits offline brokers from the replicas and ISR (REPLICA_NOT_AVAILABLE). v5+ lists them as
+ *   offline.
+ * - A live leader without the client's listener is LISTENER_NOT_FOUND from v6, and
+ *   LEADER_NOT_AVAILABLE before.
+ * - On request, v8–10 return the authorized operations for the cluster, and v8+ for topics
+ *   (KIP-430). v10+ returns topic ids, and v12+ can query by id (KIP-516).
+ * - Endpoints belong to the connection's listener. Fenced brokers are omitted. The controller id is
+ *   that of a live broker, which forwards the admin requests that clients send to it.
+ * - Duplicate topics are returned once.
+ * - A topic requires DESCRIBE. Otherwise it is omitted from the full list, and denied by name
+ *   whether or not it exists. Automatic creation requires CREATE on the cluster or the topic.
  *
- * Not done: REBOOTSTRAP_REQUIRED (v13, KIP-1102) is never answered, because a node does not know that clients should
- * leave it.
+ * REBOOTSTRAP_REQUIRED (v13, KIP-1102) is never returned, because a node cannot detect that clients
+ * should rebootstrap.
  */
 import { zeroUuid } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
@@ -31,11 +34,14 @@ import { handler, type HandlerContext } from './handler.ts'
 type Request = RequestOf<typeof apis.metadata>
 type Response = ResponseOf<typeof apis.metadata>
 type TopicResponse = Response['topics'][number]
-/** The error for each topic that was to be created, in case it is still unknown. */
+/** For each topic being auto-created, the error to return if it is still unknown. */
 type CreationErrors = ReadonlyMap<string, number>
 
 const noErrors: CreationErrors = new Map()
-/** Programs with newer clients ask for a topic to see whether it exists, and expect an error if it did not. */
+/**
+ * Applications with newer clients use Metadata to test whether a topic exists, and expect an error
+ * if it did not.
+ */
 const lastVersionThatWaits = 8
 
 export const metadata = handler({
@@ -88,11 +94,13 @@ function namesToCreate(request: Request, context: HandlerContext): string[] {
   )
 }
 
-/** Returns null for a topic that is asked for by id. The admin client of Java sends the empty name beside the id. */
+/**
+ * Returns null for a topic requested by id. The Java admin client sends an empty name with the id.
+ */
 const nameAsked = (name: string | null, topicId: string): string | null =>
   name === '' && topicId !== zeroUuid ? null : name
 
-/** Topics can be asked for by id from v12 on, though the field came with v10. */
+/** Querying by id is supported from v12, although the field was added in v10. */
 const isTooNew = (name: string | null, topicId: string, { header }: HandlerContext): boolean =>
   header.apiVersion < 12 && (name === null || topicId !== zeroUuid)
 
@@ -193,7 +201,7 @@ function forVersion(response: PartitionView, apiVersion: number): PartitionView 
     : response
 }
 
-/** Clients of v0 take every broker of the answer for a live one. */
+/** v0 clients assume that every broker in the response is alive. */
 function withoutOffline(response: PartitionView): PartitionView {
   const offline = new Set(response.offlineReplicas)
   if (offline.size === 0) return response

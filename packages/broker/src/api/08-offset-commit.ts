@@ -1,12 +1,13 @@
 /**
- * OffsetCommit v2–10: a group notes how far it has read.
+ * OffsetCommit v2–10: stores a group's committed offsets.
  *
- * - v2–4 may carry a retention of their own · v6 leader epoch (KIP-320) · v7 static members (KIP-345)
- * - v9 GROUP_ID_NOT_FOUND · v10 topic ids (KIP-848): UNKNOWN_TOPIC_ID for those that are not there.
- * - Topics and partitions that do not exist fail alone: UNKNOWN_TOPIC_OR_PARTITION.
- * - Any offset is taken, negative ones too, as with Kafka.
+ * - v2–4 may carry a retention time. v6 adds the leader epoch (KIP-320), v7 static members
+ *   (KIP-345), and v9 GROUP_ID_NOT_FOUND.
+ * - v10 uses topic ids (KIP-848) and returns UNKNOWN_TOPIC_ID for unknown ones.
+ * - Unknown topics and partitions fail individually with UNKNOWN_TOPIC_OR_PARTITION.
+ * - As in Kafka, any offset is accepted, even a negative one.
  *
- * Commits of one connection reach the log in the order of the requests.
+ * Commits from one connection are appended in request order.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import { checkTopicId, each } from '../access/rules.ts'

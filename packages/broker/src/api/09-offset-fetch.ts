@@ -1,10 +1,11 @@
 /**
- * OffsetFetch v1–10: how far a group has read. Offset −1 without an error: the group has committed none.
+ * OffsetFetch v1–10: returns a group's committed offsets, or −1 without an error if there is none.
  *
- * - v2 null topics: all · v5 leader epoch · v7 requireStable (KIP-447) · v8 several groups at once, errors per group
- *   (KIP-709) · v9 member and epoch, which only a consumer group checks · v10 topic ids (KIP-848).
- * - v1 has no room for an error of the group: every partition carries it.
- * - A topic id that is not there: UNKNOWN_TOPIC_ID for its partitions.
+ * - From v2, null topics means all topics. v5 adds the leader epoch, v7 requireStable (KIP-447), v8
+ *   batched groups with per-group errors (KIP-709), v9 the member id and epoch (checked only by
+ *   consumer groups), and v10 topic ids (KIP-848).
+ * - v1 has no group-level error field, so every partition carries the error.
+ * - Partitions of an unknown topic id get UNKNOWN_TOPIC_ID.
  */
 import type { FetchOffsetsResponse } from '@trimaran/coordinator'
 import type { Image } from '@trimaran/metadata'
@@ -141,7 +142,7 @@ function fetchGroup(group: RequestGroup, requireStable: boolean, context: Handle
   }
 }
 
-/** Offsets of a topic that is being deleted are left out, because there is no topic id to name it by. */
+/** Omits offsets of a topic that is being deleted, because it no longer has a topic id. */
 function withTopicIds(topics: FetchOffsetsResponse['topics'], image: Image) {
   return topics.flatMap(topic => {
     const topicId = image.topicsByName.get(topic.name)?.id

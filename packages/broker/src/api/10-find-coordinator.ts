@@ -1,15 +1,17 @@
 /**
- * FindCoordinator v0–6: which broker coordinates a group or a transactional id: the leader of the key's partition of
- * `__consumer_offsets` or `__transaction_state`.
+ * FindCoordinator v0–6: returns the coordinator of a group or transactional id, which is the leader
+ * of the key's partition of `__consumer_offsets` or `__transaction_state`.
  *
- * - v1 key type · v4 several keys at once, errors per key (KIP-699) · v5 and v6 new error codes and share groups.
- * - The first of each type has the topic created, and is answered when it is there: a client that was refused would ask
- *   again only after its back-off, a third of a second with kafkajs. If the topic does not come in a moment, perhaps
- *   because there are too few brokers for its replication factor, the answer is COORDINATOR_NOT_AVAILABLE,
- *   as with Kafka.
- * - The endpoint is that of the listener the client came in on.
+ * - v1 adds the key type, v4 batched keys with per-key errors (KIP-699), and v5 and v6 new error
+ *   codes and share groups.
+ * - The first request of each type creates the internal topic and waits for it, because an error
+ *   would cost the client a retry backoff (a third of a second with kafkajs). If the topic does not
+ *   appear soon, for example because there are too few brokers for its replication factor, the
+ *   response is COORDINATOR_NOT_AVAILABLE, as in Kafka.
+ * - The endpoint belongs to the connection's listener.
  *
- * The key type of share coordinators is INVALID_REQUEST: only brokers call those, and they do it over their own links.
+ * The share coordinator key type is INVALID_REQUEST: only brokers call share coordinators, over the
+ * inter-node links.
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { answered, each } from '../access/rules.ts'
@@ -40,7 +42,7 @@ export const findCoordinator = handler({
       return caller.check('clusterAction', 'cluster')
     }
     if (header.apiVersion < firstVersionWithKeys) return check(request.key)
-    // A request without a key has shown no right, so it must not have the topic created.
+    // A request without keys has passed no authorization check, so it must not create the topic.
     if (request.coordinatorKeys.length === 0) return answered({ coordinators: [] })
     return each(request, 'coordinatorKeys', 'coordinators', check)
   },

@@ -1,11 +1,12 @@
 /**
- * JoinGroup v0–9: enters a classic group, and waits until the next generation begins.
+ * JoinGroup v0–9: joins a classic group and waits for the next generation.
  *
- * - v1 rebalance timeout · v4 MEMBER_ID_REQUIRED first (KIP-394) · v5 static members (KIP-345) · v7 protocol type and a
- *   null protocol with an error (KIP-559) · v8 reason (KIP-800) · v9 skipAssignment (KIP-814).
- * - v0 is served because old librdkafka takes it for the sign of a broker with groups (KAFKA-19444).
+ * - v1 adds the rebalance timeout, v4 MEMBER_ID_REQUIRED (KIP-394), v5 static members (KIP-345), v7
+ *   the protocol type and a null protocol on errors (KIP-559), v8 the reason (KIP-800), and v9
+ *   skipAssignment (KIP-814).
+ * - v0 is supported because old librdkafka uses it to detect group support (KAFKA-19444).
  *
- * In a consumer group (KIP-848) the answer comes at once, and no member leads.
+ * In a consumer group (KIP-848), the response is immediate and there is no group leader.
  */
 import { apis } from '@trimaran/protocol'
 import { needsGroup } from '../access/rules.ts'

@@ -1,7 +1,9 @@
 /**
- * Heartbeat v0–4: a member is alive, and learns of rebalances by REBALANCE_IN_PROGRESS. v3 static members (KIP-345).
+ * Heartbeat v0–4: keeps a member's session alive and signals rebalances with REBALANCE_IN_PROGRESS.
+ * v3 adds static members (KIP-345).
  *
- * While its group is being loaded a member is told that all is well, as with Kafka: it could do nothing about it.
+ * As in Kafka, heartbeats succeed while the group is loading, since the member could not act on an
+ * error.
  */
 import { apis } from '@trimaran/protocol'
 import { needsGroup } from '../access/rules.ts'

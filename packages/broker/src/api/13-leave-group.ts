@@ -1,6 +1,7 @@
 /**
- * LeaveGroup v0–5: members leave a classic group. v3 several at once, and static ones by their instance (KIP-345) ·
- * v5 reason (KIP-800). Before v3 the outcome of the one member is that of the request.
+ * LeaveGroup v0–5: removes members from a classic group. v3 adds batching and static members
+ * (KIP-345), and v5 the reason (KIP-800). Before v3, the single member's error is the top-level
+ * error.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import { needsGroup } from '../access/rules.ts'

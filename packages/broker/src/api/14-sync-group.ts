@@ -1,8 +1,9 @@
 /**
- * SyncGroup v0–5: the leader of a group sends the assignment of a generation, and each member gets its part once it is
- * stored.
+ * SyncGroup v0–5: the group leader sends the assignment for a generation, and each member receives
+ * its part once the assignment is stored.
  *
- * v3 static members (KIP-345) · v5 protocol type and name, which must be there and be those of the group (KIP-559).
+ * v3 adds static members (KIP-345). v5 requires a protocol type and name that match the group's
+ * (KIP-559).
  */
 import { emptyBytes } from '@trimaran/common'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'

@@ -1,8 +1,9 @@
 /**
- * DescribeGroups v0–6: state, protocol, members and assignments of classic groups that this broker coordinates.
+ * DescribeGroups v0–6: returns the state, protocol, members and assignments of classic groups that
+ * this broker coordinates.
  *
- * v3 authorized operations (KIP-430) · v4 static members · v6 GROUP_ID_NOT_FOUND with a message (KIP-1043); before v6,
- * a group that does not exist is shown in state Dead.
+ * v3 adds authorized operations (KIP-430), v4 static members, and v6 GROUP_ID_NOT_FOUND with a
+ * message (KIP-1043). Before v6, an unknown group is reported as Dead.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import { each } from '../access/rules.ts'

@@ -1,7 +1,7 @@
 /**
- * ListGroups v0–5: the groups that this broker coordinates; tools ask all brokers. v4 filter by state (KIP-518) · v5 by
- * type (KIP-848). COORDINATOR_LOAD_IN_PROGRESS while any partition is being loaded: a list
- * that lacks groups would look complete.
+ * ListGroups v0–5: lists the groups that this broker coordinates. v4 filters by state (KIP-518),
+ * and v5 by type (KIP-848). Returns COORDINATOR_LOAD_IN_PROGRESS while any partition is loading,
+ * because a partial list would look complete.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import { showing } from '../access/rules.ts'

@@ -1,8 +1,10 @@
 /**
- * SaslHandshake v0–1: names the mechanism of a login, or of a re-authentication (KIP-368). After v0 the mechanism's
- * messages are frames without a header, after v1 they are SaslAuthenticate requests. `sasl/session.ts` has the states.
+ * SaslHandshake v0–1: selects the mechanism for authentication or re-authentication (KIP-368).
+ * After v0, SASL messages are raw frames without a header. After v1, they are SaslAuthenticate
+ * requests. The state machine is in `sasl/session.ts`.
  *
- * A listener without SASL answers ILLEGAL_SASL_STATE, and the connection stays open, as measured on Kafka.
+ * As observed on Kafka, a non-SASL listener returns ILLEGAL_SASL_STATE and keeps the connection
+ * open.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import { needsNothing } from '../access/rules.ts'

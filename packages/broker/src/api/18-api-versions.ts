@@ -1,14 +1,17 @@
 /**
- * ApiVersions v0–4: which keys and versions this broker serves. The answer is the table of handlers itself, so what is
- * advertised works.
+ * ApiVersions v0–4: returns the supported API keys and versions. The list is derived from the
+ * handler table, so everything advertised is implemented.
  *
- * - A version that is not served is answered in v0 with UNSUPPORTED_VERSION and this key alone (KIP-511, in dispatch.ts).
- * - v3+ carries the client's software name and version, kept on the connection; malformed → INVALID_REQUEST (KIP-511).
- * - Produce is advertised from 0 though 0–2 are refused: old librdkafka reads "compression allowed" from it
- *   (KAFKA-18659).
- * - v0–3 do not list a feature as supported if its lowest version is 0 (KAFKA-17011), but do list it as finalized.
- * - The private apis are not in the list. Trimaran's own client is told of them in a tagged field.
- * - The apis of a feature that is off are listed all the same, as in Kafka (feature-gate.ts).
+ * - An unsupported version gets a v0 response with UNSUPPORTED_VERSION and only this key (KIP-511,
+ *   in dispatch.ts).
+ * - v3+ carries the client software name and version, which are stored on the connection. Malformed
+ *   values are INVALID_REQUEST (KIP-511).
+ * - Produce is advertised from v0 although v0–2 are rejected, because old librdkafka uses that to
+ *   detect compression support (KAFKA-18659).
+ * - v0–3 omit features with minimum version 0 from the supported list (KAFKA-17011), but still list
+ *   them as finalized.
+ * - Private APIs are not listed. Trimaran's own client receives them in a tagged field.
+ * - As in Kafka, the APIs of a disabled feature are still listed (feature-gate.ts).
  */
 import { featuresOf, Settings } from '@trimaran/metadata'
 import {
@@ -22,7 +25,7 @@ import { needsNothing } from '../access/rules.ts'
 import { handler, type AdminContext, type Handler, type VersionRange } from './handler.ts'
 
 const softwarePattern = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
-/** KIP-511 sets no limit. A longer text is taken for malformed. */
+/** KIP-511 sets no limit. Longer values are treated as malformed. */
 const softwareLengthMax = 256
 
 const isSoftwareText = (text: string): boolean =>
@@ -34,7 +37,9 @@ export interface AdvertisedApi {
   readonly maxVersion: number
 }
 
-/** Keys whose lowest advertised version is below the lowest served one, with the reason in the head comment. */
+/**
+ * Keys advertised below their lowest supported version. See the comment at the top of this file.
+ */
 const advertisedFromZero: ReadonlySet<number> = new Set([apis.produce.key])
 
 export function advertised(
@@ -49,7 +54,7 @@ export function advertised(
     .sort((a, b) => a.apiKey - b.apiKey)
 }
 
-/** `table` is a function, because the table has this handler in it. */
+/** `table` is a function because the table itself contains this handler. */
 export const apiVersions = (table: () => readonly AdvertisedApi[]): Handler<AdminContext> =>
   handler({
     api: apis.apiVersions,

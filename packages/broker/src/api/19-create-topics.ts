@@ -1,11 +1,15 @@
 /**
- * CreateTopics v2–7: forwarded to the controller from whichever broker is asked (KIP-590).
+ * CreateTopics v2–7: any broker forwards the request to the controller (KIP-590).
  *
- * - −1 for partitions and replication factor: the cluster's defaults (KIP-464). validateOnly creates nothing.
- * - The same name twice: INVALID_REQUEST for it, the rest is created. The quorum's own topic cannot be created.
- * - v5+ tells the topic's configuration (KIP-525) to those who may describe that, v7+ its id (KIP-516).
- * - The answer waits a moment until every live broker knows the topics, also those that existed already.
- * - Over `controller_mutation_rate` v6+ refuses topics, and older versions are only throttled (KIP-599).
+ * - A partition count or replication factor of −1 selects the cluster default (KIP-464).
+ *   validateOnly creates nothing.
+ * - A duplicate name is INVALID_REQUEST, and the other topics are still created. The cluster
+ *   metadata topic cannot be created.
+ * - v5+ returns the topic configs (KIP-525) if the caller has DESCRIBE_CONFIGS, and v7+ the topic
+ *   id (KIP-516).
+ * - The response waits briefly until every live broker has the topics, including existing ones.
+ * - When `controller_mutation_rate` is exceeded, v6+ rejects topics, and older versions are only
+ *   throttled (KIP-599).
  */
 import { configSources, describeTopicConfigs } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
@@ -74,7 +78,7 @@ async function create(
       take(forwarded.response.topics, part, created, responses, context)
       continue
     }
-    // The controller does not answer. The other parts fail at once, instead of waiting as long.
+    // The controller is not responding. Fail the remaining parts instead of timing out on each.
     failure = forwarded
     const { errorCode, errorMessage } = forwarded
     for (const { name } of part) responses.set(name, failed(name, errorCode, errorMessage))
@@ -84,7 +88,7 @@ async function create(
   if (failure === null) await context.propagation.wait()
 }
 
-/** −1 stands for the cluster's default, which is small. */
+/** A count of −1 means the cluster default, which is small. */
 const partitionCountOf = (topic: TopicRequest): number =>
   Math.max(topic.numPartitions, topic.assignments.length)
 
@@ -147,7 +151,9 @@ const failed = (name: string, errorCode: number, errorMessage: string | null): T
   configs: [],
 })
 
-/** Returns the configuration as the metadata will show it: this node may not have the new topic yet. */
+/**
+ * Computes the configs from the request, because this node's metadata may not have the topic yet.
+ */
 function configsOfNew(
   overrides: TopicRequest['configs'],
   context: AdminContext,

@@ -1,10 +1,11 @@
 /**
- * DeleteTopics v1–6: forwarded to the controller. The topic is gone from the metadata at once; brokers remove the files
- * afterwards.
+ * DeleteTopics v1–6: forwarded to the controller. The topic is removed from the metadata
+ * immediately, and brokers delete the files afterwards.
  *
- * - v6 names topics by name or by id (KIP-516): both or neither is INVALID_REQUEST, and so is a topic named twice.
- * - The answer waits a moment until every live broker has forgotten the topics.
- * - Over `controller_mutation_rate` v5+ refuses topics, and older versions are only throttled (KIP-599).
+ * - v6 identifies topics by name or id (KIP-516). Both, neither, or a duplicate is INVALID_REQUEST.
+ * - The response waits briefly until every live broker has applied the deletion.
+ * - When `controller_mutation_rate` is exceeded, v5+ rejects topics, and older versions are only
+ *   throttled (KIP-599).
  */
 import { zeroUuid } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
@@ -58,7 +59,10 @@ export const deleteTopics = handler({
 
 const byName = (name: string): Asked => ({ name, topicId: zeroUuid })
 
-/** An id that this node does not know is answered here, since the controller may know it and would delete the topic. */
+/**
+ * An unknown id is rejected here, because the controller may know it and would delete the topic
+ * without authorization.
+ */
 function denialOf(asked: Asked, context: AdminContext): TopicResponse | number {
   const { caller } = context
   const problem = problemOf(asked)
@@ -115,7 +119,7 @@ async function remove(
         responses.push({ name, topicId, errorCode: codeFor(errorCode, context), errorMessage })
       continue
     }
-    // The controller does not answer. The other parts fail at once, instead of waiting as long.
+    // The controller is not responding. Fail the remaining parts instead of timing out on each.
     failure = forwarded
     const { errorCode, errorMessage } = forwarded
     for (const topic of part) responses.push(failed(topic, errorCode, errorMessage))
@@ -129,7 +133,7 @@ async function remove(
   return responses
 }
 
-/** TOPIC_DELETION_DISABLED came with version 3. */
+/** TOPIC_DELETION_DISABLED was added in version 3. */
 const codeFor = (errorCode: number, { header }: AdminContext): number =>
   errorCode === errorCodes.TOPIC_DELETION_DISABLED && header.apiVersion < 3
     ? errorCodes.INVALID_REQUEST

@@ -1,9 +1,11 @@
 /**
- * DeleteRecords v0–2: moves the log start forward; offset −1 means the high watermark (KIP-107). Answered by the leader
- * when the live replicas have followed; a partition named twice is INVALID_REQUEST.
+ * DeleteRecords v0–2: advances the log start offset. Offset −1 means the high watermark (KIP-107).
+ * The leader responds once the live replicas have advanced too. A duplicate partition is
+ * INVALID_REQUEST.
  *
- * Internal topics refuse it with INVALID_TOPIC_EXCEPTION: their records are the coordinators' state. Topics that only
- * compact refuse it with POLICY_VIOLATION: each of their records is the one value of its key.
+ * Internal topics fail with INVALID_TOPIC_EXCEPTION, because they hold coordinator state.
+ * Compact-only topics fail with POLICY_VIOLATION, because any record may be the only value of its
+ * key.
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { eachTopic } from '../access/rules.ts'

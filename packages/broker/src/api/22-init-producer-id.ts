@@ -1,14 +1,15 @@
 /**
- * InitProducerId v0–5: an identity for a producer (KIP-98). Producers ask for it by default since Kafka 3.0. Ids come
- * from blocks that the controller has committed to this broker (KIP-730).
+ * InitProducerId v0–5: assigns a producer id and epoch (KIP-98). Producers request one by default
+ * since Kafka 3.0. Ids come from blocks that the controller allocates to this broker (KIP-730).
  *
- * - Without a transactional id, any broker gives a fresh id with epoch 0.
- * - With one, its coordinator raises the epoch, which fences earlier producers. It aborts an ongoing transaction first
- *   and answers when that is done, where Kafka says CONCURRENT_TRANSACTIONS.
- * - v3 may send its former id and epoch (KIP-360) · v4 knows PRODUCER_FENCED.
- * - While no block is at hand: COORDINATOR_LOAD_IN_PROGRESS, and the client asks again.
+ * - Without a transactional id, any broker returns a new id with epoch 0.
+ * - With one, the coordinator bumps the epoch to fence earlier producers. It first aborts any
+ *   ongoing transaction and responds afterwards, whereas Kafka returns CONCURRENT_TRANSACTIONS.
+ * - v3 may send the previous id and epoch (KIP-360). v4 supports PRODUCER_FENCED.
+ * - While no block is available, the response is COORDINATOR_LOAD_IN_PROGRESS and the client
+ *   retries.
  *
- * Not done: v6, for two-phase commit (KIP-939).
+ * Not supported: v6, for two-phase commit (KIP-939).
  */
 import { identityError } from '@trimaran/coordinator'
 import { apis, errorCodes } from '@trimaran/protocol'

@@ -1,8 +1,8 @@
 /**
- * OffsetForLeaderEpoch v2–4: where a leader epoch ends, so that a consumer finds out whether what it read is still the
- * log (KIP-320). Answered by the leader; −1/−1 when the epoch is not known.
+ * OffsetForLeaderEpoch v2–4: the leader returns the end offset of a leader epoch, which lets
+ * consumers detect log truncation (KIP-320). An unknown epoch returns −1/−1.
  *
- * Not done: a replica id has no effect. Followers of this cluster learn of divergence in their fetches.
+ * The replica id is ignored, because followers detect divergence through their fetches.
  */
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
 import { each } from '../access/rules.ts'

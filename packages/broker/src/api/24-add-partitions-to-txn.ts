@@ -1,9 +1,10 @@
 /**
- * AddPartitionsToTxn v0–5: makes partitions part of a transaction before it writes to them (KIP-98).
+ * AddPartitionsToTxn v0–5: adds partitions to a transaction before the producer writes to them
+ * (KIP-98).
  *
- * - v0–3 come from clients and name one transaction. v2 knows PRODUCER_FENCED.
- * - v4–5 name many, may only verify, and may name `__consumer_offsets` (KIP-890). Kafka's brokers send them to each
- *   other; ours have a call of their own for that.
+ * - v0–3 come from clients and carry one transaction. v2 supports PRODUCER_FENCED.
+ * - v4–5 are batched, may be verify-only, and may include `__consumer_offsets` (KIP-890). Kafka
+ *   brokers use them between themselves, whereas Trimaran brokers use an inter-node RPC.
  * - If one partition cannot be added, none is, and the others get OPERATION_NOT_ATTEMPTED.
  */
 import { must } from '@trimaran/common'
@@ -75,7 +76,7 @@ async function add({ topics, ...transaction }: Transaction, context: HandlerCont
   )
   const areKnown = () =>
     partitions.every(each => problemOf(each, context) !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
-  // The client may have learned of a new topic from a broker whose metadata is ahead.
+  // The client may have discovered a new topic through a broker with newer metadata.
   if (!areKnown()) await context.imageWaiters.until(areKnown)
   const problems = partitions.map(each => problemOf(each, context))
   if (problems.some(problem => problem !== undefined)) {
@@ -89,7 +90,7 @@ async function add({ topics, ...transaction }: Transaction, context: HandlerCont
     connection,
   })
   return topicResults(topics, at =>
-    fencedCodeFor(header, firstVersionWithFenced, must(codes[at], 'each partition has an answer')),
+    fencedCodeFor(header, firstVersionWithFenced, must(codes[at], 'each partition has a result')),
   )
 }
 
@@ -104,7 +105,7 @@ function problemOf(
   return exists ? undefined : errorCodes.UNKNOWN_TOPIC_OR_PARTITION
 }
 
-/** `codeAt` gets the place of a partition among those of all topics. */
+/** `codeAt` receives the partition's index in the flattened list of all topics' partitions. */
 function topicResults(topics: Transaction['topics'], codeAt: (at: number) => number) {
   let at = 0
   return topics.map(({ name, partitions }) => ({

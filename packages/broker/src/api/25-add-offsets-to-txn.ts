@@ -1,9 +1,10 @@
 /**
- * AddOffsetsToTxn v0–4: makes a group's partition of `__consumer_offsets` part of a transaction (KIP-98). v2 knows
- * PRODUCER_FENCED.
+ * AddOffsetsToTxn v0–4: adds a group's `__consumer_offsets` partition to a transaction (KIP-98). v2
+ * supports PRODUCER_FENCED.
  *
- * Producers send this before they look for the group's coordinator, so the topic may have to be created first. Until
- * this broker's metadata has it, the answer is COORDINATOR_NOT_AVAILABLE: an unknown partition would get no marker.
+ * Producers send this before they look up the group coordinator, so the topic may need to be
+ * created first. Until it is in this broker's metadata, the response is COORDINATOR_NOT_AVAILABLE,
+ * because an unknown partition would get no marker.
  */
 import { must } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
@@ -33,7 +34,7 @@ export const addOffsetsToTxn = handler({
       transactionVersion: 0,
       connection: context.connection,
     })
-    const errorCode = must(codes[0], 'the partition has an answer')
+    const errorCode = must(codes[0], 'the partition has a result')
     return {
       errorCode: fencedCodeFor(context.header, firstVersionWithFenced, errorCode),
     }

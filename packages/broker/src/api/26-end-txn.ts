@@ -1,10 +1,10 @@
 /**
  * EndTxn v0–5: commits or aborts a transaction (KIP-98).
  *
- * - v2 knows PRODUCER_FENCED · v5 gets a new identity for the next transaction, and may end one without partitions
- *   (KIP-890).
- * - The answer comes when the outcome is stored, before the markers are. So a read right after a commit may stop short
- *   of it, as with Kafka.
+ * - v2 supports PRODUCER_FENCED. v5 returns the producer id and epoch for the next transaction, and
+ *   may end a transaction without partitions (KIP-890).
+ * - The response is sent once the outcome is stored, before the markers are written. As in Kafka, a
+ *   read right after a commit may not see the transaction yet.
  */
 import { identityError } from '@trimaran/coordinator'
 import { apis } from '@trimaran/protocol'

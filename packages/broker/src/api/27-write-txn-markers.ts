@@ -1,13 +1,15 @@
 /**
- * WriteTxnMarkers v1–2: ends a producer's transaction in partitions that this broker leads, past its coordinator.
+ * WriteTxnMarkers v1–2: ends a transaction in partitions that this broker leads, bypassing the
+ * coordinator.
  *
- * - Coordinators send their markers over the links between nodes, so this request comes from tools only:
- *   `kafka-transactions abort` sends it for a transaction that hangs. It would tear a live one, so every marker that is
- *   written is logged as a warning.
- * - v2 names the marker's transaction version (KIP-1228).
- * - A partition is answered when its marker is below the high watermark, or with REQUEST_TIMED_OUT after
- *   `request.timeout.ms`.
- * - A negative producer id is INVALID_REQUEST. `__transaction_state` takes no markers: INVALID_TOPIC_EXCEPTION.
+ * - Coordinators send markers over the inter-node links, so only tools use this API:
+ *   `kafka-transactions abort` sends it for a hanging transaction. It would break the atomicity of
+ *   a live transaction, so every marker written is logged as a warning.
+ * - v2 carries the marker's transaction version (KIP-1228).
+ * - A partition succeeds once its marker is below the high watermark, or fails with
+ *   REQUEST_TIMED_OUT after `request.timeout.ms`.
+ * - A negative producer id is INVALID_REQUEST. Markers for `__transaction_state` are
+ *   INVALID_TOPIC_EXCEPTION.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { RequestOf, ResponseOf, TransactionMarker } from '@trimaran/protocol'
@@ -17,7 +19,10 @@ import { handler, type HandlerContext } from './handler.ts'
 type Request = RequestOf<typeof apis.writeTxnMarkers>
 type Response = ResponseOf<typeof apis.writeTxnMarkers>
 
-/** All markers of a request are appended in one turn of the event loop. A request with more is INVALID_REQUEST. */
+/**
+ * All of a request's markers are appended in one event loop iteration. Larger requests are
+ * INVALID_REQUEST.
+ */
 const markersPerRequestMax = 1000
 
 export const writeTxnMarkers = handler({
@@ -79,7 +84,7 @@ async function write(
   return errorCode
 }
 
-/** `codeAt` gets the place of a partition among all partitions of the request. */
+/** `codeAt` receives the partition's index in the flattened list of the request's partitions. */
 function responseTo({ markers }: Request, codeAt: (at: number) => number): Response {
   let at = 0
   return {

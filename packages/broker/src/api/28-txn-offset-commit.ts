@@ -1,12 +1,13 @@
 /**
- * TxnOffsetCommit v0–5: a producer stores offsets of a group, which count once its transaction commits.
+ * TxnOffsetCommit v0–5: stores group offsets that take effect when the transaction commits.
  *
- * - v2 leader epoch (KIP-320), and COORDINATOR_LOAD_IN_PROGRESS · v3 names the member and its generation (KIP-447)
- * - v4 TRANSACTION_ABORTABLE · v5 adds the group's partition to the transaction, where older versions have it verified
+ * - v2 adds the leader epoch (KIP-320) and COORDINATOR_LOAD_IN_PROGRESS, v3 the member id and
+ *   generation (KIP-447), and v4 TRANSACTION_ABORTABLE.
+ * - v5 adds the group's partition to the transaction, whereas older versions only verify it
  *   (KIP-890).
- * - Topics and partitions that do not exist fail alone: UNKNOWN_TOPIC_OR_PARTITION.
+ * - Unknown topics and partitions fail individually with UNKNOWN_TOPIC_OR_PARTITION.
  *
- * The requests of one connection reach the log in their order, even if one of them waits for its verification.
+ * Requests from one connection are appended in order, even if one waits for verification.
  */
 import { coordinatorError } from '@trimaran/coordinator'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
@@ -43,7 +44,7 @@ export const txnOffsetCommit = handler({
 function verifyAndCommit(request: Request, context: HandlerContext) {
   const errorCode = context.groups.transactionalCommitError(request)
   const topicId = context.image().topicsByName.get(consumerOffsetsTopic)?.id
-  // A request that its client has given up must not begin a transaction.
+  // A request that the client has abandoned must not start a transaction.
   if (errorCode !== errorCodes.NONE || topicId === undefined || context.connection.closed) {
     const refusal = refused(request, errorCode || errorCodes.NOT_COORDINATOR, context)
     return { response: Promise.resolve(refusal) }
@@ -92,7 +93,9 @@ const refused = (request: Request, errorCode: number, context: HandlerContext) =
   })),
 })
 
-/** A Java producer that sends v0 or v1 may take COORDINATOR_LOAD_IN_PROGRESS as fatal (KAFKA-7296). */
+/**
+ * A Java producer that sends v0 or v1 may treat COORDINATOR_LOAD_IN_PROGRESS as fatal (KAFKA-7296).
+ */
 const knownCode = (errorCode: number | undefined, { header }: HandlerContext) =>
   errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS &&
   header.apiVersion < firstVersionWithLoadInProgress

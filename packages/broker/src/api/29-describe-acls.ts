@@ -1,6 +1,6 @@
 /**
- * DescribeAcls v1–3: the ACLs of this node's image that match a filter, grouped by resource pattern. Without an
- * authorizer the answer is SECURITY_DISABLED, which consoles take for an empty list.
+ * DescribeAcls v1–3: returns the ACLs that match a filter, grouped by resource pattern. Without an
+ * authorizer it returns SECURITY_DISABLED, which web consoles treat as an empty list.
  */
 import { matchesAcl } from '@trimaran/metadata'
 import { apis, errorCodes, type Acl } from '@trimaran/protocol'

@@ -1,6 +1,7 @@
 /**
- * CreateAcls v1–3: forwarded to the controller, which writes the valid ACLs in one entry, so that no request is decided
- * by only some of them (KAFKA-14214). Without an authorizer: SECURITY_DISABLED.
+ * CreateAcls v1–3: forwarded to the controller, which writes the valid ACLs atomically, so that no
+ * request is authorized against only some of them (KAFKA-14214). Returns SECURITY_DISABLED without
+ * an authorizer.
  */
 import { canMatchHost, type Outcome } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'

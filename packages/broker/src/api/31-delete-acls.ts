@@ -1,6 +1,6 @@
 /**
- * DeleteAcls v1–3: forwarded to the controller, which removes what the filters match in one entry. Without an
- * authorizer: SECURITY_DISABLED.
+ * DeleteAcls v1–3: forwarded to the controller, which removes the matching ACLs atomically. Returns
+ * SECURITY_DISABLED without an authorizer.
  */
 import type { Outcome } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'

@@ -1,12 +1,12 @@
 /**
- * DescribeConfigs v1–4: every configuration of topics, groups and this broker, with its source and, when asked, the
- * values that it would have otherwise (synonyms). v3+ tells its type and documentation (KIP-569).
+ * DescribeConfigs v1–4: returns the configs of topics, groups and this broker, with their sources
+ * and optionally their synonyms. v3+ adds the type and documentation (KIP-569).
  *
- * - Brokers answer for themselves alone, and for the default of all brokers (the empty name); another id is
- *   INVALID_REQUEST. Values of sensitive keys are never told.
- * - A resource named twice is answered once. No keys named: all of them.
+ * - A broker describes only itself and the cluster-wide default (the empty name). Any other id is
+ *   INVALID_REQUEST. Sensitive values are never returned.
+ * - Duplicate resources are returned once. An empty key list selects all keys.
  *
- * Not done: broker loggers and client metrics have no configuration here (INVALID_REQUEST).
+ * Not supported: broker logger and client metrics resources (INVALID_REQUEST).
  */
 import {
   describeBrokerConfigs,

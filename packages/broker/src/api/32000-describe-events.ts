@@ -1,7 +1,8 @@
 /**
- * DescribeEvents v0, a private api: a page of this node's journal. It needs neither a quorum nor a controller.
+ * DescribeEvents v0, a private API: returns a page of this node's journal. It works without a
+ * quorum or a controller.
  *
- * It is never refused, but leaves out what the caller may not see (`access/visible-events.ts`).
+ * It is never denied, but omits what the caller may not see (`access/visible-events.ts`).
  */
 import type { ClusterEvent } from '@trimaran/common'
 import { lineOf, type Stream, streams } from '@trimaran/journal/file-format'

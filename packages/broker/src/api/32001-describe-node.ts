@@ -1,8 +1,10 @@
 /**
- * DescribeNode v0, a private api: the node's role, links, disk, traffic, clients and replicas.
+ * DescribeNode v0, a private API: returns the node's role, links, disk, traffic, clients and
+ * replicas.
  *
- * It is never refused, but leaves out what the caller may not see. The node, its clients and all sizes need DESCRIBE on
- * the cluster, a topic DESCRIBE on itself, and its min.insync.replicas DESCRIBE_CONFIGS.
+ * It is never denied, but omits what the caller may not see. Node details, clients and sizes
+ * require DESCRIBE on the cluster. A topic requires DESCRIBE on it, and its min.insync.replicas
+ * requires DESCRIBE_CONFIGS.
  */
 import { redactOverrideWarnings } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
@@ -16,13 +18,18 @@ type Request = RequestOf<typeof privateApis.describeNode>
 type Response = ResponseOf<typeof privateApis.describeNode>
 type Topic = Response['topics'][number]
 
-/** A page has this many partitions if it lists their replicas (200 kB), and otherwise sums up five times as many. */
+/**
+ * Partitions per page when replicas are listed (200 kB). A page of totals covers five times as
+ * many.
+ */
 const replicasPerPage = 2000
 const sumsPerPage = 10_000
-/** A topic's sums and traffic count like the sums of this many partitions, so a page has 2,000 topics at most. */
+/**
+ * A topic's totals and traffic count as this many partitions, which limits a page to 2,000 topics.
+ */
 const topicWeight = 4
 const epochsMax = 16
-/** With ids cut to 256 characters, the clients take 1 MB at most. */
+/** With client ids truncated to 256 characters, the client list is at most 1 MB. */
 const clientsMax = 2000
 const clientIdLengthMax = 256
 const deletionsMax = 2000

@@ -1,9 +1,10 @@
 /**
- * AlterConfigs v0–2: replaces all overrides of a resource by those given (KIP-133): what is not named goes back to its
- * default. Clients since 2.3 use IncrementalAlterConfigs. Forwarded to the controller as the difference to this broker's
- * metadata.
+ * AlterConfigs v0–2: replaces all overrides of a resource (KIP-133), so omitted keys revert to
+ * their defaults. Clients since 2.3 use IncrementalAlterConfigs. The request is forwarded to the
+ * controller as a diff against this broker's metadata.
  *
- * A null value is INVALID_REQUEST, and so is a resource or key named twice (a Kafka broker does not answer that).
+ * A null value is INVALID_REQUEST, as is a duplicate resource or key (to which a Kafka broker sends
+ * no response).
  */
 import { configKey } from '@trimaran/metadata'
 import { apis, type RequestOf } from '@trimaran/protocol'

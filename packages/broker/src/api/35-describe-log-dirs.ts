@@ -1,8 +1,9 @@
 /**
- * DescribeLogDirs v1–5: the content of this broker's data directory, replica by replica (KIP-113). Null topics ask for
- * everything. v3+ has an error for the whole.
+ * DescribeLogDirs v1–5: lists the replicas in this broker's log directory (KIP-113). Null topics
+ * means all topics.
  *
- * v4+ tells the size of the volume (KIP-827). v5 tells whether the broker is cordoned (KIP-1066).
+ * v3 adds a top-level error, v4 the volume size (KIP-827), and v5 whether the broker is cordoned
+ * (KIP-1066).
  */
 import { isCordoned } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
@@ -17,7 +18,7 @@ export const describeLogDirs = handler({
   versions: { min: 1, max: 5 },
   access: (_request, { caller }) => {
     const errorCode = caller.check('describe', 'cluster')
-    // Before v3 the empty list is how a client learns of the denial.
+    // Before v3, an empty list is the only sign of a denial.
     return errorCode && answered({ errorCode, results: [] })
   },
   handle: async (request, context) => {

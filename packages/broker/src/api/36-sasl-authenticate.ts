@@ -1,8 +1,8 @@
 /**
- * SaslAuthenticate v0–2: one message of the mechanism that SaslHandshake has named. Where none is due, the answer is
- * ILLEGAL_SASL_STATE, and the connection stays open.
+ * SaslAuthenticate v0–2: carries one message of the mechanism selected by SaslHandshake. An
+ * unexpected message gets ILLEGAL_SASL_STATE, and the connection stays open.
  *
- * Not done: GSSAPI.
+ * Not supported: GSSAPI.
  */
 import { apis } from '@trimaran/protocol'
 import { needsNothing } from '../access/rules.ts'

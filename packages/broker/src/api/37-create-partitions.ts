@@ -1,9 +1,11 @@
 /**
- * CreatePartitions v0–3: more partitions for a topic, never fewer (KIP-195). Forwarded to the controller.
+ * CreatePartitions v0–3: increases a topic's partition count (KIP-195). Forwarded to the
+ * controller.
  *
- * - A topic named twice is INVALID_REQUEST. validateOnly changes nothing.
- * - The answer waits a moment until every live broker knows the partitions.
- * - Over `controller_mutation_rate` v3 refuses topics, and older versions are only throttled (KIP-599).
+ * - A duplicate topic is INVALID_REQUEST. validateOnly changes nothing.
+ * - The response waits briefly until every live broker has the new partitions.
+ * - When `controller_mutation_rate` is exceeded, v3 rejects topics, and older versions are only
+ *   throttled (KIP-599).
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { each } from '../access/rules.ts'

@@ -1,6 +1,7 @@
 /**
- * CreateDelegationToken v1–3: forwarded to the controller. The lifetimes and the key are those of this node, and the
- * key never leaves it. A token for another owner needs CREATE_TOKENS on that user (KIP-373).
+ * CreateDelegationToken v1–3: forwarded to the controller. It uses this node's lifetime settings
+ * and secret key, and the key never leaves the node. Creating a token for another owner requires
+ * CREATE_TOKENS on that user (KIP-373).
  */
 import { anonymous, emptyBytes, type Principal, randomUuid } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'

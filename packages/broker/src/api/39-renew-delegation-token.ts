@@ -1,4 +1,7 @@
-/** RenewDelegationToken v1–2: the owner or a renewer moves the expiry, at most to the end of the token's lifetime. */
+/**
+ * RenewDelegationToken v1–2: the owner or a renewer extends the expiry, up to the token's maximum
+ * lifetime.
+ */
 import { apis } from '@trimaran/protocol'
 import { needsNothing } from '../access/rules.ts'
 import { handler, type AdminContext } from './handler.ts'

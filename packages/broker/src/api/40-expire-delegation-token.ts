@@ -1,4 +1,7 @@
-/** ExpireDelegationToken v1–2: the owner or a renewer ends a token after a period, or removes it with a negative one. */
+/**
+ * ExpireDelegationToken v1–2: the owner or a renewer expires a token after a period. A negative
+ * period removes it immediately.
+ */
 import { apis } from '@trimaran/protocol'
 import { needsNothing } from '../access/rules.ts'
 import { handler, type AdminContext } from './handler.ts'

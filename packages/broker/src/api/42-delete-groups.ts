@@ -1,6 +1,6 @@
 /**
- * DeleteGroups v0–2: ends groups that have no members, with all their offsets. Any other group gets NON_EMPTY_GROUP or
- * GROUP_ID_NOT_FOUND. A name that is given twice is taken once.
+ * DeleteGroups v0–2: deletes empty groups and their offsets. Other groups get NON_EMPTY_GROUP or
+ * GROUP_ID_NOT_FOUND. Duplicate names are handled once.
  */
 import { apis } from '@trimaran/protocol'
 import { each } from '../access/rules.ts'

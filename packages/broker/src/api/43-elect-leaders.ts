@@ -1,8 +1,10 @@
 /**
- * ElectLeaders v0–2: makes the preferred replica lead again, or (v1+, KIP-460) elects uncleanly where nothing else is
- * left. Forwarded to the controller. Null partitions: all that need it; those that do not are then not listed.
+ * ElectLeaders v0–2: runs preferred leader elections, or unclean elections from v1 (KIP-460).
+ * Forwarded to the controller. Null partitions means all partitions, and those that needed no
+ * election are omitted from the response.
  *
- * An unknown election type is INVALID_REQUEST. v0 has no error for the whole, so every partition carries it there.
+ * An unknown election type is INVALID_REQUEST. v0 has no top-level error, so every partition
+ * carries it.
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'

@@ -1,11 +1,11 @@
 /**
- * IncrementalAlterConfigs v0–1: sets, deletes, appends to or subtracts from single configurations of topics and brokers
- * (KIP-339). Forwarded to the controller, which validates values.
+ * IncrementalAlterConfigs v0–1: sets, deletes, appends to or subtracts from individual configs
+ * (KIP-339). Forwarded to the controller, which validates the values.
  *
- * - A resource named twice, a key named twice in one, an unknown operation, no value where one is needed: INVALID_REQUEST
- *   for that resource; the others are changed.
+ * A duplicate resource or key, an unknown operation or a missing value is INVALID_REQUEST for that
+ * resource. The other resources are still changed.
  *
- * Not done: broker loggers, client metrics and groups have no configuration here (INVALID_REQUEST).
+ * Not supported: broker logger and client metrics resources (INVALID_REQUEST).
  */
 import { apis, type RequestOf } from '@trimaran/protocol'
 import { each } from '../access/rules.ts'

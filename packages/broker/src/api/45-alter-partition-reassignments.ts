@@ -1,11 +1,13 @@
 /**
- * AlterPartitionReassignments v0–1: moves partitions to other replicas, or (null replicas) stops a move and goes back
- * (KIP-455). v1 can hold the replication factor (KIP-860). Forwarded to the controller; each partition by itself.
+ * AlterPartitionReassignments v0–1: starts reassignments, or cancels them when replicas is null
+ * (KIP-455). v1 can forbid replication factor changes (KIP-860). Forwarded to the controller, which
+ * handles each partition independently.
  *
- * - A partition named twice is INVALID_REQUEST, because it is open which of the two was meant.
- * - Answered when the move has begun, or is over already. The answer waits a moment until every live broker knows of it,
- *   so that ListPartitionReassignments shows the move anywhere.
- * - A controller that does not answer is the error of the partitions asked of it, and of the whole if nothing was done.
+ * - A duplicate partition is INVALID_REQUEST, because the request is ambiguous.
+ * - The response does not wait for the reassignment to complete. It waits briefly until every live
+ *   broker has the change, so that ListPartitionReassignments shows it on any broker.
+ * - If the controller does not respond, the affected partitions fail. If nothing was applied, the
+ *   whole request fails.
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'
@@ -42,7 +44,7 @@ export const alterPartitionReassignments = handler({
     const wanted = asked.filter(each => !duplicates.has(keyOf(each)))
     const { responses, failure } = await reassign(wanted, request, context)
     for (const each of asked) {
-      const errorMessage = `${each.topic}-${each.partition} is named more than once.`
+      const errorMessage = `${each.topic}-${each.partition} appears more than once in the request.`
       if (duplicates.has(keyOf(each)))
         responses.push({ ...each, errorCode: errorCodes.INVALID_REQUEST, errorMessage })
     }
@@ -76,7 +78,7 @@ const askedOf = ({ topics }: Request): Asked[] =>
 const keyOf = ({ topic, partition }: Pick<Asked, 'topic' | 'partition'>): string =>
   `${topic}/${partition}`
 
-/** `failure` is the error of the whole request: the controller has answered no part of it. */
+/** `failure` is the top-level error, set if the controller responded to no part of the request. */
 async function reassign(
   wanted: readonly Asked[],
   { timeoutMs, allowReplicationFactorChange }: Request,
@@ -100,7 +102,7 @@ async function reassign(
       continue
     }
     if (responses.length === 0) return { responses, failure: forwarded }
-    // The controller does not answer. The other parts fail at once, instead of waiting as long.
+    // The controller is not responding. Fail the remaining parts instead of timing out on each.
     failure = forwarded
     const { errorCode, errorMessage } = forwarded
     for (const each of partitions) responses.push({ ...each, errorCode, errorMessage })
@@ -112,7 +114,7 @@ async function reassign(
     'partitions reassigned',
     begun.map(({ topic, partition, replicas }) =>
       replicas === null
-        ? `${topic}-${partition} back`
+        ? `${topic}-${partition} cancelled`
         : `${topic}-${partition} to ${replicas.join(',')}`,
     ),
   )

@@ -1,9 +1,9 @@
 /**
- * ListPartitionReassignments v0: partitions with replicas that are being added or removed (KIP-455), from this broker's
- * metadata. `kafka-topics --describe` asks for it.
+ * ListPartitionReassignments v0: lists ongoing reassignments (KIP-455) from this broker's metadata.
+ * `kafka-topics --describe` uses it.
  *
- * - Null topics: all. A partition that is not being moved, or does not exist, is not listed.
- * - A replica of an earlier target that is to leave again is listed with those that leave.
+ * - Null topics means all topics. Unknown partitions and those without a reassignment are omitted.
+ * - A replica added by a superseded reassignment and no longer in the target is listed as removing.
  */
 import type { TopicImage } from '@trimaran/metadata'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'

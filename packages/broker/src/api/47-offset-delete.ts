@@ -1,7 +1,8 @@
 /**
- * OffsetDelete v0: deletes single offsets of a group (KIP-496). A group with members must be of the `consumer` type
- * (NON_EMPTY_GROUP otherwise), and none of them may subscribe to the topic (GROUP_SUBSCRIBED_TO_TOPIC). Partitions that
- * do not exist: UNKNOWN_TOPIC_OR_PARTITION. Offsets that do not exist count as deleted.
+ * OffsetDelete v0: deletes individual offsets of a group (KIP-496). A group with members must have
+ * protocol type `consumer` (otherwise NON_EMPTY_GROUP), and no member may subscribe to the topic
+ * (GROUP_SUBSCRIBED_TO_TOPIC). Unknown partitions get UNKNOWN_TOPIC_OR_PARTITION. Deleting a
+ * missing offset succeeds.
  */
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
 import { each } from '../access/rules.ts'

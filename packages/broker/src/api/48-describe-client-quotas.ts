@@ -1,4 +1,4 @@
-/** DescribeClientQuotas v0–1: the quotas of this node's image whose entities match a filter (KIP-546). */
+/** DescribeClientQuotas v0–1: returns the quotas whose entities match a filter (KIP-546). */
 import {
   inResponseOrder,
   quotaComponentsOf,

@@ -1,7 +1,8 @@
 /**
- * AlterClientQuotas v0–1: forwarded to the controller, which validates entities and values (KIP-546).
+ * AlterClientQuotas v0–1: forwarded to the controller, which validates entities and values
+ * (KIP-546).
  *
- * Not done: host names as `ip` entities, which Kafka resolves once.
+ * Not supported: host names as `ip` entities, which Kafka resolves once.
  */
 import type { Outcome } from '@trimaran/metadata'
 import { apis, type RequestOf } from '@trimaran/protocol'

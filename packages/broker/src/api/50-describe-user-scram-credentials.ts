@@ -1,4 +1,7 @@
-/** DescribeUserScramCredentials v0: the mechanisms and iterations of users, from this node's image, and never their keys. */
+/**
+ * DescribeUserScramCredentials v0: returns users' mechanisms and iteration counts, never their
+ * keys.
+ */
 import { securityNameLengthMax } from '@trimaran/metadata'
 import { apis, errorCodes, scramMechanisms } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'

@@ -1,6 +1,7 @@
 /**
- * AlterUserScramCredentials v0: forwarded to the controller (KIP-554). A salted password is enough to log in, so it
- * does not leave this node: only the keys that follow from it do. Sessions that are open stay open, as in Kafka.
+ * AlterUserScramCredentials v0: forwarded to the controller (KIP-554). A salted password is enough
+ * to authenticate, so only the keys derived from it leave this node. As in Kafka, existing sessions
+ * stay open.
  */
 import { emptyBytes, type Hashing } from '@trimaran/common'
 import type { Outcome } from '@trimaran/metadata'
@@ -12,11 +13,14 @@ import { handler, type AdminContext } from './handler.ts'
 
 type Request = RequestOf<typeof apis.alterUserScramCredentials>
 
-/** The keys of one credential take some 10 µs, so a request holds the event loop for 100 ms at most. */
+/**
+ * Deriving one credential's keys takes about 10 µs, so a request blocks the event loop for at most
+ * 100 ms.
+ */
 const upsertionsMax = 10_000
 const tooMany: Outcome = {
   errorCode: errorCodes.POLICY_VIOLATION,
-  errorMessage: `A request may set ${upsertionsMax} credentials at most.`,
+  errorMessage: `A request may set at most ${upsertionsMax} credentials.`,
 }
 
 function failed({ deletions, upsertions }: Request, outcome: Outcome) {
@@ -33,7 +37,7 @@ function withKeys(
     mechanism === undefined || saltedPassword.length === 0
       ? { storedKey: emptyBytes, serverKey: emptyBytes }
       : scramKeysOf(hashing, mechanism, saltedPassword)
-  // The salt is a view on the request, whose buffer is used again.
+  // Copy the salt, because it is a view into the request buffer, which is reused.
   return { ...rest, salt: new Uint8Array(salt), ...keys }
 }
 

@@ -1,8 +1,9 @@
 /**
- * DescribeQuorum v0–2: leader, epoch, high watermark and how far each replica of the metadata log is (KIP-595, KIP-836,
- * v2 directory ids and endpoints: KIP-853). Forwarded to the quorum's leader, which alone knows.
+ * DescribeQuorum v0–2: returns the leader, epoch, high watermark and replica progress of the
+ * metadata log (KIP-595, KIP-836). v2 adds directory ids and endpoints (KIP-853). Forwarded to the
+ * quorum leader, the only node that tracks progress.
  *
- * The only topic is `__cluster_metadata`, partition 0; any other is UNKNOWN_TOPIC_OR_PARTITION in its place.
+ * Any partition other than `__cluster_metadata`-0 gets UNKNOWN_TOPIC_OR_PARTITION.
  */
 import type { QuorumReplica } from '@trimaran/metadata'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
@@ -16,7 +17,7 @@ type Response = ResponseOf<typeof apis.describeQuorum>
 type TopicResponse = Response['topics'][number]
 type PartitionResponse = TopicResponse['partitions'][number]
 
-/** The name that Kafka's own files give to the quorum's listener. */
+/** The controller listener name used in Kafka's sample configuration files. */
 export const controllerListener = 'CONTROLLER'
 
 export const describeQuorum = handler({
@@ -43,7 +44,8 @@ export const describeQuorum = handler({
       currentVoters: quorum.voters.map(replicaState),
       observers: quorum.observers.map(replicaState),
     }
-    // Five bytes of a request must not buy an answer with a thousand replicas, so each partition is answered once.
+    // Deduplicate partitions, or every five request bytes could add a thousand replicas to the
+    // response.
     const asked = partitionsByTopic(
       request.topics.map(({ topicName, partitions }) => [
         topicName,
@@ -56,7 +58,7 @@ export const describeQuorum = handler({
         topicName === clusterMetadataTopic && partition === 0 ? described : unknown(partition),
       ),
     }))
-    // Observers are named as well if their address is known: to make one a voter, a request has to give it.
+    // Include observers with a known address, because AddRaftVoter needs it to promote them.
     const known = new Map([...quorum.observers, ...quorum.voters].map(each => [each.nodeId, each]))
     const nodes = [...known.values()]
       .filter(({ host }) => host !== '')

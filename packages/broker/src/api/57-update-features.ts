@@ -1,9 +1,9 @@
 /**
- * UpdateFeatures v0–2: turns `group.version` and `share.version` on and off (KIP-584). Forwarded to the controller, and
- * answered when every live broker acts on the new levels.
+ * UpdateFeatures v0–2: enables or disables `group.version` and `share.version` (KIP-584). Forwarded
+ * to the controller. The response waits until every live broker has applied the new levels.
  *
- * - All updates are made, or none. The other features take only the level that they have.
- * - No downgrade loses metadata, so the safe and the unsafe kind are the same.
+ * - Updates are atomic. Other features accept only their current level.
+ * - No downgrade loses metadata, so safe and unsafe downgrades are equivalent.
  */
 import { groupsFormatVersion, type Outcome, untilAllAreUpgraded } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
@@ -24,7 +24,7 @@ export const updateFeatures = handler({
   handle: async (request, context: AdminContext) => {
     const { errorCode, errorMessage } = await update(request, context)
     const done = errorCode === errorCodes.NONE ? request.featureUpdates : []
-    // Kafka has the name of the code as the message of a feature that was updated.
+    // Kafka returns the error code's name as the message of a successful update.
     const results = done.map(({ feature }) => ({ feature, errorCode, errorMessage: 'NONE' }))
     return { errorCode, errorMessage, results }
   },
@@ -44,7 +44,7 @@ async function update(
     ({ upgradeType }) => !Object.values(upgradeTypes).includes(upgradeType),
   )
   if (odd !== undefined)
-    return invalid(`There is no upgrade type ${odd.upgradeType}; the types are 1, 2 and 3.`)
+    return invalid(`Unknown upgrade type ${odd.upgradeType}; expected 1, 2 or 3.`)
   if (!(await reachesFormat(context, groupsFormatVersion))) {
     return invalid(`No feature can be changed ${untilAllAreUpgraded}.`)
   }

@@ -1,9 +1,10 @@
 /**
- * DescribeCluster v0–2: id, controller and brokers (KIP-700); v2 has fenced ones as well when asked (KIP-1073).
+ * DescribeCluster v0–2: returns the cluster id, controller and brokers (KIP-700). v2 can include
+ * fenced brokers (KIP-1073).
  *
- * On the controller listener it names the voters of the quorum, and its leader as the controller (KIP-919). A broker
- * that is asked for controllers, or a controller for brokers, answers MISMATCHED_ENDPOINT_TYPE (INVALID_REQUEST in v0);
- * any other type is UNSUPPORTED_ENDPOINT_TYPE.
+ * On the controller listener it returns the quorum voters, with the leader as the controller
+ * (KIP-919). Requesting controllers from a broker, or brokers from a controller, is
+ * MISMATCHED_ENDPOINT_TYPE (INVALID_REQUEST in v0). Any other type is UNSUPPORTED_ENDPOINT_TYPE.
  */
 import type { HostPort, NodeId } from '@trimaran/common'
 import type { BrokerImage } from '@trimaran/metadata'
@@ -47,7 +48,7 @@ export const describeCluster = handler({
 export const describeControllers = handler({
   api: apis.describeCluster,
   versions: { min: 0, max: 2 },
-  // Kafka asks this much on the controller listener, too.
+  // Kafka also requires ALTER on the controller listener.
   access: needsCluster('alter'),
   handle: (request, context: ControllerServices & RequestOrigin) => {
     const refusal = refusalOf(request, 'controller', context)
@@ -80,7 +81,7 @@ const described = (
     : notAsked,
 })
 
-/** Returns null if the client has come to the right kind of endpoint. */
+/** Returns null if the request is for this endpoint type. */
 function refusalOf(
   request: Request,
   own: EndpointKind,
@@ -95,7 +96,7 @@ function refusalOf(
   return {
     ...failed(request, isOther ? mismatch : errorCodes.UNSUPPORTED_ENDPOINT_TYPE),
     errorMessage: isOther
-      ? `This is a ${own}'s endpoint, and the request is for one of a ${other}.`
+      ? `The request was sent to a ${own} endpoint, but it requires a ${other} endpoint.`
       : `Unsupported endpoint type ${endpointType}`,
     endpointType: endpointTypes.broker,
     clusterId,

@@ -1,6 +1,7 @@
 /**
- * DescribeProducers v0: the producers that a partition remembers, and where their open transactions begin. Any replica
- * answers. A partition that is named more than once is answered once, since each may have tens of thousands.
+ * DescribeProducers v0: returns a partition's active producers and the start offsets of their open
+ * transactions. Any replica can respond. Duplicate partitions are returned once, since each may
+ * have tens of thousands of producers.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import { eachTopic } from '../access/rules.ts'

@@ -1,5 +1,6 @@
 /**
- * UnregisterBroker v0: takes a broker that is gone for good out of the metadata (KIP-631). Forwarded to the controller.
+ * UnregisterBroker v0: removes a decommissioned broker from the metadata (KIP-631). Forwarded to
+ * the controller.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'

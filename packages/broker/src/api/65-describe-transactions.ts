@@ -1,9 +1,12 @@
 /**
- * DescribeTransactions v0: the committed state of transactional ids that this broker coordinates (KIP-664).
+ * DescribeTransactions v0: the committed state of transactional ids that this broker coordinates
+ * (KIP-664).
  *
- * - A partition is listed until it has its marker, which `kafka-transactions find-hanging` relies on.
+ * - A partition is listed until it has its marker, which `kafka-transactions find-hanging` relies
+ *   on.
  * - Topics that the client may not describe are left out.
- * - An id that is named twice is described once, so that a small request cannot ask for a huge response.
+ * - An id that is named twice is described once, so that a small request cannot ask for a huge
+ *   response.
  */
 import { describeTransactionError } from '@trimaran/coordinator'
 import { apis } from '@trimaran/protocol'

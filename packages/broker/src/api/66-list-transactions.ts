@@ -1,9 +1,10 @@
 /**
- * ListTransactions v0–2: the transactional ids that this broker coordinates; tools ask all brokers (KIP-664).
+ * ListTransactions v0–2: lists the transactional ids that this broker coordinates (KIP-664).
  *
- * - v1 filters by duration (KIP-994) · v2 by a pattern in the syntax of RE2 (KIP-1152). A pattern that is invalid or too
- *   large gets INVALID_REGULAR_EXPRESSION, and the broker logs why.
- * - COORDINATOR_LOAD_IN_PROGRESS while any partition is being loaded: a list that lacks ids would look complete.
+ * - v1 filters by duration (KIP-994), and v2 by an RE2 pattern (KIP-1152). An invalid or oversized
+ *   pattern gets INVALID_REGULAR_EXPRESSION, and the broker logs the reason.
+ * - Returns COORDINATOR_LOAD_IN_PROGRESS while any partition is loading, because a partial list
+ *   would look complete.
  */
 import { listTransactionsError } from '@trimaran/coordinator'
 import { apis } from '@trimaran/protocol'

@@ -1,8 +1,8 @@
 /**
- * ConsumerGroupHeartbeat v0–1: a member joins a consumer group, stays in it or leaves it, and learns its partitions
- * (KIP-848). v1 patterns, and the client chooses its member id (KIP-1082).
+ * ConsumerGroupHeartbeat v0–1: joins, stays in or leaves a consumer group, and returns the member's
+ * assignment (KIP-848). v1 adds regex subscriptions and client-generated member ids (KIP-1082).
  *
- * While the group rebalances, the answer may name a shorter interval than the configured one, which Kafka's never does.
+ * Unlike Kafka, the response may shorten the heartbeat interval during a rebalance.
  */
 import { consumerHeartbeat, consumerHeartbeatError } from '@trimaran/coordinator'
 import { apis } from '@trimaran/protocol'

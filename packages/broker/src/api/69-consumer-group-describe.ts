@@ -1,9 +1,10 @@
 /**
- * ConsumerGroupDescribe v0–1: state, epochs, members and assignments of consumer groups that this broker coordinates. A
- * group of another type is GROUP_ID_NOT_FOUND. v1 the protocol that each member speaks (KIP-1099).
+ * ConsumerGroupDescribe v0–1: returns the state, epochs, members and assignments of consumer groups
+ * that this broker coordinates. Other group types get GROUP_ID_NOT_FOUND. v1 adds each member's
+ * protocol (KIP-1099).
  *
- * A group with partitions of a topic that the client may not describe is TOPIC_AUTHORIZATION_FAILED as a whole. A name
- * that is given twice is taken once.
+ * A group that is assigned a topic the client may not describe fails with
+ * TOPIC_AUTHORIZATION_FAILED. Duplicate groups are returned once.
  */
 import { consumerGroupError, describeConsumerGroup } from '@trimaran/coordinator'
 import { apis } from '@trimaran/protocol'

@@ -1,9 +1,10 @@
 /**
- * ListConfigResources v0–1: topics, brokers and the groups that have settings, from this broker's metadata (KIP-1142).
- * Web consoles and Apache's tools ask it for what can be configured. An unknown type is UNSUPPORTED_VERSION.
+ * ListConfigResources v0–1: lists topics, brokers and groups with config overrides (KIP-1142). Web
+ * consoles and the Kafka tools use it to discover configurable resources. An unknown type is
+ * UNSUPPORTED_VERSION.
  *
- * Not done: broker loggers and client metrics have no configuration here, so none is listed, nor anything in
- * version 0, which knows client metrics alone.
+ * Broker logger and client metrics resources are not supported. v0 covers only client metrics, so
+ * it always returns an empty list.
  */
 import { groupsWithSettings } from '@trimaran/metadata'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'

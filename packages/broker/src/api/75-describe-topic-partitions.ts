@@ -1,12 +1,14 @@
 /**
- * DescribeTopicPartitions v0: partitions of topics in pages (KIP-966), for clusters whose metadata do not fit an answer.
+ * DescribeTopicPartitions v0: a paginated alternative to Metadata for large clusters (KIP-966).
  *
- * - No topic named: all of them. Topics come sorted by name; the cursor is where the next page begins. At most
- *   `max.request.partition.size.limit` partitions a page.
- * - A cursor at a topic that is not among the named ones, or at a negative partition, is INVALID_REQUEST.
- * - A topic needs DESCRIBE. Without it, it is left out of the list of all, and refused by name whether it exists or not.
+ * - An empty topic list means all topics. Topics are sorted by name, and the cursor marks the start
+ *   of the next page. A page has at most `max.request.partition.size.limit` partitions.
+ * - A cursor with an unrequested topic or a negative partition is INVALID_REQUEST.
+ * - A topic requires DESCRIBE. Otherwise it is omitted from the full list, and denied by name
+ *   whether or not it exists.
  *
- * The last member of an ISR stays in it, unless it gives way to one that is eligible: then it is in the last known ELR.
+ * The last ISR member stays in the ISR unless an eligible replica replaces it, in which case it
+ * moves to the last known ELR.
  */
 import { zeroUuid } from '@trimaran/common'
 import type { Image, PartitionImage, TopicImage } from '@trimaran/metadata'

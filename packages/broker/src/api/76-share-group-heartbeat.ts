@@ -1,8 +1,9 @@
 /**
- * ShareGroupHeartbeat v1: a member joins a share group, stays in it or leaves it, and learns its partitions (KIP-932).
+ * ShareGroupHeartbeat v1: joins, stays in or leaves a share group, and returns the member's
+ * assignment (KIP-932).
  *
- * A heartbeat that finds partitions without state is answered when that is made, after a second at the latest. So a
- * member has its partitions with the answer to its join, where Kafka's has them a heartbeat later.
+ * A heartbeat waits up to one second for uninitialized share partitions. A member therefore gets
+ * its assignment in the join response, one heartbeat earlier than with Kafka.
  */
 import { apis } from '@trimaran/protocol'
 import { needsGroupAndSubscription } from '../access/rules.ts'

@@ -1,8 +1,10 @@
 /**
- * ShareGroupDescribe v1: state, epochs, members and assignments of share groups that this broker coordinates. A group of
- * another type is GROUP_ID_NOT_FOUND. A name that is given twice is taken once.
+ * ShareGroupDescribe v1: returns the state, epochs, members and assignments of share groups that
+ * this broker coordinates. Other group types get GROUP_ID_NOT_FOUND. Duplicate groups are returned
+ * once.
  *
- * A group whose members are assigned a topic that the client may not describe is TOPIC_AUTHORIZATION_FAILED as a whole.
+ * A group that is assigned a topic the client may not describe fails with
+ * TOPIC_AUTHORIZATION_FAILED.
  */
 import { apis } from '@trimaran/protocol'
 import { notAsked } from '../access/caller.ts'

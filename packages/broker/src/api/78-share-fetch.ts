@@ -1,12 +1,16 @@
 /**
- * ShareFetch v1–2: a member of a share group acknowledges records, and gets others locked for it (KIP-932).
+ * ShareFetch v1–2: a share group member acknowledges records and acquires new ones (KIP-932).
  *
- * - The acknowledgements are stored first, so no lock runs while the response waits for the share coordinator.
- * - The response has the batches with acquired records, whole and as they are stored. Its bytes are limited as those
- *   of Fetch. `maxRecords` ends at a border between batches, or with `shareAcquireMode` 1 exactly (v2, KIP-1206).
- * - A session remembers the partitions. After its first response only those with records, an error or
- *   acknowledgements are named. Each fetch needs READ on the group, and on all topics of the session anew.
- * - With `isRenewAck` (v2, KIP-1222), and with the epoch −1 that ends the session, nothing is acquired.
+ * - Acknowledgements are persisted first, so that no acquisition lock counts down while the
+ *   response waits for the share coordinator.
+ * - The response has the complete stored batches that contain acquired records, with the same size
+ *   limits as Fetch. `maxRecords` is rounded to a batch boundary, or is exact with
+ *   `shareAcquireMode` 1 (v2, KIP-1206).
+ * - The session caches the partition list. After the first response, only partitions with records,
+ *   errors or acknowledgements are returned. Every fetch rechecks READ on the group and on all
+ *   topics in the session.
+ * - Nothing is acquired with `isRenewAck` (v2, KIP-1222), or with epoch −1, which closes the
+ *   session.
  */
 import { ByPartition } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
@@ -77,7 +81,7 @@ export const shareFetch = handler({
     session.tidy()
     const [acknowledged] = await Promise.all([storing, joining])
     if (!context.lease.isValid()) await tryRenewLease(context)
-    // The session may have ended, or gone on with another request.
+    // The session may have closed, or a newer request may have superseded this one.
     const fetched = session.turn === turn ? await fetch(request, session, plan, context) : []
     return answer(session, [...plan.refused, ...fetched], acknowledged, context)
   },
@@ -104,10 +108,10 @@ const forgottenIn = ({ forgottenTopicsData }: Request): PartitionName[] =>
     partitions.map(partition => ({ topicId, partition })),
   )
 
-/** The error comes after `maxWaitMs`, because clients ask again at once. */
+/** Delays the error by `maxWaitMs`, because clients retry without backoff. */
 function noRoom(deadlineMs: number, { shares, connection }: HandlerContext): Promise<Response> {
   const message =
-    'The broker has as many share sessions as group.share.max.share.sessions allows, or they have too many partitions.'
+    'The broker has reached group.share.max.share.sessions, or its limit on partitions in share sessions.'
   return shares
     .wait(deadlineMs, connection)
     .then(() => failedRequest(errorCodes.SHARE_SESSION_LIMIT_REACHED, message))
@@ -137,7 +141,8 @@ function planOf(
     else served.push(each)
     hasMoved ||= errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER
   }
-  // Other errors last until a heartbeat or an administrator ends them, so they do not cut the wait short.
+  // Other errors persist until a heartbeat or an administrator resolves them, so they do not end
+  // the wait early.
   return { served, refused, deadlineMs: hasMoved ? -Infinity : deadlineMs }
 }
 

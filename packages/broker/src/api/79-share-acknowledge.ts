@@ -1,9 +1,11 @@
 /**
- * ShareAcknowledge v1–2: a member of a share group accepts, releases or rejects records that it holds (KIP-932). From
- * v2 on it may renew their locks (KIP-1222).
+ * ShareAcknowledge v1–2: a share group member accepts, releases or rejects records that it has
+ * acquired (KIP-932). From v2 it can also renew their locks (KIP-1222).
  *
- * - The acknowledgements of one partition apply all or not at all, and are answered when they are stored.
- * - The request is a step of the session that ShareFetch has opened. The epoch −1 ends the session and its locks.
+ * - A partition's acknowledgements are applied atomically, and the response waits until they are
+ *   persisted.
+ * - The request continues a session opened by ShareFetch. Epoch −1 closes the session and releases
+ *   its locks.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import { closingEpoch, openingEpoch } from '../share/share-leader.ts'

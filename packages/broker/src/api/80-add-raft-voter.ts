@@ -1,9 +1,9 @@
 /**
- * AddRaftVoter v0–1: a replica that has caught up becomes a voter of the metadata quorum (KIP-853). Forwarded to the
- * quorum's leader, which alone knows; answered when the new set is committed, or (v1, KIP-1186) as soon as it is
- * written.
+ * AddRaftVoter v0–1: promotes a caught-up replica to a voter of the metadata quorum (KIP-853).
+ * Forwarded to the quorum leader. The response is sent once the new voter set is committed, or
+ * optionally once it is written (v1, KIP-1186).
  *
- * Only the quorum's listener counts: the one named CONTROLLER, or the first.
+ * Only one listener is used: the one named CONTROLLER, or else the first.
  */
 import { pause } from '@trimaran/common'
 import type { ControllerRequests } from '@trimaran/metadata'
@@ -17,7 +17,7 @@ import { logChange } from './audit-log.ts'
 
 type Listener = RequestOf<typeof apis.addRaftVoter>['listeners'][number]
 
-/** RFC 1035 allows no longer host name. */
+/** The maximum host name length in RFC 1035. */
 const hostLengthMax = 255
 const askAgainMs = 100
 const readyWaitMaxMs = 5_000
@@ -49,9 +49,8 @@ export const addRaftVoter = handler({
 })
 
 /**
- * A node that has just started, or has just been taken out of the voters, needs a moment until the controller knows it
- * as a replica that keeps up. Clients do not ask again, so the request waits for that here, for at most half of its
- * timeout.
+ * After a node starts or is removed from the voters, the controller needs a moment to see that it
+ * is caught up. Clients do not retry, so this retries for up to half of the request timeout.
  */
 async function addOnceReady(
   request: ControllerRequests['addRaftVoter']['request'],
@@ -70,9 +69,9 @@ async function addOnceReady(
 }
 
 function objectionTo(place: Listener | undefined): string | null {
-  if (place === undefined) return 'it names no listener, so nobody could reach the voter.'
+  if (place === undefined) return 'at least one listener is required.'
   const { name, host, port } = place
   if (host === '' || host.length > hostLengthMax || /[\s\p{Cc}]/u.test(host))
-    return `listener ${name} has no host that could be reached.`
+    return `listener ${name} has an invalid host name.`
   return port === 0 ? `listener ${name} has port 0.` : null
 }

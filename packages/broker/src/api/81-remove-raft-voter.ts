@@ -1,6 +1,7 @@
 /**
- * RemoveRaftVoter v0: takes a voter out of the metadata quorum (KIP-853), for good: it comes back only when it is added.
- * Forwarded to the quorum's leader; answered when the smaller set is committed. The leader may remove itself.
+ * RemoveRaftVoter v0: removes a voter from the metadata quorum (KIP-853). It does not rejoin until
+ * it is added explicitly. Forwarded to the quorum leader, which may remove itself. The response is
+ * sent once the new voter set is committed.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'

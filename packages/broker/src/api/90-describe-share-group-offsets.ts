@@ -1,9 +1,11 @@
 /**
- * DescribeShareGroupOffsets v0–1: the start offsets of share groups. v1 has the lag: the records up to the high
- * watermark that are neither acknowledged nor archived (KIP-1226). It is −1 if the partition's leader does not answer.
+ * DescribeShareGroupOffsets v0–1: returns the start offsets of share groups. v1 adds the lag: the
+ * number of records below the high watermark that are neither acknowledged nor archived (KIP-1226).
+ * The lag is −1 if the partition leader does not respond.
  *
- * A group, topic or partition without state has the offset −1 and no error. A request for all topics shows those that
- * the client may describe. A group that is given twice is taken once, with its last list of topics.
+ * A group, topic or partition without state returns offset −1 and no error. A request for all
+ * topics returns those that the client may describe. For a duplicate group, the last topic list
+ * wins.
  */
 import { zeroUuid } from '@trimaran/common'
 import type { DescribeShareOffsetsRequest } from '@trimaran/coordinator'

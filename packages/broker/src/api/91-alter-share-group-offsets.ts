@@ -1,8 +1,10 @@
 /**
- * AlterShareGroupOffsets v0: sets where a share group without members reads next, and forgets what became of its records
- * in those partitions. A group that does not exist is made. The offset −1 has `share.auto.offset.reset` applied again.
+ * AlterShareGroupOffsets v0: resets the start offsets of an empty share group and discards its
+ * delivery state for those partitions. A missing group is created. Offset −1 reapplies
+ * `share.auto.offset.reset`.
  *
- * If a share coordinator does not answer, all partitions of the topic have its error, although some may be set.
+ * If a share coordinator does not respond, all partitions of the topic report the error, although
+ * some may have been reset.
  */
 import { zeroUuid } from '@trimaran/common'
 import type { AlterShareOffsetsRequest } from '@trimaran/coordinator'

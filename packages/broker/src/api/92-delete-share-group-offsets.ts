@@ -1,6 +1,6 @@
 /**
- * DeleteShareGroupOffsets v0: makes a share group without members forget topics. A topic that does not exist, or of
- * which the group has no state, is UNKNOWN_TOPIC_OR_PARTITION.
+ * DeleteShareGroupOffsets v0: deletes an empty share group's state for some topics. An unknown
+ * topic, or one for which the group has no state, is UNKNOWN_TOPIC_OR_PARTITION.
  */
 import { zeroUuid } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'

@@ -1,4 +1,4 @@
-/** What DescribeAcls, CreateAcls and DeleteAcls share. */
+/** Helpers shared by DescribeAcls, CreateAcls and DeleteAcls. */
 import type { AclFilter, Outcome } from '@trimaran/metadata'
 import {
   aclCodeName,
@@ -21,7 +21,7 @@ export const securityDisabled: Outcome = {
   errorMessage: 'No Authorizer is configured.',
 }
 
-/** Kafka takes a request with the code 0, UNKNOWN, for malformed. */
+/** Kafka treats a request with code 0 (UNKNOWN) as malformed. */
 export function requireCodes(...codes: readonly number[]): void {
   if (codes.includes(0)) throw new CloseConnection('an ACL or a filter has the code UNKNOWN')
 }
@@ -34,7 +34,7 @@ export const requireFilterCodes = (filter: AclFilter): void =>
     filter.permissionType,
   )
 
-/** Returns an ACL for the log, in the order of `initial.acls`. */
+/** Formats an ACL for the log, with fields in the same order as in `initial.acls`. */
 export const aclText = (acl: Acl): string =>
   [
     aclCodeName(aclPermissions, acl.permissionType),

@@ -1,4 +1,7 @@
-/** IncrementalAlterConfigs and AlterConfigs share this code, which checks resources and forwards their changes. */
+/**
+ * IncrementalAlterConfigs and AlterConfigs share this code, which checks resources and forwards
+ * their changes.
+ */
 import {
   type ConfigResourceType,
   type ControllerRequests,
@@ -47,7 +50,10 @@ export const refusedPlan = (
   errorMessage,
 })
 
-/** Returns NONE, or the answer that refuses the resource. Brokers, their loggers and client metrics are the cluster's. */
+/**
+ * Returns NONE or the denial response. Broker, broker logger and client metrics resources are
+ * authorized against the cluster.
+ */
 export function denialOf(
   operation: 'describeConfigs' | 'alterConfigs',
   { resourceType, resourceName }: Omit<AskedResource, 'plan'>,
@@ -68,7 +74,7 @@ const keyOf = (resource: {
   readonly resourceName: string
 }): string => `${resource.resourceType} ${resource.resourceName}`
 
-/** Gives one answer per resource. A resource that is named twice is refused. */
+/** Returns one response per resource. Duplicate resources are rejected. */
 export async function alterResources(
   asked: readonly AskedResource[],
   validateOnly: boolean,
@@ -86,7 +92,7 @@ export async function alterResources(
       ? refusedPlan('Each resource must appear at most once.')
       : areGroupsRefused && resourceType === resourceTypes.group
         ? refusedPlan(
-            `Groups cannot have settings ${untilAllAreUpgraded}.`,
+            `Group configs are not supported ${untilAllAreUpgraded}.`,
             errorCodes.UNSUPPORTED_VERSION,
           )
         : resource.plan
@@ -153,7 +159,7 @@ async function send(
 
 const kinds: readonly ConfigResourceType[] = ['topic', 'broker', 'group']
 
-/** Returns null for a type of resource that has no settings here. */
+/** Returns null for an unsupported resource type. */
 export const kindOf = (resourceType: number): ConfigResourceType | null =>
   kinds.find(kind => resourceTypes[kind] === resourceType) ?? null
 

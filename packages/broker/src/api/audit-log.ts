@@ -3,12 +3,12 @@ import { configDefOf, configKey, type ControllerRequests, type Image } from '@tr
 import { errorCodes } from '@trimaran/protocol'
 import type { AdminContext } from './handler.ts'
 
-/** A line of the log has at most this many names. A script may create ten thousand topics with one request. */
+/** Maximum names per log line. One request can create ten thousand topics. */
 const namesMax = 100
 
 /**
- * Logs what a client has changed in the cluster, and which client it was, on the broker that was asked. An operator who
- * finds a topic gone in the morning looks for this line.
+ * Writes an audit line for a cluster change and the client that requested it, on the broker that
+ * received the request.
  */
 export function logChange(
   { logEvent, header, connection }: AdminContext,
@@ -27,13 +27,13 @@ export function logChange(
   })
 }
 
-/** Returns the answers without an error, since a request for several things may be done only in part. */
+/** Returns the successful results of a request that can partially fail. */
 export const doneOf = <T extends { readonly errorCode: number }>(responses: readonly T[]): T[] =>
   responses.filter(({ errorCode }) => errorCode === errorCodes.NONE)
 
 type ResourceChange = ControllerRequests['alterConfigs']['request']['resources'][number]
 
-/** Logs each key with its values before and after, unless it is a secret. Null stands for the default. */
+/** Logs each key with its old and new values, unless it is sensitive. Null means the default. */
 export function logConfigChange(
   context: AdminContext,
   image: Image,

@@ -10,7 +10,9 @@ type Changed<K extends SecurityCall> =
   /** The request has failed as a whole. */
   | { readonly failure: Outcome }
 
-/** Has the controller write security records, and resolves when every live broker acts on them. */
+/**
+ * Forwards a security change to the controller, and resolves once every live broker has applied it.
+ */
 export async function changeSecurity<K extends SecurityCall>(
   context: AdminContext,
   kind: K,

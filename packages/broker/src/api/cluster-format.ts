@@ -1,8 +1,9 @@
 import type { AdminContext } from './handler.ts'
 
 /**
- * Resolves with whether all nodes read this format of the metadata. A controller of an earlier format would never answer
- * the calls that came with it, so it must not be asked. A cluster that has just started gets a moment to raise its format.
+ * Resolves with whether all nodes support this metadata format. Check it before using RPCs
+ * introduced with the format, because an older controller never responds to them. Waits briefly,
+ * since a newly started cluster may still be raising its format.
  */
 export async function reachesFormat(context: AdminContext, version: number): Promise<boolean> {
   await context.imageWaiters.until(({ formatVersion }) => formatVersion >= version)

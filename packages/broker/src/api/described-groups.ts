@@ -1,4 +1,4 @@
-/** What ConsumerGroupDescribe and ShareGroupDescribe share: who may see a group, and its authorized operations. */
+/** Authorization logic shared by ConsumerGroupDescribe and ShareGroupDescribe. */
 import { errorCodes } from '@trimaran/protocol'
 import { authorizedOperations, type Caller, notAsked } from '../access/caller.ts'
 
@@ -14,7 +14,10 @@ interface Described {
   }[]
 }
 
-/** Describes each group once. One with partitions of a topic that the caller may not describe fails as a whole. */
+/**
+ * Describes each group once. A group fails if it is assigned a topic that the caller may not
+ * describe.
+ */
 export async function describedGroups<Group extends Described, Failed>(
   request: { readonly groupIds: readonly string[]; readonly includeAuthorizedOperations: boolean },
   caller: Caller,

@@ -1,4 +1,7 @@
-/** Returns the items that occur more than once. Kafka refuses all of these, and serves the rest of the request. */
+/**
+ * Returns the items that occur more than once. Kafka rejects these and serves the rest of the
+ * request.
+ */
 export function duplicatesOf<T>(items: Iterable<T>): ReadonlySet<T> {
   const seen = new Set<T>()
   const twice = new Set<T>()
@@ -6,7 +9,7 @@ export function duplicatesOf<T>(items: Iterable<T>): ReadonlySet<T> {
   return twice
 }
 
-/** The partitions that a request names, by topic. Each is answered once, however often it is named. */
+/** Groups a request's partitions by topic, removing duplicates. */
 export function partitionsByTopic(
   topics: Iterable<readonly [name: string, partitions: readonly number[]]>,
 ): ReadonlyMap<string, ReadonlySet<number>> {

@@ -1,4 +1,7 @@
-/** The apis of consumer groups and share groups answer UNSUPPORTED_VERSION while their feature is off. */
+/**
+ * The consumer group and share group APIs return UNSUPPORTED_VERSION while their feature is
+ * disabled.
+ */
 import {
   featureLevelOf,
   groupsFormatVersion,
@@ -23,20 +26,20 @@ const shareApis = [
 function whyOff(image: Image, feature: SwitchedFeature, what: string): string | null {
   if (featureLevelOf(image, feature) > 0) return null
   return image.formatVersion < groupsFormatVersion
-    ? `${what} is off ${untilAllAreUpgraded}.`
-    : `${what} is off. kafka-features upgrade --feature ${feature}=1 turns it on.`
+    ? `${what} is disabled ${untilAllAreUpgraded}.`
+    : `${what} is disabled. Enable it with kafka-features upgrade --feature ${feature}=1.`
 }
 
 function whyNoConsumers(context: HandlerContext): string | null {
   const what = 'The consumer protocol'
   if (context.config.servesConsumerProtocol) return whyOff(context.image(), 'group.version', what)
-  return `${what} is not among the group.coordinator.rebalance.protocols of broker ${context.nodeId}.`
+  return `${what} is not listed in group.coordinator.rebalance.protocols on broker ${context.nodeId}.`
 }
 
 const whyNoShares = (context: HandlerContext): string | null =>
   whyOff(context.image(), 'share.version', 'The share protocol')
 
-/** Returns any other handler as it is. */
+/** Returns the handler unchanged if its API does not depend on a feature. */
 export function withFeatureGate(handler: Handler): Handler {
   const isOwn = ({ key }: { readonly key: number }): boolean => key === handler.api.key
   const whyNot = consumerApis.some(isOwn)

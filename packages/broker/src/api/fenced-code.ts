@@ -1,7 +1,10 @@
 import { errorCodes } from '@trimaran/protocol'
 import type { RequestHeader } from './handler.ts'
 
-/** Clients before KIP-588 do not know PRODUCER_FENCED, and expect INVALID_PRODUCER_EPOCH in its place. */
+/**
+ * Clients before KIP-588 do not know PRODUCER_FENCED, and expect INVALID_PRODUCER_EPOCH in its
+ * place.
+ */
 export const fencedCodeFor = (
   { apiVersion }: RequestHeader,
   firstVersionWithFenced: number,

@@ -3,7 +3,7 @@ import type { Asker, ControllerRequests } from '@trimaran/metadata'
 import { forward, type Forwarded } from '../forward.ts'
 import type { AdminContext, RequestOrigin } from './handler.ts'
 
-/** A client chooses its id, and the id goes into the metadata log with every change. */
+/** Limits the client-supplied id, which is written to the metadata log with every change. */
 const clientIdLengthMax = 100
 
 export const askerOf = ({ connection, header }: RequestOrigin, isImplicit = false): Asker => ({
@@ -13,7 +13,7 @@ export const askerOf = ({ connection, header }: RequestOrigin, isImplicit = fals
   isImplicit,
 })
 
-/** Passes a client's change on to the controller, and names the client for the journal. */
+/** Forwards a change to the controller, with the client's identity for the journal. */
 export function forwardChange<K extends keyof ControllerRequests>(
   context: AdminContext,
   kind: K,

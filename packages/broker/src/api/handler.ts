@@ -34,14 +34,17 @@ import type { Verification } from '../transactions/verification.ts'
 import type { ReadEvents } from './32000-describe-events.ts'
 import type { CheckStores } from './store-changes.ts'
 
-/** The handlers of admin requests need these services. Every node has them, with and without the broker role. */
+/**
+ * The handlers of admin requests need these services. Every node has them, with and without the
+ * broker role.
+ */
 export interface AdminServices {
   readonly nodeId: BrokerId
   readonly clusterId: string
   readonly config: Pick<BrokerConfig, 'properties' | 'requestTimeoutMs'>
   readonly clock: Clock
   readonly hashing: Hashing
-  /** A node has this if one of its listeners has TLS. */
+  /** Present if any of the node's listeners uses TLS. */
   readonly checkStores?: CheckStores | undefined
   readonly logEvent: LogEvent
   /** The newest metadata that this node has applied. */
@@ -61,7 +64,7 @@ export interface BrokerServices extends AdminServices {
   readonly config: BrokerConfig
   readonly random: Random
   readonly threads: Threads
-  /** Returns −1 until the registration is answered. */
+  /** Returns −1 until the broker has registered. */
   brokerEpoch(): BrokerEpoch
   readonly replicas: ReplicaManager
   readonly lease: LeaderLease
@@ -87,7 +90,7 @@ export interface RequestHeader {
 export interface RequestOrigin {
   readonly connection: ConnectionContext
   readonly header: RequestHeader
-  /** Null if no quota holds for the client. */
+  /** Null if no quota applies to the client. */
   readonly quota: RequestQuota | null
   readonly caller: Caller
 }
@@ -95,39 +98,39 @@ export interface RequestOrigin {
 export type AdminContext = AdminServices & RequestOrigin
 export type HandlerContext = BrokerServices & RequestOrigin
 
-/** The first and the last version that is served. ApiVersions advertises them. */
+/** The inclusive range of supported versions, as advertised by ApiVersions. */
 export interface VersionRange {
   readonly min: number
   readonly max: number
 }
 
-/** A handler without its request type, as tables have it. `C` is the context that it needs. */
+/** A type-erased handler, for handler tables. `C` is the context that it needs. */
 export interface Handler<C = HandlerContext> {
   readonly api: Api
   readonly versions: VersionRange
   readonly access: (request: never, context: AdminContext) => Verdict<unknown, unknown>
-  /** Returns null for no answer (acks 0). May throw CloseConnection. */
+  /** Returns null if there is no response (acks=0). May throw CloseConnection. */
   readonly handle: (request: unknown, context: C) => unknown
   readonly errorResponse: (request: never, errorCode: number, image: Image) => unknown
 }
 
 /**
- * Ties a function to an api and to the versions that work. Effects whose order matters (appends, offset commits)
- * happen before the function first waits: requests of one connection are handed over in order, without waiting for
- * earlier answers.
+ * Defines the handler and supported versions of an API. Order-sensitive effects (appends, offset
+ * commits) must happen before the handler's first `await`, because a connection's requests are
+ * dispatched in order without waiting for earlier responses.
  */
 export function handler<A extends Api, C = HandlerContext>(definition: {
   readonly api: A
   readonly versions: VersionRange
-  /** What the client needs for this request, in the words of `access/rules.ts`. The dispatcher enforces it. */
+  /** The required permissions (see `access/rules.ts`), which the dispatcher enforces. */
   readonly access: Access<RequestOf<A>, ResponseOf<A>>
   readonly handle: (
     request: RequestOf<A>,
     context: C,
   ) => ResponseOf<A> | null | Promise<ResponseOf<A> | null>
   /**
-   * The response to a request that fails as a whole, for all versions, like Kafka's `getErrorResponse`. A denial is
-   * answered with it, and tests have requests fail with it (`failNext`).
+   * Builds the response for a request that fails entirely, in any version, like Kafka's
+   * `getErrorResponse`. Used for authorization failures and for fault injection (`failNext`).
    */
   readonly errorResponse: (request: RequestOf<A>, errorCode: number, image: Image) => ResponseOf<A>
 }): Handler<C> {

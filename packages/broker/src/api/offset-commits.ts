@@ -1,4 +1,7 @@
-/** OffsetCommit and TxnOffsetCommit hand the coordinator only partitions that exist, and answer the others themselves. */
+/**
+ * OffsetCommit and TxnOffsetCommit pass only existing partitions to the coordinator, and fail the
+ * others themselves.
+ */
 import type { CommitOffsetsRequest } from '@trimaran/coordinator'
 import type { TopicImage } from '@trimaran/metadata'
 import { type apis, errorCodes, type RequestOf } from '@trimaran/protocol'
@@ -25,7 +28,10 @@ export const existingOffsets = (
     })),
 })
 
-/** Answers every partition of the request. `codeAt` takes an index into the partitions of `existingOffsets`. */
+/**
+ * Returns an error code for every requested partition. `codeAt` takes an index into the partitions
+ * of `existingOffsets`.
+ */
 export function partitionErrors(
   topic: RequestTopic,
   found: TopicImage | undefined,

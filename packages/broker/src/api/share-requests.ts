@@ -1,4 +1,4 @@
-/** What ShareFetch and ShareAcknowledge have in common. */
+/** Helpers shared by ShareFetch and ShareAcknowledge. */
 import { ByPartition, type TopicId } from '@trimaran/common'
 import { type apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import type { CurrentLeader, PartitionName } from '../replication/types.ts'
@@ -12,10 +12,13 @@ import type { AdminContext, HandlerContext } from './handler.ts'
 
 type Request = RequestOf<typeof apis.shareAcknowledge>
 
-/** A member's id is a UUID, in either spelling. */
+/** A member id is a UUID, in base64 or hyphenated form. */
 const memberIdLengthMax = 36
 
-/** The handlers check READ on each topic themselves, since a session has topics that the request does not name. */
+/**
+ * The handlers check READ on each topic themselves, since a session includes topics that the
+ * request omits.
+ */
 export const needsShareGroup = ({ groupId }: Request, { caller }: AdminContext): number =>
   groupId === null ? errorCodes.INVALID_REQUEST : caller.check('read', 'group', groupId)
 
@@ -42,7 +45,7 @@ export interface NamedPartition extends PartitionName {
   readonly batches: AcknowledgementBatch[]
 }
 
-/** Lists each partition once, however often the request names it. */
+/** Lists the request's partitions, merging duplicates. */
 export function namedPartitions({ topics }: Request): NamedPartition[] {
   const named = new ByPartition<NamedPartition>()
   for (const { topicId, partitions } of topics) {
@@ -55,7 +58,7 @@ export function namedPartitions({ topics }: Request): NamedPartition[] {
   return [...named.values()]
 }
 
-/** Returns why this broker does not serve the partition to the caller, or NONE. */
+/** Returns NONE if this broker can serve the partition to the caller, or else the error code. */
 export function partitionError(
   { topicId, partition }: PartitionName,
   context: HandlerContext,
@@ -73,7 +76,7 @@ export interface Acknowledged extends PartitionName {
   readonly outcome: Outcome
 }
 
-/** The acknowledgements take effect within the call. It resolves when they are stored. */
+/** Applies the acknowledgements synchronously, and resolves once they are persisted. */
 export function acknowledge(
   { groupId, memberId }: ShareSession,
   named: readonly NamedPartition[],
@@ -92,7 +95,7 @@ export function acknowledge(
   return Promise.all(named.map(async each => ({ ...each, outcome: await outcomeOf(each) })))
 }
 
-/** Kafka fills this field with zeroes unless the error sends the client elsewhere. */
+/** Kafka fills this field with zeros unless the error redirects the client. */
 export function currentLeaderOf(
   { topicId, partition }: PartitionName,
   errorCode: number,

@@ -19,7 +19,10 @@ export async function tryRenewLease({ lease }: HandlerContext): Promise<void> {
   await lease.whenValid(renewalTimeoutMs)
 }
 
-/** True if the replica still leads in an old epoch. A large metadata change takes several turns. */
+/**
+ * True if the replica still leads in an old epoch. A large metadata change is applied over several
+ * event loop iterations.
+ */
 export function isResigning(
   { topicId, partition }: PartitionName,
   context: HandlerContext,

@@ -1,10 +1,13 @@
-/** As in Kafka, a broker opens a new key store or trust store before the change goes to the controller. */
+/**
+ * As in Kafka, a broker opens a new key store or trust store before the change goes to the
+ * controller.
+ */
 import { configKey, type ControllerRequests, listenerOfStoreKey } from '@trimaran/metadata'
 import type { AdminContext } from './handler.ts'
 
 type ResourceChange = ControllerRequests['alterConfigs']['request']['resources'][number]
 
-/** Resolves with what is wrong if the node had these dynamic settings for these listeners, or with null. */
+/** Validates these dynamic configs for these listeners. Resolves with an error message, or null. */
 export type CheckStores = (
   dynamic: ReadonlyMap<string, string>,
   listenerNames: ReadonlySet<string>,
@@ -15,7 +18,7 @@ export const changesStores = ({ resourceType, resourceName, changes }: ResourceC
   resourceName !== '' &&
   changes.some(({ name }) => listenerOfStoreKey(name) !== null)
 
-/** Resolves with the reason to refuse the change, or with null. */
+/** Resolves with the reason to reject the change, or null. */
 export function storeProblemOf(
   { resourceName, changes }: ResourceChange,
   context: AdminContext,
@@ -24,11 +27,11 @@ export function storeProblemOf(
   const isSetting = changes.some(
     ({ name, value }) => value !== null && listenerOfStoreKey(name) !== null,
   )
-  // A wrong value must be removable also while its broker is down.
+  // An invalid value must be removable even while its broker is down.
   if (resourceName !== String(nodeId) || checkStores === undefined) {
     const problem =
       resourceName === String(nodeId)
-        ? `Broker ${nodeId} has no listener with TLS.`
+        ? `Broker ${nodeId} has no TLS listener.`
         : `Unexpected broker id, expected ${nodeId}, but received ${resourceName}: only that broker can open its stores.`
     return Promise.resolve(isSetting ? problem : null)
   }

@@ -1,4 +1,6 @@
-/** These tables list the requests of clients. The dispatcher adds ApiVersions, which answers with the table. */
+/**
+ * The handler tables for client requests. The dispatcher adds ApiVersions, which advertises them.
+ */
 import { produce } from './00-produce.ts'
 import { fetch } from './01-fetch.ts'
 import { listOffsets } from './02-list-offsets.ts'
@@ -76,8 +78,8 @@ import { withFeatureGate } from './feature-gate.ts'
 import type { AdminContext, Handler, RequestOrigin } from './handler.ts'
 
 /**
- * Apache's tools may send these to the controller listener too. Each node forwards what changes the cluster to the
- * active controller, where Kafka answers NOT_CONTROLLER and is asked again.
+ * The Kafka tools may also send these to the controller listener. Every node forwards changes to
+ * the active controller, whereas Kafka returns NOT_CONTROLLER and lets the client retry.
  */
 const adminHandlers: readonly Handler<AdminContext>[] = [
   saslHandshake,

@@ -1,4 +1,4 @@
-/** What the four requests about delegation tokens share (KIP-48). */
+/** Helpers shared by the four delegation token APIs (KIP-48). */
 import { anonymous, type Principal } from '@trimaran/common'
 import { type DelegationToken, Settings } from '@trimaran/metadata'
 import { delegationTokenHmac, errorCodes } from '@trimaran/protocol'
@@ -35,8 +35,9 @@ export const requesterOf = ({ connection }: AdminContext): Principal =>
   connection.principal ?? anonymous
 
 /**
- * Only a client that has proved who it is may deal with tokens. A token could otherwise prolong itself, and a
- * connection with a ceiling could get a login without one.
+ * Only authenticated clients may send token requests. Token sessions are excluded because a token
+ * could renew itself, and connections with a permission ceiling because they could obtain
+ * unrestricted credentials.
  */
 export const mayAskForTokens = ({ connection }: AdminContext): boolean =>
   connection.securityProtocol !== 'PLAINTEXT' &&
@@ -47,7 +48,7 @@ export const mayAskForTokens = ({ connection }: AdminContext): boolean =>
 const secretOf = ({ config }: AdminContext): string =>
   new Settings(config.properties).text('delegation.token.secret.key') ?? ''
 
-/** Returns why no request about tokens is served here; NONE if they are. */
+/** Returns NONE if token requests are allowed on this connection, or else the error code. */
 export function tokenRefusal(context: AdminContext): number {
   if (!mayAskForTokens(context)) return errorCodes.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
   return secretOf(context) === '' ? errorCodes.DELEGATION_TOKEN_AUTH_DISABLED : errorCodes.NONE
@@ -56,7 +57,10 @@ export function tokenRefusal(context: AdminContext): number {
 export const hmacOf = (context: AdminContext, tokenId: string): Uint8Array =>
   delegationTokenHmac(context.hashing, secretOf(context), tokenId)
 
-/** A request names its token by the HMAC, so each request looks at all. The images of a node share their tokens. */
+/**
+ * Caches HMACs, because a request identifies its token by HMAC and must compare against all of
+ * them. Token objects are shared between a node's metadata images.
+ */
 const hmacs = new WeakMap<object, WeakMap<DelegationToken, Uint8Array>>()
 
 export function cachedHmacOf(context: AdminContext, token: DelegationToken): Uint8Array {
@@ -67,13 +71,17 @@ export function cachedHmacOf(context: AdminContext, token: DelegationToken): Uin
   return hmac
 }
 
-/** Returns the period that was asked for, but at most the setting, which a value below 1 also stands for. */
+/**
+ * Caps the requested period at the configured value. A period below 1 selects the configured value.
+ */
 export function boundedMs({ config }: AdminContext, key: string, askedMs: number): number {
   const maxMs = new Settings(config.properties).number(key)
   return askedMs > 0 ? Math.min(askedMs, maxMs) : maxMs
 }
 
-/** After an error Kafka's time is 0, unless the request was not allowed on its connection. */
+/**
+ * On errors Kafka returns timestamp 0, or −1 if token requests are not allowed on the connection.
+ */
 export const expiryResponse = (
   errorCode: number,
   expiryTimestampMs = errorCode === errorCodes.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
@@ -84,7 +92,10 @@ export const expiryResponse = (
   expiryTimestampMs,
 })
 
-/** Renews or expires the token with this HMAC. The controller knows whether the requester may. */
+/**
+ * Renews or expires the token with this HMAC. The controller checks that the requester is allowed
+ * to.
+ */
 export async function changeExpiry(
   context: AdminContext,
   kind: 'renewDelegationToken' | 'expireDelegationToken',
@@ -105,6 +116,6 @@ export async function changeExpiry(
   })
   if ('failure' in changed) return expiryResponse(changed.failure.errorCode)
   const expiryTimestampMs = changed.response.times?.expiryTimestampMs ?? context.clock.wallMs()
-  logChange(context, 'expiry of a delegation token changed', [tokenId], { expiryTimestampMs })
+  logChange(context, 'delegation token expiry changed', [tokenId], { expiryTimestampMs })
   return expiryResponse(errorCodes.NONE, expiryTimestampMs)
 }

@@ -1,11 +1,11 @@
 import { TokenBucket } from '@trimaran/common'
 
-/** The averages of a bucket forget with this time constant. */
+/** The time constant of the exponentially decaying averages. */
 const averageMs = 10_000
 
-/** The bucket of the clients that share a quota, with the averages that metrics show of them. */
+/** The token bucket of the clients that share a quota, with moving averages for metrics. */
 export class ClientBucket extends TokenBucket {
-  /** The `bucketKey` of its quota, or null if it takes those that found no room. */
+  /** The quota's `bucketKey`, or null for the shared overflow bucket. */
   readonly key: string | null
   usedMs = -Infinity
   #amount = 0
@@ -29,7 +29,7 @@ export class ClientBucket extends TokenBucket {
     return (this.#amount * this.#kept(nowMs) * 1000) / averageMs
   }
 
-  /** The average of a request. */
+  /** The average throttle time per request. */
   get throttleMs(): number {
     return this.#requestCount === 0 ? 0 : this.#throttleMs / this.#requestCount
   }

@@ -14,7 +14,9 @@ import { ClientBucket } from './client-bucket.ts'
 
 export type QuotaKind = 'produce' | 'fetch' | 'request'
 
-/** What holds for the requests of a connection, until the quotas, its user or its client id change. */
+/**
+ * A connection's cached quotas, valid until the quota configs, the user or the client id change.
+ */
 interface Client extends Readonly<Record<QuotaKind, QuotaInForce | null>> {
   readonly quotas: Image['clientQuotas']
   readonly principal: ConnectionContext['principal']
@@ -27,21 +29,24 @@ interface Client extends Readonly<Record<QuotaKind, QuotaInForce | null>> {
 
 type Services = Pick<AdminServices, 'clock' | 'image' | 'config' | 'metrics'>
 
-/** A client must get through these before it is known who it is. */
+/** These APIs run before the client is identified. */
 const exemptKeys: ReadonlySet<number> = new Set(
   [apis.apiVersions, apis.saslHandshake, apis.saslAuthenticate].map(({ key }) => key),
 )
-/** Reading a request from its socket and writing the response take about this long, outside of what is measured. */
+/**
+ * Reading a request from its socket and writing the response take about this long, outside of what
+ * is measured.
+ */
 const unmeasuredMs = 0.02
 /** One percent of a second, in milliseconds. */
 const percentMs = 10
 const int32Max = 2 ** 31 - 1
 
-/** The byte rates and request times of clients on one broker. They count in buckets, and have no timer. */
+/** Enforces byte rate and request time quotas on one broker, using token buckets without timers. */
 export class ClientQuotas {
   readonly services: Services
   readonly spanSeconds: number
-  /** A pause for request time is no longer than this, so that heartbeats still get through. */
+  /** Caps the throttle time of the request quota, so that heartbeats still get through. */
   readonly requestWaitMaxMs: number
   readonly buckets: Readonly<Record<QuotaKind, TokenBuckets<ClientBucket>>> = {
     produce: new TokenBuckets(),
@@ -58,7 +63,7 @@ export class ClientQuotas {
     this.requestWaitMaxMs = windowSeconds * 1000
   }
 
-  /** Returns null if no quota holds for the request. */
+  /** Returns null if no quota applies to the request. */
   of(connection: ConnectionContext, header: RequestHeader): RequestQuota | null {
     const image = this.services.image()
     if (image.clientQuotas.size === 0 || exemptKeys.has(header.apiKey)) return null
@@ -104,9 +109,10 @@ export class ClientQuotas {
 }
 
 /**
- * Counts one request against the quotas of its client (KIP-219). The response never waits. The connection is muted from
- * the moment at which a bucket is in debt, and the response tells what is left of that time. So a client that stays
- * away by itself loses nothing by the mute, and of several waits only the longest counts.
+ * Charges one request to its client's quotas (KIP-219). The response is never delayed. The
+ * connection is muted from the moment a bucket goes into debt, and the response reports the
+ * remaining time. A client that backs off by itself therefore loses no extra time, and overlapping
+ * throttles do not add up.
  */
 export class RequestQuota {
   readonly #quotas: ClientQuotas
@@ -131,8 +137,8 @@ export class RequestQuota {
   }
 
   /**
-   * Returns the most bytes of records that this fetch may ask for. The first fetch of a connection gets 0 while its
-   * bucket is in debt, or a client could escape the mute by connecting again.
+   * Returns the maximum record bytes for this fetch. A connection's first fetch gets 0 while the
+   * bucket is in debt, so that a client cannot escape throttling by reconnecting.
    */
   fetchBytes(): number {
     const client = this.#client
@@ -144,20 +150,23 @@ export class RequestQuota {
     return fetchBytesOf(client.fetch.value, this.#quotas.spanSeconds)
   }
 
-  /** Names the client to the controller, which counts mutations. Older versions cannot be told of a refusal. */
+  /**
+   * Identifies the client to the controller, which enforces the mutation quota. Older request
+   * versions cannot carry a quota error.
+   */
   mutatingClient(strictFromVersion: number): MutatingClient | null {
     const { user, clientId, hasMutationQuota } = this.#client
     const isStrict = this.#header.apiVersion >= strictFromVersion
     return hasMutationQuota ? { user, clientId, isStrict } : null
   }
 
-  /** The handler has begun at `startMs`, and has returned or waits. */
+  /** Called when the handler, started at `startMs`, has returned or reached its first `await`. */
   handled(requestBytes: number, startMs: number): void {
     if (this.#header.apiKey === apis.produce.key) this.#count('produce', requestBytes)
     this.#count('request', this.#nowMs - startMs + unmeasuredMs)
   }
 
-  /** Another thread has worked so long for the request. */
+  /** Charges the time that a worker thread spent on the request. */
   ranInThread(elapsedMs: number): void {
     this.#count('request', elapsedMs)
   }
@@ -177,7 +186,7 @@ export class RequestQuota {
     return response
   }
 
-  /** Mutes the connection for at least this long from now. A change of the quotas ends that; debts stay. */
+  /** Mutes the connection for at least `waitMs`. A quota change unmutes it, but keeps the debt. */
   throttle(waitMs: number): void {
     if (waitMs <= 0) return
     const client = this.#client
@@ -195,7 +204,8 @@ export class RequestQuota {
     const nowMs = this.#nowMs
     const bucket = this.#quotas.bucket(kind, quota, nowMs)
     const isTime = kind === 'request'
-    // Short pauses may never pay a debt of time, so it is forgotten as Kafka's windows would.
+    // Capped throttle times may never repay a request time debt, so the debt is limited, as Kafka's
+    // windows would do.
     bucket.take(amount, nowMs, isTime ? bucket.perSecond * span : Infinity)
     const waitMs = Math.min(bucket.waitMs(nowMs), isTime ? requestWaitMaxMs : int32Max)
     bucket.note(amount, waitMs, nowMs)

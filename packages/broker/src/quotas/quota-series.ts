@@ -3,17 +3,17 @@ import { itemsText } from '../item-series.ts'
 import type { ClientBucket } from './client-bucket.ts'
 import type { ClientQuotas, QuotaKind } from './client-quotas.ts'
 
-/** The series of a client end when it has been idle for this long. */
+/** A client's series are dropped after this idle time. */
 const idleMs = 60_000
 
 /** The names are those of Kafka's beans. A tenth of the milliseconds per second is a percentage. */
 const usages: readonly (readonly [kind: QuotaKind, name: string, help: string, scale: number])[] = [
-  ['produce', 'byte_rate', 'Bytes of requests per second, of a client with a quota', 1],
-  ['fetch', 'byte_rate', 'Bytes of records per second, of a client with a quota', 1],
-  ['request', 'request_time', 'Percent of the event loop, of a client with a quota', 0.1],
+  ['produce', 'byte_rate', 'Request bytes per second, for a client with a quota', 1],
+  ['fetch', 'byte_rate', 'Fetched record bytes per second, for a client with a quota', 1],
+  ['request', 'request_time', 'Percentage of event loop time, for a client with a quota', 0.1],
 ]
 
-/** Returns the Prometheus text of what the clients with a quota use, and how long they have to wait. */
+/** Returns the Prometheus text for the usage and throttle times of clients with a quota. */
 export function quotasText({ buckets, services }: ClientQuotas): string {
   const nowMs = services.clock.monotonicMs()
   const texts = usages.map(([kind, name, help, scale]) =>
@@ -26,7 +26,7 @@ export function quotasText({ buckets, services }: ClientQuotas): string {
         },
         {
           name: `kafka_server_${kind}_throttle_time`,
-          help: 'Average wait after a request, ms',
+          help: 'Average throttle time per request, ms',
           value: bucket => bucket.throttleMs,
           hasSum: false,
         },
@@ -38,7 +38,9 @@ export function quotasText({ buckets, services }: ClientQuotas): string {
   return texts.join('')
 }
 
-/** A client has two buckets for a while after another entity has got its quota. The newer one stands for it. */
+/**
+ * A client briefly has two buckets after its quota moves to another entity. Report the newer one.
+ */
 function distinct(buckets: readonly ClientBucket[]): ClientBucket[] {
   const byAge = buckets.toSorted((a, b) => a.usedMs - b.usedMs)
   return [...new Map(byAge.map(bucket => [labelsOf(bucket), bucket])).values()]

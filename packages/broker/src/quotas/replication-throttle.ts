@@ -6,21 +6,24 @@ import { fetchBytesOf, replicationBurstOf } from './byte-rates.ts'
 
 export type ThrottleSide = 'leader' | 'follower'
 
-/** A replica that is behind and wants its next records. */
+/** A replica that is catching up and waiting for its next records. */
 export interface Copy {
   readonly partition: Partition
-  /** The records that it lacks. */
+  /** The lag in records. */
   readonly lag: number
-  /** The most that it would take without a throttle. */
+  /** The fetch size without a throttle. */
   readonly maxBytes: number
-  /** Tells the replica to ask again. Returns false if the replica does not want records. */
+  /** Prompts the replica to call `acquire` again. Returns false if it no longer needs records. */
   readonly wake: () => boolean
 }
 
-/** A replica's lag is compared with that of this long ago, and a broker warns at most this often. */
+/** The interval between lag comparisons, and the minimum interval between warnings. */
 const lagCheckMs = 30_000
 
-/** True if the topic's `leader.` or `follower.replication.throttled.replicas` has the replica on this broker. */
+/**
+ * True if this broker's replica is listed in the topic's leader or follower
+ * `replication.throttled.replicas`.
+ */
 export function isListed(partition: Partition, side: ThrottleSide, brokerId: BrokerId): boolean {
   const listed = partition.config.throttledReplicas?.[side]
   return (
@@ -29,9 +32,9 @@ export function isListed(partition: Partition, side: ThrottleSide, brokerId: Bro
 }
 
 /**
- * Shares `leader.` or `follower.replication.throttled.rate` among the replicas that catch up, in the order in which
- * they ask. A replica is granted the bytes of one fetch, and what it does not use goes back. Replicas that are in sync
- * neither wait nor count.
+ * Shares the leader or follower `replication.throttled.rate` among the replicas that are catching
+ * up, in FIFO order. A replica is granted the bytes for one fetch, and unused bytes are refunded.
+ * In-sync replicas are neither throttled nor counted.
  */
 export class ReplicationThrottle {
   readonly #context: Pick<ReplicationContext, 'brokerId' | 'clock' | 'timers' | 'logEvent'>
@@ -56,7 +59,10 @@ export class ReplicationThrottle {
     this.#bytes = bytes
   }
 
-  /** Rates or lists may have changed, so all that wait ask again. Infinity is no limit. */
+  /**
+   * Wakes all waiters, because the rate or the replica lists may have changed. Infinity means no
+   * limit.
+   */
   configure(bytesPerSecond: number, spanSeconds: number): void {
     if (bytesPerSecond !== (this.#bucket?.perSecond ?? Infinity)) {
       const burst = replicationBurstOf(bytesPerSecond, spanSeconds)
@@ -76,7 +82,10 @@ export class ReplicationThrottle {
     return this.#bucket !== null && isListed(partition, this.#side, this.#context.brokerId)
   }
 
-  /** Returns the bytes that `asker` may fetch, the same until `used`. With 0 it waits for `wake`. */
+  /**
+   * Returns the bytes that `requester` may fetch. The grant stays the same until `used` is called.
+   * 0 means wait for `wake`.
+   */
   ask(asker: object, copy: Copy): number {
     const granted = this.#granted.get(asker)
     if (granted !== undefined) return granted
@@ -86,7 +95,7 @@ export class ReplicationThrottle {
     return 0
   }
 
-  /** Ends the grant of `asker`, if it has one. */
+  /** Ends the grant of `requester`, if it has one. */
   used(asker: object, bytes: number): void {
     const granted = this.#granted.get(asker)
     if (granted === undefined) return
@@ -135,12 +144,12 @@ export class ReplicationThrottle {
     this.#lags.set(asker, { atMs: nowMs, lag })
     if (before === undefined || lag < before.lag || nowMs - this.#warnedMs < lagCheckMs) return
     this.#warnedMs = nowMs
-    this.#context.logEvent('warn', 'throttled replica does not catch up', {
+    this.#context.logEvent('warn', 'throttled replica is not catching up', {
       topic: partition.topicName,
       partition: partition.partition,
       lag,
       bytesPerSecond: this.#bucket?.perSecond,
-      hint: `producers write more than its share of ${this.#side}.replication.throttled.rate; raise that, or the move may never end`,
+      hint: `the produce rate exceeds this replica's share of ${this.#side}.replication.throttled.rate; raise the throttle, or the reassignment may never finish`,
     })
   }
 }

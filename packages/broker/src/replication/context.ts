@@ -21,7 +21,7 @@ import type { Partition } from './partition.ts'
 import type { StorageErrors } from './storage-errors.ts'
 import type { HungDiskEffects, ReplicaConfig } from './types.ts'
 
-/** All parts of replication on one broker share this object. */
+/** Shared by all replication components of one broker. */
 export interface ReplicationContext {
   readonly brokerId: BrokerId
   readonly clock: Clock
@@ -42,10 +42,13 @@ export interface ReplicationContext {
   readonly controller: ControllerChannel
   readonly lease: LeaderLease
   readonly brokerEpoch: () => BrokerEpoch
-  /** Stops serving a partition whose log has failed. The other partitions go on. */
+  /** Stops serving a partition whose log has failed. Other partitions are unaffected. */
   readonly takeOffline: (partition: Partition, error: ClusterError) => void
   /** True if a read of the replica's records has failed repeatedly. */
   readonly isUnreadable: (partition: Partition) => boolean
-  /** Has a follower copied anew whose log is too damaged to be cut. Returns false if it is too early for another copy. */
+  /**
+   * Rebuilds a diverged follower whose log is too corrupt to truncate. Returns false if it was
+   * rebuilt too recently.
+   */
   readonly giveUpDiverged: (partition: Partition, error: ClusterError) => boolean
 }

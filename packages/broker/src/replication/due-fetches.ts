@@ -1,10 +1,10 @@
 import type { BrokerId } from '@trimaran/common'
 
 /**
- * The leaders to which this broker is about to send a fetch: as soon as a few small writes have returned.
+ * Tracks the leaders to which this broker will send a fetch as soon as a few small writes complete.
  *
- * Two brokers usually follow each other. An answer to such a broker waits for that fetch, so that both leave in one
- * write and wake it once.
+ * Two brokers usually follow each other. A response to such a broker waits for the fetch, so that
+ * both go out in one socket write and wake the peer only once.
  */
 export class DueFetches {
   readonly #leaders = new Set<BrokerId>()
@@ -22,7 +22,7 @@ export class DueFetches {
     this.#leaders.add(leader)
   }
 
-  /** The fetch has left, or will not leave soon. */
+  /** The fetch was sent, or will not be sent soon. */
   settle(leader: BrokerId): void {
     if (this.#leaders.delete(leader)) this.#onSettled(leader)
   }

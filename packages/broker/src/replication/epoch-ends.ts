@@ -6,19 +6,22 @@ export interface EpochEnd {
   readonly endOffset: Offset
 }
 
-/** Truncation needs this much of a log. A follower passes its `PartitionLog`, a leader its `Partition`. */
+/**
+ * The view of a log that truncation needs. A follower passes its `PartitionLog`, a leader its
+ * `Partition`.
+ */
 export interface EpochView {
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
-  /** The epoch is −1 if the log knows no epoch. */
+  /** −1 if the log has no epochs. */
   readonly latestEpoch: LeaderEpoch
   endOffsetForEpoch(epoch: LeaderEpoch): EpochEnd
 }
 
 /**
- * Finds where `epoch` ends in a leader's log: the largest epoch that it knows up to `epoch`, and the end of that one
- * (KIP-101, KIP-279). A log knows only the epochs of its batches, but the leader's own begins at its election, with or
- * without records. Kafka writes that start down, and answers the same.
+ * Returns the leader's largest epoch not above `epoch`, and its end offset (KIP-101, KIP-279). A
+ * log contains only the epochs of its batches, but the leader's current epoch starts at its
+ * election even without records. Kafka checkpoints that start offset and returns the same result.
  */
 export function endOffsetAtLeader(
   epoch: LeaderEpoch,
@@ -34,13 +37,14 @@ export function endOffsetAtLeader(
 }
 
 /**
- * Where a follower truncates (KIP-101, KIP-279). The two logs agree at most up to the lower of their two ends of the
- * epoch that the leader has named. If the follower does not know that epoch, its largest smaller one counts, and the
- * next fetch asks about that. The result is −1 if the follower's log begins with epochs that the leader never had, so
- * nothing of it can be kept.
+ * Returns a follower's truncation offset (KIP-101, KIP-279): the lower of the two logs' end offsets
+ * for the epoch that the leader returned. If the follower does not have that epoch, it uses its
+ * next lower one, and the next fetch checks again. Returns −1 if the follower's log starts with
+ * epochs that the leader never had, so that nothing can be kept.
  */
 export function truncationOffset(leader: EpochEnd, log: EpochView): Offset {
-  // An epoch above the log's latest one has no record in it, so the latest epoch ends at the log's end.
+  // An epoch above the log's latest one has no record in it, so the latest epoch ends at the log's
+  // end.
   const own = log.endOffsetForEpoch(Math.min(leader.epoch, log.latestEpoch))
   if (own.endOffset < 0) return -1
   const toOffset = Math.min(leader.endOffset, own.endOffset, log.logEndOffset)
@@ -48,8 +52,9 @@ export function truncationOffset(leader: EpochEnd, log: EpochView): Offset {
 }
 
 /**
- * Finds where the log of a reader diverges from this one, if the reader's last record has `lastFetchedEpoch`. Returns
- * null if the two are equal below its fetch offset, and 'unknown' if this log does not reach back to that epoch.
+ * Finds where the log of a reader diverges from this one, if the reader's last record has
+ * `lastFetchedEpoch`. Returns null if the two are equal below its fetch offset, and 'unknown' if
+ * this log does not reach back to that epoch.
  */
 export function divergenceOf(
   fetchOffset: Offset,

@@ -8,7 +8,9 @@ import {
   type ReadLimits,
 } from '@trimaran/log'
 
-/** Records that the tail of a log does not have, read off the event loop for one answer. */
+/**
+ * An asynchronous disk read, for one response, of records that are not in the log's in-memory tail.
+ */
 export class FileFetch {
   /** Resolves when `take` can be called. It never rejects. */
   readonly loaded: Promise<void>
@@ -32,7 +34,7 @@ export class FileFetch {
     )
   }
 
-  /** What the log has got since the read began lies above this offset. */
+  /** Records appended since the read started are above this offset. */
   get endOffset(): number {
     return this.#limits.endOffset
   }
@@ -50,12 +52,16 @@ export class FileFetch {
     return outcome === null || outcome instanceof ClusterError ? 0 : outcome.records.length
   }
 
-  /** Returns false if the log was cut, compacted or replaced since the read began. */
+  /** Returns false if the log was truncated, compacted or replaced since the read started. */
   isOf(log: PartitionLog): boolean {
     return log === this.#log && log.version === this.#version
   }
 
-  /** Returns the batches that fit into the answer. @throws ClusterError as the read did */
+  /**
+   * Returns the batches that fit into the response.
+   *
+   * @throws ClusterError if the read failed
+   */
   take(room: Pick<ReadLimits, 'maxBytes' | 'minOneBatch'>): Fetched {
     const outcome = this.#outcome
     if (outcome instanceof ClusterError) throw outcome

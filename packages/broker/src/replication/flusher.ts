@@ -2,9 +2,9 @@ import { ClusterError } from '@trimaran/common'
 import type { Partition } from './partition.ts'
 
 /**
- * Waits until records are written or, with flush.messages=1, synced. There is one write or fsync per partition at a
- * time, and records that are appended meanwhile share the next. `onDurable` is called after each. `onFailure` gets
- * the error, after which the log must not be trusted.
+ * Waits until records are written or, with flush.messages=1, synced. There is one write or fsync
+ * per partition at a time, and records that are appended meanwhile share the next. `onDurable` is
+ * called after each. `onFailure` gets the error, after which the log must not be trusted.
  */
 export class Flusher {
   readonly #onDurable: (partition: Partition, wasUnwritten: boolean) => void
@@ -24,7 +24,7 @@ export class Flusher {
     const { unwritten } = log
     partition.isFlushing = true
     const isWriteEnough = unwritten !== null && !partition.fsyncsBeforeAck
-    // A flush does not wait for the first file of a log that has begun anew.
+    // A flush alone does not wait for the first file of a log that was just reset.
     void (isWriteEnough ? unwritten : Promise.all([unwritten, log.flush()])).then(
       () => {
         partition.isFlushing = false
@@ -41,7 +41,10 @@ export class Flusher {
     )
   }
 
-  /** Syncs a log because `flush.ms` or `flush.messages` ask for it, whatever is being written. Nothing waits for it. */
+  /**
+   * Syncs a log in the background for `flush.ms` or `flush.messages`, regardless of writes in
+   * progress.
+   */
   sync(partition: Partition): void {
     partition.log.flush().catch((error: unknown) => this.#fail(partition, error))
   }

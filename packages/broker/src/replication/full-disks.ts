@@ -14,10 +14,11 @@ interface Refusal {
 }
 
 /**
- * Knows which brokers have a full disk, and what replication does about it. Followers tell their state in each fetch.
+ * Tracks which brokers have a full disk. Followers report their disk state in every fetch.
  *
- * A leader takes no record that a member of its ISR has no room for. So what it has taken gets committed and can be
- * read, even if all disks fill together. A full replica leaves the ISR only if enough others stay to go on without it.
+ * A leader rejects records that an ISR member has no space for. Everything it accepts can therefore
+ * be committed and read, even if all disks fill at the same time. A full replica leaves the ISR
+ * only if enough others remain to continue without it.
  */
 export class FullDisks {
   readonly own: DiskRoom
@@ -40,7 +41,7 @@ export class FullDisks {
     else this.#followers.set(follower, state)
   }
 
-  /** `usesReserve` is true for what coordinators write. */
+  /** `usesReserve` is true for coordinator writes, which may use the reserved space. */
   lacksRoom(brokerId: BrokerId, usesReserve: boolean): boolean {
     const state = brokerId === this.#me ? this.own.state : this.#followers.get(brokerId)
     return state === 'exhausted' || (state === 'full' && !usesReserve)
@@ -57,7 +58,7 @@ export class FullDisks {
     if (full === undefined) return null
     return {
       brokerId: full,
-      // A coordinator takes KAFKA_STORAGE_ERROR for the end of its leadership.
+      // A coordinator treats KAFKA_STORAGE_ERROR as a loss of leadership.
       errorCode: usesReserve ? errorCodes.NOT_ENOUGH_REPLICAS : this.#storageErrors.ofFullDisk(),
       errorMessage:
         full === this.#me ? this.own.refusal : `The disk of node ${full}, a replica, is full.`,
@@ -77,7 +78,7 @@ export class FullDisks {
   }
 }
 
-/** A marker has some 80 bytes, and a follower may get those of many transactions at once. */
+/** A marker is about 80 bytes, and a follower may receive many in one response. */
 const markersBytesMax = 64 * 1024
 const batchHeaderBytes = 61
 

@@ -2,8 +2,8 @@ import type { BrokerId } from '@trimaran/common'
 import type { PartitionImage } from '@trimaran/metadata'
 
 /**
- * The in-sync replicas as a leader sees them. `isr` is what the controller has committed. A pending change has been
- * proposed to the controller, and may be committed already: an answer or the metadata will tell.
+ * The ISR as the leader sees it. `isr` is what the controller has committed. A pending change has
+ * been proposed and may already be committed, until a response or the metadata resolves it.
  */
 export type IsrState =
   | { readonly kind: 'committed'; readonly isr: ReadonlySet<BrokerId> }
@@ -18,7 +18,10 @@ export type IsrState =
       readonly adding: BrokerId
     }
 
-/** The key is the list itself. The metadata stores equal lists once, so leaders with the same ISR share a state. */
+/**
+ * The key is the list itself. The metadata stores equal lists once, so leaders with the same ISR
+ * share a state.
+ */
 const committed = new WeakMap<readonly BrokerId[], IsrState>()
 
 export function committedIsr(isr: readonly BrokerId[]): IsrState {
@@ -31,14 +34,16 @@ export function committedIsr(isr: readonly BrokerId[]): IsrState {
 }
 
 /**
- * The replicas that bound the high watermark: all that may be in the controller's ISR, and so may be elected. A joining
- * replica counts already, and a leaving one still counts.
+ * The replicas that bound the high watermark: all that may be in the controller's ISR, and so may
+ * be elected. A joining replica counts already, and a leaving one still counts.
  */
 export function maximalIsr(state: IsrState): ReadonlySet<BrokerId> {
   return state.kind === 'pendingExpand' ? new Set(state.isr).add(state.adding) : state.isr
 }
 
-/** The ISR that the pending change asks for, or else the committed one, whose order it keeps. */
+/**
+ * The proposed ISR, or the committed one if no change is pending. The committed order is preserved.
+ */
 export function proposedIsr(state: IsrState): readonly BrokerId[] {
   switch (state.kind) {
     case 'committed':
@@ -50,6 +55,6 @@ export function proposedIsr(state: IsrState): readonly BrokerId[] {
   }
 }
 
-/** True if, by the metadata, the broker's replica has every committed record. */
+/** True if, according to the metadata, the broker's replica has every committed record. */
 export const isInIsrOrElr = ({ isr, elr }: PartitionImage, brokerId: BrokerId): boolean =>
   isr.includes(brokerId) || elr?.includes(brokerId) === true

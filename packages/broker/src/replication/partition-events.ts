@@ -7,12 +7,15 @@ interface Name {
   readonly partition: number
 }
 
-/** This many events per turn get a line of their own. At some 20 µs a line, thousands would block the event loop. */
+/**
+ * Events logged individually per event loop iteration. At about 20 µs per line, thousands would
+ * block the loop.
+ */
 export const partitionEventsPerTurn = 20
 
 /**
- * Logs what happens to single partitions, at level info. If it happens to thousands in one turn of the event loop, the
- * first are logged one by one, and the others together.
+ * Logs per-partition events at info level. If many occur in one event loop iteration, the first few
+ * are logged individually and the rest in a summary.
  */
 export class PartitionEvents {
   readonly #logEvent: LogEvent

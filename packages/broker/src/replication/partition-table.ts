@@ -4,17 +4,20 @@ import { errorCodes } from '@trimaran/protocol'
 import type { Partition } from './partition.ts'
 import type { CurrentLeader } from './types.ts'
 
-/** The replicas on this broker, by topic id: a topic that was removed and created again is a different topic. */
+/**
+ * The replicas on this broker, by topic id: a topic that was removed and created again is a
+ * different topic.
+ */
 export class PartitionTable {
   readonly #partitions = new ByPartition<Partition>()
-  /** Partitions that this broker has by the metadata, but whose log is damaged: they are not served. */
+  /** Partitions assigned to this broker that are not served because their log is corrupt. */
   readonly damaged = new Set<string>()
   /** Partitions whose high watermark has moved since the last checkpoint. */
   readonly checkpointDue = new Set<Partition>()
   /** Partitions whose topic asks for flushes by time or by count. By default there are none. */
   readonly flushedPeriodically = new Set<Partition>()
   image: Image = emptyImage
-  /** Iteration goes over this copy, which is made again after a change. */
+  /** A snapshot for iteration, rebuilt after a change. */
   #all: readonly Partition[] | null = null
 
   get size(): number {
@@ -51,7 +54,10 @@ export class PartitionTable {
     return this.#all.values()
   }
 
-  /** Counts the partitions by their state. It visits all of them, so it is for metrics and not for requests. */
+  /**
+   * Counts the partitions by their state. It visits all of them, so it is for metrics and not for
+   * requests.
+   */
   count() {
     let leaderCount = 0
     let offlineReplicaCount = this.damaged.size
@@ -89,14 +95,19 @@ export class PartitionTable {
       : errorCodes.NOT_LEADER_OR_FOLLOWER
   }
 
-  /** The leader by the metadata, for a client that has asked the wrong broker (KIP-951). */
+  /**
+   * The leader according to the metadata, for a client that contacted the wrong broker (KIP-951).
+   */
   currentLeader(topicId: TopicId, partition: number): CurrentLeader | undefined {
     const image = this.image.topicsById.get(topicId)?.partitions[partition]
     return image && { leaderId: image.leader, leaderEpoch: image.leaderEpoch }
   }
 }
 
-/** KIP-320: an older epoch makes the client refresh its metadata, a newer one makes it wait. −1 skips the check. */
+/**
+ * KIP-320: an older epoch makes the client refresh its metadata, a newer one makes it wait. −1
+ * skips the check.
+ */
 export function leaderEpochError(partition: Partition, currentLeaderEpoch: LeaderEpoch): number {
   if (currentLeaderEpoch < 0 || currentLeaderEpoch === partition.leaderEpoch) return errorCodes.NONE
   return currentLeaderEpoch < partition.leaderEpoch

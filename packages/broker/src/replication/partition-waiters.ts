@@ -11,28 +11,31 @@ export interface ProducePart {
 export interface ParkedFetch {
   readonly request: FetchRequest
   readonly requester: Requester
-  /** The waiters of each partition that the request names. */
+  /** The waiters of each requested partition. */
   readonly parkedAt: readonly PartitionWaiters[]
   readonly answer: (results: readonly FetchResult[]) => void
   timer: Timer | null
   unsubscribe: () => void
-  /** The fetch is answered with whatever there is. */
+  /** The fetch must be completed with whatever data is available. */
   isDue: boolean
-  /** Whether files are being read for it, and whether there was a reason meanwhile to try again. */
+  /** Whether a file read is in progress, and whether the fetch was woken during it. */
   reading: 'no' | 'yes' | 'woken'
 }
 
-/** A DeleteRecords that waits until no live replica begins below its offset. */
+/**
+ * A DeleteRecords request that waits until every live replica's log start has reached its offset.
+ */
 export interface ParkedDeletion {
   readonly offset: Offset
   readonly settle: (result: DeleteRecordsResult) => void
 }
 
 /**
- * The requests of clients that are parked on one partition. Each list is made when it is first needed.
+ * The client requests parked on one partition. Each list is created lazily.
  *
- * The listener limits the requests in flight per connection, and each parks once, so the lists are bounded. A part of a
- * produce that has timed out stays until the high watermark moves, but it holds no batch.
+ * The lists are bounded, because the listener limits in-flight requests per connection and each
+ * request parks once. A timed-out produce stays listed until the high watermark advances, but
+ * retains no batch.
  */
 export class PartitionWaiters {
   fetches: Set<ParkedFetch> | null = null
@@ -51,7 +54,9 @@ export class PartitionWaiters {
     this.#untilCommitted.park(endOffset, part)
   }
 
-  /** Parks a produce with acks=0 or 1 until the leader's own disk has everything below `endOffset`. */
+  /**
+   * Parks a produce with acks=0 or 1 until the leader's own disk has everything below `endOffset`.
+   */
   parkUntilDurable(endOffset: Offset, part: ProducePart): void {
     this.#untilDurable ??= this.#newList()
     this.#untilDurable.park(endOffset, part)

@@ -18,8 +18,9 @@ import type { CurrentLeader, HostedPartition, TopicReplicaConfig } from './types
 const noPositions: readonly FollowerPosition[] = []
 
 /**
- * A replica on this broker: its log, its role in the current leader epoch, its high watermark, and the requests that
- * wait. At most one of `leading` and `following` is set, and neither without a leader or after the log has failed.
+ * A replica on this broker: its log, its role in the current leader epoch, its high watermark, and
+ * the requests that wait. At most one of `leading` and `following` is set, and neither without a
+ * leader or after the log has failed.
  */
 export class Partition implements HostedPartition {
   readonly log: PartitionLog
@@ -30,19 +31,24 @@ export class Partition implements HostedPartition {
   leading: LeaderState | null = null
   following: FollowerState | null = null
   /**
-   * A leader without its oldest segments may have to hand over (deleted-prefixes.ts). On `standby`
-   * it serves only followers. While `draining` it rejects writes with acks=0 and acks=1.
+   * A leader without its oldest segments may have to transfer leadership (deleted-prefixes.ts). On
+   * `standby` it serves only followers. While `draining` it rejects writes with acks=0 and acks=1.
    */
   service: 'full' | 'standby' | 'draining' = 'full'
   failure: ClusterError | null = null
-  /** The followers' positions, one per fetch session with this partition. A new array replaces it at each change. */
+  /**
+   * The followers' positions, one per fetch session with this partition. A new array replaces it at
+   * each change.
+   */
   positions: readonly FollowerPosition[] = noPositions
   /** This is null until a request parks here, which on most partitions never happens. */
   waiters: PartitionWaiters | null = null
   isFlushing = false
   /** The end of the last batch that this process acknowledged with acks=1 as the leader. */
   acknowledgedEndOffset: Offset = 0
-  /** The leader lacks committed records of this log, which is too damaged to be cut. */
+  /**
+   * This log has committed records that the leader does not have, and is too corrupt to truncate.
+   */
   hasUncutLoss = false
   /**
    * The oldest segments were deleted while this process ran. The log is not replicated again for
@@ -54,9 +60,12 @@ export class Partition implements HostedPartition {
    * hand. It outlasts fetch errors and leader changes, which can precede the replica's removal.
    */
   mayHaveLastCopyOfPrefix = false
-  /** The latest epoch that this replica began as the leader of an unclean election, since the broker's start. */
+  /** The latest epoch in which this replica won an unclean election, since the broker started. */
   uncleanEpoch: LeaderEpoch = -1
-  /** A log from an earlier process may once have been longer. This is true until it has reached a leader's end. */
+  /**
+   * A log from an earlier process may once have been longer. This is true until it has reached a
+   * leader's end.
+   */
   mayHaveLostRecords: boolean
   #highWatermark: Offset
 
@@ -73,7 +82,8 @@ export class Partition implements HostedPartition {
     this.image = options.image
     this.config = options.config
     this.mayHaveLostRecords = log.sizeBytes > 0
-    // A checkpoint may be ahead of a log that lost its tail, or behind one whose head is gone.
+    // A checkpoint may be ahead of a log that lost its tail, or behind one whose oldest records
+    // were deleted.
     this.#highWatermark = Math.max(
       log.logStartOffset,
       Math.min(options.highWatermark, log.logEndOffset),
@@ -146,8 +156,9 @@ export class Partition implements HostedPartition {
     return this.config.log.flushMessages === 1
   }
   /**
-   * To claim a record is to count it as stored here: a leader does so for the high watermark, a follower by fetching
-   * past it. A replica may claim only the records below this offset, which its disk has.
+   * The end of the records that this replica may count as stored ("claim"): a leader for the high
+   * watermark, a follower by fetching past them. These records are written, or synced with
+   * flush.messages=1.
    */
   get claimableEndOffset(): Offset {
     const { recoveryPoint, writtenEndOffset } = this.log
@@ -186,7 +197,10 @@ export class Partition implements HostedPartition {
     return leading ? endOffsetAtLeader(epoch, log, leading) : log.endOffsetForEpoch(epoch)
   }
 
-  /** Returns the leader epoch of the record at `offset`, or of the one that will be there, or −1 if it is unknown. */
+  /**
+   * Returns the leader epoch of the record at `offset`, or of the one that will be there, or −1 if
+   * it is unknown.
+   */
   leaderEpochAt(offset: Offset): LeaderEpoch {
     const { leading, log } = this
     return leading && offset >= leading.epochStartOffset
@@ -204,7 +218,7 @@ export class Partition implements HostedPartition {
     return true
   }
 
-  /** Brings the high watermark back within the log after the log was truncated or has begun anew. */
+  /** Clamps the high watermark to the log's bounds after a truncation or reset. */
   clampHighWatermark(): void {
     const { logStartOffset, logEndOffset } = this.log
     this.#highWatermark = Math.max(logStartOffset, Math.min(this.#highWatermark, logEndOffset))

@@ -4,9 +4,9 @@ import { deletionKey, type Image } from '@trimaran/metadata'
 import type { Partition } from './partition.ts'
 
 /**
- * Decides what becomes of a log that the metadata do not place on this broker. It may be the last copy, so it is deleted
- * only if somebody has deleted its topic, or if the partition's other replicas are known to have its records.
- * `replica` is absent if the log has not been in use since the start.
+ * Decides whether to delete or quarantine a log that the metadata does not assign to this broker.
+ * It may be the last copy, so it is deleted only if its topic was deleted or the other replicas are
+ * known to have its records. `replica` is absent if the log has not been used since startup.
  */
 export function fateOfRemoved(
   { image, brokerId }: { readonly image: Image; readonly brokerId: BrokerId },

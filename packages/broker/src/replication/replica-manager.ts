@@ -68,20 +68,24 @@ export interface ReplicaDelta {
   localChanges(brokerId: BrokerId): LocalChanges
 }
 
-/** At some 20 µs each, a turn of the event loop takes a few milliseconds, however many replicas a delta changes. */
+/**
+ * At about 20 µs per replica, one event loop iteration takes a few milliseconds, however large the
+ * delta is.
+ */
 const replicasPerTurn = 250
 /**
- * The metadata may show this broker's registration before the controller's answer brings its epoch. The two epochs are
- * compared again this often.
+ * The metadata may show this broker's registration before the registration response delivers its
+ * epoch. This is the interval for comparing the two epochs again.
  */
 const registrationCheckMs = 20
 
 /**
- * The replicas of this broker. The metadata says which ones there are and which broker leads each. This class carries
- * that out, and wires the parts together. Requests go straight to the part that serves them: the public fields.
+ * Manages this broker's replicas. It applies the assignments and leaderships in the metadata, and
+ * wires the replication components together. Requests go directly to the components in the public
+ * fields.
  *
- * The broker leads and follows nothing before the metadata has its present incarnation. A leadership from before a
- * restart belongs to a log that may have been longer, so it must not continue in the same epoch.
+ * The broker neither leads nor follows until the metadata has its current incarnation. The log may
+ * have been longer before a restart, so a leadership from then must not continue in the same epoch.
  */
 export class ReplicaManager {
   readonly produces: Produces
@@ -184,13 +188,13 @@ export class ReplicaManager {
     this.#leaderless.onMetadata(topicId, partition.image)
   }
 
-  /** No leader takes a replica into the ISR whose log differs from its own, so this one need not wait to be in it. */
+  /** A diverged replica can never join the ISR, so it can be rebuilt without waiting for that. */
   #giveUpDiverged(partition: Partition, error: ClusterError): boolean {
     const { topicId, topicName, partition: number } = partition
     this.#onDamage(topicId, number, error)
     if (!this.#damage.has(topicId, number)) return false
     this.#followerSide.unfollow(partition)
-    // The fetcher is in the middle of an answer.
+    // Defer, because the fetcher is in the middle of applying a response.
     const { clock } = this.#context
     clock.wakeAt(clock.monotonicMs(), () => this.#applyAgain(topicId, topicName, number))
     return true
@@ -228,7 +232,8 @@ export class ReplicaManager {
   }
 
   *#start(changes: LocalChanges): Generator<void> {
-    // Replicas that the controller wants deleted are deleted. Only logs that the metadata does not know are set aside.
+    // Apply the controller's deletions first, so that only logs unknown to the metadata are
+    // quarantined.
     for (const { topicId, partitions } of changes.deletions) {
       for (const partition of partitions) yield this.#delete(topicId, partition)
     }
@@ -247,13 +252,17 @@ export class ReplicaManager {
     this.#leaderless.onStarted()
   }
 
-  /** Each step changes one replica. Deltas are applied in order, each one completely before the next. */
+  /**
+   * Each step changes one replica. Deltas are applied in order, each one completely before the
+   * next.
+   */
   *#apply(
     changes: LocalChanges,
     changedConfigs: ReadonlySet<string>,
     areBrokersChanged: boolean,
   ): Generator<void> {
-    // Deletions come first: a new topic of the same name may be in the delta, and takes the same directories.
+    // Deletions come first, because the delta may also create a topic with the same name and
+    // directories.
     for (const { topicId, partition } of changes.deletes) yield this.#delete(topicId, partition)
     for (const { topicId, partitions } of changes.deletions) {
       for (const partition of partitions) yield this.#delete(topicId, partition)
@@ -288,7 +297,8 @@ export class ReplicaManager {
       return
     }
     this.#followerSide.unfollow(partition)
-    // If this broker led the partition before, what is parked was appended in the old epoch, and its outcome is open.
+    // If this broker was already the leader, parked produces belong to the old epoch and their
+    // outcome is unknown.
     this.#resign(partition, errorCodes.NOT_LEADER_OR_FOLLOWER)
     this.#leaderSide.lead(partition, image)
     if (hasLostRecords) this.#leaderSide.onAppend(partition, this.#context.clock.monotonicMs())
@@ -327,19 +337,20 @@ export class ReplicaManager {
     if (this.#damage.mustLeave(topicId, image)) return this.#damage.handOver(partition)
     const isSame = before?.leader === image.leader && before.leaderEpoch === image.leaderEpoch
     if (isSame) {
-      // The leader lets this replica join only by a fetch sent after it had left the ISR, so it fetches once more.
+      // The leader readmits this replica only after a fetch sent since it left the ISR, so fetch
+      // again.
       const isOut = !image.isr.includes(this.#context.brokerId)
       if (isOut && image.partitionEpoch > partitionEpoch) this.#followerSide.renew(partition)
       return
     }
     this.#followerSide.unfollow(partition)
     if (image.leader !== noLeader) this.#followerSide.follow(partition)
-    // Consumers and followers may wait here with another leader epoch. They are answered.
+    // Wake consumers and followers that are parked with another leader epoch.
     this.reads.purgatory.wake(partition)
     this.#leaderSide.sessions.wake(partition.positions)
   }
 
-  /** Finds or creates the replica. Returns null if its log is damaged. */
+  /** Finds or creates the replica. Returns null if its log is corrupt. */
   #host(topicId: TopicId, topicName: string, image: PartitionImage): Partition | null {
     const known = this.#table.get(topicId, image.partition)
     if (known) return known
@@ -365,10 +376,11 @@ export class ReplicaManager {
   }
 
   /**
-   * A damaged log may hold committed records. So a replica in the ISR or the ELR must not begin anew with an empty log,
-   * and no replica may while there is no leader to fetch from. It stays offline and asks the controller to take it out
-   * of both. Once it is in neither and another broker leads, it fetches everything again. If it is elected in spite of
-   * the damage, it goes on with what is whole.
+   * A corrupt log may hold committed records, so a replica must not restart with an empty log while
+   * it is in the ISR or ELR, or while there is no leader to fetch from. It stays offline and asks
+   * the controller to remove it from both. Once it is in neither and another broker leads, it
+   * replicates everything again. If it is elected despite the corruption, it continues with its
+   * intact records.
    */
   #mustStayOffline(topicId: TopicId, topicName: string, image: PartitionImage): boolean {
     const { logs, brokerId } = this.#options
@@ -404,7 +416,7 @@ export class ReplicaManager {
     const now = partitionOf(this.#table.image, topicId, number)
     const { brokerId } = this.#context
     if (now?.replicas.includes(brokerId) !== true) return
-    // This comes after the deltas that have led to the present metadata.
+    // Queued behind the deltas that led to the current metadata.
     const local = [{ topicId, topicName, image: now }]
     const [leaders, followers] = now.leader === brokerId ? [local, []] : [[], local]
     this.#turns.run(
@@ -412,7 +424,7 @@ export class ReplicaManager {
     )
   }
 
-  /** `err` is passed only if the damage has not been logged yet. */
+  /** `err` is passed only if the corruption has not been logged yet. */
   #beginAnew(topicId: TopicId, topic: string, partition: number, err?: ClusterError): void {
     this.#options.logs.setAside(topicId, partition)
     this.#damage.onSetAside(topicId, partition)
@@ -454,14 +466,14 @@ export class ReplicaManager {
   *#reconfigure(changedConfigs: ReadonlySet<string>): Generator<void> {
     const { config } = this.#context
     const { image } = this.#table
-    // A change of the brokers' defaults reaches every topic, an override only its own.
+    // A broker config change affects every topic, and a topic override only that topic.
     const isBrokerWide = [...changedConfigs].some(key => key.startsWith('broker:'))
     for (const partition of this.#table) {
       if (!isBrokerWide && !changedConfigs.has(configKey('topic', partition.topicName))) continue
       partition.config = config.topic(image, partition.topicName)
       partition.log.config = partition.config.log
       this.#table.updateFlushSchedule(partition)
-      // A follower may have waited for an fsync that the new configuration does not ask for, so it fetches again.
+      // A follower may be waiting for an fsync that the new config no longer requires.
       this.#followerSide.renew(partition)
       yield this.#leaderSide.onConfigChange(partition)
     }
@@ -477,7 +489,10 @@ export class ReplicaManager {
     throttles.follower.configure(rates.follower, rates.spanSeconds)
   }
 
-  /** Takes this partition offline; the others go on. A failure of the whole directory shows in `logs.failed`. */
+  /**
+   * Takes only this partition offline. A failure of the whole directory is reported through
+   * `logs.failed`.
+   */
   #takeOffline(partition: Partition, error: ClusterError): void {
     if (partition.failure) return
     partition.failure = error
@@ -489,7 +504,7 @@ export class ReplicaManager {
     this.#lost.giveUp(partition.topicId, partition.partition)
   }
 
-  // What the rest of the broker reads and asks for
+  // Queries and commands for the rest of the broker
 
   partition(topicId: TopicId, partition: number): HostedPartition | undefined {
     return this.#table.get(topicId, partition)
@@ -521,14 +536,20 @@ export class ReplicaManager {
     if (this.#isStarted && !this.#isStopped) this.#housekeeping.retain()
   }
 
-  /** Applies retention to single records instead of whole segments. The leader deletes them on all replicas. */
+  /**
+   * Applies retention to single records instead of whole segments. The leader deletes them on all
+   * replicas.
+   */
   async expire(topicId: TopicId, number: number, timeoutMs: number): Promise<DeleteRecordsResult> {
     const partition = this.#table.get(topicId, number)
     const offset = partition ? await expiredBelow(partition, this.#context.clock.wallMs()) : 0
     return this.recordDeletions.delete({ topicId, partition: number, offset, timeoutMs })
   }
 
-  /** Compacts this broker's replica at least up to `upTo`, even if by the topic's settings it is not worth it yet. */
+  /**
+   * Compacts this broker's replica at least up to `upTo`, ignoring the topic's compaction
+   * thresholds.
+   */
   async compact(topicId: TopicId, number: number, upTo: Offset): Promise<void> {
     const partition = this.#table.get(topicId, number)
     if (partition) await compactNow(this.#context, partition, upTo)
@@ -559,7 +580,10 @@ export class ReplicaManager {
     }
   }
 
-  /** Answers everything parked, stops fetching and writes the high watermarks down. The logs stay open. */
+  /**
+   * Completes all parked requests, stops fetching and checkpoints the high watermarks. The logs
+   * stay open.
+   */
   shutdown(): Promise<void> {
     if (this.#isStopped) return Promise.resolve()
     this.#isStopped = true

@@ -1,14 +1,20 @@
 import { backoffMs, type Clock, ClusterError, EndOfTurn } from '@trimaran/common'
 
-/** When the next request goes out. 'afterPause' means that the controller has not accepted all of the last one. */
+/**
+ * When to send the next request. 'afterPause' means that the controller did not accept all of the
+ * last one.
+ */
 export type NextRequest = 'now' | 'endOfTurn' | 'whenScheduled' | 'afterPause'
 
-/** Sends what is pending, or returns null if nothing is. A rejection with a `ClusterError` counts as 'afterPause'. */
+/**
+ * Sends what is pending, or returns null if nothing is. A rejection with a `ClusterError` counts as
+ * 'afterPause'.
+ */
 type Send = () => Promise<NextRequest> | null
 
 /**
- * Times the requests of one kind to the controller. What becomes pending in one turn of the event loop goes out
- * together, one request is in flight at a time, and the pause after a failure doubles until a request succeeds.
+ * Schedules one kind of request to the controller. Work from one event loop iteration is batched,
+ * only one request is in flight, and failures back off exponentially.
  */
 export class RequestLoop {
   readonly #clock: Clock
@@ -31,12 +37,12 @@ export class RequestLoop {
     return this.#isStopped
   }
 
-  /** Something new is pending. It goes out at the end of this turn, or after the pause if one is running. */
+  /** Sends pending work at the end of this event loop iteration, or after the current backoff. */
   schedule(): void {
     if (!this.#cancelRetry) this.#endOfTurn.request()
   }
 
-  /** Ends the running pause, if there is one. */
+  /** Cancels the current backoff, if any. */
   retryNow(): void {
     if (!this.#cancelRetry) return
     this.#cancelRetry()
@@ -44,7 +50,7 @@ export class RequestLoop {
     this.#endOfTurn.request()
   }
 
-  /** Makes the next pause the shortest again. */
+  /** Resets the backoff to its minimum. */
   forgetFailures(): void {
     this.#failures = 0
   }

@@ -1,16 +1,16 @@
 import { expires, isLoss, type LogDirectory, type Stray } from '@trimaran/log'
 import type { Image } from '@trimaran/metadata'
 
-/** A folder `…-stray` in a broker's data directory. */
+/** A `…-stray` directory of quarantined records in a broker's data directory. */
 export interface StrayStatus extends Stray {
-  /** The cluster lacks committed records that this folder has. */
+  /** The directory has committed records that the cluster has lost. */
   readonly isLoss: boolean
-  /** The broker removes the folder by itself after some time. */
+  /** The broker deletes the directory automatically after some time. */
   readonly expires: boolean
 }
 
 export function strayStatuses(logs: LogDirectory, image: Image): StrayStatus[] {
-  // Nothing replaces a log that has lost its identity if there is no other replica.
+  // An unidentified log cannot be replicated again if the partition has no other replica.
   const isOnlyCopy = ({ reason, restoredAtMs, topic, partition }: Stray): boolean =>
     reason === 'unidentified' &&
     restoredAtMs === null &&

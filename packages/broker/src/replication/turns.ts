@@ -1,8 +1,8 @@
 import type { Clock } from '@trimaran/common'
 
 /**
- * Does work in steps, a limited number in each turn of the event loop. Small work is done before `run` returns, large
- * work continues in the turns that follow. Each piece of work is finished before the next one begins.
+ * Runs work in steps, with a limited number per event loop iteration (a "turn"). Small jobs finish
+ * before `run` returns, and large ones continue in later iterations. Jobs run sequentially.
  */
 export class Turns {
   readonly #clock: Clock
@@ -14,7 +14,7 @@ export class Turns {
   #isTaking = false
   #isStopped = false
 
-  /** `onTurnEnd` is called after the steps of each `run` and of each later turn. */
+  /** `onTurnEnd` is called after each group of steps, in `run` and in later iterations. */
   constructor(options: {
     readonly clock: Clock
     readonly stepsPerTurn: number
@@ -42,9 +42,9 @@ export class Turns {
     this.#waiting.length = 0
   }
 
-  /** All calls in one turn share its number of steps. */
+  /** All calls in one event loop iteration share the step budget. */
   #take(): void {
-    // A step may call `run`. It is finished before that work begins.
+    // A step may call `run`. The new job is only queued.
     if (this.#isTaking) return
     this.#isTaking = true
     try {

@@ -32,7 +32,10 @@ export interface ReplicaManagerOptions {
   readonly metrics?: ReplicationMetrics
   /** Returns the epoch of this broker's registration, or −1 before the first one. */
   readonly brokerEpoch: () => BrokerEpoch
-  /** Metadata changes at most this many replicas per turn. Simulations lower the limit so that they reach it. */
+  /**
+   * Maximum replicas updated per event loop iteration. Simulations lower the limit in order to
+   * reach it.
+   */
   readonly replicasPerTurn?: number
   readonly hungDisk?: HungDiskEffects
 }
@@ -44,9 +47,14 @@ export interface HungDiskEffects {
   readonly isMetadataStale: () => boolean
 }
 
-/** The broker configuration that replication reads. Each comment names Kafka's key and its default. */
+/**
+ * The broker configuration that replication reads. Each comment names Kafka's key and its default.
+ */
 export interface ReplicaConfig {
-  /** The topic's configuration with its overrides applied. It is read again when a configuration changes. */
+  /**
+   * The topic's configuration with its overrides applied. It is read again when a configuration
+   * changes.
+   */
   topic(image: Image, topicName: string): TopicReplicaConfig
   /** It is read again when a configuration changes. Without it nothing is throttled. */
   rates?(image: Image): IoRates
@@ -54,7 +62,10 @@ export interface ReplicaConfig {
   readonly replicaLagTimeMaxMs: number
   /** replica.fetch.wait.max.ms (500) */
   readonly replicaFetchWaitMaxMs: number
-  /** The wait of a fetch that follows an empty answer and has no news itself. Without it all fetches wait alike. */
+  /**
+   * The wait of a fetch without updates that follows an empty response. Defaults to the normal
+   * wait.
+   */
   readonly replicaFetchIdleWaitMs?: number
   /** replica.fetch.min.bytes (1) */
   readonly replicaFetchMinBytes: number
@@ -81,7 +92,9 @@ export interface TopicReplicaConfig {
   /** The configured min.insync.replicas. The replication factor caps the value that is in force. */
   readonly minInsyncReplicas: number
   readonly allowsUncleanElection?: boolean
-  /** The items of `leader.` and `follower.replication.throttled.replicas`, unless both are empty. */
+  /**
+   * The items of `leader.` and `follower.replication.throttled.replicas`, unless both are empty.
+   */
   readonly throttledReplicas?: Readonly<Record<'leader' | 'follower', ReadonlySet<string>>>
 }
 
@@ -91,7 +104,7 @@ export interface IoRates {
   readonly leader: number
   /** follower.replication.throttled.rate */
   readonly follower: number
-  /** What replication.quota.window.num and .size.seconds span (10) */
+  /** The span of replication.quota.window.num and .size.seconds (10) */
   readonly spanSeconds: number
   /** log.cleaner.io.max.bytes.per.second */
   readonly cleaner: number
@@ -102,7 +115,10 @@ export interface PartitionName {
   readonly partition: number
 }
 
-/** A replica of a partition on this broker. It changes in place, so callers read it at once and do not keep it. */
+/**
+ * A replica on this broker. It is mutated in place, so callers must read it synchronously and not
+ * retain it.
+ */
 export interface HostedPartition {
   readonly topicId: TopicId
   readonly topicName: string
@@ -122,10 +138,13 @@ export interface HostedPartition {
   readonly lastStableOffset: Offset
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
-  /** By this many records a follower was behind its leader's high watermark at the last answer. */
+  /** Records that a follower was behind the leader's high watermark at the last response. */
   readonly lag: number
   readonly sizeBytes: number
-  /** A leader knows the other replicas' ends. An end is −1 until the replica has fetched in this leader epoch. */
+  /**
+   * The followers' log end offsets, on the leader only. An offset is −1 until the replica fetches
+   * in this leader epoch.
+   */
   readonly followers: readonly { readonly brokerId: BrokerId; readonly logEndOffset: Offset }[]
   /** Returns the last leader epochs that have records, in their order. */
   lastEpochs(countMax: number): EpochStart[]
@@ -136,7 +155,10 @@ export interface HostedPartition {
   openTransactions(): Iterable<Readonly<ProducerEntry>>
 }
 
-/** The partition's leader as known here. Sent with NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH (KIP-951). */
+/**
+ * The partition's leader as known here. Sent with NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH
+ * (KIP-951).
+ */
 export interface CurrentLeader {
   readonly leaderId: BrokerId
   readonly leaderEpoch: LeaderEpoch
@@ -147,22 +169,28 @@ export type Acks = 0 | 1 | -1
 
 export interface AppendRequest {
   readonly acks: Acks
-  /** With null, the answer waits as long as this broker leads with enough replicas in sync. */
+  /** With null, the produce waits as long as this broker leads with enough in-sync replicas. */
   readonly timeoutMs: number | null
   readonly partitions: readonly AppendPartition[]
 }
 export interface AppendPartition extends PartitionName {
-  /** Exactly one v2 batch that validateProduceBatch accepted; offset and epoch are stamped into it in place. */
+  /**
+   * Exactly one v2 batch that validateProduceBatch accepted; offset and epoch are stamped into it
+   * in place.
+   */
   readonly batch: Uint8Array
   readonly header: BatchHeader
-  /** Coordinators set this. The append is refused unless this is the current leader epoch. */
+  /** Set by coordinators. The append is rejected unless this is the current leader epoch. */
   readonly leaderEpoch?: LeaderEpoch
   /**
-   * A transactional batch comes with the guard of its verification. If the producer has a transaction of an older epoch
-   * open, the log appends an abort marker for that one before the batch.
+   * A transactional batch comes with the guard of its verification. If the producer has a
+   * transaction of an older epoch open, the log appends an abort marker for that one before the
+   * batch.
    */
   readonly guard?: TransactionGuard
-  /** A batch whose verification has failed is answered with this, and is not appended. */
+  /**
+   * Set if verification failed. The batch is rejected with this error instead of being appended.
+   */
   readonly refusal?: { readonly errorCode: number; readonly errorMessage: string }
   /** A marker comes with its transaction version. */
   readonly markerVersion?: number
@@ -171,9 +199,9 @@ export interface AppendPartition extends PartitionName {
 export interface AppendResult {
   readonly errorCode: number
   readonly errorMessage: string | null
-  /** The offset is −1 if the batch was refused before it was appended. */
+  /** −1 if the batch was rejected before the append. */
   readonly baseOffset: Offset
-  /** The offset of the batch's last record, or −1 if the batch was refused before it was appended. */
+  /** The offset of the batch's last record, or −1 if the batch was rejected before the append. */
   readonly lastOffset: Offset
   /** The append time in Unix milliseconds, or −1 unless the topic stamps it. */
   readonly logAppendTimeMs: number
@@ -190,7 +218,9 @@ export interface FetchRequest {
   readonly isolation: Isolation
   /** Consumers of Fetch v11 and later may read from followers (KIP-392). */
   readonly allowFollower: boolean
-  /** The largest `max.message.bytes` of the topics: the first batch of a response may be as large. */
+  /**
+   * The largest `max.message.bytes` of the topics: the first batch of a response may be as large.
+   */
   readonly batchBytesMax?: number
   /** The partitions are served in this order until maxBytes is used up. */
   readonly partitions: readonly FetchPartition[]
@@ -213,7 +243,10 @@ export interface FetchResult {
   readonly abortedTransactions:
     | readonly { readonly producerId: number; readonly firstOffset: Offset }[]
     | null
-  /** Whole batches, perhaps a view on the log's bytes: never change them. The first may begin before fetchOffset. */
+  /**
+   * Complete batches, possibly a view of the log's bytes, so never modify them. The first may start
+   * before fetchOffset.
+   */
   readonly records: Uint8Array
   readonly diverging: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | null
   readonly currentLeader?: CurrentLeader
@@ -222,7 +255,7 @@ export interface FetchResult {
 /** A requester that may go away while its request is parked. A `ConnectionContext` is one. */
 export interface Requester {
   readonly closed: boolean
-  /** Fetches of the node itself have none, and are not limited. */
+  /** Absent for the node's internal fetches, which have no memory limit. */
   readonly recordRoom?: RecordRoom | undefined
   /** Returns a function that removes the listener. */
   onClose(listener: () => void): () => void
@@ -268,7 +301,7 @@ export interface ProducersResult {
 }
 
 export interface DeleteRecordsRequest extends PartitionName {
-  /** The log is to start here. The value −1 stands for the high watermark. */
+  /** The new log start offset, or −1 for the high watermark. */
   readonly offset: Offset
   readonly timeoutMs: number
 }
@@ -278,13 +311,13 @@ export interface DeleteRecordsResult {
   readonly lowWatermark: Offset
 }
 
-/** A replica whose log is damaged, or shorter than it was. */
+/** A replica whose log is corrupt or has lost records. */
 export interface LackingReplica extends PartitionName {
   readonly topicName: string
   readonly sizeBytes: number
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
-  /** At least so many offsets are missing. */
+  /** A lower bound on the number of missing offsets. */
   readonly missingCount: number
   readonly isDamaged: boolean
   /** The disk fails to read the records. An unclean election does not help then. */
@@ -300,8 +333,8 @@ export interface LogDirDescription {
     readonly partition: number
     readonly sizeBytes: number
     /**
-     * By how much a follower's log end is behind its leader's high watermark. A replica that is damaged or short has the
-     * number of offsets that it has lost, and at least 1 if it is damaged.
+     * How far a follower's log end is behind the leader's high watermark. For a replica that has
+     * lost records, the number of lost offsets, and at least 1 if it is corrupt.
      */
     readonly offsetLag: Offset
   }[]
@@ -309,7 +342,10 @@ export interface LogDirDescription {
   readonly volume: VolumeSize | null
 }
 
-/** The listener is called synchronously when this broker gains or loses a leadership. It must not throw. */
+/**
+ * The listener is called synchronously when this broker gains or loses a leadership. It must not
+ * throw.
+ */
 export interface LeadershipListener {
   onElected(topicName: string, partition: number, leaderEpoch: LeaderEpoch): void
   onResigned(topicName: string, partition: number): void
@@ -329,6 +365,6 @@ export interface ReplicationStatus {
   readonly parkedProduces: number
   readonly parkedFetches: number
   readonly fetchSessions: number
-  /** The largest number of records that a local follower is behind its leader's high watermark. */
+  /** The largest lag of a local follower behind its leader's high watermark, in records. */
   readonly maxLag: number
 }

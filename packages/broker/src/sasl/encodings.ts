@@ -1,4 +1,4 @@
-/** Every runtime has these, but this package is compiled without the types of any. */
+/** Every runtime provides these globals, but this package is compiled without runtime types. */
 declare const TextEncoder: new () => { encode(text: string): Uint8Array }
 declare const TextDecoder: new (
   encoding: string,

@@ -20,11 +20,14 @@ export interface Accepted {
 
 export interface Refused {
   readonly kind: 'refused'
-  /** For the operator. It quotes nothing that the client has sent, which may be a password in the wrong field. */
+  /**
+   * Shown to the operator. It never quotes client input, which could be a password in the wrong
+   * field.
+   */
   readonly reason: string
-  /** For the client. It is the same whether or not the user exists. */
+  /** Sent to the client. It does not reveal whether the user exists. */
   readonly message?: string
-  /** The mechanism tells of the failure in a message of its own, which the client acknowledges. */
+  /** For mechanisms that report failure in a challenge, which the client must acknowledge. */
   readonly challenge?: Uint8Array
 }
 
@@ -33,17 +36,20 @@ export type Step =
   | Refused
   | { readonly kind: 'challenge'; readonly bytes: Uint8Array; readonly next: Exchange }
 
-/** Takes the client's next message. It throws CloseConnection if it cannot judge, because a refusal is fatal to clients. */
+/**
+ * Processes the client's next message. If it cannot decide, it throws CloseConnection, because
+ * clients treat an authentication failure as fatal.
+ */
 export type Exchange = (message: Uint8Array, services: SaslServices) => Step | Promise<Step>
 
 /** A mechanism as one listener offers it. */
 export interface SaslMechanism {
   readonly first: Exchange
-  /** The value of `connections.max.reauth.ms`; 0 for sessions without an end. */
+  /** The value of `connections.max.reauth.ms`, or 0 if sessions never expire. */
   readonly sessionMaxMs: number
 }
 
-/** Checks the token of OAUTHBEARER. It throws CloseConnection if it has no keys to check with. */
+/** Verifies an OAUTHBEARER token. Throws CloseConnection if no verification keys are available. */
 export type TokenVerifier = (
   token: string,
 ) => Promise<{ readonly user: string; readonly expiresAtMs: number } | { readonly reason: string }>

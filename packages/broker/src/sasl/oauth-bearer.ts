@@ -7,7 +7,10 @@ const gs2Header = /^n,(?:"?a=([^,]*))?,$/
 const bearer = /^auth=Bearer +([\w.~+/-]+=*)$/i
 const invalidToken = '{"status":"invalid_token"}'
 
-/** OAUTHBEARER (RFC 7628) has one message: `n,[a=authzid],^Aauth=Bearer TOKEN^A[key=value^A]…^A`. Extensions are ignored. */
+/**
+ * OAUTHBEARER (RFC 7628) has one message: `n,[a=authzid],^Aauth=Bearer TOKEN^A[key=value^A]…^A`.
+ * Extensions are ignored.
+ */
 export const oauthBearerExchange =
   (verify: TokenVerifier): Exchange =>
   async message => {
@@ -22,14 +25,14 @@ export const oauthBearerExchange =
       second !== undefined ||
       !text.endsWith('\x01\x01')
     )
-      return refused("the message is not OAUTHBEARER's")
+      return refused('malformed OAUTHBEARER message')
     const verdict = await verify(token)
     if ('reason' in verdict)
       return { ...refused(verdict.reason), message: invalidToken, challenge: utf8(invalidToken) }
     const { user, expiresAtMs } = verdict
     const [, authzid = ''] = header
     if (authzid !== '' && unescapedName(authzid) !== user)
-      return refused(`${user} asks to act as another user`)
+      return refused(`${user} requested the authorization id of another user`)
     return {
       kind: 'accepted',
       principal: userPrincipal(user),

@@ -13,13 +13,14 @@ export const plainExchange =
   (message, { hashing }) => {
     const [authzid, user, password, surplus] = textOf(message)?.split('\0', 4) ?? []
     if (!user || !password || surplus !== undefined)
-      return invalid('the message is not a user and a password')
+      return invalid('malformed PLAIN message: expected a user and a password')
     const expected = passwords.get(user)
-    // The hashes have one length, and an unknown user costs the same work.
+    // Compare fixed-length hashes, and do the same work for unknown users, to avoid timing leaks.
     const hashOf = (text: string): Uint8Array => hashing.hash('sha256', utf8(text))
     const isRight = hashing.equal(hashOf(password), hashOf(expected ?? ''))
-    if (expected === undefined) return invalid('the user is not in the JAAS text of the listener')
+    if (expected === undefined) return invalid("the user is not in the listener's JAAS config")
     if (!isRight) return invalid(`the password of ${user} is wrong`)
-    if (authzid !== '' && authzid !== user) return invalid(`${user} asks to act as another user`)
+    if (authzid !== '' && authzid !== user)
+      return invalid(`${user} requested the authorization id of another user`)
     return { kind: 'accepted', principal: userPrincipal(user), bytes: new Uint8Array() }
   }

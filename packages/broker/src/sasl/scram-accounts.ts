@@ -1,6 +1,7 @@
 /**
- * What SCRAM checks a proof against: a user, a delegation token, or a decoy for a name that is neither. Kafka refuses an
- * unknown name at once, which tells strangers who exists. A decoy goes through both steps, with the same work.
+ * The accounts that SCRAM verifies a proof against: a user, a delegation token, or a decoy for an
+ * unknown name. Kafka rejects an unknown name immediately, which allows user enumeration. A decoy
+ * goes through both steps and does the same work.
  */
 import { userPrincipal } from '@trimaran/common'
 import type { DelegationToken, Image, ScramCredential, ScramMechanism } from '@trimaran/metadata'
@@ -13,7 +14,10 @@ export type ScramKeys = Pick<ScramCredential, 'storedKey' | 'serverKey'>
 export interface ScramAccount {
   readonly salt: Uint8Array
   readonly iterations: number
-  /** Called with the client's last message, since the credential may have gone meanwhile. */
+  /**
+   * Called on the client's final message, since the credential may have been deleted in the
+   * meantime.
+   */
   open(): Opened | Promise<Opened>
 }
 
@@ -21,7 +25,7 @@ interface Opened {
   readonly keys: ScramKeys
   /** Null for a decoy. */
   readonly login: Omit<Accepted, 'kind' | 'bytes'> | null
-  /** The reason for the log if the proof does not fit. */
+  /** The reason to log if the proof is invalid. */
   readonly wrongProof: string
 }
 
@@ -51,7 +55,10 @@ export function userAccount(
   return { salt, iterations, open }
 }
 
-/** The salt is the same on every node and at every attempt, and it has the form and the iterations of a real one. */
+/**
+ * The salt is the same on every node and at every attempt, and it has the form and the iterations
+ * of a real one.
+ */
 function inventedSalt(
   user: string,
   mechanism: ScramMechanism,
@@ -88,11 +95,16 @@ function modelOf(
   return first.get(mechanism)
 }
 
-/** A token logs in with its id as the name, and its HMAC as the password. The principal is its owner. */
+/**
+ * A token authenticates with its id as the user name and its HMAC as the password. The principal is
+ * the token's owner.
+ */
 export class DelegationTokens {
   readonly #secretKey: string
   readonly #saltPassword: SaltPassword
-  /** PBKDF2 runs once for each token that exists, however often clients name it. */
+  /**
+   * Caches derived keys, so that PBKDF2 runs once per existing token, however often clients use it.
+   */
   readonly #keys = new WeakMap<DelegationToken, { [M in ScramMechanism]?: Promise<ScramKeys> }>()
 
   constructor(secretKey: string, saltPassword: SaltPassword) {
@@ -102,7 +114,7 @@ export class DelegationTokens {
 
   account(tokenId: string, mechanism: ScramMechanism, services: SaslServices): ScramAccount {
     const { hashing, clock } = services
-    // The password is an HMAC with SHA-512, so that no name makes the salt a password.
+    // The password is an HMAC-SHA-512, so no token id can make this salt equal a password.
     const salt = hashing.hmac('sha256', utf8(this.#secretKey), utf8(`salt,${tokenId}`))
     const derive = async (): Promise<ScramKeys> => {
       const password = base64(delegationTokenHmac(hashing, this.#secretKey, tokenId))

@@ -1,11 +1,17 @@
-/** SCRAM (RFC 5802) without channel binding. The client runs PBKDF2; the broker needs two HMACs and a hash. */
+/**
+ * SCRAM (RFC 5802) without channel binding. The client runs PBKDF2; the broker needs two HMACs and
+ * a hash.
+ */
 import type { HashAlgorithm, Hashing } from '@trimaran/common'
 import { scramAlgorithms, type ScramMechanism } from '@trimaran/protocol'
 import { base64, bytesOfBase64, hex, textOf, unescapedName, utf8 } from './encodings.ts'
 import { type Exchange, refused } from './mechanism.ts'
 import { type DelegationTokens, type ScramKeys, userAccount } from './scram-accounts.ts'
 
-/** The first message is kept until the second comes, so this bounds what a stranger makes the node hold. */
+/**
+ * The first message is retained until the second arrives, so this bounds the memory held for an
+ * unauthenticated client.
+ */
 const messageBytesMax = 4096
 const nonceBytes = 24
 
@@ -29,8 +35,9 @@ export function scramExchange(
     const fields = clientFirst.exec(text)?.groups ?? {}
     const { header = '', authzid = '', name = '', nonce = '', extensions = '' } = fields
     const user = unescapedName(name)
-    if (!user) return refused("the first message is not SCRAM's")
-    if (authzid !== '' && authzid !== name) return refused('the client asks to act as another user')
+    if (!user) return refused('malformed SCRAM client-first message')
+    if (authzid !== '' && authzid !== name)
+      return refused('the client requested the authorization id of another user')
     const account = /,tokenauth=true(?:,|$)/i.test(extensions)
       ? tokens?.account(user, mechanism, services)
       : userAccount(user, mechanism, services)
@@ -40,11 +47,11 @@ export function scramExchange(
 
     const next: Exchange = async final => {
       const last = clientFinal.exec(textWithin(final))?.groups
-      if (last === undefined) return refused("the last message is not SCRAM's")
+      if (last === undefined) return refused('malformed SCRAM client-final message')
       if (last['binding'] !== base64(utf8(header))) return refused('the header has changed')
-      // librdkafka before 2.6.1 puts its own nonce before the whole one.
+      // librdkafka before 2.6.1 prepends its own nonce to the combined one.
       if (last['nonce'] !== wholeNonce && last['nonce'] !== nonce + wholeNonce)
-        return refused('the nonce is not that of this exchange')
+        return refused('the nonce does not match this exchange')
       const { keys, login, wrongProof } = await account.open()
       const signed = utf8(`${text.slice(header.length)},${serverFirst},${last['signed']}`)
       const proof = bytesOfBase64(last['proof'] ?? '') ?? new Uint8Array()

@@ -1,8 +1,9 @@
 /**
- * The SASL state of one connection, from its first request to the end of its last session.
+ * The SASL state of one connection, across authentication and re-authentications.
  *
- *   idle ──SaslHandshake──▶ exchange ──accepted──▶ idle, with a principal
- *                            └──refused, after the delay──▶ failed: the listener writes the answer and closes
+ * SaslHandshake moves it from `idle` to `exchange`. On success it returns to `idle`, with a
+ * principal. On failure it moves to `failed` after the configured delay, and the listener writes
+ * the response and closes the connection.
  */
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
 import { CloseConnection, type ConnectionContext } from '../connection.ts'
@@ -36,7 +37,10 @@ type HandshakeResponse = ResponseOf<typeof apis.saslHandshake>
 type AuthenticateResponse = ResponseOf<typeof apis.saslAuthenticate>
 
 const reauthenticationIntervalMinMs = 1_000
-/** A client asks twice if its first version is too new. The limit bounds what is written to a stranger. */
+/**
+ * A client retries if its first version is too new. The limit bounds the data sent to an
+ * unauthenticated client.
+ */
 const apiVersionsMax = 4
 const noBytes = new Uint8Array()
 
@@ -66,7 +70,7 @@ export class SaslSession {
     this.#connection = connection
   }
 
-  /** While this is true, the listener hands over a frame only when all earlier ones are answered. */
+  /** While true, the listener dispatches a frame only after all earlier ones have a response. */
   get isExchanging(): boolean {
     return this.#state !== 'idle'
   }
@@ -85,29 +89,36 @@ export class SaslSession {
     return this.#isRaw && this.#state === 'exchange'
   }
 
-  /** SCRAM's credentials are metadata, and an old image would refuse a right password. */
+  /**
+   * SCRAM credentials are stored in the metadata, so a stale image could reject a correct password.
+   */
   get readsImage(): boolean {
     return this.isExchanging && this.#mechanism.startsWith('SCRAM')
   }
 
-  /** Throws CloseConnection unless the connection may make this request now. Call it before the request is decoded. */
+  /**
+   * Throws CloseConnection unless the connection may make this request now. Call it before the
+   * request is decoded.
+   */
   admit(apiKey: number, nowMs: number): void {
     if (this.#state !== 'idle') {
       if (this.#state === 'exchange' && apiKey === apis.saslAuthenticate.key) return
       this.#state = 'failed'
-      this.#reportFailure(`a request with api key ${apiKey} came where SaslAuthenticate was due`)
-      throw new CloseConnection('another request during the SASL exchange')
+      this.#reportFailure(
+        `expected SaslAuthenticate, but received a request with api key ${apiKey}`,
+      )
+      throw new CloseConnection('unexpected request during the SASL exchange')
     }
     if (apiKey === apis.saslHandshake.key) return
     if (this.#connection.principal === null) {
       if (apiKey === apis.apiVersions.key && ++this.#apiVersionsCount <= apiVersionsMax) return
       throw new CloseConnection(
-        `a request with api key ${apiKey} came before the login; the client needs security.protocol=${this.#connection.securityProtocol}`,
+        `received a request with api key ${apiKey} before authentication; the client needs security.protocol=${this.#connection.securityProtocol}`,
       )
     }
     if (nowMs >= this.#endsMs && apiKey !== apis.saslAuthenticate.key) {
       this.#listener.report('sessionEnded', this.#connection)
-      throw new CloseConnection('its SASL session has ended, and it has not logged in again')
+      throw new CloseConnection('the SASL session expired and the client did not re-authenticate')
     }
   }
 
@@ -148,17 +159,19 @@ export class SaslSession {
       message.length > this.#listener.receiveBytesMax
         ? refused('the message is larger than sasl.server.max.receive.size')
         : await this.#next(message, services)
-    // Another request has come meanwhile.
-    if (this.hasFailed) throw new CloseConnection('another request during the SASL exchange')
+    // Another request arrived in the meantime.
+    if (this.hasFailed) throw new CloseConnection('unexpected request during the SASL exchange')
     if (step.kind === 'refused') return this.#refuse(step, services)
     if (step.kind === 'accepted') return this.#accept(step, services)
     return this.#challenge(step.bytes, step.next)
   }
 
-  /** Answers a frame without a header with one, size included. A failure has no answer in this form. */
+  /**
+   * Handles a raw SASL frame and returns a size-prefixed one. This format cannot carry an error.
+   */
   async authenticateRaw(frame: Uint8Array, services: SaslServices): Promise<readonly Uint8Array[]> {
     const { errorCode, authBytes } = await this.authenticate(frame, services)
-    if (errorCode !== errorCodes.NONE) throw new CloseConnection('the login has failed')
+    if (errorCode !== errorCodes.NONE) throw new CloseConnection('authentication failed')
     const size = new Uint8Array(4)
     new DataView(size.buffer).setInt32(0, authBytes.length)
     return [size, authBytes]
@@ -179,13 +192,14 @@ export class SaslSession {
     if (former !== null && former !== principal) {
       const message = `Cannot change principals during re-authentication from ${former} to ${principal}`
       return this.#refuse(
-        { ...refused(`${former} logs in again as ${principal}`), message },
+        { ...refused(`${former} tried to re-authenticate as ${principal}`), message },
         services,
       )
     }
     const { clock } = services
     const sessionMaxMs = this.#listener.mechanisms.get(this.#mechanism)?.sessionMaxMs ?? 0
-    // A token may be past its expiry by the tolerated skew, and 0 would tell the client of a session without an end.
+    // A token may be past its expiry within the allowed clock skew, and 0 would mean that the
+    // session never expires.
     const restMs = Math.max(1, Math.floor(expiresAtMs - clock.wallMs()))
     const lifetimeMs = sessionMaxMs > 0 ? Math.min(restMs, sessionMaxMs) : restMs
     this.#endsMs = clock.monotonicMs() + lifetimeMs

@@ -25,21 +25,24 @@ import type {
 } from '../channels.ts'
 import { partitionOf, shareGroupStateTopic } from '../topics.ts'
 
-/** The pauses between the attempts of an operation double between these bounds. */
+/** The bounds of the exponential retry backoff. */
 const firstPauseMs = 2
 const pauseMsMax = 200
 
-/** A coordinator serves the operations of one call in one turn. This many take a few milliseconds. */
+/**
+ * A coordinator handles a call in one event loop iteration. This many operations take a few
+ * milliseconds.
+ */
 const operationsPerCallMax = 500
 
 export interface PersisterOptions {
   readonly clock: Clock
   readonly image: () => Image
-  /** An operation is answered with COORDINATOR_NOT_AVAILABLE this long after it was submitted. */
+  /** An operation fails with COORDINATOR_NOT_AVAILABLE this long after it was submitted. */
   readonly timeoutMs: number
-  /** Has `__share_group_state` created, unless that is under way. */
+  /** Creates `__share_group_state`, unless that is already in progress. */
   readonly createStateTopic: () => void
-  /** Resolves with a result for each operation, or with null if the broker does not answer. */
+  /** Resolves with a result for each operation, or with null if the broker does not respond. */
   readonly send: (
     coordinator: BrokerId,
     operations: readonly ShareStateOperation[],
@@ -55,15 +58,15 @@ interface Pending {
 }
 
 /**
- * Brings operations to the share coordinator, wherever it is. A share partition has one operation under way at a time.
- * Those of one turn and one partition of `__share_group_state` share a call: they are committed together anyway, and a
- * partition that lacks replicas holds up no other.
+ * Routes operations to the share coordinator. Each share partition has one operation in flight.
+ * Operations from the same event loop iteration for the same `__share_group_state` partition share
+ * a call: they commit together anyway, and an under-replicated partition does not delay the others.
  */
 export class Persister implements ShareStateChannel {
   readonly #options: PersisterOptions
   readonly #timers: TimerQueue
   readonly #endOfTurn: EndOfTurn
-  /** The unanswered operations of each share partition. The first is under way. */
+  /** The pending operations of each share partition. The first one is in flight. */
   readonly #queues = new Map<string, Pending[]>()
   #ready: Pending[] = []
   #isStopped = false
@@ -132,7 +135,7 @@ export class Persister implements ShareStateChannel {
     }
   }
 
-  /** A question about state that cannot exist yet does not make the topic. */
+  /** A read-only query does not create the topic, since no state can exist yet. */
   #awaitTopic(ready: readonly Pending[]): void {
     const asks = ({ operation }: Pending) => operation.kind === 'summarize'
     if (!ready.every(asks)) this.#options.createStateTopic()

@@ -38,8 +38,9 @@ interface LogEnd extends ComparedLog {
 const unknownLog: ComparedLog = { checkpoint: null, truncation: null }
 
 /**
- * Ties the share coordinator to this broker: its log is `__share_group_state`, and it coordinates what is led here. Both
- * ends of the calls between brokers are here too. A call to this broker itself takes no link.
+ * Runs the share coordinator for the `__share_group_state` partitions that this broker leads, and
+ * implements both ends of its broker-to-broker RPCs. Calls to this broker itself bypass the
+ * network.
  */
 export class ShareState {
   readonly persister: Persister
@@ -82,7 +83,10 @@ export class ShareState {
     return { results: await Promise.all(operations.map(each => this.#coordinator.serve(each))) }
   }
 
-  /** Asks the leaders of the partitions for their high watermarks. One that does not answer leaves −1. */
+  /**
+   * Queries the partition leaders for their high watermarks. The offset is −1 if a leader does not
+   * respond.
+   */
   async logEndsOf(partitions: EndOffsetsRequest['partitions']): Promise<LogEnd[]> {
     const { nodeId, image, peers } = this.#options
     const ends = partitions.map(() => ({ ...unknownLog, offset: -1 }))
@@ -105,7 +109,7 @@ export class ShareState {
     return ends
   }
 
-  /** Serves the call of a group's coordinator to the partitions that are led here. */
+  /** Serves a group coordinator's query about the partitions that this broker leads. */
   endOffsets({ partitions }: EndOffsetsRequest): EndOffsetsResponse {
     const latest = {
       timestamp: listOffsetTimestamps.latest,
@@ -124,7 +128,10 @@ export class ShareState {
     }
   }
 
-  /** Returns the broker that keeps a share partition's state: −1 during an election, and null before the first share group. */
+  /**
+   * Returns the broker that keeps a share partition's state: −1 during an election, and null before
+   * the first share group.
+   */
   coordinatorOf(key: SharePartitionKey): BrokerId | null {
     const partitions = this.#options.image().topicsByName.get(shareGroupStateTopic)?.partitions
     return partitions?.[partitionFor(sharePartitionName(key), partitions.length)]?.leader ?? null

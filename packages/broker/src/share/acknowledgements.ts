@@ -1,4 +1,4 @@
-/** What a member says about the records that it holds. */
+/** Parses and validates the acknowledgements that a member sends for acquired records. */
 import type { Offset } from '@trimaran/common'
 
 /** With `gap` the client says that the log has no record at the offset. */
@@ -18,7 +18,7 @@ export interface Acknowledgement {
   readonly type: number
 }
 
-/** Returns ascending ranges that do not overlap, or a text that says what is wrong with the batches. */
+/** Returns ascending, non-overlapping ranges, or an error message. */
 export function acknowledgementsOf(
   batches: readonly AcknowledgementBatch[],
   isRenewAck: boolean,
@@ -45,8 +45,9 @@ function problemOf(
   previousOffset: Offset,
   isRenewAck: boolean,
 ): string | null {
-  if (firstOffset < 0 || lastOffset < firstOffset) return 'names no range of offsets'
-  if (firstOffset <= previousOffset) return `must begin after ${previousOffset}: batches ascend`
+  if (firstOffset < 0 || lastOffset < firstOffset) return 'is not a valid offset range'
+  if (firstOffset <= previousOffset)
+    return `must start after ${previousOffset}: batches must be in ascending order`
   if (types.length !== 1 && types.length !== lastOffset - firstOffset + 1)
     return `has ${types.length} types: give one, or one for each offset`
   const typeMax = isRenewAck ? acknowledgeTypes.renew : acknowledgeTypes.reject

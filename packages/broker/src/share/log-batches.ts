@@ -1,4 +1,4 @@
-/** Looks at the headers of batches that were read for a share fetch. No record is decoded. */
+/** Parses the batch headers of a share fetch read. Records are not decoded. */
 import { concatBytes, emptyBytes, free, lend } from '@trimaran/common'
 import { forEachBatch } from '@trimaran/protocol'
 import { withoutWaste } from '../replication/consumer/consumer-reads.ts'
@@ -11,7 +11,9 @@ export interface ReadBatch extends LogBatch {
   readonly sizeBytes: number
 }
 
-/** A share consumer gets no list of aborted transactions, so the leader leaves their batches out. */
+/**
+ * A share consumer gets no list of aborted transactions, so the leader leaves their batches out.
+ */
 export function batchesOf({
   records,
   abortedTransactions,

@@ -6,7 +6,10 @@ import type { Offset } from '@trimaran/common'
 import type { LogCheckpoint, LogTruncation } from '@trimaran/coordinator'
 import type { HostedPartition } from '../replication/types.ts'
 
-/** Each takes 13 bytes in a state record. If a log loses all of them, it is redelivered in full. */
+/**
+ * Each epoch takes 13 bytes in a state record. If a log loses all of them, it is redelivered in
+ * full.
+ */
 const epochsMax = 5
 
 /** Covers committed records only, so every cleanly elected leader matches it. */
@@ -33,7 +36,7 @@ function commonPrefixEnd({ endOffset, epochs }: LogCheckpoint, leader: HostedPar
     // The log of a deposed leader says nothing about what its successor has committed.
     if (epoch > leader.leaderEpoch) return endOffset
     const found = leader.endOffsetForEpoch(epoch)
-    // No log knows an epoch without records, but it still bounds the epochs before it.
+    // An epoch without records is in no log, but it still bounds the earlier epochs.
     if (found.epoch === epoch || startOffset === end) return Math.min(end, found.endOffset)
     end = startOffset
   }

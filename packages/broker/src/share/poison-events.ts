@@ -3,7 +3,10 @@ import type { Counter } from '@trimaran/common/metrics'
 import type { SharePartitionKey } from '@trimaran/coordinator'
 import { lengthOf, type Run } from './runs.ts'
 
-/** A consumer that fails on every record archives thousands a second. Each share partition tells once in this time. */
+/**
+ * A consumer that fails on every record archives thousands per second, so each share partition
+ * emits at most one event per interval.
+ */
 const intervalMs = 1000
 
 interface Options {
@@ -20,7 +23,9 @@ interface Untold {
   records: number
 }
 
-/** Tells the journal of records that no member has accepted before they reached the limit of deliveries. */
+/**
+ * Emits journal events for records that reached the delivery count limit without being accepted.
+ */
 export class PoisonEvents {
   readonly #options: Options
   readonly #untold = new Map<SharePartitionKey, Untold>()

@@ -1,10 +1,13 @@
-/** The records of a share partition as runs of offsets, so that no work and no memory is spent on single records. */
+/**
+ * Represents a share partition's records as runs of offsets, so that no time or memory is spent per
+ * record.
+ */
 import type { Offset } from '@trimaran/common'
 import { deliveryStates } from '@trimaran/coordinator'
 
 const { available, acknowledged, archived } = deliveryStates
 
-/** Consecutive offsets, both ends included, that are alike. */
+/** An inclusive range of consecutive offsets with the same state. */
 export interface Run {
   readonly first: Offset
   readonly last: Offset
@@ -12,15 +15,18 @@ export interface Run {
   readonly deliveryCount: number
   /** The member that holds the lock, or that has accepted or rejected the records. */
   readonly memberId: string | null
-  /** The lock ends at this time of the monotonic clock. It is Infinity without a lock. */
+  /** When the lock expires, on the monotonic clock. Infinity if there is no lock. */
   readonly lockedUntilMs: number
-  /** The number of records in the last delivery that had these. */
+  /** The size, in records, of the last delivery that included this run. */
   readonly deliverySize: number
-  /** The share coordinator has not been sent the last change. A lock is no change. */
+  /**
+   * The last change has not been sent to the share coordinator. Acquiring a lock does not count as
+   * a change.
+   */
   readonly isChanged: boolean
 }
 
-/** Replaces the runs within a range. `change` gets each of them, cut to the range. */
+/** Replaces the runs within a range. `change` receives each of them, clipped to the range. */
 export interface Edit {
   readonly first: Offset
   last: Offset
@@ -43,10 +49,15 @@ export const lengthOf = ({ first, last }: Pick<Run, 'first' | 'last'>): number =
 
 export const isDone = ({ state }: Run): boolean => state === acknowledged || state === archived
 
-/** True for offsets without a record for consumers: markers, aborted records, and what compaction has removed. */
+/**
+ * True for offsets without a record for consumers: markers, aborted records, and what compaction
+ * has removed.
+ */
 export const isGap = (run: Run): boolean => run.state === archived && run.deliveryCount === 0
 
-/** Returns the index of the run that has `offset`, searching from `at` on. The last run has no end. */
+/**
+ * Returns the index of the run that has `offset`, searching from `at` on. The last run has no end.
+ */
 export function indexOf(runs: readonly Run[], offset: Offset, at: number): number {
   let index = at
   while ((runs[index] as Run).last < offset) index++
@@ -56,7 +67,10 @@ export function indexOf(runs: readonly Run[], offset: Offset, at: number): numbe
 const cut = (run: Run, first: Offset, last: Offset): Run =>
   first === run.first && last === run.last ? run : { ...run, first, last }
 
-/** Applies edits that ascend and do not overlap. Neighbours that are alike afterwards become one run. */
+/**
+ * Applies ascending, non-overlapping edits, and merges adjacent runs that end up with the same
+ * state.
+ */
 export function edited(runs: readonly Run[], edits: readonly Edit[]): Run[] {
   const result: Run[] = []
   let next = 0

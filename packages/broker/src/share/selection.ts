@@ -1,4 +1,4 @@
-/** Chooses which of the records that were read one member gets. */
+/** Selects which of the records that were read a member acquires. */
 import type { Offset } from '@trimaran/common'
 import { deliveryStates } from '@trimaran/coordinator'
 import { indexOf, type Run } from './runs.ts'
@@ -7,17 +7,26 @@ import { indexOf, type Run } from './runs.ts'
 export interface LogBatch {
   readonly first: Offset
   readonly last: Offset
-  /** False for a marker, for an aborted batch under `read_committed`, and for one that compaction has emptied. */
+  /**
+   * False for a marker, for an aborted batch under `read_committed`, and for one that compaction
+   * has emptied.
+   */
   readonly isDeliverable: boolean
 }
 
 export interface Demand {
   readonly maxRecords: number
-  /** Whether `maxRecords` holds even within a batch (KIP-1206). Otherwise a batch that is begun is finished. */
+  /**
+   * Whether `maxRecords` may split a batch (KIP-1206). Otherwise a started batch is delivered in
+   * full.
+   */
   readonly isStrict: boolean
-  /** A range ends at the first border between batches at which it has this many offsets. */
+  /** A range ends at the first batch boundary at which it has this many offsets. */
   readonly batchSize: number
-  /** The response has records of another partition already, so it gets no suspects. */
+  /**
+   * The response already has records from another partition, so it must not get suspected poison
+   * records.
+   */
   readonly hasRecords: boolean
 }
 
@@ -35,33 +44,36 @@ export interface Choice {
 }
 
 /**
- * A batch is delivered whole although that exceeds the limit of locks, but by no more offsets than this. Each may come
- * to need a run of 100 bytes, so a share partition holds 2 MB at the very worst.
+ * A batch is delivered in full even if that exceeds the lock limit, but by at most this many
+ * offsets. Each may need a run of 100 bytes, so a share partition uses 2 MB in the worst case.
  */
 export const excessLocksMax = 16_384
 
 /**
- * Records that have come back often are suspects: one of them may crash its consumer, and would take all that are
- * delivered with it to the limit. So they are delivered in halves, and the last time one by one. Returns how many
- * records a delivery that begins with this run may have, or null if they are no suspects.
+ * Frequently redelivered records are suspected poison records: one of them may crash its consumer
+ * and push everything delivered with it to the delivery count limit. Each redelivery is therefore
+ * halved, and the last attempt has a single record. Returns the maximum size of a delivery that
+ * starts with this run, or null if the run is not suspect.
  */
 function suspectsMax({ deliveryCount, deliverySize }: Run, countLimit: number): number | null {
   if (deliveryCount < Math.max(2, Math.ceil(countLimit / 2))) return null
   return deliveryCount === countLimit - 1 ? 1 : Math.max(1, Math.floor(deliverySize / 2))
 }
 
-/** One walk over the runs of a window and the batches of a read. It changes neither. */
+/** One pass over the runs of a window and the batches of a read. It modifies neither. */
 export class Selection {
   readonly choices: Choice[] = []
   readonly ranges: AcquiredRange[] = []
   recordCount = 0
-  /** The delivery count of the suspects, if this is a delivery of suspects. */
+  /**
+   * The delivery count of the suspected poison records, if this delivery consists of such records.
+   */
   suspectCount: number | null = null
   readonly #runs: readonly Run[]
   readonly #demand: Demand
   readonly #countLimit: number
   #recordsMax: number
-  /** How many more offsets the window may get at its end. */
+  /** How many more offsets the window can grow by. */
   #room: number
   #at = 0
 
@@ -73,7 +85,10 @@ export class Selection {
     this.#recordsMax = demand.isStrict ? demand.maxRecords : Infinity
   }
 
-  /** The batches were read from `offset` on, so the log has nothing between that and the first of them. */
+  /**
+   * The batches were read from `offset` on, so the log has nothing between that and the first of
+   * them.
+   */
   walk(offset: Offset, batches: readonly LogBatch[]): void {
     let next = offset
     for (const { first, last, isDeliverable } of batches) {

@@ -14,7 +14,7 @@ import {
 } from './share-partition.ts'
 import { type Outcome, success } from './window.ts'
 
-/** A read takes a quarter more than the sizes of the last one suggest, and at least 16 KiB. */
+/** A read requests 25% more than the previous read's sizes predict, and at least 16 KiB. */
 const readMargin = 1.25
 const readBytesMin = 16 * 1024
 const firstReadBytes = 1024 * 1024
@@ -33,7 +33,7 @@ export interface ShareFetchLimits {
 }
 
 export interface Delivery extends Outcome {
-  /** The batches that have acquired records, whole and as they are stored. */
+  /** The complete stored batches that contain acquired records. */
   readonly records: Uint8Array
   readonly acquiredRecords: readonly AcquiredRange[]
 }
@@ -60,7 +60,10 @@ export class ShareFetch implements Waiter {
   readonly #requester: Requester
   readonly #partitions: readonly SharePartition[]
   readonly #deliveries = new Map<SharePartition, Delivery>()
-  /** The partitions whose last read gave too little, with their offers. They are read again after a change. */
+  /**
+   * Partitions whose last read returned too little, with their offers. They are read again after a
+   * change.
+   */
   readonly #tried = new Map<SharePartition, Offer>()
   readonly #answer = Promise.withResolvers<ReadonlyMap<SharePartition, Delivery>>()
   #timer: Timer | null = null
@@ -94,7 +97,7 @@ export class ShareFetch implements Waiter {
     return this.#answer.promise
   }
 
-  /** The fetch is answered without locking anything more. */
+  /** Completes the fetch without acquiring anything more. */
   cancel(): void {
     this.#isCancelled = true
     this.#end()
@@ -125,7 +128,10 @@ export class ShareFetch implements Waiter {
     this.wake()
   }
 
-  /** Chooses no more partitions than `maxRecords` needs, and none if nothing has changed since the last attempt. */
+  /**
+   * Chooses no more partitions than `maxRecords` needs, and none if nothing has changed since the
+   * last attempt.
+   */
   #plan(): Read[] {
     const reads: Read[] = []
     let wantedCount = this.#limits.maxRecords
@@ -160,7 +166,7 @@ export class ShareFetch implements Waiter {
       this.#requester,
     )
     const keptBytes = this.#take(reads, results)
-    // A read that has waited in vain for memory says nothing about the partitions.
+    // A read that timed out waiting for memory proves nothing about the partitions.
     if (clock.monotonicMs() - sinceMs >= roomWaitMinMs) this.#tried.clear()
     this.#requester.recordRoom?.keep(keptBytes)
     this.#phase = 'waiting'
@@ -191,7 +197,10 @@ export class ShareFetch implements Waiter {
     }
   }
 
-  /** Acquires what was read, unless the fetch waits for more. Returns the bytes that the response has. */
+  /**
+   * Acquires what was read, unless the fetch waits for more. Returns the bytes that the response
+   * has.
+   */
   #take(reads: readonly Read[], results: readonly FetchResult[]): number {
     const { maxRecords, isStrict, batchSize } = this.#limits
     const allBatches = results.map(batchesOf)
@@ -227,7 +236,7 @@ export class ShareFetch implements Waiter {
     return keptBytes
   }
 
-  /** No wait can add to a response whose reads have left records behind. */
+  /** Waiting cannot enlarge a response whose reads already left records behind. */
   #isEnough(
     reads: readonly Read[],
     results: readonly FetchResult[],

@@ -18,7 +18,9 @@ import { ShareMetrics, type ShareStatus } from './share-metrics.ts'
 import { SharePartition } from './share-partition.ts'
 import { ShareSession } from './share-session.ts'
 
-/** All sessions together remember no more partitions than this. With its share partition each takes 2 kB at most: 100 MB. */
+/**
+ * Maximum partitions across all sessions: 100 MB at up to 2 kB each, including the share partition.
+ */
 export const sessionPartitionsMax = 50_000
 
 export const openingEpoch = 0
@@ -86,8 +88,9 @@ export class ShareLeader {
   }
 
   /**
-   * Returns the session that the request opens or continues, or an error code. A session that replaces another keeps
-   * the member's locks: the member may still be at work on their records.
+   * Returns the session that the request opens or continues, or an error code. A session that
+   * replaces another keeps the member's locks, because the member may still be processing those
+   * records.
    */
   enter(request: SessionRequest, connection: Requester): ShareSession | number {
     const { groupId, memberId, shareSessionEpoch: epoch } = request
@@ -106,7 +109,7 @@ export class ShareLeader {
     return session
   }
 
-  /** Returns false, and closes the session, if the broker has no room for its partitions. */
+  /** Returns false, and closes the session, if its partitions exceed the broker's limit. */
   update(
     session: ShareSession,
     added: readonly PartitionName[],
@@ -131,7 +134,7 @@ export class ShareLeader {
     this.#dropIfEmpty(group)
   }
 
-  /** Resolves at the deadline, or when the connection or the broker ends. */
+  /** Resolves at the deadline, or when the connection closes or the broker stops. */
   wait(deadlineMs: number, connection: Requester): Promise<void> {
     if (this.#isStopped || connection.closed) return Promise.resolve()
     const { timers } = this.#context
@@ -159,7 +162,10 @@ export class ShareLeader {
     return { sessions: this.#sessionCount, sessionPartitions, parkedFetches, lockedRecords }
   }
 
-  /** Answers everything that waits. The locks are not released: a stop is no attempt of a member. */
+  /**
+   * Completes all waiting requests. Locks are not released, so that a shutdown does not count as a
+   * delivery attempt.
+   */
   stop(): void {
     this.#isStopped = true
     for (const { sessions, partitions } of this.#groups.values()) {
@@ -185,7 +191,7 @@ export class ShareLeader {
     return session
   }
 
-  /** Only the connection that has opened the session last can end it by closing. */
+  /** The session is evicted when the connection that most recently opened it closes. */
   #bind(session: ShareSession, connection: Requester): void {
     session.unbind()
     session.unbind = connection.onClose(() => {

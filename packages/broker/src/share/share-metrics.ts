@@ -16,17 +16,22 @@ export interface ShareStatus {
 }
 
 const gauges = [
-  ['ShareSessionCache', 'ShareSessionsCount', 'sessions', 'Share consumers that fetch from here'],
+  ['ShareSessionCache', 'ShareSessionsCount', 'sessions', 'Share sessions on this broker'],
   [
     'ShareSessionCache',
     'SharePartitionsCount',
     'sessionPartitions',
-    'Partitions in their sessions',
+    'Partitions in share sessions',
   ],
-  ['SharePartitionMetrics', 'InFlightMessageCount', 'lockedRecords', 'Records that members hold'],
+  [
+    'SharePartitionMetrics',
+    'InFlightMessageCount',
+    'lockedRecords',
+    'Records acquired by share consumers',
+  ],
 ] as const
 
-/** These are sums over all share groups, so that clients cannot make up labels. */
+/** Totals over all share groups, so that clients cannot create arbitrary labels. */
 export class ShareMetrics {
   readonly loadTime: Histogram
   readonly lockTimeouts: Counter
@@ -54,29 +59,29 @@ export class ShareMetrics {
       name(
         'ShareGroupMetrics',
         'PartitionLoadTimeMs',
-        'Read of the state of a share partition, ms',
+        'Time to load the state of a share partition, ms',
       ),
       timeBounds,
     )
     this.lockTimeouts = counter(
       'SharePartitionMetrics',
       'AcquisitionLockTimeoutPerSec',
-      'Records whose lock has run out',
+      'Records whose acquisition lock expired',
     )
     this.poisonRecords = counter(
       'SharePartitionMetrics',
       'PoisonRecordsPerSec',
-      'Records archived at the limit of deliveries',
+      'Records archived at the delivery count limit',
     )
     this.evictions = counter(
       'ShareSessionCache',
       'ShareSessionEvictionsPerSec',
-      'Share sessions that ended with their connection',
+      'Share sessions evicted because their connection closed',
     )
     for (const [type, metric, count, help] of gauges)
       registry.gauge(name(type, metric, help), () => status()[count])
     registry.gauge(
-      name('DelayedOperationPurgatory', 'PurgatorySize', 'Requests that wait'),
+      name('DelayedOperationPurgatory', 'PurgatorySize', 'Requests waiting in the purgatory'),
       () => status().parkedFetches,
       { delayedOperation: 'ShareFetch' },
     )

@@ -19,7 +19,10 @@ import type { Demand, LogBatch } from './selection.ts'
 import { StateWriter } from './state-writer.ts'
 import { type Acquired, type Outcome, ShareWindow, success } from './window.ts'
 
-/** After a load has failed, fetches wait for the next one instead of getting the error again at once. */
+/**
+ * Backoff after a failed load. Fetches wait for the next attempt instead of failing again
+ * immediately.
+ */
 const firstPauseMs = 50
 const pauseMaxMs = 1000
 
@@ -29,10 +32,13 @@ export interface Waiter {
   fail(partition: SharePartition, outcome: Outcome): void
 }
 
-/** What the share partition has while this broker leads without a break. It has no window while the state is being read. */
+/**
+ * The share partition's state for one uninterrupted leadership. `active` is null while the state is
+ * loading.
+ */
 interface Term {
   readonly replica: HostedPartition
-  /** The share coordinator knows this leader by the epoch in which the term began. */
+  /** The epoch in which the term started, which identifies this leader to the share coordinator. */
   readonly leaderEpoch: LeaderEpoch
   lastEpoch: LeaderEpoch
   /** Covers every record that was delivered. It is taken only while this broker leads. */
@@ -47,35 +53,38 @@ export interface Offer {
   readonly version: number
   readonly offset: Offset
   readonly recordCount: number
-  /** The records that the fetch could get end here. */
+  /** The end of the records that the fetch could acquire. */
   readonly endOffset: Offset
   readonly visibleEnd: Offset
 }
 
 /**
- * One partition that this broker leads, as one share group sees it. This class gives the window what it lacks: the
- * stored state, the log's bounds, a timer for its locks, and the fetches that wait for it.
+ * One share group's view of a partition that this broker leads. It connects the pure `ShareWindow`
+ * to the persisted state, the log's bounds, the lock timer and the waiting fetches.
  */
 export class SharePartition {
   readonly key: SharePartitionKey
-  /** The fetches are served in the order in which they came. */
+  /** Served in arrival order. */
   readonly waiters = new Set<Waiter>()
-  /** One fetch reads at a time, because a second one would read the same records and get none of them. */
+  /**
+   * One fetch reads at a time, because a second one would read the same records and get none of
+   * them.
+   */
   isBeingRead = false
-  /** The sizes in the last read, by which the next one reads little more than it needs. */
+  /** Sizes from the last read, used to estimate how many bytes the next one needs. */
   lastRead: { readonly bytesPerOffset: number; readonly batchBytesMax: number } | null = null
   readonly #context: ShareContext
   readonly #onUnused: () => void
   /** The members that have the partition in their session, or locks in it. */
   readonly #members = new Set<string>()
-  /** The members that were told that an acknowledgement has failed, although it stands. */
+  /** Members that received an error for an acknowledgement that was nevertheless applied. */
   readonly #mayRepeat = new Set<string>()
   readonly #lockTimer = new Timer(() => this.#expire())
   readonly #wakeTimer = new Timer(() => this.wake())
   readonly #loadTimer = new Timer(() => this.wake())
   #term: Term | null = null
   #loadFailures = 0
-  /** The end of the log when the present attempts to load began, or −1. */
+  /** The log end when the current series of load attempts started, or −1. */
   #firstEnd: Offset = -1
 
   constructor(context: ShareContext, key: SharePartitionKey, onUnused: () => void) {
@@ -110,15 +119,15 @@ export class SharePartition {
   }
 
   /**
-   * An administrator may have reset or deleted the state while an earlier member's session kept it in memory. Only a
-   * write tells, so the member fetches after this has resolved.
+   * An administrator may have reset or deleted the state while another member's session kept it in
+   * memory. Only a write detects that, so the member must not fetch until this resolves.
    */
   async join(memberId: string): Promise<void> {
     this.#members.add(memberId)
     await this.#term?.active?.writer.confirm()
   }
 
-  /** Ends the member's locks. */
+  /** Releases the member's locks. */
   leave(memberId: string): void {
     this.#members.delete(memberId)
     this.#mayRepeat.delete(memberId)
@@ -127,7 +136,10 @@ export class SharePartition {
     this.#closeIfUnused()
   }
 
-  /** Follows the log's leadership and start, and begins to load if a fetch waits. Returns false if another broker leads. */
+  /**
+   * Syncs with the replica's leadership and log start offset, and starts loading if a fetch is
+   * waiting. Returns false if another broker leads.
+   */
   refresh(): boolean {
     const led = this.#led
     const term = this.#term
@@ -147,7 +159,7 @@ export class SharePartition {
     return true
   }
 
-  /** Lets the fetches that wait try, as long as there is something in it for them. */
+  /** Wakes the waiting fetches in order, as long as records are available. */
   wake(): void {
     const isLed = this.refresh()
     for (const waiter of this.waiters) {
@@ -180,7 +192,7 @@ export class SharePartition {
     return acquired
   }
 
-  /** Takes effect at once, and resolves when that is stored. */
+  /** Applies the acknowledgements synchronously, and resolves once they are persisted. */
   async acknowledge(memberId: string, ranges: readonly Acknowledgement[]): Promise<Outcome> {
     if (!this.refresh()) return notLeader
     const active = this.#term?.active
@@ -219,7 +231,8 @@ export class SharePartition {
     }
     this.#term = term
     const sinceMs = clock.monotonicMs()
-    // What is produced while the state is being read comes after the first fetch, and must not be skipped.
+    // Records produced while the state is loading come after the first fetch, so they must not be
+    // skipped.
     if (this.#firstEnd < 0)
       this.#firstEnd = replicas.reads.listOffset(this.#listing(listOffsetTimestamps.latest)).offset
     let stored = await this.#read(term)
@@ -285,7 +298,10 @@ export class SharePartition {
     return { window, writer }
   }
 
-  /** Stores where the group begins before any record is delivered: another leader would find another end of the log. */
+  /**
+   * Persists the group's start offset before any delivery, because a later leader would see a
+   * different log end.
+   */
   async #begin(term: Term, stored: ShareStateResult): Promise<ShareStateResult> {
     const startOffset = await this.#resetOffset(Math.min(this.#firstEnd, term.replica.logEndOffset))
     if (startOffset < 0 || this.#term !== term)
@@ -302,7 +318,10 @@ export class SharePartition {
     return { ...stored, startOffset, errorCode }
   }
 
-  /** Applies `share.auto.offset.reset`. Returns −1 while the leader does not know the end of its log. */
+  /**
+   * Applies `share.auto.offset.reset`. Returns −1 while the leader does not know the end of its
+   * log.
+   */
   async #resetOffset(latest: Offset): Promise<Offset> {
     const reset = this.#settings.autoOffsetReset
     const { clock, replicas } = this.#context
@@ -355,7 +374,8 @@ export class SharePartition {
     if (!active) return
     const { clock, timers } = this.#context
     const { nextExpiryMs } = active.window
-    // A timer that is too early finds nothing and is armed again, which is cheaper than moving it for each request.
+    // An early timer finds nothing and is rearmed, which is cheaper than rescheduling it on every
+    // request.
     const isInTime = this.#lockTimer.isArmed && this.#lockTimer.deadlineMs <= nextExpiryMs
     if (!isInTime && nextExpiryMs !== Infinity)
       timers.arm(this.#lockTimer, nextExpiryMs - clock.monotonicMs())
@@ -363,12 +383,15 @@ export class SharePartition {
     if (this.waiters.size > 0) this.#wakeSoon()
   }
 
-  /** The caller is in the middle of a change, so the fetches try at the end of the turn. */
+  /**
+   * The caller is in the middle of a change, so wake the fetches at the end of the event loop
+   * iteration.
+   */
   #wakeSoon(): void {
     if (!this.#wakeTimer.isArmed) this.#context.timers.arm(this.#wakeTimer, 0)
   }
 
-  /** All locks end. They were never stored, so the next load finds their records available. */
+  /** Drops all locks. They are never persisted, so the next load finds their records available. */
   #unload(): void {
     const term = this.#term
     if (term === null) return
@@ -399,7 +422,7 @@ function continues({ replica, lastEpoch, checkpoint }: Term): boolean {
 
 export const refusal = (errorCode: number): Outcome => ({ errorCode, errorMessage: null })
 export const notLeader = refusal(errorCodes.NOT_LEADER_OR_FOLLOWER)
-/** The code is Kafka's for a share partition that is not in memory. */
+/** Kafka uses this code for a share partition that is not loaded. */
 export const noLocks: Outcome = {
   errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
   errorMessage: 'This leader has delivered no record of the partition to the group.',
@@ -409,7 +432,10 @@ export const noState: Outcome = {
   errorMessage: 'The group has no state for the partition. Join it with ShareGroupHeartbeat first.',
 }
 
-/** A fetch is not told of other errors, and waits on. Java's client would end at COORDINATOR_NOT_AVAILABLE. */
+/**
+ * Fetches keep waiting through other errors, because the Java client treats
+ * COORDINATOR_NOT_AVAILABLE as fatal.
+ */
 const outcomesOfLoad: ReadonlyMap<number, Outcome> = new Map([
   [errorCodes.FENCED_LEADER_EPOCH, notLeader],
   [errorCodes.UNKNOWN_TOPIC_OR_PARTITION, refusal(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)],

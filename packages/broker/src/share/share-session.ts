@@ -11,13 +11,16 @@ export interface SessionPartition extends PartitionName {
   joined: SharePartition | null
 }
 
-/** What one member of a share group reads from this broker. Its locks end with it. */
+/**
+ * The partitions that one share group member fetches from this broker. Closing the session releases
+ * the member's locks.
+ */
 export class ShareSession {
   readonly groupId: string
   readonly memberId: string
   /** The next request must have this epoch. */
   nextEpoch = 1
-  /** Ends the watch for the close of the session's connection. */
+  /** Stops watching for the session's connection to close. */
   unbind: () => void = () => {}
   readonly #context: ShareContext
   readonly #partitionOf: (name: PartitionName) => SharePartition
@@ -47,18 +50,21 @@ export class ShareSession {
     return this.#fetch !== null
   }
 
-  /** The number grows with every request, and when the session ends. */
+  /** Increases with every request, and when the session closes. */
   get turn(): number {
     return this.#turn
   }
 
-  /** The list begins further on with each fetch, so that every partition has its turn to be served first. */
+  /** The list rotates with each fetch, so that every partition is sometimes served first. */
   get partitions(): SessionPartition[] {
     const all = [...this.#partitions.values()]
     return all.concat(all.splice(0, this.#fetchCount % all.length))
   }
 
-  /** A request has come with this epoch. An earlier fetch that still waits is answered. */
+  /**
+   * Advances the session for a request with this epoch, and completes any fetch that is still
+   * waiting.
+   */
   advance(epoch: number): void {
     this.nextEpoch = epoch === epochMax ? 1 : epoch + 1
     this.#turn++
@@ -77,7 +83,7 @@ export class ShareSession {
     this.#partitions.delete(topicId, partition)
   }
 
-  /** Lets go of the forgotten partitions in which the member has no lock left. */
+  /** Leaves the forgotten partitions in which the member no longer holds locks. */
   tidy(): void {
     for (const partition of this.#leaving) {
       if (partition.window?.holdsLocks(this.memberId) === true) continue
@@ -98,7 +104,7 @@ export class ShareSession {
     )
   }
 
-  /** Resolves with a delivery for each of the partitions, or with undefined where there is nothing to tell. */
+  /** Resolves with a delivery for each partition, or undefined where there is nothing to return. */
   async fetch(
     partitions: readonly SessionPartition[],
     limits: ShareFetchLimits,

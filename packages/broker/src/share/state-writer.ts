@@ -2,7 +2,10 @@ import { backoffMs, Timer, type TimerQueue } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { ShareWindow, StoredWindow } from './window.ts'
 
-/** The channel has tried for seconds before a write fails, so these pauses only matter if it fails at once. */
+/**
+ * The channel retries for seconds before a write fails, so this backoff matters only for immediate
+ * failures.
+ */
 const firstPauseMs = 50
 const pauseMaxMs = 1000
 
@@ -10,22 +13,23 @@ export interface WriterOptions {
   readonly window: ShareWindow
   readonly timers: TimerQueue
   readonly write: (changes: StoredWindow) => Promise<{ readonly errorCode: number }>
-  /** Is called after each write that was answered. After an error no further write can succeed. */
+  /** Called after each write that got a response. After an error, no further write can succeed. */
   readonly onAnswer: (errorCode: number) => void
 }
 
 /**
- * Sends the changes of one window to the share coordinator. One write is under way at a time, and the next has all that
- * has changed meanwhile. After a write without an answer the whole window is sent, until that succeeds.
+ * Sends a window's changes to the share coordinator. One write is in flight at a time, and the next
+ * one batches everything that changed in the meantime. After a write without a response, the entire
+ * window is sent until a write succeeds.
  */
 export class StateWriter {
   readonly #options: WriterOptions
   readonly #retry = new Timer(() => this.flush())
-  /** The outcomes of the write that is under way, and of the one after it. */
+  /** The outcomes of the in-flight write and of the next one. */
   #current: PromiseWithResolvers<number> | null = null
   #next: PromiseWithResolvers<number> | null = null
   #failures = 0
-  /** The next write is made even if nothing has changed. */
+  /** Forces the next write even if nothing has changed. */
   #isDue = false
   #isStopped = false
 
@@ -33,7 +37,7 @@ export class StateWriter {
     this.#options = options
   }
 
-  /** No record is handed out while this is true, since what becomes of it could not be stored. */
+  /** No records are delivered while this is true, because their outcome could not be persisted. */
   get isFailing(): boolean {
     return this.#failures > 0
   }
@@ -52,7 +56,7 @@ export class StateWriter {
     return this.stored()
   }
 
-  /** Resolves with the error code of the write that has everything up to now. */
+  /** Resolves with the error code of the write that covers all changes so far. */
   stored(): Promise<number> {
     const outcome = this.#hasWork ? (this.#next ??= Promise.withResolvers()) : this.#current
     this.flush()
@@ -73,7 +77,7 @@ export class StateWriter {
     })
   }
 
-  /** The write that is under way still gets its answer. */
+  /** The in-flight write still completes. */
   stop(): void {
     this.#isStopped = true
     this.#options.timers.cancel(this.#retry)

@@ -1,12 +1,12 @@
 /**
  * The state machine of one share partition. It has no clock and does no I/O.
  *
- *   available ──acquire──▶ acquired ──accept──▶ acknowledged
- *       ▲                   │    └────reject──▶ archived
- *       └── release, timeout┘ (at the limit of deliveries: archived)
+ * An `available` record becomes `acquired` when it is delivered. It then becomes `acknowledged` if
+ * accepted, or `archived` if rejected. A release or lock timeout makes it `available` again, or
+ * `archived` at the delivery count limit.
  *
- * A change holds at once, and `takeChanges` hands it to the writer. Nothing is rolled back: a write that has failed may
- * still have taken effect, so the writer repeats it instead.
+ * Changes apply immediately, and `takeChanges` passes them to the writer. Nothing is rolled back: a
+ * failed write may still have taken effect, so the writer retries it instead.
  */
 import { assert, type Offset } from '@trimaran/common'
 import { deliveryStates, type StateBatch } from '@trimaran/coordinator'
@@ -49,20 +49,23 @@ export const success: Outcome = { errorCode: errorCodes.NONE, errorMessage: null
 export interface Acquired {
   readonly ranges: readonly AcquiredRange[]
   readonly recordCount: number
-  /** The records are suspects, and the response must have no others. */
+  /** The records are suspected poison records, so the response must contain no others. */
   readonly isIsolated: boolean
 }
 
-/** Records that were archived because they have reached the limit of deliveries. */
+/** Receives records that were archived at the delivery count limit. */
 export type OnPoison = (run: Run) => void
 
 export class ShareWindow {
   readonly #settings: () => WindowSettings
   readonly #onPoison: OnPoison
-  /** The runs follow each other without holes. The first is not done, and the last has all offsets never delivered. */
+  /**
+   * The runs are contiguous. The first is unfinished, and the last covers all offsets never
+   * delivered.
+   */
   #runs: Run[] = []
   #sentStartOffset: Offset
-  /** These follow from the runs. */
+  /** Derived from the runs. */
   #size = 0
   #lockCount = 0
   #nextExpiryMs = Infinity
@@ -70,7 +73,10 @@ export class ShareWindow {
   #hasChangedRuns = false
   #version = 0
 
-  /** Offsets between the stored batches were locked, or not reached, when the last leader ended. They are available. */
+  /**
+   * Offsets between the stored batches were locked or undelivered under the previous leader, so
+   * they are available.
+   */
   constructor(stored: StoredWindow, settings: () => WindowSettings, onPoison: OnPoison) {
     this.#settings = settings
     this.#onPoison = onPoison
@@ -83,7 +89,7 @@ export class ShareWindow {
     this.#set(edited([freshRun(stored.startOffset, Infinity)], edits))
   }
 
-  /** Every record below is done with. */
+  /** Every record below this offset is acknowledged or archived. */
   get startOffset(): Offset {
     return (this.#runs[0] as Run).first
   }
@@ -101,7 +107,7 @@ export class ShareWindow {
     return this.#lockCount
   }
 
-  /** The end of the earliest lock, or Infinity. */
+  /** When the earliest lock expires, or Infinity. */
   get nextExpiryMs(): number {
     return this.#nextExpiryMs
   }
@@ -115,7 +121,10 @@ export class ShareWindow {
     return this.#hasChangedRuns || this.startOffset !== this.#sentStartOffset
   }
 
-  /** The first offset that a member could get. It is Infinity while the window is full and has nothing available. */
+  /**
+   * The first offset that a member could get. It is Infinity while the window is full and has
+   * nothing available.
+   */
   get nextOffset(): Offset {
     const { first, last } = this.#runs[this.#firstAvailable] as Run
     return last === Infinity && this.#room <= 0 ? Infinity : first
@@ -125,7 +134,7 @@ export class ShareWindow {
     return this.#settings().partitionMaxRecordLocks - this.#size
   }
 
-  /** Tells how many of the offsets below `endOffset` a member could get, and where the last of them ends. */
+  /** Returns how many offsets below `endOffset` a member could acquire, and where they end. */
   offer(maxRecords: number, endOffset: Offset): { count: number; endOffset: Offset } {
     const offer = { count: 0, endOffset: this.startOffset }
     for (let at = this.#firstAvailable; at < this.#runs.length && offer.count < maxRecords; at++) {
@@ -143,7 +152,10 @@ export class ShareWindow {
     return this.#runs.some(run => run.state === acquired && run.memberId === memberId)
   }
 
-  /** Locks records of the batches, which were read from `offset` on, and archives the offsets that have no record. */
+  /**
+   * Locks records of the batches, which were read from `offset` on, and archives the offsets that
+   * have no record.
+   */
   acquire(
     memberId: string,
     read: { readonly offset: Offset; readonly batches: readonly LogBatch[] },
@@ -151,7 +163,7 @@ export class ShareWindow {
     nowMs: number,
   ): Acquired {
     const { deliveryCountLimit: limit, recordLockDurationMs } = this.#settings()
-    // The limit may have been lowered since these came back.
+    // The limit may have been lowered since these records were released.
     this.#giveBack(run => run.state === available && run.deliveryCount >= limit)
     const selection = new Selection(this.#runs, demand, limit, this.#room)
     selection.walk(Math.max(read.offset, this.startOffset), read.batches)
@@ -180,8 +192,8 @@ export class ShareWindow {
   }
 
   /**
-   * Applies all of the acknowledgements or none. With `mayRepeat` the member has been told that its last ones failed,
-   * so what it has accepted or rejected already is no mistake.
+   * Applies the acknowledgements atomically. `mayRepeat` means that the member received an error
+   * for its previous ones, so accepting or rejecting the same records again is allowed.
    */
   acknowledge(
     memberId: string,
@@ -197,7 +209,9 @@ export class ShareWindow {
       if (last < this.startOffset) continue
       if (last >= this.endOffset) return this.#neverDelivered(Math.max(first, this.endOffset))
       if (type === acknowledgeTypes.renew && !renewAcknowledgeEnable)
-        return invalidState('The group renews no locks: share.renew.acknowledge.enable is false.')
+        return invalidState(
+          'Lock renewal is disabled for the group: share.renew.acknowledge.enable is false.',
+        )
       for (let offset = Math.max(first, this.startOffset); offset <= last;) {
         at = indexOf(runs, offset, at)
         const run = runs[at] as Run
@@ -219,26 +233,32 @@ export class ShareWindow {
     return success
   }
 
-  /** Ends the locks of a member whose session has ended. */
+  /** Releases the locks of a member whose session has closed. */
   release(memberId: string): void {
     this.#giveBack(run => run.state === acquired && run.memberId === memberId)
   }
 
-  /** Ends the locks that have run out, and returns the number of their records. */
+  /** Releases expired locks, and returns the number of records affected. */
   expire(nowMs: number): number {
     const before = this.#lockCount
     this.#giveBack(run => run.lockedUntilMs <= nowMs)
     return before - this.#lockCount
   }
 
-  /** The records below the log's start are gone. A member that holds some may acknowledge them without effect. */
+  /**
+   * The records below the log's start are gone. A member that holds some may acknowledge them
+   * without effect.
+   */
   moveStart(logStartOffset: Offset): void {
     if (logStartOffset <= this.startOffset) return
     const change = (run: Run): Run => finished(run, archived, null)
     this.#edit([{ first: this.startOffset, last: logStartOffset - 1, change }])
   }
 
-  /** Returns what has changed since the last call, or with `isWhole` everything. Locks are never stored. */
+  /**
+   * Returns the changes since the last call, or everything with `isFullState`. Locks are never
+   * persisted.
+   */
   takeChanges(isWhole: boolean): StoredWindow {
     const batches: StateBatch[] = []
     for (const [at, run] of this.#runs.entries()) {
@@ -280,7 +300,7 @@ export class ShareWindow {
     if (edits.length > 0) this.#set(edited(this.#runs, edits))
   }
 
-  /** Moves the start over the runs that are done, and sums up the others. */
+  /** Advances the start offset past finished runs, and recomputes the derived fields. */
   #set(runs: Run[]): void {
     const doneCount = runs.findIndex(run => !isDone(run))
     const before = this.#runs[0]?.first ?? 0
@@ -325,9 +345,9 @@ const invalidState = (errorMessage: string): Outcome => ({
 })
 
 function notHeld(run: Run, offset: Offset): Outcome {
-  if (isDone(run)) return invalidState(`The offset ${offset} is acknowledged or archived already.`)
+  if (isDone(run)) return invalidState(`The offset ${offset} is already acknowledged or archived.`)
   const now = run.state === acquired ? 'another member holds it' : 'it will be delivered again'
   return invalidState(
-    `The member holds no lock on offset ${offset}, and ${now}. If its lock has run out, renew locks or raise share.record.lock.duration.ms.`,
+    `The member holds no lock on offset ${offset}, and ${now}. If its lock expired, renew locks or raise share.record.lock.duration.ms.`,
   )
 }

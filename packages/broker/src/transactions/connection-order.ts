@@ -1,13 +1,17 @@
 import type { ConnectionContext } from '../connection.ts'
 
-/** A produce whose batches are in the log or refused. The wrapper keeps later produces from waiting for the replicas. */
+/**
+ * A produce whose batches have been appended or rejected. Wrapping the promise keeps later produces
+ * from waiting for its replication.
+ */
 export interface Appended<T> {
   readonly response: Promise<T>
 }
 
 /**
- * Keeps the produces of one connection in order. While one waits for a thread or a coordinator, the later ones wait behind it.
- * `append` is called at once if none waits. The listener's limits per connection bound what can wait here.
+ * Keeps a connection's produces in order. While one waits for a worker thread or a coordinator,
+ * later ones queue behind it. Otherwise `append` is called synchronously. The listener's
+ * per-connection limits bound the queue.
  */
 export function inConnectionOrder<T>(
   connection: ConnectionContext,

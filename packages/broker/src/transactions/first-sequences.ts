@@ -2,13 +2,14 @@ import type { Clock } from '@trimaran/common'
 import type { BatchHeader } from '@trimaran/protocol'
 import type { PartitionName } from '../replication/types.ts'
 
-/** Beyond this count the broker forgets the oldest entry. 20,000 × ~200 B = 4 MB. */
+/** Beyond this count the oldest entry is evicted. 20,000 × ~200 B = 4 MB. */
 export const firstSequenceCountMax = 20_000
 
 /**
- * Remembers the lowest sequence that a producer has offered to a partition without batches of it. Under transaction
- * version 1 such a producer may begin at any sequence. If its first batch is refused and the next one in flight were
- * taken, the retry of the first would be out of order for ever (KAFKA-14920).
+ * Tracks the lowest sequence that a producer has sent to a partition that has none of its batches.
+ * Under transaction version 1, such a producer may start at any sequence. If its first batch were
+ * rejected and the next in-flight batch accepted, the retry of the first would be out of order
+ * forever (KAFKA-14920).
  */
 export class FirstSequences {
   readonly #clock: Clock
@@ -21,7 +22,7 @@ export class FirstSequences {
     this.#expirationMs = expirationMs
   }
 
-  /** Notes the batch, and returns the lowest sequence so far. */
+  /** Records the batch, and returns the lowest sequence so far. */
   lowest(name: PartitionName, header: BatchHeader): number {
     const nowMs = this.#clock.monotonicMs()
     this.#dropOld(nowMs)
@@ -32,7 +33,7 @@ export class FirstSequences {
     return offered.sequence
   }
 
-  /** Returns true if a batch with a lower sequence was noted. */
+  /** Returns true if a batch with a lower sequence was recorded. */
   hasEarlier(name: PartitionName, header: BatchHeader): boolean {
     if (this.#offered.size === 0) return false
     this.#dropOld(this.#clock.monotonicMs())

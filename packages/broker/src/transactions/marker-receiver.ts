@@ -2,25 +2,30 @@ import { type BrokerId, type Clock, TimerQueue } from '@trimaran/common'
 import { errorCodes, type MarkerResult } from '@trimaran/protocol'
 import type { MarkerWrite, WriteMarkersRequest, WriteMarkersResponse } from '../channels.ts'
 
-/** A call is answered after this time at the latest, so that a stuck partition does not hide the others' results. */
+/** The response deadline, so that a stuck partition does not hold back the other results. */
 const responseWaitMs = 200
 
-/** Appends at once, and resolves when the marker is below the high watermark or has failed. */
+/**
+ * Appends synchronously, and resolves when the marker is below the high watermark or has failed.
+ */
 type Append = (write: MarkerWrite) => Promise<MarkerResult>
 
 interface PendingMarker {
-  /** Only the latest call that has asked for the marker gets its result. */
+  /** Only the latest call that requested the marker gets its result. */
   report: (result: MarkerResult) => void
 }
 
 type CallOrder = Pick<WriteMarkersRequest, 'brokerEpoch' | 'sequence'>
 
-/** Serves the calls with which coordinators send markers to the partitions that this broker leads. */
+/** Receives transaction markers from coordinators for the partitions that this broker leads. */
 export class MarkerReceiver {
   readonly #clock: Clock
   readonly #append: Append
   readonly #timers: TimerQueue
-  /** These markers are appended and not yet committed. A repeated write waits for its marker and appends no other. */
+  /**
+   * Markers that are appended but not yet committed. A retry waits for the pending marker instead
+   * of appending another.
+   */
   readonly #pending = new Map<string, PendingMarker>()
   readonly #lastCalls = new Map<BrokerId, CallOrder>()
 
@@ -57,8 +62,9 @@ export class MarkerReceiver {
   }
 
   /**
-   * A call on a broken link may arrive after its repetition on the next link. Under `transaction.version` 1 its markers
-   * would then end the producer's next transaction, which has the same epoch.
+   * A call on a broken link may arrive after its retry on the next link. Under
+   * `transaction.version` 1, its markers would then end the producer's next transaction, which has
+   * the same epoch.
    */
   #isOvertaken({ brokerId, brokerEpoch, sequence }: WriteMarkersRequest): boolean {
     const last = this.#lastCalls.get(brokerId)

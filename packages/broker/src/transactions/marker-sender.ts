@@ -5,13 +5,19 @@ import type { Image } from '@trimaran/metadata'
 import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran/protocol'
 import type { MarkerWrite } from '../channels.ts'
 
-/** Retries are due at multiples of this, so that those of many transactions share a call. It is the first pause too. */
+/**
+ * Retries are aligned to multiples of this, so that many transactions share a call. It is also the
+ * initial backoff.
+ */
 const retryStepMs = 10
 const retryPauseMaxMs = 500
-/** A leader appends the markers of a call in one turn of its event loop, which must stay short. */
+/** A leader appends a call's markers in one event loop iteration, which must stay short. */
 const writesPerCallMax = 500
 
-/** A delivery ends with these codes only. Any other is retried, because nothing else would end the transaction. */
+/**
+ * A delivery ends with these codes only. Any other is retried, because nothing else would end the
+ * transaction.
+ */
 const finalCodes: ReadonlySet<number> = new Set([
   errorCodes.NONE,
   errorCodes.INVALID_PRODUCER_EPOCH,
@@ -22,34 +28,38 @@ export interface MarkerSenderOptions {
   readonly clock: Clock
   readonly logEvent: LogEvent
   readonly image: () => Image
-  /** Resolves with a result for each write, or with null if the leader has not answered. */
+  /** Resolves with a result for each write, or with null if the leader did not respond. */
   readonly write: (
     leader: BrokerId,
     writes: readonly MarkerWrite[],
   ) => Promise<readonly MarkerResult[] | null>
 }
 
-/** One marker on its way to one partition. */
+/** The delivery of one marker to one partition. */
 interface Delivery extends TransactionPartition {
   readonly id: number
   readonly marker: TransactionMarker
   readonly settle: (result: MarkerResult) => void
   readonly retry: Timer
-  /** The latest attempt. Only its answer counts, so that no later attempt is under way when the delivery ends. */
+  /**
+   * The latest attempt. Only its response counts, so that no attempt is in flight once the delivery
+   * ends.
+   */
   attempt: MarkerWrite | null
   failures: number
 }
 
 /**
- * Carries markers to the leaders of partitions until each partition has its marker, refuses it or is deleted.
+ * Sends markers to partition leaders, and retries until each partition has written or rejected its
+ * marker, or is deleted.
  *
- * A transaction's markers leave at once, in one call per leader, and no call waits for another. So a partition that
- * cannot commit delays only the transactions that wrote to it.
+ * A transaction's markers are sent immediately, in one independent call per leader. A partition
+ * that cannot commit therefore delays only the transactions that wrote to it.
  */
 export class RetryingMarkerSender implements MarkerSender {
   readonly #options: MarkerSenderOptions
   readonly #deliveries = new Set<Delivery>()
-  /** These deliveries are attempted at the end of this turn. */
+  /** Deliveries to attempt at the end of this event loop iteration. */
   readonly #due = new Set<Delivery>()
   readonly #timers: TimerQueue
   readonly #endOfTurn: EndOfTurn
@@ -90,7 +100,10 @@ export class RetryingMarkerSender implements MarkerSender {
     }
   }
 
-  /** A partition with a new leader gets its marker at once, even if the former leader has not answered yet. */
+  /**
+   * After a leader change the marker is resent immediately, even if the previous leader has not
+   * responded.
+   */
   onMetadata(image: Image): void {
     for (const delivery of this.#deliveries) {
       const { attempt } = delivery
@@ -129,8 +142,9 @@ export class RetryingMarkerSender implements MarkerSender {
       const { leader, leaderEpoch } = state
       delivery.attempt = { id, marker, topicId: topic.id, partition, leaderEpoch }
       if (leader < 0) {
-        // The partition still has the transaction's records, so it must not be taken for deleted (KAFKA-20734).
-        this.#log('marker waits for a leader', delivery)
+        // The partition still has the transaction's records, so it must not be treated as deleted
+        // (KAFKA-20734).
+        this.#log('marker is waiting for a leader', delivery)
         continue
       }
       const attempts = byLeader.get(leader) ?? []
@@ -155,7 +169,8 @@ export class RetryingMarkerSender implements MarkerSender {
 
   #retryLater(delivery: Delivery, errorCode: number): void {
     this.#log('marker will be sent again', delivery, { errorCode })
-    // With this code the leader has the marker and has waited for its followers, which was pause enough.
+    // The leader has the marker and has already waited for its followers, so no further backoff is
+    // needed.
     if (errorCode === errorCodes.REQUEST_TIMED_OUT) delivery.failures = 0
     const pauseMs = backoffMs(retryStepMs, delivery.failures++, retryPauseMaxMs)
     this.#timers.arm(
@@ -168,7 +183,7 @@ export class RetryingMarkerSender implements MarkerSender {
     if (this.#forget(delivery)) delivery.settle(result)
   }
 
-  /** Returns false if the delivery has ended before. */
+  /** Returns false if the delivery had already ended. */
   #forget(delivery: Delivery): boolean {
     this.#unschedule(delivery)
     return this.#deliveries.delete(delivery)

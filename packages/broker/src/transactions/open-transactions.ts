@@ -1,11 +1,16 @@
 import type { ReplicaManager } from '../replication/replica-manager.ts'
 
-/** Kafka gives a coordinator this long beyond the longest timeout before it calls a transaction late. */
+/** Kafka's margin beyond the maximum transaction timeout before a transaction counts as late. */
 const lateMarginMs = 5 * 60_000
 
-/** What the partitions that this broker leads know of open transactions, whatever their coordinators think. */
+/**
+ * Open transactions as seen by this broker's leader partitions, regardless of coordinator state.
+ */
 export interface OpenTransactions {
-  /** The longest time since an open transaction last wrote to a partition, by the timestamps of its records. */
+  /**
+   * The longest time since an open transaction last wrote to a partition, by the timestamps of its
+   * records.
+   */
   readonly idleMaxMs: number
   /** The number of partitions with a transaction that its coordinator should have ended by now. */
   readonly latePartitions: number

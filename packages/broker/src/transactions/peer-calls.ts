@@ -1,16 +1,16 @@
 import { type BrokerId, ClusterError } from '@trimaran/common'
 
 /**
- * A node has room for 4,096 open requests to a peer. Each of the two calls of transactions may take a quarter, so that
- * neither crowds out the other, nor heartbeats and fetches.
+ * A node allows 4,096 in-flight requests per peer. Each of the two transaction RPCs may use a
+ * quarter, so that neither starves the other, or heartbeats and fetches.
  */
 export const openCallsMax = 1024
 
-/** Limits the open calls of one kind to each broker. */
+/** Limits the in-flight calls of one kind to each broker. */
 export class PeerCalls {
   readonly #openCounts = new Map<BrokerId, number>()
 
-  /** Resolves with null if there is no room for the call, or no answer to it. */
+  /** Resolves with null if the limit is reached or the call fails. */
   async make<Response>(to: BrokerId, call: () => Promise<Response>): Promise<Response | null> {
     if (this.#openCount(to) >= openCallsMax) return null
     this.#openCounts.set(to, this.#openCount(to) + 1)

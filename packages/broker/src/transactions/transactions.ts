@@ -50,9 +50,9 @@ export interface TransactionStatus extends TransactionCounts, OpenTransactions {
 }
 
 /**
- * Ties the transaction coordinator to this broker: its log is `__transaction_state`, and it coordinates what is led
- * here. Both ends of the calls between coordinators and the leaders of partitions are here too. A call to this broker
- * itself takes no link.
+ * Runs the transaction coordinator for the `__transaction_state` partitions that this broker leads,
+ * and implements both ends of the RPCs between coordinators and partition leaders. Calls to this
+ * broker itself bypass the network.
  */
 export class Transactions {
   readonly coordinator: TransactionCoordinator
@@ -109,7 +109,10 @@ export class Transactions {
     }
   }
 
-  /** The value of `transaction.partition.verification.enable`, which may change while the broker runs. */
+  /**
+   * The value of `transaction.partition.verification.enable`, which may change while the broker
+   * runs.
+   */
   #isVerificationEnabled(): boolean {
     const { image, config, nodeId } = this.#options
     for (const { values } of brokerConfigLayers(image(), config.properties, nodeId)) {
@@ -120,9 +123,10 @@ export class Transactions {
   }
 
   /**
-   * Asks the id's coordinator, wherever it is, on behalf of partitions that are led here. Resolves with its error code
-   * for each partition, in their order, or with COORDINATOR_NOT_AVAILABLE if it does not answer. Each request is a call
-   * of its own, because an id may have to wait for its last transaction, and other ids must not wait with it.
+   * Calls the transactional id's coordinator on behalf of local leader partitions. Resolves with
+   * one error code per partition, in order, or COORDINATOR_NOT_AVAILABLE if there is no response.
+   * Requests are not batched, because one id may have to wait for its previous transaction and must
+   * not delay the others.
    */
   async addPartitions(request: AddOrVerifyRequest): Promise<readonly number[]> {
     const { nodeId, peers } = this.#options
@@ -147,7 +151,8 @@ export class Transactions {
       errorCodes: partitions.map(() => errorCode),
     })
     if (!verifyOnly && !partitions.every(exists)) {
-      // The leader may have newer metadata. The marker sender would take a partition that is unknown here for deleted.
+      // The leader may have newer metadata. The marker sender would treat a partition that is
+      // unknown here as deleted.
       await imageWaiters.until(() => partitions.every(exists))
       if (!partitions.every(exists)) return refusal(errorCodes.COORDINATOR_NOT_AVAILABLE)
     }
@@ -155,7 +160,7 @@ export class Transactions {
     return { errorCodes: await this.coordinator.addPartitions(request) }
   }
 
-  /** Serves the call of a coordinator to the partitions that are led here. */
+  /** Serves a coordinator's call to the partitions that this broker leads. */
   writeMarkers(request: WriteMarkersRequest): Promise<WriteMarkersResponse> {
     return this.#receiver.serve(request)
   }
@@ -172,7 +177,8 @@ export class Transactions {
     if (hosted?.role !== 'leader' || hosted.leaderEpoch !== leaderEpoch) {
       return Promise.resolve({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER })
     }
-    // The transaction's offsets must be visible by the time that the marker is acknowledged (KAFKA-17507).
+    // The transaction's offsets must be visible by the time that the marker is acknowledged
+    // (KAFKA-17507).
     if (hosted.topicName === consumerOffsetsTopic) return groups.writeMarker(partition, marker)
     return replicas.markers.append(topicId, partition, marker, leaderEpoch)
   }

@@ -1,9 +1,10 @@
 /**
- * Before a producer's batch opens a transaction in a partition, the leader asks the coordinator (KIP-890). A batch of a
- * transaction that does not have this partition would never get a marker, and would hold the last stable offset for ever.
+ * Before a producer's batch opens a transaction in a partition, the leader checks with the
+ * coordinator (KIP-890). If the transaction did not include the partition, the batch would never
+ * get a marker and would block the last stable offset forever.
  *
- * Clients of transaction version 1 have added the partition themselves, and the leader verifies that. For clients of
- * version 2 the leader adds it. The outcome is a guard, which goes to the log with the batch.
+ * Under transaction version 1, the client adds the partition and the leader verifies that. Under
+ * version 2, the leader adds it. The result is a guard that is passed to the log with the batch.
  */
 import { type Clock, type LogEvent, noEpoch, type TopicId } from '@trimaran/common'
 import type { AddPartitionsResponse } from '@trimaran/coordinator'
@@ -17,9 +18,11 @@ export interface VerificationOptions {
   readonly clock: Clock
   readonly logEvent: LogEvent
   readonly replicas: { partition(topicId: TopicId, partition: number): HostedPartition | undefined }
-  /** Asks the coordinator, wherever it is. It answers within seconds, and never rejects. */
+  /** Calls the coordinator. Resolves within seconds, and never rejects. */
   readonly addPartitions: (request: AddOrVerifyRequest) => Promise<AddPartitionsResponse>
-  /** Returns transaction.partition.verification.enable, which concerns transaction version 1 only. */
+  /**
+   * Returns transaction.partition.verification.enable, which concerns transaction version 1 only.
+   */
   readonly isEnabled: () => boolean
   readonly producerIdExpirationMs: () => number
 }
@@ -36,16 +39,24 @@ export interface VerificationRequest {
 }
 
 export interface PartitionToVerify extends PartitionName {
-  /** The header of the producer's batch. Offsets have none, because the group coordinator writes their batch. */
+  /**
+   * The header of the producer's batch. Offsets have none, because the group coordinator writes
+   * their batch.
+   */
   readonly header?: BatchHeader
 }
 
-/** The codes are those of a refused append. NOT_ENOUGH_REPLICAS stands for every failure that is worth a retry. */
+/**
+ * Uses the error codes of a rejected append. NOT_ENOUGH_REPLICAS stands for any retriable failure.
+ */
 export type Verdict =
   | { readonly kind: 'guarded'; readonly guard: TransactionGuard }
   | { readonly kind: 'refused'; readonly errorCode: number; readonly errorMessage: string }
 
-/** This guard opens no transaction. It goes with batches that the append will refuse or know as a repeat. */
+/**
+ * A guard that cannot open a transaction, for batches that the append will reject or detect as
+ * duplicates.
+ */
 const leftToTheAppend: Verdict = {
   kind: 'guarded',
   guard: { leaderEpoch: noEpoch, logEndOffset: 0, firstSequenceMax: 0 },
@@ -69,8 +80,8 @@ export class Verification {
   }
 
   /**
-   * Returns a verdict for each partition, in their order. The result is a promise only if the coordinator has to be
-   * asked, and that never rejects.
+   * Returns a result for each partition, in order. Returns a promise only if the coordinator must
+   * be called, and that promise never rejects.
    */
   verify(request: VerificationRequest): readonly Verdict[] | Promise<readonly Verdict[]> {
     const questions: Question[] = []
@@ -82,7 +93,8 @@ export class Verification {
       if (hosted?.role !== 'leader') return leftToTheAppend
       if (entry && entry.producerEpoch > request.producerEpoch) return leftToTheAppend
       if (entry && header && findDuplicate(entry, header)) return leftToTheAppend
-      // The log aborts an open transaction of an older epoch, which only the coordinator's word can justify.
+      // The log aborts an open transaction of an older epoch, which requires the coordinator's
+      // confirmation.
       const mustAsk =
         entry && entry.currentTransactionFirstOffset >= 0
           ? entry.producerEpoch !== request.producerEpoch
@@ -95,7 +107,10 @@ export class Verification {
     return questions.length === 0 ? verdicts : this.#ask(request, questions, verdicts)
   }
 
-  /** Produce calls this after its appends. A partition that knows the producer checks the sequences from then on. */
+  /**
+   * Produce calls this after its appends. A partition that knows the producer checks the sequences
+   * from then on.
+   */
   onAppended({ producerId, addsPartitions, partitions }: VerificationRequest): void {
     if (addsPartitions) return
     for (const part of partitions) {
@@ -106,8 +121,9 @@ export class Verification {
   }
 
   /**
-   * Under transaction version 1 sequences run on, so a partition without batches of a producer takes any: it may have
-   * forgotten them, or its topic was deleted and made again.
+   * Under transaction version 1, sequences continue across transactions, so a partition without
+   * batches from a producer accepts any sequence: its producer state may have expired, or the topic
+   * may have been recreated.
    */
   #firstSequenceMax(part: PartitionToVerify, hosted: HostedPartition | undefined): number {
     const { header } = part
@@ -139,7 +155,7 @@ export class Verification {
       if (code === errorCodes.NONE) continue
       verdicts[index] = refusal(code, request)
       const fields = { topic, partition, producerId, producerEpoch, error: errorInfo(code).name }
-      this.#options.logEvent('debug', 'verification refused', fields)
+      this.#options.logEvent('debug', 'verification rejected', fields)
     }
     return verdicts
   }
@@ -155,7 +171,7 @@ function refusal(code: number, request: VerificationRequest): Verdict {
     errorCode,
     errorMessage,
   })
-  const answered = `the transaction coordinator answered ${errorInfo(code).name}`
+  const answered = `the transaction coordinator returned ${errorInfo(code).name}`
   switch (code) {
     case errorCodes.PRODUCER_FENCED:
     case errorCodes.INVALID_PRODUCER_EPOCH:

@@ -2,7 +2,10 @@ import { errorCodes } from '@trimaran/protocol'
 import type { AppendPartition } from '../replication/types.ts'
 import type { Verdict, Verification } from './verification.ts'
 
-/** The first versions of Produce whose clients know TRANSACTION_ABORTABLE, and leave adding partitions to the leader. */
+/**
+ * The first versions of Produce whose clients know TRANSACTION_ABORTABLE, and leave adding
+ * partitions to the leader.
+ */
 const abortableVersionMin = 11
 const addingVersionMin = 12
 
@@ -20,7 +23,10 @@ const noSingleProducer: Verdict = {
     'the transactional batches of a request must all have the same producer id and epoch',
 }
 
-/** The client has given the batch up, and may be in its next transaction, which the batch must not get into. */
+/**
+ * The client has abandoned the batch and may be in its next transaction, which the batch must not
+ * join.
+ */
 const abandoned: Verdict = {
   kind: 'refused',
   errorCode: errorCodes.NETWORK_EXCEPTION,
@@ -28,8 +34,9 @@ const abandoned: Verdict = {
 }
 
 /**
- * Verifies the transactional batches of a produce, and calls `append` with all batches, each transactional one with its
- * guard or its refusal. The result is a promise only if the coordinator has to be asked.
+ * Verifies a produce's transactional batches and calls `append` with all batches, each
+ * transactional one with its guard or its error. Returns a promise only if the coordinator must be
+ * called.
  */
 export function withVerifiedBatches<T>(
   verification: Verification,

@@ -5,7 +5,7 @@ import { SimClock } from '@trimaran/common/testing/sim-clock'
 
 const readBytes = 3_200_000
 
-/** Returns a `ColdReadThrottle` beside which producers send this many bytes per millisecond. */
+/** Returns a `ColdReadThrottle` under a produce load of this many bytes per millisecond. */
 async function paceBeside(
   appendedBytesPerMs: number,
 ): Promise<{ readonly clock: SimClock; readonly pace: ColdReadThrottle }> {
@@ -17,7 +17,7 @@ async function paceBeside(
   return { clock, pace }
 }
 
-test('beside producers a node reads 64 MB of old records a second', async () => {
+test('under produce load a node reads old records at 64 MB/s', async () => {
   const { clock, pace } = await paceBeside(50_000)
   let bytes = 0
   let isOver = false

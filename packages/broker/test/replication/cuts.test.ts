@@ -1,4 +1,7 @@
-/** What a follower cuts, and what the metadata take away, is not destroyed. */
+/**
+ * Records that a follower truncates, or that the metadata unassigns, are quarantined rather than
+ * destroyed.
+ */
 import type { BrokerId } from '@trimaran/common'
 import { deltaBetween, emptyImage } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
@@ -21,7 +24,7 @@ function electAfterLoss(cluster: Cluster, keeps = 1): void {
 }
 
 test.each([0, 1])(
-  'a follower keeps the committed records that its leader lacks, from offset %i on',
+  'a follower quarantines committed records that its leader is missing, from offset %i on',
   async keeps => {
     const cluster = await withRecords()
     electAfterLoss(cluster, keeps)
@@ -45,7 +48,7 @@ test.each([0, 1])(
   },
 )
 
-test('a log that is too damaged to be cut is a loss as a whole', async () => {
+test('a log that is too corrupt to truncate is quarantined as a loss in full', async () => {
   const cluster = await withRecords()
   cluster.node(3).disk.damage(`data/orders-0/${'0'.repeat(20)}.log`, bytes => bytes.fill(0, 0, 70))
   electAfterLoss(cluster)
@@ -54,7 +57,7 @@ test('a log that is too damaged to be cut is a loss as a whole', async () => {
   expect(straysOf(cluster, 3)).toMatchObject([{ reason: 'cut', firstOffset: 0, endOffset: 3 }])
 })
 
-test('the tail that a fail-over leaves is kept, and is no loss', async () => {
+test('the tail truncated after a failover is kept, and is not a loss', async () => {
   const cluster = await withRecords()
   await cluster.cutOff(1)
   await cluster.appendWithin(10, 1, { acks: 1 })
@@ -66,21 +69,21 @@ test('the tail that a fail-over leaves is kept, and is no loss', async () => {
   expect(cluster.node(1).told.map(({ facts, cost }) => [facts.records, cost])).toEqual([[1, {}]])
 })
 
-test('a follower without room for the copy does not cut, until there is room', async () => {
+test('a follower does not truncate until it has space for the quarantine copy', async () => {
   const cluster = await withRecords()
   let usableBytes = 100
   cluster.node(1).disk.volume = () => Promise.resolve({ totalBytes: 1e9, usableBytes })
   electAfterLoss(cluster)
   await cluster.clock.run(5_000)
   expect(cluster.replica(1)).toMatchObject({ logEndOffset: 3 })
-  expect(cluster.node(1).phrases).toContain('no room to set records aside')
+  expect(cluster.node(1).phrases).toContain('not enough disk space to quarantine records')
   usableBytes = 1e9
   await cluster.clock.run(5_000)
   expect(cluster.replica(1)).toMatchObject({ logEndOffset: 1 })
   expect(cluster.node(1).retired('stray')).toBe(1)
 })
 
-test('a follower that is elected during the copy keeps its log, and no folder', async () => {
+test('a follower that is elected during the copy keeps its log and no stray directory', async () => {
   const cluster = await withRecords()
   const { promise, resolve } = Promise.withResolvers<null>()
   cluster.node(1).disk.volume = () => promise
@@ -94,16 +97,16 @@ test('a follower that is elected during the copy keeps its log, and no folder', 
   expect(cluster.node(1).retired('stray')).toBe(0)
 })
 
-test('a topic that leaves the metadata without a deletion is set aside', async () => {
+test('a topic that leaves the metadata without a deletion is quarantined', async () => {
   const cluster = await withRecords()
-  // The snapshot of a quorum that was founded anew may lack a topic.
+  // The snapshot of a quorum that was bootstrapped again may be missing a topic.
   const { image } = cluster.controller
   const without = { ...emptyImage, brokers: image.brokers }
   cluster.node(1).manager.onMetadata(deltaBetween(image, without), without)
   expect(straysOf(cluster, 1)).toMatchObject([{ reason: 'unknownTopic', endOffset: 3 }])
 })
 
-test('a replica that is moved away is deleted only if the others are known to have its records', async () => {
+test('a reassigned replica is deleted only if the others are known to have its records', async () => {
   const cluster = await withRecords()
   await cluster.cutOff(3)
   cluster.commit({ kind: 'partitionChange', topicId, partition: 0, leader: 2, isr: [1, 2] })

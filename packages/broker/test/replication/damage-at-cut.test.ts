@@ -1,9 +1,12 @@
-/** A follower must cut its log, and the bytes that it has to read for that are damaged. */
+/** A follower must truncate its log, but the bytes that it must read to do so are corrupt. */
 import { ClusterError } from '@trimaran/common'
 import { expect, test } from 'vitest'
 import { type Cluster, startedCluster, topicId } from '../support/replica-cluster.ts'
 
-/** Broker 1 has led, and has three committed records and one of its own, all zeroed. Broker 2 has written another. */
+/**
+ * Broker 1 has led, and has three committed records and one of its own, all zeroed. Broker 2 has
+ * written another.
+ */
 async function diverged(isr: readonly number[]): Promise<Cluster> {
   const cluster = await startedCluster()
   for (let at = 0; at < 3; at++) await cluster.appendWithin(100, 1)
@@ -19,7 +22,7 @@ async function diverged(isr: readonly number[]): Promise<Cluster> {
 test.each([
   ['outside', [2, 3]],
   ['in', [1, 2, 3]],
-])('a follower %s the ISR that cannot cut its damaged log begins anew', async (_, isr) => {
+])('a follower %s the ISR that cannot truncate its corrupt log is rebuilt', async (_, isr) => {
   const cluster = await diverged(isr)
   await cluster.clock.run(8_000)
   expect(cluster.replica(1)?.isr).toEqual([2, 3, 1])

@@ -1,4 +1,4 @@
-/** Reads meet damaged bytes while the broker runs. */
+/** Reads find corruption while the broker is running. */
 import { type BrokerId, ClusterError } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
@@ -20,7 +20,7 @@ async function withRecords(count: number): Promise<Cluster> {
   return cluster
 }
 
-test('a damaged leader hands over, begins anew and is in sync again', async () => {
+test('a corrupt leader transfers leadership, is rebuilt and rejoins the ISR', async () => {
   const cluster = await withRecords(3)
   findDamage(cluster, 1)
   await cluster.clock.run(1_000)
@@ -33,7 +33,7 @@ test('a damaged leader hands over, begins anew and is in sync again', async () =
   expect(cluster.replica(1)).toMatchObject({ logEndOffset: 3 })
 })
 
-test('a damaged leader goes on while no other replica is in sync, and hands over as soon as there is one', async () => {
+test('a corrupt leader continues while no other replica is in sync, and transfers leadership once one is', async () => {
   const cluster = await withRecords(3)
   for (const id of [2, 3]) cluster.controller.fence(id)
   await cluster.clock.run(100)
@@ -51,7 +51,7 @@ test('a damaged leader goes on while no other replica is in sync, and hands over
   expect(cluster.node(1).retired('stray')).toBe(1)
 })
 
-test('a damaged leader that is alone in the ISR hands over to an ELR member, as soon as that one is up', async () => {
+test('a corrupt leader that is alone in the ISR transfers leadership to an ELR member once it is up', async () => {
   const cluster = await withRecords(3)
   cluster.commit({ kind: 'partitionChange', topicId, partition: 0, isr: [1], elr: [2] })
   cluster.controller.fence(2)
@@ -69,9 +69,9 @@ test('a damaged leader that is alone in the ISR hands over to an ELR member, as 
   expect(givesUp()).not.toEqual([])
 })
 
-test('a damaged follower of an idle partition leaves the ISR at once, and then begins anew', async () => {
+test('a corrupt follower of an idle partition leaves the ISR immediately, and is then rebuilt', async () => {
   const cluster = await withRecords(3)
-  // The new copy is not complete before `resolve` is called.
+  // The rebuild does not complete until `resolve` is called.
   const { promise, resolve } = Promise.withResolvers<void>()
   cluster.tamper = (response, to) => (to === 3 ? promise.then(() => response) : response)
   findDamage(cluster, 3)
@@ -85,7 +85,7 @@ test('a damaged follower of an idle partition leaves the ISR at once, and then b
   expect(cluster.replica(1)?.isr).toEqual([1, 2, 3])
 })
 
-test('a damaged follower asks until a controller hears it, and keeps its log until then', async () => {
+test('a corrupt follower retries until a controller responds, and keeps its log until then', async () => {
   const cluster = await withRecords(3)
   cluster.controller.failure = new ClusterError('NOT_CONTROLLER', 'nobody yet')
   findDamage(cluster, 3)
@@ -96,7 +96,7 @@ test('a damaged follower asks until a controller hears it, and keeps its log unt
   expect(cluster.node(3).retired('stray')).toBe(1)
 })
 
-test('an ELR member keeps a damaged log until the controller has removed it from the ELR', async () => {
+test('an ELR member keeps a corrupt log until the controller has removed it from the ELR', async () => {
   const cluster = await withRecords(3)
   cluster.node(3).isCutOff = true
   cluster.commit({ kind: 'partitionChange', topicId, partition: 0, isr: [1, 2], elr: [3] })
@@ -112,7 +112,7 @@ test('an ELR member keeps a damaged log until the controller has removed it from
   expect(cluster.node(3).retired('stray')).toBe(1)
 })
 
-test('a damaged follower outside the ISR and the ELR goes on until it is in one of them, and then leaves', async () => {
+test('a corrupt follower outside the ISR and the ELR keeps fetching until it joins one, and then leaves', async () => {
   const cluster = await withRecords(3)
   const { manager } = cluster.node(3)
   cluster.controller.fence(3)
@@ -121,7 +121,8 @@ test('a damaged follower outside the ISR and the ELR goes on until it is in one 
   findDamage(cluster, 3)
   void cluster.append(1)
   await cluster.clock.run(1_000)
-  // The leader may be about to take replica 3 into the ISR, where one with an empty log could be elected.
+  // The leader may be about to take replica 3 into the ISR, where one with an empty log could be
+  // elected.
   expect(manager.partition(topicId, 0)).toMatchObject({ isr: [1, 2], logEndOffset: 4 })
   expect(cluster.node(3).retired('stray')).toBe(0)
   cluster.controller.unfence(3)
@@ -130,7 +131,7 @@ test('a damaged follower outside the ISR and the ELR goes on until it is in one 
   expect(manager.partition(topicId, 0)).toMatchObject({ isr: [1, 2, 3], logEndOffset: 4 })
 })
 
-test('a damaged follower that is elected leads until another one is in sync', async () => {
+test('a corrupt follower that is elected leads until another one is in sync', async () => {
   const cluster = await withRecords(3)
   findDamage(cluster, 3)
   cluster.elect(3)
@@ -141,7 +142,7 @@ test('a damaged follower that is elected leads until another one is in sync', as
   expect(cluster.node(3).retired('stray')).toBe(1)
 })
 
-test('a replica whose new copy is damaged as well keeps it for an hour: more copies would only fill the disk', async () => {
+test('a replica that is corrupt again after a rebuild waits an hour, since more rebuilds would fill the disk', async () => {
   const cluster = await withRecords(3)
   findDamage(cluster, 1)
   await cluster.clock.run(1_000)

@@ -2,7 +2,10 @@ import { expect, test } from 'vitest'
 import { type Cluster, startedCluster } from '../support/replica-cluster.ts'
 import { transactionalPart } from '../support/transactional-partition.ts'
 
-/** Broker 1 alone has a transactional record at offset 0. Its successor has committed two others, and deleted the first. */
+/**
+ * Broker 1 alone has a transactional record at offset 0. Its successor has committed two others,
+ * and deleted the first.
+ */
 async function clusterWithDeletedDivergence(): Promise<Cluster> {
   const cluster = await startedCluster()
   await cluster.cutOff(1)

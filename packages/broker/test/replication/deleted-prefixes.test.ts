@@ -23,7 +23,7 @@ async function disconnect(cluster: Cluster, id: number): Promise<() => void> {
   return () => void (cluster.fetch = fetch)
 }
 
-/** Leaves the logs as a start does that finds segments missing, and elects broker 1. */
+/** Puts the logs in the state of a startup that found segments missing, and elects broker 1. */
 function erase(cluster: Cluster, starts: number[], isr = [1, 2, 3]): void {
   cluster.commit({ kind: 'partitionChange', topicId, partition: 0, leader: -1, isr })
   for (const { id, logs } of cluster.nodes) {
@@ -33,7 +33,7 @@ function erase(cluster: Cluster, starts: number[], isr = [1, 2, 3]): void {
   cluster.elect(1)
 }
 
-test('a leader without its prefix serves no client, and hands over to a replica with it', async () => {
+test('a leader without its prefix serves no client, and transfers leadership to a replica with it', async () => {
   const cluster = await append(await startedCluster(), 4)
   const elected = []
   cluster.node(1).manager.onLeadership({ onElected: topic => elected.push(topic), onResigned() {} })
@@ -75,12 +75,13 @@ test.each([
 test.each([
   ['quarantines a prefix that its leader lacks', [2, 2, 0], [{ reason: 'moved' }]],
   ['deletes a log that starts where its leader does', [2, 0, 2], []],
-])('without a handover, a removed follower %s', async (_, starts, strays) => {
+])('without a leadership transfer, a removed follower %s', async (_, starts, strays) => {
   const cluster = await append(await startedCluster(), 4)
   cluster.controller.ignoresSuccessor = true
   erase(cluster, starts)
   await cluster.clock.run(2_000)
-  // Broker 1 has stopped handing over, as it also does if the successor's disk is full or hung.
+  // Broker 1 has stopped transferring leadership, as it also does if the successor's disk is full
+  // or hung.
   cluster.elect(1)
   await cluster.clock.run(2_000)
   expect(cluster.replica(3).role).toBe('follower')

@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest'
 import { Cluster, replicaConfig } from '../support/replica-cluster.ts'
 
-/** Brokers 1 and 2 follow each other. Broker 1 is writing records of broker 2 when it gets one of its own. */
+/**
+ * Brokers 1 and 2 follow each other. Broker 1 is writing records of broker 2 when it gets one of
+ * its own.
+ */
 async function crossing({ config = {}, held = 'writes', records = 1 } = {}) {
   const cluster = new Cluster(replicaConfig(config))
   await cluster.start([
@@ -17,7 +20,7 @@ async function crossing({ config = {}, held = 'writes', records = 1 } = {}) {
   return { cluster, release, ends }
 }
 
-test('an answer waits for the fetch that is due to the same broker, and that to another one does not', async () => {
+test('a response waits only for an outgoing fetch to the same broker', async () => {
   const { cluster, release, ends } = await crossing()
   expect(ends()).toEqual([1, 2])
   release()
@@ -25,7 +28,7 @@ test('an answer waits for the fetch that is due to the same broker, and that to 
   expect(ends()).toEqual([2, 2])
 })
 
-test('a disk that hangs holds up the answer for 20 ms', async () => {
+test('a hung disk delays the response by 20 ms', async () => {
   const { cluster, ends } = await crossing()
   await cluster.clock.run(17)
   expect(ends()).toEqual([1, 2])
@@ -36,7 +39,7 @@ test('a disk that hangs holds up the answer for 20 ms', async () => {
 test.each([
   ['an fsync', { config: { flushMessages: 1 }, held: 'syncs' }],
   ['a large write', { records: 2_000 }],
-])('no answer waits for %s', async (_, options) => {
+])('no response waits for %s', async (_, options) => {
   const { ends } = await crossing(options)
   expect(ends()).toEqual([2, 2])
 })

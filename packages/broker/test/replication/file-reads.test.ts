@@ -5,7 +5,9 @@ import { expect, test } from 'vitest'
 import type { FetchResult } from '../../src/replication/types.ts'
 import { type Cluster, startedCluster, topicId, watch } from '../support/replica-cluster.ts'
 
-/** Takes the offsets below one out of a log's memory. Each read of them from the file ends when the test says so. */
+/**
+ * Evicts the records below an offset from memory. The test controls when each file read completes.
+ */
 function moveToFile(log: PartitionLog, below: number, ends: (() => void)[] = []): (() => void)[] {
   const fetchAsync = log.fetchAsync.bind(log)
   log.isInMemory = offset => offset >= below
@@ -62,7 +64,7 @@ test('a read that fails is answered with a storage error', async () => {
   expect(read.value?.errorCode).toBe(errorCodes.KAFKA_STORAGE_ERROR)
 })
 
-test('a fetch of many partitions reads no more of them than its answer has room for', async () => {
+test('a fetch of many partitions reads only as many as fit into its response', async () => {
   const cluster = await withRecords(2, 10)
   const ends: (() => void)[] = []
   for (let partition = 0; partition < 10; partition++)
@@ -152,7 +154,7 @@ test('a follower that is behind in many partitions has eight of them read at a t
     expect(cluster.replica(2, partition)?.logEndOffset).toBe(1)
 })
 
-test('a partition that waits for its turn to be read is not looked at for each answer', async () => {
+test('a partition waiting for a read slot is not rechecked for each response', async () => {
   const count = 120
   const cluster = await startedCluster(undefined, count)
   const ends: (() => void)[] = []
@@ -171,7 +173,7 @@ test('a partition that waits for its turn to be read is not looked at for each a
   ).toBeLessThan(4)
 })
 
-test('reads for partitions that a follower follows no more make room for its others', async () => {
+test('reads for partitions that a follower dropped free their slots', async () => {
   const cluster = await startedCluster(undefined, 9)
   for (let partition = 0; partition < 8; partition++) {
     moveToFile(cluster.log(1, partition), 1)
@@ -187,7 +189,7 @@ test('reads for partitions that a follower follows no more make room for its oth
   expect(ends).toHaveLength(1)
 })
 
-test('a lookup by time is not answered by a broker that has lost the lead while it read', async () => {
+test('a timestamp lookup fails if the broker lost leadership during the read', async () => {
   const cluster = await withRecords(3)
   const { promise: reading, resolve: end } = Promise.withResolvers<null>()
   cluster.log(1).offsetForTimestampAsync = () => reading
@@ -202,7 +204,10 @@ test('a lookup by time is not answered by a broker that has lost the lead while 
   expect((await found).errorCode).toBe(errorCodes.FENCED_LEADER_EPOCH)
 })
 
-/** Broker 1 has a record that nobody else has, and then follows broker 2. `prepared` stands for its first reads. */
+/**
+ * Broker 1 has a record that nobody else has, and then follows broker 2. `prepared` stands for its
+ * first reads.
+ */
 async function diverged(prepared: Promise<void>): Promise<Cluster> {
   const cluster = await withRecords(1)
   await cluster.cutOff(1)

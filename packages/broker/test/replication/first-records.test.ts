@@ -17,7 +17,7 @@ test('first records that are not on the disk yet are not acknowledged, neither f
   expect(one.value).toMatchObject({ errorCode: errorCodes.NONE })
 })
 
-test('a follower claims no first records before they are on its disk, and then at once', async () => {
+test('a follower acknowledges its first records as soon as they are on its disk, and no earlier', async () => {
   const cluster = await startedCluster()
   const log = cluster.log(2)
   const endWrites = cluster.node(2).disk.hold('writes')

@@ -49,7 +49,10 @@ function open() {
   return { directory, log, partition, syncs, append }
 }
 
-/** Ends the first fsyncs of a new log: of its directory, its identity, and the directory of all logs. */
+/**
+ * Ends the first fsyncs of a new log: of its directory, its identity, and the directory of all
+ * logs.
+ */
 async function syncNames(syncs: (() => void)[]): Promise<void> {
   expect(syncs).toHaveLength(3)
   for (const complete of syncs.splice(0)) complete()
@@ -78,7 +81,8 @@ test('a log that is deleted while it is flushed is not flushed again, ever (B71)
   const { directory, log, partition, syncs, append } = open()
   const flush = log.flush.bind(log)
   let flushes = 0
-  // A deleted log flushes in no time, so an endless series would starve the event loop. The tenth flush never ends.
+  // A deleted log flushes in no time, so an endless series would starve the event loop. The tenth
+  // flush never ends.
   log.flush = () => (++flushes < 10 ? flush() : new Promise(() => {}))
   let durables = 0
   const flusher = new Flusher({ onDurable: () => durables++, onFailure: () => {} })

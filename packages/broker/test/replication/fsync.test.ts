@@ -74,7 +74,7 @@ test('a follower with flush.messages=1 syncs what an earlier process left in the
 })
 
 test.each(['in the ISR', 'fenced'])(
-  'a follower (%s) that waits for its fsync when flush.messages stops being 1 goes on',
+  'a follower (%s) that waits for its fsync when flush.messages stops being 1 continues',
   async where => {
     let flushMessages = 1
     const config = replicaConfig()

@@ -25,7 +25,7 @@ test('a produce to two partitions is answered only when both are committed', asy
 test('the fetch offset of a follower whose log diverges commits nothing', async () => {
   const cluster = new Cluster()
   await cluster.start([[1, 2]])
-  // Each broker has a record of its own at offset 0. Broker 1 never hears that it has to truncate.
+  // Each broker has its own record at offset 0. Broker 1 never receives the divergence.
   cluster.tamper = () => new Promise(() => {})
   void cluster.append(1)
   cluster.node(1).held = []
@@ -45,7 +45,7 @@ test('a late first fetch of an earlier incarnation does not replace the session 
   expect(response.value?.sessionUnknown).toBe(true)
 })
 
-test('a refused ISR change stays pending while an attempt without an answer may still be granted', async () => {
+test('a rejected ISR change stays pending while an earlier attempt may still succeed', async () => {
   const cluster = await startedCluster()
   const { controller, clock } = cluster
   controller.fence(3)
@@ -89,7 +89,7 @@ test('a parked DeleteRecords fails when the leadership ends', async () => {
   expect(response.value?.errorCode).toBe(errorCodes.NOT_LEADER_OR_FOLLOWER)
 })
 
-test('a fetch that skips a session epoch is refused, because the lost one may have named positions', async () => {
+test('a fetch that skips a session epoch is rejected, because the lost one may have named positions', async () => {
   const cluster = await startedCluster()
   const { request } = cluster.fetches.at(-1)!
   const skipping = { ...request, sessionEpoch: request.sessionEpoch + 2 }

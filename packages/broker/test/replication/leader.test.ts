@@ -110,7 +110,7 @@ test('the high watermark never falls, even when a follower comes back with less'
   expect(leader.highWatermark).toBe(10)
 })
 
-test('the high watermark stands still while the ISR is smaller than the effective minimum (B06)', () => {
+test('the high watermark does not advance while the ISR is smaller than the effective minimum (B06)', () => {
   const leader = leaderOf({ image: { isr: [1] } })
   leader.onAppend(20, 20, 1)
   expect(leader.highWatermark).toBe(5)
@@ -172,7 +172,7 @@ test('a replica that is always a little behind stays in the ISR', () => {
   expect(leader.isrState.kind).toBe('committed')
 })
 
-test('under a load without a rest, a replica that is some fetches behind stays, and one that falls behind leaves', () => {
+test('under sustained load, a replica a few fetches behind stays in the ISR, and one that falls behind is removed', () => {
   const leader = leaderOf()
   for (let second = 0; second < 300 && leader.isrState.kind === 'committed'; second++) {
     const nowMs = second * 1_000
@@ -184,7 +184,7 @@ test('under a load without a rest, a replica that is some fetches behind stays, 
   expect(leader.isrState).toHaveProperty('removing', new Set([3]))
 })
 
-test('a replica that had everything before a long silence is not late the moment something is appended', () => {
+test('a caught-up replica of a long-idle partition does not lag the moment something is appended', () => {
   const leader = caughtUp()
   const laterMs = 100 * lagTimeMaxMs
   leader.onAppend(11, 11, laterMs)
@@ -215,7 +215,7 @@ test('a replica that catches up joins the ISR only after the controller agrees, 
   expect(leader.highWatermark).toBe(12)
 })
 
-test('a replica that loses its log on its way into the ISR leaves it again at once', () => {
+test('a replica that loses its log on its way into the ISR leaves it again immediately', () => {
   const leader = caughtUp({ image: { isr: [1, 2] } })
   const joining = leader.takeProposal()!
   fetched(leader, 3, 0, 1)
@@ -227,7 +227,8 @@ test('a replica that has left the ISR comes back only with a fetch that was sent
   const leader = leaderOf({ image: { isr: [1, 2, 3] } })
   fetched(leader, 2, 10, 0, 10)
   fetched(leader, 3, 10, 0, 10)
-  // Replica 3 has asked for this itself, since it is about to lose its log. The leader believes it in sync.
+  // Replica 3 has asked for this itself, since it is about to lose its log. The leader believes it
+  // in sync.
   leader.onMetadata(image({ isr: [1, 2], partitionEpoch: 11 }), 1)
   leader.tick(2)
   expect(leader.takeProposal()).toBe(null)
@@ -241,7 +242,7 @@ test('a replica that has left the ELR joins only with a later fetch', () => {
   const fenced = new Set([3])
   const leader = leaderOf({ image: { isr: [1, 2], elr: [3] }, fenced })
   fetched(leader, 3, 10, 0, 10)
-  // The log of replica 3 is damaged. It has asked to leave the ELR, and then begins anew.
+  // The log of replica 3 is corrupt. It has asked to leave the ELR, and is then rebuilt.
   leader.onMetadata(image({ isr: [1, 2], partitionEpoch: 11 }), 1)
   fenced.clear()
   leader.tick(2)
@@ -257,7 +258,8 @@ test('a replica whose time in the ELR the leader never saw joins only with a lat
   const proposal = leader.takeProposal()!
   const granted = { errorCode: errorCodes.NONE, leaderEpoch: 0, partitionEpoch: 11, isr: [1] }
   leader.onResponse(proposal, { ...granted, leaderEpoch: leader.leaderEpoch }, true, 0)
-  // Replica 2 knows that it is in the ELR, and the leader does not. It is fenced for a moment, then its log is damaged.
+  // Replica 2 knows that it is in the ELR, but the leader does not. It is fenced briefly, and then
+  // its log is corrupted.
   fenced.add(2)
   fetched(leader, 2, 10, 1, 11)
   leader.onMetadata(image({ isr: [1], partitionEpoch: 12 }), 2)
@@ -276,7 +278,7 @@ test('a replica that left before the leader learned of its election joins only w
   expect(leader.takeProposal()?.newIsr.map(({ brokerId }) => brokerId)).toEqual([1, 2, 3])
 })
 
-test('a replica in the ISR that has lost its log leaves it at once', () => {
+test('a replica in the ISR that has lost its log leaves it immediately', () => {
   const leader = caughtUp({ image: { isr: [1, 2, 3] } })
   fetched(leader, 3, 0, 1)
   expect(leader.takeProposal()?.newIsr.map(({ brokerId }) => brokerId)).toEqual([1, 2])
@@ -336,7 +338,7 @@ test('a rejected change rolls back to the committed ISR', () => {
   expect(leader.highWatermark).toBe(12)
 })
 
-test('a refusal settles nothing while an earlier attempt may still be accepted', () => {
+test('a rejection settles nothing while an earlier attempt may still be accepted', () => {
   const leader = leaderOf({ image: { isr: [1, 2] } })
   fetched(leader, 3, 10)
   const proposal = leader.takeProposal()!
@@ -344,7 +346,7 @@ test('a refusal settles nothing while an earlier attempt may still be accepted',
   expect(leader.isrState.kind).toBe('pendingExpand')
 })
 
-test('a refusal settles a proposal when the incarnation that was to join is over', () => {
+test('a rejection settles a proposal when the incarnation that was to join is over', () => {
   let epoch = epochOf(3)
   const broker = () => ({ epoch, fenced: false, inControlledShutdown: false })
   const leader = leaderOf({ image: { isr: [1, 2] }, broker })
@@ -354,7 +356,7 @@ test('a refusal settles a proposal when the incarnation that was to join is over
   expect(leader.onResponse(proposal, rejected, false, 1)).toBe('rejected')
 })
 
-test('a refused shrink rolls back at once: a smaller ISR that comes true later is harmless', () => {
+test('a rejected shrink rolls back immediately: a smaller ISR that comes true later is harmless', () => {
   const leader = leaderOf()
   fetched(leader, 2, 10)
   leader.tick(lagTimeMaxMs + 1)
@@ -368,7 +370,7 @@ test.each([
   'NOT_CONTROLLER',
   'UNKNOWN_TOPIC_ID',
   'STALE_BROKER_EPOCH',
-] as const)('%s leaves the outcome open: the joining replica goes on counting', name => {
+] as const)('%s leaves the outcome open: the joining replica continues counting', name => {
   const leader = leaderOf({ image: { isr: [1, 2] } })
   fetched(leader, 3, 10)
   const proposal = leader.takeProposal()!
@@ -376,7 +378,7 @@ test.each([
   expect(leader.isrState.kind).toBe('pendingExpand')
 })
 
-test('metadata before the answer settles the change, and the answer is stale (B11)', () => {
+test('metadata before the response settles the change, and the response is stale (B11)', () => {
   const leader = leaderOf({ image: { isr: [1, 2] } })
   fetched(leader, 3, 10)
   const proposal = leader.takeProposal()!
@@ -386,7 +388,7 @@ test('metadata before the answer settles the change, and the answer is stale (B1
   expect(leader.isrState.isr).toEqual(new Set([1, 2, 3]))
 })
 
-test('the answer before the metadata settles the change, and the same metadata changes nothing (B11)', () => {
+test('the response before the metadata settles the change, and the same metadata changes nothing (B11)', () => {
   const leader = leaderOf({ image: { isr: [1, 2] } })
   fetched(leader, 3, 10)
   leader.onResponse(leader.takeProposal()!, answer([1, 2, 3]), true, 1)
@@ -396,7 +398,7 @@ test('the answer before the metadata settles the change, and the same metadata c
   expect(leader.isrState).toEqual({ kind: 'committed', isr: new Set([1, 2, 3]) })
 })
 
-test('a fenced member leaves the ISR at once through the metadata, and the high watermark goes on', () => {
+test('a fenced member leaves the ISR through the metadata, and the high watermark advances', () => {
   const leader = leaderOf()
   fetched(leader, 2, 10)
   expect(leader.highWatermark).toBe(5)
@@ -416,7 +418,7 @@ test('one ISR change is pending at a time', () => {
   expect(leader.takeProposal()?.newIsr.map(({ brokerId }) => brokerId)).toEqual([1, 2, 3])
 })
 
-test('a replica about to join is waited for, so that it does not chase the high watermark for ever', () => {
+test('a replica about to join is waited for, so that it does not chase the high watermark forever', () => {
   const fenced = new Set([3])
   const leader = caughtUp({ image: { isr: [1, 2] }, fenced })
   leader.onAppend(20, 20, 1)

@@ -19,7 +19,10 @@ const removalOfTopic = ({ controller }: Cluster): MetadataRecord[] => [
   ...deletionRecords(controller.image.topicsById.get(topicId)!),
 ]
 
-/** Makes the directory report a log that it could not open. The returned list is empty once that log is set aside. */
+/**
+ * Makes the directory report a log that it could not open. The returned list is empty once that log
+ * is quarantined.
+ */
 function damageAtStart(logs: LogDirectory): readonly unknown[] {
   const error = new ClusterError('CORRUPT', 'simulated')
   const remains = { gaps: { needsUncleanElection: true } }
@@ -29,7 +32,7 @@ function damageAtStart(logs: LogDirectory): readonly unknown[] {
   return damaged
 }
 
-test('a replica that damage has taken offline serves again after an unclean election', async () => {
+test('a replica that is offline due to corruption serves again after an unclean election', async () => {
   const cluster = new Cluster()
   await cluster.start([[1]])
   await cluster.appendWithin(10, 1)
@@ -55,7 +58,7 @@ test('a replica that damage has taken offline serves again after an unclean elec
 
 // Produce
 
-test('acks all is answered when the in-sync replicas have it, acks 1 at once', async () => {
+test('acks all is answered when the in-sync replicas have it, acks 1 immediately', async () => {
   const cluster = await startedCluster()
   const all = watch(cluster.append(1))
   const one = watch(cluster.append(1, { acks: 1 }))
@@ -74,7 +77,7 @@ test('appends happen within the call and in its order', async () => {
   expect(cluster.replica(1)?.logEndOffset).toBe(5)
 })
 
-test('acks all is refused before the append while the ISR is too small', async () => {
+test('acks all is rejected before the append while the ISR is too small', async () => {
   const cluster = await startedCluster()
   cluster.controller.fence(2)
   cluster.controller.fence(3)
@@ -90,7 +93,7 @@ test('acks all is refused before the append while the ISR is too small', async (
   expect(cluster.replica(1)?.highWatermark).toBe(0)
 })
 
-test('a producer that waits learns at once that the ISR became too small', async () => {
+test('a waiting produce fails as soon as the ISR becomes too small', async () => {
   const cluster = await startedCluster()
   await cluster.cutOff(2, 3)
   const parked = watch(cluster.append(1, { timeoutMs: 30_000 }))
@@ -180,7 +183,7 @@ test('a log that fails takes only its partition offline', async () => {
   expect(cluster.node(1).manager.status().offlineReplicaCount).toBe(1)
 })
 
-test('a leader whose log failed gives its leadership up, however often it has to ask', async () => {
+test('a leader whose log failed resigns, however often it has to retry', async () => {
   const cluster = await startedCluster()
   cluster.controller.failure = new ClusterError('RPC_UNAVAILABLE', 'simulated')
   cluster.log(1).appendAsLeader = () => {
@@ -201,7 +204,7 @@ test('a leader whose log failed gives its leadership up, however often it has to
   expect(cluster.controller.log.length).toBe(asked)
 })
 
-test('a replica that is elected with a damaged log gives its leadership up', async () => {
+test('a replica that is elected with a corrupt log resigns', async () => {
   const cluster = new Cluster()
   const damaged = damageAtStart(cluster.node(1).logs)
   await cluster.start()
@@ -215,7 +218,7 @@ test('a replica that is elected with a damaged log gives its leadership up', asy
 
 // Followers
 
-test('what one turn of the event loop appends travels to a follower in one answer', async () => {
+test('appends of one event loop iteration reach a follower in one response', async () => {
   const cluster = await startedCluster(replicaConfig(), 2)
   await cluster.clock.run(20)
   cluster.fetches.length = 0
@@ -235,7 +238,7 @@ test('an idle pair of brokers exchanges one message per longest wait', async () 
   expect(cluster.fetches.every(({ request }) => request.partitions.length === 0)).toBe(true)
 })
 
-test('a fetch names what changed, whatever else is followed', async () => {
+test('a fetch lists only the partitions that changed', async () => {
   const cluster = await startedCluster(replicaConfig(), 50)
   await cluster.clock.run(1_000)
   cluster.fetches.length = 0
@@ -246,7 +249,7 @@ test('a fetch names what changed, whatever else is followed', async () => {
   }
 })
 
-test('followers hear of the high watermark without waiting for records', async () => {
+test('followers receive the high watermark without waiting for records', async () => {
   const cluster = await startedCluster()
   expect(await cluster.appendWithin(10, 1)).toBe(errorCodes.NONE)
   await cluster.clock.run(highWatermarkLingerMs)
@@ -300,10 +303,11 @@ test('records that were fetched for an earlier position are not appended again',
   expect(cluster.log(2).logEndOffset).toBe(1)
 })
 
-test('a refusal that arrives after the next election does not end the fetching of its partition (B17)', async () => {
+test('a rejection that arrives after the next election does not end the fetching of its partition (B17)', async () => {
   const cluster = await clusterWithRecord()
   await cluster.clock.run(2 * highWatermarkLingerMs)
-  // Broker 1 is elected again, and refuses the parked fetch of broker 2, which is of the old epoch. That answer is slow.
+  // Broker 1 is elected again and rejects the parked fetch of broker 2, which has the old epoch.
+  // That response is delayed.
   const slow = Promise.withResolvers<void>()
   let refusals = 0
   cluster.tamper = async (response, to) => {
@@ -326,7 +330,7 @@ test('a refusal that arrives after the next election does not end the fetching o
   expect(cluster.log(2).logEndOffset).toBe(2)
 })
 
-test('a follower below the start of its leader begins anew there', async () => {
+test('a follower below the log start of its leader restarts its log there', async () => {
   const cluster = await startedCluster()
   cluster.node(3).isCutOff = true
   cluster.controller.fence(3)
@@ -345,7 +349,8 @@ test('a follower truncates only what its new leader lacks, and takes no high wat
   const cluster = await startedCluster()
   void cluster.append(1)
   await cluster.clock.run(1)
-  // All replicas have offset 0, but only broker 1 knows that it is committed. Its offset 1 reaches no follower.
+  // All replicas have offset 0, but only broker 1 knows that it is committed. Its offset 1 reaches
+  // no follower.
   cluster.node(1).held = []
   cluster.controller.fence(1)
   expect(cluster.replica(3)).toMatchObject({ logEndOffset: 1, highWatermark: 0 })
@@ -397,7 +402,7 @@ test('an unfenced replica that catches up joins the ISR through the controller',
   })
 })
 
-test('an ISR change is asked for until a controller answers (B10)', async () => {
+test('an ISR change is retried until a controller responds (B10)', async () => {
   const cluster = await startedCluster()
   cluster.controller.fence(3)
   cluster.controller.failure = new ClusterError('RPC_TIMEOUT', 'simulated')
@@ -425,7 +430,7 @@ test('the changes of many partitions go to the controller in one request', async
   }
 })
 
-test('a silent follower leaves the ISR after the lag time', async () => {
+test('an unresponsive follower leaves the ISR after the lag time', async () => {
   const cluster = await startedCluster()
   await cluster.cutOff(3)
   void cluster.append(1, { timeoutMs: 100_000 })
@@ -448,7 +453,7 @@ test('nothing is led before the metadata has this incarnation of the broker', as
   expect(node!.manager.partition(topicId, 0)?.role).toBe('leader')
 })
 
-test('a broker reports its copy of a leaderless partition at once, and again until there is a leader', async () => {
+test('a broker reports its replica of a leaderless partition immediately, and repeats until there is a leader', async () => {
   const cluster = await startedCluster()
   void cluster.append(1, { records: 3 })
   await cluster.clock.run(10)
@@ -470,7 +475,7 @@ test('a broker reports its copy of a leaderless partition at once, and again unt
     logEndOffset: 3,
   }
   expect(isTold()).toMatchObject([{ partitions: [{ ...report, isDamaged: false }] }])
-  // The report is repeated, because a new controller has not heard it.
+  // The report is repeated, because a new controller would not have it.
   await cluster.clock.run(2_100)
   expect(isTold()).toHaveLength(3)
   cluster.elect(3)
@@ -478,7 +483,7 @@ test('a broker reports its copy of a leaderless partition at once, and again unt
   expect(isTold()).toHaveLength(3)
 })
 
-test('the report of a copy says where its leader epochs begin', async () => {
+test('a replica report includes the start offsets of its leader epochs', async () => {
   const cluster = await startedCluster()
   for (const leader of [2, 3, 1]) {
     cluster.elect(leader)
@@ -495,7 +500,7 @@ test('the report of a copy says where its leader epochs begin', async () => {
   ])
 })
 
-test('a removed topic leaves the disk, and the controller hears of it even when it was away', async () => {
+test('a deleted topic is removed from the disk, and confirmed even if the controller was unavailable', async () => {
   const cluster = await clusterWithRecord()
   cluster.controller.log.length = 0
   cluster.controller.failure = new ClusterError('NOT_CONTROLLER', 'simulated')
@@ -525,7 +530,7 @@ test('a topic that was removed and created again has nothing of the old one (B72
   expect(appended.value).toMatchObject({ errorCode: errorCodes.NONE, baseOffset: 0 })
 })
 
-test('high watermarks are written down now and then, and at the end', async () => {
+test('high watermarks are checkpointed periodically and on shutdown', async () => {
   const cluster = await startedCluster()
   void cluster.append(1)
   await cluster.clock.run(5_000)
@@ -537,7 +542,7 @@ test('high watermarks are written down now and then, and at the end', async () =
   expect(logs.highWatermark('orders', 0)).toBe(2)
 })
 
-test('a shutdown answers everything that is parked', async () => {
+test('a shutdown completes all parked requests', async () => {
   const cluster = await startedCluster()
   await cluster.cutOff(2)
   const produce = watch(cluster.append(1))
@@ -549,7 +554,7 @@ test('a shutdown answers everything that is parked', async () => {
   expect(await cluster.append(1)).toMatchObject({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER })
 })
 
-test('listeners are told when this broker is elected, in which epoch, and when it resigns', async () => {
+test('listeners are notified of elections, with the epoch, and of resignations', async () => {
   const cluster = new Cluster()
   const heard: string[] = []
   const stop = cluster.node(1).manager.onLeadership({
@@ -564,7 +569,7 @@ test('listeners are told when this broker is elected, in which epoch, and when i
   expect(heard).toEqual(['elected orders-0 0', 'resigned orders-0', 'elected orders-0 2'])
 })
 
-test('a damaged replica stays offline while it is in the ISR, and begins anew when it is not', async () => {
+test('a corrupt replica stays offline while it is in the ISR, and is rebuilt once it is not', async () => {
   const cluster = new Cluster()
   const { logs, manager } = cluster.node(3)
   const damaged = damageAtStart(logs)
@@ -577,7 +582,8 @@ test('a damaged replica stays offline while it is in the ISR, and begins anew wh
   })
   void cluster.append(1, { acks: 1 })
   cluster.controller.failure = null
-  // This is well within replica.lag.time.max.ms: the replica does not wait until the leader misses it.
+  // This is well within replica.lag.time.max.ms: the replica does not wait until the leader misses
+  // it.
   await cluster.clock.run(10_000)
   expect(damaged).toEqual([])
   expect(manager.partition(topicId, 0)).toMatchObject({ role: 'follower', logEndOffset: 1 })

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { startedCluster } from '../support/replica-cluster.ts'
 import { mark, transactionalPart } from '../support/transactional-partition.ts'
 
-test('a marker is appended at once, and answered when it is committed, however long that takes', async () => {
+test('a marker is appended immediately, and answered when it is committed, however long that takes', async () => {
   const cluster = await startedCluster()
   await cluster.cutOff(3)
   const marked = await mark(cluster)
@@ -27,7 +27,7 @@ test('a follower, and a leader with too few replicas in sync, append no marker',
   })
 })
 
-test('a marker may come twice, and a refused one learns what the partition has of its producer', async () => {
+test('a marker may be repeated, and a rejected one returns the producer state of the partition', async () => {
   const cluster = await startedCluster()
   const marker = { producerEpoch: 1, coordinatorEpoch: 4, transactionVersion: 2 }
   for (const offset of [0, 1])

@@ -4,7 +4,7 @@ import { compactAndLead } from '../support/compacted-leader.ts'
 import { replicaConfig, startedCluster } from '../support/replica-cluster.ts'
 import { mark, transactionalPart } from '../support/transactional-partition.ts'
 
-/** Broker 3 has the records of a transaction and lacks its marker, as after a loss of power. */
+/** Broker 3 has the records of a transaction but not its marker, as after a power loss. */
 async function clusterWithMissedMarker(deleteRetentionMs: number) {
   const cluster = await startedCluster(replicaConfig({ deleteRetentionMs }))
   await cluster.appendWithin(100, 1, transactionalPart())

@@ -5,7 +5,7 @@ import { compactAndLead } from '../support/compacted-leader.ts'
 import { Cluster, replicaConfig, topicId } from '../support/replica-cluster.ts'
 
 const dayMs = 86_400_000
-const anew = 'follower copies its log anew'
+const anew = 'follower is rebuilding its log'
 
 function keyed(key: string, value: string | null, timestampMs: number): Uint8Array {
   const bytes = value === null ? null : Buffer.from(value)
@@ -13,8 +13,9 @@ function keyed(key: string, value: string | null, timestampMs: number): Uint8Arr
 }
 
 /**
- * All brokers start with the key `deleted` on their disks, which was written `ageMs` ago. Broker 3 misses its tombstone,
- * as after a restore from a backup, and returns when the leader has compacted both away.
+ * All brokers start with the key `deleted` on their disks, which was written `ageMs` ago. Broker 3
+ * misses its tombstone, as after a restore from a backup, and returns when the leader has compacted
+ * both away.
  */
 async function returnAfterCompaction(
   options: { ageMs: number; wasInSyncBefore: boolean },

@@ -37,7 +37,7 @@ test('fetches on leaders and followers wait until the marker is replicated, and 
 })
 
 test.each(['DeleteRecords', 'retention'])(
-  'when %s cuts an open transaction, waiting fetches learn of it, and the rest is still aborted',
+  'when %s deletes part of an open transaction, waiting fetches are woken, and the rest is still aborted',
   async how => {
     const cluster = await startedCluster(replicaConfig({ segmentBytes: 100, retentionBytes: 50 }))
     for (const baseSequence of [0, 1])
@@ -56,7 +56,7 @@ test.each(['DeleteRecords', 'retention'])(
   },
 )
 
-test('the leader alone tells what retention has deleted, and by which limit', async () => {
+test('only the leader reports what retention has deleted, and by which limit', async () => {
   const cluster = await startedCluster(replicaConfig({ segmentBytes: 100, retentionBytes: 50 }))
   for (let count = 0; count < 3; count++) await cluster.appendWithin(100, 1)
   for (const id of [2, 1]) cluster.node(id).manager.retain()

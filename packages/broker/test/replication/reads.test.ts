@@ -60,7 +60,7 @@ test('a follower with a backlog does not wait for replica.fetch.min.bytes', asyn
   expect(cluster.log(2).logEndOffset).toBe(20)
 })
 
-test('a follower that is far behind gets what one message between nodes holds, answer after answer', async () => {
+test('a follower that is far behind catches up in responses that each fit one transport message', async () => {
   const cluster = await startedCluster()
   const sizes: number[] = []
   cluster.tamper = (response, to) => {
@@ -108,7 +108,7 @@ test('followers serve consumers that may read from them, up to their own high wa
   expect(await cluster.read(1, 5)).toMatchObject({ errorCode: errorCodes.OFFSET_OUT_OF_RANGE })
 })
 
-test('a follower does not tell a consumer of a divergence that lies in its own uncommitted records (P13)', async () => {
+test('a follower does not report a divergence caused by its own uncommitted records (P13)', async () => {
   const cluster = await clusterWithRecord()
   await cluster.cutOff(2, 3)
   await cluster.appendWithin(10, 1, { acks: 1 })
@@ -123,7 +123,7 @@ test('a follower does not tell a consumer of a divergence that lies in its own u
   })
 })
 
-test('a request with another leader epoch is fenced or told to wait (P9)', async () => {
+test('a request with another leader epoch is fenced or must retry (P9)', async () => {
   const cluster = await startedCluster()
   cluster.elect(1)
   expect(await cluster.read(1, 0, { currentLeaderEpoch: 0 })).toMatchObject({
@@ -142,7 +142,7 @@ test('a request with another leader epoch is fenced or told to wait (P9)', async
   ).toBe(errorCodes.UNKNOWN_LEADER_EPOCH)
 })
 
-test('a new leader does not say where the log ends before its high watermark has reached its epoch (KIP-207)', async () => {
+test('a new leader returns no end offset before its high watermark has reached its epoch (KIP-207)', async () => {
   const cluster = await clusterWithRecord()
   cluster.node(1).isCutOff = true
   void cluster.append(1)
@@ -150,7 +150,7 @@ test('a new leader does not say where the log ends before its high watermark has
   const offsetAt = (timestamp: number) => manager.reads.listOffset({ ...asked, timestamp })
   cluster.node(1).isCutOff = false
   await cluster.clock.run(1)
-  // Broker 3 has the second record, and has not heard that it is committed.
+  // Broker 3 has the second record, but does not know yet that it is committed.
   expect(manager.partition(topicId, 0)).toMatchObject({ logEndOffset: 2, highWatermark: 1 })
   cluster.elect(3)
   expect(offsetAt(-1)).toMatchObject({ errorCode: errorCodes.OFFSET_NOT_AVAILABLE, offset: -1 })

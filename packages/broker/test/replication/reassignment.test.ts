@@ -26,7 +26,7 @@ test('a replica that is added gets a log, follows, and joins the ISR', async () 
   expect(cluster.replica(1)?.isr).toEqual([1, 2, 3])
 })
 
-test('a replica that is removed stops following and deletes its log; the leader goes on in its new epoch', async () => {
+test('a removed replica stops following and deletes its log, and the leader continues in its new epoch', async () => {
   const cluster = await clusterWithRecord()
   cluster.commit({ ...change, replicas: [1, 2], isr: [1, 2], leader: 1 })
   await cluster.clock.run(10)

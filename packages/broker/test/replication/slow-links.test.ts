@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { startedCluster, topicId } from '../support/replica-cluster.ts'
 
-test('a follower that leaves the ISR while records are on their way does not ask for them again', async () => {
+test('a follower that leaves the ISR while records are in transit does not fetch them again', async () => {
   const cluster = await startedCluster()
   const arrival = Promise.withResolvers<void>()
   let sentCount = 0

@@ -6,7 +6,10 @@ const batchBytes = batchOf(20).length
 const rate = 50 * batchBytes
 const backlog = 400
 
-/** Brokers 1 and 2 have two partitions with a backlog of 16 seconds in all, and broker 3 is added to both. */
+/**
+ * Brokers 1 and 2 have two partitions with a backlog of 16 seconds in all, and broker 3 is added to
+ * both.
+ */
 async function moving(sides: readonly string[], listed = '*') {
   const plain = replicaConfig()
   const rates = { leader: Infinity, follower: Infinity, spanSeconds: 10, cleaner: Infinity }
@@ -45,7 +48,7 @@ async function moving(sides: readonly string[], listed = '*') {
 describe.each([[['leader']], [['follower']], [['leader', 'follower']]])(
   'a throttle of %j',
   sides => {
-    test('holds a move within 3 % of the rate, which its partitions share', async () => {
+    test('keeps a reassignment within 3 % of the rate, shared among its partitions', async () => {
       const { cluster, copied } = await moving(sides)
       await cluster.clock.run(10_000)
       expect(Math.abs((copied(0) + copied(1)) / (10 * rate) - 1)).toBeLessThanOrEqual(0.0301)
@@ -57,7 +60,7 @@ describe.each([[['leader']], [['follower']], [['leader', 'follower']]])(
       ])
     })
 
-    test('never makes a producer with acks=all wait, until the move has ended and beyond', async () => {
+    test('never delays a producer with acks=all, during or after the reassignment', async () => {
       const { cluster } = await moving(sides)
       for (let at = 0; at < 300; at++) {
         expect(await cluster.appendWithin(5, 1, { records: 40 })).toBe(errorCodes.NONE)
@@ -66,23 +69,25 @@ describe.each([[['leader']], [['follower']], [['leader', 'follower']]])(
       expect(cluster.replica(1)?.isr).toEqual([1, 2, 3])
       expect(await cluster.appendWithin(5, 1, { records: 5000 })).toBe(errorCodes.NONE)
       expect(await cluster.appendWithin(5, 1, { records: 5000 })).toBe(errorCodes.NONE)
-      expect(cluster.nodes.flatMap(({ phrases }) => phrases).join()).not.toContain('catch up')
+      expect(cluster.nodes.flatMap(({ phrases }) => phrases).join()).not.toContain('catching up')
     })
 
-    test('below the inflow is warned of, and its removal ends the move at once', async () => {
+    test('below the produce rate logs a warning, and removing it completes the reassignment', async () => {
       const { cluster, setRate } = await moving(sides)
       for (let second = 0; second < 35; second++) {
         for (let at = 0; at < 10; at++) void cluster.append(1, { records: 150 })
         await cluster.clock.run(1000)
       }
       const { phrases } = cluster.node(sides[0] === 'leader' ? 1 : 3)
-      expect(phrases.filter(each => each === 'throttled replica does not catch up')).toHaveLength(1)
+      expect(phrases.filter(each => each === 'throttled replica is not catching up')).toHaveLength(
+        1,
+      )
       setRate(Infinity)
       await cluster.clock.run(50)
       expect(cluster.replica(1)?.isr).toEqual([1, 2, 3])
     })
 
-    test('of 0 stops the move', async () => {
+    test('of 0 pauses the reassignment', async () => {
       const { cluster, setRate, copied } = await moving(sides)
       setRate(0)
       await cluster.clock.run(100)

@@ -53,12 +53,16 @@ function histories(length: number, epochs: readonly number[]): number[][] {
   return all
 }
 
-/** An epoch has one leader, so records of one epoch at one offset are the same: the writer is the epoch's leader. */
+/**
+ * An epoch has one leader, so records of one epoch at one offset are the same: the writer is the
+ * epoch's leader.
+ */
 const withWriters = (epochs: readonly number[]): ModelLog =>
   new ModelLog(epochs.map(epoch => ({ epoch, writer: `leader of ${epoch}` })))
 
 /**
- * True if two replicas can have these logs: an epoch that is in both begins at the same offset, after the same records.
+ * True if two replicas can have these logs: an epoch that is in both begins at the same offset,
+ * after the same records.
  */
 function canCoexist(one: readonly number[], other: readonly number[]): boolean {
   for (const epoch of new Set(one)) {
@@ -112,7 +116,8 @@ test('truncation ends at the last record that both logs have, for all histories 
       pairs++
       const { truncatedTo } = truncate(withWriters(followerEpochs), withWriters(leaderEpochs))
       const agreed = commonPrefix(followerEpochs, leaderEpochs)
-      // P8: no record that the leader lacks stays. P7: what both have is never cut.
+      // P8: no record that the leader is missing stays. P7: records that both have are never
+      // truncated.
       expect([followerEpochs, leaderEpochs, truncatedTo]).toEqual([
         followerEpochs,
         leaderEpochs,
@@ -130,11 +135,11 @@ test('two fast failovers without a common latest epoch need more than one round 
   expect(rounds).toBeGreaterThanOrEqual(2)
 })
 
-test('truncation never cuts to the high watermark: what the leader has stays (B01)', () => {
+test('a follower never truncates to its high watermark: records that the leader has are kept (B01)', () => {
   expect(truncate(withWriters([1, 1, 1]), withWriters([1, 1, 1, 1])).truncatedTo).toBe(3)
 })
 
-test('an answer to another position or epoch is discarded (B17)', () => {
+test('a response for another position or epoch is discarded (B17)', () => {
   const log = withWriters([1, 1])
   const core = new FollowerState(1, 9)
   const asked = core.nextFetch(log)
@@ -161,7 +166,7 @@ test('a follower knows the high watermark as far as its log reaches, and never f
   expect(core.highWatermark(6, 5, 7)).toBe(6)
 })
 
-test('an answer from another leader epoch drops nothing, whatever it says about offsets', () => {
+test('a response from another leader epoch truncates nothing, whatever its offsets', () => {
   const follower = new FollowerState(2, 5)
   const log = {
     logStartOffset: 0,

@@ -14,14 +14,14 @@ function open(stepsPerTurn: number) {
   return { clock, done, turns, steps, turnCount: () => turnCount }
 }
 
-test('small work is done at once', () => {
+test('small work is done immediately', () => {
   const { done, turns, steps } = open(3)
   turns.run(steps('a', 2))
   expect(done).toEqual(['a0', 'a1'])
   expect(turns.isIdle).toBe(true)
 })
 
-test('one turn takes no more steps than it may, and everything is done in its order', () => {
+test('one event loop iteration respects the step limit, and jobs run in order', () => {
   const { clock, done, turns, steps, turnCount } = open(3)
   turns.run(steps('a', 5))
   turns.run(steps('b', 2))

@@ -28,7 +28,7 @@ describe('delivery', () => {
     })
   })
 
-  test('parked fetches get new records at once, in their order, with one read each', async () => {
+  test('parked fetches get new records immediately, in their order, with one read each', async () => {
     const share = await shareCluster()
     const members = Array.from({ length: 200 }, (_, at) => share.member(`m${at}`))
     const parked = members.map(member => member.send({ ...one, maxWaitMs: 60_000 }))
@@ -148,7 +148,7 @@ describe('delivery', () => {
     )
   })
 
-  test('a lock runs out unless it is renewed, and the journal tells of a record that is given up', async () => {
+  test('a lock expires unless it is renewed, and an archived poison record is journaled', async () => {
     const share = await shareCluster({ settings: { 'share.delivery.count.limit': '2' } })
     await share.produce(2)
     const [a, b] = [share.member('a'), share.member('b')]
@@ -218,7 +218,7 @@ describe('delivery', () => {
 })
 
 describe('the first offset', () => {
-  test('latest is the end at the first fetch, however long the state takes, and is stored at once', async () => {
+  test('latest is the end at the first fetch, however long the state takes, and is stored immediately', async () => {
     const share = await shareCluster({ settings: { 'share.auto.offset.reset': 'latest' } })
     await share.produce(2)
     const read = vi.spyOn(share.persister, 'read')
@@ -253,7 +253,7 @@ describe('the first offset', () => {
     expect(share.logged('share partition fenced')).toHaveLength(1)
   })
 
-  test('a group without state is told so once, and its next fetches wait', async () => {
+  test('a group without state gets one error, and its next fetches wait', async () => {
     const share = await shareCluster()
     const a = share.member('a')
     const [told] = partitionsOf(await a.fetch({ groupId: 'nobody' }))
@@ -265,7 +265,7 @@ describe('the first offset', () => {
   })
 })
 
-test('the empty group id is refused without a call to the share coordinator', async () => {
+test('the empty group id is rejected without a call to the share coordinator', async () => {
   const share = await shareCluster()
   const read = vi.spyOn(share.persister, 'read')
   const [{ errorCode }] = partitionsOf(await share.member('a').fetch({ groupId: '' }))
@@ -348,7 +348,7 @@ describe('the stored state', () => {
     expect(await a.take()).toEqual([[2, 2, 1]])
   })
 
-  test('a lock that runs out during a failing write ends all the same (KAFKA-19476)', async () => {
+  test('a lock that expires during a failing write is still released (KAFKA-19476)', async () => {
     const share = await shareCluster()
     await share.produce(2)
     const a = share.member('a')

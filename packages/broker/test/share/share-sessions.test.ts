@@ -20,7 +20,7 @@ const { SHARE_SESSION_NOT_FOUND, INVALID_SHARE_SESSION_EPOCH, SHARE_SESSION_LIMI
 const one = { maxRecords: 1, shareAcquireMode: 1 }
 
 describe('sessions', () => {
-  test('epochs follow each other over both apis, and the last request frees what is left', async () => {
+  test('epochs follow each other over both APIs, and the last request frees what is left', async () => {
     const share = await shareCluster()
     await share.produce(2)
     const a = share.member('a')
@@ -131,7 +131,7 @@ describe('sessions', () => {
     expect(await codes({ maxWaitMs: 60_000 })).toEqual(Array(3).fill(errorCodes.UNKNOWN_TOPIC_ID))
   })
 
-  test('a member beyond the limits is refused after its maxWaitMs (bound: share sessions)', async () => {
+  test('a member beyond the limits is rejected after its maxWaitMs (bound: share sessions)', async () => {
     const share = await shareCluster({ properties: { 'group.share.max.share.sessions': '1' } })
     const a = share.member('a')
     await a.fetch()

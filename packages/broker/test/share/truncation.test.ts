@@ -215,7 +215,7 @@ describe('a clean failover', () => {
     expect(queue.resets()).toEqual([])
   })
 
-  test('redelivers no record that only the former leader has deleted', async () => {
+  test('redelivers no record that only the previous leader has deleted', async () => {
     const queue = await start()
     await queue.stopReplication()
     const topics = [{ name: 'jobs', partitions: [{ partitionIndex: 0, offset: 4 }] }]

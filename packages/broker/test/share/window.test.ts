@@ -17,7 +17,10 @@ const defaults = {
   renewAcknowledgeEnable: true,
 }
 
-/** Returns batches of these lengths from offset 0 on. A negative length is a batch that is not delivered. */
+/**
+ * Returns batches of these lengths from offset 0 on. A negative length is a batch that is not
+ * delivered.
+ */
 function logOf(...lengths: number[]) {
   let next = 0
   return lengths.map(length => ({
@@ -57,14 +60,14 @@ function queueOf(log, overrides = {}, stored = { startOffset: 0, batches: [] }) 
 }
 
 describe('acquiring', () => {
-  test('a batch that is begun is delivered whole, unless the limit is strict', () => {
+  test('a started batch is delivered in full, unless the limit is strict', () => {
     const { take } = queueOf(logOf(10, 10, 10, 10))
     expect(take('a', { maxRecords: 11 })).toEqual([[0, 19, 1]])
     expect(take('b', { maxRecords: 11, isStrict: true })).toEqual([[20, 30, 1]])
     expect(take('c', { maxRecords: 1 })).toEqual([[31, 39, 1]])
   })
 
-  test('ranges are cut at the first border between batches beyond the batch size', () => {
+  test('ranges are split at the first batch boundary beyond the batch size', () => {
     expect(queueOf(logOf(3, 3, 3, 9, 1)).take('a', { batchSize: 5 })).toEqual([
       [0, 5, 1],
       [6, 17, 1],
@@ -83,7 +86,7 @@ describe('acquiring', () => {
     expect([window.startOffset, take('b')]).toEqual([100, [[100, 149, 1]]])
   })
 
-  test('offsets without records take no room in the window, and may be acknowledged with their neighbours', () => {
+  test('offsets without records use no window capacity, and may be acknowledged with their neighbors', () => {
     const log = [...logOf(2, -1), { first: 1e9, last: 1e9 + 1, isDeliverable: true }]
     const { take, tell, window } = queueOf(log, { partitionMaxRecordLocks: 100 })
     expect(take('a')).toEqual([
@@ -110,7 +113,7 @@ describe('acquiring', () => {
     expect([poison, window.startOffset]).toEqual([[[300, 300]], 500])
   })
 
-  test('suspects are not mixed with other records, of this partition or another', () => {
+  test('suspected poison records are not mixed with other records, of this partition or another', () => {
     const { take, tell } = queueOf(logOf(1, 1), { deliveryCountLimit: 3 })
     for (const _ of [1, 2]) {
       take('a', { maxRecords: 1 })
@@ -147,7 +150,7 @@ describe('acknowledging', () => {
     expect([window.lockCount, window.hasChanges]).toEqual([4, false])
   })
 
-  test('offsets below the start are ignored, and those never delivered refused', () => {
+  test('offsets below the start are ignored, and those never delivered rejected', () => {
     const { take, tell } = queueOf(logOf(3))
     expect(tell('a', 0, 0, accept)).toBe(INVALID_RECORD_STATE)
     take('a')
@@ -178,10 +181,10 @@ describe('acknowledging', () => {
   })
 
   test.each([
-    ['names no range', [[1, 0, [accept]]]],
-    ['names no range', [[-1, 0, [accept]]]],
+    ['is not a valid offset range', [[1, 0, [accept]]]],
+    ['is not a valid offset range', [[-1, 0, [accept]]]],
     [
-      'must begin after 1',
+      'must start after 1',
       [
         [0, 1, [accept]],
         [1, 2, [accept]],
@@ -192,7 +195,7 @@ describe('acknowledging', () => {
     ['unknown type 5', [[0, 1, [accept, 5]]]],
     ['unknown type -1', [[0, 0, [-1]]]],
     ['isRenewAck', [[0, 0, [renew]]]],
-  ])('a malformed batch is refused: %s', (words, rows) => {
+  ])('a malformed batch is rejected: %s', (words, rows) => {
     const batches = rows.map(([firstOffset, lastOffset, types]) => ({
       firstOffset,
       lastOffset,
@@ -348,7 +351,7 @@ class Model {
   }
 }
 
-test('the runs agree with a model of single offsets, over fail-overs too, and every record is done in the end', () => {
+test('the runs match a per-offset model, also across failovers, and every record is eventually finished', () => {
   const lengths = fc.array(fc.integer({ min: -2, max: 9 }).filter(Boolean), {
     minLength: 5,
     maxLength: 15,

@@ -59,7 +59,7 @@ export class TestClient {
     return this.call(apis.produce, 9, { transactionalId: null, acks, timeoutMs: 1000, topicData })
   }
 
-  /** Resolves with null if the broker sends no answer. */
+  /** Resolves with null if the broker sends no response. */
   async ask<A extends Api>(
     api: A,
     version: number,
@@ -87,7 +87,7 @@ export class TestClient {
   }
 }
 
-/** A frame without its size, as the listener hands it over. */
+/** A frame without its size prefix, as the listener dispatches it. */
 export function requestFrame<A extends Api>(
   api: A,
   version: number,

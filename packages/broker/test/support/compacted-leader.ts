@@ -1,8 +1,9 @@
 import type { Cluster } from './replica-cluster.ts'
 
 /**
- * Broker 2 compacts after each of `writes`, while broker 3 is cut off, and then leads it. Of two passes the first gives a
- * tombstone or a marker its horizon, and the second removes it.
+ * Broker 2 compacts after each of `writes` while broker 3 is partitioned away, and then becomes its
+ * leader. The first of two passes sets the delete horizon of a tombstone or marker, and the second
+ * removes it.
  */
 export async function compactAndLead(
   cluster: Cluster,

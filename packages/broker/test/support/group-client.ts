@@ -44,7 +44,7 @@ export class GroupClient {
     return settles(this.cluster, this.client.call(api, version, request))
   }
 
-  /** Asks until the coordinator is there. */
+  /** Retries until the coordinator is available. */
   async ready(groupId = 'g'): Promise<number> {
     for (let attempt = 0; attempt < 50; attempt++) {
       const { coordinators } = await this.call(apis.findCoordinator, 4, {

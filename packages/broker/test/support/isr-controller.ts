@@ -10,7 +10,10 @@ import { StandInController } from './stand-in-controller.ts'
 
 type AlterPartition = ControllerRequests['alterPartition']
 
-/** Adds the controller's rules about leaders and ISRs to the stand-in. The test registers and fences the brokers. */
+/**
+ * Adds the controller's rules about leaders and ISRs to the stand-in. The test registers and fences
+ * the brokers.
+ */
 export class IsrController extends StandInController {
   /** Acts as the controller of an earlier release. */
   ignoresSuccessor = false
@@ -92,7 +95,8 @@ export class IsrController extends StandInController {
         const isr = asked.newIsr.map(({ brokerId }) => brokerId)
         const { topicId, partition } = asked
         const change = { kind: 'partitionChange' as const, topicId, partition }
-        // A broker that has lost its log asks for an ISR without itself. A leader that is its only member stays in it.
+        // A broker that has lost its log asks for an ISR without itself. A leader that is its only
+        // member stays in it.
         const leads = partitionOf(this.image, topicId, partition)?.leader === request.brokerId
         if (isr.includes(request.brokerId) || !leads) this.commit([{ ...change, isr }])
         else {

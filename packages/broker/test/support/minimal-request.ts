@@ -1,8 +1,8 @@
 import { apis, inVersions, type Api, type Field, type Struct } from '@trimaran/protocol'
 
 /**
- * The smallest request of a version: zeroes, empty texts and nulls. With `elements` 1 every array has one such element,
- * so that handlers meet items as well.
+ * The smallest request of a version: zeros, empty strings and nulls. With `elements` 1, every array
+ * has one such element, so that per-item code also runs.
  */
 export function minimalRequest(
   api: Api,

@@ -42,13 +42,13 @@ class ClusterNode {
   readonly id: BrokerId
   readonly disk = new SlowDisk({ random: new Prng(1) })
   readonly logs: LogDirectory
-  /** Reports damage to the manager, as a read does that meets it. */
+  /** Reports corruption to the manager, as a failed read would. */
   reportDamage: DamageListener = () => {}
   readonly manager: ReplicaManager
   readonly told = []
   readonly phrases: string[] = []
   brokerEpoch: BrokerEpoch = -1
-  /** Changes of the metadata that a test holds back. With null they arrive at once. */
+  /** Metadata changes that a test holds back. With null they arrive immediately. */
   held: (() => void)[] | null = null
   isCutOff = false
   isResponseArriving = false
@@ -91,13 +91,13 @@ class ClusterNode {
     })
   }
 
-  /** Counts the logs that were set aside (`stray`) or deleted, by the names of their directories. */
+  /** Counts the logs that were quarantined (`stray`) or deleted, by their directory names. */
   retired(suffix: 'stray' | 'delete'): number {
     return this.disk.list('data').filter(name => name.endsWith(suffix)).length
   }
 }
 
-/** Brokers 1 to 3 that hear each other and the controller at once. */
+/** Brokers 1 to 3, connected to each other and the controller without latency. */
 export class Cluster {
   readonly clock = new SimClock()
   readonly nodes: readonly ClusterNode[]
@@ -107,7 +107,7 @@ export class Cluster {
     readonly request: ReplicaFetchRequest
     response: ReplicaFetchResponse | null
   }[] = []
-  /** Changes the answers to fetches on their way. */
+  /** Modifies fetch responses in transit. */
   tamper: (
     response: ReplicaFetchResponse,
     to: BrokerId,
@@ -129,7 +129,7 @@ export class Cluster {
     return must(this.node(id).logs.log(topicId, partition), `node ${id} has the log`)
   }
 
-  /** Cuts brokers off from their peers, and waits until their parked fetches have ended. */
+  /** Partitions brokers from their peers, and waits until their parked fetches have completed. */
   async cutOff(...ids: readonly BrokerId[]): Promise<void> {
     for (const id of ids) this.node(id).isCutOff = true
     await this.clock.run(600)
@@ -171,7 +171,10 @@ export class Cluster {
     return result as AppendResult
   }
 
-  /** Appends, lets `ms` pass, and returns the error code, or undefined if there is no answer by then. */
+  /**
+   * Appends, advances the clock by `ms`, and returns the error code, or undefined if there is no
+   * response yet.
+   */
   async appendWithin(ms: number, ...request: Parameters<Cluster['append']>) {
     const appended = watch(this.append(...request))
     await this.clock.run(ms)

@@ -29,7 +29,10 @@ export interface ScramVariant {
   readonly iterations?: number
 }
 
-/** A client of RFC 5802 that shares no code with the product. A variant changes one part, and still signs what it sends. */
+/**
+ * A client of RFC 5802 that shares no code with the product. A variant changes one part, and still
+ * signs what it sends.
+ */
 export function scramClient(
   mechanism: string,
   name: string,

@@ -7,8 +7,9 @@ import { batchOf, TestCluster } from './test-cluster.ts'
 export const groupId = 'workers'
 
 /**
- * Starts two brokers. Broker 1 leads the partitions of `jobs`, and broker 2 is their follower and the share coordinator.
- * The group has state, as if a member had joined, and reads from the earliest offset.
+ * Starts two brokers. Broker 1 leads the partitions of `jobs`, and broker 2 is their follower and
+ * the share coordinator. The group has state, as if a member had joined, and reads from the
+ * earliest offset.
  */
 export async function shareCluster({ properties = {}, settings = {}, partitionCount = 1 } = {}) {
   const cluster = await TestCluster.start({ brokerCount: 2, properties })
@@ -137,7 +138,10 @@ class Member {
 
 export const partitionsOf = response => response.responses.flatMap(({ partitions }) => partitions)
 
-/** Returns the acquired ranges as [first, last, count]. Exactly the batches with acquired records must have come. */
+/**
+ * Returns the acquired ranges as [first, last, count]. Exactly the batches with acquired records
+ * must have come.
+ */
 export function rangesOf(response): number[][] {
   expect(response.errorCode).toBe(0)
   return partitionsOf(response).flatMap(({ records, acquiredRecords, errorCode }) => {

@@ -15,7 +15,7 @@ export class SlowDisk extends SimDisk {
     }
   }
 
-  /** Returns the disk as a log directory takes it. */
+  /** Returns the disk in the form that a log directory expects. */
   serving(): ServingDisk {
     const disk = writeThrough(this)
     const get = () => this.#held.get('writes') ?? null

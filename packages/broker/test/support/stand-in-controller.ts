@@ -32,7 +32,7 @@ export function deletionRecords(topic: TopicImage): MetadataRecord[] {
 }
 
 const fine = { errorCode: errorCodes.NONE, errorMessage: null }
-/** This controller keeps no ACLs, users, quotas and tokens, and refuses all of their calls alike. */
+/** This controller stores no ACLs, users, quotas or tokens, and rejects all related calls. */
 const noSecurity = {
   errorCode: errorCodes.UNSUPPORTED_VERSION,
   errorMessage: null,
@@ -41,8 +41,8 @@ const noSecurity = {
 }
 
 /**
- * Commits at once what a request asks for, without a quorum: enough of a controller for brokers to live on. Partition p
- * of a topic is led by the p-th broker.
+ * A minimal controller that commits every request immediately, without a quorum. Partition p of a
+ * topic is led by the p-th broker.
  */
 export class StandInController implements ControllerChannel {
   image: Image = { ...emptyImage, formatVersion: newestFormatVersion }
@@ -50,7 +50,7 @@ export class StandInController implements ControllerChannel {
   readonly log: { readonly kind: Kind; readonly request: unknown }[] = []
   /** If set, every request fails with this error. */
   failure: ClusterError | null = null
-  /** A test sets these answers in place of those of this class. */
+  /** Handlers that a test sets to override the defaults. */
   readonly overrides: Partial<Answers> = {}
   #topicIds = 0
   #nextProducerId = 1000

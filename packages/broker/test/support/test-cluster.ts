@@ -31,14 +31,14 @@ export interface TestClusterOptions {
   readonly threads?: Threads
 }
 
-/** Brokers on simulated disks, one controller, no sockets; time moves when a test says so. */
+/** Brokers on simulated disks with one controller and no sockets. The test advances the clock. */
 export class TestCluster {
   readonly clock = new SimClock()
   readonly controller = new StandInController()
   readonly brokers = new Map<BrokerId, Broker>()
   readonly told = []
   readonly events: { readonly phrase: string; readonly fields: unknown }[] = []
-  /** Brokers that do not answer their peers. */
+  /** Brokers that do not respond to their peers. */
   readonly unreachable = new Set<BrokerId>()
   #connections = 0
 

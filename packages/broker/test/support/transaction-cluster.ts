@@ -5,8 +5,8 @@ import { transactionStateTopic } from '../../src/topics.ts'
 import { batchOf, TestCluster } from './test-cluster.ts'
 
 /**
- * Starts three brokers. Broker 1 coordinates every id, and broker 2 leads both partitions of `orders`. Partition 1 has
- * a follower on broker 3, and cannot commit while that is unreachable.
+ * Starts three brokers. Broker 1 coordinates every id, and broker 2 leads both partitions of
+ * `orders`. Partition 1 has a follower on broker 3, and cannot commit while that is unreachable.
  */
 export async function transactionCluster(properties: Record<string, string> = {}) {
   const cluster = await TestCluster.start({ brokerCount: 3, properties })
@@ -18,7 +18,10 @@ export async function transactionCluster(properties: Record<string, string> = {}
   return { cluster, orders, hosted }
 }
 
-/** Fails unless the answer comes within `withinMs`. By default no time passes, so it must not depend on a timer. */
+/**
+ * Fails unless the response arrives within `withinMs`. By default no time passes, so it must not
+ * depend on a timer.
+ */
 export async function responseOf<T>(
   cluster: TestCluster,
   response: Promise<T>,
@@ -31,7 +34,10 @@ export async function responseOf<T>(
   )
 }
 
-/** Returns a producer of transaction version 2, which writes once to a partition of `orders` in each transaction. */
+/**
+ * Returns a producer of transaction version 2, which writes once to a partition of `orders` in each
+ * transaction.
+ */
 export async function producerOn(cluster: TestCluster, transactionalId: string) {
   const init = cluster
     .client(1)

@@ -15,7 +15,9 @@ export function transactionalPart({
   return { topicId, partition: 0, batch, header: readBatchHeader(batch, 0) }
 }
 
-/** Appends a marker, by default an abort of producer 1, and gives the followers the time to copy it. */
+/**
+ * Appends a marker, by default an abort of producer 1, and gives the followers the time to copy it.
+ */
 export async function mark(
   cluster: Cluster,
   marker: Partial<TransactionMarker> = {},

@@ -7,7 +7,10 @@ import { responseOf, producerOn, transactionCluster } from '../support/transacti
 const described = (cluster: TestCluster, id: string, brokerId = 1) =>
   cluster.broker(brokerId).transactions.coordinator.describe(id)
 
-/** The transaction `stuck` has written to both partitions and is committed, but partition 1 cannot commit its marker. */
+/**
+ * The transaction `stuck` has written to both partitions and is committed, but partition 1 cannot
+ * commit its marker.
+ */
 async function withStuckTransaction() {
   const started = await transactionCluster()
   const stuck = await producerOn(started.cluster, 'stuck')

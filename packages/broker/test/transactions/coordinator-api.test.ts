@@ -39,7 +39,7 @@ test.each([
   [1, 3, INVALID_PRODUCER_EPOCH],
   [2, 4, PRODUCER_FENCED],
 ])(
-  'a fenced producer is told so in the code that v%i knows, or v%i of InitProducerId',
+  'a fenced producer gets the error code that v%i supports, or v%i of InitProducerId',
   async (version, initVersion, errorCode) => {
     const { producer, call, add } = await start()
     const fenced = { ...producer, producerEpoch: 3 }
@@ -147,7 +147,7 @@ test('each id is described once, and only by its coordinator', async () => {
   expect(await codesAt(2)).toEqual([NOT_COORDINATOR, NOT_COORDINATOR, INVALID_REQUEST])
 })
 
-test('a list names the states that it does not know, and refuses an invalid pattern', async () => {
+test('a list names the states that it does not know, and rejects an invalid pattern', async () => {
   const { call } = await start()
   const request = { stateFilters: ['Empty', 'Dead', 'Nonsense'], producerIdFilters: [] }
   expect(await call(apis.listTransactions, 0, request)).toMatchObject({

@@ -19,7 +19,10 @@ interface Call {
   readonly resolve: (results: readonly MarkerResult[] | null) => void
 }
 
-/** The cluster only supplies metadata: broker 1 leads partitions 0 and 1, and broker 2 leads partition 2. */
+/**
+ * The cluster only supplies metadata: broker 1 leads partitions 0 and 1, and broker 2 leads
+ * partition 2.
+ */
 async function started() {
   const cluster = await TestCluster.start({ brokerCount: 2 })
   onTestFinished(() => cluster.stop())
@@ -49,7 +52,7 @@ async function started() {
   return { cluster, clock, topic, sender, settled, send, answer, sent }
 }
 
-test('markers leave at once, in one call per leader, although earlier calls have no answer', async () => {
+test('markers are sent immediately, in one call per leader, even while earlier calls are pending', async () => {
   const { send, sent, answer, settled } = await started()
   send(0, 1, 2)
   send(1)
@@ -58,7 +61,7 @@ test('markers leave at once, in one call per leader, although earlier calls have
   expect(settled).toEqual([[1, 0]])
 })
 
-test('a marker is sent again after no answer and after any code but a refusal, known or not', async () => {
+test('a marker is resent after a lost response and after any non-final error code', async () => {
   const { clock, send, answer, settled, sender } = await started()
   send(0)
   const responses = [
@@ -76,7 +79,7 @@ test('a marker is sent again after no answer and after any code but a refusal, k
 })
 
 test.each([errorCodes.INVALID_PRODUCER_EPOCH, errorCodes.TRANSACTION_COORDINATOR_FENCED])(
-  'the refusal %i goes to the coordinator, and the other partitions still get their markers',
+  'the rejection %i goes to the coordinator, and the other partitions still get their markers',
   async refusal => {
     const { clock, send, sent, answer, settled } = await started()
     send(0, 1)
@@ -98,7 +101,7 @@ test('the retries of different transactions share a call', async () => {
   expect(sent()).toEqual(['1: 0', '1: 1', '1: 0,1'])
 })
 
-test('a new leader gets the marker at once, and the late answer of the old one does not count', async () => {
+test('a new leader gets the marker immediately, and a late response from the old one is ignored', async () => {
   const { cluster, clock, topic, send, sent, answer, settled } = await started()
   send(0, 1)
   cluster.changePartition(topic, 0, { leader: 2 })
@@ -108,7 +111,7 @@ test('a new leader gets the marker at once, and the late answer of the old one d
   expect(settled).toEqual([[1, 0]])
 })
 
-test('a partition without a leader is not taken for deleted (KAFKA-20734)', async () => {
+test('a partition without a leader is not treated as deleted (KAFKA-20734)', async () => {
   const { cluster, clock, topic, send, sent, settled } = await started()
   cluster.changePartition(topic, 0, { leader: -1 })
   send(0)
@@ -119,7 +122,7 @@ test('a partition without a leader is not taken for deleted (KAFKA-20734)', asyn
   expect(sent()).toEqual(['2: 0'])
 })
 
-test('a partition is done when its topic is deleted, or made anew without it (KAFKA-5202)', async () => {
+test('a partition is done when its topic is deleted, or recreated without it (KAFKA-5202)', async () => {
   const { cluster, clock, send, settled } = await started()
   send(0)
   await cluster.controller.request('deleteTopics', { topics: [{ name: 'orders', topicId: null }] })

@@ -4,7 +4,7 @@ import { openCallsMax, PeerCalls } from '../../src/transactions/peer-calls.ts'
 
 const answered = (): Promise<string> => Promise.resolve('answer')
 
-test('a silent broker takes a limited number of calls, and no room of other brokers', async () => {
+test('calls to an unresponsive broker are limited, without affecting other brokers', async () => {
   const calls = new PeerCalls()
   const silence = Promise.withResolvers<string>()
   const open = Array.from({ length: openCallsMax }, () => calls.make(2, () => silence.promise))

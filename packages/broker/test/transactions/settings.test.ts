@@ -9,7 +9,7 @@ async function find(cluster: TestCluster, ...coordinatorKeys: string[]) {
   return (await responseOf(cluster, call)).coordinators
 }
 
-test('the first search for a coordinator creates the state topic, and is answered with the leaders', async () => {
+test('the first coordinator lookup creates the state topic, and returns its leaders', async () => {
   const properties = {
     'transaction.state.log.num.partitions': '3',
     'transaction.state.log.segment.bytes': '2000000',

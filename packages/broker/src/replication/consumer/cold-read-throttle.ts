@@ -1,14 +1,17 @@
 import type { Clock, TimerQueue } from '@trimaran/common'
 
-/** If producers send this much or more, 4 MB/s, readers of old records have to make room for them. */
+/** At a produce rate of 4 MB/s or more, reads of old records are throttled. */
 const busyBytesPerMs = 4_000
 /**
- * Beside such a load a node reads old records at 64 MB/s at most. Reading a megabyte takes a tenth of the time that
- * it takes to write and replicate one, but a reader that lags asks for all that it can get, and would take much of
- * the CPU that the producers need.
+ * The limit for reads of old records under produce load: 64 MB/s. Reading a megabyte costs a tenth
+ * of writing and replicating it, but a lagging consumer fetches as fast as it can and would take
+ * much of the CPU time that producers need.
  */
 const coldBytesPerMs = 64_000
-/** The producers' rate is measured over at least this time, because a shorter sample is mostly noise. */
+/**
+ * The producers' rate is measured over at least this time, because a shorter sample is mostly
+ * noise.
+ */
 const sampleMinMs = 50
 
 /** Slows down readers of old records while producers are busy. */
@@ -19,7 +22,7 @@ export class ColdReadThrottle {
   #sampledMs: number
   #sampledBytes: number
   #isBusy = false
-  /** When the next read may begin, by the sizes of all reads so far. */
+  /** The earliest start time of the next read, given the sizes of earlier reads. */
   #freeMs = 0
 
   /** `appendedBytes` returns what was appended since the broker started. */

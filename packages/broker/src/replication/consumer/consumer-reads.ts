@@ -40,12 +40,15 @@ import { listOffset, listOffsetError, wantedTimestamp } from './list-offsets.ts'
 const nothingLoaded: Loaded = new Map()
 const nothing = (): void => {}
 
-/** With 'wait' a part whose records are not in memory is read on the event loop. */
+/** With 'wait', records that are not in memory are read synchronously, blocking the event loop. */
 interface Attempt extends FittedRequest {
   readonly files: Loaded | 'wait'
 }
 
-/** Serves the fetches and offset lookups of consumers. They see up to the high watermark or the last stable offset. */
+/**
+ * Serves the fetches and offset lookups of consumers. They see up to the high watermark or the last
+ * stable offset.
+ */
 export class ConsumerReads {
   readonly #context: ReplicationContext
   readonly purgatory: FetchPurgatory
@@ -68,14 +71,17 @@ export class ConsumerReads {
     return this.#files.load(fetch, inFiles, fit, answer)
   }
 
-  /** A fetch that has neither room nor results keeps its place among those that wait for room. */
+  /** A fetch with neither memory nor results keeps its place in the queue for memory. */
   #attemptIn(requester: Requester, attempt: Attempt, isDue: boolean): Attempted {
     const results = this.#attempt(attempt, isDue)
     if (results !== null || attempt.hasRoom) keepRoom(requester, results)
     return results
   }
 
-  /** Waits for `minBytes` or an error, but no longer than `maxWaitMs` or the connection lasts. Never rejects. */
+  /**
+   * Waits for `minBytes` or an error, until `maxWaitMs` passes or the connection closes. Never
+   * rejects.
+   */
   fetch(asked: FetchRequest, requester: Requester): Promise<readonly FetchResult[]> {
     const needsFiles = this.#inFiles(asked).length > 0
     const fitted = fitToRoom(asked, requester, nothing)
@@ -100,8 +106,9 @@ export class ConsumerReads {
   }
 
   /**
-   * Calls `changed` whenever parked fetches of the replica are woken: its high watermark, its start or its role has
-   * changed. That is in the middle of the change. Returns a function that ends the calls.
+   * Calls `changed` whenever the replica's parked fetches are woken by a change of its high
+   * watermark, log start offset or role. The call happens in the middle of that change. Returns a
+   * function that unsubscribes.
    */
   watch(topicId: TopicId, partition: number, changed: () => void): () => void {
     const waiters = this.#context.table.get(topicId, partition)?.ensureWaiters()
@@ -111,7 +118,7 @@ export class ConsumerReads {
     return () => void watchers.delete(changed)
   }
 
-  /** Lists the parts that have records to give which are not in memory. */
+  /** Lists the requested partitions whose next records must be read from disk. */
   #inFiles(request: FetchRequest): InFile[] {
     const inFiles: InFile[] = []
     for (const part of request.partitions) {
@@ -126,12 +133,12 @@ export class ConsumerReads {
     return inFiles
   }
 
-  /** Answers a fetch at once, even if that waits for the disk. It is for the test kit, not for requests. */
+  /** Serves a fetch synchronously, blocking on the disk if needed. For the test kit only. */
   peek(request: FetchRequest): readonly FetchResult[] {
     return this.#attempt({ request, hasRoom: true, files: 'wait' }, true) ?? []
   }
 
-  /** A lookup by time waits for the disk here, so requests take `listOffsetAsync`. */
+  /** A lookup by timestamp blocks on the disk, so request handlers use `listOffsetAsync`. */
   listOffset(request: ListOffsetRequest): ListOffsetResult {
     const { partition, errorCode } = this.#find(request)
     if (!partition) return listOffsetError(errorCode)
@@ -153,7 +160,7 @@ export class ConsumerReads {
     if (wanted === null || !partition || !leading) return this.listOffset(request)
     try {
       const found = await partition.log.offsetForTimestampAsync(wanted)
-      // A log is not cut while it leads, so the record is still there.
+      // A leader never truncates its log, so the record still exists.
       if (partition.leading === leading) return listOffset(partition, request, () => found)
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
@@ -183,7 +190,7 @@ export class ConsumerReads {
     return { errorCode, producers: partition.log.producers() }
   }
 
-  /** Lists the in-sync followers from which a consumer can read on at `offset`, the furthest first. */
+  /** Lists the in-sync followers that can serve a fetch at `offset`, most caught up first. */
   followersWith(topicId: TopicId, partition: number, offset: Offset): readonly BrokerId[] {
     const leading = this.#context.table.get(topicId, partition)?.leading
     if (!leading) return []
@@ -194,7 +201,7 @@ export class ConsumerReads {
       .map(({ brokerId }) => brokerId)
   }
 
-  /** Returns null if there is too little to answer with and no reason to answer early. */
+  /** Returns null if there is not enough data and no reason to respond early. */
   #attempt(attempt: Attempt, isDue: boolean): readonly FetchResult[] | null {
     const { request } = attempt
     const results: FetchResult[] = []
@@ -206,7 +213,8 @@ export class ConsumerReads {
       const result = this.#read(part, attempt, room, sizeBytes === 0 && attempt.hasRoom)
       results.push(result)
       sizeBytes += result.records.length
-      // Batches that compaction has emptied must not wake a consumer: it would ask for them again and again.
+      // Batches emptied by compaction must not wake a consumer, which would fetch them in a busy
+      // loop.
       if (endOfEmptied(result.records) === null) newsBytes += result.records.length
       if (result.errorCode !== errorCodes.NONE || result.diverging) isUrgent = true
     }
@@ -216,15 +224,16 @@ export class ConsumerReads {
   }
 
   /**
-   * Whole batches seldom fill a limit. So a partition that has more than it gave counts with its whole limit, as in
-   * Kafka. If all have more, no wait can add to the answer.
+   * Complete batches rarely fill a limit exactly, so a partition with more data counts as its full
+   * limit, as in Kafka. If all partitions have more data, waiting cannot enlarge the response.
    */
   #hasBacklog({ request, files }: Attempt, results: readonly FetchResult[]): boolean {
     let availableBytes = 0
     let haveAllMore = true
     for (const [at, part] of request.partitions.entries()) {
       const result = results[at] as FetchResult
-      // Records that came during a read are no backlog: they wake the fetch, which then reads them.
+      // Records that arrived during the read are not a backlog: they wake the fetch, which then
+      // reads them.
       const loaded = files === 'wait' ? undefined : files.get(part)
       const endOffset = loaded?.endOffset ?? visibleEnd(result, request)
       const hasMore = offsetAfter(result.records, part.fetchOffset) < endOffset
@@ -257,7 +266,8 @@ export class ConsumerReads {
     }
     const diverging = divergenceOf(fetchOffset, part.lastFetchedEpoch, partition)
     if (diverging && !partition.leading && fetchOffset > partition.highWatermark) {
-      // Above its high watermark a follower may have records of its own that it has yet to truncate.
+      // Above its high watermark a follower may have records of its own that it has yet to
+      // truncate.
       return this.#failed(part, errorCodes.OFFSET_NOT_AVAILABLE)
     }
     if (diverging === 'unknown') return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
@@ -356,7 +366,10 @@ function fetchFrom(
 
 const noOffset: Offset = -1
 
-/** An answer may wait in its socket for long, and a view keeps its whole buffer: beyond this ratio it is copied. */
+/**
+ * A response may sit in its socket for a long time, and a view retains its entire buffer. Views
+ * that waste more than this ratio are copied.
+ */
 const wasteFactorMax = 4
 
 export function withoutWaste(view: Uint8Array): Uint8Array {

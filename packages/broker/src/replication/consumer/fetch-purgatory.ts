@@ -4,13 +4,16 @@ import type { Partition } from '../partition.ts'
 import type { FetchResult } from '../types.ts'
 
 export type Attempted = readonly FetchResult[] | null
-/** Gives null if there is not enough yet and the fetch is not due. It returns a promise if files have to be read. */
+/**
+ * Returns null if there is not enough data and the fetch has not expired. Returns a promise if
+ * files must be read.
+ */
 type AttemptFetch = (fetch: ParkedFetch) => Attempted | Promise<Attempted>
 
 /**
- * Consumers' fetches that found too little, or wait for files, and are parked. A change of a partition wakes those that
- * are parked on it. They are tried again once, at the end of the turn, so that one answer has everything that the turn
- * brought.
+ * Holds consumer fetches that are waiting for more data or for file reads. A partition change wakes
+ * the fetches parked on it. They are retried once, at the end of the event loop iteration, so that
+ * one response covers everything appended in that iteration.
  */
 export class FetchPurgatory {
   readonly #clock: Clock
@@ -31,7 +34,10 @@ export class FetchPurgatory {
     return this.#parked.size
   }
 
-  /** With `triesNow` the first attempt is made here, where no change of a partition can be missed during its reads. */
+  /**
+   * With `triesNow`, the first attempt runs after parking, so that no partition change is missed
+   * during its reads.
+   */
   park(
     asked: Pick<ParkedFetch, 'request' | 'requester' | 'parkedAt'>,
     triesNow: boolean,
@@ -66,13 +72,13 @@ export class FetchPurgatory {
     this.#endOfTurn.request()
   }
 
-  /** The fetch has waited for memory, and has it now. */
+  /** Wakes a fetch that was granted the memory it was waiting for. */
   wakeFetch(fetch: ParkedFetch): void {
     this.#woken.add(fetch)
     this.#endOfTurn.request()
   }
 
-  /** Answers every parked fetch with the records that are there. */
+  /** Completes every parked fetch with the records available. */
   stop(): void {
     this.#endOfTurn.stop()
     for (const fetch of this.#parked) this.#end(fetch)

@@ -1,22 +1,29 @@
 /**
- * A fetch reserves memory before it reads records. It holds none while it waits for records or for its turn at the
- * disk, so long polls cost nothing, and those that wake together are answered only as far as there is room.
+ * A fetch reserves memory before it reads records. It holds none while waiting for records or for a
+ * disk slot, so long polls cost nothing, and fetches that wake together are served only as memory
+ * allows.
  */
 import type { FetchRequest, FetchResult, Requester } from '../types.ts'
 
-/** Without room a fetch still gets batches from memory up to this size, so a quiet topic never waits for a busy one. */
+/**
+ * Without a reservation, a fetch still gets in-memory batches up to this size, so a quiet topic
+ * never waits for a busy one.
+ */
 const ownBytes = 16 * 1024
-/** A fetch waits this long for room even if it asked not to wait, because its consumer would ask again at once. */
+/**
+ * A fetch waits this long for memory even with maxWaitMs 0, because its consumer would retry
+ * immediately.
+ */
 export const roomWaitMinMs = 500
 
-/** A request as far as there is room for it. */
+/** A request reduced to fit the reserved memory. */
 export interface FittedRequest {
   readonly request: FetchRequest
   /** If false, not even the first batch may exceed `maxBytes`, and no file is read. */
   readonly hasRoom: boolean
 }
 
-/** Reserves room. If there is none, `granted` is called when there is. */
+/** Reserves memory for a fetch. If none is available, `granted` is called once there is. */
 export function fitToRoom(
   request: FetchRequest,
   { recordRoom }: Requester,
@@ -27,12 +34,15 @@ export function fitToRoom(
   const hasRoom = roomBytes > 0
   const maxBytes = hasRoom ? roomBytes : ownBytes
   if (maxBytes >= request.maxBytes) return { request, hasRoom }
-  // Whole batches seldom fill the room exactly, so a `minBytes` near it would never be reached.
+  // Complete batches rarely fill the reservation exactly, so a `minBytes` close to it would never
+  // be reached.
   const minBytes = Math.min(request.minBytes, hasRoom ? 1 : maxBytes)
   return { request: { ...request, maxBytes, minBytes }, hasRoom }
 }
 
-/** Gives back the room that the results do not take. Without results that is all of it. */
+/**
+ * Releases the part of the reservation that the results do not use, or all of it if there are none.
+ */
 export function keepRoom({ recordRoom }: Requester, results: readonly FetchResult[] | null): void {
   if (recordRoom === undefined) return
   let sizeBytes = 0

@@ -7,16 +7,19 @@ import { ColdReadThrottle } from './cold-read-throttle.ts'
 import type { FittedRequest } from './fetch-room.ts'
 
 /**
- * At most this many fetches of old records are served at a time. Each holds as much memory as one answer. The others
- * wait, so that readers of last week's records do not slow down clients that read and write at the end of the log.
+ * Maximum concurrent fetches of old records, each of which holds one response in memory. The others
+ * queue, so that historical reads do not slow down clients at the end of the log.
  */
 const coldFetchesMax = 2
-/** An answer that has something to tell takes no more reads than this. Its consumer gets the rest with the next one. */
+/** Maximum file reads for a non-empty response. The consumer gets the rest with its next fetch. */
 const readsPerResponseMax = 256
-/** An answer of this size is sent when a read finds no room in it, instead of trying every other partition. */
+/**
+ * Once a response has this size and a read does not fit, it is sent without trying the other
+ * partitions.
+ */
 const worthSendingBytes = 256 * 1024
 
-/** A part of a fetch whose records are not in memory. */
+/** A fetched partition whose records must be read from disk. */
 export interface InFile {
   readonly part: FetchPartition
   readonly log: PartitionLog
@@ -30,7 +33,7 @@ interface Asked {
 
 export type Loaded = ReadonlyMap<FetchPartition, FileFetch>
 
-/** Reads what the fetches of consumers need from files, and no more than their answers have room for. */
+/** Reads from disk for consumer fetches, up to the size limits of their responses. */
 export class FileFetches {
   readonly #inFiles: (request: FetchRequest) => InFile[]
   readonly #coldSlots = new Slots(coldFetchesMax)
@@ -44,8 +47,8 @@ export class FileFetches {
   }
 
   /**
-   * Calls `fit` when the reads are about to begin, and `answer` in the very turn in which everything is loaded, so that
-   * nothing changes in between.
+   * Calls `fit` just before the reads start. Calls `respond` synchronously once everything is
+   * loaded, so that the logs cannot change in between.
    */
   load<T>(
     asked: Asked,
@@ -74,7 +77,8 @@ export class FileFetches {
     const asked = { request: fitted.request, requester }
     const loaded = new Map<FetchPartition, FileFetch>()
     while (fitted.hasRoom && !requester.closed) {
-      // Logs change during a read, so an answer that would be empty looks again at what it lacks.
+      // Logs can change during a read, so recheck what is missing before returning an empty
+      // response.
       const parts = this.#inFiles(asked.request)
       const lacking = parts.filter(({ part, log }) => !loaded.get(part)?.isOf(log))
       const hasRecords = parts.some(({ part, log }) => {
@@ -88,7 +92,10 @@ export class FileFetches {
   }
 }
 
-/** Returns 'enough' if so many reads were made, and one has failed, that the answer goes out even without records. */
+/**
+ * Returns 'enough' if the read limit was reached and a read failed, in which case the response is
+ * sent even without records.
+ */
 async function loadParts(
   waiting: InFile[],
   { request, requester }: Asked,
@@ -102,7 +109,7 @@ async function loadParts(
     (sizeBytes === 0 || sizeBytes < request.maxBytes)
   ) {
     const roomBytes = request.maxBytes - sizeBytes
-    // The first records of an answer may be one batch of any size, so they are read alone.
+    // The first batch of a response may have any size, so it is read on its own.
     const minOneBatch = sizeBytes === 0
     const together = waiting.splice(
       0,
@@ -126,7 +133,7 @@ async function loadParts(
   return 'done'
 }
 
-/** Returns how many of the first parts fit into the room if each gives all that it may; at least one. */
+/** Returns how many leading parts fit if each returns its maximum. The result is at least one. */
 function countWithin(parts: readonly InFile[], roomBytes: number): number {
   let leftBytes = roomBytes
   const count = parts.findIndex(({ part }) => (leftBytes -= Math.max(part.maxBytes, 0)) < 0)

@@ -7,15 +7,16 @@ const noOffset = { offset: -1, timestampMs: -1, leaderEpoch: -1 } as const
 
 export const listOffsetError = (errorCode: number): ListOffsetResult => ({ errorCode, ...noOffset })
 
-/** Returns what has to be searched among the records; null if the request needs no search. */
+/** Returns the timestamp to search for, or null if the request needs no search. */
 export function wantedTimestamp({ timestamp }: ListOffsetRequest): number | 'largest' | null {
   if (timestamp === listOffsetTimestamps.maxTimestamp) return 'largest'
   return timestamp < 0 ? null : timestamp
 }
 
 /**
- * Answers from the leader's log, bounded by what consumers may see. Until a new leader's high watermark has reached the
- * start of its epoch it may be behind what an earlier leader showed: then the end is not available yet (KIP-207).
+ * Responds from the leader's log, up to the offset visible to consumers. Until a new leader's high
+ * watermark reaches the start of its epoch, it may trail what the previous leader exposed, so the
+ * end offset is unavailable (KIP-207).
  */
 export function listOffset(
   partition: Partition,
@@ -42,7 +43,7 @@ export function listOffset(
     case listOffsetTimestamps.earliestLocal:
       return at(log.logStartOffset, partition.leaderEpochAt(log.logStartOffset))
     case listOffsetTimestamps.latestTiered:
-      // Nothing is tiered.
+      // Tiered storage is not supported.
       return at(-1, -1)
     default: {
       const wanted = wantedTimestamp(request)

@@ -9,7 +9,7 @@ import type { PartitionName } from '../types.ts'
 import type { LostReplicas } from './lost-replicas.ts'
 import { UnreadableReplicas } from './unreadable-replicas.ts'
 
-/** A damaged partition is copied anew at most once an hour: if the copy is damaged too, the disk is to blame. */
+/** A corrupt replica is rebuilt at most once an hour. Repeated corruption points to a bad disk. */
 const copyIntervalMinMs = 3_600_000
 
 const deferralAdvice = {
@@ -20,15 +20,17 @@ const deferralAdvice = {
 }
 
 /**
- * Replicas in whose log a read has met damaged bytes. Checksums keep such bytes from being served, and other replicas
- * have them whole. So the log is set aside and fetched anew, but only once no election can choose this replica:
+ * Repairs replicas in which a read found corruption. Checksums prevent corrupt bytes from being
+ * served, and the other replicas have intact data. The log is therefore quarantined and replicated
+ * again, but only once this replica cannot be elected:
  *
- * - A leader serves the rest of its log until another replica that has every committed record leads.
- * - A follower in the ISR or the ELR stops fetching and asks to be taken out of both.
- * - A follower in neither goes on until it is in one, because its leader may be about to take it into the ISR, where an
- *   empty log must not be. One that cannot cut off what its leader lacks would never get there, and begins anew at once.
- * - While no other replica is in sync, or eligible and up, this one is the best there is, and stays. An
- *   unclean election makes it go on without the damaged records.
+ * - A leader serves the rest of its log until a replica with all committed records takes over.
+ * - A follower in the ISR or ELR stops fetching and asks the controller to remove it from both.
+ * - A follower in neither keeps fetching until it joins one, because its leader may be about to add
+ *   it to the ISR, which must never contain an empty log. A follower that cannot truncate its
+ *   diverged records would never join, so it is rebuilt immediately.
+ * - If no other replica is in sync, or eligible and alive, this one is kept as the best available.
+ *   An unclean election lets it continue without the corrupt records.
  *
  * A replica with read errors is repaired in the same way, but only while all other replicas are in
  * sync. Until then it yields leadership and keeps its log, which may have the last readable copy of
@@ -43,9 +45,9 @@ export class DamagedReplicas {
   readonly #lost: LostReplicas
   readonly #followerSide: FollowerSide
   readonly #damaged = new Map<string, PartitionName>()
-  /** When each replica last began anew. */
+  /** When each replica was last quarantined and rebuilt. */
   readonly #setAsideMs = new Map<string, number>()
-  /** The final sizes of the copies in progress, which compete for free space. */
+  /** The final sizes of the rebuilds in progress, which compete for free space. */
   readonly #copies = new Map<string, PartitionName & { readonly sizeBytes: number }>()
 
   constructor(
@@ -147,12 +149,15 @@ export class DamagedReplicas {
     return [...this.unreadable.warnings, ...deferrals]
   }
 
-  /** True if the replica is damaged and in the ISR or the ELR, where others count on its records. */
+  /** True if the replica needs repair and is in the ISR or ELR, where its records are relied on. */
   mustLeave(topicId: TopicId, image: PartitionImage): boolean {
     return this.#isRepairDue(topicId, image) && isInIsrOrElr(image, this.#context.brokerId)
   }
 
-  /** Gives the replica up if it is in the ISR or the ELR. Called when that may be new, or another one can take over. */
+  /**
+   * Asks to leave the ISR and ELR if necessary. Called when the replica may have joined them, or
+   * another replica can take over.
+   */
   handOver(partition: Partition): void {
     const { topicId, image } = partition
     if (!this.mustLeave(topicId, image)) return
@@ -163,7 +168,7 @@ export class DamagedReplicas {
     })
   }
 
-  /** A member of the ELR may be up again, and able to lead. */
+  /** An ELR member may have come back and be able to lead. */
   onBrokersChange(): void {
     for (const { topicId, partition: number } of this.#damaged.values()) {
       const partition = this.#context.table.get(topicId, number)
@@ -171,7 +176,10 @@ export class DamagedReplicas {
     }
   }
 
-  /** True if the log may be set aside: others lead, and this replica neither fetches nor is in the ISR or the ELR. */
+  /**
+   * True if the log may be quarantined: another broker leads, and this replica is not fetching and
+   * is in neither the ISR nor the ELR.
+   */
   mayBeginAnew(partition: Partition, image: PartitionImage): boolean {
     const { brokerId } = this.#context
     if (!this.#isRepairDue(partition.topicId, image) || partition.following) return false
@@ -179,7 +187,10 @@ export class DamagedReplicas {
     return isLedElsewhere && !this.mustLeave(partition.topicId, image)
   }
 
-  /** True if an unclean election has just made this replica the leader, which then goes on without what is damaged. */
+  /**
+   * True if this replica has just won an unclean election and may continue without its corrupt
+   * records.
+   */
   maySalvage(partition: Partition, image: PartitionImage): boolean {
     const { topicId, failure, leaderEpoch } = partition
     if (!image.recovering || image.leaderEpoch === leaderEpoch) return false

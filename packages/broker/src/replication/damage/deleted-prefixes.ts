@@ -10,8 +10,8 @@ import { type NextRequest, RequestLoop } from '../request-loop.ts'
 
 const timeoutMs = 5_000
 /**
- * A controller of an earlier release ignores the successor, so two replicas could pass leadership
- * back and forth without serving. After such a response, this broker leads for so long instead.
+ * Controllers of earlier releases ignore the successor, so two replicas could pass leadership back
+ * and forth without serving. After such a response, this broker keeps leading for this long.
  */
 const handOverBackoffMs = 60_000
 /** A successor that the controller has rejected for its hung disk is skipped for this long. */
@@ -60,10 +60,10 @@ export function missingPrefixWarnings(brokerId: BrokerId, prefixes: MissingPrefi
 }
 
 /**
- * Leaders whose oldest segments were deleted by hand. Such a replica stays in the ISR, because
- * copying the records again would fill the disk that the operator has just freed. But it must not
- * hide records from consumers, so it hands over to an in-sync replica whose log starts earlier.
- * Followers report their log start offsets with every fetch.
+ * Handles leaders whose oldest segments were deleted manually. Such a replica stays in the ISR,
+ * because replicating the records again would refill the disk that the operator just freed. But it
+ * must not hide records from consumers, so it transfers leadership to an in-sync replica whose log
+ * starts earlier. Followers report their log start offsets with every fetch.
  */
 export class DeletedPrefixes {
   readonly #context: ReplicationContext
@@ -117,7 +117,7 @@ export class DeletedPrefixes {
     this.#loop.stop()
   }
 
-  /** A follower that has not fetched yet has the start offset −1, and so comes first. */
+  /** A follower that has not fetched yet has start offset −1, so it sorts first. */
   #successorOf(partition: Partition, leading: LeaderState): ReplicaProgress | undefined {
     const nowMs = this.#context.clock.monotonicMs()
     if (nowMs < this.#backoffUntilMs) return undefined

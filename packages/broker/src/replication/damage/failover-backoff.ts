@@ -6,7 +6,10 @@ const shortMaxMs = 60_000
 const futileFailoverCount = 6
 const longMinMs = 3_600_000
 const longMaxMs = 24 * longMinMs
-/** An error that stays away for longer than the other replicas' backoffs was served by them. */
+/**
+ * If an error does not recur for longer than the other replicas' backoffs, another replica served
+ * the read.
+ */
 const forgetAfterMs = 3 * shortMaxMs
 
 interface Cause {
@@ -15,7 +18,9 @@ interface Cause {
   nextFailoverMs: number
 }
 
-/** Limits the failovers of one unreadable replica, so that leadership settles if they do not help. */
+/**
+ * Limits the failovers of one unreadable replica, so that leadership settles if they do not help.
+ */
 export class FailoverBackoff {
   readonly #causes = new Map<string, Cause>()
   #failoverCount = 0

@@ -5,19 +5,22 @@ import type { ReplicationContext } from '../context.ts'
 import type { PartitionName } from '../types.ts'
 
 const timeoutMs = 5_000
-/** Reports are repeated this often, because a new active controller does not know what its predecessor was told. */
+/**
+ * Reports are repeated, because a new active controller does not inherit them from its predecessor.
+ */
 const repeatMs = 1_000
-/** One request names no more partitions than this; the rest follows when it is answered. */
+/** Maximum partitions per request. The rest follow after the response. */
 const partitionsPerRequestMax = 1_000
-/** A copy parts from the others within its last epochs: those in which it led and was not followed. */
+/** A replica can diverge only in its most recent epochs, in which it led without being followed. */
 const epochStartsMax = 16
 
 type Report = ControllerRequests['reportReplicas']['request']['partitions'][number]
 
 /**
- * Partitions on this broker that have no leader. The controller is told how much this broker has of each, at once and
- * then every second, so that it can find the best copy where none is known to be whole. A leader whose log is damaged
- * reports as well, so that an unclean election can make it go on without the damaged records.
+ * Reports this broker's replicas of leaderless partitions to the controller, immediately and then
+ * every second, so that it can elect the best replica when none is known to be complete. A leader
+ * with a corrupt log also reports, so that an unclean election can let it continue without the
+ * corrupt records.
  */
 export class LeaderlessCopies {
   readonly #context: ReplicationContext
@@ -30,7 +33,7 @@ export class LeaderlessCopies {
   #isStopped = false
   #isTrackingDue = false
 
-  /** `isDamaged` tells whether a read has met damage while the log was open. */
+  /** `isDamaged` returns whether a read has found corruption since the log was opened. */
   constructor(
     context: ReplicationContext,
     logs: LogDirectory,
@@ -111,7 +114,7 @@ export class LeaderlessCopies {
     })
   }
 
-  /** Lost answers and refusals need no care, because everything is reported again. */
+  /** Timeouts and rejections need no handling, because everything is reported again. */
   async #send(reports: readonly Report[]): Promise<void> {
     const { brokerId, brokerEpoch } = this.#context
     for (let at = 0; at < reports.length && !this.#isStopped; at += partitionsPerRequestMax) {
@@ -154,7 +157,7 @@ export class LeaderlessCopies {
     const { latestEpoch, logStartOffset, logEndOffset } = log
     const isDamaged = this.#isDamaged(topicId, number)
     const loss = this.#logs.lossOf(log)
-    // A read has met the damage. There may be more, anywhere.
+    // A read found corruption, and there may be more anywhere in the log.
     const gaps = { firstOffset: logStartOffset, offsetCount: 1, needsUncleanElection: true }
     return {
       ...name,

@@ -7,11 +7,11 @@ import { type NextRequest, RequestLoop } from '../request-loop.ts'
 import type { PartitionName } from '../types.ts'
 
 const timeoutMs = 5_000
-/** One request names at most this many partitions. The rest follow when it is answered. */
+/** Maximum partitions per request. The rest follow after the response. */
 const partitionsPerRequestMax = 1_000
 
 interface Terms {
-  /** The replica still serves. As the leader it gives up only if another one can lead, or there would be no leader. */
+  /** The replica can still serve. As leader, it resigns only if another replica can take over. */
   readonly isServing?: boolean
   /** The request is withdrawn once this is false. */
   readonly isWanted?: (image: PartitionImage) => boolean
@@ -20,10 +20,10 @@ interface Terms {
 type LostReplica = PartitionName & Terms
 
 /**
- * Replicas whose log has failed or is damaged although the metadata counts on them. This broker asks the controller for
- * an ISR without itself. That means: another replica is to lead, and this one leaves the ISR and the ELR. It repeats
- * the request with the newest epochs until the metadata has the change. Without the request, the leader would notice
- * the loss only when this replica fails to fetch a new record. There is at most one entry per partition of the broker.
+ * Removes replicas with a failed or corrupt log from the ISR and ELR. The broker proposes an ISR
+ * without itself, which also makes the controller elect another leader, and retries with the latest
+ * epochs until the metadata has the change. Otherwise the leader would notice only when this
+ * replica fails to fetch a new record. There is at most one entry per partition of the broker.
  */
 export class LostReplicas {
   readonly #context: ReplicationContext
@@ -44,7 +44,9 @@ export class LostReplicas {
     this.#loop.stop()
   }
 
-  /** Returns null if there is nothing to ask for: without a leader, this replica may be the best there is. */
+  /**
+   * Returns null if no request is needed. Without a leader, this replica may be the best available.
+   */
   #imageToLeave({ topicId, partition, isServing, isWanted }: LostReplica): PartitionImage | null {
     const { table, brokerId } = this.#context
     const image = table.image.topicsById.get(topicId)?.partitions[partition]
@@ -54,7 +56,7 @@ export class LostReplicas {
     return isInIsrOrElr(image, brokerId) ? image : null
   }
 
-  /** True if another replica has every committed record and could lead at once. */
+  /** True if another replica has every committed record and could lead immediately. */
   hasSuccessor({ isr, elr = [] }: PartitionImage): boolean {
     const { brokers } = this.#context.table.image
     return isr.length > 1 || elr.some(id => isBrokerActive(brokers.get(id)))

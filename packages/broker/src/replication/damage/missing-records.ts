@@ -8,9 +8,10 @@ import type { LackingReplica, PartitionName } from '../types.ts'
 import { reportMissingPrefix } from './deleted-prefixes.ts'
 
 /**
- * Replicas that have less than they had before the broker started. The registration has named them, so they are in no
- * ISR or ELR, or are in doubt as its last member. Such a replica leads only if the controller has found no copy with
- * more, or by an unclean election. Until some replica leads, the loss is kept and reported.
+ * Tracks replicas that lost records while the broker was down. The broker's registration lists
+ * them, so they are removed from the ISR and ELR, or marked as suspect if they were the last
+ * member. Such a replica leads only if the controller finds no more complete replica, or after an
+ * unclean election. The loss is kept and reported until the partition has a leader.
  */
 export class MissingRecords {
   readonly #context: ReplicationContext
@@ -21,7 +22,10 @@ export class MissingRecords {
     this.#logs = logs
   }
 
-  /** Forgets the losses of partitions that are not on this broker: their directories are gone on purpose. */
+  /**
+   * Discards the losses of partitions no longer assigned to this broker, whose directories were
+   * removed on purpose.
+   */
   forgetOthers(isHosted: (topicId: TopicId, partition: number) => boolean): void {
     const { topicsByName } = this.#context.table.image
     for (const loss of Array.from(this.#logs.losses())) {
@@ -39,15 +43,16 @@ export class MissingRecords {
     this.#context.tell({ kind: 'replica.damaged', facts, ...this.#placeOf(partition, loss) })
   }
 
-  /** With a leader elsewhere, the replica is one that is behind, like any other. */
+  /** Once another broker leads, this is just an ordinary lagging replica. */
   onFollow(partition: Partition): void {
     const loss = this.#logs.lossOf(partition.log)
     if (loss !== undefined && partition.leader !== noLeader) this.#logs.acceptLoss(loss)
   }
 
   /**
-   * The replica is about to lead. Returns true if its log has changed. After a loss of power that the other replicas
-   * have shared, it goes on at its end as in Kafka. Otherwise it leaves out the offsets that it has lost.
+   * Prepares the replica to lead, and returns true if its log has changed. After a power loss
+   * shared with the other replicas, it continues at its log end, as in Kafka. Otherwise it skips
+   * the lost offsets.
    */
   beforeLead(partition: Partition, image: PartitionImage): boolean {
     const loss = this.#logs.lossOf(partition.log)
@@ -75,24 +80,27 @@ export class MissingRecords {
     return true
   }
 
-  /** Returns true if the controller has elected this replica although it knew of the damage. */
+  /** Returns true if the controller elected this replica despite the reported corruption. */
   maySalvage({ remains }: DamagedLog, image: PartitionImage): boolean {
     const isAlone = image.leader === this.#context.brokerId && image.isr.length === 1
     return isAlone && (image.recovering || !remains.gaps.needsUncleanElection)
   }
 
-  /** Gives up the damaged records of a log. `onWhole` is called when the log is open again. */
+  /** Discards a log's corrupt records. `onReopened` is called once the log is open again. */
   salvage(topicId: TopicId, image: PartitionImage, onWhole: () => void): void {
     this.#logs.salvage(topicId, image.partition, image.leaderEpoch).then(
       isWhole => isWhole && onWhole(),
       (error: unknown) => {
-        // A failure of the disk shows in `logs.failed`, which stops the node.
+        // A disk failure is reported through `logs.failed`, which stops the node.
         if (!(error instanceof ClusterError)) throw error
       },
     )
   }
 
-  /** Returns the replicas that lack records. `damaged` are the open ones in which a read has met damage. */
+  /**
+   * Returns the replicas with missing records. `damaged` lists the open replicas in which a read
+   * found corruption.
+   */
   all(damaged: Iterable<PartitionName>, unreadable: readonly Partition[]): LackingReplica[] {
     const { table } = this.#context
     const lacking = Array.from(this.#logs.damaged(), describeDamaged)

@@ -6,7 +6,7 @@ import { aboutReplica } from '../replica-events.ts'
 import { reportMissingPrefix } from './deleted-prefixes.ts'
 import { FailoverBackoff } from './failover-backoff.ts'
 
-/** A repair copies the whole log, which an error that passes within this time does not justify. */
+/** A repair replicates the entire log, so an error must persist for this long first. */
 const confirmationMs = 2_000
 const probeIntervalMs = 10_000
 
@@ -19,7 +19,7 @@ interface Failure {
 }
 
 interface Actions {
-  /** Begins the repair, if that is safe now. */
+  /** Starts the repair, if that is safe now. */
   readonly repair: (partition: Partition) => void
   readonly hasSuccessor: (partition: Partition) => boolean
   /** Moves leadership to another replica, and keeps the log. */

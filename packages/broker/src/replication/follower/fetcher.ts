@@ -24,14 +24,16 @@ interface ReplicaFetcherOptions {
   readonly leader: BrokerId
   readonly peers: ReplicaFetchChannel
   readonly flusher: Flusher
-  /** Appends to or truncates the partition's log, as the answer demands. */
+  /** Appends to or truncates the partition's log according to the response. */
   readonly apply: (
     partition: Partition,
     follower: FollowerState,
     asked: FetchPosition,
     result: ReplicaFetchResult,
   ) => Applied
-  /** Handles an answer to an earlier position, of which only the leader's high watermark still counts. */
+  /**
+   * Handles a response for an outdated position, in which only the high watermark is still valid.
+   */
   readonly applyLate: (
     partition: Partition,
     follower: FollowerState,
@@ -40,50 +42,64 @@ interface ReplicaFetcherOptions {
 }
 
 /**
- * Tells the fetcher how to go on with a partition after an answer.
- * - 'again': the next fetch names the partition.
- * - 'idle': the log has not changed, so the leader still knows its position.
- * - 'flushing': the next fetch may name the partition only after `resume`.
- * - 'backOff': the partition is fetched again after a pause.
- * - 'stop': the log has failed, so nothing more is fetched for it.
+ * What the fetcher does with a partition after a response.
+ *
+ * - 'again': include the partition in the next fetch.
+ * - 'idle': the log has not changed, so the leader's cached position is still valid.
+ * - 'flushing': include the partition only after `resume`.
+ * - 'backOff': fetch the partition again after a backoff.
+ * - 'stop': the log has failed, so stop fetching it.
  */
 export type Applied = 'again' | 'idle' | 'flushing' | 'backOff' | 'stop'
 
 interface Followed {
   readonly partition: Partition
   readonly follower: FollowerState
-  /** The answer is judged by this position, which the last fetch named. It is null before the session's first. */
+  /**
+   * The position last sent to the leader, against which responses are checked. Null before the
+   * session's first fetch.
+   */
   asked: FetchPosition | null
-  /** The session epoch of the last fetch that named the partition. Answers to earlier ones are out of date. */
+  /**
+   * The session epoch of the last fetch that included the partition. Responses to earlier fetches
+   * are stale.
+   */
   askedIn: number
   failures: number
   backOff: Timer | null
-  /** Bytes of the last answer that may not be written yet. */
+  /** Bytes of the last response that may not be written yet. */
   unwrittenBytes: number
-  /** The last fetch told the leader that this replica of a throttled partition has caught up. */
+  /** The last fetch reported that this throttled replica has caught up. */
   hasCaughtUp: boolean
 }
 
-/** The first pause is short, so that a moved leader is found soon. It doubles up to replica.fetch.backoff.ms. */
+/**
+ * The first backoff is short, to recover quickly from a leader change. It doubles up to
+ * replica.fetch.backoff.ms.
+ */
 const backOffFirstMs = 20
 const hungDiskRetryMs = 1_000
 /**
- * How long the next fetch waits until the records of the last answer are written. A healthy disk needs much less, and
- * then one fetch claims all of them. If a disk is slow, the other partitions go on after this time.
+ * How long the next fetch waits for the previous response's records to be written. A healthy disk
+ * needs much less, so one fetch acknowledges all of them. With a slow disk, the other partitions
+ * continue after this time.
  */
 const writeWaitMaxMs = 20
-/** The kernel takes this many bytes in less time than it takes to wake the thread that writes them. */
+/** Writes up to this size take less time than waking the writer thread. */
 const quickWriteBytesMax = 32 * 1024
-/** While more bytes than this from one leader wait in memory for the disk, that leader gets no more fetches. */
+/**
+ * Fetching from a leader pauses while more than this many of its bytes are waiting to be written.
+ */
 export const unwrittenBytesMax = 16 * 1024 * 1024
 /** The session epoch is an int32 on the wire. */
 const sessionEpochMax = 2 ** 31 - 1
 const none: ReadonlySet<Followed> = new Set()
 
 /**
- * Fetches all partitions that this broker follows from one leader broker, in one incremental session. The next fetch
- * goes out as soon as an answer is applied. A partition that joins does not wait for the long poll: another fetch
- * overtakes the parked one, which the leader then ends. At most two fetches are in flight.
+ * Fetches all partitions that this broker follows from one leader, in one incremental session. The
+ * next fetch is sent as soon as a response is applied. A newly added partition does not wait for
+ * the long poll: a second fetch supersedes the parked one, which the leader then completes. At most
+ * two fetches are in flight.
  */
 export class ReplicaFetcher {
   readonly #context: ReplicationContext
@@ -91,7 +107,7 @@ export class ReplicaFetcher {
   readonly #followed = new ByPartition<Followed>()
   readonly #changed = new Set<Followed>()
   readonly #forgotten = new Map<string, PartitionName>()
-  /** Partitions whose records from the last answer are being written. They are claimed only after that. */
+  /** Partitions still writing the last response's records, which they must not acknowledge yet. */
   readonly #beingWritten = new Set<Followed>()
   #writeTimer: Timer | null = null
   #unwrittenBytes = 0
@@ -99,7 +115,7 @@ export class ReplicaFetcher {
   /** The session epoch of the next request. */
   #sessionEpoch = 0
   #inFlight = 0
-  /** The latest fetch has got an empty answer, or has gone out with the long wait that follows one. */
+  /** The latest fetch got an empty response, or was sent with the long wait that follows one. */
   #isIdle = false
   /** The last response had outdated records, which the leader sends again in the next one. */
   #expectsResend = false
@@ -117,7 +133,7 @@ export class ReplicaFetcher {
     return this.#followed.size
   }
 
-  /** Begins to fetch the partition. If it was fetched already, it starts again with its new leader epoch. */
+  /** Starts fetching the partition, or restarts it with its new leader epoch. */
   add(partition: Partition, follower: FollowerState): void {
     this.#detach(partition)
     const followed: Followed = {
@@ -133,7 +149,7 @@ export class ReplicaFetcher {
     this.#followed.set(partition.topicId, partition.partition, followed)
     this.#changed.add(followed)
     this.#forgotten.delete(partitionKey(partition.topicId, partition.partition))
-    // New metadata may mean that the leader is back, so the pause after a failure ends.
+    // New metadata may mean that the leader is back, so cancel the backoff.
     if (this.#backOff) this.#context.timers.cancel(this.#backOff)
     this.#backOff = null
   }
@@ -145,7 +161,7 @@ export class ReplicaFetcher {
     this.#forgotten.set(partitionKey(topicId, number), { topicId, partition: number })
   }
 
-  /** Names the partition again although no answer changed it: after a write, an fsync, or new metadata. */
+  /** Includes the partition in the next fetch after a write, an fsync or a metadata change. */
   resume(partition: Partition): void {
     const followed = this.#find(partition)
     if (!followed) return
@@ -161,7 +177,10 @@ export class ReplicaFetcher {
     followed.unwrittenBytes = 0
   }
 
-  /** Sends the next fetch when all records of the last answer are written, so that one fetch claims them all. */
+  /**
+   * Sends the next fetch once all records of the last response are written, so that one fetch
+   * acknowledges them all.
+   */
   #sendWhenWritten(): void {
     const { timers, clock, dueFetches } = this.#context
     if (this.#beingWritten.size > 0) {
@@ -178,7 +197,10 @@ export class ReplicaFetcher {
     dueFetches.settle(this.#options.leader)
   }
 
-  /** Returns whether the next fetch waits only for writes that take as long as a system call does. */
+  /**
+   * Returns whether the next fetch is waiting only for small writes, about as fast as a system
+   * call.
+   */
   #isFetchDue(): boolean {
     if (this.#beingWritten.size === 0 || this.#unwrittenBytes > quickWriteBytesMax) return false
     for (const { partition } of this.#beingWritten) if (partition.fsyncsBeforeAck) return false
@@ -193,7 +215,10 @@ export class ReplicaFetcher {
     for (const { partition } of this.#followed.values()) this.#detach(partition)
   }
 
-  /** Sends the next fetch if none is in flight, or if there is news for a leader that has parked one. */
+  /**
+   * Sends the next fetch if none is in flight, or if there are updates that should supersede a
+   * parked one.
+   */
   send(): void {
     if (
       this.#isStopped ||
@@ -202,7 +227,8 @@ export class ReplicaFetcher {
     )
       return
     const { brokerId, brokerEpoch, config, disks } = this.#context
-    // The leader must hear of a full disk before it takes records that this replica cannot.
+    // The leader must learn about a full disk before it accepts records that this replica cannot
+    // store.
     const hasNews = this.#changed.size > 0 || (this.#isIdle && disks.own.state !== 'hasRoom')
     if (this.#inFlight > 1 || (this.#inFlight === 1 && !hasNews)) return
     if (this.#followed.size === 0 && (this.#forgotten.size === 0 || this.#inFlight > 0)) return
@@ -222,7 +248,7 @@ export class ReplicaFetcher {
       brokerEpoch: brokerEpoch(),
       sessionId,
       sessionEpoch,
-      // If nothing is followed, the fetch only tells the leader what to forget.
+      // With no partitions left, the fetch only removes partitions from the session.
       maxWaitMs: this.#followed.size === 0 ? 0 : waitMs,
       minBytes: config.replicaFetchMinBytes,
       maxBytes: config.replicaFetchResponseMaxBytes,
@@ -244,8 +270,8 @@ export class ReplicaFetcher {
   }
 
   /**
-   * Returns the changed partitions whose records may be in the response that is arriving. Naming them now would make
-   * that response out of date, and the leader would send the same records again.
+   * Returns the changed partitions whose records may be in the response being received. Including
+   * them now would make that response stale, and the leader would send the same records again.
    */
   #unmoved(): ReadonlySet<Followed> {
     const isUnmoved = ({ asked, partition }: Followed): boolean =>
@@ -258,7 +284,8 @@ export class ReplicaFetcher {
     for (const followed of this.#changed) {
       if (held.has(followed)) continue
       const { partition, follower } = followed
-      // Only durable records may be claimed, whichever process wrote them. The flusher resumes the partition.
+      // Only durable records may be acknowledged, even if a previous process wrote them. The
+      // flusher resumes the partition.
       if (!partition.mayClaimAll) {
         this.#options.flusher.request(partition)
         continue
@@ -279,7 +306,8 @@ export class ReplicaFetcher {
         partitionEpoch: partition.image.partitionEpoch,
         logStartOffset: partition.log.logStartOffset,
         lacksPrefix: this.#context.missingPrefixes.of(partition.log) !== null,
-        // A replica that would drop the records asks for few. It still has to learn where its leader's log starts.
+        // A replica with a full disk would drop the records, but still needs the leader's log start
+        // offset.
         maxBytes: follower.lacksRoom ? 1 : maxBytes,
       })
     }
@@ -294,7 +322,10 @@ export class ReplicaFetcher {
     return hungDisk?.isHung() === true && !isr.includes(brokerId) && isr.length >= effectiveMinIsr
   }
 
-  /** Returns null while the partition waits for the throttle. The leader sends nothing more until it is named again. */
+  /**
+   * Returns null while the partition is throttled. The leader sends nothing more until a fetch
+   * includes it again.
+   */
   #maxBytesOf(followed: Followed): number | null {
     const { brokerId, config, throttles } = this.#context
     const { partition, follower } = followed
@@ -303,7 +334,8 @@ export class ReplicaFetcher {
     const hadCaughtUp = followed.hasCaughtUp
     followed.hasCaughtUp = follower.agreesWithLeader === true && follower.lag === 0
     if (followed.hasCaughtUp || partition.image.isr.includes(brokerId)) return maxBytes
-    // The high watermark waits for this replica until the leader hears that it has fallen behind again.
+    // The high watermark waits for this replica until the leader sees that it has fallen behind
+    // again.
     if (hadCaughtUp) return 1
     const wake = (): boolean => {
       if (this.#isStopped || this.#find(partition) !== followed) return false
@@ -326,7 +358,7 @@ export class ReplicaFetcher {
     this.#expectsResend = false
     this.#isIdle = response.partitions.length === 0 && sessionEpoch === this.#sessionEpoch - 1
     for (const result of response.partitions) this.#apply(result, sessionEpoch)
-    // The log has taken the records, or does not want them.
+    // The log has either copied or discarded the records.
     for (const { records } of response.partitions) free(records)
     if (this.#isFetchDue()) this.#context.dueFetches.announce(this.#options.leader)
     this.#sendWhenWritten()
@@ -336,7 +368,7 @@ export class ReplicaFetcher {
     const followed = this.#followed.get(result.topicId, result.partition)
     if (!followed?.asked || followed.backOff) return
     const { partition, follower, asked } = followed
-    // A later fetch has named the partition, so this answer is to an earlier position.
+    // A later fetch included the partition, so this response is for an outdated position.
     if (followed.askedIn > sessionEpoch) {
       this.#expectsResend ||= result.records.length > 0
       this.#options.applyLate(partition, follower, result)
@@ -391,7 +423,10 @@ export class ReplicaFetcher {
     })
   }
 
-  /** The link or the session is gone, and with it what the leader knew, so a new session names every partition. */
+  /**
+   * The link or the session was lost, and with it the leader's cached positions, so start a new
+   * session with all partitions.
+   */
   #onFailure(fields: Record<string, unknown>): void {
     const { timers, clock, logEvent } = this.#context
     if (this.#isStopped) return

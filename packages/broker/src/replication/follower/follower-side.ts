@@ -14,7 +14,10 @@ import { type FetchPosition, type FollowerAction, FollowerState } from './follow
 import { type LogCut, LogCuts } from './log-cuts.ts'
 import { hasGapBeforeMarkers, mayMissTombstone, oldOpenTransactions } from './missed-deletions.ts'
 
-/** Runs the partitions that this broker follows. It keeps one fetcher per leader, and applies the answers to the logs. */
+/**
+ * Runs the partitions that this broker follows. It keeps one fetcher per leader and applies the
+ * responses to the logs.
+ */
 export class FollowerSide {
   readonly #context: ReplicationContext
   readonly #peers: ReplicaFetchChannel
@@ -38,7 +41,9 @@ export class FollowerSide {
     context.disks.own.onStateChange?.(() => tellLeaders.request())
   }
 
-  /** Follows the leader that `partition.image` names. The caller calls `send` after the last partition. */
+  /**
+   * Follows the leader in `partition.image`. The caller must call `send` after the last partition.
+   */
   follow(partition: Partition): void {
     this.unfollow(partition)
     const { leader, leaderEpoch } = partition.image
@@ -60,7 +65,7 @@ export class FollowerSide {
     this.#fetchers.get(following.leader)?.remove(partition)
   }
 
-  /** Fetches everything that changed at once, without waiting for open long polls. */
+  /** Fetches all changed partitions immediately, without waiting for pending long polls. */
   send(): void {
     for (const [leader, fetcher] of this.#fetchers) {
       fetcher.send()
@@ -76,7 +81,7 @@ export class FollowerSide {
     if (wasUnwritten || partition.fsyncsBeforeAck) this.renew(partition)
   }
 
-  /** Names the partition in the next fetch, although it has no more records than before. */
+  /** Includes the partition in the next fetch even though its log has not grown. */
   renew(partition: Partition): void {
     const { following } = partition
     if (following) this.#fetchers.get(following.leader)?.resume(partition)
@@ -126,21 +131,26 @@ export class FollowerSide {
         this.#context.takeOffline(partition, error)
         return 'stop'
       }
-      // A truncation reads only this replica's log. It would fail again, and so the replica would never catch up.
+      // Truncation reads only the local log, so a retry would fail again and the replica would
+      // never catch up.
       if (action.kind === 'truncate') {
         const lostFrom = Math.max(action.toOffset, action.leaderLogStartOffset)
         partition.hasUncutLoss = lostFrom < partition.highWatermark
         if (this.#context.giveUpDiverged(partition, error)) return 'stop'
-        this.#log('warn', 'damaged log cannot be cut', partition, { err: error })
+        this.#log('warn', 'cannot truncate corrupt log', partition, { err: error })
         return 'backOff'
       }
-      // The records were damaged on the leader's disk or on the way. This partition waits, the others go on (KIP-461).
+      // The records were corrupted on the leader's disk or in transit. Only this partition backs
+      // off (KIP-461).
       this.#log('warn', 'corrupt records from the leader', partition, { err: error })
       return 'backOff'
     }
   }
 
-  /** A log that lacks live state is replicated again if the leader has more, and all the rest. */
+  /**
+   * Rebuilds a log that is missing live state, if the leader has earlier records as well as
+   * everything committed here.
+   */
   #restorePrefix(
     partition: Partition,
     follower: FollowerState,
@@ -190,7 +200,8 @@ export class FollowerSide {
     const leaderLogStartOffset = follower.leaderMissingFrom ?? cut.leaderLogStartOffset
     const outcome = this.#cuts.cut(partition, follower, { ...cut, leaderLogStartOffset })
     if (outcome !== 'done') return outcome
-    // An emptied log inherits the missing prefix, or as a leader it would make others delete theirs.
+    // An emptied log inherits the missing prefix, or as a leader it would make others delete
+    // theirs.
     if (cut.kind !== 'truncate' && cut.offset === cut.leaderLogStartOffset)
       this.#context.missingPrefixes.setDeletedBelow(partition.log, leaderLogStartOffset)
     partition.clampHighWatermark()
@@ -208,15 +219,15 @@ export class FollowerSide {
     follower.agreesWithLeader = true
     follower.lacksRoom = records.length > 0 && !this.#context.disks.mayCopy(partition, records)
     if (records.length > 0 && !follower.lacksRoom) {
-      // Records that begin below the log's end are in the log already: they answer a fetch from an earlier position. An
-      // empty log is different, because it may start inside a batch.
+      // Records that start below the log end offset are duplicates from a fetch at an earlier
+      // position. An empty log is the exception, because it may start inside a batch.
       if (log.sizeBytes > 0 && batchBaseOffset(records, 0) < log.logEndOffset) return 'again'
       const missed = this.#missedDeletion(partition, follower, records)
       if (missed !== null)
         return this.#beginAnew(partition, follower, { leaderLogStartOffset, missed })
       log.appendAsFollower(records)
     } else if (records.length === 0) {
-      // A leader answers without records only if the follower has them all.
+      // A leader responds without records only if the follower has them all.
       partition.mayHaveLostRecords = false
     }
     this.#cuts.forget(partition)
@@ -225,7 +236,7 @@ export class FollowerSide {
     shrinkMissingPrefix(this.#context, partition, startOffset)
     const startMoves = startOffset > log.logStartOffset
     if (startMoves) {
-      // The last stable offset moves along if the log now starts inside an open transaction.
+      // The last stable offset also advances if the log now starts inside an open transaction.
       if (partition.lastStableOffset < startOffset) this.#consumers.wake(partition)
       log.incrementLogStartOffset(startOffset)
       partition.checkOrder()
@@ -237,7 +248,10 @@ export class FollowerSide {
     return 'flushing'
   }
 
-  /** Names what compaction may have removed between the log's end and the end of `records`, or returns null. */
+  /**
+   * Describes what compaction may have removed between the log end and the end of `records`, or
+   * returns null.
+   */
   #missedDeletion(
     partition: Partition,
     follower: FollowerState,
@@ -253,7 +267,8 @@ export class FollowerSide {
   }
 
   /**
-   * Records that this leader has sent are safe, because it keeps a marker longer than the records of its transaction.
+   * Records from the current leader are safe, because it retains a marker longer than the records
+   * of its transaction.
    */
   #mayMissMarker({ log }: Partition, follower: FollowerState, records: Uint8Array): boolean {
     follower.doubtfulBelow ??= log.logEndOffset
@@ -264,7 +279,10 @@ export class FollowerSide {
     return false
   }
 
-  /** The leader has compacted records that this replica lacks, so the replica is not in sync and may be emptied. */
+  /**
+   * The leader has compacted records that this replica is missing, so the replica is out of sync
+   * and can safely be emptied.
+   */
   #beginAnew(
     partition: Partition,
     follower: FollowerState,
@@ -277,13 +295,16 @@ export class FollowerSide {
       leaderLogStartOffset,
     })
     if (applied !== 'again') return applied
-    this.#log('warn', 'follower copies its log anew', partition, {
+    this.#log('warn', 'follower is rebuilding its log', partition, {
       reason: `compaction may have removed ${missed}`,
     })
     return applied
   }
 
-  /** An answer without a divergence shows that the log was the leader's up to there. Within an epoch it stays so. */
+  /**
+   * A response without a divergence shows that the logs matched up to that position, which stays
+   * true within an epoch.
+   */
   #applyLate(partition: Partition, follower: FollowerState, result: ReplicaFetchResult): void {
     if (result.errorCode !== errorCodes.NONE || result.diverging) return
     if (result.leaderEpoch === follower.leaderEpoch)

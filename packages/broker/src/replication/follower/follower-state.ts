@@ -3,7 +3,7 @@ import { errorCodes } from '@trimaran/protocol'
 import type { ReplicaFetchResult } from '../../channels.ts'
 import { type EpochView, truncationOffset } from '../epoch-ends.ts'
 
-/** The position that a fetch names, and with it what the follower claims to have. */
+/** A fetch position, which also acknowledges the records below it. */
 export interface FetchPosition {
   readonly currentLeaderEpoch: LeaderEpoch
   readonly fetchOffset: Offset
@@ -11,11 +11,17 @@ export interface FetchPosition {
 }
 
 export type FollowerAction =
-  /** The answer is to another epoch, or to a position that the log has since left, so it does not apply. */
+  /** The response is for another epoch or an outdated position. */
   | { readonly kind: 'discard' }
-  /** The two logs end differently. The follower truncates, then fetches again: there may be more to remove. */
+  /**
+   * The logs have diverged. The follower truncates and fetches again, since it may need to truncate
+   * further.
+   */
   | { readonly kind: 'truncate'; readonly toOffset: Offset; readonly leaderLogStartOffset: Offset }
-  /** The leader's log does not continue this one, which begins anew, empty, at the leader's log start. */
+  /**
+   * The leader's log does not continue this one. The follower empties its log and restarts at the
+   * leader's log start offset.
+   */
   | { readonly kind: 'restart'; readonly atOffset: Offset }
   /** `records` may be empty. `highWatermark` is the leader's. */
   | {
@@ -27,19 +33,26 @@ export type FollowerAction =
   | { readonly kind: 'error'; readonly errorCode: number }
 
 /**
- * The follower of a partition in one leader epoch. It judges the leader's answer by the position that the fetch named.
- * It takes a high watermark only from an answer without an error or a divergence.
+ * The follower state of a partition for one leader epoch. It checks each response against the
+ * position that was requested, and accepts a high watermark only from a response without an error
+ * or a divergence.
  */
 export class FollowerState {
   readonly leader: BrokerId
   readonly leaderEpoch: LeaderEpoch
-  /** By this many records the log was behind the leader's high watermark at the last answer. */
+  /** Records behind the leader's high watermark, as of the last response. */
   lag = 0
-  /** Transactions that began below this offset may miss their marker. It is null until this leader has sent records. */
+  /**
+   * Transactions that started below this offset may be missing their marker. Null until this leader
+   * has sent records.
+   */
   doubtfulBelow: Offset | null = null
-  /** Whether the leader has every record of this log, by its last answer. It is null before the first. */
+  /**
+   * Whether the leader has every record of this log, as of the last response. Null before the
+   * first.
+   */
   agreesWithLeader: boolean | null = null
-  /** This is true once the leader has said so. */
+  /** Set once the leader reports that it won an unclean election. */
   isLeaderUnclean = false
   /** True if the last records from the leader were dropped, because the disk is full. */
   lacksRoom = false
@@ -50,7 +63,7 @@ export class FollowerState {
   isProbing = false
   /** The leader's `missingFromOffset` in its last response. */
   leaderMissingFrom: Offset | null = null
-  /** Why the reads before a truncation have failed. It is handled with the next answer. */
+  /** The error from the reads that prepare a truncation. It is handled with the next response. */
   truncationFailure: Error | null = null
 
   constructor(leader: BrokerId, leaderEpoch: LeaderEpoch) {
@@ -70,7 +83,7 @@ export class FollowerState {
     if (asked.currentLeaderEpoch !== this.leaderEpoch || asked.fetchOffset !== log.logEndOffset) {
       return { kind: 'discard' }
     }
-    // Only the leader of this very epoch can make the follower drop its log.
+    // Only the leader of the current epoch may make the follower discard its log.
     const isOfThisEpoch = result.leaderEpoch === this.leaderEpoch
     if (result.errorCode === errorCodes.OFFSET_OUT_OF_RANGE && isOfThisEpoch) {
       return { kind: 'restart', atOffset: result.logStartOffset }
@@ -91,7 +104,10 @@ export class FollowerState {
     }
   }
 
-  /** A follower's high watermark is the leader's, limited by its own log end. It falls only with a truncation. */
+  /**
+   * A follower's high watermark is the leader's, capped at its own log end offset. Only truncation
+   * lowers it.
+   */
   highWatermark(own: Offset, ofLeader: Offset, logEndOffset: Offset): Offset {
     return Math.max(own, Math.min(ofLeader, logEndOffset))
   }

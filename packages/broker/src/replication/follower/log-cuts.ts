@@ -5,9 +5,12 @@ import type { Partition } from '../partition.ts'
 import { aboutReplica } from '../replica-events.ts'
 import type { FollowerState } from './follower-state.ts'
 
-/** What a leader's answer demands of a follower's log. */
+/** A truncation that the leader's response requires of a follower's log. */
 export interface LogCut {
-  /** `truncate` drops the records from `offset` on. The others drop all, and the log begins anew at `offset`. */
+  /**
+   * `truncate` removes the records from `offset` on. The other kinds remove all records and restart
+   * the log at `offset`.
+   */
   readonly kind: 'truncate' | 'restart' | 'copyAnew'
   readonly offset: Offset
   readonly leaderLogStartOffset: Offset
@@ -15,16 +18,17 @@ export interface LogCut {
 
 const reasons = { truncate: 'diverged', restart: 'behind', copyAnew: 'compacted' } as const
 
-/** A follower without room tries again every second, and one log line a minute tells as much. */
+/** A follower without free space retries every second, but logs only once a minute. */
 const noRoomReportIntervalMs = 60_000
 
 /**
- * Every cut of a follower's log is made here, and none destroys a record: what is cut goes into a folder `…-stray`.
- * Records below the high watermark are reported as lost. Those above it are kept too, for a time, because a follower
- * hears late of what is committed, and after a restart knows only its last checkpoint.
+ * Performs all follower truncations. None destroys records: they are quarantined in a `…-stray`
+ * directory. Records below the high watermark are reported as lost. Those above it are also kept
+ * for a while, because a follower's high watermark trails the leader's, and after a restart is only
+ * as recent as its last checkpoint.
  *
- * Reads and copies come first, off the event loop. Afterwards the follower asks its leader again, as if the answer had
- * been lost, so that it never acts on an old one.
+ * Reading and copying happen first, asynchronously. The follower then fetches again, as if the
+ * response had been lost, so that it never acts on a stale response.
  */
 export class LogCuts {
   readonly #context: ReplicationContext
@@ -55,7 +59,10 @@ export class LogCuts {
     return 'done'
   }
 
-  /** The cut is not wanted any more. The log still has the records, so their copy goes. */
+  /**
+   * Cancels a pending truncation. The log still has the records, so the quarantined copy is
+   * deleted.
+   */
   forget(partition: Partition): void {
     if (this.#kept.size === 0) return
     this.#kept.get(partition)?.abandon()
@@ -81,7 +88,10 @@ export class LogCuts {
     return false
   }
 
-  /** Returns the copy for these terms, which may just have begun; null if the cut takes no record. */
+  /**
+   * Returns the quarantine copy for this truncation, starting it if necessary. Returns null if no
+   * records are removed.
+   */
   #keep(partition: Partition, terms: CutTerms): KeptTail | null {
     const known = this.#kept.get(partition)
     if (known !== undefined && known.statusFor(terms) !== 'outdated') return known
@@ -98,9 +108,9 @@ export class LogCuts {
     const nowMs = this.#context.clock.monotonicMs()
     if (nowMs - this.#noRoomReportedMs < noRoomReportIntervalMs) return 'backOff'
     this.#noRoomReportedMs = nowMs
-    this.#context.logEvent('error', 'no room to set records aside', {
+    this.#context.logEvent('error', 'not enough disk space to quarantine records', {
       ...note,
-      hint: 'the leader lacks these records; this replica stays behind until its disk has room for a copy',
+      hint: 'the leader does not have these records; this replica cannot catch up until its disk has space for a copy',
     })
     return 'backOff'
   }
@@ -141,7 +151,7 @@ export class LogCuts {
       firstOffset,
       endOffset,
       keptIn: kept.path,
-      hint: 'the new leader lacks them; trimaran strays list shows the copy until it expires',
+      hint: 'the new leader does not have them; trimaran strays list shows the copy until it expires',
     })
     return endOffset - firstOffset
   }
@@ -152,10 +162,10 @@ export class LogCuts {
     const place = { topic, partition, leader, leaderEpoch }
     const fields = { ...place, firstOffset, endOffset, highWatermark, keptIn: path }
     if (reason === 'tail' || reason === 'outdated')
-      return logEvent('info', 'cut records are kept for a time', fields)
+      return logEvent('info', 'truncated records are kept temporarily', fields)
     logEvent(reason === 'cut' ? 'error' : 'warn', 'committed records are lost', {
       ...fields,
-      hint: 'the leader lacks them; trimaran strays restore takes them back',
+      hint: 'the leader does not have them; recover them with trimaran strays restore',
     })
   }
 }
@@ -165,7 +175,7 @@ function termsOf(
   follower: FollowerState,
   cut: LogCut,
 ): CutTerms {
-  // The metadata say `recovering` only for a moment, which a follower that was down has missed.
+  // The metadata shows `recovering` only briefly, so a follower that was down misses it.
   const mayLose =
     image.recovering || follower.isLeaderUnclean || config.allowsUncleanElection === true
   // An outdated log expires, so it must not hold records that the leader has lost. A probing

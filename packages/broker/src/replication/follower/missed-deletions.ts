@@ -1,12 +1,16 @@
 /**
- * Compaction removes a tombstone or a marker only while all replicas have it, but a replica may lose it afterwards, in a
- * power cut or when its disk is restored from a backup. It would keep a deleted key, or an open transaction, for ever.
+ * Compaction removes a tombstone or marker only once all replicas have it, but a replica can still
+ * lose it later, in a power loss or a restore from backup. That replica would keep a deleted key or
+ * an open transaction forever.
  */
 import type { Offset, ProducerId } from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'
 import { type BatchHeader, forEachBatch, ProtocolError } from '@trimaran/protocol'
 
-/** By default a record's timestamp may be an hour ahead. The second hour is for the clocks of the brokers. */
+/**
+ * By default a record's timestamp may be an hour ahead. The second hour is for the clocks of the
+ * brokers.
+ */
 const clockMarginMs = 2 * 3_600_000
 
 /** What was written before this time may have been removed by now. */
@@ -14,8 +18,9 @@ const expiredBeforeMs = (log: PartitionLog, nowWallMs: number): number =>
   nowWallMs - log.config.deleteRetentionMs + clockMarginMs
 
 /**
- * True if compaction has removed records from what follows the log's end, and one of them may have been a tombstone. A
- * tombstone there is younger than the log's records, so it still exists if they are young enough.
+ * True if compaction has removed records beyond this log's end, and one of them may have been a
+ * tombstone. Such a tombstone is newer than this log's records, so it cannot have expired if they
+ * are recent enough.
  */
 export function mayMissTombstone(
   log: PartitionLog,
@@ -31,8 +36,8 @@ export function mayMissTombstone(
 }
 
 /**
- * Returns the producers whose transaction began below `copiedFrom`, is still open in this log, and is so old that
- * compaction may have removed its marker from the leader's log.
+ * Returns the producers whose transaction began below `copiedFrom`, is still open in this log, and
+ * is so old that compaction may have removed its marker from the leader's log.
  */
 export function oldOpenTransactions(
   log: PartitionLog,
@@ -53,8 +58,8 @@ export function oldOpenTransactions(
 }
 
 /**
- * True if offsets are missing between `from` and the marker of one of these producers. Compaction may have removed an
- * earlier marker there.
+ * True if offsets are missing between `from` and the marker of one of these producers. Compaction
+ * may have removed an earlier marker there.
  */
 export function hasGapBeforeMarkers(
   records: Uint8Array,
@@ -63,14 +68,15 @@ export function hasGapBeforeMarkers(
 ): boolean {
   const open = new Set(producerIds)
   return someBatch(records, from, ({ baseOffset, recordCount, producerId, isControl }, next) => {
-    // An empty batch without a producer stands for the removed last batch of a segment or a leader epoch.
+    // An empty batch without a producer replaces the removed last batch of a segment or leader
+    // epoch.
     const hasGap = open.size > 0 && (baseOffset > next || (recordCount === 0 && producerId < 0))
     if (isControl) open.delete(producerId)
     return hasGap
   })
 }
 
-/** `holds` gets each batch with the offset at which the one before it ends. */
+/** `holds` receives each batch and the end offset of the previous one. */
 function someBatch(
   records: Uint8Array,
   from: Offset,
@@ -84,7 +90,7 @@ function someBatch(
       next = header.lastOffset + 1
     })
   } catch (error) {
-    // The append refuses damaged records, and reports them.
+    // The append rejects and reports corrupt records.
     if (error instanceof ProtocolError) return false
     throw error
   }

@@ -7,7 +7,10 @@ import type { Partition } from '../partition.ts'
 import type { DeleteRecordsRequest, DeleteRecordsResult, PartitionName } from '../types.ts'
 import type { LeaderSide } from './leader-side.ts'
 
-/** Serves DeleteRecords: moves the start of the leader's log, and answers when all live followers have moved theirs. */
+/**
+ * Serves DeleteRecords: advances the leader's log start offset, and responds once all live
+ * followers have advanced theirs.
+ */
 export class RecordDeletions {
   readonly #context: ReplicationContext
   readonly #leaderSide: LeaderSide
@@ -51,8 +54,9 @@ export class RecordDeletions {
   }
 
   /**
-   * Deletes committed records that later ones of the same log have replaced. Those are synced first: a power failure
-   * must not keep the new start and lose them. The followers move their starts with their next fetch.
+   * Deletes committed records that later records in the same log supersede. The log is synced
+   * first, so that a power loss cannot keep the new start offset but lose the later records.
+   * Followers advance with their next fetch.
    */
   async deleteReplaced(
     name: PartitionName,
@@ -85,7 +89,10 @@ export class RecordDeletions {
   }
 }
 
-/** Answers the parked deletions that every unfenced replica has carried out, as its last fetch shows. */
+/**
+ * Completes the parked deletions that every unfenced replica has applied, according to its last
+ * fetch.
+ */
 export function settleDeletions(partition: Partition, image: Image): void {
   const deletions = partition.waiters?.deletions
   if (!deletions || !partition.leading) return

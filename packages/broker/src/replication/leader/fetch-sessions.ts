@@ -13,19 +13,19 @@ import type { PartitionName } from '../types.ts'
 import { type FetchSession, FollowerPosition, type ReadPosition } from './follower-position.ts'
 
 /**
- * A new high watermark waits this long for records to travel with, which saves most of the answers and fetches that it
- * would cause. Only consumers that read from followers notice the delay.
+ * A high watermark update waits this long to piggyback on records, which saves most of the round
+ * trips that it would cause. Only consumers that fetch from followers notice the delay.
  */
 export const highWatermarkLingerMs = 50
 /**
- * One answer has at most this many bytes of records, unless a single batch is larger. Nodes cut messages above 1 MiB
- * and join them again, and a large answer keeps the follower's event loop busy. A follower that is behind fetches again
- * at once.
+ * Maximum record bytes per response, unless a single batch is larger. The transport splits and
+ * reassembles messages above 1 MiB, and a large response blocks the follower's event loop. A
+ * lagging follower simply fetches again.
  */
 export const responseBytesMax = 960 * 1024
-/** So many reads of files are kept for one follower, each of at most one answer's size, or of one batch. */
+/** Maximum file reads held per follower. Each is at most one response or one batch in size. */
 export const readingFilesMax = 8
-/** Each other broker needs one session. This leaves room for brokers that have restarted under another id. */
+/** Each peer needs one session. The limit allows for brokers that restarted with a different id. */
 const sessionsMax = 2048
 
 interface Found {
@@ -34,14 +34,14 @@ interface Found {
 }
 
 /**
- * The leader's side of incremental fetches (after KIP-227). A session remembers what the follower asked for. A fetch
- * names only what changed at the follower, an answer only what changed here. Appends and new high watermarks queue the
- * positions of their partition, so a fetch costs O(changed partitions), and an idle pair of brokers one message per
- * `maxWaitMs`.
+ * The leader side of incremental replica fetches, modelled on KIP-227. A session caches the
+ * follower's positions, so requests and responses list only the partitions that changed. Appends
+ * and high watermark changes queue their partition's positions, so a fetch costs O(changed
+ * partitions), and an idle pair of brokers exchanges one message per `maxWaitMs`.
  *
- * A fetch is answered at the end of the turn in which there is something to say, so that all appends of a turn travel
- * together, or a moment later with a fetch that is due (`DueFetches`). There is one session per follower: a new one
- * replaces the old.
+ * A fetch is completed at the end of the event loop iteration in which data became available, so
+ * that all appends of that iteration are sent together, or slightly later along with an outgoing
+ * fetch (`DueFetches`). Each follower has one session, and a new one replaces the old.
  */
 export class FetchSessions {
   readonly #context: ReplicationContext
@@ -60,19 +60,19 @@ export class FetchSessions {
     return this.#sessions.size
   }
 
-  /** Finds or begins the session of a fetch. Returns null if the follower has to begin a new one. */
+  /** Finds or creates the session of a fetch. Returns null if the follower must start a new one. */
   open(request: ReplicaFetchRequest): FetchSession | null {
     const session = this.#sessionFor(request)
     if (!session) return null
     session.brokerEpoch = request.brokerEpoch
     session.epoch = request.sessionEpoch
-    // A fetch overtakes a parked one if it has news that cannot wait. The parked one is answered without partitions.
+    // A follower with urgent updates supersedes its parked fetch, which gets an empty response.
     this.#finish(session, [])
     for (const name of request.forgotten) this.#forget(session, name)
     return session
   }
 
-  /** Stores the position that a fetch names, and queues it for the answer. */
+  /** Stores a fetch position and queues it for the response. */
   updatePosition(
     session: FetchSession,
     named: ReplicaFetchPartition,
@@ -82,7 +82,8 @@ export class FetchSessions {
     if (position) {
       position.update(named)
     } else {
-      // The position shares the partition's id string, because the decoded message holds a copy of its own.
+      // The position shares the partition's id string, because the decoded message holds a copy of
+      // its own.
       position = new FollowerPosition(session, named, hosted?.topicId ?? named.topicId)
       session.positions.add(position)
       this.#attach(position)
@@ -91,7 +92,10 @@ export class FetchSessions {
     return position
   }
 
-  /** Holds the fetch until `read` finds enough for an answer among the queued positions, or until its deadline. */
+  /**
+   * Parks the fetch until `read` finds enough data among the queued positions, or until its
+   * deadline.
+   */
   park(
     session: FetchSession,
     request: ReplicaFetchRequest,
@@ -107,7 +111,10 @@ export class FetchSessions {
     })
   }
 
-  /** Records were appended, or the role or log start changed: parked fetches are answered at the end of this turn. */
+  /**
+   * Records were appended, or the role or log start changed. Parked fetches complete at the end of
+   * this event loop iteration.
+   */
   wake(positions: readonly FollowerPosition[]): void {
     for (const position of positions) {
       this.#enqueue(position)
@@ -115,7 +122,9 @@ export class FetchSessions {
     }
   }
 
-  /** Only the high watermark has moved: parked fetches are answered within `highWatermarkLingerMs`. */
+  /**
+   * Only the high watermark has advanced. Parked fetches complete within `highWatermarkLingerMs`.
+   */
   wakeSoon(positions: readonly FollowerPosition[]): void {
     for (const position of positions) {
       this.#enqueue(position)
@@ -123,13 +132,16 @@ export class FetchSessions {
     }
   }
 
-  /** Answers the follower at once, if it would be answered at the end of this turn or has waited for a due fetch. */
+  /**
+   * Responds immediately if the follower's response is scheduled, or was waiting for an outgoing
+   * fetch.
+   */
   answerIfReady(replicaId: BrokerId): void {
     const session = this.#sessions.get(replicaId)
     if (session && this.#ready.delete(session)) this.#tryAnswer(session, 'endOfTurn')
   }
 
-  /** This broker hosts the partition from now on. The partition takes the positions that waited for it. */
+  /** Attaches the positions that were waiting for this broker to host the partition. */
   onHosted(partition: Partition): void {
     const key = partitionKey(partition.topicId, partition.partition)
     const waiting = this.#unhosted.get(key)
@@ -139,7 +151,10 @@ export class FetchSessions {
     this.wake(partition.positions)
   }
 
-  /** This broker stops hosting the partition. Its followers are told, and their positions wait in case it comes back. */
+  /**
+   * This broker no longer hosts the partition. Followers are notified, and their positions are kept
+   * in case it returns.
+   */
   onUnhosted(partition: Partition): void {
     const positions = partition.takePositions()
     for (const position of positions) position.dropFromFile()
@@ -166,7 +181,8 @@ export class FetchSessions {
         known?.sessionId === request.sessionId && request.sessionEpoch === known.epoch + 1
       return known && follows ? known : null
     }
-    // The first fetch of an earlier incarnation may arrive late. It must not end the session of the present one.
+    // A delayed first fetch from an earlier incarnation must not close the current incarnation's
+    // session.
     if (known && request.brokerEpoch < known.brokerEpoch) return null
     if (known) this.#close(known)
     if (this.#sessions.size >= sessionsMax) return null
@@ -228,7 +244,7 @@ export class FetchSessions {
     session.positions.delete(position)
     session.awaitingMetadata.delete(position)
     session.awaitingRead.delete(position)
-    // The position may still be queued. It is marked as answered, so that it is skipped there.
+    // The position may still be queued. This flag makes the queue skip it.
     position.isAnswered = true
     this.#detach(position)
   }
@@ -271,16 +287,20 @@ export class FetchSessions {
     })
   }
 
-  /** A follower with a backlog does not wait for `minBytes`, which whole batches within its limits may never reach. */
+  /**
+   * A follower with a backlog does not wait for `minBytes`, which complete batches within its
+   * limits may never reach.
+   */
   readonly #hasMore = ({ position, result }: Found): boolean => {
     const partition = this.#context.table.get(position.topicId, position.partition)
     return offsetAfter(result.records, position.fetchOffset) < (partition?.logEndOffset ?? 0)
   }
 
   /**
-   * Reads the queued positions, and answers the parked fetch if that is worth a message. At the end of a turn it takes
-   * `minBytes` of records, an error or a divergence. After lingering, a high watermark is enough. At the deadline even
-   * an empty answer goes out.
+   * Reads the queued positions and completes the parked fetch if there is enough to send. At the
+   * end of an event loop iteration, that requires `minBytes` of records, an error or a divergence.
+   * After lingering, a high watermark update is enough. At the deadline, even an empty response is
+   * sent.
    */
   #tryAnswer(session: FetchSession, occasion: 'endOfTurn' | 'lingered' | 'deadline'): void {
     const parked = session.parked
@@ -344,7 +364,10 @@ export class FetchSessions {
 const mayBeginRead = ({ awaitingRead, readingFiles }: FetchSession): boolean =>
   awaitingRead.size > 0 && readingFiles.size < readingFilesMax
 
-/** Takes as many waiting positions as may begin a read. A look at all of them for each answer would be quadratic. */
+/**
+ * Dequeues only as many positions as may start a read. Scanning all of them for every response
+ * would be quadratic.
+ */
 function takeNextToRead({ awaitingRead, readingFiles }: FetchSession): FollowerPosition[] {
   const taken: FollowerPosition[] = []
   for (const position of awaitingRead) {

@@ -21,16 +21,19 @@ export interface FetchSession {
   readonly replicaId: BrokerId
   readonly sessionId: number
   brokerEpoch: BrokerEpoch
-  /** The number of the last fetch in this session. */
+  /** The session epoch of the last fetch. */
   epoch: number
   readonly positions: Set<FollowerPosition>
-  /** The positions that may have news. Only these are read for the next answer. */
+  /** Positions that may have changed. Only these are read for the next response. */
   queue: FollowerPosition[]
-  /** Positions whose follower has newer metadata. They are read again with new metadata, or at the deadline. */
+  /**
+   * Positions whose follower has newer metadata. They are read again with new metadata, or at the
+   * deadline.
+   */
   readonly awaitingMetadata: Set<FollowerPosition>
   /** The positions whose `fromFile` is set. */
   readonly readingFiles: Set<FollowerPosition>
-  /** Positions whose records are not in memory, in the order in which they get a place in `readingFiles`. */
+  /** Positions waiting for a slot in `readingFiles`, in FIFO order. */
   readonly awaitingRead: Set<FollowerPosition>
   parked: ParkedReplicaFetch | null
 }
@@ -40,22 +43,24 @@ export interface ParkedReplicaFetch {
   readonly read: ReadPosition
   readonly answer: (response: ReplicaFetchResponse) => void
   readonly deadlineTimer: Timer
-  /** This timer runs while a new high watermark waits for records to travel with. */
+  /** Runs while a high watermark update waits to piggyback on records. */
   lingerTimer: Timer | null
 }
 
 export interface Room {
   readonly maxBytes: number
-  /** True while the answer is empty. It then takes one batch of any size. */
+  /** True while the response is empty, in which case one batch of any size is allowed. */
   readonly minOneBatch: boolean
   /** True if the fetch cannot wait any longer. */
   readonly isDeadline: boolean
 }
 
 /**
- * The result for the follower, or the reason why there is none. With 'awaitsMetadata' the follower knows newer metadata
- * than this broker. With 'noRoom' there are records, but the next batch does not fit into this answer. With
- * 'awaitsRead' too many files are being read.
+ * The result for the follower, or the reason why there is none:
+ *
+ * - 'awaitsMetadata': the follower has newer metadata than this broker.
+ * - 'awaitsRead': too many file reads are in progress.
+ * - 'noRoom': the next batch does not fit into this response.
  */
 export type PositionResponse =
   | ReplicaFetchResult
@@ -65,7 +70,10 @@ export type PositionResponse =
   | 'noRoom'
 export type ReadPosition = (position: FollowerPosition, room: Room) => PositionResponse
 
-/** One follower's position in one partition. A fetch names (lists) the partition only if the position has changed. */
+/**
+ * One follower's position in one partition. A fetch lists the partition only if the position has
+ * changed.
+ */
 export class FollowerPosition {
   readonly session: FetchSession
   readonly topicId: TopicId
@@ -77,15 +85,21 @@ export class FollowerPosition {
   logStartOffset: Offset
   lacksPrefix: boolean
   maxBytes: number
-  /** The high watermark that the follower was sent last, or −1 if it may not remember one. */
+  /** The last high watermark sent to the follower, or −1 if it must be sent again. */
   sentHighWatermark: Offset = -1
   sentLogStartOffset: Offset = -1
-  /** Records, a divergence or an error was sent. Nothing more is sent until the follower names the partition again. */
+  /**
+   * Records, a divergence or an error were sent. Nothing more is sent until a fetch lists the
+   * partition again.
+   */
   isAnswered = false
   isQueued = false
-  /** True once the leader has counted what the follower claims. It cannot before this broker knows that it leads. */
+  /**
+   * True once the position is counted as replication progress, which requires this broker to be the
+   * leader.
+   */
   isCounted = false
-  /** Set if the records at the fetch offset are not in memory: they are being read, or wait for an answer. */
+  /** Set while records at the fetch offset are being read from disk or waiting to be sent. */
   fromFile: FileFetch | null = null
 
   constructor(session: FetchSession, named: ReplicaFetchPartition, topicId: TopicId) {
@@ -101,9 +115,10 @@ export class FollowerPosition {
     this.maxBytes = named.maxBytes
   }
 
-  /** The follower has named this partition in a later fetch. */
+  /** Applies the position from a later fetch. */
   update(named: ReplicaFetchPartition): void {
-    // In a new leader epoch the follower may have truncated its log, and lowered its high watermark with it.
+    // In a new leader epoch the follower may have truncated its log, and lowered its high watermark
+    // with it.
     if (named.currentLeaderEpoch !== this.currentLeaderEpoch) this.sentHighWatermark = -1
     if (named.fetchOffset !== this.fetchOffset) this.dropFromFile()
     this.currentLeaderEpoch = named.currentLeaderEpoch

@@ -4,12 +4,12 @@ import type { Partition } from '../partition.ts'
 import { type NextRequest, RequestLoop } from '../request-loop.ts'
 
 const timeoutMs = 5_000
-/** The controller decides all partitions of a request in one turn. */
+/** The controller handles a whole request in one event loop iteration. */
 const partitionsPerRequestMax = 500
 
 /**
- * A leader whose disk is full asks the controller for an ISR without itself, so that another replica leads. It decides
- * anew before each request, and names the epochs that it has decided on.
+ * Transfers leadership away from a leader with a full disk, by proposing an ISR without it. The
+ * decision is rechecked before each request, which carries the epochs that it was based on.
  */
 export class HandOvers {
   readonly #context: ReplicationContext
@@ -40,7 +40,9 @@ export class HandOvers {
       const { leading } = partition
       if (leading?.shouldHandOver !== true) continue
       const { leaderEpoch, partitionEpoch } = leading
-      events.log('full disk hands over', partition, () => ({ leaderEpoch }))
+      events.log('transferring leadership because the disk is full', partition, () => ({
+        leaderEpoch,
+      }))
       partitions.push({
         topicId: partition.topicId,
         partition: partition.partition,

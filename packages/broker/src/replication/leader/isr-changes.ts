@@ -9,25 +9,26 @@ import type { AlterPartitionResponse, IsrProposal, LeaderState } from './leader-
 interface Item {
   readonly partition: Partition
   readonly proposal: IsrProposal
-  /** The time at which an attempt last ended without an answer, or −∞ if none did. */
+  /** When an attempt last ended without a response, or −∞ if none did. */
   lostAtMs: number
 }
 
-/** A leader whose answer is lost cannot change its ISR for this long. A commit takes milliseconds. */
+/** A lost response blocks ISR changes for this long. A commit normally takes milliseconds. */
 const alterPartitionTimeoutMs = 5_000
-/** After this time, which is six timeouts, a lost request cannot be on any wire or in any queue. */
+/** After six timeouts, a lost request can no longer be in transit or queued. */
 const lostAttemptMaxMs = 30_000
 const retryPause = { firstMs: 50, limitMs: 1_000 }
 /**
- * One request names at most this many partitions. The controller decides all of them in one turn, at some 20 µs each,
- * and every node applies the result in one turn. A broker that comes back joins thousands of ISRs.
+ * Maximum partitions per request. The controller handles a request in one event loop iteration, at
+ * about 20 µs per partition, and every node applies the result in one iteration. A returning broker
+ * joins thousands of ISRs.
  */
 const partitionsPerRequestMax = 500
 
 /**
- * Sends the leaders' ISR changes to the controller in batches, with at most one change per partition. A change is
- * asked for again until an answer or newer metadata settles it; asking twice is safe, because the partition epoch lets
- * only the first one pass.
+ * Sends ISR changes to the controller in batches, with at most one change per partition. A change
+ * is retried until a response or newer metadata resolves it. Retries are safe, because the
+ * partition epoch lets only the first attempt succeed.
  */
 export class IsrChanges {
   readonly counts = { isrShrinks: 0, isrExpands: 0, failedIsrUpdates: 0 }
@@ -36,14 +37,17 @@ export class IsrChanges {
   readonly #items = new Map<Partition, Item>()
   readonly #loop: RequestLoop
 
-  /** `applyDecisions` is called after a partition's `LeaderState` has been given the controller's answer. */
+  /**
+   * `applyDecisions` is called after a partition's `LeaderState` has received the controller's
+   * response.
+   */
   constructor(context: ReplicationContext, applyDecisions: (partition: Partition) => void) {
     this.#context = context
     this.#applyDecisions = applyDecisions
     this.#loop = new RequestLoop(context.clock, () => this.#send(), retryPause)
   }
 
-  /** Queues a proposal. An earlier one for the partition is settled by now, and is replaced. */
+  /** Queues a proposal, replacing the partition's previous one, which is resolved by now. */
   submit(partition: Partition, proposal: IsrProposal): void {
     this.#context.events.log('isr change proposed', partition, () => ({
       leaderEpoch: proposal.leaderEpoch,
@@ -55,12 +59,12 @@ export class IsrChanges {
     this.#loop.schedule()
   }
 
-  /** The leader has learned the committed ISR, from an answer or from the metadata. */
+  /** Called when the committed ISR arrives in a response or in the metadata. */
   onCommitted(partition: Partition, leader: LeaderState, sizeBefore: number): void {
     const { size } = leader.isrState.isr
     if (size < sizeBefore) this.counts.isrShrinks++
     else if (size > sizeBefore) this.counts.isrExpands++
-    // Produces with acks=all cannot be acknowledged before the ISR grows again, so they fail at once.
+    // acks=all produces cannot be acknowledged until the ISR grows again, so fail them immediately.
     if (!leader.hasEnoughReplicas)
       partition.waiters?.failUncommitted(errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND)
   }
@@ -70,7 +74,10 @@ export class IsrChanges {
     this.#items.delete(partition)
   }
 
-  /** Tries again at once: the metadata has changed, so the controller may be reachable and may decide differently. */
+  /**
+   * Retries immediately after a metadata change, since the controller may now be reachable or
+   * decide differently.
+   */
   retryNow(): void {
     this.#loop.retryNow()
   }
@@ -108,7 +115,8 @@ export class IsrChanges {
           : this.#onFailure(items, { errorCode }),
       (error: unknown) => {
         if (!(error instanceof ClusterError)) throw error
-        // NOT_CONTROLLER means that nothing was done. After any other failure the request may have been carried out.
+        // NOT_CONTROLLER means that nothing was done. After any other failure the request may have
+        // been carried out.
         if (error.code !== 'NOT_CONTROLLER') {
           const nowMs = this.#context.clock.monotonicMs()
           for (const item of items) item.lostAtMs = nowMs
@@ -121,7 +129,7 @@ export class IsrChanges {
   #onFailure(items: readonly Item[], cause: Record<string, unknown>): NextRequest {
     const fields = { count: items.length, ...cause }
     if (!this.#loop.isStopped)
-      this.#context.logEvent('debug', 'isr changes wait for a controller', fields)
+      this.#context.logEvent('debug', 'isr changes are waiting for a controller', fields)
     return 'afterPause'
   }
 
@@ -136,14 +144,17 @@ export class IsrChanges {
       if (this.#items.get(partition) !== item) continue
       const response = byKey.get(partitionKey(partition.topicId, partition.partition))
       if (!response || !this.#settle(item, response)) mustRetry = true
-      // The answer may have led to the next proposal already, which must stay.
+      // The response may already have triggered the next proposal, which must be kept.
       else if (this.#items.get(partition) === item) this.#items.delete(partition)
     }
     if (mustRetry) return 'afterPause'
     return this.#items.size > 0 ? 'endOfTurn' : 'whenScheduled'
   }
 
-  /** Gives the answer to the partition's leader. Returns false if the proposal has to be sent again. */
+  /**
+   * Passes the response to the partition's `LeaderState`. Returns false if the proposal must be
+   * sent again.
+   */
   #settle({ partition, proposal, lostAtMs }: Item, response: AlterPartitionResponse): boolean {
     const leader = partition.leading
     if (leader?.leaderEpoch !== proposal.leaderEpoch) return true

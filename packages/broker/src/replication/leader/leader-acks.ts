@@ -71,7 +71,9 @@ export class LeaderAcks {
       waiters.acknowledgeReplicated(this.safeEndOffset(partition, leading))
   }
 
-  /** A large metadata change reaches the partitions over several turns, so check the image too. */
+  /**
+   * A large metadata change is applied over several event loop iterations, so check the image too.
+   */
   #isConfirmed({ topicId, partition, leaderEpoch }: Partition, sinceMs?: number): boolean {
     const { lease, table } = this.#context
     if (table.currentLeader(topicId, partition)?.leaderEpoch !== leaderEpoch) return false

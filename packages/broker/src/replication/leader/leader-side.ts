@@ -15,8 +15,9 @@ import { LeaderAcks } from './leader-acks.ts'
 import { type LeaderContext, LeaderState } from './leader-state.ts'
 
 /**
- * Runs the partitions that this broker leads. Each method passes one event to the partition's `LeaderState`, which
- * decides, and then calls `applyDecisions`, which acts: it sends ISR changes and raises the high watermark.
+ * Runs the partitions that this broker leads. Each method passes one event to the partition's
+ * `LeaderState`, which decides, and then calls `applyDecisions`, which acts: it sends ISR changes
+ * and raises the high watermark.
  */
 export class LeaderSide {
   readonly prefixes: DeletedPrefixes
@@ -25,11 +26,14 @@ export class LeaderSide {
   readonly acks: LeaderAcks
   /** The partitions on which a DeleteRecords request waits for followers. */
   readonly deleting = new Set<Partition>()
-  /** Partitions led here with fewer in-sync than assigned replicas. Time or a returning broker can change their ISR. */
+  /**
+   * Leader partitions with fewer in-sync than assigned replicas. Their ISR can change over time or
+   * when a broker returns.
+   */
   readonly underReplicated = new Set<Partition>()
   readonly #context: ReplicationContext
   readonly #leaderContext: LeaderContext
-  /** The coordinators' topics go on in the reserve of a full disk. */
+  /** For internal topics, which may keep writing into the reserved space of a full disk. */
   readonly #internalContext: LeaderContext
   readonly #handOvers: HandOvers
   readonly #consumers: FetchPurgatory
@@ -59,7 +63,10 @@ export class LeaderSide {
     this.acks = new LeaderAcks(context)
   }
 
-  /** Carries out what the `LeaderState` has decided. This is the one place where records become committed. */
+  /**
+   * Carries out what the `LeaderState` has decided. This is the one place where records become
+   * committed.
+   */
   applyDecisions(partition: Partition): void {
     const { leading } = partition
     if (!leading) return
@@ -75,7 +82,10 @@ export class LeaderSide {
     this.sessions.wakeSoon(partition.positions)
   }
 
-  /** Records were appended to the log. The followers may fetch them while the leader's own disk still writes. */
+  /**
+   * Records were appended to the log. The followers may fetch them while the leader's own disk
+   * still writes.
+   */
   onAppend(partition: Partition, nowMs: number): void {
     partition.leading?.onAppend(partition.logEndOffset, partition.claimableEndOffset, nowMs)
     if (partition.claimsLater) this.#flusher.request(partition)
@@ -126,7 +136,7 @@ export class LeaderSide {
     this.sessions.wake(partition.positions)
   }
 
-  /** Fails everything that is parked. Whether its records survive is up to the next leader. */
+  /** Fails all parked requests. Whether their records survive depends on the next leader. */
   resign(partition: Partition, errorCode: number): void {
     if (!partition.leading) return
     partition.mayHaveLastCopyOfPrefix = hasLastCopyOfPrefix(partition, partition.replicas)
@@ -165,7 +175,10 @@ export class LeaderSide {
     }
   }
 
-  /** The role or the log start has changed, so the parked fetches of followers and consumers are read again. */
+  /**
+   * The role or the log start has changed, so the parked fetches of followers and consumers are
+   * read again.
+   */
   wakeReaders(partition: Partition): void {
     this.applyDecisions(partition)
     this.sessions.wake(partition.positions)

@@ -11,37 +11,58 @@ import type { IsrTrouble, PartitionImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { committedIsr, isInIsrOrElr, type IsrState, maximalIsr, proposedIsr } from '../isr.ts'
 
-/** The leader keeps this record of each other replica for the length of its leader epoch. */
+/** The leader's record of one follower, kept for the duration of a leader epoch. */
 export interface ReplicaProgress {
   readonly brokerId: BrokerId
-  /** The replica has every record below this offset. It is −1 until the replica has fetched in this leader epoch. */
+  /**
+   * The replica has every record below this offset. It is −1 until the replica has fetched in this
+   * leader epoch.
+   */
   logEndOffset: Offset
   logStartOffset: Offset
   lacksPrefix: boolean
-  /** The broker epoch in the replica's last fetch, or −1. A broker gets a higher one at each restart. */
+  /**
+   * The broker epoch in the replica's last fetch, or −1. A broker gets a higher one at each
+   * restart.
+   */
   brokerEpoch: BrokerEpoch
-  /** The partition epoch that the replica knew when it last fetched, or −1 if it has not fetched yet. */
+  /**
+   * The partition epoch that the replica knew when it last fetched, or −1 if it has not fetched
+   * yet.
+   */
   partitionEpoch: PartitionEpoch
-  /** The last partition epoch of this leader epoch in which the replica may have left the ISR or the ELR, or −1. */
+  /**
+   * The last partition epoch of this leader epoch in which the replica may have left the ISR or the
+   * ELR, or −1.
+   */
   leftInPartitionEpoch: PartitionEpoch
-  /** When the replica last had all of the leader's log. It is −∞ if never in this epoch, or after a lost log. */
+  /**
+   * When the replica was last fully caught up. −∞ if never in this epoch, or after it lost its log.
+   */
   lastCaughtUpMs: number
   /**
-   * The leader's log ended here at `targetMs`, so the replica counts as caught up at that time once it gets here. The
-   * target stays until it is reached: under a load without a rest, a healthy replica is always some fetches behind.
+   * The leader's log end offset at `targetMs`. On reaching it, the replica counts as caught up as
+   * of that time. The target is kept until it is reached, because under sustained load a healthy
+   * replica is always a few fetches behind.
    */
   targetOffset: Offset
   targetMs: number
-  /** By its last fetch the replica catches up under a throttle. Producers would feel that if they waited for it. */
+  /**
+   * The replica was catching up under a throttle at its last fetch, so producers must not wait for
+   * it.
+   */
   isThrottled: boolean
 }
 
-/** An ISR change for the controller, which grants it only if the partition is still at these epochs. */
+/**
+ * An ISR change request, which the controller accepts only if the partition is still at these
+ * epochs.
+ */
 export interface IsrProposal {
   readonly leaderEpoch: LeaderEpoch
   readonly partitionEpoch: PartitionEpoch
   readonly newIsr: readonly { readonly brokerId: BrokerId; readonly brokerEpoch: BrokerEpoch }[]
-  /** Why the first member that `newIsr` lacks is to leave. */
+  /** The reason for removing the first member that `newIsr` omits. */
   readonly trouble?: IsrTrouble
 }
 
@@ -75,7 +96,10 @@ export interface LeaderStateOptions {
   readonly context: LeaderContext
   readonly image: PartitionImage
   readonly logEndOffset: Offset
-  /** The leader's own disk has the records below this offset. Only these count for the high watermark. */
+  /**
+   * The leader's own disk has the records below this offset. Only these count for the high
+   * watermark.
+   */
   readonly durableEndOffset: Offset
   /** The high watermark that this replica knew as a follower, or has from its checkpoint. */
   readonly highWatermark: Offset
@@ -84,17 +108,20 @@ export interface LeaderStateOptions {
 }
 
 /**
- * The leader of one partition in one leader epoch. It decides which replicas are in sync and which records are
- * committed. It never touches the log: its owner tells it where the log ends, and after every call reads
- * `highWatermark` and takes the proposal, if there is one.
+ * The leader state of one partition for one leader epoch. It decides which replicas are in sync and
+ * which records are committed. It never touches the log: its owner supplies the log end offset, and
+ * after every call reads `highWatermark` and takes any proposal.
  *
- * The high watermark is the lowest log end among the maximal ISR and the replicas that are about to join. The
- * maximal ISR has every replica that the controller may take for in sync, including one that was only proposed. The
- * end of a replica counts only once it has fetched from there in this epoch. The high watermark moves only while the
- * ISR is large enough (KIP-966), and it never falls.
+ * The high watermark is the lowest log end offset among the maximal ISR and the replicas that are
+ * about to join. The maximal ISR includes every replica that the controller may consider in sync,
+ * even if it was only proposed. A replica's offset counts only once it has fetched in this epoch.
+ * The high watermark advances only while the ISR is large enough (KIP-966), and never decreases.
  */
 export class LeaderState {
-  /** The log end at the election. A replica that fetched up to here has everything that earlier leaders committed. */
+  /**
+   * The log end at the election. A replica that fetched up to here has everything that earlier
+   * leaders committed.
+   */
   readonly epochStartOffset: Offset
   readonly #context: LeaderContext
   /** There are only a few other replicas, so searching an array is cheaper than a map. */
@@ -158,8 +185,8 @@ export class LeaderState {
   }
 
   /**
-   * True if this leader's disk is full, and enough others can go on without it. They must have its whole log, or records
-   * that were acknowledged with acks=1 would be cut.
+   * True if this leader's disk is full and enough other replicas can continue without it. They must
+   * have its entire log, or records acknowledged with acks=1 would be truncated.
    */
   get shouldHandOver(): boolean {
     const { kind, isr } = this.#state
@@ -180,8 +207,8 @@ export class LeaderState {
   }
 
   /**
-   * True if the replica's log is known to agree with this one below the high watermark: it is in the ISR or the ELR, or
-   * this incarnation has fetched in this leader epoch.
+   * True if the replica's log is known to agree with this one below the high watermark: it is in
+   * the ISR or the ELR, or this incarnation has fetched in this leader epoch.
    */
   trustsLogOf(brokerId: BrokerId, brokerEpoch: BrokerEpoch): boolean {
     if (this.#maximal.has(brokerId) || isInIsrOrElr(this.#image, brokerId)) return true
@@ -193,7 +220,10 @@ export class LeaderState {
     return this.#maximal.has(brokerId)
   }
 
-  /** Returns the ISR change that was proposed since the last call, if any. At most one is pending at a time. */
+  /**
+   * Returns the ISR change that was proposed since the last call, if any. At most one is pending at
+   * a time.
+   */
   takeProposal(): IsrProposal | null {
     const proposal = this.#proposal
     this.#proposal = null
@@ -202,7 +232,8 @@ export class LeaderState {
 
   onAppend(logEndOffset: Offset, durable: Offset, nowMs: number): void {
     assert(logEndOffset >= this.#logEndOffset, 'a leader never truncates its log')
-    // Fetches name only what changed, so a replica that had everything until this append was in sync until now.
+    // Fetches list only changed partitions, so a replica that had everything before this append was
+    // caught up until now.
     for (const replica of this.#others) {
       if (replica.logEndOffset >= this.#logEndOffset) replica.lastCaughtUpMs = nowMs
     }
@@ -210,7 +241,10 @@ export class LeaderState {
     this.onDurable(durable, nowMs)
   }
 
-  /** A write or an fsync has ended, so that the leader may count more of its own log. */
+  /**
+   * A write or fsync has completed, so more of the leader's own log counts toward the high
+   * watermark.
+   */
   onDurable(endOffset: Offset, nowMs: number): void {
     assert(endOffset <= this.#logEndOffset, 'the durable end is within the log')
     if (endOffset > this.#durableEndOffset) this.#durableEndOffset = endOffset
@@ -218,8 +252,9 @@ export class LeaderState {
   }
 
   /**
-   * A replica has fetched at `fetchOffset` in this leader epoch, and its log agrees with the leader's up to there.
-   * Returns false if the fetch does not count: the broker is not a replica, or has restarted since (KIP-903).
+   * A replica has fetched at `fetchOffset` in this leader epoch, and its log agrees with the
+   * leader's up to there. Returns false if the fetch does not count: the broker is not a replica,
+   * or has restarted since (KIP-903).
    */
   onFollowerFetch(
     brokerId: BrokerId,
@@ -236,7 +271,8 @@ export class LeaderState {
     const replica = this.#progressOf(brokerId)
     if (!replica || fetch.brokerEpoch < replica.brokerEpoch) return false
     assert(fetch.fetchOffset <= this.#logEndOffset, 'a follower is not ahead of its leader')
-    // Within an epoch a log does not shrink unless it is lost. The replica is then not caught up until it is whole.
+    // Within an epoch, a log shrinks only if it was lost. The replica must then catch up from
+    // scratch.
     const isLost = fetch.fetchOffset < replica.logEndOffset
     if (isLost) replica.lastCaughtUpMs = -Infinity
     const hasTarget = replica.logEndOffset >= 0 && replica.brokerEpoch === fetch.brokerEpoch
@@ -266,7 +302,10 @@ export class LeaderState {
     this.#advanceHighWatermark(nowMs)
   }
 
-  /** The partition has changed within the leader epoch. Metadata older than the controller's last answer is ignored. */
+  /**
+   * Applies a partition change within the leader epoch. Metadata older than the controller's last
+   * response is ignored.
+   */
   onMetadata(image: PartitionImage, nowMs: number): void {
     assert(image.leaderEpoch === this.leaderEpoch, 'a LeaderState lasts for one leader epoch')
     if (image.partitionEpoch < this.#partitionEpoch) return
@@ -279,10 +318,10 @@ export class LeaderState {
   }
 
   /**
-   * The ELR lists the replicas that are out of sync but may still be elected (KIP-966).
-   * A replica outside of the ISR and the ELR may have left them because it lost its log. What it fetched before it knew
-   * that it was outside must not bring it back: see `#expand`. One metadata delta may hold several changes and does not
-   * show which replicas have just left, so this applies to all that are outside.
+   * A replica outside the ISR and the ELR (eligible leader replicas, KIP-966) may have been removed
+   * because it lost its log. A fetch sent before it saw its removal must not add it back (see
+   * `#expand`). A metadata delta can merge several changes and does not show which replicas just
+   * left, so all outside replicas are marked.
    */
   #markOutsiders(): void {
     const image = this.#image
@@ -298,9 +337,9 @@ export class LeaderState {
   }
 
   /**
-   * The controller has answered a proposal. `isCertain` means that no earlier attempt at it can still reach a controller.
-   * 'retry' means that the outcome is open: the change stays pending, and the caller sends the same proposal again
-   * until an answer or the metadata settles it.
+   * Handles the controller's response to a proposal. `isCertain` means that no earlier attempt can
+   * still reach a controller. On 'retry' the outcome is unknown: the change stays pending, and the
+   * caller resends the proposal until a response or the metadata resolves it.
    */
   onResponse(
     proposal: IsrProposal,
@@ -308,7 +347,7 @@ export class LeaderState {
     isCertain: boolean,
     nowMs: number,
   ): 'committed' | 'rejected' | 'retry' | 'stale' {
-    // The metadata was faster than this answer and has settled the proposal.
+    // The metadata arrived before this response and already resolved the proposal.
     if (this.#state.kind === 'committed' || proposal.partitionEpoch !== this.#partitionEpoch)
       return 'stale'
     switch (response.errorCode) {
@@ -326,8 +365,9 @@ export class LeaderState {
         this.#advanceHighWatermark(nowMs)
         return 'rejected'
       default:
-        // This includes stale epochs: newer metadata is on its way, or the controller that answered is an old one.
-        // After NEW_LEADER_ELECTED, which ends a reassignment, that metadata ends this leadership.
+        // This includes stale epochs: either newer metadata is coming, or the response is from a
+        // deposed controller. After NEW_LEADER_ELECTED, which completes a reassignment, the new
+        // metadata ends this leadership.
         return 'retry'
     }
   }
@@ -345,7 +385,10 @@ export class LeaderState {
     this.#removeLost()
   }
 
-  /** Proposes to remove ISR members that have lost their log: without all committed records they must not lead. */
+  /**
+   * Proposes to remove ISR members that have lost their log: without all committed records they
+   * must not lead.
+   */
   #removeLost(): void {
     const { isr } = this.#state
     const removing = new Set<BrokerId>()
@@ -402,7 +445,7 @@ export class LeaderState {
     return { reason: this.#lacksRoom(brokerId) ? 'diskFull' : 'lagging', lagMs, lagRecords }
   }
 
-  /** Followers with a full disk leave only if that lets the partition take records again. */
+  /** Followers with a full disk are removed only if that lets the partition accept writes again. */
   #addFull(removing: Set<BrokerId>): void {
     if (this.#lacksRoom(this.#context.me)) return
     const staying = [...this.#state.isr].filter(brokerId => !removing.has(brokerId))
@@ -412,8 +455,9 @@ export class LeaderState {
   }
 
   /**
-   * A replica may join when it has reached the high watermark and the start of this epoch, in its current, unfenced
-   * incarnation. It must have said so after it last left the ISR or the ELR: it may have left because it lost its log.
+   * A replica may join once its current, unfenced incarnation has reached the high watermark and
+   * the start of this epoch. That fetch must be newer than its last removal from the ISR or ELR,
+   * which may have been for a lost log.
    */
   #expand(replica: ReplicaProgress): void {
     const { brokerId } = replica
@@ -455,7 +499,10 @@ export class LeaderState {
     if (committed > this.#highWatermark) this.#highWatermark = committed
   }
 
-  /** True if the metadata has the broker in this incarnation, unfenced and not shutting down (KIP-841, KIP-903). */
+  /**
+   * True if the metadata has the broker in this incarnation, unfenced and not shutting down
+   * (KIP-841, KIP-903).
+   */
   #isEligible(brokerId: BrokerId, brokerEpoch: BrokerEpoch): boolean {
     // A replica with a full disk joins only an ISR that cannot commit without it.
     if (this.hasEnoughReplicas && this.#lacksRoom(brokerId)) return false
@@ -464,8 +511,9 @@ export class LeaderState {
   }
 
   /**
-   * True if an unanswered attempt to add a replica may still be granted, so that the high watermark must keep waiting
-   * for that replica. A late shrink is harmless, and the controller refuses a replica that has restarted since.
+   * True if an earlier attempt to add a replica may still succeed, in which case the high watermark
+   * must keep waiting for that replica. A late shrink is harmless, and the controller rejects a
+   * replica that has restarted since.
    */
   #mayStillBeGranted(proposal: IsrProposal): boolean {
     const state = this.#state
@@ -476,7 +524,10 @@ export class LeaderState {
     )
   }
 
-  /** The high watermark waits for a caught-up replica, which could otherwise chase it for ever under load. */
+  /**
+   * The high watermark waits for a caught-up replica, which under load might otherwise never reach
+   * it.
+   */
   #isAboutToJoin(replica: ReplicaProgress, nowMs: number): boolean {
     return (
       !replica.isThrottled &&
@@ -499,7 +550,7 @@ const newProgress = (
   brokerEpoch: -1,
   partitionEpoch: -1,
   leftInPartitionEpoch: -1,
-  // Members of the ISR get the whole lag time to find their new leader.
+  // ISR members get the full lag time to discover their new leader.
   lastCaughtUpMs: isr.includes(brokerId) ? nowMs : -Infinity,
   targetOffset: Infinity,
   targetMs: nowMs,

@@ -11,7 +11,9 @@ import type { AppendResult } from '../types.ts'
 import type { Produces } from './produce.ts'
 
 export interface AppendedMarker extends MarkerResult {
-  /** The offset is −1 if the marker was refused. With an offset and an error, the marker may still be committed. */
+  /**
+   * −1 if the marker was rejected. With both an offset and an error, the marker may still commit.
+   */
   readonly offset: Offset
 }
 
@@ -26,9 +28,10 @@ export class Markers {
   }
 
   /**
-   * Appends the marker before it returns, and never rejects. The answer comes when the marker is below the high
-   * watermark, the leadership ends, or too few replicas are in sync. There is no timeout, because a retry would only
-   * append a second marker. With `leaderEpoch`, a leader in another epoch refuses the marker.
+   * Appends the marker synchronously. The promise never rejects, and resolves when the marker is
+   * below the high watermark, leadership is lost, or too few replicas are in sync. There is no
+   * timeout, because a retry would only append a second marker. If `leaderEpoch` is given, the
+   * marker is rejected in any other epoch.
    */
   async append(
     topicId: TopicId,
@@ -59,13 +62,13 @@ export class Markers {
       logEvent('debug', phrase, { topic: hosted?.topicName, partition, ...marker })
     switch (errorCode) {
       case errorCodes.INVALID_PRODUCER_EPOCH:
-        note('marker refused: old producer epoch')
+        note('marker rejected: old producer epoch')
         return { errorCode, offset, producer }
       case errorCodes.TRANSACTION_COORDINATOR_FENCED:
-        note('marker refused: old coordinator')
+        note('marker rejected: old coordinator')
         return { errorCode, offset, producer }
       case errorCodes.NOT_ENOUGH_REPLICAS:
-        note('marker refused: too few replicas')
+        note('marker rejected: too few replicas')
         break
       case errorCodes.NONE:
         if (!producer.hasOpenTransaction) note('marker found no open transaction')

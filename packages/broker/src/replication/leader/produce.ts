@@ -16,10 +16,10 @@ const leaderAckTimeoutMinMs = 15_000
 /**
  * Appends the batches of producers and coordinators to the logs that this broker leads.
  *
- * A produce that cannot be acknowledged at once is parked in the `PartitionWaiters` of each of its partitions.
- * `LeaderSide` acknowledges it there when the high watermark (acks=all) or the leader's disk (acks=0 and 1) has reached
- * its last record, and fails it when the leadership ends. Under fast failure detection,
- * `LeaderAcks` decides about acks=1.
+ * A produce that cannot be acknowledged at once is parked in the `PartitionWaiters` of each of its
+ * partitions. `LeaderSide` acknowledges it there when the high watermark (acks=all) or the leader's
+ * disk (acks=0 and 1) has reached its last record, and fails it when the leadership ends. Under
+ * fast failure detection, `LeaderAcks` decides about acks=1.
  */
 export class Produces {
   readonly #context: ReplicationContext
@@ -33,12 +33,18 @@ export class Produces {
     this.#refusedWrites = new RefusedWrites(context)
   }
 
-  /** Appends all batches before it returns, in their order. Only the answer waits, and it never rejects. */
+  /**
+   * Appends all batches synchronously and in order. Only the acknowledgement is asynchronous, and
+   * it never rejects.
+   */
   append(request: AppendRequest): Promise<readonly AppendResult[]> {
     return Promise.resolve(this.appendOrPark(request))
   }
 
-  /** Does what `append` does, but returns the results themselves if nothing has to wait, as after a refusal. */
+  /**
+   * Like `append`, but returns the results synchronously if there is nothing to wait for, such as
+   * after a rejection.
+   */
   appendOrPark(request: AppendRequest): readonly AppendResult[] | Promise<readonly AppendResult[]> {
     const results: AppendResult[] = []
     for (const part of request.partitions) results.push(this.#appendBatch(part, request.acks))
@@ -46,8 +52,9 @@ export class Produces {
     const produce = this.#newParkedProduce(results, request.acks, resolve)
     let hasFollowers = false
     let awaitsLeaderAcks = false
-    // This loop must make no closure: it would hold the batches while the produce is parked. A produce with acks=0 is
-    // parked too: its connection takes more requests only when the disk has this one.
+    // This loop must not create closures, which would retain the batches while the produce is
+    // parked. acks=0 produces are parked too, for backpressure: the connection accepts more
+    // requests only once this one is written.
     for (const [index, part] of request.partitions.entries()) {
       const partition = this.#context.table.get(part.topicId, part.partition)
       const result = results[index] as AppendResult
@@ -66,7 +73,8 @@ export class Produces {
     }
     if (!produce.isPending) return results
     this.parkedCount++
-    // Only a produce that waits for followers can time out. Any other waits for the disk, whatever `timeoutMs` is.
+    // Only a produce that waits for followers can time out. Any other waits for the disk, whatever
+    // `timeoutMs` is.
     if (request.acks === -1 && hasFollowers && request.timeoutMs !== null) {
       produce.startTimer(this.#context.clock.monotonicMs() + request.timeoutMs)
     } else if (awaitsLeaderAcks && request.timeoutMs !== null) {
@@ -77,8 +85,8 @@ export class Produces {
   }
 
   /**
-   * Waits, without a timeout, until the high watermark has reached `endOffset`. Resolves with NONE, or with the error
-   * that a produce parked there would get.
+   * Waits, without a timeout, until the high watermark has reached `endOffset`. Resolves with NONE,
+   * or with the error that a produce parked there would get.
    */
   whenCommitted({ topicId, partition: number }: PartitionName, endOffset: Offset): Promise<number> {
     const partition = this.#context.table.get(topicId, number)
@@ -122,7 +130,7 @@ export class Produces {
       if (appended.kind === 'rejected') {
         return { ...refused(appended.errorCode), errorMessage: appended.errorMessage }
       }
-      // The log does not grow if the batch is a producer's retry of one that it has.
+      // The log does not grow if the batch is a duplicate from a producer retry.
       if (log.logEndOffset !== endBefore) {
         const nowMs = clock.monotonicMs()
         metrics.appendTime.record(nowMs - startMs)
@@ -161,7 +169,10 @@ export class Produces {
   }
 }
 
-/** Parks one partition of the produce, unless `acks` is met already. A retried batch waits like its original. */
+/**
+ * Parks one partition of the produce, unless `acks` is already satisfied. A duplicate batch waits
+ * like the original.
+ */
 function park(
   partition: Partition,
   endOffset: Offset,
@@ -170,7 +181,7 @@ function park(
   index: number,
 ): void {
   if (!partition.leading) {
-    // Another batch of the same request has made the log fail.
+    // Another batch in the same request caused the log to fail.
     produce.fail(index, errorCodes.KAFKA_STORAGE_ERROR)
   } else if (acks === -1) {
     if (partition.highWatermark < endOffset)
@@ -184,11 +195,14 @@ function noteAcknowledged(partition: Partition, { lastOffset }: AppendResult): v
   partition.acknowledgedEndOffset = Math.max(partition.acknowledgedEndOffset, lastOffset + 1)
 }
 
-/** An appended produce that waits for all its partitions. Its results say success until one of them fails. */
+/**
+ * An appended produce that waits for all of its partitions. Each result is a success until that
+ * partition fails.
+ */
 class ParkedProduce {
   readonly #timers: TimerQueue
   readonly #results: AppendResult[]
-  /** The indexes that wait. With acks=1, each has the partition that tracks acknowledgements. */
+  /** The pending indexes. With acks=1, each maps to the partition that tracks acknowledgements. */
   readonly #pending = new Map<number, Partition | null>()
   readonly #answer: (results: readonly AppendResult[]) => void
   #timer: Timer | null = null
@@ -208,7 +222,10 @@ class ParkedProduce {
     return { produce: this, index }
   }
 
-  /** Answers at the deadline with REQUEST_TIMED_OUT for what is missing then; the records stay appended. */
+  /**
+   * Fails the partitions still pending at the deadline with REQUEST_TIMED_OUT. Their records stay
+   * in the log.
+   */
   startTimer(deadlineMs: number): void {
     this.#timer = this.#timers.at(deadlineMs, () => {
       for (const index of this.#pending.keys()) {
@@ -221,7 +238,7 @@ class ParkedProduce {
     return this.#pending.size > 0
   }
 
-  /** Notes the error of one partition, without answering the produce. */
+  /** Records the error of one partition without completing the produce. */
   fail(index: number, errorCode: number): void {
     this.#results[index] = { ...(this.#results[index] as AppendResult), errorCode }
   }

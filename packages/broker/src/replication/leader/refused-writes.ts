@@ -6,7 +6,7 @@ import type { Partition } from '../partition.ts'
 
 type EndReason = LocalFacts['writes.resumed']['reason']
 
-/** The partitions of one topic that refuse writes for one reason. */
+/** The partitions of one topic that are rejecting writes for the same reason. */
 interface Episode {
   readonly topicName: string
   /** Null if too few replicas are in sync. */
@@ -15,14 +15,17 @@ interface Episode {
   readonly partitions: Set<Partition>
   eventId: EventId | null
   untoldCount: number
-  /** The ISR and its minimum at the last refusal. */
+  /** The ISR size and the required minimum at the last rejection. */
   inSync: number
   required: number
 }
 
 const lookEveryMs = 1000
 
-/** Tells when a leader begins and ends to refuse writes. A refusal itself is only counted: clients retry at full speed. */
+/**
+ * Emits events when a leader starts and stops rejecting writes. Individual rejections are only
+ * counted, because clients retry at full speed.
+ */
 export class RefusedWrites {
   readonly #context: ReplicationContext
   readonly #episodes = new Map<string, Episode>()
@@ -50,7 +53,8 @@ export class RefusedWrites {
     episode.untoldCount++
     episode.inSync = partition.leading?.isrState.isr.size ?? 0
     episode.required = partition.effectiveMinIsr
-    // A leader hears of its smaller ISR before the metadata bring the event that is the cause.
+    // A leader sees its ISR shrink before the metadata delivers the event that should be cited as
+    // the cause.
     const isExplained = fullNode !== null || partition.image.isr.length < partition.effectiveMinIsr
     if (episode.eventId === null && isExplained) this.#tellRefusals(episode)
     this.#arm()
@@ -96,7 +100,8 @@ export class RefusedWrites {
       for (const partition of ended) episode.partitions.delete(partition)
       const about = this.#about(episode, ended)
       this.#context.tell({ kind: 'writes.resumed', about, facts: { reason }, cost: { pauseMs } })
-      // The event names the partitions that have resumed, so it must not go on for the others.
+      // Start a new event for the remaining partitions, because the current one lists those that
+      // have resumed.
       episode.eventId = null
     }
   }

@@ -18,9 +18,9 @@ import type { FollowerPosition, PositionResponse, ReadPosition, Room } from './f
 import type { LeaderSide } from './leader-side.ts'
 
 /**
- * Serves the fetches of followers. A fetch does two things. Its offsets acknowledge the records below them, which may
- * raise high watermarks (`#count`). And it asks for the records that follow (`#read`). `FetchSessions` remembers the
- * followers' positions from one fetch to the next, and decides when a fetch is answered.
+ * Serves follower fetches. A fetch acknowledges the records below its offsets, which may advance
+ * high watermarks (`#count`), and requests the records that follow (`#read`). `FetchSessions`
+ * caches the followers' positions between fetches and decides when to respond.
  */
 export class ReplicaFetches {
   readonly #context: ReplicationContext
@@ -33,7 +33,7 @@ export class ReplicaFetches {
     this.#sessions = leaderSide.sessions
   }
 
-  /** The answer carries every error, so the promise never rejects. */
+  /** Errors are returned in the response, so the promise never rejects. */
   fetch(request: ReplicaFetchRequest): Promise<ReplicaFetchResponse> {
     const session = this.#sessions.open(request)
     if (!session) return Promise.resolve({ sessionUnknown: true, partitions: [] })
@@ -46,7 +46,10 @@ export class ReplicaFetches {
     return this.#sessions.park(session, request, this.#read)
   }
 
-  /** Counts the records below the position as replicated, provided that the two logs agree up to there. */
+  /**
+   * Counts the records below the position as replicated, provided that the two logs agree up to
+   * there.
+   */
   #count(partition: Partition, position: FollowerPosition): void {
     const leader = partition.leading
     if (!leader || position.currentLeaderEpoch !== leader.leaderEpoch) return
@@ -83,7 +86,7 @@ export class ReplicaFetches {
       : errorOf(partition, position)
     if (errorCode === errorCodes.UNKNOWN_LEADER_EPOCH && !room.isDeadline) return 'awaitsMetadata'
     if (errorCode !== errorCodes.NONE) return resultOf(position, partition, { errorCode })
-    // The follower may have named the position before this broker knew that it leads.
+    // The follower may have sent the position before this broker became the leader.
     if (!position.isCounted) this.#count(partition, position)
     const diverging = findDivergence(partition, position)
     if (!diverging) return this.#readRecords(partition, position, room)
@@ -119,12 +122,13 @@ export class ReplicaFetches {
           errorCode: this.#context.storageErrors.ofRead(partition, error),
         })
       }
-      // A read that found nothing must not stand for the records that come later.
+      // Discard an empty read, so that it does not mask records appended later.
       if (fromFile?.sizeBytes === 0) position.dropFromFile()
       if (records.length === 0) return 'noRoom'
       if (isThrottled) throttle.used(position, records.length)
     }
-    // Followers delete everything below this offset, and may have the last copy of a missing prefix.
+    // Followers delete everything below this offset, and may have the last copy of a missing
+    // prefix.
     const logStartOffset = this.#context.missingPrefixes.of(log)?.fromOffset ?? log.logStartOffset
     const isNews =
       records.length > 0 ||
@@ -149,7 +153,7 @@ export class ReplicaFetches {
     })
   }
 
-  /** Returns the records once they are read. Until then it says why the follower gets none. */
+  /** Returns the completed file read, or the reason why there are no records yet. */
   #fromFile(
     log: PartitionLog,
     position: FollowerPosition,
@@ -176,8 +180,8 @@ export class ReplicaFetches {
 }
 
 /**
- * Only such a replica is throttled. One that has reached the last high watermark that it was told is about to join the
- * ISR, and producers wait for it. The follower judges itself in the same way.
+ * Only lagging replicas are throttled. One that has reached the last high watermark sent to it is
+ * about to join the ISR, and producers wait for it. The follower applies the same rule.
  */
 function isBehind(partition: Partition, position: FollowerPosition): boolean {
   const { fetchOffset, sentHighWatermark, session } = position
@@ -200,7 +204,10 @@ function errorOf(partition: Partition, position: FollowerPosition): number {
   return isReplica ? errorCodes.NONE : errorCodes.UNKNOWN_LEADER_EPOCH
 }
 
-/** Returns where the follower's log diverges from this one, or null if they agree up to its fetch offset. */
+/**
+ * Returns where the follower's log diverges from this one, or null if they agree up to its fetch
+ * offset.
+ */
 function findDivergence(
   partition: Partition,
   position: FollowerPosition,
@@ -215,9 +222,10 @@ function findDivergence(
 }
 
 /**
- * True if the follower's records end just where this log begins, in an epoch that this log has forgotten. Nothing shows
- * then whether they were ever committed. The follower has to begin anew: if it only deleted them, it would remember
- * their producers, and a transaction among them would stay open there for ever.
+ * True if the follower's log ends exactly where this one starts, in an epoch that this log no
+ * longer has. Nothing then proves that its records were committed, so the follower must reset its
+ * log. If it only deleted them, it would keep their producer state, and a transaction among them
+ * could stay open forever.
  */
 function isUnverifiable({ log, leading }: Partition, position: FollowerPosition): boolean {
   const { fetchOffset, session } = position

@@ -3,13 +3,14 @@ import { type CompactionPass, ReadError } from '@trimaran/log'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
 
-/** A pass that ran out of room is tried again when there is a quarter more, or after this time. */
+/** A pass that ran out of disk space is retried when there is 25% more, or after this time. */
 const starvedPauseMs = 10 * 60_000
 const rateCheckMs = 1_000
 
 /**
- * Compacts the logs of topics with `cleanup.policy=compact`: one log at a time, so that there is one table of keys, and
- * one step per turn of the event loop, so that requests go on in between. Every replica compacts on its own.
+ * Compacts the logs of topics with `cleanup.policy=compact`. It handles one log at a time, so that
+ * there is only one key map, and one step per event loop iteration, so that requests are served in
+ * between. Every replica compacts independently.
  */
 export class Cleaner {
   readonly #context: ReplicationContext
@@ -17,7 +18,7 @@ export class Cleaner {
   /** The wait between two rounds. Null during a round. */
   #backoff: { readonly sinceMs: number; readonly lengthMs: number } | null = null
   #isStopped = false
-  /** Logs whose last pass ran out of room, and how much there was when it began. */
+  /** Logs whose last pass ran out of disk space, and the free space when that pass started. */
   readonly #starved = new WeakMap<Partition, { spareBytes: number; atMs: number }>()
   #spareAtStartBytes = 0
 
@@ -80,7 +81,7 @@ export class Cleaner {
     return partition.log.startCompaction(partition.highWatermark, nowWallMs, areAllInSync)
   }
 
-  /** How much room a pass needs shows only when it runs: it may keep every record, or hardly any. */
+  /** The space that a pass needs is unknown in advance: it may keep every record or almost none. */
   #mayHaveRoom(partition: Partition): boolean {
     const { disks, clock } = this.#context
     const spareBytes = disks.own.spareBytes('compaction')
@@ -97,7 +98,10 @@ export class Cleaner {
     this.#starved.set(partition, { spareBytes, atMs: clock.monotonicMs() })
     this.#guarded(partition, () => pass.abandon())
     const fields = { topic: partition.topicName, partition: partition.partition }
-    logEvent('warn', 'no room to compact a log', { ...fields, spareBytes: Math.round(spareBytes) })
+    logEvent('warn', 'not enough disk space to compact log', {
+      ...fields,
+      spareBytes: Math.round(spareBytes),
+    })
   }
 
   #step(pass: CompactionPass, partition: Partition, next: () => void): void {
@@ -139,8 +143,8 @@ export class Cleaner {
   }
 
   /**
-   * A failed write takes only this replica offline. Damage ends the pass: the log still serves its undamaged batches,
-   * and no damaged one is copied.
+   * A failed write takes only this replica offline. Corruption aborts the pass: the log keeps
+   * serving its intact batches, and no corrupt batch is copied.
    */
   #failed(partition: Partition, error: unknown): null {
     if (!(error instanceof ClusterError)) throw error
@@ -148,7 +152,7 @@ export class Cleaner {
     if (this.#isStopped || error instanceof ReadError) return null
     if (error.code !== 'CORRUPT') this.#context.takeOffline(partition, error)
     else {
-      this.#context.logEvent('error', 'damaged log is not compacted', {
+      this.#context.logEvent('error', 'cannot compact corrupt log', {
         topic: partition.topicName,
         partition: partition.partition,
         err: error,

@@ -6,8 +6,9 @@ import { type NextRequest, RequestLoop } from '../request-loop.ts'
 const timeoutMs = 5_000
 
 /**
- * Tells the controller which removed topics have no replica on this broker any more. It repeats that until the
- * controller accepts it, because only a restart would make this broker see the deletion again.
+ * Confirms to the controller that this broker has removed its replicas of deleted topics. It
+ * retries until the controller accepts, because the broker would not see the deletion again until a
+ * restart.
  */
 export class DeletedTopics {
   readonly #context: ReplicationContext

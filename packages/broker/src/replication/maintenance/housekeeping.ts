@@ -14,16 +14,31 @@ interface HousekeepingOptions {
   readonly flusher: Flusher
 }
 
-/** How often under-replicated partitions are checked: an ISR change that was refused may be granted later. */
+/**
+ * How often under-replicated partitions are checked, since a rejected ISR change may be accepted
+ * later.
+ */
 const underReplicatedCheckMs = 1_000
-/** How often flush.ms and flush.messages are checked. In Kafka this is log.flush.scheduler.interval.ms, by default never. */
+/**
+ * How often flush.ms and flush.messages are checked. In Kafka this is
+ * log.flush.scheduler.interval.ms, by default never.
+ */
 const flushCheckMs = 1_000
-/** How long a full replica holds up its partitions, and how often retention runs on a disk that is nearly full. */
+/**
+ * Bounds how long a full replica blocks its partitions, and sets how often retention runs on a
+ * nearly full disk.
+ */
 const fullDiskCheckMs = 1_000
-/** A job visits this many logs per turn of the event loop. At some 20 µs each the loop stalls for about a millisecond. */
+/**
+ * Logs visited per event loop iteration. At about 20 µs each, a job blocks the loop for about a
+ * millisecond.
+ */
 const logsPerTurn = 64
 
-/** Runs the periodic jobs: ISR checks, checkpoints, fsyncs, expiry, retention, compaction. Long ones take many turns. */
+/**
+ * Runs the periodic jobs: ISR checks, checkpoints, fsyncs, producer expiry, retention and
+ * compaction. Long jobs are spread over many event loop iterations.
+ */
 export class Housekeeping {
   readonly #options: HousekeepingOptions
   readonly #timers = new Set<Timer>()
@@ -60,7 +75,10 @@ export class Housekeeping {
     this.#cleaner.reconfigure()
   }
 
-  /** Frees at once what would go later anyway, and lets the partitions go on without the replicas that are full. */
+  /**
+   * Frees space early that would be reclaimed anyway, and removes full replicas from ISRs so that
+   * writes can continue.
+   */
   #checkDisks(): void {
     const { context, leaderSide, logs } = this.#options
     const { disks, table } = context
@@ -87,13 +105,16 @@ export class Housekeeping {
     this.#spread(this.#options.context.table, partition => this.#retain(partition))
   }
 
-  /** Writes the high watermarks down, so that a restarted broker knows what consumers may have seen. */
+  /**
+   * Checkpoints the high watermarks, so that a restarted broker knows what consumers may have seen.
+   */
   checkpoint(): void {
     const { logs, context } = this.#options
     const entries: CheckpointEntry[] = []
     const { checkpointDue } = context.table
     for (const due of checkpointDue) {
-      // The making of a log's directory clears its name from the checkpoints, and would write the whole file for that.
+      // Creating a log's directory removes its checkpoint entry, which would force a rewrite of the
+      // whole file.
       if (!due.log.isOnDisk) continue
       entries.push({
         topicName: due.topicName,
@@ -109,7 +130,7 @@ export class Housekeeping {
     this.#tryCheckpoint(() => this.#options.logs.checkpointRecoveryPoints())
   }
 
-  /** Failures of the directory itself show in `logs.failed`, which stops the node. */
+  /** Failures of the directory itself are reported through `logs.failed`, which stops the node. */
   #tryCheckpoint(job: () => void): void {
     try {
       job()
@@ -139,7 +160,7 @@ export class Housekeeping {
     return undefined
   }
 
-  /** Only the leader tells, or each deletion would be told by every replica. */
+  /** Only the leader emits the event, so that each deletion is reported once. */
   #tellRetention(
     partition: Partition,
     segments: number,
@@ -162,7 +183,10 @@ export class Housekeeping {
     if (partition.log.flushDue(clock.monotonicMs())) this.#options.flusher.sync(partition)
   }
 
-  /** A job that returns a promise has to read files first, and is called again afterwards. The others wait for it. */
+  /**
+   * Runs a job over many partitions in slices. A job that must read files first returns a promise
+   * and is called again afterwards, while the remaining partitions wait.
+   */
   #spread(
     among: Iterable<Partition>,
     job: (partition: Partition) => Promise<void> | void,

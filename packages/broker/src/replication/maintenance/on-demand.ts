@@ -3,13 +3,14 @@ import { forEachBatch } from '@trimaran/protocol'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
 
-/** How often `compactNow` looks at the high watermark. */
+/** How often `compactNow` polls the high watermark. */
 const pollMs = 5
 const readBytesMax = 1024 * 1024
 
 /**
- * Seals the active segment and compacts everything before it, whatever ratio and lag the topic asks for. Compaction
- * takes only replicated records, so this first waits until the high watermark has reached `upTo`.
+ * Rolls the active segment and compacts everything before it, ignoring the topic's dirty ratio and
+ * compaction lag. Only replicated records are compacted, so this first waits until the high
+ * watermark reaches `upTo`.
  */
 export async function compactNow(
   context: ReplicationContext,
@@ -22,8 +23,8 @@ export async function compactNow(
   const endOffset = log.logEndOffset
   log.roll()
   while (partition.highWatermark < endOffset && !log.isClosed) await pause(clock, pollMs)
-  // The first pass runs without new records too, for the tombstones whose time is over.
-  // A pass ends early when another one, or retention, has changed the log under it.
+  // The first pass runs even without new records, to remove expired tombstones. A pass ends early
+  // if another pass or retention changes the log.
   for (
     let isFirst = true;
     (isFirst || log.firstDirtyOffset < endOffset) && !log.isClosed;
@@ -49,8 +50,8 @@ export async function compactNow(
 }
 
 /**
- * Returns where the log would begin if retention removed single records instead of segments, by age and by size. As
- * with segments, at least `retention.bytes` are left.
+ * Returns where the log would begin if retention removed single records instead of segments, by age
+ * and by size. As with segments, at least `retention.bytes` are left.
  */
 export async function expiredBelow(
   { log, highWatermark }: Partition,
@@ -73,7 +74,7 @@ export async function expiredBelow(
       endOffset: highWatermark,
       minOneBatch: true,
     })
-    // The log was cut, compacted or shortened during the read.
+    // The log was truncated, compacted or trimmed during the read.
     if (records.length === 0) return offset
     forEachBatch(records, header => {
       batches.push({ endOffset: header.lastOffset + 1, sizeBytes: header.sizeBytes })
