@@ -24,7 +24,7 @@ const retryAfterMs = 250
 const { LEADER_NOT_AVAILABLE, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes
 
 /** Retriable errors: a starting cluster may have no controller yet, or too few brokers. */
-const passingErrors: ReadonlySet<number> = new Set([
+const transientErrors: ReadonlySet<number> = new Set([
   errorCodes.REQUEST_TIMED_OUT,
   errorCodes.NOT_CONTROLLER,
   errorCodes.INVALID_REPLICATION_FACTOR,
@@ -66,8 +66,8 @@ export class TopicAutoCreator {
    * topic is still unknown.
    */
   create(name: string, asker: Asker | null, client: MutatingClient | null = null): Promise<number> {
-    const underWay = this.#inFlight.get(name)
-    if (underWay !== undefined) return underWay
+    const pending = this.#inFlight.get(name)
+    if (pending !== undefined) return pending
     if (this.#inFlight.size >= inFlightMax) return Promise.resolve(LEADER_NOT_AVAILABLE)
     const waited = within(this.#clock, metadataWaitMs, this.#create(name, asker, client)).then(
       errorCode => errorCode ?? LEADER_NOT_AVAILABLE,
@@ -81,7 +81,7 @@ export class TopicAutoCreator {
     const errorCode = await this.#send(topic, asker, internalTopics.has(name) ? null : client)
     if (errorCode !== errorCodes.NONE) {
       this.#deleteLater(name)
-      return passingErrors.has(errorCode) ? LEADER_NOT_AVAILABLE : UNKNOWN_TOPIC_OR_PARTITION
+      return transientErrors.has(errorCode) ? LEADER_NOT_AVAILABLE : UNKNOWN_TOPIC_OR_PARTITION
     }
     await this.#propagation.wait()
     this.#inFlight.delete(name)

@@ -75,7 +75,7 @@ export function registerBrokerGauges(
   },
 ): void {
   const { consumerSessions } = read
-  const replication = oncePerMoment(clock, read.replication)
+  const replication = cachedBriefly(clock, read.replication)
   for (const [name, count, help] of replicaGauges) {
     registry.gauge(bean('kafka.server', 'ReplicaManager', name, help), () => replication()[count])
   }
@@ -128,9 +128,9 @@ export function registerBrokerGauges(
     ),
     () => stateNumbers[read.state()],
   )
-  registerStrayGauges(registry, oncePerMoment(clock, read.strays))
-  registerGroupGauges(registry, oncePerMoment(clock, read.groups))
-  registerTransactionGauges(registry, oncePerMoment(clock, read.transactions))
+  registerStrayGauges(registry, cachedBriefly(clock, read.strays))
+  registerGroupGauges(registry, cachedBriefly(clock, read.groups))
+  registerTransactionGauges(registry, cachedBriefly(clock, read.transactions))
 }
 
 function registerStrayGauges(
@@ -237,7 +237,7 @@ function registerGroupCounts(registry: MetricsRegistry, status: () => GroupStatu
  * Caches a result for 10 ms, so that the gauges of one scrape share a single pass over the
  * partitions.
  */
-function oncePerMoment<T>(clock: Clock, read: () => T): () => T {
+function cachedBriefly<T>(clock: Clock, read: () => T): () => T {
   let readAtMs = Number.NEGATIVE_INFINITY
   let value: T
   return () => {

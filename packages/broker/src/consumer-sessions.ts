@@ -21,7 +21,7 @@ const epochMax = 2 ** 31 - 1
 interface SessionPartition {
   readonly topic: string
   readonly topicId: TopicId
-  asked: PartitionRequest
+  requested: PartitionRequest
   /** The last high watermark sent to the consumer. It is −1 initially and after an error. */
   highWatermark: number
   logStartOffset: number
@@ -77,16 +77,16 @@ export class ConsumerSession {
       }
     }
     for (const topic of topics) {
-      for (const asked of topic.partitions) {
-        const key = this.#keyOf(topic, asked.partition)
+      for (const requested of topic.partitions) {
+        const key = this.#keyOf(topic, requested.partition)
         const known = this.#partitions.get(key)
-        if (known !== undefined) known.asked = asked
+        if (known !== undefined) known.requested = requested
         else {
           const { topic: name, topicId } = topic
           this.#partitions.set(key, {
             topic: name,
             topicId: topicId as TopicId,
-            asked,
+            requested,
             highWatermark: -1,
             logStartOffset: -1,
           })
@@ -98,16 +98,16 @@ export class ConsumerSession {
   /** Lists all partitions of the session in request format. */
   topics(): TopicRequest[] {
     const topics: { topic: string; topicId: TopicId; partitions: PartitionRequest[] }[] = []
-    for (const { topic, topicId, asked } of this.#partitions.values()) {
+    for (const { topic, topicId, requested } of this.#partitions.values()) {
       const last = topics.at(-1)
-      if (last?.topic === topic && last.topicId === topicId) last.partitions.push(asked)
-      else topics.push({ topic, topicId, partitions: [asked] })
+      if (last?.topic === topic && last.topicId === topicId) last.partitions.push(requested)
+      else topics.push({ topic, topicId, partitions: [requested] })
     }
     return topics
   }
 
   /** Removes unchanged partitions from a response, and caches the state sent for the others. */
-  news(responses: readonly TopicResponse[]): TopicResponse[] {
+  changesIn(responses: readonly TopicResponse[]): TopicResponse[] {
     const topics: TopicResponse[] = []
     for (const response of responses) {
       const partitions = response.partitions.filter(partition => this.#notify(response, partition))
@@ -125,7 +125,7 @@ export class ConsumerSession {
     if (known === undefined) return true
     const { highWatermark, logStartOffset = -1 } = response
     const hasRecords = (response.records?.length ?? 0) > 0
-    const isNews =
+    const hasChanged =
       hasRecords ||
       response.errorCode !== errorCodes.NONE ||
       highWatermark !== known.highWatermark ||
@@ -140,7 +140,7 @@ export class ConsumerSession {
       this.#partitions.delete(key)
       this.#partitions.set(key, known)
     }
-    return isNews
+    return hasChanged
   }
 }
 
@@ -211,7 +211,7 @@ export class ConsumerSessions {
     if (last?.nextEpoch === 1) this.#end(last)
     let count = 0
     for (const { partitions } of request.topics) count += partitions.length
-    if (count === 0 || !this.#hasRoomFor(count)) return null
+    if (count === 0 || !this.#ensureCapacity(count)) return null
     const nowMs = this.#options.clock.monotonicMs()
     const session = new ConsumerSession(this.#newId(), usesTopicIds, connection.principal, nowMs)
     this.#sessions.set(session.sessionId, session)
@@ -221,7 +221,7 @@ export class ConsumerSessions {
   }
 
   /** Evicts long-idle sessions if necessary. Returns whether the new session fits. */
-  #hasRoomFor(partitionCount: number): boolean {
+  #ensureCapacity(partitionCount: number): boolean {
     const { clock, slots } = this.#options
     const isFull = (): boolean =>
       this.#sessions.size >= slots || this.#partitionCount + partitionCount > partitionsMax

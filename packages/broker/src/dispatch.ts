@@ -126,7 +126,7 @@ export class Dispatcher<S extends AdminServices> {
       if (apiKey !== apis.apiVersions.key) {
         throw new CloseConnection(`${entry.handler.api.name} v${apiVersion} is not supported`)
       }
-      return { kind: 'answered', response: this.#versionsInOldest(reader.int32()) }
+      return { kind: 'answered', response: this.#unsupportedVersionResponse(reader.int32()) }
     }
     reader.position = 0
     const header = decodeRequestHeader(reader)
@@ -137,7 +137,7 @@ export class Dispatcher<S extends AdminServices> {
    * KIP-511: an unsupported ApiVersions version gets a v0 response that lists only ApiVersions
    * itself. Given the full table, franz-go would not retry and would never discover the features.
    */
-  #versionsInOldest(correlationId: number): readonly Uint8Array[] {
+  #unsupportedVersionResponse(correlationId: number): readonly Uint8Array[] {
     return encodeResponse(apis.apiVersions, 0, correlationId, {
       errorCode: errorCodes.UNSUPPORTED_VERSION,
       apiKeys: this.#advertised.filter(({ apiKey }) => apiKey === apis.apiVersions.key),

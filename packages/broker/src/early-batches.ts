@@ -34,7 +34,7 @@ export class EarlyBatches {
   /**
    * Records a batch for a partition that this broker does not lead. The batch may be unvalidated.
    */
-  note(topic: string, partition: number, batch: Uint8Array | null): void {
+  record(topic: string, partition: number, batch: Uint8Array | null): void {
     const header = batch !== null && topicNameProblem(topic) === null ? headerOf(batch) : null
     if (header !== null && header.producerId >= 0 && header.baseSequence >= 0)
       this.#sequences.lowest({ topicId: topic, partition }, header)

@@ -43,15 +43,15 @@ export const partitionsPerForwardMax = 500
  */
 export function inParts<T>(topics: readonly T[], partitionCount: (topic: T) => number): T[][] {
   const parts: T[][] = []
-  let room = 0
+  let remaining = 0
   for (const topic of topics) {
     const count = Math.max(1, partitionCount(topic))
-    if (count > room || parts.length === 0) {
+    if (count > remaining || parts.length === 0) {
       parts.push([])
-      room = partitionsPerForwardMax
+      remaining = partitionsPerForwardMax
     }
     parts.at(-1)?.push(topic)
-    room -= count
+    remaining -= count
   }
   return parts
 }

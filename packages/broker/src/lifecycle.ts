@@ -146,7 +146,8 @@ export class BrokerLifecycle {
   onMetadata(image: Image): void {
     const before = this.#image
     this.#image = image
-    if (before?.brokers !== image.brokers) this.#isAnotherLeaving = this.#isLeftByOthers(image)
+    if (before?.brokers !== image.brokers)
+      this.#isAnotherLeaving = this.#hasOtherBrokerShuttingDown(image)
     if (this.#state === 'notRunning' || this.#state === 'shuttingDown') return
     if (this.#brokerEpoch === noEpoch) return
     const me = this.#options.registration.brokerId
@@ -163,7 +164,7 @@ export class BrokerLifecycle {
     if (this.#brokerEpoch !== noEpoch) this.#sendNext()
   }
 
-  #isLeftByOthers({ brokers }: Image): boolean {
+  #hasOtherBrokerShuttingDown({ brokers }: Image): boolean {
     const me = this.#options.registration.brokerId
     for (const { id, fenced, inControlledShutdown } of brokers.values()) {
       if (id !== me && inControlledShutdown && !fenced) return true
@@ -229,12 +230,12 @@ export class BrokerLifecycle {
     this.#isNextDue = false
     const request = this.#brokerEpoch === noEpoch ? this.#register() : this.#heartbeat()
     void request.then(
-      succeeded => this.#answered(succeeded),
-      error => this.#lost(error),
+      succeeded => this.#onResponse(succeeded),
+      error => this.#onRequestFailed(error),
     )
   }
 
-  #answered(succeeded: boolean): void {
+  #onResponse(succeeded: boolean): void {
     this.#busy = false
     if (this.#isOver()) return
     if (!succeeded) {
@@ -250,8 +251,9 @@ export class BrokerLifecycle {
   #isIdle(): boolean {
     const { clock, diskReport, hungDisk } = this.#options
     if (this.#hasReportedStall || hungDisk?.stall) return false
-    const isWell = this.#state === 'running' && !this.#fenced && (diskReport?.() ?? null) === null
-    return isWell && clock.monotonicMs() < this.#idleUntilMs
+    const isHealthy =
+      this.#state === 'running' && !this.#fenced && (diskReport?.() ?? null) === null
+    return isHealthy && clock.monotonicMs() < this.#idleUntilMs
   }
 
   #idle(): void {
@@ -262,7 +264,7 @@ export class BrokerLifecycle {
     })
   }
 
-  #lost(error: unknown): void {
+  #onRequestFailed(error: unknown): void {
     this.#busy = false
     if (!(error instanceof ClusterError)) throw error
     if (this.#isOver()) return
@@ -298,7 +300,7 @@ export class BrokerLifecycle {
     )
     if (this.#isOver()) return true
     if (response.errorCode !== errorCodes.NONE) {
-      this.#refused('registration rejected', response)
+      this.#onRejected('registration rejected', response)
       return false
     }
     this.#options.onRegistered(response.brokerEpoch)
@@ -328,7 +330,7 @@ export class BrokerLifecycle {
     )
     if (this.#isOver()) return true
     if (response.errorCode !== errorCodes.NONE) {
-      this.#refused('heartbeat rejected', response)
+      this.#onRejected('heartbeat rejected', response)
       return false
     }
     this.#fenced = response.isFenced
@@ -361,7 +363,7 @@ export class BrokerLifecycle {
     }
   }
 
-  #refused(
+  #onRejected(
     phrase: string,
     response: { readonly errorCode: number; readonly errorMessage: string | null },
   ): void {

@@ -25,21 +25,21 @@ export const logFamilies: readonly PartitionFamily[] = [
   },
 ]
 
-export interface Led {
+export interface LeaderPartition {
   readonly partition: HostedPartition
   /** Computed once for all series, because a leader rebuilds its ISR list on every access. */
   readonly inSyncCount: number
 }
 const flag = (isSo: boolean): number => (isSo ? 1 : 0)
-const replicaCount = ({ partition }: Led): number => partition.replicas.length
-const inSyncCount = (led: Led): number => led.inSyncCount
-const underReplicated = (led: Led): number => flag(led.inSyncCount < replicaCount(led))
+const replicaCount = ({ partition }: LeaderPartition): number => partition.replicas.length
+const inSyncCount = (led: LeaderPartition): number => led.inSyncCount
+const underReplicated = (led: LeaderPartition): number => flag(led.inSyncCount < replicaCount(led))
 
 /**
  * Only the leader of a partition has these series, so that a sum over the nodes counts each once.
  * They are those of the beans kafka.cluster:type=Partition and of kafka_exporter.
  */
-export const leaderFamilies: readonly ItemFamily<Led>[] = [
+export const leaderFamilies: readonly ItemFamily<LeaderPartition>[] = [
   {
     name: 'kafka_cluster_partition_replicascount',
     beanName: 'ReplicasCount',
@@ -113,7 +113,7 @@ const ofTopic = ({ topicName }: HostedPartition): string => `topic="${topicName}
 const ofPartition = (each: HostedPartition): string =>
   `${ofTopic(each)},partition="${each.partition}"`
 
-export const ledPartitions = (all: readonly HostedPartition[]): readonly Led[] =>
+export const ledPartitions = (all: readonly HostedPartition[]): readonly LeaderPartition[] =>
   all
     .filter(({ role }) => role === 'leader')
     .map(partition => ({ partition, inSyncCount: partition.isr.length }))
@@ -123,8 +123,8 @@ export function partitionsText(partitions: Iterable<HostedPartition>): string {
   const led = ledPartitions(all)
   const byTopic = { keyOf: (each: HostedPartition) => each.topicName, labelsOf: ofTopic }
   const ledByTopic = {
-    keyOf: ({ partition }: Led) => partition.topicName,
-    labelsOf: ({ partition }: Led) => ofTopic(partition),
+    keyOf: ({ partition }: LeaderPartition) => partition.topicName,
+    labelsOf: ({ partition }: LeaderPartition) => ofTopic(partition),
   }
   return (
     itemsText(logFamilies, all, ofPartition, [byTopic]) +

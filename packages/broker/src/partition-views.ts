@@ -1,7 +1,7 @@
 import type { BrokerId, TopicId } from '@trimaran/common'
 import type { Image, PartitionImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import { notAsked } from './access/caller.ts'
+import { operationsNotRequested } from './access/caller.ts'
 import { internalTopics, isAlive, nodeOf } from './topics.ts'
 
 /** Metadata and DescribeTopicPartitions both report these fields of a partition. */
@@ -83,5 +83,5 @@ export const failedTopic = <N extends string | null>(
   topicId,
   isInternal: name !== null && internalTopics.has(name),
   partitions: [],
-  topicAuthorizedOperations: notAsked,
+  topicAuthorizedOperations: operationsNotRequested,
 })

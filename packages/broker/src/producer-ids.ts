@@ -33,7 +33,7 @@ export class ProducerIds {
    * The request for a block that is in flight, shared by all waiting producers. Its result is an
    * error code.
    */
-  #asking: Promise<number> | null = null
+  #pendingRequest: Promise<number> | null = null
 
   constructor(options: {
     readonly controller: ControllerChannel
@@ -49,7 +49,7 @@ export class ProducerIds {
     for (;;) {
       const producerId = this.#take()
       if (producerId !== null) return { kind: 'assigned', producerId }
-      const errorCode = await this.#ask()
+      const errorCode = await this.#requestBlock()
       if (errorCode !== errorCodes.NONE) return { kind: 'unavailable', errorCode }
     }
   }
@@ -62,15 +62,15 @@ export class ProducerIds {
     if (this.#current.next === this.#current.end) return null
     const producerId = this.#current.next++
     const left = this.#current.end - this.#current.next
-    if (left <= prefetchAtLeft && this.#following === null) void this.#ask()
+    if (left <= prefetchAtLeft && this.#following === null) void this.#requestBlock()
     return producerId
   }
 
-  #ask(): Promise<number> {
-    this.#asking ??= this.#allocate().finally(() => {
-      this.#asking = null
+  #requestBlock(): Promise<number> {
+    this.#pendingRequest ??= this.#allocate().finally(() => {
+      this.#pendingRequest = null
     })
-    return this.#asking
+    return this.#pendingRequest
   }
 
   async #allocate(): Promise<number> {

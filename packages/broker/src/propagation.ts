@@ -38,7 +38,7 @@ export class Propagation {
    * Brokers with a call in flight. One that is still pending when a round starts is lagging, and is
    * not waited for again.
    */
-  readonly #asked = new Set<BrokerId>()
+  readonly #pendingBrokers = new Set<BrokerId>()
 
   constructor(options: PropagationOptions) {
     this.#options = options
@@ -60,18 +60,18 @@ export class Propagation {
       .filter(({ formatVersion }) => formatVersion >= firstFormatWithCall)
       .map(replica => replica.nodeId)
       .filter(id => id !== nodeId && brokers.get(id)?.fenced === false)
-    await Promise.all(others.map(id => this.#ask(id, highWatermark)))
+    await Promise.all(others.map(id => this.#awaitBroker(id, highWatermark)))
   }
 
-  async #ask(brokerId: BrokerId, metadataOffset: Offset): Promise<void> {
-    if (this.#asked.has(brokerId)) return
-    this.#asked.add(brokerId)
+  async #awaitBroker(brokerId: BrokerId, metadataOffset: Offset): Promise<void> {
+    if (this.#pendingBrokers.has(brokerId)) return
+    this.#pendingBrokers.add(brokerId)
     try {
       await this.#options.peers.awaitMetadata(brokerId, { metadataOffset })
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
     } finally {
-      this.#asked.delete(brokerId)
+      this.#pendingBrokers.delete(brokerId)
     }
   }
 }

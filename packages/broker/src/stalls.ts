@@ -4,7 +4,7 @@ import { rangesOf } from '@trimaran/journal/partition-ranges'
 import type { Image } from '@trimaran/metadata'
 import type { ReplicaManager } from './replication/replica-manager.ts'
 import { aboutReplica } from './replication/replica-events.ts'
-import { Turns } from './replication/turns.ts'
+import { StepRunner } from './replication/turns.ts'
 import type { HostedPartition } from './replication/types.ts'
 
 export interface StallsOptions {
@@ -17,25 +17,25 @@ export interface StallsOptions {
   readonly groups: Pick<GroupCoordinator, 'committed'>
 }
 
-interface Seen {
+interface ObservedOffset {
   readonly offset: Offset
   readonly sinceMs: number
 }
 
 /** The partitions of one topic in which one group has lag. */
-interface Waiting {
+interface TopicLag {
   readonly about: About
-  readonly partitions: ReadonlyMap<number, Seen>
+  readonly partitions: ReadonlyMap<number, ObservedOffset>
   readonly eventId: EventId | null
 }
 
-interface Open extends Seen {
+interface OpenTransaction extends ObservedOffset {
   readonly producerId: ProducerId
   eventId: EventId | null
 }
 
 /** Check four times per stall timeout. */
-const looksPerStall = 4
+const checksPerTimeout = 4
 /** A step is one partition, or one topic of one group. */
 const stepsPerTurn = 500
 
@@ -46,29 +46,32 @@ const stepsPerTurn = 500
  */
 export class Stalls {
   readonly #options: StallsOptions
-  readonly #turns: Turns
-  #waiting = new Map<string, Waiting>()
+  readonly #work: StepRunner
+  #waiting = new Map<string, TopicLag>()
   /** The entries of the previous check that the running one has not carried over yet. */
-  #unchecked = new Map<string, Waiting>()
-  readonly #open = new Map<HostedPartition, Open>()
+  #unchecked = new Map<string, TopicLag>()
+  readonly #open = new Map<HostedPartition, OpenTransaction>()
   #cancel: () => void = () => {}
 
   constructor(options: StallsOptions) {
     this.#options = options
-    this.#turns = new Turns({ clock: options.clock, stepsPerTurn, onTurnEnd: () => {} })
+    this.#work = new StepRunner({ clock: options.clock, stepsPerTurn, onTurnEnd: () => {} })
   }
 
   start(): void {
     const { clock, config } = this.#options
-    this.#cancel = clock.wakeAt(clock.monotonicMs() + config.stalledAfterMs / looksPerStall, () => {
-      if (this.#turns.isIdle) this.#turns.run(this.#look())
-      this.start()
-    })
+    this.#cancel = clock.wakeAt(
+      clock.monotonicMs() + config.stalledAfterMs / checksPerTimeout,
+      () => {
+        if (this.#work.isIdle) this.#work.run(this.#check())
+        this.start()
+      },
+    )
   }
 
   stop(): void {
     this.#cancel()
-    this.#turns.stop()
+    this.#work.stop()
   }
 
   /** Yields each stalled group, and each partition with a hanging transaction. */
@@ -79,10 +82,10 @@ export class Stalls {
       if (eventId !== null) yield aboutReplica(this.#options.nodeId, partition)
   }
 
-  *#look(): Generator<void> {
+  *#check(): Generator<void> {
     const { replicas, groups, tell } = this.#options
     for (const partition of new Set([...this.#open.keys(), ...replicas.partitions()]))
-      yield this.#lookAtTransactions(partition)
+      yield this.#checkTransactions(partition)
     const before = this.#waiting
     this.#unchecked = before
     this.#waiting = new Map()
@@ -92,7 +95,7 @@ export class Stalls {
       coordinated.add(group.groupId)
       if (group.memberCount > 0) withMembers.add(group.groupId)
       for (const topic of group.memberCount > 0 ? [...group.offsets.keys()] : [])
-        yield this.#lookAtGroup(group, topic, before)
+        yield this.#checkGroup(group, topic, before)
       yield
     }
     for (const { about, eventId } of before.values()) {
@@ -109,13 +112,13 @@ export class Stalls {
   }
 
   /** Removes the topic's entry from `before`, unless its stall has ended. */
-  #lookAtGroup(group: GroupOffsets, name: string, before: Map<string, Waiting>): void {
+  #checkGroup(group: GroupOffsets, name: string, before: Map<string, TopicLag>): void {
     const { clock, config, image, replicas, tell } = this.#options
     const key = `${name} ${group.groupId}`
     const known = before.get(key)
     const topicId = image().topicsByName.get(name)?.id ?? ''
     const nowMs = clock.monotonicMs()
-    const partitions = new Map<number, Seen>()
+    const partitions = new Map<number, ObservedOffset>()
     const stalled = { partitions: [] as number[], lag: 0, sinceMs: nowMs }
     for (const [number, { offset }] of group.offsets.get(name) ?? []) {
       const lag = (replicas.partition(topicId, number)?.lastStableOffset ?? 0) - offset
@@ -143,7 +146,7 @@ export class Stalls {
     }
   }
 
-  #lookAtTransactions(partition: HostedPartition): void {
+  #checkTransactions(partition: HostedPartition): void {
     const { nodeId, clock, config, tell } = this.#options
     const isLeader = partition.role === 'leader'
     const [oldest] = isLeader ? partition.openTransactions() : []

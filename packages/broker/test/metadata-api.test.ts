@@ -1,7 +1,7 @@
 import { zeroUuid } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { notAsked } from '../src/access/caller.ts'
+import { operationsNotRequested } from '../src/access/caller.ts'
 import { TestCluster } from './support/test-cluster.ts'
 
 let cluster: TestCluster
@@ -237,8 +237,8 @@ test('authorized operations are reported on request', async () => {
   expect(told.clusterAuthorizedOperations).toBe(clusterOperations)
   expect(told.topics[0]?.topicAuthorizedOperations).toBe(topicOperations)
   const silent = await client.call(apis.metadata, 9, everything)
-  expect(silent.clusterAuthorizedOperations).toBe(notAsked)
-  expect(silent.topics[0]?.topicAuthorizedOperations).toBe(notAsked)
+  expect(silent.clusterAuthorizedOperations).toBe(operationsNotRequested)
+  expect(silent.topics[0]?.topicAuthorizedOperations).toBe(operationsNotRequested)
 })
 
 test('a topic named many times is answered once', async () => {

@@ -59,7 +59,7 @@ export class Audit {
       this.#lineCount = 0
     }
     const own = this.#logged.get(principal) ?? new Set()
-    const key = `${operation} ${resourceType} ${cut(resourceName)}`
+    const key = `${operation} ${resourceType} ${truncate(resourceName)}`
     if (own.has(key)) return false
     if (this.#lineCount >= linesMax || own.size >= linesPerPrincipalMax) {
       if (this.#omittedCount++ === 0) this.#clock.wakeAt(this.#windowEndMs, this.#logOmitted)
@@ -76,7 +76,7 @@ export class Audit {
   }
 }
 
-const cut = (text: string): string =>
+const truncate = (text: string): string =>
   text.length > textLengthMax ? `${text.slice(0, textLengthMax)}…` : text
 
 const namesOf = (codes: Readonly<Record<string, number>>): ReadonlyMap<number, string> =>
@@ -87,7 +87,7 @@ const patternNames = namesOf(patternTypes)
 const permissionNames = namesOf(aclPermissions)
 
 const aclText = (acl: Acl): string =>
-  `${permissionNames.get(acl.permissionType)} ${cut(acl.principal)} from ${cut(acl.host)} ${operationNames.get(acl.operation)} on ${typeNames.get(acl.resourceType)}:${patternNames.get(acl.patternType)}:${cut(acl.resourceName)}`
+  `${permissionNames.get(acl.permissionType)} ${truncate(acl.principal)} from ${truncate(acl.host)} ${operationNames.get(acl.operation)} on ${typeNames.get(acl.resourceType)}:${patternNames.get(acl.patternType)}:${truncate(acl.resourceName)}`
 
 function ruleText(decision: Decision): string {
   switch (decision.rule) {
@@ -105,12 +105,12 @@ function ruleText(decision: Decision): string {
 }
 
 const fieldsOf = (question: AccessQuestion, decision: Decision, request: AuditedRequest) => ({
-  principal: cut(question.principal),
+  principal: truncate(question.principal),
   operation: operationNames.get(question.operation),
   resourceType: typeNames.get(question.resourceType),
-  resourceName: cut(question.resourceName),
+  resourceName: truncate(question.resourceName),
   rule: ruleText(decision),
   api: request.api,
-  clientId: request.clientId === null ? null : cut(request.clientId),
+  clientId: request.clientId === null ? null : truncate(request.clientId),
   client: question.host,
 })

@@ -43,7 +43,7 @@ export const denialCodes: Readonly<Record<ResourceType, number>> = {
 }
 
 /** The authorized operations value to return when the request did not ask for it. */
-export const notAsked = -2_147_483_648
+export const operationsNotRequested = -2_147_483_648
 
 const configOperations = ['describeConfigs', 'alterConfigs'] as const
 const operationsOn = {

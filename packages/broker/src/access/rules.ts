@@ -10,13 +10,13 @@ import type { Operation } from './caller.ts'
 export type Access<Request, Response> = (
   request: Request,
   context: AdminContext,
-) => Verdict<Request, Response>
+) => AccessResult<Request, Response>
 
 /**
  * NONE allows the request. Any other code denies it with the handler's `errorResponse`, so `a || b`
  * requires both checks to pass.
  */
-export type Verdict<Request, Response> = number | Restriction<Request, Response>
+export type AccessResult<Request, Response> = number | Restriction<Request, Response>
 
 /**
  * A partial denial. Receives the handler's `errorResponse` and determines what the handler and the
@@ -59,12 +59,12 @@ export const needsGroupAndSubscription = (
   )
 
 /** Responds directly, without calling the handler. */
-export const answered =
+export const respondWith =
   <Request, Response>(response: NoInfer<Response>): Restriction<Request, Response> =>
   () => ({ response })
 
 /** Allows the request and removes from the response whatever the caller may not see. */
-export const showing =
+export const filterResponse =
   <Request, Response>(
     request: Request,
     visible: (response: Response) => NoInfer<Response>,
@@ -82,13 +82,15 @@ type Lists = Readonly<Record<PropertyKey, readonly unknown[] | null | undefined>
  * or the item's response. The handler receives the allowed items and is not called if there are
  * none. Results for denied items are appended to the response's `responseField` list.
  */
-export function each<Request, Response, Asked extends keyof Request>(
+export function each<Request, Response, RequestField extends keyof Request>(
   request: Request,
-  asked: Asked,
-  told: NoInfer<ListName<Response>>,
-  check: (item: ItemOf<Request[Asked]>) => number | NoInfer<ItemOf<Response[ListName<Response>]>>,
-): Verdict<Request, Response> {
-  const items = ((request as Lists)[asked] ?? []) as readonly ItemOf<Request[Asked]>[]
+  requestField: RequestField,
+  responseField: NoInfer<ListName<Response>>,
+  check: (
+    item: ItemOf<Request[RequestField]>,
+  ) => number | NoInfer<ItemOf<Response[ListName<Response>]>>,
+): AccessResult<Request, Response> {
+  const items = ((request as Lists)[requestField] ?? []) as readonly ItemOf<Request[RequestField]>[]
   const outcomes = items.map(check)
   if (outcomes.every(outcome => outcome === errorCodes.NONE)) return errorCodes.NONE
   return fail => {
@@ -96,11 +98,13 @@ export function each<Request, Response, Asked extends keyof Request>(
     const denied = outcomes.flatMap((outcome, at) => {
       if (outcome === errorCodes.NONE) return []
       if (typeof outcome !== 'number') return [outcome]
-      return (fail({ ...request, [asked]: [items[at]] }, outcome) as Lists)[told] ?? []
+      return (
+        (fail({ ...request, [requestField]: [items[at]] }, outcome) as Lists)[responseField] ?? []
+      )
     })
-    const joined = joining<Response>(told, denied)
-    if (allowed.length > 0) return { rest: { ...request, [asked]: allowed }, joined }
-    return { response: joined(fail({ ...request, [asked]: [] }, errorCodes.NONE)) }
+    const joined = joining<Response>(responseField, denied)
+    if (allowed.length > 0) return { rest: { ...request, [requestField]: allowed }, joined }
+    return { response: joined(fail({ ...request, [requestField]: [] }, errorCodes.NONE)) }
   }
 }
 
@@ -108,10 +112,10 @@ export function each<Request, Response, Asked extends keyof Request>(
  * A separate function, so that the closure of a pending response does not retain the request bytes.
  */
 const joining =
-  <Response>(told: keyof Response, denied: readonly unknown[]) =>
+  <Response>(responseField: keyof Response, denied: readonly unknown[]) =>
   (response: Response): Response => ({
     ...response,
-    [told]: [...((response as Lists)[told] ?? []), ...denied],
+    [responseField]: [...((response as Lists)[responseField] ?? []), ...denied],
   })
 
 /** Authorizes each of the request's `topics` by `name`. The response must also have `topics`. */
@@ -122,7 +126,7 @@ export const eachTopic = <
   operation: Operation,
   request: Request,
   { caller }: AdminContext,
-): Verdict<Request, Response> =>
+): AccessResult<Request, Response> =>
   each<Request, Response, 'topics'>(request, 'topics', 'topics' as ListName<Response>, topic =>
     caller.check(operation, 'topic', (topic as { readonly name: string }).name),
   )

@@ -27,7 +27,7 @@
 import { free, type TopicId } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { checkTopicId, each, type Verdict } from '../access/rules.ts'
+import { checkTopicId, each, type AccessResult } from '../access/rules.ts'
 import { CloseConnection } from '../connection.ts'
 import { type BatchOutcome, checkProduce, type TopicCheck } from '../produce-checks.ts'
 import type { Acks, AppendPartition, AppendResult } from '../replication/types.ts'
@@ -87,9 +87,9 @@ export const produce = handler({
   }),
 })
 
-function access(request: Request, context: AdminContext): Verdict<Request, Response> {
+function access(request: Request, context: AdminContext): AccessResult<Request, Response> {
   const { transactionalId } = request
-  const verdict: Verdict<Request, Response> =
+  const verdict: AccessResult<Request, Response> =
     (transactionalId !== null &&
       context.caller.check('write', 'transactionalId', transactionalId)) ||
     each(request, 'topicData', 'responses', topic => checkTopic(topic, context))
@@ -176,20 +176,20 @@ function admit(
   const byId = context.header.apiVersion >= 13
   const batches: AppendPartition[] = []
   const topics = checks.map(({ name, topicId, topic, partitionData, outcomes }) => {
-    const asked = byId ? topicId : name
+    const topicKey = byId ? topicId : name
     const partitions = partitionData.map(({ index, records }, at): CheckedPartition => {
       const sizeBytes = records?.length ?? 0
       // A batch stays rejected even if its partition was created after validation.
       const hosted =
         topic && partitionOf(topic, index) && context.replicas.partition(topic.id, index)
       const isLeader = hosted?.role === 'leader'
-      if (!isLeader) context.earlyBatches.note(asked, index, records)
+      if (!isLeader) context.earlyBatches.record(topicKey, index, records)
       const checked = outcomes[at] as BatchOutcome
       if ('errorCode' in checked) {
         const outcome = failed(index, checked.errorCode, checked.errorMessage, checked.recordErrors)
         return { topic, index, sizeBytes, recordCount: 0, outcome }
       }
-      batches.push(isLeader ? context.earlyBatches.inOrder(asked, checked, hosted) : checked)
+      batches.push(isLeader ? context.earlyBatches.inOrder(topicKey, checked, hosted) : checked)
       const { recordCount } = checked.header
       return { topic, index, sizeBytes, recordCount, outcome: batches.length - 1 }
     })

@@ -77,8 +77,8 @@ export const fetch = handler({
     // denied ones too. A consumer that may read none of the requested topics gets no session.
     const readsNothing =
       request.sessionEpoch === 0 &&
-      request.topics.every(asked => {
-        const name = nameOf(asked, context)
+      request.topics.every(requested => {
+        const name = nameOf(requested, context)
         return name === undefined || !context.caller.may('read', 'topic', name)
       })
     if (!readsNothing) return errorCodes.NONE
@@ -115,10 +115,10 @@ export const fetch = handler({
     )
     if (context.lease.isRequired && plan.reads.some((read, at) => isBeyondLog(read, results[at])))
       results = await withoutStaleResets(plan, results, context)
-    const { responses, ...rest } = answer(plan, results, context)
+    const { responses, ...rest } = buildResponse(plan, results, context)
     // A session's first response is complete, but still passes through the session, which caches
     // what was sent.
-    const news = about.session?.news(responses) ?? responses
+    const news = about.session?.changesIn(responses) ?? responses
     return {
       ...rest,
       sessionId: about.session?.sessionId ?? 0,
@@ -193,27 +193,27 @@ function planReads(request: Request, context: HandlerContext): Plan {
       batchBytesMax = Math.max(batchBytesMax, maxMessageBytes)
     }
     const unknown = byId ? errorCodes.UNKNOWN_TOPIC_ID : errorCodes.UNKNOWN_TOPIC_OR_PARTITION
-    const slots = topicRequest.partitions.map((asked): Slot => {
-      const slot = { partitionIndex: asked.partition, topicName: topic?.name ?? null }
+    const slots = topicRequest.partitions.map((requested): Slot => {
+      const slot = { partitionIndex: requested.partition, topicName: topic?.name ?? null }
       const refused = (errorCode: number): Slot => ({
         ...slot,
         outcome: { kind: 'refused', errorCode },
       })
       if (isDenied) return refused(errorCodes.TOPIC_AUTHORIZATION_FAILED)
       if (topic === undefined) return refused(unknown)
-      if (partitionOf(topic, asked.partition) === undefined)
+      if (partitionOf(topic, requested.partition) === undefined)
         return refused(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
       const read: FetchPartition = {
         topicId: topic.id,
-        partition: asked.partition,
-        fetchOffset: asked.fetchOffset,
-        currentLeaderEpoch: asked.currentLeaderEpoch,
-        lastFetchedEpoch: asked.lastFetchedEpoch,
-        maxBytes: Math.max(asked.partitionMaxBytes, 0),
+        partition: requested.partition,
+        fetchOffset: requested.fetchOffset,
+        currentLeaderEpoch: requested.currentLeaderEpoch,
+        lastFetchedEpoch: requested.lastFetchedEpoch,
+        maxBytes: Math.max(requested.partitionMaxBytes, 0),
       }
       const replica = rack === '' ? null : nearReplica(context, read, rack)
       const here =
-        replica === null ? undefined : context.replicas.partition(topic.id, asked.partition)
+        replica === null ? undefined : context.replicas.partition(topic.id, requested.partition)
       if (replica !== null && here !== undefined) {
         isUrgent = true
         return { ...slot, outcome: { kind: 'elsewhere', replica, partition: here } }
@@ -226,7 +226,11 @@ function planReads(request: Request, context: HandlerContext): Plan {
   return { reads, topics, isUrgent, batchBytesMax }
 }
 
-function answer(plan: Plan, results: readonly FetchResult[], context: HandlerContext): Response {
+function buildResponse(
+  plan: Plan,
+  results: readonly FetchResult[],
+  context: HandlerContext,
+): Response {
   const hints = new LeaderHints(context.image(), context.connection.listenerName)
   let sizeBytes = 0
   for (const { records } of results) sizeBytes += records.length
@@ -259,9 +263,9 @@ function partitionResponse(
       return failed(partitionIndex, outcome.errorCode)
     case 'elsewhere': {
       const { highWatermark, lastStableOffset, logStartOffset } = outcome.partition
-      const told = { highWatermark, lastStableOffset, logStartOffset }
+      const offsets = { highWatermark, lastStableOffset, logStartOffset }
       const preferredReadReplica = outcome.replica
-      return { ...failed(partitionIndex, errorCodes.NONE), ...told, preferredReadReplica }
+      return { ...failed(partitionIndex, errorCodes.NONE), ...offsets, preferredReadReplica }
     }
     case 'reads':
       return describe(

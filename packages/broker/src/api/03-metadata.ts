@@ -25,7 +25,7 @@ import { zeroUuid } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { checkedByHandler } from '../access/rules.ts'
-import { authorizedOperations, notAsked } from '../access/caller.ts'
+import { authorizedOperations, operationsNotRequested } from '../access/caller.ts'
 import { failedTopic, PartitionViews, type PartitionView } from '../partition-views.ts'
 import { clusterMetadataTopic, clusterView, internalTopics, topicNameProblem } from '../topics.ts'
 import { askerOf } from './forward-change.ts'
@@ -62,13 +62,13 @@ export const metadata = handler({
         ] as const,
     )
     if (names.length === 0 || context.header.apiVersion > lastVersionThatWaits)
-      return answer(request, noErrors, context)
-    return Promise.all(creations).then(errors => answer(request, new Map(errors), context))
+      return buildResponse(request, noErrors, context)
+    return Promise.all(creations).then(errors => buildResponse(request, new Map(errors), context))
   },
   errorResponse: ({ topics }, errorCode, image) => ({
     brokers: [],
     topics: (topics ?? []).map(({ name: sent, topicId }) => {
-      const name = nameAsked(sent, topicId)
+      const name = requestedName(sent, topicId)
       const topic = name === null ? image.topicsById.get(topicId) : image.topicsByName.get(name)
       return failedTopic(errorCode, name ?? topic?.name ?? null, topic?.id ?? topicId)
     }),
@@ -97,14 +97,18 @@ function namesToCreate(request: Request, context: HandlerContext): string[] {
 /**
  * Returns null for a topic requested by id. The Java admin client sends an empty name with the id.
  */
-const nameAsked = (name: string | null, topicId: string): string | null =>
+const requestedName = (name: string | null, topicId: string): string | null =>
   name === '' && topicId !== zeroUuid ? null : name
 
 /** Querying by id is supported from v12, although the field was added in v10. */
 const isTooNew = (name: string | null, topicId: string, { header }: HandlerContext): boolean =>
   header.apiVersion < 12 && (name === null || topicId !== zeroUuid)
 
-function answer(request: Request, errors: CreationErrors, context: HandlerContext): Response {
+function buildResponse(
+  request: Request,
+  errors: CreationErrors,
+  context: HandlerContext,
+): Response {
   const { brokers, controllerId } = clusterView(context)
   const withClusterOperations = request.includeClusterAuthorizedOperations
   return {
@@ -114,7 +118,7 @@ function answer(request: Request, errors: CreationErrors, context: HandlerContex
     topics: topicResponses(request, errors, context),
     clusterAuthorizedOperations: withClusterOperations
       ? authorizedOperations(context.caller, 'cluster')
-      : notAsked,
+      : operationsNotRequested,
     errorCode: errorCodes.NONE,
   }
 }
@@ -129,7 +133,7 @@ function topicResponses(
   const operationsOn = ({ name }: TopicImage): number =>
     request.includeTopicAuthorizedOperations
       ? authorizedOperations(caller, 'topic', name)
-      : notAsked
+      : operationsNotRequested
   const views = new PartitionViews(image, context.connection.listenerName)
   const describe = (topic: TopicImage): TopicResponse =>
     describeTopic(topic, views, operationsOn(topic), context.header.apiVersion)
@@ -142,10 +146,10 @@ function topicResponses(
   const responses: TopicResponse[] = []
   const seen = new Set<string>()
   for (const { name: sent, topicId } of topics) {
-    const name = nameAsked(sent, topicId)
-    const asked = name ?? topicId
-    if (seen.has(asked)) continue
-    seen.add(asked)
+    const name = requestedName(sent, topicId)
+    const requested = name ?? topicId
+    if (seen.has(requested)) continue
+    seen.add(requested)
     if (isTooNew(name, topicId, context)) {
       responses.push(failedTopic(errorCodes.INVALID_REQUEST, name ?? '', topicId))
       continue

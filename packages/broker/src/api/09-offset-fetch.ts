@@ -10,7 +10,7 @@
 import type { FetchOffsetsResponse } from '@trimaran/coordinator'
 import type { Image } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { each, showing, type Verdict } from '../access/rules.ts'
+import { each, filterResponse, type AccessResult } from '../access/rules.ts'
 import { consumerOffsetsTopic } from '../topics.ts'
 import { handler, type AdminContext, type HandlerContext } from './handler.ts'
 import { confirmMetadata, isResigning } from './stale-reads.ts'
@@ -85,11 +85,14 @@ function errorResponse({ topics, groups }: Request, errorCode: number): Response
   }
 }
 
-function accessToTopics(request: Request, { caller }: AdminContext): Verdict<Request, Response> {
+function accessToTopics(
+  request: Request,
+  { caller }: AdminContext,
+): AccessResult<Request, Response> {
   if (request.topics !== null) {
     return each(request, 'topics', 'topics', ({ name }) => caller.check('describe', 'topic', name))
   }
-  return showing(request, response => ({
+  return filterResponse(request, response => ({
     ...response,
     topics: (response.topics ?? []).filter(({ name }) =>
       caller.may('describe', 'topic', name ?? ''),
@@ -98,7 +101,10 @@ function accessToTopics(request: Request, { caller }: AdminContext): Verdict<Req
 }
 
 /** The handler gets the allowed groups, and `fetchGroup` checks their topics. */
-const accessToGroups = (request: Request, { caller }: AdminContext): Verdict<Request, Response> =>
+const accessToGroups = (
+  request: Request,
+  { caller }: AdminContext,
+): AccessResult<Request, Response> =>
   each(request, 'groups', 'groups', ({ groupId }) => caller.check('describe', 'group', groupId))
 
 function fetchGroup(group: RequestGroup, requireStable: boolean, context: HandlerContext) {

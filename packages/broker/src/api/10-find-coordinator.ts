@@ -14,7 +14,7 @@
  * inter-node links.
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { answered, each } from '../access/rules.ts'
+import { respondWith, each } from '../access/rules.ts'
 import type { TopicToCreate } from '../config.ts'
 import { isAlive, nodeOf } from '../topics.ts'
 import { askerOf } from './forward-change.ts'
@@ -43,15 +43,16 @@ export const findCoordinator = handler({
     }
     if (header.apiVersion < firstVersionWithKeys) return check(request.key)
     // A request without keys has passed no authorization check, so it must not create the topic.
-    if (request.coordinatorKeys.length === 0) return answered({ coordinators: [] })
+    if (request.coordinatorKeys.length === 0) return respondWith({ coordinators: [] })
     return each(request, 'coordinatorKeys', 'coordinators', check)
   },
   handle: (request, context) => {
     const topic = placementOf(request.keyType, context)?.topic
-    if (!topic || context.image().topicsByName.has(topic.name)) return answer(request, context)
+    if (!topic || context.image().topicsByName.has(topic.name))
+      return buildResponse(request, context)
     return context.topicCreator
       .create(topic.name, askerOf(context, true))
-      .then(() => answer(request, context))
+      .then(() => buildResponse(request, context))
   },
   errorResponse: ({ coordinatorKeys }, errorCode) => ({
     ...none(errorCode, null),
@@ -73,7 +74,7 @@ function placementOf(
   return { topic: config.transactionStateTopic, keys: transactions.coordinator }
 }
 
-function answer(
+function buildResponse(
   request: RequestOf<typeof apis.findCoordinator>,
   context: HandlerContext,
 ): ResponseOf<typeof apis.findCoordinator> {

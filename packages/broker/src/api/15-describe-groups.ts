@@ -7,7 +7,7 @@
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import { each } from '../access/rules.ts'
-import { authorizedOperations, notAsked } from '../access/caller.ts'
+import { authorizedOperations, operationsNotRequested } from '../access/caller.ts'
 import { handler } from './handler.ts'
 
 const firstVersionWithNotFound = 6
@@ -30,7 +30,7 @@ export const describeGroups = handler({
           authorizedOperations:
             request.includeAuthorizedOperations && isServed
               ? authorizedOperations(context.caller, 'group', groupId)
-              : notAsked,
+              : operationsNotRequested,
         }
       }),
     }

@@ -4,7 +4,7 @@
  * because a partial list would look complete.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
-import { showing } from '../access/rules.ts'
+import { filterResponse } from '../access/rules.ts'
 import { handler } from './handler.ts'
 
 export const listGroups = handler({
@@ -13,7 +13,7 @@ export const listGroups = handler({
   access: (request, { caller }) =>
     caller.may('describe', 'cluster')
       ? errorCodes.NONE
-      : showing(request, response => ({
+      : filterResponse(request, response => ({
           ...response,
           groups: response.groups.filter(({ groupId }) => caller.may('describe', 'group', groupId)),
         })),

@@ -75,7 +75,7 @@ async function create(
       failure ?? (await forwardPart(part, request, deadlineMs, context))
     if (forwarded.kind === 'answered') {
       context.quota?.throttle(forwarded.response.throttleTimeMs)
-      take(forwarded.response.topics, part, created, responses, context)
+      collectResults(forwarded.response.topics, part, created, responses, context)
       continue
     }
     // The controller is not responding. Fail the remaining parts instead of timing out on each.
@@ -113,7 +113,7 @@ function forwardPart(
   return forwardChange(context, 'createTopics', { validateOnly, topics, client }, leftMs)
 }
 
-function take(
+function collectResults(
   topics: Answered['response']['topics'],
   part: readonly TopicRequest[],
   created: string[],

@@ -14,12 +14,12 @@ import { type Forwarded, inParts } from '../forward.ts'
 import { forwardChange } from './forward-change.ts'
 import { duplicatesOf } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
-import { doneOf, logChange } from './audit-log.ts'
+import { successesOf, logChange } from './audit-log.ts'
 
 type Request = RequestOf<typeof apis.deleteTopics>
 type TopicResponse = ResponseOf<typeof apis.deleteTopics>['responses'][number]
 type Failure = Extract<Forwarded<'deleteTopics'>, { kind: 'failed' }>
-interface Asked {
+interface RequestedTopic {
   readonly name: string | null
   readonly topicId: string
 }
@@ -35,12 +35,13 @@ export const deleteTopics = handler({
       : each(request, 'topicNames', 'responses', name => denialOf(byName(name), context))
   },
   handle: async (request, context: AdminContext) => {
-    const asked = context.header.apiVersion >= 6 ? request.topics : request.topicNames.map(byName)
-    const duplicates = duplicatesOf(asked.map(topic => resolvedId(topic, context)))
+    const requested =
+      context.header.apiVersion >= 6 ? request.topics : request.topicNames.map(byName)
+    const duplicates = duplicatesOf(requested.map(topic => resolvedId(topic, context)))
     const responses: TopicResponse[] = []
-    const wanted: Asked[] = []
+    const wanted: RequestedTopic[] = []
     const refused = new Set<string>()
-    for (const topic of asked) {
+    for (const topic of requested) {
       const id = resolvedId(topic, context)
       const problem = duplicates.has(id) ? 'Duplicate topic name or id.' : problemOf(topic)
       if (problem === null) wanted.push(topic)
@@ -57,41 +58,42 @@ export const deleteTopics = handler({
   }),
 })
 
-const byName = (name: string): Asked => ({ name, topicId: zeroUuid })
+const byName = (name: string): RequestedTopic => ({ name, topicId: zeroUuid })
 
 /**
  * An unknown id is rejected here, because the controller may know it and would delete the topic
  * without authorization.
  */
-function denialOf(asked: Asked, context: AdminContext): TopicResponse | number {
+function denialOf(requested: RequestedTopic, context: AdminContext): TopicResponse | number {
   const { caller } = context
-  const problem = problemOf(asked)
-  if (problem !== null) return failed(asked, errorCodes.INVALID_REQUEST, problem)
+  const problem = problemOf(requested)
+  if (problem !== null) return failed(requested, errorCodes.INVALID_REQUEST, problem)
   const { topicsById, topicsByName } = context.image()
-  const name = asked.name ?? topicsById.get(asked.topicId)?.name
+  const name = requested.name ?? topicsById.get(requested.topicId)?.name
   if (name === undefined) return errorCodes.UNKNOWN_TOPIC_ID
   const errorCode = caller.check('describe', 'topic', name) || caller.check('delete', 'topic', name)
   if (errorCode === errorCodes.NONE) return errorCode
-  const denied = (told: Asked) => failed(told, errorCode, 'Topic authorization failed.')
-  if (!caller.may('describe', 'topic', name)) return denied(asked)
+  const denied = (reported: RequestedTopic) =>
+    failed(reported, errorCode, 'Topic authorization failed.')
+  if (!caller.may('describe', 'topic', name)) return denied(requested)
   if (!topicsByName.has(name)) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION
-  return denied({ ...asked, name })
+  return denied({ ...requested, name })
 }
 
 /** Returns the same key for a topic, whether the request has its name or its id. */
-function resolvedId({ name, topicId }: Asked, context: AdminContext): string {
+function resolvedId({ name, topicId }: RequestedTopic, context: AdminContext): string {
   if (name === null) return topicId
   return context.image().topicsByName.get(name)?.id ?? `name ${name}`
 }
 
-function problemOf({ name, topicId }: Asked): string | null {
+function problemOf({ name, topicId }: RequestedTopic): string | null {
   if (name !== null && topicId !== zeroUuid)
     return 'You may not specify both topic name and topic id.'
   return name === null && topicId === zeroUuid ? 'Neither topic name nor id were specified.' : null
 }
 
 async function remove(
-  wanted: readonly Asked[],
+  wanted: readonly RequestedTopic[],
   { timeoutMs }: Request,
   context: AdminContext,
 ): Promise<TopicResponse[]> {
@@ -127,7 +129,7 @@ async function remove(
   logChange(
     context,
     'topics deleted',
-    doneOf(responses).map(({ name, topicId }) => name ?? topicId ?? ''),
+    successesOf(responses).map(({ name, topicId }) => name ?? topicId ?? ''),
   )
   if (failure === null) await context.propagation.wait()
   return responses
@@ -139,14 +141,14 @@ const codeFor = (errorCode: number, { header }: AdminContext): number =>
     ? errorCodes.INVALID_REQUEST
     : errorCode
 
-function partitionCountOf(topic: Asked, context: AdminContext): number {
+function partitionCountOf(topic: RequestedTopic, context: AdminContext): number {
   const { topicsById, topicsByName } = context.image()
   const known = topic.name ? topicsByName.get(topic.name) : topicsById.get(topic.topicId)
   return known?.partitions.length ?? 0
 }
 
 const failed = (
-  { name, topicId }: Asked,
+  { name, topicId }: RequestedTopic,
   errorCode: number,
   errorMessage: string | null,
 ): TopicResponse => ({

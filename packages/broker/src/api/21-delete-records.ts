@@ -13,7 +13,7 @@ import { topicConfig } from '../topic-configs.ts'
 import { internalTopics, partitionOf } from '../topics.ts'
 import { duplicatesOf } from './duplicates.ts'
 import { handler, type HandlerContext } from './handler.ts'
-import { doneOf, logChange } from './audit-log.ts'
+import { successesOf, logChange } from './audit-log.ts'
 
 type PartitionRequest = RequestOf<typeof apis.deleteRecords>['topics'][number]['partitions'][number]
 type PartitionResponse = ResponseOf<
@@ -49,7 +49,7 @@ export const deleteRecords = handler({
       context,
       'records deleted',
       topics.flatMap(({ name, partitions }) =>
-        doneOf(partitions).map(
+        successesOf(partitions).map(
           ({ partitionIndex, lowWatermark }) => `${name}-${partitionIndex} below ${lowWatermark}`,
         ),
       ),

@@ -31,8 +31,8 @@ export const offsetForLeaderEpoch = handler({
             if (topic === undefined || partitionOf(topic, partition) === undefined) {
               return failed(partition, errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
             }
-            const asked = { topicId: topic.id, partition, currentLeaderEpoch, leaderEpoch }
-            return { partition, ...context.replicas.reads.offsetForLeaderEpoch(asked) }
+            const requested = { topicId: topic.id, partition, currentLeaderEpoch, leaderEpoch }
+            return { partition, ...context.replicas.reads.offsetForLeaderEpoch(requested) }
           },
         ),
       }

@@ -10,7 +10,7 @@
 import { must } from '@trimaran/common'
 import type { TransactionPartition } from '@trimaran/coordinator'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { answered, type Verdict } from '../access/rules.ts'
+import { respondWith, type AccessResult } from '../access/rules.ts'
 import { consumerOffsetsTopic, internalTopics, partitionOf } from '../topics.ts'
 import { fencedCodeFor } from './fenced-code.ts'
 import { handler, type AdminContext, type HandlerContext } from './handler.ts'
@@ -59,14 +59,14 @@ export const addPartitionsToTxn = handler({
 function accessToTopics(
   topics: Transaction['topics'],
   context: AdminContext,
-): Verdict<Request, Response> {
+): AccessResult<Request, Response> {
   const denials = topics.map(({ name }) => context.caller.check('write', 'topic', name))
   if (denials.every(denial => denial === errorCodes.NONE)) return errorCodes.NONE
   const codes = topics.flatMap(({ name: topic, partitions }, at) =>
     partitions.map(partition => denials[at] || problemOf({ topic, partition }, context)),
   )
   const results = topicResults(topics, at => codes[at] ?? errorCodes.OPERATION_NOT_ATTEMPTED)
-  return answered({ resultsByTopicV3AndBelow: results })
+  return respondWith({ resultsByTopicV3AndBelow: results })
 }
 
 async function add({ topics, ...transaction }: Transaction, context: HandlerContext) {

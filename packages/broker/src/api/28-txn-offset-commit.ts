@@ -14,7 +14,7 @@ import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { eachTopic } from '../access/rules.ts'
 import { consumerOffsetsTopic } from '../topics.ts'
 import { inConnectionOrder } from '../transactions/connection-order.ts'
-import type { Verdict } from '../transactions/verification.ts'
+import type { VerificationResult } from '../transactions/verification.ts'
 import { handler, type HandlerContext } from './handler.ts'
 import { existingOffsets, partitionErrors } from './offset-commits.ts'
 
@@ -58,13 +58,13 @@ function verifyAndCommit(request: Request, context: HandlerContext) {
     knowsAbortable: context.header.apiVersion >= firstVersionWithAbortable,
     partitions: [{ topicId, partition: context.groups.partitionFor(groupId) }],
   })
-  const finish = ([verdict]: readonly Verdict[]) => ({
-    response: commit(request, verdict as Verdict, context),
+  const finish = ([verdict]: readonly VerificationResult[]) => ({
+    response: commit(request, verdict as VerificationResult, context),
   })
   return verdicts instanceof Promise ? verdicts.then(finish) : finish(verdicts)
 }
 
-async function commit(request: Request, verdict: Verdict, context: HandlerContext) {
+async function commit(request: Request, verdict: VerificationResult, context: HandlerContext) {
   if (verdict.kind === 'refused')
     return refused(request, coordinatorError(verdict.errorCode), context)
   const { topicsByName } = context.image()

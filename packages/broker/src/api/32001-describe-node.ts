@@ -95,17 +95,17 @@ function pageOf(request: Request, context: AdminContext): Pick<Response, 'topics
   )
   const { first, count } = request.range ?? { first: 0, count: Infinity }
   const topics: Topic[] = []
-  let room = request.includeReplicas ? replicasPerPage : sumsPerPage
+  let remaining = request.includeReplicas ? replicasPerPage : sumsPerPage
   for (const name of names.sort()) {
     if (!context.caller.may('describe', 'topic', name)) continue
     const topic = topicsByName.get(name) as TopicImage
     const from = Math.max(0, first, name === firstName ? firstPartition : 0)
     const end = Math.min(topic.partitions.length, first + count)
-    if (room <= 0) return { topics, nextCursor: { topicName: name, partition: from } }
-    const to = Math.min(end, from + room)
+    if (remaining <= 0) return { topics, nextCursor: { topicName: name, partition: from } }
+    const to = Math.min(end, from + remaining)
     topics.push(topicOf(topic, from, to, request, context))
     if (to < end) return { topics, nextCursor: { topicName: name, partition: to } }
-    room -= Math.max(0, to - from) + topicWeight
+    remaining -= Math.max(0, to - from) + topicWeight
   }
   return { topics, nextCursor: null }
 }

@@ -14,8 +14,8 @@ import {
   denialOf,
   failedResources,
   kindOf,
-  refusedPlan,
-  type AskedResource,
+  rejectedPlan,
+  type RequestedResource,
   type ConfigChange,
 } from './alter-configs.ts'
 import { duplicatesOf } from './duplicates.ts'
@@ -31,11 +31,11 @@ export const alterConfigs = handler({
       denialOf('alterConfigs', resource, context),
     ),
   handle: async (request, context: AdminContext) => {
-    const asked = request.resources.map(resource => ({
+    const requested = request.resources.map(resource => ({
       ...resource,
       plan: planOf(resource, context),
     }))
-    const responses = await alterResources(asked, request.validateOnly, context)
+    const responses = await alterResources(requested, request.validateOnly, context)
     return { responses }
   },
   errorResponse: failedResources,
@@ -44,13 +44,13 @@ export const alterConfigs = handler({
 function planOf(
   { resourceType, resourceName, configs }: Resource,
   context: AdminContext,
-): AskedResource['plan'] {
+): RequestedResource['plan'] {
   const twice = duplicatesOf(configs.map(config => config.name))
   if (twice.size > 0)
-    return refusedPlan(`Error due to duplicate config keys: ${[...twice].join(', ')}`)
+    return rejectedPlan(`Error due to duplicate config keys: ${[...twice].join(', ')}`)
   const changes: ConfigChange[] = []
   for (const { name, value } of configs) {
-    if (value === null) return refusedPlan(`Null value not supported for ${name}`)
+    if (value === null) return rejectedPlan(`Null value not supported for ${name}`)
     changes.push({ name, operation: 'set', value })
   }
   const kept = new Set(configs.map(config => config.name))

@@ -7,7 +7,7 @@
  */
 import { isCordoned } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
-import { answered } from '../access/rules.ts'
+import { respondWith } from '../access/rules.ts'
 import { partitionsByTopic } from './duplicates.ts'
 import { handler } from './handler.ts'
 
@@ -19,12 +19,12 @@ export const describeLogDirs = handler({
   access: (_request, { caller }) => {
     const errorCode = caller.check('describe', 'cluster')
     // Before v3, an empty list is the only sign of a denial.
-    return errorCode && answered({ errorCode, results: [] })
+    return errorCode && respondWith({ errorCode, results: [] })
   },
   handle: async (request, context) => {
     const directory = await context.replicas.describeLogDirs()
-    const isAsked = filterOf(request)
-    const replicas = directory.replicas.filter(each => isAsked(each.topicName, each.partition))
+    const isRequested = filterOf(request)
+    const replicas = directory.replicas.filter(each => isRequested(each.topicName, each.partition))
     const topics = Array.from(
       Map.groupBy(replicas, each => each.topicName),
       ([name, ofTopic]) => ({
@@ -59,6 +59,6 @@ export const describeLogDirs = handler({
 
 function filterOf({ topics }: Request): (topic: string, partition: number) => boolean {
   if (topics === null) return () => true
-  const asked = partitionsByTopic(topics.map(({ topic, partitions }) => [topic, partitions]))
-  return (topic, partition) => asked.get(topic)?.has(partition) ?? false
+  const requested = partitionsByTopic(topics.map(({ topic, partitions }) => [topic, partitions]))
+  return (topic, partition) => requested.get(topic)?.has(partition) ?? false
 }

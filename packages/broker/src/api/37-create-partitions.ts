@@ -12,7 +12,7 @@ import { each } from '../access/rules.ts'
 import { forwardChange } from './forward-change.ts'
 import { duplicatesOf } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
-import { doneOf, logChange } from './audit-log.ts'
+import { successesOf, logChange } from './audit-log.ts'
 
 type Request = RequestOf<typeof apis.createPartitions>
 type TopicRequest = Request['topics'][number]
@@ -62,7 +62,7 @@ async function grow(
   context.quota?.throttle(forwarded.response.throttleTimeMs)
   const results = forwarded.response.topics
   if (!validateOnly) {
-    const done = new Set(doneOf(results).map(({ name }) => name))
+    const done = new Set(successesOf(results).map(({ name }) => name))
     const grown = topics.filter(({ name }) => done.has(name))
     logChange(
       context,

@@ -5,19 +5,19 @@
  */
 import { anonymous, emptyBytes, type Principal, randomUuid } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
-import { answered } from '../access/rules.ts'
+import { respondWith } from '../access/rules.ts'
 import { logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
 import { handler, type AdminContext } from './handler.ts'
 import {
   boundedMs,
   hmacOf,
-  mayAskForTokens,
+  allowsTokenRequests,
   noTimestamp,
   ownerFields,
   principalFrom,
   requesterOf,
-  tokenRefusal,
+  tokenRequestError,
 } from './token-requests.ts'
 
 type Request = RequestOf<typeof apis.createDelegationToken>
@@ -43,16 +43,16 @@ export const createDelegationToken = handler({
   access: (request, context) => {
     const requester = requesterOf(context)
     const owner = ownerOf(request, requester)
-    if (owner === requester || !mayAskForTokens(context)) return errorCodes.NONE
+    if (owner === requester || !allowsTokenRequests(context)) return errorCodes.NONE
     const errorCode = context.caller.check('createTokens', 'user', owner)
     return errorCode === errorCodes.NONE
       ? errorCode
-      : answered(withoutToken(request, requester, errorCode))
+      : respondWith(withoutToken(request, requester, errorCode))
   },
   handle: async (request, context: AdminContext) => {
     const requester = requesterOf(context)
     const owner = ownerOf(request, requester)
-    const refusal = tokenRefusal(context)
+    const refusal = tokenRequestError(context)
     if (refusal !== errorCodes.NONE) return withoutToken(request, requester, refusal)
     if (
       !owner.startsWith('User:') ||

@@ -14,7 +14,7 @@ import {
   partsOf,
   principalFrom,
   requesterOf,
-  tokenRefusal,
+  tokenRequestError,
 } from './token-requests.ts'
 
 const partiesOf = (token: DelegationToken): Principal[] => [
@@ -30,9 +30,9 @@ export const describeDelegationToken = handler({
   versions: { min: 1, max: 3 },
   access: checkedByHandler,
   handle: ({ owners }, context: AdminContext) => {
-    const refusal = tokenRefusal(context)
+    const refusal = tokenRequestError(context)
     if (refusal !== errorCodes.NONE) return failed(refusal)
-    const asked = owners && new Set(owners.map(principalFrom))
+    const requested = owners && new Set(owners.map(principalFrom))
     const isVisible = (token: DelegationToken): boolean =>
       partiesOf(token).includes(requesterOf(context)) ||
       context.caller.may('describe', 'delegationToken', token.tokenId) ||
@@ -40,7 +40,8 @@ export const describeDelegationToken = handler({
     const tokens = [...context.image().delegationTokens.values()]
       .filter(
         token =>
-          (asked === null || partiesOf(token).some(each => asked.has(each))) && isVisible(token),
+          (requested === null || partiesOf(token).some(each => requested.has(each))) &&
+          isVisible(token),
       )
       .map(token => ({
         ...ownerFields(token.owner, token.requester),

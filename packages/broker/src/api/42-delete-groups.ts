@@ -5,7 +5,7 @@
 import { apis } from '@trimaran/protocol'
 import { each } from '../access/rules.ts'
 import { handler } from './handler.ts'
-import { doneOf, logChange } from './audit-log.ts'
+import { successesOf, logChange } from './audit-log.ts'
 
 export const deleteGroups = handler({
   api: apis.deleteGroups,
@@ -20,7 +20,7 @@ export const deleteGroups = handler({
     logChange(
       context,
       'groups deleted',
-      doneOf(results).map(({ groupId }) => groupId),
+      successesOf(results).map(({ groupId }) => groupId),
     )
     return { results }
   },

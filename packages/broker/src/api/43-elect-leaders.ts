@@ -10,7 +10,7 @@ import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/pro
 import { needsCluster } from '../access/rules.ts'
 import { forwardChange } from './forward-change.ts'
 import { handler, type AdminContext } from './handler.ts'
-import { doneOf, logChange } from './audit-log.ts'
+import { successesOf, logChange } from './audit-log.ts'
 
 type Request = RequestOf<typeof apis.electLeaders>
 type Response = ResponseOf<typeof apis.electLeaders>
@@ -50,7 +50,7 @@ export const electLeaders = handler({
     logChange(
       context,
       'leaders elected',
-      doneOf(results).map(({ topic, partition }) => `${topic}-${partition}`),
+      successesOf(results).map(({ topic, partition }) => `${topic}-${partition}`),
       { electionType: kind },
     )
     await context.propagation.wait()
@@ -77,7 +77,7 @@ const failed = (
 ): Response => ({
   errorCode,
   replicaElectionResults: byTopic(
-    (partitions ?? []).map(asked => ({ ...asked, errorCode, errorMessage })),
+    (partitions ?? []).map(requested => ({ ...requested, errorCode, errorMessage })),
   ),
 })
 

@@ -13,8 +13,8 @@ import {
   alterResources,
   denialOf,
   failedResources,
-  refusedPlan,
-  type AskedResource,
+  rejectedPlan,
+  type RequestedResource,
   type ConfigChange,
 } from './alter-configs.ts'
 import { duplicatesOf } from './duplicates.ts'
@@ -32,24 +32,24 @@ export const incrementalAlterConfigs = handler({
       denialOf('alterConfigs', resource, context),
     ),
   handle: async (request, context: AdminContext) => {
-    const asked = request.resources.map(resource => ({ ...resource, plan: planOf(resource) }))
-    const responses = await alterResources(asked, request.validateOnly, context)
+    const requested = request.resources.map(resource => ({ ...resource, plan: planOf(resource) }))
+    const responses = await alterResources(requested, request.validateOnly, context)
     return { responses }
   },
   errorResponse: failedResources,
 })
 
-function planOf({ configs }: Resource): AskedResource['plan'] {
+function planOf({ configs }: Resource): RequestedResource['plan'] {
   const twice = duplicatesOf(configs.map(config => config.name))
   if (twice.size > 0)
-    return refusedPlan(`Error due to duplicate config keys: ${[...twice].join(', ')}`)
+    return rejectedPlan(`Error due to duplicate config keys: ${[...twice].join(', ')}`)
   const changes: ConfigChange[] = []
   for (const { name, configOperation, value } of configs) {
     const operation = operations[configOperation]
     if (operation === undefined)
-      return refusedPlan(`Unknown operation type ${configOperation} for ${name}`)
+      return rejectedPlan(`Unknown operation type ${configOperation} for ${name}`)
     if (operation !== 'delete' && value === null)
-      return refusedPlan(`Null value not supported for ${name}`)
+      return rejectedPlan(`Null value not supported for ${name}`)
     changes.push({ name, operation, value: operation === 'delete' ? null : value })
   }
   return { kind: 'changes', changes }

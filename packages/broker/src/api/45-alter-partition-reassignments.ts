@@ -15,13 +15,13 @@ import { type Forwarded, inParts } from '../forward.ts'
 import { forwardChange } from './forward-change.ts'
 import { duplicatesOf } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
-import { doneOf, logChange } from './audit-log.ts'
+import { successesOf, logChange } from './audit-log.ts'
 
 type Request = RequestOf<typeof apis.alterPartitionReassignments>
 type TopicResponse = ResponseOf<typeof apis.alterPartitionReassignments>['responses'][number]
 type Failure = Extract<Forwarded<'alterPartitionReassignments'>, { kind: 'failed' }>
 
-interface Asked {
+interface Reassignment {
   readonly topic: string
   readonly partition: number
   readonly replicas: readonly number[] | null
@@ -39,11 +39,11 @@ export const alterPartitionReassignments = handler({
   access: needsCluster('alter'),
   handle: async (request, context: AdminContext) => {
     const { allowReplicationFactorChange } = request
-    const asked = askedOf(request)
-    const duplicates = duplicatesOf(asked.map(keyOf))
-    const wanted = asked.filter(each => !duplicates.has(keyOf(each)))
+    const requested = reassignmentsOf(request)
+    const duplicates = duplicatesOf(requested.map(keyOf))
+    const wanted = requested.filter(each => !duplicates.has(keyOf(each)))
     const { responses, failure } = await reassign(wanted, request, context)
-    for (const each of asked) {
+    for (const each of requested) {
       const errorMessage = `${each.topic}-${each.partition} appears more than once in the request.`
       if (duplicates.has(keyOf(each)))
         responses.push({ ...each, errorCode: errorCodes.INVALID_REQUEST, errorMessage })
@@ -61,12 +61,12 @@ export const alterPartitionReassignments = handler({
     errorMessage: null,
     responses: byTopic(
       request,
-      askedOf(request).map(each => ({ ...each, errorCode, errorMessage: null })),
+      reassignmentsOf(request).map(each => ({ ...each, errorCode, errorMessage: null })),
     ),
   }),
 })
 
-const askedOf = ({ topics }: Request): Asked[] =>
+const reassignmentsOf = ({ topics }: Request): Reassignment[] =>
   topics.flatMap(({ name, partitions }) =>
     partitions.map(({ partitionIndex, replicas }) => ({
       topic: name,
@@ -75,12 +75,12 @@ const askedOf = ({ topics }: Request): Asked[] =>
     })),
   )
 
-const keyOf = ({ topic, partition }: Pick<Asked, 'topic' | 'partition'>): string =>
+const keyOf = ({ topic, partition }: Pick<Reassignment, 'topic' | 'partition'>): string =>
   `${topic}/${partition}`
 
 /** `failure` is the top-level error, set if the controller responded to no part of the request. */
 async function reassign(
-  wanted: readonly Asked[],
+  wanted: readonly Reassignment[],
   { timeoutMs, allowReplicationFactorChange }: Request,
   context: AdminContext,
 ): Promise<{ responses: PartitionResponse[]; failure: Failure | null }> {
@@ -107,7 +107,7 @@ async function reassign(
     const { errorCode, errorMessage } = forwarded
     for (const each of partitions) responses.push({ ...each, errorCode, errorMessage })
   }
-  const done = new Set(doneOf(responses).map(keyOf))
+  const done = new Set(successesOf(responses).map(keyOf))
   const begun = wanted.filter(each => done.has(keyOf(each)))
   logChange(
     context,

@@ -23,10 +23,10 @@ export const listPartitionReassignments = handler({
     if (request.topics === null) {
       for (const topic of image.topicsByName.values()) push(topics, topic, () => true)
     } else {
-      const asked = partitionsByTopic(
+      const requested = partitionsByTopic(
         request.topics.map(({ name, partitionIndexes }) => [name, partitionIndexes]),
       )
-      for (const [name, partitions] of asked)
+      for (const [name, partitions] of requested)
         push(topics, image.topicsByName.get(name), p => partitions.has(p))
     }
     return { errorCode: errorCodes.NONE, errorMessage: null, topics }
@@ -41,11 +41,13 @@ export const listPartitionReassignments = handler({
 function push(
   topics: TopicResponse[],
   topic: TopicImage | undefined,
-  isAsked: (partition: number) => boolean,
+  isRequested: (partition: number) => boolean,
 ): void {
   if (topic === undefined) return
   const partitions = topic.partitions
-    .filter(p => isAsked(p.partition) && p.addingReplicas.length + p.removingReplicas.length > 0)
+    .filter(
+      p => isRequested(p.partition) && p.addingReplicas.length + p.removingReplicas.length > 0,
+    )
     .map(({ partition, replicas, addingReplicas, removingReplicas }) => ({
       partitionIndex: partition,
       replicas,

@@ -7,7 +7,7 @@
 import type { Outcome } from '@trimaran/metadata'
 import { apis, type RequestOf } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'
-import { doneOf, logChange } from './audit-log.ts'
+import { successesOf, logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
 import { handler, type AdminContext } from './handler.ts'
 
@@ -28,7 +28,7 @@ export const alterClientQuotas = handler({
     const changed = await changeSecurity(context, 'alterClientQuotas', { validateOnly, entries })
     if ('failure' in changed) return failed(request, changed.failure)
     const { results } = changed.response
-    const names = doneOf(results).map(({ entity }) =>
+    const names = successesOf(results).map(({ entity }) =>
       entity.map(each => `${each.entityType}=${each.entityName ?? '<default>'}`).join(),
     )
     if (!validateOnly) logChange(context, 'quotas changed', names)

@@ -21,9 +21,10 @@ export const describeUserScramCredentials = handler({
   access: needsCluster('describe'),
   handle: ({ users }, context: AdminContext) => {
     const { scramCredentials } = context.image()
-    const asked = users?.map(({ name }) => name) ?? []
-    const twice = duplicatesOf(asked)
-    const names = asked.length === 0 ? [...scramCredentials.keys()].toSorted() : [...new Set(asked)]
+    const requested = users?.map(({ name }) => name) ?? []
+    const twice = duplicatesOf(requested)
+    const names =
+      requested.length === 0 ? [...scramCredentials.keys()].toSorted() : [...new Set(requested)]
     const results = names.map(user => {
       if (twice.has(user)) {
         return refused(

@@ -7,7 +7,7 @@ import { emptyBytes, type Hashing } from '@trimaran/common'
 import type { Outcome } from '@trimaran/metadata'
 import { apis, errorCodes, scramKeysOf, scramMechanismOf, type RequestOf } from '@trimaran/protocol'
 import { needsCluster } from '../access/rules.ts'
-import { doneOf, logChange } from './audit-log.ts'
+import { successesOf, logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
 import { handler, type AdminContext } from './handler.ts'
 
@@ -55,7 +55,7 @@ export const alterUserScramCredentials = handler({
     })
     if ('failure' in changed) return failed(request, changed.failure)
     const { results } = changed.response
-    const done = doneOf(results).map(({ user }) => user)
+    const done = successesOf(results).map(({ user }) => user)
     const deleted = new Set(deletions.map(({ name }) => name))
     logChange(
       context,

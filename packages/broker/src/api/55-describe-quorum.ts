@@ -46,13 +46,13 @@ export const describeQuorum = handler({
     }
     // Deduplicate partitions, or every five request bytes could add a thousand replicas to the
     // response.
-    const asked = partitionsByTopic(
+    const requested = partitionsByTopic(
       request.topics.map(({ topicName, partitions }) => [
         topicName,
         partitions.map(({ partitionIndex }) => partitionIndex),
       ]),
     )
-    const topics = [...asked].map(([topicName, partitions]): TopicResponse => ({
+    const topics = [...requested].map(([topicName, partitions]): TopicResponse => ({
       topicName,
       partitions: [...partitions].map(partition =>
         topicName === clusterMetadataTopic && partition === 0 ? described : unknown(partition),

@@ -10,7 +10,7 @@ import type { HostPort, NodeId } from '@trimaran/common'
 import type { BrokerImage } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { needsCluster, needsNothing } from '../access/rules.ts'
-import { authorizedOperations, notAsked } from '../access/caller.ts'
+import { authorizedOperations, operationsNotRequested } from '../access/caller.ts'
 import { clusterView, nodeOf } from '../topics.ts'
 import { handler } from './handler.ts'
 import type { AdminContext, AdminServices, HandlerContext, RequestOrigin } from './handler.ts'
@@ -35,7 +35,7 @@ export const describeCluster = handler({
   versions: { min: 0, max: 2 },
   access: needsNothing,
   handle: (request, context) => {
-    const refusal = refusalOf(request, 'broker', context)
+    const refusal = endpointErrorOf(request, 'broker', context)
     if (refusal !== null) return refusal
     const { brokers, controllerId } = clusterView(context)
     const live = brokers.map(node => ({ ...node, brokerId: node.nodeId, isFenced: false }))
@@ -51,7 +51,7 @@ export const describeControllers = handler({
   // Kafka also requires ALTER on the controller listener.
   access: needsCluster('alter'),
   handle: (request, context: ControllerServices & RequestOrigin) => {
-    const refusal = refusalOf(request, 'controller', context)
+    const refusal = endpointErrorOf(request, 'controller', context)
     if (refusal !== null) return refusal
     const { leaderId, voters } = context.quorum()
     const brokers = voters.map(({ nodeId, host, port }) => ({
@@ -78,11 +78,11 @@ const described = (
   ...nodes,
   clusterAuthorizedOperations: includeClusterAuthorizedOperations
     ? authorizedOperations(caller, 'cluster')
-    : notAsked,
+    : operationsNotRequested,
 })
 
 /** Returns null if the request is for this endpoint type. */
-function refusalOf(
+function endpointErrorOf(
   request: Request,
   own: EndpointKind,
   { clusterId, header }: AdminContext,
@@ -111,7 +111,7 @@ function failed({ endpointType }: Request, errorCode: number): Response {
     clusterId: '',
     controllerId: -1,
     brokers: [],
-    clusterAuthorizedOperations: notAsked,
+    clusterAuthorizedOperations: operationsNotRequested,
   }
 }
 

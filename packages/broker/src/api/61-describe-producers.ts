@@ -14,11 +14,11 @@ export const describeProducers = handler({
   versions: { min: 0, max: 0 },
   access: (request, context) => eachTopic('read', request, context),
   handle: (request, context) => {
-    const asked = partitionsByTopic(
+    const requested = partitionsByTopic(
       request.topics.map(({ name, partitionIndexes }) => [name, partitionIndexes]),
     )
     const image = context.image()
-    const topics = Array.from(asked, ([name, partitions]) => {
+    const topics = Array.from(requested, ([name, partitions]) => {
       const topic = image.topicsByName.get(name)
       const errorMessage = topic === undefined ? topicNameProblem(name) : null
       const missing =

@@ -8,14 +8,14 @@
  */
 import { listTransactionsError } from '@trimaran/coordinator'
 import { apis } from '@trimaran/protocol'
-import { showing } from '../access/rules.ts'
+import { filterResponse } from '../access/rules.ts'
 import { handler } from './handler.ts'
 
 export const listTransactions = handler({
   api: apis.listTransactions,
   versions: { min: 0, max: 2 },
   access: (request, { caller }) =>
-    showing(request, response => ({
+    filterResponse(request, response => ({
       ...response,
       transactionStates: response.transactionStates.filter(({ transactionalId }) =>
         caller.may('describe', 'transactionalId', transactionalId),

@@ -8,14 +8,14 @@
  */
 import { consumerGroupError, describeConsumerGroup } from '@trimaran/coordinator'
 import { apis } from '@trimaran/protocol'
-import { notAsked } from '../access/caller.ts'
+import { operationsNotRequested } from '../access/caller.ts'
 import { each } from '../access/rules.ts'
 import { describedGroups } from './described-groups.ts'
 import { handler } from './handler.ts'
 
 const failed = (...error: Parameters<typeof consumerGroupError>) => ({
   ...consumerGroupError(...error),
-  authorizedOperations: notAsked,
+  authorizedOperations: operationsNotRequested,
 })
 
 export const consumerGroupDescribe = handler({

@@ -22,13 +22,13 @@ export const listConfigResources = handler({
   access: needsCluster('describeConfigs'),
   handle: (request, context) => {
     if (context.header.apiVersion === 0) return empty(request, errorCodes.NONE)
-    const asked = new Set(request.resourceTypes.length === 0 ? known : request.resourceTypes)
-    if ([...asked].some(type => !known.includes(type)))
+    const requested = new Set(request.resourceTypes.length === 0 ? known : request.resourceTypes)
+    if ([...requested].some(type => !known.includes(type)))
       return empty(request, errorCodes.UNSUPPORTED_VERSION)
     const { topicsByName, brokers } = context.image()
     const configResources: Response['configResources'][number][] = []
     const list = (resourceType: number, names: Iterable<string | number>): void => {
-      if (!asked.has(resourceType)) return
+      if (!requested.has(resourceType)) return
       for (const name of names) configResources.push({ resourceName: `${name}`, resourceType })
     }
     list(resourceTypes.topic, topicsByName.keys())

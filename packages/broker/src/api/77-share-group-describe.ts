@@ -7,7 +7,7 @@
  * TOPIC_AUTHORIZATION_FAILED.
  */
 import { apis } from '@trimaran/protocol'
-import { notAsked } from '../access/caller.ts'
+import { operationsNotRequested } from '../access/caller.ts'
 import { each } from '../access/rules.ts'
 import { describedGroups } from './described-groups.ts'
 import { handler } from './handler.ts'
@@ -33,5 +33,5 @@ const failed = (groupId: string, errorCode: number, errorMessage: string | null)
   assignmentEpoch: 0,
   assignorName: '',
   members: [],
-  authorizedOperations: notAsked,
+  authorizedOperations: operationsNotRequested,
 })

@@ -32,7 +32,7 @@ import {
   failedRequest,
   type NamedPartition,
   namedPartitions,
-  namesMember,
+  hasMemberId,
   needsShareGroup,
   noMember,
   partitionError,
@@ -44,14 +44,14 @@ type Response = ResponseOf<typeof apis.shareFetch>
 
 const acquireModes = { batchOptimized: 0, recordLimit: 1 } as const
 
-interface Told extends PartitionName {
+interface PartitionResult extends PartitionName {
   readonly delivery: Delivery
   readonly acknowledged: Outcome
 }
 
 interface Plan {
   readonly served: readonly SessionPartition[]
-  readonly refused: readonly Told[]
+  readonly refused: readonly PartitionResult[]
   readonly deadlineMs: number
 }
 
@@ -61,19 +61,20 @@ export const shareFetch = handler({
   access: needsShareGroup,
   handle: async (request, context) => {
     const { shares, connection, clock } = context
-    if (!namesMember(request)) return noMember
+    if (!hasMemberId(request)) return noMember
     const named = namedPartitions(request)
     const acknowledging = named.filter(({ batches }) => batches.length > 0)
     const problem = problemOf(request, acknowledging)
     if (problem !== null) return failedRequest(errorCodes.INVALID_REQUEST, problem)
     const deadlineMs = clock.monotonicMs() + Math.min(request.maxWaitMs, waitMaxMs)
     const session = shares.enter(request, connection)
-    if (session === errorCodes.SHARE_SESSION_LIMIT_REACHED) return noRoom(deadlineMs, context)
+    if (session === errorCodes.SHARE_SESSION_LIMIT_REACHED)
+      return sessionLimitReached(deadlineMs, context)
     if (typeof session === 'number') return failedRequest(session)
     const isClosing = request.shareSessionEpoch === closingEpoch
     if (!isClosing && !shares.update(session, named, forgottenIn(request)))
-      return noRoom(deadlineMs, context)
-    const { turn } = session
+      return sessionLimitReached(deadlineMs, context)
+    const { generation } = session
     const storing = acknowledge(session, acknowledging, request.isRenewAck, context)
     if (isClosing) shares.close(session)
     const plan = planOf(request, session, deadlineMs, context)
@@ -82,8 +83,9 @@ export const shareFetch = handler({
     const [acknowledged] = await Promise.all([storing, joining])
     if (!context.lease.isValid()) await tryRenewLease(context)
     // The session may have closed, or a newer request may have superseded this one.
-    const fetched = session.turn === turn ? await fetch(request, session, plan, context) : []
-    return answer(session, [...plan.refused, ...fetched], acknowledged, context)
+    const fetched =
+      session.generation === generation ? await fetch(request, session, plan, context) : []
+    return buildResponse(session, [...plan.refused, ...fetched], acknowledged, context)
   },
   errorResponse: (_request, errorCode) => failedRequest(errorCode),
 })
@@ -109,7 +111,10 @@ const forgottenIn = ({ forgottenTopicsData }: Request): PartitionName[] =>
   )
 
 /** Delays the error by `maxWaitMs`, because clients retry without backoff. */
-function noRoom(deadlineMs: number, { shares, connection }: HandlerContext): Promise<Response> {
+function sessionLimitReached(
+  deadlineMs: number,
+  { shares, connection }: HandlerContext,
+): Promise<Response> {
   const message =
     'The broker has reached group.share.max.share.sessions, or its limit on partitions in share sessions.'
   return shares
@@ -117,7 +122,7 @@ function noRoom(deadlineMs: number, { shares, connection }: HandlerContext): Pro
     .then(() => failedRequest(errorCodes.SHARE_SESSION_LIMIT_REACHED, message))
 }
 
-const toldOf = ({ topicId, partition }: PartitionName, delivery: Delivery): Told => ({
+const resultOf = ({ topicId, partition }: PartitionName, delivery: Delivery): PartitionResult => ({
   topicId,
   partition,
   delivery,
@@ -131,13 +136,13 @@ function planOf(
   context: HandlerContext,
 ): Plan {
   const served: SessionPartition[] = []
-  const refused: Told[] = []
+  const refused: PartitionResult[] = []
   let hasMoved = false
   for (const each of isRenewAck ? [] : partitions) {
     const errorCode = partitionError(each, context)
     if (errorCode !== errorCodes.NONE)
-      refused.push(toldOf(each, nothingDelivered(refusal(errorCode))))
-    else if (groupId === '') refused.push(toldOf(each, nothingDelivered(noState)))
+      refused.push(resultOf(each, nothingDelivered(refusal(errorCode))))
+    else if (groupId === '') refused.push(resultOf(each, nothingDelivered(noState)))
     else served.push(each)
     hasMoved ||= errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER
   }
@@ -151,13 +156,13 @@ async function fetch(
   session: ShareSession,
   plan: Plan,
   context: HandlerContext,
-): Promise<Told[]> {
+): Promise<PartitionResult[]> {
   const limits = limitsOf(request, session, plan, context)
   const deliveries = limits && (await session.fetch(plan.served, limits, context.connection))
   const otherwise = request.shareSessionEpoch === openingEpoch ? nothingDelivered(success) : null
   return plan.served.flatMap((each, at) => {
     const delivery = deliveries?.[at] ?? otherwise
-    return delivery === null ? [] : toldOf(each, delivery)
+    return delivery === null ? [] : resultOf(each, delivery)
   })
 }
 
@@ -198,24 +203,24 @@ function limitsOf(
   }
 }
 
-function answer(
+function buildResponse(
   { groupId }: ShareSession,
-  fetched: readonly Told[],
+  fetched: readonly PartitionResult[],
   acknowledged: readonly Acknowledged[],
   context: HandlerContext,
 ): Response {
   const image = context.image()
-  const told = new ByPartition<Told>()
+  const results = new ByPartition<PartitionResult>()
   for (const each of fetched) {
-    told.set(each.topicId, each.partition, each)
+    results.set(each.topicId, each.partition, each)
     countFetched(image.topicsById.get(each.topicId)?.name ?? null, each.delivery, context)
   }
   for (const { topicId, partition, outcome } of acknowledged) {
-    const delivery = told.get(topicId, partition)?.delivery ?? nothingDelivered(success)
-    told.set(topicId, partition, { topicId, partition, delivery, acknowledged: outcome })
+    const delivery = results.get(topicId, partition)?.delivery ?? nothingDelivered(success)
+    results.set(topicId, partition, { topicId, partition, delivery, acknowledged: outcome })
   }
   const hints = new LeaderHints(image, context.connection.listenerName)
-  const responses = byTopic(told.values(), each => ({
+  const responses = byTopic(results.values(), each => ({
     partitionIndex: each.partition,
     ...each.delivery,
     acknowledgeErrorCode: each.acknowledged.errorCode,

@@ -17,7 +17,7 @@ import {
   currentLeaderOf,
   failedRequest,
   namedPartitions,
-  namesMember,
+  hasMemberId,
   needsShareGroup,
   noMember,
 } from './share-requests.ts'
@@ -28,7 +28,7 @@ export const shareAcknowledge = handler({
   access: needsShareGroup,
   handle: async (request, context) => {
     const { shares, connection } = context
-    if (!namesMember(request)) return noMember
+    if (!hasMemberId(request)) return noMember
     if (request.shareSessionEpoch === openingEpoch)
       return failedRequest(
         errorCodes.INVALID_SHARE_SESSION_EPOCH,

@@ -19,7 +19,7 @@ type Listener = RequestOf<typeof apis.addRaftVoter>['listeners'][number]
 
 /** The maximum host name length in RFC 1035. */
 const hostLengthMax = 255
-const askAgainMs = 100
+const retryIntervalMs = 100
 const readyWaitMaxMs = 5_000
 
 export const addRaftVoter = handler({
@@ -28,13 +28,13 @@ export const addRaftVoter = handler({
   access: needsCluster('alter'),
   handle: async (request, context: AdminContext) => {
     const { clusterId, voterId, voterDirectoryId, listeners, timeoutMs, ackWhenCommitted } = request
-    const place = listeners.find(({ name }) => name === controllerListener) ?? listeners[0]
-    const objection = objectionTo(place)
-    if (objection !== null || place === undefined) {
-      const errorMessage = `Add voter request: ${objection}`
+    const listener = listeners.find(({ name }) => name === controllerListener) ?? listeners[0]
+    const problem = validateListener(listener)
+    if (problem !== null || listener === undefined) {
+      const errorMessage = `Add voter request: ${problem}`
       return { errorCode: errorCodes.INVALID_REQUEST, errorMessage }
     }
-    const { host, port } = place
+    const { host, port } = listener
     const voter = { nodeId: voterId, directoryId: voterDirectoryId, host, port }
     const forwarded = await addOnceReady(
       { clusterId, ...voter, waitsForCommit: ackWhenCommitted ?? true },
@@ -63,14 +63,14 @@ async function addOnceReady(
     const forwarded = await forwardChange(context, 'addRaftVoter', request, timeoutMs)
     const isNotReady =
       forwarded.kind === 'answered' && forwarded.response.errorCode === errorCodes.REQUEST_TIMED_OUT
-    if (!isNotReady || clock.monotonicMs() + askAgainMs > deadlineMs) return forwarded
-    await pause(clock, askAgainMs)
+    if (!isNotReady || clock.monotonicMs() + retryIntervalMs > deadlineMs) return forwarded
+    await pause(clock, retryIntervalMs)
   }
 }
 
-function objectionTo(place: Listener | undefined): string | null {
-  if (place === undefined) return 'at least one listener is required.'
-  const { name, host, port } = place
+function validateListener(listener: Listener | undefined): string | null {
+  if (listener === undefined) return 'at least one listener is required.'
+  const { name, host, port } = listener
   if (host === '' || host.length > hostLengthMax || /[\s\p{Cc}]/u.test(host))
     return `listener ${name} has an invalid host name.`
   return port === 0 ? `listener ${name} has port 0.` : null

@@ -10,7 +10,7 @@ import { zeroUuid } from '@trimaran/common'
 import type { AlterShareOffsetsRequest } from '@trimaran/coordinator'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { each } from '../access/rules.ts'
-import { doneOf, logChange } from './audit-log.ts'
+import { successesOf, logChange } from './audit-log.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
 export const alterShareGroupOffsets = handler({
@@ -31,7 +31,9 @@ export const alterShareGroupOffsets = handler({
     }),
   handle: async (request, context) => {
     const response = await context.shareGroups.alterOffsets(await withCheckpoints(request, context))
-    const altered = response.responses.filter(({ partitions }) => doneOf(partitions).length > 0)
+    const altered = response.responses.filter(
+      ({ partitions }) => successesOf(partitions).length > 0,
+    )
     logChange(
       context,
       'share offsets altered',

@@ -5,7 +5,7 @@
 import { zeroUuid } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import { each } from '../access/rules.ts'
-import { doneOf, logChange } from './audit-log.ts'
+import { successesOf, logChange } from './audit-log.ts'
 import { handler } from './handler.ts'
 
 export const deleteShareGroupOffsets = handler({
@@ -19,7 +19,7 @@ export const deleteShareGroupOffsets = handler({
     }),
   handle: async (request, context) => {
     const response = await context.shareGroups.deleteOffsets(request)
-    const deleted = doneOf(response.responses)
+    const deleted = successesOf(response.responses)
     logChange(
       context,
       'share offsets deleted',

@@ -27,7 +27,7 @@ export const resourceTypes = {
 type ResourceChange = ControllerRequests['alterConfigs']['request']['resources'][number]
 export type ConfigChange = ResourceChange['changes'][number]
 
-export interface AskedResource {
+export interface RequestedResource {
   readonly resourceType: number
   readonly resourceName: string
   readonly plan:
@@ -41,10 +41,10 @@ export interface ResourceResponse {
   readonly resourceName: string
 }
 
-export const refusedPlan = (
+export const rejectedPlan = (
   errorMessage: string,
   errorCode: number = errorCodes.INVALID_REQUEST,
-): AskedResource['plan'] => ({
+): RequestedResource['plan'] => ({
   kind: 'refused',
   errorCode,
   errorMessage,
@@ -56,7 +56,7 @@ export const refusedPlan = (
  */
 export function denialOf(
   operation: 'describeConfigs' | 'alterConfigs',
-  { resourceType, resourceName }: Omit<AskedResource, 'plan'>,
+  { resourceType, resourceName }: Omit<RequestedResource, 'plan'>,
   { caller }: AdminContext,
 ): ResourceResponse | typeof errorCodes.NONE {
   const [kind, errorCode] =
@@ -76,22 +76,22 @@ const keyOf = (resource: {
 
 /** Returns one response per resource. Duplicate resources are rejected. */
 export async function alterResources(
-  asked: readonly AskedResource[],
+  requested: readonly RequestedResource[],
   validateOnly: boolean,
   context: AdminContext,
 ): Promise<ResourceResponse[]> {
-  const duplicates = duplicatesOf(asked.map(keyOf))
+  const duplicates = duplicatesOf(requested.map(keyOf))
   const responses = new Map<string, ResourceResponse>()
   const resources: ResourceChange[] = []
-  const areGroupsRefused =
-    asked.some(({ resourceType }) => resourceType === resourceTypes.group) &&
+  const areGroupsUnsupported =
+    requested.some(({ resourceType }) => resourceType === resourceTypes.group) &&
     !(await reachesFormat(context, groupsFormatVersion))
-  for (const resource of asked) {
+  for (const resource of requested) {
     const { resourceType, resourceName } = resource
     const plan = duplicates.has(keyOf(resource))
-      ? refusedPlan('Each resource must appear at most once.')
-      : areGroupsRefused && resourceType === resourceTypes.group
-        ? refusedPlan(
+      ? rejectedPlan('Each resource must appear at most once.')
+      : areGroupsUnsupported && resourceType === resourceTypes.group
+        ? rejectedPlan(
             `Group configs are not supported ${untilAllAreUpgraded}.`,
             errorCodes.UNSUPPORTED_VERSION,
           )
@@ -164,7 +164,7 @@ export const kindOf = (resourceType: number): ConfigResourceType | null =>
   kinds.find(kind => resourceTypes[kind] === resourceType) ?? null
 
 export const failedResources = (
-  { resources }: { readonly resources: readonly Omit<AskedResource, 'plan'>[] },
+  { resources }: { readonly resources: readonly Omit<RequestedResource, 'plan'>[] },
   errorCode: number,
 ): { readonly responses: readonly ResourceResponse[] } => ({
   responses: resources.map(({ resourceType, resourceName }) => ({

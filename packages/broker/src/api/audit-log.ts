@@ -28,8 +28,9 @@ export function logChange(
 }
 
 /** Returns the successful results of a request that can partially fail. */
-export const doneOf = <T extends { readonly errorCode: number }>(responses: readonly T[]): T[] =>
-  responses.filter(({ errorCode }) => errorCode === errorCodes.NONE)
+export const successesOf = <T extends { readonly errorCode: number }>(
+  responses: readonly T[],
+): T[] => responses.filter(({ errorCode }) => errorCode === errorCodes.NONE)
 
 type ResourceChange = ControllerRequests['alterConfigs']['request']['resources'][number]
 
@@ -40,11 +41,11 @@ export function logConfigChange(
   { resourceType, resourceName, changes }: ResourceChange,
 ): void {
   const overrides = image.configs.get(configKey(resourceType, resourceName))
-  const told = changes.map(({ name, operation, value }) => {
+  const logged = changes.map(({ name, operation, value }) => {
     const def = configDefOf(resourceType, name)
     if (def?.sensitive !== false) return { name, operation }
     return { name, operation, before: overrides?.get(name) ?? null, value }
   })
   const resource = `${resourceType} ${resourceName === '' ? 'default' : resourceName}`
-  logChange(context, 'settings changed', [resource], { changes: told })
+  logChange(context, 'settings changed', [resource], { changes: logged })
 }

@@ -1,6 +1,6 @@
 /** Authorization logic shared by ConsumerGroupDescribe and ShareGroupDescribe. */
 import { errorCodes } from '@trimaran/protocol'
-import { authorizedOperations, type Caller, notAsked } from '../access/caller.ts'
+import { authorizedOperations, type Caller, operationsNotRequested } from '../access/caller.ts'
 
 interface Assignment {
   readonly topicPartitions: readonly { readonly topicName: string }[]
@@ -37,10 +37,12 @@ export async function describedGroups<Group extends Described, Failed>(
         errorCodes.TOPIC_AUTHORIZATION_FAILED,
         'The group reads a topic that the client may not describe.',
       )
-    const isAsked = request.includeAuthorizedOperations && group.errorCode === errorCodes.NONE
+    const isRequested = request.includeAuthorizedOperations && group.errorCode === errorCodes.NONE
     return {
       ...group,
-      authorizedOperations: isAsked ? authorizedOperations(caller, 'group', groupId) : notAsked,
+      authorizedOperations: isRequested
+        ? authorizedOperations(caller, 'group', groupId)
+        : operationsNotRequested,
     }
   }
   return { groups: await Promise.all([...new Set(request.groupIds)].map(visible)) }

@@ -13,11 +13,11 @@ export function duplicatesOf<T>(items: Iterable<T>): ReadonlySet<T> {
 export function partitionsByTopic(
   topics: Iterable<readonly [name: string, partitions: readonly number[]]>,
 ): ReadonlyMap<string, ReadonlySet<number>> {
-  const asked = new Map<string, Set<number>>()
+  const requested = new Map<string, Set<number>>()
   for (const [name, partitions] of topics) {
-    const ofTopic = asked.get(name) ?? new Set()
-    asked.set(name, ofTopic)
+    const ofTopic = requested.get(name) ?? new Set()
+    requested.set(name, ofTopic)
     for (const partition of partitions) ofTopic.add(partition)
   }
-  return asked
+  return requested
 }

@@ -11,7 +11,7 @@ import type { GroupCoordinator, ShareGroups } from '@trimaran/coordinator'
 import type { Image } from '@trimaran/metadata'
 import type { Api, RequestOf, ResponseOf } from '@trimaran/protocol'
 import type { Caller } from '../access/caller.ts'
-import type { Access, Verdict } from '../access/rules.ts'
+import type { Access, AccessResult } from '../access/rules.ts'
 import type { TopicAutoCreator } from '../auto-create.ts'
 import type { ControllerChannel } from '../channels.ts'
 import type { BrokerConfig } from '../config.ts'
@@ -108,7 +108,7 @@ export interface VersionRange {
 export interface Handler<C = HandlerContext> {
   readonly api: Api
   readonly versions: VersionRange
-  readonly access: (request: never, context: AdminContext) => Verdict<unknown, unknown>
+  readonly access: (request: never, context: AdminContext) => AccessResult<unknown, unknown>
   /** Returns null if there is no response (acks=0). May throw CloseConnection. */
   readonly handle: (request: unknown, context: C) => unknown
   readonly errorResponse: (request: never, errorCode: number, image: Image) => unknown

@@ -22,7 +22,7 @@ const memberIdLengthMax = 36
 export const needsShareGroup = ({ groupId }: Request, { caller }: AdminContext): number =>
   groupId === null ? errorCodes.INVALID_REQUEST : caller.check('read', 'group', groupId)
 
-export const namesMember = <R extends Request>(request: R): request is R & SessionRequest =>
+export const hasMemberId = <R extends Request>(request: R): request is R & SessionRequest =>
   request.groupId !== null &&
   request.memberId !== null &&
   request.memberId !== '' &&
@@ -107,10 +107,13 @@ export function currentLeaderOf(
   return leader
 }
 
-export function byTopic<Item extends PartitionName, Told>(
+export function byTopic<Item extends PartitionName, Response>(
   items: Iterable<Item>,
-  tell: (item: Item) => Told,
-): { topicId: TopicId; partitions: Told[] }[] {
+  toResponse: (item: Item) => Response,
+): { topicId: TopicId; partitions: Response[] }[] {
   const topics = Map.groupBy(items, ({ topicId }) => topicId)
-  return Array.from(topics, ([topicId, ofTopic]) => ({ topicId, partitions: ofTopic.map(tell) }))
+  return Array.from(topics, ([topicId, ofTopic]) => ({
+    topicId,
+    partitions: ofTopic.map(toResponse),
+  }))
 }

@@ -39,7 +39,7 @@ export const requesterOf = ({ connection }: AdminContext): Principal =>
  * could renew itself, and connections with a permission ceiling because they could obtain
  * unrestricted credentials.
  */
-export const mayAskForTokens = ({ connection }: AdminContext): boolean =>
+export const allowsTokenRequests = ({ connection }: AdminContext): boolean =>
   connection.securityProtocol !== 'PLAINTEXT' &&
   (connection.principal ?? anonymous) !== anonymous &&
   connection.isTokenSession !== true &&
@@ -49,8 +49,8 @@ const secretOf = ({ config }: AdminContext): string =>
   new Settings(config.properties).text('delegation.token.secret.key') ?? ''
 
 /** Returns NONE if token requests are allowed on this connection, or else the error code. */
-export function tokenRefusal(context: AdminContext): number {
-  if (!mayAskForTokens(context)) return errorCodes.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
+export function tokenRequestError(context: AdminContext): number {
+  if (!allowsTokenRequests(context)) return errorCodes.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
   return secretOf(context) === '' ? errorCodes.DELEGATION_TOKEN_AUTH_DISABLED : errorCodes.NONE
 }
 
@@ -74,9 +74,9 @@ export function cachedHmacOf(context: AdminContext, token: DelegationToken): Uin
 /**
  * Caps the requested period at the configured value. A period below 1 selects the configured value.
  */
-export function boundedMs({ config }: AdminContext, key: string, askedMs: number): number {
+export function boundedMs({ config }: AdminContext, key: string, requestedMs: number): number {
   const maxMs = new Settings(config.properties).number(key)
-  return askedMs > 0 ? Math.min(askedMs, maxMs) : maxMs
+  return requestedMs > 0 ? Math.min(requestedMs, maxMs) : maxMs
 }
 
 /**
@@ -102,7 +102,7 @@ export async function changeExpiry(
   hmac: Uint8Array,
   periodMs: number,
 ): Promise<ReturnType<typeof expiryResponse>> {
-  const refusal = tokenRefusal(context)
+  const refusal = tokenRequestError(context)
   if (refusal !== errorCodes.NONE) return expiryResponse(refusal)
   const tokens = [...context.image().delegationTokens.values()]
   const tokenId = tokens.find(token =>

@@ -17,7 +17,7 @@ export class ClientBucket extends TokenBucket {
     this.key = key
   }
 
-  note(amount: number, throttleMs: number, nowMs: number): void {
+  recordUsage(amount: number, throttleMs: number, nowMs: number): void {
     const kept = this.#kept(nowMs)
     this.#amount = this.#amount * kept + amount
     this.#throttleMs = this.#throttleMs * kept + throttleMs

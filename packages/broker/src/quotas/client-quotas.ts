@@ -208,7 +208,7 @@ export class RequestQuota {
     // windows would do.
     bucket.take(amount, nowMs, isTime ? bucket.perSecond * span : Infinity)
     const waitMs = Math.min(bucket.waitMs(nowMs), isTime ? requestWaitMaxMs : int32Max)
-    bucket.note(amount, waitMs, nowMs)
+    bucket.recordUsage(amount, waitMs, nowMs)
     this.throttle(waitMs)
   }
 }

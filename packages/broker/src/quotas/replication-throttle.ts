@@ -7,7 +7,7 @@ import { fetchBytesOf, replicationBurstOf } from './byte-rates.ts'
 export type ThrottleSide = 'leader' | 'follower'
 
 /** A replica that is catching up and waiting for its next records. */
-export interface Copy {
+export interface LaggingReplica {
   readonly partition: Partition
   /** The lag in records. */
   readonly lag: number
@@ -43,7 +43,7 @@ export class ReplicationThrottle {
   /** Null without a limit. */
   #bucket: TokenBucket | null = null
   #fetchBytes = 0
-  readonly #waiting = new Map<object, Copy>()
+  readonly #waiting = new Map<object, LaggingReplica>()
   #granted = new WeakMap<object, number>()
   #lags = new WeakMap<object, { readonly atMs: number; readonly lag: number }>()
   #warnedMs = -Infinity
@@ -86,20 +86,20 @@ export class ReplicationThrottle {
    * Returns the bytes that `requester` may fetch. The grant stays the same until `used` is called.
    * 0 means wait for `wake`.
    */
-  ask(asker: object, copy: Copy): number {
-    const granted = this.#granted.get(asker)
+  acquire(requester: object, replica: LaggingReplica): number {
+    const granted = this.#granted.get(requester)
     if (granted !== undefined) return granted
-    if (this.#waiting.size === 0 && this.#waitMs() === 0) return this.#grant(asker, copy)
-    this.#waiting.set(asker, copy)
+    if (this.#waiting.size === 0 && this.#waitMs() === 0) return this.#grant(requester, replica)
+    this.#waiting.set(requester, replica)
     this.#schedule()
     return 0
   }
 
   /** Ends the grant of `requester`, if it has one. */
-  used(asker: object, bytes: number): void {
-    const granted = this.#granted.get(asker)
+  used(requester: object, bytes: number): void {
+    const granted = this.#granted.get(requester)
     if (granted === undefined) return
-    this.#granted.delete(asker)
+    this.#granted.delete(requester)
     this.#bucket?.take(bytes - granted, this.#context.clock.monotonicMs())
     this.#bytes.add(bytes)
     this.#schedule()
@@ -111,12 +111,12 @@ export class ReplicationThrottle {
     return bucket.perSecond === 0 ? Infinity : bucket.waitMs(this.#context.clock.monotonicMs())
   }
 
-  #grant(asker: object, copy: Copy): number {
+  #grant(requester: object, replica: LaggingReplica): number {
     const nowMs = this.#context.clock.monotonicMs()
-    const bytes = Math.max(1, Math.min(copy.maxBytes, this.#fetchBytes))
+    const bytes = Math.max(1, Math.min(replica.maxBytes, this.#fetchBytes))
     this.#bucket?.take(bytes, nowMs)
-    this.#granted.set(asker, bytes)
-    this.#watchLag(asker, copy, nowMs)
+    this.#granted.set(requester, bytes)
+    this.#watchLag(requester, replica, nowMs)
     return bytes
   }
 
@@ -138,10 +138,10 @@ export class ReplicationThrottle {
     this.#schedule()
   }
 
-  #watchLag(asker: object, { partition, lag }: Copy, nowMs: number): void {
-    const before = this.#lags.get(asker)
+  #watchLag(requester: object, { partition, lag }: LaggingReplica, nowMs: number): void {
+    const before = this.#lags.get(requester)
     if (lag === 0 || (before !== undefined && nowMs - before.atMs < lagCheckMs)) return
-    this.#lags.set(asker, { atMs: nowMs, lag })
+    this.#lags.set(requester, { atMs: nowMs, lag })
     if (before === undefined || lag < before.lag || nowMs - this.#warnedMs < lagCheckMs) return
     this.#warnedMs = nowMs
     this.#context.logEvent('warn', 'throttled replica is not catching up', {

@@ -50,5 +50,5 @@ export interface ReplicationContext {
    * Rebuilds a diverged follower whose log is too corrupt to truncate. Returns false if it was
    * rebuilt too recently.
    */
-  readonly giveUpDiverged: (partition: Partition, error: ClusterError) => boolean
+  readonly rebuildDiverged: (partition: Partition, error: ClusterError) => boolean
 }

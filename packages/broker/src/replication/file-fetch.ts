@@ -62,11 +62,11 @@ export class FileFetch {
    *
    * @throws ClusterError if the read failed
    */
-  take(room: Pick<ReadLimits, 'maxBytes' | 'minOneBatch'>): Fetched {
+  take(available: Pick<ReadLimits, 'maxBytes' | 'minOneBatch'>): Fetched {
     const outcome = this.#outcome
     if (outcome instanceof ClusterError) throw outcome
     const fetched = must(outcome, 'records are taken after they are loaded')
-    const records = batchesWithin(fetched.records, room)
+    const records = batchesWithin(fetched.records, available)
     return records.length === 0 ? nothingFetched(this.#limits) : { ...fetched, records }
   }
 }

@@ -6,7 +6,7 @@ import type { Partition } from './partition.ts'
 import type { StorageErrors } from './storage-errors.ts'
 import type { AppendPartition } from './types.ts'
 
-interface Refusal {
+interface DiskFullError {
   /** The broker whose disk is full. */
   readonly brokerId: BrokerId
   readonly errorCode: number
@@ -36,7 +36,7 @@ export class FullDisks {
     return this.own.state !== 'hasRoom' || this.#followers.size > 0
   }
 
-  heard(follower: BrokerId, state: DiskState): void {
+  setFollowerState(follower: BrokerId, state: DiskState): void {
     if (state === 'hasRoom') this.#followers.delete(follower)
     else this.#followers.set(follower, state)
   }
@@ -48,7 +48,7 @@ export class FullDisks {
   }
 
   /** Returns null if the leader may append the batch. */
-  refusalOf(partition: Partition, { batch, header }: AppendPartition): Refusal | null {
+  refusalOf(partition: Partition, { batch, header }: AppendPartition): DiskFullError | null {
     const isTooLarge = batch.length > this.own.spareBytes('replication')
     if (!isTooLarge && !this.isAnyFull) return null
     const usesReserve = header.isControl || internalTopics.has(partition.topicName)
@@ -66,7 +66,7 @@ export class FullDisks {
   }
 
   /** True if this broker may append what its leader has sent. */
-  mayCopy(partition: Partition, records: Uint8Array): boolean {
+  mayReplicate(partition: Partition, records: Uint8Array): boolean {
     const { state } = this.own
     if (state === 'exhausted') return false
     if (internalTopics.has(partition.topicName)) return true

@@ -13,7 +13,7 @@ export interface ParkedFetch {
   readonly requester: Requester
   /** The waiters of each requested partition. */
   readonly parkedAt: readonly PartitionWaiters[]
-  readonly answer: (results: readonly FetchResult[]) => void
+  readonly respond: (results: readonly FetchResult[]) => void
   timer: Timer | null
   unsubscribe: () => void
   /** The fetch must be completed with whatever data is available. */

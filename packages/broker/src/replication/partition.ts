@@ -49,7 +49,7 @@ export class Partition implements HostedPartition {
   /**
    * This log has committed records that the leader does not have, and is too corrupt to truncate.
    */
-  hasUncutLoss = false
+  hasUntruncatedLoss = false
   /**
    * The oldest segments were deleted while this process ran. The log is not replicated again for
    * that, because the leader may lack the same files without having noticed.

@@ -25,9 +25,9 @@ import { BrokerMetrics } from '../metrics.ts'
 import { ReplicationThrottle } from '../quotas/replication-throttle.ts'
 import { ConsumerReads } from './consumer/consumer-reads.ts'
 import type { ReplicationContext } from './context.ts'
-import { DamagedReplicas } from './damage/damaged-replicas.ts'
+import { CorruptReplicas } from './damage/damaged-replicas.ts'
 import { missingPrefixWarnings } from './damage/deleted-prefixes.ts'
-import { LeaderlessCopies } from './damage/leaderless-copies.ts'
+import { LeaderlessReplicas } from './damage/leaderless-copies.ts'
 import { LostReplicas } from './damage/lost-replicas.ts'
 import { MissingRecords } from './damage/missing-records.ts'
 import { Flusher } from './flusher.ts'
@@ -48,7 +48,7 @@ import { aboutReplica, replicaOffline } from './replica-events.ts'
 import { fateOfRemoved } from './removal.ts'
 import { StorageErrors } from './storage-errors.ts'
 import { type StrayStatus, strayStatuses } from './strays.ts'
-import { Turns } from './turns.ts'
+import { StepRunner } from './turns.ts'
 import type {
   DeleteRecordsResult,
   HostedPartition,
@@ -101,11 +101,11 @@ export class ReplicaManager {
   readonly #housekeeping: Housekeeping
   readonly #deletedTopics: DeletedTopics
   readonly #lost: LostReplicas
-  readonly #leaderless: LeaderlessCopies
-  readonly #damage: DamagedReplicas
+  readonly #leaderless: LeaderlessReplicas
+  readonly #corruption: CorruptReplicas
   readonly #missing: MissingRecords
   readonly #listeners = new Set<LeadershipListener>()
-  readonly #turns: Turns
+  readonly #work: StepRunner
   #isStarted = false
   #isStopped = false
   #cancelRegistrationCheck: (() => void) | null = null
@@ -125,7 +125,7 @@ export class ReplicaManager {
       storageErrors,
       hungDisk: options.hungDisk,
       disks: new FullDisks(brokerId, logs.room, storageErrors),
-      dueFetches: new DueFetches(leader => this.#leaderSide.sessions.answerIfReady(leader)),
+      dueFetches: new DueFetches(leader => this.#leaderSide.sessions.respondIfReady(leader)),
       throttles: {
         leader: new ReplicationThrottle(base, 'leader', metrics.throttledBytesOut),
         follower: new ReplicationThrottle(base, 'follower', metrics.throttledBytesIn),
@@ -136,8 +136,8 @@ export class ReplicaManager {
       lease: options.lease ?? permanentLease,
       brokerEpoch: options.brokerEpoch,
       takeOffline: (partition, error) => this.#takeOffline(partition, error),
-      isUnreadable: partition => this.#damage.unreadable.has(partition),
-      giveUpDiverged: (partition, error) => this.#giveUpDiverged(partition, error),
+      isUnreadable: partition => this.#corruption.unreadable.has(partition),
+      rebuildDiverged: (partition, error) => this.#rebuildDiverged(partition, error),
     }
     this.#context = context
     const flusher = new Flusher({
@@ -155,7 +155,7 @@ export class ReplicaManager {
     this.replicaFetches = new ReplicaFetches(context, this.#leaderSide)
     this.recordDeletions = new RecordDeletions(context, this.#leaderSide)
     this.#housekeeping = new Housekeeping({ context, logs, leaderSide: this.#leaderSide, flusher })
-    this.#turns = new Turns({
+    this.#work = new StepRunner({
       clock,
       stepsPerTurn: options.replicasPerTurn ?? replicasPerTurn,
       onTurnEnd: () => this.#followerSide.send(),
@@ -163,36 +163,37 @@ export class ReplicaManager {
     this.#deletedTopics = new DeletedTopics(context)
     this.#lost = new LostReplicas(context)
     this.#missing = new MissingRecords(context, logs)
-    this.#damage = new DamagedReplicas(context, this.#lost, this.#followerSide, partition => {
+    this.#corruption = new CorruptReplicas(context, this.#lost, this.#followerSide, partition => {
       // The log start offset may have moved.
       this.#leaderSide.wakeReaders(partition)
       this.#followerSide.renew(partition)
       this.#applyAgain(partition.topicId, partition.topicName, partition.partition)
     })
-    this.#leaderless = new LeaderlessCopies(context, logs, (topicId, partition) =>
-      this.#damage.has(topicId, partition),
+    this.#leaderless = new LeaderlessReplicas(context, logs, (topicId, partition) =>
+      this.#corruption.has(topicId, partition),
     )
     logs.onDamage((topicId, number, error) => this.#onReadFailure(topicId, number, error))
   }
 
   #onReadFailure(topicId: TopicId, number: number, error: ClusterError): void {
     const partition = this.#table.get(topicId, number)
-    if (!(error instanceof ReadError)) this.#onDamage(topicId, number, error)
-    else if (partition && !this.#isStopped) this.#damage.unreadable.onReadError(partition, error)
+    if (!(error instanceof ReadError)) this.#onCorruption(topicId, number, error)
+    else if (partition && !this.#isStopped)
+      this.#corruption.unreadable.onReadError(partition, error)
   }
 
-  #onDamage(topicId: TopicId, number: number, error: ClusterError): void {
+  #onCorruption(topicId: TopicId, number: number, error: ClusterError): void {
     const partition = this.#table.get(topicId, number)
-    if (!partition || this.#damage.has(topicId, number)) return
-    this.#damage.onDamage(partition, error)
+    if (!partition || this.#corruption.has(topicId, number)) return
+    this.#corruption.onDamage(partition, error)
     this.#leaderless.onMetadata(topicId, partition.image)
   }
 
   /** A diverged replica can never join the ISR, so it can be rebuilt without waiting for that. */
-  #giveUpDiverged(partition: Partition, error: ClusterError): boolean {
+  #rebuildDiverged(partition: Partition, error: ClusterError): boolean {
     const { topicId, topicName, partition: number } = partition
-    this.#onDamage(topicId, number, error)
-    if (!this.#damage.has(topicId, number)) return false
+    this.#onCorruption(topicId, number, error)
+    if (!this.#corruption.has(topicId, number)) return false
     this.#followerSide.unfollow(partition)
     // Defer, because the fetcher is in the middle of applying a response.
     const { clock } = this.#context
@@ -210,7 +211,7 @@ export class ReplicaManager {
       return
     }
     const changes = delta.localChanges(this.#context.brokerId)
-    this.#turns.run(this.#apply(changes, delta.changedConfigs, delta.changedBrokers.size > 0))
+    this.#work.run(this.#apply(changes, delta.changedConfigs, delta.changedBrokers.size > 0))
   }
 
   #startWhenRegistered(): void {
@@ -228,7 +229,7 @@ export class ReplicaManager {
     }
     this.#isStarted = true
     const changes = deltaBetween(emptyImage, image).localChanges(brokerId)
-    this.#turns.run(this.#start(changes))
+    this.#work.run(this.#start(changes))
   }
 
   *#start(changes: LocalChanges): Generator<void> {
@@ -273,12 +274,12 @@ export class ReplicaManager {
     if (changedConfigs.size > 0) yield* this.#reconfigure(changedConfigs)
     if (!areBrokersChanged) return
     this.#leaderSide.onBrokersChange()
-    this.#damage.onBrokersChange()
+    this.#corruption.onBrokersChange()
   }
 
   #lead({ topicId, topicName, image }: LocalPartition): void {
     const hosted = this.#table.get(topicId, image.partition)
-    if (hosted && this.#damage.maySalvage(hosted, image)) {
+    if (hosted && this.#corruption.maySalvage(hosted, image)) {
       this.#unhost(topicId, image.partition)
       this.#salvage(topicId, topicName, image)
     }
@@ -288,12 +289,12 @@ export class ReplicaManager {
     const hasLostRecords = this.#missing.beforeLead(partition, image)
     if (partition.failure) {
       partition.image = image
-      this.#lost.giveUp(topicId, image.partition)
+      this.#lost.leaveIsr(topicId, image.partition)
       return
     }
     if (partition.leading?.leaderEpoch === image.leaderEpoch) {
       this.#leaderSide.onMetadata(partition, image)
-      this.#damage.handOver(partition)
+      this.#corruption.leaveIsrIfNeeded(partition)
       return
     }
     this.#followerSide.unfollow(partition)
@@ -302,7 +303,7 @@ export class ReplicaManager {
     this.#resign(partition, errorCodes.NOT_LEADER_OR_FOLLOWER)
     this.#leaderSide.lead(partition, image)
     if (hasLostRecords) this.#leaderSide.onAppend(partition, this.#context.clock.monotonicMs())
-    this.#damage.handOver(partition)
+    this.#corruption.leaveIsrIfNeeded(partition)
     this.#context.events.log('partition leader', partition, () => ({
       leaderEpoch: image.leaderEpoch,
       partitionEpoch: image.partitionEpoch,
@@ -318,11 +319,11 @@ export class ReplicaManager {
 
   #follow({ topicId, topicName, image }: LocalPartition): void {
     const hosted = this.#table.get(topicId, image.partition)
-    if (hosted && this.#damage.mayBeginAnew(hosted, image)) {
-      this.#damage.reserveSpaceFor(hosted)
+    if (hosted && this.#corruption.mayRebuild(hosted, image)) {
+      this.#corruption.reserveSpaceFor(hosted)
       this.#unhost(topicId, image.partition)
-      if (hosted.hasUncutLoss) this.#options.logs.setAside(topicId, image.partition, 'cut')
-      this.#beginAnew(topicId, topicName, image.partition)
+      if (hosted.hasUntruncatedLoss) this.#options.logs.setAside(topicId, image.partition, 'cut')
+      this.#quarantineAndRebuild(topicId, topicName, image.partition)
     }
     const partition = this.#host(topicId, topicName, image)
     this.#leaderless.onMetadata(topicId, image)
@@ -332,9 +333,11 @@ export class ReplicaManager {
     this.#resign(partition, errorCodes.NOT_LEADER_OR_FOLLOWER)
     partition.image = image
     this.#missing.onFollow(partition)
-    if (this.#damage.unreadable.dropDeletedPrefix(partition)) this.#followerSide.renew(partition)
-    if (partition.failure) return this.#lost.giveUp(topicId, image.partition)
-    if (this.#damage.mustLeave(topicId, image)) return this.#damage.handOver(partition)
+    if (this.#corruption.unreadable.dropDeletedPrefix(partition))
+      this.#followerSide.renew(partition)
+    if (partition.failure) return this.#lost.leaveIsr(topicId, image.partition)
+    if (this.#corruption.mustLeave(topicId, image))
+      return this.#corruption.leaveIsrIfNeeded(partition)
     const isSame = before?.leader === image.leader && before.leaderEpoch === image.leaderEpoch
     if (isSame) {
       // The leader readmits this replica only after a fetch sent since it left the ISR, so fetch
@@ -396,15 +399,15 @@ export class ReplicaManager {
     if (isInIsrOrElr(image, brokerId) || image.leader === noLeader) {
       this.#table.damaged.add(key)
       this.#context.tell(replicaOffline(brokerId, { ...image, topicName }, damaged.error))
-      this.#lost.giveUp(topicId, image.partition)
+      this.#lost.leaveIsr(topicId, image.partition)
       return true
     }
-    this.#beginAnew(topicId, topicName, image.partition, damaged.error)
+    this.#quarantineAndRebuild(topicId, topicName, image.partition, damaged.error)
     return false
   }
 
   #salvage(topicId: TopicId, topicName: string, image: PartitionImage): void {
-    this.#damage.forget(topicId, image.partition)
+    this.#corruption.forget(topicId, image.partition)
     this.#missing.salvage(topicId, image, () => {
       const about = aboutReplica(this.#context.brokerId, { ...image, topicName })
       this.#context.tell({ kind: 'replica.salvaged', about, facts: { reason: 'corrupt' } })
@@ -419,15 +422,20 @@ export class ReplicaManager {
     // Queued behind the deltas that led to the current metadata.
     const local = [{ topicId, topicName, image: now }]
     const [leaders, followers] = now.leader === brokerId ? [local, []] : [[], local]
-    this.#turns.run(
+    this.#work.run(
       this.#apply({ leaders, followers, deletes: [], deletions: [] }, new Set(), false),
     )
   }
 
   /** `err` is passed only if the corruption has not been logged yet. */
-  #beginAnew(topicId: TopicId, topic: string, partition: number, err?: ClusterError): void {
+  #quarantineAndRebuild(
+    topicId: TopicId,
+    topic: string,
+    partition: number,
+    err?: ClusterError,
+  ): void {
     this.#options.logs.setAside(topicId, partition)
-    this.#damage.onSetAside(topicId, partition)
+    this.#corruption.onQuarantined(topicId, partition)
     const about = aboutReplica(this.#context.brokerId, { topicName: topic, partition })
     this.#context.tell({ kind: 'replica.reset', about, facts: {}, details: { err } })
   }
@@ -447,7 +455,7 @@ export class ReplicaManager {
     const fate = fateOfRemoved(known, topicId, this.#table.get(topicId, number))
     this.#table.damaged.delete(partitionKey(topicId, number))
     this.#leaderless.forget(topicId, number)
-    this.#damage.forget(topicId, number)
+    this.#corruption.forget(topicId, number)
     this.#unhost(topicId, number)
     const { logs } = this.#options
     if (fate !== 'delete') logs.setAside(topicId, number, fate)
@@ -501,7 +509,7 @@ export class ReplicaManager {
     this.#resign(partition, this.#context.storageErrors.ofOffline(partition))
     this.reads.purgatory.wake(partition)
     this.#leaderSide.sessions.wake(partition.positions)
-    this.#lost.giveUp(partition.topicId, partition.partition)
+    this.#lost.leaveIsr(partition.topicId, partition.partition)
   }
 
   // Queries and commands for the rest of the broker
@@ -524,11 +532,11 @@ export class ReplicaManager {
 
   warnings(): string[] {
     const { brokerId, missingPrefixes } = this.#context
-    return missingPrefixWarnings(brokerId, missingPrefixes).concat(this.#damage.warnings)
+    return missingPrefixWarnings(brokerId, missingPrefixes).concat(this.#corruption.warnings)
   }
 
   lacking(): LackingReplica[] {
-    return this.#missing.all(this.#damage.all(), this.#damage.unreadable.all())
+    return this.#missing.all(this.#corruption.all(), this.#corruption.unreadable.all())
   }
 
   /** Applies retention now, as the next periodic check would. */
@@ -588,11 +596,11 @@ export class ReplicaManager {
     if (this.#isStopped) return Promise.resolve()
     this.#isStopped = true
     this.#cancelRegistrationCheck?.()
-    this.#turns.stop()
+    this.#work.stop()
     this.#housekeeping.stop()
     this.#deletedTopics.stop()
     this.#lost.stop()
-    this.#damage.unreadable.stop()
+    this.#corruption.unreadable.stop()
     this.#leaderless.stop()
     this.#followerSide.stop()
     for (const partition of this.#table) this.#resign(partition, errorCodes.NOT_LEADER_OR_FOLLOWER)

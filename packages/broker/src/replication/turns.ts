@@ -4,14 +4,14 @@ import type { Clock } from '@trimaran/common'
  * Runs work in steps, with a limited number per event loop iteration (a "turn"). Small jobs finish
  * before `run` returns, and large ones continue in later iterations. Jobs run sequentially.
  */
-export class Turns {
+export class StepRunner {
   readonly #clock: Clock
   readonly #stepsPerTurn: number
   readonly #onTurnEnd: () => void
   readonly #waiting: Iterator<void>[] = []
   #stepsLeft: number
   #cancel: (() => void) | null = null
-  #isTaking = false
+  #isRunning = false
   #isStopped = false
 
   /** `onTurnEnd` is called after each group of steps, in `run` and in later iterations. */
@@ -33,7 +33,7 @@ export class Turns {
   run(work: Iterable<void>): void {
     if (this.#isStopped) return
     this.#waiting.push(work[Symbol.iterator]())
-    this.#take()
+    this.#runSteps()
   }
 
   stop(): void {
@@ -43,24 +43,24 @@ export class Turns {
   }
 
   /** All calls in one event loop iteration share the step budget. */
-  #take(): void {
+  #runSteps(): void {
     // A step may call `run`. The new job is only queued.
-    if (this.#isTaking) return
-    this.#isTaking = true
+    if (this.#isRunning) return
+    this.#isRunning = true
     try {
       while (this.#stepsLeft > 0 && this.#waiting.length > 0) {
         if ((this.#waiting[0] as Iterator<void>).next().done === true) this.#waiting.shift()
         else this.#stepsLeft--
       }
     } finally {
-      this.#isTaking = false
+      this.#isRunning = false
     }
     this.#onTurnEnd()
     if (this.#stepsLeft === this.#stepsPerTurn) return
     this.#cancel ??= this.#clock.wakeAt(this.#clock.monotonicMs(), () => {
       this.#cancel = null
       this.#stepsLeft = this.#stepsPerTurn
-      if (this.#waiting.length > 0) this.#take()
+      if (this.#waiting.length > 0) this.#runSteps()
     })
   }
 }

@@ -44,7 +44,7 @@ export function userAccount(
 ): ScramAccount {
   const credential = (): ScramCredential | undefined =>
     services.image().scramCredentials.get(user)?.get(mechanism)
-  const invented = inventedSalt(user, mechanism, services)
+  const invented = decoySalt(user, mechanism, services)
   const { salt, iterations } = credential() ?? invented
   const open = (): Opened => {
     const keys = credential()
@@ -59,7 +59,7 @@ export function userAccount(
  * The salt is the same on every node and at every attempt, and it has the form and the iterations
  * of a real one.
  */
-function inventedSalt(
+function decoySalt(
   user: string,
   mechanism: ScramMechanism,
   { hashing, image, clusterId }: Omit<SaslServices, 'clock'>,

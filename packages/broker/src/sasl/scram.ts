@@ -42,15 +42,15 @@ export function scramExchange(
       ? tokens?.account(user, mechanism, services)
       : userAccount(user, mechanism, services)
     if (account === undefined) return refused('a token needs delegation.token.secret.key')
-    const wholeNonce = nonce + hex(hashing.randomBytes(nonceBytes))
-    const serverFirst = `r=${wholeNonce},s=${base64(account.salt)},i=${account.iterations}`
+    const combinedNonce = nonce + hex(hashing.randomBytes(nonceBytes))
+    const serverFirst = `r=${combinedNonce},s=${base64(account.salt)},i=${account.iterations}`
 
     const next: Exchange = async final => {
       const last = clientFinal.exec(textWithin(final))?.groups
       if (last === undefined) return refused('malformed SCRAM client-final message')
       if (last['binding'] !== base64(utf8(header))) return refused('the header has changed')
       // librdkafka before 2.6.1 prepends its own nonce to the combined one.
-      if (last['nonce'] !== wholeNonce && last['nonce'] !== nonce + wholeNonce)
+      if (last['nonce'] !== combinedNonce && last['nonce'] !== nonce + combinedNonce)
         return refused('the nonce does not match this exchange')
       const { keys, login, wrongProof } = await account.open()
       const signed = utf8(`${text.slice(header.length)},${serverFirst},${last['signed']}`)

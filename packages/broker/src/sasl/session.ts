@@ -161,7 +161,7 @@ export class SaslSession {
         : await this.#next(message, services)
     // Another request arrived in the meantime.
     if (this.hasFailed) throw new CloseConnection('unexpected request during the SASL exchange')
-    if (step.kind === 'refused') return this.#refuse(step, services)
+    if (step.kind === 'refused') return this.#reject(step, services)
     if (step.kind === 'accepted') return this.#accept(step, services)
     return this.#challenge(step.bytes, step.next)
   }
@@ -188,11 +188,11 @@ export class SaslSession {
     services: SaslServices,
   ): AuthenticateResponse | Promise<AuthenticateResponse> {
     const connection = this.#connection
-    const former = connection.principal
-    if (former !== null && former !== principal) {
-      const message = `Cannot change principals during re-authentication from ${former} to ${principal}`
-      return this.#refuse(
-        { ...refused(`${former} tried to re-authenticate as ${principal}`), message },
+    const previous = connection.principal
+    if (previous !== null && previous !== principal) {
+      const message = `Cannot change principals during re-authentication from ${previous} to ${principal}`
+      return this.#reject(
+        { ...refused(`${previous} tried to re-authenticate as ${principal}`), message },
         services,
       )
     }
@@ -206,7 +206,7 @@ export class SaslSession {
     this.#state = 'idle'
     connection.principal = principal
     connection.isTokenSession = isToken
-    this.#listener.report(former === null ? 'authenticated' : 'reauthenticated', connection)
+    this.#listener.report(previous === null ? 'authenticated' : 'reauthenticated', connection)
     return {
       errorCode: errorCodes.NONE,
       errorMessage: null,
@@ -217,7 +217,7 @@ export class SaslSession {
     }
   }
 
-  async #refuse(
+  async #reject(
     { challenge, ...refusal }: Refused,
     services: SaslServices,
   ): Promise<AuthenticateResponse> {

@@ -122,7 +122,7 @@ export class Persister implements ShareStateChannel {
   }
 
   #sendReady(): void {
-    const ready = this.#ready.filter(isUnanswered)
+    const ready = this.#ready.filter(isPending)
     this.#ready = []
     const topic = this.#options.image().topicsByName.get(shareGroupStateTopic)
     if (topic === undefined) return this.#awaitTopic(ready)
@@ -137,10 +137,10 @@ export class Persister implements ShareStateChannel {
 
   /** A read-only query does not create the topic, since no state can exist yet. */
   #awaitTopic(ready: readonly Pending[]): void {
-    const asks = ({ operation }: Pending) => operation.kind === 'summarize'
-    if (!ready.every(asks)) this.#options.createStateTopic()
+    const isReadOnly = ({ operation }: Pending) => operation.kind === 'summarize'
+    if (!ready.every(isReadOnly)) this.#options.createStateTopic()
     for (const pending of ready) {
-      if (asks(pending)) this.#finish(pending, shareStateError(errorCodes.NONE))
+      if (isReadOnly(pending)) this.#finish(pending, shareStateError(errorCodes.NONE))
       else this.#retry(pending)
     }
   }
@@ -149,14 +149,14 @@ export class Persister implements ShareStateChannel {
     const operations = carried.map(({ operation }) => operation)
     const results = leader === noLeader ? null : await this.#options.send(leader, operations)
     for (const [at, pending] of carried.entries()) {
-      if (!isUnanswered(pending)) continue
+      if (!isPending(pending)) continue
       const result = results?.[at] ?? notAvailable
-      if (this.#mayPass(result.errorCode, pending.operation)) this.#retry(pending)
+      if (this.#isRetriable(result.errorCode, pending.operation)) this.#retry(pending)
       else this.#finish(pending, result)
     }
   }
 
-  #mayPass(errorCode: number, { topicId, partition }: ShareStateOperation): boolean {
+  #isRetriable(errorCode: number, { topicId, partition }: ShareStateOperation): boolean {
     switch (errorCode) {
       case errorCodes.COORDINATOR_LOAD_IN_PROGRESS:
       case errorCodes.COORDINATOR_NOT_AVAILABLE:
@@ -188,4 +188,4 @@ export class Persister implements ShareStateChannel {
 
 const unusedFields = { stateEpoch: -1, startOffset: -1, batches: [] }
 const notAvailable = shareStateError(errorCodes.COORDINATOR_NOT_AVAILABLE)
-const isUnanswered = ({ deadline }: Pending): boolean => deadline.isArmed
+const isPending = ({ deadline }: Pending): boolean => deadline.isArmed

@@ -96,7 +96,7 @@ export class ShareState {
         partitionOf(image().topicsById.get(topicId), partition)?.leader ?? -1,
     )
     byLeader.delete(-1)
-    const asked = [...byLeader].map(async ([leader, entries]) => {
+    const calls = [...byLeader].map(async ([leader, entries]) => {
       const request = { partitions: entries.map(([, partition]) => partition) }
       const response =
         leader === nodeId
@@ -105,7 +105,7 @@ export class ShareState {
       for (const [at, [place]] of entries.entries())
         ends[place] = { ...(response?.logs[at] ?? unknownLog), offset: response?.offsets[at] ?? -1 }
     })
-    await Promise.all(asked)
+    await Promise.all(calls)
     return ends
   }
 

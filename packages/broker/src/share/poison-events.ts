@@ -16,7 +16,7 @@ interface Options {
   readonly records: Counter
 }
 
-interface Untold {
+interface Unreported {
   readonly topicName: string
   readonly offset: Offset
   readonly deliveryCount: number
@@ -28,9 +28,9 @@ interface Untold {
  */
 export class PoisonEvents {
   readonly #options: Options
-  readonly #untold = new Map<SharePartitionKey, Untold>()
+  readonly #unreported = new Map<SharePartitionKey, Unreported>()
   readonly #timer = new Timer(() => this.flush())
-  #toldMs = -Infinity
+  #reportedMs = -Infinity
 
   constructor(options: Options) {
     this.#options = options
@@ -39,23 +39,23 @@ export class PoisonEvents {
   add(key: SharePartitionKey, topicName: string, run: Run): void {
     const { clock, timers, records } = this.#options
     const { first: offset, deliveryCount } = run
-    const untold = this.#untold.get(key) ?? { topicName, offset, deliveryCount, records: 0 }
-    this.#untold.set(key, untold)
-    untold.records += lengthOf(run)
+    const unreported = this.#unreported.get(key) ?? { topicName, offset, deliveryCount, records: 0 }
+    this.#unreported.set(key, unreported)
+    unreported.records += lengthOf(run)
     records.add(lengthOf(run))
     if (this.#timer.isArmed) return
-    timers.arm(this.#timer, Math.max(this.#toldMs + intervalMs - clock.monotonicMs(), 0))
+    timers.arm(this.#timer, Math.max(this.#reportedMs + intervalMs - clock.monotonicMs(), 0))
   }
 
   flush(): void {
-    this.#toldMs = this.#options.clock.monotonicMs()
-    for (const [{ groupId, partition }, { topicName: name, ...facts }] of this.#untold) {
+    this.#reportedMs = this.#options.clock.monotonicMs()
+    for (const [{ groupId, partition }, { topicName: name, ...facts }] of this.#unreported) {
       this.#options.tell({
         kind: 'share.archived',
         about: { group: groupId, topics: [{ name, partitions: [[partition, partition]] }] },
         facts: { partition, ...facts },
       })
     }
-    this.#untold.clear()
+    this.#unreported.clear()
   }
 }

@@ -64,7 +64,7 @@ export function indexOf(runs: readonly Run[], offset: Offset, at: number): numbe
   return index
 }
 
-const cut = (run: Run, first: Offset, last: Offset): Run =>
+const clip = (run: Run, first: Offset, last: Offset): Run =>
   first === run.first && last === run.last ? run : { ...run, first, last }
 
 /**
@@ -77,14 +77,14 @@ export function edited(runs: readonly Run[], edits: readonly Edit[]): Run[] {
   for (const run of runs) {
     let { first } = run
     for (let edit = edits[next]; edit !== undefined && edit.first <= run.last; edit = edits[next]) {
-      if (edit.first > first) append(result, cut(run, first, edit.first - 1))
+      if (edit.first > first) append(result, clip(run, first, edit.first - 1))
       const last = Math.min(edit.last, run.last)
-      append(result, edit.change(cut(run, Math.max(first, edit.first), last)))
+      append(result, edit.change(clip(run, Math.max(first, edit.first), last)))
       first = last + 1
       if (edit.last > run.last) break
       next++
     }
-    if (first <= run.last) append(result, cut(run, first, run.last))
+    if (first <= run.last) append(result, clip(run, first, run.last))
   }
   return result
 }

@@ -74,14 +74,14 @@ export class Selection {
   readonly #countLimit: number
   #recordsMax: number
   /** How many more offsets the window can grow by. */
-  #room: number
+  #capacity: number
   #at = 0
 
-  constructor(runs: readonly Run[], demand: Demand, countLimit: number, room: number) {
+  constructor(runs: readonly Run[], demand: Demand, countLimit: number, capacity: number) {
     this.#runs = runs
     this.#demand = demand
     this.#countLimit = countLimit
-    this.#room = room
+    this.#capacity = capacity
     this.#recordsMax = demand.isStrict ? demand.maxRecords : Infinity
   }
 
@@ -134,21 +134,22 @@ export class Selection {
     if (this.suspectCount !== (limit === null ? null : run.deliveryCount)) return 0
     const left = this.#recordsMax - this.recordCount
     if (run.last !== Infinity) return left
-    if (this.#room <= 0) return 0
-    return Math.min(left, this.#demand.isStrict ? this.#room : this.#room + excessLocksMax)
+    if (this.#capacity <= 0) return 0
+    return Math.min(left, this.#demand.isStrict ? this.#capacity : this.#capacity + excessLocksMax)
   }
 
   #deliver(run: Run, first: Offset, last: Offset): void {
     const count = last - first + 1
     this.recordCount += count
-    if (run.last === Infinity) this.#room -= count
+    if (run.last === Infinity) this.#capacity -= count
     this.#choose(first, last, true)
     const deliveryCount = run.deliveryCount + 1
     const { isStrict, batchSize } = this.#demand
     const range = this.ranges.at(-1)
-    const goesOn = range?.lastOffset === first - 1 && range.deliveryCount === deliveryCount
-    const isCut = goesOn && !isStrict && first > run.first && first - range.firstOffset >= batchSize
-    if (goesOn && !isCut) range.lastOffset = last
+    const isContiguous = range?.lastOffset === first - 1 && range.deliveryCount === deliveryCount
+    const isSplit =
+      isContiguous && !isStrict && first > run.first && first - range.firstOffset >= batchSize
+    if (isContiguous && !isSplit) range.lastOffset = last
     else this.ranges.push({ firstOffset: first, lastOffset: last, deliveryCount })
   }
 

@@ -1,6 +1,6 @@
 import { emptyBytes, free, type Timer } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import { roomWaitMinMs } from '../replication/consumer/fetch-room.ts'
+import { memoryWaitMinMs } from '../replication/consumer/fetch-room.ts'
 import type { FetchPartition, FetchResult, Isolation, Requester } from '../replication/types.ts'
 import type { ShareContext } from './context.ts'
 import { batchesOf, type ReadBatch, recordsOf } from './log-batches.ts'
@@ -65,7 +65,7 @@ export class ShareFetch implements Waiter {
    * change.
    */
   readonly #tried = new Map<SharePartition, Offer>()
-  readonly #answer = Promise.withResolvers<ReadonlyMap<SharePartition, Delivery>>()
+  readonly #result = Promise.withResolvers<ReadonlyMap<SharePartition, Delivery>>()
   #timer: Timer | null = null
   #phase: 'waiting' | 'reading' | 'answered' = 'waiting'
   #isDue = false
@@ -74,13 +74,13 @@ export class ShareFetch implements Waiter {
   /** The partitions are served in their order. */
   constructor(
     context: ShareContext,
-    asker: { readonly memberId: string; readonly requester: Requester },
+    member: { readonly memberId: string; readonly requester: Requester },
     partitions: readonly SharePartition[],
     limits: ShareFetchLimits,
   ) {
     this.#context = context
-    this.#memberId = asker.memberId
-    this.#requester = asker.requester
+    this.#memberId = member.memberId
+    this.#requester = member.requester
     this.#partitions = partitions
     this.#limits = limits
   }
@@ -94,7 +94,7 @@ export class ShareFetch implements Waiter {
     this.wake()
     if (this.#phase !== 'answered' && !this.#isDue)
       this.#timer = timers.at(deadlineMs, () => this.#end())
-    return this.#answer.promise
+    return this.#result.promise
   }
 
   /** Completes the fetch without acquiring anything more. */
@@ -112,14 +112,14 @@ export class ShareFetch implements Waiter {
     if (this.#phase !== 'waiting') return
     const reads = this.#isUnwanted ? [] : this.#plan()
     if (reads.length > 0) void this.#read(reads)
-    else if (this.#mustAnswer) this.#finish()
+    else if (this.#mustRespond) this.#finish()
   }
 
   get #isUnwanted(): boolean {
     return this.#isCancelled || this.#requester.closed
   }
 
-  get #mustAnswer(): boolean {
+  get #mustRespond(): boolean {
     return this.#isDue || this.#isUnwanted || this.#deliveries.size > 0
   }
 
@@ -142,8 +142,8 @@ export class ShareFetch implements Waiter {
       reads.push({ partition, offer })
       if (!isSame(this.#tried.get(partition), offer)) wantedCount -= offer.recordCount
     }
-    const hasNews = wantedCount < this.#limits.maxRecords
-    return hasNews || this.#mustAnswer ? reads : []
+    const hasChanged = wantedCount < this.#limits.maxRecords
+    return hasChanged || this.#mustRespond ? reads : []
   }
 
   async #read(reads: readonly Read[]): Promise<void> {
@@ -167,11 +167,11 @@ export class ShareFetch implements Waiter {
     )
     const keptBytes = this.#take(reads, results)
     // A read that timed out waiting for memory proves nothing about the partitions.
-    if (clock.monotonicMs() - sinceMs >= roomWaitMinMs) this.#tried.clear()
+    if (clock.monotonicMs() - sinceMs >= memoryWaitMinMs) this.#tried.clear()
     this.#requester.recordRoom?.keep(keptBytes)
     this.#phase = 'waiting'
     for (const { partition } of reads) partition.isBeingRead = false
-    if (this.#mustAnswer) this.#finish()
+    if (this.#mustRespond) this.#finish()
     else this.wake()
     for (const { partition } of reads) partition.wake()
   }
@@ -244,7 +244,7 @@ export class ShareFetch implements Waiter {
   ): boolean {
     let sizeBytes = 0
     for (const { records } of results) sizeBytes += records.length
-    if (this.#mustAnswer || sizeBytes >= this.#limits.minBytes) return true
+    if (this.#mustRespond || sizeBytes >= this.#limits.minBytes) return true
     return reads.some(
       ({ offer }, at) => (allBatches[at]?.at(-1)?.last ?? Infinity) < offer.endOffset - 1,
     )
@@ -254,7 +254,7 @@ export class ShareFetch implements Waiter {
     this.#phase = 'answered'
     if (this.#timer !== null) this.#context.timers.cancel(this.#timer)
     for (const partition of this.#partitions) partition.waiters.delete(this)
-    this.#answer.resolve(this.#deliveries)
+    this.#result.resolve(this.#deliveries)
   }
 }
 

@@ -206,13 +206,13 @@ export class ShareLeader {
     const known = group.partitions.get(topicId, partition)
     if (known !== undefined) return known
     const key = { groupId: group.groupId, topicId, partition }
-    const made: SharePartition = new SharePartition(this.#context, key, () => {
-      if (group.partitions.get(topicId, partition) !== made) return
+    const created: SharePartition = new SharePartition(this.#context, key, () => {
+      if (group.partitions.get(topicId, partition) !== created) return
       group.partitions.delete(topicId, partition)
       this.#dropIfEmpty(group)
     })
-    group.partitions.set(topicId, partition, made)
-    return made
+    group.partitions.set(topicId, partition, created)
+    return created
   }
 
   #dropIfEmpty({ groupId, sessions, partitions }: Group): void {

@@ -293,7 +293,7 @@ export class SharePartition {
           checkpoint: term.checkpoint,
           ...changes,
         }),
-      onAnswer: errorCode => this.#onWritten(term, errorCode),
+      onResponse: errorCode => this.#onWritten(term, errorCode),
     })
     return { window, writer }
   }

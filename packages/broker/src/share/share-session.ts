@@ -29,7 +29,7 @@ export class ShareSession {
   readonly #leaving = new Set<SharePartition>()
   #fetch: ShareFetch | null = null
   #fetchCount = 0
-  #turn = 0
+  #generation = 0
 
   constructor(
     context: ShareContext,
@@ -51,8 +51,8 @@ export class ShareSession {
   }
 
   /** Increases with every request, and when the session closes. */
-  get turn(): number {
-    return this.#turn
+  get generation(): number {
+    return this.#generation
   }
 
   /** The list rotates with each fetch, so that every partition is sometimes served first. */
@@ -67,7 +67,7 @@ export class ShareSession {
    */
   advance(epoch: number): void {
     this.nextEpoch = epoch === epochMax ? 1 : epoch + 1
-    this.#turn++
+    this.#generation++
     this.#fetch?.cancel()
     this.#fetch = null
   }

@@ -14,7 +14,7 @@ export interface WriterOptions {
   readonly timers: TimerQueue
   readonly write: (changes: StoredWindow) => Promise<{ readonly errorCode: number }>
   /** Called after each write that got a response. After an error, no further write can succeed. */
-  readonly onAnswer: (errorCode: number) => void
+  readonly onResponse: (errorCode: number) => void
 }
 
 /**
@@ -85,7 +85,7 @@ export class StateWriter {
   }
 
   #afterWrite(errorCode: number): void {
-    const { timers, onAnswer } = this.#options
+    const { timers, onResponse } = this.#options
     if (errorCode === errorCodes.COORDINATOR_NOT_AVAILABLE) {
       // Requests do not wait through a second timeout.
       this.#next?.resolve(errorCode)
@@ -96,6 +96,6 @@ export class StateWriter {
     }
     this.#failures = 0
     if (errorCode === errorCodes.NONE) this.flush()
-    onAnswer(errorCode)
+    onResponse(errorCode)
   }
 }

@@ -127,10 +127,10 @@ export class ShareWindow {
    */
   get nextOffset(): Offset {
     const { first, last } = this.#runs[this.#firstAvailable] as Run
-    return last === Infinity && this.#room <= 0 ? Infinity : first
+    return last === Infinity && this.#capacity <= 0 ? Infinity : first
   }
 
-  get #room(): number {
+  get #capacity(): number {
     return this.#settings().partitionMaxRecordLocks - this.#size
   }
 
@@ -139,7 +139,7 @@ export class ShareWindow {
     const offer = { count: 0, endOffset: this.startOffset }
     for (let at = this.#firstAvailable; at < this.#runs.length && offer.count < maxRecords; at++) {
       const { first, last, state } = this.#runs[at] as Run
-      const length = last === Infinity ? this.#room : last - first + 1
+      const length = last === Infinity ? this.#capacity : last - first + 1
       const count = Math.min(length, endOffset - first, maxRecords - offer.count)
       if (state !== available || count <= 0) continue
       offer.count += count
@@ -164,8 +164,8 @@ export class ShareWindow {
   ): Acquired {
     const { deliveryCountLimit: limit, recordLockDurationMs } = this.#settings()
     // The limit may have been lowered since these records were released.
-    this.#giveBack(run => run.state === available && run.deliveryCount >= limit)
-    const selection = new Selection(this.#runs, demand, limit, this.#room)
+    this.#releaseWhere(run => run.state === available && run.deliveryCount >= limit)
+    const selection = new Selection(this.#runs, demand, limit, this.#capacity)
     selection.walk(Math.max(read.offset, this.startOffset), read.batches)
     const { choices, ranges, recordCount, suspectCount } = selection
     const lock = (run: Run): Run => {
@@ -235,13 +235,13 @@ export class ShareWindow {
 
   /** Releases the locks of a member whose session has closed. */
   release(memberId: string): void {
-    this.#giveBack(run => run.state === acquired && run.memberId === memberId)
+    this.#releaseWhere(run => run.state === acquired && run.memberId === memberId)
   }
 
   /** Releases expired locks, and returns the number of records affected. */
   expire(nowMs: number): number {
     const before = this.#lockCount
-    this.#giveBack(run => run.lockedUntilMs <= nowMs)
+    this.#releaseWhere(run => run.lockedUntilMs <= nowMs)
     return before - this.#lockCount
   }
 
@@ -259,10 +259,10 @@ export class ShareWindow {
    * Returns the changes since the last call, or everything with `isFullState`. Locks are never
    * persisted.
    */
-  takeChanges(isWhole: boolean): StoredWindow {
+  takeChanges(isFullState: boolean): StoredWindow {
     const batches: StateBatch[] = []
     for (const [at, run] of this.#runs.entries()) {
-      if (!run.isChanged && !isWhole) continue
+      if (!run.isChanged && !isFullState) continue
       this.#runs[at] = { ...run, isChanged: false }
       const isLocked = run.state === acquired
       const deliveryCount = isLocked ? run.deliveryCount - 1 : run.deliveryCount
@@ -282,10 +282,10 @@ export class ShareWindow {
     return { errorCode: errorCodes.INVALID_REQUEST, errorMessage }
   }
 
-  #giveBack(isMeant: (run: Run) => boolean): void {
-    if (!this.#runs.some(isMeant)) return
+  #releaseWhere(matches: (run: Run) => boolean): void {
+    if (!this.#runs.some(matches)) return
     const runs: Run[] = []
-    for (const run of this.#runs) append(runs, isMeant(run) ? this.#returned(run) : run)
+    for (const run of this.#runs) append(runs, matches(run) ? this.#returned(run) : run)
     this.#set(runs)
   }
 

@@ -41,17 +41,17 @@ export class MarkerReceiver {
     if (this.#isOvertaken(request)) return Promise.resolve({ results })
     this.#lastCalls.set(brokerId, { brokerEpoch, sequence })
     const { promise, resolve } = Promise.withResolvers<WriteMarkersResponse>()
-    const answer = (): void => {
+    const respond = (): void => {
       this.#timers.cancel(deadline)
       resolve({ results: [...results] })
     }
-    const deadline = this.#timers.at(this.#clock.monotonicMs() + responseWaitMs, answer)
+    const deadline = this.#timers.at(this.#clock.monotonicMs() + responseWaitMs, respond)
     let openCount = writes.length
     for (const [at, write] of writes.entries()) {
       const key = `${brokerId} ${brokerEpoch} ${write.id} ${write.topicId} ${write.leaderEpoch}`
       this.#write(key, write, result => {
         results[at] = result
-        if (--openCount === 0) answer()
+        if (--openCount === 0) respond()
       })
     }
     return promise

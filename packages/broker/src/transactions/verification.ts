@@ -49,7 +49,7 @@ export interface PartitionToVerify extends PartitionName {
 /**
  * Uses the error codes of a rejected append. NOT_ENOUGH_REPLICAS stands for any retriable failure.
  */
-export type Verdict =
+export type VerificationResult =
   | { readonly kind: 'guarded'; readonly guard: TransactionGuard }
   | { readonly kind: 'refused'; readonly errorCode: number; readonly errorMessage: string }
 
@@ -57,12 +57,12 @@ export type Verdict =
  * A guard that cannot open a transaction, for batches that the append will reject or detect as
  * duplicates.
  */
-const leftToTheAppend: Verdict = {
+const leftToTheAppend: VerificationResult = {
   kind: 'guarded',
   guard: { leaderEpoch: noEpoch, logEndOffset: 0, firstSequenceMax: 0 },
 }
 
-interface Question {
+interface PartitionQuery {
   readonly index: number
   readonly topic: string
   readonly partition: number
@@ -83,9 +83,11 @@ export class Verification {
    * Returns a result for each partition, in order. Returns a promise only if the coordinator must
    * be called, and that promise never rejects.
    */
-  verify(request: VerificationRequest): readonly Verdict[] | Promise<readonly Verdict[]> {
-    const questions: Question[] = []
-    const verdicts = request.partitions.map((part, index): Verdict => {
+  verify(
+    request: VerificationRequest,
+  ): readonly VerificationResult[] | Promise<readonly VerificationResult[]> {
+    const queries: PartitionQuery[] = []
+    const verdicts = request.partitions.map((part, index): VerificationResult => {
       const { topicId, partition, header } = part
       const hosted = this.#options.replicas.partition(topicId, partition)
       const entry = hosted?.producer(request.producerId)
@@ -95,16 +97,17 @@ export class Verification {
       if (entry && header && findDuplicate(entry, header)) return leftToTheAppend
       // The log aborts an open transaction of an older epoch, which requires the coordinator's
       // confirmation.
-      const mustAsk =
+      const needsCoordinator =
         entry && entry.currentTransactionFirstOffset >= 0
           ? entry.producerEpoch !== request.producerEpoch
           : request.addsPartitions || this.#options.isEnabled()
       const coordinatorEpoch = entry?.coordinatorEpoch ?? -1
-      if (mustAsk) questions.push({ index, topic: hosted.topicName, partition, coordinatorEpoch })
+      if (needsCoordinator)
+        queries.push({ index, topic: hosted.topicName, partition, coordinatorEpoch })
       const { leaderEpoch, logEndOffset } = hosted
       return { kind: 'guarded', guard: { leaderEpoch, logEndOffset, firstSequenceMax } }
     })
-    return questions.length === 0 ? verdicts : this.#ask(request, questions, verdicts)
+    return queries.length === 0 ? verdicts : this.#queryCoordinator(request, queries, verdicts)
   }
 
   /**
@@ -132,11 +135,11 @@ export class Verification {
     return this.#firstSequences.lowest(part, header)
   }
 
-  async #ask(
+  async #queryCoordinator(
     request: VerificationRequest,
-    questions: readonly Question[],
-    verdicts: Verdict[],
-  ): Promise<readonly Verdict[]> {
+    queries: readonly PartitionQuery[],
+    verdicts: VerificationResult[],
+  ): Promise<readonly VerificationResult[]> {
     const { transactionalId, producerId, producerEpoch, addsPartitions } = request
     const codes = await this.#options.addPartitions({
       transactionalId,
@@ -144,13 +147,13 @@ export class Verification {
       producerEpoch,
       verifyOnly: !addsPartitions,
       transactionVersion: addsPartitions ? 2 : 0,
-      seenCoordinatorEpoch: questions.reduce(
+      seenCoordinatorEpoch: queries.reduce(
         (seen, each) => Math.max(seen, each.coordinatorEpoch),
         -1,
       ),
-      partitions: questions.map(({ topic, partition }) => ({ topic, partition })),
+      partitions: queries.map(({ topic, partition }) => ({ topic, partition })),
     })
-    for (const [at, { index, topic, partition }] of questions.entries()) {
+    for (const [at, { index, topic, partition }] of queries.entries()) {
       const code = codes[at] ?? errorCodes.COORDINATOR_NOT_AVAILABLE
       if (code === errorCodes.NONE) continue
       verdicts[index] = refusal(code, request)
@@ -165,13 +168,13 @@ const hasBatches = (hosted: HostedPartition | undefined, producerId: number): bo
   (hosted?.producer(producerId)?.batches.length ?? 0) > 0
 
 /** Translates the coordinator's code into one that the client expects of a partition. */
-function refusal(code: number, request: VerificationRequest): Verdict {
-  const refused = (errorCode: number, errorMessage: string): Verdict => ({
+function refusal(code: number, request: VerificationRequest): VerificationResult {
+  const refused = (errorCode: number, errorMessage: string): VerificationResult => ({
     kind: 'refused',
     errorCode,
     errorMessage,
   })
-  const answered = `the transaction coordinator returned ${errorInfo(code).name}`
+  const detail = `the transaction coordinator returned ${errorInfo(code).name}`
   switch (code) {
     case errorCodes.PRODUCER_FENCED:
     case errorCodes.INVALID_PRODUCER_EPOCH:
@@ -187,10 +190,10 @@ function refusal(code: number, request: VerificationRequest): Verdict {
       )
     case errorCodes.INVALID_PRODUCER_ID_MAPPING:
     case errorCodes.INVALID_REQUEST:
-      return refused(code, answered)
+      return refused(code, detail)
     default: {
       const isKnown = code === errorCodes.CONCURRENT_TRANSACTIONS && request.addsPartitions
-      return refused(isKnown ? code : errorCodes.NOT_ENOUGH_REPLICAS, `${answered}: try again`)
+      return refused(isKnown ? code : errorCodes.NOT_ENOUGH_REPLICAS, `${detail}: try again`)
     }
   }
 }

@@ -1,6 +1,6 @@
 import { errorCodes } from '@trimaran/protocol'
 import type { AppendPartition } from '../replication/types.ts'
-import type { Verdict, Verification } from './verification.ts'
+import type { VerificationResult, Verification } from './verification.ts'
 
 /**
  * The first versions of Produce whose clients know TRANSACTION_ABORTABLE, and leave adding
@@ -16,7 +16,7 @@ export interface TransactionalProduce {
   readonly batches: readonly AppendPartition[]
 }
 
-const noSingleProducer: Verdict = {
+const noSingleProducer: VerificationResult = {
   kind: 'refused',
   errorCode: errorCodes.INVALID_PRODUCER_ID_MAPPING,
   errorMessage:
@@ -27,7 +27,7 @@ const noSingleProducer: Verdict = {
  * The client has abandoned the batch and may be in its next transaction, which the batch must not
  * join.
  */
-const abandoned: Verdict = {
+const abandoned: VerificationResult = {
   kind: 'refused',
   errorCode: errorCodes.NETWORK_EXCEPTION,
   errorMessage: 'the connection was closed while the batch waited',
@@ -45,19 +45,19 @@ export function withVerifiedBatches<T>(
 ): T | Promise<T> {
   const partitions = batches.filter(({ header }) => header.isTransactional)
   if (partitions[0] === undefined) return append(batches)
-  const refuseAll = (verdict: Verdict): T =>
+  const rejectAll = (verdict: VerificationResult): T =>
     append(
-      judged(
+      withResults(
         batches,
         partitions.map(() => verdict),
       ),
     )
-  if (connection.closed) return refuseAll(abandoned)
+  if (connection.closed) return rejectAll(abandoned)
   const { producerId, producerEpoch } = partitions[0].header
   const isOneProducer = partitions.every(
     ({ header }) => header.producerId === producerId && header.producerEpoch === producerEpoch,
   )
-  if (!isOneProducer || producerId < 0 || producerEpoch < 0) return refuseAll(noSingleProducer)
+  if (!isOneProducer || producerId < 0 || producerEpoch < 0) return rejectAll(noSingleProducer)
   const request = {
     transactionalId,
     producerId,
@@ -66,9 +66,9 @@ export function withVerifiedBatches<T>(
     knowsAbortable: apiVersion >= abortableVersionMin,
     partitions,
   }
-  const finish = (verdicts: readonly Verdict[]): T => {
-    if (connection.closed) return refuseAll(abandoned)
-    const appended = append(judged(batches, verdicts))
+  const finish = (verdicts: readonly VerificationResult[]): T => {
+    if (connection.closed) return rejectAll(abandoned)
+    const appended = append(withResults(batches, verdicts))
     verification.onAppended(request)
     return appended
   }
@@ -76,14 +76,14 @@ export function withVerifiedBatches<T>(
   return verdicts instanceof Promise ? verdicts.then(finish) : finish(verdicts)
 }
 
-function judged(
+function withResults(
   batches: readonly AppendPartition[],
-  verdicts: readonly Verdict[],
+  verdicts: readonly VerificationResult[],
 ): AppendPartition[] {
   let next = 0
   return batches.map(part => {
     if (!part.header.isTransactional) return part
-    const verdict = verdicts[next++] as Verdict
+    const verdict = verdicts[next++] as VerificationResult
     return verdict.kind === 'guarded'
       ? { ...part, guard: verdict.guard }
       : { ...part, refusal: verdict }

@@ -23,7 +23,7 @@ test('under produce load a node reads old records at 64 MB/s', async () => {
   let isOver = false
   const reader = (async () => {
     while (!isOver) {
-      await pace.turn(readBytes)
+      await pace.acquire(readBytes)
       bytes += readBytes
     }
   })()
@@ -39,7 +39,7 @@ test('readers of old records do not wait while there is no other load', async ()
   for (const appendedBytesPerMs of [0, 3_900]) {
     const { clock, pace } = await paceBeside(appendedBytesPerMs)
     const nowMs = clock.monotonicMs()
-    for (let turn = 0; turn < 1_000; turn++) await pace.turn(readBytes)
+    for (let turn = 0; turn < 1_000; turn++) await pace.acquire(readBytes)
     expect(clock.monotonicMs()).toBe(nowMs)
   }
 })

@@ -1,13 +1,13 @@
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
 import { PartitionEvents, partitionEventsPerTurn } from '../../src/replication/partition-events.ts'
-import { Turns } from '../../src/replication/turns.ts'
+import { StepRunner } from '../../src/replication/turns.ts'
 
 function open(stepsPerTurn: number) {
   const clock = new SimClock()
   const done: string[] = []
   let turnCount = 0
-  const turns = new Turns({ clock, stepsPerTurn, onTurnEnd: () => turnCount++ })
+  const turns = new StepRunner({ clock, stepsPerTurn, onTurnEnd: () => turnCount++ })
   const steps = function* (name: string, count: number): Generator<void> {
     for (let at = 0; at < count; at++) yield void done.push(`${name}${at}`)
   }

@@ -35,7 +35,7 @@ export class ColdReadThrottle {
   }
 
   /** Resolves when `sizeBytes` may be read. */
-  async turn(sizeBytes: number): Promise<void> {
+  async acquire(sizeBytes: number): Promise<void> {
     const nowMs = this.#clock.monotonicMs()
     this.#sample(nowMs)
     if (!this.#isBusy) return

@@ -33,7 +33,12 @@ import type {
   Requester,
 } from '../types.ts'
 import { type Attempted, FetchPurgatory } from './fetch-purgatory.ts'
-import { fitToRoom, type FittedRequest, keepRoom, roomWaitMinMs } from './fetch-room.ts'
+import {
+  reserveFetchMemory,
+  type FittedRequest,
+  releaseUnusedMemory,
+  memoryWaitMinMs,
+} from './fetch-room.ts'
 import { FileFetches, type InFile, type Loaded } from './file-fetches.ts'
 import { listOffset, listOffsetError, wantedTimestamp } from './list-offsets.ts'
 
@@ -63,18 +68,18 @@ export class ConsumerReads {
   #retry(fetch: ParkedFetch): Attempted | Promise<Attempted> {
     const { request, requester } = fetch
     const fit = (): FittedRequest =>
-      fitToRoom(request, requester, () => this.purgatory.wakeFetch(fetch))
-    const answer = (fitted: FittedRequest, files: Loaded): Attempted =>
+      reserveFetchMemory(request, requester, () => this.purgatory.wakeFetch(fetch))
+    const respond = (fitted: FittedRequest, files: Loaded): Attempted =>
       this.#attemptIn(requester, { ...fitted, files }, fetch.isDue)
     const inFiles = this.#inFiles(request)
-    if (inFiles.length === 0) return answer(fit(), nothingLoaded)
-    return this.#files.load(fetch, inFiles, fit, answer)
+    if (inFiles.length === 0) return respond(fit(), nothingLoaded)
+    return this.#files.load(fetch, inFiles, fit, respond)
   }
 
   /** A fetch with neither memory nor results keeps its place in the queue for memory. */
   #attemptIn(requester: Requester, attempt: Attempt, isDue: boolean): Attempted {
     const results = this.#attempt(attempt, isDue)
-    if (results !== null || attempt.hasRoom) keepRoom(requester, results)
+    if (results !== null || attempt.hasRoom) releaseUnusedMemory(requester, results)
     return results
   }
 
@@ -82,15 +87,15 @@ export class ConsumerReads {
    * Waits for `minBytes` or an error, until `maxWaitMs` passes or the connection closes. Never
    * rejects.
    */
-  fetch(asked: FetchRequest, requester: Requester): Promise<readonly FetchResult[]> {
-    const needsFiles = this.#inFiles(asked).length > 0
-    const fitted = fitToRoom(asked, requester, nothing)
+  fetch(original: FetchRequest, requester: Requester): Promise<readonly FetchResult[]> {
+    const needsFiles = this.#inFiles(original).length > 0
+    const fitted = reserveFetchMemory(original, requester, nothing)
     const { hasRoom } = fitted
     const request = hasRoom
-      ? asked
-      : { ...asked, maxWaitMs: Math.max(asked.maxWaitMs, roomWaitMinMs) }
+      ? original
+      : { ...original, maxWaitMs: Math.max(original.maxWaitMs, memoryWaitMinMs) }
     const triesParked = (needsFiles || !hasRoom) && !requester.closed
-    if (triesParked) keepRoom(requester, null)
+    if (triesParked) releaseUnusedMemory(requester, null)
     else {
       const isDue = request.maxWaitMs <= 0 || requester.closed
       const attempt = { request: fitted.request, hasRoom, files: nothingLoaded }
@@ -206,21 +211,22 @@ export class ConsumerReads {
     const { request } = attempt
     const results: FetchResult[] = []
     let sizeBytes = 0
-    let newsBytes = 0
+    let usefulBytes = 0
     let isUrgent = isDue
     for (const part of request.partitions) {
-      const room = request.maxBytes - sizeBytes
-      const result = this.#read(part, attempt, room, sizeBytes === 0 && attempt.hasRoom)
+      const remainingBytes = request.maxBytes - sizeBytes
+      const result = this.#read(part, attempt, remainingBytes, sizeBytes === 0 && attempt.hasRoom)
       results.push(result)
       sizeBytes += result.records.length
       // Batches emptied by compaction must not wake a consumer, which would fetch them in a busy
       // loop.
-      if (endOfEmptied(result.records) === null) newsBytes += result.records.length
+      if (endOfEmptied(result.records) === null) usefulBytes += result.records.length
       if (result.errorCode !== errorCodes.NONE || result.diverging) isUrgent = true
     }
     // An empty request has nothing to wait for.
-    if (isUrgent || newsBytes >= request.minBytes || request.partitions.length === 0) return results
-    return newsBytes > 0 && attempt.hasRoom && this.#hasBacklog(attempt, results) ? results : null
+    if (isUrgent || usefulBytes >= request.minBytes || request.partitions.length === 0)
+      return results
+    return usefulBytes > 0 && attempt.hasRoom && this.#hasBacklog(attempt, results) ? results : null
   }
 
   /**
@@ -246,7 +252,7 @@ export class ConsumerReads {
   #read(
     part: FetchPartition,
     { request, files }: Attempt,
-    room: number,
+    remainingBytes: number,
     isFirst: boolean,
   ): FetchResult {
     const { partition, errorCode } = this.#find(part)
@@ -274,7 +280,7 @@ export class ConsumerReads {
     if (diverging) return { ...resultOf(partition), diverging }
     if (fetchOffset > log.logEndOffset) return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
     const limits = {
-      maxBytes: Math.max(Math.min(part.maxBytes, room), 0),
+      maxBytes: Math.max(Math.min(part.maxBytes, remainingBytes), 0),
       endOffset: visibleEnd(partition, request),
       minOneBatch: isFirst,
       reader: request.isolation,

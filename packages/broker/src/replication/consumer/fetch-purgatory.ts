@@ -39,16 +39,16 @@ export class FetchPurgatory {
    * during its reads.
    */
   park(
-    asked: Pick<ParkedFetch, 'request' | 'requester' | 'parkedAt'>,
+    pending: Pick<ParkedFetch, 'request' | 'requester' | 'parkedAt'>,
     triesNow: boolean,
   ): Promise<readonly FetchResult[]> {
-    const { request, requester, parkedAt } = asked
-    return new Promise(answer => {
+    const { request, requester, parkedAt } = pending
+    return new Promise(respond => {
       const fetch: ParkedFetch = {
         request,
         requester,
         parkedAt,
-        answer,
+        respond,
         timer: null,
         unsubscribe: () => {},
         isDue: request.maxWaitMs <= 0,
@@ -121,6 +121,6 @@ export class FetchPurgatory {
     for (const waiters of fetch.parkedAt) waiters.removeFetch(fetch)
     if (fetch.timer) this.#timers.cancel(fetch.timer)
     fetch.unsubscribe()
-    fetch.answer(results)
+    fetch.respond(results)
   }
 }

@@ -9,12 +9,12 @@ import type { FetchRequest, FetchResult, Requester } from '../types.ts'
  * Without a reservation, a fetch still gets in-memory batches up to this size, so a quiet topic
  * never waits for a busy one.
  */
-const ownBytes = 16 * 1024
+const unreservedBytesMax = 16 * 1024
 /**
  * A fetch waits this long for memory even with maxWaitMs 0, because its consumer would retry
  * immediately.
  */
-export const roomWaitMinMs = 500
+export const memoryWaitMinMs = 500
 
 /** A request reduced to fit the reserved memory. */
 export interface FittedRequest {
@@ -24,15 +24,15 @@ export interface FittedRequest {
 }
 
 /** Reserves memory for a fetch. If none is available, `granted` is called once there is. */
-export function fitToRoom(
+export function reserveFetchMemory(
   request: FetchRequest,
   { recordRoom }: Requester,
   granted: () => void,
 ): FittedRequest {
   const batchBytes = request.batchBytesMax ?? 0
-  const roomBytes = recordRoom?.reserve(request.maxBytes, batchBytes, granted) ?? Infinity
-  const hasRoom = roomBytes > 0
-  const maxBytes = hasRoom ? roomBytes : ownBytes
+  const reservedBytes = recordRoom?.reserve(request.maxBytes, batchBytes, granted) ?? Infinity
+  const hasRoom = reservedBytes > 0
+  const maxBytes = hasRoom ? reservedBytes : unreservedBytesMax
   if (maxBytes >= request.maxBytes) return { request, hasRoom }
   // Complete batches rarely fill the reservation exactly, so a `minBytes` close to it would never
   // be reached.
@@ -43,7 +43,10 @@ export function fitToRoom(
 /**
  * Releases the part of the reservation that the results do not use, or all of it if there are none.
  */
-export function keepRoom({ recordRoom }: Requester, results: readonly FetchResult[] | null): void {
+export function releaseUnusedMemory(
+  { recordRoom }: Requester,
+  results: readonly FetchResult[] | null,
+): void {
   if (recordRoom === undefined) return
   let sizeBytes = 0
   if (results !== null) for (const { records } of results) sizeBytes += records.length

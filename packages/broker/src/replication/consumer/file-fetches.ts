@@ -26,7 +26,7 @@ export interface InFile {
   readonly endOffset: Offset
 }
 
-interface Asked {
+interface PendingFetch {
   readonly request: FetchRequest
   readonly requester: Requester
 }
@@ -51,44 +51,44 @@ export class FileFetches {
    * loaded, so that the logs cannot change in between.
    */
   load<T>(
-    asked: Asked,
+    pending: PendingFetch,
     inFiles: readonly InFile[],
     fit: () => FittedRequest,
-    answer: (fitted: FittedRequest, loaded: Loaded) => T,
+    respond: (fitted: FittedRequest, loaded: Loaded) => T,
   ): Promise<T> {
     let coldBytes = 0
     for (const { part, log } of inFiles)
       if (log.isCold(part.fetchOffset)) coldBytes += Math.max(part.maxBytes, 1)
-    if (coldBytes === 0) return this.#load(asked.requester, fit(), answer)
+    if (coldBytes === 0) return this.#load(pending.requester, fit(), respond)
     return this.#coldSlots.run(async () => {
       const fitted = fit()
       if (fitted.hasRoom) {
-        await this.#coldReadThrottle.turn(Math.min(coldBytes, fitted.request.maxBytes))
+        await this.#coldReadThrottle.acquire(Math.min(coldBytes, fitted.request.maxBytes))
       }
-      return this.#load(asked.requester, fitted, answer)
+      return this.#load(pending.requester, fitted, respond)
     })
   }
 
   async #load<T>(
     requester: Requester,
     fitted: FittedRequest,
-    answer: (fitted: FittedRequest, loaded: Loaded) => T,
+    respond: (fitted: FittedRequest, loaded: Loaded) => T,
   ): Promise<T> {
-    const asked = { request: fitted.request, requester }
+    const pending = { request: fitted.request, requester }
     const loaded = new Map<FetchPartition, FileFetch>()
     while (fitted.hasRoom && !requester.closed) {
       // Logs can change during a read, so recheck what is missing before returning an empty
       // response.
-      const parts = this.#inFiles(asked.request)
+      const parts = this.#inFiles(pending.request)
       const lacking = parts.filter(({ part, log }) => !loaded.get(part)?.isOf(log))
       const hasRecords = parts.some(({ part, log }) => {
         const fetch = loaded.get(part)
         return fetch !== undefined && fetch.isOf(log) && fetch.sizeBytes > 0
       })
       if (hasRecords || lacking.length === 0) break
-      if ((await loadParts(lacking, asked, loaded)) === 'enough') break
+      if ((await loadParts(lacking, pending, loaded)) === 'enough') break
     }
-    return answer(fitted, loaded)
+    return respond(fitted, loaded)
   }
 }
 
@@ -98,7 +98,7 @@ export class FileFetches {
  */
 async function loadParts(
   waiting: InFile[],
-  { request, requester }: Asked,
+  { request, requester }: PendingFetch,
   loaded: Map<FetchPartition, FileFetch>,
 ): Promise<'enough' | 'done'> {
   let sizeBytes = 0
@@ -108,15 +108,15 @@ async function loadParts(
     !requester.closed &&
     (sizeBytes === 0 || sizeBytes < request.maxBytes)
   ) {
-    const roomBytes = request.maxBytes - sizeBytes
+    const remainingBytes = request.maxBytes - sizeBytes
     // The first batch of a response may have any size, so it is read on its own.
     const minOneBatch = sizeBytes === 0
     const together = waiting.splice(
       0,
-      minOneBatch ? 1 : Math.min(countWithin(waiting, roomBytes), readsPerResponseMax),
+      minOneBatch ? 1 : Math.min(countWithin(waiting, remainingBytes), readsPerResponseMax),
     )
     const fetches = together.map(({ part, log, endOffset }) => {
-      const maxBytes = Math.max(0, Math.min(part.maxBytes, roomBytes))
+      const maxBytes = Math.max(0, Math.min(part.maxBytes, remainingBytes))
       const limits = { maxBytes, endOffset, minOneBatch, reader: request.isolation }
       const fetch = new FileFetch(log, part.fetchOffset, limits)
       loaded.set(part, fetch)
@@ -134,8 +134,8 @@ async function loadParts(
 }
 
 /** Returns how many leading parts fit if each returns its maximum. The result is at least one. */
-function countWithin(parts: readonly InFile[], roomBytes: number): number {
-  let leftBytes = roomBytes
+function countWithin(parts: readonly InFile[], remainingBytes: number): number {
+  let leftBytes = remainingBytes
   const count = parts.findIndex(({ part }) => (leftBytes -= Math.max(part.maxBytes, 0)) < 0)
   return count < 0 ? parts.length : Math.max(count, 1)
 }

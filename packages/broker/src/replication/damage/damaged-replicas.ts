@@ -10,7 +10,7 @@ import type { LostReplicas } from './lost-replicas.ts'
 import { UnreadableReplicas } from './unreadable-replicas.ts'
 
 /** A corrupt replica is rebuilt at most once an hour. Repeated corruption points to a bad disk. */
-const copyIntervalMinMs = 3_600_000
+const rebuildIntervalMinMs = 3_600_000
 
 const deferralAdvice = {
   minIsr:
@@ -39,14 +39,14 @@ const deferralAdvice = {
  *
  * Each map has at most one entry per partition of the broker.
  */
-export class DamagedReplicas {
+export class CorruptReplicas {
   readonly unreadable: UnreadableReplicas
   readonly #context: ReplicationContext
   readonly #lost: LostReplicas
   readonly #followerSide: FollowerSide
-  readonly #damaged = new Map<string, PartitionName>()
+  readonly #corrupt = new Map<string, PartitionName>()
   /** When each replica was last quarantined and rebuilt. */
-  readonly #setAsideMs = new Map<string, number>()
+  readonly #quarantinedMs = new Map<string, number>()
   /** The final sizes of the rebuilds in progress, which compete for free space. */
   readonly #copies = new Map<string, PartitionName & { readonly sizeBytes: number }>()
 
@@ -61,13 +61,13 @@ export class DamagedReplicas {
     this.#followerSide = followerSide
     this.unreadable = new UnreadableReplicas(context, {
       repair: partition => {
-        if (this.mustLeave(partition.topicId, partition.image)) this.handOver(partition)
+        if (this.mustLeave(partition.topicId, partition.image)) this.leaveIsrIfNeeded(partition)
         // The follower has stopped fetching for a repair that has since been deferred.
         else if (partition.role === 'offline' && partition.leader !== noLeader) resume(partition)
       },
       hasSuccessor: partition => lost.hasSuccessor(partition.image),
       failOver: ({ topicId, image: { partition, leaderEpoch } }) =>
-        lost.giveUp(topicId, partition, {
+        lost.leaveIsr(topicId, partition, {
           isServing: true,
           isWanted: now => now.leaderEpoch === leaderEpoch || this.mustLeave(topicId, now),
         }),
@@ -76,31 +76,31 @@ export class DamagedReplicas {
   }
 
   has(topicId: TopicId, partition: number): boolean {
-    return this.#damaged.size > 0 && this.#damaged.has(partitionKey(topicId, partition))
+    return this.#corrupt.size > 0 && this.#corrupt.has(partitionKey(topicId, partition))
   }
 
   all(): Iterable<PartitionName> {
-    return this.#damaged.values()
+    return this.#corrupt.values()
   }
 
   onDamage(partition: Partition, error: ClusterError): void {
     const { topicId, partition: number } = partition
     const key = partitionKey(topicId, number)
-    if (partition.failure || this.#damaged.has(key)) return
-    if (this.#wasCopiedRecently(key)) return
-    this.#damaged.set(key, { topicId, partition: number })
+    if (partition.failure || this.#corrupt.has(key)) return
+    if (this.#wasRebuiltRecently(key)) return
+    this.#corrupt.set(key, { topicId, partition: number })
     this.#context.tell({
       kind: 'replica.damaged',
       about: aboutReplica(this.#context.brokerId, partition),
       facts: { reason: 'corrupt', code: error.code },
       details: { role: partition.role, isr: partition.isr, err: error },
     })
-    this.handOver(partition)
+    this.leaveIsrIfNeeded(partition)
   }
 
-  #wasCopiedRecently(key: string): boolean {
-    const setAsideMs = this.#setAsideMs.get(key) ?? -Infinity
-    return this.#context.clock.monotonicMs() < setAsideMs + copyIntervalMinMs
+  #wasRebuiltRecently(key: string): boolean {
+    const quarantinedMs = this.#quarantinedMs.get(key) ?? -Infinity
+    return this.#context.clock.monotonicMs() < quarantinedMs + rebuildIntervalMinMs
   }
 
   #isRepairDue(topicId: TopicId, { partition: number, replicas, isr }: PartitionImage): boolean {
@@ -109,7 +109,7 @@ export class DamagedReplicas {
     const partition = table.get(topicId, number)
     if (partition === undefined || !this.unreadable.needsRepair(partition)) return false
     if (this.#deferralOf(partition, replicas.length) !== null) return false
-    if (this.#wasCopiedRecently(partitionKey(topicId, number))) return false
+    if (this.#wasRebuiltRecently(partitionKey(topicId, number))) return false
     return replicas.every(id => id === brokerId || isr.includes(id))
   }
 
@@ -158,11 +158,11 @@ export class DamagedReplicas {
    * Asks to leave the ISR and ELR if necessary. Called when the replica may have joined them, or
    * another replica can take over.
    */
-  handOver(partition: Partition): void {
+  leaveIsrIfNeeded(partition: Partition): void {
     const { topicId, image } = partition
     if (!this.mustLeave(topicId, image)) return
     this.#followerSide.unfollow(partition)
-    this.#lost.giveUp(topicId, image.partition, {
+    this.#lost.leaveIsr(topicId, image.partition, {
       isServing: true,
       isWanted: now => this.#isRepairDue(topicId, now),
     })
@@ -170,9 +170,9 @@ export class DamagedReplicas {
 
   /** An ELR member may have come back and be able to lead. */
   onBrokersChange(): void {
-    for (const { topicId, partition: number } of this.#damaged.values()) {
+    for (const { topicId, partition: number } of this.#corrupt.values()) {
       const partition = this.#context.table.get(topicId, number)
-      if (partition?.leading) this.handOver(partition)
+      if (partition?.leading) this.leaveIsrIfNeeded(partition)
     }
   }
 
@@ -180,7 +180,7 @@ export class DamagedReplicas {
    * True if the log may be quarantined: another broker leads, and this replica is not fetching and
    * is in neither the ISR nor the ELR.
    */
-  mayBeginAnew(partition: Partition, image: PartitionImage): boolean {
+  mayRebuild(partition: Partition, image: PartitionImage): boolean {
     const { brokerId } = this.#context
     if (!this.#isRepairDue(partition.topicId, image) || partition.following) return false
     const isLedElsewhere = image.leader !== brokerId && image.leader !== noLeader
@@ -197,16 +197,16 @@ export class DamagedReplicas {
     return failure === null ? this.has(topicId, image.partition) : failure.code === 'CORRUPT'
   }
 
-  onSetAside(topicId: TopicId, partition: number): void {
+  onQuarantined(topicId: TopicId, partition: number): void {
     const key = partitionKey(topicId, partition)
-    this.#damaged.delete(key)
-    this.#setAsideMs.set(key, this.#context.clock.monotonicMs())
+    this.#corrupt.delete(key)
+    this.#quarantinedMs.set(key, this.#context.clock.monotonicMs())
   }
 
   forget(topicId: TopicId, partition: number): void {
     const key = partitionKey(topicId, partition)
-    this.#damaged.delete(key)
-    this.#setAsideMs.delete(key)
+    this.#corrupt.delete(key)
+    this.#quarantinedMs.delete(key)
     this.#copies.delete(key)
   }
 }

@@ -13,7 +13,7 @@ const timeoutMs = 5_000
  * Controllers of earlier releases ignore the successor, so two replicas could pass leadership back
  * and forth without serving. After such a response, this broker keeps leading for this long.
  */
-const handOverBackoffMs = 60_000
+const transferBackoffMs = 60_000
 /** A successor that the controller has rejected for its hung disk is skipped for this long. */
 const hungSuccessorBackoffMs = 10_000
 const partitionsPerRequestMax = 500
@@ -70,7 +70,7 @@ export class DeletedPrefixes {
   readonly #wakeFollowers: (partition: Partition) => void
   readonly #onServing = new Map<Partition, () => void>()
   /** The end offset that the successor must reach, so that no acks=1 record is truncated. */
-  readonly #handOvers = new Map<Partition, Offset>()
+  readonly #transfers = new Map<Partition, Offset>()
   readonly #loop: RequestLoop
   readonly #skippedUntilMs = new Map<BrokerId, number>()
   #backoffUntilMs = -Infinity
@@ -94,7 +94,7 @@ export class DeletedPrefixes {
   onResigned(partition: Partition): void {
     partition.service = 'full'
     this.#onServing.delete(partition)
-    this.#handOvers.delete(partition)
+    this.#transfers.delete(partition)
   }
 
   /** Called after every change of the ISR or of a follower's position. */
@@ -109,7 +109,7 @@ export class DeletedPrefixes {
     }
     if (best.logStartOffset < 0) return
     if (partition.service === 'full') partition.service = 'draining'
-    if (!this.#handOvers.has(partition)) this.#handOvers.set(partition, partition.logEndOffset)
+    if (!this.#transfers.has(partition)) this.#transfers.set(partition, partition.logEndOffset)
     this.#loop.schedule()
   }
 
@@ -154,7 +154,7 @@ export class DeletedPrefixes {
 
   #send(): Promise<NextRequest> | null {
     const { brokerId, brokerEpoch, controller } = this.#context
-    const partitions = [...this.#handOvers]
+    const partitions = [...this.#transfers]
       .flatMap(([partition, endOffset]) => this.#requestFor(partition, endOffset) ?? [])
       .slice(0, partitionsPerRequestMax)
     if (partitions.length === 0) {
@@ -169,7 +169,7 @@ export class DeletedPrefixes {
           ({ errorCode, leader }, at) =>
             errorCode === errorCodes.NONE && leader !== partitions[at]?.successor,
         )
-        if (isIgnored) this.#backoffUntilMs = this.#context.clock.monotonicMs() + handOverBackoffMs
+        if (isIgnored) this.#backoffUntilMs = this.#context.clock.monotonicMs() + transferBackoffMs
         const rejected = partitions.filter(
           (_, at) => response.partitions[at]?.errorCode === errorCodes.REPLICA_NOT_AVAILABLE,
         )
@@ -181,7 +181,7 @@ export class DeletedPrefixes {
   #skipSuccessors(brokerIds: readonly BrokerId[]): void {
     const untilMs = this.#context.clock.monotonicMs() + hungSuccessorBackoffMs
     for (const id of brokerIds) this.#skippedUntilMs.set(id, untilMs)
-    for (const partition of this.#handOvers.keys())
+    for (const partition of this.#transfers.keys())
       if (partition.leading) this.review(partition, partition.leading)
   }
 

@@ -22,7 +22,7 @@ type Report = ControllerRequests['reportReplicas']['request']['partitions'][numb
  * with a corrupt log also reports, so that an unclean election can let it continue without the
  * corrupt records.
  */
-export class LeaderlessCopies {
+export class LeaderlessReplicas {
   readonly #context: ReplicationContext
   readonly #logs: LogDirectory
   readonly #isDamaged: (topicId: TopicId, partition: number) => boolean

@@ -10,14 +10,14 @@ const timeoutMs = 5_000
 /** Maximum partitions per request. The rest follow after the response. */
 const partitionsPerRequestMax = 1_000
 
-interface Terms {
+interface LeaveConditions {
   /** The replica can still serve. As leader, it resigns only if another replica can take over. */
   readonly isServing?: boolean
   /** The request is withdrawn once this is false. */
   readonly isWanted?: (image: PartitionImage) => boolean
 }
 
-type LostReplica = PartitionName & Terms
+type LostReplica = PartitionName & LeaveConditions
 
 /**
  * Removes replicas with a failed or corrupt log from the ISR and ELR. The broker proposes an ISR
@@ -35,8 +35,8 @@ export class LostReplicas {
     this.#loop = new RequestLoop(context.clock, () => this.#send())
   }
 
-  giveUp(topicId: TopicId, partition: number, terms: Terms = {}): void {
-    this.#lost.set(partitionKey(topicId, partition), { topicId, partition, ...terms })
+  leaveIsr(topicId: TopicId, partition: number, conditions: LeaveConditions = {}): void {
+    this.#lost.set(partitionKey(topicId, partition), { topicId, partition, ...conditions })
     this.#loop.schedule()
   }
 

@@ -87,9 +87,9 @@ export class MissingRecords {
   }
 
   /** Discards a log's corrupt records. `onReopened` is called once the log is open again. */
-  salvage(topicId: TopicId, image: PartitionImage, onWhole: () => void): void {
+  salvage(topicId: TopicId, image: PartitionImage, onReopened: () => void): void {
     this.#logs.salvage(topicId, image.partition, image.leaderEpoch).then(
-      isWhole => isWhole && onWhole(),
+      isIntact => isIntact && onReopened(),
       (error: unknown) => {
         // A disk failure is reported through `logs.failed`, which stops the node.
         if (!(error instanceof ClusterError)) throw error

@@ -28,7 +28,7 @@ interface ReplicaFetcherOptions {
   readonly apply: (
     partition: Partition,
     follower: FollowerState,
-    asked: FetchPosition,
+    requested: FetchPosition,
     result: ReplicaFetchResult,
   ) => Applied
   /**
@@ -59,12 +59,12 @@ interface Followed {
    * The position last sent to the leader, against which responses are checked. Null before the
    * session's first fetch.
    */
-  asked: FetchPosition | null
+  requested: FetchPosition | null
   /**
    * The session epoch of the last fetch that included the partition. Responses to earlier fetches
    * are stale.
    */
-  askedIn: number
+  requestedInEpoch: number
   failures: number
   backOff: Timer | null
   /** Bytes of the last response that may not be written yet. */
@@ -139,8 +139,8 @@ export class ReplicaFetcher {
     const followed: Followed = {
       partition,
       follower,
-      asked: null,
-      askedIn: 0,
+      requested: null,
+      requestedInEpoch: 0,
       failures: 0,
       backOff: null,
       unwrittenBytes: 0,
@@ -156,7 +156,7 @@ export class ReplicaFetcher {
 
   remove(partition: Partition): void {
     const followed = this.#detach(partition)
-    if (!followed?.asked) return
+    if (!followed?.requested) return
     const { topicId, partition: number } = partition
     this.#forgotten.set(partitionKey(topicId, number), { topicId, partition: number })
   }
@@ -229,20 +229,20 @@ export class ReplicaFetcher {
     const { brokerId, brokerEpoch, config, disks } = this.#context
     // The leader must learn about a full disk before it accepts records that this replica cannot
     // store.
-    const hasNews = this.#changed.size > 0 || (this.#isIdle && disks.own.state !== 'hasRoom')
-    if (this.#inFlight > 1 || (this.#inFlight === 1 && !hasNews)) return
+    const hasUpdates = this.#changed.size > 0 || (this.#isIdle && disks.own.state !== 'hasRoom')
+    if (this.#inFlight > 1 || (this.#inFlight === 1 && !hasUpdates)) return
     if (this.#followed.size === 0 && (this.#forgotten.size === 0 || this.#inFlight > 0)) return
     const { peers, leader } = this.#options
     const expectsRecords =
       this.#inFlight === 1 && (this.#expectsResend || peers.isResponseArriving?.(leader))
     const held = expectsRecords ? this.#unmoved() : none
     if (held.size > 0 && held.size === this.#changed.size) return
-    if (this.#sessionEpoch > sessionEpochMax) this.#beginAnew()
-    this.#isIdle &&= !hasNews
+    if (this.#sessionEpoch > sessionEpochMax) this.#resetSession()
+    this.#isIdle &&= !hasUpdates
     const waitMs = (this.#isIdle && config.replicaFetchIdleWaitMs) || config.replicaFetchWaitMaxMs
     const sessionId = this.#sessionId
     const sessionEpoch = this.#sessionEpoch++
-    const partitions = this.#nameChanged(sessionEpoch, held)
+    const partitions = this.#listChanged(sessionEpoch, held)
     const request = {
       replicaId: brokerId,
       brokerEpoch: brokerEpoch(),
@@ -274,13 +274,13 @@ export class ReplicaFetcher {
    * them now would make that response stale, and the leader would send the same records again.
    */
   #unmoved(): ReadonlySet<Followed> {
-    const isUnmoved = ({ asked, partition }: Followed): boolean =>
-      asked?.fetchOffset === partition.log.logEndOffset
+    const isUnmoved = ({ requested: requested, partition }: Followed): boolean =>
+      requested?.fetchOffset === partition.log.logEndOffset
     return new Set([...this.#changed].filter(isUnmoved))
   }
 
-  #nameChanged(sessionEpoch: number, held: ReadonlySet<Followed>): ReplicaFetchPartition[] {
-    const named: ReplicaFetchPartition[] = []
+  #listChanged(sessionEpoch: number, held: ReadonlySet<Followed>): ReplicaFetchPartition[] {
+    const listed: ReplicaFetchPartition[] = []
     for (const followed of this.#changed) {
       if (held.has(followed)) continue
       const { partition, follower } = followed
@@ -296,13 +296,13 @@ export class ReplicaFetcher {
       }
       const maxBytes = this.#maxBytesOf(followed)
       if (maxBytes === null) continue
-      const asked = follower.nextFetch(partition.log)
-      followed.asked = asked
-      followed.askedIn = sessionEpoch
-      named.push({
+      const requested = follower.nextFetch(partition.log)
+      followed.requested = requested
+      followed.requestedInEpoch = sessionEpoch
+      listed.push({
         topicId: partition.topicId,
         partition: partition.partition,
-        ...asked,
+        ...requested,
         partitionEpoch: partition.image.partitionEpoch,
         logStartOffset: partition.log.logStartOffset,
         lacksPrefix: this.#context.missingPrefixes.of(partition.log) !== null,
@@ -313,7 +313,7 @@ export class ReplicaFetcher {
     }
     this.#changed.clear()
     for (const followed of held) this.#changed.add(followed)
-    return named
+    return listed
   }
 
   /** A fetch would bring a hung disk back into the ISR, where it stalls the next write. */
@@ -343,8 +343,8 @@ export class ReplicaFetcher {
       this.send()
       return true
     }
-    const copy = { partition, lag: follower.lag, maxBytes, wake }
-    return throttles.follower.ask(followed, copy) || null
+    const lagging = { partition, lag: follower.lag, maxBytes, wake }
+    return throttles.follower.acquire(followed, lagging) || null
   }
 
   #onResponse(response: ReplicaFetchResponse, sessionEpoch: number): void {
@@ -366,17 +366,17 @@ export class ReplicaFetcher {
 
   #apply(result: ReplicaFetchResult, sessionEpoch: number): void {
     const followed = this.#followed.get(result.topicId, result.partition)
-    if (!followed?.asked || followed.backOff) return
-    const { partition, follower, asked } = followed
+    if (!followed?.requested || followed.backOff) return
+    const { partition, follower, requested } = followed
     // A later fetch included the partition, so this response is for an outdated position.
-    if (followed.askedIn > sessionEpoch) {
+    if (followed.requestedInEpoch > sessionEpoch) {
       this.#expectsResend ||= result.records.length > 0
       this.#options.applyLate(partition, follower, result)
       return
     }
     if (partition.config.throttledReplicas !== undefined)
       this.#context.throttles.follower.used(followed, result.records.length)
-    const applied = this.#options.apply(partition, follower, asked, result)
+    const applied = this.#options.apply(partition, follower, requested, result)
     switch (applied) {
       case 'again':
         followed.failures = 0
@@ -431,7 +431,7 @@ export class ReplicaFetcher {
     const { timers, clock, logEvent } = this.#context
     if (this.#isStopped) return
     logEvent('debug', 'replica fetch failed', { leader: this.#options.leader, ...fields })
-    this.#beginAnew()
+    this.#resetSession()
     if (this.#backOff) timers.cancel(this.#backOff)
     this.#backOff = timers.at(clock.monotonicMs() + this.#delayMs(this.#failures++), () => {
       this.#backOff = null
@@ -445,10 +445,10 @@ export class ReplicaFetcher {
     return delayMs + this.#context.random.between(0, Math.ceil(delayMs / 4))
   }
 
-  #beginAnew(): void {
+  #resetSession(): void {
     this.#newSession()
     for (const followed of this.#followed.values()) {
-      followed.asked = null
+      followed.requested = null
       if (!followed.backOff) this.#changed.add(followed)
     }
     this.#forgotten.clear()

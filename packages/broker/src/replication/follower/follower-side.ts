@@ -11,7 +11,7 @@ import { isInIsrOrElr } from '../isr.ts'
 import type { Partition } from '../partition.ts'
 import { type Applied, ReplicaFetcher } from './fetcher.ts'
 import { type FetchPosition, type FollowerAction, FollowerState } from './follower-state.ts'
-import { type LogCut, LogCuts } from './log-cuts.ts'
+import { type TruncationRequest, LogTruncator } from './log-cuts.ts'
 import { hasGapBeforeMarkers, mayMissTombstone, oldOpenTransactions } from './missed-deletions.ts'
 
 /**
@@ -23,7 +23,7 @@ export class FollowerSide {
   readonly #peers: ReplicaFetchChannel
   readonly #consumers: FetchPurgatory
   readonly #flusher: Flusher
-  readonly #cuts: LogCuts
+  readonly #truncations: LogTruncator
   readonly #fetchers = new Map<BrokerId, ReplicaFetcher>()
 
   constructor(
@@ -36,9 +36,9 @@ export class FollowerSide {
     this.#consumers = consumers
     this.#flusher = flusher
     this.#peers = peers
-    this.#cuts = new LogCuts(context, partition => this.renew(partition))
-    const tellLeaders = new EndOfTurn(context.clock, () => this.send())
-    context.disks.own.onStateChange?.(() => tellLeaders.request())
+    this.#truncations = new LogTruncator(context, partition => this.renew(partition))
+    const notifyLeaders = new EndOfTurn(context.clock, () => this.send())
+    context.disks.own.onStateChange?.(() => notifyLeaders.request())
   }
 
   /**
@@ -61,7 +61,7 @@ export class FollowerSide {
     const { following } = partition
     if (!following) return
     partition.following = null
-    this.#cuts.forget(partition)
+    this.#truncations.forget(partition)
     this.#fetchers.get(following.leader)?.remove(partition)
   }
 
@@ -90,7 +90,7 @@ export class FollowerSide {
   stop(): void {
     for (const fetcher of this.#fetchers.values()) fetcher.stop()
     this.#fetchers.clear()
-    this.#cuts.stop()
+    this.#truncations.stop()
   }
 
   #fetcher(leader: BrokerId): ReplicaFetcher {
@@ -100,8 +100,8 @@ export class FollowerSide {
       leader,
       peers: this.#peers,
       flusher: this.#flusher,
-      apply: (partition, follower, asked, result) =>
-        this.#apply(partition, follower, asked, result),
+      apply: (partition, follower, requested, result) =>
+        this.#apply(partition, follower, requested, result),
       applyLate: (partition, follower, result) => this.#applyLate(partition, follower, result),
     })
     this.#fetchers.set(leader, fetcher)
@@ -111,10 +111,10 @@ export class FollowerSide {
   #apply(
     partition: Partition,
     follower: FollowerState,
-    asked: FetchPosition,
+    requested: FetchPosition,
     result: ReplicaFetchResult,
   ): Applied {
-    const action = follower.decide(asked, result, partition.log)
+    const action = follower.decide(requested, result, partition.log)
     if (result.wasElectedUncleanly) follower.isLeaderUnclean = true
     follower.leaderMissingFrom = result.missingFromOffset
     if (action.kind === 'append')
@@ -125,7 +125,7 @@ export class FollowerSide {
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
       if (error instanceof ReadError) {
-        this.#cuts.forget(partition)
+        this.#truncations.forget(partition)
         if (!this.#context.isUnreadable(partition)) return 'backOff'
       } else if (error.code !== 'CORRUPT') {
         this.#context.takeOffline(partition, error)
@@ -135,8 +135,8 @@ export class FollowerSide {
       // never catch up.
       if (action.kind === 'truncate') {
         const lostFrom = Math.max(action.toOffset, action.leaderLogStartOffset)
-        partition.hasUncutLoss = lostFrom < partition.highWatermark
-        if (this.#context.giveUpDiverged(partition, error)) return 'stop'
+        partition.hasUntruncatedLoss = lostFrom < partition.highWatermark
+        if (this.#context.rebuildDiverged(partition, error)) return 'stop'
         this.#log('warn', 'cannot truncate corrupt log', partition, { err: error })
         return 'backOff'
       }
@@ -163,8 +163,8 @@ export class FollowerSide {
       partition.sizeBytes === 0 ||
       (diverging !== null && truncationOffset(diverging, partition.log) >= partition.highWatermark)
     if (hasRest && logStartOffset < partition.logStartOffset) {
-      const cut = { offset: logStartOffset, leaderLogStartOffset: logStartOffset }
-      const applied = this.#cut(partition, follower, { kind: 'copyAnew', ...cut })
+      const truncation = { offset: logStartOffset, leaderLogStartOffset: logStartOffset }
+      const applied = this.#truncate(partition, follower, { kind: 'copyAnew', ...truncation })
       if (applied !== 'again') return applied
     }
     follower.isProbing = false
@@ -178,13 +178,13 @@ export class FollowerSide {
       case 'error':
         return 'backOff'
       case 'truncate':
-        return this.#cut(partition, follower, {
+        return this.#truncate(partition, follower, {
           kind: 'truncate',
           offset: action.toOffset,
           leaderLogStartOffset: action.leaderLogStartOffset,
         })
       case 'restart':
-        return this.#cut(partition, follower, {
+        return this.#truncate(partition, follower, {
           kind: 'restart',
           offset: action.atOffset,
           leaderLogStartOffset: action.atOffset,
@@ -194,15 +194,18 @@ export class FollowerSide {
     }
   }
 
-  #cut(partition: Partition, follower: FollowerState, cut: LogCut): Applied {
+  #truncate(partition: Partition, follower: FollowerState, truncation: TruncationRequest): Applied {
     follower.agreesWithLeader = false
     // Records that the leader lacks only because files were deleted are quarantined, not dropped.
-    const leaderLogStartOffset = follower.leaderMissingFrom ?? cut.leaderLogStartOffset
-    const outcome = this.#cuts.cut(partition, follower, { ...cut, leaderLogStartOffset })
+    const leaderLogStartOffset = follower.leaderMissingFrom ?? truncation.leaderLogStartOffset
+    const outcome = this.#truncations.cut(partition, follower, {
+      ...truncation,
+      leaderLogStartOffset,
+    })
     if (outcome !== 'done') return outcome
     // An emptied log inherits the missing prefix, or as a leader it would make others delete
     // theirs.
-    if (cut.kind !== 'truncate' && cut.offset === cut.leaderLogStartOffset)
+    if (truncation.kind !== 'truncate' && truncation.offset === truncation.leaderLogStartOffset)
       this.#context.missingPrefixes.setDeletedBelow(partition.log, leaderLogStartOffset)
     partition.clampHighWatermark()
     this.#consumers.wake(partition)
@@ -217,20 +220,20 @@ export class FollowerSide {
     const { log } = partition
     const { records, leaderLogStartOffset } = action
     follower.agreesWithLeader = true
-    follower.lacksRoom = records.length > 0 && !this.#context.disks.mayCopy(partition, records)
+    follower.lacksRoom = records.length > 0 && !this.#context.disks.mayReplicate(partition, records)
     if (records.length > 0 && !follower.lacksRoom) {
       // Records that start below the log end offset are duplicates from a fetch at an earlier
       // position. An empty log is the exception, because it may start inside a batch.
       if (log.sizeBytes > 0 && batchBaseOffset(records, 0) < log.logEndOffset) return 'again'
       const missed = this.#missedDeletion(partition, follower, records)
       if (missed !== null)
-        return this.#beginAnew(partition, follower, { leaderLogStartOffset, missed })
+        return this.#rebuildLog(partition, follower, { leaderLogStartOffset, missed })
       log.appendAsFollower(records)
     } else if (records.length === 0) {
       // A leader responds without records only if the follower has them all.
       partition.mayHaveLostRecords = false
     }
-    this.#cuts.forget(partition)
+    this.#truncations.forget(partition)
     this.#raiseHighWatermark(partition, follower, action.highWatermark)
     const startOffset = Math.min(leaderLogStartOffset, partition.highWatermark)
     shrinkMissingPrefix(this.#context, partition, startOffset)
@@ -283,13 +286,13 @@ export class FollowerSide {
    * The leader has compacted records that this replica is missing, so the replica is out of sync
    * and can safely be emptied.
    */
-  #beginAnew(
+  #rebuildLog(
     partition: Partition,
     follower: FollowerState,
     { leaderLogStartOffset, missed }: { leaderLogStartOffset: number; missed: string },
   ): Applied {
     const offset = Math.max(partition.logStartOffset, leaderLogStartOffset)
-    const applied = this.#cut(partition, follower, {
+    const applied = this.#truncate(partition, follower, {
       kind: 'copyAnew',
       offset,
       leaderLogStartOffset,

@@ -79,8 +79,11 @@ export class FollowerState {
     }
   }
 
-  decide(asked: FetchPosition, result: ReplicaFetchResult, log: EpochView): FollowerAction {
-    if (asked.currentLeaderEpoch !== this.leaderEpoch || asked.fetchOffset !== log.logEndOffset) {
+  decide(requested: FetchPosition, result: ReplicaFetchResult, log: EpochView): FollowerAction {
+    if (
+      requested.currentLeaderEpoch !== this.leaderEpoch ||
+      requested.fetchOffset !== log.logEndOffset
+    ) {
       return { kind: 'discard' }
     }
     // Only the leader of the current epoch may make the follower discard its log.

@@ -6,7 +6,7 @@ import { aboutReplica } from '../replica-events.ts'
 import type { FollowerState } from './follower-state.ts'
 
 /** A truncation that the leader's response requires of a follower's log. */
-export interface LogCut {
+export interface TruncationRequest {
   /**
    * `truncate` removes the records from `offset` on. The other kinds remove all records and restart
    * the log at `offset`.
@@ -19,7 +19,7 @@ export interface LogCut {
 const reasons = { truncate: 'diverged', restart: 'behind', copyAnew: 'compacted' } as const
 
 /** A follower without free space retries every second, but logs only once a minute. */
-const noRoomReportIntervalMs = 60_000
+const noSpaceReportIntervalMs = 60_000
 
 /**
  * Performs all follower truncations. None destroys records: they are quarantined in a `…-stray`
@@ -30,31 +30,35 @@ const noRoomReportIntervalMs = 60_000
  * Reading and copying happen first, asynchronously. The follower then fetches again, as if the
  * response had been lost, so that it never acts on a stale response.
  */
-export class LogCuts {
+export class LogTruncator {
   readonly #context: ReplicationContext
-  readonly #askAgain: (partition: Partition) => void
+  readonly #refetch: (partition: Partition) => void
   readonly #kept = new Map<Partition, KeptTail>()
-  #noRoomReportedMs = -Infinity
+  #noSpaceReportedMs = -Infinity
 
-  constructor(context: ReplicationContext, askAgain: (partition: Partition) => void) {
+  constructor(context: ReplicationContext, refetch: (partition: Partition) => void) {
     this.#context = context
-    this.#askAgain = askAgain
+    this.#refetch = refetch
   }
 
   /** @throws ClusterError if the log cannot be read or changed */
-  cut(partition: Partition, follower: FollowerState, cut: LogCut): 'done' | 'idle' | 'backOff' {
-    const isPartial = cut.kind === 'truncate'
-    if (isPartial && !this.#isReadyToTruncate(partition, follower, cut.offset)) return 'idle'
-    const terms = termsOf(partition, follower, cut)
+  cut(
+    partition: Partition,
+    follower: FollowerState,
+    truncation: TruncationRequest,
+  ): 'done' | 'idle' | 'backOff' {
+    const isPartial = truncation.kind === 'truncate'
+    if (isPartial && !this.#isReadyToTruncate(partition, follower, truncation.offset)) return 'idle'
+    const terms = termsOf(partition, follower, truncation)
     const kept = this.#keep(partition, terms)
     const status = kept?.statusFor(terms) ?? 'durable'
-    if (kept !== null && status === 'noRoom') return this.#waitForRoom(partition, kept)
+    if (kept !== null && status === 'noRoom') return this.#waitForSpace(partition, kept)
     if (status !== 'durable') return 'idle'
     this.#kept.delete(partition)
     const from = partition.logEndOffset
-    if (isPartial) partition.log.truncateTo(cut.offset, kept)
-    else partition.log.truncateFullyAndStartAt(cut.offset, kept)
-    this.#tell(partition, cut, from, kept)
+    if (isPartial) partition.log.truncateTo(truncation.offset, kept)
+    else partition.log.truncateFullyAndStartAt(truncation.offset, kept)
+    this.#emitTruncated(partition, truncation, from, kept)
     if (kept !== null) this.#report(partition, kept)
     return 'done'
   }
@@ -84,7 +88,7 @@ export class LogCuts {
         if (!(error instanceof ClusterError)) throw error
         follower.truncationFailure = error
       })
-      .then(() => this.#askAgain(partition))
+      .then(() => this.#refetch(partition))
     return false
   }
 
@@ -99,15 +103,15 @@ export class LogCuts {
     const kept = partition.log.keepTail(terms)
     if (kept === null) return null
     this.#kept.set(partition, kept)
-    void kept.done.then(() => this.#askAgain(partition))
+    void kept.done.then(() => this.#refetch(partition))
     return kept
   }
 
-  #waitForRoom(partition: Partition, { note }: KeptTail): 'backOff' {
+  #waitForSpace(partition: Partition, { note }: KeptTail): 'backOff' {
     this.forget(partition)
     const nowMs = this.#context.clock.monotonicMs()
-    if (nowMs - this.#noRoomReportedMs < noRoomReportIntervalMs) return 'backOff'
-    this.#noRoomReportedMs = nowMs
+    if (nowMs - this.#noSpaceReportedMs < noSpaceReportIntervalMs) return 'backOff'
+    this.#noSpaceReportedMs = nowMs
     this.#context.logEvent('error', 'not enough disk space to quarantine records', {
       ...note,
       hint: 'the leader does not have these records; this replica cannot catch up until its disk has space for a copy',
@@ -115,7 +119,12 @@ export class LogCuts {
     return 'backOff'
   }
 
-  #tell(partition: Partition, { kind }: LogCut, from: Offset, kept: KeptTail | null): void {
+  #emitTruncated(
+    partition: Partition,
+    { kind }: TruncationRequest,
+    from: Offset,
+    kept: KeptTail | null,
+  ): void {
     const { leader, leaderEpoch, logEndOffset: to } = partition
     const { reason, firstOffset, endOffset, highWatermark } = kept?.note ?? {}
     const records = (endOffset ?? 0) - (firstOffset ?? 0)
@@ -173,7 +182,7 @@ export class LogCuts {
 function termsOf(
   { highWatermark, image, config }: Partition,
   follower: FollowerState,
-  cut: LogCut,
+  truncation: TruncationRequest,
 ): CutTerms {
   // The metadata shows `recovering` only briefly, so a follower that was down misses it.
   const mayLose =
@@ -181,12 +190,12 @@ function termsOf(
   // An outdated log expires, so it must not hold records that the leader has lost. A probing
   // follower has checked that the leader's log starts earlier.
   const isOutdated =
-    cut.kind === 'copyAnew' && (follower.isProbing || follower.leaderMissingFrom === null)
+    truncation.kind === 'copyAnew' && (follower.isProbing || follower.leaderMissingFrom === null)
   return {
-    toOffset: cut.kind === 'truncate' ? cut.offset : null,
-    leaderLogStartOffset: cut.leaderLogStartOffset,
+    toOffset: truncation.kind === 'truncate' ? truncation.offset : null,
+    leaderLogStartOffset: truncation.leaderLogStartOffset,
     highWatermark,
     reason: isOutdated ? 'outdated' : mayLose ? 'uncleanElection' : 'cut',
-    mayBeLastCopy: cut.kind === 'copyAnew' && !isOutdated,
+    mayBeLastCopy: truncation.kind === 'copyAnew' && !isOutdated,
   }
 }

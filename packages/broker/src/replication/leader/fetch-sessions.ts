@@ -53,7 +53,7 @@ export class FetchSessions {
 
   constructor(context: ReplicationContext) {
     this.#context = context
-    this.#endOfTurn = new EndOfTurn(context.clock, () => this.#answerReady())
+    this.#endOfTurn = new EndOfTurn(context.clock, () => this.#respondToReady())
   }
 
   get size(): number {
@@ -75,16 +75,16 @@ export class FetchSessions {
   /** Stores a fetch position and queues it for the response. */
   updatePosition(
     session: FetchSession,
-    named: ReplicaFetchPartition,
+    requested: ReplicaFetchPartition,
     hosted: Partition | undefined,
   ): FollowerPosition {
-    let position = this.#find(session, named, hosted)
+    let position = this.#find(session, requested, hosted)
     if (position) {
-      position.update(named)
+      position.update(requested)
     } else {
       // The position shares the partition's id string, because the decoded message holds a copy of
       // its own.
-      position = new FollowerPosition(session, named, hosted?.topicId ?? named.topicId)
+      position = new FollowerPosition(session, requested, hosted?.topicId ?? requested.topicId)
       session.positions.add(position)
       this.#attach(position)
     }
@@ -101,13 +101,13 @@ export class FetchSessions {
     request: ReplicaFetchRequest,
     read: ReadPosition,
   ): Promise<ReplicaFetchResponse> {
-    return new Promise(answer => {
+    return new Promise(respond => {
       const { clock, timers } = this.#context
       const deadlineTimer = timers.at(clock.monotonicMs() + request.maxWaitMs, () =>
-        this.#tryAnswer(session, 'deadline'),
+        this.#tryRespond(session, 'deadline'),
       )
-      session.parked = { request, read, answer, deadlineTimer, lingerTimer: null }
-      if (session.queue.length > 0 || mayBeginRead(session)) this.#answerAtEndOfTurn(session)
+      session.parked = { request, read, respond, deadlineTimer, lingerTimer: null }
+      if (session.queue.length > 0 || mayBeginRead(session)) this.#scheduleResponse(session)
     })
   }
 
@@ -118,7 +118,7 @@ export class FetchSessions {
   wake(positions: readonly FollowerPosition[]): void {
     for (const position of positions) {
       this.#enqueue(position)
-      if (position.isQueued) this.#answerAtEndOfTurn(position.session)
+      if (position.isQueued) this.#scheduleResponse(position.session)
     }
   }
 
@@ -136,9 +136,9 @@ export class FetchSessions {
    * Responds immediately if the follower's response is scheduled, or was waiting for an outgoing
    * fetch.
    */
-  answerIfReady(replicaId: BrokerId): void {
+  respondIfReady(replicaId: BrokerId): void {
     const session = this.#sessions.get(replicaId)
-    if (session && this.#ready.delete(session)) this.#tryAnswer(session, 'endOfTurn')
+    if (session && this.#ready.delete(session)) this.#tryRespond(session, 'endOfTurn')
   }
 
   /** Attaches the positions that were waiting for this broker to host the partition. */
@@ -245,7 +245,7 @@ export class FetchSessions {
     session.awaitingMetadata.delete(position)
     session.awaitingRead.delete(position)
     // The position may still be queued. This flag makes the queue skip it.
-    position.isAnswered = true
+    position.awaitsNextFetch = true
     this.#detach(position)
   }
 
@@ -259,22 +259,22 @@ export class FetchSessions {
   }
 
   #enqueue(position: FollowerPosition): void {
-    if (position.isQueued || position.isAnswered) return
+    if (position.isQueued || position.awaitsNextFetch) return
     position.isQueued = true
     position.session.queue.push(position)
   }
 
-  #answerAtEndOfTurn(session: FetchSession): void {
+  #scheduleResponse(session: FetchSession): void {
     if (!session.parked) return
     this.#ready.add(session)
     if (!this.#context.dueFetches.has(session.replicaId)) this.#endOfTurn.request()
   }
 
-  #answerReady(): void {
+  #respondToReady(): void {
     const { dueFetches } = this.#context
     const ready = [...this.#ready].filter(({ replicaId }) => !dueFetches.has(replicaId))
     for (const session of ready) this.#ready.delete(session)
-    for (const session of ready) this.#tryAnswer(session, 'endOfTurn')
+    for (const session of ready) this.#tryRespond(session, 'endOfTurn')
   }
 
   #linger(session: FetchSession): void {
@@ -283,7 +283,7 @@ export class FetchSessions {
     const { clock, timers } = this.#context
     parked.lingerTimer = timers.at(clock.monotonicMs() + highWatermarkLingerMs, () => {
       parked.lingerTimer = null
-      this.#tryAnswer(session, 'lingered')
+      this.#tryRespond(session, 'lingered')
     })
   }
 
@@ -302,7 +302,7 @@ export class FetchSessions {
    * After lingering, a high watermark update is enough. At the deadline, even an empty response is
    * sent.
    */
-  #tryAnswer(session: FetchSession, occasion: 'endOfTurn' | 'lingered' | 'deadline'): void {
+  #tryRespond(session: FetchSession, occasion: 'endOfTurn' | 'lingered' | 'deadline'): void {
     const parked = session.parked
     if (!parked) return
     const isDeadline = occasion === 'deadline'
@@ -311,13 +311,13 @@ export class FetchSessions {
     const queue = [...takeNextToRead(session), ...session.queue]
     session.queue = []
     const found: Found[] = []
-    const roomBytes = Math.min(request.maxBytes, responseBytesMax)
+    const limitBytes = Math.min(request.maxBytes, responseBytesMax)
     let sizeBytes = 0
     let isUrgent = isDeadline
     for (const position of queue) {
       position.isQueued = false
-      if (position.isAnswered) continue
-      const maxBytes = roomBytes - sizeBytes
+      if (position.awaitsNextFetch) continue
+      const maxBytes = limitBytes - sizeBytes
       if (maxBytes <= 0) {
         this.#enqueue(position)
         continue
@@ -338,7 +338,7 @@ export class FetchSessions {
     if (!isUrgent && !isEnough) {
       for (const { position } of found) this.#enqueue(position)
       if (found.length > 0) this.#linger(session)
-      if (mayBeginRead(session)) this.#answerAtEndOfTurn(session)
+      if (mayBeginRead(session)) this.#scheduleResponse(session)
       return
     }
     for (const { position, result } of found) position.markSent(result)
@@ -357,7 +357,7 @@ export class FetchSessions {
     const { timers } = this.#context
     timers.cancel(parked.deadlineTimer)
     if (parked.lingerTimer) timers.cancel(parked.lingerTimer)
-    parked.answer({ sessionUnknown: false, partitions })
+    parked.respond({ sessionUnknown: false, partitions })
   }
 }
 

@@ -41,13 +41,13 @@ export interface FetchSession {
 export interface ParkedReplicaFetch {
   readonly request: ReplicaFetchRequest
   readonly read: ReadPosition
-  readonly answer: (response: ReplicaFetchResponse) => void
+  readonly respond: (response: ReplicaFetchResponse) => void
   readonly deadlineTimer: Timer
   /** Runs while a high watermark update waits to piggyback on records. */
   lingerTimer: Timer | null
 }
 
-export interface Room {
+export interface ResponseLimits {
   readonly maxBytes: number
   /** True while the response is empty, in which case one batch of any size is allowed. */
   readonly minOneBatch: boolean
@@ -68,7 +68,7 @@ export type PositionResponse =
   | 'awaitsMetadata'
   | 'awaitsRead'
   | 'noRoom'
-export type ReadPosition = (position: FollowerPosition, room: Room) => PositionResponse
+export type ReadPosition = (position: FollowerPosition, limits: ResponseLimits) => PositionResponse
 
 /**
  * One follower's position in one partition. A fetch lists the partition only if the position has
@@ -92,7 +92,7 @@ export class FollowerPosition {
    * Records, a divergence or an error were sent. Nothing more is sent until a fetch lists the
    * partition again.
    */
-  isAnswered = false
+  awaitsNextFetch = false
   isQueued = false
   /**
    * True once the position is counted as replication progress, which requires this broker to be the
@@ -102,33 +102,33 @@ export class FollowerPosition {
   /** Set while records at the fetch offset are being read from disk or waiting to be sent. */
   fromFile: FileFetch | null = null
 
-  constructor(session: FetchSession, named: ReplicaFetchPartition, topicId: TopicId) {
+  constructor(session: FetchSession, requested: ReplicaFetchPartition, topicId: TopicId) {
     this.session = session
     this.topicId = topicId
-    this.partition = named.partition
-    this.currentLeaderEpoch = named.currentLeaderEpoch
-    this.partitionEpoch = named.partitionEpoch
-    this.fetchOffset = named.fetchOffset
-    this.lastFetchedEpoch = named.lastFetchedEpoch
-    this.logStartOffset = named.logStartOffset
-    this.lacksPrefix = named.lacksPrefix
-    this.maxBytes = named.maxBytes
+    this.partition = requested.partition
+    this.currentLeaderEpoch = requested.currentLeaderEpoch
+    this.partitionEpoch = requested.partitionEpoch
+    this.fetchOffset = requested.fetchOffset
+    this.lastFetchedEpoch = requested.lastFetchedEpoch
+    this.logStartOffset = requested.logStartOffset
+    this.lacksPrefix = requested.lacksPrefix
+    this.maxBytes = requested.maxBytes
   }
 
   /** Applies the position from a later fetch. */
-  update(named: ReplicaFetchPartition): void {
+  update(requested: ReplicaFetchPartition): void {
     // In a new leader epoch the follower may have truncated its log, and lowered its high watermark
     // with it.
-    if (named.currentLeaderEpoch !== this.currentLeaderEpoch) this.sentHighWatermark = -1
-    if (named.fetchOffset !== this.fetchOffset) this.dropFromFile()
-    this.currentLeaderEpoch = named.currentLeaderEpoch
-    this.partitionEpoch = named.partitionEpoch
-    this.fetchOffset = named.fetchOffset
-    this.lastFetchedEpoch = named.lastFetchedEpoch
-    this.logStartOffset = named.logStartOffset
-    this.lacksPrefix = named.lacksPrefix
-    this.maxBytes = named.maxBytes
-    this.isAnswered = false
+    if (requested.currentLeaderEpoch !== this.currentLeaderEpoch) this.sentHighWatermark = -1
+    if (requested.fetchOffset !== this.fetchOffset) this.dropFromFile()
+    this.currentLeaderEpoch = requested.currentLeaderEpoch
+    this.partitionEpoch = requested.partitionEpoch
+    this.fetchOffset = requested.fetchOffset
+    this.lastFetchedEpoch = requested.lastFetchedEpoch
+    this.logStartOffset = requested.logStartOffset
+    this.lacksPrefix = requested.lacksPrefix
+    this.maxBytes = requested.maxBytes
+    this.awaitsNextFetch = false
     this.isCounted = false
   }
 
@@ -143,6 +143,6 @@ export class FollowerPosition {
     this.sentHighWatermark = continuesLog ? result.highWatermark : -1
     this.dropFromFile()
     this.sentLogStartOffset = result.logStartOffset
-    this.isAnswered = result.records.length > 0 || !continuesLog
+    this.awaitsNextFetch = result.records.length > 0 || !continuesLog
   }
 }

@@ -11,7 +11,7 @@ const partitionsPerRequestMax = 500
  * Transfers leadership away from a leader with a full disk, by proposing an ISR without it. The
  * decision is rechecked before each request, which carries the epochs that it was based on.
  */
-export class HandOvers {
+export class LeadershipTransfers {
   readonly #context: ReplicationContext
   readonly #wanted = new Set<Partition>()
   readonly #loop: RequestLoop
@@ -22,7 +22,7 @@ export class HandOvers {
   }
 
   consider(partition: Partition): void {
-    if (partition.leading?.shouldHandOver !== true) return
+    if (partition.leading?.shouldTransferLeadership !== true) return
     this.#wanted.add(partition)
     this.#loop.schedule()
   }
@@ -38,7 +38,7 @@ export class HandOvers {
       if (partitions.length === partitionsPerRequestMax) break
       this.#wanted.delete(partition)
       const { leading } = partition
-      if (leading?.shouldHandOver !== true) continue
+      if (leading?.shouldTransferLeadership !== true) continue
       const { leaderEpoch, partitionEpoch } = leading
       events.log('transferring leadership because the disk is full', partition, () => ({
         leaderEpoch,

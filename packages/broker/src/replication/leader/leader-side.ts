@@ -9,7 +9,7 @@ import type { Partition } from '../partition.ts'
 import { hasLastCopyOfPrefix } from '../removal.ts'
 import { settleDeletions } from './delete-records.ts'
 import { FetchSessions } from './fetch-sessions.ts'
-import { HandOvers } from './hand-overs.ts'
+import { LeadershipTransfers } from './hand-overs.ts'
 import { IsrChanges } from './isr-changes.ts'
 import { LeaderAcks } from './leader-acks.ts'
 import { type LeaderContext, LeaderState } from './leader-state.ts'
@@ -35,7 +35,7 @@ export class LeaderSide {
   readonly #leaderContext: LeaderContext
   /** For internal topics, which may keep writing into the reserved space of a full disk. */
   readonly #internalContext: LeaderContext
-  readonly #handOvers: HandOvers
+  readonly #transfers: LeadershipTransfers
   readonly #consumers: FetchPurgatory
   readonly #flusher: Flusher
 
@@ -57,7 +57,7 @@ export class LeaderSide {
     this.prefixes = new DeletedPrefixes(context, ({ positions }) =>
       this.sessions.wakeSoon(positions),
     )
-    this.#handOvers = new HandOvers(context)
+    this.#transfers = new LeadershipTransfers(context)
     this.isrChanges = new IsrChanges(context, partition => this.applyDecisions(partition))
     this.sessions = new FetchSessions(context)
     this.acks = new LeaderAcks(context)
@@ -171,7 +171,7 @@ export class LeaderSide {
     for (const partition of partitions) {
       partition.leading?.tick(nowMs)
       this.applyDecisions(partition)
-      this.#handOvers.consider(partition)
+      this.#transfers.consider(partition)
     }
   }
 
@@ -188,7 +188,7 @@ export class LeaderSide {
   stop(): void {
     this.isrChanges.stop()
     this.prefixes.stop()
-    this.#handOvers.stop()
+    this.#transfers.stop()
     this.sessions.stop()
   }
 }

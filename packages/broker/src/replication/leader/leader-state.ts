@@ -188,13 +188,13 @@ export class LeaderState {
    * True if this leader's disk is full and enough other replicas can continue without it. They must
    * have its entire log, or records acknowledged with acks=1 would be truncated.
    */
-  get shouldHandOver(): boolean {
+  get shouldTransferLeadership(): boolean {
     const { kind, isr } = this.#state
     if (kind !== 'committed' || !this.#lacksRoom(this.#context.me)) return false
     const members = this.#others.filter(({ brokerId }) => isr.has(brokerId))
     if (members.some(({ logEndOffset }) => logEndOffset < this.#logEndOffset)) return false
-    const roomy = members.filter(({ brokerId }) => !this.#lacksRoom(brokerId))
-    return roomy.length >= this.effectiveMinIsr
+    const withSpace = members.filter(({ brokerId }) => !this.#lacksRoom(brokerId))
+    return withSpace.length >= this.effectiveMinIsr
   }
 
   #lacksRoom(brokerId: BrokerId): boolean {

@@ -5,7 +5,7 @@ import type { ProducePart } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
 import type { Acks, AppendPartition, AppendRequest, AppendResult, PartitionName } from '../types.ts'
 import type { LeaderSide } from './leader-side.ts'
-import { RefusedWrites } from './refused-writes.ts'
+import { RejectedWrites } from './refused-writes.ts'
 
 /**
  * Kafka never times out acks=1, so a short `timeoutMs` must not fail a produce that would succeed.
@@ -24,13 +24,13 @@ const leaderAckTimeoutMinMs = 15_000
 export class Produces {
   readonly #context: ReplicationContext
   readonly #leaderSide: LeaderSide
-  readonly #refusedWrites: RefusedWrites
+  readonly #rejectedWrites: RejectedWrites
   parkedCount = 0
 
   constructor(context: ReplicationContext, leaderSide: LeaderSide) {
     this.#context = context
     this.#leaderSide = leaderSide
-    this.#refusedWrites = new RefusedWrites(context)
+    this.#rejectedWrites = new RejectedWrites(context)
   }
 
   /**
@@ -64,7 +64,7 @@ export class Produces {
         awaitsLeaderAcks ||= acks.appliesTo(partition)
         const endOffset = result.lastOffset + 1
         if (acks.safeEndOffset(partition, partition.leading) >= endOffset)
-          noteAcknowledged(partition, result)
+          recordAcknowledged(partition, result)
         else acks.park(partition, endOffset, produce.waitFor(index, partition))
       } else {
         park(partition, result.lastOffset + 1, request.acks, produce, index)
@@ -118,11 +118,12 @@ export class Produces {
     }
     if (part.refusal)
       return { ...refused(part.refusal.errorCode), errorMessage: part.refusal.errorMessage }
-    const noRoom = this.#context.disks.refusalOf(partition, part)
-    const lacksReplicas = acks === -1 && !leading.hasEnoughReplicas
-    if (noRoom || lacksReplicas) this.#refusedWrites.refused(partition, noRoom?.brokerId ?? null)
-    if (noRoom) return { ...refused(noRoom.errorCode), errorMessage: noRoom.errorMessage }
-    if (lacksReplicas) return refused(errorCodes.NOT_ENOUGH_REPLICAS)
+    const diskFull = this.#context.disks.refusalOf(partition, part)
+    const isUnderMinIsr = acks === -1 && !leading.hasEnoughReplicas
+    if (diskFull || isUnderMinIsr)
+      this.#rejectedWrites.record(partition, diskFull?.brokerId ?? null)
+    if (diskFull) return { ...refused(diskFull.errorCode), errorMessage: diskFull.errorMessage }
+    if (isUnderMinIsr) return refused(errorCodes.NOT_ENOUGH_REPLICAS)
     const endBefore = log.logEndOffset
     const startMs = clock.monotonicMs()
     try {
@@ -191,7 +192,7 @@ function park(
   }
 }
 
-function noteAcknowledged(partition: Partition, { lastOffset }: AppendResult): void {
+function recordAcknowledged(partition: Partition, { lastOffset }: AppendResult): void {
   partition.acknowledgedEndOffset = Math.max(partition.acknowledgedEndOffset, lastOffset + 1)
 }
 
@@ -204,7 +205,7 @@ class ParkedProduce {
   readonly #results: AppendResult[]
   /** The pending indexes. With acks=1, each maps to the partition that tracks acknowledgements. */
   readonly #pending = new Map<number, Partition | null>()
-  readonly #answer: (results: readonly AppendResult[]) => void
+  readonly #respond: (results: readonly AppendResult[]) => void
   #timer: Timer | null = null
 
   constructor(
@@ -214,7 +215,7 @@ class ParkedProduce {
   ) {
     this.#timers = timers
     this.#results = results
-    this.#answer = response
+    this.#respond = response
   }
 
   waitFor(index: number, partition: Partition | null = null): ProducePart {
@@ -247,10 +248,10 @@ class ParkedProduce {
     const partition = this.#pending.get(index)
     if (!this.#pending.delete(index)) return
     if (errorCode !== errorCodes.NONE) this.fail(index, errorCode)
-    else if (partition) noteAcknowledged(partition, this.#results[index] as AppendResult)
+    else if (partition) recordAcknowledged(partition, this.#results[index] as AppendResult)
     if (this.#pending.size > 0) return
     if (this.#timer) this.#timers.cancel(this.#timer)
-    this.#answer(this.#results)
+    this.#respond(this.#results)
   }
 }
 

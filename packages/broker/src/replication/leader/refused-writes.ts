@@ -14,19 +14,19 @@ interface Episode {
   readonly sinceMs: number
   readonly partitions: Set<Partition>
   eventId: EventId | null
-  untoldCount: number
+  unreportedCount: number
   /** The ISR size and the required minimum at the last rejection. */
   inSync: number
   required: number
 }
 
-const lookEveryMs = 1000
+const checkIntervalMs = 1000
 
 /**
  * Emits events when a leader starts and stops rejecting writes. Individual rejections are only
  * counted, because clients retry at full speed.
  */
-export class RefusedWrites {
+export class RejectedWrites {
   readonly #context: ReplicationContext
   readonly #episodes = new Map<string, Episode>()
   #isArmed = false
@@ -35,7 +35,7 @@ export class RefusedWrites {
     this.#context = context
   }
 
-  refused(partition: Partition, fullNode: BrokerId | null): void {
+  record(partition: Partition, fullNode: BrokerId | null): void {
     const { topicName } = partition
     const key = `${topicName} ${fullNode}`
     const episode = this.#episodes.get(key) ?? {
@@ -44,19 +44,19 @@ export class RefusedWrites {
       sinceMs: this.#context.clock.monotonicMs(),
       partitions: new Set(),
       eventId: null,
-      untoldCount: 0,
+      unreportedCount: 0,
       inSync: 0,
       required: 0,
     }
     this.#episodes.set(key, episode)
     episode.partitions.add(partition)
-    episode.untoldCount++
+    episode.unreportedCount++
     episode.inSync = partition.leading?.isrState.isr.size ?? 0
     episode.required = partition.effectiveMinIsr
     // A leader sees its ISR shrink before the metadata delivers the event that should be cited as
     // the cause.
     const isExplained = fullNode !== null || partition.image.isr.length < partition.effectiveMinIsr
-    if (episode.eventId === null && isExplained) this.#tellRefusals(episode)
+    if (episode.eventId === null && isExplained) this.#emitRejections(episode)
     this.#arm()
   }
 
@@ -64,20 +64,20 @@ export class RefusedWrites {
     if (this.#isArmed || this.#episodes.size === 0) return
     this.#isArmed = true
     const { clock, timers } = this.#context
-    timers.at(clock.monotonicMs() + lookEveryMs, () => {
+    timers.at(clock.monotonicMs() + checkIntervalMs, () => {
       this.#isArmed = false
       for (const [key, episode] of this.#episodes) {
-        if (episode.untoldCount > 0) this.#tellRefusals(episode)
-        this.#tellEnds(episode)
+        if (episode.unreportedCount > 0) this.#emitRejections(episode)
+        this.#emitResumed(episode)
         if (episode.partitions.size === 0) this.#episodes.delete(key)
       }
       this.#arm()
     })
   }
 
-  #tellRefusals(episode: Episode): void {
-    const { fullNode, eventId, untoldCount, inSync, required } = episode
-    episode.untoldCount = 0
+  #emitRejections(episode: Episode): void {
+    const { fullNode, eventId, unreportedCount, inSync, required } = episode
+    episode.unreportedCount = 0
     episode.eventId = this.#context.tell({
       kind: 'writes.refused',
       ...(eventId !== null && { continues: eventId }),
@@ -88,11 +88,11 @@ export class RefusedWrites {
         required,
         fullNode,
       },
-      cost: { refusedRequests: untoldCount },
+      cost: { refusedRequests: unreportedCount },
     })
   }
 
-  #tellEnds(episode: Episode): void {
+  #emitResumed(episode: Episode): void {
     const pauseMs = Math.round(this.#context.clock.monotonicMs() - episode.sinceMs)
     const byReason = Map.groupBy(episode.partitions, each => this.#endOf(each, episode))
     for (const [reason, ended] of byReason) {

@@ -14,7 +14,12 @@ import { leaderEpochError } from '../partition-table.ts'
 import type { Partition } from '../partition.ts'
 import { settleDeletions } from './delete-records.ts'
 import { readingFilesMax, responseBytesMax, type FetchSessions } from './fetch-sessions.ts'
-import type { FollowerPosition, PositionResponse, ReadPosition, Room } from './follower-position.ts'
+import type {
+  FollowerPosition,
+  PositionResponse,
+  ReadPosition,
+  ResponseLimits,
+} from './follower-position.ts'
 import type { LeaderSide } from './leader-side.ts'
 
 /**
@@ -37,10 +42,10 @@ export class ReplicaFetches {
   fetch(request: ReplicaFetchRequest): Promise<ReplicaFetchResponse> {
     const session = this.#sessions.open(request)
     if (!session) return Promise.resolve({ sessionUnknown: true, partitions: [] })
-    this.#context.disks.heard(request.replicaId, request.diskState)
-    for (const named of request.partitions) {
-      const partition = this.#context.table.get(named.topicId, named.partition)
-      const position = this.#sessions.updatePosition(session, named, partition)
+    this.#context.disks.setFollowerState(request.replicaId, request.diskState)
+    for (const requested of request.partitions) {
+      const partition = this.#context.table.get(requested.topicId, requested.partition)
+      const position = this.#sessions.updatePosition(session, requested, partition)
       if (partition) this.#count(partition, position)
     }
     return this.#sessions.park(session, request, this.#read)
@@ -73,23 +78,24 @@ export class ReplicaFetches {
     settleDeletions(partition, table.image)
   }
 
-  readonly #read: ReadPosition = (position, room) => {
+  readonly #read: ReadPosition = (position, responseLimits) => {
     const { table } = this.#context
     const partition = table.get(position.topicId, position.partition)
     if (!partition) {
-      if (!room.isDeadline) return 'awaitsMetadata'
+      if (!responseLimits.isDeadline) return 'awaitsMetadata'
       const errorCode = this.#context.storageErrors.ofMissing(position.topicId, position.partition)
       return resultOf(position, null, { errorCode })
     }
     const errorCode = partition.failure
       ? this.#context.storageErrors.ofOffline(partition)
       : errorOf(partition, position)
-    if (errorCode === errorCodes.UNKNOWN_LEADER_EPOCH && !room.isDeadline) return 'awaitsMetadata'
+    if (errorCode === errorCodes.UNKNOWN_LEADER_EPOCH && !responseLimits.isDeadline)
+      return 'awaitsMetadata'
     if (errorCode !== errorCodes.NONE) return resultOf(position, partition, { errorCode })
     // The follower may have sent the position before this broker became the leader.
     if (!position.isCounted) this.#count(partition, position)
     const diverging = findDivergence(partition, position)
-    if (!diverging) return this.#readRecords(partition, position, room)
+    if (!diverging) return this.#readRecords(partition, position, responseLimits)
     const missingFromOffset = this.#context.missingPrefixes.of(partition.log)?.fromOffset ?? null
     const found =
       diverging === 'outOfRange'
@@ -98,21 +104,25 @@ export class ReplicaFetches {
     return resultOf(position, partition, { ...found, missingFromOffset })
   }
 
-  #readRecords(partition: Partition, position: FollowerPosition, room: Room): PositionResponse {
+  #readRecords(
+    partition: Partition,
+    position: FollowerPosition,
+    responseLimits: ResponseLimits,
+  ): PositionResponse {
     const { log } = partition
     let records = emptyBytes
     if (position.fetchOffset < log.logEndOffset) {
       const throttle = this.#context.throttles.leader
       const isThrottled = throttle.appliesTo(partition) && isBehind(partition, position)
-      const maxBytes = isThrottled ? this.#askThrottle(partition, position) : position.maxBytes
+      const maxBytes = isThrottled ? this.#acquireThrottle(partition, position) : position.maxBytes
       if (isThrottled && maxBytes === 0) return 'nothingNew'
       const isInMemory = log.isInMemory(position.fetchOffset, 'replica')
       const fromFile = isInMemory ? null : this.#fromFile(log, position, maxBytes)
       if (typeof fromFile === 'string') return fromFile
       const limits = {
-        maxBytes: Math.min(maxBytes, room.maxBytes),
+        maxBytes: Math.min(maxBytes, responseLimits.maxBytes),
         endOffset: log.logEndOffset,
-        minOneBatch: room.minOneBatch,
+        minOneBatch: responseLimits.minOneBatch,
       }
       try {
         records = fromFile?.take(limits).records ?? log.read(position.fetchOffset, limits)
@@ -130,18 +140,18 @@ export class ReplicaFetches {
     // Followers delete everything below this offset, and may have the last copy of a missing
     // prefix.
     const logStartOffset = this.#context.missingPrefixes.of(log)?.fromOffset ?? log.logStartOffset
-    const isNews =
+    const hasChanged =
       records.length > 0 ||
       position.sentHighWatermark !== partition.highWatermark ||
       position.sentLogStartOffset !== logStartOffset
-    if (!isNews) return 'nothingNew'
+    if (!hasChanged) return 'nothingNew'
     const followerHasMore = Math.max(logStartOffset, position.logStartOffset) < log.logStartOffset
     const missingFromOffset = followerHasMore ? logStartOffset : null
     return resultOf(position, partition, { records, logStartOffset, missingFromOffset })
   }
 
-  #askThrottle(partition: Partition, position: FollowerPosition): number {
-    return this.#context.throttles.leader.ask(position, {
+  #acquireThrottle(partition: Partition, position: FollowerPosition): number {
+    return this.#context.throttles.leader.acquire(position, {
       partition,
       lag: partition.logEndOffset - position.fetchOffset,
       maxBytes: Math.min(position.maxBytes, responseBytesMax),
@@ -185,8 +195,11 @@ export class ReplicaFetches {
  */
 function isBehind(partition: Partition, position: FollowerPosition): boolean {
   const { fetchOffset, sentHighWatermark, session } = position
-  const told = sentHighWatermark < 0 ? partition.highWatermark : sentHighWatermark
-  return fetchOffset < told && partition.leading?.isInMaximalIsr(session.replicaId) === false
+  const knownHighWatermark = sentHighWatermark < 0 ? partition.highWatermark : sentHighWatermark
+  return (
+    fetchOffset < knownHighWatermark &&
+    partition.leading?.isInMaximalIsr(session.replicaId) === false
+  )
 }
 
 /** A lagging follower keeps its log while a replica that can continue it may take over. */

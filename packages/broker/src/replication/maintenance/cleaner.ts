@@ -72,7 +72,7 @@ export class Cleaner {
 
   /** Returns a promise if files have to be read before it is known whether a pass is worth it. */
   #begin(partition: Partition): CompactionPass | Promise<void> | null {
-    if (!this.#mayHaveRoom(partition)) return null
+    if (!this.#mayHaveSpace(partition)) return null
     const nowWallMs = this.#context.clock.wallMs()
     const reading = partition.log.prepareCompaction(partition.highWatermark, nowWallMs)
     if (reading !== null) return reading
@@ -82,7 +82,7 @@ export class Cleaner {
   }
 
   /** The space that a pass needs is unknown in advance: it may keep every record or almost none. */
-  #mayHaveRoom(partition: Partition): boolean {
+  #mayHaveSpace(partition: Partition): boolean {
     const { disks, clock } = this.#context
     const spareBytes = disks.own.spareBytes('compaction')
     this.#spareAtStartBytes = spareBytes

@@ -33,7 +33,7 @@ const fullDiskCheckMs = 1_000
  * Logs visited per event loop iteration. At about 20 µs each, a job blocks the loop for about a
  * millisecond.
  */
-const logsPerTurn = 64
+const logsPerIteration = 64
 
 /**
  * Runs the periodic jobs: ISR checks, checkpoints, fsyncs, producer expiry, retention and
@@ -44,7 +44,7 @@ export class Housekeeping {
   readonly #timers = new Set<Timer>()
   readonly #cleaner: Cleaner
   #isStopped = false
-  #isMakingRoom = false
+  #isFreeingSpace = false
 
   constructor(options: HousekeepingOptions) {
     this.#options = options
@@ -85,12 +85,12 @@ export class Housekeeping {
     if (disks.isAnyFull) this.#spread(table, partition => leaderSide.tick([partition]))
     if (!disks.own.isLow) return
     logs.makeRoom()
-    if (this.#isMakingRoom) return
-    this.#isMakingRoom = true
+    if (this.#isFreeingSpace) return
+    this.#isFreeingSpace = true
     this.#spread(
       table,
       partition => this.#retain(partition),
-      () => (this.#isMakingRoom = false),
+      () => (this.#isFreeingSpace = false),
     )
   }
 
@@ -154,14 +154,14 @@ export class Housekeeping {
     const { lastStableOffset, logStartOffset, sizeBytes } = partition
     const removed = partition.log.enforceRetention(partition.highWatermark, nowWallMs)
     if (removed > 0 && partition.leading)
-      this.#tellRetention(partition, removed, { logStartOffset, sizeBytes })
+      this.#emitRetention(partition, removed, { logStartOffset, sizeBytes })
     if (partition.lastStableOffset > lastStableOffset) leaderSide.wakeReaders(partition)
     else if (removed > 0) leaderSide.sessions.wake(partition.positions)
     return undefined
   }
 
   /** Only the leader emits the event, so that each deletion is reported once. */
-  #tellRetention(
+  #emitRetention(
     partition: Partition,
     segments: number,
     before: Pick<Partition, 'logStartOffset' | 'sizeBytes'>,
@@ -195,7 +195,7 @@ export class Housekeeping {
     const partitions = [...among]
     const runFrom = (from: number): void => {
       if (this.#isStopped) return
-      const next = Math.min(from + logsPerTurn, partitions.length)
+      const next = Math.min(from + logsPerIteration, partitions.length)
       for (let at = from; at < next; at++) {
         const partition = partitions[at] as Partition
         if (partition.failure || partition.log.isClosed) continue
