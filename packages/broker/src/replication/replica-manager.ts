@@ -9,7 +9,6 @@ import {
 } from '@trimaran/common'
 import { type PartitionLog, ReadError } from '@trimaran/log'
 import {
-  configKey,
   deltaBetween,
   type ElectionBlocker,
   emptyImage,
@@ -44,6 +43,7 @@ import { logDirReplicas } from './log-dirs.ts'
 import { PartitionEvents } from './partition-events.ts'
 import { PartitionTable } from './partition-table.ts'
 import { Partition } from './partition.ts'
+import { configureThrottles, reconfigureReplicas } from './reconfigure.ts'
 import { aboutReplica, replicaOffline } from './replica-events.ts'
 import { fateOfRemoved } from './removal.ts'
 import { StorageErrors } from './storage-errors.ts'
@@ -248,7 +248,7 @@ export class ReplicaManager {
       if (!hosted.has(partitionKey(topicId, partition))) yield this.#delete(topicId, partition)
     }
     this.#housekeeping.start()
-    this.#configureThrottles()
+    configureThrottles(this.#context)
     yield* this.#apply(changes, new Set(), false)
     this.#leaderless.onStarted()
   }
@@ -271,7 +271,16 @@ export class ReplicaManager {
     }
     for (const local of changes.leaders) yield this.#lead(local)
     for (const local of changes.followers) yield this.#follow(local)
-    if (changedConfigs.size > 0) yield* this.#reconfigure(changedConfigs)
+    if (changedConfigs.size > 0) {
+      yield* reconfigureReplicas(
+        this.#context,
+        this.#leaderSide,
+        this.#followerSide,
+        changedConfigs,
+      )
+      this.#housekeeping.reconfigure()
+      configureThrottles(this.#context)
+    }
     if (!areBrokersChanged) return
     this.#leaderSide.onBrokersChange()
     this.#corruption.onBrokersChange()
@@ -469,32 +478,6 @@ export class ReplicaManager {
     for (const listener of this.#listeners) {
       listener.onResigned(partition.topicName, partition.partition)
     }
-  }
-
-  *#reconfigure(changedConfigs: ReadonlySet<string>): Generator<void> {
-    const { config } = this.#context
-    const { image } = this.#table
-    // A broker config change affects every topic, and a topic override only that topic.
-    const isBrokerWide = [...changedConfigs].some(key => key.startsWith('broker:'))
-    for (const partition of this.#table) {
-      if (!isBrokerWide && !changedConfigs.has(configKey('topic', partition.topicName))) continue
-      partition.config = config.topic(image, partition.topicName)
-      partition.log.config = partition.config.log
-      this.#table.updateFlushSchedule(partition)
-      // A follower may be waiting for an fsync that the new config no longer requires.
-      this.#followerSide.renew(partition)
-      yield this.#leaderSide.onConfigChange(partition)
-    }
-    this.#housekeeping.reconfigure()
-    this.#configureThrottles()
-  }
-
-  #configureThrottles(): void {
-    const { config, throttles } = this.#context
-    const rates = config.rates?.(this.#table.image)
-    if (rates === undefined) return
-    throttles.leader.configure(rates.leader, rates.spanSeconds)
-    throttles.follower.configure(rates.follower, rates.spanSeconds)
   }
 
   /**
