@@ -274,7 +274,7 @@ export class ReplicaFetcher {
    * them now would make that response stale, and the leader would send the same records again.
    */
   #unmoved(): ReadonlySet<Followed> {
-    const isUnmoved = ({ requested: requested, partition }: Followed): boolean =>
+    const isUnmoved = ({ requested, partition }: Followed): boolean =>
       requested?.fetchOffset === partition.log.logEndOffset
     return new Set([...this.#changed].filter(isUnmoved))
   }
