@@ -102,7 +102,7 @@ export interface ReplicaFetchResult {
   readonly highWatermark: Offset
   readonly logStartOffset: Offset
   /**
-   * Set with a divergence or OFFSET_OUT_OF_RANGE if the leader lacks the offsets from here to
+   * Set with a divergence or OFFSET_OUT_OF_RANGE if the leader is missing the offsets from here to
    * `logStartOffset` because their files were deleted. Other results have this offset as
    * `logStartOffset`, so that followers of any release keep those records. They also set this field
    * if the follower has some of them.

@@ -138,7 +138,7 @@ test('idle sessions are also evicted at the limit of remembered partitions', asy
   expect([sessions.size, sessions.partitionCount]).toEqual([1, 100_000])
 })
 
-test('a consumer that says its rack is sent to a replica there that has the record', async () => {
+test('a consumer that sends its rack is redirected to a replica there that has the record', async () => {
   const selector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
   const racked = await TestCluster.start({
     brokerCount: 3,

@@ -283,7 +283,7 @@ test('timestamps out of bounds are rejected', async () => {
   expect(firstProduced(response)?.errorCode).toBe(errorCodes.INVALID_TIMESTAMP)
 })
 
-test('a topic of LogAppendTime tells the time of the append', async () => {
+test('a LogAppendTime topic returns the append time', async () => {
   cluster.setTopicConfig('orders', 'message.timestamp.type', 'LogAppendTime')
   const response = await produce(batchOf(['a']))
   expect(firstProduced(response)?.logAppendTimeMs).toBe(cluster.clock.wallMs())

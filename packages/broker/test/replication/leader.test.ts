@@ -133,7 +133,7 @@ test('a leader counts its own log only as far as it is durable', () => {
   expect(leader.highWatermark).toBe(20)
 })
 
-test('a replica that was silent for the lag time leaves, and counts until the controller agrees', () => {
+test('a replica that is unresponsive for the lag time is removed, and counts until the controller agrees', () => {
   const leader = caughtUp()
   leader.onAppend(20, 20, 100)
   fetched(leader, 2, 20, 101)

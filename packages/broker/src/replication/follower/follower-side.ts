@@ -196,7 +196,8 @@ export class FollowerSide {
 
   #truncate(partition: Partition, follower: FollowerState, truncation: TruncationRequest): Applied {
     follower.agreesWithLeader = false
-    // Records that the leader lacks only because files were deleted are quarantined, not dropped.
+    // Records that the leader is missing only because files were deleted are quarantined, not
+    // dropped.
     const leaderLogStartOffset = follower.leaderMissingFrom ?? truncation.leaderLogStartOffset
     const outcome = this.#truncations.cut(partition, follower, {
       ...truncation,

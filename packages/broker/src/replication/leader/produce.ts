@@ -16,10 +16,10 @@ const leaderAckTimeoutMinMs = 15_000
 /**
  * Appends the batches of producers and coordinators to the logs that this broker leads.
  *
- * A produce that cannot be acknowledged at once is parked in the `PartitionWaiters` of each of its
- * partitions. `LeaderSide` acknowledges it there when the high watermark (acks=all) or the leader's
- * disk (acks=0 and 1) has reached its last record, and fails it when the leadership ends. Under
- * fast failure detection, `LeaderAcks` decides about acks=1.
+ * A produce that cannot be acknowledged immediately is parked in the `PartitionWaiters` of each of
+ * its partitions. `LeaderSide` acknowledges it there when the high watermark (acks=all) or the
+ * leader's disk (acks=0 and 1) has reached its last record, and fails it when the leadership ends.
+ * Under fast failure detection, `LeaderAcks` decides about acks=1.
  */
 export class Produces {
   readonly #context: ReplicationContext
