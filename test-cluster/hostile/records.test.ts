@@ -197,7 +197,7 @@ test('a stored batch that cannot be unpacked harms neither lookups nor the clean
   })
   expect((await client.produce(place, keyed)).errorCode).toBe(errorCodes.NONE)
   await until('the cleaner says what it does not clean', () =>
-    scene.cluster.nodes.every(node => node.logged('damaged log is not compacted').length > 0),
+    scene.cluster.nodes.every(node => node.logged('cannot compact corrupt log').length > 0),
   )
   expect(leader.rssBytes() - before).toBeLessThan(200 * 1024 * 1024)
 })

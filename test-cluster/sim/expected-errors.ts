@@ -17,7 +17,7 @@ const isOwnRemoval = (node: SimNode, phrase: string, directory: unknown): boolea
 const ofFailingDisk: ReadonlySet<string> = new Set([
   'log directory failed',
   'disk is full, its reserve is used up',
-  'no room to set records aside',
+  'not enough disk space to quarantine records',
   'partition offline',
   'checkpoint failed',
   'group coordinator cannot load its partition',
@@ -31,7 +31,7 @@ const ofRot: ReadonlySet<string> = new Set([
   'replica damaged',
   'end of a log is missing',
   'damaged records are not served',
-  'damaged log is not compacted',
+  'cannot compact corrupt log',
   'transaction coordinator cannot load its partition',
   'partition offline',
   'group coordinator cannot load its partition',
@@ -67,7 +67,7 @@ const isQuarantinedBelow = (
 const ofSmallVolume: ReadonlySet<string> = new Set([
   'disk is full, producers are refused',
   'disk is full, its reserve is used up',
-  'no room to set records aside',
+  'not enough disk space to quarantine records',
   'no room to salvage a log',
 ])
 

@@ -254,7 +254,9 @@ test('compaction gives up before it makes the disk full, and is done when there 
   await nodes.run(7000)
   const phrases = () => nodes.logged.map(({ phrase }) => phrase)
   // The cleaner has had a dozen rounds, and tries again only if there is more room.
-  expect([1, 2]).toContain(phrases().filter(phrase => phrase === 'no room to compact a log').length)
+  expect([1, 2]).toContain(
+    phrases().filter(phrase => phrase === 'not enough disk space to compact log').length,
+  )
   expect(phrases()).not.toContain('disk is full, producers are refused')
   expect(await freeBytes(1)).toBeGreaterThan(16 * reserveBytes + 2600 * kibibyte)
   diskOf(1).foreignBytes = 0

@@ -476,7 +476,7 @@ describe('a broker that starts', () => {
       encodeRequest(apis.describeConfigs, 1, header, { resources }),
     ).subarray(4)
     const ask = () => node.handle(new ClosableContext(1, 'CONTROLLER', '127.0.0.1'), frame)
-    await expect(ask()).rejects.toThrow('does not know the metadata yet')
+    await expect(ask()).rejects.toThrow('has not loaded the metadata yet')
     nodes.start(2, all)
     await nodes.run(1500)
     expect(await ask()).not.toBeNull()

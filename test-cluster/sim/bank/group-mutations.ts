@@ -73,7 +73,7 @@ export const groupMutations = {
     ],
     isBeyondSeeds: true,
     test: groupsApiTest(
-      'a group and its offsets survive the fail-over to another broker, members go on',
+      'a group and its offsets survive a failover to another broker, and members continue',
     ),
   },
   B45: {

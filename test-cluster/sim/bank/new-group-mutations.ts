@@ -88,7 +88,7 @@ export const newGroupMutations = {
     if (isWriting) this.#set(this.#runs.map(kept))\n`,
       ),
     ),
-    test: fetchTest('a lock that runs out during a failing write ends all the same (KAFKA-19476)'),
+    test: fetchTest('a lock that expires during a failing write is still released (KAFKA-19476)'),
   },
   startPassesLocks: bug(
     'the start offset of a share partition moves over records that are locked',
@@ -104,8 +104,8 @@ export const newGroupMutations = {
   releasesAllLocks: bug(
     'a session that ends releases the locks of other members too (KAFKA-19953)',
     window(
-      'this.#giveBack(run => run.state === acquired && run.memberId === memberId)',
-      'this.#giveBack(run => run.state === acquired)',
+      'this.#releaseWhere(run => run.state === acquired && run.memberId === memberId)',
+      'this.#releaseWhere(run => run.state === acquired)',
     ),
   ),
   confirmsBeforeStored: bug(

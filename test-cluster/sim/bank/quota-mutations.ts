@@ -11,7 +11,7 @@ export const quotaMutations = {
       ),
     ],
     test: testIn('broker/test/client-quotas.test.ts')(
-      'a throttled request is answered at once, and the mute ends with the throttle time',
+      'a throttled request is answered immediately, and the mute ends with the throttle time',
     ),
     isBeyondSeeds: true,
   },
@@ -20,7 +20,7 @@ export const quotaMutations = {
     rule: 'the high watermark waits for a throttled replica that is not in sync',
     edits: [at('broker/src/replication/leader/leader-state.ts')('!replica.isThrottled &&', '')],
     test: testIn('broker/test/replication/throttles.test.ts')(
-      'never makes a producer with acks=all wait, until the move has ended and beyond',
+      'never delays a producer with acks=all, during or after the reassignment',
     ),
     isBeyondSeeds: true,
   },

@@ -182,7 +182,7 @@ export const replicationMutations = {
     rule: 'an ISR change whose answer is lost is never asked for again (KAFKA-14144)',
     edits: [isrChanges("    return 'afterPause'\n  }", '    return new Promise(() => {})\n  }')],
     focus: 'failovers',
-    test: managerTest('an ISR change is asked for until a controller answers (B10)'),
+    test: managerTest('an ISR change is retried until a controller responds (B10)'),
   },
   B11: {
     row: 'B11',
@@ -196,7 +196,7 @@ export const replicationMutations = {
     ],
     isBeyondSeeds: true,
     test: leaderTest(
-      'the answer before the metadata settles the change, and the same metadata changes nothing (B11)',
+      'the response before the metadata settles the change, and the same metadata changes nothing (B11)',
     ),
   },
   B12: {
@@ -222,7 +222,7 @@ export const replicationMutations = {
     ],
     focus: 'failovers',
     test: managerTest(
-      'a refusal that arrives after the next election does not end the fetching of its partition (B17)',
+      'a rejection that arrives after the next election does not end the fetching of its partition (B17)',
     ),
   },
   B18: {
@@ -243,7 +243,7 @@ export const replicationMutations = {
     ],
     isBeyondSeeds: true,
     test: readsTest(
-      'a new leader does not say where the log ends before its high watermark has reached its epoch (KIP-207)',
+      'a new leader returns no end offset before its high watermark has reached its epoch (KIP-207)',
     ),
   },
   B43: {

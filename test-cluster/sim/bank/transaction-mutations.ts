@@ -49,7 +49,7 @@ export const transactionMutations = {
     row: 'KAFKA-20734',
     rule: 'a partition without a leader is taken for deleted, and gets no marker',
     edits: [sender('state === undefined) {', 'state === undefined || state.leader < 0) {')],
-    test: senderTest('a partition without a leader is not taken for deleted (KAFKA-20734)'),
+    test: senderTest('a partition without a leader is not treated as deleted (KAFKA-20734)'),
   },
   loadsNothing: {
     row: 'KAFKA-18137',
@@ -154,8 +154,8 @@ export const transactionMutations = {
     rule: 'a verification still counts behind the marker of its transaction (KAFKA-14884)',
     edits: [
       verification(
-        'if (mustAsk)',
-        'if (mustAsk && (request.addsPartitions || entry?.producerEpoch !== request.producerEpoch))',
+        'if (needsCoordinator)',
+        'if (needsCoordinator && (request.addsPartitions || entry?.producerEpoch !== request.producerEpoch))',
       ),
     ],
   },

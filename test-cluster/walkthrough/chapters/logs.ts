@@ -55,7 +55,7 @@ export const logs: Chapter = {
       what: '`log.message.timestamp.type=CreateTime/LogAppendTime`',
       proof: [
         'packages/broker/test/produce-fetch.test.ts',
-        'a topic of LogAppendTime tells the time',
+        'a LogAppendTime topic returns the append time',
       ],
     },
     {

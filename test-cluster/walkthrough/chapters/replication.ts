@@ -25,7 +25,7 @@ export const replication: Chapter = {
     {
       id: 'replication-3',
       what: 'replicas are in sync (ISR) or not, and records need no majority',
-      proof: [leader, 'a replica that was silent for the lag time leaves'],
+      proof: [leader, 'a replica that is unresponsive for the lag time'],
     },
     {
       id: 'replication-4',
@@ -45,7 +45,7 @@ export const replication: Chapter = {
       what: 'clients talk to the leader, or read from a replica in their rack',
       proof: [
         'packages/broker/test/consumer-sessions.test.ts',
-        'a consumer that says its rack is sent',
+        'a consumer that sends its rack is redirected',
       ],
     },
     {
