@@ -14,7 +14,10 @@ import { refused, securityItemsMax, tooManyItems } from './security-limits.ts'
 type Creation = ControllerRequests['createAcls']
 type Deletion = ControllerRequests['deleteAcls']
 
-/** One deletion compares filters with ACLs at most this often. At some 20 ns each that holds the loop for 40 ms. */
+/**
+ * Limits filter-to-ACL comparisons per request. At about 20 ns each, they block the event loop for
+ * up to 40 ms.
+ */
 const comparisonsMax = 2_000_000
 
 const keyOf = (acl: Acl): string =>
@@ -28,7 +31,7 @@ const keyOf = (acl: Acl): string =>
     acl.permissionType,
   ])
 
-/** An ACL that exists already is a success without a record. */
+/** Creating an ACL that already exists succeeds without writing a record. */
 export function createAcls(
   { image, random }: Cluster,
   { acls }: Creation['request'],
@@ -89,5 +92,5 @@ const tooManyMatches = failure(
 
 const tooManyFilters = failure(
   'POLICY_VIOLATION',
-  'Too many filters for the number of ACLs. Send fewer at a time, or name their resources.',
+  'Too many filters for the number of ACLs. Send fewer filters per request, or add resource names.',
 )

@@ -22,12 +22,15 @@ type AlterPartition = ControllerRequests['alterPartition']
 type Item = AlterPartition['request']['partitions'][number]
 type PartitionResponse = AlterPartition['response']['partitions'][number]
 
-/** A leader sends this broker epoch for a member that has not fetched from it. It is then not checked (KIP-903). */
+/**
+ * The epoch that a leader sends for a replica that has not fetched from it. It is not checked
+ * (KIP-903).
+ */
 const unknownEpoch = -1
 
 /**
- * Checks whether the leader's request fits the present metadata. A stale request is known by its epochs, never by its
- * timing. Later epochs than those of the metadata mean that this controller is the stale one.
+ * Validates the request against the current metadata. Stale requests are detected by epoch, never
+ * by timing. If the request has newer epochs than the metadata, this controller is the stale one.
  */
 function check(
   cluster: Cluster,
@@ -52,26 +55,27 @@ function check(
   if (gives) {
     return isr.every(id => partition.isr.includes(id)) ? 'NONE' : 'INVALID_REQUEST'
   }
-  // A leader that was elected uncleanly is alone in the ISR until it has recovered. A leader can end `recovering`, but
-  // not begin it.
+  // After an unclean election the leader is the only ISR member until it has recovered. A leader
+  // may clear `recovering` but not set it.
   if (item.recovering && (isr.length > 1 || !partition.recovering)) return 'INVALID_REQUEST'
-  // A broker that stops still fetches, so its leaders would bring it back as fast as the turns take it out.
+  // A broker that is shutting down still fetches, so leaders would add it back to the ISR as fast
+  // as the controller removes it.
   if (isr.some(id => cluster.isLeaving(id) && !partition.isr.includes(id)))
     return 'INELIGIBLE_REPLICA'
   return item.newIsr.every(member => isEligible(cluster, member)) ? 'NONE' : 'INELIGIBLE_REPLICA'
 }
 
 /**
- * A replica whose log of the partition failed or is damaged asks for an ISR without itself. Its records may be gone, so
- * it leaves the ISR and the ELR as after an unclean stop. It may be the leader. If no other replica can lead, the
- * partition has no leader then.
+ * A replica whose log has failed or is corrupt requests an ISR that excludes itself. It may have
+ * lost records, so it leaves both the ISR and the ELR, as after an unclean shutdown. If it is the
+ * leader and no other replica can lead, the partition goes offline.
  */
 const givesUp = (brokerId: BrokerId, { newIsr }: Item): boolean =>
   newIsr.every(member => member.brokerId !== brokerId)
 
 /**
- * Fenced or stopping brokers stay out of the ISR (KIP-841). So does a broker that has restarted since the leader saw it
- * catch up, because it may have lost those records (KIP-903).
+ * Brokers that are fenced or shutting down cannot join the ISR (KIP-841). Neither can a broker that
+ * restarted after the leader saw it catch up, because it may have lost those records (KIP-903).
  */
 function isEligible({ image }: Cluster, member: Item['newIsr'][number]): boolean {
   const broker = image.brokers.get(member.brokerId)
@@ -109,7 +113,8 @@ function decideItem(
     gaveUp: brokerId,
   }
   const asAsked: PartitionTarget = {
-    // Sessions do not count here: the leader has heard from these replicas, even if a new controller has not.
+    // Ignore broker sessions: these replicas have fetched from the leader, even if they have not
+    // yet sent a heartbeat to a new controller.
     ...targetIn(cluster, topic.name, isActiveIn(cluster.image)),
     isr: item.newIsr.map(member => member.brokerId),
     recovering: item.recovering,
@@ -128,7 +133,8 @@ function decideItem(
       cluster.declined.add(item.topicId, item.partition, cluster.wallMs())
   }
   const leader = record?.leader ?? partition.leader
-  // A leader that did not give up can lose leadership here only because its request completed a reassignment.
+  // Unless it resigned, a leader loses leadership here only if its request completed a
+  // reassignment.
   const isMoved = leader !== brokerId && !givesUp(brokerId, item)
   const response = {
     ...name,
@@ -141,7 +147,10 @@ function decideItem(
   return { record, response }
 }
 
-/** A leader asks for other ISRs, or a replica asks for an ISR without itself. Each partition is decided by itself. */
+/**
+ * Handles an ISR change from a leader, or from a replica that removes itself. Partitions succeed or
+ * fail independently.
+ */
 export function alterPartition(
   cluster: Cluster,
   request: AlterPartition['request'],

@@ -4,20 +4,24 @@ import type { DiskStall } from '@trimaran/metadata'
 interface Session {
   readonly epoch: BrokerEpoch
   endsMs: number
-  /** False if the session was granted to a broker that this controller has not heard yet. */
+  /** False until this controller receives a registration or heartbeat from the broker. */
   wasHeard: boolean
-  /** The end of the metadata that the broker has applied, as of its last heartbeat; -1 before the first. */
+  /**
+   * The end of the metadata that the broker has applied, as of its last heartbeat; -1 before the
+   * first.
+   */
   metadataOffset: Offset
   /**
-   * The broker may stop when all others have applied the metadata below this offset; null if it does not want to stop.
+   * The broker may shut down once all other brokers have applied the metadata below this offset.
+   * Null if it has not requested a shutdown.
    */
   shutdownOffset: Offset | null
   diskStall?: DiskStall | null
 }
 
 /**
- * The sessions of brokers, by their heartbeats. They are never in the log: a new controller begins without them and
- * gives every unfenced broker a full session. There is at most one per registered broker, so the image bounds them.
+ * Tracks broker sessions, which heartbeats renew. Sessions are not replicated: a new controller
+ * grants every unfenced broker a full session. There is at most one per registered broker.
  */
 export class BrokerSessions {
   readonly #sessions = new Map<BrokerId, Session>()
@@ -40,7 +44,7 @@ export class BrokerSessions {
     session.metadataOffset = Math.max(session.metadataOffset, metadataOffset ?? -1)
   }
 
-  /** A new controller grants a full session to every broker that its predecessor counted on. */
+  /** Starts a session without a heartbeat. A new controller does this for every unfenced broker. */
   grant(brokerId: BrokerId, epoch: BrokerEpoch, nowMs: number): void {
     const endsMs = nowMs + this.#sessionTimeoutMs
     const granted = { epoch, endsMs, wasHeard: false, metadataOffset: -1, shutdownOffset: null }
@@ -52,7 +56,7 @@ export class BrokerSessions {
   }
 
   /**
-   * True if the broker was heard in this epoch and its session lasts. A session that was merely granted says nothing.
+   * True if the broker has contacted this controller in this epoch and its session has not expired.
    */
   isAlive(brokerId: BrokerId, epoch: BrokerEpoch, nowMs: number): boolean {
     const session = this.#sessions.get(brokerId)
@@ -77,7 +81,9 @@ export class BrokerSessions {
     return this.#sessions.get(brokerId)?.metadataOffset ?? -1
   }
 
-  /** Remembers `offset` at the first call of a session, and returns that same offset from then on. */
+  /**
+   * Remembers `offset` at the first call of a session, and returns that same offset from then on.
+   */
   shutdownOffset(brokerId: BrokerId, offset: Offset): Offset {
     const session = this.#sessions.get(brokerId)
     if (session === undefined) return offset
@@ -85,7 +91,7 @@ export class BrokerSessions {
     return session.shutdownOffset
   }
 
-  /** Removes the sessions that have ended, and returns their brokers. */
+  /** Removes expired sessions and returns their broker IDs. */
   takeExpired(nowMs: number): BrokerId[] {
     const expired: BrokerId[] = []
     for (const [brokerId, session] of this.#sessions) {
@@ -96,14 +102,14 @@ export class BrokerSessions {
     return expired
   }
 
-  /** The time at which the next session ends, or Infinity if there is no session. */
+  /** The earliest session expiry, or Infinity if there are no sessions. */
   get nextEndMs(): number {
     let next = Infinity
     for (const session of this.#sessions.values()) next = Math.min(next, session.endsMs)
     return next
   }
 
-  /** Gives every broker a full session after the controller itself stood still and could not read their heartbeats. */
+  /** Renews all sessions after the controller stalled and could not read heartbeats. */
   restartAll(nowMs: number): void {
     for (const session of this.#sessions.values()) session.endsMs = nowMs + this.#sessionTimeoutMs
   }

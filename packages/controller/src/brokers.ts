@@ -25,21 +25,16 @@ import { electForOneTurn, withBroker, withoutBroker } from './partition-changes.
 type Registration = ControllerRequests['registerBroker']
 type Heartbeat = ControllerRequests['heartbeat']
 
-/**
- * Each process of a broker is an incarnation, which registers and gets a broker epoch. A broker is fenced while the
- * cluster does not count on it: it leads nothing, joins no ISR, and is hidden from clients.
- */
-
 const refused = (outcome: Outcome): Registration['response'] => ({ ...outcome, brokerEpoch: -1 })
 
 /**
- * Returns the response to a registration that changes nothing, or null if a new incarnation is to be registered.
- * The same incarnation may ask again and keeps its epoch (KAFKA-16952).
+ * Returns the response to a registration that changes nothing, or null if a new incarnation (broker
+ * process) must be registered. A retry from the same incarnation keeps its epoch (KAFKA-16952).
  *
- * Another incarnation on the same data directory is the successor: a process locks its directory as long as it lives,
- * so the former process is dead. A broker that is killed and started at once therefore does not wait for the end of its
- * old session, as it does in Kafka. An incarnation on another directory has this broker id by mistake, and is refused
- * as long as the first one is heard.
+ * A new incarnation on the same data directory replaces the old one immediately: a process holds
+ * the directory lock until it exits, so the previous one is dead. Unlike in Kafka, a restarted
+ * broker does not wait for its old session to expire. An incarnation on a different directory has a
+ * duplicate broker ID, and is rejected while the first one's session is alive.
  */
 export function checkRegistration(
   cluster: Cluster,
@@ -58,13 +53,16 @@ export function checkRegistration(
   }
   const isDuplicate = existing !== undefined && !isSuccessor(existing, request.logDirs)
   if (isDuplicate && sessions.isAlive(brokerId, existing.epoch, nowMs)) {
-    const message = `Another broker is registered with that broker id ${brokerId} and alive, on another data directory.`
+    const message = `Another broker is registered with that broker id ${brokerId}. It is running and uses a different data directory.`
     return refused(failure('DUPLICATE_BROKER_REGISTRATION', message))
   }
   return null
 }
 
-/** The broker epoch is the offset of the registration. The broker stays fenced until it has read the log that far. */
+/**
+ * The broker epoch is the offset of the registration. The broker stays fenced until it has read the
+ * log that far.
+ */
 export function registerBroker(
   cluster: Cluster,
   request: Registration['request'],
@@ -89,11 +87,12 @@ export const isSuccessor = (former: BrokerImage, logDirs: readonly Uuid[]): bool
   logDirs.length > 0 && logDirs.every(directoryId => former.logDirs.includes(directoryId))
 
 /**
- * Ends the former incarnation of a broker before its id is registered anew: it leads nothing, and leaves every ISR that
- * has another living member. Where it may have lost records that it wrote, it leaves the ELR as well.
+ * Retires a broker's previous incarnation before its ID is registered again. The broker loses its
+ * leaderships and leaves every ISR that has another live member. Where it may have lost records, it
+ * also leaves the ELR.
  *
- * If no other ISR member is alive, the partition has no leader, and members that have lost nothing stay in the ISR:
- * nothing is committed without a leader, so they still have every committed record.
+ * If no other ISR member is alive, the partition goes offline and members that lost no data stay in
+ * the ISR. Nothing is committed without a leader, so they still have every committed record.
  */
 export function endIncarnation(
   cluster: Cluster,
@@ -101,7 +100,7 @@ export function endIncarnation(
   { previousBrokerEpoch, logDirs, losses }: Registration['request'],
 ): MetadataRecord[] {
   const hasNewDisk = !isSuccessor(former, logDirs)
-  // A broker stores its epoch when it stops cleanly, so only then can its next incarnation name it.
+  // A broker persists its epoch only on a clean shutdown, so a mismatch means an unclean one.
   const isUncleanShutdown = previousBrokerEpoch !== former.epoch
   const how = hasNewDisk ? 'gaveUp' : 'uncleanShutdown'
   const isNamed = !hasNewDisk && losses?.brokerEpoch === former.epoch
@@ -139,7 +138,10 @@ const change = (
   ...flags,
 })
 
-/** Fences a broker: it leads nothing, leaves every ISR that has another living member, and clients do not see it. */
+/**
+ * Fences a broker: it loses its leaderships, leaves every ISR that has another live member, and is
+ * hidden from clients.
+ */
 export function fenceBroker(cluster: Cluster, brokerId: BrokerId): Part {
   const broker = cluster.image.brokers.get(brokerId)
   if (broker === undefined || broker.fenced) return { records: [] }
@@ -160,7 +162,7 @@ function unfence(cluster: Cluster, broker: BrokerImage): Part {
   return { ...elections, records }
 }
 
-/** A broker wants to stop: others take over what it leads, and then it is marked as being in controlled shutdown. */
+/** Moves leadership to other brokers, then marks the broker as in controlled shutdown. */
 function beginShutdown(cluster: Cluster, brokerId: BrokerId): Part {
   const broker = cluster.image.brokers.get(brokerId)
   if (broker === undefined || !isBrokerActive(broker)) return { records: [] }
@@ -170,7 +172,7 @@ function beginShutdown(cluster: Cluster, brokerId: BrokerId): Part {
     : { records: [...changes, change(broker, { fenced: null, inControlledShutdown: true })] }
 }
 
-/** Decides the next part of an unfinished change. A new incarnation of the broker ends the change. */
+/** Computes the next step of an unfinished change. A broker restart cancels the change. */
 export function nextPart(cluster: Cluster, unfinished: UnfinishedChange): Part {
   if (unfinished.kind === 'elect') return electForOneTurn(cluster, unfinished.turns)
   const { brokerId, brokerEpoch } = unfinished
@@ -189,9 +191,10 @@ function isSeenByAll(cluster: Cluster, sessions: BrokerSessions, offset: number)
 }
 
 /**
- * Heartbeats move a broker through its states. It is unfenced when it has caught up with the metadata. When it wants to
- * stop, it enters controlled shutdown and hands its partitions over. It is fenced again, and may stop, when it leads
- * nothing and all other brokers know that, so that none of them sends clients to it.
+ * Drives the broker lifecycle. A broker is unfenced once it has caught up with the metadata. When
+ * it requests a shutdown, it enters controlled shutdown and its leaderships are transferred. It may
+ * exit once it leads no partitions and all other brokers have applied that change, so that none of
+ * them directs clients to it.
  */
 export function heartbeat(
   cluster: Cluster,
@@ -226,7 +229,7 @@ export function heartbeat(
       requiredMetadataOffset: requiredOffset(part),
     },
   })
-  /** Fencing may take several turns. The broker asks again until it is fenced. */
+  /** Fencing may take several steps. The broker keeps sending heartbeats until it is fenced. */
   const decidedFence = (shouldShutDown: boolean): Decision<Heartbeat['response']> => {
     const part = fenceBroker(cluster, broker.id)
     const isFenced = part.unfinished === undefined
@@ -249,7 +252,10 @@ export function heartbeat(
   return decided({ records: failOverHungDisk(cluster, broker.id) }, false)
 }
 
-/** Forgets a broker for good. Partitions that only it could lead have no leader until it registers again. */
+/**
+ * Removes a broker's registration. Partitions that only it could lead stay offline until it
+ * registers again.
+ */
 export function unregisterBroker(
   cluster: Cluster,
   { brokerId }: ControllerRequests['unregisterBroker']['request'],

@@ -29,7 +29,7 @@ type Alteration = ControllerRequests['alterClientQuotas']
 type Entry = Alteration['request']['entries'][number]
 type QuotaRecord = Extract<SecurityRecord, { kind: 'clientQuota' }>
 
-/** Kafka's types of the values. Those with a `max` are whole numbers. */
+/** The Kafka type of a quota value. Types with a `max` are integers. */
 interface ValueType {
   readonly name: string
   readonly max?: number
@@ -46,7 +46,7 @@ const ipKeys: ReadonlyMap<string, ValueType> = new Map([
   ['connection_creation_rate', { name: 'an INT', max: 2 ** 31 - 1 }],
 ])
 
-/** The changes of an entity are made all or not at all. */
+/** The changes to each entity are applied atomically. */
 export function alterClientQuotas(
   { image }: Cluster,
   { entries, validateOnly }: Alteration['request'],
@@ -71,7 +71,7 @@ export function alterClientQuotas(
   return { records: validateOnly ? [] : records, response: { ...success, results } }
 }
 
-/** A message quotes the request, and must fit into a string of the protocol. */
+/** Error messages quote the request and must fit in a protocol string. */
 const clipped = (message: string): string => message.slice(0, 2048)
 
 const identityOf = (entity: readonly QuotaComponent[]): string =>
@@ -83,7 +83,7 @@ const identityOf = (entity: readonly QuotaComponent[]): string =>
 const duplicate = (entity: readonly QuotaComponent[]): string =>
   `Ignoring duplicate entity ClientQuotaEntity(entries={${entity.map(each => `${each.entityType}=${each.entityName}`).join(', ')}})`
 
-/** Returns the records of what changes, or the reason for a refusal. */
+/** Returns the records for the changed quotas, or an error message. */
 function recordsOf(image: Image, entry: Entry): QuotaRecord[] | string {
   const entity = validEntity(entry.entity)
   if (typeof entity === 'string') return entity
@@ -117,7 +117,7 @@ function validEntity(components: readonly QuotaComponent[]): QuotaEntity | strin
     return 'Invalid quota entity combination, IP entity should not be combined with User or ClientId'
   }
   if (entity.ip === null || isIpAddress(entity.ip)) return entity
-  return `${entity.ip} is not a valid IP. Host names are not resolved: give the address.`
+  return `${entity.ip} is not a valid IP. Host names are not resolved; use an IP address.`
 }
 
 function valueProblem(entity: QuotaEntity, key: string, value: number): string | null {

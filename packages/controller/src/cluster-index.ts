@@ -7,7 +7,7 @@ import {
   type TopicImage,
 } from '@trimaran/metadata'
 
-/** The index has one such object for each partition, which all of its sets share. */
+/** The index keeps one instance per partition, so its sets can compare by identity. */
 export interface PartitionRef {
   readonly topicId: TopicId
   readonly partition: number
@@ -16,8 +16,9 @@ export interface PartitionRef {
 export type PartitionSet = ReadonlySet<PartitionRef>
 
 /**
- * A replica leads, or follows in the ISR of a leader, or is passive: out of sync, or in a partition without a leader. A
- * broker that leaves moves its replicas to `passive`, so each turn finds the remaining ones at once.
+ * `following` means an in-sync follower. `passive` means out of sync, or in an offline partition.
+ * The replicas of a departing broker become `passive`, so each step finds the remaining ones
+ * without a scan.
  */
 export type ReplicaRole = 'leading' | 'following' | 'passive'
 
@@ -40,11 +41,12 @@ const stateRules: readonly (readonly [State, (partition: PartitionImage) => bool
 export const collisionKey = (topicName: string): string => topicName.replaceAll('.', '_')
 
 /**
- * Finds partitions by broker and by state, deletions, and similar topic names, so that the cost of a broker that comes
- * or goes depends on its own partitions alone. A controller keeps its index also while it is not active, because
- * building one takes seconds for a million partitions.
+ * Indexes partitions by broker and by state, along with pending deletions and colliding topic
+ * names, so that fencing or unfencing a broker costs time proportional to its own partitions.
+ * Standby controllers also maintain the index, because building it takes seconds for a million
+ * partitions.
  *
- * Invariant: its sets have the members of a fresh index of the same image.
+ * Invariant: the index always equals one built from scratch for the same image.
  */
 export class ClusterIndex {
   #image: Image = emptyImage
@@ -71,11 +73,11 @@ export class ClusterIndex {
   get leaderless(): PartitionSet {
     return this.#byState.leaderless
   }
-  /** Partitions that their first replica does not lead. */
+  /** Partitions that are not led by their preferred leader. */
   get imbalanced(): PartitionSet {
     return this.#byState.imbalanced
   }
-  /** Partitions whose first replica follows in sync, and so can take the leadership back. */
+  /** Partitions whose preferred leader is an in-sync follower, and so can be elected. */
   get returnable(): PartitionSet {
     return this.#byState.returnable
   }
@@ -91,21 +93,21 @@ export class ClusterIndex {
   ofTopic(topicId: TopicId): readonly PartitionRef[] {
     return this.#refs.get(topicId) ?? []
   }
-  /** Brokers whose deletion of the removed topic is not yet forgotten. */
+  /** Brokers that still have a deletion entry for the removed topic. */
   deletionsOfTopic(topicId: TopicId): ReadonlySet<BrokerId> {
     return this.#deletionsByTopic.get(topicId) ?? new Set()
   }
   deletionsOfBroker(brokerId: BrokerId): ReadonlySet<TopicId> {
     return this.#deletionsByBroker.get(brokerId) ?? new Set()
   }
-  /** Existing topics whose name differs from this one in dots and underscores alone, or not at all. */
+  /** Existing topics whose names equal this one when dots and underscores are treated alike. */
   colliding(topicName: string): ReadonlySet<string> {
     return this.#collisions.get(collisionKey(topicName)) ?? new Set()
   }
 
   /**
-   * Makes this the index of `image`, at the cost of the topics that differ. The image may lack changes that the last one
-   * had, as it does when a controller has resigned with entries that were not committed.
+   * Updates the index to `image`, in time proportional to the topics that differ. `image` may be
+   * older than the previous one, for example after a controller resigned with uncommitted entries.
    */
   moveTo(image: Image): void {
     const former = this.#image

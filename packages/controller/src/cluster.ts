@@ -26,23 +26,29 @@ import type { ReportedCopies } from './reported-copies.ts'
 
 export interface ControllerConfig {
   readonly clusterId: string
-  /** A broker is fenced after it has been silent for this long. */
+  /** A broker is fenced after this long without a heartbeat. */
   readonly sessionTimeoutMs: number
-  /** The controller is told of silent peers long before their sessions end. */
+  /** True if the failure detector reports unresponsive peers well before their sessions expire. */
   readonly detectsSilence?: boolean
   readonly defaultPartitionCount: number
   readonly defaultReplicationFactor: number
-  /** The configuration in the node's own file, which is in force where nothing is set dynamically. */
+  /** The node's static configuration, which applies where there is no dynamic override. */
   readonly staticBrokerConfig: ReadonlyMap<string, string>
   readonly autoLeaderRebalanceEnable: boolean
   readonly leaderImbalanceCheckIntervalMs: number
   readonly deleteTopicEnable: boolean
-  /** The users and ACLs that a new cluster begins with. */
+  /** The users and ACLs to bootstrap a new cluster with. */
   readonly initialSecurity?: InitialSecurity | undefined
   readonly describeQuorum: () => ControllerRequests['describeQuorum']['response']
-  /** The newest format that each voter and observer of the quorum reads; null for one that has not fetched. */
+  /**
+   * The newest metadata format that each voter and observer supports; null if it has not fetched
+   * yet.
+   */
   readonly formatVersions: () => ReadonlyMap<NodeId, number | null>
-  /** Changes the voters of the quorum. Returns the end of the appended entry, or the reason for a refusal. */
+  /**
+   * Changes the quorum's voter set. Returns the end offset of the appended entry, or why the change
+   * was rejected.
+   */
   readonly changeVoters: (change: VoterChange) => { readonly endOffset: Offset } | VoterRefusal
 }
 
@@ -53,7 +59,7 @@ export type Command = {
   }
 }[keyof ControllerRequests]
 
-/** A decision may read this state. It changes nothing itself: only records change anything. */
+/** The read-only state that decisions are based on. Only records change state. */
 export interface Cluster {
   /** The metadata with everything that the controller has appended, committed or not. */
   readonly image: Image
@@ -65,24 +71,33 @@ export interface Cluster {
   /** Offset of the decision's entry, which is the broker epoch of a registration. */
   readonly nextOffset: Offset
   readonly copies: ReportedCopies
-  /** The broker's links are broken or its session is over. It will be fenced soon, if it is not yet. */
+  /**
+   * True if the broker is disconnected, unresponsive or its session has expired. It is fenced or
+   * about to be.
+   */
   readonly isGone: (brokerId: BrokerId) => boolean
   /**
-   * This controller has heard from the broker's present incarnation. The metadata may name other brokers as active that
-   * have died.
+   * True if the broker's current incarnation has contacted this controller. Without that, a broker
+   * that is active in the metadata may be dead.
    */
   readonly wasHeard: (brokerId: BrokerId) => boolean
-  /** The broker is being taken out of its ISRs, turn by turn. The metadata names it as active until the last turn. */
+  /**
+   * True while the broker is being removed from its ISRs. It stays active in the metadata until the
+   * last step.
+   */
   readonly isLeaving: (brokerId: BrokerId) => boolean
   /** The pending I/O that the broker reported in its last heartbeat. */
   readonly diskStallOf: (brokerId: BrokerId) => DiskStall | null
 }
 
-/** The part of a change that one turn of the event loop writes. For most changes that is all of it. */
+/**
+ * The part of a change that is written in one event loop iteration. Most changes have only one
+ * step.
+ */
 export interface Part {
   /**
-   * The records of `userOperations` (controller.ts) are one entry of the log, all or nothing. Others are cut into
-   * several entries if they are many, so their order must keep the cluster sound after each record.
+   * The records of `userOperations` (controller.ts) form one atomic log entry. Other changes may be
+   * split across entries, so the metadata must be valid after each of their records.
    */
   readonly records: readonly MetadataRecord[]
   readonly unfinished?: UnfinishedChange
@@ -92,15 +107,15 @@ export interface Part {
 export interface Decision<R> extends Part {
   readonly response: R
   /**
-   * The response waits until everything below this offset is committed; 0 if it waits for nothing. Absent if it waits
-   * for all that the controller has written.
+   * The response is delayed until the log is committed up to this offset (0 for no delay). The
+   * default is everything that the controller has written.
    */
   readonly waitsFor?: Offset
 }
 
 /**
- * A broker that comes or goes may concern more partitions than one turn decides about. This names the work that is left.
- * It holds no records: each turn decides anew, on the metadata of that moment.
+ * The remaining work when fencing or unfencing a broker affects too many partitions for one step.
+ * It holds no records, because each step is computed from the then-current metadata.
  */
 export type UnfinishedChange =
   | {
@@ -110,26 +125,25 @@ export type UnfinishedChange =
     }
   | {
       readonly kind: 'elect'
-      /** The partitions that each further turn tries to give a leader. */
+      /** The partitions that need an election, grouped by step. */
       readonly turns: readonly (readonly PartitionRef[])[]
     }
 
 /**
- * One entry, and so one user operation, has at most this many records. An entry is replicated, kept in memory and
- * applied in one piece: 10,000 records of about 100 bytes are 1 MB. The limit is Kafka's.
+ * Maximum records per entry, and therefore per user operation, as in Kafka. An entry is replicated,
+ * held in memory and applied as a unit: 10,000 records of about 100 bytes are 1 MB.
  */
 export const recordsPerOperationMax = 10_000
 
 /**
- * A decision that may be cut goes into entries of this many records. A node that follows the log applies an entry in
- * one turn of its event loop, at some 20 µs a record, so the changes for a broker with thousands of partitions come in
- * many entries.
+ * Records per entry for changes that may be split. A node applies an entry in one event loop
+ * iteration, at about 20 µs per record, so small entries keep it responsive.
  */
 export const recordsPerEntryMax = 500
 
 /**
- * One turn decides about this many partitions when a broker comes or goes. Deciding, replaying and appending take some
- * 15 µs each, and other requests to the controller wait until the turn is over.
+ * Partitions handled per step when a broker is fenced or unfenced. Each takes about 15 µs to
+ * decide, replay and append, and other controller requests wait until the step is over.
  */
 export const partitionsPerTurnMax = 1000
 
@@ -147,22 +161,25 @@ export const tooManyRecords: Outcome = failure(
   `Excessively large operation: it would write more than ${recordsPerOperationMax} records.`,
 )
 
-/** A broker is active if the metadata says that it is registered, not fenced, and not shutting down. */
+/**
+ * A broker is active if the metadata says that it is registered, not fenced, and not shutting down.
+ */
 export const isActiveIn =
   (image: Image): ((brokerId: BrokerId) => boolean) =>
   brokerId =>
     isBrokerActive(image.brokers.get(brokerId))
 
 /**
- * Tells which brokers are alive, as far as this controller knows by itself. The metadata may name all brokers as active
- * after they have died together, and a leader elected for that reason may lack records that others have.
+ * Returns a liveness check based on this controller's own sessions. The metadata is not enough:
+ * after all brokers die together it still lists them as active, and a leader elected on that basis
+ * may lack records that other replicas have.
  */
 export const isAliveIn =
   ({ image, isGone, wasHeard }: Cluster): ((brokerId: BrokerId) => boolean) =>
   brokerId =>
     isBrokerActive(image.brokers.get(brokerId)) && wasHeard(brokerId) && !isGone(brokerId)
 
-/** The configuration of the topic, without what single brokers have overridden for themselves. */
+/** The topic's effective configuration, ignoring per-broker overrides. */
 export const topicConfigIn = (cluster: Cluster, topicName: string): TopicConfig =>
   effectiveTopicConfig(cluster.image, cluster.config.staticBrokerConfig, topicName)
 
@@ -172,7 +189,7 @@ export interface NamedPartition {
   readonly partition: PartitionImage
 }
 
-/** Compares the request's broker epoch with the registration: a request of a former incarnation counts for nothing. */
+/** Rejects requests from a previous incarnation of the broker. */
 export function checkBrokerEpoch(image: Image, brokerId: BrokerId, brokerEpoch: number): Outcome {
   const broker = image.brokers.get(brokerId)
   if (broker === undefined) {
@@ -185,7 +202,7 @@ export function checkBrokerEpoch(image: Image, brokerId: BrokerId, brokerEpoch: 
   )
 }
 
-/** The names that a request has more than once. The controller refuses each of those items. */
+/** Returns the names that occur more than once. */
 export function repeated(names: Iterable<string>): ReadonlySet<string> {
   const seen = new Set<string>()
   const twice = new Set<string>()

@@ -4,7 +4,9 @@ import { divergenceOffset, shareAnEpoch } from './log-divergence.ts'
 import type { Electable, ElectionRules } from './partition-state-machine.ts'
 import type { Copy } from './reported-copies.ts'
 
-/** Elections that compare replica reports. docs/internals/recovery-election.md specifies the rule. */
+/**
+ * Elections that compare replica reports. docs/internals/recovery-election.md specifies the rule.
+ */
 
 interface Candidate extends Copy {
   readonly id: BrokerId
@@ -31,7 +33,10 @@ const hasRecords = (copy: Copy): boolean => !copy.isDamaged && copy.logEndOffset
 const appearsComplete = (copy: Candidate): boolean =>
   copy.isInDoubt && hasRecords(copy) && copy.formerEndOffset <= copy.logEndOffset
 
-/** Elects a leader when no replica is known to have every committed record, or says why not. */
+/**
+ * Elects a leader when no replica is known to have every committed record, or returns what blocks
+ * the election.
+ */
 export function recoveryElection(
   partition: Electable,
   rules: ElectionRules,

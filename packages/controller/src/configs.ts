@@ -96,7 +96,7 @@ function checkResource({ image, config }: Cluster, resource: Resource): Outcome 
   }
   const nodeId = Number(resourceName)
   if (image.brokers.has(nodeId)) return success
-  // A controller without the broker role has a configuration, too.
+  // Controller-only nodes also have broker configs.
   if (config.describeQuorum().voters.some(voter => voter.nodeId === nodeId)) return success
   return failure('INVALID_REQUEST', `No broker with id ${resourceName} found.`)
 }
@@ -106,8 +106,8 @@ type Changed =
   | { readonly ok: false; readonly outcome: Outcome }
 
 /**
- * The value that the key gets; null if it is not set any more. Lists grow and shrink from the present value, or from
- * the default.
+ * Returns the key's new value, or null if it is deleted. Append and subtract start from the current
+ * value, or from the default.
  */
 function changedValue(
   def: ConfigDef | undefined,
@@ -141,7 +141,7 @@ function changedValue(
   return { ok: true, value: after.join(',') }
 }
 
-/** Unknown keys are accepted, since they may be those of plugins. A key that only a restart can change is refused. */
+/** Accepts unknown keys, which may belong to plugins. Rejects read-only keys. */
 function checkBrokerKey(
   { image }: Cluster,
   resource: Resource,
@@ -151,13 +151,13 @@ function checkBrokerKey(
   const def = brokerConfigDef(name)
   const isDefault = resource.resourceName === ''
   if (name === minInsync) {
-    // All brokers need the same value, or the eligible leader replicas would mean something else on each (KIP-966).
+    // ELR membership depends on this value, so it must be the same on all brokers (KIP-966).
     if (!isDefault) {
-      const message = `Broker-level ${minInsync} cannot be altered while ELR is enabled; alter that of all brokers (the default).`
+      const message = `Broker-level ${minInsync} cannot be altered while ELR is enabled; alter the cluster-wide default instead.`
       return failure('INVALID_CONFIG', message)
     }
     if (value === null) {
-      const message = `Cluster-level ${minInsync} cannot be removed while ELR is enabled; set the value that it is to have.`
+      const message = `Cluster-level ${minInsync} cannot be removed while ELR is enabled; set it to a new value instead.`
       return failure('INVALID_CONFIG', message)
     }
   }
@@ -246,7 +246,7 @@ function alterResource(cluster: Cluster, resource: Resource, room: GroupRoom): R
   return isFailure(outcome) ? refused(outcome) : { records, outcome }
 }
 
-/** Partitions for which one of the changed keys may matter. */
+/** Yields the partitions that a change to `key` may affect. */
 function* concernedBy(
   cluster: Cluster,
   key: string,
@@ -268,9 +268,9 @@ function* concernedBy(
 }
 
 /**
- * The changes, and what follows from them at once. With a smaller min.insync.replicas an ISR may be large enough, which
- * ends the eligibility of replicas outside of it. That is written first, since the high watermark may then move on
- * without them. A topic that allows unclean elections from now on gets its leaders last.
+ * Returns the config records together with the partition changes that they cause. Lowering
+ * min.insync.replicas may clear the ELR. That is written first, because the high watermark can then
+ * advance without those replicas. Newly allowed unclean elections are written last.
  */
 function withConsequences(cluster: Cluster, configs: readonly MetadataRecord[]): MetadataRecord[] {
   const after = new Delta(cluster.image)
@@ -291,7 +291,10 @@ function withConsequences(cluster: Cluster, configs: readonly MetadataRecord[]):
   return [...eligibilities, ...configs, ...electionsFor(changed, leaderless)]
 }
 
-/** IncrementalAlterConfigs: a resource is changed whole or not at all, and all of them in one entry. */
+/**
+ * Handles IncrementalAlterConfigs. Each resource is changed atomically, and all changes are written
+ * in one entry.
+ */
 export function alterConfigs(
   cluster: Cluster,
   { resources, validateOnly }: AlterConfigs['request'],
@@ -320,8 +323,8 @@ export function alterConfigs(
 }
 
 /**
- * Returns what a new controller writes first. min.insync.replicas is one value for the whole cluster, so that eligible
- * leader replicas mean the same everywhere (KIP-966).
+ * Returns the record that sets the cluster-wide min.insync.replicas, if it is missing. ELR requires
+ * the same value on all brokers (KIP-966).
  */
 export function firstConfigs({ image, config }: Cluster): MetadataRecord[] {
   const key = 'min.insync.replicas'

@@ -64,7 +64,7 @@ import { type HowLost, type Occasion, type StampedLog, Stamper, Witness } from '
 import { createPartitions, createTopics, deleteTopics } from './topics.ts'
 import { UnfinishedChanges } from './unfinished-changes.ts'
 
-/** Each of these operations of users is written in one entry, all or nothing. */
+/** User operations, each of which is written as one atomic entry. */
 const userOperations: ReadonlySet<Kind> = new Set([
   'createTopics',
   'deleteTopics',
@@ -75,9 +75,9 @@ const userOperations: ReadonlySet<Kind> = new Set([
   ...securityOperations,
 ])
 
-/** The quorum's log, seen from its leader. */
+/** The leader's interface to the metadata log. */
 export interface MetadataLog extends StampedLog {
-  /** Appends one entry, all or nothing. Returns null if this node does not lead. */
+  /** Appends one entry atomically. Returns null if this node is not the leader. */
   append(
     records: readonly MetadataRecord[],
     stamp: Stamp,
@@ -98,43 +98,54 @@ interface ParkedResponse {
 interface Term {
   readonly epoch: QuorumEpoch
   /**
-   * The metadata with everything that this controller has appended, committed or not. It shares its unchanged parts
-   * with the committed image.
+   * The metadata with everything that this controller has appended, committed or not. It shares its
+   * unchanged parts with the committed image.
    */
   view: Image
-  /** This controller is the first of the cluster. */
+  /** True for the controller that bootstraps the cluster. */
   readonly isFounding: boolean
   readonly sessions: BrokerSessions
   readonly copies: ReportedCopies
   readonly stamper: Stamper
-  /** False while a new controller waits for the first heartbeats, which ends at `takeOverAtMs` at the latest. */
+  /**
+   * False while a new controller waits for the first heartbeats, until `takeOverAtMs` at the
+   * latest.
+   */
   hasTakenOver: boolean
   readonly takeOverAtMs: number
   cancelTakeOverTimer: (() => void) | null
-  /** Brokers whose session is over, and that are being fenced. */
+  /** Brokers whose sessions have expired and that are being fenced. */
   readonly expired: Set<BrokerId>
   readonly waiters: OffsetWaiters<ParkedResponse>
-  /** The entries below this offset are committed, so responses that rely only on them need not wait. */
+  /**
+   * The entries below this offset are committed, so responses that rely only on them need not wait.
+   */
   committedEnd: Offset
-  /** The end of the last entry that this controller has appended. `view` includes all entries below it. */
+  /**
+   * The end of the last entry that this controller has appended. `view` includes all entries below
+   * it.
+   */
   pendingEnd: Offset
   nextRebalanceMs: number
   /** The first heartbeat after this time removes the delegation tokens that have expired. */
   nextSweepMs: number
 }
 
-/** At most this many responses, of about 1 kB each, wait for the quorum. With more, the quorum is stuck. */
+/**
+ * Limits the responses (about 1 kB each) that wait for a commit. Reaching it means that the quorum
+ * is stuck.
+ */
 const parkedResponsesMax = 10_000
 
 /**
- * A wake-up that is late by this part of a session means that this process stood still. Heartbeats of brokers wait
- * unread then, and no broker may be fenced for it (KAFKA-15019).
+ * A timer that fires late by this fraction of the session timeout means that the process stalled.
+ * Heartbeats were left unread meanwhile, so no broker may be fenced (KAFKA-15019).
  */
 const stallPartOfSession = 1 / 4
 
 /**
- * How long a new controller waits for the first heartbeats of brokers: long enough on a busy machine, and too short for
- * clients to notice.
+ * How long a new controller waits for the first heartbeats of brokers: long enough on a busy
+ * machine, and too short for clients to notice.
  */
 const firstHeartbeatsMaxMs = 100
 
@@ -147,19 +158,20 @@ const notController = (): ClusterError =>
 const leadershipLost = (): ClusterError =>
   new ClusterError(
     'RPC_UNAVAILABLE',
-    'this node stopped being the controller before it could answer',
+    'this node stopped being the controller before it could respond',
   )
 
 /**
- * The controller is active on the node that leads the quorum. It takes every request through the same steps:
+ * The controller is active on the quorum leader. Every request goes through the same steps:
  *
- * 1. A function in another file decides on the view, and returns records and a response.
- * 2. The controller replays the records into the view and appends them to the quorum's log. Steps 1 and 2 are
- *    synchronous, so the next request already sees their result.
+ * 1. A handler reads the view and returns records and a response.
+ * 2. The controller replays the records into the view and appends them to the metadata log. Steps 1
+ *    and 2 are synchronous, so the next request sees their result.
  * 3. The response is parked until the quorum has committed the records.
  *
- * A controller that loses the leadership drops its view and fails the parked responses; it undoes nothing. Its successor
- * starts from the committed metadata, which holds all work in progress, such as reassignments and deletions.
+ * A controller that loses leadership discards its view and fails the parked responses; nothing is
+ * rolled back. Its successor starts from the committed metadata, which includes all work in
+ * progress, such as reassignments and deletions.
  */
 export class Controller {
   readonly #clock: Clock
@@ -168,18 +180,18 @@ export class Controller {
   readonly #config: ControllerConfig
   readonly #logEvent: LogEvent
   /**
-   * Nodes whose links are broken. Every node keeps this set, whether or not it leads, so that a new controller knows it
-   * at once.
+   * Disconnected nodes. Standby controllers also maintain this set, so that it is current at
+   * failover.
    */
   readonly #gone = new Set<NodeId>()
   readonly #witness = new Witness()
   readonly #mutations: MutationQuotas
-  /** This is the index of the term's view, and between terms that of the committed image. */
+  /** Indexes the view while this controller is active, and the committed image otherwise. */
   readonly #index = new ClusterIndex()
   readonly #declined = new DeclinedLeaderships()
   readonly #unfinished: UnfinishedChanges
   #term: Term | null = null
-  /** The timer for the next end of a session or the next rebalance of leaders. */
+  /** The timer for the next session expiry or leader rebalance. */
   #wake: { readonly atMs: number; readonly cancel: () => void } | null = null
 
   constructor(options: {
@@ -209,7 +221,10 @@ export class Controller {
       : metricsOf(term.view, this.#index, term.waiters.count)
   }
 
-  /** This node leads the quorum in `epoch`, and `image` has everything that was committed before. */
+  /**
+   * Called when this node becomes quorum leader. `image` must include all previously committed
+   * entries.
+   */
   activate(epoch: QuorumEpoch, image: Image): void {
     this.resign()
     this.#index.moveTo(image)
@@ -248,7 +263,10 @@ export class Controller {
     this.#schedule()
   }
 
-  /** Ends the term. The next leader of the quorum may commit or drop the entries that are still pending. */
+  /**
+   * Ends the term. The next leader of the quorum may commit or drop the entries that are still
+   * pending.
+   */
   resign(): void {
     const term = this.#term
     this.#term = null
@@ -264,33 +282,36 @@ export class Controller {
     this.resign()
   }
 
-  /** Entries were committed and applied. */
+  /** Called after entries have been committed and applied. */
   committed(image: Image): void {
     const term = this.#term
     if (term === null) return this.#index.moveTo(image)
     term.committedEnd = Math.max(term.committedEnd, image.endOffset)
-    // The image equals the view. Taking it shares its memory with the rest of the node.
+    // The image now equals the view. Using it shares memory with the rest of the node.
     if (image.endOffset >= term.pendingEnd) term.view = image
     this.#index.moveTo(term.view)
     term.waiters.advance(term.committedEnd)
   }
 
-  /** Later stamps may name a committed event as their cause. */
+  /** Records a committed event, so that later stamps can reference it as their cause. */
   learn(event: ClusterEvent): void {
     this.#witness.committed.learn(event)
   }
 
   /**
-   * Resolves when everything that the request wrote, or that its response is based on, is committed. Rejects with
-   * ClusterError NOT_CONTROLLER if this node is not active, and with RPC_UNAVAILABLE if it stops being active
-   * meanwhile: then the outcome is unknown. Throws AssertionError if a decision does not fit the metadata: nothing was
-   * written, and the node must stop.
+   * Resolves once everything that the request wrote or read is committed. Rejects with
+   * NOT_CONTROLLER if this node is not active, and with RPC_UNAVAILABLE if it loses leadership
+   * meanwhile, in which case the outcome is unknown. Throws AssertionError if the records are
+   * inconsistent with the metadata: nothing was written, and the node must stop.
    */
   request<K extends Kind>(kind: K, request: RequestOf<K>): Promise<ResponseOf<K>> {
     const term = this.#term
     if (term === null) return Promise.reject(notController())
     if (term.waiters.count >= parkedResponsesMax) {
-      const error = new ClusterError('RPC_UNAVAILABLE', 'too many requests wait for the quorum')
+      const error = new ClusterError(
+        'RPC_UNAVAILABLE',
+        'too many requests are waiting for the quorum',
+      )
       return Promise.reject(error)
     }
     const command = { kind, request } as Command
@@ -309,8 +330,7 @@ export class Controller {
   }
 
   /**
-   * The node's streams broke, and a new connection was refused or not answered. If the node is an unfenced broker, it
-   * is fenced at once.
+   * Called when a node's connections broke and reconnecting failed. Fences the broker immediately.
    */
   peerGone(nodeId: NodeId): void {
     if (!this.#gone.has(nodeId)) this.#witness.goneAtMs.set(nodeId, this.#clock.monotonicMs())
@@ -318,7 +338,10 @@ export class Controller {
     this.#fence(nodeId, 'peerGone')
   }
 
-  /** These are all nodes that this one suspects of silence. They are fenced without waiting for their sessions' ends. */
+  /**
+   * Replaces the set of nodes that the failure detector suspects, and fences them without waiting
+   * for their sessions to expire.
+   */
   peersSilent(suspects: Witness['suspects']): void {
     this.#witness.suspects = new Map(suspects)
     if (this.#term?.hasTakenOver) for (const id of suspects.keys()) this.#fence(id, 'peerSilent')
@@ -399,8 +422,8 @@ export class Controller {
     const former = term.view.brokers.get(brokerId)
     if (former !== undefined) {
       const ending = endIncarnation(this.#cluster(term), former, request)
-      // These records are entries of their own. If this node loses its leadership here, appending the registration
-      // fails, too.
+      // These records go into separate entries. If this node loses leadership here, appending the
+      // registration fails too.
       this.#write(term, { kind: 'registerBroker', request }, { records: ending })
     }
     const registered = registerBroker(this.#cluster(term), request)
@@ -415,7 +438,8 @@ export class Controller {
     if (before?.epoch === brokerEpoch) {
       const isFirst = !term.sessions.wasHeard(brokerId, brokerEpoch)
       this.#renewSession(term, brokerId, brokerEpoch, metadataOffset)
-      // Only a broker that this controller has heard can be elected, so elections may have waited for this heartbeat.
+      // A broker can be elected only after it has contacted this controller, so elections may be
+      // waiting for this heartbeat.
       if (isFirst && !term.hasTakenOver) this.#takeOver(term)
       else if (isFirst && isBrokerActive(before)) {
         this.#writePart(term, takeOver, withBroker(this.#cluster(term), brokerId))
@@ -458,9 +482,8 @@ export class Controller {
   }
 
   /**
-   * Fences brokers that are gone, and elects leaders for partitions without one. A new controller first waits until it
-   * has heard from all brokers that it may count on, which send a heartbeat at once. It does not wait long for a silent
-   * one.
+   * Completes a failover: fences dead brokers and elects leaders for offline partitions. It first
+   * waits briefly for a heartbeat from every unfenced broker, which they send immediately.
    */
   #takeOver(term: Term): void {
     if (this.#term !== term || term.hasTakenOver) return
@@ -479,7 +502,7 @@ export class Controller {
     this.#writePart(term, takeOver, electLeaderless(this.#cluster(term)))
   }
 
-  /** Writes the first part and schedules the rest, one part per turn. */
+  /** Writes the first step and schedules the rest, one per event loop iteration. */
   #writePart(term: Term, occasion: Occasion, part: Part, entryMax?: number): boolean {
     if (!this.#write(term, occasion, part, entryMax)) return false
     if (part.unfinished !== undefined) this.#unfinished.add(part.unfinished)
@@ -493,15 +516,15 @@ export class Controller {
   }
 
   /**
-   * Replays the records first, so that a record that does not fit is never appended. Returns false if this node does
-   * not lead any more, and has resigned.
+   * Replays the records before appending them, so that an invalid record never reaches the log.
+   * Resigns and returns false if this node is no longer the leader.
    */
   #write(term: Term, occasion: Occasion, part: Part, entryMax = recordsPerEntryMax): boolean {
     if (this.#term !== term) return false
     const { records } = part
     if (records.length === 0) {
       if (occasion.kind === 'nextPart' && part.unfinished !== undefined) return true
-      // An entry that is only a stamp changes no metadata, so no response waits for it.
+      // A stamp-only entry changes no metadata, so no response waits for it.
       const stamp = term.stamper.bareStamp(term.view, occasion)
       if (stamp !== null) this.#log.append([], stamp)
       return true
@@ -560,11 +583,11 @@ export class Controller {
     const nowMs = this.#clock.monotonicMs()
     const lateMs = nowMs - dueMs
     if (lateMs > this.#config.sessionTimeoutMs * stallPartOfSession) {
-      this.#logEvent('warn', 'controller stood still', { lateMs })
+      this.#logEvent('warn', 'controller stalled', { lateMs })
       term.sessions.restartAll(nowMs)
     }
-    // All silent brokers are noted before the first one is fenced, so that no ISR is left to another one of them as if
-    // it were alive.
+    // Mark all expired brokers before fencing any, so that no ISR shrinks to a broker that is also
+    // dead.
     for (const brokerId of term.sessions.takeExpired(nowMs)) term.expired.add(brokerId)
     for (const brokerId of term.expired) this.#fence(brokerId, 'sessionTimeout')
     term.expired.clear()

@@ -4,9 +4,9 @@ import { partitionKey, type TopicId } from '@trimaran/common'
 const declineMs = 3_600_000
 
 /**
- * Partitions whose preferred leader has handed over to a replica with older records. The automatic
- * rebalance skips them, or leadership would move there and back in every round. This is not
- * replicated: a new active controller learns it from one more handover.
+ * Partitions whose preferred leader has transferred leadership to a replica with older records. The
+ * automatic rebalance skips them, or leadership would move back and forth in every round. This
+ * state is not replicated, so a controller failover costs one extra transfer.
  */
 export class DeclinedLeaderships {
   /** Ordered by expiry. */

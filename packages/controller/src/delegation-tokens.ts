@@ -11,9 +11,9 @@ type Creation = ControllerRequests['createDelegationToken']
 type Change = ControllerRequests['renewDelegationToken']
 type TokenDecision = Decision<Creation['response']>
 
-/** Everybody who can log in may make tokens. With the longest names, 10,000 of them take 60 MB. */
+/** Any authenticated user may create tokens. With maximum-length names, 10,000 tokens use 60 MB. */
 export const tokensMax = 10_000
-/** One requester cannot use up the tokens of all. */
+/** Prevents one requester from exhausting the cluster-wide limit. */
 export const tokensPerRequesterMax = 1_000
 const renewersLengthMax = 4_096
 
@@ -53,14 +53,17 @@ export function createDelegationToken(
     return refusal(failure('INVALID_REQUEST', nameTooLong))
   if (names.renewers.join('').length > renewersLengthMax) {
     return refusal(
-      failure('INVALID_REQUEST', `The renewers may have ${renewersLengthMax} characters together.`),
+      failure(
+        'INVALID_REQUEST',
+        `The renewer names may total at most ${renewersLengthMax} characters.`,
+      ),
     )
   }
   const own = [...image.delegationTokens.values()].filter(
     token => token.requester === names.requester,
   )
   if (image.delegationTokens.size >= tokensMax || own.length >= tokensPerRequesterMax) {
-    const limits = `A cluster has ${tokensMax} tokens at most, and a requester ${tokensPerRequesterMax}. Expire some first.`
+    const limits = `The limit is ${tokensMax} tokens per cluster and ${tokensPerRequesterMax} per requester. Expire unused tokens first.`
     return refusal(failure('POLICY_VIOLATION', limits))
   }
   const nowMs = wallMs()

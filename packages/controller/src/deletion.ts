@@ -12,9 +12,9 @@ import {
 import { checkBrokerEpoch, type Cluster, type Decision, isFailure, success } from './cluster.ts'
 
 /**
- * A topic is gone for clients as soon as it is removed. Its replicas live on until their brokers have reported that
- * they are deleted: `started` becomes `successful`, and when all are successful the topic is forgotten. The deletion on
- * a broker that is away is `ineligible`, and starts when the broker returns.
+ * Clients stop seeing a topic as soon as it is removed. Each broker's deletion is tracked until the
+ * broker acknowledges it (`started` to `successful`), and the entries are dropped once all are
+ * successful. A deletion on an offline broker is `ineligible`, and starts when the broker returns.
  */
 
 const inState = (
@@ -33,7 +33,7 @@ const inState = (
 export const removalRecordCount = (topic: TopicImage): number =>
   1 + new Set(topic.partitions.flatMap(partition => partition.replicas)).size * 3
 
-/** Removes the topic and decides about each broker's replicas of it. */
+/** Removes the topic and starts the deletion of its replicas on each broker. */
 export function removeTopic(cluster: Cluster, topic: TopicImage): MetadataRecord[] {
   const partitionsByBroker = new Map<BrokerId, number[]>()
   for (const { partition, replicas } of topic.partitions) {
@@ -68,7 +68,10 @@ function deletionOf(
   return image.deletions.get(deletionKey(topicId, brokerId))
 }
 
-/** One broker's replicas of the topic are deleted; with the last of them the topic is forgotten. */
+/**
+ * Marks one broker's deletion as successful. The last one drops all of the topic's deletion
+ * entries.
+ */
 function succeed(cluster: Cluster, deletion: ReplicaDeletionImage): MetadataRecord[] {
   const { topicId } = deletion
   const records: MetadataRecord[] = []
@@ -84,7 +87,7 @@ function succeed(cluster: Cluster, deletion: ReplicaDeletionImage): MetadataReco
   return [...records, ...all.map(each => inState(each, 'nonExistent'))]
 }
 
-/** A broker reports what it has deleted. It may report a topic again, or one that is long forgotten. */
+/** Handles a broker's deletion acknowledgement. Duplicates and unknown topics are ignored. */
 export function replicasDeleted(
   cluster: Cluster,
   request: ControllerRequests['replicasDeleted']['request'],
@@ -93,7 +96,7 @@ export function replicasDeleted(
   if (isFailure(epoch)) return { records: [], response: epoch }
   const records = [...new Set(request.topicIds)].flatMap(topicId => {
     const deletion = deletionOf(cluster, topicId, request.brokerId)
-    // An ineligible deletion starts again when its broker is back, which then reports it again.
+    // An ineligible deletion restarts when its broker returns, and is acknowledged again then.
     return deletion?.state === 'started' ? succeed(cluster, deletion) : []
   })
   return { records, response: success }
@@ -118,7 +121,10 @@ export const resumeDeletions = (cluster: Cluster, brokerId: BrokerId): MetadataR
     .filter(deletion => deletion.state === 'ineligible')
     .map(deletion => inState(deletion, 'started'))
 
-/** The broker leaves the cluster for good, and its disk with it. */
+/**
+ * Completes the deletions of a broker that is being unregistered, since its disk leaves the
+ * cluster.
+ */
 export const abandonDeletions = (cluster: Cluster, brokerId: BrokerId): MetadataRecord[] =>
   deletionsOn(cluster, brokerId).flatMap(deletion =>
     deletion.state === 'successful' ? [] : succeed(cluster, deletion),

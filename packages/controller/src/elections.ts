@@ -29,7 +29,7 @@ import { electLeader } from './partition-state-machine.ts'
 type ElectLeaders = ControllerRequests['electLeaders']
 type Kind = ElectLeaders['request']['kind']
 
-/** Returns true if the leader has reported a damaged log, and no replica with all records can take over. */
+/** Returns true if the leader has reported a corrupt log and no complete replica can take over. */
 function isLedByDamagedCopy(
   cluster: Cluster,
   topicId: TopicId,
@@ -55,7 +55,8 @@ function elect(
   { topicId, topicName, partition }: NamedPartition,
 ): { readonly record: MetadataRecord | null; readonly outcome: Outcome } {
   if (kind === 'unclean' && isLedByDamagedCopy(cluster, topicId, partition)) {
-    // In a new epoch that is `recovering`, the leader goes on without what is damaged.
+    // A new leader epoch with `recovering` set makes the leader continue without the corrupt
+    // records.
     const record = {
       kind: 'partitionChange',
       topicId,
@@ -91,7 +92,7 @@ function elect(
   return { record, outcome: success }
 }
 
-/** Handles `ElectLeaders`, for the partitions that it names or for all that need an election. */
+/** Handles ElectLeaders for the given partitions, or for all that need an election. */
 export function electLeaders(
   cluster: Cluster,
   { kind, partitions }: ElectLeaders['request'],
@@ -132,12 +133,12 @@ export function electLeaders(
 }
 
 /**
- * Leaderships that one round of the background rebalance moves, as in Kafka. Each move makes clients look for the new
- * leader. The next round moves more.
+ * Maximum leader changes per automatic rebalance round, as in Kafka. Each one forces clients to
+ * refresh their metadata.
  */
 const rebalancedPerRoundMax = 1000
 
-/** Gives leadership back to first replicas that can take it. */
+/** Moves leadership back to preferred leaders that are in sync. */
 export function rebalanceLeaders(cluster: Cluster): MetadataRecord[] {
   const records: MetadataRecord[] = []
   for (const named of partitionsOf(cluster, cluster.index.returnable)) {
@@ -150,7 +151,7 @@ export function rebalanceLeaders(cluster: Cluster): MetadataRecord[] {
   return records
 }
 
-/** A broker's report may be all that the election of a partition was waiting for. */
+/** Stores a broker's replica reports and runs the elections that were waiting for them. */
 export function reportReplicas(
   cluster: Cluster,
   request: ControllerRequests['reportReplicas']['request'],

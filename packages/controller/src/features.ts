@@ -30,14 +30,17 @@ function problemOf(
   if (level < minVersion || level > maxVersion)
     return `The cluster only supports versions ${minVersion}-${maxVersion}.`
   if (!switchedFeatures.some(each => each === name)) {
-    return `It stays at ${finalizedVersion}; only ${switchedFeatures.join(' and ')} can be changed.`
+    return `It is fixed at ${finalizedVersion}; only ${switchedFeatures.join(' and ')} can be changed.`
   }
   if (level < finalizedVersion && !allowsDowngrade)
-    return 'It is lower than the present one, so ask for a downgrade.'
+    return 'It is lower than the current version, so the request must allow a downgrade.'
   return image.formatVersion < groupsFormatVersion ? `It stays off ${untilAllAreUpgraded}.` : null
 }
 
-/** Turning a feature off deletes nothing: its groups and their offsets are there again when it is turned on. */
+/**
+ * Disabling a feature deletes nothing: its groups and offsets are available again when it is
+ * re-enabled.
+ */
 export function updateFeatures(
   cluster: Cluster,
   { updates, validateOnly }: Request,
@@ -46,7 +49,7 @@ export function updateFeatures(
   if (twice !== undefined) {
     return {
       records: [],
-      response: failure('INVALID_REQUEST', `Feature ${twice} is named more than once.`),
+      response: failure('INVALID_REQUEST', `Feature ${twice} is listed more than once.`),
     }
   }
   const features = featuresOf(cluster.image, new Settings(cluster.config.staticBrokerConfig))

@@ -7,14 +7,15 @@ import {
 } from '@trimaran/metadata'
 import type { Cluster } from './cluster.ts'
 
-/** Every controller writes a setting first, so only a cluster that has never had one is without any. */
+/** A controller writes a config as soon as it becomes active, so only a new cluster has none. */
 export const isNewCluster = ({ formatVersion, configs, brokers }: Image): boolean =>
   formatVersion === 1 && configs.size === 0 && brokers.size === 0
 
 /**
- * Returns the newest format that every voter, every observer and every registered broker reads. One that is down has
- * said nothing, and holds the format back until it returns or is taken out of the cluster. The first controller
- * does not wait for a voter that has never been there, or a new cluster would lack features until all have come.
+ * Returns the newest format that every voter, observer and registered broker supports. A node that
+ * is down blocks the upgrade until it returns or is removed. The bootstrapping controller ignores
+ * voters that have never connected, or a new cluster would lack features until all of them had
+ * started.
  */
 function commonFormatVersion({ image, config }: Cluster, isFounding: boolean): number {
   const said = config.formatVersions()
@@ -25,14 +26,17 @@ function commonFormatVersion({ image, config }: Cluster, isFounding: boolean): n
   return Math.max(common, image.formatVersion)
 }
 
-/** Returns the record that raises the cluster's format, if all nodes can follow. */
+/** Returns the record that upgrades the metadata format, if all nodes support a newer one. */
 export function raiseFormatVersion(cluster: Cluster, isFounding: boolean): MetadataRecord[] {
   if (cluster.image.formatVersion === newestFormatVersion) return []
   const version = commonFormatVersion(cluster, isFounding)
   return version > cluster.image.formatVersion ? [{ kind: 'formatVersion', version }] : []
 }
 
-/** A decision that needs a later format than the image has must refuse its request, with UNSUPPORTED_VERSION. */
+/**
+ * Handlers must reject requests that need a newer format with UNSUPPORTED_VERSION before this
+ * point.
+ */
 export function assertReadable(formatVersion: number, record: MetadataRecord): void {
   const isReadable = record.kind === 'formatVersion' || formatVersionOf(record) <= formatVersion
   assert(isReadable, 'all nodes can read what the controller writes')

@@ -1,4 +1,6 @@
-/** What a change of a group's settings must meet. A group need not exist to have settings, and they outlive it. */
+/**
+ * Validation of group config changes. Group configs are independent of whether the group exists.
+ */
 import {
   brokerConfigLayers,
   groupOverridesProblem,
@@ -10,11 +12,14 @@ import {
 } from '@trimaran/metadata'
 import { type Cluster, failure, success } from './cluster.ts'
 
-/** Every node keeps all settings in memory. With ids of 40 characters, this is enough for some 58,000 groups. */
+/**
+ * Every node keeps all group configs in memory. This allows about 58,000 groups with 40-character
+ * IDs.
+ */
 export const groupSettingsBytesMax = 32 * 2 ** 20
-/** A map of overrides takes about 500 B, and a character of the id up to two. */
+/** A map of overrides uses about 500 B, plus up to 2 B per character of the group ID. */
 const bytesOf = (groupId: string): number => 500 + 2 * groupId.length
-/** The longest valid value, a duration with all its parts, has some 90 characters. Only padding makes one longer. */
+/** The longest valid value, a full ISO 8601 duration, has about 90 characters without padding. */
 const valueLengthMax = 128
 
 export function checkGroup(image: Image, groupId: string): Outcome {
@@ -23,7 +28,9 @@ export function checkGroup(image: Image, groupId: string): Outcome {
   return failure('UNSUPPORTED_VERSION', `Groups cannot have settings ${untilAllAreUpgraded}.`)
 }
 
-/** `overrides` are those that the group would have after the keys in `changed` were set or deleted. */
+/**
+ * `overrides` are those that the group would have after the keys in `changed` were set or deleted.
+ */
 export function checkGroupConfigs(
   { image, config }: Cluster,
   overrides: ReadonlyMap<string, string>,
@@ -41,7 +48,10 @@ export function checkGroupConfigs(
   return problem === null ? success : failure('INVALID_CONFIG', problem)
 }
 
-/** The room for further groups with settings, during one request. It is measured only if the request brings one. */
+/**
+ * Enforces `groupSettingsBytesMax` during one request. Usage is computed only if the request adds a
+ * group.
+ */
 export class GroupRoom {
   readonly #image: Image
   #usedBytes: number | null = null
@@ -56,7 +66,7 @@ export class GroupRoom {
       const limit = `${groupSettingsBytesMax / 2 ** 20} MiB`
       return failure(
         'POLICY_VIOLATION',
-        `The settings of groups would take more than ${limit}. Delete those of groups that are gone.`,
+        `Group configs would use more than ${limit}. Delete the configs of groups that no longer exist.`,
       )
     }
     this.#usedBytes += bytesOf(groupId)

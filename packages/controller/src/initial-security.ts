@@ -1,4 +1,7 @@
-/** The users and ACLs of a node's configuration. Each kind is recorded once in the life of a cluster. */
+/**
+ * Bootstraps the users and ACLs from a node's configuration. Each kind is written only once per
+ * cluster.
+ */
 import { securityFormatVersion } from '@trimaran/metadata'
 import type { ControllerRequests, MetadataRecord, Outcome } from '@trimaran/metadata'
 import { createAcls } from './acls.ts'
@@ -14,8 +17,8 @@ import { isNewCluster } from './format-version.ts'
 import { credentialRecordOf, missingDecoyKey } from './scram-credentials.ts'
 
 /**
- * A credential that the cluster has already stays as it is. An empty request records that no user of
- * any configuration may be added later, which a node asks for after a recovery that lost metadata.
+ * Existing credentials are kept. An empty request prevents configured users from ever being added;
+ * a node sends one after a recovery that lost metadata.
  */
 export function recordInitialSecurity(
   cluster: Cluster,
@@ -43,9 +46,9 @@ export function recordInitialSecurity(
 }
 
 /**
- * Returns what the first controller of a cluster writes before any broker registers, so that no client meets the cluster
- * without its users and ACLs. It does not wait for absent voters to tell their format: a release that cannot read these
- * records could not enforce them either.
+ * Returns the records that the first controller writes before any broker registers, so that clients
+ * never see the cluster without its users and ACLs. It does not wait for absent voters to report
+ * their format: a release that cannot read these records could not enforce them either.
  */
 export function foundingSecurity(cluster: Cluster): MetadataRecord[] {
   const { image, config } = cluster

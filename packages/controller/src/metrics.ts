@@ -11,7 +11,7 @@ export interface ControllerMetrics {
   readonly globalTopicCount: number
   readonly globalPartitionCount: number
   readonly offlinePartitionsCount: number
-  /** Partitions that their first replica does not lead. */
+  /** Partitions that are not led by their preferred leader. */
   readonly preferredReplicaImbalanceCount: number
   readonly topicsToDeleteCount: number
   readonly replicasToDeleteCount: number

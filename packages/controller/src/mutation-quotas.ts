@@ -2,13 +2,16 @@ import { type Clock, TokenBucket, TokenBuckets } from '@trimaran/common'
 import { type MutatingClient, type Outcome, quotaInForce, Settings } from '@trimaran/metadata'
 import { type Cluster, type Decision, failure, success } from './cluster.ts'
 
-/** Counts the partitions of one topic that is about to be made, grown or deleted, or refuses them. */
+/**
+ * Charges the quota for the partitions that a request creates or deletes in one topic, or rejects
+ * the topic.
+ */
 export type CountMutations = (partitionCount: number) => Outcome
 
 /**
- * `controller_mutation_rate` (KIP-599). The active controller counts, so the rate holds for the whole cluster.
- * As in Kafka a client may use all windows at once, and a topic of any size passes
- * while the client has no debt.
+ * Enforces `controller_mutation_rate` (KIP-599) on the active controller, so the rate is
+ * cluster-wide. As in Kafka, a client may burst across all quota windows, and a topic of any size
+ * is accepted unless the client is already over its quota.
  */
 export class MutationQuotas {
   readonly #clock: Clock
@@ -18,7 +21,7 @@ export class MutationQuotas {
     this.#clock = clock
   }
 
-  /** Decides on a request within the quota of its client, and adds the throttle time to the response. */
+  /** Runs `decide` under the client's quota and adds the throttle time to the response. */
   decide<Q extends { readonly client: MutatingClient | null; readonly validateOnly?: boolean }, R>(
     cluster: Cluster,
     request: Q,

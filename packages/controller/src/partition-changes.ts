@@ -15,46 +15,51 @@ import type { Copy } from './reported-copies.ts'
 import { completed, type ReplicaAssignment } from './replica-assignment.ts'
 
 /**
- * The metadata has three lists of a partition's replicas, by how far their copies can be trusted (KIP-966):
+ * The metadata classifies a partition's replicas by how far their logs can be trusted (KIP-966):
  *
- * - The ISR, the in-sync replicas, have every committed record, and the leader waits for them before it commits more.
- * - The ELR, the eligible leader replicas, have left the ISR. But nothing was committed since, so they may still lead.
- * - The last known ELR had every committed record, but stopped uncleanly and may have lost writes that were not synced.
- *   Their copies are "in doubt".
+ * - The in-sync replicas (ISR) have every committed record, and the leader waits for them before
+ *   committing more.
+ * - The eligible leader replicas (ELR) have left the ISR, but nothing was committed since, so they
+ *   can still lead.
+ * - The last known ELR had every committed record, but shut down uncleanly and may have lost
+ *   unsynced writes. These replicas are called "in doubt".
  *
- * Take the ISR [1, 2, 3] with min.insync.replicas=2. If 3 stops, the ISR is [1, 2] and commits go on. If 2 stops too, the
- * ISR is [1] and commits end, so 2 enters the ELR. If 1 then loses its power and comes back, it is in doubt, and the
- * partition waits for 2.
+ * Example with ISR [1, 2, 3] and min.insync.replicas=2: if 3 stops, the ISR is [1, 2] and commits
+ * continue. If 2 also stops, the ISR is [1] and commits stop, so 2 enters the ELR. If 1 then loses
+ * power and restarts, it is in doubt, and the partition waits for 2.
  */
 
-/** A change of a partition is based on this target. The next leader, ISR and ELR follow from it. */
+/** The inputs from which a partition's next leader, ISR and ELR are computed. */
 export interface PartitionTarget {
-  /** Says whether a broker may lead and stay in the ISR. Most callers pass `isAliveIn`. */
+  /** Whether a broker may lead and stay in the ISR. Most callers pass `isAliveIn`. */
   readonly isActive: (brokerId: BrokerId) => boolean
   readonly minInsyncReplicas: number
-  /** A replica that may lack committed records can be elected if no other can. */
+  /** Allows an unclean election if no complete replica is available. */
   readonly unclean: boolean
-  /** The first replica takes over from the present leader if it is in sync. */
+  /** Elects the preferred leader if it is in sync. */
   readonly preferred?: boolean
-  /** The ISR that the leader asks for. */
+  /** The ISR that the leader requested. */
   readonly isr?: readonly BrokerId[]
   /** False when a leader that was elected uncleanly reports that it has recovered. */
   readonly recovering?: boolean
-  /** Returns what a broker has reported of its copy, or null if it has reported nothing. */
+  /** Returns a broker's report on its replica, or null if there is none. */
   readonly copyOf: (topicId: TopicId, partition: PartitionImage, brokerId: BrokerId) => Copy | null
-  /** The replicas of a reassignment that begins or is cancelled. They include every member of `isr`. */
+  /**
+   * The new assignment when a reassignment starts or is cancelled. It includes every member of
+   * `isr`.
+   */
   readonly assignment?: ReplicaAssignment
   /**
-   * A broker that has started again after an unclean stop. It may have lost the last records that it wrote, so it is
-   * not in sync any more.
+   * A broker that restarted after an unclean shutdown. It may have lost the tail of its log, so it
+   * leaves the ISR.
    */
   readonly uncleanShutdown?: BrokerId
   /**
-   * A broker whose copy is given up: its log has failed or is damaged, its disk is another one, or the broker will
-   * never come back. It is not in sync any more either.
+   * A broker whose replica is lost, and that therefore leaves the ISR: its log has failed or is
+   * corrupt, its disk was replaced, or it was unregistered.
    */
   readonly gaveUp?: BrokerId
-  /** The broker in `gaveUp` has another disk. */
+  /** True if the disk of the broker in `gaveUp` was replaced. */
   readonly hasNewDisk?: boolean
 }
 
@@ -62,7 +67,8 @@ const isSame = (a: readonly BrokerId[], b: readonly BrokerId[]): boolean =>
   a.length === b.length && a.every((id, at) => id === b[at])
 
 /**
- * The ISR without brokers that are down. If all of them are down they all stay, because they alone have all records.
+ * Removes offline brokers from the ISR. If all members are offline they all stay, because only they
+ * have every record.
  */
 function liveIsr(
   isr: readonly BrokerId[],
@@ -73,9 +79,10 @@ function liveIsr(
 }
 
 /**
- * A broker that may have lost records leaves the ISR. If it is the last member, an ELR member takes its place, which
- * has every committed record and waits to lead (KIP-966). Without an ELR the broker stays, and its copy is in doubt. A
- * broker that has given up its copy also gives way to a member of the last known ELR.
+ * Removes a broker that may have lost records from the ISR. If it is the last member, an ELR member
+ * replaces it, because that one has every committed record (KIP-966). With an empty ELR the broker
+ * stays, and its replica is in doubt. A `gaveUp` broker can also be replaced by a member of the
+ * last known ELR.
  */
 function withoutLost(
   isr: readonly BrokerId[],
@@ -92,9 +99,10 @@ function withoutLost(
 }
 
 /**
- * The next last known ELR: replicas that had every committed record, and whose brokers stopped uncleanly while no other
- * replica led. When all of them are back, `electLeader` finds out which has most. The list is cleared when a leader
- * with every committed record is elected, or when the ISR has another member beside the leader.
+ * Computes the last known ELR: replicas that had every committed record but shut down uncleanly
+ * while no other replica led. Once all are back, `electLeader` picks the most complete one. The
+ * list is cleared when a leader with every committed record is elected, or when a follower joins
+ * the ISR.
  */
 function nextLastKnownElr(
   before: PartitionImage,
@@ -115,9 +123,9 @@ function nextLastKnownElr(
 }
 
 /**
- * The next ELR: replicas outside of the ISR that have everything below the high watermark. The high watermark stands
- * still while the ISR is smaller than min.insync.replicas, so a replica that was in sync when the ISR became that small
- * still has it all (KIP-966).
+ * Computes the ELR: replicas outside the ISR that have everything below the high watermark. The
+ * high watermark does not advance while the ISR is below min.insync.replicas, so a replica that was
+ * in sync when the ISR shrank that far is still complete (KIP-966).
  */
 function nextElr(
   before: PartitionImage,
@@ -153,7 +161,10 @@ function assignmentFields(
   }
 }
 
-/** A replica that lacks what another one knows to be committed is treated as if it had stopped uncleanly. */
+/**
+ * Treats a replica that ends below another replica's high watermark as if it had shut down
+ * uncleanly.
+ */
 function withDoubt(
   topicId: TopicId,
   before: PartitionImage,
@@ -180,8 +191,8 @@ export const rulesOf = (
 })
 
 /**
- * Decides leader, ISR, ELR and the end of a reassignment together; no other function does. Returns null if nothing has
- * to change.
+ * The only place that computes a partition's leader, ISR and ELR and completes a reassignment.
+ * Returns null if nothing changes.
  */
 export function changePartition(
   topicId: TopicId,
@@ -209,7 +220,7 @@ export function changePartition(
       assignment = completed(assignment, isr) ?? assignment
     }
     if (election.from === 'outOfSync') {
-      // The new leader's log is the truth from now on, so no other replica is eligible.
+      // The new leader's log is now authoritative, so no other replica is eligible.
       recovering = true
       elr = []
       lastKnownElr = []
@@ -217,15 +228,15 @@ export function changePartition(
   }
   elr ??= nextElr(before, assignment.replicas, isr, target)
   const { replicas } = assignment
-  // The metadata must note that records are lost, because the new and empty log looks like one that never had any.
+  // Record the data loss, because an empty log on a new disk looks like one that never had records.
   if (target.hasNewDisk === true && leader === noLeader && isr[0] === target.gaveUp) {
     recovering = true
   }
   const isLeaderComplete = election.kind === 'elected' && election.from !== 'compared'
   lastKnownElr ??= nextLastKnownElr(before, { leader, isr, replicas, isLeaderComplete }, target)
   const isMoved = assignment !== before
-  // Within a leader epoch replicas only join. When one leaves, the record names the leader again, which begins a new
-  // epoch.
+  // The replica set only grows within a leader epoch. When a replica is removed, the record repeats
+  // the leader to bump the epoch.
   const beginsEpoch =
     leader !== before.leader ||
     (isMoved && before.replicas.some(id => !assignment.replicas.includes(id)))
@@ -255,7 +266,7 @@ export function* partitionsOf(
   }
 }
 
-/** The target of a partition, as far as its topic's configuration gives it. */
+/** Builds the default target for a topic's partitions from its configuration. */
 export function targetIn(
   cluster: Cluster,
   topicName: string,
@@ -272,15 +283,16 @@ export function targetIn(
 }
 
 /**
- * A broker stops being active: it leads nothing, and leaves every ISR that has another living member. This changes at
- * most `max` partitions, and first those that the broker leads, because no client can write to them.
+ * Removes a broker from leadership and from every ISR that has another live member. Changes at most
+ * `max` partitions, starting with those that the broker leads, because they are unavailable until
+ * then.
  */
 export function withoutBroker(
   cluster: Cluster,
   brokerId: BrokerId,
   options: {
     readonly how?: 'uncleanShutdown' | 'gaveUp'
-    /** Without it, `how` holds for all partitions. */
+    /** Restricts `how` to some partitions. The default is all. */
     readonly isAffected?: (topicId: TopicId, partition: number) => boolean
     readonly hasNewDisk?: boolean
     readonly max?: number
@@ -314,8 +326,8 @@ const isInAnyElr = ({ elr = [], lastKnownElr = [] }: PartitionImage, id: BrokerI
   elr.includes(id) || lastKnownElr.includes(id)
 
 /**
- * A broker becomes active: elects leaders for those of its partitions that have none. The broker joins ISRs later, when
- * their leaders ask for it.
+ * Elects leaders for the offline partitions of a broker that has become active. The broker rejoins
+ * other ISRs later, at their leaders' request.
  */
 export function withBroker(cluster: Cluster, brokerId: BrokerId): Part {
   const isAlive = isAliveIn(cluster)
@@ -325,7 +337,7 @@ export function withBroker(cluster: Cluster, brokerId: BrokerId): Part {
   return electForOneTurn(cluster, inTurns(leaderless), isActive)
 }
 
-/** Elects leaders for partitions that have none and can have one now. */
+/** Elects leaders for the given offline partitions, where possible. */
 export function electionsFor(
   cluster: Cluster,
   partitions: Iterable<NamedPartition>,
@@ -339,7 +351,7 @@ export function electionsFor(
   return records
 }
 
-/** Elects leaders for all partitions that have none and can have one now, as many as one turn decides about. */
+/** Elects leaders for all offline partitions, where possible. Returns the first step. */
 export function electLeaderless(cluster: Cluster): Part {
   return electForOneTurn(cluster, inTurns([...cluster.index.leaderless]))
 }
@@ -349,7 +361,10 @@ const inTurns = (refs: readonly PartitionRef[]): PartitionRef[][] =>
     refs.slice(turn * partitionsPerTurnMax, (turn + 1) * partitionsPerTurnMax),
   )
 
-/** Tries each partition of the first turn once, so those that must wait cost later turns nothing. */
+/**
+ * Runs the first step's elections. Each partition is tried once, so blocked ones do not slow down
+ * later steps.
+ */
 export function electForOneTurn(
   cluster: Cluster,
   [first = [], ...turns]: readonly (readonly PartitionRef[])[],

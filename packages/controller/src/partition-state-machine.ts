@@ -9,31 +9,34 @@ export type Election =
       readonly kind: 'elected'
       readonly leader: BrokerId
       /**
-       * Why this replica leads. `compared`: no copy is known to have every committed record, and none has more than
-       * this one. `outOfSync`: the election was unclean, and the leader may lack acknowledged records that another copy
-       * has.
+       * Where the leader came from. `compared`: no replica is known to have every committed record,
+       * and this one has the most. `outOfSync`: an unclean election, which may lose acknowledged
+       * records.
        */
       readonly from: 'isr' | 'elr' | 'compared' | 'outOfSync'
     }
   | {
       readonly kind: 'offline'
       /**
-       * Why no replica can lead: those that have all records are down, or all replicas are down, or every copy is in
-       * doubt and one that is down may have more than the best that is up, or the replica that would lead has not yet
-       * shown that it has what another one knows to be committed.
+       * Why no replica can lead:
+       *
+       * - `eligibleReplicasDown`: the replicas with every committed record are down.
+       * - `copiesInDoubt`: every replica is in doubt, and the recovery election is blocked.
+       * - `unconfirmed`: the candidate has not yet shown that it reaches the others' high
+       *   watermarks.
        */
       readonly why: 'eligibleReplicasDown' | 'allReplicasDown' | 'copiesInDoubt' | 'unconfirmed'
       readonly blocker: ElectionBlocker
     }
 
 export interface ElectionRules {
-  /** Says whether a broker may lead. */
+  /** Whether a broker may lead. */
   readonly isActive: (brokerId: BrokerId) => boolean
   /** Whether a replica that is neither in the ISR nor in the ELR may lead when no other can. */
   readonly unclean: boolean
-  /** The first replica leads whenever it may. */
+  /** Elects the preferred leader if it is eligible. */
   readonly preferred: boolean
-  /** Returns null if the broker has not reported its copy. */
+  /** Returns null if the broker has not reported on its replica. */
   readonly copyOf: (brokerId: BrokerId) => Copy | null
 }
 
@@ -44,15 +47,16 @@ export type Electable = Pick<
   Partial<Pick<PartitionImage, 'addingReplicas' | 'recovering'>>
 
 /**
- * Chooses the leader by the first of these rules that applies. Among equals, the order of the replicas decides.
+ * Chooses the leader by the first rule that applies. Ties are broken by assignment order.
  *
- * 1. The present leader stays if it is active and in sync, unless a preferred election can replace it.
- * 2. An active member of the ISR leads.
- * 3. An active member of the ELR leads, since it has every committed record (KIP-966).
+ * 1. The current leader stays if it is active and in sync, unless a preferred election replaces it.
+ * 2. An active ISR member leads.
+ * 3. An active ELR member leads, since it has every committed record (KIP-966).
  * 4. If no replica is known to have every committed record, a recovery election compares the logs.
- * 5. If unclean elections are allowed, the best active replica leads, and committed records may be lost.
+ * 5. If unclean elections are allowed, the best active replica leads, and committed records may be
+ *    lost.
  *
- * In a partition without a leader, rules 2 and 3 pass over a replica that is not `confirmed`.
+ * For an offline partition, rules 2 and 3 skip replicas that are not `confirmed`.
  */
 export function electLeader(partition: Electable, rules: ElectionRules): Election {
   const { replicas, isr, elr = [], lastKnownElr = [], leader } = partition

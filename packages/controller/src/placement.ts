@@ -4,7 +4,10 @@ import { type Image, isBrokerActive, isCordoned } from '@trimaran/metadata'
 export interface PlacementRequest {
   readonly partitionCount: number
   readonly replicationFactor: number
-  /** Replicas of the topic's partitions so far, so that new ones go where there are few. */
+  /**
+   * The assignments of the topic's existing partitions, so that new ones go to the least loaded
+   * brokers.
+   */
   readonly existing: readonly (readonly BrokerId[])[]
 }
 
@@ -21,8 +24,9 @@ interface Candidate {
 }
 
 /**
- * Followers are the leader's neighbours in the ring. With one ring for all topics, a single neighbour would inherit all
- * that a dead broker has led. In a cluster of up to this many brokers that is a large share in any order.
+ * Larger clusters shuffle the ring for each topic. Followers are the leader's neighbors in the
+ * ring, so with a fixed ring one broker would inherit all of a dead broker's leaderships. In small
+ * clusters that share is large in any order.
  */
 const fixedRingBrokersMax = 6
 
@@ -34,8 +38,8 @@ function shuffle(items: unknown[], random: Random): void {
 }
 
 /**
- * Lists the brokers in an order that alternates between racks, so that neighbours are in different ones; where it
- * begins is random, so that topics of one partition do not all land on the same broker.
+ * Orders the brokers so that neighbors are in different racks. The start is random, so that
+ * single-partition topics do not all land on the same broker.
  */
 function ring(image: Image, random: Random): Candidate[] {
   const racks = new Map<string | null, Candidate[]>()
@@ -66,9 +70,9 @@ function ring(image: Image, random: Random): Candidate[] {
 }
 
 /**
- * Places one partition. The leader goes to a broker that leads few partitions, and each follower into the rack and to
- * the broker with the fewest replicas. Brokers that are up come before those that are down. `turn` breaks ties, so that
- * equal brokers take turns.
+ * Places one partition. The leader goes to the broker with the fewest leaderships, and each
+ * follower to the rack and broker with the fewest replicas. Active brokers are preferred. `turn`
+ * breaks ties round-robin.
  */
 function placeOne(
   brokers: readonly Candidate[],
@@ -83,12 +87,12 @@ function placeOne(
     let bestScore = Infinity
     for (let step = 0; step < brokers.length; step++) {
       const candidate = brokers[(turn + step) % brokers.length] as Candidate
-      // The criteria are digits of one number, the most significant first. No digit overflows, because no broker has
-      // more replicas of a topic than the topic has partitions.
+      // The criteria are packed as digits of one score, most significant first. No digit overflows,
+      // because a broker has at most one replica per partition.
       const isDown = candidate.isActive ? 0 : 1
       const leaderCount = replica === 0 ? candidate.leaderCount : 0
       const byLoad = leaderCount * (partitionsMax + 1) + candidate.replicaCount
-      // Most candidates lose by their load alone, which takes no look-up.
+      // Most candidates can be ruled out by load alone, without a map lookup.
       if (byLoad >= bestScore || chosen.has(candidate)) continue
       const byRack = isDown * (replicationFactor + 1) + (chosenPerRack.get(candidate.rack) ?? 0)
       const score = byRack * (partitionsMax + 1) ** 2 + byLoad
@@ -104,13 +108,14 @@ function placeOne(
 }
 
 /**
- * Spreads new partitions over the brokers that are not cordoned, and over their racks.
+ * Spreads new partitions across racks and uncordoned brokers.
  *
- * Invariants: replicas of a partition are on different brokers, and in different racks while
- * there are racks left with brokers that are up; if racks are of equal size, leaderships per broker differ by one at most
- * and replicas by two; brokers that are down are taken only when there are too few others, and never lead.
+ * Invariants: a partition's replicas are on different brokers, and in different racks while there
+ * are unused racks with active brokers. With racks of equal size, leader counts differ by at most
+ * one and replica counts by at most two. Offline brokers are used only when there are too few
+ * others, and never lead.
  *
- * O(partitions × replicas × brokers): 10,000 × 3 × 1,000 at the very most, a few hundred milliseconds.
+ * O(partitions × replicas × brokers): at most 10,000 × 3 × 1,000, or a few hundred milliseconds.
  */
 export function place(image: Image, random: Random, request: PlacementRequest): Placement {
   const { partitionCount, replicationFactor } = request

@@ -4,8 +4,8 @@ import { checkBrokerEpoch, type Cluster, type Decision, isFailure, success } fro
 type Allocation = ControllerRequests['allocateProducerIds']
 
 /**
- * The size is Kafka's. A broker asks again when it has given out most of its ids. Those that it loses in a crash are
- * never used.
+ * The same block size as Kafka's. A broker requests the next block when it has used most of the
+ * current one. IDs left over in a crash are never used.
  */
 const producerIdBlockSize = 1000
 

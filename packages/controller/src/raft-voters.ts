@@ -3,8 +3,8 @@ import type { ControllerRequests, Outcome } from '@trimaran/metadata'
 import { type Cluster, type Decision, failure, success } from './cluster.ts'
 
 /**
- * An operator adds and removes voters of the quorum (KIP-853). The quorum decides, and this file maps its refusals
- * to Kafka's error codes.
+ * Handles AddRaftVoter and RemoveRaftVoter (KIP-853). The Raft layer validates the change; this
+ * file maps its rejections to Kafka error codes.
  */
 
 type AddRequest = ControllerRequests['addRaftVoter']['request']
@@ -16,7 +16,9 @@ export function addRaftVoter(cluster: Cluster, request: AddRequest): Decision<Ou
   if (mistake !== null) return refused(mistake)
   if (directoryId === zeroUuid) {
     return refused(
-      invalid(`A voter is a node id with a directory id, and node ${nodeId} is given without one.`),
+      invalid(
+        `The request for node ${nodeId} has no directory id. A voter needs both a node id and a directory id.`,
+      ),
     )
   }
   const voter = { nodeId, directoryId, host, port }
@@ -37,7 +39,7 @@ function begin(cluster: Cluster, change: VoterChange, waits: boolean): Decision<
   return { records: [], response: success, waitsFor: waits ? begun.endOffset : 0 }
 }
 
-/** A refusal is answered at once, because the quorum may be unable to commit. */
+/** Rejections do not wait for a commit, because the quorum may be unable to make progress. */
 const refused = (response: Outcome): Decision<Outcome> => ({ records: [], response, waitsFor: 0 })
 
 const invalid = (message: string): Outcome => failure('INVALID_REQUEST', message)
@@ -61,23 +63,23 @@ function outcomeOf(refusal: VoterRefusal, change: VoterChange): Outcome {
     case 'notLeading':
       return retriable('The leader of the quorum has not committed anything in its epoch yet.')
     case 'changePending':
-      return retriable('Another change of the voters is not committed yet.')
+      return retriable('Another voter change is not committed yet.')
     case 'duplicate':
       return failure(
         'DUPLICATE_VOTER',
         `Node ${nodeId} is a voter already; to replace its directory, remove it first.`,
       )
     case 'notFound':
-      return failure('VOTER_NOT_FOUND', `The quorum has no voter that is ${key}.`)
+      return failure('VOTER_NOT_FOUND', `The quorum has no voter matching ${key}.`)
     case 'notFetching':
-      return retriable(`No replica that fetches the metadata log is ${key}: start it first.`)
+      return retriable(`No replica matching ${key} is fetching the metadata log: start it first.`)
     case 'lagging':
       return retriable(`The replica ${key} has not caught up with the metadata log yet.`)
     case 'lastVoter':
       return invalid(`Node ${nodeId} is the only voter; a quorum has at least one.`)
     case 'noMajority':
       return retriable(
-        `Without node ${nodeId} too few of the voters would be alive for a majority. First restart or remove the voters that are down.`,
+        `Removing node ${nodeId} would leave too few live voters for a majority. First restart or remove the voters that are down.`,
       )
   }
 }

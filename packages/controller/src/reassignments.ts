@@ -32,7 +32,7 @@ interface Decided {
 
 const refused = (outcome: Outcome): Decided => ({ record: null, outcome })
 
-/** The number of replicas when the reassignment under way is done. */
+/** The replication factor after any ongoing reassignment completes. */
 const replicationFactorOf = ({ replicas, removingReplicas }: PartitionImage): number =>
   replicas.filter(id => !removingReplicas.includes(id)).length
 
@@ -54,8 +54,8 @@ function begin(
 }
 
 /**
- * Cancels a reassignment. If all ISR members were being added, an eligible leader replica among the original replicas
- * has every committed record. Without one, going back is an unclean election.
+ * Cancels a reassignment. If the ISR has only adding replicas, leadership goes to an original
+ * replica in the ELR. Without one, reverting requires an unclean election.
  */
 function cancel(cluster: Cluster, { topicId, topicName, partition }: NamedPartition): Decided {
   if (!isReassigning(partition)) {
@@ -109,10 +109,11 @@ function decide(cluster: Cluster, item: Item, mayChangeFactor: boolean): Decided
 const keyOf = ({ topic, partition }: Item): string => `${topic}/${partition}`
 
 /**
- * Handles `AlterPartitionReassignments` (KIP-455), each partition by itself. If the whole target is in sync already,
- * the reassignment is done at once. Otherwise it is completed by the change that puts the last replica of the target in
- * sync (`changePartition`). The partition's metadata holds the whole state of a reassignment, so a new controller has
- * nothing to resume: the new replicas keep fetching, and their leader asks the controller to add them to the ISR.
+ * Handles AlterPartitionReassignments (KIP-455). Partitions succeed or fail independently. A
+ * reassignment completes as soon as all target replicas are in sync (see `changePartition`), which
+ * may be immediately. Its entire state is in the partition's metadata, so a new controller has
+ * nothing to resume: the new replicas keep fetching, and the leader requests their addition to the
+ * ISR.
  */
 export function alterPartitionReassignments(
   cluster: Cluster,
@@ -124,7 +125,7 @@ export function alterPartitionReassignments(
     const { topic, partition } = item
     const answer = (outcome: Outcome) => ({ ...outcome, topic, partition })
     if (twice.has(keyOf(item))) {
-      return answer(failure('INVALID_REQUEST', `${topic}-${partition} is named more than once.`))
+      return answer(failure('INVALID_REQUEST', `${topic}-${partition} is listed more than once.`))
     }
     if (records.length === recordsPerOperationMax) return answer(tooManyRecords)
     const { record, outcome } = decide(cluster, item, allowReplicationFactorChange)

@@ -2,9 +2,9 @@ import type { BrokerId } from '@trimaran/common'
 import type { PartitionImage } from '@trimaran/metadata'
 
 /**
- * The replicas of a partition. During a reassignment `replicas` is the target, followed by the replicas that leave once
- * the target is in sync. `addingReplicas` has those that were not there before the reassignment began. If the target
- * has changed on the way, some of them are to leave again.
+ * A partition's replicas. During a reassignment, `replicas` lists the target followed by the
+ * replicas to be removed. `addingReplicas` lists those that were not in the original assignment. If
+ * the target changed midway, a replica can be both adding and removing.
  */
 export type ReplicaAssignment = Pick<
   PartitionImage,
@@ -23,8 +23,9 @@ export const originalReplicas = ({
 }: ReplicaAssignment): readonly BrokerId[] => without(replicas, addingReplicas)
 
 /**
- * The assignment on the way to `target`. No replica leaves before the target is reached: any of the present replicas
- * may be the only one with all records, even one that an earlier reassignment was adding.
+ * Returns the intermediate assignment for a reassignment to `target`. No replica is removed until
+ * the target is in sync, because any current replica may be the only complete one, even one that an
+ * earlier reassignment was adding.
  */
 export function towards(
   current: ReplicaAssignment,
@@ -36,7 +37,10 @@ export function towards(
   return { replicas, addingReplicas: without(replicas, original), removingReplicas }
 }
 
-/** Returns the assignment after the reassignment, or null unless one is under way and its whole target is in sync. */
+/**
+ * Returns the final assignment if a reassignment is in progress and all its target replicas are in
+ * sync; otherwise null.
+ */
 export function completed(
   assignment: ReplicaAssignment,
   isr: readonly BrokerId[],

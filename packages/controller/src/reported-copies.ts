@@ -14,21 +14,21 @@ import {
   type ReplicaReport,
 } from '@trimaran/metadata'
 
-/** What a broker has of a partition. Two copies compare as logs do: by the epoch of the last record, then by length. */
+/** The reported state of a replica's log. Logs are compared by last epoch, then by end offset. */
 export type Copy = Omit<ReplicaReport, 'topicId' | 'partition' | 'leaderEpoch'>
 
 interface Reported extends Copy {
   readonly brokerEpoch: BrokerEpoch
   /**
-   * The partition's leader epoch when the broker reported. Without a leader nothing is appended, so the report is true
-   * for the whole epoch.
+   * The partition's leader epoch at the time of the report. Nothing is appended without a leader,
+   * so the report stays valid for that epoch.
    */
   readonly leaderEpoch: LeaderEpoch
 }
 
 /**
- * Keeps what brokers report of their copies of partitions without a leader, and what leaders report of damaged logs.
- * The reports are not in the log, because brokers repeat them and a new controller hears them anew.
+ * Stores brokers' reports on their replicas of offline partitions, and leaders' reports of corrupt
+ * logs. The reports are not replicated, because brokers resend them to a new controller.
  */
 export class ReportedCopies {
   readonly #copies = new Map<string, Map<BrokerId, Reported>>()
@@ -50,7 +50,7 @@ export class ReportedCopies {
     }
   }
 
-  /** Returns null if the broker's present incarnation has not reported in this leader epoch. */
+  /** Returns null if the broker's current incarnation has not reported in this leader epoch. */
   copyOf(
     image: Image,
     topicId: TopicId,
@@ -62,12 +62,12 @@ export class ReportedCopies {
     return copy.brokerEpoch === image.brokers.get(brokerId)?.epoch ? copy : null
   }
 
-  /** Returns the partitions whose leader has reported a damaged log. */
+  /** Returns the partitions whose leader has reported a corrupt log. */
   damagedLeaders(): Iterable<{ readonly topicId: TopicId; readonly partition: number }> {
     return this.#damagedLeaders.values()
   }
 
-  /** The partition has a new leader, so its reports are of no use any more. */
+  /** Discards a partition's reports once it has a new leader. */
   forget(topicId: TopicId, partition: number): void {
     this.#copies.delete(partitionKey(topicId, partition))
     this.#damagedLeaders.delete(partitionKey(topicId, partition))

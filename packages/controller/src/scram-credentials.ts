@@ -25,7 +25,10 @@ const missing = failure(
   'Attempt to delete a user credential that does not exist',
 )
 
-/** As in Kafka, a request changes one credential of a user at most, and the first error of a user is its result. */
+/**
+ * As in Kafka, a request may change at most one credential per user, and only a user's first error
+ * is reported.
+ */
 export function alterScramCredentials(
   cluster: Cluster,
   { deletions, upsertions }: Alteration['request'],
@@ -55,7 +58,10 @@ export function alterScramCredentials(
   return { records, response: { ...success, results } }
 }
 
-/** The key is random. With one that follows from a credential, strangers could guess that password at leisure. */
+/**
+ * The key is random. If it were derived from a credential, unauthenticated clients could
+ * brute-force that password offline.
+ */
 export const missingDecoyKey = ({ image, random }: Cluster): SecurityRecord[] =>
   image.scramDecoyKey === null ? [{ kind: 'scramDecoyKey', key: random.bytes(32) }] : []
 

@@ -1,8 +1,11 @@
-/** Every node keeps all security records in memory, so their numbers have limits. */
+/** Limits on security records, which every node keeps in memory. */
 import type { Outcome } from '@trimaran/metadata'
 import { type Decision, failure } from './cluster.ts'
 
-/** The most ACLs, the most users, and the most entities with quotas. At some 300 bytes each that is 30 MB of a kind. */
+/**
+ * Applies separately to ACLs, users and quota entities. At about 300 bytes each, that is 30 MB per
+ * kind.
+ */
 export const securityItemsMax = 100_000
 
 export const tooManyItems = (what: string): Outcome =>
@@ -11,7 +14,7 @@ export const tooManyItems = (what: string): Outcome =>
     `The cluster would have more than ${securityItemsMax} ${what}. Remove some first.`,
   )
 
-/** Refuses a request as a whole. */
+/** Rejects the entire request. */
 export const refused = (outcome: Outcome): Decision<Outcome & { readonly results: never[] }> => ({
   records: [],
   response: { ...outcome, results: [] },

@@ -29,14 +29,17 @@ const decisions: { readonly [K in SecurityCall]: Decide<K> } = {
 
 export const securityOperations = Object.keys(decisions) as readonly SecurityCall[]
 
-/** The response fits every security call. */
+/** Has the fields of every security response type. */
 const notInFormat = {
   ...failure('UNSUPPORTED_VERSION', securityNotInFormat),
   results: [],
   times: null,
 }
 
-/** Decides a call that writes security records. Nodes of format 1 would end at one, so it is refused while there are any. */
+/**
+ * Dispatches a request that writes security records. It is rejected until the cluster has upgraded
+ * from format 1, because nodes that only support that format would exit on such a record.
+ */
 export function decideSecurity<K extends SecurityCall>(
   cluster: Cluster,
   kind: K,

@@ -7,7 +7,7 @@ import {
 } from '@trimaran/metadata'
 import { failure, isActiveIn, isFailure, success } from './cluster.ts'
 
-/** Checks the replicas that a client wants for a partition, whether they are up or not. */
+/** Validates a manual replica assignment. The brokers need not be online. */
 export function checkReplicas(
   image: Image,
   partition: number,
@@ -56,7 +56,7 @@ export function checkAssignment(
   )
 }
 
-/** Every replica of a new partition that is up is in sync, because the partition is empty. */
+/** All active replicas of a new partition start in sync, because it is empty. */
 export function newPartitionRecord(
   image: Image,
   topicId: TopicId,

@@ -1,7 +1,7 @@
 /** File names of a partition are `<topic>-<number>.<suffix>`, which must stay within 255 bytes. */
 const lengthMax = 249
 
-/** Says what is wrong with a topic name, in Kafka's words; null if it is valid. */
+/** Returns Kafka's error message for an invalid topic name, or null if it is valid. */
 export function topicNameError(name: string): string | null {
   // A program in the same process may call this without type checks.
   if (typeof name !== 'string') return `Topic name is invalid: ${String(name)} is not a string`

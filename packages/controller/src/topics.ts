@@ -84,7 +84,7 @@ function planPlacement(cluster: Cluster, topic: NewTopic, recordsLeft: number): 
     const message = 'Replication factor was set to an invalid non-positive value.'
     return { outcome: failure('INVALID_REPLICATION_FACTOR', message) }
   }
-  // This is checked before anything of that size is made.
+  // Check the limit before allocating the assignments.
   if (partitionCount > recordsLeft) return { outcome: tooManyRecords }
   return planOnBrokers(cluster, { partitionCount, replicationFactor, existing: [] })
 }
@@ -135,7 +135,7 @@ function createTopic(
   return { records, outcome: success, planned }
 }
 
-/** Creates all topics of a request in one entry. Each succeeds or fails by itself. */
+/** Creates all topics of a request in one entry. Topics succeed or fail independently. */
 export function createTopics(
   cluster: Cluster,
   { topics, validateOnly }: CreateTopics['request'],
@@ -250,7 +250,7 @@ function findTopic(
   { name, topicId }: DeleteTopics['request']['topics'][number],
 ): TopicImage | Outcome {
   if ((name === null) === (topicId === null)) {
-    return failure('INVALID_REQUEST', 'Give either the name or the id of a topic, and not both.')
+    return failure('INVALID_REQUEST', 'Specify either the name or the id of a topic, but not both.')
   }
   if (name !== null) {
     const missing = failure(

@@ -1,15 +1,15 @@
 import type { BrokerEpoch, BrokerId, Clock } from '@trimaran/common'
 import type { UnfinishedChange } from './cluster.ts'
 
-/** The queue of large changes, each at most once. A turn of the event loop writes one part of the first. */
+/** A deduplicated queue of multi-step changes. One step is written per event loop iteration. */
 export class UnfinishedChanges {
   readonly #clock: Clock
   readonly #writeNextPart: (change: UnfinishedChange) => void
   readonly #queue = new Map<string, UnfinishedChange>()
-  /** Cancels the next turn; null if none is due. */
+  /** Cancels the next step; null if none is scheduled. */
   #cancelTurn: (() => void) | null = null
 
-  /** `writeNextPart` adds what is left of the change again, which so goes to the back. */
+  /** The callback re-adds the remainder of the change, which moves it to the back of the queue. */
   constructor(clock: Clock, writeNextPart: (change: UnfinishedChange) => void) {
     this.#clock = clock
     this.#writeNextPart = writeNextPart

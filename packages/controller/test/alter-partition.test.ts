@@ -40,7 +40,7 @@ test.each([
   ['INVALID_REQUEST', [1], { recovering: true }],
   ['INELIGIBLE_REPLICA', [1, 2], { memberEpoch: 999 }],
   ['NONE', [1, 2, 3], { memberEpoch: -1 }],
-] as const)('an ISR change is answered %s: %j %j', async (error, isr, change) => {
+] as const)('an ISR change returns %s: %j %j', async (error, isr, change) => {
   const cluster = await orders()
   await cluster.alterIsr('orders', [1, 2])
   const before = cluster.describe('orders')
@@ -51,7 +51,7 @@ test.each([
 test.each([
   ['UNKNOWN_TOPIC_ID', 'UnknownAAAAAAAAAAAAAAA', 0],
   ['UNKNOWN_TOPIC_OR_PARTITION', null, 5],
-] as const)('an unknown partition is answered %s', async (error, topicId, partition) => {
+] as const)('an unknown partition returns %s', async (error, topicId, partition) => {
   const cluster = await orders()
   const id = cluster.image.topicsByName.get('orders')?.id ?? ''
   const item = { ...asCreated, topicId: topicId ?? id, partition, newIsr: [] }
@@ -60,7 +60,7 @@ test.each([
   expect(nameOf(partitions[0]?.errorCode ?? -2)).toBe(error)
 })
 
-test('a former incarnation of a leader changes nothing', async () => {
+test('a request from a previous incarnation of the leader changes nothing', async () => {
   const cluster = await orders()
   const request = { brokerId: 1, brokerEpoch: cluster.epoch(1) - 1, partitions: [] }
   const response = await cluster.ask('alterPartition', request)
@@ -133,7 +133,7 @@ test('the effective min.insync.replicas is never more than there are replicas', 
   expect(cluster.describe('orders')).toBe('1/1,2,3')
 })
 
-/** Broker 1, the last one in sync, has stopped uncleanly, and broker 2 waits to lead. */
+/** Broker 1, the last ISR member, has shut down uncleanly, and broker 2 is waiting to lead. */
 async function oneGaveWay(): Promise<TestCluster> {
   const cluster = await orders(2)
   cluster.kill(3, 2, 1)
@@ -193,7 +193,7 @@ test('a log whose records are all deleted is preferred to one that has nothing a
   }
 })
 
-test('the report of a former incarnation does not count in an election', async () => {
+test('a report from a previous incarnation is ignored in an election', async () => {
   const cluster = await oneGaveWay()
   await cluster.report(1)
   await cluster.start(1)
@@ -204,7 +204,7 @@ test('the report of a former incarnation does not count in an election', async (
   expect(cluster.describe('orders')).toBe('2/2 last 1')
 })
 
-test('a leader that finds its log damaged gives way to a replica with a shorter log (KIP-966)', async () => {
+test('a leader with a corrupt log is replaced by a replica with a shorter log (KIP-966)', async () => {
   const cluster = await oneGaveWay()
   await cluster.start(2)
   await cluster.report(1, { logEndOffset: 90 })
@@ -219,7 +219,7 @@ test('a leader that finds its log damaged gives way to a replica with a shorter 
   expect(cluster.describe('orders')).toBe('1/1')
 })
 
-test('copies in doubt are compared only when every replica that is up has reported', async () => {
+test('replicas in doubt are compared only when every live replica has reported', async () => {
   const cluster = await TestCluster.withOrders([1, 2, 3])
   cluster.kill(3, 2, 1)
   for (const brokerId of [3, 1]) await cluster.start(brokerId)
@@ -229,7 +229,7 @@ test('copies in doubt are compared only when every replica that is up has report
   expect(cluster.describe('orders')).toBe('3/3 last 1')
 })
 
-test('beside a damaged copy, one in doubt waits for the replicas that are down', async () => {
+test('if one replica is corrupt, a replica in doubt waits for the replicas that are down', async () => {
   const cluster = await TestCluster.withOrders([1, 2, 3])
   cluster.kill(3, 2, 1)
   for (const brokerId of [2, 1]) await cluster.start(brokerId)
@@ -258,7 +258,7 @@ test('if the last complete replica comes back empty, the election waits for all 
   expect(cluster.describe('orders')).toBe('3/3 last 1')
 })
 
-test('an empty disk in the place of the last complete replica leads only if no replica has records', async () => {
+test('an empty disk that replaced the last complete replica leads only if no replica has records', async () => {
   const cluster = await TestCluster.withOrders([1, 2])
   await cluster.topic('quiet', [[1, 2]])
   await cluster.topic('alone', [[1]])
@@ -267,7 +267,7 @@ test('an empty disk in the place of the last complete replica leads only if no r
   expect(cluster.describe('orders')).toBe('-1/1 last 1 recovering')
   await cluster.report(1, nothing)
   expect(cluster.describe('orders')).toBe('-1/1 last 1 recovering')
-  // There is no other copy that could have more.
+  // No other replica could have more records.
   expect(cluster.describe('alone')).toBe('1/1 recovering')
   await cluster.start(2)
   await cluster.report(2)
@@ -279,7 +279,7 @@ test('an empty disk in the place of the last complete replica leads only if no r
   expect(cluster.describe('quiet')).toBe('1/1 recovering')
 })
 
-test('a new disk counts for nothing where others are in doubt', async () => {
+test('a replica on a new disk is ignored while others are in doubt', async () => {
   const cluster = await oneGaveWay()
   await cluster.start(2, { logDirs: [uuid(77)] })
   expect(cluster.describe('orders')).toBe('-1/1 last 1')
@@ -288,7 +288,7 @@ test('a new disk counts for nothing where others are in doubt', async () => {
   expect(cluster.describe('orders')).toBe('1/1')
 })
 
-test('an unclean election takes the best copy that is up', async () => {
+test('an unclean election picks the best live replica', async () => {
   const cluster = await TestCluster.withOrders([1, 2, 3])
   cluster.kill(3, 2, 1)
   for (const brokerId of [1, 2, 3]) await cluster.start(brokerId)
@@ -305,7 +305,8 @@ test('after all brokers have died together, one that lost nothing leads, and not
   const before = await TestCluster.withOrders([1, 2, 3])
   const previousBrokerEpochs = { 2: before.epoch(2), 3: before.epoch(3) }
   before.controller.resign()
-  // The former controller saw no broker die: the metadata name all of them as active, and broker 1 as the leader.
+  // The previous controller saw no broker die, so the metadata lists all of them as active and
+  // broker 1 as the leader.
   const cluster = before.successor()
   await cluster.register(2, { previousBrokerEpoch: previousBrokerEpochs[2] })
   await cluster.register(3, { previousBrokerEpoch: previousBrokerEpochs[3] })
@@ -317,7 +318,7 @@ test('after all brokers have died together, one that lost nothing leads, and not
   expect(cluster.describe('orders')).toBe('3/3')
 })
 
-test('a leader that a new controller has not heard of yet leads again with its first heartbeat', async () => {
+test('after a controller failover, a leader is re-elected on its first heartbeat', async () => {
   const before = await TestCluster.withOrders([1, 2])
   before.controller.resign()
   const cluster = before.successor()
@@ -327,7 +328,7 @@ test('a leader that a new controller has not heard of yet leads again with its f
   expect(cluster.describe('orders')).toBe('1/1')
 })
 
-test('a partition never goes back to a broker that is gone for good', async () => {
+test('an unregistered broker is never elected again', async () => {
   const cluster = await oneGaveWay()
   await cluster.start(2)
   await cluster.report(1)
@@ -371,7 +372,7 @@ test('an unclean leader recovers alone, then its ISR grows again', async () => {
   expect(await cluster.alterIsr('logs', [2, 1])).toBe('NONE')
 })
 
-test('a leader that asks for an ISR without itself has lost its log: another one leads', async () => {
+test('a leader that removes itself from the ISR has lost its log, and another replica leads', async () => {
   const cluster = await orders()
   expect(await cluster.alterIsr('orders', [2, 3])).toBe('NONE')
   expect(cluster.partition('orders', 0)).toMatchObject({ leader: 2, leaderEpoch: 1, isr: [2, 3] })

@@ -9,7 +9,7 @@ test('a broker registers fenced, its epoch being the offset of its registration'
   expect(cluster.image.brokers.get(1)).toMatchObject({ epoch: offset, fenced: true })
 })
 
-test('a broker of another cluster is refused', async () => {
+test('a broker from another cluster is rejected', async () => {
   const cluster = await TestCluster.of([])
   const request = cluster.registration(1, { clusterId: 'other' })
   const response = await cluster.ask('registerBroker', request)
@@ -26,7 +26,7 @@ test('the same incarnation that registers again keeps its epoch', async () => {
   expect(cluster.log.nextOffset).toBe(end)
 })
 
-test('another process under the id of a living broker is refused until that one is silent or gone', async () => {
+test('a duplicate broker id is rejected until the first broker is unresponsive or disconnected', async () => {
   const cluster = await TestCluster.of([1, 2])
   const before = cluster.epoch(1)
   const refused = await cluster.ask('registerBroker', cluster.twinOf(1))
@@ -43,14 +43,14 @@ test('another process under the id of a living broker is refused until that one 
   expect(gone.errorCode).toBe(0)
 })
 
-test('a second process is refused even if the living broker with its id is fenced', async () => {
+test('a duplicate broker id is rejected even if the running broker is fenced', async () => {
   const cluster = await TestCluster.of([])
   await cluster.register(1)
   const refused = await cluster.ask('registerBroker', cluster.twinOf(1))
   expect(nameOf(refused.errorCode)).toBe('DUPLICATE_BROKER_REGISTRATION')
 })
 
-test('a broker that is started again on its own data directory need not wait for its former session', async () => {
+test('a broker that restarts on its own data directory does not wait for its previous session', async () => {
   const cluster = await TestCluster.withOrders([1, 2])
   const before = cluster.epoch(1)
   const successor = await cluster.register(1)
@@ -62,7 +62,7 @@ test('a broker that is started again on its own data directory need not wait for
   )
 })
 
-test('after a crash of all nodes brokers need not wait for sessions that their former incarnations were granted', async () => {
+test('after all nodes crash, brokers do not wait for the sessions granted to their previous incarnations', async () => {
   const cluster = await TestCluster.withOrders([1, 2])
   const next = cluster.successor()
   await next.beat(2)
@@ -96,7 +96,7 @@ test('a broker is unfenced when it has applied its own registration, and not bef
 test.each([
   ['BROKER_ID_NOT_REGISTERED', 9, 1],
   ['STALE_BROKER_EPOCH', 1, 0],
-] as const)('a heartbeat is answered %s', async (error, brokerId, brokerEpoch) => {
+] as const)('a heartbeat returns %s', async (error, brokerId, brokerEpoch) => {
   const cluster = await TestCluster.of([1])
   const response = await cluster.ask('heartbeat', {
     brokerId,
@@ -119,7 +119,7 @@ test('heartbeats leave nothing in the log', async () => {
   expect(cluster.log.nextOffset).toBe(end)
 })
 
-test('a silent broker is fenced when its session ends, and its partitions get other leaders', async () => {
+test('an unresponsive broker is fenced when its session expires, and its partitions get new leaders', async () => {
   const cluster = await TestCluster.of([1, 2, 3])
   await cluster.topic('orders', [
     [1, 2, 3],
@@ -142,7 +142,7 @@ test('a silent broker is fenced when its session ends, and its partitions get ot
   expect(cluster.partition('orders', 1)).toMatchObject({ leaderEpoch: 0, partitionEpoch: 1 })
 })
 
-test('brokers whose sessions end at once all stay in the ISR', async () => {
+test('brokers whose sessions expire together all stay in the ISR', async () => {
   const cluster = await TestCluster.withOrders([1, 2, 3])
   await cluster.topic('pairs', [[1, 2]])
   cluster.clock.advance(5_000)
@@ -153,7 +153,7 @@ test('brokers whose sessions end at once all stay in the ISR', async () => {
   expect(cluster.describe('pairs')).toBe('-1/1,2')
 })
 
-test('a broker whose link is broken is fenced at once', async () => {
+test('a disconnected broker is fenced immediately', async () => {
   const cluster = await TestCluster.withOrders([1, 2])
   cluster.kill(1)
   expect(cluster.describe('orders')).toBe('2/2')
@@ -171,7 +171,7 @@ test('a broker that was fenced by mistake is back with its next heartbeat', asyn
   expect(cluster.partition('orders', 0).leaderEpoch).toBe(2)
 })
 
-test('a controller that stood still fences no broker for its own silence', async () => {
+test('a controller that stalled does not fence brokers for the heartbeats that it missed', async () => {
   const cluster = await TestCluster.of([1, 2])
   cluster.clock.nowMs += 20_000
   cluster.clock.advance(0)
@@ -188,7 +188,7 @@ test('a broker process that starts again leads nothing until it has registered a
   cluster.clock.advance(5_000)
   await cluster.beat(2)
   cluster.clock.advance(3_999)
-  // The broker registers in the moment in which its session ends, before it is fenced.
+  // The broker registers just as its session expires, before it is fenced.
   cluster.clock.nowMs += 1
   await cluster.register(1)
   expect(cluster.describe('orders')).toBe('2/2')
@@ -249,7 +249,7 @@ test('an unregistered broker is forgotten', async () => {
   expect(cluster.describe('solo')).toBe('1/1')
 })
 
-test('producer ids are given out in blocks, once', async () => {
+test('producer ids are allocated in blocks, and never twice', async () => {
   const cluster = await TestCluster.of([1])
   const brokerEpoch = cluster.epoch(1)
   const ask = () => cluster.ask('allocateProducerIds', { brokerId: 1, brokerEpoch })

@@ -7,13 +7,15 @@ const partitions = [{ topic: 'orders', partition: 0 }]
 const electUncleanly = async (cluster: TestCluster) =>
   (await cluster.ask('electLeaders', { kind: 'unclean', partitions })).partitions[0]?.errorCode
 
-/** A copy of 100 offsets that lacks ten from offset 40 on. */
+/** A log of 100 offsets with a gap of ten at offset 40. */
 const holed = (needsUncleanElection: boolean): Partial<ReplicaReport> => ({
   isDamaged: true,
   gaps: { firstOffset: 40, offsetCount: 10, needsUncleanElection },
 })
 
-/** Broker 1 is the last in sync, and comes back in doubt. Each report stands for a broker that starts. */
+/**
+ * Broker 1 is the last ISR member and restarts in doubt. Each report represents a broker starting.
+ */
 async function afterReports(
   count: number,
   ...reports: Partial<ReplicaReport>[]
@@ -26,7 +28,7 @@ async function afterReports(
   return cluster
 }
 
-test('a broker that names its losses stays in sync in its other partitions', async () => {
+test('a broker that reports which partitions lost data stays in sync in the others', async () => {
   const cluster = await TestCluster.withOrders([1, 2])
   for (const name of ['payments', 'whole']) await cluster.topic(name, [[1, 2]])
   cluster.kill(2, 1)
@@ -44,14 +46,14 @@ test('a broker that names its losses stays in sync in its other partitions', asy
   ])
 })
 
-test('losses that are named for an older incarnation leave every partition in doubt', async () => {
+test('losses reported for an older incarnation leave every partition in doubt', async () => {
   const cluster = await TestCluster.withOrders([1, 2])
   cluster.kill(2, 1)
   await cluster.start(1, { losses: { brokerEpoch: cluster.epoch(1) - 1, partitions: [] } })
   expect(cluster.describe('orders')).toBe('-1/1 last 1')
 })
 
-test('a copy with less than it had waits for every replica, and the longest leads', async () => {
+test('if a replica lost records, the election waits for every replica and the longest log leads', async () => {
   const cluster = await afterReports(
     3,
     { logEndOffset: 50, formerEndOffset: 100 },
@@ -98,16 +100,16 @@ test.each([
   expect(cluster.describe('orders')).toBe(outcome)
 })
 
-test('the only copy leads with less than it had', async () => {
+test('the only replica leads even if it lost records', async () => {
   const cluster = await afterReports(1, { latestEpoch: -1, logEndOffset: 0, formerEndOffset: 100 })
   expect(cluster.describe('orders')).toBe('1/1')
 })
 
-test('a whole copy that reaches as far as a damaged one leads by itself', async () => {
+test('an intact replica that is as long as a corrupt one is elected automatically', async () => {
   expect((await afterReports(2, holed(true), {})).describe('orders')).toBe('2/2 last 1')
 })
 
-test('a copy with a hole in unsynced bytes leads by itself if no other copy reaches the hole', async () => {
+test('a replica with a gap in unsynced data is elected automatically if no other reaches the gap', async () => {
   expect((await afterReports(1, holed(false))).describe('orders')).toBe('1/1')
   expect((await afterReports(2, holed(false))).describe('orders')).toBe('-1/1 last 1')
   expect((await afterReports(2, holed(false), { logEndOffset: 40 })).describe('orders')).toBe('1/1')
@@ -116,7 +118,7 @@ test('a copy with a hole in unsynced bytes leads by itself if no other copy reac
   )
 })
 
-test('other damage waits for an unclean election, which takes the copy of which most is left', async () => {
+test('other corruption needs an unclean election, which picks the replica with the most records left', async () => {
   for (const [logEndOffset, leader] of [
     [0, 1],
     [89, 1],
@@ -129,7 +131,7 @@ test('other damage waits for an unclean election, which takes the copy of which 
   }
 })
 
-test('an unclean election begins a new epoch for a leader that is damaged and alone', async () => {
+test('an unclean election starts a new epoch for a corrupt leader that is the only ISR member', async () => {
   const cluster = await TestCluster.withOrders([1])
   expect(await electUncleanly(cluster)).toBe(errorCodes.ELECTION_NOT_NEEDED)
   const { leaderEpoch } = cluster.partition('orders', 0)

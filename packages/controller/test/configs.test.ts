@@ -66,7 +66,7 @@ test.each<[string, string, string]>([
 
 test.each<[string, Resource]>([
   ['UNKNOWN_TOPIC_OR_PARTITION', resource('topic:none', 'retention.ms set 7')],
-  // A running broker would not notice these changes, so they are refused.
+  // A running broker would not apply these changes, so they are rejected.
   ['NONE', resource('broker:1', 'max.connections set 7')],
   ['NONE', resource('broker:', 'listener.name.outside.max.connection.creation.rate set 0')],
   [
@@ -119,7 +119,7 @@ test.each<[string, Resource]>([
   ['INVALID_REQUEST', resource('broker:1', 'sasl.oauthbearer.jwks.endpoint.url set file:///keys')],
   ['NONE', resource('broker:', 'plugin.of.mine set 7')],
   ['NONE', resource('broker:1', 'num.io.threads set 7')],
-])('altering configs is answered %s: %j', async (error, wanted) => {
+])('altering configs returns %s: %j', async (error, wanted) => {
   const cluster = await orders()
   const end = cluster.log.nextOffset
   expect(await alter(cluster, [wanted])).toEqual([error])
@@ -130,14 +130,14 @@ test.each([
   resource('broker:1', 'ssl.keystore.location set x'),
   resource('broker:', 'listener.name.ssl.ssl.keystore.location set x'),
   resource('broker:1', 'listener.name.ssl.ssl.client.auth set required'),
-])('a secured cluster refuses a setting that would protect nothing: %j', async wanted => {
+])('a secured cluster rejects a security config that would have no effect: %j', async wanted => {
   const cluster = await orders()
   const endpoints = [{ listener: 'SSL', host: 'h', port: 9094, securityProtocol: 'SSL' }]
   await cluster.start(3, { endpoints })
   expect(await alter(cluster, [wanted])).toEqual(['INVALID_REQUEST'])
 })
 
-test('one bad change keeps the whole resource as it was, and no other', async () => {
+test('an invalid change fails its entire resource, and no other', async () => {
   const cluster = await orders()
   expect(
     await alter(cluster, [

@@ -22,20 +22,20 @@ const codeOf = async (response: Promise<unknown>): Promise<string> => {
   }
 }
 
-/** True if the answer is there, without waiting for it. */
+/** Returns true if the promise has already settled. */
 async function isSettled(response: Promise<unknown>): Promise<boolean> {
   const pending = Symbol('pending')
   return (await Promise.race([response, Promise.resolve(pending)])) !== pending
 }
 
-test('a controller that is not active answers nothing', async () => {
+test('an inactive controller serves no requests', async () => {
   const cluster = new TestCluster()
   expect(cluster.controller.isActive).toBe(false)
   expect(await codeOf(create(cluster))).toBe('NOT_CONTROLLER')
   expect(cluster.controller.metrics.activeControllerCount).toBe(0)
 })
 
-test('an answer waits until what it says is committed', async () => {
+test('a response waits until its records are committed', async () => {
   const cluster = await TestCluster.of([1])
   const response = create(cluster)
   expect(await isSettled(response)).toBe(false)
@@ -44,7 +44,7 @@ test('an answer waits until what it says is committed', async () => {
   expect(await response).toMatchObject({ topics: [{ errorCode: 0 }] })
 })
 
-test('an answer that is based on what is not committed yet waits, too', async () => {
+test('a response that depends on uncommitted records also waits', async () => {
   const cluster = await TestCluster.of([1])
   const first = create(cluster)
   const second = create(cluster)
@@ -54,7 +54,7 @@ test('an answer that is based on what is not committed yet waits, too', async ()
   expect(await second).toMatchObject({ topics: [{ errorCode: 36 }] })
 })
 
-test('an answer without records is given at once when all is committed', async () => {
+test('a response without records is immediate if everything is committed', async () => {
   const cluster = await TestCluster.of([1])
   const response = cluster.controller.request('createTopics', { ...createOrders, topics: [] })
   expect(await isSettled(response)).toBe(true)
@@ -76,7 +76,7 @@ test('losing leadership fails what is parked and forgets what was pending', asyn
   })
 })
 
-test('an append that the log refuses ends the term', async () => {
+test('an append that the log rejects ends the term', async () => {
   const cluster = await TestCluster.of([1])
   cluster.log.isLeading = false
   expect(await codeOf(create(cluster))).toBe('NOT_CONTROLLER')
@@ -96,7 +96,7 @@ test('a new controller gives every unfenced broker a full session', async () => 
   expect(next.image.brokers.get(1)?.fenced).toBe(true)
 })
 
-test('a new controller fences brokers that it knows to be gone as soon as it has heard the others', async () => {
+test('a new controller fences disconnected brokers as soon as the others have sent heartbeats', async () => {
   const cluster = await TestCluster.withOrders([1, 2])
   cluster.controller.resign()
   const next = new TestCluster({ after: cluster })
@@ -110,7 +110,7 @@ test('a new controller fences brokers that it knows to be gone as soon as it has
   expect(next.image.brokers.get(2)?.fenced).toBe(false)
 })
 
-test('a new controller does not wait long for a silent broker', async () => {
+test('a new controller does not wait long for an unresponsive broker', async () => {
   const cluster = await TestCluster.withOrders([1, 2, 3])
   cluster.controller.resign()
   const next = new TestCluster({ after: cluster })
@@ -137,7 +137,7 @@ test('a new controller holds the elections that its own configuration allows', a
   expect(next.describe('orders')).toBe('2/2 recovering')
 })
 
-test('a stopped controller wakes no more', async () => {
+test('a stopped controller cancels its timers', async () => {
   const cluster = await TestCluster.of([1])
   cluster.controller.stop()
   const end = cluster.log.nextOffset
@@ -145,7 +145,9 @@ test('a stopped controller wakes no more', async () => {
   expect(cluster.log.nextOffset).toBe(end)
 })
 
-/** Starts two brokers. The first leads so many partitions that deciding about them takes more than two turns. */
+/**
+ * Starts two brokers. The first leads so many partitions that fencing it takes more than two steps.
+ */
 async function largeCluster(): Promise<TestCluster> {
   const cluster = await TestCluster.of([1, 2])
   const assignments = Array.from({ length: 1_200 }, () => [1, 2])
@@ -154,7 +156,7 @@ async function largeCluster(): Promise<TestCluster> {
   return cluster
 }
 
-/** The number of records that each turn appends, until there is nothing more to do. */
+/** Returns the number of records that each step appends, until no work is left. */
 function recordsByTurn(cluster: TestCluster): number[] {
   const counts: number[] = []
   for (;;) {
@@ -165,7 +167,7 @@ function recordsByTurn(cluster: TestCluster): number[] {
   }
 }
 
-test('fencing a broker with many partitions is cut into turns and entries, and the cluster is sound after each', async () => {
+test('fencing a broker with many partitions is split into steps and entries, each leaving valid metadata', async () => {
   const cluster = await largeCluster()
   const entries = cluster.log.entries.length
   cluster.log.appended = []
@@ -194,7 +196,7 @@ test('a fenced broker loses its leaderships before it leaves other ISRs', async 
   expect(cluster.log.appended[0]).toMatchObject({ kind: 'partitionChange', leader: 1 })
 })
 
-test('a broker that stops in order hands over in turns, and is told when it is done', async () => {
+test('a controlled shutdown transfers leadership in steps, and the broker is notified at the end', async () => {
   const cluster = await largeCluster()
   cluster.log.appended = []
   const asked = cluster.beat(1, { wantShutDown: true })
@@ -207,7 +209,7 @@ test('a broker that stops in order hands over in turns, and is told when it is d
   expect(await cluster.beat(1, { wantShutDown: true })).toMatchObject({ shouldShutDown: true })
 })
 
-test('a broker that returns is elected in turns; a new controller goes on with what is left', async () => {
+test('a returning broker is elected in steps, and a new controller continues the remainder', async () => {
   const cluster = await largeCluster()
   for (const brokerId of [1, 2]) {
     cluster.controller.peerGone(brokerId)
@@ -230,7 +232,7 @@ test('a broker that returns is elected in turns; a new controller goes on with w
   expect(next.partition('b', 1_199)).toMatchObject({ leader: 2 })
 })
 
-test('a broker that is handing over does not get back into the ISRs that it has left', async () => {
+test('a broker that is shutting down cannot rejoin the ISRs that it has left', async () => {
   const cluster = await largeCluster()
   await cluster.topic('followed', [[1, 2]])
   await cluster.topic('led', [[2, 1]])
@@ -240,7 +242,7 @@ test('a broker that is handing over does not get back into the ISRs that it has 
   expect(await cluster.alterIsr('followed', [1, 2])).toBe('NONE')
 })
 
-test('brokers that return together are both elected in turns', async () => {
+test('brokers that return together are both elected in steps', async () => {
   const cluster = await TestCluster.of([1, 2, 3])
   for (const brokerId of [3, 1, 2]) {
     await cluster.topic(
@@ -280,7 +282,7 @@ const adding: ControllerRequests['addRaftVoter']['request'] = {
   waitsForCommit: true,
 }
 
-test('a change of voters is answered when its entry is committed, or at once where that is wanted', async () => {
+test('a voter change responds on commit, or immediately if requested', async () => {
   let endOffset = 0
   const changes: unknown[] = []
   const cluster: TestCluster = await TestCluster.of([], {
@@ -321,7 +323,7 @@ test('a change of voters whose leader is deposed has an unknown outcome', async 
   await expect(response).rejects.toMatchObject({ code: 'RPC_UNAVAILABLE' })
 })
 
-test('a change of voters that cannot begin says why in the words of Kafka, at once', async () => {
+test('a rejected voter change responds immediately with a Kafka error code', async () => {
   const codes = new Map<VoterRefusal, number>([
     ['notLeading', errorCodes.REQUEST_TIMED_OUT],
     ['changePending', errorCodes.REQUEST_TIMED_OUT],

@@ -86,7 +86,7 @@ test('a broker that dies after its acknowledgement is not waited for', async () 
   expect(deletions(cluster)).toEqual([])
 })
 
-test('an acknowledgement of a former incarnation counts for nothing', async () => {
+test('an acknowledgement from a previous incarnation is ignored', async () => {
   const cluster = await TestCluster.of([1])
   const topicId = await cluster.topic('orders', [[1]])
   await remove(cluster, 'orders')
@@ -130,7 +130,7 @@ test.each([
   ['UNKNOWN_TOPIC_ID', { name: null, topicId: zeroUuid }],
   ['INVALID_REQUEST', { name: null, topicId: null }],
   ['INVALID_REQUEST', { name: 'orders', topicId: zeroUuid }],
-])('deleting is answered %s: %j', async (error, topic) => {
+])('deleting a topic returns %s: %j', async (error, topic) => {
   const cluster = await TestCluster.withOrders([1])
   const { topics } = await cluster.ask('deleteTopics', { topics: [topic] })
   expect(topics.map(each => nameOf(each.errorCode))).toEqual([error])

@@ -16,7 +16,10 @@ async function elect(
 
 const asked = (topic: string, partition = 0): Asked => [{ topic, partition }]
 
-/** Broker 2 leads `orders`, though broker 1 comes first and is back in sync. The only replica of `alone` is down. */
+/**
+ * Broker 2 leads `orders`, although the preferred leader, broker 1, is back in sync. The only
+ * replica of `alone` is down.
+ */
 async function shaken(): Promise<TestCluster> {
   const cluster = await TestCluster.of([1, 2, 3])
   await cluster.topic('orders', [[1, 2]])
@@ -51,7 +54,7 @@ test.each([
   ['preferred', asked('alone'), 'alone-0 PREFERRED_LEADER_NOT_AVAILABLE'],
   ['unclean', asked('orders'), 'orders-0 ELECTION_NOT_NEEDED'],
   ['unclean', asked('alone'), 'alone-0 ELIGIBLE_LEADERS_NOT_AVAILABLE'],
-] as const)('%s election of %j is answered %s', async (kind, partitions, wanted) => {
+] as const)('%s election of %j returns %s', async (kind, partitions, wanted) => {
   expect(await elect(await shaken(), kind, partitions)).toEqual([wanted])
 })
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { assertReadable } from '../src/format-version.ts'
 
-test('a record of a later format than the cluster has is never written, but for the one that raises it', () => {
+test('a record of a newer format than the cluster has is never written, except the format upgrade', () => {
   expect(() => assertReadable(0, { kind: 'noOp' })).toThrow('all nodes can read')
   expect(() => assertReadable(1, { kind: 'noOp' })).not.toThrow()
   expect(() => assertReadable(1, { kind: 'formatVersion', version: 2 })).not.toThrow()

@@ -13,7 +13,7 @@ const {
   UNSUPPORTED_VERSION,
 } = errorCodes
 
-/** Node 1 is the broker, and node 2 a voter that says it reads `other`. */
+/** Node 1 is the broker, and node 2 is a voter that supports format `other`. */
 const start = (other: number | null = 2, properties = {}) =>
   TestCluster.of([1], {
     config: {
@@ -53,8 +53,8 @@ const levelsOf = ({ image }) => [
   featureLevelOf(image, 'share.version'),
 ]
 
-describe('settings of groups', () => {
-  test('they are stored without the group, told in the journal, and gone with their last key', async () => {
+describe('group configs', () => {
+  test('they are stored without the group, reported in the journal, and removed with their last key', async () => {
     const cluster = await start()
     expect(await alter(cluster, 'g', { 'share.delivery.count.limit': '3' })).toMatchObject({
       errorCode: NONE,
@@ -87,7 +87,7 @@ describe('settings of groups', () => {
     [{ 'share.auto.offset.reset': 'never' }, 'by_duration:'],
     [{ 'share.auto.offset.reset': `latest${' '.repeat(200)}` }, 'more than 128 characters'],
     [{ 'streams.num.standby.replicas': '1' }, 'not supported'],
-  ])('%j is refused, and nothing beside it is set', async ([values, message]) => {
+  ])('%j is rejected, and no other key is set', async ([values, message]) => {
     const cluster = await start(2, { 'group.consumer.max.heartbeat.interval.ms': '60000' })
     expect(
       await alter(cluster, 'g', { 'share.isolation.level': 'read_committed', ...values }),
@@ -104,7 +104,7 @@ describe('settings of groups', () => {
     })
   })
 
-  test('a value that the bounds of the next controller leave out hinders no other change', async () => {
+  test('a value outside the bounds of the next controller does not block other changes', async () => {
     const first = await start(2, { 'group.share.max.delivery.count.limit': '25' })
     await alter(first, 'g', { 'share.delivery.count.limit': '20' })
     expect(
@@ -112,7 +112,7 @@ describe('settings of groups', () => {
     ).toMatchObject({ errorCode: NONE })
   })
 
-  test('they take no more than their room, in which a group can still be changed (bound: group configs)', async () => {
+  test('their total size is limited, but existing groups can still be changed (bound: group configs)', async () => {
     const cluster = await start()
     const idLength = 2 ** 20
     const ids = Array.from({ length: groupSettingsBytesMax / (2 * idLength) }, (_, at) =>
@@ -132,11 +132,11 @@ describe('settings of groups', () => {
 })
 
 describe('features', () => {
-  test('a new cluster has them, also while a voter has yet to come', async () => {
+  test('a new cluster has them, even before all voters have started', async () => {
     expect(levelsOf(await start(null))).toEqual([1, 1])
   })
 
-  test('beside a node of an earlier release they stay off, and groups have no settings', async () => {
+  test('with a node of an earlier release they stay disabled, and so do group configs', async () => {
     const cluster = await start(0)
     expect(await update(cluster, [['group.version', 1]])).toMatchObject({
       errorCode: INVALID_UPDATE_VERSION,
@@ -188,9 +188,9 @@ describe('features', () => {
     ['streams.version', 1, 'does not support'],
     ['group.version', 2, 'only supports versions 0-1'],
     ['group.version', -1, 'less than 0'],
-    ['transaction.version', 1, 'It stays at 2'],
+    ['transaction.version', 1, 'It is fixed at 2'],
     ['share.version', 1, 'more than once'],
-  ])('%s=%d is refused, and no other level changes', async ([name, level, message]) => {
+  ])('%s=%d is rejected, and no other level changes', async ([name, level, message]) => {
     const cluster = await start()
     expect(
       (

@@ -17,14 +17,14 @@ import {
   type Transition,
 } from '@trimaran/metadata'
 
-/** The quorum's log as its leader sees it; commits when it is told to. */
+/** A metadata log, as seen by its leader, that commits on demand. */
 export class SimulatedLog implements MetadataLog {
   readonly entries: MetadataEntry[] = []
   isLeading = true
   nextOffset = 1
   readonly nodeId = 1
   voterIds = [1, 2, 3]
-  /** What a test says that the quorum has done since the last entry. */
+  /** The quorum changes since the last entry, as set by the test. */
   changes: QuorumChange[] = []
   /** Records that were appended since the test last emptied the list. */
   appended: MetadataRecord[] = []
@@ -167,7 +167,7 @@ export class TestCluster {
     return await response
   }
 
-  /** Another process that says it is this broker, on a data directory of its own. */
+  /** A second process with this broker's ID and a different data directory. */
   twinOf(brokerId: number): Registration {
     return this.registration(brokerId, { logDirs: [uuid(1000 + brokerId)] })
   }
@@ -217,7 +217,7 @@ export class TestCluster {
     })
   }
 
-  /** A broker tells what it has of every partition without a leader. */
+  /** Reports a broker's replicas of every offline partition. */
   report(
     brokerId: number,
     copy: Partial<ReplicaReport> = {},
@@ -290,7 +290,7 @@ export class TestCluster {
     return `${leader}/${isr.join()}${eligible}${recovering ? ' recovering' : ''}`
   }
 
-  /** The partition's leader asks for an ISR. Returns the name of the response's error. */
+  /** Requests an ISR as the partition's leader. Returns the name of the response's error. */
   async alterIsr(
     name: string,
     isr: readonly number[],

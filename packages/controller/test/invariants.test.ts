@@ -17,10 +17,12 @@ import { ClusterIndex } from '../src/cluster-index.ts'
 import { TestCluster } from './harness.ts'
 
 /**
- * Names the rules that an image breaks. `isSettled` means that no further entry follows: brokers that fell silent
- * together are fenced one after the other, and none of them is elected meanwhile.
+ * Returns the rules that an image violates. `isSettled` means that no further entry follows:
+ * brokers that became unresponsive together are fenced sequentially, and none of them is elected
+ * meanwhile.
  *
- * P and M are ids of docs/internals/invariants.md, as far as one image shows them; the other rules have no id.
+ * P and M are IDs from docs/internals/invariants.md, as far as a single image can show them. The
+ * other rules have no ID.
  */
 function brokenRules(image: Image, isSettled: boolean): string[] {
   const broken: string[] = []
@@ -90,7 +92,7 @@ function brokenRules(image: Image, isSettled: boolean): string[] {
   return broken
 }
 
-/** Names what has gone back between two images, and must not. */
+/** Returns the values that decreased between two images but must not. */
 function regressions(before: Image, after: Image, epochsOfLeaders: Map<string, number>): string[] {
   const broken: string[] = []
   for (const topic of after.topicsById.values()) {
@@ -137,14 +139,14 @@ const describeIndex = (index: ClusterIndex, image: Image): unknown => ({
 
 const topicNames = ['a.b', 'a_b', 'c', 'd'] as const
 
-/** Does one thing that can happen to a cluster, legal or not. */
+/** Performs one random cluster action, valid or not. */
 async function happen(cluster: TestCluster, random: Prng): Promise<void> {
   const brokerId = random.between(1, 4)
   const name = random.pick(topicNames)
   const topic = cluster.image.topicsByName.get(name)
   const broker = cluster.image.brokers.get(brokerId)
   const ids = [1, 2, 3, 4].filter(id => random.chance(2, 3) && id > 0)
-  // Most of the time most brokers are well.
+  // Keep most brokers healthy most of the time.
   for (const id of cluster.image.brokers.keys()) {
     if (random.chance(1, 3)) await cluster.beat(id)
     if (random.chance(1, 3)) await cluster.report(id, { logEndOffset: random.between(0, 2) })
@@ -245,7 +247,7 @@ test('whatever happens, the rules hold after every entry, and every node has the
         cluster.controller.resign()
         cluster = new TestCluster({ after: cluster, seed: seed + step })
         cluster.activate()
-        // Brokers send a heartbeat to a new controller, which counts on none of them before.
+        // A new controller treats a broker as alive only after a heartbeat.
         for (const id of cluster.image.brokers.keys()) await cluster.beat(id)
       }
       // The entries are applied one by one, to see that nothing half done is ever published (M4).

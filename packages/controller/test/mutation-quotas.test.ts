@@ -25,7 +25,7 @@ async function limited() {
 
 const told = ({ topics, throttleTimeMs }) => [topics.map(each => each.errorCode), throttleTimeMs]
 
-test('a topic of any size passes while there is no debt, and the next is refused until that is paid', async () => {
+test('a topic of any size is accepted within the quota, and the next is rejected until the quota recovers', async () => {
   const { cluster, create } = await limited()
   expect(told(await create({ a: 13, b: 1 }))).toEqual([[NONE, THROTTLING_QUOTA_EXCEEDED], 2000])
   expect(cluster.image.topicsByName.has('b')).toBe(false)

@@ -95,7 +95,7 @@ test.each([
   ['nobody is up', 1, [{ id: 1, rack: null, isUp: false }], 'fenced'],
   ['nobody is there', 1, [], 'fenced'],
   ['there are too few', 2, [{ id: 1, rack: null, isUp: true }], 'only 1 broker(s)'],
-])('placement says when %s', (_what, replicationFactor, brokers, message) => {
+])('placement returns an error when %s', (_what, replicationFactor, brokers, message) => {
   const request = { partitionCount: 1, replicationFactor, existing: [] }
   expect(place(imageOf(brokers), new Prng(1), request)).toEqual({
     ok: false,
@@ -103,7 +103,7 @@ test.each([
   })
 })
 
-test('the largest request is placed in a moment', () => {
+test('the largest request is placed quickly', () => {
   const brokers = Array.from({ length: 1000 }, (_, at) => ({
     id: at + 1,
     rack: `rack-${at % 3}`,

@@ -28,7 +28,7 @@ test('new replicas join, and when they are in sync the old ones leave and the le
   expect(epochs(cluster)).toBe('1/3')
 })
 
-test('a leader that is moved away is told, and the first of the target leads', async () => {
+test('a leader that is reassigned away is notified, and the first target replica leads', async () => {
   const cluster = await orders()
   await cluster.reassign('orders', [4, 5])
   expect(await cluster.alterIsr('orders', [1, 2, 3, 4])).toBe('NONE')
@@ -70,7 +70,7 @@ test.each([
   expect(cluster.log.nextOffset).toBe(end)
 })
 
-test('a partition that does not exist or is named twice is refused', async () => {
+test('an unknown or duplicate partition is rejected', async () => {
   const cluster = await orders()
   const asked = [
     { topic: 'nothing', partition: 0, replicas: [1] },
@@ -233,7 +233,7 @@ test('a topic that is deleted during a reassignment is deleted from old and new 
   expect(cluster.image.deletions.size).toBe(0)
 })
 
-test('a replica that leaves walks the deletion states', async () => {
+test('a removed replica passes through the deletion states', async () => {
   const cluster = await orders()
   await cluster.reassign('orders', [1, 2])
   const hops = cluster.transitions.flatMap(each =>

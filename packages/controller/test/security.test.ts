@@ -151,7 +151,7 @@ describe('ACLs', () => {
     expect(cluster.image.acls.size).toBe(5 - names.length)
   })
 
-  test('a deletion that would take too long or answer too much removes nothing', async () => {
+  test('a deletion that would take too long or match too many ACLs removes nothing', async () => {
     const cluster = await start()
     await cluster.ask('createAcls', { acls: times(500, at => acl(`t${at}`)) })
     const scans = await cluster.ask('deleteAcls', {
@@ -166,7 +166,7 @@ describe('ACLs', () => {
   })
 })
 
-test('a request that would add too many is refused whole (bound: ACLs)', async () => {
+test('a request that would exceed the limit is rejected entirely (bound: ACLs)', async () => {
   const cluster = await start()
   const requests = [
     ['acls', 'createAcls', { acls: [acl('a'), acl('b')] }],
@@ -257,7 +257,7 @@ describe('quotas', () => {
     expect(orders).toEqual(['client-id,user', 'client-id,user'])
   })
 
-  test('that would limit nothing, or nobody, are refused with the other changes of their entity', async () => {
+  test('that are invalid are rejected together with the other changes to their entity', async () => {
     const cluster = await start()
     const rate = { connection_creation_rate: 1 }
     const entries = [
@@ -385,7 +385,7 @@ describe('initial users and ACLs', () => {
     expect([next.image.scramCredentials.size, next.image.acls.size]).toEqual([0, 0])
   })
 
-  test('bring the key for decoys, as does a first user that is added later, and the key stays', async () => {
+  test('create the decoy key, as does a first user that is added later, and the key is kept', async () => {
     expect((await start({ initialSecurity })).image.scramDecoyKey).toHaveLength(32)
     const cluster = await start()
     const add = async (name: string) => {

@@ -74,7 +74,7 @@ test('a killed leader is a chain from the lost node to the new leaders and the s
   })
 })
 
-test('a silent broker was lost when it was last heard, and its partitions have paused since', async () => {
+test('an unresponsive broker counts as lost from its last contact, and its partitions as paused since', async () => {
   const cluster = await TestCluster.withOrders([3, 1, 2])
   const heard = cluster.clock.wallMs()
   cluster.clock.advance(5000)
@@ -108,7 +108,7 @@ test.each([10_000, 1_200])('a fencing of %i partitions is one event of each kind
   expect(JSON.stringify(events).length).toBeLessThan(1500)
 })
 
-test('a large election ends with its events even if its last turn finds nothing to do', async () => {
+test('a large election emits its events even if its last step has nothing to do', async () => {
   const cluster = await TestCluster.of([1])
   await cluster.topic(
     'a',
@@ -126,7 +126,7 @@ test('a large election ends with its events even if its last turn finds nothing 
   ])
 })
 
-test('what a lost controller has done of a large fencing is told with the first entry of its successor', async () => {
+test('the completed part of a large fencing is reported in the first entry of the next controller', async () => {
   const cluster = await large(3000)
   cluster.kill(3)
   cluster.controller.resign()
@@ -140,7 +140,7 @@ test('what a lost controller has done of a large fencing is told with the first 
   expect(first.about.topics).toEqual([{ name: expect.any(String), partitions: [[0, 999]] }])
 })
 
-test('a new controller tells its election with the fencing, and writes no entry before it', async () => {
+test('a new controller reports its election with the fencing, and writes no entry before it', async () => {
   const cluster = await TestCluster.withOrders([3, 1, 2])
   const next = new TestCluster({ after: cluster })
   const lostAtMs = next.clock.monotonicMs()
@@ -242,7 +242,7 @@ test('partitions that lose different nodes are in different events', async () =>
   expect(losses).toEqual(['3 of 0,0', '2,3 of 1,1'])
 })
 
-test('a low disk is told at each halving and when it is full, and no heartbeat waits for that', async () => {
+test('low disk space is reported at each halving and when full, without delaying heartbeats', async () => {
   const cluster = await TestCluster.of([1])
   const beat = (state, usableBytes) =>
     cluster.controller.request('heartbeat', {
@@ -259,7 +259,7 @@ test('a low disk is told at each halving and when it is full, and no heartbeat w
   expect(events.map(({ facts }) => facts.usableBytes)).toEqual([1000, 499, 240, 130])
 })
 
-test('a partition without a leader says whom it waits for, and an unclean election who asked for it', async () => {
+test('an offline partition lists the nodes it waits for, and an unclean election lists its requester', async () => {
   const cluster = await TestCluster.withOrders([1, 2])
   await cluster.alterIsr('orders', [1])
   const offline = (await during(cluster, () => cluster.kill(1))).at(-1)
@@ -295,7 +295,7 @@ const set = (resourceType, resourceName, name, value) => ({
   asker,
 })
 
-test('a setting is told with its values and its client, and is the cause of the election that it allows', async () => {
+test('a config change is reported with its values and client, and causes the election that it allows', async () => {
   const cluster = await TestCluster.withOrders([1, 2])
   await cluster.alterIsr('orders', [1])
   cluster.kill(1)
@@ -315,7 +315,7 @@ test('a setting is told with its values and its client, and is the cause of the 
   })
 })
 
-test('a move is the cause of the ISRs and the leader that end it, and can be cancelled', async () => {
+test('a reassignment is the cause of the ISR and leader changes that complete it, and can be cancelled', async () => {
   const cluster = await TestCluster.of([1, 2, 3])
   await cluster.topic('orders', [[1, 2]])
   const events = await during(cluster, async () => {
@@ -339,7 +339,7 @@ test('a move is the cause of the ISRs and the leader that end it, and can be can
   expect(events[0].facts).toEqual({ adding: [3], removing: [1] })
 })
 
-test('the life of a topic shows the four partition states and the seven replica states', async () => {
+test('the lifecycle of a topic shows the four partition states and the seven replica states', async () => {
   const cluster = await TestCluster.of([1, 2])
   const events = await during(cluster, async () => {
     const topicId = await cluster.topic('orders', [[1, 2]], { 'retention.ms': '5' })

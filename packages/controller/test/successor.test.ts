@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { TestCluster } from './harness.ts'
 
-test('a leader hands over to the member it names, and the rebalance does not undo that', async () => {
+test('a leader transfers leadership to its chosen successor, and the rebalance does not undo that', async () => {
   const config = { autoLeaderRebalanceEnable: true, leaderImbalanceCheckIntervalMs: 4_000 }
   const cluster = await TestCluster.of([1, 2, 3], { config })
   await cluster.topic('orders', [[1, 2, 3]])

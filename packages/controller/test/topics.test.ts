@@ -118,7 +118,7 @@ test.each<[string, NewTopic]>([
       ],
     }),
   ],
-])('creating a topic is answered %s: %j', async (error, topic) => {
+])('creating a topic returns %s: %j', async (error, topic) => {
   const cluster = await TestCluster.of([1, 2, 3])
   await create(cluster, [newTopic('a.b')])
   const end = cluster.log.nextOffset
@@ -128,7 +128,7 @@ test.each<[string, NewTopic]>([
   expect(cluster.log.nextOffset === end).toBe(error !== 'NONE')
 })
 
-test('topics of one request succeed and fail by themselves', async () => {
+test('topics of one request succeed or fail independently', async () => {
   const cluster = await TestCluster.of([1, 2, 3])
   expect(
     await create(cluster, [
@@ -180,7 +180,7 @@ test.each<[string, More]>([
   ['INVALID_REPLICA_ASSIGNMENT', { name: 'orders', count: 3, assignments: [[1, 2]] }],
   ['INVALID_REPLICA_ASSIGNMENT', { name: 'orders', count: 2, assignments: [[1]] }],
   ['INVALID_REPLICA_ASSIGNMENT', { name: 'orders', count: 2, assignments: [[1, 9]] }],
-])('adding partitions is answered %s: %j', async (error, request) => {
+])('adding partitions returns %s: %j', async (error, request) => {
   const cluster = await TestCluster.of([1, 2, 3])
   await cluster.topic('orders', [[1, 2]])
   const response = await cluster.ask('createPartitions', { validateOnly: false, topics: [request] })

@@ -3,17 +3,20 @@ import type { GroupSettings } from '@trimaran/metadata'
 import type { TopicsView } from './modern/topics.ts'
 import type { ShareStateOperation, ShareStateResult } from './share-state/operations.ts'
 
-/** The broker's configuration for groups. Each value names its key in Kafka, with the default. */
+/** The group coordinator's configuration. Comments give the Kafka config key and its default. */
 export interface GroupConfig {
-  /** The id of the topic that has this name at the moment; undefined if there is none. */
+  /** Returns the current ID of the named topic, or undefined if it does not exist. */
   readonly topicIdOf: (topic: string) => TopicId | undefined
-  /** The topics as they are at the moment. */
+  /** Returns a snapshot of the current topics. */
   readonly topics: () => TopicsView
-  /** The settings that hold for a consumer group or a share group at the moment. */
+  /** Returns the effective config of a consumer or share group. */
   readonly settingsOf: (groupId: string) => GroupSettings
-  /** Asks the share coordinator, wherever it is, and gives up with COORDINATOR_NOT_AVAILABLE after some seconds. */
+  /**
+   * Sends an operation to the share coordinator, local or remote. Times out after a few seconds
+   * with COORDINATOR_NOT_AVAILABLE.
+   */
   readonly submitShareState: (operation: ShareStateOperation) => Promise<ShareStateResult>
-  /** offsets.topic.num.partitions: the count that the topic was created with, which places every group. */
+  /** offsets.topic.num.partitions, as of the topic's creation. It maps groups to partitions. */
   readonly offsetsPartitionCount: () => number
   /** group.min.session.timeout.ms (6000) */
   readonly minSessionTimeoutMs: number
@@ -29,34 +32,40 @@ export interface GroupConfig {
   readonly offsetsRetentionMs: number
   /** offsets.retention.check.interval.ms (600000) */
   readonly offsetsRetentionCheckIntervalMs: number
-  /** offsets.commit.timeout.ms (5000): how long an answer may wait for the log. */
+  /** offsets.commit.timeout.ms (5000): how long a response may wait for the log. */
   readonly offsetsCommitTimeoutMs: number
-  /** offsets.load.buffer.size (5242880): bytes replayed in one go. */
+  /** offsets.load.buffer.size (5242880): bytes replayed per read. */
   readonly offsetsLoadBufferBytes: number
 }
 
 /**
- * How long a member that has no id yet may be parked in a JoinGroup. It cannot send heartbeats, so this is how a client
- * that went away is noticed. Kafka also allows five minutes.
+ * How long a new member's JoinGroup may stay parked, as in Kafka. The member cannot send heartbeats
+ * yet, so this timeout is what detects a dead client.
  */
 export const newMemberJoinTimeoutMs = 5 * 60_000
 
 /**
- * Bounds the ids that were given out (KIP-394) and are not used yet. Each costs about 200 bytes until its session
- * timeout (at most 30 minutes), so one group cannot be made to hold more than 2 MB of them. The bound is that high
- * because all members of a large group may start in the same second, and a refusal is fatal to them.
+ * Limits member IDs that were issued (KIP-394) but not yet used. Each costs about 200 bytes until
+ * its session timeout (at most 30 minutes), so 2 MB per group. The limit is high because all
+ * members of a large group may start in the same second, and a rejection is fatal to them.
  */
 export const pendingMembersMax = 10_000
 
-/** Clients offer one protocol per assignor; few have five. The entries of 64 take less than 10 kB per member. */
+/**
+ * Clients offer one protocol per assignor, rarely as many as five. 64 entries use less than 10 kB
+ * per member.
+ */
 export const protocolsPerMemberMax = 64
 
-/** Bounds all protocols of one member. More would not fit into its group's record (max.message.bytes is 1 MiB). */
+/**
+ * Limits the total size of a member's protocols. More would not fit in the group's record
+ * (max.message.bytes is 1 MiB).
+ */
 export const memberMetadataBytesMax = 1 << 20
 
 /**
- * Strings are stored with a 16-bit length: 32,767 bytes, of which a UTF-16 unit takes at most three, less the 37 of the
- * generated part of a member id. Compact strings of newer requests may be longer than what can be stored.
+ * Strings are stored with a 16-bit length: 32,767 bytes, at up to three per UTF-16 unit, minus 37
+ * for the generated suffix of a member ID. Compact strings in newer requests can exceed that.
  */
 export const storedStringLengthMax = 10_900
 
@@ -64,13 +73,14 @@ export const storedStringLengthMax = 10_900
 export const instanceIdLengthMax = 249
 
 /**
- * Bounds the batches of one partition, such as offset commits, that wait for replication. Each takes about 1 kB, which makes 10 MB while
- * replicas are missing. If replication takes 5 ms, the bound allows two million commits a second.
+ * Limits the batches per partition, such as offset commits, that wait for replication. At about 1
+ * kB each, they use 10 MB while replicas are missing. With 5 ms replication latency, this allows
+ * two million commits per second.
  */
 export const pendingCommitsMax = 10_000
 
 /**
- * Bounds the offsets of one partition that wait for the end of their transactions. Each takes about 500 bytes beside its
- * metadata, which makes 50 MB. A group has about one for each partition that it reads.
+ * Limits the pending transactional offsets per partition. At about 500 bytes each plus metadata,
+ * they use 50 MB. A group has about one for each partition that it consumes.
  */
 export const pendingOffsetsMax = 100_000

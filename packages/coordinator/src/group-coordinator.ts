@@ -68,16 +68,16 @@ export interface GroupOffsets {
   readonly memberCount: number
   /** The offsets are keyed by topic and partition. */
   readonly offsets: StoredGroup['offsets']
-  /** False for a topic that the group has read before, and whose offsets have not expired yet. */
+  /** False for a topic that the group no longer consumes but still has offsets for. */
   isSubscribedTo(topic: string): boolean
 }
 
 type Operate<R> = (shard: GroupShard, group: ClassicGroup, reply: Reply<R>) => void
 
 /**
- * Coordinates all groups whose partition of `__consumer_offsets` this broker leads: finds the shard, checks what needs
- * no group, and passes the request on. Every promise resolves; errors are in the responses. Offset commits reach the
- * log in the order of the calls.
+ * Coordinates the groups whose `__consumer_offsets` partition this broker leads. It runs the checks
+ * that need no group state and routes each request to its shard. The promises never reject; errors
+ * are returned in the responses. Offset commits reach the log in call order.
  */
 export class GroupCoordinator {
   readonly #options: GroupCoordinatorOptions
@@ -95,7 +95,7 @@ export class GroupCoordinator {
     return this.#shards.partitionFor(groupId)
   }
 
-  /** This broker leads the partition from now on, and loads its groups. */
+  /** Called when this broker becomes the partition's leader. Starts loading its groups. */
   elected(partition: number, leaderEpoch: LeaderEpoch): void {
     this.#shards.elected(partition, leaderEpoch)
   }
@@ -108,12 +108,14 @@ export class GroupCoordinator {
     this.#shards.stop()
   }
 
-  /** Returns NONE if the group can be served here and now. */
+  /** Returns NONE if this broker is the coordinator and the shard is loaded. */
   #availabilityOf(shard: GroupShard | undefined): number {
     return shard?.availability ?? errorCodes.NOT_COORDINATOR
   }
 
-  /** Runs one operation in a group's mailbox. `refused` makes the response for an error code. */
+  /**
+   * Runs one operation in a group's mailbox. `errorResponse` builds the response for an error code.
+   */
   #inGroup<R>(
     groupId: string,
     refused: (errorCode: number) => R,
@@ -134,7 +136,9 @@ export class GroupCoordinator {
     })
   }
 
-  /** Runs a request of a modern group's protocol. `refused` makes the response for an error code. */
+  /**
+   * Runs a consumer or share group request. `errorResponse` builds the response for an error code.
+   */
   decide<R>(
     groupId: string,
     refused: (errorCode: number) => R,
@@ -146,7 +150,10 @@ export class GroupCoordinator {
     return host.run(groupId, refused, () => decide(host))
   }
 
-  /** Runs a request of the classic protocol, in a classic group or among the classic members of a modern one. */
+  /**
+   * Runs a classic protocol request, either in a classic group or for a classic member of a
+   * consumer group.
+   */
   #asMember<R>(
     groupId: string,
     refused: (errorCode: number) => R,
@@ -198,7 +205,7 @@ export class GroupCoordinator {
   heartbeat(request: HeartbeatRequest): Promise<{ readonly errorCode: number }> {
     const errorCode = groupIdError(request.groupId)
     if (errorCode !== errorCodes.NONE) return Promise.resolve({ errorCode })
-    // A heartbeat succeeds while the group loads, as in Kafka, so that the member simply goes on.
+    // As in Kafka, a heartbeat succeeds while the group loads, so that the member keeps consuming.
     const refused = (code: number) => ({
       errorCode: code === errorCodes.COORDINATOR_LOAD_IN_PROGRESS ? errorCodes.NONE : code,
     })
@@ -228,19 +235,22 @@ export class GroupCoordinator {
     return this.#commit(request, (shard, group) => admitCommit(shard, group, request))
   }
 
-  /** Returns NONE if a transactional commit can be served here, so that its verification is worth the time. */
+  /**
+   * Returns NONE if a transactional commit can be served here. Callers check this before the
+   * costlier transaction verification.
+   */
   transactionalCommitError(
     request: Pick<TransactionalCommitRequest, 'groupId' | 'producerId' | 'producerEpoch'>,
   ): number {
     const { groupId } = request
     const errorCode = groupIdError(groupId) || this.#availabilityOf(this.#shards.of(groupId))
     if (errorCode !== errorCodes.NONE) return errorCode
-    // No marker could end such a transaction, and verification may be switched off.
+    // No marker could end such a transaction, and verification may be disabled.
     if (request.producerId < 0) return errorCodes.INVALID_PRODUCER_ID_MAPPING
     return request.producerEpoch < 0 ? errorCodes.INVALID_PRODUCER_EPOCH : errorCodes.NONE
   }
 
-  /** Stores offsets that stay pending until the marker of their transaction comes. */
+  /** Stores offsets that stay pending until their transaction's marker is written. */
   commitTransactionalOffsets(request: TransactionalCommitRequest): Promise<CommitOffsetsResponse> {
     const errorCode = this.transactionalCommitError(request)
     if (errorCode !== errorCodes.NONE)
@@ -259,7 +269,8 @@ export class GroupCoordinator {
       const errorCode = admit(shard, group)
       if (errorCode !== errorCodes.NONE) {
         const refuse = (code: number) => reply(refused(code || errorCode))
-        // A modern group is ahead of its log, and a member must not be fenced by a record that may yet be lost.
+        // A modern group's state may be ahead of the committed log, and a member must not be fenced
+        // by a record that could still be lost.
         if (group.stored.modern === null) refuse(errorCode)
         else shard.whenCommitted(group.groupId, { settled: refuse, stalled: refuse })
         return
@@ -277,8 +288,9 @@ export class GroupCoordinator {
   }
 
   /**
-   * Ends a transaction in one partition of `__consumer_offsets`. NONE comes only when OffsetFetch shows the outcome
-   * (KAFKA-17507). The codes are those of any partition, so one that still loads says NOT_LEADER_OR_FOLLOWER.
+   * Ends a transaction in one `__consumer_offsets` partition. Succeeds only once OffsetFetch
+   * reflects the outcome (KAFKA-17507). It uses ordinary partition error codes, so a loading shard
+   * returns NOT_LEADER_OR_FOLLOWER.
    */
   writeMarker(partition: number, marker: TransactionMarker): Promise<MarkerResult> {
     return new Promise(resolve => {
@@ -315,7 +327,7 @@ export class GroupCoordinator {
     return groupError(groupId, errorCodes.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`)
   }
 
-  /** The type, state and size of a group of any type; null if it is not known here. */
+  /** Returns the summary of a group of any type, or null if it is not coordinated here. */
   faceOf(groupId: string): GroupFace | null {
     const shard = this.#shards.of(groupId)
     return shard?.availability === errorCodes.NONE ? shard.decisions.faceOf(groupId) : null
@@ -337,7 +349,7 @@ export class GroupCoordinator {
     ])
   }
 
-  /** The groups of this broker. A tool asks all brokers. */
+  /** Lists the groups that this broker coordinates. Clients query every broker. */
   listGroups(request: ListGroupsRequest): ListGroupsResponse {
     const passes = listFilter(request)
     const groups: ListGroupsResponse['groups'][number][] = []
@@ -386,12 +398,14 @@ export class GroupCoordinator {
     return this.#inGroup(request.groupId, refused, operate, { waitsForWrites: true })
   }
 
-  /** Deletes the offsets that groups have for the topic, since another topic may get its name. */
+  /** Deletes all groups' offsets for the topic, because its name may be reused. */
   topicDeleted(topic: DeletedTopic): void {
     for (const shard of this.#shards.values()) shard.topicDeleted(topic)
   }
 
-  /** The committed offsets of all groups here. The caller must read them at once. */
+  /**
+   * Yields the committed offsets of all local groups. The caller must consume them synchronously.
+   */
   *committed(): Generator<GroupOffsets> {
     for (const shard of this.#shards.values()) {
       if (shard.availability !== errorCodes.NONE) continue
@@ -409,7 +423,7 @@ export class GroupCoordinator {
   }
 
   status(): {
-    /** Counts the groups of each type by their states. A state without groups is missing. */
+    /** Group counts by type and state. States without groups are omitted. */
     readonly groups: Readonly<Record<GroupTypeName, Readonly<Record<string, number>>>>
     readonly loadingPartitions: number
     readonly partitions: number
@@ -432,7 +446,10 @@ export class GroupCoordinator {
   }
 }
 
-/** Returns NONE if JoinGroup can go on in the classic group. An empty consumer group yields its id and its offsets. */
+/**
+ * Returns NONE if JoinGroup can proceed as a classic group. An empty consumer group is converted
+ * and keeps its offsets.
+ */
 function makeClassic(shard: GroupShard, group: ClassicGroup, memberId: string): number {
   const {
     groupId,
@@ -460,7 +477,7 @@ const deleteGroup: Operate<{ readonly errorCode: number }> = (shard, group, repl
   } else if (!group.face.isEmpty) {
     reply({ errorCode: errorCodes.NON_EMPTY_GROUP })
   } else if (!isPrepared) {
-    // The group was in use again since its deletion began, so the client must begin once more.
+    // The group was used again after its deletion started, so the client must retry.
     reply({ errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE })
   } else {
     for (const memberId of group.pendingMembers.keys()) takePending(shard, group, memberId)
@@ -474,7 +491,10 @@ const deleteGroup: Operate<{ readonly errorCode: number }> = (shard, group, repl
   }
 }
 
-/** Group management needs a group id. Offsets may be committed under the empty one, since old clients did so. */
+/**
+ * Group membership requires a non-empty ID. Offset commits do not, because old clients used the
+ * empty one.
+ */
 function groupIdError(groupId: string): number {
   return groupId === '' || isTooLong(groupId) ? errorCodes.INVALID_GROUP_ID : errorCodes.NONE
 }

@@ -1,4 +1,7 @@
-/** What the members of a group of any type hold at this moment, for diagnosis. Clients get only what is committed. */
+/**
+ * The current assignments of a group of any type, for diagnostics. They may include uncommitted
+ * changes, which clients never see.
+ */
 import { readAssignment } from './consumer/classic-format.ts'
 import { describe } from './consumer/describe.ts'
 import { describeGroup } from './group/describe.ts'
@@ -10,7 +13,7 @@ type Topics = readonly { readonly topicName: string; readonly partitions: readon
 export interface Holding {
   readonly memberId: string
   readonly assigned: Topics
-  /** Only in a consumer group does this differ from what is assigned. */
+  /** Differs from `assigned` only in a consumer group. */
   readonly target: Topics
 }
 

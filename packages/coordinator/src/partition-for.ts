@@ -6,8 +6,9 @@ export function javaHashCode(text: string): number {
 }
 
 /**
- * The partition of `__consumer_offsets` whose leader coordinates the group. This is the absolute value of the hash, and
- * 0 for the one number that has none. Producers use a mask instead.
+ * Returns the `__consumer_offsets` partition whose leader coordinates the group. As in Kafka, this
+ * uses the absolute value of the hash (0 for the minimum int32), whereas producers mask the sign
+ * bit.
  */
 export function partitionFor(groupId: string, partitionCount: number): number {
   const hash = javaHashCode(groupId)

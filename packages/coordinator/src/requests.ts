@@ -2,8 +2,8 @@ import type { LeaderEpoch, Offset, TopicId } from '@trimaran/common'
 import type { TransactionGuard } from '@trimaran/protocol'
 
 /**
- * Requests to a group's coordinator, in the terms of their newest versions. A field that older versions lack has a
- * value here, and behaviour that depends on the version is a named flag.
+ * Group coordinator requests, normalized to their newest versions. Fields that older versions lack
+ * have defaults, and version-dependent behavior is a named flag.
  */
 
 export interface GroupProtocol {
@@ -14,7 +14,7 @@ export interface GroupProtocol {
 
 export interface JoinGroupRequest {
   readonly groupId: string
-  /** The id is empty if the client has none yet. */
+  /** Empty if the client has no member ID yet. */
   readonly memberId: string
   /** Only a static member has an instance id (KIP-345). */
   readonly groupInstanceId: string | null
@@ -24,17 +24,21 @@ export interface JoinGroupRequest {
   /** −1 stands for the session timeout (v0). */
   readonly rebalanceTimeoutMs: number
   readonly protocolType: string
-  /** The protocols are in the order of the member's preference. */
+  /** In order of preference. */
   readonly protocols: readonly GroupProtocol[]
   readonly reason: string | null
-  /** From v4 on (KIP-394), a client without an id gets one with MEMBER_ID_REQUIRED and joins again. */
+  /**
+   * From v4 on (KIP-394), a client without an id gets one with MEMBER_ID_REQUIRED and joins again.
+   */
   readonly requireKnownMemberId: boolean
-  /** From v9 on (KIP-814), a static leader that came back leads on without computing an assignment. */
+  /**
+   * From v9 on (KIP-814), a returning static leader stays leader without computing an assignment.
+   */
   readonly supportsSkippingAssignment: boolean
 }
 export interface JoinGroupResponse {
   readonly errorCode: number
-  /** The generation is −1 if there is an error. */
+  /** −1 on error. */
   readonly generationId: number
   readonly protocolType: string | null
   readonly protocolName: string | null
@@ -54,10 +58,10 @@ export interface SyncGroupRequest {
   readonly generationId: number
   readonly memberId: string
   readonly groupInstanceId: string | null
-  /** The type is null before v5, and is then not checked. */
+  /** Null, and not checked, before v5. */
   readonly protocolType: string | null
   readonly protocolName: string | null
-  /** Only the assignments that the leader sends count. */
+  /** Ignored unless the sender is the group leader. */
   readonly assignments: readonly { readonly memberId: string; readonly assignment: Uint8Array }[]
 }
 export interface SyncGroupResponse {
@@ -77,7 +81,7 @@ export interface HeartbeatRequest {
 export interface LeaveGroupRequest {
   readonly groupId: string
   readonly members: readonly {
-    /** The id is empty if an administrator removes a static member by its instance id. */
+    /** Empty if an admin client removes a static member by its instance ID. */
     readonly memberId: string
     readonly groupInstanceId: string | null
     readonly reason: string | null
@@ -95,20 +99,26 @@ export interface LeaveGroupResponse {
 export interface CommitOffsetsRequest {
   readonly groupId: string
   /**
-   * In a consumer group this is the member's epoch. An administrator, or a consumer that uses no group management,
-   * sends −1 and an empty member id.
+   * In a consumer group this is the member's epoch. An administrator, or a consumer that uses no
+   * group management, sends −1 and an empty member id.
    */
   readonly generationId: number
   readonly memberId: string
   readonly groupInstanceId: string | null
   /** Only v2 to v4 have this field. −1 stands for the broker's retention. */
   readonly retentionTimeMs: number
-  /** v9 and later get GROUP_ID_NOT_FOUND where older versions get ILLEGAL_GENERATION, and know member epochs. */
+  /**
+   * True from v9 on. Such clients support member epochs, and get GROUP_ID_NOT_FOUND where older
+   * ones get ILLEGAL_GENERATION.
+   */
   readonly knowsGroupIdNotFound: boolean
   /** The caller has checked that these topics exist. */
   readonly topics: readonly {
     readonly name: string
-    /** The topic that had the name when the request came. It is missing if there was none, and no partition is given. */
+    /**
+     * The topic's ID when the request arrived. Absent if the topic did not exist, in which case
+     * `partitions` is empty.
+     */
     readonly topicId?: TopicId | undefined
     readonly partitions: readonly {
       readonly partition: number
@@ -124,7 +134,7 @@ export interface TransactionalCommitRequest extends Omit<
 > {
   readonly producerId: number
   readonly producerEpoch: number
-  /** The guard shows that the group's partition is part of the producer's transaction. */
+  /** Proves that the group's offsets partition is part of the producer's transaction. */
   readonly guard: TransactionGuard
   /** A commit that has to wait is dropped if this connection closes. */
   readonly requester?: { readonly closed: boolean }
@@ -139,14 +149,14 @@ export interface CommitOffsetsResponse {
 
 export interface FetchOffsetsRequest {
   readonly groupId: string
-  /** From v9 on, a member of a consumer group names itself and its epoch. Other clients send null and −1. */
+  /** From v9 on, consumer group members send their ID and epoch. Other clients send null and −1. */
   readonly memberId?: string | null
   readonly memberEpoch?: number
-  /** Null asks for all offsets that the group has. */
+  /** Null requests all of the group's offsets. */
   readonly topics:
     | readonly { readonly name: string; readonly partitions: readonly number[] }[]
     | null
-  /** The client wants UNSTABLE_OFFSET_COMMIT where a transaction is undecided (KIP-447). */
+  /** Return UNSTABLE_OFFSET_COMMIT for partitions with pending transactional offsets (KIP-447). */
   readonly requireStable: boolean
 }
 export interface FetchOffsetsResponse {
@@ -155,7 +165,7 @@ export interface FetchOffsetsResponse {
     readonly name: string
     readonly partitions: readonly {
       readonly partition: number
-      /** The offset is −1 if none is committed. */
+      /** −1 if no offset is committed. */
       readonly offset: Offset
       readonly leaderEpoch: LeaderEpoch
       readonly metadata: string
@@ -183,7 +193,7 @@ export interface DescribeGroupResponse {
 }
 
 export interface ListGroupsRequest {
-  /** An empty filter passes all groups. The comparison ignores case. */
+  /** An empty filter matches all groups. The comparison ignores case. */
   readonly statesFilter: readonly string[]
   readonly typesFilter: readonly string[]
 }

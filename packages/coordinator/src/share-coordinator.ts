@@ -12,7 +12,10 @@ import {
 import type { ShareCoordinatorOptions } from './share-state/ports.ts'
 import { ShareStateShard } from './share-state/share-state-shard.ts'
 
-/** Keeps what became of the records of all share partitions whose partition of `__share_group_state` this broker leads. */
+/**
+ * Stores the delivery state of the share partitions whose `__share_group_state` partition this
+ * broker leads.
+ */
 export class ShareCoordinator {
   readonly #shards: Shards<ShareStateShard>
 
@@ -35,7 +38,10 @@ export class ShareCoordinator {
     this.#shards.stop()
   }
 
-  /** The operations of one share partition take effect in the order of the calls. Errors are in the result. */
+  /**
+   * The operations of one share partition take effect in the order of the calls. Errors are in the
+   * result.
+   */
   serve(operation: ShareStateOperation): Promise<ShareStateResult> {
     const name = sharePartitionName(operation)
     return (
@@ -44,7 +50,9 @@ export class ShareCoordinator {
     )
   }
 
-  /** Returns the stored state without waiting for its commit; null if it is not coordinated here at the moment. */
+  /**
+   * Returns the stored state, including uncommitted changes, or null if it is not coordinated here.
+   */
   progressOf(key: SharePartitionKey): ShareProgress | null {
     const name = sharePartitionName(key)
     const shard = this.#shards.of(name)

@@ -30,10 +30,16 @@ import type {
   ShareHeartbeatResponse,
 } from './share/requests.ts'
 
-/** A heartbeat waits this long at most for the state of its partitions. That includes the making of the state's topic. */
+/**
+ * How long a heartbeat waits for its partitions' share state to be initialized, including the
+ * creation of the state topic.
+ */
 const heldMsMax = 1000
 
-/** The requests of share groups to the group coordinator. Every promise resolves; errors are in the responses. */
+/**
+ * Entry points for share group requests. The promises never reject; errors are returned in the
+ * responses.
+ */
 export class ShareGroups {
   readonly #coordinator: GroupCoordinator
   readonly #clock: Clock
@@ -52,7 +58,7 @@ export class ShareGroups {
     )
     if (!('heldBy' in answer)) return answer
     const host = answer.heldBy
-    // An initialization that was under way already may not have known of this member's topics.
+    // An initialization that was already in progress may not include this member's topics.
     const initialized = initialize(host, groupId).then(() =>
       isStateMissing(host, groupId) ? initialize(host, groupId) : undefined,
     )

@@ -28,9 +28,9 @@ import { TransactionShard } from './transaction/transaction-shard.ts'
 import { isResting } from './transaction/transaction.ts'
 
 /**
- * Coordinates all transactional ids whose partition of `__transaction_state` this broker leads: finds the shard, checks
- * what needs no state, and passes the request on. Every promise resolves; errors are in the responses. The requests of
- * one id take effect in the order of the calls.
+ * Coordinates the transactional IDs whose `__transaction_state` partition this broker leads. It
+ * runs the checks that need no state and routes each request to its shard. The promises never
+ * reject; errors are returned in the responses. Requests for one ID take effect in call order.
  */
 export class TransactionCoordinator {
   readonly #options: TransactionCoordinatorOptions
@@ -62,7 +62,10 @@ export class TransactionCoordinator {
     this.#shards.stop()
   }
 
-  /** Gives the producer a new identity, which fences all earlier ones. An ongoing transaction is aborted first. */
+  /**
+   * Gives the producer a new identity, which fences all earlier ones. An ongoing transaction is
+   * aborted first.
+   */
   async initProducerId(request: InitProducerIdRequest): Promise<IdentityResponse> {
     const { transactionalId, transactionTimeoutMs } = request
     if (
@@ -87,7 +90,8 @@ export class TransactionCoordinator {
       request.partitions.map(() => errorCode)
     const shard = this.#shardOf(request.transactionalId)
     if (typeof shard === 'number') return forAll(shard)
-    // A successor may have ended the transaction, and a late batch would open one in the partition that nothing ends.
+    // A newer coordinator may have ended the transaction. A late batch would then leave a hanging
+    // transaction in the partition.
     const mayBeDeposed = (request.seenCoordinatorEpoch ?? -1) > shard.leaderEpoch
     // A verification does not wait for a write that adds other partitions (KAFKA-14904).
     if (
@@ -103,7 +107,7 @@ export class TransactionCoordinator {
     )
   }
 
-  /** Answers when the outcome is committed. The markers follow. */
+  /** Responds once the outcome is committed. The markers are written afterwards. */
   async endTransaction(request: EndTransactionRequest): Promise<IdentityResponse> {
     const shard = this.#shardOf(request.transactionalId)
     if (typeof shard === 'number') return identityError(shard)
@@ -144,7 +148,7 @@ export class TransactionCoordinator {
 
   async list(request: ListTransactionsRequest): Promise<ListTransactionsResponse> {
     const shards = [...this.#shards.values()]
-    // Tools take a transaction for hanging if its id is not listed, so a list must be whole.
+    // Tools treat a transaction as hanging if its ID is not listed, so never return a partial list.
     const missing = shards.find(shard => shard.availability !== errorCodes.NONE)
     if (missing?.availability === errorCodes.NOT_COORDINATOR)
       return listTransactionsError(errorCodes.COORDINATOR_NOT_AVAILABLE)
@@ -172,7 +176,7 @@ export class TransactionCoordinator {
     return counts
   }
 
-  /** Returns an error code if the id cannot be served here and now. */
+  /** Returns an error code if the ID is invalid or not currently served by this broker. */
   #shardOf(transactionalId: string): TransactionShard | number {
     if (!isValidId(transactionalId)) return errorCodes.INVALID_REQUEST
     const shard = this.#shards.of(transactionalId)

@@ -1,6 +1,12 @@
-/** Computations that may take longer than a turn of the event loop. They count steps, since a core reads no clock. */
+/**
+ * Time slicing for computations that could block the event loop. Slices are measured in steps,
+ * because a core does not read the clock.
+ */
 
-/** Yields after each slice, and returns its result at the end. Small work ends within its first slice. */
+/**
+ * Yields after each slice and returns its result at the end. Small work completes in its first
+ * slice.
+ */
 export type Work<Result> = Generator<void, Result>
 
 /** A step takes some tens of nanoseconds, so a slice takes about a millisecond. */
@@ -14,7 +20,7 @@ export class Steps {
     return this.#total
   }
 
-  /** Counts steps that were done. Returns true if they end a slice: the work must yield then. */
+  /** Counts completed steps. Returns true if the slice is over and the caller must yield. */
   endSlice(steps: number): boolean {
     this.#total += steps
     if (this.#total < this.#sliceEnd) return false
@@ -23,7 +29,7 @@ export class Steps {
   }
 }
 
-/** Does all slices at once. */
+/** Runs the work to completion synchronously. */
 export function finish<Result>(work: Work<Result>): Result {
   for (;;) {
     const step = work.next()

@@ -22,7 +22,7 @@ const fetched = (world: World) => {
   return errorCode || first?.partitions[0]?.offset
 }
 
-test("a broker that does not lead the group's partition answers NOT_COORDINATOR", async () => {
+test("a broker that does not lead the group's partition returns NOT_COORDINATOR", async () => {
   const world = new World()
   const { NOT_COORDINATOR } = errorCodes
   const { coordinator } = world
@@ -46,7 +46,7 @@ test("a broker that does not lead the group's partition answers NOT_COORDINATOR"
   })
 })
 
-test('while the partition is being loaded only heartbeats are answered', async () => {
+test('while the partition is loading, only heartbeats succeed', async () => {
   const world = await new World({ nodes: 2 }).start()
   await world.commit(1)
   world.elect(1, { knownTo: 0 })
@@ -82,7 +82,7 @@ test('a new coordinator waits for its high watermark: an acknowledged offset is 
   expect(fetched(world)).toBe(2)
 })
 
-test('a stable group survives the death of its coordinator: members go on with their heartbeats', async () => {
+test('a stable group survives a coordinator failover, and its members continue to heartbeat', async () => {
   const world = await new World({ nodes: 2 }).start()
   const { memberIds, generationId } = await stableGroup(world, 3)
   const before = world.coordinator.describeGroup('g')
@@ -96,7 +96,7 @@ test('a stable group survives the death of its coordinator: members go on with t
   expect(world.coordinator.describeGroup('g')).toEqual(before)
 })
 
-test('members that do not come back after a fail-over lose their sessions', async () => {
+test('members that do not return after a failover lose their sessions', async () => {
   const world = await new World({ nodes: 2 }).start()
   await stableGroup(world, 2)
   world.elect(1)
@@ -104,7 +104,7 @@ test('members that do not come back after a fail-over lose their sessions', asyn
   expect(world.groupState).toBe('Empty')
 })
 
-test('a coordinator that dies between generation and assignment: the next one asks the members to join again', async () => {
+test('after a failover between generation and assignment, the members are asked to rejoin', async () => {
   const world = await new World({ nodes: 2, config: { initialRebalanceDelayMs: 100 } }).start()
   const first = await joinWithId(world)
   const second = await joinWithId(world)
@@ -161,7 +161,7 @@ test('an election whose leader epoch is not newer than the known one is ignored'
   expect(fetched(world)).toBe(1)
 })
 
-test('a broker that leads again after following loads everything anew', async () => {
+test('a broker that leads again after following reloads everything', async () => {
   const world = await new World({ nodes: 2 }).start()
   await world.commit(1)
   world.elect(1)
@@ -172,7 +172,7 @@ test('a broker that leads again after following loads everything anew', async ()
   expect(fetched(world)).toBe(2)
 })
 
-test('a fail-over during the load ends that load', async () => {
+test('a failover during the load cancels that load', async () => {
   const world = await new World({ nodes: 2 }).start()
   await world.commit(1)
   world.elect(1, { knownTo: 0 })
@@ -227,7 +227,7 @@ test('what was committed for a deleted topic does not count for another one of i
   const world = await new World({ nodes: 2, config: { topicIdOf: name => ids.get(name) } }).start()
   await world.commit(1)
   expect(fetched(world)).toBe(1)
-  // The groups had no coordinator while the topic was deleted and created anew.
+  // The groups had no coordinator while the topic was deleted and recreated.
   ids.set('orders', 'AAAAAAAAAAAAAAAAAAAAAg')
   world.elect(1)
   await world.clock.run(500)
@@ -252,7 +252,7 @@ test('a group that is larger than allowed when it is loaded has to rebalance', a
   expect(smaller.coordinator.describeGroup('g').groupState).toBe('PreparingRebalance')
 })
 
-test('after stop nothing is served and nothing wakes', async () => {
+test('after stop, nothing is served and no timer fires', async () => {
   const world = await new World().start()
   await stableGroup(world, 1)
   world.coordinator.stop()
@@ -287,7 +287,7 @@ test('a stored group that has a member twice is not served', async () => {
   expect(fetched(world)).toBe(errorCodes.NOT_COORDINATOR)
 })
 
-test('a deletion that waits for a stalled commit leaves no request without an answer', async () => {
+test('a deletion that waits for a stalled commit leaves no request without a response', async () => {
   const world = await new World().start()
   world.log.faults.delayMs = () => null
   void world.coordinator.commitOffsets(committing(1))

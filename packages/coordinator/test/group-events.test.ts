@@ -4,7 +4,7 @@ import { joinedPair, stableGroup, World } from './world.ts'
 const lastOf = (world, kind) => world.told.findLast(each => each.kind === kind)
 const idOf = (world, event) => `0.0.${world.told.indexOf(event) + 1}`
 
-test('a rebalance names the member that left, its words, and how long the others stood still', async () => {
+test('a rebalance event has the member that left, its reason, and how long the others paused', async () => {
   const world = await new World().start()
   const { memberIds, leader } = await stableGroup(world, 2)
   const memberId = memberIds.find(each => each !== leader)
@@ -29,7 +29,7 @@ test('a rebalance names the member that left, its words, and how long the others
   expect(world.told.filter(({ kind }) => kind === 'group.rebalanced')).toHaveLength(2)
 })
 
-test('a group whose members fall silent ends empty, and names those that went meanwhile', async () => {
+test('a group whose members become unresponsive ends up empty, and its event lists the removed ones', async () => {
   const world = await new World().start()
   await stableGroup(world, 2)
   await world.clock.run(600_000)
@@ -40,7 +40,7 @@ test('a group whose members fall silent ends empty, and names those that went me
   })
 })
 
-test('a new coordinator tells of the group, and of the rebalance that it has to finish', async () => {
+test('a new coordinator reports the group, and the rebalance that it has to finish', async () => {
   const { world } = await joinedPair()
   world.elect(0)
   await world.clock.run(100)

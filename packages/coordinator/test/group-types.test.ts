@@ -1,4 +1,7 @@
-/** What the shard does for groups of every type: lists, offsets, deletion, and the load of whatever compaction leaves. */
+/**
+ * Shard behavior common to all group types: listing, offsets, deletion, and loading a compacted
+ * log.
+ */
 import { errorCodes } from '@trimaran/protocol'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
@@ -30,7 +33,7 @@ function shareBeat(world, memberEpoch, groupId = 'g') {
   return world.wait(new ShareGroups(world.coordinator, world.clock).heartbeat(request))
 }
 
-/** Each makes the group `g` with one member, and returns how that member leaves. */
+/** Each creates the group `g` with one member, and returns a function that makes it leave. */
 const joinAs = {
   async classic(world) {
     const [member] = await classicGroup(world, {})
@@ -106,7 +109,7 @@ test('lists and gauges have every type, and a list is complete or an error (libr
 })
 
 test.each(Object.keys(joinAs))(
-  'a %s group is deleted once it is empty, and no record of it stands',
+  'a %s group is deleted once it is empty, and none of its records remain',
   async type => {
     const world = await start()
     if (type !== 'share') await world.commit(1)
@@ -191,7 +194,7 @@ test("a partition's next owner reads the last commit of the one before, however 
   expect(fetched(second.epoch - 1).errorCode).toBe(errorCodes.STALE_MEMBER_EPOCH)
 })
 
-test('a commit for a topic that is made again before its turn does not count for the new one', async () => {
+test('a queued commit for a topic that is recreated does not apply to the new topic', async () => {
   const world = await start()
   const { id: topicId } = world.topics.delete('orders')
   world.topics.set('orders', 4)
@@ -204,7 +207,7 @@ test.each([
   ['refuses', { refuse: () => errorCodes.NOT_ENOUGH_REPLICAS }],
   ['stalls', { delayMs: () => null }],
 ])(
-  'while the log %s, a member that sends heartbeats stays, and a silent one goes afterwards',
+  'while the log %s, a member that sends heartbeats stays, and an unresponsive one is removed afterwards',
   async (_, faults) => {
     const world = await start()
     const [member] = [await world.joined('a'), await world.joined('silent')]
@@ -221,7 +224,7 @@ test.each([
   },
 )
 
-test('a member whose report of a revocation the log refuses is not fenced for being late', async () => {
+test('a member is not fenced for a late revocation if the log rejected its acknowledgement', async () => {
   const world = await start()
   const [first, second] = [await world.joined('a'), await world.joined('b')]
   await first.beat()
@@ -233,7 +236,7 @@ test('a member whose report of a revocation the log refuses is not fenced for be
   expect((await first.beat()).errorCode).toBe(NONE)
 })
 
-test('no classic member hears of a generation before the downgrade that began it is committed', async () => {
+test('no classic member sees a generation before the downgrade that started it is committed', async () => {
   const world = await start()
   const [classic] = await classicGroup(world, {})
   const modern = await world.joined('a')
@@ -265,7 +268,7 @@ test.each([
   },
 )
 
-/** The records of an id that has every type in turn, and the places at which a batch ends. */
+/** The records of an ID that has had every group type, and the batch boundaries. */
 async function history() {
   const world = await start()
   await (
@@ -310,7 +313,7 @@ test('a compacted log loads as the whole one does, across every change of type (
     place,
     fc.nat(records.length),
     async (one, other, ripe) => {
-      // The cleaner has come to `cleaned`, and has dropped the tombstones before `ripe`.
+      // The cleaner has reached `cleaned`, and has dropped the tombstones before `ripe`.
       const [cleaned, end] = [Math.min(one, other), Math.max(one, other)]
       const isGone = (record, at) =>
         at < cleaned &&

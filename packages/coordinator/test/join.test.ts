@@ -28,7 +28,7 @@ test('a member without an id is given one and joins with it', async () => {
   expect(joined.members.map(member => member.memberId)).toEqual([first.memberId])
 })
 
-test('a client of JoinGroup v3 and older is taken in one step', async () => {
+test('a client of JoinGroup v3 and older joins in one step', async () => {
   const joined = await world.join({ requireKnownMemberId: false })
   expect(joined).toMatchObject({ errorCode: errorCodes.NONE, generationId: 1 })
 })
@@ -89,7 +89,7 @@ test.each([
     { protocols: [{ name: 'range', metadata: new Uint8Array((1 << 20) + 1) }] },
     errorCodes.INVALID_REQUEST,
   ],
-])('JoinGroup with %s is refused', async (_what, change, errorCode) => {
+])('JoinGroup with %s is rejected', async (_what, change, errorCode) => {
   const response = await world.join(change)
   expect(response.errorCode).toBe(errorCode)
   expect(world.coordinator.status().groups.classic.Empty).toBeUndefined()
@@ -103,7 +103,7 @@ test.each([
   expect(await world.wait(joined)).toMatchObject({ errorCode: errorCodes.NONE, generationId: 1 })
 })
 
-test('a member that shares no protocol with the others, or is of another type, is refused', async () => {
+test('a member that shares no protocol with the others, or is of another type, is rejected', async () => {
   await stableGroup(world, 1, { protocols: [range] })
   const other = await world.join({ protocols: [sticky] })
   expect(other.errorCode).toBe(errorCodes.INCONSISTENT_GROUP_PROTOCOL)
@@ -159,7 +159,7 @@ test('a second member makes the first one join again; both are in the next gener
   expect(leader.members).toHaveLength(2)
 })
 
-test('members that do not join in time are dropped, and the group goes on without them', async () => {
+test('members that do not join in time are removed, and the group continues without them', async () => {
   const { memberIds } = await stableGroup(world, 2, {
     sessionTimeoutMs: 60_000,
     rebalanceTimeoutMs: 20_000,
@@ -197,7 +197,7 @@ test('a client that vanishes between JoinGroup and SyncGroup does not hold the o
   expect(again).toMatchObject({ generationId: generationId + 1, leader: follower.memberId })
 })
 
-test('a JoinGroup that is repeated because its answer got lost changes nothing', async () => {
+test('a JoinGroup that is retried after a lost response changes nothing', async () => {
   const { memberId, joined } = await joinWithId(world)
   const response = await world.wait(joined)
   expect(await world.join({ memberId })).toEqual(response)
@@ -222,14 +222,14 @@ test('a follower with changed metadata brings about a rebalance', async () => {
   expect(world.groupState).toBe('PreparingRebalance')
 })
 
-test('a full group refuses new members', async () => {
+test('a full group rejects new members', async () => {
   world = await new World({ config: { maxSize: 2 } }).start()
   await stableGroup(world, 2)
   const third = await world.join()
   expect(third).toMatchObject({ errorCode: errorCodes.GROUP_MAX_SIZE_REACHED, memberId: '' })
 })
 
-test('of too many members that join at once, some are turned away and the rest get a generation', async () => {
+test('if too many members join together, some are rejected and the rest get a generation', async () => {
   world = await new World({ config: { maxSize: 2, initialRebalanceDelayMs: 1000 } }).start()
   const members = []
   for (let each = 0; each < 4; each++) members.push(await world.join())
@@ -241,7 +241,7 @@ test('of too many members that join at once, some are turned away and the rest g
   expect(codes).toEqual([NONE, NONE, GROUP_MAX_SIZE_REACHED, GROUP_MAX_SIZE_REACHED])
 })
 
-test('ids that are asked for and not used are bounded', async () => {
+test('the number of pending member ids is bounded', async () => {
   const codes = new Map<number, number>()
   for (let each = 0; each < 10_001; each++) {
     const { errorCode } = await world.sendJoin()
@@ -253,7 +253,7 @@ test('ids that are asked for and not used are bounded', async () => {
   })
 })
 
-test('a new member that is parked for five minutes is told to begin anew', async () => {
+test('a new member that is parked for five minutes must start over', async () => {
   const slow = { sessionTimeoutMs: 1_800_000, rebalanceTimeoutMs: 1_800_000 }
   await stableGroup(world, 1, slow)
   const { joined } = await joinWithId(world, slow)

@@ -49,7 +49,7 @@ test('the assignment of the leader reaches every member, and only after it is st
   ])
 })
 
-test('an assignment from a follower is not taken', async () => {
+test('an assignment from a follower is ignored', async () => {
   const { world, follower, generationId } = await joinedPair()
   const assignments = [{ memberId: follower.memberId, assignment: text('everything') }]
   void world.sendSync({ generationId, memberId: follower.memberId, assignments })
@@ -68,7 +68,7 @@ test('a member that the leader forgot gets an empty assignment', async () => {
   })
 })
 
-test('an assignment that the log refuses fails every SyncGroup and begins a rebalance', async () => {
+test('an assignment that the log rejects fails every SyncGroup and starts a rebalance', async () => {
   const world = await new World().start()
   const { memberId, joined } = await joinWithId(world)
   const { generationId } = await world.wait(joined)

@@ -1,7 +1,7 @@
 /**
- * Random commits, transactions, deletions and fail-overs run against one partition. Whenever the log is at rest, the
- * coordinator that wrote it, one that loads it, and one that loads it compacted must all give the answers that follow
- * from the records.
+ * Runs random commits, transactions, deletions and failovers against one partition. Whenever the
+ * log is idle, the coordinator that wrote it, one that loads it, and one that loads it compacted
+ * must all return the offsets that the records imply.
  */
 import { must, Prng } from '@trimaran/common'
 import { decodeBatch, decodeMarkerBatch, encodeBatch, errorCodes } from '@trimaran/protocol'
@@ -13,7 +13,7 @@ import { World } from './world.ts'
 const groupIds = ['g', 'h']
 const partitions = [0, 1]
 
-/** Decodes the batches, and gives each the fate that the next marker of its producer decides. */
+/** Decodes the batches, and marks each with the outcome of its producer's next marker. */
 function decodeLog(world: World) {
   const fates = new Map<number, 'committed' | 'aborted'>()
   const backwards = world.log.batches.toReversed().map(({ bytes }) => {
@@ -34,7 +34,10 @@ function decodeLog(world: World) {
 }
 type Log = ReturnType<typeof decodeLog>
 
-/** The last committed record of a key stands. The key is unstable if an open one follows its last tombstone. */
+/**
+ * A key's last committed record wins. The key is unstable if an open record follows its last
+ * tombstone.
+ */
 function expected(log: Log) {
   const entries = log.flatMap(batch => batch.entries)
   return groupIds.map(groupId => {
@@ -95,7 +98,7 @@ async function loadedFrom(batches: readonly Uint8Array[]) {
   return answers(await world.start())
 }
 
-/** Sends one request without waiting for its answer. The offset is unique to the step. */
+/** Sends one request without waiting for its response. The offset is unique to the step. */
 function step(
   world: World,
   random: Prng,

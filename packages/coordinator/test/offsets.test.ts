@@ -79,7 +79,7 @@ test('commits take effect in the order of the calls, none waits for the one befo
   expect(fetched()).toBe(3)
 })
 
-test('any offset is taken, as with Kafka', async () => {
+test('any offset is accepted, as in Kafka', async () => {
   expect(await world.commit(-5)).toBe(errorCodes.NONE)
   expect(fetched()).toBe(-5)
 })
@@ -151,7 +151,7 @@ test('members may commit while a rebalance is prepared, not while it completes',
 
 test('a late commit of the generation before does not take the offset of the group back (G3)', async () => {
   const { memberId, generationId } = await stableGroup(world, 1)
-  // A leader that joins again brings about the next generation, in which it reads on.
+  // A rejoining leader triggers the next generation, in which it continues to consume.
   const next = await world.join({ memberId })
   await world.sync({ memberId, generationId: next.generationId })
   await world.commit(20, { memberId, generationId: next.generationId })
@@ -167,7 +167,7 @@ test('a commit keeps the session of its member alive', async () => {
   }
 })
 
-test('a commit that the log does not decide on is answered in time, and counts when it does', async () => {
+test('a stalled commit times out, and takes effect if it is committed later', async () => {
   world.log.faults.delayMs = () => null
   const request = world.coordinator.commitOffsets(committing(1))
   await world.clock.run(4999)
@@ -226,7 +226,7 @@ test('a group with more offsets than fit into a batch is deleted whole', async (
   expect(allOffsets()).toEqual([])
 })
 
-test('the deletion of a group waits for a commit under way, and deletes its offset too', async () => {
+test('the deletion of a group waits for an in-flight commit, and deletes its offset too', async () => {
   await world.commit(1)
   world.log.faults.delayMs = () => 100
   const late = world.coordinator.commitOffsets(committing(2, { partition: 1 }))
@@ -253,7 +253,7 @@ test('OffsetDelete deletes the offsets of topics that no member subscribes to', 
   expect(allOffsets().map(topic => topic.name)).toEqual(['orders'])
 })
 
-test('OffsetDelete refuses unknown groups, and groups of another type that have members', async () => {
+test('OffsetDelete rejects unknown groups, and non-empty groups of another type', async () => {
   const request = { groupId: 'g', topics: [{ name: 'orders', partitions: [0] }] }
   const remove = async (groupId = 'g') =>
     (await world.wait(world.coordinator.deleteOffsets({ ...request, groupId }))).errorCode
@@ -264,7 +264,7 @@ test('OffsetDelete refuses unknown groups, and groups of another type that have 
   expect(await remove()).toBe(errorCodes.NON_EMPTY_GROUP)
 })
 
-test('the offsets of a deleted topic go in all groups, even if the log refuses at first', async () => {
+test('the offsets of a deleted topic are removed from all groups, even if the log rejects that at first', async () => {
   await world.commit(1)
   await world.commit(2, { groupId: 'h' })
   world.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
@@ -314,7 +314,7 @@ test('offsets of a stable group do not expire while it subscribes to the topic; 
   expect(allOffsets().map(topic => topic.name)).toEqual(['orders'])
 })
 
-test('nothing expires while a rebalance is under way or while the subscriptions cannot be decoded', async () => {
+test('nothing expires during a rebalance or while the subscriptions cannot be decoded', async () => {
   world = await patientWorld()
   const connect = {
     ...patient,
@@ -332,7 +332,7 @@ test('nothing expires while a rebalance is under way or while the subscriptions 
   expect(fetched()).toBe(5)
 })
 
-test("the clock of a group's offsets runs from the moment that it became empty, also after a fail-over", async () => {
+test('offset retention starts when the group became empty, even after a failover', async () => {
   world = await patientWorld()
   const { memberId, generationId } = await stableGroup(world, 1, patient)
   await world.commit(5, { generationId, memberId })
@@ -387,7 +387,7 @@ test('records of other kinds of groups are left alone', async () => {
   expect(await world.commit(1)).toBe(errorCodes.NONE)
 })
 
-test('commits that the log does not decide on are bounded', async () => {
+test('the number of in-flight commits is bounded', async () => {
   world.log.faults.delayMs = () => null
   for (let each = 0; each < 10_000; each++) void world.coordinator.commitOffsets(committing(each))
   expect(await world.commit(1)).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)

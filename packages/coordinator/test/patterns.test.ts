@@ -21,12 +21,12 @@ test('a pattern may list hundreds of topics', () => {
   expect(finish(namesMatching(pattern, [names[49], names[399]]))).toEqual([names[399]])
 })
 
-test('a problem is named with its place', () => {
+test('an error message includes its position', () => {
   expect(patternProblem('(a+)+$')).toBeNull()
-  expect(patternProblem('a(?=b)')).toBe('RE2 has no such kind of group at position 2')
+  expect(patternProblem('a(?=b)')).toBe('RE2 does not support this group syntax at position 2')
 })
 
-test('a pattern made to explode pauses within one name, and is given up at its bound', () => {
+test('a pathological pattern yields within one name, and fails at its step limit', () => {
   const name = 'a'.repeat(249)
   expect([...new Pattern('(a*){1000}b').matches(name)].length).toBeGreaterThan(20)
   const bounded = new Pattern('(a*){1000}b', 100_000)
@@ -49,7 +49,7 @@ test.each([
   expect([matches(pattern, matching), matches(pattern, other)]).toEqual([true, false])
 })
 
-test('patterns that are invalid, beyond RE2 or too large are refused', () => {
+test('patterns that are invalid, unsupported by RE2 or too large are rejected', () => {
   const invalid =
     String.raw`( a) [a [] [b-a] * a** a{2,1} \ \y \p{None} [[:none:]] \x{110000} (?=a) (?<!a) (a)\1`.split(
       ' ',
@@ -103,7 +103,7 @@ const pieces = [
 const texts = ['', 'a', 'A', 'aa', 'aA', 'a-', '-', '0', ']', '{', 'a{01}', '_', ' ', 'i', '\n']
 
 // Kafka has RE2/J, of which re2js is a port.
-test('random text is refused or matches exactly as in re2js', () => {
+test('random text is rejected or matches exactly as in re2js', () => {
   const outcomeOf = (matching: () => string[], refusal: typeof Error) => {
     try {
       return matching()

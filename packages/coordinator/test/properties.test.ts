@@ -11,10 +11,15 @@ const sessionTimeoutMs = 6000
 const rebalanceTimeoutMs = 8000
 
 /**
- * What must hold (ids as in docs/internals/invariants.md), noted by the clients and checked at once:
- * G1 one owner per partition and generation · G2 a generation has one leader and never comes again · G3 only the
- * current generation commits · G4 no acknowledged offset is lost or goes back · G6 no member hangs · G8 one live member
- * per instance · G9 the log says what the coordinator says.
+ * Checks these invariants (docs/internals/invariants.md) as the clients record their observations:
+ *
+ * - G1: one owner per partition and generation.
+ * - G2: a generation has one leader and is never reused.
+ * - G3: only the current generation commits.
+ * - G4: no acknowledged offset is lost or goes back.
+ * - G6: no member hangs.
+ * - G8: one live member per instance.
+ * - G9: the log matches the coordinator's state.
  */
 class History {
   readonly wrong: string[] = []
@@ -301,7 +306,7 @@ async function life(
   if (described.members.length > 6) history.wrong.push(`G10: ${described.members.length} members`)
   checkOffsets(world, history, 'at the end')
   for (const client of clients) client.isAlive = false
-  // Appends that are under way reach the log.
+  // Let in-flight appends reach the log.
   await world.clock.run(100)
   const stored = checkLog(world, history)
   checkReplay(world, history, stored)
@@ -312,7 +317,7 @@ async function life(
   }
 }
 
-/** G9: live state, and a fold of the log from its beginning, are the same. */
+/** G9: the live state equals a replay of the entire log. */
 function checkReplay(world: World, history: History, stored: StoredGroups): void {
   const live = world.coordinator.fetchOffsets({ groupId: 'g', topics: null, requireStable: true })
   const folded = [...stored.get('g').offsets].flatMap(([, partitions]) =>
@@ -335,7 +340,7 @@ function checkReplay(world: World, history: History, stored: StoredGroups): void
 
 const seeds = 150
 
-test(`groups keep their promises through crashes, leaving members and fail-overs (${seeds} seeds)`, async () => {
+test(`group invariants hold through crashes, leaving members and failovers (${seeds} seeds)`, async () => {
   let generations = 0
   let commits = 0
   for (let seed = 1; seed <= seeds; seed++) {

@@ -65,7 +65,7 @@ test('an asynchronous step holds its own key and no other', async () => {
   expect([...shard.subjects()]).toEqual([])
 })
 
-test('a shard that closes during a step answers at once, and ignores the result', async () => {
+test('a shard that closes during a step responds immediately, and ignores the result', async () => {
   const finish = held()
   shard.close()
   expect(trace).toEqual([NOT_COORDINATOR])
@@ -74,7 +74,7 @@ test('a shard that closes during a step answers at once, and ignores the result'
   expect(trace).toEqual([NOT_COORDINATOR])
 })
 
-test('operations whose connection has closed are refused in their turn, and others run', async () => {
+test('queued operations whose connection has closed are rejected, and others run', async () => {
   const requester = { closed: false }
   const finish = held(requester)
   shard.enqueue('a', { ...noting('given up'), requester })
@@ -103,7 +103,7 @@ test('records of many long keys go into batches that the log accepts (KAFKA-1309
   expect([...shard.subjects()]).toEqual([])
 })
 
-test('a stalled write of many keys refuses their requests, keeps their deadlines, and still counts', async () => {
+test('a stalled write of many keys rejects their requests, keeps their deadlines, and still takes effect', async () => {
   log.faults.delayMs = () => 6000
   shard.writeEach(new Map(['a', 'b'].map(key => [key, key])), note)
   shard.enqueue('a', noting('request'))
@@ -112,7 +112,10 @@ test('a stalled write of many keys refuses their requests, keeps their deadlines
   expect(trace).toEqual([COORDINATOR_NOT_AVAILABLE, 'a', 'b', 'deadline', NONE])
 })
 
-/** Writes ahead for the key, and notes the refusal, or the word in capitals when it may be told. */
+/**
+ * Calls `writeAhead` for the key, and traces the error, or the word in capitals once it is
+ * committed.
+ */
 function writeAhead(key: string, ...words: string[]): void {
   const errorCode = shard.writeAhead(key, words)
   if (errorCode !== NONE) note(errorCode)
@@ -123,7 +126,7 @@ const answer = (key: string, what: string) =>
   shard.whenCommitted(key, { settled: code => note(code || what), stalled: note })
 const batchSizes = () => log.batches.map(({ baseOffset, endOffset }) => endOffset - baseOffset)
 
-test('a write ahead is replayed at once, and every answer of its key waits for its commit', async () => {
+test('a pipelined write is replayed immediately, and every response for its key waits for its commit', async () => {
   log.faults.delayMs = () => 5
   writeAhead('a', 'one')
   answer('a', 'read of a')
@@ -137,7 +140,7 @@ test('a write ahead is replayed at once, and every answer of its key waits for i
   expect(shard.isAhead('a')).toBe(false)
 })
 
-test('the writes that follow the first one of a turn share batches, and none is cut', async () => {
+test('writes after the first in an event loop iteration share batches, and none is split', async () => {
   for (let count = 0; count < 700; count++) writeAhead(`key ${count}`, 'x', 'y', 'z')
   await log.clock.run(1)
   expect(batchSizes()).toEqual([3, 999, 999, 99])
@@ -152,7 +155,7 @@ test('a write that holds its key comes behind the shared batch that it was decid
   expect(batchSizes()).toEqual([1, 2, 1])
 })
 
-test('a write ahead that the log refuses changes nothing (KAFKA-20845)', async () => {
+test('a pipelined write that the log rejects changes nothing (KAFKA-20845)', async () => {
   log.faults.refuse = () => NOT_ENOUGH_REPLICAS
   writeAhead('a', 'one', 'two')
   log.faults.refuse = () => NONE
@@ -162,7 +165,7 @@ test('a write ahead that the log refuses changes nothing (KAFKA-20845)', async (
   expect(trace).toEqual([NOT_ENOUGH_REPLICAS, 'three', MESSAGE_TOO_LARGE, 'THREE'])
 })
 
-test('a shared batch that the log refuses ends the shard, and nothing decided after it is written', async () => {
+test('a shared batch that the log rejects closes the shard, and no later decision is written', async () => {
   const refusals = [NONE, NOT_ENOUGH_REPLICAS]
   log.faults.refuse = () => refusals.shift() ?? NONE
   writeAhead('a', 'one')
@@ -182,7 +185,7 @@ test('a shared batch that the log refuses ends the shard, and nothing decided af
   expect(batchSizes()).toEqual([1])
 })
 
-test('records that exceed a batch are cut only where that is allowed', async () => {
+test('records that exceed a batch are split only where that is allowed', async () => {
   const words = ['head', ...Array.from({ length: 1500 }, () => 'target'), 'tail', 'tail']
   shard.writeAhead('a', words, (before, after) => before === 'target' && after === 'target')
   await log.clock.run(1)
@@ -191,7 +194,7 @@ test('records that exceed a batch are cut only where that is allowed', async () 
   expect(batchSizes()).toEqual([1000, 503, 1503])
 })
 
-test('while a write ahead is stalled, answers are errors and nothing more is written', async () => {
+test('while a pipelined write is stalled, requests fail and nothing more is written', async () => {
   log.faults.delayMs = () => 6000
   writeAhead('a', 'one')
   await log.clock.run(5500)
@@ -203,14 +206,14 @@ test('while a write ahead is stalled, answers are errors and nothing more is wri
   expect(trace).toEqual(['one', unavailable, unavailable, unavailable, 'ONE', 'later read'])
 })
 
-test('a shard that closes answers what waits for a batch, also for one that is not appended yet', () => {
+test('a closing shard fails requests that wait for a batch, even one that is not appended yet', () => {
   writeAhead('a', 'one')
   writeAhead('a', 'two')
   shard.close()
   expect(trace).toEqual(['one', 'two', NOT_COORDINATOR, NOT_COORDINATOR])
 })
 
-test('records that were cut are accepted together or not at all', async () => {
+test('split records are accepted together or not at all', async () => {
   const large = 'x'.repeat(400_000)
   expect(shard.writeAhead('a', ['head', large, large.repeat(3)], () => true)).toBe(
     MESSAGE_TOO_LARGE,

@@ -72,7 +72,7 @@ test('a static leader that comes back leads on and skips the assignment (v9)', a
   expect(back.members).toHaveLength(2)
 })
 
-test('a static leader of an older client is not told that it leads, so that it does not assign again', async () => {
+test('a returning static leader of an older client does not see itself as leader, so it does not reassign', async () => {
   const world = await pairWorld()
   const { one } = await staticPair(world)
   const back = await world.join({ groupInstanceId: 'one', supportsSkippingAssignment: false })
@@ -132,7 +132,7 @@ test('static members that are away stay in the group until their sessions expire
   expect(world.groupState).toBe('Empty')
 })
 
-test('a replacement that the log refuses leaves the old member in its place', async () => {
+test('a replacement that the log rejects leaves the old member in place', async () => {
   const world = await pairWorld()
   const { two } = await staticPair(world)
   world.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS

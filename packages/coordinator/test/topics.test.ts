@@ -64,7 +64,7 @@ test('a view of the topics is outdated by their creation, growth and deletion, a
   ]).toEqual([false, true, false, true, true])
 })
 
-test('the metadata hash tells all counts and ids apart, in any order of the names', () => {
+test('the metadata hash distinguishes all counts and ids, regardless of the order of names', () => {
   const topics = new SimTopics()
   const hashes = new Set([metadataHash(['a', 'b'], topics.view)])
   expect([...hashes]).toEqual([0])

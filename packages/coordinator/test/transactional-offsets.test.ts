@@ -35,7 +35,7 @@ test.each([
   [true, 7],
   [false, 5],
 ])(
-  'an offset is pending until its marker, also across a fail-over (commit: %s) (T7)',
+  'an offset is pending until its marker, even across a failover (commit: %s) (T7)',
   async (isCommit, offset) => {
     await world.commit(5)
     expect(await stage(7)).toBe(NONE)
@@ -63,7 +63,7 @@ test('a fetch of all topics lists committed offsets only, and says which are uns
   expect(fetched({ partition: 1 })).toBe('unstable')
 })
 
-test('a plain commit between an offset and its marker stands (KAFKA-5247)', async () => {
+test('a plain commit between an offset and its marker wins (KAFKA-5247)', async () => {
   await stage(7)
   await world.commit(5)
   await end(true)
@@ -72,7 +72,7 @@ test('a plain commit between an offset and its marker stands (KAFKA-5247)', asyn
   expect(fetched()).toBe(5)
 })
 
-test('of two transactions the later record stands, not the later marker', async () => {
+test('of two transactions the later record wins, not the later marker', async () => {
   await stage(7)
   await stage(8, { producerId: 2 })
   await end(true, { producerId: 2 })
@@ -95,7 +95,7 @@ test('a newer epoch does not inherit the offsets of an older one', async () => {
   expect([fetched(), fetched({ partition: 1 })]).toEqual([-1, 8])
 })
 
-test('a marker is answered when its offsets can be fetched, however long that takes (KAFKA-17507)', async () => {
+test('a marker is acknowledged when its offsets can be fetched, however long that takes (KAFKA-17507)', async () => {
   await stage(7)
   world.log.faults.delayMs = () => 20_000
   const seen = world.coordinator.writeMarker(0, marking(true)).then(result => [result, fetched()])
@@ -104,7 +104,7 @@ test('a marker is answered when its offsets can be fetched, however long that ta
   expect(await world.wait(seen)).toEqual([{ errorCode: NONE }, 7])
 })
 
-test('a marker that is refused, cut off, or meets a load leaves the offsets pending', async () => {
+test('a marker that is rejected, lost, or sent during a load leaves the offsets pending', async () => {
   await stage(7)
   world.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
   expect(await end(true)).toBe(errorCodes.NOT_ENOUGH_REPLICAS)

@@ -30,7 +30,7 @@ const messageBytesMax = 1 << 20
 interface Faults {
   /** Replication of a batch takes this long. With null it hangs until `replicate`. */
   delayMs: () => number | null
-  /** A Kafka error code that refuses an append, or NONE to accept it. */
+  /** A Kafka error code to reject an append with, or NONE to accept it. */
   refuse: () => number
 }
 

@@ -4,12 +4,12 @@ const fields = {
   principal: text(1),
   clientId: text(2),
   host: text(3),
-  /** The client has only named a topic that did not exist. */
+  /** True for automatic topic creation, where the client only referenced an unknown topic. */
   isImplicit: bool(4),
 }
 
-/** The client for which a broker asks the controller. It goes into the journal, and decides nothing. */
+/** The client on whose behalf a broker calls the controller. It is used only for the journal. */
 export type Asker = MessageOf<typeof fields>
 
-/** The field is null if the cluster acts by itself, and from brokers of earlier releases. */
+/** Null for internal operations, and in requests from brokers of earlier releases. */
 export const asker = nullable(message(21, fields))

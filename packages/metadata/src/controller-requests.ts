@@ -42,7 +42,7 @@ const voter = {
 const mutatingClient = {
   user: text(1),
   clientId: text(2),
-  /** What is over the quota is refused, and not only answered with a throttle time. */
+  /** If true, mutations over the quota are rejected instead of only throttled. */
   isStrict: bool(3),
 }
 export type MutatingClient = MessageOf<typeof mutatingClient>
@@ -54,7 +54,7 @@ const diskReport = {
   state: word(1, ['low', 'full', 'slow']),
   usableBytes: nullable(int(2)),
   totalBytes: nullable(int(3)),
-  /** How long a change of a slow disk has waited. */
+  /** How long a pending write to a slow disk has waited. */
   waitMs: nullable(int(4)),
 }
 export type DiskReport = MessageOf<typeof diskReport>
@@ -68,7 +68,7 @@ export type DiskStall = MessageOf<typeof diskStall>
 
 const isrTrouble = {
   reason: word(1, ['lagging', 'lostLog', 'diskFull', 'damaged']),
-  /** The time since the replica last had the leader's whole log, and what it lacks. They are null if unknown. */
+  /** The time since the replica was last caught up, and its lag in records. Null if unknown. */
   lagMs: nullable(int(2)),
   lagRecords: nullable(int(3)),
 }
@@ -82,25 +82,28 @@ const replicaReport = {
   /** The leader epoch of the last record, or −1 if there is none. */
   latestEpoch: int<LeaderEpoch>(4),
   logEndOffset: int<Offset>(5),
-  /** The copy is damaged, so it is unknown how many records it had. */
+  /** True if the log is corrupt, so its original end offset is unknown. */
   isDamaged: bool(6),
   /** All records below this offset are deleted. */
   logStartOffset: int<Offset>(7),
   /** The broker knows that the records below this offset are committed. */
   highWatermark: int<Offset>(8),
-  /** The copy once reached this offset, and ends below it now. 0 if no such loss is known. */
+  /** The log's end offset before it lost records, or 0 if no loss is known. */
   formerEndOffset: int<Offset>(9),
-  /** What a damaged copy lacks below `logEndOffset`. Null if that is not known. */
+  /** The offsets that a corrupt log is missing below `logEndOffset`. Null if unknown. */
   gaps: nullable(
     message(10, {
-      /** The copy is whole below this offset. */
+      /** The log is intact below this offset. */
       firstOffset: int<Offset>(1),
       offsetCount: int(2),
-      /** Only an unclean election may make the copy go on without them. */
+      /** True if the replica may continue without them only after an unclean election. */
       needsUncleanElection: bool(3),
     }),
   ),
-  /** Where the last few leader epochs of the copy begin, the oldest first. Earlier releases name none. */
+  /**
+   * The start offsets of the log's last few leader epochs, oldest first. Empty from earlier
+   * releases.
+   */
   epochStarts: list(11, { epoch: int<LeaderEpoch>(1), startOffset: int<Offset>(2) }),
   /** The log is empty and has lost nothing. False if that is unknown, as in older releases. */
   isKnownEmpty: bool(12),
@@ -118,28 +121,36 @@ const quorumReplica = {
   host: text(3),
   port: int(4),
   logEndOffset: int<Offset>(5),
-  /** The time is in Unix milliseconds, or −1 if the replica has never fetched. */
+  /** Unix milliseconds, or −1 if the replica has never fetched. */
   lastFetchTimestampMs: int(6),
   lastCaughtUpTimestampMs: int(7),
-  /** The newest format that the replica reads; 0 if it has not said so, or the controller is of format 1. */
+  /**
+   * The newest metadata format that the replica supports; 0 if it has not reported one, or if the
+   * controller supports only format 1.
+   */
   formatVersion: int(20),
 }
 export type QuorumReplica = MessageOf<typeof quorumReplica>
 
 export interface ControllerCall {
-  /** Stands for the call on the wire. The calls between brokers have 14, 19 to 21 and 40 to 42 (transport/src/rpc/envelope.ts). */
+  /**
+   * The call's ID on the wire. 14, 19 to 21 and 40 to 42 are taken by broker-to-broker calls (see
+   * transport/src/rpc/envelope.ts).
+   */
   readonly number: number
   readonly request: Fields
   readonly response: Fields
   /**
-   * A request is sent again when its answer was lost. With these errors it finds its own work done, which is success.
+   * Errors that count as success on a retry, because they mean that the first attempt succeeded and
+   * its response was lost.
    */
   readonly doneIf?: readonly number[]
 }
 
 /**
- * What a broker asks of the active controller, in terms of the domain: no request versions, no sockets. The controller
- * answers after the records are committed. Errors of a single item are in the item.
+ * The requests that brokers send to the active controller, independent of Kafka API versions and
+ * transport. The controller responds once the records are committed. Per-item errors are returned
+ * in the items.
  */
 export const controllerCalls = {
   registerBroker: {
@@ -158,16 +169,20 @@ export const controllerCalls = {
       nodePort: int(6),
       rack: nullable(text(7)),
       logDirs: texts<Uuid>(8),
-      /** The epoch of the broker's former incarnation if nothing that it wrote can be lost, else −1. */
+      /**
+       * The epoch of the broker's previous incarnation if it cannot have lost any writes; otherwise
+       * −1.
+       */
       previousBrokerEpoch: int<BrokerEpoch>(9),
       /**
-       * The former incarnation has lost nothing but records of these partitions. `previousBrokerEpoch` is −1 then, so
-       * that a controller that does not know this field doubts every partition of the broker.
+       * Set if the previous incarnation lost records only in these partitions.
+       * `previousBrokerEpoch` is then −1, so that an older controller, which ignores this field,
+       * assumes that every partition may have lost records.
        */
       losses: nullable(
         message(20, {
           brokerEpoch: int<BrokerEpoch>(1),
-          /** The topic id is null if only a checkpoint tells of the partition. */
+          /** The topic ID is null if the partition is known only from a checkpoint. */
           partitions: list(2, {
             topic: text(1),
             topicId: nullable(text<TopicId>(2)),
@@ -187,7 +202,7 @@ export const controllerCalls = {
       metadataOffset: int<Offset>(3),
       wantFence: bool(4),
       wantShutDown: bool(5),
-      /** For the journal. It is null while the disk is well. */
+      /** For the journal. Null while the disk is healthy. */
       disk: nullable(message(20, diskReport)),
       diskStall: nullable(message(30, diskStall)),
     },
@@ -196,7 +211,10 @@ export const controllerCalls = {
       isCaughtUp: bool(3),
       isFenced: bool(4),
       shouldShutDown: bool(5),
-      /** The controller notices silence without heartbeats, and its sessions have Kafka's length. */
+      /**
+       * True if the broker may send heartbeats less often, because the controller uses failure
+       * detection and Kafka's session timeout.
+       */
       mayBeRare: bool(6),
       /** Set for a hung disk: metadata that ends below this offset may lack a failover. */
       requiredMetadataOffset: nullable(int<Offset>(30)),
@@ -212,12 +230,17 @@ export const controllerCalls = {
         partition: int(2),
         leaderEpoch: int<LeaderEpoch>(3),
         partitionEpoch: int<PartitionEpoch>(4),
-        /** The members, each with the broker epoch that the leader saw in its fetches; −1 if unknown (KIP-903). */
+        /**
+         * The members, each with the broker epoch that the leader saw in its fetches; −1 if unknown
+         * (KIP-903).
+         */
         newIsr: list(5, { brokerId: int<BrokerId>(1), brokerEpoch: int<BrokerEpoch>(2) }),
         recovering: bool(6),
-        /** For the journal: why the first member that `newIsr` lacks is to leave. */
+        /** For the journal: why the first member missing from `newIsr` is being removed. */
         trouble: nullable(message(20, isrTrouble)),
-        /** The member that is to lead after a leader that leaves the ISR; null for any. */
+        /**
+         * The next leader, if the current one is leaving the ISR. Null lets the controller choose.
+         */
         successor: nullable(int<BrokerId>(25)),
       }),
     },
@@ -234,7 +257,7 @@ export const controllerCalls = {
       }),
     },
   },
-  /** The broker has removed its replicas of a removed topic from its disk. */
+  /** Acknowledges that the broker has deleted its replicas of removed topics. */
   replicasDeleted: {
     number: 5,
     request: {
@@ -255,7 +278,7 @@ export const controllerCalls = {
       validateOnly: bool(1),
       topics: list(2, {
         name: text(1),
-        /** A count of −1 asks for the cluster's default. */
+        /** −1 selects the cluster's default. */
         partitionCount: int(2),
         replicationFactor: int(3),
         assignments: list(4, { partition: int(1), brokerIds: ints<BrokerId>(2) }),
@@ -295,7 +318,7 @@ export const controllerCalls = {
       validateOnly: bool(1),
       topics: list(2, {
         name: text(1),
-        /** The new total of partitions. */
+        /** The new total partition count. */
         count: int(2),
         /** Replicas of the new partitions; null if the controller is to place them. */
         assignments: nullable(intLists<BrokerId>(3)),
@@ -360,19 +383,22 @@ export const controllerCalls = {
   alterPartitionReassignments: {
     number: 15,
     request: {
-      /** If false, a target with another number of replicas is refused. */
+      /** If false, a target that changes the replication factor is rejected. */
       allowReplicationFactorChange: bool(1),
       partitions: list(2, {
         topic: text(1),
         partition: int(2),
-        /** The target, in order of preference. Null cancels the reassignment under way. */
+        /** The target, in order of preference. Null cancels the reassignment in progress. */
         replicas: nullable(ints<BrokerId>(3)),
       }),
       asker,
     },
     response: { ...outcome, partitions: list(3, partitionOutcome) },
   },
-  /** The response comes when the new set is committed or, without `waitsForCommit`, as soon as it is written. */
+  /**
+   * Responds once the new voter set is committed or, without `waitsForCommit`, as soon as it is
+   * appended.
+   */
   addRaftVoter: {
     number: 16,
     request: {
@@ -386,7 +412,7 @@ export const controllerCalls = {
     response: outcome,
     doneIf: [errorCodes.DUPLICATE_VOTER],
   },
-  /** A leader that removes itself from the quorum may be gone before it has answered. */
+  /** A leader that removes itself from the quorum may resign before it responds. */
   removeRaftVoter: {
     number: 17,
     request: { ...voter, asker },
@@ -394,8 +420,8 @@ export const controllerCalls = {
     doneIf: [errorCodes.VOTER_NOT_FOUND],
   },
   /**
-   * A broker tells what it has of partitions without a leader. Where no replica is known to have every committed
-   * record, the controller finds the best copy this way.
+   * Reports the state of a broker's replicas of offline partitions. If no replica is known to have
+   * every committed record, the controller compares these reports to find the best one.
    */
   reportReplicas: {
     number: 18,
@@ -415,7 +441,7 @@ export const controllerCalls = {
       }),
     },
   },
-  /** All levels are set, or none. A controller of format 1 does not know this call. */
+  /** Applied atomically. Controllers that support only format 1 do not have this call. */
   updateFeatures: {
     number: 38,
     request: {
@@ -429,7 +455,7 @@ export const controllerCalls = {
 } satisfies Record<string, ControllerCall>
 
 type Calls = typeof controllerCalls
-/** A caller that acts for no client leaves `asker` out. */
+/** Makes `asker` optional, for callers that do not act on behalf of a client. */
 type Asked<R> = 'asker' extends keyof R ? Omit<R, 'asker'> & { readonly asker?: Asker | null } : R
 export type ControllerRequests = {
   [K in keyof Calls]: {

@@ -21,7 +21,7 @@ function isSameText(a: ReadonlyMap<string, string>, b: ReadonlyMap<string, strin
   return true
 }
 
-/** A partition's epoch grows with every change, so equal epochs are equal partitions. */
+/** The partition epoch increases with every change, so equal epochs mean equal partitions. */
 function changedPartitions(before: TopicImage | undefined, after: TopicImage): Set<number> {
   const changed = new Set<number>()
   if (before === after) return changed
@@ -32,8 +32,8 @@ function changedPartitions(before: TopicImage | undefined, after: TopicImage): S
 }
 
 /**
- * Finds the changes between two images if the second was not built from the first, as after loading a snapshot.
- * Whatever the second lacks was removed.
+ * Computes the delta between two unrelated images, for example after loading a snapshot. Anything
+ * missing from the second counts as removed.
  */
 export function deltaBetween(from: Image, to: Image): Delta {
   const topics = new Set<string>()

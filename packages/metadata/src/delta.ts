@@ -19,7 +19,10 @@ import { LiveSecurity } from './security-image.ts'
 import { sharedOverrides } from './shared.ts'
 import { StateChangeLog, type TransitionListener } from './state-change-log.ts'
 
-/** The image in the making: the base and everything replayed so far. Reads are as cheap as on an image. */
+/**
+ * The image under construction: the base plus everything replayed so far. Reads are as cheap as on
+ * an image.
+ */
 class LiveView extends LiveSecurity implements Image {
   endOffset: Offset
   formatVersion: number
@@ -65,8 +68,9 @@ interface TopicBuilder extends TopicImage {
 }
 
 /**
- * The changes from one image to the next. Records are facts: a record that does not fit the image is a bug of the
- * controller that wrote it, and every node finds it alike, so `replay` throws AssertionError.
+ * The changes from one image to the next. `replay` throws AssertionError for a record that is
+ * inconsistent with the image, because that is a bug in the controller that wrote it, and affects
+ * every node.
  */
 export class Delta {
   readonly base: Image
@@ -92,7 +96,7 @@ export class Delta {
     this.#log = new StateChangeLog(listener)
   }
 
-  /** Topics created or changed, and still there. */
+  /** Topics that were created or changed, and still exist. */
   get changedTopics(): ReadonlySet<TopicId> {
     return this.#changes.topics
   }
@@ -100,7 +104,7 @@ export class Delta {
   get changedPartitions(): ReadonlyMap<TopicId, ReadonlySet<number>> {
     return this.#changes.partitions
   }
-  /** Removed topics as the base had them. */
+  /** Removed topics, as they were in the base image. */
   get removedTopics(): ReadonlyMap<TopicId, TopicImage> {
     return this.#changes.removedTopics
   }
@@ -115,13 +119,13 @@ export class Delta {
   get changedDeletions(): ReadonlySet<string> {
     return this.#changes.deletions
   }
-  /** The base with everything replayed so far; changes as replay goes on. */
+  /** A live view of the base plus everything replayed so far. */
   get view(): Image {
     return this.#image ?? this.#live
   }
 
   replay(record: MetadataRecord): void {
-    assert(this.#image === null, 'a delta takes no record after it was applied')
+    assert(this.#image === null, 'no record is replayed after a delta was applied')
     switch (record.kind) {
       case 'registerBroker':
         return this.#registerBroker(record)
@@ -140,13 +144,16 @@ export class Delta {
       case 'config':
         return this.#changeConfig(record)
       case 'producerIds':
-        assert(record.nextProducerId > this.#live.nextProducerId, 'producer ids are given out once')
+        assert(
+          record.nextProducerId > this.#live.nextProducerId,
+          'producer ids are allocated only once',
+        )
         this.#live.nextProducerId = record.nextProducerId
         return
       case 'replicaDeletion':
         return this.#changeDeletion(record)
       case 'formatVersion':
-        assert(record.version > this.#live.formatVersion, 'the format only rises')
+        assert(record.version > this.#live.formatVersion, 'the format version only increases')
         this.#live.formatVersion = record.version
         return
       case 'featureLevel':
@@ -160,7 +167,7 @@ export class Delta {
   }
 
   apply(endOffset: Offset): Image {
-    assert(endOffset >= this.base.endOffset, 'the metadata log does not go back')
+    assert(endOffset >= this.base.endOffset, 'the metadata end offset never decreases')
     if (this.#image === null) {
       assert(this.#undecided.size === 0, 'each replica of a removed topic has a deletion state')
       this.#builders.clear()
@@ -174,7 +181,7 @@ export class Delta {
     return localChangesOf(brokerId, this.base, this.view, this.#changes)
   }
 
-  /** Makes a delta that was found by comparing two images, and is complete from the start. */
+  /** Creates an already applied delta from the comparison of two images. */
   static of(base: Image, image: Image, changes: Changes): Delta {
     const delta = new Delta(base)
     delta.#changes = changes
@@ -187,7 +194,7 @@ export class Delta {
     const before = this.#live.brokers.get(brokerId)
     assert(
       before === undefined || before.epoch < brokerEpoch,
-      'a broker epoch grows with each registration',
+      'a broker epoch increases with each registration',
     )
     this.#setBroker({
       id: brokerId,
@@ -318,7 +325,7 @@ export class Delta {
       partitions.length === record.partitions.length &&
       partitions.every((partition, at) => partition === record.partitions[at])
     assert(isSame, 'a deletion keeps its partitions')
-    // The replicas of a topic are offline once it is removed, until their deletion is decided.
+    // A removed topic's replicas are offline until their first deletion record.
     const from = before === undefined ? 'offline' : replicaStateOfDeletion(before)
     const { kind: _kind, state, ...rest } = record
     if (state === 'nonExistent') {

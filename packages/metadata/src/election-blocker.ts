@@ -2,7 +2,7 @@ import type { BrokerId } from '@trimaran/common'
 
 /** Why the controller elects no leader for a partition. See docs/internals/recovery-election.md. */
 export interface ElectionBlocker {
-  /** This travels as text, so a reader must tolerate reasons that a newer release adds. */
+  /** Sent as a string, so readers must tolerate reasons that a newer release adds. */
   readonly reason:
     /** The nodes are up but have not reported their replicas yet. */
     | 'unreported'

@@ -10,23 +10,35 @@ export interface Feature {
   readonly finalizedVersion: number
 }
 
-/** UpdateFeatures turns these on (1) and off (0): consumer groups (KIP-848) and share groups (KIP-932). */
+/**
+ * UpdateFeatures turns these on (1) and off (0): consumer groups (KIP-848) and share groups
+ * (KIP-932).
+ */
 export const switchedFeatures = ['group.version', 'share.version'] as const
 export type SwitchedFeature = (typeof switchedFeatures)[number]
 
-/** A feature comes on by itself once all nodes can take its records, and stays on until an operator turns it off. */
+/**
+ * A feature is enabled automatically once all nodes support its records, unless an operator has
+ * disabled it.
+ */
 export const featureLevelOf = (image: Image, name: SwitchedFeature): number =>
   image.featureLevels.get(name) ?? (image.formatVersion >= groupsFormatVersion ? 1 : 0)
 
-/** No request changes the finalized level, so tests of the older protocol of transactions lower it by this key. */
+/**
+ * No request can change this feature's level, so tests of the older transaction protocol lower it
+ * with this key.
+ */
 export const transactionVersionOf = (settings: Settings): number =>
   settings.number('test.transaction.version')
 
 /**
- * metadata.version 30 is 4.3-IV0, the release whose request versions are served. kraft.version 1 means that the voters
- * are in the log and can change (KIP-853). They are there from entry 0 on, so there is no level 0 to go back to.
- * Apache's brokers have one. transaction.version 2 gives every transaction an epoch of its own (KIP-890). A feature
- * that is not there, such as streams.version, is not listed: clients take an absent feature as level 0.
+ * Lists the supported features. Unsupported ones, such as streams.version, are omitted, which
+ * clients treat as level 0.
+ *
+ * - metadata.version 30 is 4.3-IV0, the Kafka release whose API versions are served.
+ * - kraft.version 1 means that the voter set is stored in the log and can change (KIP-853). That is
+ *   true from the first entry, so unlike in Kafka there is no level 0.
+ * - transaction.version 2 gives every transaction its own producer epoch (KIP-890).
  */
 export const featuresOf = (image: Image, settings: Settings): readonly Feature[] => [
   { name: 'metadata.version', minVersion: 7, maxVersion: 30, finalizedVersion: 30 },

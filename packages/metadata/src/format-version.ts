@@ -1,12 +1,15 @@
 import type { MetadataRecord } from './records.ts'
 
 /**
- * The newest format of the metadata that this release reads. A node ends at a record that it cannot read, so the
- * controller writes one only when all nodes have said that they read its format.
+ * The newest metadata format that this release supports. A node exits on a record that it cannot
+ * read, so the controller writes a record only once all nodes have reported support for its format.
  */
 export const newestFormatVersion = 2
 
-/** The format that each kind of record came with. A new kind, or a new field that must not be skipped, takes a new one. */
+/**
+ * The format that introduced each record kind. A new kind, or a new field that must not be skipped,
+ * needs a new format.
+ */
 const formatVersions: Readonly<Record<MetadataRecord['kind'], number>> = {
   registerBroker: 1,
   unregisterBroker: 1,
@@ -32,14 +35,14 @@ const formatVersions: Readonly<Record<MetadataRecord['kind'], number>> = {
   featureLevel: 2,
 }
 
-/** The format that consumer groups, share groups, their settings and the levels of features came with. */
+/** The format that introduced consumer groups, share groups, group configs and feature levels. */
 export const groupsFormatVersion = 2
 
-/** Ends a sentence that says what a cluster of an earlier format cannot do. */
+/** The suffix of error messages for operations that need a newer metadata format. */
 export const untilAllAreUpgraded =
   'until all voters and registered brokers are up and run this release'
 
-/** Format 1 would take the setting of a group for one of a broker. */
+/** Group configs need format 2, because a format 1 node would misread them as broker configs. */
 export const formatVersionOf = (record: MetadataRecord): number =>
   record.kind === 'config' && record.resourceType === 'group'
     ? groupsFormatVersion

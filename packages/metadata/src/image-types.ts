@@ -17,7 +17,9 @@ import type {
   ScramMechanism,
 } from './security-records.ts'
 
-/** The read side of a map whose versions share structure. Its order of iteration depends only on its content. */
+/**
+ * The read-only interface of a persistent map. Its iteration order depends only on its contents.
+ */
 export interface ImageMap<K, V> {
   readonly size: number
   get(key: K): V | undefined
@@ -47,25 +49,26 @@ export interface PartitionImage {
   readonly isr: readonly BrokerId[]
   readonly addingReplicas: readonly BrokerId[]
   readonly removingReplicas: readonly BrokerId[]
-  /** The leader is −1 while the partition is offline. */
+  /** −1 while the partition is offline. */
   readonly leader: BrokerId
   readonly leaderEpoch: LeaderEpoch
   readonly partitionEpoch: PartitionEpoch
   /**
-   * With a leader: it was elected uncleanly, and is alone in the ISR until it has recovered. Without a leader: the last
-   * replica that had all committed records has lost its disk.
+   * With a leader: it was elected uncleanly, and is alone in the ISR until it has recovered.
+   * Without a leader: the last replica that had all committed records has lost its disk.
    */
   readonly recovering: boolean
   /**
-   * Eligible leader replicas (KIP-966): they have left the ISR, but the high watermark cannot have passed what they
-   * hold. Absent if there are none. Invariant: disjoint from the ISR, and empty while the ISR has min.insync.replicas
-   * members.
+   * Eligible leader replicas (KIP-966): they have left the ISR, but have everything below the high
+   * watermark. Absent if there are none. Invariant: disjoint from the ISR, and empty while the ISR
+   * has at least min.insync.replicas members.
    */
   readonly elr?: readonly BrokerId[]
   /**
-   * The last known ELR: replicas that had every committed record, and may have lost the last ones because their brokers
-   * stopped uncleanly while no other replica led. A replica that is listed here may lack committed records even if it
-   * is in the ISR. Absent if there are none: a leader had every committed record, or several replicas are in sync.
+   * The last known ELR: replicas that had every committed record, but shut down uncleanly while no
+   * other replica led and may have lost their tail. A replica in this list may lack committed
+   * records even if it is in the ISR. Cleared (absent) once a leader with every committed record is
+   * elected, or several replicas are in sync.
    */
   readonly lastKnownElr?: readonly BrokerId[]
 }
@@ -90,27 +93,36 @@ export interface SecurityImage {
   readonly acls: ImageMap<Uuid, Acl>
   /** The key is the name of the user, without `User:`. */
   readonly scramCredentials: ImageMap<string, ReadonlyMap<ScramMechanism, ScramCredential>>
-  /** The secret from which all nodes invent the same salt for an unknown user; null until there has been a user. */
+  /**
+   * The secret from which all nodes derive the same fake salt for an unknown user. Null until the
+   * first user is created.
+   */
   readonly scramDecoyKey: Uint8Array | null
   /** The key is `quotaEntityKey(entity)`. */
   readonly clientQuotas: ImageMap<string, ClientQuota>
-  /** The key is the id. A token stays until the next sweep after its expiry. */
+  /** Keyed by token ID. An expired token stays until the next sweep. */
   readonly delegationTokens: ImageMap<string, DelegationToken>
-  /** These subjects are recorded from a node's configuration only once, so that a later change or removal stays. */
+  /**
+   * The subjects that were already bootstrapped from a node's configuration. That happens only
+   * once, so later changes are not overwritten.
+   */
   readonly initialized: readonly InitialSubject[]
 }
 
 /** The metadata of the cluster after all entries below `endOffset`. Immutable. */
 export interface Image extends SecurityImage {
   readonly endOffset: Offset
-  /** All nodes read records of this format. */
+  /** The metadata format that all nodes support. */
   readonly formatVersion: number
-  /** The map has only the levels that an operator has set. `featureLevelOf` tells the level in force. */
+  /** Only the levels that an operator has set. `featureLevelOf` returns the effective level. */
   readonly featureLevels: ImageMap<string, number>
   readonly brokers: ImageMap<BrokerId, BrokerImage>
   readonly topicsById: ImageMap<TopicId, TopicImage>
   readonly topicsByName: ImageMap<string, TopicImage>
-  /** The map has only overrides. A key is `topic:NAME`, `group:ID`, `broker:ID`, or `broker:` for all brokers. */
+  /**
+   * The map has only overrides. A key is `topic:NAME`, `group:ID`, `broker:ID`, or `broker:` for
+   * all brokers.
+   */
   readonly configs: ImageMap<string, ReadonlyMap<string, string>>
   readonly nextProducerId: number
   /** The key is `${topicId}/${brokerId}`. */
@@ -129,18 +141,21 @@ export interface Changes {
 export interface LocalChanges {
   /** Partitions that the broker leads, for the first time or in a new leader or partition epoch. */
   readonly leaders: readonly LocalPartition[]
-  /** Partitions that the broker follows anew, or with another leader or epoch. The leader is −1 if there is none. */
+  /**
+   * Partitions that the broker follows, for the first time or with a new leader or epoch. The
+   * leader is −1 if there is none.
+   */
   readonly followers: readonly LocalPartition[]
-  /** Partitions of which the broker is no replica any more, and partitions of removed topics. */
+  /** Partitions that were reassigned away from the broker, and partitions of removed topics. */
   readonly deletes: readonly {
     readonly topicId: TopicId
     readonly topicName: string
     readonly partition: number
   }[]
   /**
-   * Replicas of removed topics that this broker must delete from its disk and acknowledge with `replicasDeleted`,
-   * whether or not it hosts them at the moment. They come again if the broker leaves and returns before it has
-   * acknowledged.
+   * Replicas of removed topics that this broker must delete and acknowledge with `replicasDeleted`,
+   * whether or not it currently hosts them. They are listed again if the broker is fenced and
+   * returns before acknowledging.
    */
   readonly deletions: readonly ReplicaDeletionImage[]
 }

@@ -38,7 +38,7 @@ export const noConfigs: ReadonlyMap<string, string> = new Map()
 export const configKey = (resourceType: ConfigResourceType, resourceName: string): string =>
   `${resourceType}:${resourceName}`
 
-/** Takes a key of `configKey` apart. */
+/** The inverse of `configKey`. */
 export function configResourceOf(key: string): {
   readonly resourceType: ConfigResourceType
   readonly resourceName: string
@@ -50,7 +50,7 @@ export function configResourceOf(key: string): {
   }
 }
 
-/** Returns the ids of the groups that have settings of their own. Such a group need not exist. */
+/** Returns the IDs of the groups that have config overrides, whether or not those groups exist. */
 export function groupsWithSettings({ configs }: Image): string[] {
   const prefix = configKey('group', '')
   const groupIds: string[] = []
@@ -72,7 +72,10 @@ const persistent = <K extends MapKey, V>(map: ImageMap<K, V>): PersistentMap<K, 
 export const editorOf = <K extends MapKey, V>(map: ImageMap<K, V>): MapEditor<K, V> =>
   persistent(map).edit()
 
-/** Reports the values that differ. If the maps have a common ancestor, that costs as much as has changed since. */
+/**
+ * Reports the values that differ. For maps with a common ancestor, the cost is proportional to the
+ * changes.
+ */
 export function compareMaps<K extends MapKey, V>(
   before: ImageMap<K, V>,
   after: ImageMap<K, V>,

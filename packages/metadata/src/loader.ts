@@ -8,26 +8,29 @@ import type { MetadataRecord } from './records.ts'
 import { decodeSnapshot } from './snapshot.ts'
 import type { TransitionListener } from './state-change-log.ts'
 
-/** Follows the metadata. It is called in order, once per delta, and cannot tell log entries from a snapshot. */
+/**
+ * Receives metadata updates in order, once per delta. Log entries and snapshots look the same to
+ * it.
+ */
 export interface MetadataPublisher {
   onMetadata(delta: Delta, image: Image): void
 }
 
 export interface MetadataEntry {
   readonly offset: Offset
-  /** The bytes that `encodeRecords` has made. */
+  /** The output of `encodeRecords`. */
   readonly payload: Uint8Array
 }
 
-/** Sees each committed entry by itself, before the publishers see the delta that merges them. */
+/** Observes each committed entry individually, before publishers receive the merged delta. */
 export interface EntryObserver {
   /** `before` is the metadata with all earlier records, and is valid only during the call. */
   onRecord(record: MetadataRecord, before: Image): void
-  /** The records since the last call were the entry at this offset. */
+  /** Called after the last record of the entry at this offset. */
   onEntry(offset: Offset): void
 }
 
-/** Turns committed entries into images: the only way in which a node learns the metadata. */
+/** Builds images from committed entries and snapshots. It is a node's only source of metadata. */
 export class MetadataLoader {
   readonly #publishers: readonly MetadataPublisher[]
   readonly #onTransition: TransitionListener | undefined
@@ -36,7 +39,10 @@ export class MetadataLoader {
 
   constructor(options: {
     readonly publishers: readonly MetadataPublisher[]
-    /** Receives the state-change log. It is not called for a snapshot, since a snapshot has no history. */
+    /**
+     * Receives the state-change log. It is not called for a snapshot, since a snapshot has no
+     * history.
+     */
     readonly onTransition?: TransitionListener
     readonly observer?: EntryObserver
   }) {
@@ -50,11 +56,11 @@ export class MetadataLoader {
   }
 
   /**
-   * Entries that were committed since the last call, in order; `endOffset` is the end of what is committed, which may be
-   * beyond the last entry given (the quorum has entries of its own).
+   * Applies the entries committed since the last call, in order. `endOffset` is the committed end
+   * offset, which may be beyond the last entry because Raft writes entries of its own.
    */
   committed(entries: readonly MetadataEntry[], endOffset: Offset): void {
-    assert(endOffset >= this.#image.endOffset, 'what is committed does not go back')
+    assert(endOffset >= this.#image.endOffset, 'the committed end offset never decreases')
     const delta = new Delta(this.#image, this.#onTransition)
     let next = this.#image.endOffset
     for (const { offset, payload } of entries) {
@@ -69,9 +75,9 @@ export class MetadataLoader {
     this.#publish(delta, delta.apply(endOffset))
   }
 
-  /** `state` stands for all entries below `endOffset`. */
+  /** Replaces the image with a snapshot that covers all entries below `endOffset`. */
   snapshotLoaded(state: Uint8Array, endOffset: Offset): void {
-    assert(endOffset >= this.#image.endOffset, 'a snapshot does not go back')
+    assert(endOffset >= this.#image.endOffset, 'a snapshot is not older than the image')
     const image = decodeSnapshot(state, endOffset)
     this.#publish(deltaBetween(this.#image, image), image)
   }

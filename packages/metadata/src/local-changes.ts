@@ -1,7 +1,7 @@
 import type { BrokerId } from '@trimaran/common'
 import type { Changes, Image, LocalChanges, LocalPartition } from './image-types.ts'
 
-/** Looks only at the changes, so its cost does not grow with the image. */
+/** Scans only the changes, so the cost does not grow with the image. */
 export function localChangesOf(
   brokerId: BrokerId,
   base: Image,

@@ -4,7 +4,7 @@ import type { PartitionChangeRecord, PartitionRecord } from './records.ts'
 import { isBrokerActive } from './replica-states.ts'
 import { sharedIds } from './shared.ts'
 
-/** A list without members is left out, because most partitions have neither. */
+/** Omits empty lists, because most partitions have neither. */
 const eligibleFields = (
   elr: readonly BrokerId[] = [],
   lastKnownElr: readonly BrokerId[] = [],
@@ -28,7 +28,7 @@ export function newPartition(record: PartitionRecord): PartitionImage {
   }
 }
 
-/** A leader in the record is an election, and raises the leader epoch even when it names the same broker. */
+/** A record with a leader bumps the leader epoch, even if the leader is unchanged. */
 export function changedPartition(
   before: PartitionImage,
   record: PartitionChangeRecord,
@@ -56,10 +56,10 @@ export function changedPartition(
 const isSubset = (part: readonly BrokerId[], whole: readonly BrokerId[]): boolean =>
   part.every((id, at) => whole.includes(id) && part.indexOf(id) === at)
 
-/** Asserts what holds after every record of a partition (KIP-841, KIP-966). */
+/** Asserts the partition invariants that hold after every record (KIP-841, KIP-966). */
 export function checkPartition(topicName: string, partition: PartitionImage, view: Image): void {
   const { replicas, isr, leader, elr = [], lastKnownElr = [] } = partition
-  // The message is built only if the rule does not hold: ten thousand partitions are checked when a broker dies.
+  // Build the message only on failure: a broker's death can check ten thousand partitions.
   const rule = (holds: boolean, before: string, after: string): void => {
     if (!holds) assert(false, `${before}${topicName}-${partition.partition}${after}`)
   }

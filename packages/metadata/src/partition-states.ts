@@ -21,7 +21,10 @@ export const partitionTransitions: TransitionTable<PartitionState> = Object.free
 export const isLegalPartitionTransition = (from: PartitionState, to: PartitionState): boolean =>
   isLegal(partitionTransitions, from, to)
 
-/** Returns the hops between two states that records imply; throws AssertionError when there is no legal way. */
+/**
+ * Returns the sequence of valid transitions between two states, or throws AssertionError if there
+ * is none.
+ */
 export const partitionPath: (
   from: PartitionState,
   to: PartitionState,

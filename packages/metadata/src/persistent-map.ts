@@ -1,10 +1,12 @@
 import type { ImageMap } from './image-types.ts'
 
 /**
- * A map that shares structure between versions: a hash trie of 32-way branches. A new version copies the path to what
- * changed, O(log₃₂ n), and an editor copies each branch at most once however many changes it makes.
+ * A map that shares structure between versions: a hash trie of 32-way branches. A new version
+ * copies the path to what changed, O(log₃₂ n), and an editor copies each branch at most once
+ * however many changes it makes.
  *
- * Canonical: equal contents give equal tries whatever the history, so iteration order is a function of the content.
+ * Canonical: equal contents give equal tries whatever the history, so iteration order is a function
+ * of the content.
  */
 export type MapKey = string | number
 
@@ -21,7 +23,10 @@ interface Collision<K, V> {
   readonly leaves: readonly Leaf<K, V>[]
 }
 type Tip<K, V> = Leaf<K, V> | Collision<K, V>
-/** Invariant: one slot per set bit, in bit order; below the root never a single tip (it would move up). */
+/**
+ * Invariant: one slot per set bit, in bit order; below the root never a single tip (it would move
+ * up).
+ */
 interface Branch<K, V> {
   readonly kind: 'branch'
   /** The editor that may write to it in place. */
@@ -34,7 +39,10 @@ type Slot<K, V> = Tip<K, V> | Branch<K, V>
 const bitsPerLevel = 5
 const levelMask = 31
 
-/** The hash (FNV-1a, then MurmurHash3's finalizer) uses only 32-bit integers, so it is equal on every machine. */
+/**
+ * The hash (FNV-1a, then MurmurHash3's finalizer) uses only 32-bit integers, so it is equal on
+ * every machine.
+ */
 function hashOf(key: MapKey): number {
   let hash = 0x811c9dc5
   if (typeof key === 'number') {
@@ -76,7 +84,7 @@ function* leavesOf<K, V>(slot: Slot<K, V>): IterableIterator<Leaf<K, V>> {
 const slotAt = <K, V>({ bitmap, slots }: Branch<K, V>, bit: number): Slot<K, V> | undefined =>
   (bitmap & bit) === 0 ? undefined : slots[rank(bitmap, bit)]
 
-/** The value of a key that is missing in one of the maps is undefined. */
+/** The value is undefined on the side where the key is missing. */
 export type DifferenceListener<V> = (before: V | undefined, after: V | undefined) => void
 
 function compareSlots<K, V>(
@@ -165,7 +173,7 @@ export class PersistentMap<K extends MapKey, V> extends TrieMap<K, V> {
     return editor.freeze()
   }
 
-  /** Reports each key whose value is another object in `other`. Branches that the two maps share are not entered. */
+  /** Reports each key whose value is a different object in `other`. Shared branches are skipped. */
   compare(other: PersistentMap<K, V>, listener: DifferenceListener<V>): void {
     compareSlots(this.root, other.root, listener)
   }
@@ -175,7 +183,10 @@ export class PersistentMap<K extends MapKey, V> extends TrieMap<K, V> {
   }
 }
 
-/** Edits a new version. It can be read at any time, and writes in place to the branches that it owns. */
+/**
+ * Edits a new version. It can be read at any time, and writes in place to the branches that it
+ * owns.
+ */
 export class MapEditor<K extends MapKey, V> extends TrieMap<K, V> {
   #owner: object = {}
   #frozen: PersistentMap<K, V>
@@ -202,7 +213,10 @@ export class MapEditor<K extends MapKey, V> extends TrieMap<K, V> {
     return this.count < before
   }
 
-  /** Returns the version as it is now; unchanged content gives the same object. Editing may go on. */
+  /**
+   * Returns the current version, which is the same object if nothing has changed. The editor stays
+   * usable.
+   */
   freeze(): PersistentMap<K, V> {
     if (this.root !== this.#frozenRoot) {
       this.#frozenRoot = this.root

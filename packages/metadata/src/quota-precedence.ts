@@ -1,7 +1,7 @@
 import type { Image } from './image-types.ts'
 import { type QuotaEntity, quotaEntityKey } from './security-records.ts'
 
-/** The quota of one kind that holds for a client. */
+/** The quota of one kind that applies to a client. */
 export interface QuotaInForce {
   readonly value: number
   /** The key of the entity that has the quota. */
@@ -10,12 +10,16 @@ export interface QuotaInForce {
   readonly bucketKey: string
 }
 
-/** A client id may have 32 kB, and is kept with its bucket. Ids that agree in this many characters share one. */
+/**
+ * A client ID can be 32 kB and is stored with its bucket, so IDs with the same prefix of this
+ * length share a bucket.
+ */
 const clientIdLengthMax = 128
 
 /**
- * Finds the most specific entity that has the key, in Kafka's order. A quota of a user is shared by all client ids of
- * that user, and one of a client id by all users. A default gives each name a quota of its own.
+ * Finds the most specific entity with a quota for the key, in Kafka's order of precedence. A user
+ * quota is shared by all of that user's client IDs, and a client ID quota by all users. A default
+ * quota applies to each name separately.
  */
 export function quotaInForce(
   { clientQuotas }: Pick<Image, 'clientQuotas'>,

@@ -19,7 +19,9 @@ import type {
 import { initialSubjects, quotaComponentsOf, quotaEntityOf } from './security-records.ts'
 import { decodeStamp, encodeStamp } from './stamp.ts'
 
-/** The frame around the records has its version and their count, then key, version and body of each record. */
+/**
+ * A frame has its version and record count, followed by the key, version and body of each record.
+ */
 const frameVersion = 0
 const recordVersion = 0
 
@@ -173,7 +175,7 @@ const codecs: Readonly<Record<Kind, Codec>> = {
     value => ({
       kind: 'config',
       ...value,
-      resourceType: resourceTypeOf.get(value.resourceType) ?? unknown('type of resource'),
+      resourceType: resourceTypeOf.get(value.resourceType) ?? unknown('resource type'),
     }),
   ),
   producerIds: codec<'producerIds', (typeof schemas.producerIds)['request']>(
@@ -246,7 +248,7 @@ const codecs: Readonly<Record<Kind, Codec>> = {
     }),
     ({ entity, key, value, remove }) => ({
       kind: 'clientQuota',
-      entity: quotaEntityOf(entity) ?? unknown('type of entity'),
+      entity: quotaEntityOf(entity) ?? unknown('entity type'),
       key,
       value: remove ? null : value,
     }),
@@ -293,7 +295,7 @@ function unknown(what: string): never {
   throw new ProtocolError(`unknown ${what}`)
 }
 
-/** Returns the payload of one committed entry of the quorum's log: applied whole or not at all. */
+/** Encodes the payload of one metadata log entry, which is applied atomically. */
 export function encodeRecords(records: readonly MetadataRecord[]): Uint8Array {
   const writer = beginFrame(records.length)
   for (const record of records) encodeRecord(writer, record)
@@ -314,31 +316,35 @@ export function encodeRecord(writer: Writer, record: MetadataRecord): void {
   codecOfKind.encode(writer, record)
 }
 
-/** Throws ClusterError CORRUPT for anything that `encodeRecords` does not write, and for a later format. */
+/** Throws ClusterError CORRUPT for a malformed payload or a newer format. */
 export const decodeRecords = (payload: Uint8Array): MetadataRecord[] => [...recordsIn(payload)]
 
 /** Works like `decodeRecords`, but holds one record at a time. */
 export function* recordsIn(payload: Uint8Array): Generator<MetadataRecord, void> {
-  // No element takes less than a byte, so the payload's size bounds their number.
+  // Every element takes at least one byte, so the payload size bounds their number.
   const reader = new Reader(payload, 0, payload.length, payload.length)
   try {
-    if (reader.uvarint() !== frameVersion) throw new ProtocolError('unknown version of the frame')
+    if (reader.uvarint() !== frameVersion) throw new ProtocolError('unknown frame version')
     const count = reader.uvarint()
-    if (count > reader.remaining) throw new ProtocolError(`${count} records do not fit`)
+    if (count > reader.remaining)
+      throw new ProtocolError(`the payload is too short for ${count} records`)
     for (let at = 0; at < count; at++) yield ofKnownFormat(decodeRecord(reader))
-    if (reader.remaining > 0) throw new ProtocolError(`${reader.remaining} bytes too many`)
+    if (reader.remaining > 0) throw new ProtocolError(`${reader.remaining} trailing bytes`)
   } catch (error) {
     if (error instanceof AssertionError || error instanceof ClusterError) throw error
     throw new ClusterError('CORRUPT', 'a metadata entry cannot be read', { cause: error })
   }
 }
 
-/** The format comes before any record of it, also in a snapshot. So a node that is too old can say so. */
+/**
+ * The format record precedes all records of that format, even in a snapshot, so an outdated node
+ * can fail with a clear message.
+ */
 function ofKnownFormat(record: MetadataRecord): MetadataRecord {
   if (record.kind !== 'formatVersion' || record.version <= newestFormatVersion) return record
   throw new ClusterError(
     'CORRUPT',
-    `the cluster has format ${record.version}, and this release reads up to ${newestFormatVersion}; run the release that the other nodes run`,
+    `the cluster has format ${record.version}, and this release reads up to ${newestFormatVersion}; upgrade this node to the release that the other nodes run`,
   )
 }
 

@@ -17,8 +17,8 @@ import {
 import type { Struct } from '@trimaran/protocol'
 
 /**
- * The records on the wire, in the schema language of the Kafka messages. Keys are those of Kafka's own metadata records
- * where there is one of that meaning; the fields are ours.
+ * The records on the wire, in the schema language of the Kafka messages. Keys are those of Kafka's
+ * own metadata records where there is one of that meaning; the fields are ours.
  */
 const record = <const S extends Struct>(key: number, name: string, fields: S) =>
   api({ key, name, versions: '0', flexible: '0+', request: fields, response: {} })
@@ -102,7 +102,7 @@ export const config = record(4, 'Config', {
 
 export const producerIds = record(15, 'ProducerIds', { brokerId: int32, nextProducerId: int64 })
 
-/** Kafka has no such record, because its brokers delete replicas without being asked. */
+/** Kafka has no such record, because its controller does not track replica deletion. */
 export const replicaDeletion = record(100, 'ReplicaDeletion', {
   topicId: uuid,
   topicName: string,
@@ -165,10 +165,13 @@ export const delegationToken = record(10, 'DelegationToken', {
 
 export const removeDelegationToken = record(26, 'RemoveDelegationToken', { tokenId: string })
 
-/** Kafka has no such record, because it refuses an unknown user at once. */
+/** Kafka has no such record, because it rejects an unknown user immediately. */
 export const scramDecoyKey = record(102, 'ScramDecoyKey', { key: bytes })
 
-/** Kafka has no such record, because it takes the first users from the formatted directory of the first leader. */
+/**
+ * Kafka has no such record, because it bootstraps users from the first leader's formatted
+ * directory.
+ */
 export const initialized = record(101, 'Initialized', {
   /** Index in `initialSubjects`. */
   subject: int8,

@@ -10,8 +10,8 @@ import type { SecurityRecord } from './security-records.ts'
 import type { Stamp } from './stamp.ts'
 
 /**
- * The facts that the cluster agrees on; everything else follows from them. One committed entry of the quorum's log is a
- * batch of records, which is applied as a whole.
+ * The records from which all cluster metadata is derived. Each entry in the metadata log is a batch
+ * of records, applied atomically.
  */
 export type MetadataRecord =
   | RegisterBrokerRecord
@@ -29,7 +29,7 @@ export type MetadataRecord =
   | { readonly kind: 'producerIds'; readonly brokerId: BrokerId; readonly nextProducerId: number }
   | ReplicaDeletionRecord
   | SecurityRecord
-  /** All nodes have said that they read this format, and records of it may follow. */
+  /** All nodes support this format, so records that need it may follow. */
   | { readonly kind: 'formatVersion'; readonly version: number }
   /** An operator has set the level of a feature that can be turned off. */
   | { readonly kind: 'featureLevel'; readonly name: string; readonly level: number }
@@ -47,10 +47,10 @@ export interface RegisterBrokerRecord {
   readonly brokerId: BrokerId
   /** The offset of the entry that holds this record. */
   readonly brokerEpoch: BrokerEpoch
-  /** This is new with every start of the process. */
+  /** Unique to each run of the broker process. */
   readonly incarnationId: Uuid
   readonly endpoints: readonly Endpoint[]
-  /** Where other nodes reach it (gRPC). */
+  /** The address for node-to-node traffic (gRPC). */
   readonly nodeHost: string
   readonly nodePort: number
   readonly rack: string | null
@@ -74,7 +74,7 @@ export interface PartitionRecord {
   readonly isr: readonly BrokerId[]
   readonly addingReplicas: readonly BrokerId[]
   readonly removingReplicas: readonly BrokerId[]
-  /** The leader is −1 if there is none. */
+  /** −1 if there is no leader. */
   readonly leader: BrokerId
   readonly leaderEpoch: LeaderEpoch
   readonly partitionEpoch: PartitionEpoch
@@ -87,8 +87,8 @@ export interface PartitionRecord {
 }
 
 /**
- * A field that is absent does not change. A record that names a leader raises `leaderEpoch` by one; every record raises
- * `partitionEpoch` by one.
+ * Absent fields are unchanged. Every record increments `partitionEpoch`, and one with a leader also
+ * increments `leaderEpoch`.
  */
 export interface PartitionChangeRecord {
   readonly kind: 'partitionChange'
@@ -117,8 +117,8 @@ export interface ConfigRecord {
 }
 
 /**
- * Stored replica states of a removed topic (docs/internals/decisions.md, 5): one record per topic and broker. The state
- * `nonExistent` ends the deletion.
+ * Stored replica states of a removed topic (docs/internals/decisions.md, 5): one record per topic
+ * and broker. The state `nonExistent` ends the deletion.
  */
 export interface ReplicaDeletionRecord {
   readonly kind: 'replicaDeletion'

@@ -3,8 +3,8 @@ import type { BrokerImage, Image, PartitionImage, ReplicaDeletionImage } from '.
 import { isLegal, legalPaths, type TransitionTable } from './transitions.ts'
 
 /**
- * What a replica (one broker's copy of one partition) can be. The first four states follow from the partition and the
- * broker; the deletion states are records of their own, since the topic that they belong to is gone.
+ * The state of one replica. The first four are derived from the partition and the broker. The
+ * deletion states are stored in their own records, because the topic no longer exists.
  */
 export type ReplicaState =
   | 'nonExistent'
@@ -15,7 +15,7 @@ export type ReplicaState =
   | 'offline'
   | 'deletionStarted'
   | 'deletionSuccessful'
-  /** The replica's broker is away; deletion starts again when it returns. */
+  /** The replica's broker is offline. Deletion restarts when it returns. */
   | 'deletionIneligible'
 
 /** The 14 legal transitions of Kafka's ReplicaStateMachine (kafka.controller, up to 3.x). */
@@ -33,9 +33,9 @@ export const isLegalReplicaTransition = (from: ReplicaState, to: ReplicaState): 
   isLegal(replicaTransitions, from, to)
 
 /**
- * Returns the hops between two states that records imply; throws AssertionError when there is no legal way. A replica
- * that a reassignment removes passes through the deletion states at once, as in Kafka, without an acknowledgement of
- * its broker.
+ * Returns the sequence of valid transitions between two states, or throws AssertionError if there
+ * is none. As in Kafka, a replica removed by a reassignment passes through the deletion states
+ * immediately, without an acknowledgement from its broker.
  */
 export const replicaPath: (from: ReplicaState, to: ReplicaState) => readonly ReplicaState[] =
   legalPaths(replicaTransitions, 'nonExistent')
@@ -54,7 +54,7 @@ export function replicaStateOfDeletion(deletion: ReplicaDeletionImage): ReplicaS
   }
 }
 
-/** Returns whether replicas on the broker are online: it may lead and be in sync. */
+/** Returns true if the broker's replicas are online, so that they may lead and be in the ISR. */
 export const isBrokerActive = (broker: BrokerImage | undefined): boolean =>
   broker !== undefined && !broker.fenced && !broker.inControlledShutdown
 
@@ -83,8 +83,9 @@ export function replicaStateOf(
 }
 
 /**
- * Returns the hops between two states of a deletion. Brokers report these states one by one, so none of them may be
- * skipped. Only `offline` is passed without a record, when a broker returns and its deletion starts again.
+ * Returns the transitions between two deletion states. Each state has its own record, so none may
+ * be skipped. The exception is `offline`, which is passed when a broker returns and its deletion
+ * restarts.
  */
 export function deletionPath(from: ReplicaState, to: ReplicaState): readonly ReplicaState[] {
   const path = replicaPath(from, to)

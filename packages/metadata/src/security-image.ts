@@ -1,4 +1,4 @@
-/** The part of the image that security records make: how they are replayed, and how they follow from an image. */
+/** Replays security records into an image, and generates them from an image for snapshots. */
 import { assert, unreachable, type Uuid } from '@trimaran/common'
 import { editorOf } from './image.ts'
 import type { SecurityImage } from './image-types.ts'
@@ -17,7 +17,7 @@ import type {
 const sorted = <K extends string, V>(entries: Iterable<[K, V]>): [K, V][] =>
   [...entries].toSorted(([a], [b]) => (a < b ? -1 : 1))
 
-/** Returns a sorted copy of the map in which the key has the value, or is missing if the value is null. */
+/** Returns a sorted copy of the map with the key set, or removed if the value is null. */
 function withEntry<K extends string, V>(
   map: ReadonlyMap<K, V> | undefined,
   key: K,
@@ -29,7 +29,7 @@ function withEntry<K extends string, V>(
   return new Map(sorted(copy))
 }
 
-/** The security part of an image in the making. */
+/** The security state of an image under construction. */
 export class LiveSecurity implements SecurityImage {
   readonly acls: MapEditor<Uuid, Acl>
   readonly scramCredentials: MapEditor<string, ReadonlyMap<ScramMechanism, ScramCredential>>
@@ -93,7 +93,10 @@ export class LiveSecurity implements SecurityImage {
       case 'removeDelegationToken':
         return assert(this.delegationTokens.delete(record.tokenId), 'a removed token exists')
       case 'initialized':
-        assert(!this.initialized.includes(record.subject), `${record.subject} begin once`)
+        assert(
+          !this.initialized.includes(record.subject),
+          `${record.subject} are initialized only once`,
+        )
         this.initialized = [...this.initialized, record.subject].toSorted()
         return
       default:
@@ -108,7 +111,7 @@ export class LiveSecurity implements SecurityImage {
   }
 }
 
-/** Returns the records that build this part of the image, in an order that depends on the image alone. */
+/** Returns the records that rebuild the image's security state, in a deterministic order. */
 export function* securityRecords(image: SecurityImage): Iterable<SecurityRecord> {
   for (const subject of image.initialized) yield { kind: 'initialized', subject }
   for (const [id, acl] of sorted(image.acls)) yield { kind: 'acl', id, ...acl }

@@ -1,4 +1,7 @@
-/** The records of ACLs, SCRAM credentials, client quotas and delegation tokens, and what the image keeps of them. */
+/**
+ * The records of ACLs, SCRAM credentials, client quotas and delegation tokens, and what the image
+ * keeps of them.
+ */
 import type { Principal, Uuid } from '@trimaran/common'
 import type { Acl, ScramMechanism } from '@trimaran/protocol'
 
@@ -12,7 +15,10 @@ export interface ScramCredential {
   readonly iterations: number
 }
 
-/** A component is null for the default, and absent if the entity does not have it. An `ip` stands alone. */
+/**
+ * A component is null for the default entity, and absent if it does not apply. `ip` cannot be
+ * combined with the others.
+ */
 export interface QuotaEntity {
   readonly user?: string | null
   readonly clientId?: string | null
@@ -25,7 +31,9 @@ export interface ClientQuota {
   readonly values: ReadonlyMap<string, number>
 }
 
-/** The password of a token follows from its id and `delegation.token.secret.key`, and is in no record. */
+/**
+ * A token's password is derived from its ID and `delegation.token.secret.key`, and is never stored.
+ */
 export interface DelegationToken {
   readonly tokenId: string
   readonly owner: Principal
@@ -49,7 +57,7 @@ export type SecurityRecord =
       readonly user: string
       readonly mechanism: ScramMechanism
     }
-  /** It comes with the first credential. */
+  /** Written together with the first credential. */
   | { readonly kind: 'scramDecoyKey'; readonly key: Uint8Array }
   | {
       readonly kind: 'clientQuota'
@@ -61,7 +69,9 @@ export type SecurityRecord =
   /** A record with a known id replaces the token. */
   | ({ readonly kind: 'delegationToken' } & DelegationToken)
   | { readonly kind: 'removeDelegationToken'; readonly tokenId: string }
-  /** The users or ACLs of a node's configuration were recorded, which happens once. */
+  /**
+   * Marks the users or ACLs from a node's configuration as bootstrapped, which happens only once.
+   */
   | { readonly kind: 'initialized'; readonly subject: InitialSubject }
 
 export const initialSubjects = ['scramCredentials', 'acls'] as const
@@ -97,6 +107,9 @@ export function quotaEntityOf(components: readonly QuotaComponent[]): QuotaEntit
   return entity
 }
 
-/** Returns the key of an entity in `Image.clientQuotas`. Names may hold any character, so JSON separates them. */
+/**
+ * Returns the key of an entity in `Image.clientQuotas`. Names may hold any character, so JSON
+ * separates them.
+ */
 export const quotaEntityKey = ({ user, clientId, ip }: QuotaEntity): string =>
   JSON.stringify({ user, clientId, ip })

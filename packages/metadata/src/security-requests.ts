@@ -1,6 +1,7 @@
 /**
- * The calls to the controller that write security records. Each is one entry of the log. If a response has an error of
- * its own, the request has changed nothing and has no results. The broker has authorized the request.
+ * The controller calls that write security records. Each writes one log entry. A response with a
+ * top-level error has no results and changed nothing. The broker authorizes the request before
+ * forwarding it.
  */
 import {
   bool,
@@ -36,7 +37,10 @@ const aclFilter = {
   permissionType: int(7),
 }
 
-/** The broker derives the keys, because the salted password is enough to log in. They are empty if it was. */
+/**
+ * The broker derives the keys and does not forward the salted password, which is enough to
+ * authenticate. The keys are empty if it was empty.
+ */
 const credential = {
   name: text(1),
   mechanism: int(2),
@@ -79,7 +83,7 @@ export const securityCalls = {
       }),
       asker,
     },
-    /** There is one result for each entity, however often the request has it. */
+    /** One result per distinct entity. */
     response: { ...outcome, results: list(3, { ...outcome, entity: list(3, entity) }) },
   },
   alterScramCredentials: {
@@ -92,13 +96,16 @@ export const securityCalls = {
     response: { ...outcome, results: list(3, { ...outcome, user: text(3) }) },
     doneIf: [errorCodes.RESOURCE_NOT_FOUND],
   },
-  /** A node offers the users and ACLs of its configuration. The cluster takes the first offer of each. */
+  /**
+   * Submits the users and ACLs from a node's configuration. The cluster accepts only the first
+   * submission of each.
+   */
   recordInitialSecurity: {
     number: 34,
     request: { credentials: list(1, credential), acls: list(2, acl) },
     response: outcome,
   },
-  /** The broker draws the id, so that a request that is sent again makes no second token. */
+  /** The broker generates the ID, so that a retry does not create a second token. */
   createDelegationToken: {
     number: 35,
     request: {

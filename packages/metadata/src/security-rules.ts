@@ -1,4 +1,7 @@
-/** What makes an ACL or a credential valid, and which ACLs a filter matches. The texts are Kafka's where it has one. */
+/**
+ * Validation of ACLs and credentials, and ACL filter matching. Error messages match Kafka's where
+ * it has one.
+ */
 import {
   aclCodeName,
   aclOperations,
@@ -11,18 +14,21 @@ import type { Acl, apis, RequestOf } from '@trimaran/protocol'
 
 export { scramMechanismOf } from '@trimaran/protocol'
 
-/** The format that security records came with. */
+/** The format that introduced security records. */
 export const securityFormatVersion = 2
 
 export const securityNotInFormat =
-  'The metadata format of the cluster has no ACLs, users, quotas and tokens yet. It rises when all voters and registered brokers are up and run this release.'
+  'The metadata format of the cluster does not support ACLs, users, quotas or tokens yet. It is upgraded when all voters and registered brokers are up and run this release.'
 
-/** The longest name in a security record, in characters. The subject of a certificate has some 100. */
+/**
+ * The maximum length of a name in a security record. A certificate subject has about 100
+ * characters.
+ */
 export const securityNameLengthMax = 1024
 
 export const scramIterationsMin = 4096
 export const scramIterationsMax = 16_384
-/** Clients draw salts of 16 to 64 bytes. */
+/** Clients generate salts of 16 to 64 bytes. */
 const saltBytesMax = 1024
 
 export const nameTooLong = `A name may have ${securityNameLengthMax} characters at most.`
@@ -39,7 +45,7 @@ function invalidCode(what: string, codes: Codes, code: number): string | null {
   return isValid ? null : `Invalid ${what} ${aclCodeName(codes, code)}`
 }
 
-/** Returns why the ACL cannot be recorded; null if it can. */
+/** Returns an error message for an invalid ACL, or null. */
 export function aclProblem(acl: Acl): string | null {
   const { resourceType, resourceName, principal, host } = acl
   if (resourceType === resourceTypes.cluster && resourceName !== clusterResourceName) {
@@ -60,7 +66,7 @@ export function aclProblem(acl: Acl): string | null {
 
 export type AclFilter = Readonly<RequestOf<typeof apis.describeAcls>>
 
-/** Returns what is unknown in the filter; null if nothing is. */
+/** Returns an error message if the filter has unknown codes, or null. */
 export function aclFilterProblem(filter: AclFilter): string | null {
   if (
     !isKnown(resourceTypes, filter.resourceTypeFilter) ||
@@ -73,11 +79,14 @@ export function aclFilterProblem(filter: AclFilter): string | null {
   return isEntryKnown ? null : 'Unknown entryFilter.'
 }
 
-/** Returns the one resource name that matching ACLs have; null if they can have several. */
+/**
+ * Returns the resource name that all matching ACLs must have, or null if the filter can match
+ * several.
+ */
 export const soleNameOf = (filter: AclFilter): string | null =>
   filter.patternTypeFilter === patternTypes.match ? null : filter.resourceNameFilter
 
-/** A filter compares what is written: `User:*` and the operation ALL match only themselves. */
+/** Filters match literally: `User:*` and the operation ALL match only themselves. */
 export const matchesAcl = (filter: AclFilter, acl: Acl): boolean =>
   (filter.resourceTypeFilter === resourceTypes.any ||
     filter.resourceTypeFilter === acl.resourceType) &&
@@ -101,7 +110,7 @@ function matchesPattern(
   return resourceName === name || resourceName === '*'
 }
 
-/** Returns why the credential cannot be recorded; null if it can. */
+/** Returns an error message for an invalid credential, or null. */
 export function credentialProblem(credential: {
   readonly name: string
   readonly iterations: number
@@ -129,5 +138,5 @@ export function isIpAddress(text: string): boolean {
   return halves.length === 2 ? groups.length < 8 : groups.length === 8
 }
 
-/** Kafka takes any text as the host of an ACL, but compares it with the client's address. */
+/** Kafka accepts any string as an ACL's host, but compares it with the client's IP address. */
 export const canMatchHost = ({ host }: Acl): boolean => host === '*' || isIpAddress(host)

@@ -1,9 +1,9 @@
 import type { BrokerId } from '@trimaran/common'
 
 /**
- * Keeps one object for all equal values. An image may have a million partitions and a hundred thousand topics, but few
- * different lists of brokers and few different sets of overrides. A full table is emptied, and some values then exist
- * twice.
+ * Interns equal values. An image may have a million partitions and a hundred thousand topics, but
+ * few distinct broker lists and override maps. The table is cleared when it is full, so some values
+ * may exist twice.
  */
 class Shared<Value> {
   readonly #countMax: number
@@ -24,15 +24,15 @@ class Shared<Value> {
   }
 }
 
-/** Each list takes about 150 B, which makes 600 KB at worst. */
+/** At about 150 B per list, at most 600 KB. */
 const lists = new Shared<readonly BrokerId[]>(4_096)
-/** Each map takes about 500 B, which makes 500 KB at worst. */
+/** At about 500 B per map, at most 500 KB. */
 const overrideMaps = new Shared<ReadonlyMap<string, string>>(1_024)
 const none: readonly BrokerId[] = []
 
 /**
- * `before` is the list that `ids` probably is, so that no look-up is needed. A new list is sliced, because `ids` may
- * have spare capacity.
+ * Interns a broker list. If `ids` is `before`, the lookup is skipped. A new list is copied, because
+ * `ids` may have spare capacity.
  */
 export function sharedIds(
   ids: readonly BrokerId[],
@@ -42,7 +42,10 @@ export function sharedIds(
   return ids === before ? before : lists.get(ids.join(), () => ids.slice())
 }
 
-/** The overrides are sorted, so that equal ones are the same on every node, whatever their history. */
+/**
+ * Interns an override map. It is sorted, so that its order is the same on every node regardless of
+ * history.
+ */
 export function sharedOverrides(
   overrides: ReadonlyMap<string, string>,
 ): ReadonlyMap<string, string> {

@@ -35,14 +35,15 @@ function* configRecords(
   }
 }
 
-/** Returns the records that build the image from an empty one, in an order that depends on the image alone. */
+/** Returns the records that rebuild the image from an empty one, in a deterministic order. */
 export function* snapshotRecords(image: Image): Iterable<MetadataRecord> {
   if (image.formatVersion > 1) yield { kind: 'formatVersion', version: image.formatVersion }
   const levels = [...image.featureLevels].toSorted(([a], [b]) => byText(a, b))
   for (const [name, level] of levels) yield { kind: 'featureLevel', name, level }
   const brokers = [...image.brokers.values()].toSorted((a, b) => a.id - b.id)
   for (const broker of brokers) yield* brokerRecords(broker)
-  // The large maps keep their own order, which follows from their content. Sorting could not be done in slices.
+  // The large maps already iterate in a deterministic order, and sorting them could not be
+  // time-sliced.
   for (const topic of image.topicsById.values()) yield* topicRecords(topic)
   for (const [key, overrides] of image.configs) yield* configRecords(key, overrides)
   if (image.nextProducerId > 0) {
@@ -52,7 +53,10 @@ export function* snapshotRecords(image: Image): Iterable<MetadataRecord> {
   yield* securityRecords(image)
 }
 
-/** Each step encodes `sliceRecords` records, and the last one returns the snapshot. Equal images give equal bytes. */
+/**
+ * Each step encodes `sliceRecords` records, and the last one returns the snapshot. Equal images
+ * give equal bytes.
+ */
 export function* encodeSnapshotInSlices(
   image: Image,
   sliceRecords: number,
@@ -71,12 +75,13 @@ export function* encodeSnapshotInSlices(
 export const encodeSnapshot = (image: Image): Uint8Array =>
   encodeSnapshotInSlices(image, Infinity).next().value as Uint8Array
 
-/** Throws ClusterError CORRUPT, or AssertionError if the records do not fit together. */
+/** Throws ClusterError CORRUPT, or AssertionError if the records are inconsistent. */
 export function decodeSnapshot(bytes: Uint8Array, endOffset: Offset): Image {
   const delta = new Delta(emptyImage)
   const deletions: [string, ReplicaDeletionImage][] = []
   for (const record of recordsIn(bytes)) {
-    // The topic of a deletion is gone, so there is no transition to replay: the state is all there is.
+    // The deleted topic no longer exists, so restore the state directly instead of replaying a
+    // transition.
     if (record.kind === 'replicaDeletion') deletions.push(deletionEntry(record))
     else delta.replay(record)
   }

@@ -10,27 +10,30 @@ import type {
 import type { Asker } from './asker.ts'
 
 /**
- * The controller puts a stamp in front of the records of every entry: when it decided, why, and for whom. From stamps and
- * records every node derives the same events. A stamp changes no metadata. It travels in a tagged field of a `noOp` record,
- * which earlier releases skip.
+ * The controller prefixes every entry with a stamp: when it was written, why, and for which client.
+ * Every node derives the same journal events from the stamps and records. A stamp changes no
+ * metadata. It is stored in a tagged field of a `noOp` record, which earlier releases skip.
  */
 export interface Stamp {
   readonly time: number
   readonly node: NodeId
   readonly epoch: QuorumEpoch
   readonly asker?: Asker
-  /** What no record shows, such as a lost node. The event at index n has the id `m<offset>.<n>`. */
+  /**
+   * Events that cannot be derived from the records, such as a lost node. The event at index n has
+   * the ID `m<offset>.<n>`.
+   */
   readonly events?: readonly StampedEvent[]
   readonly motives?: readonly Motive[]
-  /** The index in `motives` for each record. Without it, all records have the first. */
+  /** Each record's index in `motives`. If absent, all records use the first. */
   readonly motiveOf?: readonly number[]
-  /** In the later entries of a change, the offset of its first. */
+  /** In a multi-entry change, the offset of the first entry. Absent in that entry itself. */
   readonly first?: Offset
-  /** The change goes on in a later entry, and its records become events with the last. */
+  /** Set if the change continues in a later entry. Its events are emitted with the last one. */
   readonly goesOn?: true
 }
 
-/** An event without what its stamp says. */
+/** An event without the fields that its stamp provides. */
 export type StampedEvent = {
   [Kind in keyof ReplicatedFacts]: Pick<EventOf<Kind>, 'kind' | 'about' | 'facts'> &
     Partial<Pick<EventOf<Kind>, 'time' | 'cause' | 'certainty' | 'by' | 'cost'>>
@@ -41,13 +44,15 @@ export interface Motive {
   readonly reason?: PartitionReason
   readonly cause?: EventId | null
   readonly certainty?: 'known' | 'probable'
-  /** The time at which the node that led was lost. */
+  /** The time at which the previous leader was lost. */
   readonly lostAt?: number
 }
 
 export const replicatedEventId = (offset: Offset, index: number): EventId => `m${offset}.${index}`
 
-/** The core has the types of neither Node nor a browser, and both have these. */
+/**
+ * Node and browsers both have these globals, but the core is compiled without the types of either.
+ */
 declare const TextEncoder: new () => { encode(text: string): Uint8Array }
 declare const TextDecoder: new () => { decode(bytes: Uint8Array): string }
 
@@ -57,7 +62,10 @@ const decoder = new TextDecoder()
 /** A stamp is JSON, so that a later release can add to it. */
 export const encodeStamp = (stamp: Stamp): Uint8Array => encoder.encode(JSON.stringify(stamp))
 
-/** Returns null for bytes that are no stamp: the metadata does not depend on it, so it never stops a node. */
+/**
+ * Returns null for a malformed stamp. Metadata does not depend on stamps, so a bad one must not
+ * stop a node.
+ */
 export function decodeStamp(bytes: Uint8Array): Stamp | null {
   if (bytes.length === 0) return null
   try {

@@ -5,7 +5,7 @@ import type { PartitionState } from './partition-states.ts'
 import { deletionPath, derivedReplicaState, isBrokerActive, replicaPath } from './replica-states.ts'
 import type { ReplicaState } from './replica-states.ts'
 
-/** One hop of a state machine, as Kafka's state-change.log tells it. */
+/** One state machine transition, like a line in Kafka's state-change.log. */
 export type Transition =
   | {
       readonly kind: 'partition'
@@ -27,7 +27,7 @@ export type Transition =
       readonly from: ReplicaState
       readonly to: ReplicaState
     }
-  /** This covers all replicas on a broker, since its coming or going is one fact, however many it hosts. */
+  /** One transition for all of a broker's replicas when it goes online or offline. */
   | {
       readonly kind: 'replicasOfBroker'
       readonly brokerId: BrokerId
@@ -44,9 +44,12 @@ type ReplicaName = {
   readonly brokerId: BrokerId
 }
 
-/** Expands the changes of a record into legal hops and reports each. Throws AssertionError if no way is legal. */
+/**
+ * Expands a record's changes into valid transitions and reports each. Throws AssertionError if
+ * there is no valid path.
+ */
 export class StateChangeLog {
-  /** The listener is null if the hops are checked but not reported. */
+  /** Null to validate transitions without reporting them. */
   readonly #notify: TransitionListener | null
 
   constructor(listener: TransitionListener | null = null) {
@@ -83,7 +86,9 @@ export class StateChangeLog {
     }
   }
 
-  /** The partitions end; their replicas are offline until their deletion is decided. */
+  /**
+   * Removes the topic's partitions. Their replicas are offline until their first deletion record.
+   */
   topicRemoved(topic: TopicImage, view: Image): void {
     for (const partition of topic.partitions) {
       for (const brokerId of partition.replicas) {

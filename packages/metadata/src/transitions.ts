@@ -12,9 +12,10 @@ export function isLegal<State extends string>(
 }
 
 /**
- * Returns the shortest legal way from one state to another, without the start: [] when nothing changes, null when there
- * is none. Facts in the log may jump (a created partition is online at once); the state machine takes every hop. A path
- * never passes through `end`, the state that ends a life.
+ * Returns the shortest sequence of valid transitions between two states, excluding the start: [] if
+ * they are equal, null if there is none. Records may skip states (a new partition is online
+ * immediately), but the state machine passes through each. A path never passes through the terminal
+ * state `end`.
  */
 function legalPath<State extends string>(
   table: TransitionTable<State>,

@@ -94,7 +94,7 @@ test.each<[string, string, unknown]>([
   expect(parsed.ok ? parsed.value : parsed.error).toEqual(wanted)
 })
 
-test('the strongest setting of a topic key is in force', () => {
+test('the topic config source with the highest precedence applies', () => {
   const staticConfig = new Map([['log.retention.hours', '2']])
   const retention = (image: Image, brokerId: number | null = 1): number =>
     effectiveTopicConfig(image, staticConfig, 'orders', brokerId).retentionMs
@@ -133,7 +133,7 @@ test('an unchanged topic configuration stays the same object', () => {
   expect(effectiveTopicConfig(image, noStatic, 'other', 1)).toBe(other)
 })
 
-test('an invalid static value throws at once', () => {
+test('an invalid static value throws immediately', () => {
   const staticConfig = new Map([['log.segment.bytes', 'big']])
   expect(() => effectiveTopicConfig(orders, staticConfig, 'orders')).toThrow('segment.bytes')
 })
@@ -193,7 +193,7 @@ test('values are described in their normal form, however they were typed', () =>
   expect(told).toEqual(typed.map(([, , value]) => value))
 })
 
-test('a broker key in force is the strongest one set, else its default', () => {
+test('a broker key has the value with the highest precedence, or else its default', () => {
   const image = imageWith(orders, [config('broker:', 'num.io.threads', '4')])
   const staticConfig = new Map([['num.partitions', '7']])
   expect(effectiveBrokerConfig(image, staticConfig, 1, 'num.io.threads')).toBe('4')

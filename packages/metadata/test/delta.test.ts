@@ -227,18 +227,18 @@ test.each<[string, readonly MetadataRecord[], string]>([
     [...removal([1, 2, 3]), deletion('successful'), deletion('ineligible')],
     'illegal',
   ],
-])('%s does not fit and stops the node', (_name, records, message) => {
+])('%s is inconsistent and stops the node', (_name, records, message) => {
   const replay = (): Delta => replayed(cluster, records)
   expect(replay).toThrow(AssertionError)
   expect(replay).toThrow(message)
 })
 
-test('removing a topic without deciding about every replica does not fit', () => {
+test('removing a topic without a deletion state for every replica is inconsistent', () => {
   const delta = replayed(cluster, removal([1, 2]))
   expect(() => delta.apply(12)).toThrow('deletion state')
 })
 
-test('a deletion walks its states and ends', () => {
+test('a deletion passes through its states and ends', () => {
   const records = [...removal([1, 2, 3])]
   for (const state of ['ineligible', 'started', 'successful', 'nonExistent'] as const) {
     records.push(deletion(state))

@@ -84,7 +84,7 @@ test("a stored value outside of this broker's bounds is clamped, and the broker'
   })
 })
 
-test('the settings are the same object until something that counts changes', () => {
+test('the settings are the same object until a relevant config changes', () => {
   const image = after([set('g', 'share.isolation.level', 'read_committed')])
   const settings = groupSettingsOf(image, none, 'g')
   const other = after([set('h', 'share.auto.offset.reset', 'earliest')], image)
@@ -96,7 +96,7 @@ test('the settings are the same object until something that counts changes', () 
   })
 })
 
-test('properties with which Kafka would not start are mended, with a warning', () => {
+test('properties with which Kafka would not start are adjusted, with a warning', () => {
   const properties = file({
     'group.consumer.session.timeout.ms': '3000',
     'group.consumer.assignors':
@@ -125,7 +125,7 @@ test.for([
   'by_duration:PT-1S',
   'by_duration:P1M',
   'by_duration:1h',
-])('"%s" is no place to begin', text => expect(parseOffsetReset(text)).toBeNull())
+])('"%s" is not a valid offset reset strategy', text => expect(parseOffsetReset(text)).toBeNull())
 
 test('a duration is the sum of its parts', () => {
   const part = fc.nat(100_000)
@@ -138,7 +138,7 @@ test('a duration is the sum of its parts', () => {
   fc.assert(property, { seed: 39 })
 })
 
-test('settings of groups and levels of features need format 2, and survive a snapshot', () => {
+test('group configs and feature levels need format 2, and survive a snapshot', () => {
   const records: MetadataRecord[] = [
     set('topic:a:b', 'share.auto.offset.reset', 'earliest'),
     { kind: 'featureLevel', name: 'share.version', level: 0 },

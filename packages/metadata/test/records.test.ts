@@ -101,7 +101,7 @@ const golden =
   '00' +
   '00'
 
-test('damaged entries are CORRUPT, whatever the damage', () => {
+test('any corruption of an entry is reported as CORRUPT', () => {
   const random = new Prng(1)
   const entry = encodeRecords(everyRecord)
   const codeOf = (bytes: Uint8Array): string => {
@@ -135,7 +135,7 @@ test.each([
   expect(() => decodeRecords(Buffer.from(hex, 'hex'))).toThrow(ClusterError)
 })
 
-test('a node that meets a later format says which release it needs, before any record of that format', () => {
+test('a node that reads a newer format reports which release it needs, before any record of that format', () => {
   const payload = encodeRecords([{ kind: 'formatVersion', version: 99 }, { kind: 'noOp' }])
   payload[payload.length - 3] = 127
   expect(() => decodeRecords(payload)).toThrow(

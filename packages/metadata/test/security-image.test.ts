@@ -38,7 +38,7 @@ test('a user without credentials and an entity without quotas leave the image', 
   expect(maps.map(name => next[name].size)).toEqual([0, 0, 0, 0])
 })
 
-test('the removal of what does not exist does not fit the image', () => {
+test('removing something that does not exist is inconsistent with the image', () => {
   for (const record of securityRemovals.filter(({ kind }) => kind !== 'clientQuota')) {
     expect(() => after(emptyImage, [record])).toThrow(AssertionError)
   }

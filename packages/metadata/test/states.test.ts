@@ -66,7 +66,7 @@ test('the 8 legal and 8 illegal transitions of partitions are those of Kafka', (
   expect(() => Object.assign(partitionTransitions, { new: [] })).toThrow(TypeError)
 })
 
-test('a path takes every hop, each of them legal, and is refused where there is none', () => {
+test('a path takes only legal transitions, and throws if there is none', () => {
   expect(replicaPath('nonExistent', 'online')).toEqual(['new', 'online'])
   expect(replicaPath('online', 'nonExistent')).toEqual([
     'offline',

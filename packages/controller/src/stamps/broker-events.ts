@@ -1,4 +1,7 @@
-/** The events of brokers that come and go. Each function returns the motive of the records that follow. */
+/**
+ * Broker lifecycle events. Each emitter returns the motive (reason and cause) for the records that
+ * follow.
+ */
 import type { BrokerId, EventId, FenceReason } from '@trimaran/common'
 import {
   type BrokerImage,
@@ -11,7 +14,10 @@ import { isSuccessor } from '../brokers.ts'
 import type { RecentEvents } from './recent-events.ts'
 import { aboutNode, type Telling } from './telling.ts'
 
-/** A disk that stays slow is told again after this time, since each report is a write to the disks of all voters. */
+/**
+ * Minimum interval between events for a disk that stays slow, because each one is written to every
+ * voter's disk.
+ */
 export const slowDiskQuietMs = 60_000
 
 export function tellFenced(
@@ -60,7 +66,7 @@ export function tellUnfenced(telling: Telling, brokerId: BrokerId): Motive {
   return { reason: 'unfenced', cause }
 }
 
-/** Uses the state and the reason of a slow disk, which earlier releases can display. */
+/** Reuses the slow-disk state and reason, which earlier releases can display. */
 export function tellHungDisk(telling: Telling, brokerId: BrokerId, waitMs: number): Motive {
   const facts = {
     state: 'slow',
@@ -80,8 +86,9 @@ export function tellStopping(telling: Telling, brokerId: BrokerId): Motive {
 }
 
 /**
- * Every heartbeat repeats the state of a troubled disk, so no report is lost with a controller. It is news if the disk has
- * become full, if its room has halved, or if it is slow and that was not told lately.
+ * Returns true if a disk report deserves an event: the disk has become full, its free space has
+ * halved, or it is slow and was not reported recently. Every heartbeat repeats the report, so none
+ * is lost in a controller failover.
  */
 export function isDiskNews(
   recent: RecentEvents,
@@ -96,6 +103,6 @@ export function isDiskNews(
   const { state, usableBytes } = last.facts
   if (report.state === 'full' && state !== 'full') return true
   const [before, now] = [usableBytes ?? Infinity, report.usableBytes ?? Infinity]
-  // A disk that has got much more room since begins a new series of halvings.
+  // If free space has grown substantially, emit an event to reset the baseline.
   return report.state === 'low' && (now < before / 2 || (isQuiet && now > before * 2))
 }

@@ -1,4 +1,4 @@
-/** The events behind the changes of ISRs that leaders ask for. */
+/** Events that explain the ISR changes requested by leaders. */
 import { type BrokerId, type EventId, partitionKey } from '@trimaran/common'
 import type { ControllerRequests, Image, MetadataRecord, Motive } from '@trimaran/metadata'
 import { slowDiskQuietMs } from './broker-events.ts'
@@ -8,8 +8,8 @@ type Request = ControllerRequests['alterPartition']['request']
 type Reason = NonNullable<Request['partitions'][number]['trouble']>['reason'] | 'unknown'
 
 /**
- * Each leader finds a lagging follower by its own timer, and a request holds 500 partitions. Requests within this time, the
- * default of `replica.lag.time.max.ms`, name one event.
+ * Requests within this window (the default `replica.lag.time.max.ms`) share one event. Each leader
+ * detects a lagging follower on its own timer, and a request holds at most 500 partitions.
  */
 const sameEventMs = 30_000
 

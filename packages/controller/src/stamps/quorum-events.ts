@@ -1,4 +1,4 @@
-/** The events of the quorum's own entries. */
+/** Events for the entries that Raft itself writes: elections and voter changes. */
 import type {
   EventId,
   NodeId,
@@ -10,19 +10,19 @@ import { aboutNode, type Loss, type Telling, tellLoss } from './telling.ts'
 
 type LeaderChange = Extract<QuorumChange, { kind: 'leader' }>
 
-/** `losses` gets the former leader if it was lost, so that its fencing names the same event. */
+/** Adds a lost previous leader to `losses`, so that its fencing references the same event. */
 export function tellQuorumChanges(
   telling: Telling,
   changes: readonly QuorumChange[],
   term: {
     readonly activeAtMs: number
-    /** The request at hand may have made the last of the changes. */
+    /** True if the current request may have caused the last change. */
     readonly isAsked: boolean
     readonly voters: readonly NodeId[]
     readonly losses: Map<NodeId, Loss>
   },
 ): void {
-  // What earlier leaders left untold came before the present election.
+  // Changes that earlier leaders did not report happened before the current election.
   const wonAtMs = changes.findLast(change => change.kind === 'leader')?.election?.wonAtMs
   let time = wonAtMs === undefined ? telling.time : telling.timeOf(wonAtMs)
   for (const change of changes) {

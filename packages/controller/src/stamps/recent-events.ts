@@ -7,10 +7,13 @@ export type Recent<K extends Kind> = Pick<
 >
 type Learned = Pick<ClusterEvent, 'kind' | 'id' | 'time' | 'facts' | 'about'>
 
-/** An entry has some 200 bytes, so they take 2 MB at most. An event that is forgotten is no longer named as a cause. */
+/**
+ * At about 200 bytes per entry, this is 2 MB. An evicted event can no longer be referenced as a
+ * cause.
+ */
 const entriesMax = 10_000
 
-/** Later events may name these kinds as their cause. */
+/** The event kinds that later events may reference as their cause. */
 const ofNodes: ReadonlySet<string> = new Set<Kind>([
   'broker.registered',
   'broker.unfenced',
@@ -40,7 +43,7 @@ export class RecentEvents {
   readonly #events = new Map<string, Recent<Kind>>()
   readonly #older: RecentEvents | undefined
 
-  /** What this memory lacks is looked up in `older`. */
+  /** Lookups that miss fall back to `older`. */
   constructor(older?: RecentEvents) {
     this.#older = older
   }
@@ -68,7 +71,7 @@ export class RecentEvents {
     return own ?? this.#older?.last(kind, subject)
   }
 
-  /** Returns the last event of the kind, unless one of the kinds in `endedBy` has come since. */
+  /** Returns the latest event of `kind`, unless an event of a kind in `endedBy` came after it. */
   standing<K extends Kind>(kind: K, node: NodeId, endedBy: readonly Kind[]): Recent<K> | undefined {
     const event = this.last(kind, node)
     if (event === undefined) return undefined

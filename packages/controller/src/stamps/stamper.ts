@@ -25,36 +25,42 @@ import { aboutNode, type Loss, Telling, tellLoss } from './telling.ts'
 
 export type HowLost = 'peerGone' | 'peerSilent' | 'sessionTimeout'
 
-/** What makes the controller write. */
+/** The request or event that triggers a controller write. */
 export type Occasion =
   | Command
   | { readonly kind: HowLost; readonly brokerId: BrokerId }
   | { readonly kind: 'nextPart'; readonly change: UnfinishedChange }
   | { readonly kind: 'takeOver' | 'rebalance' | 'upkeep' }
 
-/** What a stamper needs of the quorum's log. */
+/** The part of the metadata log that `Stamper` uses. */
 export interface StampedLog {
   readonly nodeId: NodeId
   readonly nextOffset: Offset
-  /** What the quorum's own entries behind the last entry of a controller have changed. */
+  /** The elections and voter changes since the last entry that a controller wrote. */
   untoldChanges(): readonly QuorumChange[]
   readonly voterIds: readonly NodeId[]
 }
 
-/** Returns the stamp of the entry that holds the records from `start` to `end` of a part. */
+/** Returns the stamp for the entry that holds records `start` to `end` of a step. */
 export type StampOf = (start: number, end: number) => Stamp
 
-/** What a node knows whether or not it leads, so that a new controller can name causes at once. */
+/**
+ * State that standby controllers also keep, so that a new controller can attribute causes
+ * immediately.
+ */
 export class Witness {
   readonly committed = new RecentEvents()
-  /** When the link to each node broke last, in monotonic time. */
+  /** When each node last disconnected, in monotonic time. */
   readonly goneAtMs = new Map<NodeId, number>()
-  /** The nodes that are suspected of silence: when each was last heard, and how long it was waited for. */
+  /**
+   * Nodes suspected of being unresponsive, with the time of last contact and the timeout that
+   * expired.
+   */
   suspects: ReadonlyMap<NodeId, { readonly sinceMs: number; readonly patienceMs: number }> =
     new Map()
 }
 
-/** A change that is written in several turns. */
+/** A change that is written in several steps. */
 interface OpenChange {
   readonly first: Offset
   readonly motive: Motive
@@ -64,8 +70,9 @@ const keyOf = (change: UnfinishedChange): string =>
   change.kind === 'elect' ? change.kind : `${change.kind}/${change.brokerId}`
 
 /**
- * Makes the stamps of one controller's term. It decides nothing, and the controller reads nothing of it but stamps. What it
- * has told and the quorum has not committed is forgotten with the term.
+ * Builds the stamps for one controller term. A stamp precedes each metadata entry and records when
+ * and why it was written, for the journal. Stamps never affect the controller's decisions.
+ * Uncommitted events are discarded with the term.
  */
 export class Stamper {
   readonly #clock: Clock
@@ -75,10 +82,10 @@ export class Stamper {
   readonly #activeAtMs: number
   readonly #recent: RecentEvents
   readonly #heardMs = new Map<BrokerId, number>()
-  /** Nodes that were told as lost, and not heard since. */
+  /** Nodes that were reported as lost and have not reconnected. */
   readonly #losses = new Map<NodeId, Loss>()
   readonly #open = new Map<string, OpenChange>()
-  /** A registration is written in two steps, and told with the first. */
+  /** A registration is written in two steps; only the first emits its event. */
   #lastRegistration: object | null = null
 
   constructor(clock: Clock, log: StampedLog, witness: Witness, epoch: QuorumEpoch) {
@@ -95,7 +102,10 @@ export class Stamper {
     this.#losses.delete(brokerId)
   }
 
-  /** Stamps the entries of a part with records, which must be appended next. `image` is the metadata before it. */
+  /**
+   * Stamps a non-empty step, whose entries must be appended next. `image` is the metadata before
+   * the step.
+   */
   stamps(image: Image, occasion: Occasion, { records, unfinished }: Part): StampOf {
     const { nextOffset } = this.#log
     const { telling, base } = this.#begin(nextOffset, occasion)
@@ -104,7 +114,7 @@ export class Stamper {
     const motives = open?.motive ?? this.#motives(telling, image, occasion, records)
     const first = open?.first ?? nextOffset
     this.#open.delete(key)
-    // Elections that two occasions leave over are one change, which keeps the motive of the first.
+    // Pending elections from two triggers merge into one change, which keeps the first motive.
     const goesOn = unfinished !== undefined && !this.#open.has(keyOf(unfinished))
     if (goesOn) this.#open.set(keyOf(unfinished), { first, motive: [motives].flat()[0] ?? {} })
     return (start, end) => ({
@@ -116,13 +126,14 @@ export class Stamper {
     })
   }
 
-  /** Returns the stamp for an entry without records, or null if an occasion that wrote nothing has nothing to tell. */
+  /** Returns the stamp for an entry without records, or null if there are no events to write. */
   bareStamp(image: Image, occasion: Occasion): Stamp | null {
     const key = occasion.kind === 'nextPart' ? keyOf(occasion.change) : ''
     const open = this.#open.get(key)
     const disk = this.#diskNews(image, occasion)
     const changes = this.#log.untoldChanges()
-    // Until it has taken over, a controller saves its election for the first records, so that no entry delays a fail-over.
+    // Until takeover, defer the election event to the first entry with records, so that no extra
+    // entry delays failover.
     const isNew = changes.some(({ kind }) => kind === 'leader')
     const isUntold = changes.length > 0 && (!isNew || occasion.kind === 'takeOver')
     if (open === undefined && disk === null && !isUntold) return null
@@ -158,7 +169,10 @@ export class Stamper {
     return { telling, base }
   }
 
-  /** Tells what has led to the records, and returns the motive of all, or one for each. */
+  /**
+   * Emits the events that led to the records. Returns one motive for all records, or one per
+   * record.
+   */
   #motives(
     telling: Telling,
     image: Image,
@@ -260,7 +274,7 @@ export class Stamper {
       : tellStopping(telling, brokerId)
   }
 
-  /** A report ends the deletion of a topic, or the wait of a partition that has no leader. */
+  /** A broker's report either completes a topic deletion or unblocks an election. */
   #motiveOfReport(image: Image, reporter: BrokerId, record: MetadataRecord): Motive {
     const recent = this.#recent
     if (record.kind === 'replicaDeletion') {
@@ -278,7 +292,7 @@ export class Stamper {
 const askerOf = (occasion: Occasion): Asker | null =>
   ('request' in occasion && 'asker' in occasion.request ? occasion.request.asker : null) ?? null
 
-/** Returns the key of the open change that an occasion would go on with, or ''. */
+/** Returns the key of the open change that `occasion` continues, or ''. */
 function continuedBy(image: Image, occasion: Occasion): string {
   if (occasion.kind === 'nextPart') return keyOf(occasion.change)
   if ('brokerId' in occasion) return `fence/${occasion.brokerId}`

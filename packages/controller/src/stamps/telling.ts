@@ -2,7 +2,9 @@ import type { Asked, Clock, EventId, NodeId, Offset } from '@trimaran/common'
 import { type Asker, replicatedEventId, type StampedEvent } from '@trimaran/metadata'
 import type { RecentEvents } from './recent-events.ts'
 
-/** Collects the events of one stamp. Their ids follow from the offset that the entry will have. */
+/**
+ * Collects the events of one stamp. Their IDs are derived from the offset that the entry will have.
+ */
 export class Telling {
   readonly events: StampedEvent[] = []
   readonly recent: RecentEvents
@@ -20,12 +22,12 @@ export class Telling {
     this.#asker = asker
   }
 
-  /** The wall time of a monotonic one. */
+  /** Converts a monotonic time to wall time. */
   timeOf(monotonicMs: number): number {
     return this.time - Math.round(this.nowMs - monotonicMs)
   }
 
-  /** The parts of an event that name the client which has asked. */
+  /** The event fields that identify the requesting client. */
   get asked(): { readonly by: string | null; readonly facts: Asked } {
     if (this.#asker === null) return { by: null, facts: {} }
     const { principal, clientId, host } = this.#asker
@@ -44,7 +46,7 @@ export const aboutNode = (node: NodeId): { readonly nodes: readonly NodeId[] } =
   nodes: [node],
 })
 
-/** A `node.lost` that this controller has told. */
+/** A `node.lost` event that this controller has emitted. */
 export interface Loss {
   readonly id: EventId
   readonly time: number

@@ -74,8 +74,8 @@ function possibleReports(disk: Disk, committedEnd: number): Report[] {
 
 /**
  * The model's one exemption. If a replica in doubt has records and no trace of a loss, a record
- * that no inventory remembers cannot be told from one that was never written. Protecting it on an
- * out-of-sync replica that is down would make every recovery wait for every replica.
+ * that no inventory remembers is indistinguishable from one that was never written. Protecting it
+ * on an out-of-sync replica that is down would make every recovery wait for every replica.
  */
 function detectableEnd({ disks, inDoubtCount }: Outage): number {
   const inDoubt = disks.slice(0, inDoubtCount)

@@ -1,4 +1,7 @@
-/** What assignors take and give. Their result depends on the input alone, and not on the order of its members or topics. */
+/**
+ * Types and helpers shared by the assignors. Results are deterministic and independent of member
+ * and topic order.
+ */
 import type { TopicId } from '@trimaran/common'
 import type { Steps, Work } from '../work.ts'
 
@@ -8,15 +11,24 @@ export type Assignment = ReadonlyMap<TopicId, readonly number[]>
 export interface AssignorMember {
   readonly memberId: string
   readonly instanceId: string | null
-  /** Members that share one set are compared in one step. A topic that cannot be assigned is ignored. */
+  /**
+   * Members that share the same set object are compared in O(1). Topics that cannot be assigned are
+   * ignored.
+   */
   readonly topics: ReadonlySet<TopicId>
-  /** The previous target. It may name what no longer exists and, if it was written in part, what others have too. */
+  /**
+   * The previous target assignment. It may include deleted partitions and, if it was only partly
+   * written, overlap with other members' targets.
+   */
   readonly target: Assignment
-  /** Orders members by their next heartbeat, which is the soonest that they can learn to give a partition up. */
+  /**
+   * Orders members by their next heartbeat, which is the earliest they can be asked to revoke a
+   * partition.
+   */
   readonly turn?: number
 }
 
-/** The new target of every member, by its id. A target that stays as it was is the same object as before. */
+/** The new target assignments by member ID. An unchanged target keeps its object identity. */
 export type Targets = ReadonlyMap<string, Assignment>
 
 /** Neither argument may change before the work ends. */
@@ -25,7 +37,7 @@ export type Assignor = (
   partitionCounts: ReadonlyMap<TopicId, number>,
 ) => Work<Targets>
 
-/** A member while its target is computed. */
+/** A member and the target assignment being built for it. */
 export interface Seat {
   readonly member: AssignorMember
   readonly target: Map<TopicId, number[]>
@@ -46,9 +58,9 @@ export function give({ target }: Seat, topicId: TopicId, partition: number): voi
 }
 
 export interface Subscribers {
-  /** The topics that have subscribers, ordered by id. Their subscribers keep the order of the seats. */
+  /** Subscribers by topic, ordered by topic ID. Each list keeps the order of the input members. */
   readonly byTopic: ReadonlyMap<TopicId, readonly Seat[]>
-  /** The subscribers of every topic, or null if topics differ in them. */
+  /** The common subscriber list if all members have the same subscription; otherwise null. */
   readonly ofAll: readonly Seat[] | null
 }
 
@@ -57,7 +69,8 @@ export function* subscribersOf(
   assignable: ReadonlyMap<TopicId, unknown>,
   steps: Steps,
 ): Work<Subscribers> {
-  // A member whose pattern is not resolved yet must not make the subscriptions of a group differ.
+  // Skip members with an unresolved pattern, so that they do not make the subscriptions look
+  // heterogeneous.
   const subscribed = seats.filter(({ member }) => member.topics.size > 0)
   const isAssignable = (topicId: TopicId) => assignable.has(topicId)
   if (yield* haveEqualTopics(subscribed, steps)) {
@@ -104,5 +117,5 @@ export function* targetsOf(seats: readonly Seat[], steps: Steps): Work<Targets> 
   return targets
 }
 
-/** To make or sort even a short list, or to add to a map, takes as long as this many steps. */
+/** The cost, in steps, of creating or sorting a short list or inserting into a map. */
 export const stepsPerList = 5

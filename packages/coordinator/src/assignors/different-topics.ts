@@ -1,20 +1,21 @@
 /**
- * Balances members whose subscriptions differ. It settles how many partitions of each topic a member gets, and only then
- * which ones, so that no two members swap partitions of one topic.
+ * Balances members with heterogeneous subscriptions. It first decides how many partitions of each
+ * topic a member gets, and only then which ones, so that two members never swap partitions of the
+ * same topic.
  */
 import { Heap, must, type TopicId } from '@trimaran/common'
 import type { Steps, Work } from '../work.ts'
 import { give, type Seat, stepsPerList } from './assignor.ts'
 
-/** Kafka has the same bound. What is left uneven then is taken up by the next target. */
+/** The same limit as Kafka's. The next assignment continues with any remaining imbalance. */
 const roundsMax = 16
-/** A move through a heap of some thousand members takes as long as this many steps. */
+/** The cost, in steps, of updating a heap of a few thousand members. */
 const stepsPerMove = 10
 
 interface Holder {
   readonly seat: Seat
   readonly rank: number
-  /** Its partitions over all topics. */
+  /** The member's partition count across all topics. */
   load: number
 }
 
@@ -22,7 +23,7 @@ interface Topic {
   readonly topicId: TopicId
   readonly count: number
   readonly subscribers: readonly Holder[]
-  /** How many of its partitions each subscriber gets. Those that get none may be missing. */
+  /** The number of partitions per subscriber. Subscribers with none may be absent. */
   readonly shares: Map<Holder, number>
 }
 
@@ -47,7 +48,7 @@ export function* balanceDifferentTopics(
     const topic = {
       topicId,
       count: partitionCounts.get(topicId) ?? 0,
-      subscribers: subscribers.map(seat => must(holders.get(seat), 'a subscriber has a seat')),
+      subscribers: subscribers.map(seat => must(holders.get(seat), 'a subscriber is a member')),
       shares: new Map(),
     }
     const isTaken = new Uint8Array(topic.count)
@@ -58,7 +59,8 @@ export function* balanceDifferentTopics(
     }
     topics.push(topic)
   }
-  // Topics that weigh most on their subscribers come first; the light ones can then fill the gaps.
+  // Assign topics with the most partitions per subscriber first, so that smaller ones can fill the
+  // gaps.
   topics.sort(
     (a, b) =>
       b.count * a.subscribers.length - a.count * b.subscribers.length ||
@@ -72,7 +74,7 @@ export function* balanceDifferentTopics(
   for (const topic of topics) yield* choosePartitions(topic, steps)
 }
 
-/** Takes at most `countMax` partitions that the member had and that nobody has taken. */
+/** Claims up to `countMax` of the member's previous partitions that are still unclaimed. */
 function takeHeld(seat: Seat, topicId: TopicId, isTaken: Uint8Array, countMax: number): number[] {
   const taken: number[] = []
   for (const partition of seat.member.target.get(topicId) ?? []) {
@@ -119,15 +121,18 @@ function* dealRest(topic: Topic, steps: Steps): Work<void> {
   }
 }
 
-/** Moves partitions of the topic from heavy members to light ones while that narrows a gap. Returns how many. */
+/**
+ * Moves the topic's partitions from the most to the least loaded members while that improves the
+ * balance. Returns the number of moves.
+ */
 function* level(topic: Topic, steps: Steps): Work<number> {
   let [least, most] = [Infinity, 0]
   for (const { load } of topic.subscribers) least = Math.min(least, load)
   for (const [{ load }, share] of topic.shares) if (share > 0) most = Math.max(most, load)
   if (steps.endSlice(topic.subscribers.length)) yield
   if (most - least < 2) return 0
-  // The top only sinks and the bottom only rises, so a member that has given never takes, and the other way round. Its
-  // entry in the other heap may therefore stay as it is.
+  // The maximum load only falls and the minimum only rises, so no member both gives and takes. Its
+  // entry in the other heap therefore needs no update.
   const givers = topic.subscribers.filter(
     holder => holder.load >= least + 2 && (topic.shares.get(holder) ?? 0) > 0,
   )

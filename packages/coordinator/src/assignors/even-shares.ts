@@ -1,4 +1,7 @@
-/** Deals partitions to members that may all have any of them. It takes O(partitions + members) steps. */
+/**
+ * Distributes partitions evenly among members with the same subscription, in O(partitions +
+ * members).
+ */
 import { must, type TopicId } from '@trimaran/common'
 import type { Steps, Work } from '../work.ts'
 import { give, type Seat, stepsPerList } from './assignor.ts'
@@ -18,8 +21,9 @@ interface Hand {
 }
 
 /**
- * Gives each partition to `sharing` members, and the members equally many, give or take one. A member keeps what it had
- * as far as that allows. `sharing` is 1, or the least number that leaves no member without a partition.
+ * Assigns each partition to `sharing` members, so that the members' partition counts differ by at
+ * most one. Members keep their previous partitions where possible. `sharing` is 1, or the smallest
+ * number that leaves no member idle.
  */
 export function* dealEvenly(
   seats: readonly Seat[],
@@ -57,7 +61,8 @@ export function* dealEvenly(
 
 function heldBy({ member }: Seat, byTopic: ReadonlyMap<TopicId, Partition[]>): Partition[] {
   const held: Partition[] = []
-  // Share groups with different subscriptions deal topic by topic, and must not walk a whole target each time.
+  // Iterate over the smaller map: heterogeneous share groups call this once per topic, and must not
+  // scan a whole target each time.
   for (const topicId of (byTopic.size < member.target.size ? byTopic : member.target).keys()) {
     const byIndex = byTopic.get(topicId)
     for (const index of member.target.get(topicId) ?? []) {
@@ -69,8 +74,9 @@ function heldBy({ member }: Seat, byTopic: ReadonlyMap<TopicId, Partition[]>): P
 }
 
 /**
- * Members with little come first, since the others have more to choose from. Among equals, those that would be the last to
- * hear of a loss keep the extras: a new member of a large group then waits for a fraction of a heartbeat interval.
+ * Members with few partitions come first, since the others have more to choose from. On ties, the
+ * members whose next heartbeat is furthest away keep the extra partitions, so a new member of a
+ * large group waits only a fraction of a heartbeat interval.
  */
 function byClaim(a: Hand, b: Hand): number {
   const turnOfA = a.seat.member.turn ?? 0
@@ -81,19 +87,21 @@ function byClaim(a: Hand, b: Hand): number {
   )
 }
 
-/** Leaves each hand its quota, and `extras` of them one more. */
+/** Lets each member keep up to `quota` previous partitions, and `extras` members one more. */
 function* keep(hands: readonly Hand[], quota: number, extras: number, steps: Steps): Work<void> {
   for (const hand of hands.toSorted(byClaim)) {
     const held = hand.partitions.filter(({ room }) => room > 0)
     const count = held.length > quota && extras-- > 0 ? quota + 1 : Math.min(quota, held.length)
-    // What is kept is spread over what was held, so that a member does not give up one topic as a whole.
+    // Keep an evenly spaced subset, so that a member does not lose an entire topic.
     hand.partitions = held.filter((_, at) => (at * count) % held.length < count)
     for (const partition of hand.partitions) partition.room--
     if (steps.endSlice(stepsPerList + held.length)) yield
   }
 }
 
-/** Deals the open places in turns, so that each topic is spread over the members. */
+/**
+ * Assigns the remaining partitions round-robin, so that each topic is spread across the members.
+ */
 function* fill(
   hands: readonly Hand[],
   quota: number,
@@ -107,9 +115,10 @@ function* fill(
     for (; partition.room > 0; partition.room--) {
       const hand = turns[turn]
       if (hand === undefined) {
-        // Members that share partitions have a quota of one, and not all that are left can have this partition.
+        // When partitions are shared the quota is one, and some remaining members may already have
+        // this partition.
         const at = withoutExtra.findLastIndex(({ partitions }) => partitions[0] !== partition)
-        must(withoutExtra[at], 'a member takes each open place').partitions.push(partition)
+        must(withoutExtra[at], 'every open slot is assigned to a member').partitions.push(partition)
         withoutExtra.splice(at, 1)
       } else {
         turn++

@@ -5,7 +5,7 @@ import { uniform } from './uniform.ts'
 export type { Assignment, Assignor, AssignorMember, Targets } from './assignor.ts'
 export { simple } from './simple.ts'
 
-/** The assignors of consumer groups, by the names that members ask for. */
+/** The server-side assignors for consumer groups, by name. */
 export const consumerAssignors: ReadonlyMap<string, Assignor> = new Map([
   ['uniform', uniform],
   ['range', range],

@@ -10,15 +10,19 @@ import {
   targetsOf,
 } from './assignor.ts'
 
-/** Static members come first, so that they get the same ranges when they return under other member ids. */
+/**
+ * Static members come first, so that they get the same ranges when they return under other member
+ * ids.
+ */
 function staticFirst({ member: a }: Seat, { member: b }: Seat): number {
   if (a.instanceId !== null && b.instanceId !== null) return byText(a.instanceId, b.instanceId)
   return Number(a.instanceId === null) - Number(b.instanceId === null)
 }
 
 /**
- * Cuts each topic into consecutive ranges, one for each subscriber, exactly as Kafka does. Topics with equal numbers of
- * partitions and equal subscribers are cut alike, which joins rely on. The previous target plays no part.
+ * Splits each topic into consecutive ranges, one per subscriber, exactly as Kafka does. Topics with
+ * the same partition count and subscribers are co-partitioned, which joins rely on. The previous
+ * target is ignored.
  */
 export const range: Assignor = function* (members, partitionCounts) {
   const steps = new Steps()

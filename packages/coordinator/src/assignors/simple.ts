@@ -12,9 +12,10 @@ import {
 import { dealEvenly } from './even-shares.ts'
 
 /**
- * The assignor of share groups, in which members share partitions so that none is idle. Each of P partitions gets ⌈M/P⌉
- * of the M members, and all members get equally many, give or take one. Where subscriptions differ, that holds for each
- * topic. `assignable` has the partitions whose state is initialized.
+ * The share group assignor. Members share partitions so that none is idle: each of P partitions
+ * gets ⌈M/P⌉ of the M members, and the members' partition counts differ by at most one. With
+ * heterogeneous subscriptions this holds per topic. `assignable` lists the partitions whose share
+ * state is initialized.
  */
 export function* simple(members: readonly AssignorMember[], assignable: Assignment): Work<Targets> {
   const steps = new Steps()

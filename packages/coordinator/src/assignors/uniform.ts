@@ -4,9 +4,9 @@ import { balanceDifferentTopics } from './different-topics.ts'
 import { dealEvenly } from './even-shares.ts'
 
 /**
- * Gives all members equally many partitions, give or take one, as far as their subscriptions allow. Where those are
- * equal, no partition moves that need not. Among equal choices Kafka follows the order of its hash tables, and this
- * assignor the order of ids.
+ * Balances partition counts to within one, as far as subscriptions allow. With homogeneous
+ * subscriptions it moves as few partitions as possible. Ties are broken by ID, whereas Kafka
+ * follows its hash table order.
  */
 export const uniform: Assignor = function* (members, partitionCounts) {
   const steps = new Steps()

@@ -1,4 +1,7 @@
-/** The requests of the consumer protocol to the group coordinator. Every promise resolves; errors are in the responses. */
+/**
+ * Entry points for consumer protocol requests. The promises never reject; errors are returned in
+ * the responses.
+ */
 import { errorCodes } from '@trimaran/protocol'
 import type { GroupCoordinator } from '../group-coordinator.ts'
 import { describe } from './describe.ts'

@@ -1,4 +1,7 @@
-/** Translates between a consumer group's terms and the bytes that classic members put into JoinGroup and SyncGroup. */
+/**
+ * Converts between consumer group state and the subscription and assignment bytes of JoinGroup and
+ * SyncGroup.
+ */
 import { emptyBytes } from '@trimaran/common'
 import {
   type ConsumerAssignment,
@@ -52,7 +55,10 @@ type ClassicMember = Pick<
   | 'protocols'
 >
 
-/** Reads the subscription of the member's first protocol. Returns null if that is none, or cannot be stored. */
+/**
+ * Decodes the subscription in the member's first protocol. Returns null if it is malformed or too
+ * large to store.
+ */
 export function readClassicMember(
   member: ClassicMember,
   topics: TopicsView,
@@ -86,7 +92,7 @@ export function readClassicMember(
   }
 }
 
-/** A leader may give a member no bytes at all. Returns null if they are no assignment. */
+/** A group leader may send an empty assignment. Returns null if the bytes are malformed. */
 export const readAssignment = (bytes: Uint8Array): ConsumerAssignment | null =>
   bytes.length === 0
     ? { assignedPartitions: [], userData: null }

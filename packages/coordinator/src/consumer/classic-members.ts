@@ -1,6 +1,7 @@
 /**
- * Members of the classic protocol inside a consumer group. The coordinator assigns, so none of them leads and no request
- * is parked. A JoinGroup is a step towards the member's target, and its generation is the member's epoch.
+ * Serves classic protocol members of a consumer group. The coordinator computes assignments, so
+ * there is no group leader and no request is parked. Each JoinGroup is one reconciliation step, and
+ * its generation is the member epoch.
  */
 import { must } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
@@ -46,7 +47,7 @@ function joinErrorCode({ group, settings }: Draft, request: JoinGroupRequest): n
     return errorCodes.INCONSISTENT_GROUP_PROTOCOL
   if (!hasRoomFor(group, settings.maxSize, memberId, groupInstanceId))
     return errorCodes.GROUP_MAX_SIZE_REACHED
-  // The ids that were given out are not stored, so a dynamic member may join under any id that is free.
+  // Issued member IDs are not stored, so a dynamic member may join with any unused ID.
   const isNew = memberId === '' || (groupInstanceId === null && !group.profiles.has(memberId))
   if (isNew)
     return memberId.length > storedStringLengthMax + uuidSuffixLength
@@ -55,7 +56,7 @@ function joinErrorCode({ group, settings }: Draft, request: JoinGroupRequest): n
   return memberErrorCode(group, request)
 }
 
-/** The coordinator makes a member id of the client's id and this many characters. */
+/** A generated member ID is the client ID plus a suffix of this length. */
 const uuidSuffixLength = 37
 
 function memberErrorCode(
@@ -128,7 +129,8 @@ function sync(
   const profile = must(group.profiles.get(memberId), 'the member is known')
   const { protocolType } = group
   const protocols = profile.classic?.protocols ?? []
-  // A member that joined before the group was converted names the protocol that the classic group had selected.
+  // A member that joined before the group was converted names the protocol that the classic group
+  // had selected.
   const protocolName = request.protocolName ?? protocols[0]?.name ?? null
   if (
     (request.protocolType ?? protocolType) !== protocolType ||
@@ -162,7 +164,10 @@ function heartbeat(
   return draft.end({ errorCode: errorCodes.REBALANCE_IN_PROGRESS })
 }
 
-/** A member that waits joins again only if that gets it something, since a join may stop its reading (KAFKA-20272). */
+/**
+ * A member waiting for partitions rejoins only if that changes its assignment, because a rejoin may
+ * pause consumption (KAFKA-20272).
+ */
 function mustRejoin({ group, topics }: Draft, memberId: string): boolean {
   const { epoch, state } = group.progressOf(memberId)
   if (epoch < group.targetEpoch || state === 'unrevoked') return true
@@ -173,7 +178,7 @@ function mustRejoin({ group, topics }: Draft, memberId: string): boolean {
   )
 }
 
-/** Administrators remove members of either protocol this way. */
+/** Admin clients also use LeaveGroup to remove members of either protocol. */
 function leave(
   host: ModernHost,
   group: ConsumerGroup,

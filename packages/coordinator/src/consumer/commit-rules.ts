@@ -8,8 +8,9 @@ import { ownedSince, type Profile } from './member.ts'
 type Commit = Pick<CommitOffsetsRequest, 'memberId' | 'generationId' | 'topics'>
 
 /**
- * A member may commit any partition with its present epoch. With an earlier one it may commit those that it has owned
- * ever since, so that a commit does not fail merely because it crossed a heartbeat (KIP-1251).
+ * A member may commit any partition with its current epoch. With an older epoch it may commit the
+ * partitions that it has owned since then, so that a commit does not fail by racing with a
+ * heartbeat (KIP-1251).
  */
 function mayCommit(group: ConsumerGroup, commit: Commit, topics: TopicsView): boolean {
   const progress = group.progressOf(commit.memberId)
@@ -28,7 +29,7 @@ const staleEpochError = ({ classic }: Profile): number =>
 
 export const commitRulesOf = (group: ConsumerGroup): CommitRules => ({
   admitCommit(request, topics) {
-    // An administrator may commit only if there are no members that it could disturb.
+    // Admin clients may commit only to an empty group.
     if (request.generationId < 0 && group.isEmpty) return errorCodes.NONE
     const profile = group.profiles.get(request.memberId)
     if (profile === undefined) return errorCodes.UNKNOWN_MEMBER_ID
@@ -39,11 +40,11 @@ export const commitRulesOf = (group: ConsumerGroup): CommitRules => ({
 
   admitTransactionalCommit(request, topics) {
     const { generationId, memberId, groupInstanceId } = request
-    // Before v3 a producer cannot name a member, even though the group has some (KAFKA-18060).
+    // Before v3 the request has no member ID, even if the group has members (KAFKA-18060).
     const namesNoMember = memberId === '' && groupInstanceId === null
     if (generationId < 0 && (namesNoMember || group.isEmpty)) return errorCodes.NONE
     if (!group.profiles.has(memberId)) return errorCodes.UNKNOWN_MEMBER_ID
-    // Producers do not know STALE_MEMBER_EPOCH.
+    // Producers do not handle STALE_MEMBER_EPOCH.
     return mayCommit(group, request, topics) ? errorCodes.NONE : errorCodes.ILLEGAL_GENERATION
   },
 

@@ -1,4 +1,4 @@
-/** A consumer group whose last member of the new protocol is gone becomes a classic group again. */
+/** Converts a consumer group back to a classic group when only classic members remain. */
 import { emptyBytes } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { RebalanceCause } from '../group/group-events.ts'
@@ -9,7 +9,10 @@ import type { Draft } from './draft.ts'
 import { memberFactsOf, tellConverted } from './events.ts'
 import { partitionsOf } from './member.ts'
 
-/** Ends a decision that has removed a member. `asClassic` makes the answer if the group is a classic one after it. */
+/**
+ * Ends a decision that removed a member. `asClassic` builds the response if the group is
+ * downgraded.
+ */
 export function endOrDowngrade<Answer>(
   draft: Draft,
   answer: Answer,
@@ -19,7 +22,7 @@ export function endOrDowngrade<Answer>(
   const { groupId } = group
   const value = classicMetadataOf(draft)
   const decision = draft.end(answer)
-  // The tombstones of a very large group may not fit into one batch. It then serves its classic members as it is.
+  // The tombstones of a very large group may not fit in one batch. It then stays a consumer group.
   if (
     value === null ||
     host.apply(groupId, [{ kind: 'group', groupId, value }]) !== errorCodes.NONE
@@ -55,10 +58,10 @@ function classicMetadataOf(draft: Draft): GroupMetadata | null {
   const isSettled = group.state === 'Stable' && !draft.isBumped
   return {
     protocolType: 'consumer',
-    // Members that are at their targets have the epoch from before this decision.
+    // Reconciled members still have the epoch from before this decision.
     generation: draft.isBumped ? group.epoch - 1 : group.epoch,
     protocolName,
-    // Without a leader the record tells a load that the group must rebalance.
+    // A null leader makes the group rebalance when it is loaded.
     leader: isSettled ? first[0] : null,
     currentStateTimestampMs: host.wallMs(),
     members: Array.from(group.profiles, ([memberId, profile]) => {

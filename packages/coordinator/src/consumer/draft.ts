@@ -8,9 +8,10 @@ import { forEachHeld, type Progress } from './member.ts'
 import type { ConsumerKind, ConsumerRecord, ValueOf } from './records.ts'
 
 /**
- * A decision while it is made. Each step must see the result of the one before, and all must be one batch, so a draft
- * replays its records into the group at once and undoes them when it ends. The group changes for good only when the
- * log has accepted them. A draft ends within the operation that began it.
+ * Builds a decision (records plus a response). Each step must see the previous step's result, and
+ * all records must go in one batch, so a draft applies its records to the group immediately and
+ * rolls them back in `end`. The group changes permanently only when the log accepts them. A draft
+ * must end within the operation that created it.
  */
 export class Draft {
   readonly host: ModernHost
@@ -20,7 +21,7 @@ export class Draft {
   readonly deadlines: Deadline[] = []
   /** These run once the records are committed. */
   readonly effects: (() => void)[] = []
-  /** What the decision has done to the group, for the journal. */
+  /** The reasons for a rebalance, for the journal. */
   readonly causes: Cause[] = []
   readonly #lines: Parameters<LogEvent>[] = []
   readonly #records: ConsumerRecord[] = []
@@ -40,7 +41,7 @@ export class Draft {
     this.#wasAllClassic = group.classicSize === group.size
   }
 
-  /** A tombstone for what is not there is left out. */
+  /** Skips tombstones for keys that do not exist. */
   write<Kind extends ConsumerKind>(kind: Kind, key: string, value: ValueOf<Kind>): void {
     const before = this.group.recordAt(kind, key)
     if (value === null && before.value === null) return
@@ -50,13 +51,13 @@ export class Draft {
     this.group.replay(record)
   }
 
-  /** Writes a member's progress, and holds it to the invariants of ownership and epochs. */
+  /** Writes a member's progress, after asserting the ownership and epoch invariants. */
   advance(memberId: string, progress: Progress): void {
     const { group } = this
     const before = group.progressOf(memberId)
     assert(
       progress.epoch <= Math.max(group.targetEpoch, before.epoch),
-      'no member passes its target',
+      'a member epoch does not exceed the target epoch',
     )
     forEachHeld(progress.assigned, (topicId, partition) => {
       const owner = group.ownerOf(topicId, partition)
@@ -66,7 +67,10 @@ export class Draft {
     this.write('consumerProgress', memberId, progress)
   }
 
-  /** The input of the assignor has changed. One decision adds one to the group epoch, however many causes it has. */
+  /**
+   * Bumps the group epoch because the assignor's input changed. The epoch increases at most once
+   * per decision.
+   */
   bump(cause: Cause): void {
     const { epoch, metadataHash } = this.group
     this.causes.push(cause)
@@ -74,7 +78,7 @@ export class Draft {
     this.#isBumped = true
   }
 
-  /** True if this decision has taken the last member of the consumer protocol from among classic ones. */
+  /** True if this decision removed the last consumer protocol member and classic members remain. */
   get leavesOnlyClassic(): boolean {
     const { classicSize, size } = this.group
     return !this.#wasAllClassic && size > 0 && classicSize === size
@@ -84,7 +88,7 @@ export class Draft {
     return this.#isBumped
   }
 
-  /** Starts work right after this decision, with the group as the log's acceptance or refusal has left it. */
+  /** Runs `start` right after the log has accepted or rejected this decision. */
   afterwards(start: (group: ConsumerGroup) => void): void {
     const { host } = this
     const { groupId } = this.group
@@ -96,7 +100,7 @@ export class Draft {
     void host.run(groupId, () => {}, decide)
   }
 
-  /** The line is written once the records are committed. */
+  /** Queues a log line to be written once the records are committed. */
   log(
     level: 'debug' | 'info' | 'warn',
     phrase: string,

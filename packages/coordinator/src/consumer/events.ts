@@ -1,6 +1,7 @@
 /**
- * Tells the journal why a consumer group rebalances. A rebalance lasts from a change of the group epoch until all
- * members are at their targets, and is two events however many members come and go meanwhile.
+ * Emits journal events for consumer group rebalances. A rebalance lasts from a group epoch bump
+ * until all members have reconciled. It produces two events, however many members join or leave
+ * meanwhile.
  */
 import type { EventId, RebalanceReason } from '@trimaran/common'
 import { cut, factsOf, removedMax } from '../group/group-events.ts'
@@ -13,7 +14,7 @@ export interface Cause {
   readonly member?: { readonly memberId: string; readonly profile: Profile }
   /** The change removes the member from the group. */
   readonly isRemoval?: boolean
-  /** The client's own words (KIP-800). */
+  /** The reason that the client supplied (KIP-800). */
   readonly clientReason?: string | null
   readonly eventId?: EventId
 }
@@ -23,7 +24,10 @@ const type = 'consumer'
 export const memberFactsOf = ({ memberId, profile }: NonNullable<Cause['member']>) =>
   factsOf({ ...profile, memberId, groupInstanceId: profile.instanceId })
 
-/** Looks at the group as a decision leaves it, and returns what tells of that once the decision is committed. */
+/**
+ * Captures the group's state after a decision, and returns a callback that emits its events on
+ * commit.
+ */
 export function eventsOf(
   host: ModernHost,
   group: ConsumerGroup,
@@ -33,7 +37,7 @@ export function eventsOf(
   const { groupId, epoch, state, size: members } = group
   const about = { group: groupId }
   return () => {
-    // The first decision of a group was drafted on a stand-in.
+    // A group's first decision is drafted on a temporary instance, so look up the stored one.
     const { notes } = consumerGroupOf(host, groupId) ?? group
     for (const { reason, member, isRemoval, clientReason, eventId: cause = null } of causes) {
       const who = member === undefined ? null : memberFactsOf(member)

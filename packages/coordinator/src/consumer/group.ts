@@ -17,25 +17,28 @@ import type { ConsumerKind, ConsumerRecord, GroupEpoch, Matches, TargetEpoch } f
 /** A new group is at this epoch with an empty target, so its first member gets epoch 2. */
 export const firstEpoch = 1
 
-/** The last time that a pattern was matched against the topics. */
+/** The latest resolution of a pattern against the topic list. */
 export interface Matching {
   /** The version is −1 until a result is stored. */
   topicsVersion: number
-  /** On the monotonic clock; Infinity while the matching is under way. */
+  /** Monotonic time; Infinity while the resolution is in progress. */
   endedMs: number
   tookMs: number
-  /** Why the pattern cannot be matched, for its members. */
+  /** The error to return to the pattern's subscribers, if it cannot be resolved. */
   problem: string | null
 }
 
-/** What a coordinator remembers of a group beside its records. Losing it costs only work that is done again. */
+/** In-memory group state that is not persisted. Losing it only causes repeated work. */
 export class Notes {
-  /** The metadata hash was found to be right for this version of the topics at this group epoch. */
+  /** The topics version and group epoch at which the metadata hash was last verified. */
   checked = { topicsVersion: -1, epoch: -1 }
-  /** No target is begun before this time of the monotonic clock. It is Infinity while one is computed in slices. */
+  /**
+   * The earliest monotonic time to start the next target assignment. Infinity while one is being
+   * computed in the background.
+   */
   nextTargetMs = -Infinity
   readonly matchings: Map<string, Matching> = new Map()
-  /** The group's patterns are matched one after the other. */
+  /** Serializes the resolution of the group's patterns. */
   lastMatching: Promise<void> = Promise.resolve()
   rebalance: Rebalance | null = null
 }
@@ -54,8 +57,9 @@ function put<Value>(map: Map<string, Value>, key: string, value: Value | null): 
 }
 
 /**
- * The fold of a consumer group's records (KIP-848). Each record is kept by itself, since compaction may have removed
- * any other; a member is whatever has a profile. The indexes let a heartbeat decide without a look at other members.
+ * A consumer group's state, built by replaying its records (KIP-848). Records are stored
+ * independently, because compaction may have removed any of them; a member exists if it has a
+ * profile. The indexes let a heartbeat be handled without scanning other members.
  */
 export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
   readonly type = 'consumer'
@@ -63,7 +67,10 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
   readonly groupId: string
   readonly commitRules: CommitRules = commitRulesOf(this)
   readonly notes: Notes = new Notes()
-  /** True if a member's target was written after the last target epoch. A draft restores it when it undoes records. */
+  /**
+   * True if a member's target was written after the last target epoch. A draft restores it when it
+   * undoes records.
+   */
   hasLooseTargets = false
 
   #epoch: GroupEpoch | null = null
@@ -76,7 +83,10 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
 
   readonly #owners = new Map<TopicId, Map<number, string>>()
   readonly #memberIdByInstance = new Map<string, string>()
-  /** Counts the members that name a topic, and the patterns that match it. */
+  /**
+   * Counts, for each topic, the members that subscribe to it by name and the patterns that match
+   * it.
+   */
   readonly #topics = new Counts<string>()
   readonly #patterns = new Counts<string>()
   readonly #assignors = new Counts<string>()
@@ -89,7 +99,7 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
     this.groupId = groupId
   }
 
-  /** Grows with every change of what the assignor is given. */
+  /** Increases whenever the assignor's input changes. */
   get epoch(): number {
     return this.#epoch?.epoch ?? firstEpoch
   }
@@ -111,7 +121,10 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
     return this.targetEpoch < this.epoch
   }
 
-  /** True if the log may end within a large target, so that members' targets are of two epochs. */
+  /**
+   * True if a large target assignment may be only partly written, so that members' targets are from
+   * two epochs.
+   */
   get mayBeTorn(): boolean {
     return this.hasLooseTargets && this.needsTarget
   }
@@ -185,7 +198,7 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
     return this.#patterns.size > this.#matches.size ? null : this.#topics
   }
 
-  /** The assignor that most members ask for. Among equals, the earlier one wins. */
+  /** Returns the assignor that most members prefer. Ties go to the earlier one in `offered`. */
   preferredAssignor(offered: readonly string[]): string {
     const votes = (name: string) => this.#assignors.get(name) ?? 0
     return offered.reduce((best, name) => (votes(name) > votes(best) ? name : best))
@@ -195,7 +208,7 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
     return (this.#classicProtocols.get(protocolName) ?? 0) === this.#classicSize
   }
 
-  /** The record that stands for this key, or its tombstone. */
+  /** Returns the current record for this key, or a tombstone. */
   recordAt(kind: ConsumerKind, key: string): ConsumerRecord {
     return {
       kind,
@@ -277,7 +290,10 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
     }
   }
 
-  /** Most members of a group subscribe alike. One list for all saves memory, and the assignor's comparisons. */
+  /**
+   * Most members have the same subscription. Sharing one array saves memory and speeds up the
+   * assignor's comparisons.
+   */
   #sharingNames(profile: Profile): Profile {
     if (!sameNames(profile.topicNames, this.#lastNames)) this.#lastNames = profile.topicNames
     return { ...profile, topicNames: this.#lastNames }
@@ -287,7 +303,8 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
     const profile = this.#profiles.get(memberId)
     if (profile === undefined) return
     const { instanceId, topicNames, pattern, assignor, classic } = profile
-    // A load may meet the successor before the tombstone of the member that it has replaced (KAFKA-20747).
+    // During a load, a static member's replacement may be replayed before the old member's
+    // tombstone (KAFKA-20747).
     if (instanceId !== null && (by === 1 || this.holderOf(instanceId) === memberId))
       put(this.#memberIdByInstance, instanceId, by === 1 ? memberId : null)
     for (const name of topicNames) this.#topics.add(name, by)
@@ -309,7 +326,8 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
         if (owners === undefined) this.#owners.set(topicId, new Map([[partition, memberId]]))
         else owners.set(partition, memberId)
       } else if (owners?.get(partition) === memberId) {
-        // A load may meet the next owner first, if compaction has removed the record that gave the partition up.
+        // During a load, the next owner may be replayed first if compaction removed the revocation
+        // record.
         owners.delete(partition)
         if (owners.size === 0) this.#owners.delete(topicId)
       }
@@ -319,7 +337,7 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
   }
 }
 
-/** Returns undefined if the id is free, or if a group of another type has it. */
+/** Returns undefined if the group does not exist or is of another type. */
 export function consumerGroupOf(host: ModernHost, groupId: string): ConsumerGroup | undefined {
   const face = host.faceOf(groupId)
   return face instanceof ConsumerGroup ? face : undefined

@@ -1,4 +1,7 @@
-/** ConsumerGroupHeartbeat. One that changes nothing writes nothing, and none looks at the other members. */
+/**
+ * Handles ConsumerGroupHeartbeat. A heartbeat that changes nothing writes no records, and none
+ * scans the other members.
+ */
 import { randomUuid } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernHost } from '../modern/group-type.ts'
@@ -42,12 +45,15 @@ import { nextTargetInMs, refreshTarget } from './targets.ts'
 import { found } from './upgrade.ts'
 
 /**
- * The shortest heartbeat interval that a member is given, and what each member of the group adds to it. So a group that
- * rebalances sends at most 1,000 heartbeats a second, unless its settings ask for more.
+ * The heartbeat interval during a rebalance is 1 ms per member, and at least 100 ms. A rebalancing
+ * group thus sends at most 1,000 heartbeats per second, unless its configured interval is shorter.
  */
 const briskIntervalMinMs = 100
 const briskIntervalMsPerMember = 1
-/** librdkafka drops its connection if a heartbeat is not answered within one interval, which must outlast a far network. */
+/**
+ * librdkafka disconnects if a heartbeat response takes longer than one interval, so its interval
+ * must allow for high network latency.
+ */
 const impatientSoftware = /rdkafka|confluent-kafka/i
 const impatientIntervalMinMs = 1000
 
@@ -55,7 +61,7 @@ const refuse = ({ errorCode, message }: Refusal): Decision<Response> => ({
   answer: consumerHeartbeatError(errorCode, message),
 })
 
-/** Decides on a request that `requestProblem` has let pass. */
+/** Handles a request that has passed `requestProblem` validation. */
 export function heartbeat(host: ModernHost, given: Request): Decision<Response> {
   const request = given.memberId === '' ? { ...given, memberId: randomUuid(host.random) } : given
   const { groupId, memberEpoch, serverAssignor } = request
@@ -75,13 +81,15 @@ export function heartbeat(host: ModernHost, given: Request): Decision<Response> 
         memberRefusal(draft, request))
   if (refusal === null)
     return memberEpoch < joinEpoch ? leave(draft, request) : draft.end(stay(draft, request))
-  // Only the stand-in of a group that does not exist yet can have been written to, so there is nothing to undo.
+  // Only the temporary instance of a new group can have been modified, so there is nothing to roll
+  // back.
   return refuse(refusal)
 }
 
 function missingGroup(host: ModernHost, { groupId, memberId, memberEpoch }: Request): Refusal {
   const other = host.faceOf(groupId)
-  // The group may have become a classic one because this member was silent. Clients join again after this error only.
+  // The group may have been downgraded because this member's session expired. Clients rejoin only
+  // after UNKNOWN_MEMBER_ID.
   if (memberEpoch > joinEpoch && other?.type === 'classic' && other.protocolType === 'consumer')
     return unknownMember(groupId, memberId)
   const message =
@@ -108,11 +116,11 @@ function memberRefusal({ group, settings }: Draft, request: Request): Refusal | 
   if (request.memberEpoch !== joinEpoch)
     return identityRefusal(group, memberId, instanceId) ?? epochRefusal(group, request)
   if (!hasRoomFor(group, settings.maxSize, memberId, instanceId)) {
-    const message = `Group ${group.groupId} has reached its maximum of ${settings.maxSize} members, which is group.consumer.max.size.`
+    const message = `Group ${group.groupId} has reached its maximum of ${settings.maxSize} members (group.consumer.max.size).`
     return { errorCode: errorCodes.GROUP_MAX_SIZE_REACHED, message }
   }
   const holder = group.holderOf(instanceId) ?? memberId
-  // A classic member cannot say that it is away.
+  // A classic static member cannot release its instance ID, so it can always be replaced.
   if (
     holder === memberId ||
     group.progressOf(holder).epoch === awayEpoch ||
@@ -134,7 +142,7 @@ function epochRefusal(
     message: `${why} The member must abandon all its partitions and rejoin.`,
   })
   if (progress.state === 'unknown' && topicPartitions?.length !== 0)
-    return fenced('The member is in a state that this release does not know.')
+    return fenced('The member is in a state that this release does not support.')
   if (memberEpoch === progress.epoch) return null
   const hasLostAnswer =
     memberEpoch < progress.epoch &&
@@ -157,7 +165,8 @@ function leave(draft: Draft, { memberId, memberEpoch }: Request): Decision<Respo
   }
   const before = draft.group.progressOf(memberId)
   if (before.epoch === awayEpoch) return draft.end(answer)
-  // The partitions stay reserved until the session ends. The successor begins at epoch 0.
+  // The partitions stay reserved until the session expires. The replacement member starts at epoch
+  // 0.
   const assigned = new Holding()
   forEachHeld(before.assigned, (topicId, partition) => assigned.put(topicId, partition, joinEpoch))
   draft.advance(memberId, {
@@ -183,7 +192,8 @@ function stay(draft: Draft, request: Request): Response {
   })
   refreshTarget(draft)
   const before = group.progressOf(memberId)
-  // A client that has lost an answer gets it again. With another step it would be two epochs behind if this is lost too.
+  // If the client missed a response, resend it without advancing. Otherwise a second lost response
+  // would leave it two epochs behind.
   const isBehind = memberEpoch !== joinEpoch && memberEpoch !== before.epoch
   const next = isBehind
     ? null
@@ -196,10 +206,10 @@ function stay(draft: Draft, request: Request): Response {
   if (next?.state === 'unrevoked') armRebalanceDeadline(draft, memberId, 'revocation')
   else if (next !== null || memberEpoch === joinEpoch) endRebalanceDeadline(draft, memberId)
   if (next?.state === 'unreleased' && before.state !== 'unreleased')
-    draft.log('debug', 'member waits for a partition', { memberId })
+    draft.log('debug', 'member waiting for a partition', { memberId })
   armSession(draft, memberId)
   const { epoch, state, assigned } = next ?? before
-  // librdkafka may follow a lost answer with an acknowledgement that is no full request.
+  // After a lost response, librdkafka may send an acknowledgement that is not a full request.
   const mayHaveMissed = state === 'unrevoked' && reported !== null
   const hasChanged = next !== null && !sameHeld(before.assigned, assigned)
   return {
@@ -236,7 +246,7 @@ function profileOf(group: ConsumerGroup, request: Request): Profile {
     subscribedTopicNames: names,
   } = request
   const own = group.profiles.get(request.memberId)
-  // A join says all there is to say, so nothing of an earlier life of the member lingers but its instance id.
+  // A join carries the member's full state, so only the instance ID is kept from before.
   const before = request.memberEpoch === joinEpoch ? undefined : own
   return {
     instanceId: instanceId ?? own?.instanceId ?? null,
@@ -253,8 +263,10 @@ function profileOf(group: ConsumerGroup, request: Request): Profile {
 }
 
 /**
- * Members learn of a change only by asking, so the configured interval is that of a group at rest. A member that expects
- * something asks briskly. The others slow down as the last target recedes, because members tend to come in waves.
+ * Computes the next heartbeat interval. Members see changes only when they heartbeat, so the
+ * configured interval is used for stable groups, and a member that is waiting for a change gets a
+ * short one. The others back off as the last target assignment ages, because members tend to join
+ * in bursts.
  */
 function intervalOf(
   draft: Draft,
@@ -268,7 +280,8 @@ function intervalOf(
   const briskMs = Math.max(minMs, group.size * briskIntervalMsPerMember)
   const bounded = (ms: number) => Math.min(configuredMs, Math.max(briskMs, Math.ceil(ms)))
   const calmMs = Math.abs(host.wallMs() - group.targetTimestampMs)
-  // An owner learns within one interval that it must give a partition up. One that takes much longer is stuck.
+  // The current owner is asked to revoke within one interval. If it takes much longer it is stuck,
+  // so stop polling fast.
   if (awaitsCoordinator || (awaitsOwner && calmMs < 2 * configuredMs)) return bounded(0)
   if (group.needsTarget) return bounded(nextTargetInMs(draft))
   return group.size === 1 ? configuredMs : bounded(calmMs / 2)

@@ -1,37 +1,41 @@
-/** What is stored about a member of a consumer group. No value changes once it is made. */
+/** The stored state of a consumer group member. All values are immutable. */
 import type { TopicId } from '@trimaran/common'
 import type { Partitions } from '../modern/target.ts'
 import type { GroupProtocol } from '../requests.ts'
 
-/** What a member has said about itself. */
+/** The metadata that a member sent when it joined or in later heartbeats. */
 export interface Profile {
   readonly instanceId: string | null
   readonly rackId: string | null
   readonly clientId: string
   readonly clientHost: string
-  /** The names ascend, and none comes twice. */
+  /** Sorted, without duplicates. */
   readonly topicNames: readonly string[]
   /** The empty string stands for no pattern. */
   readonly pattern: string
   readonly rebalanceTimeoutMs: number
   readonly assignor: string | null
-  /** Null unless the member speaks the classic protocol. */
+  /** Null unless the member uses the classic protocol. */
   readonly classic: {
     readonly sessionTimeoutMs: number
     readonly protocols: readonly GroupProtocol[]
   } | null
 }
 
-/** Maps topic → partition → the epoch at which the member got it (KIP-1251). No inner map is empty. */
+/**
+ * Maps topic → partition → the epoch at which the member got it (KIP-1251). No inner map is empty.
+ */
 export type Held = ReadonlyMap<TopicId, ReadonlyMap<number, number>>
 
 /** `unknown` is a state that a later release has written. */
 export type MemberState = 'stable' | 'unrevoked' | 'unreleased' | 'unknown'
 
-/** How far a member has come on its way to its target. It owns both `assigned` and `revoking`. */
+/**
+ * A member's current assignment and reconciliation state. It owns both `assigned` and `revoking`.
+ */
 export interface Progress {
   readonly epoch: number
-  /** The epoch that the client still has if the answer with the present one was lost. */
+  /** The epoch that the client still has if it missed the last response. */
   readonly previousEpoch: number
   readonly state: MemberState
   readonly assigned: Held
@@ -45,7 +49,7 @@ export type TopicPartitions = readonly {
 
 export const joinEpoch = 0
 export const leaveEpoch = -1
-/** A static member has left and will be back. */
+/** The epoch of a static member that has left temporarily. */
 export const awayEpoch = -2
 
 export const nothingHeld: Held = new Map()
@@ -58,7 +62,7 @@ export const noProgress: Progress = {
   revoking: nothingHeld,
 }
 
-/** Collects a `Held`. */
+/** A builder for `Held`. */
 export class Holding extends Map<TopicId, Map<number, number>> {
   put(topicId: TopicId, partition: number, epoch: number): void {
     const partitions = this.get(topicId)
@@ -113,7 +117,7 @@ export const sortedNames = (names: readonly string[]): readonly string[] =>
 export const sameNames = (a: readonly string[], b: readonly string[]): boolean =>
   a === b || (a.length === b.length && a.every((name, at) => name === b[at]))
 
-/** Searches names that ascend. */
+/** Binary search in a sorted list. */
 export function hasName(names: readonly string[], name: string): boolean {
   let [low, high] = [0, names.length]
   while (low < high) {

@@ -1,4 +1,6 @@
-/** How members of either protocol enter, change and leave a consumer group, and the deadlines that remove them. */
+/**
+ * Adds, updates and removes consumer group members of either protocol, and manages their timeouts.
+ */
 import { equalBytes, must, type RebalanceReason } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { type Decision, type ModernHost, noDecision } from '../modern/group-type.ts'
@@ -17,7 +19,7 @@ export const unknownMember = (groupId: string, memberId: string): Refusal => ({
   message: `Member ${memberId} is not a member of group ${groupId}.`,
 })
 
-/** Returns null if the request is from a member, and from the one that has its instance id. */
+/** Returns null if the member exists and, for a static member, still owns its instance ID. */
 export function identityRefusal(
   group: ConsumerGroup,
   memberId: string,
@@ -38,7 +40,7 @@ export function identityRefusal(
   }
 }
 
-/** A full group still takes the successor of a static member (KAFKA-20601). */
+/** A full group still accepts the replacement of a static member (KAFKA-20601). */
 export const hasRoomFor = (
   group: ConsumerGroup,
   maxSize: number,
@@ -50,8 +52,8 @@ export const hasRoomFor = (
 const noSubscription = { topicNames: [], pattern: '' }
 
 /**
- * Stores the profile of a member, which may be new, and may replace the one that has its instance id. Returns true if
- * its subscription has changed.
+ * Stores the profile of a new or existing member, replacing any other member with its instance ID.
+ * Returns true if the subscription changed.
  */
 export function enrol(
   draft: Draft,
@@ -70,7 +72,7 @@ export function enrol(
   releasePattern(draft, pattern)
   const hasNewNames = !sameNames(topicNames, profile.topicNames)
   const hasNewPattern = pattern !== profile.pattern
-  // A first pattern that is not resolved yet changes the group epoch when it is.
+  // An unresolved first pattern bumps the group epoch later, when it is resolved.
   const isKnown = pattern !== '' || group.matches.has(profile.pattern)
   const bump = (reason: RebalanceReason) =>
     draft.bump({
@@ -106,7 +108,10 @@ function sameProfile(a: Profile, b: Profile): boolean {
   )
 }
 
-/** A static member has come back under a new id. It inherits the target and the partitions of the old one. */
+/**
+ * Handles a static member that rejoined with a new member ID. It inherits the old member's target
+ * and partitions.
+ */
 function succeed(draft: Draft, oldMemberId: string, memberId: string, profile: Profile): void {
   const { group } = draft
   if (group.profiles.has(memberId)) remove(draft, memberId, 'replaced')
@@ -137,7 +142,7 @@ function releasePattern(draft: Draft, pattern: string): void {
   draft.group.notes.matchings.delete(pattern)
 }
 
-/** Takes a member out, which frees its partitions. The decision must end with `endOrDowngrade`. */
+/** Removes a member and frees its partitions. The decision must end with `endOrDowngrade`. */
 export function remove(
   draft: Draft,
   memberId: string,
@@ -149,7 +154,8 @@ export function remove(
   erase(draft, memberId)
   releasePattern(draft, profile.pattern)
   draft.bump({ reason, member: { memberId, profile }, isRemoval: true, clientReason })
-  // No heartbeat would come to compute the target of an empty group, and its next member must not wait (KAFKA-20442).
+  // An empty group gets no heartbeat to trigger an assignment, and its next member must not wait
+  // for one (KAFKA-20442).
   if (group.isEmpty) {
     draft.write('consumerEpoch', '', { epoch: group.epoch, metadataHash: 0 })
     draft.write('consumerTargetEpoch', '', { epoch: group.epoch, timestampMs: 0 })
@@ -158,7 +164,10 @@ export function remove(
 
 // Deadlines
 
-/** What a member may fail to do within its rebalance timeout. The last two are duties of classic members. */
+/**
+ * An action that a member must complete within its rebalance timeout. `join` and `sync` apply to
+ * classic members.
+ */
 type Duty = 'revocation' | 'join' | 'sync'
 
 const reasons = {
@@ -201,11 +210,11 @@ export function armSession(draft: Draft, memberId: string): void {
   arm(draft, memberId, 'session', (classic ?? draft.settings).sessionTimeoutMs)
 }
 
-/** A member has one duty at a time, so this deadline replaces that of another. */
+/** A member has one pending action at a time, so this replaces any earlier rebalance deadline. */
 export function armRebalanceDeadline(draft: Draft, memberId: string, duty: Duty): void {
   const { rebalanceTimeoutMs } = must(
     draft.group.profiles.get(memberId),
-    'only a member has duties',
+    'only a member has a rebalance deadline',
   )
   arm(draft, memberId, duty, rebalanceTimeoutMs)
 }
@@ -217,7 +226,7 @@ export function endRebalanceDeadline(draft: Draft, memberId: string): void {
   draft.deadlines.push({ name: rebalanceName(memberId), afterMs: null })
 }
 
-/** Gives the members their deadlines after a load or a conversion. */
+/** Starts all members' timers after a load or a conversion. */
 export function armAllDeadlines(draft: Draft): void {
   const { group } = draft
   for (const [memberId, { classic }] of group.profiles) {

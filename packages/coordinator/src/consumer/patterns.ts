@@ -1,4 +1,4 @@
-/** Matches the patterns of members against the names of all topics, outside of the group's mailbox. */
+/** Resolves regex subscriptions against all topic names, outside the group's mailbox. */
 import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernHost } from '../modern/group-type.ts'
 import { inSlices } from '../modern/slices.ts'
@@ -9,14 +9,20 @@ import type { Cause } from './events.ts'
 import { type ConsumerGroup, consumerGroupOf, type Matching } from './group.ts'
 import { joinEpoch, sameNames, sortedNames } from './member.ts'
 
-/** A pattern is matched again after this time even if no topic has changed, because the ACLs may have. */
+/**
+ * Patterns are resolved again at this interval even if no topic has changed, because the ACLs may
+ * have.
+ */
 const refreshMs = 10 * 60_000
 
-/** Between two matchings of a pattern lies at least this time, and so many times what the last one took. */
+/**
+ * The pause between two resolutions of a pattern is at least `pauseMinMs`, and at least
+ * `pauseFactor` times the duration of the last one.
+ */
 const pauseMinMs = 1000
 const pauseFactor = 10
 
-/** A decision of the authorizer takes as long as this many steps. */
+/** The cost, in steps, of one authorization check. */
 const stepsPerCheck = 50
 
 export interface Subscriber {
@@ -34,7 +40,7 @@ function isDue(host: ModernHost, group: ConsumerGroup, pattern: string): boolean
   return sinceMs >= (isOutdated ? Math.max(pauseMinMs, pauseFactor * last.tookMs) : refreshMs)
 }
 
-/** Has the pattern matched again if that is due. Returns true if a result is to be expected soon. */
+/** Starts resolving the pattern if that is due. Returns true if a result is pending. */
 export function refreshPattern(draft: Draft, subscriber: Subscriber): boolean {
   const { host, group } = draft
   const { pattern } = subscriber
@@ -100,7 +106,9 @@ async function resolve(
       .then(end)
 }
 
-/** A member that has only a pattern changes the group epoch now, and not with its join. */
+/**
+ * A member that subscribes only by pattern bumps the group epoch on resolution, not when it joins.
+ */
 function firstCause(group: ConsumerGroup, { memberId }: Subscriber): Cause {
   const profile = group.profiles.get(memberId)
   const isNew = group.progressOf(memberId).previousEpoch === joinEpoch

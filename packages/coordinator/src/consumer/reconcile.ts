@@ -1,6 +1,7 @@
 /**
- * One step of a member towards its target. A partition moves in three heartbeats: its owner is told to give it up, the
- * owner reports that it has, and the next owner gets it. Only the removal of the owner cuts that short.
+ * Moves a member one step towards its target assignment. A partition changes owner in three
+ * heartbeats: the owner is asked to revoke it, the owner acknowledges, and the next owner receives
+ * it. Only removing the owner skips these steps.
  */
 import type { TopicId } from '@trimaran/common'
 import { noPartitions, type Partitions } from '../modern/target.ts'
@@ -21,9 +22,11 @@ import {
 export interface Reconciling {
   readonly memberId: string
   readonly profile: Profile
-  /** What the client says that it holds; null if it has not said. */
+  /** The partitions that the client reports owning; null if the request omits them. */
   readonly reported: TopicPartitions | null
-  /** True if the client may be about to take partitions that it was given, and does not report yet. */
+  /**
+   * True if the client may be about to start on assigned partitions that it does not report yet.
+   */
   readonly mayBeTaking?: boolean
   readonly hasNewSubscription: boolean
 }
@@ -65,7 +68,8 @@ function stepOf(group: ConsumerGroup, member: Reconciling, topics: TopicsView): 
     for (const partition of partitions) {
       const since = now.assigned.get(topicId)?.get(partition)
       if (since !== undefined) kept.put(topicId, partition, since)
-      // What the member has just given up is still in its name, and is free for it (KAFKA-19449).
+      // A partition that the member just revoked is still recorded as its own, so it can take it
+      // back (KAFKA-19449).
       else if ((group.ownerOf(topicId, partition) ?? memberId) === memberId)
         free.push([topicId, partition])
       else isWaiting = true
@@ -75,10 +79,12 @@ function stepOf(group: ConsumerGroup, member: Reconciling, topics: TopicsView): 
   forEachHeld(now.assigned, (topicId, partition, since) => {
     if (kept.get(topicId)?.has(partition) !== true) revoking.put(topicId, partition, since)
   })
-  // The epoch stays while the member holds what the target gives to another, or that epoch would have two owners.
+  // Keep the epoch until the member has revoked, or the partition would have two owners in the
+  // target epoch.
   if (mayHoldAny(mayBeTaking ? null : reported, revoking))
     return { ...now, state: 'unrevoked', assigned: kept, revoking }
-  // A partition that comes back has had no other owner, so a commit that is under way still counts.
+  // A partition that is taken back had no other owner, so keep its epoch and in-flight commits stay
+  // valid.
   for (const [topicId, partition] of free)
     kept.put(topicId, partition, now.revoking.get(topicId)?.get(partition) ?? targetEpoch)
   return {
@@ -90,13 +96,14 @@ function stepOf(group: ConsumerGroup, member: Reconciling, topics: TopicsView): 
   }
 }
 
-/** The member's target, less the topics that it has dropped or that were deleted since the target was computed. */
+/** The member's target, minus topics that it has unsubscribed from or that were deleted since. */
 function wantedBy(
   group: ConsumerGroup,
   { memberId, profile }: Pick<Reconciling, 'memberId' | 'profile'>,
   topics: TopicsView,
 ): Partitions {
-  // Half of a target would move partitions within the epoch of the one before it, so nothing moves until the next.
+  // A partly written target would move partitions within the previous target's epoch, so wait for
+  // the next one.
   const target = group.mayBeTorn
     ? partitionsOf(group.progressOf(memberId).assigned)
     : (group.targets.get(memberId) ?? noPartitions)

@@ -1,4 +1,7 @@
-/** The records of a consumer group in `__consumer_offsets`, in Kafka's format. A null value is a tombstone. */
+/**
+ * The records of a consumer group in `__consumer_offsets`, in Kafka's format. A null value is a
+ * tombstone.
+ */
 import {
   consumerGroupCurrentMemberAssignmentRecord as progressSchema,
   consumerGroupMemberMetadataRecord as profileSchema,
@@ -35,7 +38,7 @@ export interface TargetEpoch {
 }
 
 export interface Matches {
-  /** The names ascend. */
+  /** Sorted. */
   readonly topicNames: readonly string[]
   readonly version: number
   readonly timestampMs: number
@@ -44,7 +47,7 @@ export interface Matches {
 interface Keyed<Kind, Value> {
   readonly kind: Kind
   readonly groupId: string
-  /** A member id or a pattern. It is empty in a record of the whole group. */
+  /** A member ID or a pattern. Empty for group-level records. */
   readonly key: string
   readonly value: Value | null
 }
@@ -218,7 +221,7 @@ function decodeProfile(bytes: Uint8Array): Profile {
     assignor: stored.serverAssignor,
     classic: classic && {
       sessionTimeoutMs: classic.sessionTimeoutMs,
-      // These are copies, because a view would keep the whole buffer that was read.
+      // Copy the metadata, because a view would retain the entire read buffer.
       protocols: classic.supportedProtocols.map(({ name, metadata }) => ({
         name,
         metadata: metadata.slice(),
@@ -256,7 +259,8 @@ function decodeProgress(bytes: Uint8Array): Progress {
   const held = (listed: RecordValueOf<typeof progressSchema>['assignedPartitions']): Held => {
     const holding = new Holding()
     for (const { topicId, partitions, assignmentEpochs } of listed) {
-      // A record from before KIP-1251 has no epochs, so only the member's present one may commit.
+      // Records from before KIP-1251 have no assignment epochs, so only the current member epoch
+      // may commit.
       for (const [at, partition] of partitions.entries())
         holding.put(topicId, partition, assignmentEpochs?.[at] ?? Math.max(stored.memberEpoch, 0))
     }

@@ -1,25 +1,25 @@
-/** The requests of the consumer protocol (KIP-848), in the terms of their newest versions. */
+/** Consumer protocol requests and responses (KIP-848), normalized to their newest versions. */
 import type { TopicId } from '@trimaran/common'
 import type { TopicPartitions } from './member.ts'
 
-/** A field that is null or −1 is as it was in the member's last heartbeat. */
+/** Null or −1 in a field means unchanged since the member's last heartbeat. */
 export interface ConsumerHeartbeatRequest {
   readonly groupId: string
   readonly memberId: string
-  /** Epoch 0 joins, −1 leaves, and with −2 a static member leaves for a moment. */
+  /** 0 to join, −1 to leave, and −2 for a static member to leave temporarily. */
   readonly memberEpoch: number
   readonly instanceId: string | null
   readonly rackId: string | null
   readonly clientId: string
   readonly clientHost: string
-  /** The name and the version of the client's library, if it has told them. */
+  /** The client library's name and version, if it sent them. */
   readonly clientSoftware?: string
   readonly rebalanceTimeoutMs: number
   readonly subscribedTopicNames: readonly string[] | null
   /** The empty string clears the pattern. */
   readonly subscribedTopicRegex: string | null
   readonly serverAssignor: string | null
-  /** What the client holds. */
+  /** The partitions that the client owns. */
   readonly topicPartitions: TopicPartitions | null
   /** From v1 on (KIP-1082), the client chooses its member id. */
   readonly choosesMemberId: boolean
@@ -33,7 +33,7 @@ export interface ConsumerHeartbeatResponse {
   readonly memberId: string | null
   readonly memberEpoch: number
   readonly heartbeatIntervalMs: number
-  /** With null the member keeps what it has. */
+  /** Null if the assignment is unchanged. */
   readonly assignment: { readonly topicPartitions: TopicPartitions } | null
 }
 
@@ -62,10 +62,10 @@ export interface DescribeConsumerGroupResponse {
     readonly clientHost: string
     readonly subscribedTopicNames: readonly string[]
     readonly subscribedTopicRegex: string
-    /** What the member owns, including what it has yet to give up. */
+    /** The partitions that the member owns, including those pending revocation. */
     readonly assignment: DescribedAssignment
     readonly targetAssignment: DescribedAssignment
-    /** The type is 0 for a member of the classic protocol, and 1 for one of the consumer protocol. */
+    /** 0 for the classic protocol, 1 for the consumer protocol. */
     readonly memberType: number
   }[]
 }

@@ -1,4 +1,4 @@
-/** When the target assignment of a consumer group is computed, and how it is stored. */
+/** Schedules, computes and stores the target assignment of a consumer group. */
 import { assert, must, type TopicId } from '@trimaran/common'
 import { type AssignorMember, consumerAssignors, type Targets } from '../assignors/index.ts'
 import { type Decision, type ModernHost, noDecision } from '../modern/group-type.ts'
@@ -11,16 +11,20 @@ import { type ConsumerGroup, consumerGroupOf } from './group.ts'
 import type { Profile } from './member.ts'
 import { sessionName } from './membership.ts'
 
-/** The target of a larger group takes more than one slice, so a heartbeat does not try to compute it. */
+/**
+ * Larger groups need more than one time slice, so their targets are computed in the background and
+ * not in a heartbeat.
+ */
 const smallGroupSizeMax = 200
 
 /**
- * A larger group leaves this much time per member between two targets, whatever its settings say. A target takes some
- * microseconds per member, so members that keep joining cannot make it more than a few percent of the processor.
+ * The minimum interval between target assignments of a large group, per member, regardless of its
+ * config. An assignment takes a few microseconds per member, so constant joins cost at most a few
+ * percent of CPU time.
  */
 const intervalMsPerMember = 0.2
 
-/** The pause before a target that the log has refused is computed again. */
+/** The backoff before recomputing a target that the log rejected. */
 const retryMs = 1000
 
 interface Computed {
@@ -37,7 +41,10 @@ export function nextTargetInMs({ host, group, settings }: Draft): number {
   return targetDelayMs(group.targetTimestampMs, intervalMs, host.wallMs())
 }
 
-/** Brings the target up to date with the members and the topics, or starts to, unless the last one is too recent. */
+/**
+ * Computes a new target assignment, inline or in the background, if one is needed and the
+ * assignment interval has passed.
+ */
 export function refreshTarget(draft: Draft): void {
   const { host, group } = draft
   noticeTopics(draft)
@@ -52,7 +59,10 @@ export function refreshTarget(draft: Draft): void {
   else draft.afterwards(stored => void computeInSlices(host, stored))
 }
 
-/** The hash is that of the last target's topics. A target that is still to come will see the topics anyway. */
+/**
+ * Bumps the group epoch if the subscribed topics changed since the last target. A pending target
+ * will see the change anyway.
+ */
 function noticeTopics(draft: Draft): void {
   const { group, topics } = draft
   const { checked } = group.notes
@@ -66,7 +76,7 @@ function noticeTopics(draft: Draft): void {
   else group.notes.checked = { topicsVersion: topics.version, epoch: group.epoch }
 }
 
-/** Takes what it needs of the group in its first slice, so the group may change during the others. */
+/** Snapshots the group in the first slice, so the group may change during later ones. */
 function* compute(host: ModernHost, group: ConsumerGroup): Work<Computed> {
   const topics = host.topics()
   const { epoch } = group
@@ -98,22 +108,23 @@ function* compute(host: ModernHost, group: ConsumerGroup): Work<Computed> {
       instanceId,
       topics: last.topicIds,
       target: before.get(memberId) ?? noPartitions,
-      // The member whose session would end first was heard from longest ago.
+      // The member whose session expires first has the oldest heartbeat, so its next one is due
+      // first.
       turn: host.deadlineMs(group.groupId, sessionName(memberId)),
     })
     if (steps.endSlice(stepsPerEntry)) yield
   }
-  const targets = yield* must(
-    consumerAssignors.get(assignor),
-    'an assignor of the settings exists',
-  )(members, partitionCounts)
+  const targets = yield* must(consumerAssignors.get(assignor), 'the configured assignor exists')(
+    members,
+    partitionCounts,
+  )
   yield* assertCovers(members, targets, partitionCounts)
   return { epoch, metadataHash: hash, assignor, members, targets }
 }
 
 const stepsPerEntry = 5
 
-/** A target has each subscribed partition exactly once, and only with a subscriber. */
+/** Asserts that every subscribed partition is assigned exactly once, and to a subscriber. */
 function* assertCovers(
   members: readonly AssignorMember[],
   targets: Targets,
@@ -126,7 +137,10 @@ function* assertCovers(
   for (const { memberId, topics } of members) {
     for (const [topicId, partitions] of targets.get(memberId) ?? noPartitions) {
       const flags = seen.get(topicId)
-      assert(flags !== undefined && topics.has(topicId), 'a target has only topics of its member')
+      assert(
+        flags !== undefined && topics.has(topicId),
+        'a target has only topics that its member subscribes to',
+      )
       for (const partition of partitions) {
         assert(flags[partition] === 0, 'a target has no partition twice')
         flags[partition] = 1
@@ -137,7 +151,10 @@ function* assertCovers(
   for (const flags of seen.values()) assert(!flags.includes(0), 'a target has every partition')
 }
 
-/** The result counts even if the group epoch has moved on, or a group whose members keep changing would get none. */
+/**
+ * The result is stored even if the group epoch has advanced, or a group with constant churn would
+ * never get a target.
+ */
 async function computeInSlices(host: ModernHost, group: ConsumerGroup): Promise<void> {
   const { groupId, notes } = group
   if (notes.nextTargetMs === Infinity) return
@@ -155,13 +172,15 @@ async function computeInSlices(host: ModernHost, group: ConsumerGroup): Promise<
   notes.nextTargetMs = host.monotonicMs() + pauseMs
 }
 
-/** The target epoch goes last: if the log ends among the members' targets, the next coordinator computes them again. */
+/**
+ * Writes the target epoch last, so that the next coordinator recomputes a partly written target.
+ */
 function store(draft: Draft, computed: Computed): void {
   const { group, host } = draft
   const { epoch, metadataHash: hash, assignor } = computed
   assert(
     group.targetEpoch < epoch && epoch <= group.epoch,
-    'the target epoch grows, up to the group epoch',
+    'the target epoch increases and does not exceed the group epoch',
   )
   if (hash !== group.metadataHash)
     draft.write('consumerEpoch', '', { epoch: group.epoch, metadataHash: hash })

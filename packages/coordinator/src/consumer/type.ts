@@ -33,8 +33,9 @@ function onLoaded(host: ModernHost, group: ConsumerGroup): Decision<void> {
 }
 
 /**
- * A load that takes longer than `delete.retention.ms` may miss tombstones, and a repaired log may lack any record. Then
- * a member that is gone would own its partitions for ever, and epochs could go back.
+ * Repairs a group that was loaded with missing records. A load that takes longer than
+ * `delete.retention.ms` may miss tombstones, and a repaired log may lack any record. Without this,
+ * a removed member could own its partitions forever, and epochs could decrease.
  */
 function mend(host: ModernHost, groupId: string): Decision<void> {
   const group = consumerGroupOf(host, groupId)
@@ -54,7 +55,7 @@ function mend(host: ModernHost, groupId: string): Decision<void> {
   if (leftovers.length > 0 || epoch > group.targetEpoch || epoch > group.epoch) {
     draft.write('consumerEpoch', '', { epoch: Math.max(epoch, group.epoch) + 1, metadataHash: 0 })
     draft.write('consumerTargetEpoch', '', { epoch, timestampMs: 0 })
-    draft.log('warn', 'group with missing records mended', { leftovers: leftovers.length })
+    draft.log('warn', 'repaired group with missing records', { leftovers: leftovers.length })
   }
   return draft.end(undefined)
 }

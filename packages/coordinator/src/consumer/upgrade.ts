@@ -1,4 +1,7 @@
-/** How a consumer group comes to be: under a free id, in place of an empty classic group, or out of a running one. */
+/**
+ * Creates a consumer group: with an unused ID, in place of an empty classic group, or by upgrading
+ * a running one.
+ */
 import { errorCodes } from '@trimaran/protocol'
 import type { ClassicGroup } from '../group/group.ts'
 import type { Member } from '../group/member.ts'
@@ -10,7 +13,10 @@ import { firstEpoch } from './group.ts'
 import { Holding, noProgress, partitionsOf, type Profile, type TopicPartitions } from './member.ts'
 import { armAllDeadlines, type Refusal } from './membership.ts'
 
-/** Writes the first records of the draft's group. Returns null, or why the id cannot become a consumer group. */
+/**
+ * Writes the first records of the draft's group. Returns an error if the ID cannot become a
+ * consumer group.
+ */
 export function found(draft: Draft): Refusal | null {
   const { host } = draft
   const { groupId } = draft.group
@@ -35,8 +41,7 @@ function upgradeProblem({ settings }: Draft, { protocolType, size }: ClassicGrou
   const { migrationPolicy, maxSize } = settings
   if (migrationPolicy !== 'bidirectional' && migrationPolicy !== 'upgrade')
     return `it has members, and group.consumer.migration.policy is ${migrationPolicy}`
-  if (protocolType !== 'consumer')
-    return `its members are not consumers, but of the protocol type ${protocolType}`
+  if (protocolType !== 'consumer') return `its protocol type is ${protocolType}, not consumer`
   return size > maxSize
     ? `it has more members than group.consumer.max.size, which is ${maxSize}`
     : null
@@ -46,7 +51,7 @@ interface Heir {
   readonly memberId: string
   readonly profile: Profile
   readonly assigned: TopicPartitions
-  /** What the member held when it last joined. */
+  /** The partitions that the member owned when it last joined. */
   readonly reported: TopicPartitions
 }
 
@@ -57,16 +62,19 @@ function heirOf({ topics }: Draft, member: Member): Heir | string {
   if (read === null || assignment === null)
     return `the subscription or assignment of member ${memberId} cannot be read`
   if ((assignment.userData?.length ?? 0) > 0)
-    return 'its assignor sends data to members, which the coordinator cannot do; change to one that does not, or stop all members first'
+    return 'its assignor sends user data to members, which server-side assignors cannot do; switch to an assignor without user data, or stop all members first'
   return { memberId, ...read, assigned: byTopicId(assignment.assignedPartitions, topics) }
 }
 
-/** The members go on with their partitions, and their generation becomes their epoch. Returns why not, or null. */
+/**
+ * Converts the classic members, which keep their partitions. Their generation becomes their epoch.
+ * Returns the reason if that is not possible.
+ */
 function takeOver(draft: Draft, classic: ClassicGroup): string | null {
   const { group, topics } = draft
   const heirs: Heir[] = []
   for (const member of classic.members()) {
-    // A member in its first join owns nothing, and may not know its id. It is told to join again.
+    // A member in its first join owns nothing and may not know its ID, so it is asked to rejoin.
     const heir = member.isNew ? null : heirOf(draft, member)
     if (typeof heir === 'string') return heir
     if (heir !== null) heirs.push(heir)
@@ -86,14 +94,14 @@ function takeOver(draft: Draft, classic: ClassicGroup): string | null {
   }
   const claims = heirs.map(heir => ({ ...heir, ...claim(heir.assigned) }))
   if (claims.some(({ isContested }) => isContested))
-    return 'its assignor gives a partition to several members'
+    return 'its assignor assigns a partition to several members'
   let isSettled = classic.state === 'Stable'
   for (const { memberId, profile, reported, claimed: assigned } of claims) {
-    // A cooperative member holds what its assignment has left out until it joins again.
+    // A cooperative member keeps revoked partitions until it rejoins.
     const revoking = claim(reported).claimed
     const state = revoking.size > 0 ? 'unrevoked' : 'stable'
     isSettled &&= state === 'stable'
-    // In this order no two targets are neighbours, so the batch is not cut.
+    // In this order no two target records are adjacent, so the batch is never split.
     draft.write('consumerProfile', memberId, profile)
     draft.write('consumerTarget', memberId, partitionsOf(assigned))
     draft.write('consumerProgress', memberId, { ...noProgress, epoch, state, assigned, revoking })

@@ -2,13 +2,16 @@ import { instanceIdLengthMax, storedStringLengthMax } from '../config.ts'
 import { awayEpoch, joinEpoch } from './member.ts'
 import type { ConsumerHeartbeatRequest } from './requests.ts'
 
-/** Three records have the member id in their keys. Clients send 22 or 36 characters. */
+/** The member ID is part of three record keys. Clients send 22 or 36 characters. */
 const memberIdLengthMax = 1000
 
-/** Bounds a subscription, which must fit into one record (max.message.bytes is 1 MiB) beside the member's others. */
+/**
+ * A subscription must fit in one batch (max.message.bytes is 1 MiB) along with the member's other
+ * records.
+ */
 const topicNamesLengthMax = 512 << 10
 
-/** Returns null, or why no group can serve the heartbeat. */
+/** Validates a heartbeat independently of group state. Returns an error message, or null. */
 export const requestProblem = (request: ConsumerHeartbeatRequest): string | null =>
   shapeProblem(request) ?? lengthProblem(request)
 

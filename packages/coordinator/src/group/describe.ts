@@ -6,7 +6,8 @@ import type { ClassicGroup } from './group.ts'
 import { metadataFor } from './member.ts'
 
 export function describeGroup(group: ClassicGroup): DescribeGroupResponse {
-  // The protocol is not settled before the group is stable. Until then members keep their last assignment.
+  // The protocol is final only once the group is stable. Until then members keep their last
+  // assignment.
   const isStable = group.state === 'Stable'
   return {
     errorCode: errorCodes.NONE,
@@ -49,7 +50,7 @@ export function listed(group: GroupFace): ListGroupsResponse['groups'][number] {
   }
 }
 
-/** People type the states and types, so case does not matter. */
+/** Matches case-insensitively, because users type these filters. */
 export function listFilter(request: ListGroupsRequest): (group: GroupFace) => boolean {
   const states = new Set(request.statesFilter.map(state => state.toLowerCase()))
   const types = new Set(request.typesFilter.map(type => type.toLowerCase()))

@@ -13,22 +13,28 @@ export interface TopicNames {
   keys(): Iterable<string>
 }
 
-/** What a group of any type shows to lists, gauges, deletion and the expiry of offsets. */
+/** The view of a group of any type that listings, metrics, deletion and offset expiry use. */
 export interface GroupFace {
   readonly groupId: string
   readonly type: GroupTypeName
-  /** A classic group that has only offsets has none. */
+  /** Null for a classic group that has only offsets. */
   readonly protocolType: string | null
-  /** The name that tools print. */
+  /** The state name, as Kafka tools print it. */
   readonly state: string
   readonly isEmpty: boolean
   readonly size: number
   memberIds(): Iterable<string>
-  /** The topics that members read, by name or by pattern. Null if they cannot be known, so that any may be in use. */
+  /**
+   * The topics that members subscribe to by name or pattern. Null if unknown, in which case any
+   * topic may be in use.
+   */
   subscribedTopics(): TopicNames | null
 }
 
-/** These rules admit requests to the offsets of a group. Each returns NONE or the error of the whole request. */
+/**
+ * Validates offset commits and fetches against group membership. Each method returns NONE or an
+ * error for the entire request.
+ */
 export interface CommitRules {
   admitCommit(request: CommitOffsetsRequest, topics: TopicsView): number
   admitTransactionalCommit(request: TransactionalCommitRequest, topics: TopicsView): number

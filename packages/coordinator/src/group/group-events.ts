@@ -1,4 +1,7 @@
-/** Tells the journal why a group rebalances, and how long its members stood still. */
+/**
+ * Emits journal events with the cause of a classic group's rebalance and how long consumption
+ * paused.
+ */
 import type { EventId, GroupMemberFacts, LocalFacts, RebalanceReason } from '@trimaran/common'
 import type { ClassicGroup } from './group.ts'
 import type { GroupHost } from './host.ts'
@@ -7,12 +10,12 @@ import type { Member } from './member.ts'
 export interface RebalanceCause {
   readonly reason: RebalanceReason
   readonly member?: GroupMemberFacts | undefined
-  /** The client's own words (KIP-800). */
+  /** The reason that the client supplied (KIP-800). */
   readonly clientReason?: string | null | undefined
   readonly eventId?: EventId
 }
 
-/** A rebalance lasts until the group is stable or empty, however often it begins again. */
+/** A rebalance lasts until the group is stable or empty, however often it restarts. */
 export interface Rebalance {
   readonly eventId: EventId
   readonly sinceMs: number
@@ -23,7 +26,10 @@ export interface Rebalance {
 
 const type = 'classic'
 export const removedMax = 5
-/** Clients choose these texts, of up to 32 kB each. Java's client cuts its reason at the same length. */
+/**
+ * Client-supplied strings can be 32 kB each. The Java client truncates its reason to the same
+ * length.
+ */
 const textLengthMax = 255
 
 export const cut = (text: string): string => text.slice(0, textLengthMax)

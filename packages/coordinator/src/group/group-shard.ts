@@ -21,7 +21,10 @@ import {
 import { restoreGroup } from './restore.ts'
 import { StoredGroups } from './stored-groups.ts'
 
-/** The pause before the offsets of a deleted topic are deleted again if the log refused that. */
+/**
+ * The backoff before retrying the tombstones for a deleted topic's offsets after the log rejected
+ * them.
+ */
 const tombstoneRetryMs = 1000
 
 interface GroupShardOptions extends ShardPlace {
@@ -33,7 +36,9 @@ interface GroupShardOptions extends ShardPlace {
   readonly tell: Tell
 }
 
-/** Holds the groups of one partition of `__consumer_offsets` while this broker leads that partition. */
+/**
+ * Holds the groups of one partition of `__consumer_offsets` while this broker leads that partition.
+ */
 export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements GroupHost {
   readonly config: GroupConfig
   readonly random: Random
@@ -66,7 +71,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
 
   // Groups
 
-  /** The group as it is at this moment. The caller must neither change nor keep it. */
+  /** Returns the group's current state. The caller must not modify or retain it. */
   peek(groupId: string): ClassicGroup {
     return this.subjectOf(groupId) ?? this.newSubject(groupId)
   }
@@ -88,7 +93,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
     return group
   }
 
-  /** An empty group needs no mailbox between two operations, because everything about it is in `stored`. */
+  /** An empty group needs no mailbox between operations, because all its state is in `stored`. */
   protected isResting(group: ClassicGroup): boolean {
     return group.face.isEmpty && group.size === 0 && group.pendingMembers.size === 0
   }
@@ -111,7 +116,8 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
 
   #timer(groupId: string, expired: () => void): Timer {
     const timer: Timer = new Timer(() => {
-      // An earlier operation in the mailbox may have armed the timer again. Then its deadline has not passed.
+      // An earlier operation in the mailbox may have re-armed the timer, in which case it has not
+      // expired.
       const run = () => {
         if (!timer.isArmed) expired()
       }
@@ -122,7 +128,10 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
 
   // Offsets
 
-  /** Writes an offset commit as one batch. Any number may be under way at once, since none depends on another. */
+  /**
+   * Writes an offset commit as one batch. Commits are independent, so many can be in flight at
+   * once.
+   */
   writeOffsets(
     groupId: string,
     records: readonly GroupRecord[],
@@ -147,8 +156,8 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
   }
 
   /**
-   * A marker passes no mailbox, because one transaction may have offsets of many groups. A stall does not answer it,
-   * because its sender could only have it appended once more.
+   * Markers bypass the mailboxes, because one transaction may include offsets of many groups. A
+   * stalled write sends no error, because the sender would only append the marker again.
    */
   writeMarker(marker: TransactionMarker, reply: (result: MarkerResult) => void): void {
     if (this.appends.size >= pendingCommitsMax) {
@@ -167,7 +176,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
       replay: () => {
         const offsets = this.stored.replayMarker(producerId, isCommit)
         if (offsets > 0)
-          this.logEvent('debug', 'transactional offsets overtaken', {
+          this.logEvent('debug', 'transactional offsets superseded', {
             partition,
             producerId,
             offsets,
@@ -201,7 +210,8 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
     const { groupId } = group
     const { metadata, modern, folds } = group.stored
     if (folds.length + (metadata === null ? 0 : 1) > 1) {
-      // A release that knows only classic groups has served this id, or the load has missed a tombstone.
+      // Either a release that supports only classic groups used this ID, or the load missed a
+      // tombstone.
       this.logEvent('warn', 'group of several types loaded', { groupId, kept: group.face.type })
       this.decisions.apply(groupId, [])
     }
@@ -259,7 +269,8 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
     const expiredOf = (group: ClassicGroup) =>
       expiredRecords(group, { nowMs: this.wallMs(), retentionMs })
     for (const groupId of this.stored.groupIds()) {
-      // The group stands still while the operation waits for its commits, and most groups have nothing that expires.
+      // Skip groups with nothing to expire, because this operation blocks the group until its
+      // in-flight commits complete.
       if (expiredOf(this.peek(groupId)).length === 0) continue
       this.enqueue(groupId, {
         waitsForWrites: true,
@@ -268,7 +279,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
           const records = expiredOf(group)
           if (records.length === 0) return
           this.logEvent('info', 'offsets expired', { groupId, records: records.length })
-          // The next check finds again whatever the log refuses.
+          // If the log rejects the tombstones, the next check retries them.
           this.write(groupId, records, { settled: () => this.decisions.onDeleted(groupId) })
         },
       })

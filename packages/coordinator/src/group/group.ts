@@ -10,10 +10,12 @@ import type { StoredGroup, StoredGroups } from './stored-groups.ts'
 import { subscribedTopics } from './subscription.ts'
 
 /**
- * One classic group: its members, and what it waits for. Whatever must survive the coordinator is in `stored` instead,
- * which changes only when committed records are replayed. After a load the group is rebuilt from there.
+ * The in-memory state of a classic group: its members, timers and parked requests. State that must
+ * survive a coordinator failover is in `stored`, which changes only when committed records are
+ * replayed. After a load the group is rebuilt from it.
  *
- * Every mailbox has one. It has no members while a modern group has the id.
+ * Every mailbox has one instance. It has no members while the ID belongs to a consumer or share
+ * group.
  */
 export class ClassicGroup implements GroupFace {
   readonly type = 'classic'
@@ -26,19 +28,21 @@ export class ClassicGroup implements GroupFace {
   #parkedJoins = 0
   #state: GroupState = 'Empty'
 
-  /** Member ids that were given out and have not joined yet (KIP-394), with their deadlines. */
+  /** Member IDs that were issued but have not joined yet (KIP-394), with their timers. */
   readonly pendingMembers: Map<string, Timer> = new Map()
-  /** Members of the current generation that have not asked for their assignment yet. */
+  /** Members of the current generation that have not sent SyncGroup yet. */
   readonly pendingSync: Set<string> = new Set()
-  /** Ends the wait for members in PreparingRebalance. */
+  /** The timeout for members to join in PreparingRebalance. */
   readonly joinTimer: Timer
-  /** Ends the wait for SyncGroup requests, which begins with CompletingRebalance. */
+  /** The timeout for SyncGroup requests, from the start of CompletingRebalance. */
   readonly syncTimer: Timer
   protocolType: string | null = null
   leaderId: string | null = null
-  /** Set while the first rebalance of an empty group waits for more members: what is left of the longest wait. */
+  /**
+   * The time by which the initial rebalance delay can still be extended. Null outside that delay.
+   */
   initialDelayLeftMs: number | null = null
-  /** A member has joined during the current step of that wait. */
+  /** True if a member joined during the current delay period. */
   joinedDuringDelay = false
   /** Null while the group is stable or empty. */
   rebalance: Rebalance | null = null
@@ -61,7 +65,7 @@ export class ClassicGroup implements GroupFace {
     return this.#stored.get(this.groupId)
   }
 
-  /** The group that has this id: a modern one, or else this one. */
+  /** The consumer or share group with this ID if there is one; otherwise this group. */
   get face(): GroupFace {
     return this.stored.modern ?? this
   }
@@ -70,7 +74,7 @@ export class ClassicGroup implements GroupFace {
     return this.#stored.pendingOf(this.groupId)
   }
 
-  /** The number is 0 before the first generation. */
+  /** 0 before the first generation. */
   get generation(): number {
     return this.stored.metadata?.generation ?? 0
   }
@@ -112,7 +116,7 @@ export class ClassicGroup implements GroupFace {
     this.#state = next
   }
 
-  /** After a load the state is what the records say, so no transition is checked. */
+  /** Sets the state after a load, without validating the transition. */
   restore(state: GroupState): void {
     this.#state = state
   }
@@ -165,7 +169,8 @@ export class ClassicGroup implements GroupFace {
   }
 
   /**
-   * A static member has come back under a new id. It takes the place of the old one, its leadership included (KIP-345).
+   * Replaces a static member that rejoined with a new ID. The replacement inherits group leadership
+   * (KIP-345).
    */
   replace(oldMemberId: string, successor: Member): Member {
     const wasLeader = this.leaderId === oldMemberId
@@ -197,7 +202,9 @@ export class ClassicGroup implements GroupFace {
     return this.#parkedJoins === this.size && this.pendingMembers.size === 0
   }
 
-  /** The longest rebalance timeout of all members, so that no member is dropped before its own. */
+  /**
+   * The longest rebalance timeout of any member, so that none is removed before its own timeout.
+   */
   get rebalanceTimeoutMs(): number {
     let longest = 0
     for (const member of this.#members.values())
@@ -205,7 +212,7 @@ export class ClassicGroup implements GroupFace {
     return longest
   }
 
-  /** Tells whether a member with these protocols can be in the group together with the present ones. */
+  /** Returns true if a member with these protocols is compatible with the current members. */
   supports(protocolType: string, protocols: readonly GroupProtocol[]): boolean {
     if (protocolType === '' || protocols.length === 0) return false
     if (this.size === 0) return true
@@ -216,8 +223,9 @@ export class ClassicGroup implements GroupFace {
   }
 
   /**
-   * Among the protocols that all members offer, selects the one that most members prefer. A tie goes to the favourite
-   * of the earlier member. `replacing` decides as if one member were another already.
+   * Selects the protocol that most members prefer, among those that all support. Ties go to the
+   * earlier member's choice. `replacing` evaluates the vote as if a member had already been
+   * replaced.
    */
   selectProtocol(replacing?: { readonly memberId: string; readonly by: Member }): string {
     const members = [...this.#members.values()].map(member =>
@@ -241,7 +249,7 @@ export class ClassicGroup implements GroupFace {
     return must(selected, `members of group ${this.groupId} have no protocol in common`)
   }
 
-  /** Returns NONE for a present member, or else UNKNOWN_MEMBER_ID or FENCED_INSTANCE_ID. */
+  /** Returns NONE for a current member; otherwise UNKNOWN_MEMBER_ID or FENCED_INSTANCE_ID. */
   checkMember(memberId: string, groupInstanceId: string | null): number {
     if (groupInstanceId !== null) {
       const current = this.#memberIdByInstance.get(groupInstanceId)
@@ -251,7 +259,7 @@ export class ClassicGroup implements GroupFace {
     return this.#members.has(memberId) ? errorCodes.NONE : errorCodes.UNKNOWN_MEMBER_ID
   }
 
-  /** Does what `checkMember` does, and checks that the request names the present generation. */
+  /** Like `checkMember`, but also checks the request's generation. */
   checkGeneration(request: {
     readonly memberId: string
     readonly groupInstanceId: string | null

@@ -4,7 +4,7 @@ import type { WriteOutcome } from '../shard/append-queue.ts'
 import type { ClassicGroup } from './group.ts'
 import type { GroupRecord } from './records.ts'
 
-/** A group needs these services of the shard that it lives in. */
+/** The shard services that a classic group uses. */
 export interface GroupHost {
   readonly config: GroupConfig
   readonly random: Random
@@ -15,13 +15,16 @@ export interface GroupHost {
   readonly partition: number
   wallMs(): number
   monotonicMs(): number
-  /** A deadline of this group. `expired` runs in the group's mailbox, unless the timer was armed again meanwhile. */
+  /**
+   * Creates a timer for this group. `expired` runs in the group's mailbox, unless the timer was
+   * re-armed meanwhile.
+   */
   timer(group: ClassicGroup, expired: () => void): Timer
   /**
-   * Appends records that change the group itself. Until they are settled, nothing else happens in the group. They are
-   * replayed before `settled(NONE)`. With any other code they are not in the log, and never will be.
+   * Appends group records and blocks the group's mailbox until the write settles. The records are
+   * replayed before `settled(NONE)`. With any other code they were not appended.
    */
   write(groupId: string, records: readonly GroupRecord[], outcome: WriteOutcome): void
-  /** Calls `settled` once the write that this operation began, if any, is settled. */
+  /** Calls `settled` once the current operation's write, if any, has settled. */
   afterWrite(groupId: string, settled: (errorCode: number) => void): void
 }

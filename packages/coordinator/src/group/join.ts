@@ -35,7 +35,7 @@ import {
   syncError,
 } from './rebalance.ts'
 
-/** Returns NONE, or the error of a request that no group can serve. */
+/** Validates a JoinGroup request independently of group state. Returns an error code. */
 export function joinRequestError(
   request: JoinGroupRequest,
   limits: { readonly minSessionTimeoutMs: number; readonly maxSessionTimeoutMs: number },
@@ -52,11 +52,11 @@ export function joinRequestError(
   if (protocols.length > protocolsPerMemberMax || metadataBytes > memberMetadataBytesMax) {
     return errorCodes.INVALID_REQUEST
   }
-  // The subscription is not checked, because the group's leader reads it. Kafka does not check it either.
+  // As in Kafka, the subscription is not validated, because only the group leader reads it.
   return isStorable(request) ? errorCodes.NONE : errorCodes.INVALID_REQUEST
 }
 
-/** Tells whether every name in the request fits into the record of the group. */
+/** Returns true if every string in the request fits in the group's record. */
 function isStorable(request: JoinGroupRequest): boolean {
   const { clientId, clientHost, groupInstanceId, protocolType, protocols } = request
   const names = [clientId, clientHost, protocolType, ...protocols.map(protocol => protocol.name)]
@@ -93,17 +93,14 @@ export function join(
   }
 }
 
-/**
- * The group is full. A member that found no place in the new generation leaves it, and an id that was given out is
- * forgotten.
- */
+/** Removes an existing or pending member that does not fit in a full group. */
 function turnAway(host: GroupHost, group: ClassicGroup, memberId: string): void {
   const member = group.member(memberId)
   if (member !== undefined) removeMember(host, group, member, 'groupFull')
   else if (takePending(host, group, memberId)) maybeCompleteJoin(host, group)
 }
 
-/** Returns whether the member id was given out and has not joined yet. It stops being pending. */
+/** Removes a pending member ID. Returns false if it was not pending. */
 export function takePending(host: GroupHost, group: ClassicGroup, memberId: string): boolean {
   const timer = group.pendingMembers.get(memberId)
   if (timer === undefined) return false
@@ -153,7 +150,10 @@ function joinNew(host: GroupHost, group: ClassicGroup, joining: Joining): void {
   }
 }
 
-/** Tools show member ids, so an id begins with the name of the instance or client. A random UUID follows. */
+/**
+ * Generates a member ID: the instance or client ID, which is useful in tools, followed by a random
+ * UUID.
+ */
 export function newMemberId(host: Pick<GroupHost, 'random'>, request: JoinGroupRequest): string {
   const bytes = host.random.bytes(16)
   // These bits make it a version 4 UUID (RFC 9562), like those of Java.
@@ -203,7 +203,7 @@ function joinExisting(host: GroupHost, group: ClassicGroup, joining: Joining): v
       break
     case 'CompletingRebalance':
       if (offersSame(member, request.protocols)) {
-        // The first response was lost on its way.
+        // The member is retrying because it missed the first response.
         reply(joinResponse(group, member))
       } else {
         parkAgain(group, member, joining)
@@ -212,7 +212,7 @@ function joinExisting(host: GroupHost, group: ClassicGroup, joining: Joining): v
       break
     case 'Stable':
       if (group.leaderId === memberId || !offersSame(member, request.protocols)) {
-        // A leader that joins again wants a rebalance, because it saw a change of the topics.
+        // A leader rejoins to trigger a rebalance when it sees the topic metadata change.
         parkAgain(group, member, joining)
         prepareRebalance(host, group, rejoined)
       } else {
@@ -238,8 +238,9 @@ function parkAgain(group: ClassicGroup, member: Member, { request, reply }: Join
 }
 
 /**
- * A static member that comes back without its id gets a new one in place of the old one (KIP-345). If the group is
- * stable and the newcomer would not change the selected protocol, there is no rebalance: it takes over the assignment.
+ * Handles a static member that rejoins without its member ID, by issuing a new one (KIP-345). If
+ * the group is stable and the selected protocol would not change, the member inherits the
+ * assignment without a rebalance.
  */
 function rejoinStatic(
   host: GroupHost,
@@ -261,7 +262,8 @@ function rejoinStatic(
   fenceAndReplace(host, group, oldMemberId, successor)
   group.parkJoin(successor, { reply, learnsMemberId: true })
   armSession(host, successor)
-  // In CompletingRebalance the leader may be assigning partitions to the old id at this moment.
+  // In CompletingRebalance the leader may be assigning partitions to the old ID, so rebalance
+  // again.
   maybePrepareRebalance(host, group, { reason: 'replaced', member: successor })
 }
 
@@ -295,7 +297,8 @@ function takeOverAssignment(
       const skipAssignment = request.supportsSkippingAssignment && isLeader
       reply({
         ...joinResponse(group, successor),
-        // A client that cannot skip the assignment must not learn that it leads, or it would assign again.
+        // A client that cannot skip the assignment must not see itself as leader, or it would
+        // compute a new one.
         leader: request.supportsSkippingAssignment ? (group.leaderId ?? '') : oldLeaderId,
         skipAssignment,
         members: skipAssignment ? membersForLeader(group) : [],

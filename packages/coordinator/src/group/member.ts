@@ -9,10 +9,13 @@ import type { MemberRecord } from './records.ts'
 
 export type Reply<T> = (response: T) => void
 
-/** A parked JoinGroup: how to answer it, and what the response depends on. */
+/** A JoinGroup request that is waiting for the rebalance to complete. */
 export interface ParkedJoin {
   readonly reply: Reply<JoinGroupResponse>
-  /** The client learns its member id from this response. Without it, the client joins again as another member. */
+  /**
+   * True if this response carries the client's new member ID. If it is lost, the client rejoins as
+   * a different member.
+   */
   readonly learnsMemberId: boolean
 }
 
@@ -36,7 +39,10 @@ export interface Member {
 export const metadataFor = (member: Member, protocolName: string | null): Uint8Array =>
   member.protocols.find(protocol => protocol.name === protocolName)?.metadata ?? emptyBytes
 
-/** True if protocols, metadata and order are the same: the request is a retry, or a rejoin that changes nothing. */
+/**
+ * True if protocols, metadata and order are the same: the request is a retry, or a rejoin that
+ * changes nothing.
+ */
 export function offersSame(member: Member, protocols: readonly GroupProtocol[]): boolean {
   return (
     member.protocols.length === protocols.length &&
@@ -51,7 +57,7 @@ export function offersSame(member: Member, protocols: readonly GroupProtocol[]):
   )
 }
 
-/** The copies are needed because the fields of a request are views on the bytes of its connection. */
+/** Copies the protocols, because a request's fields are views of its connection's buffer. */
 export const ownProtocols = (request: JoinGroupRequest): readonly GroupProtocol[] =>
   request.protocols.map(({ name, metadata }) => ({ name, metadata: metadata.slice() }))
 
@@ -72,7 +78,9 @@ export function memberOf(request: JoinGroupRequest, memberId: string, session: T
   }
 }
 
-/** Only the metadata of the selected protocol is stored, so a member that was loaded offers that one alone. */
+/**
+ * Only the selected protocol's metadata is stored, so a loaded member supports only that protocol.
+ */
 export function memberFromRecord(
   record: MemberRecord,
   protocolName: string | null,
@@ -112,6 +120,6 @@ export function recordOf(
   }
 }
 
-/** v0 has no rebalance timeout of its own. */
+/** JoinGroup v0 has no rebalance timeout, and uses the session timeout. */
 export const rebalanceTimeoutOf = (request: JoinGroupRequest): number =>
   request.rebalanceTimeoutMs < 0 ? request.sessionTimeoutMs : request.rebalanceTimeoutMs

@@ -45,7 +45,7 @@ export function sync(
       reply(syncError(errorCodes.REBALANCE_IN_PROGRESS))
       break
     case 'CompletingRebalance':
-      // The member repeats its request. The earlier response would go to a connection that the member has left.
+      // On a retry, fail the earlier request: the member has abandoned its connection.
       member.parkedSync?.(syncError(errorCodes.REBALANCE_IN_PROGRESS))
       member.parkedSync = reply
       group.pendingSync.delete(member.memberId)
@@ -64,13 +64,16 @@ export function sync(
 function syncRequestError(group: ClassicGroup, request: SyncGroupRequest): number {
   const errorCode = group.checkGeneration(request)
   if (errorCode !== errorCodes.NONE) return errorCode
-  // KIP-559: if the client names a type or a protocol, it must be the group's.
+  // KIP-559: a protocol type or name in the request must match the group's.
   const otherType = request.protocolType !== null && request.protocolType !== group.protocolType
   const otherName = request.protocolName !== null && request.protocolName !== group.protocolName
   return otherType || otherName ? errorCodes.INCONSISTENT_GROUP_PROTOCOL : errorCodes.NONE
 }
 
-/** No member gets its assignment before it is stored, because a failure of the coordinator must not take it back. */
+/**
+ * Assignments are sent only after they are committed, so that a coordinator failover cannot undo
+ * them.
+ */
 function storeAssignments(host: GroupHost, group: ClassicGroup, request: SyncGroupRequest): void {
   const assignments = new Map<string, Uint8Array>()
   for (const { memberId, assignment } of request.assignments) {
@@ -126,7 +129,7 @@ export function heartbeat(host: GroupHost, group: ClassicGroup, request: Heartbe
   }
 }
 
-/** Since v3 one request can name several members. They leave together and cause one rebalance. */
+/** Since v3 a request can list several members. They leave together and cause one rebalance. */
 export function leave(
   host: GroupHost,
   group: ClassicGroup,
@@ -151,7 +154,7 @@ export function leave(
   )
 }
 
-/** Returns the member, or the error code that says why it cannot leave. */
+/** Returns the leaving member, or an error code. */
 function findLeaving(
   group: ClassicGroup,
   memberId: string,

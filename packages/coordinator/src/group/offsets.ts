@@ -16,9 +16,9 @@ import { armSession } from './rebalance.ts'
 import type { CommittedOffset, GroupRecord } from './records.ts'
 import type { StoredGroup } from './stored-groups.ts'
 
-// These functions decide which requests may commit offsets, what is stored, and when it expires.
+// Validation, storage and expiry of committed offsets.
 
-/** Returns NONE if the sender may commit for the group as it is, and keeps its session alive. */
+/** Returns NONE if the sender may commit offsets for the group, and renews its session. */
 export function admitCommit(
   host: GroupHost,
   group: ClassicGroup,
@@ -36,8 +36,7 @@ export function admitCommit(
       ? errorCodes.GROUP_ID_NOT_FOUND
       : errorCodes.ILLEGAL_GENERATION
   }
-  // The sender is an administrator, or a consumer that assigns partitions to itself. It may commit only if the group
-  // has no members that it could disturb.
+  // Admin clients and consumers with manual assignment may commit only to an empty group.
   if (generationId < 0 && group.state === 'Empty') return errorCodes.NONE
   if (generationId < 0 && memberId === '' && groupInstanceId === null)
     return errorCodes.UNKNOWN_MEMBER_ID
@@ -50,8 +49,9 @@ export function admitCommit(
 }
 
 /**
- * Returns NONE if a producer may commit for the member that it names (KIP-447). The request says nothing about the
- * consumer's health, so it renews no session. Producers do not expect REBALANCE_IN_PROGRESS.
+ * Returns NONE if a producer may commit on behalf of the given member (KIP-447). The request does
+ * not prove that the consumer is alive, so it renews no session. Producers do not handle
+ * REBALANCE_IN_PROGRESS.
  */
 export function admitTransactionalCommit(
   host: GroupHost,
@@ -66,19 +66,25 @@ export function admitTransactionalCommit(
     )
   const { generationId, memberId, groupInstanceId } = request
   if (group.isVacant && generationId >= 0) return errorCodes.ILLEGAL_GENERATION
-  // Before v3 a producer cannot name a member, even though the group has some (KAFKA-18060).
+  // Before v3 the request has no member ID, even if the group has members (KAFKA-18060).
   const namesNoMember = memberId === '' && groupInstanceId === null
   if (generationId < 0 && (namesNoMember || group.state === 'Empty')) return errorCodes.NONE
   return group.checkGeneration(request)
 }
 
-/** Returns NONE if the sender may read the group's offsets. Only a consumer group checks who asks. */
+/**
+ * Returns NONE if the sender may fetch the group's offsets. Only consumer groups validate the
+ * member.
+ */
 export function admitFetch({ modern }: StoredGroup, request: FetchOffsetsRequest): number {
   if (modern === null) return errorCodes.NONE
   return modern.commitRules?.admitFetch(request) ?? errorCodes.NONE
 }
 
-/** Returns the records to store, and the response if they are stored. Each partition fails by itself. */
+/**
+ * Returns the records to store and the response to send once they are committed. Partitions fail
+ * independently.
+ */
 export function commitRecords(
   request: CommitOffsetsRequest | TransactionalCommitRequest,
   config: Pick<GroupConfig, 'offsetMetadataMaxBytes' | 'topicIdOf'>,
@@ -131,7 +137,7 @@ export function commitError(appendError: number): number {
 
 const noOffset = { offset: -1, leaderEpoch: -1, metadata: '' } as const
 
-/** An offset of a deleted topic does not count for a new topic of the same name. */
+/** Offsets of a deleted topic do not apply to a new topic with the same name. */
 const isForOtherTopic = (offset: CommittedOffset, topicId: TopicId | undefined): boolean =>
   offset.topicId !== undefined && topicId !== undefined && offset.topicId !== topicId
 
@@ -194,7 +200,7 @@ export function groupTombstones(group: ClassicGroup): GroupRecord[] {
   return [...records, ...ownTombstones(group)]
 }
 
-/** The tombstones of a group's records other than its offsets. The type that it has goes last. */
+/** Returns tombstones for a group's non-offset records. Those of its current type come last. */
 function ownTombstones({
   groupId,
   stored: { metadata, modern, folds },
@@ -206,8 +212,8 @@ function ownTombstones({
 }
 
 /**
- * Returns tombstones for the offsets of a deleted topic. A new topic of the same name keeps its own offsets, the pending
- * ones too, so a partition that has one of those gets no tombstone.
+ * Returns tombstones for the offsets of a deleted topic. A new topic of the same name keeps its own
+ * offsets, the pending ones too, so a partition that has one of those gets no tombstone.
  */
 export function topicTombstones(
   group: ClassicGroup,
@@ -258,10 +264,11 @@ export function deleteOffsetsDecision(
 }
 
 /**
- * Returns tombstones for everything that expires now (KIP-211). The retention time of an offset begins with its commit,
- * or when its group becomes empty if that is later. In a group with members only offsets of topics without
- * subscribers expire, and none does during a classic rebalance. An empty group without offsets expires with them. A pending offset keeps
- * its group and its partition's offset, because a tombstone would take it out of its transaction.
+ * Returns tombstones for expired offsets and groups (KIP-211). An offset's retention starts at its
+ * commit, or when the group became empty if that is later. In a group with members, only offsets of
+ * unsubscribed topics expire, and none during a classic rebalance. An empty group expires with its
+ * last offset. A pending transactional offset keeps its group and its partition's offset alive,
+ * because a tombstone would remove it from its transaction.
  */
 export function expiredRecords(
   group: ClassicGroup,
@@ -280,7 +287,8 @@ export function expiredRecords(
   }
   const isUnused = group.face.isEmpty && group.pendingMembers.size === 0
   const isOver = kept === 0 && group.pendingOffsets.size === 0 && isUnused
-  // A type without offsets gives no sign of whether it is still in use.
+  // Share groups never expire: without committed offsets there is no sign of whether they are in
+  // use.
   const expires = stored.modern?.commitRules !== null
   return isOver && expires ? [...records, ...ownTombstones(group)] : records
 }
@@ -295,7 +303,7 @@ function expiryOf(
       ? clock.nowMs >= offset.expireTimestampMs
       : clock.nowMs - baseMs >= clock.retentionMs
   if (group.face.isEmpty) {
-    // A commit into an empty group shows that the group is in use, as a member would.
+    // A commit to an empty group restarts retention, because it shows that the group is in use.
     const emptySinceMs = modern === null ? (metadata?.currentStateTimestampMs ?? -1) : changedMs
     return (_topic, offset) => isDue(offset, Math.max(emptySinceMs, offset.commitTimestampMs))
   }

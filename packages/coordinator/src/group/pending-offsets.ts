@@ -11,11 +11,13 @@ export interface OffsetKey {
 export interface PendingOffset extends OffsetKey {
   readonly producerId: number
   readonly value: CommittedOffset
-  /** A later record of the same key has taken effect, so this one never will. */
+  /** True if a later record for the same key has taken effect, so this one never will. */
   isOvertaken: boolean
 }
 
-/** Maps topic → partition → offsets, one for each producer and in the order of the log. Nothing in it is empty. */
+/**
+ * Maps topic → partition → offsets, one per producer, in log order. No inner collection is empty.
+ */
 export type PendingOfGroup = ReadonlyMap<string, ReadonlyMap<number, readonly PendingOffset[]>>
 
 interface OpenTransaction {
@@ -26,8 +28,8 @@ interface OpenTransaction {
 const none: PendingOfGroup = new Map()
 
 /**
- * The offsets of transactions whose marker has not come yet. An offset counts at the place of its own record, not at
- * that of its marker, because compaction keeps the last record of a key (KAFKA-5247).
+ * Offsets of transactions that have no marker yet. An offset is ordered by the position of its own
+ * record, not of its marker, because compaction keeps the last record for each key (KAFKA-5247).
  */
 export class PendingOffsets {
   readonly #byGroup = new Map<string, Map<string, Map<number, PendingOffset[]>>>()
@@ -64,12 +66,12 @@ export class PendingOffsets {
     this.#size++
   }
 
-  /** A commit outside any transaction has taken effect for the key. */
+  /** Marks the key's pending offsets as superseded by a non-transactional commit. */
   overtake(key: OffsetKey): void {
     for (const pending of this.#at(key) ?? []) pending.isOvertaken = true
   }
 
-  /** A tombstone ends the pending offsets of its key as well. */
+  /** Applies a tombstone, which also removes the key's pending offsets. */
   delete(key: OffsetKey): void {
     for (const pending of this.#at(key)?.slice() ?? []) this.#remove(pending)
   }

@@ -14,14 +14,15 @@ import { type Member, metadataFor, recordOf } from './member.ts'
 import type { GroupRecord } from './records.ts'
 
 /**
- * The life of a generation: PreparingRebalance → CompletingRebalance → Stable, or → Empty.
+ * The classic rebalance: PreparingRebalance → CompletingRebalance → Stable, or → Empty.
  *
- * A generation begins with a record that has its number, its members and no assignments yet, and is announced to the
- * members only once that is committed. So a coordinator that takes over never gives the same number to a second
- * generation, and finds out that the members have to join again. (Kafka writes the record with the assignments alone.)
+ * A generation starts with a record that has its number and members but no assignments, and members
+ * see it only once that record is committed. A new coordinator therefore never reuses a generation
+ * number, and can detect that the members must rejoin. (Kafka writes only the record with the
+ * assignments.)
  */
 
-/** The pause before the record of an empty group is written again if the log refused it. */
+/** The backoff before rewriting an empty group's record after the log rejected it. */
 const emptyGroupRetryMs = 1000
 
 export function maybePrepareRebalance(
@@ -61,7 +62,10 @@ export function maybeCompleteJoin(host: GroupHost, group: ClassicGroup): void {
   if (group.everyoneJoined) completeJoin(host, group)
 }
 
-/** The deadline of PreparingRebalance. While an empty group fills, it moves as long as members keep coming. */
+/**
+ * Handles the PreparingRebalance timeout. The initial rebalance delay is extended while members
+ * keep joining.
+ */
 export function onJoinDeadline(host: GroupHost, group: ClassicGroup): void {
   if (group.state !== 'PreparingRebalance') return
   const leftMs = group.initialDelayLeftMs
@@ -88,12 +92,15 @@ function completeJoin(host: GroupHost, group: ClassicGroup): void {
   } else if (electJoinedLeader(group)) {
     beginGeneration(host, group)
   } else {
-    // Only static members that have not come back are left. They stay until their sessions end.
+    // Only static members that have not rejoined are left. They stay until their sessions expire.
     host.timers.arm(group.joinTimer, group.rebalanceTimeoutMs)
   }
 }
 
-/** Makes sure that the leader has joined and can compute an assignment. Returns false if no member has joined. */
+/**
+ * Makes sure that the leader has joined and can compute an assignment. Returns false if no member
+ * has joined.
+ */
 function electJoinedLeader(group: ClassicGroup): boolean {
   const leader = group.leaderId === null ? undefined : group.member(group.leaderId)
   if (leader !== undefined && leader.parkedJoin !== null) return true
@@ -137,13 +144,13 @@ function beginGeneration(host: GroupHost, group: ClassicGroup): void {
       for (const member of group.members()) {
         group.pendingSync.add(member.memberId)
         const join = group.takeParkedJoin(member)
-        // A static member that has not come back keeps the deadline it has.
+        // A static member that has not rejoined keeps its current session deadline.
         if (join !== null || member.isNew) armSession(host, member)
         member.isNew = false
         join?.reply(joinResponse(group, member))
       }
       host.timers.arm(group.syncTimer, group.rebalanceTimeoutMs)
-      host.logEvent('info', 'group generation begins', {
+      host.logEvent('info', 'group generation started', {
         groupId: group.groupId,
         generationId: group.generation,
         members: group.size,
@@ -226,7 +233,10 @@ export function armSession(host: GroupHost, member: Member): void {
   host.timers.arm(member.session, member.sessionTimeoutMs)
 }
 
-/** Answers all parked JoinGroup requests, and drops members that were never told their id and so cannot come back. */
+/**
+ * Fails all parked JoinGroup requests. Members that never received their ID are removed, because
+ * they cannot rejoin with it.
+ */
 function failJoins(host: GroupHost, group: ClassicGroup, errorCode: number): void {
   for (const member of group.members()) {
     const join = group.takeParkedJoin(member)
@@ -255,7 +265,7 @@ export function failSyncs(host: GroupHost, group: ClassicGroup, errorCode: numbe
   }
 }
 
-/** Removes a member and answers its parked requests. The caller decides what the group does next. */
+/** Removes a member and fails its parked requests. The caller decides whether to rebalance. */
 export function drop(
   host: GroupHost,
   group: ClassicGroup,
@@ -264,7 +274,7 @@ export function drop(
   clientReason: string | null = null,
 ): void {
   host.timers.cancel(member.session)
-  // The member may only be late, so it is told to join again under a new id.
+  // The member may only be slow, so ask it to rejoin with a new ID.
   group.takeParkedJoin(member)?.reply(joinError(errorCodes.UNKNOWN_MEMBER_ID, ''))
   member.parkedSync?.(syncError(errorCodes.UNKNOWN_MEMBER_ID))
   member.parkedSync = null
@@ -279,7 +289,7 @@ export function drop(
   })
 }
 
-/** Removes a member and lets the others go on. */
+/** Removes a member and rebalances the rest of the group. */
 export function removeMember(
   host: GroupHost,
   group: ClassicGroup,
@@ -321,7 +331,7 @@ export function onPendingDeadline(host: GroupHost, group: ClassicGroup, memberId
   maybeCompleteJoin(host, group)
 }
 
-/** Members that joined the generation and never asked for their assignment count as gone. */
+/** Removes members that joined the generation but never sent SyncGroup. */
 export function onSyncDeadline(host: GroupHost, group: ClassicGroup): void {
   if (group.state !== 'CompletingRebalance' && group.state !== 'Stable') return
   if (group.pendingSync.size === 0) return

@@ -33,27 +33,27 @@ export type GroupRecord =
 
 export interface CommittedOffset {
   readonly offset: Offset
-  /** The epoch is −1 if the client named no epoch. */
+  /** −1 if the client sent no epoch. */
   readonly leaderEpoch: LeaderEpoch
   readonly metadata: string
   readonly commitTimestampMs: number
-  /** The time is −1 if the broker's retention decides. Only commits of v2 to v4 may carry a time of their own. */
+  /** −1 if the broker's retention applies. Only OffsetCommit v2 to v4 can set a retention time. */
   readonly expireTimestampMs: number
-  /**
-   * The topic that the offset was committed for. It may be deleted, and another topic may have its name. Old records
-   * lack it.
-   */
+  /** Distinguishes a deleted topic from a new one with the same name. Absent in old records. */
   readonly topicId?: TopicId
 }
 
 export interface GroupMetadata {
   readonly protocolType: string
   readonly generation: number
-  /** The name is null if the group is empty. */
+  /** Null if the group is empty. */
   readonly protocolName: string | null
   readonly leader: string | null
   readonly currentStateTimestampMs: number
-  /** If no member has an assignment, the generation has begun and no partition has an owner yet. */
+  /**
+   * If no member has an assignment, the generation has started but its assignment was not stored
+   * yet.
+   */
   readonly members: readonly MemberRecord[]
 }
 export interface MemberRecord {
@@ -69,7 +69,10 @@ export interface MemberRecord {
   readonly assignment: Uint8Array
 }
 
-/** Encodes one uncompressed batch. With a producer it belongs to that producer's transaction, and has no sequence. */
+/**
+ * Encodes one uncompressed batch. With a producer it belongs to that producer's transaction, and
+ * has no sequence.
+ */
 export function encodeGroupRecords(
   records: readonly GroupRecord[],
   timestampMs: number,
@@ -105,7 +108,8 @@ export function encodeGroupRecord(record: GroupRecord): EncodedRecord {
 function encodeOffset(value: CommittedOffset): Uint8Array {
   const { offset, leaderEpoch, metadata, commitTimestampMs, expireTimestampMs, topicId } = value
   const common = { offset, metadata, commitTimestamp: commitTimestampMs }
-  // Only version 1 has an expiry of its own, and only clients that know no leader epoch ask for one.
+  // Only value version 1 has an expiry time, and only clients too old for leader epochs request
+  // one.
   if (expireTimestampMs >= 0) return encodeAs(1, { ...common, expireTimestamp: expireTimestampMs })
   if (topicId === undefined) return encodeOffsetCommitValue({ ...common, leaderEpoch })
   return encodeAs(4, { ...common, leaderEpoch, topicId })
@@ -141,7 +145,7 @@ function encodeGroup(value: GroupMetadata): Uint8Array {
   })
 }
 
-/** Returns null for a record of a type of group that is not listed, which this coordinator leaves alone. Throws ProtocolError. */
+/** Returns null for records of unsupported group types, which are ignored. Throws ProtocolError. */
 export function decodeGroupRecord(key: Uint8Array, value: Uint8Array | null): GroupRecord | null {
   const type = typeOfKey(new Reader(key).int16())
   if (type !== undefined) return type.decode(key, value)
@@ -184,7 +188,7 @@ function decodeGroup(bytes: Uint8Array): GroupMetadata {
   const value = decodeGroupMetadataValue(bytes)
   const instanceIds = value.members.flatMap(member => member.groupInstanceId ?? [])
   if (hasRepeats(value.members.map(member => member.memberId)) || hasRepeats(instanceIds)) {
-    throw new ProtocolError('a group has a member twice')
+    throw new ProtocolError('a group record has a duplicate member')
   }
   return {
     protocolType: value.protocolType,
@@ -199,7 +203,7 @@ function decodeGroup(bytes: Uint8Array): GroupMetadata {
       clientHost: member.clientHost,
       rebalanceTimeoutMs: member.rebalanceTimeout,
       sessionTimeoutMs: member.sessionTimeout,
-      // These are copies, because a view would keep the whole buffer that was read.
+      // Copy the bytes, because a view would retain the entire read buffer.
       subscription: member.subscription.slice(),
       assignment: member.assignment.slice(),
     })),

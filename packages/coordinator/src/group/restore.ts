@@ -7,9 +7,9 @@ import { answerParked, armSession, onSessionDeadline, prepareRebalance } from '.
 import type { GroupMetadata } from './records.ts'
 
 /**
- * Restores a group with members after a load. If it has assignments it is stable, and its members go on with their
- * heartbeats. If it has none, the last coordinator died between the beginning of the generation and its assignment, and
- * the members are asked to join again. So are those of a group without a leader, which a downgrade leaves.
+ * Restores a non-empty group after a load. A group with assignments is stable, and its members
+ * continue to heartbeat. Without assignments, the previous coordinator failed mid-rebalance and the
+ * members must rejoin. The same applies to a group without a leader, which a downgrade can produce.
  */
 export function restoreGroup(host: GroupHost, group: ClassicGroup, metadata: GroupMetadata): void {
   restoreMembers(host, group, metadata)
@@ -25,7 +25,10 @@ export function restoreGroup(host: GroupHost, group: ClassicGroup, metadata: Gro
   }
 }
 
-/** A modern group has become this classic one. Its members go on with the assignments that they have. */
+/**
+ * Restores a classic group that was downgraded from a consumer group. Its members keep their
+ * assignments.
+ */
 export function restoreConverted(
   host: GroupHost,
   group: ClassicGroup,
@@ -35,7 +38,10 @@ export function restoreConverted(
   group.restore(group.size === 0 ? 'Empty' : 'Stable')
 }
 
-/** A modern group has taken the id, and the members with it. Those that wait for an answer join again. */
+/**
+ * Clears a classic group that was converted to a modern one. Members with parked requests are asked
+ * to rejoin.
+ */
 export function dissolveGroup(host: GroupHost, group: ClassicGroup): void {
   answerParked(group, errorCodes.REBALANCE_IN_PROGRESS)
   for (const { memberId, session } of group.members()) {

@@ -1,14 +1,14 @@
-/** The states of a classic group, with the names that tools print. */
+/** The states of a classic group, named as in Kafka. */
 export type GroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead'
 
 /**
- * Lists the states that may come before each state.
+ * The valid predecessors of each state.
  *
- * - Empty: no members; perhaps offsets.
- * - PreparingRebalance: waits for members to join.
- * - CompletingRebalance: the generation has begun; waits for the leader's assignment.
+ * - Empty: no members, but possibly offsets.
+ * - PreparingRebalance: waiting for members to join.
+ * - CompletingRebalance: the generation has started; waiting for the leader's assignment.
  * - Stable: every member has an assignment.
- * - Dead: unloaded or removed; nothing is answered from it.
+ * - Dead: unloaded or removed; serves no requests.
  */
 export const legalPreviousStates: Readonly<Record<GroupState, ReadonlySet<GroupState>>> =
   Object.freeze({

@@ -7,11 +7,12 @@ import type { CommittedOffset, GroupMetadata, GroupRecord } from './records.ts'
 export interface StoredGroup {
   /** The record of a classic group. */
   readonly metadata: GroupMetadata | null
-  /** The group, if it is a modern one. */
+  /** The consumer or share group with this ID, if any. */
   readonly modern: ModernGroup | null
   /**
-   * The folds of all modern types that have records under this id, the one written last at the end. A load may meet
-   * any mix, but no decision leaves more than one, or one beside `metadata`.
+   * The replayed state of each modern type that has records under this ID, most recently written
+   * last. A load may find any mix of types, but every decision leaves exactly one, counting
+   * `metadata`.
    */
   readonly folds: readonly ModernGroup[]
   /** The time of the last record of a modern type; −1 if there is none. */
@@ -39,9 +40,9 @@ const newGroup = (): MutableGroup => ({
 const nothing: StoredGroup = Object.freeze(newGroup())
 
 /**
- * The stored state of one partition of `__consumer_offsets`: the fold of its records, in their order, and nothing
- * else. A tombstone for something that is not there changes nothing, since compaction may have removed the
- * record that it ends.
+ * The stored state of one `__consumer_offsets` partition, derived only from replaying its records
+ * in order. A tombstone for a missing key is a no-op, because compaction may have removed the
+ * original record.
  */
 export class StoredGroups implements StoredState<GroupRecord> {
   readonly #pending = new PendingOffsets()
@@ -55,7 +56,7 @@ export class StoredGroups implements StoredState<GroupRecord> {
     return this.#groups.keys()
   }
 
-  /** A group that has nothing but pending offsets counts too. */
+  /** Includes groups that have only pending offsets. */
   has(groupId: string): boolean {
     return this.#groups.has(groupId)
   }
@@ -69,8 +70,8 @@ export class StoredGroups implements StoredState<GroupRecord> {
   }
 
   /**
-   * Returns the tombstones that must precede these records so that the id has one type after them: those of every type
-   * but the one that they write, or else the one that the group has.
+   * Returns the tombstones that must precede `records` so that the ID ends up with a single group
+   * type. The type that stays is the one that `records` write, or else the group's current one.
    */
   supersededBy(groupId: string, records: readonly GroupRecord[]): GroupRecord[] {
     const { metadata, modern, folds } = this.get(groupId)
@@ -105,7 +106,7 @@ export class StoredGroups implements StoredState<GroupRecord> {
     if (record.value === null) this.#dropIfVacant(record.groupId)
   }
 
-  /** Returns the number of committed offsets that took no effect because a later record stands. */
+  /** Returns the number of the transaction's offsets that a later record had superseded. */
   replayMarker(producerId: number, isCommit: boolean): number {
     let overtaken = 0
     const ended = this.#pending.end(producerId, isCommit)
@@ -118,8 +119,9 @@ export class StoredGroups implements StoredState<GroupRecord> {
   }
 
   /**
-   * Before a batch of a newer epoch, the partition itself appends an abort marker for the producer's open transaction.
-   * A load reads that marker, but the shard that wrote the batch never sees it.
+   * Mirrors the abort marker that the partition appends for a producer's open transaction before a
+   * batch with a newer epoch. A load reads that marker, but the shard that wrote the batch never
+   * sees it.
    */
   abortOlderEpoch({ producerId, producerEpoch }: RecordProducer): void {
     const openEpoch = this.#pending.epochOf(producerId)

@@ -3,9 +3,9 @@ import type { ClassicGroup } from './group.ts'
 import { metadataFor } from './member.ts'
 
 /**
- * The topics that members of a `consumer` group read, from their subscriptions. The coordinator looks into no other
- * opaque field. It does so to keep their offsets from being deleted or expiring. Null if the topics cannot be known
- * (another type of group, or an unknown form of subscription), so that any topic may be in use.
+ * Returns the topics that the members of a `consumer` protocol group subscribe to, so that their
+ * offsets are protected from deletion and expiry. Returns null for another protocol type or an
+ * unreadable subscription, in which case any topic may be in use.
  */
 export function subscribedTopics(group: ClassicGroup): ReadonlySet<string> | null {
   if (group.protocolType !== 'consumer' || group.protocolName === null) return null

@@ -1,7 +1,7 @@
 import { Timer, type TimerQueue } from '@trimaran/common'
 import type { Deadline, Decision } from './group-type.ts'
 
-/** The pause before a deadline decides again if the log has refused its records. */
+/** The backoff before an expired deadline is handled again after the log rejected its records. */
 const retryMs = 1000
 
 interface Entry {
@@ -12,13 +12,13 @@ interface Entry {
 
 interface DeadlinesOptions {
   readonly timers: TimerQueue
-  /** Runs the function in the group's mailbox, behind the requests that have arrived. */
+  /** Runs the function in the group's mailbox, after the requests already queued. */
   readonly enqueue: (groupId: string, run: () => void) => void
-  /** Returns false if the log has refused the decision. */
+  /** Returns false if the log rejected the decision. */
   readonly carryOut: (groupId: string, decision: Decision<void>) => boolean
 }
 
-/** The deadlines of a shard's modern groups: all that these groups have beside their records. */
+/** The session and rebalance timers of a shard's modern groups. */
 export class Deadlines {
   readonly #options: DeadlinesOptions
   readonly #byGroup = new Map<string, Map<string, Entry>>()
@@ -49,8 +49,8 @@ export class Deadlines {
   }
 
   /**
-   * Begins the time of an armed deadline anew, because the log has failed a decision that would have moved or ended it,
-   * or has kept the member from hearing of it. No member is removed for the fault of the log.
+   * Restarts an armed deadline after a log failure, which either dropped the decision that would
+   * have renewed it or delayed the response. A member must not be removed because of a log failure.
    */
   putOff(groupId: string, { name }: Deadline): void {
     const entry = this.#byGroup.get(groupId)?.get(name)
@@ -83,7 +83,7 @@ export class Deadlines {
   }
 
   #expire(groupId: string, name: string, entry: Entry): void {
-    // An earlier operation in the mailbox may have moved or ended the deadline.
+    // An earlier operation in the mailbox may have renewed or cancelled the deadline.
     if (entry.timer.isArmed || this.#byGroup.get(groupId)?.get(name) !== entry) return
     this.#remove(groupId, name)
     const { afterMs, expired } = entry

@@ -22,13 +22,17 @@ const isBetweenTargets = (before: GroupRecord, after: GroupRecord): boolean =>
   after.value !== null
 
 /**
- * In a rebalance every member writes at its next heartbeat, and a replicated batch costs ten times as much as a record in
- * it. So a group's writes wait for one another the longer, the more members it has: a rebalance takes about as many
- * batches for 5,000 as for 500. The wait stays far below any heartbeat interval of such a group.
+ * Larger groups linger longer to batch their writes. In a rebalance every member writes at its next
+ * heartbeat, and a replicated batch costs ten times as much as a record in it. With this formula a
+ * rebalance takes about as many batches for 5,000 members as for 500, and the delay stays far below
+ * the heartbeat interval.
  */
 const lingerMsOf = (size: number): number => Math.min(100, Math.floor(size / 50))
 
-/** Carries out the decisions of one shard's modern groups: records, deadlines, effects, answer. */
+/**
+ * Executes the decisions of a shard's modern groups, in this order: records, deadlines, effects,
+ * response.
+ */
 export class Decisions implements ModernHost {
   readonly config: GroupConfig
   readonly random: Random
@@ -124,7 +128,7 @@ export class Decisions implements ModernHost {
     return coordinatorError(errorCode)
   }
 
-  /** Carries out a decision of the running operation. Returns false if the log has refused it. */
+  /** Executes the current operation's decision. Returns false if the log rejected it. */
   carryOut<Answer>(
     groupId: string,
     decision: Decision<Answer>,
@@ -159,7 +163,8 @@ export class Decisions implements ModernHost {
       shard.whenCommitted(groupId, { settled, stalled }, effects !== undefined)
       return true
     }
-    // A classic group answers without a look at the log, so it waits until the record that made it is committed.
+    // A classic group responds without waiting for the log, so block it until the downgrade is
+    // committed.
     shard.holdUntilCommitted(groupId, {
       stalled,
       settled: code => {
@@ -173,12 +178,12 @@ export class Decisions implements ModernHost {
     return true
   }
 
-  /** Carries out a decision that no request waits for. Returns false if the log has refused it. */
+  /** Executes a decision that no request is waiting for. Returns false if the log rejected it. */
   carryOutAlone(groupId: string, decision: Decision<void>): boolean {
     return this.carryOut(groupId, decision, ignore, ignore)
   }
 
-  /** The group's records were deleted by a write that is not a decision. */
+  /** Cancels the deadlines of a group that was deleted outside a decision. */
   onDeleted(groupId: string): void {
     if (this.#shard.stored.get(groupId).modern === null) this.#deadlines.endAll(groupId)
   }

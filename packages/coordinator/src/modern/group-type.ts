@@ -1,6 +1,7 @@
 /**
- * How a type of group plugs into the group shard. A *modern* group (consumer, share) has no live object: it is the fold
- * of its records, and functions that decide on that fold. A type is listed in `group-types.ts`.
+ * The interface between the group shard and the "modern" group types, consumer and share. A modern
+ * group consists of the state replayed from its records (its "fold") and functions that compute
+ * decisions from that state. The types are registered in `group-types.ts`.
  */
 import type { LeaderEpoch, LogEvent, Random, Tell, TimerQueue, TopicId } from '@trimaran/common'
 import type { GroupConfig } from '../config.ts'
@@ -29,16 +30,19 @@ export interface ModernRecord {
   readonly value: unknown
 }
 
-/** The fold of one group's records of one type. */
+/** The state built by replaying one group's records of one type. */
 export interface ModernGroup<Rec extends ModernRecord = ModernRecord> extends GroupFace {
   readonly type: ModernTypeName
-  /** Null if the type has no committed offsets. Such a group never expires, and never becomes a classic one. */
+  /**
+   * Null if the type has no committed offsets. Such a group never expires, and never becomes a
+   * classic one.
+   */
   readonly commitRules: CommitRules | null
-  /** True if no record of the group stands, so that the fold is dropped. */
+  /** True if all of the group's records are deleted, so that it can be dropped. */
   readonly isVacant: boolean
-  /** Takes any record at any time, because compaction may have removed any earlier one. */
+  /** Must accept any record in any state, because compaction may have removed any earlier one. */
   replay(record: Rec): void
-  /** The tombstones of all records that stand, in an order that may end anywhere. */
+  /** Returns tombstones for all live records, ordered so that any prefix leaves a valid group. */
   tombstones(): Rec[]
 }
 
@@ -47,23 +51,31 @@ export interface GroupType<
   Group extends ModernGroup<Rec> = ModernGroup<Rec>,
 > extends RecordCodec<Rec> {
   readonly name: ModernTypeName
-  /** The int16 with which the keys of its records begin. `decode` gets no others. */
+  /** The int16 prefixes of this type's record keys. `decode` is called only for these. */
   readonly keyTypes: readonly number[]
-  /** The kind of a member's target. A decision too large for one batch is cut between two of these, and only there. */
+  /**
+   * The record kind of a member's target assignment. A decision too large for one batch may be
+   * split only between two of these.
+   */
   readonly targetKind: Rec['kind']
   newGroup(groupId: string): Group
-  /** Arms the deadlines of a group that a load has found. */
+  /** Starts the timers of a group after a load. */
   onLoaded(host: ModernHost, group: Group): Decision<void>
-  /** Runs for every group of the type. A group that must notice a deletion during a move also looks in `onLoaded`. */
+  /**
+   * Called for every group of this type. To catch deletions during a coordinator failover, also
+   * check in `onLoaded`.
+   */
   onTopicDeleted?(host: ModernHost, group: Group, topic: DeletedTopic): Decision<void>
-  /** Without this, an empty group is deleted by its tombstones alone. */
+  /** Cleanup to run before an empty group's tombstones are written. */
   readonly deletion?: {
-    /** Deletes what an empty group has outside the shard. It runs outside the mailbox, and never rejects. */
+    /** Deletes the group's state outside the shard. Runs outside the mailbox, and never rejects. */
     prepare(host: ModernHost, groupId: string): Promise<number>
     /** True if nothing is left outside the shard. */
     isPrepared(group: Group): boolean
   }
-  /** Without this, JoinGroup gets INCONSISTENT_GROUP_PROTOCOL and the other three UNKNOWN_MEMBER_ID. */
+  /**
+   * Without this, JoinGroup gets INCONSISTENT_GROUP_PROTOCOL and the other three UNKNOWN_MEMBER_ID.
+   */
   readonly classicMembers?: ClassicMembers<Group>
 }
 
@@ -72,7 +84,10 @@ export interface DeletedTopic {
   readonly name: string
 }
 
-/** The classic protocol, for a group that has members. JoinGroup turns an empty group into a classic one instead. */
+/**
+ * Handles classic protocol requests for a non-empty group. For an empty one, JoinGroup converts it
+ * to a classic group instead.
+ */
 export interface ClassicMembers<Group> {
   join(host: ModernHost, group: Group, request: JoinGroupRequest): Decision<JoinGroupResponse>
   sync(host: ModernHost, group: Group, request: SyncGroupRequest): Decision<SyncGroupResponse>
@@ -84,31 +99,51 @@ export interface ClassicMembers<Group> {
   leave(host: ModernHost, group: Group, request: LeaveGroupRequest): Decision<LeaveGroupResponse>
 }
 
-/** What one operation has decided. If the log refuses its records, the request gets that error and nothing changes. */
+/**
+ * The result of one operation. If the log rejects its records, the request fails with that error
+ * and nothing changes.
+ */
 export interface Decision<Answer> {
-  /** The answer leaves when all records of the group are committed, those of earlier decisions too. */
+  /**
+   * The response. It is sent once all of the group's records are committed, including those of
+   * earlier decisions.
+   */
   readonly answer: Answer
-  /** One batch, replayed as soon as the log accepts it. See `ModernHost.apply` for a change of type. */
+  /**
+   * One batch, replayed as soon as the log accepts it. See `ModernHost.apply` for a change of type.
+   */
   readonly records?: readonly GroupRecord[]
-  /** These take effect with the records. A refused decision only puts off those of them that are armed. */
+  /**
+   * Applied together with the records. If the log rejects those, the armed deadlines among these
+   * are only restarted.
+   */
   readonly deadlines?: readonly Deadline[]
-  /** Runs once the records are committed, however late, and before the answer: events, logs, work outside the shard. */
+  /**
+   * Runs after the records are committed, however late, and before the response. Use it for events,
+   * logging and work outside the shard.
+   */
   readonly effects?: () => void
-  /** The records make the group a classic one, which rebalances for this cause. */
+  /** Set if the records downgrade the group to a classic one that must then rebalance. */
   readonly classicRebalance?: RebalanceCause
 }
 
-/** A deadline of a group, by a name such as `session ${memberId}`. All of them end with the group's fold. */
+/**
+ * A named group timer, such as `session ${memberId}`. A null `afterMs` cancels it. All are
+ * cancelled when the group is deleted.
+ */
 export type Deadline =
   | {
       readonly name: string
       readonly afterMs: number
-      /** Decides in the mailbox, unless the deadline has moved meanwhile; and again a second after a refusal. */
+      /**
+       * Runs in the mailbox unless the deadline was renewed meanwhile. Retried after a second if
+       * the log rejects its records.
+       */
       readonly expired: () => Decision<void>
     }
   | { readonly name: string; readonly afterMs: null }
 
-/** What the decisions of modern groups need of the shard that they live in. */
+/** The shard services that modern groups use. */
 export interface ModernHost {
   readonly config: GroupConfig
   readonly random: Random
@@ -117,35 +152,45 @@ export interface ModernHost {
   /** The partition of `__consumer_offsets`. */
   readonly partition: number
   readonly leaderEpoch: LeaderEpoch
-  /** For pauses of work outside the mailbox, such as between slices. These timers end with the shard. */
+  /**
+   * Timers for work outside the mailbox, such as pauses between slices. They are cancelled when the
+   * shard closes.
+   */
   readonly timers: TimerQueue
-  /** False once the shard has closed, so that work outside of it can end. */
+  /** False once the shard has closed, so that background work can stop. */
   readonly isActive: boolean
   wallMs(): number
   monotonicMs(): number
   topics(): TopicsView
-  /** The group of any type that has this id. Offsets alone make an empty classic group. */
+  /**
+   * Returns the group of any type with this ID. An ID that has only offsets is an empty classic
+   * group.
+   */
   faceOf(groupId: string): GroupFace | null
-  /** The group with this id if it is a classic one. The caller must neither change nor keep it. */
+  /** Returns the classic group with this ID. The caller must not modify or retain it. */
   classicOf(groupId: string): ClassicGroup | undefined
   isArmed(groupId: string, deadlineName: string): boolean
   /** The monotonic time of a deadline, or Infinity if there is none. */
   deadlineMs(groupId: string, deadlineName: string): number
-  /** Decides in the group's mailbox. `refused` makes the answer for an error code. The promise never rejects. */
+  /**
+   * Runs `decide` in the group's mailbox. `errorResponse` builds the response for an error code.
+   * The promise never rejects.
+   */
   run<Answer>(
     groupId: string,
     refused: (errorCode: number) => Answer,
     decide: () => Decision<Answer>,
   ): Promise<Answer>
   /**
-   * Writes a first part of the running decision, which then goes on from the new fold. The part must make sense if the
-   * log ends with it. Returns NONE, or the error for the client.
+   * Writes and replays the first part of the current decision, which then continues from the new
+   * state. That part must be valid on its own. Returns NONE, or the error for the client.
    *
-   * Records of a modern type end a classic group of that id: its tombstone is added, and its parked requests get
-   * REBALANCE_IN_PROGRESS. The fold's tombstones with a classic record behind them make a classic group.
+   * Writing records of a modern type replaces a classic group with the same ID: its tombstone is
+   * added, and its parked requests fail with REBALANCE_IN_PROGRESS. Writing a modern group's
+   * tombstones followed by a classic record downgrades it.
    */
   apply(groupId: string, records: readonly GroupRecord[]): number
 }
 
-/** The decision of a deadline or a hook that finds nothing to do. */
+/** The result of a timer or hook that has nothing to do. */
 export const noDecision: Decision<void> = Object.freeze({ answer: undefined })

@@ -4,7 +4,7 @@ import type { GroupRecord } from '../group/records.ts'
 import { shareType } from '../share/share-type.ts'
 import type { GroupType, ModernRecord, ModernTypeName } from './group-type.ts'
 
-/** The types of groups beside the classic one. The records of any other type are left alone. */
+/** The supported group types other than classic. Records of any other type are ignored. */
 const groupTypes: readonly GroupType[] = [consumerType, shareType]
 
 export const typeNamed = (name: ModernTypeName): GroupType =>

@@ -5,7 +5,7 @@ import type { ModernHost } from './group-type.ts'
 /** A slice takes about a millisecond, so long work gets at most half of the event loop. */
 const pauseMs = 1
 
-/** The long computations of one shard take turns, one slice at a time however many there are. */
+/** Runs a shard's long computations round-robin, one time slice at a time. */
 class Slices {
   readonly #host: ModernHost
   /** Each function does one slice, and returns true if it was the last. */
@@ -30,7 +30,10 @@ class Slices {
 
 const slicesOf = new WeakMap<ModernHost, Slices>()
 
-/** Does the work outside of any mailbox. It is dropped, and the promise stays pending, if the shard closes. */
+/**
+ * Runs the work in time slices, outside any mailbox. If the shard closes, the work is dropped and
+ * the promise never settles.
+ */
 export function inSlices<Result>(host: ModernHost, work: Work<Result>): Promise<Result> {
   const slices = slicesOf.get(host) ?? new Slices(host)
   slicesOf.set(host, slices)

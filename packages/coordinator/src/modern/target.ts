@@ -15,7 +15,7 @@ export function samePartitions(a: Partitions, b: Partitions): boolean {
   return true
 }
 
-/** The members of `next` whose target must be written: it differs from the stored one, or none is stored. */
+/** Yields the members of `next` whose target is new or differs from the stored one. */
 export function* changedTargets(
   next: Iterable<readonly [memberId: string, target: Partitions]>,
   storedOf: (memberId: string) => Partitions | undefined,
@@ -27,8 +27,8 @@ export function* changedTargets(
 }
 
 /**
- * How long the next target must wait after the one of `timestampMs` (KIP-1263); 0 if it is due. The last target may
- * be from a coordinator whose clock was ahead, which must not keep a group waiting.
+ * Returns the time until the next target assignment is allowed (KIP-1263), or 0 if it is due. A
+ * future timestamp, from a coordinator whose clock was ahead, causes no delay.
  */
 export function targetDelayMs(timestampMs: number, intervalMs: number, nowMs: number): number {
   if (timestampMs <= 0 || timestampMs > nowMs) return 0

@@ -7,11 +7,11 @@ export interface TopicFacts {
   readonly partitionCount: number
 }
 
-/** The topics of the cluster at one moment. A view never changes, so work in slices may keep it. */
+/** An immutable snapshot of the cluster's topics, which background work may retain. */
 export interface TopicsView {
   /**
-   * The offset of the metadata at which a topic was last created, grown or deleted. What a group has derived from a
-   * view holds while the version is the same, so a heartbeat compares one number.
+   * The metadata offset at which a topic was last created, expanded or deleted. State derived from
+   * a view stays valid while this is unchanged, so a heartbeat compares only one number.
    */
   readonly version: number
   byName(name: string): TopicFacts | undefined
@@ -41,8 +41,9 @@ export function outdatesView(view: TopicsView, delta: Delta, image: Image): bool
 }
 
 /**
- * Changes when one of these topics appears, disappears, gets another id or grows, whatever the order of the names. It
- * is 0 if none exists, and a safe integer. Racks are left out because no assignor looks at them.
+ * Returns an order-independent hash that changes when one of these topics is created, deleted,
+ * recreated or expanded. It is a safe integer, and 0 if none exists. Racks are excluded because no
+ * assignor uses them.
  */
 export function metadataHash(names: Iterable<string>, topics: TopicsView): number {
   let high = 0
@@ -57,7 +58,7 @@ export function metadataHash(names: Iterable<string>, topics: TopicsView): numbe
   return (high >>> 11) * 2 ** 32 + (low >>> 0)
 }
 
-/** Multiplies and folds after each character, so that sums of hashes do not cancel. */
+/** Mixes after each character, so that sums of hashes do not cancel out. */
 function hash32(text: string, oddFactor: number): number {
   let hash = oddFactor
   for (let at = 0; at < text.length; at++) {

@@ -1,20 +1,26 @@
 /**
- * Matches the pattern of a client without stalling the node. JavaScript's engine backtracks and cannot be interrupted:
- * `(a+)+b` would take it hours on 40 characters. This automaton follows all its paths at once (Thompson's
- * construction), so a character costs at most one step per state, and it can pause between two characters.
+ * Matches client-supplied regular expressions without stalling the node. JavaScript's engine
+ * backtracks and cannot be interrupted: `(a+)+b` would take hours on 40 characters. This NFA
+ * follows all paths at once (Thompson's construction), so a character costs at most one step per
+ * state, and matching can pause between characters.
  */
 import { Steps, type Work } from '../work.ts'
 import { type Expression, parsePattern, PatternError } from './syntax.ts'
 
 export { PatternError }
 
-/** Bounds the expressions of a pattern whose counts are written out, and with them the states. */
+/**
+ * Limits the size of a pattern after repetition counts are expanded, and thus the number of states.
+ */
 const expressionsMax = 20_000
-/** The matches of one `Pattern` may use some seconds of the processor. That is enough for a plain one over a million names. */
+/**
+ * Limits each `Pattern` to a few seconds of CPU time, enough to match a simple one against a
+ * million names.
+ */
 const stepsMax = 200_000_000
 
 interface State {
-  /** A state without a condition leads to all its successors at once. */
+  /** Null for an epsilon state, which leads to all its successors without consuming input. */
   readonly condition: Extract<Expression, { kind: 'character' | 'assertion' }> | null
   readonly successors: State[]
   /** The last round in which the automaton was in this state. */
@@ -23,7 +29,7 @@ interface State {
 
 const fork = (...successors: State[]): State => ({ condition: null, successors, round: 0 })
 
-/** Says why the text is no pattern, or returns null if it is one. */
+/** Returns why the text is not a valid pattern, or null if it is valid. */
 export function patternProblem(text: string): string | null {
   try {
     void new Pattern(text)
@@ -35,9 +41,9 @@ export function patternProblem(text: string): string | null {
 }
 
 /**
- * Returns the names that the pattern matches as a whole.
+ * Returns the names that the pattern matches in full.
  *
- * @throws PatternError if the text is no pattern, or matching takes too long
+ * @throws PatternError if the pattern is invalid or matching takes too long
  */
 export function* namesMatching(text: string, names: Iterable<string>): Work<string[]> {
   const pattern = new Pattern(text)
@@ -46,7 +52,7 @@ export function* namesMatching(text: string, names: Iterable<string>): Work<stri
   return matching
 }
 
-/** A pattern runs one match at a time, and serves one request. */
+/** A compiled pattern. It is not reentrant, and its step budget is meant for one request. */
 export class Pattern {
   readonly #end = fork()
   readonly #start: State
@@ -54,7 +60,7 @@ export class Pattern {
   #expressions = 0
   #round = 0
   readonly #steps = new Steps()
-  /** The steps that were taken since they were last counted. */
+  /** Steps not yet added to `#steps`. */
   #uncounted = 0
 
   /** @throws PatternError */
@@ -64,7 +70,7 @@ export class Pattern {
   }
 
   /**
-   * Returns whether the whole text matches. Slices and the bound of the work count over all matches.
+   * Returns whether the entire text matches. Time slices and the step budget span all calls.
    *
    * @throws PatternError
    */
@@ -87,7 +93,7 @@ export class Pattern {
     return this.#end.round === this.#round
   }
 
-  /** Follows every path that consumes nothing, and returns the states that wait for a character. */
+  /** Computes the epsilon closure, and returns the states that consume a character. */
   #spread(open: State[], text: string, at: number): State[] {
     const round = ++this.#round
     const waiting: State[] = []
@@ -103,9 +109,12 @@ export class Pattern {
     return waiting
   }
 
-  /** Returns the first state of an automaton that matches the expression and goes on with `next`. */
+  /**
+   * Returns the start state of an automaton that matches the expression and continues with `next`.
+   */
   #build(expression: Expression, next: State): State {
-    if (++this.#expressions > expressionsMax) throw new PatternError('its counts make it too large')
+    if (++this.#expressions > expressionsMax)
+      throw new PatternError('its repetition counts make it too large')
     switch (expression.kind) {
       case 'character':
       case 'assertion':

@@ -1,14 +1,19 @@
-/** Parses regular expressions in the syntax of RE2, which Kafka prescribes for the patterns of clients. */
+/** Parses regular expressions in RE2 syntax, which Kafka specifies for client patterns. */
 
-/** This holds some hundred topic names with bars between them, and is parsed in a few milliseconds. */
+/**
+ * Enough for an alternation of a few hundred topic names. Parsing that takes a few milliseconds.
+ */
 const patternLengthMax = 10_000
-/** Bounds the recursion of the parser, and of what walks its result. */
+/** Limits recursion in the parser and in code that walks its result. */
 const depthMax = 500
-/** JavaScript compiles each different class, in some tens of microseconds. */
+/** Each distinct character class takes tens of microseconds to compile. */
 const classesMax = 500
 /** RE2 has the same bound. */
 const repeatCountMax = 1000
-/** A class such as `\pL` has hundreds of ranges, and JavaScript takes up to a millisecond to compile it. */
+/**
+ * A class such as `\pL` has hundreds of ranges, and JavaScript takes up to a millisecond to compile
+ * it.
+ */
 const unicodeClassesMax = 8
 
 export class PatternError extends Error {
@@ -76,7 +81,7 @@ class Parser {
 
   whole(): Expression {
     const expression = this.#choice()
-    if (this.#at < this.#text.length) this.#fail('a parenthesis closes no group')
+    if (this.#at < this.#text.length) this.#fail('unmatched closing parenthesis')
     return expression
   }
 
@@ -116,11 +121,14 @@ class Parser {
     const min = Number(from)
     const max = to === '' ? Infinity : Number(to)
     if (min > max || Math.max(min, Number(to)) > repeatCountMax)
-      this.#fail('a count is out of range')
+      this.#fail('a repetition count is out of range')
     return { kind: 'repeat', part, min, max }
   }
 
-  /** A quotation or a word gives several atoms, a change of flags gives none, and anything else gives one. */
+  /**
+   * Returns several atoms for a quoted or plain run of characters, none for a flag change, and one
+   * otherwise.
+   */
   #atoms(): Expression[] {
     const quoted = this.#take(/\\Q(.*?)(?:\\E|$)/sy)?.[1]
     if (quoted !== undefined) return Array.from(quoted, each => this.#literal(each))
@@ -136,7 +144,7 @@ class Parser {
     const members = this.#escapedClass()
     if (members !== undefined) return [this.#oneOf(members)]
     const codePoint = this.#codePoint()
-    if (codePoint > 0x10_ffff) this.#fail('there is no such character')
+    if (codePoint > 0x10_ffff) this.#fail('invalid code point')
     return [this.#literal(String.fromCodePoint(codePoint))]
   }
 
@@ -144,10 +152,10 @@ class Parser {
     const outerFlags = this.#flags
     const [, on = '', off = '', end] =
       this.#take(/\?P?<\w+>|\?([imsU]*)(?:-([imsU]+))?([:)])|(?!\?)/y) ??
-      this.#fail('RE2 has no such kind of group')
+      this.#fail('RE2 does not support this group syntax')
     this.#flags = [...new Set([...outerFlags, ...on])].filter(flag => !off.includes(flag))
     if (end === ')') return []
-    if (++this.#depth > depthMax) this.#fail(`groups are more than ${depthMax} deep`)
+    if (++this.#depth > depthMax) this.#fail(`groups are nested more than ${depthMax} deep`)
     const inner = this.#choice()
     this.#depth--
     if (!this.#take(/\)/y)) this.#fail('a group is not closed')
@@ -171,7 +179,7 @@ class Parser {
   #posixClass(): string | undefined {
     const [, negation = '', name] = this.#take(/\[:(\^?)(\w+):\]/y) ?? []
     if (name === undefined) return undefined
-    return `[${negation}${posixClasses.get(name) ?? this.#fail(`there is no class ${name}`)}]`
+    return `[${negation}${posixClasses.get(name) ?? this.#fail(`unknown character class ${name}`)}]`
   }
 
   #escapedClass(): string | undefined {
@@ -193,9 +201,9 @@ class Parser {
     if (octal !== undefined) return Number.parseInt(octal, 8)
     const letter = this.#take(/\\([\da-zA-Z])/y)?.[1]
     if (letter !== undefined)
-      return controls.get(letter) ?? this.#fail(`RE2 has no escape \\${letter}`)
+      return controls.get(letter) ?? this.#fail(`RE2 does not support the escape \\${letter}`)
     const [, plain, character = plain] = this.#take(/([^\\])|\\(.)/suy) ?? []
-    return character?.codePointAt(0) ?? this.#fail('the pattern ends too early')
+    return character?.codePointAt(0) ?? this.#fail('unexpected end of pattern')
   }
 
   #literal(literal: string): Expression {
@@ -210,7 +218,10 @@ class Parser {
     }
   }
 
-  /** JavaScript's own engine tests the class, because it cannot backtrack over a single character. */
+  /**
+   * The native engine is safe for a character class, because a single character cannot cause
+   * backtracking.
+   */
   #compile(members: string): RegExp {
     if (this.#classes.size === classesMax)
       this.#fail(`there are more than ${classesMax} different classes`)

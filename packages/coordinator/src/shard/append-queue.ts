@@ -4,16 +4,19 @@ import type { Appending, AppendOutcome } from './coordinator-log.ts'
 
 export interface WriteOutcome {
   /**
-   * With NONE the records are committed and replayed. With NOT_COORDINATOR the shard has closed, and the next load will
-   * tell. Any other code is the log's refusal.
+   * NONE: the records are committed and replayed. NOT_COORDINATOR: the shard has closed, and the
+   * outcome is unknown until the next load. Any other code: the log rejected the records.
    */
   readonly settled: (errorCode: number) => void
-  /** The log has not decided in time, so waiting requests get this error. `settled` still follows. */
+  /**
+   * Called if the write times out, with the error for waiting requests. `settled` is still called
+   * later.
+   */
   readonly stalled?: (errorCode: number) => void
 }
 
 export interface Append extends WriteOutcome {
-  /** Puts the batch into the log at once. */
+  /** Appends the batch to the log immediately. */
   start(): Appending
   /** Applies the committed batch to the stored state. */
   replay(): void
@@ -30,13 +33,13 @@ interface AppendQueueOptions {
   readonly clock: Clock
   readonly timers: TimerQueue
   readonly timeoutMs: number
-  /** The outcome of an append is unknown, so nothing behind it can be replayed. */
+  /** Called when an append's outcome is unknown, so that no later one can be replayed. */
   readonly onLost: () => void
-  /** Lets records that were decided earlier get into the log first. */
+  /** Flushes records that were decided earlier, so that they reach the log first. */
   readonly beforeAdd: () => void
 }
 
-/** The appends of a shard that the log has not decided on. They are replayed and settled in the order of the log. */
+/** A shard's in-flight appends. They are replayed and settled in log order. */
 export class AppendQueue {
   readonly #options: AppendQueueOptions
   readonly #pending: PendingAppend[] = []
@@ -51,7 +54,10 @@ export class AppendQueue {
     return this.#pending.length
   }
 
-  /** True if an append was lost from its start. Later ones may depend on it, so none of them gets into the log. */
+  /**
+   * True if an append was lost immediately. Later appends may depend on it, so none of them is
+   * written.
+   */
   get isBroken(): boolean {
     return this.#isBroken
   }
@@ -94,8 +100,8 @@ export class AppendQueue {
   }
 
   /**
-   * The log has not decided in time, for instance because too few replicas are in sync. The records are in the log and
-   * will count, but their requests do not wait for that.
+   * Fails the requests of appends that timed out, for example because too few replicas are in sync.
+   * Their records stay in the log and take effect if they are committed later.
    */
   #onStallDeadline(): void {
     const { clock, timers } = this.#options

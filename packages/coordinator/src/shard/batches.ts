@@ -2,13 +2,13 @@ import { encodeBatch } from '@trimaran/protocol'
 import type { EncodedRecord, RecordCodec } from './stored-state.ts'
 
 /**
- * Records are cut into batches of at most this many records, and of this many bytes, which is a quarter of the default
- * max.message.bytes. What must not be cut has a larger batch to itself.
+ * Limits on the records and bytes per batch. The byte limit is a quarter of the default
+ * max.message.bytes. A larger run of records that must not be split gets its own batch.
  */
 const recordsPerBatchMax = 1000
 const bytesPerBatchMax = 256 << 10
 
-/** Bounds what a batch adds to a key and a value: their lengths and its own, the deltas, attributes and headers. */
+/** An upper bound on the per-record overhead: lengths, deltas, attributes and headers. */
 const recordOverheadBytes = 20
 const batchOverheadBytes = 61
 
@@ -20,9 +20,9 @@ export interface Batch<Rec> {
 
 export interface Cutting<Rec> {
   readonly codec: RecordCodec<Rec>
-  /** The log refuses a larger batch. */
+  /** The log rejects larger batches. */
   readonly batchBytesMax: number
-  /** True if the log may end between these two neighbours. */
+  /** True if the records may be split between these two, which means that the log may end there. */
   readonly mayCut: (before: Rec, after: Rec) => boolean
 }
 
@@ -31,7 +31,7 @@ export const emptyBatch = <Rec>(): Batch<Rec> => ({ records: [], encoded: [], by
 export const mayExceed = <Rec>(batch: Batch<Rec>, batchBytesMax: number): boolean =>
   batch.bytes + batchOverheadBytes > batchBytesMax
 
-/** Tells whether `more` may join `batch`. */
+/** Returns true if `more` can be added to `batch` within the limits. */
 export const fitsInto = <Rec>(
   batch: Batch<Rec>,
   more: Batch<Rec>,
@@ -46,7 +46,7 @@ export function addTo<Rec>(batch: Batch<Rec>, more: Batch<Rec>): void {
   batch.bytes += more.bytes
 }
 
-/** Encodes the records, and cuts them into as few batches as the bounds allow. */
+/** Encodes the records and splits them into as few batches as the limits allow. */
 export function cutIntoBatches<Rec>(records: readonly Rec[], cutting: Cutting<Rec>): Batch<Rec>[] {
   const batches: Batch<Rec>[] = []
   let whole = emptyBatch<Rec>()
@@ -65,6 +65,6 @@ export function cutIntoBatches<Rec>(records: readonly Rec[], cutting: Cutting<Re
   return batches
 }
 
-/** The batch is not compressed: the records are small, and clients wait for many of them. */
+/** Encodes a batch without compression, because the records are small and latency matters. */
 export const bytesOf = <Rec>({ encoded }: Batch<Rec>, timestampMs: number): Uint8Array =>
   encodeBatch({ records: encoded.map(({ key, value }) => ({ key, value, timestampMs })) })

@@ -7,18 +7,22 @@ import {
 } from '@trimaran/protocol'
 
 /**
- * The partitions of an internal topic that this broker leads: the only thing a coordinator knows of logs and
- * replication. Implemented by the broker on top of its replica manager.
+ * A coordinator's interface to the internal topic partitions that this broker leads. The broker
+ * implements it on top of its replica manager.
  */
 export interface CoordinatorLog {
   /**
-   * Appends one batch with acks=all, synchronously and in call order. The outcome is
-   * - `committed` when the high watermark passed it;
-   * - `refused` when it is certainly not in the log (too few replicas, too large), with Kafka's error code. A refusal is
-   *   returned at once and never promised, so a promise says that the log has accepted the batch;
-   * - `lost` when leadership went away in between: it may or may not survive, and only the next load will tell.
-   * A batch that is in the log and waits for replicas is neither: the promise waits with it. Never rejects.
-   * A transactional batch comes with the guard of its verification.
+   * Appends one batch with acks=all, synchronously and in call order. Never rejects. The outcome
+   * is:
+   *
+   * - `committed` once the high watermark has passed the batch.
+   * - `refused`, with a Kafka error code, if it was definitely not appended (too few replicas, too
+   *   large). This is always returned synchronously, so a promise means that the log accepted the
+   *   batch.
+   * - `lost` if leadership was lost meanwhile. Only the next load shows whether the batch survived.
+   *
+   * The promise stays pending while the batch waits for replicas. A transactional batch needs its
+   * verification guard.
    */
   append(
     partition: number,
@@ -26,20 +30,20 @@ export interface CoordinatorLog {
     batch: Uint8Array,
     guard?: TransactionGuard,
   ): Appending
-  /** The topic's max.message.bytes. Without this function it is taken to be the default. */
+  /** The topic's max.message.bytes. If omitted, the default is assumed. */
   batchBytesMax?(): number
   /**
-   * Returns whole committed batches from `fromOffset` on, at least one if there is one, or null if they cannot be read
-   * at the moment.
+   * Returns complete, committed batches starting at `fromOffset` (at least one, if any exist), or
+   * null if they cannot be read right now.
    */
   read(partition: number, fromOffset: Offset, maxBytes: number): Promise<Uint8Array | null>
   /** Returns null if this broker does not lead the partition in that epoch. */
   bounds(partition: number, leaderEpoch: LeaderEpoch): LogBounds | null
 }
 
-/** The log of groups takes part in transactions. */
+/** The log of `__consumer_offsets`, which also takes part in transactions. */
 export interface OffsetsLog extends CoordinatorLog {
-  /** Appends a marker as `append` does a batch, and in one order with those. */
+  /** Appends a transaction marker, with the same semantics and ordering as `append`. */
   appendMarker(
     partition: number,
     leaderEpoch: LeaderEpoch,
@@ -60,7 +64,7 @@ export interface LogBounds {
   readonly logEndOffset: Offset
 }
 
-/** The error that clients get when the log has refused a record. */
+/** Maps an append error to the error that coordinator clients expect. */
 export function coordinatorError(appendError: number): number {
   switch (appendError) {
     case errorCodes.UNKNOWN_TOPIC_OR_PARTITION:

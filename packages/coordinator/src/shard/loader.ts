@@ -9,11 +9,14 @@ import {
 import type { CoordinatorLog } from './coordinator-log.ts'
 import type { RecordCodec, StoredState } from './stored-state.ts'
 
-/** While the high watermark is behind, the loader polls it with pauses that double between these bounds. */
+/** The bounds of the exponential backoff for polling a high watermark that is behind. */
 const firstPauseMs = 2
 const pauseMsMax = 100
 
-/** Other software may have stored compressed batches. They may unpack to 100 times what the topic accepts. */
+/**
+ * Other software may have written compressed batches. Allow them to decompress to 100 times the
+ * topic's batch limit.
+ */
 const unpackedBytesMax = 100 << 20
 
 export type LoadResult =
@@ -28,11 +31,14 @@ export interface LoadOptions<Rec> {
   readonly log: CoordinatorLog
   readonly codec: RecordCodec<Rec>
   readonly stored: StoredState<Rec>
-  /** The loader replays this many bytes in one go. */
+  /** Bytes replayed per read. */
   readonly loadBufferBytes: number
 }
 
-/** Replays the committed records of a partition. The head of shard.ts says where it stops. */
+/**
+ * Replays a partition's committed records, up to the log end offset at the start of the load (see
+ * shard.ts).
+ */
 export class ShardLoader<Rec> {
   readonly #options: LoadOptions<Rec>
   #records = 0
@@ -60,7 +66,8 @@ export class ShardLoader<Rec> {
         if (end < 0) end = bounds.logEndOffset
         next = Math.max(next, bounds.logStartOffset)
         if (next >= end) return this.#loaded()
-        // The bounds are live, and an empty read says nothing of what is committed while it lasts.
+        // Capture the high watermark first: the bounds are live, and it may advance during an empty
+        // read.
         const { highWatermark } = bounds
         const batches =
           next < highWatermark ? await log.read(partition, next, loadBufferBytes) : null
@@ -72,7 +79,7 @@ export class ShardLoader<Rec> {
             return { kind: 'corrupt', offset: next, reason: error.message }
           }
           pauseMs = firstPauseMs
-          // The rest of the node gets its turn between two buffers.
+          // Yield to the event loop between reads.
           await this.#pause(0)
           continue
         }
@@ -110,7 +117,7 @@ export class ShardLoader<Rec> {
     forEachBatch(batches, (header, at) => {
       if (header.lastOffset < from) return
       if (!verifyBatchCrc(batches, at, header.sizeBytes)) {
-        throw new ProtocolError(`batch at offset ${header.baseOffset} has a wrong checksum`)
+        throw new ProtocolError(`batch at offset ${header.baseOffset} has an invalid checksum`)
       }
       next = header.lastOffset + 1
       if (header.isControl) {

@@ -3,15 +3,23 @@ import { errorCodes } from '@trimaran/protocol'
 
 export interface Operation<Subject> {
   run(subject: Subject): void
-  /** This replaces `run` if the key cannot be served. It is null if `run` must happen anyway, as for a deadline. */
+  /**
+   * Called instead of `run` if the key cannot be served. Null if `run` must happen regardless, as
+   * for a timer.
+   */
   readonly refuse: ((errorCode: number) => void) | null
-  /** The operation waits until no concurrent write of its key is on its way into the log. */
+  /** Wait until the key has no concurrent writes in flight. */
   readonly waitsForWrites?: boolean
-  /** The operation is refused if this connection has closed before its turn, because the client has given it up. */
+  /**
+   * The operation is rejected if this connection closes while it is queued, because the client has
+   * abandoned it.
+   */
   readonly requester?: { readonly closed: boolean } | undefined
 }
 
-/** Runs the operations of one key one at a time and in order. None runs while the mailbox is held. */
+/**
+ * Runs the operations of one key one at a time and in order. None runs while the mailbox is held.
+ */
 export class Mailbox<Subject> {
   readonly subject: Subject
   readonly #onIdle: () => void
@@ -52,7 +60,9 @@ export class Mailbox<Subject> {
     this.#isHeld = true
   }
 
-  /** Ends the hold. `first` runs ahead of all waiting operations, and may hold the mailbox again. */
+  /**
+   * Releases the hold. `first` runs before all queued operations, and may hold the mailbox again.
+   */
   release(first?: () => void): void {
     this.#isHeld = false
     this.#isStalled = false
@@ -62,7 +72,10 @@ export class Mailbox<Subject> {
     this.#pump()
   }
 
-  /** Refuses what waits, and what comes until the release. Operations that cannot be refused stay. */
+  /**
+   * Rejects queued operations, and new ones until the release. Operations that cannot be rejected
+   * stay queued.
+   */
   stall(errorCode: number): void {
     this.#isStalled = true
     this.#refuseWaiting(errorCode)
@@ -79,7 +92,7 @@ export class Mailbox<Subject> {
     this.#concurrentWrites++
   }
 
-  /** The log has not decided in time on a concurrent write, so no request waits for that write any longer. */
+  /** Called when a concurrent write times out, so that requests stop waiting for it. */
   stallConcurrentWrite(): void {
     this.#stalledWrites++
     this.#pump()

@@ -1,14 +1,15 @@
 /**
- * Pipelined writes, for keys whose every request may write: the records are replayed as soon as the log has accepted
- * them, so the next operation decides at once, and only the answers wait for the high watermark. Nothing but the end of
- * the leadership undoes an accepted record, and that ends the shard.
+ * Pipelined writes, for keys where every request may write. Records are replayed as soon as the log
+ * accepts them, so the next operation can run immediately and only responses wait for the high
+ * watermark. An accepted record can be lost only with leadership, which closes the shard.
  *
- * The first write of a turn of the event loop is appended at once. The log has just accepted a batch, so the writes
- * that follow in that turn count as accepted and share one, and so do the later batches of a write that was cut. If the
- * log refuses such a batch after all, the shard is loaded anew.
+ * The first write in an event loop iteration is appended immediately. Since the log just accepted a
+ * batch, later writes in that iteration are assumed to be accepted and share one batch, as do the
+ * remaining batches of a split write. If the log rejects such a batch after all, the shard is
+ * reloaded.
  *
- * Writes that come one by one share no turn. If they may linger, the sharing lasts that long instead, or until a write
- * comes that may not.
+ * Writes with a linger time extend the sharing window across iterations, until that time is over or
+ * a write without one arrives.
  */
 import { type Clock, EndOfTurn, type Timer, type TimerQueue } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
@@ -18,7 +19,7 @@ import { addTo, type Batch, bytesOf, emptyBatch, fitsInto, mayExceed } from './b
 import type { Appending } from './coordinator-log.ts'
 import type { StoredState } from './stored-state.ts'
 
-/** A batch between its acceptance and its commit. */
+/** A batch that is accepted but not yet committed. */
 interface Flight {
   readonly keys: Set<string>
   readonly waiters: WriteOutcome[]
@@ -37,7 +38,7 @@ const newFlight = (): Flight => ({ keys: new Set(), waiters: [], isStalled: fals
 
 export class Pipeline<Rec> {
   readonly #options: PipelineOptions<Rec>
-  /** The flight that has the last record of each key. */
+  /** The in-flight batch with the latest record for each key. */
   readonly #lastFlights = new Map<string, Flight>()
   readonly #endOfTurn: EndOfTurn
   #shared: { readonly batch: Batch<Rec>; readonly flight: Flight } | null = null
@@ -50,7 +51,9 @@ export class Pipeline<Rec> {
     this.#endOfTurn = new EndOfTurn(options.clock, () => this.#endSharing())
   }
 
-  /** Returns NONE if the records are accepted and replayed. With any other code nothing has changed. */
+  /**
+   * Returns NONE if the records are accepted and replayed. With any other code nothing has changed.
+   */
   write(
     key: string,
     batches: readonly Batch<Rec>[],
@@ -78,7 +81,10 @@ export class Pipeline<Rec> {
     return errorCodes.NONE
   }
 
-  /** Settles the outcome when all that was written for the key is committed: at once, if it is already. */
+  /**
+   * Settles the outcome once all writes for the key are committed, synchronously if they already
+   * are.
+   */
   whenCommitted(key: string, outcome: WriteOutcome): void {
     const flight = this.#lastFlights.get(key)
     if (flight === undefined) outcome.settled(errorCodes.NONE)
@@ -89,12 +95,15 @@ export class Pipeline<Rec> {
     return this.#lastFlights.has(key)
   }
 
-  /** True if the log has not decided in time on the last record of the key. */
+  /** True if the key's latest write has timed out. */
   isStalled(key: string): boolean {
     return this.#lastFlights.get(key)?.isStalled === true
   }
 
-  /** Appends the shared batch. Any other append of the shard comes behind it, as it was decided after it. */
+  /**
+   * Appends the shared batch. Must run before any other append on the shard, to preserve decision
+   * order.
+   */
   flush(): void {
     const shared = this.#shared
     if (shared === null) return

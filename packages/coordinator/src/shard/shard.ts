@@ -1,18 +1,20 @@
 /**
- * A shard holds what a coordinator knows of one partition of its internal topic while this broker leads that partition.
- * A key is a group id or a transactional id.
+ * A shard holds a coordinator's state for one partition of its internal topic, while this broker
+ * leads that partition. Keys are group IDs, transactional IDs or share partition names.
  *
- * 1. How a write takes effect. An operation runs in the mailbox of its key and decides on records, which the shard
- *    appends to the log. When the high watermark has passed them, the shard replays them into the stored state, in the
- *    order of the log, and only then answers the request. So reads see committed records only. A write holds its
- *    mailbox until then, unless it is a concurrent one. If the log takes too long, the write is stalled: its requests
- *    get an error, but its records still count if they are committed later. A key whose every request may write uses
- *    `writeAhead` instead, which replays at once and holds only the answers (pipeline.ts).
+ * Writes. An operation runs in its key's mailbox and produces records, which the shard appends to
+ * the log. Once the high watermark has passed them, the shard replays them into the stored state in
+ * log order and then responds, so reads see only committed records. A write blocks its mailbox
+ * until then, unless it is a concurrent write. A write that times out is "stalled": its requests
+ * fail, but its records still take effect if they are committed later. Keys where every request may
+ * write use `writeAhead` instead, which replays immediately and delays only the responses
+ * (pipeline.ts).
  *
- * 2. What a load waits for. A new leader has every acknowledged record, but its high watermark may be behind. So the
- *    shard notes the log end offset when it begins to load, and serves no key until the high watermark has reached
- *    that offset and everything below is replayed (loader.ts). When the leadership ends, or the outcome of an append is
- *    unknown, the shard drops everything, and the next shard loads it from the log.
+ * Loads. A new leader has every acknowledged record, but its high watermark may be behind. The
+ * shard therefore records the log end offset when it starts loading, and serves no requests until
+ * the high watermark has reached that offset and everything below it is replayed (loader.ts). When
+ * leadership is lost or an append's outcome is unknown, the shard discards its state and the next
+ * shard reloads it from the log.
  */
 import { assert, type LeaderEpoch, type LogEvent, must, TimerQueue } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
@@ -27,19 +29,22 @@ import type { ShardPlace } from './shards.ts'
 const defaultBatchBytesMax = 1 << 20
 
 export interface ShardOptions<Rec> extends LoadOptions<Rec>, ShardPlace {
-  /** The name begins the phrases of log events, as in `group coordinator loaded`. */
+  /** The prefix of log messages, as in `group coordinator loaded`. */
   readonly name: string
   readonly logEvent: LogEvent
-  /** A write is stalled if the log has not decided on it after this time. */
+  /** A write that is not committed within this time is stalled. */
   readonly writeTimeoutMs: number
 }
 
-/** `Rec` is a decoded record. `Subject` is what the operations of one key share beside the stored state. */
+/**
+ * `Rec` is a decoded record. `Subject` is the in-memory state that a key's operations share, in
+ * addition to the stored state.
+ */
 export abstract class Shard<Rec, Subject> {
   readonly partition: number
   readonly leaderEpoch: LeaderEpoch
   readonly logEvent: LogEvent
-  /** These timers end with the shard. */
+  /** These timers are cancelled when the shard closes. */
   readonly timers: TimerQueue
   protected readonly appends: AppendQueue
   readonly #options: ShardOptions<Rec>
@@ -76,15 +81,23 @@ export abstract class Shard<Rec, Subject> {
     })
   }
 
-  /** Makes the subject of a key that has no mailbox. */
+  /** Creates the subject for a key that has no mailbox. */
   protected abstract newSubject(key: string): Subject
-  /** True if `newSubject` could make this subject again, so that its mailbox is dropped once it is idle. */
+  /**
+   * True if `newSubject` could recreate this subject, so that its mailbox can be dropped when idle.
+   */
   protected abstract isResting(subject: Subject): boolean
-  /** The load is complete, and the shard serves requests from now on. */
+  /** Called when the load is complete and the shard starts serving requests. */
   protected abstract onLoaded(): void
-  /** A write of the subject is stalled, so the requests that the subject has parked get this error. */
+  /**
+   * Called when a write for the subject times out. Must fail the subject's parked requests with
+   * this error.
+   */
   protected abstract onStalled(subject: Subject, errorCode: number): void
-  /** The shard has closed, so the subject answers its parked requests and ends what it has under way. */
+  /**
+   * Called when the shard closes. Must fail the subject's parked requests and cancel its work in
+   * progress.
+   */
   protected abstract onClosed(subject: Subject): void
 
   /** Returns NONE, or the error code that every request gets. */
@@ -112,7 +125,7 @@ export abstract class Shard<Rec, Subject> {
       case 'cancelled':
         break
       case 'corrupt':
-        // The shard serves nothing, because clients whose records were not loaded would start over.
+        // Serve nothing, because clients whose records were not loaded would start from scratch.
         this.#phase = 'failed'
         this.logEvent('error', `${name} cannot load its partition`, { ...fields, ...result })
         break
@@ -129,7 +142,7 @@ export abstract class Shard<Rec, Subject> {
     }
   }
 
-  /** Answers all waiting requests with NOT_COORDINATOR and forgets everything. */
+  /** Fails all waiting requests with NOT_COORDINATOR and discards all state. */
   close(): void {
     if (this.#phase === 'closed') return
     this.#phase = 'closed'
@@ -151,15 +164,15 @@ export abstract class Shard<Rec, Subject> {
 
   // Mailboxes
 
-  /** Runs the operation when its turn comes; at once if nothing is ahead of it. */
+  /** Queues the operation. It runs synchronously if the mailbox is idle. */
   enqueue(key: string, operation: Operation<Subject>, place: 'first' | 'last' = 'last'): void {
     if (this.#phase === 'active') this.#mailboxOf(key).enqueue(operation, place)
     else operation.refuse?.(this.availability)
   }
 
   /**
-   * Lets the running operation take an asynchronous step while nothing else happens to its key. `next` runs with the
-   * result, or is refused like any waiting operation. The step must not reject.
+   * Blocks the key's mailbox while the current operation awaits `step`, which must not reject.
+   * `next` then runs with the result, or is rejected like any queued operation.
    */
   holdDuring<T>(
     key: string,
@@ -185,7 +198,7 @@ export abstract class Shard<Rec, Subject> {
     for (const { subject } of this.#mailboxes.values()) yield subject
   }
 
-  /** True if no operation of the key runs, waits or writes. */
+  /** True if the key has no running or queued operation and no write in flight. */
   isIdle(key: string): boolean {
     return this.#mailboxes.get(key)?.isIdle ?? true
   }
@@ -213,8 +226,8 @@ export abstract class Shard<Rec, Subject> {
   // Writes
 
   /**
-   * Appends the records that the running operation has decided on. Nothing else happens to the key until `settled` has
-   * run, which may write again. Many records go into several batches, and each of those may be refused by itself.
+   * Appends the current operation's records and blocks the key until `settled` has run, which may
+   * write again. A large write is split into batches, each of which can be rejected independently.
    */
   write(key: string, records: readonly Rec[], outcome: WriteOutcome): void {
     assert(records.length > 0, `a write for ${key} has no records`)
@@ -223,10 +236,12 @@ export abstract class Shard<Rec, Subject> {
   }
 
   /**
-   * Appends the records as one batch and replays them at once, ahead of their commit. The caller tells nobody of the
-   * key's state before `whenCommitted`. Returns NONE, or the log's refusal, after which nothing has changed. Records
-   * that exceed a batch are cut where `mayCut` allows it, and the next leader may find only the first of those batches.
-   * The records may wait for `lingerMs` to share a batch with later ones.
+   * Appends the records as one batch and replays them immediately, before they are committed. The
+   * caller must not expose the key's state before `whenCommitted`. Returns NONE, or the log's
+   * error, in which case nothing has changed.
+   *
+   * Records that exceed one batch are split where `mayCut` allows, and the next leader may find
+   * only the first batches. The records may wait `lingerMs` to share a batch with later ones.
    */
   writeAhead(
     key: string,
@@ -250,8 +265,9 @@ export abstract class Shard<Rec, Subject> {
   }
 
   /**
-   * Settles the outcome when all that was written ahead for the key is committed. If that is stalled already, the
-   * outcome is forgotten unless it `isKept`, so that requests do not pile up while replicas are missing.
+   * Settles the outcome once all pipelined writes for the key are committed. If they have already
+   * timed out, the outcome is dropped unless `isKept` is set, so that requests do not pile up while
+   * replicas are missing.
    */
   whenCommitted(key: string, outcome: WriteOutcome, isKept = false): void {
     const isStalled = this.#pipeline.isStalled(key)
@@ -259,14 +275,20 @@ export abstract class Shard<Rec, Subject> {
     if (!isStalled || isKept) this.#pipeline.whenCommitted(key, outcome)
   }
 
-  /** Does what `whenCommitted` does for a key that is ahead, and lets nothing else happen to the key until then. */
+  /**
+   * Like `whenCommitted`, but also blocks the key's mailbox until then. The key must have
+   * uncommitted writes.
+   */
   holdUntilCommitted(key: string, outcome: WriteOutcome): void {
-    assert(this.isAhead(key), `nothing of ${key} waits for its commit`)
+    assert(this.isAhead(key), `${key} has no uncommitted writes`)
     const held = this.#holdFor(key, outcome)
     if (held !== undefined) this.whenCommitted(key, held, true)
   }
 
-  /** Appends one record for each of many idle keys, such as their tombstones, and holds all their mailboxes. */
+  /**
+   * Appends one record for each of many idle keys, such as their tombstones, and holds all their
+   * mailboxes.
+   */
   writeEach(records: ReadonlyMap<string, Rec>, settled: (errorCode: number) => void): void {
     if (this.#phase !== 'active' || records.size === 0) {
       settled(this.availability)
@@ -284,14 +306,17 @@ export abstract class Shard<Rec, Subject> {
     })
   }
 
-  /** Calls `settled` once the write that the running operation began, if any, is settled. */
+  /** Calls `settled` once the current operation's write, if any, has settled. */
   afterWrite(key: string, settled: (errorCode: number) => void): void {
     const mailbox = this.#mailboxes.get(key)
     if (mailbox?.isHeld !== true) settled(errorCodes.NONE)
     else mailbox.enqueue({ run: () => settled(errorCodes.NONE), refuse: settled }, 'first')
   }
 
-  /** Appends one batch without holding the mailbox. Only operations with `waitsForWrites` wait for it. */
+  /**
+   * Appends one batch without holding the mailbox. Only operations with `waitsForWrites` wait for
+   * it.
+   */
   protected writeConcurrently(key: string, append: Append): void {
     const mailbox = this.#mailboxOf(key)
     mailbox.beginConcurrentWrite()
@@ -310,7 +335,10 @@ export abstract class Shard<Rec, Subject> {
     })
   }
 
-  /** Holds the mailbox until the returned outcome is settled. Returns undefined if the shard has closed. */
+  /**
+   * Holds the mailbox until the returned outcome is settled. Returns undefined if the shard has
+   * closed.
+   */
   #holdFor(key: string, outcome: WriteOutcome): Required<WriteOutcome> | undefined {
     const mailbox = this.#hold(key)
     if (mailbox === undefined) {

@@ -1,7 +1,7 @@
 import type { LeaderEpoch } from '@trimaran/common'
 import { partitionFor } from '../partition-for.ts'
 
-/** What a new shard learns from the set that it belongs to. */
+/** The parameters that `Shards` passes to a new shard. */
 export interface ShardPlace {
   readonly partition: number
   readonly leaderEpoch: LeaderEpoch
@@ -52,19 +52,22 @@ export class Shards<S extends Loadable> {
   }
 
   /**
-   * This broker leads the partition from now on, and loads it. A leader epoch that is not newer than the known
-   * one is ignored.
+   * Called when this broker becomes the partition's leader. Starts loading it, unless the leader
+   * epoch is not newer than the current shard's.
    */
   elected(partition: number, leaderEpoch: LeaderEpoch): void {
     if (this.#stopped) return
     const current = this.#shards.get(partition)
     if (current !== undefined && current.leaderEpoch >= leaderEpoch) return
-    // Another leader may have been in between, so nothing of the old state is kept.
+    // Another broker may have led in between, so discard the old state.
     current?.close()
     this.#start(partition, leaderEpoch)
   }
 
-  /** This broker does not lead the partition any more. All waiting requests are answered with NOT_COORDINATOR. */
+  /**
+   * Called when this broker stops leading the partition. Waiting requests fail with
+   * NOT_COORDINATOR.
+   */
   resigned(partition: number): void {
     const shard = this.#shards.get(partition)
     this.#shards.delete(partition)
@@ -81,7 +84,8 @@ export class Shards<S extends Loadable> {
       partition,
       leaderEpoch,
       onLost: () => {
-        // Either `resigned` follows, or the log comes back in the same leader epoch and must be loaded again.
+        // Either `resigned` follows, or the log comes back in the same leader epoch and must be
+        // loaded again.
         if (this.#shards.get(partition) === shard && !this.#stopped)
           this.#start(partition, leaderEpoch)
       },

@@ -6,7 +6,7 @@ export interface EncodedRecord {
 
 export interface RecordCodec<Rec> {
   encode(record: Rec): EncodedRecord
-  /** Returns null for a kind of record that this coordinator leaves alone. Throws ProtocolError. */
+  /** Returns null for record types that this coordinator ignores. Throws ProtocolError. */
   decode(key: Uint8Array, value: Uint8Array | null): Rec | null
 }
 
@@ -15,9 +15,15 @@ export interface RecordProducer {
   readonly producerEpoch: number
 }
 
-/** The fold of a partition's records, in their order. A load and a write change it through the same calls. */
+/**
+ * The state built by replaying a partition's records in order. Loads and writes update it through
+ * the same methods.
+ */
 export interface StoredState<Rec> {
-  /** Only a record of a transactional batch has a producer. The timestamp is that of the record in the log. */
+  /**
+   * Only a record of a transactional batch has a producer. The timestamp is that of the record in
+   * the log.
+   */
   replay(record: Rec, producer?: RecordProducer, timestampMs?: number): void
   /** Only a topic that takes part in transactions has markers. */
   replayMarker?(producerId: number, isCommit: boolean): void

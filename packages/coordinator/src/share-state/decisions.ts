@@ -1,4 +1,4 @@
-/** What each operation does to the state of one share partition. */
+/** The state transitions of one share partition. */
 import { assert } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import {
@@ -18,7 +18,7 @@ import {
 import { completeCountOf, progressOf } from './state-batches.ts'
 import { checkpointIn, truncated } from './truncation.ts'
 
-/** The result is due when the record, if there is one, is committed. */
+/** The result is returned once the record, if any, is committed. */
 export interface Decision {
   readonly record: ShareStateRecord | null
   readonly result: ShareStateResult
@@ -44,7 +44,8 @@ export function decide(
   const { kind, stateEpoch, leaderEpoch } = operation
   if (state === undefined) {
     if (kind === 'initialize' || kind === 'reset') return begin(operation, 0, circumstances)
-    // A deposed coordinator may not know of the state. Only the commit of this tombstone proves that there is none.
+    // A deposed coordinator may have stale state. Only committing this tombstone proves that the
+    // state does not exist.
     if (kind === 'read') {
       const { groupId, topicId, partition } = operation
       const key = { groupId, topicId, partition }
@@ -73,11 +74,13 @@ export function decide(
         const record = snapshotOf(key, after, circumstances.nowMs)
         return { record, result: resultOf(after, operation) }
       }
-      // Even a known epoch is written: only a commit proves that no other coordinator has newer state.
+      // Write even if the epoch is unchanged: only a commit proves that no other coordinator has
+      // newer state.
       return advance(state, { ...operation, startOffset: -1, batches: [] }, circumstances)
     case 'write':
       if (leaderEpoch < value.leaderEpoch) return without(FENCED_LEADER_EPOCH)
-      // A group that is deleted and made again repeats its state epochs, but no leader has read its new state.
+      // A recreated group reuses state epochs. Its new state is recognizable because no leader has
+      // read it yet.
       if (stateEpoch !== value.stateEpoch || leaderEpoch > value.leaderEpoch)
         return without(FENCED_STATE_EPOCH)
       if (!operation.batches.every(isStorable)) return without(INVALID_REQUEST)
@@ -100,8 +103,9 @@ export const snapshotOf = (
 const int32Max = 0x7fff_ffff
 
 /**
- * A batch takes 20 bytes, so this many fit the default max.message.bytes. Only a far raised limit of locks allows more.
- * Then the snapshot is put off, since a write that the log refuses would leave the share partition stuck.
+ * At 20 bytes per state batch, this many fit in the default max.message.bytes. More are possible
+ * only with a much higher record lock limit. The snapshot is then postponed, because a rejected
+ * write would leave the share partition stuck.
  */
 const batchesPerSnapshotMax = 50_000
 
@@ -146,7 +150,7 @@ function advance(
     stateBatches.every(
       ({ firstOffset }, at) => firstOffset > (stateBatches[at - 1]?.lastOffset ?? startOffset - 1),
     ),
-    'the batches of a share partition ascend from its start offset on',
+    'the state batches of a share partition are sorted and not below its start offset',
   )
   const deliveryCompleteCount = Math.min(completeCountOf(stateBatches), int32Max)
   const after = { ...uncounted, deliveryCompleteCount }
@@ -159,7 +163,7 @@ function advance(
   }
 }
 
-/** Returns null if the stored checkpoint stays, as it must for a delayed write. */
+/** Returns null to keep the stored checkpoint, which a delayed write must not replace. */
 function nextCheckpoint(
   before: ShareSnapshot,
   { checkpoint }: ShareStateOperation,

@@ -1,7 +1,7 @@
-/** What the share coordinator is asked, and what it answers. */
+/** The share coordinator's requests and responses. */
 import type { LeaderEpoch, Offset, TopicId } from '@trimaran/common'
 
-/** A share partition is one partition of a topic as one share group sees it. */
+/** A share partition is a topic partition as consumed by one share group. */
 export interface SharePartitionKey {
   readonly groupId: string
   readonly topicId: TopicId
@@ -11,7 +11,7 @@ export interface SharePartitionKey {
 /** The states of a record, with Kafka's numbers. `acquired` is never stored. */
 export const deliveryStates = { available: 0, acquired: 1, acknowledged: 2, archived: 4 } as const
 
-/** A run of offsets, both ends included, that have one state and one count. */
+/** An inclusive range of offsets with the same delivery state and count. */
 export interface StateBatch {
   readonly firstOffset: Offset
   readonly lastOffset: Offset
@@ -32,14 +32,19 @@ export interface LogTruncation {
   readonly checkpoint: LogCheckpoint
 }
 
-/** All operations have the same fields, so that one message between brokers carries any mix of them. */
+/**
+ * All operations have the same fields, so that one message between brokers carries any mix of them.
+ */
 export interface ShareStateOperation extends SharePartitionKey {
   /**
-   * The group's coordinator sends `initialize`, which leaves existing state alone, `reset`, which replaces it, `delete`
-   * and `summarize`. The partition's leader sends `read` and `write`. Each may be repeated.
+   * The group coordinator sends `initialize` (keeps existing state), `reset` (replaces it),
+   * `delete` and `summarize`. The partition leader sends `read` and `write`. All are safe to retry.
    */
   readonly kind: 'initialize' | 'reset' | 'delete' | 'summarize' | 'read' | 'write'
-  /** The leader epoch of the sender: that of the group's partition of `__consumer_offsets`, or of the topic's partition. */
+  /**
+   * The leader epoch of the sender: that of the group's partition of `__consumer_offsets`, or of
+   * the topic's partition.
+   */
   readonly leaderEpoch: LeaderEpoch
   readonly stateEpoch: number
   readonly startOffset: Offset
@@ -52,21 +57,29 @@ export interface ShareStateOperation extends SharePartitionKey {
 
 export interface ShareStateResult {
   readonly errorCode: number
-  /** The group epoch at which the state was made, or reset by an administrator. */
+  /** The group epoch at which the state was created or last reset. */
   readonly stateEpoch: number
   /** The epoch of the last leader that has read the state; −1 if none has. */
   readonly leaderEpoch: LeaderEpoch
-  /** Every record below is done with. It is −1 until a leader has applied `share.auto.offset.reset`. */
+  /**
+   * All records below this offset are complete. −1 until a leader has applied
+   * `share.auto.offset.reset`.
+   */
   readonly startOffset: Offset
   /** The number of acknowledged and archived offsets from `startOffset` on. */
   readonly deliveryCompleteCount: number
-  /** Only `read` has batches. They ascend from `startOffset` on, do not overlap, and may have gaps. */
+  /**
+   * Returned only by `read`. Sorted from `startOffset`, non-overlapping, and possibly with gaps.
+   */
   readonly batches: readonly StateBatch[]
   /** Returned by `read` and `summarize`, unless the coordinator runs release 0.3.0. */
   readonly checkpoint?: LogCheckpoint | null
 }
 
-/** Says how far a group is in a share partition. The start offset is −1 until a leader has delivered from it. */
+/**
+ * A group's position in a share partition. The start offset is −1 until a leader has delivered from
+ * it.
+ */
 export interface ShareProgress {
   readonly startOffset: Offset
   readonly stateBatches: readonly StateBatch[]
@@ -82,10 +95,10 @@ export const shareStateError = (errorCode: number): ShareStateResult => ({
   batches: [],
 })
 
-/** The text whose hash places a share partition in `__share_group_state`, as in Kafka. */
+/** The key whose hash selects a share partition's `__share_group_state` partition, as in Kafka. */
 export const sharePartitionName = ({ groupId, topicId, partition }: SharePartitionKey): string =>
   `${groupId}:${topicId}:${partition}`
 
-/** Returns the first offset about which the state says nothing. */
+/** Returns the first offset that the state does not cover. */
 export const stateEndOf = (startOffset: Offset, batches: readonly StateBatch[]): Offset =>
   Math.max(startOffset, (batches.at(-1)?.lastOffset ?? -1) + 1)

@@ -1,7 +1,7 @@
 import type { Clock, LeaderEpoch, LogEvent, Offset, TopicId } from '@trimaran/common'
 import type { CoordinatorLog } from '../shard/coordinator-log.ts'
 
-/** Each value names its key, which begins with `share.coordinator.`, and its default. */
+/** Comments give the config key, without the `share.coordinator.` prefix, and its default. */
 export interface ShareStateConfig {
   /** snapshot.update.records.per.snapshot (500) */
   readonly updatesPerSnapshot: number
@@ -13,13 +13,19 @@ export interface ShareStateConfig {
   readonly loadBufferBytes: number
 }
 
-/** Updates build on each other, so this log cannot be compacted by key. Its coordinator moves its start instead. */
+/**
+ * Updates are deltas, so this log cannot be compacted. The coordinator advances its start offset
+ * instead.
+ */
 export interface ShareStateLog extends CoordinatorLog {
-  /** Deletes the records below the offset. Nothing happens if this broker does not lead in that epoch. Never rejects. */
+  /**
+   * Deletes the records below the offset. Nothing happens if this broker does not lead in that
+   * epoch. Never rejects.
+   */
   deleteBefore(partition: number, leaderEpoch: LeaderEpoch, offset: Offset): Promise<void>
 }
 
-/** What this broker's metadata says at the moment. */
+/** Lookups in this broker's current metadata. */
 export interface ShareStateMetadata {
   /** The number of partitions of `__share_group_state`. */
   statePartitionCount(): number

@@ -1,4 +1,4 @@
-/** The records of `__share_group_state`, and their fold. */
+/** The records of `__share_group_state`, and the state built by replaying them. */
 import type { LeaderEpoch, Offset } from '@trimaran/common'
 import { ProtocolError, shareSnapshotRecord, shareUpdateRecord } from '@trimaran/protocol'
 import type { RecordCodec, StoredState } from '../shard/stored-state.ts'
@@ -67,7 +67,7 @@ export const shareStateCodec: RecordCodec<ShareStateRecord> = {
 
 function checked<V extends ShareUpdate>(value: V): V {
   if (!value.stateBatches.every(isStorable))
-    throw new ProtocolError('a share partition has a batch with impossible offsets or counts')
+    throw new ProtocolError('a share partition has a state batch with invalid offsets or counts')
   return { ...value, stateBatches: disjoint(value.stateBatches) }
 }
 
@@ -82,7 +82,7 @@ export const isStorable = ({ firstOffset, lastOffset, deliveryCount }: StateBatc
 
 export interface StoredShareState {
   readonly key: SharePartitionKey
-  /** The last snapshot with the updates since. */
+  /** The last snapshot with all later updates applied. */
   readonly value: ShareSnapshot
   readonly updateCount: number
 }
@@ -108,7 +108,8 @@ export class StoredShareStates implements StoredState<ShareStateRecord> {
     if (value === null) this.byName.delete(name)
     else if (kind === 'snapshot') this.byName.set(name, { key, value, updateCount: 0 })
     else {
-      // Pruning may have removed the snapshot before this update. Then another one follows, or a tombstone.
+      // Pruning may have removed this update's snapshot. In that case a newer snapshot or a
+      // tombstone follows.
       const state = this.byName.get(name)
       if (state === undefined) return
       const updateCount = state.updateCount + 1

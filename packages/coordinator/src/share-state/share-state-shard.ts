@@ -14,21 +14,29 @@ import {
 } from './records.ts'
 
 /**
- * Bounds the share partitions of a cluster. One that is caught up takes about 500 bytes, which makes 250 MB over all
- * coordinators. Each partition of `__share_group_state` has an equal share.
+ * The cluster-wide limit on share partitions, divided equally among the `__share_group_state`
+ * partitions. A caught-up share partition uses about 500 bytes, or 250 MB in total.
  */
 export const sharePartitionsMax = 500_000
 
-/** A busy log is pruned before its interval is over, so that a load replays about this many records: a tenth of a second. */
+/**
+ * A busy log is pruned before the interval expires, so that a load replays about this many records
+ * (100 ms).
+ */
 const recordsPerPruningMax = 20_000
 
-/** A pass over the share partitions writes this many records, and waits for them before it goes on. */
+/**
+ * A pass over the share partitions writes this many records at a time, and waits for their commit.
+ */
 const recordsPerStep = 500
 
-/** Returns the record that a pass writes for a share partition, or null to pass it by. */
+/** Returns the record that a pass writes for a share partition, or null to skip it. */
 type Rewrite = (state: StoredShareState) => ShareStateRecord | null
 
-/** The share partitions of one partition of `__share_group_state`, while this broker leads that partition. */
+/**
+ * The share partitions of one partition of `__share_group_state`, while this broker leads that
+ * partition.
+ */
 export class ShareStateShard extends Shard<ShareStateRecord, string> {
   readonly stored: StoredShareStates
   readonly #options: ShareCoordinatorOptions
@@ -90,18 +98,18 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
   }
 
   protected override onStalled(): void {
-    // A share partition parks no request.
+    // Share partitions have no parked requests.
   }
 
   protected override onClosed(): void {
-    // A share partition has nothing under way beside its mailbox.
+    // Share partitions have no work outside their mailboxes.
   }
 
   #refusal(operation: ShareStateOperation, state: StoredShareState | undefined): number {
     const { kind, groupId, topicId, partition, leaderEpoch } = operation
     const { metadata } = this.#options
     if (kind === 'initialize' || kind === 'reset' || kind === 'delete') {
-      // A deposed group coordinator must not delete or reset what its successor has made.
+      // A deposed group coordinator must not delete or reset state that its successor created.
       const coordinatorEpoch = metadata.coordinatorEpochOf(groupId)
       if (leaderEpoch < coordinatorEpoch) return errorCodes.FENCED_LEADER_EPOCH
       if (leaderEpoch > coordinatorEpoch) return errorCodes.COORDINATOR_NOT_AVAILABLE
@@ -118,7 +126,7 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
     const { size } = this.stored.byName
     const isFull = size >= sharePartitionsMax / this.#options.metadata.statePartitionCount()
     if (isFull && !this.#wasFull) {
-      this.logEvent('warn', 'new share partitions are refused', {
+      this.logEvent('warn', 'new share partitions are rejected', {
         partition: this.partition,
         sharePartitions: size,
         remedy: 'delete share groups that are no longer used',
@@ -136,8 +144,9 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
   }
 
   /**
-   * This also finds the topics that were deleted while no shard was loaded. The load itself does not look for them,
-   * because a topic may be unknown then only for being newer than this broker's metadata.
+   * Prunes the log, and deletes the state of topics that were deleted while no shard was loaded.
+   * The load does not do that, because at that point a topic may just be newer than this broker's
+   * metadata.
    */
   async #keepUp(): Promise<void> {
     const { metadata, config } = this.#options
@@ -152,7 +161,7 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
     )
   }
 
-  /** Writes a snapshot of every share partition. Once they are committed, nothing before the first is needed. */
+  /** Snapshots every share partition, then deletes the log before the first snapshot. */
   async #prune(): Promise<void> {
     const { partition, leaderEpoch } = this
     const { log } = this.#options
@@ -160,9 +169,11 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
     if (this.#isPruning || bounds === null) return
     const offset = bounds.highWatermark
     const { size } = this.stored.byName
-    // The snapshots must not be more than what they replace. So an idle shard writes nothing.
+    // Prune only if the snapshots are much smaller than the log they replace, so an idle shard
+    // writes nothing.
     if (offset - bounds.logStartOffset <= 2 * size) return
-    // Without a snapshot to wait for, a tombstone could still be lost after the state that it ends is gone.
+    // With no snapshot to wait for, an uncommitted tombstone could be lost after its state was
+    // pruned.
     if (size === 0 && offset < bounds.logEndOffset) return
     this.#isPruning = true
     this.#writesSincePruning = 0
@@ -181,7 +192,7 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
       const step = names.slice(at, at + recordsPerStep).flatMap(name => {
         const state = byName.get(name)
         const record = state === undefined ? null : rewrite(state)
-        // A share partition that has been deleted during the pass counts once its tombstone is committed.
+        // For a share partition deleted during the pass, wait until its tombstone is committed.
         if (state !== undefined && record === null) return []
         return new Promise<number>(settled => this.#commit(name, record, settled))
       })
@@ -190,7 +201,9 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
     return this.availability === errorCodes.NONE
   }
 
-  /** Writes the record, if there is one, and settles when the share partition's state is committed. */
+  /**
+   * Writes the record, if there is one, and settles when the share partition's state is committed.
+   */
   #commit(
     name: string,
     record: ShareStateRecord | null,

@@ -1,9 +1,14 @@
-/** Arithmetic on the batches of a share partition. Lists ascend and do not overlap, unless a function says otherwise. */
+/**
+ * Operations on a share partition's state batches. Lists are sorted and non-overlapping unless
+ * stated otherwise.
+ */
 import type { Offset } from '@trimaran/common'
 import { deliveryStates, type StateBatch } from './operations.ts'
 
 type Delivery = Pick<StateBatch, 'deliveryState' | 'deliveryCount'>
-/** Returns what holds for offsets of which either list, or both, say something; undefined leaves them out. */
+/**
+ * Chooses the delivery state of a range that one or both lists cover. Undefined omits the range.
+ */
 type Choice = (older: Delivery | undefined, newer: Delivery | undefined) => Delivery | undefined
 
 const isComplete = ({ deliveryState }: Delivery): boolean =>
@@ -21,8 +26,8 @@ export const overlaid = (
 ): StateBatch[] => sweep(older, newer, startOffset, (below, above) => above ?? below)
 
 /**
- * Returns the part of `written` that takes `stored` forward. So a write that comes twice, or after a later one, undoes
- * nothing. The written batches may overlap and have any order.
+ * Returns the part of `written` that advances `stored`, so that a duplicate or reordered write
+ * undoes nothing. The written batches may overlap and be in any order.
  */
 export function progressOf(
   stored: readonly StateBatch[],
@@ -49,7 +54,7 @@ function furthest(older: Delivery | undefined, newer: Delivery | undefined): Del
   return { deliveryState: newer.deliveryState, deliveryCount }
 }
 
-/** Takes batches in any order. Where they overlap, the one that is furthest holds. */
+/** Sorts and merges batches. Where they overlap, the most advanced state wins. */
 export function disjoint(batches: readonly StateBatch[]): readonly StateBatch[] {
   const isInOrder = batches.every(
     (batch, at) => batch.firstOffset > (batches[at - 1]?.lastOffset ?? -1),
@@ -59,7 +64,10 @@ export function disjoint(batches: readonly StateBatch[]): readonly StateBatch[] 
   return sweep(disjoint(batches.slice(0, half)), disjoint(batches.slice(half)), 0, furthest)
 }
 
-/** Walks over both lists at once, a stretch at a time in which neither changes. Equal neighbours are joined. */
+/**
+ * Merges both lists, one range at a time in which neither changes. Adjacent equal batches are
+ * coalesced.
+ */
 function sweep(
   older: readonly StateBatch[],
   newer: readonly StateBatch[],

@@ -4,8 +4,9 @@ import type { ShareSnapshot } from './records.ts'
 import { completeCountOf } from './state-batches.ts'
 
 /**
- * State of release 0.3.0 has no checkpoint. If a leader has used it, the log once reached its end.
- * Otherwise the start offset is an administrator's, and may be beyond the log on purpose.
+ * State written by release 0.3.0 has no checkpoint. If a leader has used the state, the log once
+ * reached its end offset. Otherwise an administrator set the start offset, possibly beyond the log
+ * end on purpose.
  */
 export function checkpointIn(state: ShareSnapshot): LogCheckpoint {
   if (state.checkpoint) return state.checkpoint
@@ -14,7 +15,7 @@ export function checkpointIn(state: ShareSnapshot): LogCheckpoint {
 }
 
 /**
- * Forgets everything from the truncation offset on. Returns null if the checkpoint has changed
+ * Discards the state from the truncation offset on. Returns null if the checkpoint has changed
  * since the leader compared it, so that a delayed retry cannot undo later acknowledgements.
  */
 export function truncated(

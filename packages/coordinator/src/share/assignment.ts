@@ -1,4 +1,7 @@
-/** The target of a share group, and what each member is told of it. Nothing is revoked: locks protect the records. */
+/**
+ * Computes a share group's target assignment. There is no revocation step, because acquisition
+ * locks protect the records.
+ */
 import { assert, type TopicId } from '@trimaran/common'
 import { type AssignorMember, simple, type Targets } from '../assignors/index.ts'
 import { type ModernHost, noDecision } from '../modern/group-type.ts'
@@ -11,7 +14,10 @@ import type { ShareMember, ShareRecord, TopicStates } from './records.ts'
 import { type ShareGroup, shareGroupOf } from './share-group.ts'
 import { step } from './state-turns.ts'
 
-/** How long the next target must wait. A group that has been given nothing to read yet does not wait. */
+/**
+ * Returns the time until the next target assignment is allowed. A group with no assigned partitions
+ * does not wait.
+ */
 export function nextTargetInMs(host: ModernHost, group: ShareGroup): number {
   const { assignmentIntervalMs } = host.config.settingsOf(group.groupId).share
   const delayMs = targetDelayMs(group.assignmentTimestampMs, assignmentIntervalMs, host.wallMs())
@@ -25,7 +31,7 @@ export interface Target {
   readonly byMember: Targets
 }
 
-/** Takes what it needs of the group in its first slice, so the group may change during the others. */
+/** Snapshots the group in the first slice, so the group may change during later ones. */
 export function* computeTarget(
   host: ModernHost,
   group: ShareGroup,
@@ -44,7 +50,8 @@ export function* computeTarget(
   const seats: AssignorMember[] = []
   let last: { readonly names: readonly string[]; readonly topicIds: Set<TopicId> } | undefined
   for (const [memberId, { subscribedTopicNames: names }] of members) {
-    // Nearly always all members subscribe to the same, and the assignor sees that at once if they share one set.
+    // Members usually have the same subscription, which the assignor detects in O(1) if they share
+    // one set.
     if (last === undefined || !sameNames(last.names, names))
       last = { names, topicIds: topicIdsOf(names, view) }
     const target = before.get(memberId) ?? noPartitions
@@ -54,7 +61,10 @@ export function* computeTarget(
   return { epoch, topics, byMember: yield* simple(seats, assignable) }
 }
 
-/** The assignment epoch goes last: if the log ends among the members' targets, the next coordinator computes them again. */
+/**
+ * Writes the assignment epoch last, so that the next coordinator recomputes a partly written
+ * target.
+ */
 export function storeTarget(
   host: ModernHost,
   group: ShareGroup,
@@ -84,8 +94,8 @@ export function storeTarget(
 }
 
 /**
- * Goes on with a target that has not ended within its heartbeat. It counts even if members have come or gone meanwhile,
- * or a group whose members keep changing would get none.
+ * Finishes a target assignment in the background. The result is stored even if members joined or
+ * left meanwhile, or a group with constant churn would never get one.
  */
 export async function finishTarget(
   host: ModernHost,
@@ -112,7 +122,10 @@ export const sameNames = (a: readonly string[], b: readonly string[]): boolean =
 const topicIdsOf = (names: readonly string[], view: TopicsView): Set<TopicId> =>
   new Set(names.flatMap(name => view.byName(name)?.id ?? []))
 
-/** An old target may have topics that the member has dropped, or that are deleted. */
+/**
+ * Filters out topics that the member has unsubscribed from, or that were deleted, since the target
+ * was computed.
+ */
 export function subscribedPart(
   target: Partitions,
   member: ShareMember,

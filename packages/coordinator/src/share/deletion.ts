@@ -1,4 +1,7 @@
-/** Deletes what the share coordinators have of a group. A deletion that is cut short is resumed by the next change. */
+/**
+ * Deletes a group's state from the share coordinators. An interrupted deletion is resumed by the
+ * next change.
+ */
 import type { TopicId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { type Decision, type ModernHost, noDecision } from '../modern/group-type.ts'
@@ -8,7 +11,7 @@ import { carryOut, failedTopics, inTurn, type Order, step, topicsRecord } from '
 
 const { NONE } = errorCodes
 
-/** The records after which none of these topics is assigned, and their state may go. */
+/** Returns the records that unassign these topics and mark their state for deletion. */
 export function markDeleting(
   host: ModernHost,
   group: ShareGroup,
@@ -20,7 +23,10 @@ export function markDeleting(
   return marked.length === 0 ? [] : [group.nextEpoch(), topicsRecord(host, group, marked)]
 }
 
-/** Deletes the state of the marked topics. The caller has the group's turn. Resolves with the errors by topic. */
+/**
+ * Deletes the state of the marked topics. Must run inside `serialized`. Resolves with the errors by
+ * topic.
+ */
 export async function finishDeleting(
   host: ModernHost,
   groupId: string,
@@ -32,7 +38,7 @@ export async function finishDeleting(
   const topicIds = marked(shareGroupOf(host, groupId))
   const allFail = (errorCode: number) => new Map(topicIds.map(topicId => [topicId, errorCode]))
   if (topicIds.length === 0) return new Map()
-  // The mark may be one whose commit has timed out. No state goes before it is certain.
+  // The mark's commit may have timed out. Wait for it before deleting any state.
   const errorCode = await step<number>(host, groupId, () => ({ answer: NONE }))
   if (errorCode !== NONE) return allFail(errorCode)
   const orders = topicIds.flatMap(topicId => {
@@ -70,7 +76,9 @@ export function deleteAllState(host: ModernHost, groupId: string): Promise<numbe
   )
 }
 
-/** The share coordinators see for themselves that a topic is deleted, so the group has only to forget it. */
+/**
+ * Share coordinators delete a removed topic's state themselves, so the group only drops its entry.
+ */
 export function forgetDeletedTopics(host: ModernHost, group: ShareGroup): Decision<void> {
   const view = host.topics()
   if ([...group.topics.keys()].every(topicId => view.byId(topicId) !== undefined)) return noDecision

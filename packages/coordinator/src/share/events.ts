@@ -1,6 +1,6 @@
 /**
- * Tells the journal why a share group rebalances. A rebalance lasts from the first change to the target that has it, so
- * members that come together make one.
+ * Emits journal events for share group rebalances. A rebalance lasts from the first change until a
+ * target assignment includes it, so members that join together cause one rebalance.
  */
 import type { RebalanceReason } from '@trimaran/common'
 import { factsOf, removedMax } from '../group/group-events.ts'
@@ -16,7 +16,10 @@ interface Change {
 
 const type = 'share'
 
-/** Looks at the group before a decision, and returns what tells of the change once that is committed. */
+/**
+ * Captures the group's state before a decision, and returns a callback that emits the change's
+ * events on commit.
+ */
 export function tellChange(host: ModernHost, before: ShareGroup, change: Change): () => void {
   const { groupId, epoch, size: membersBefore } = before
   const { reason } = change
@@ -36,7 +39,7 @@ export function tellChange(host: ModernHost, before: ShareGroup, change: Change)
   }
 }
 
-/** The event has no cost, because the members of a share group read on during a rebalance. */
+/** The event has no cost, because share group members keep consuming during a rebalance. */
 export function tellRebalanced(
   host: ModernHost,
   groupId: string,

@@ -1,4 +1,4 @@
-/** ShareGroupHeartbeat: a member joins, stays or leaves, and learns its partitions. */
+/** Handles ShareGroupHeartbeat: joins, leaves and assignment updates. */
 import { assert } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernHost } from '../modern/group-type.ts'
@@ -33,12 +33,15 @@ import { notFoundMessage, ShareGroup, shareGroupOf } from './share-group.ts'
 
 const joinEpoch = 0
 const leaveEpoch = -1
-/** Clients make their ids of a UUID. */
+/** Clients use a UUID as their member ID. */
 const memberIdLengthMax = 36
-/** A member asks again after this time while its group's target is computed in slices. */
+/** The heartbeat interval while the group's target assignment is computed in the background. */
 const slicedTargetMs = 100
 
-/** The heartbeat is decided once more when the state of its partitions is made, or has taken too long. */
+/**
+ * Marks a heartbeat that is processed again once its partitions' share state is initialized, or
+ * after a timeout.
+ */
 export interface Held {
   readonly heldBy: ModernHost
 }
@@ -55,7 +58,7 @@ export const heartbeatError = (
   assignment: null,
 })
 
-/** Returns what is wrong with a request whatever its group is like, or null. */
+/** Validates a heartbeat independently of group state. Returns an error message, or null. */
 export function shapeProblem(request: ShareHeartbeatRequest): string | null {
   const { groupId, memberId, memberEpoch, rackId, subscribedTopicNames } = request
   if (groupId.trim() === '') return "GroupId can't be empty."
@@ -87,7 +90,9 @@ export function heartbeat(
   return beat.mustWait ? beat.held() : beat.answered()
 }
 
-/** What the member has said is stored already, and a later heartbeat may have changed it since. */
+/**
+ * Completes a held heartbeat. It uses the stored member, which a later heartbeat may have updated.
+ */
 export function resumeHeartbeat(
   host: ModernHost,
   request: ShareHeartbeatRequest,
@@ -98,7 +103,7 @@ export function resumeHeartbeat(
   return new Beat(host, group, request, member).answered()
 }
 
-/** True if a held heartbeat would still be answered without some of its group's partitions. */
+/** True if some of the group's subscribed partitions still have no share state. */
 export function isStateMissing(host: ModernHost, groupId: string): boolean {
   const group = shareGroupOf(host, groupId)
   return group !== undefined && lacksState(host, group, group.subscribedTopics().keys())
@@ -129,13 +134,13 @@ function refusalOf(
     return group.size < maxSize ? null : heartbeatError(errorCodes.GROUP_MAX_SIZE_REACHED, message)
   }
   const { memberEpoch, previousMemberEpoch } = group.currents.get(memberId) ?? unassigned
-  // Any of the answers since the previous epoch may be the last that has reached the member.
+  // The member may have missed any of the responses since its previous epoch.
   const least =
     previousMemberEpoch > joinEpoch ? Math.min(previousMemberEpoch, memberEpoch) : memberEpoch
   if (epoch <= joinEpoch || (epoch >= least && epoch <= memberEpoch)) return null
   return heartbeatError(
     errorCodes.FENCED_MEMBER_EPOCH,
-    `Member ${memberId} has sent epoch ${epoch}, but is at epoch ${memberEpoch}. It must join again.`,
+    `Member ${memberId} sent epoch ${epoch}, but its current epoch is ${memberEpoch}. It must rejoin.`,
   )
 }
 
@@ -156,7 +161,10 @@ function updatedMember(group: ShareGroup, request: ShareHeartbeatRequest): Share
   return isSame ? stored : { rackId, clientId, clientHost, subscribedTopicNames }
 }
 
-/** The decision on an admitted heartbeat, as it grows. One that changes nothing looks at no other member or topic. */
+/**
+ * Builds the decision for a validated heartbeat. One that changes nothing does not scan other
+ * members or topics.
+ */
 class Beat {
   readonly #host: ModernHost
   readonly #group: ShareGroup
@@ -189,7 +197,10 @@ class Beat {
       this.#checkSubscriptions(stored)
   }
 
-  /** A member that is answered without its partitions would ask again only after a heartbeat interval. */
+  /**
+   * True if the response should wait for share state. Otherwise the member would get its partitions
+   * only a heartbeat interval later.
+   */
   get mustWait(): boolean {
     const { notes } = this.#group
     const isJoining = this.#request.memberEpoch === joinEpoch
@@ -213,7 +224,7 @@ class Beat {
     if (this.#lacksState) this.#returnWithin(initializationRetryMs)
     if (this.#lacksState || !isStateConfirmed(host, this.#group))
       this.#effects.push(() => void initialize(host, groupId))
-    // A member that is behind may have missed the answer that had its assignment.
+    // A member with an old epoch may have missed the response with its assignment.
     const isTold =
       knownEpoch !== before.memberEpoch ||
       knownEpoch === joinEpoch ||
@@ -272,7 +283,7 @@ class Beat {
     const work = computeTarget(host, group, members, this.#groupEpoch)
     const first = work.next()
     if (first.done !== true) {
-      // The rest waits for the commit of its epoch, which the log may yet refuse.
+      // Continue only after the new epoch is committed, because the log may still reject it.
       group.notes.nextTargetMs = nowMs + slicedTargetMs
       this.#returnWithin(slicedTargetMs)
       this.#effects.push(() => void finishTarget(host, groupId, work))
@@ -284,12 +295,15 @@ class Beat {
     return first.value
   }
 
-  /** A member that waits for something is not left to wait a whole heartbeat interval. */
+  /** Shortens the heartbeat interval for a member that is waiting for a change. */
   #returnWithin(waitMs: number): void {
     this.#heartbeatIntervalMs = Math.min(this.#heartbeatIntervalMs, waitMs)
   }
 
-  /** Returns `before` if the member keeps its epoch and partitions, and keeps `assigned` if it keeps those. */
+  /**
+   * Returns `before` if nothing changes. `assigned` keeps its identity if the partitions are the
+   * same.
+   */
   #reconcile(
     before: CurrentAssignment,
     memberEpoch: number,

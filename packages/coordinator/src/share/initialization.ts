@@ -1,4 +1,7 @@
-/** Makes the state of the partitions that a group subscribes to. Only a partition with state can be assigned. */
+/**
+ * Initializes the share state of a group's subscribed partitions. A partition is assigned only once
+ * it has state.
+ */
 import type { TopicId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernHost } from '../modern/group-type.ts'
@@ -11,13 +14,13 @@ import { carryOut, failedTopics, inTurn, type Order, step, topicsRecord } from '
 
 const { NONE } = errorCodes
 
-/** The pause after a failed initialization. */
+/** The backoff after a failed initialization. */
 export const initializationRetryMs = 1000
 
 /**
- * The two internal topics can lose records independently, as when all nodes lose power. A partition whose state is lost
- * would stay assigned and unreadable. So a group with members initializes all its partitions again after this time, after
- * a load, and when it gets its first member.
+ * The two internal topics can lose records independently, for example when all nodes lose power. A
+ * partition that lost its state would stay assigned but unreadable. A non-empty group therefore
+ * re-initializes its partitions at this interval, after a load, and when its first member joins.
  */
 const confirmationIntervalMs = 300_000
 
@@ -33,7 +36,7 @@ const isInitialized = (group: ShareGroup, { id, partitionCount }: TopicFacts): b
 export const lacksState = (host: ModernHost, group: ShareGroup, names: Iterable<string>): boolean =>
   topicsNamed(host, names).some(topic => !isInitialized(group, topic))
 
-/** The topic's entry in record 15, with all partitions that have no state yet as initializing. */
+/** Returns the topic's state with every uninitialized partition marked as initializing. */
 export function withAllPartitions(group: ShareGroup, topic: TopicFacts): TopicState {
   const state = group.topics.get(topic.id) ?? stateless(topic.name)
   const known = new Set(state.initialized)
@@ -42,8 +45,9 @@ export function withAllPartitions(group: ShareGroup, topic: TopicFacts): TopicSt
 }
 
 /**
- * A partition that is added to a topic of the group starts at 0, or `latest` would skip what was produced before the
- * group has noticed it. The partitions of a topic become initialized all together, so any others are such additions.
+ * A partition added to a subscribed topic starts at offset 0, or `latest` would skip records
+ * produced before the group noticed it. A topic's partitions are first initialized together, so any
+ * later ones are such additions.
  */
 export function initializeOrders(topicId: TopicId, state: TopicState, stateEpoch: number): Order[] {
   const startOffset = state.initialized.length > 0 ? 0 : -1
@@ -56,7 +60,7 @@ export function initializeOrders(topicId: TopicId, state: TopicState, stateEpoch
   }))
 }
 
-/** Records that the initializing partitions of these topics have their state. */
+/** Marks the initializing partitions of these topics as initialized. */
 export function markInitialized(
   host: ModernHost,
   group: ShareGroup,
@@ -74,7 +78,10 @@ export function markInitialized(
   return { answer: NONE, records, effects: tellChange(host, group, { reason: 'topicsChanged' }) }
 }
 
-/** Begins an initialization, or joins the one under way. Nothing begins in the pause after a failure. */
+/**
+ * Starts an initialization, or joins the one in progress. Does nothing during the backoff after a
+ * failure.
+ */
 export function initialize(host: ModernHost, groupId: string): Promise<void> {
   const group = shareGroupOf(host, groupId)
   if (group === undefined || host.monotonicMs() < group.notes.retryAtMs) return Promise.resolve()
@@ -107,7 +114,7 @@ async function initializeAll(
   if (typeof planned === 'number') return planned
   const { orders, confirmationCount } = planned
   const results = await carryOut(host, groupId, orders)
-  // State that survived is older than the epoch of the plan, or a leader has read it.
+  // State that survived has an older epoch than this plan's, or has been read by a leader.
   const lost = orders.filter(
     ({ stateEpoch }, at) =>
       at < confirmationCount &&
@@ -127,7 +134,7 @@ async function initializeAll(
 }
 
 interface Plan {
-  /** The first `confirmationCount` orders are for partitions that should have state already. */
+  /** The first `confirmationCount` commands are for partitions that should already have state. */
   readonly orders: readonly Order[]
   readonly confirmationCount: number
 }

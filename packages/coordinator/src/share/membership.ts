@@ -1,4 +1,4 @@
-/** How the members of a share group stay in it, and how they go. */
+/** Session timeouts and removal of share group members. */
 import { type Deadline, type Decision, type ModernHost, noDecision } from '../modern/group-type.ts'
 import { metadataHash } from '../modern/topics.ts'
 import { tellChange } from './events.ts'
@@ -17,7 +17,7 @@ export function sessionOf(host: ModernHost, groupId: string, memberId: string): 
   }
 }
 
-/** The next heartbeat of another member computes the target without this one. */
+/** Removes a member. The next heartbeat from another member computes the new target. */
 export function removal(
   host: ModernHost,
   group: ShareGroup,

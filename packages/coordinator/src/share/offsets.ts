@@ -1,4 +1,4 @@
-/** What administrators can do with the offsets of a share group. */
+/** Admin operations on share group offsets: describe, alter and delete. */
 import { partitionKey, type TopicId, zeroUuid } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernHost } from '../modern/group-type.ts'
@@ -31,7 +31,7 @@ export const changeError = (errorCode: number, errorMessage: string | null = nul
   responses: [],
 })
 
-/** Whatever has no state, be it a group, a topic or a partition, has the offset −1 and no error. */
+/** An unknown group, topic or partition returns offset −1 without an error. */
 export async function describeOffsets(
   host: ModernHost,
   { groupId, topics: named }: DescribeShareOffsetsRequest,
@@ -91,7 +91,7 @@ export async function describeOffsets(
   }
 }
 
-/** Returns the group if its offsets may be changed, or else why not. */
+/** Returns the group if its offsets may be changed; otherwise the error. */
 function emptyGroup(host: ModernHost, groupId: string): ShareGroup | ShareOutcome {
   const group = shareGroupOf(host, groupId)
   if (group === undefined)
@@ -116,11 +116,11 @@ function positionRefusal(
   if (startOffset >= -1 && startOffset < Number.MAX_SAFE_INTEGER) return null
   return outcomeOf(
     errorCodes.INVALID_REQUEST,
-    `${startOffset} is no offset. Give -1 to apply share.auto.offset.reset again.`,
+    `${startOffset} is not a valid offset. Use -1 to apply share.auto.offset.reset again.`,
   )
 }
 
-/** Makes the group if there is none. */
+/** Creates the group if it does not exist. */
 export function alterOffsets(
   host: ModernHost,
   request: AlterShareOffsetsRequest,
@@ -172,7 +172,7 @@ type Start = Pick<Order, 'startOffset' | 'checkpoint'>
 /** The new start offsets by topic and partition. */
 type Starts = Map<TopicId, { readonly facts: TopicFacts; readonly offsets: Map<number, Start> }>
 
-/** The state gets a new epoch, so that a leader that still has the old one is fenced with its next write. */
+/** Bumps the state epoch, so that a leader with the old state is fenced on its next write. */
 function planReset(
   host: ModernHost,
   groupId: string,
@@ -226,7 +226,7 @@ export function deleteOffsets(
       if (marked.has(topicId)) return outcomeOf(failed.get(topicId) ?? NONE)
       return outcomeOf(
         UNKNOWN_TOPIC_OR_PARTITION,
-        `Group ${groupId} has no offsets of topic ${topicName}.`,
+        `Group ${groupId} has no offsets for topic ${topicName}.`,
       )
     }
     return {

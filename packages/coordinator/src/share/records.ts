@@ -1,4 +1,6 @@
-/** The records 10 to 15 of `__consumer_offsets`. A null value is a tombstone. */
+/**
+ * Share group records in `__consumer_offsets` (key types 10 to 15). A null value is a tombstone.
+ */
 import type { TopicId } from '@trimaran/common'
 import {
   type RecordSchema,
@@ -16,7 +18,7 @@ export interface ShareMember {
   readonly rackId: string | null
   readonly clientId: string
   readonly clientHost: string
-  /** The names are sorted, and none is there twice. */
+  /** Sorted, without duplicates. */
   readonly subscribedTopicNames: readonly string[]
 }
 
@@ -30,7 +32,7 @@ export interface TargetEpoch {
   readonly assignmentTimestamp: number
 }
 
-/** What a member was last told. */
+/** The assignment last sent to a member. */
 export interface CurrentAssignment {
   readonly memberEpoch: number
   /** The last epoch that the member is known to have received; 0 if there is none. */
@@ -38,7 +40,7 @@ export interface CurrentAssignment {
   readonly assigned: Partitions
 }
 
-/** The partitions of one topic for which the share coordinator has state of the group, or may have. */
+/** The partitions of one topic that have, or may have, share state for the group. */
 export interface TopicState {
   readonly name: string
   readonly initializing: readonly number[]
@@ -76,7 +78,9 @@ const schemas: readonly RecordSchema[] = [
 ]
 export const shareKeyTypes = schemas.map(({ type }) => type)
 
-/** A member of a share group has nothing to revoke or to wait for, so its state is always this one. */
+/**
+ * A member of a share group has nothing to revoke or to wait for, so its state is always this one.
+ */
 const stable = 0
 
 export interface TopicPartitions {

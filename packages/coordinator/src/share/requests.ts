@@ -1,4 +1,4 @@
-/** What share groups are asked, and what they answer. The fields are those of the wire. */
+/** Share group requests and responses. Field names match the wire protocol. */
 import type { Offset, TopicId } from '@trimaran/common'
 import type { ShareMember, TopicPartitions } from './records.ts'
 import type { LogCheckpoint } from '../share-state/operations.ts'
@@ -16,9 +16,9 @@ export const outcomeOf = (errorCode: number, errorMessage: string | null = null)
 export interface ShareHeartbeatRequest {
   readonly groupId: string
   readonly memberId: string
-  /** Epoch 0 joins, and −1 leaves. */
+  /** 0 to join, −1 to leave. */
   readonly memberEpoch: number
-  /** Here and for the names, null means as before. */
+  /** Null here and in `subscribedTopicNames` means unchanged. */
   readonly rackId: string | null
   readonly subscribedTopicNames: readonly string[] | null
   readonly clientId: string
@@ -29,7 +29,7 @@ export interface ShareHeartbeatResponse extends ShareOutcome {
   readonly memberId: string | null
   readonly memberEpoch: number
   readonly heartbeatIntervalMs: number
-  /** With null the member keeps what it has. */
+  /** Null if the assignment is unchanged. */
   readonly assignment: { readonly topicPartitions: readonly TopicPartitions[] } | null
 }
 
@@ -50,7 +50,10 @@ export interface DescribedShareGroup extends ShareOutcome {
   readonly members: readonly DescribedShareMember[]
 }
 
-/** Administrators name topics. Their answers have the id too, which is the zero id for a name that does not exist. */
+/**
+ * Admin requests use topic names. Responses add the ID, which is the zero UUID for an unknown
+ * topic.
+ */
 export interface NamedTopic {
   readonly topicName: string
   readonly topicId: TopicId
@@ -58,7 +61,7 @@ export interface NamedTopic {
 
 export interface DescribeShareOffsetsRequest {
   readonly groupId: string
-  /** Null asks for every partition that the group has state of. */
+  /** Null requests every partition for which the group has state. */
   readonly topics:
     | readonly { readonly topicName: string; readonly partitions: readonly number[] }[]
     | null
@@ -66,7 +69,7 @@ export interface DescribeShareOffsetsRequest {
 
 export interface ShareOffset extends ShareOutcome {
   readonly partitionIndex: number
-  /** The offset is −1 if the group has not begun to read the partition. */
+  /** −1 if the group has not started consuming the partition. */
   readonly startOffset: Offset
   readonly leaderEpoch: number
   readonly deliveryCompleteCount: number

@@ -15,22 +15,33 @@ import type {
 const firstEpoch = 1
 const noTopics: TopicStates = new Map()
 
-/** What this coordinator remembers of a group beside its records. A load begins without it, and loses only time. */
+/** In-memory group state that is not persisted. Losing it only causes repeated work. */
 export interface Notes {
-  /** The version of the topics with which the hash and the state were last found complete; −1 if they must be checked. */
+  /**
+   * The topics version at which the metadata hash and share state were last verified; −1 to force a
+   * check.
+   */
   settledVersion: number
-  /** When the share coordinators last confirmed that they have the state, by the monotonic clock. */
+  /**
+   * When the share coordinators last confirmed that they have the state, by the monotonic clock.
+   */
   confirmedMs: number
-  /** No target is begun before this time, because one is handed over to slices. It is infinite while they run. */
+  /**
+   * The earliest monotonic time to start the next target assignment. Infinity while one is being
+   * computed in the background.
+   */
   nextTargetMs: number
-  /** The initialization that is under way. */
+  /** The initialization in progress. */
   initialization: Promise<void> | null
-  /** After a failure, no initialization begins before this time of the monotonic clock. */
+  /** The earliest monotonic time to retry a failed initialization. */
   retryAtMs: number
   rebalance: Rebalance | null
 }
 
-/** The fold of one share group's records. Each kind has a map of its own, since compaction leaves any of them. */
+/**
+ * A share group's state, built by replaying its records. Each record kind has its own map, because
+ * compaction may leave any subset.
+ */
 export class ShareGroup implements ModernGroup<ShareRecord> {
   readonly type = 'share'
   readonly protocolType = 'share'
@@ -101,7 +112,7 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
     return this.#subscriberCounts
   }
 
-  /** The names that the group subscribes to once the member has these. */
+  /** Returns the group's subscribed topics if this member subscribed to `names`. */
   subscribedWith(memberId: string, names: readonly string[]): Set<string> {
     const all = new Set(this.#subscriberCounts.keys())
     for (const name of this.members.get(memberId)?.subscribedTopicNames ?? []) {
@@ -111,7 +122,7 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
     return all
   }
 
-  /** The record of the next epoch. */
+  /** Returns the record that bumps the group epoch. */
   nextEpoch(metadataHash: number = this.metadataHash): ShareRecord {
     return {
       kind: 'shareEpoch',
@@ -186,13 +197,13 @@ function put<Value>(map: Map<string, Value>, key: string, value: Value | null): 
   else map.set(key, value)
 }
 
-/** Returns undefined if the id is free, or if a group of another type has it. */
+/** Returns undefined if the group does not exist or is of another type. */
 export function shareGroupOf(host: ModernHost, groupId: string): ShareGroup | undefined {
   const face = host.faceOf(groupId)
   return face instanceof ShareGroup ? face : undefined
 }
 
-/** Says why `shareGroupOf` has found none. */
+/** The error message for a failed `shareGroupOf` lookup. */
 export const notFoundMessage = (host: ModernHost, groupId: string): string =>
   host.faceOf(groupId) === null
     ? `Group ${groupId} not found.`

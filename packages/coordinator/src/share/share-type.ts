@@ -21,7 +21,8 @@ export const shareType: GroupType<ShareRecord, ShareGroup> = {
     ),
     effects: () => {
       tellMoved(host, group)
-      // This is a decision of its own, so that a write that the log refuses does not take the sessions with it.
+      // Use a separate decision, so that the sessions are started even if the log rejects this
+      // write.
       void step(host, group.groupId, loaded => forgetDeletedTopics(host, loaded))
     },
   }),

@@ -1,7 +1,7 @@
 /**
- * Whatever changes a group's state at the share coordinators takes several steps outside the mailbox: record 15 says
- * what is about to happen, the share coordinators do it, and record 15 says that it is done. One group has one such
- * change under way at a time.
+ * Changing a group's state at the share coordinators takes several steps outside the mailbox: write
+ * the intent to the group's `shareTopics` record, run the operations on the share coordinators, and
+ * record their completion. A group runs one such change at a time.
  */
 import type { Offset, TopicId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
@@ -14,10 +14,15 @@ import type {
 import type { ShareRecord, TopicState } from './records.ts'
 import { type ShareGroup, shareGroupOf } from './share-group.ts'
 
-/** The end of each group's last change. It is not kept in the group, which a change may create or outlive. */
+/**
+ * Each group's latest change. It is kept outside the group, which a change may create or outlive.
+ */
 const lastTurns = new WeakMap<ModernHost, Map<string, Promise<unknown>>>()
 
-/** Runs the change after the group's earlier ones. It is refused if it has waited as long as a commit may take. */
+/**
+ * Runs the change after the group's earlier ones. It is rejected if it waited longer than the
+ * commit timeout.
+ */
 export function inTurn<Result>(
   host: ModernHost,
   groupId: string,
@@ -38,7 +43,10 @@ export function inTurn<Result>(
   return turn
 }
 
-/** Decides one step in the group's mailbox. Resolves with its answer once that is committed, or with an error code. */
+/**
+ * Runs one step in the group's mailbox. Resolves with its result once committed, or with an error
+ * code.
+ */
 export function step<Answer>(
   host: ModernHost,
   groupId: string,
@@ -54,7 +62,10 @@ export function step<Answer>(
   )
 }
 
-/** Record 15 with these topics changed, or left out for null. Topics that no longer exist are left out too. */
+/**
+ * Returns the `shareTopics` record with these changes applied. Null entries and deleted topics are
+ * removed.
+ */
 export function topicsRecord(
   host: ModernHost,
   group: ShareGroup,
@@ -77,10 +88,16 @@ export interface Order {
   readonly checkpoint?: LogCheckpoint | null
 }
 
-/** A group may have any number of partitions, so their orders go out this many at a time: a millisecond's work. */
+/**
+ * A group may have any number of partitions, so commands are sent in chunks of about a
+ * millisecond's work.
+ */
 const ordersAtOnce = 2000
 
-/** Resolves with a result for each order, with the error code that an administrator gets. */
+/**
+ * Sends the commands to the share coordinators. Resolves with one result each, using the error
+ * codes that admin clients expect.
+ */
 export async function carryOut(
   host: ModernHost,
   groupId: string,
@@ -92,7 +109,7 @@ export async function carryOut(
   let unavailable: ShareStateResult | undefined
   for (let at = 0; at < orders.length; at += ordersAtOnce) {
     const some = orders.slice(at, at + ordersAtOnce)
-    // After one timeout the rest is not tried, so that the whole takes no longer than that.
+    // After one timeout, skip the remaining chunks so that the timeouts do not add up.
     const answers = some.map(
       async order => unavailable ?? config.submitShareState({ ...defaults, ...order }),
     )

@@ -22,8 +22,9 @@ interface Host extends Shard<TransactionRecord, ActiveId> {
 }
 
 /**
- * A transactional id while it has a request or a transaction under way. Each event wakes it, and in its turn in the
- * mailbox it takes the step that the committed state calls for. So no step rests on what was true at the event.
+ * The state machine of a transactional ID that has a request or transaction in progress. Events
+ * only schedule a step in the mailbox, and each step acts on the committed state at the time it
+ * runs, so it never uses stale state.
  */
 export class ActiveId {
   readonly #id: string
@@ -32,7 +33,7 @@ export class ActiveId {
   readonly #timeoutTimer = new Timer(() => this.#onTimeout())
   readonly #wakeTimer = new Timer(() => this.#wake())
   readonly #waitTimer = new Timer(() => this.refuseWaiting(errorCodes.CONCURRENT_TRANSACTIONS))
-  /** There is a completion exactly while the committed state is PrepareCommit or PrepareAbort. */
+  /** Non-null exactly while the committed state is PrepareCommit or PrepareAbort. */
   #completion: Completion | null = null
   #isTimedOut = false
   #isWoken = false
@@ -64,10 +65,11 @@ export class ActiveId {
     this.#wake()
   }
 
-  /** Goes on with a transaction that a load has found. */
+  /** Resumes a transaction after a load. */
   resume(found: Transaction): void {
     this.#logEvent('debug', 'transaction resumed', { state: found.state })
-    // The last coordinator's wall clock may have been ahead, which must not prolong the transaction (KAFKA-8803).
+    // The last coordinator's wall clock may have been ahead, which must not prolong the transaction
+    // (KAFKA-8803).
     this.#enter(found, Math.max(0, this.#shard.wallMs() - found.startedMs))
     this.#goOn()
   }
@@ -129,7 +131,7 @@ export class ActiveId {
       wallMs,
       spareProducerId,
     })
-    // The end of one transaction and the beginning of the next are one batch, so neither counts without the other.
+    // The end of one transaction and the start of the next are written atomically in one batch.
     const values = start === stored || start === round.next ? [round.next] : [start, round.next]
     if (round.mustWrite || start !== stored) {
       this.#write(values, round.responses, () => this.#answer(round))
@@ -159,10 +161,11 @@ export class ActiveId {
 
   #awaitMarkers(completion: Completion): void {
     if (this.#waiting.length > 0 && !this.#waitTimer.isArmed) {
-      this.#logEvent('debug', 'request waits for a completion')
+      this.#logEvent('debug', 'request waiting for transaction completion')
       this.#shard.timers.arm(this.#waitTimer, completionWaitMs)
     }
-    // A refusal usually means that there is a newer coordinator. Then this record is never committed.
+    // A rejected marker usually means that there is a newer coordinator. In that case this record
+    // is never committed.
     const { refusalCount } = completion
     if (refusalCount > 0)
       this.#write([this.stored], [], () => completion.settleRefusals(refusalCount))
@@ -178,7 +181,7 @@ export class ActiveId {
     })
   }
 
-  /** If the write fails or stalls, the requests are taken out of `answers` and refused. */
+  /** If the write fails or times out, the requests are removed from `responses` and rejected. */
   #write(
     values: readonly (Transaction | null)[],
     responses: Round['responses'],
@@ -215,7 +218,7 @@ export class ActiveId {
     })
   }
 
-  /** Brings the time-out and the completion in line with the state that has just been committed. */
+  /** Updates the timeout and the completion to match the newly committed state. */
   #follow(before: Transaction | null): void {
     const after = this.stored
     if (before === null || after === null || after === before) return
@@ -275,7 +278,7 @@ export class ActiveId {
 
   #onTimeout(): void {
     this.#isTimedOut = true
-    // The end of the transaction cancels this timer. Until then, the abort is tried again and again.
+    // Retry the abort until the end of the transaction cancels this timer.
     this.#shard.timers.arm(this.#timeoutTimer, retryPauseMs)
     this.submit({
       // A request ahead of this one may end the transaction, and another may begin the next.

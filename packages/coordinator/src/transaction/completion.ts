@@ -8,14 +8,14 @@ import type { Transaction } from './transaction.ts'
 
 interface CompletionOptions {
   readonly coordinatorEpoch: LeaderEpoch
-  /** The time of the monotonic clock at which this coordinator began to send the markers. */
+  /** The monotonic time at which this coordinator started sending the markers. */
   readonly sinceMs: number
   readonly markers: MarkerSender
   readonly timers: TimerQueue
   readonly logEvent: LogEvent
-  /** These partitions still lack their markers. It is called again and again. */
+  /** Called periodically with the partitions that still lack their markers. */
   readonly onSlow: (due: readonly TransactionPartition[]) => void
-  /** The last partition has its marker, or a partition has refused it. */
+  /** Called when the last marker is written, or when a partition rejects one. */
   readonly onChange: () => void
 }
 
@@ -26,8 +26,8 @@ interface Refusal {
 }
 
 /**
- * Brings the marker of a decided transaction to all its partitions. Their answers are not stored, so the next
- * coordinator sends every marker again.
+ * Writes a prepared transaction's marker to all its partitions. Acknowledgements are not persisted,
+ * so a new coordinator resends every marker.
  */
 export class Completion {
   readonly #options: CompletionOptions
@@ -66,8 +66,9 @@ export class Completion {
   }
 
   /**
-   * Deals with the oldest refusals. The caller has committed a record since they came, so their cause is no newer
-   * coordinator. It is a marker by an operator, or the loss of records of `__transaction_state`.
+   * Handles the oldest `count` rejections. The caller has committed a record since they arrived,
+   * which rules out a newer coordinator. The cause is a marker written by an operator, or lost
+   * `__transaction_state` records.
    */
   settleRefusals(count: number): void {
     for (const { partition, sentEpoch, result } of this.#refusals.splice(0, count)) {
@@ -75,7 +76,7 @@ export class Completion {
       const knownEpoch = producer?.coordinatorEpoch ?? -1
       const isSentAgain =
         errorCode === errorCodes.TRANSACTION_COORDINATOR_FENCED && knownEpoch > sentEpoch
-      this.#options.logEvent('error', 'partition refused the marker of its coordinator', {
+      this.#options.logEvent('error', 'partition rejected the marker of its coordinator', {
         ...partition,
         errorCode,
         partitionProducerEpoch: producer?.producerEpoch,
@@ -84,7 +85,7 @@ export class Completion {
         isSentAgain,
       })
       if (isSentAgain) this.#send([partition], knownEpoch)
-      // The partition has a newer epoch of the producer. So this transaction is over there, and an open one is another.
+      // The partition has a newer producer epoch, so this transaction has already ended there.
       else this.#due.delete(partition)
     }
   }

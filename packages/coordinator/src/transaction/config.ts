@@ -1,10 +1,15 @@
-/** The broker's configuration for transactions. Each value names its key, with the default. */
+/** The transaction coordinator's configuration. Comments give the config key and its default. */
 export interface TransactionConfig {
-  /** transaction.state.log.num.partitions: the count that the topic was created with, which places every id. */
+  /**
+   * transaction.state.log.num.partitions, as of the topic's creation. It maps IDs to partitions.
+   */
   readonly statePartitionCount: () => number
-  /** The finalized level of the feature `transaction.version` (2). The coordinator's own aborts follow it. */
+  /**
+   * The finalized level of the feature `transaction.version` (2). The coordinator's own aborts
+   * follow it.
+   */
   readonly transactionVersion: number
-  /** test.transaction.first.epoch (0): the epoch of a transactional id that is new. */
+  /** test.transaction.first.epoch (0): the producer epoch of a new transactional ID. */
   readonly firstEpoch: number
   /** transaction.max.timeout.ms (900000) */
   readonly maxTimeoutMs: number
@@ -14,49 +19,55 @@ export interface TransactionConfig {
   readonly idExpirationMs: number
   /** transaction.remove.expired.transaction.cleanup.interval.ms (3600000) */
   readonly expirationCheckIntervalMs: number
-  /** transaction.state.log.load.buffer.size (5242880): bytes replayed in one go. */
+  /** transaction.state.log.load.buffer.size (5242880): bytes replayed per read. */
   readonly loadBufferBytes: number
 }
 
 /**
- * How long a request waits for the markers of the transaction before it. They usually take one round of replication.
- * After this time the client gets CONCURRENT_TRANSACTIONS and asks again.
+ * How long a request waits for the previous transaction's markers, which usually take one
+ * replication round trip. After that the client gets CONCURRENT_TRANSACTIONS and retries.
  */
 export const completionWaitMs = 100
 
 /**
- * When all markers are in, the record that completes the transaction waits this long for the producer's next request,
- * so that both share one round of replication. No client waits for that record alone.
+ * Once all markers are written, the completion record lingers this long for the producer's next
+ * request, so that both share one replication round trip. No client waits for that record alone.
  */
 export const completionLingerMs = 5
 
-/** A transaction whose markers are still due after this time is logged, and again each time that it has passed. */
+/** The interval at which a transaction with outstanding markers is logged. */
 export const slowCompletionMs = 30_000
 
-/** How long a request waits for the log. Clients give a request 30 s, so they have time to ask again. */
+/**
+ * How long a request waits for the log. Clients time out after 30 s, which leaves them time to
+ * retry.
+ */
 export const writeTimeoutMs = 5000
 
-/** The pause before the coordinator repeats a step of its own that has failed. */
+/** The backoff before the coordinator retries a failed internal step. */
 export const retryPauseMs = 500
 
 /**
- * Bounds the partitions of one transaction by their size in its record: 32,000 partitions of one topic, or 500 topics
- * with the longest names. With two keys of 32 KiB, a write then fits into one batch of the shard (256 KiB). Without a
- * bound, the log could accept a transaction and refuse the record that ends it.
+ * Limits the encoded size of a transaction's partitions: 32,000 partitions of one topic, or 500
+ * topics with maximum-length names. With two 32 KiB keys, a write then fits in one shard batch (256
+ * KiB). Without a limit, the log could accept a transaction but reject the record that ends it.
  */
 export const partitionsBytesMax = 128 << 10
 
-/** Bounds the unanswered requests of one partition. Each takes about 1 kB, which makes 10 MB. */
+/** Limits pending requests per partition. At about 1 kB each, they use 10 MB. */
 export const unansweredRequestsMax = 10_000
 
 /**
- * Bounds the memory of all transactional ids of the cluster: about two million ids of 30 characters. Each partition of
- * `__transaction_state` has an equal share, and takes no new id while that is used up.
+ * Limits the memory for all transactional IDs in the cluster: about two million 30-character IDs.
+ * Each `__transaction_state` partition gets an equal share, and rejects new IDs while that is full.
  */
 export const idsBytesMax = 512 << 20
 
-/** One partition has at most this many tombstones of expired ids on their way into the log (KAFKA-13099). */
+/** Limits the in-flight tombstones for expired IDs per partition (KAFKA-13099). */
 export const expiringIdsMax = 1000
 
-/** Bounds the listings that are under way. Each holds its result, and takes a millisecond of every turn of the node. */
+/**
+ * Limits concurrent ListTransactions requests. Each holds its result in memory and uses a
+ * millisecond per event loop iteration.
+ */
 export const listingsMax = 8

@@ -1,6 +1,7 @@
 /**
- * The rules of a transactional id, as pure functions of what is stored. None is called in PrepareCommit or
- * PrepareAbort: a request waits for the completion first, because that may change the identity (KAFKA-18660).
+ * The state transitions of a transactional ID, as pure functions of the stored state. None is
+ * called in PrepareCommit or PrepareAbort: requests wait for completion first, because it may
+ * change the producer ID and epoch (KAFKA-18660).
  */
 import type { LogLevel, ProducerId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
@@ -16,34 +17,36 @@ import type {
 } from './requests.ts'
 import { isResting, type Transaction } from './transaction.ts'
 
-/** No client gets a higher epoch, so that the highest int16 is left for the markers that fence it. */
+/**
+ * The highest epoch given to a client. The maximum int16 is reserved for the markers that fence it.
+ */
 const clientEpochMax = 32_766
 
 export interface DecisionContext {
   readonly config: Pick<TransactionConfig, 'transactionVersion' | 'firstEpoch'>
   readonly wallMs: number
-  /** A producer id that has never been used, or null if none is at hand. */
+  /** An unused producer ID, or null if none has been allocated yet. */
   readonly spareProducerId: ProducerId | null
 }
 
-/** What is logged when a decision has taken effect. */
+/** The log line or abort event to emit once a decision has taken effect. */
 export type Remark =
   | readonly [level: LogLevel, phrase: string]
   | { readonly abortedFor: 'timeout' | 'fenced' }
 
 export type Decision<R> =
-  /** The answer needs no record. */
+  /** Respond without writing a record. */
   | { readonly kind: 'answer'; readonly response: R }
-  /** The answer holds once `next` is committed. Null stands for an id that is not stored. */
+  /** Respond once `next` is committed. Null means that the ID is not stored. */
   | {
       readonly kind: 'write'
       readonly next: Transaction | null
       readonly response: R
       readonly remark?: Remark
     }
-  /** The ongoing transaction is aborted, and the request is decided anew when that is complete. */
+  /** Abort the ongoing transaction, then process the request again. */
   | { readonly kind: 'abortFirst'; readonly next: Transaction; readonly remark: Remark }
-  /** The request is decided anew when there is a spare producer id. */
+  /** Allocate a producer ID, then process the request again. */
   | { readonly kind: 'needsProducerId' }
 
 const needsProducerId = { kind: 'needsProducerId' } as const
@@ -61,8 +64,8 @@ const granted = ({ producerId, producerEpoch }: ProducerIdentity): IdentityRespo
 })
 
 /**
- * Writes the unchanged state before the answer is given. A coordinator that has been deposed without knowing it cannot
- * commit that record, so its old state neither ends a client nor reports a commit (KAFKA-21181).
+ * Rewrites the unchanged state before responding. A deposed coordinator cannot commit that record,
+ * so its stale state can neither fence a client nor report a commit (KAFKA-21181).
  */
 const confirmed = <R>(current: Transaction | null, response: R) =>
   ({ kind: 'write', next: current, response }) as const
@@ -74,7 +77,9 @@ function identityCode(current: Transaction | null, identity: ProducerIdentity): 
     : errorCodes.PRODUCER_FENCED
 }
 
-/** True if the identity is that of the rightful producer, which has not learned of its new one. */
+/**
+ * True if the request is from the current producer, which has not yet received its new ID or epoch.
+ */
 function isOneBehind(current: Transaction, identity: ProducerIdentity): boolean {
   const { producerId, previousProducerId, lastProducerEpoch } = current
   return (
@@ -158,7 +163,8 @@ export function decideAdd(
   if (current === null || errorCode !== errorCodes.NONE)
     return confirmed(current, forAll(errorCode))
   const isOngoing = current.state === 'Ongoing'
-  // A record of other software may still list the partitions of a transaction that is over (KAFKA-5268).
+  // Records written by other software may still list the partitions of a completed transaction
+  // (KAFKA-5268).
   const known = isOngoing ? current.partitions : noPartitions
   if (request.verifyOnly) {
     const codes = request.partitions.map(partition =>
@@ -168,7 +174,7 @@ export function decideAdd(
   }
   const partitions = withPartitions(known, request.partitions)
   if (storedBytesOf(partitions) > partitionsBytesMax) {
-    const remark: Remark = ['warn', 'transaction has too many partitions to take more']
+    const remark: Remark = ['warn', 'transaction has too many partitions to add more']
     return { ...confirmed(current, forAll(errorCodes.INVALID_REQUEST)), remark }
   }
   const next: Transaction = {
@@ -193,7 +199,7 @@ export function decideEnd(
   if (current !== null && raisesEpoch && isOneBehind(current, request)) {
     if (current.state === 'Empty')
       return confirmed(current, identityError(errorCodes.PRODUCER_FENCED))
-    // A commit that has lost the race with the time-out is no mistake of the client (KAFKA-20785).
+    // A commit that lost the race with the timeout is not a client error (KAFKA-20785).
     if (current.state === 'CompleteAbort' && request.isCommit) {
       return {
         ...confirmed(current, identityError(errorCodes.PRODUCER_FENCED)),
@@ -224,7 +230,10 @@ function endAgain(
     : confirmed(current, identityError(errorCodes.INVALID_TXN_STATE))
 }
 
-/** Aborts an ongoing transaction whose time is up. In version 2 its producer may abort as well, and then go on. */
+/**
+ * Aborts a transaction that has timed out. In transaction version 2 the producer can then abort
+ * too, and continue.
+ */
 export function decideTimeout(current: Transaction, context: DecisionContext): Decision<void> {
   const next = aborted(current, context, {
     mayGoOn: context.config.transactionVersion >= 2,
@@ -249,7 +258,7 @@ function prepared(
   }
 }
 
-/** Returns null if the epochs are used up and no producer id is at hand. */
+/** Returns null if the epoch is exhausted and no spare producer ID is available. */
 function withRaisedEpoch(
   decided: Transaction,
   { spareProducerId }: DecisionContext,
@@ -266,8 +275,9 @@ function withRaisedEpoch(
 }
 
 /**
- * An abort by the coordinator raises the epoch in every version, and only once (KAFKA-19367). With `mayGoOn`, the
- * producer can exchange its old identity for the new one.
+ * A coordinator-initiated abort bumps the epoch exactly once, in every transaction version
+ * (KAFKA-19367). With `mayContinue`, the producer can exchange its old ID and epoch for the new
+ * ones.
  */
 function aborted(
   current: Transaction,

@@ -23,7 +23,7 @@ export const listTransactionsError = (errorCode: number): ListTransactionsRespon
   transactionStates: [],
 })
 
-/** Filters the ids in slices, between which the rest of the node gets its turn. */
+/** Filters the IDs in time slices, yielding to the event loop between them. */
 export async function listTransactions(
   shards: readonly Ids[],
   request: ListTransactionsRequest,
@@ -44,7 +44,7 @@ export async function listTransactions(
   } catch (error) {
     if (!(error instanceof PatternError)) throw error
     // The response has no field for a message.
-    logEvent('info', 'pattern for transactional ids refused', { reason: error.message })
+    logEvent('info', 'pattern for transactional ids rejected', { reason: error.message })
     return listTransactionsError(errorCodes.INVALID_REGULAR_EXPRESSION)
   }
 }

@@ -1,6 +1,9 @@
 import type { TransactionPartition } from './requests.ts'
 
-/** Partitions by topic. A set is never changed, so the committed state and the next one can share its parts. */
+/**
+ * Partitions by topic. A set is never changed, so the committed state and the next one can share
+ * its parts.
+ */
 export type PartitionSet = ReadonlyMap<string, ReadonlySet<number>>
 
 export const noPartitions: PartitionSet = new Map()
@@ -26,7 +29,10 @@ export const listPartitions = (set: PartitionSet): TransactionPartition[] =>
     Array.from(partitions, partition => ({ topic, partition })),
   )
 
-/** In a record, a topic takes its name, up to 6 bytes for lengths and tags, and 4 bytes per partition. */
+/**
+ * In a record, a topic takes its name, up to 6 bytes for lengths and tags, and 4 bytes per
+ * partition.
+ */
 export function storedBytesOf(set: PartitionSet): number {
   let bytes = 0
   for (const [topic, partitions] of set) bytes += topic.length + 6 + 4 * partitions.size

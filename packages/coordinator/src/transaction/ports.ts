@@ -19,21 +19,24 @@ export type NextProducerId =
   | { readonly kind: 'assigned'; readonly producerId: ProducerId }
   | { readonly kind: 'unavailable'; readonly errorCode: number }
 
-/** Hands out producer ids that nobody else in the cluster gets. */
+/** Allocates producer IDs that are unique in the cluster. */
 export interface ProducerIdSource {
-  /** Answers within seconds, and never rejects. */
+  /** Resolves within seconds, and never rejects. */
   next(): Promise<NextProducerId>
 }
 
-/** Carries markers to the leaders of partitions. */
+/** Sends transaction markers to partition leaders. */
 export interface MarkerSender {
   /**
-   * Sends the marker to each partition, however many attempts that takes, and calls `settled` once per partition, with
-   * the object that it was given and never before `send` has returned. The error code of the result is
-   * - NONE if the marker is below the high watermark, or the partition has been deleted;
-   * - INVALID_PRODUCER_EPOCH or TRANSACTION_COORDINATOR_FENCED if the partition has refused the marker.
+   * Sends the marker to each partition, retrying indefinitely. Calls `settled` once per partition,
+   * with the same partition object, and never before `send` has returned. The result's error code
+   * is:
    *
-   * Returns a function that ends the attempts and the calls of `settled`.
+   * - NONE if the marker is below the high watermark, or the partition was deleted.
+   * - INVALID_PRODUCER_EPOCH or TRANSACTION_COORDINATOR_FENCED if the partition rejected the
+   *   marker.
+   *
+   * Returns a function that cancels the retries and any further `settled` calls.
    */
   send(
     marker: TransactionMarker,

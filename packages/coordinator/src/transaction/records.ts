@@ -9,7 +9,10 @@ import type { RecordCodec } from '../shard/stored-state.ts'
 import { noPartitions } from './partition-set.ts'
 import { type Transaction, transactionStates } from './transaction.ts'
 
-/** A record has the whole state of its id, so compaction may drop all before it. A null value deletes the id. */
+/**
+ * A record has the whole state of its id, so compaction may drop all before it. A null value
+ * deletes the id.
+ */
 export interface TransactionRecord {
   readonly transactionalId: string
   readonly value: Transaction | null
@@ -51,9 +54,7 @@ function decodeTransaction(bytes: Uint8Array): Transaction {
   const value = decodeTransactionLogValue(bytes)
   const state = transactionStates[value.transactionStatus]
   if (state === undefined) {
-    throw new ProtocolError(
-      `a transaction has the state ${value.transactionStatus}, which no coordinator stores`,
-    )
+    throw new ProtocolError(`a transaction record has the invalid state ${value.transactionStatus}`)
   }
   const topics = value.transactionPartitions ?? []
   return {

@@ -1,6 +1,6 @@
 /**
- * The requests and responses of the transaction coordinator. Error codes are those of the newest version of each api:
- * the handlers translate them for older clients.
+ * The requests and responses of the transaction coordinator. Error codes are those of the newest
+ * version of each api: the handlers translate them for older clients.
  */
 import type { ProducerId } from '@trimaran/common'
 
@@ -16,11 +16,14 @@ export interface TransactionPartition {
 
 export interface TransactionRequest extends ProducerIdentity {
   readonly transactionalId: string
-  /** A request whose connection closes while it waits for its turn has no effect: its client has given it up. */
+  /**
+   * A request is dropped if its connection closes while it is queued, because the client has
+   * abandoned it.
+   */
   readonly connection?: { readonly closed: boolean }
 }
 
-/** The identity is the producer's former one (KIP-360), or −1 in both fields. */
+/** The producer ID and epoch are the producer's previous ones (KIP-360), or both −1. */
 export interface InitProducerIdRequest extends TransactionRequest {
   readonly transactionTimeoutMs: number
 }
@@ -28,11 +31,16 @@ export interface InitProducerIdRequest extends TransactionRequest {
 /** The caller has made sure that the partitions exist. */
 export interface AddPartitionsRequest extends TransactionRequest {
   readonly partitions: readonly TransactionPartition[]
-  /** Nothing is added, and a partition that is not in the ongoing transaction gets TRANSACTION_ABORTABLE. */
+  /**
+   * Nothing is added, and a partition that is not in the ongoing transaction gets
+   * TRANSACTION_ABORTABLE.
+   */
   readonly verifyOnly: boolean
   /** This is 2 if the leader of the partitions adds them (KIP-890), and 0 if the client does. */
   readonly transactionVersion: number
-  /** A leader names the highest coordinator epoch in the markers that the partitions have of this producer. */
+  /**
+   * The highest coordinator epoch that the partition leader has seen in this producer's markers.
+   */
   readonly seenCoordinatorEpoch?: number
 }
 
@@ -45,7 +53,7 @@ export interface EndTransactionRequest extends TransactionRequest {
   readonly transactionVersion: number
 }
 
-/** The identity that the producer goes on with, or −1 in both fields with an error. */
+/** The producer ID and epoch to continue with, or both −1 on error. */
 export interface IdentityResponse extends ProducerIdentity {
   readonly errorCode: number
 }
@@ -60,7 +68,7 @@ export interface DescribeTransactionResponse extends ProducerIdentity {
   readonly topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[]
 }
 
-/** A filter that is empty, negative or null lets everything pass. */
+/** An empty, negative or null filter matches everything. */
 export interface ListTransactionsRequest {
   readonly stateFilters: readonly string[]
   readonly producerIdFilters: readonly ProducerId[]
@@ -86,7 +94,7 @@ export interface TransactionCounts {
   /** The transactional ids that this broker coordinates, in any state. */
   readonly ids: number
   readonly ongoing: number
-  /** The transactions that are decided and wait for their markers. */
+  /** Prepared transactions that are waiting for their markers. */
   readonly completing: number
   /** How long the oldest of them has waited, or 0. */
   readonly oldestCompletingMs: number

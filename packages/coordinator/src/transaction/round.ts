@@ -1,6 +1,7 @@
 /**
- * A round decides as many waiting requests of one id as a single record can serve. So the leaders of several partitions
- * that add them at the same moment share one round of replication, and so do the refusals for a zombie.
+ * A round processes as many waiting requests for one ID as a single record can serve. Concurrent
+ * AddPartitionsToTxn requests from several leaders thus share one replication round trip, as do the
+ * rejections of a zombie producer.
  */
 import { errorCodes } from '@trimaran/protocol'
 import type { DecisionContext, Decision, Remark } from './decisions.ts'
@@ -16,15 +17,15 @@ export interface WaitingRequest<R = unknown> {
 export interface Round {
   /** The state that the decisions lead to. */
   next: Transaction | null
-  /** True if the answers must wait for a commit even where the state is unchanged. */
+  /** True if the responses must wait for a commit even if the state is unchanged. */
   mustWrite: boolean
-  /** True if the first request that still waits cannot be decided without a spare producer id. */
+  /** True if the next waiting request needs a spare producer ID. */
   needsProducerId: boolean
   readonly responses: { readonly request: WaitingRequest; readonly response: unknown }[]
   readonly remarks: Remark[]
 }
 
-/** Takes the requests that it has answers for from the head of `waiting`. */
+/** Removes the requests that it has responses for from the head of `waiting`. */
 export function decideRound(
   start: Transaction | null,
   waiting: WaitingRequest[],
@@ -39,7 +40,8 @@ export function decideRound(
   }
   for (let request = waiting[0]; request !== undefined; request = waiting[0]) {
     if (request.connection?.closed === true) {
-      // The client may be in its next transaction by now, which a late EndTxn would end (KAFKA-17754).
+      // The client may be in its next transaction by now, which a late EndTxn would end
+      // (KAFKA-17754).
       waiting.shift()
       request.refuse(errorCodes.COORDINATOR_NOT_AVAILABLE)
       continue

@@ -2,10 +2,10 @@ import type { StoredState } from '../shard/stored-state.ts'
 import type { TransactionRecord } from './records.ts'
 import type { Transaction } from './transaction.ts'
 
-/** A resting id takes about 200 bytes for its state and its entry in the map, and up to two per character. */
+/** An idle ID uses about 200 bytes for its state and map entry, plus up to two per character. */
 const bytesOf = (transactionalId: string): number => 200 + 2 * transactionalId.length
 
-/** The fold of the committed records of one partition of `__transaction_state`. */
+/** The state built by replaying the committed records of one `__transaction_state` partition. */
 export class StoredTransactions implements StoredState<TransactionRecord> {
   readonly #byId = new Map<string, Transaction>()
   #bytes = 0
@@ -14,7 +14,7 @@ export class StoredTransactions implements StoredState<TransactionRecord> {
     return this.#byId
   }
 
-  /** An estimate of the memory that the ids take when they rest. */
+  /** The estimated memory use of the IDs when idle. */
   get bytes(): number {
     return this.#bytes
   }

@@ -11,7 +11,10 @@ import type { WaitingRequest } from './round.ts'
 import { StoredTransactions } from './stored-transactions.ts'
 import { isResting, type Transaction } from './transaction.ts'
 
-/** The transactional ids of one partition of `__transaction_state`, while this broker leads that partition. */
+/**
+ * The transactional ids of one partition of `__transaction_state`, while this broker leads that
+ * partition.
+ */
 export class TransactionShard extends Shard<TransactionRecord, ActiveId> {
   readonly options: TransactionCoordinatorOptions
   readonly stored: StoredTransactions
@@ -35,7 +38,10 @@ export class TransactionShard extends Shard<TransactionRecord, ActiveId> {
     this.stored = stored
   }
 
-  /** Decides the request in its turn. `refused` makes the response for an error code. */
+  /**
+   * Queues the request for its transactional ID. `errorResponse` builds the response for an error
+   * code.
+   */
   serve<R>(
     { transactionalId, connection }: TransactionRequest,
     decide: WaitingRequest<R>['decide'],
@@ -57,14 +63,17 @@ export class TransactionShard extends Shard<TransactionRecord, ActiveId> {
     return promise
   }
 
-  /** Returns false if the ids of this partition have used up their memory, and logs it when that begins. */
+  /**
+   * Returns false if this partition's IDs have reached their memory limit. Logs a warning when that
+   * first happens.
+   */
   admitsNewId(): boolean {
     const isFull = this.stored.bytes >= idsBytesMax / this.options.config.statePartitionCount()
     if (isFull && !this.#wasFull) {
-      this.logEvent('warn', 'new transactional ids are refused until old ones expire', {
+      this.logEvent('warn', 'new transactional ids are rejected until old ones expire', {
         partition: this.partition,
         ids: this.stored.byId.size,
-        remedy: 'use ids again, or lower transactional.id.expiration.ms',
+        remedy: 'reuse transactional ids, or lower transactional.id.expiration.ms',
       })
     }
     this.#wasFull = isFull
@@ -72,8 +81,9 @@ export class TransactionShard extends Shard<TransactionRecord, ActiveId> {
   }
 
   /**
-   * Arms the timer for the first check that is more than `afterMs` away. Checks fall on the multiples of their interval,
-   * so elections do not put them off, and nothing ticks while nothing is due.
+   * Arms the timer for the first check more than `afterMs` from now. Checks are aligned to
+   * multiples of the interval, so leader changes do not postpone them, and no timer runs while
+   * nothing is due.
    */
   armCheck(timer: Timer, intervalMs: number, afterMs: number): void {
     const dueMs = Math.ceil(this.options.clock.monotonicMs() + afterMs)
@@ -108,7 +118,7 @@ export class TransactionShard extends Shard<TransactionRecord, ActiveId> {
     this.armCheck(this.#expiryTimer, this.options.config.expirationCheckIntervalMs, 0)
   }
 
-  /** Deletes the next ids that have not been used for too long. The iterator keeps its place between two writes. */
+  /** Deletes the next batch of expired IDs. The iterator keeps its position between writes. */
   #expire(rest: MapIterator<[string, Transaction]>): void {
     const usedSinceMs = this.wallMs() - this.options.config.idExpirationMs
     const tombstones = new Map<string, TransactionRecord>()
@@ -130,7 +140,7 @@ export class TransactionShard extends Shard<TransactionRecord, ActiveId> {
         })
         this.#expire(rest)
       } else {
-        // The next check finds again whatever the log has refused.
+        // If the log rejected the tombstones, the next check retries them.
         this.#armExpiry()
       }
     })

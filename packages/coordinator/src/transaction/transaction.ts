@@ -2,7 +2,7 @@ import type { ProducerId } from '@trimaran/common'
 import type { PartitionSet } from './partition-set.ts'
 import type { ProducerIdentity } from './requests.ts'
 
-/** The place of a state in this list is its number in a record. */
+/** A state's index in this list is its stored value. */
 export const transactionStates = [
   'Empty',
   'Ongoing',
@@ -14,32 +14,38 @@ export const transactionStates = [
 
 export type TransactionState = (typeof transactionStates)[number]
 
-/** What is stored of a transactional id. Decisions read nothing else, so the next coordinator decides alike. */
+/**
+ * The stored state of a transactional ID. Decisions depend on nothing else, so a new coordinator
+ * makes the same ones.
+ */
 export interface Transaction extends ProducerIdentity {
   readonly state: TransactionState
   /**
-   * The epoch that the producer still has if it has missed the answer with its current one. It is −1 if that epoch
-   * belongs to a producer that has been replaced, or if the producer has used the current one.
+   * The epoch that the producer still has if it missed the response with its current one. −1 if
+   * that producer was fenced, or has already used the current epoch.
    */
   readonly lastProducerEpoch: number
-  /** The producer id that the last change of the identity has replaced, or −1 if it has only raised the epoch. */
+  /** The producer ID before the last rotation, or −1 if the last change only bumped the epoch. */
   readonly previousProducerId: ProducerId
-  /** The producer id that takes over when the transaction is complete, or −1. */
+  /** The producer ID to rotate to when the transaction completes, or −1. */
   readonly nextProducerId: ProducerId
   readonly timeoutMs: number
   readonly partitions: PartitionSet
   /** The wall-clock time at which the latest transaction began, or −1 in the state Empty. */
   readonly startedMs: number
   readonly updatedMs: number
-  /** The version of the protocol that made the last transition. From 2 on, the end of a transaction raises the epoch. */
+  /**
+   * The transaction protocol version of the last transition. From 2 on, ending a transaction bumps
+   * the epoch.
+   */
   readonly transactionVersion: number
 }
 
-/** True if the outcome is decided, and markers may be due. */
+/** True if the outcome is decided but markers may be outstanding. */
 export const isPrepared = ({ state }: Transaction): boolean =>
   state === 'PrepareCommit' || state === 'PrepareAbort'
 
-/** True if no transaction is under way. */
+/** True if no transaction is in progress. */
 export const isResting = (transaction: Transaction): boolean =>
   transaction.state !== 'Ongoing' && !isPrepared(transaction)
 
@@ -54,7 +60,10 @@ const nextStates: Readonly<Record<TransactionState, readonly TransactionState[]>
   CompleteAbort: afterRest,
 }
 
-/** Null stands for an id that is not stored. Any state may be written again. */
+/**
+ * Returns true if the state transition is valid. Null means that the ID is not stored. Rewriting
+ * the same state is always valid.
+ */
 export function mayFollow(before: Transaction | null, after: Transaction | null): boolean {
   if (after === null) return before === null || isResting(before)
   if (before === null) return after.state === 'Empty'

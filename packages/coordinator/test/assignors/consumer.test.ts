@@ -66,7 +66,7 @@ describe.each([...consumerAssignors])('%s', (_, assignor) => {
 })
 
 describe('range', () => {
-  test('cuts topics of one size alike, and the first members get the rest', () => {
+  test('co-partitions topics of equal size, and gives the remainder to the first members', () => {
     const members = [member('y', 'ab'), member('x', 'ab'), member('Z', 'abc')]
     expect(plain(assign(range, members, { a: 5, b: 5, c: 2 }))).toEqual({
       Z: { a: [0, 1], b: [0, 1], c: [0, 1] },

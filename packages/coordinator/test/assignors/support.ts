@@ -42,7 +42,7 @@ export const lossOf = (members, targets): number =>
 const names = ['a', 'b', 'c', 'gone']
 export const counts = fc.record({ a: fc.nat(12), b: fc.nat(30), c: fc.nat(3) })
 const subscription = fc.subarray(names)
-/** Such a target names deleted topics and partitions, and what other members have. */
+/** A partly written target, with deleted topics and partitions, and overlaps with other members. */
 const tornTarget = fc.dictionary(fc.constantFrom(...names), fc.subarray(upTo(14), { minLength: 1 }))
 
 const membersOf = topics =>

@@ -7,7 +7,7 @@ import { Consumer, joinFields, ofOrders, start } from './support.ts'
 const { NONE, FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID, STALE_MEMBER_EPOCH, INVALID_REQUEST } =
   errorCodes
 
-/** `b` has joined, and `a` was told to give up half of its partitions and has not answered. */
+/** `b` has joined, and `a` was asked to revoke half of its partitions but has not acknowledged. */
 async function revoking(options) {
   const world = await start(options)
   const a = await world.joined('a')
@@ -17,7 +17,7 @@ async function revoking(options) {
   return { world, a, b, all }
 }
 
-test('the first member has all partitions with the answer to its join, in one batch', async () => {
+test('the first member gets all partitions in the response to its join, in one batch', async () => {
   const world = await start()
   const a = await world.joined('a')
   expect([a.epoch, a.owns, world.face]).toEqual([2, ofOrders(0, 1, 2, 3), 'consumer Stable 1'])
@@ -44,7 +44,7 @@ test.each([
   [{ subscribedTopicRegex: '(a' }, errorCodes.INVALID_REGULAR_EXPRESSION],
   [{ memberEpoch: 5 }, errorCodes.GROUP_ID_NOT_FOUND],
 ])(
-  'a malformed heartbeat is refused with a reason, and writes nothing (%#)',
+  'a malformed heartbeat is rejected with a reason, and writes nothing (%#)',
   async (change, errorCode = INVALID_REQUEST) => {
     const world = await start()
     expect(await world.beat({ ...joinFields, ...change })).toMatchObject({
@@ -61,7 +61,7 @@ test('a client of v0 is given its member id', async () => {
   expect(memberId).toHaveLength(22)
 })
 
-test('a partition moves only when its owner has reported that it gave it up', async () => {
+test('a partition moves only after its owner has acknowledged the revocation', async () => {
   const { world, a, b, all } = await revoking()
   expect([a.epoch, a.owns.length]).toEqual([2, 2])
   await world.beat(a.request({ topicPartitions: all }))
@@ -81,7 +81,7 @@ test('a partition moves only when its owner has reported that it gave it up', as
   ])
 })
 
-test('a member that must give up more keeps its epoch (KAFKA-19974)', async () => {
+test('a member that must revoke more partitions keeps its epoch (KAFKA-19974)', async () => {
   const { world, a } = await revoking()
   await world.joined('c')
   await world.joined('d')
@@ -89,7 +89,7 @@ test('a member that must give up more keeps its epoch (KAFKA-19974)', async () =
   expect([a.epoch, a.owns.length]).toEqual([2, 1])
 })
 
-test('a member gets back at once what it was giving up (KAFKA-19449)', async () => {
+test('a member immediately gets back a partition that it was revoking (KAFKA-19449)', async () => {
   const { world, a, b } = await revoking()
   await b.beat({ memberEpoch: -1 })
   await a.beat()
@@ -119,7 +119,7 @@ test('epochs of the future and the past are fenced, and the member may join agai
   expect([a.owns.length, b.owns.length, world.face]).toEqual([2, 2, 'consumer Stable 2'])
 })
 
-test('a member whose answers are lost again and again is not fenced (KAFKA-19222)', async () => {
+test('a member whose responses are lost repeatedly is not fenced (KAFKA-19222)', async () => {
   const world = await start()
   const a = await world.joined('a')
   for (const partitions of [5, 6, 7]) {
@@ -218,7 +218,7 @@ test('topics that grow, appear, go and come again are followed, and nobody loses
   expect(await world.describe()).toMatchObject({ groupEpoch })
 })
 
-test('members that expect something are asked back briskly, and all slow down to the configured interval', async () => {
+test('members waiting for a change get a short heartbeat interval, and all back off to the configured one', async () => {
   const world = await start({ assignmentIntervalMs: 1000 })
   const a = await world.joined('a')
   const b = new Consumer(world, 'b')
@@ -233,7 +233,7 @@ test('members that expect something are asked back briskly, and all slow down to
   expect((await b.beat()).heartbeatIntervalMs).toBe(5000)
 })
 
-test('librdkafka, which waits for an answer only one interval, is given a second at least', async () => {
+test('librdkafka, which waits only one interval for a response, gets an interval of at least a second', async () => {
   const world = await start({ assignmentIntervalMs: 0 })
   await world.joined('a')
   const waiting = (clientSoftware: string) =>
@@ -267,7 +267,7 @@ test('a commit with an earlier epoch counts for kept partitions only (KIP-1251)'
   expect(await transactional({})).toBe(NONE)
 })
 
-test('a commit is not refused for a removal that the next coordinator will not know', async () => {
+test('a commit is not rejected because of an uncommitted member removal', async () => {
   const world = await start({ sessionTimeoutMs: 1000 })
   const a = await world.joined('a')
   world.log.faults.delayMs = () => null
@@ -305,7 +305,7 @@ test('50 members that join at once go through few epochs, and each reads the com
   expect((await fetch('other', 2)).errorCode).toBe(UNKNOWN_MEMBER_ID)
 })
 
-test('a refused append changes nothing, in memory or in the log (KAFKA-20845)', async () => {
+test('a rejected append changes nothing, in memory or in the log (KAFKA-20845)', async () => {
   const { world, a } = await revoking()
   const before = await world.describe()
   world.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
@@ -326,7 +326,7 @@ test('a refused append changes nothing, in memory or in the log (KAFKA-20845)', 
   expect(byId(await world.describe())).toEqual(byId(before))
 })
 
-test('the journal is told of a rebalance once, with its reason and the members that it cost', async () => {
+test('a rebalance is reported to the journal once, with its reason and the removed members', async () => {
   const { world, b } = await revoking()
   await world.clock.run(30_100)
   await b.beat()
@@ -413,7 +413,7 @@ test('of members that own equally many, the one whose heartbeat is due first giv
 })
 
 // librdkafka reports nothing while it looks up the topic of its first assignment, and then takes all of that.
-test('a member that has not yet taken up a partition is told to give it up before another gets it', async () => {
+test('a member is asked to revoke a partition that it has not reported yet before another gets it', async () => {
   const world = await start()
   const a = await world.joined('a')
   const b = await world.joined('b')
@@ -425,7 +425,7 @@ test('a member that has not yet taken up a partition is told to give it up befor
   expect(b.owns).toHaveLength(2)
 })
 
-test('a member that still reports what it must give up is told again', async () => {
+test('a member that still reports a revoked partition is sent its assignment again', async () => {
   const { world, a, all } = await revoking()
   const { assignment } = await world.beat(a.request({ topicPartitions: all }))
   expect(assignment).toEqual({ topicPartitions: a.held })

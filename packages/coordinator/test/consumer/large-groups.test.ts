@@ -2,7 +2,7 @@ import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { Consumer, start } from './support.ts'
 
-/** All members send a heartbeat at once. Returns how long the last answer took. */
+/** All members send a heartbeat concurrently. Returns the latency of the last response. */
 async function round(world, members) {
   const sentMs = world.clock.monotonicMs()
   const codes = await world.wait(
@@ -17,7 +17,7 @@ async function round(world, members) {
 const membersOf = (world, count) =>
   Array.from({ length: count }, (_, at) => new Consumer(world, `member-${at}`))
 
-test('5,000 members that join at once are answered at once, with few targets, batches and events', async () => {
+test('5,000 members that join together get prompt responses, with few targets, batches and events', async () => {
   const world = await start({ partitions: 5000, assignmentIntervalMs: 1000 })
   world.log.faults.delayMs = () => 5
   const members = membersOf(world, 5000)
@@ -32,7 +32,7 @@ test('5,000 members that join at once are answered at once, with few targets, ba
   expect(world.told.length).toBeLessThan(6)
 })
 
-/** A stable group of 1,000, whose members have a new epoch to learn. */
+/** A stable group of 1,000 members that have not received the new epoch yet. */
 async function beforeNewEpoch() {
   const world = await start({ partitions: 10, assignmentIntervalMs: 1000 })
   const members = membersOf(world, 1001)
@@ -71,7 +71,7 @@ test('a small group does not wait for the batch of a large one', async () => {
   expect(world.log.batches.length).toBe(before + 1)
 })
 
-test('a member whose write still lingers when the coordinator goes is not told of it', async () => {
+test('a write that is still lingering at a coordinator failover is not acknowledged', async () => {
   const { world, members } = await beforeNewEpoch()
   const [, lingering] = members.slice(0, 2).map(member => world.sendBeat(member.request()))
   await world.clock.run(2)

@@ -64,7 +64,7 @@ test('a coordinator that dies right after a downgrade leaves a group that rebala
   expect(old.owns).toHaveLength(4)
 })
 
-test('a member that was fenced with a downgrade is told to join again', async () => {
+test('a member that was fenced during a downgrade is asked to rejoin', async () => {
   const { world, a, old } = await mixed({ sessionTimeoutMs: 10_000 })
   await world.clock.run(10_100)
   expect([world.face, (await a.beat()).errorCode]).toEqual([
@@ -78,7 +78,7 @@ test('a member that was fenced with a downgrade is told to join again', async ()
   expect(world.face).toBe('consumer Stable 2')
 })
 
-test('an upgrade in the middle of a rebalance sends parked members back, and leaves no ghost', async () => {
+test('an upgrade during a rebalance makes parked members rejoin, and leaves no stale member', async () => {
   const world = await start()
   const [x] = await classicGroup(world, {})
   const parked = world.sendJoin({ requireKnownMemberId: false })
@@ -88,7 +88,7 @@ test('an upgrade in the middle of a rebalance sends parked members back, and lea
   expect(world.face).toBe('consumer Stable 2')
 })
 
-test('what a cooperative member is still giving up is not handed on by an upgrade', async () => {
+test('an upgrade does not reassign partitions that a cooperative member is still revoking', async () => {
   const world = await start()
   const [x] = await classicGroup(world, { isCooperative: true })
   const all = x.assigned
@@ -104,7 +104,7 @@ test('what a cooperative member is still giving up is not handed on by an upgrad
 test.each([
   ['the policy is downgrade', { migrationPolicy: 'downgrade' }, {}, 'migration.policy'],
   ['the policy is disabled', { migrationPolicy: 'disabled' }, {}, 'migration.policy'],
-  ['the assignor sends data', {}, { userData: text('state') }, 'sends data'],
+  ['the assignor sends data', {}, { userData: text('state') }, 'sends user data'],
   [
     'a subscription is garbage (KAFKA-20662)',
     {},
@@ -137,7 +137,7 @@ test('an empty group changes its type under any policy, and keeps its offsets', 
   expect([...world.coordinator.committed()][0].offsets.get('orders').get(0).offset).toBe(5)
 })
 
-test('without downgrades, classic members go on in the consumer group and follow its topics', async () => {
+test('without downgrades, classic members stay in the consumer group and follow its topics', async () => {
   const { world, a, old } = await mixed({ migrationPolicy: 'upgrade' })
   await a.beat({ memberEpoch: -1 })
   world.topics.set('orders', 5)
@@ -145,7 +145,7 @@ test('without downgrades, classic members go on in the consumer group and follow
   expect([old.owns.length, world.face]).toEqual([5, 'consumer Stable 1'])
 })
 
-test('a classic member that waits for a slow owner is left in peace until the partition is free (KAFKA-20272)', async () => {
+test('a classic member waiting for a slow owner does not rejoin until the partition is free (KAFKA-20272)', async () => {
   const world = await start()
   const a = await world.joined('a')
   const old = new ClassicConsumer(world)
@@ -240,7 +240,7 @@ test.each(['join', 'sync'])(
   },
 )
 
-test('a subscription of random bytes is refused or harmless, and the group goes on (KAFKA-20570)', async () => {
+test('a subscription of random bytes is rejected or harmless, and the group continues (KAFKA-20570)', async () => {
   const world = await start()
   const a = await world.joined('a')
   const bytes = fc.array(fc.oneof(fc.constantFrom(0, 0, 1, 255), fc.nat(255)), { maxLength: 30 })

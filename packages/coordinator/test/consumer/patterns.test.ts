@@ -68,7 +68,7 @@ test('a pattern is forgotten with its last member, and the empty one clears it',
   expect(world.log.records().findLast(({ kind }) => kind === 'consumerPattern').value).toBeNull()
 })
 
-test('a pattern that is made to explode is matched in slices, while the group is served', async () => {
+test('a pathological pattern is matched in slices while the group is served', async () => {
   const world = await start()
   for (let at = 0; at < 8; at++) world.topics.set(`${'a'.repeat(200)}${at}`, 1)
   const a = await world.joined('a', by('((a+)+){40}b|orders'))
@@ -77,7 +77,7 @@ test('a pattern that is made to explode is matched in slices, while the group is
   expect(await later(world, a)).toHaveLength(4)
 })
 
-/** The log takes the join, and refuses the topics of its pattern. */
+/** The log accepts the join, but rejects the pattern's resolved topics. */
 async function refusedWith(errorCode) {
   const world = await start()
   let appends = 0
@@ -88,12 +88,12 @@ async function refusedWith(errorCode) {
   return { world, a }
 }
 
-test('a pattern whose result the log has refused is matched again', async () => {
+test('a pattern whose result the log rejected is matched again', async () => {
   const { world, a } = await refusedWith(errorCodes.NOT_ENOUGH_REPLICAS)
   expect(await later(world, a)).toHaveLength(4)
 })
 
-test('a member is told if its pattern matches more than can be stored', async () => {
+test('a member gets an error if its pattern matches more topics than can be stored', async () => {
   const { a } = await refusedWith(errorCodes.MESSAGE_TOO_LARGE)
   expect(await a.beat()).toMatchObject({
     errorCode: errorCodes.INVALID_REGULAR_EXPRESSION,

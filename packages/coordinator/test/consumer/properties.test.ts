@@ -120,7 +120,7 @@ function checkOwners(records) {
   }
 }
 
-/** Whatever compaction removes of the records that later ones replace, the fold is the same (KAFKA-19862). */
+/** The replayed state is the same whichever superseded records compaction removes (KAFKA-19862). */
 function checkCompaction(records, drops) {
   const keys = records.map(({ kind, key }) => `${kind} ${key}`)
   const left = records.filter(

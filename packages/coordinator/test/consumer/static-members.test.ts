@@ -30,7 +30,7 @@ test('a static member that was away has its partitions again without a rebalance
     expect((await a.beat({ memberEpoch })).errorCode).toBe(errorCodes.FENCED_INSTANCE_ID)
 })
 
-test('an instance id in use is refused to another member, and not to its holder', async () => {
+test('an instance id in use is rejected for another member, but not for its owner', async () => {
   const { world, a } = await pair()
   const join = memberId => world.beat({ ...joinFields, memberId, instanceId: 'one' })
   expect((await join('twin')).errorCode).toBe(errorCodes.UNRELEASED_INSTANCE_ID)

@@ -93,7 +93,7 @@ export class ConsumerWorld extends World {
     return member
   }
 
-  /** Lets the members take turns until the group is at rest. */
+  /** Sends the members' heartbeats in rotation until the group is stable. */
   async settle(...members) {
     for (let round = 0; round < 5; round++) for (const member of members) await member.beat()
   }
@@ -107,7 +107,9 @@ export const joinFields = {
   topicPartitions: [],
 }
 
-/** A client of the consumer protocol. It holds what it was last assigned, and says so in its next heartbeat. */
+/**
+ * A consumer protocol client. It owns its last assignment, and reports that in its next heartbeat.
+ */
 export class Consumer {
   epoch = 0
   held = []
@@ -160,7 +162,7 @@ export class Consumer {
   }
 }
 
-/** A client of the classic protocol. As a leader it deals the partitions of `orders` in turn. */
+/** A classic protocol client. As leader it assigns the partitions of `orders` round-robin. */
 export class ClassicConsumer {
   memberId = ''
   generationId = -1

@@ -7,7 +7,7 @@ import { ShareWorld } from './share-world.ts'
 const { NONE, COORDINATOR_NOT_AVAILABLE, GROUP_ID_NOT_FOUND, UNKNOWN_MEMBER_ID } = errorCodes
 const allJobs = ['jobs-0', 'jobs-1', 'jobs-2']
 
-test('the answer to the first join has the partitions, and a heartbeat that changes nothing writes nothing', async () => {
+test('the response to the first join has the partitions, and a heartbeat that changes nothing writes nothing', async () => {
   const share = await ShareWorld.start({ assignmentIntervalMs: 1000 })
   expect(await share.beat('a')).toMatchObject({
     errorCode: NONE,
@@ -33,7 +33,7 @@ test.each([
   [{ memberEpoch: 5 }, GROUP_ID_NOT_FOUND],
   [{ memberEpoch: -1 }, GROUP_ID_NOT_FOUND],
   [{ subscribedTopicNames: ['x'.repeat(2 << 20)] }, errorCodes.UNKNOWN_SERVER_ERROR],
-])('bad heartbeat %# makes no group', async (change, errorCode) => {
+])('invalid heartbeat %# creates no group', async (change, errorCode) => {
   const share = await ShareWorld.start()
   expect((await share.beat('a', change)).errorCode).toBe(errorCode)
   expect(share.world.log.records()).toEqual([])
@@ -51,7 +51,7 @@ test('epochs of the past and the future are fenced, and the member may join agai
   expect(await share.beat('a')).toMatchObject({ memberEpoch, partitions: allJobs })
 })
 
-test('a member that loses several answers in a row is not fenced, and learns its partitions (KAFKA-19222)', async () => {
+test('a member that misses several responses in a row is not fenced, and gets its partitions (KAFKA-19222)', async () => {
   const share = await ShareWorld.start()
   await share.beat('a')
   for (const other of ['b', 'c']) {
@@ -61,7 +61,7 @@ test('a member that loses several answers in a row is not fenced, and learns its
   expect((await share.beat('a')).partitions).toHaveLength(1)
 })
 
-test('a full group refuses a new member and lets its own join again', async () => {
+test('a full group rejects a new member and lets existing ones rejoin', async () => {
   const share = await ShareWorld.start({ maxSize: 1 })
   await share.beat('a')
   expect((await share.beat('b')).errorCode).toBe(errorCodes.GROUP_MAX_SIZE_REACHED)
@@ -81,7 +81,7 @@ test('an id has one type', async () => {
   expect((await share.describe()).groupState).toBe('Empty')
 })
 
-test('a silent member is removed after its session, which begins anew at the next coordinator', async () => {
+test('an unresponsive member is removed after its session, which restarts at the next coordinator', async () => {
   const share = await ShareWorld.start()
   await share.beat('a')
   await share.beat('b')
@@ -97,7 +97,7 @@ test('a silent member is removed after its session, which begins anew at the nex
   expect(share.world.events.filter(({ phrase }) => phrase === 'member fenced')).toHaveLength(1)
 })
 
-test('within the assignment interval a member is told to ask again when that ends, and loses a dropped topic at once', async () => {
+test('during the assignment interval a member heartbeats at its end, and loses an unsubscribed topic immediately', async () => {
   const share = await ShareWorld.start({ assignmentIntervalMs: 2000 })
   share.world.topics.set('more', 1)
   await share.beat('a', { subscribedTopicNames: ['jobs', 'more'] })
@@ -167,7 +167,7 @@ test('partitions whose state comes late are a rebalance of their own, in the jou
   })
 })
 
-test('a member that joins during the initialization of other topics gets its own with its first answer', async () => {
+test('a member that joins during the initialization of other topics gets its own in its first response', async () => {
   const share = await ShareWorld.start()
   share.world.topics.set('more', 1)
   share.intercept = () => pause(share.world.clock, 100)
@@ -186,7 +186,7 @@ test('a member that leaves while its join is held stays out', async () => {
 })
 
 test.each(['before', 'after'])(
-  'a topic that is deleted %s its state is made leaves no trace (KAFKA-19198)',
+  'a topic that is deleted %s its state is created leaves no trace (KAFKA-19198)',
   async when => {
     const share = await ShareWorld.start()
     const doomed = share.world.topics.set('doomed', 1)
@@ -204,7 +204,7 @@ test.each(['before', 'after'])(
   },
 )
 
-test('a topic that is made again while the coordinator moves is a new one to the group', async () => {
+test('a topic that is recreated during a coordinator failover is new to the group', async () => {
   const share = await ShareWorld.start()
   await share.beat('a')
   share.world.topics.delete('jobs')

@@ -19,7 +19,7 @@ async function described(share: ShareWorld, topics) {
   ])
 }
 
-test('altering makes the group, and leaves the other partitions to the reset policy', async () => {
+test('altering offsets creates the group, and leaves the other partitions to the reset policy', async () => {
   const share = await ShareWorld.start()
   expect(await described(share, null)).toEqual([])
   expect(codesOf(await share.alter({ 1: 40, 2: -2, 3: 0 }))).toEqual([
@@ -94,7 +94,7 @@ async function halfDeleted() {
   return share
 }
 
-test('a deletion that was cut short is finished by the next, and leaves no record standing', async () => {
+test('an interrupted deletion is finished by the next, and leaves no records', async () => {
   const share = await halfDeleted()
   expect(await share.deleteGroup()).toBe(NONE)
   expect(await share.startOffsets()).toEqual([null, null, null])
@@ -122,7 +122,7 @@ test('a member that joins during a deletion keeps the group, with new state', as
   expect(await share.startOffsets()).toEqual([-1, -1, -1])
 })
 
-test('changes do not pile up behind a share coordinator that does not answer', async () => {
+test('changes do not pile up behind an unresponsive share coordinator', async () => {
   const share = await (await ShareWorld.start()).used()
   const { clock } = share.world
   share.intercept = () => pause(clock, 5000).then(() => COORDINATOR_NOT_AVAILABLE)

@@ -88,7 +88,7 @@ const shown = ({ epoch, assignmentEpoch, members, targets, currents, topics, isV
   isVacant,
 })
 
-test('whatever dies or is refused at whichever step, the group recovers, and its deletion leaves no state', async () => {
+test('after a crash or rejection at any step, the group recovers, and its deletion leaves no state', async () => {
   const property = fc.asyncProperty(script, fc.nat(), async (steps, seed) => {
     const share = await afterFaults(steps, seed)
     const { world } = share

@@ -85,7 +85,7 @@ test('deleted state is gone, and its leader cannot write into new state of the s
   expect(await code('write', { startOffset: 99 })).toBe(FENCED_STATE_EPOCH)
 })
 
-test('that a partition has no state is told only by a coordinator whose log still commits', async () => {
+test('only a coordinator whose log still commits reports that a partition has no state', async () => {
   const { state, code } = await started()
   expect(await code('read', { partition: 1 })).toBe(INVALID_REQUEST)
   state.log.faults.delayMs = () => 60_000
@@ -123,7 +123,7 @@ test('a state that is too large for a snapshot still takes writes', async () => 
   ]).toEqual([NONE, NONE])
 })
 
-test('impossible batches and unknown partitions are refused', async () => {
+test('invalid batches and unknown partitions are rejected', async () => {
   const { code } = await started()
   for (const row of [
     [5, 4, 2, 1],
@@ -134,7 +134,7 @@ test('impossible batches and unknown partitions are refused', async () => {
   expect(await code('initialize', { partition: 2000 })).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
 })
 
-test('no answer shows what is not committed, and a refused write changes nothing', async () => {
+test('no response shows uncommitted state, and a rejected write changes nothing', async () => {
   const { state, ask, code } = await started()
   state.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
   expect(await code('write', { startOffset: 5 })).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
@@ -147,7 +147,7 @@ test('no answer shows what is not committed, and a refused write changes nothing
   ])
 })
 
-test('pruning keeps a cold share partition, passes a deleted topic, and then rests (KAFKA-19695)', async () => {
+test('pruning keeps an idle share partition, skips a deleted topic, and then stops (KAFKA-19695)', async () => {
   const { world, state, ask, reload } = await started()
   await ask('write', { startOffset: 3, batches: batches([5, 6, 2, 1]) })
   const gone = { topicId: world.topics.set('gone', 1).id }
@@ -193,7 +193,7 @@ test('a busy log is pruned while 2,000 share partitions write, and loses none of
   )
 })
 
-test('a full coordinator refuses new share partitions and serves the others (bound: share partitions)', async () => {
+test('a full coordinator rejects new share partitions and serves the others (bound: share partitions)', async () => {
   const { state, topicId, code } = await started()
   const key = partition => ({ groupId: 'g', topicId, partition })
   // Keys are placed in the only partition of the log, and the limit is divided as if there were many.
@@ -211,6 +211,6 @@ test('a full coordinator refuses new share partitions and serves the others (bou
   expect(answers).toEqual([NONE, NONE, errorCodes.POLICY_VIOLATION, errorCodes.POLICY_VIOLATION])
   expect(await initialize(1)).toBe(NONE)
   expect(
-    state.phrases.filter(phrase => phrase === 'new share partitions are refused'),
+    state.phrases.filter(phrase => phrase === 'new share partitions are rejected'),
   ).toHaveLength(1)
 })

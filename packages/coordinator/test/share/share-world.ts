@@ -22,7 +22,7 @@ export class ShareWorld {
   readonly state = new StateWorld(this.world)
   /** Runs before an operation reaches the share coordinator. It fails with the code that this returns. */
   intercept = (_operation: ShareStateOperation): unknown => errorCodes.NONE
-  /** What each member has last been told. */
+  /** The epoch and assignment that each member last received. */
   readonly members = new Map<string, { memberEpoch: number; partitions: string[] }>()
 
   static async start(settings = {}): Promise<ShareWorld> {
@@ -36,7 +36,7 @@ export class ShareWorld {
     return new ShareGroups(this.world.coordinator, this.world.clock)
   }
 
-  /** The answer is not noted, as if it were lost. */
+  /** Sends a heartbeat and ignores the response, as if it were lost. */
   send(memberId: string, change = {}) {
     const memberEpoch = this.members.get(memberId)?.memberEpoch ?? 0
     const subscribedTopicNames = memberEpoch === 0 ? ['jobs'] : null
@@ -121,7 +121,7 @@ export class ShareWorld {
     await this.world.clock.run(10)
   }
 
-  /** The last record 15 of the log. */
+  /** The last `shareTopics` record in the log. */
   get storedTopics() {
     return [
       ...(this.world.log

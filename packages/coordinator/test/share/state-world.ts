@@ -12,7 +12,7 @@ export const batches = (...rows: readonly number[][]) =>
     deliveryCount,
   }))
 
-/** A share coordinator with a log of its own, beside the groups and topics of a world. */
+/** A share coordinator with its own log, alongside a world's groups and topics. */
 export class StateWorld {
   readonly log: SimLog
   readonly coordinator: ShareCoordinator

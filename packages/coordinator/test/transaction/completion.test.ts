@@ -5,14 +5,14 @@ import { adding, ending, granted, identity, initializing, ongoing } from './tran
 const { NONE, PRODUCER_FENCED, CONCURRENT_TRANSACTIONS, TRANSACTION_COORDINATOR_FENCED } =
   errorCodes
 
-/** The transaction is in PrepareCommit, and neither of its two markers is answered. */
+/** The transaction is in PrepareCommit, and neither of its two markers is acknowledged. */
 async function committing() {
   const { world, producer } = await ongoing()
   world.holdMarkers()
   return { world, producer, next: await world.end(producer) }
 }
 
-test('a commit is answered before its markers, and is complete after the last of them (T3)', async () => {
+test('a commit responds before its markers are written, and completes after the last one (T3)', async () => {
   const { world, next } = await committing()
   expect(next).toEqual(granted(100, 1))
   expect(world.markers).toMatchObject(
@@ -45,7 +45,7 @@ test('a commit is answered before its markers, and is complete after the last of
   expect(world.coordinator.describeOpen()).toEqual([])
 })
 
-test('waiting requests go on with the last marker, and share one batch with the completion', async () => {
+test('waiting requests continue after the last marker, and share one batch with the completion', async () => {
   const { world, next } = await committing()
   const adds = Promise.all(
     [0, 2, 3].map(each => world.coordinator.addPartitions(adding(next, [each]))),
@@ -132,7 +132,7 @@ test('a new producer aborts the transaction of the old one, which cannot harm it
   expect(world.state).toBe('Ongoing')
 })
 
-test('a fenced producer stays out while its successor has yet to ask again', async () => {
+test('a fenced producer stays fenced before its successor has retried', async () => {
   const { world, producer: zombie } = await ongoing()
   world.holdMarkers()
   await world.answer(world.coordinator.initProducerId(initializing()), 100)
@@ -166,7 +166,7 @@ const refusal = (errorCode: number) => ({
   producer: { producerEpoch: 0, coordinatorEpoch: 9, hasOpenTransaction: true },
 })
 
-test('a refused marker goes out with the epoch of the partition once a later record is committed (T9)', async () => {
+test('a rejected marker is resent with the epoch of the partition once a later record is committed (T9)', async () => {
   const { world } = await committing()
   world.log.faults.delayMs = () => 10
   world.marker(0).answer(refusal(TRANSACTION_COORDINATOR_FENCED))
@@ -182,7 +182,7 @@ test('a refused marker goes out with the epoch of the partition once a later rec
   expect(world.state).toBe('CompleteCommit')
 })
 
-test('a deposed coordinator stops at a refused marker', async () => {
+test('a deposed coordinator stops at a rejected marker', async () => {
   const { world } = await committing()
   world.log.lead(1)
   world.marker(0).answer(refusal(TRANSACTION_COORDINATOR_FENCED))
@@ -196,7 +196,7 @@ test('a partition with a newer producer epoch is passed over, but the others sti
   world.marker(0).answer(refusal(errorCodes.INVALID_PRODUCER_EPOCH))
   world.log.faults.refuse = () => NONE
   await world.clock.run(1000)
-  expect(world.phrases).toContain('partition refused the marker of its coordinator')
+  expect(world.phrases).toContain('partition rejected the marker of its coordinator')
   expect(world.state).toBe('PrepareCommit')
   world.marker(1).answer()
   await world.clock.run(5)

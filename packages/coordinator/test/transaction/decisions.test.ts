@@ -35,7 +35,10 @@ const stored = (state: TransactionState, change: Partial<Transaction> = {}): Tra
 
 const named = ({ producerId, producerEpoch }: ProducerIdentity) => `${producerId}/${producerEpoch}`
 
-/** Tells what is written and what is answered. An answer alone stands for the same record written again. */
+/**
+ * Describes the written state and the response. A response alone means that the same record was
+ * rewritten.
+ */
 function told(
   current: Transaction | null,
   decision: Decision<IdentityResponse | AddPartitionsResponse>,
@@ -77,7 +80,7 @@ test.each([
   ],
   ['the identity before a rotation', rotated, identity(6, 32_766), 'Empty 7/0: 7/0'],
   ['an older epoch before a rotation', rotated, identity(6, 0), fenced],
-])('InitProducerId of a resting id with %s (T4, T8)', (_what, change, former, expected) => {
+])('InitProducerId for an idle id with %s (T4, T8)', (_what, change, former, expected) => {
   for (const state of resting) {
     const current = stored(state, change)
     expect(told(current, decideInit(current, initializing(former), now))).toBe(expected)
@@ -100,7 +103,7 @@ test('an unknown id gets a new producer id, and can do nothing else', () => {
   expect(told(null, decideEnd(null, ending(identity(7, 5)), now))).toBe(unmapped)
 })
 
-test('InitProducerId replaces the time-out and carries the version on', () => {
+test('InitProducerId replaces the timeout and keeps the version', () => {
   expect(decideInit(stored('CompleteCommit'), initializing(), now)).toMatchObject({
     next: { timeoutMs: 60_000, transactionVersion: 2, startedMs: -1, lastProducerEpoch: -1 },
   })

@@ -68,7 +68,7 @@ test.each([
   },
 )
 
-test('the repeat of an end that took a new producer id is known after a fail-over (KAFKA-20310)', async () => {
+test('a retried EndTxn that rotated the producer id is recognized after a failover (KAFKA-20310)', async () => {
   const { world, producer } = await ongoing({ firstEpoch: 32_766 })
   expect(await world.end(producer)).toEqual(granted(101, 0))
   for (const node of [1, 0]) {
@@ -91,7 +91,7 @@ test('the repeat of an InitProducerId that took a new producer id is known after
   expect(await world.init(last)).toEqual(granted(101, 0))
 })
 
-test('refused writes use up no epoch (KAFKA-9666, T8)', async () => {
+test('rejected writes use up no epoch (KAFKA-9666, T8)', async () => {
   const { world } = await ongoing()
   world.log.faults.refuse = () => NOT_ENOUGH_REPLICAS
   for (let count = 0; count < 100; count++)
@@ -156,7 +156,7 @@ test('a stalled write counts when it is committed, and the repeat of its request
   expect(world.markers).toHaveLength(3)
 })
 
-test('without producer ids a client asks again, and a time-out is tried again', async () => {
+test('without producer ids a client retries, and so does the abort after a timeout', async () => {
   const { world, producer } = await ongoing({ firstEpoch: 32_766 })
   world.hasProducerIds = false
   expect((await world.end(producer)).errorCode).toBe(COORDINATOR_LOAD_IN_PROGRESS)

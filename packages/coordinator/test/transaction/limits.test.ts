@@ -12,7 +12,7 @@ test.each([
   [1, 0, 'INVALID_TRANSACTION_TIMEOUT'],
   [1, 900_001, 'INVALID_TRANSACTION_TIMEOUT'],
 ] as const)(
-  'an id of %i characters with a time-out of %i ms gets %s (bound: transactional ids)',
+  'an id of %i characters with a timeout of %i ms gets %s (bound: transactional ids)',
   async (length, transactionTimeoutMs, name) => {
     const world = await new TransactionWorld().elect(0)
     const { errorCode } = await world.init({
@@ -35,7 +35,7 @@ test('the largest transaction of the longest id begins in one batch, takes no mo
   expect((await world.end(producer, id)).errorCode).toBe(NONE)
 })
 
-test('a partition holds a limited number of unanswered requests', async () => {
+test('a partition holds a limited number of pending requests', async () => {
   const { world, producer } = await ongoing()
   world.log.faults.delayMs = () => 10
   for (let count = 0; count < unansweredRequestsMax; count++)

@@ -21,7 +21,7 @@ test.each([
   ).toEqual(ids)
 })
 
-test('a costly pattern is matched over many turns, by a limited number of listings', async () => {
+test('a costly pattern is matched over many event loop iterations, by a limited number of listings', async () => {
   const { world } = await ongoing()
   await world.init({ transactionalId: 'a'.repeat(10_000) })
   const listings = Array.from({ length: listingsMax }, () =>

@@ -30,7 +30,7 @@ test('a record of Kafka is read, and written again byte for byte', () => {
   expect([[...encoded.key], [...(encoded.value ?? [])]]).toEqual([[...key], [...value]])
 })
 
-test('every field comes back from its record, and a record that is cut off is refused', () => {
+test('every field survives encoding, and a truncated record is rejected', () => {
   const random = new Prng(1)
   const draw = () => random.pick([-1, 0, random.between(1, 32_767)])
   for (let count = 0; count < 300; count++) {
@@ -83,7 +83,7 @@ test('a load gets past a gap, a stray tombstone and an unknown key, and reads ve
   expect(world.coordinator.counts()).toMatchObject({ ids: 2, ongoing: 1 })
 })
 
-test('a partition with an unknown state serves nothing, so that no id begins anew', async () => {
+test('a partition with an unknown state serves nothing, so that no id starts from scratch', async () => {
   const unknown = encodeTransactionLogValue({
     ...decodeTransactionLogValue(value),
     transactionStatus: 9,

@@ -18,7 +18,7 @@ test.each([
   [1, PRODUCER_FENCED],
   [2, NONE],
 ])(
-  'in version %i the first check after the time-out aborts, and a commit is fenced (KAFKA-20785)',
+  'in version %i the first check after the timeout aborts, and a commit is fenced (KAFKA-20785)',
   async (transactionVersion, abortCode) => {
     const { world, producer } = await ongoing({ transactionVersion })
     await world.clock.run(69_999)
@@ -30,7 +30,7 @@ test.each([
   },
 )
 
-test('a time-out that waits behind a commit leaves the next transaction alone', async () => {
+test('a timeout that waits behind a commit leaves the next transaction alone', async () => {
   const { world, producer } = await ongoing()
   await world.clock.run(69_999)
   world.log.faults.delayMs = () => 10
@@ -45,7 +45,7 @@ test.each([
   [-hourMs, false, 70_000],
   [hourMs, false, 70_000],
 ])(
-  'with a jump of the wall clock by %i ms (fail-over: %s), the abort comes at %i ms (KAFKA-8803)',
+  'with a jump of the wall clock by %i ms (failover: %s), the abort comes at %i ms (KAFKA-8803)',
   async (shiftMs, failsOver, abortMs) => {
     const { world } = await ongoing()
     await world.clock.run(30_000)
@@ -60,7 +60,7 @@ test.each([
   },
 )
 
-test('only a resting id expires, whatever a zombie sends, and its producer can start anew', async () => {
+test('only an idle id expires, whatever a zombie sends, and its producer can start again', async () => {
   const { world, producer } = await ongoing(shortLived)
   await world.clock.run(5000)
   const next = await world.end(producer)
@@ -82,7 +82,7 @@ test('an id does not expire while its next transaction is being written', async 
   expect(world.written()).toEqual(['Empty', 'Ongoing'])
 })
 
-test('many ids expire in bounded batches, at the next check if the log refuses (KAFKA-13099)', async () => {
+test('many ids expire in bounded batches, at the next check if the log rejects them (KAFKA-13099)', async () => {
   const world = await new TransactionWorld(shortLived).elect(0)
   for (let each = 0; each < 2100; each++)
     void world.coordinator.initProducerId(initializing({ transactionalId: `t${each}` }))

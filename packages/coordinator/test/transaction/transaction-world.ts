@@ -141,7 +141,7 @@ export class TransactionWorld {
     }
   }
 
-  /** From now on the test answers each marker itself. */
+  /** From now on the test acknowledges each marker itself. */
   holdMarkers(): void {
     this.onMarker = () => {}
   }
@@ -178,7 +178,7 @@ export class TransactionWorld {
     )
   }
 
-  /** Lets exactly `afterMs` pass, and fails if the answer is not there by then. */
+  /** Advances the clock by exactly `afterMs`, and fails if the promise has not resolved by then. */
   async answer<T>(promise: Promise<T>, afterMs = 0): Promise<T> {
     await this.clock.run(afterMs)
     return must(await Promise.race([promise, Promise.resolve(undefined)]), 'an answer in time')

@@ -3,18 +3,19 @@ import type { BrokerImage, Image } from '../image-types.ts'
 import { configKey } from '../image.ts'
 
 /**
- * `advertised.listeners` of one broker may be set while it runs, as in Kafka with ZooKeeper: Testcontainers learns the
- * mapped port only after the start. The value is a setting like any other, and wins over what the broker has registered.
+ * A broker's `advertised.listeners` can be changed dynamically, as in Kafka with ZooKeeper, because
+ * Testcontainers knows the mapped port only after startup. The dynamic value overrides the
+ * registered endpoints.
  */
 export const advertisedListenersKey = 'advertised.listeners'
 
 const listener = /^([\w.-]+):\/\/(?:\[([^\]]+)\]|([^:/]+)):(\d{1,5})$/
 
-/** What a shell, compose, a template or the reader of a tutorial should have replaced. */
+/** Detects unexpanded shell, Compose or template variables, and Kafka's sample host name. */
 export const isPlaceholder = (host: string): boolean =>
   /[{}$<>\s]|^%.*%$|^your\.host\.name$/.test(host)
 
-/** Returns the addresses by the names of their listeners, or what is wrong with the text. */
+/** Returns the addresses by listener name, or an error message. */
 export function parseAdvertised(text: string): ReadonlyMap<string, HostPort> | string {
   const addresses = new Map<string, HostPort>()
   for (const item of text.split(',').map(each => each.trim())) {
@@ -29,17 +30,19 @@ export function parseAdvertised(text: string): ReadonlyMap<string, HostPort> | s
   return addresses
 }
 
-/** Returns what is wrong with this value for that broker, or null. */
+/** Returns an error message if the value is invalid for this broker; otherwise null. */
 export function checkAdvertised(text: string, broker: BrokerImage | undefined): string | null {
   const addresses = parseAdvertised(text)
   if (typeof addresses === 'string') return addresses
   const names = broker?.endpoints.map(endpoint => endpoint.listener) ?? []
-  if (names.length === 0) return 'this node serves no clients'
+  if (names.length === 0) return 'this node has no client listeners'
   const isSame = names.length === addresses.size && names.every(name => addresses.has(name))
-  return isSame ? null : `name each of its listeners for clients, and no other: ${names.join(', ')}`
+  return isSame ? null : `list exactly the broker's client listeners: ${names.join(', ')}`
 }
 
-/** Returns where a client that came in on that listener reaches the broker; undefined if it has no such listener. */
+/**
+ * Returns the broker's advertised address for a listener, or undefined if it has no such listener.
+ */
 export function advertisedAddress(
   image: Image,
   broker: BrokerImage,

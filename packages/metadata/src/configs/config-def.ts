@@ -19,7 +19,7 @@ export type ConfigType = keyof typeof configTypeIds
 
 export type ConfigValue = boolean | number | string | readonly string[] | null
 
-/** Where a value may be changed while the broker runs. A `clusterWide` one may also be set per broker. */
+/** The dynamic update mode. A `clusterWide` key may also be set per broker. */
 export type Dynamic = 'readOnly' | 'perBroker' | 'clusterWide'
 
 export interface ConfigDef {
@@ -28,12 +28,20 @@ export interface ConfigDef {
   /** The default as it is written in a properties file, or null if there is none. */
   readonly defaultValue: string | null
   readonly doc: string
-  /** Returns what is wrong with a value of the right type, or null. Without a validator all of them are valid. */
+  /**
+   * Returns an error message for an invalid value of the right type, or null. Without a validator
+   * every value is valid.
+   */
   readonly validator: ((value: ConfigValue) => string | null) | null
-  /** What a valid value looks like, for people: `>=1`, `[a, b]`; empty if there is no limit. */
+  /**
+   * A human-readable form of the valid values, such as `>=1` or `[a, b]`. Empty if unrestricted.
+   */
   readonly validText: string
   readonly dynamic: Dynamic
-  /** For a key of topics or groups: the broker keys that give its default. The first one that is set wins. */
+  /**
+   * For a key of topics or groups: the broker keys that give its default. The first one that is set
+   * wins.
+   */
   readonly brokerSynonyms: readonly string[]
   readonly sensitive: boolean
 }
@@ -45,13 +53,14 @@ const dynamicOf: Readonly<Record<string, Dynamic>> = {
 }
 
 /**
- * Reads a table of definitions. One row is one line, its columns separated by ` | `:
+ * Parses a table of config definitions. Each line is one row, with columns separated by ` | `:
  *
  *     name | type | default | R(ead only), per B(roker) or C(luster wide) | valid values | doc
  *
- * `null` is no default. Valid values are `>=1`, `0..100`, `{a,b}` (one of), `[a,b]` (a list of some), `replicas` (`*`
- * or partition:broker,…), `host:count`, `reset` (where to begin reading), or nothing. For a key of topics or groups the
- * fourth column holds the broker's synonyms instead.
+ * A default of `null` means none. Valid values are `>=1`, `0..100`, `{a,b}` (one of), `[a,b]` (a
+ * list of these), `replicas` (`*` or partition:broker,…), `host:count`, `reset` (an offset reset
+ * strategy), or empty. For topic and group keys the fourth column lists the broker synonyms
+ * instead.
  */
 export function parseTable(text: string, kind: ConfigResourceType): ReadonlyMap<string, ConfigDef> {
   const table = new Map<string, ConfigDef>()
@@ -69,7 +78,7 @@ function parseRow(line: string, kind: ConfigResourceType): ConfigDef {
   const [name = '', type = '', defaultText = '', fourth = '', validText = '', doc = ''] = columns
   const dynamic = kind === 'broker' ? dynamicOf[fourth] : 'clusterWide'
   if (columns.length !== 6 || !Object.hasOwn(configTypeIds, type) || dynamic === undefined) {
-    throw new Error(`not a row of the config table: ${line}`)
+    throw new Error(`invalid row in the config table: ${line}`)
   }
   return {
     name,
@@ -105,7 +114,7 @@ function parseValidator(text: string): (value: ConfigValue) => string | null {
         ? null
         : `String must be one of: ${words.join(', ')}`
   }
-  if (!text.startsWith('[')) throw new Error(`not a validator of the config table: ${text}`)
+  if (!text.startsWith('[')) throw new Error(`invalid validator in the config table: ${text}`)
   return value => {
     const unknown = Array.isArray(value) ? value.find(word => !words.includes(word)) : undefined
     return unknown === undefined ? null : `Value "${unknown}" must be one of: ${words.join(', ')}`
@@ -119,7 +128,7 @@ const hostCountsProblem = (value: ConfigValue): string | null =>
 
 const offsetResetProblem = (value: ConfigValue): string | null =>
   parseOffsetReset(String(value ?? '')) === null
-    ? 'It must be earliest, latest, or by_duration: and a duration of ISO 8601, as in by_duration:P1DT12H'
+    ? 'It must be earliest, latest, or by_duration: followed by an ISO 8601 duration, as in by_duration:P1DT12H'
     : null
 
 function throttledReplicasProblem(value: ConfigValue): string | null {
@@ -146,8 +155,9 @@ const invalid = (def: ConfigDef, text: string, why: string): Parsed => ({
 })
 
 /**
- * Parses a value into the type of its definition. A long becomes a number, which is exact up to 2^53. Larger ones mean
- * "for ever", so the nearest double will do. Error texts are those of Kafka's ConfigDef.
+ * Parses a value according to its definition. A long becomes a number, which is exact up to 2^53.
+ * Larger values mean "unlimited", so the nearest double is good enough. Error messages match
+ * Kafka's ConfigDef.
  */
 export function parseConfigValue(def: ConfigDef, text: string): Parsed {
   // A program in the same process may call this without type checks.
@@ -166,10 +176,10 @@ export function checkedConfigValue(def: ConfigDef, text: string): ConfigValue {
   return result.value
 }
 
-/** Returns the value as Kafka writes it, however it was typed: ` 800 ` is `800`, and `TRUE` is `true`. */
+/** Normalizes a value as Kafka does: ` 800 ` becomes `800`, and `TRUE` becomes `true`. */
 export function configText(def: ConfigDef, text: string): string {
-  // Most values are defaults, which the table has in Kafka's form. A console asks for those of every topic, so they
-  // must be cheap.
+  // Fast path: most values are defaults, which are already normalized, and a console may describe
+  // every topic.
   if (text === def.defaultValue) return text
   const trimmed = text.trim()
   const parsed = parseType(def, trimmed)
@@ -180,7 +190,7 @@ export function configText(def: ConfigDef, text: string): string {
     case 'short':
     case 'int':
     case 'long':
-      // A long may be more than a number holds exactly.
+      // A long may exceed the range that a number represents exactly.
       return String(BigInt(trimmed.replace('+', '')))
     case 'double':
       return javaDouble(parsed.value as number)
@@ -193,7 +203,10 @@ export function configText(def: ConfigDef, text: string): string {
   }
 }
 
-/** Formats as Java does: always with a point, and with an exponent below a thousandth and from ten million on. */
+/**
+ * Formats like Java's `Double.toString`: always with a decimal point, and with an exponent below
+ * 10⁻³ and from 10⁷ on.
+ */
 function javaDouble(value: number): string {
   const withPoint = (text: string): string => (text.includes('.') ? text : `${text}.0`)
   const size = Math.abs(value)

@@ -22,7 +22,9 @@ export interface BrokerConfigLayer {
   readonly values: ReadonlyMap<string, string>
 }
 
-/** With `brokerId` null, settings of single brokers are left out. */
+/**
+ * Returns the config layers in order of precedence. A null `brokerId` omits per-broker overrides.
+ */
 export function brokerConfigLayers(
   image: Image,
   staticConfig: ReadonlyMap<string, string>,
@@ -43,7 +45,7 @@ export interface ConfigSynonym {
   readonly source: ConfigSource
 }
 
-/** Finds everything that sets one of the names: name by name, and for each name the strongest layer first. */
+/** Returns every value set for the names, ordered by name and then by layer precedence. */
 export function synonymsOf(
   names: readonly string[],
   layers: readonly BrokerConfigLayer[],

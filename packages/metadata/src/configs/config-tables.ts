@@ -6,27 +6,30 @@ import { groupConfigs } from './group-keys.ts'
 import { securityConfigs } from './security-config-table.ts'
 import { topicConfigs } from './topic-config-table.ts'
 
-/** Every broker key of Kafka 4.3.1, as DescribeConfigs lists them: by name. */
+/** Every broker key of Kafka 4.3.1, sorted by name as in DescribeConfigs. */
 export const brokerConfigs: ReadonlyMap<string, ConfigDef> = new Map(
   [...coreConfigs, ...groupAndRemoteConfigs, ...securityConfigs].toSorted(([a], [b]) =>
     a < b ? -1 : 1,
   ),
 )
 
-/** Broker keys that are never in a file: they exist only while they are set. */
+/** Broker keys that can only be set dynamically. */
 export const dynamicOnlyBrokerConfigs: ReadonlyMap<string, ConfigDef> = parseTable(
   `
-follower.replication.throttled.rate | long | 9223372036854775807 | C | >=0 | Bytes per second that throttled followers fetch.
-leader.replication.throttled.rate | long | 9223372036854775807 | C | >=0 | Bytes per second that throttled leaders send to followers.
-replica.alter.log.dirs.io.max.bytes.per.second | long | 9223372036854775807 | C | >=0 | Bytes per second of moves between log directories.
+follower.replication.throttled.rate | long | 9223372036854775807 | C | >=0 | Maximum bytes per second that throttled followers fetch.
+leader.replication.throttled.rate | long | 9223372036854775807 | C | >=0 | Maximum bytes per second that throttled leaders send to followers.
+replica.alter.log.dirs.io.max.bytes.per.second | long | 9223372036854775807 | C | >=0 | Maximum bytes per second for moves between log directories.
 `,
   'broker',
 )
 
-/** The `replica.selector.class` that Kafka comes with, and the only one that works here (KIP-392). */
+/** Kafka's built-in `replica.selector.class`, and the only one supported here (KIP-392). */
 export const rackAwareSelector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
 
-/** Returns a broker key's definition, or undefined for a plugin's key. `listener.name.<listener>.` may precede it. */
+/**
+ * Returns a broker key's definition, or undefined for an unknown key. The key may have a
+ * `listener.name.<listener>.` prefix.
+ */
 export function brokerConfigDef(name: string): ConfigDef | undefined {
   const plain = name.replace(
     /^listener\.name\.[^.]+\.(?:(?:gssapi|plain|scram-sha-256|scram-sha-512|oauthbearer)\.)?/,

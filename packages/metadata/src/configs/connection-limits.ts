@@ -1,7 +1,10 @@
 export const perIpKey = 'max.connections.per.ip'
 export const perIpOverridesKey = 'max.connections.per.ip.overrides'
 
-/** Parses `host:count,…`. A host is a name or an address; one of IPv6 may be in brackets. Null if it is no such list. */
+/**
+ * Parses `host:count,…`, or returns null if it is malformed. A host is a name or an address; IPv6
+ * addresses may be in brackets.
+ */
 export function parseHostCounts(text: string): ReadonlyMap<string, number> | null {
   const counts = new Map<string, number>()
   for (const item of text.split(',')) {
@@ -21,8 +24,9 @@ export const isListenerConnectionLimit = (key: string): boolean =>
   /^listener\.name\.[^A-Z]+\.max\.connection(?:s|\.creation\.rate)$/.test(key)
 
 /**
- * Says what is wrong with changing a limit on connections while brokers run, or returns null. `values` are those of the
- * resource afterwards. A limit that lets no client in could never be taken back.
+ * Validates a dynamic change to a connection limit, and returns an error message or null. `values`
+ * are the resource's configs after the change. A limit that blocks all clients is rejected, because
+ * it could never be reverted.
  */
 export function connectionLimitProblem(
   key: string,
@@ -31,16 +35,16 @@ export function connectionLimitProblem(
   const isZero = (name: string): boolean => Number(values.get(name)) === 0
   if (key === 'max.connections' || key === 'max.connection.creation.rate')
     return isZero(key)
-      ? `${key}=0 would lock out every client, also the one that takes it back`
+      ? `${key}=0 would lock out every client, including the one needed to revert it`
       : null
   if (key === perIpKey || key === perIpOverridesKey) {
     const overrides = parseHostCounts(values.get(perIpOverridesKey) ?? '')
     return isZero(perIpKey) && ![...(overrides?.values() ?? [])].some(count => count > 0)
-      ? `${perIpKey} can be set to zero only if ${perIpOverridesKey} lets a host in`
+      ? `${perIpKey} can be set to zero only if ${perIpOverridesKey} allows at least one host`
       : null
   }
   const isOfListener = /^listener\.name\..+\.max\.connection/.test(key) && values.has(key)
   return isOfListener && !isListenerConnectionLimit(key)
-    ? `${key} would limit nothing: a listener, named in lower case, has max.connections and max.connection.creation.rate`
+    ? `${key} would have no effect: listener names must be lower case, and only max.connections and max.connection.creation.rate can be set per listener`
     : null
 }

@@ -3,8 +3,8 @@ import { configKey } from '../image.ts'
 import type { Image } from '../image-types.ts'
 
 /**
- * A cordoned broker keeps its replicas, and placement gives it no new ones (KIP-1066). A broker has one log directory,
- * whose path the controller does not know, so the only value is `*`.
+ * A cordoned broker keeps its replicas but is assigned no new ones (KIP-1066). A broker has one log
+ * directory, whose path the controller does not know, so the only supported value is `*`.
  */
 export const cordonKey = 'cordoned.log.dirs'
 

@@ -18,18 +18,18 @@ import { topicConfigs } from './topic-config-table.ts'
 
 export interface DescribedConfig {
   readonly name: string
-  /** The value is null if there is none, or if it is sensitive. */
+  /** Null if the key is unset or sensitive. */
   readonly value: string | null
   readonly source: ConfigSource
   readonly readOnly: boolean
   readonly isSensitive: boolean
-  /** Everything that sets the key, the strongest first. Values of sensitive keys are null. */
+  /** Every source that sets the key, in order of precedence. Values of sensitive keys are null. */
   readonly synonyms: readonly {
     readonly name: string
     readonly value: string | null
     readonly source: ConfigSource
   }[]
-  /** A number of `configTypeIds`; 0 if unknown. */
+  /** A value of `configTypeIds`; 0 if unknown. */
   readonly configType: number
   readonly documentation: string
 }
@@ -55,8 +55,9 @@ function described(
 }
 
 /**
- * Finds what is set for the names, and their defaults. The names behind the first one hold the same setting in other
- * units. As in Kafka, their defaults are listed only if the first name has a value.
+ * Returns the values set for the names, followed by their defaults. Names after the first are the
+ * same config in other units. As in Kafka, their defaults are listed only if the first name has a
+ * value.
  */
 function withDefaults(
   names: readonly string[],
@@ -92,7 +93,7 @@ export function describeTopicConfigs(
   })
 }
 
-/** A group need not exist to have settings. */
+/** The group does not have to exist. */
 export function describeGroupConfigs(
   image: Image,
   staticConfig: ReadonlyMap<string, string>,
@@ -117,7 +118,7 @@ export function describeGroupConfigs(
   })
 }
 
-/** Keys that stand in for each other in a broker's configuration, the strongest first. */
+/** Broker keys that are synonyms of each other, in order of precedence. */
 const brokerSynonymGroups: readonly (readonly string[])[] = [
   ['log.retention.ms', 'log.retention.minutes', 'log.retention.hours'],
   ['log.roll.ms', 'log.roll.hours'],
@@ -125,7 +126,10 @@ const brokerSynonymGroups: readonly (readonly string[])[] = [
   ['log.flush.interval.ms', 'log.flush.scheduler.interval.ms'],
 ]
 
-/** Kafka lists these where they are set, and hides their values. With them a tool can say who may do what. */
+/**
+ * Kafka lists these keys when they are set, but hides their values. Here the values are shown, so
+ * that tools can compute effective permissions.
+ */
 const authorizerKeys = ['allow.everyone.if.no.acl.found', 'super.users']
 
 function describeBrokerKey(
@@ -151,8 +155,8 @@ function describeStaticKey(name: string, layers: readonly BrokerConfigLayer[]): 
 }
 
 /**
- * Returns every key of one broker, and the keys of plugins that were set dynamically. `brokerId` null stands for the
- * default of all brokers, and lists only what is set there.
+ * Returns every key of one broker, plus any unknown keys that were set dynamically. A null
+ * `brokerId` selects the cluster-wide default, and lists only the keys set there.
  */
 export function describeBrokerConfigs(
   image: Image,

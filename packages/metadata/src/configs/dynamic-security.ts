@@ -1,10 +1,13 @@
-/** Which keys of security a client may set while brokers run. */
+/** Rules for the security configs that clients may change dynamically. */
 
 const storeKey = /^ssl\.(?:key\.password|keystore\.[a-z.]+|truststore\.[a-z.]+)$/
 const listenerPrefix = /^listener\.name\.(?<listener>[^.]+)\./
 const allowances: readonly string[] = ['ssl.allow.dn.changes', 'ssl.allow.san.changes']
 
-/** Returns the listener's name if the key is of its key store or its trust store, and else null. */
+/**
+ * Returns the listener name if the key configures a listener's keystore or truststore; otherwise
+ * null.
+ */
 export function listenerOfStoreKey(key: string): string | null {
   const listener = listenerPrefix.exec(key)?.groups?.['listener']
   return listener !== undefined && storeKey.test(key.replace(listenerPrefix, ''))
@@ -16,12 +19,15 @@ export const isDynamicTlsKey = (key: string): boolean =>
   listenerOfStoreKey(key) !== null || allowances.includes(key.replace(listenerPrefix, ''))
 
 const securityKey = /(?:^|\.)(?:(?:ssl|sasl)\.|principal\.builder\.class$|security\.providers$)/
-/** A login module, a class or a URL that a client could set would make a node run code or read files for it. */
+/**
+ * A client that could set a login module, class or URL could make a node run code or read files.
+ */
 const codeKey = /(?:jaas\.config|\.class|\.url|security\.providers)$/
 
 /**
- * Returns why the key cannot be set, or null. Only stores change, so any other key would promise protection and give none.
- * Where no listener `isSecured`, such keys are stored without effect, as by every release.
+ * Returns why the key cannot be set dynamically, or null. Only keystores and truststores are
+ * reloaded, so any other security key would appear to apply but have no effect. Without a secured
+ * listener such keys are stored and ignored, as in earlier releases.
  */
 export function dynamicSecurityProblem(
   key: string,

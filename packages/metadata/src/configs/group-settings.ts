@@ -1,4 +1,7 @@
-/** The settings that hold for a consumer group or a share group: its own, within the broker's bounds, or the broker's. */
+/**
+ * Resolves the effective config of a consumer or share group: its overrides, clamped to the
+ * broker's bounds, or else the broker's values.
+ */
 import { type BrokerId, must } from '@trimaran/common'
 import { configKey, noConfigs } from '../image.ts'
 import type { Image } from '../image-types.ts'
@@ -11,16 +14,16 @@ import { type OffsetReset, parseOffsetReset } from './offset-reset.ts'
 
 export interface MembershipSettings {
   readonly sessionTimeoutMs: number
-  /** This is always less than the session timeout. */
+  /** Always less than the session timeout. */
   readonly heartbeatIntervalMs: number
   /** The shortest time between two target assignments. */
   readonly assignmentIntervalMs: number
-  /** The most members. */
+  /** The maximum number of members. */
   readonly maxSize: number
 }
 
 export interface ConsumerGroupSettings extends MembershipSettings {
-  /** The assignors that members may ask for. There is at least one, and the first is the default. */
+  /** The assignors that members may request. Never empty; the first is the default. */
   readonly assignors: readonly ('uniform' | 'range')[]
   readonly migrationPolicy: 'bidirectional' | 'upgrade' | 'downgrade' | 'disabled'
 }
@@ -45,16 +48,19 @@ type GroupType = keyof GroupSettings
 
 const groupTypes: readonly GroupType[] = ['consumer', 'share']
 
-/** A member whose heartbeat interval does not fit its session gets this many heartbeats into one. */
+/**
+ * If the heartbeat interval is not below the session timeout, it is reduced to allow this many
+ * heartbeats per session.
+ */
 const heartbeatsPerSession = 3
 
-/** Kafka also takes an assignor by the name of its class. */
+/** Kafka also accepts an assignor's class name. */
 const assignorClass = /^org\.apache\.kafka\.coordinator\.group\.assignor\.(\w+)Assignor$/
 const assignorName = (text: string): string => assignorClass.exec(text)?.[1]?.toLowerCase() ?? text
 const knownAssignors = { consumer: ['uniform', 'range'], share: ['simple'] } as const
 
 function brokerValue(layers: Layers, key: string): ConfigValue {
-  const def = must(brokerConfigDef(key), `${key} has a row in a table of configs`)
+  const def = must(brokerConfigDef(key), `${key} is defined in a config table`)
   return checkedConfigValue(def, synonymsOf([key], layers)[0]?.value ?? def.defaultValue ?? '')
 }
 
@@ -64,8 +70,9 @@ interface Bound {
 }
 
 /**
- * Returns the least and the most that a group may set a number to: `group.share.min.NAME` and `group.share.max.NAME` for
- * `share.NAME`. The broker's own value is always within them, so that it is enough to set that.
+ * Returns the bounds of a numeric group config: `group.share.min.NAME` and `group.share.max.NAME`
+ * for `share.NAME`. They are widened to include the broker's own value, so that setting only that
+ * value is enough.
  */
 function boundsOf(layers: Layers, name: string): { readonly min: Bound; readonly max: Bound } {
   const own = Number(brokerValue(layers, `group.${name}`))
@@ -76,9 +83,11 @@ function boundsOf(layers: Layers, name: string): { readonly min: Bound; readonly
   return { min: bound('min'), max: bound('max') }
 }
 
-/** A stored value may be outside of this broker's bounds, since the controller has checked it against its own. */
+/**
+ * Clamps the override to this broker's bounds, because the controller validated it against its own.
+ */
 function valueOf(overrides: Values, layers: Layers, name: string): ConfigValue {
-  const def = must(groupConfigs.get(name), `${name} is a key of groups`)
+  const def = must(groupConfigs.get(name), `${name} is a group config`)
   const [synonym] = def.brokerSynonyms
   const own = overrides.get(name)
   if (synonym === undefined) return checkedConfigValue(def, own ?? def.defaultValue ?? '')
@@ -123,7 +132,7 @@ function resolve(overrides: Values, layers: Layers): GroupSettings {
       recordLockDurationMs: Number(value('share.record.lock.duration.ms')),
       deliveryCountLimit: Number(value('share.delivery.count.limit')),
       partitionMaxRecordLocks: Number(value('share.partition.max.record.locks')),
-      autoOffsetReset: must(reset, 'a checked value can be read'),
+      autoOffsetReset: must(reset, 'a validated value can be parsed'),
       isolationLevel: value('share.isolation.level') as ShareGroupSettings['isolationLevel'],
       renewAcknowledgeEnable: value('share.renew.acknowledge.enable') === true,
     },
@@ -136,8 +145,9 @@ const cache = new LayeredCache<GroupSettings>(
 )
 
 /**
- * Cheap enough for every heartbeat: the settings are resolved anew only when something that counts has changed, and are
- * another object then. `staticConfig` is the node's properties, and must be the same map in each call.
+ * Returns a group's effective config. It is cached, so this is cheap enough for every heartbeat,
+ * and returns the same object until a relevant config changes. `staticConfig` must be the same map
+ * in every call.
  */
 export const groupSettingsOf = (
   image: Image,
@@ -170,8 +180,8 @@ function heartbeatProblem(overrides: Values, layers: Layers, type: GroupType): s
 }
 
 /**
- * Returns why a group cannot have these overrides, or null. Only the keys in `changed` are checked, so that a value that
- * the bounds have left behind does not stand in the way of another change.
+ * Validates a group's overrides, and returns an error message or null. Only the keys in `changed`
+ * are checked, so that an old value that is now out of bounds does not block other changes.
  */
 export function groupOverridesProblem(
   overrides: Values,
@@ -193,23 +203,28 @@ export function groupOverridesProblem(
   return null
 }
 
-/** Returns what a node's properties ask for and do not get. Kafka would not start with them, but earlier releases did. */
+/**
+ * Returns warnings for static group configs that are ignored or adjusted. Kafka would fail to start
+ * with them, but earlier releases accepted them.
+ */
 export function groupSettingsWarnings(staticConfig: Values): string[] {
   const layers = [{ source: configSources.STATIC_BROKER_CONFIG, values: staticConfig }]
   const protocolsKey = 'group.coordinator.rebalance.protocols'
   const hasClassic = (brokerValue(layers, protocolsKey) as readonly string[]).includes('classic')
-  const ofProtocols = hasClassic ? [] : [`${protocolsKey} lacks classic, which is always served`]
+  const ofProtocols = hasClassic
+    ? []
+    : [`${protocolsKey} does not list classic, but that protocol is always enabled`]
   const ofTypes = groupTypes.flatMap(type => {
     const known: readonly string[] = knownAssignors[type]
     const warnings = assignorsIn(layers, type)
       .filter(name => !known.includes(name))
       .map(
         name =>
-          `group.${type}.assignors: ${name} is left out; there is only ${known.join(' and ')}`,
+          `group.${type}.assignors: ${name} is ignored; supported assignors: ${known.join(' and ')}`,
       )
     if (heartbeatProblem(noConfigs, layers, type) === null) return warnings
     const { heartbeatIntervalMs } = membershipOf(noConfigs, layers, type)
-    const why = `is not less than group.${type}.session.timeout.ms, so it is taken as ${heartbeatIntervalMs}`
+    const why = `is not less than group.${type}.session.timeout.ms, so ${heartbeatIntervalMs} is used instead`
     return [...warnings, `group.${type}.heartbeat.interval.ms ${why}`]
   })
   return [...ofProtocols, ...ofTypes]

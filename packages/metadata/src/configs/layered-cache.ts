@@ -5,15 +5,15 @@ import { type BrokerConfigLayer, brokerConfigLayers } from './config-sources.ts'
 type Values = ReadonlyMap<string, string>
 
 interface Defaults<Config> {
-  /** All configurations of the image. While this is the same object, nothing can have changed. */
+  /** The image's config map. While it is the same object, nothing has changed. */
   configs: Image['configs']
   readonly layers: readonly BrokerConfigLayer[]
   readonly config: Config
 }
 
 /**
- * Keeps the configurations of topics or groups that were resolved last, by the maps that they were resolved from. Those
- * are immutable, so the same maps give the same configuration. An entry is kept only as long as its maps are.
+ * Caches resolved topic or group configs, keyed by the identity of the immutable maps that they
+ * were resolved from. Entries are held weakly, so they live only as long as those maps.
  */
 export class LayeredCache<Config extends object> {
   readonly #resolveDefaults: (layers: readonly BrokerConfigLayer[]) => Config
@@ -33,7 +33,7 @@ export class LayeredCache<Config extends object> {
     this.#resolve = resolve
   }
 
-  /** `key` is that of the resource in `image.configs`. */
+  /** `key` is the resource's key in `image.configs`. */
   get(image: Image, staticConfig: Values, brokerId: BrokerId | null, key: string): Config {
     const { config, layers } = this.#defaultsFor(image, staticConfig, brokerId)
     const overrides = image.configs.get(key)

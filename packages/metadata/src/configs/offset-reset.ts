@@ -1,12 +1,12 @@
-/** Where a share group begins in a partition of which it has no state. */
+/** Where a share group starts in a partition for which it has no state. */
 export type OffsetReset =
   | { readonly kind: 'earliest' | 'latest' }
-  /** The group begins at the first record that is at most this old. */
+  /** Start at the first record that is at most this old. */
   | { readonly kind: 'byDuration'; readonly durationMs: number }
 
 const durationPrefix = 'by_duration:'
 
-/** A duration of ISO 8601 as Java reads it, without years, months and weeks: `P1DT2H3M4.5S`. */
+/** An ISO 8601 duration as Java parses it, without years, months or weeks: `P1DT2H3M4.5S`. */
 const isoDuration =
   /^\+?P(?!$)(?:(\d{1,15})D)?(?:T(?!$)(?:(\d{1,15})H)?(?:(\d{1,15})M)?(?:(\d{1,15}(?:[.,]\d{0,9})?)S)?)?$/i
 const unitsMs = [86_400_000, 3_600_000, 60_000, 1000]

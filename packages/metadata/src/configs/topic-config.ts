@@ -7,8 +7,8 @@ import { LayeredCache } from './layered-cache.ts'
 import { topicConfigs } from './topic-config-table.ts'
 
 /**
- * The configuration in force for a topic. Times are in milliseconds, sizes in bytes; -1 is no limit. Values beyond 2^53
- * mean "for ever" and are the nearest double.
+ * A topic's effective configuration. Times are in milliseconds and sizes in bytes; -1 means no
+ * limit. Values beyond 2^53 mean "unlimited" and are rounded to the nearest double.
  */
 export interface TopicConfig {
   readonly cleanupPolicy: readonly ('delete' | 'compact')[]
@@ -46,7 +46,7 @@ export interface TopicConfig {
 const propertyOf = (name: string): string =>
   name.replace(/\.(?<letter>.)/g, (_dot, letter: string) => letter.toUpperCase())
 
-/** Keys that no TopicConfig property stands for: those of tiered storage. */
+/** The tiered storage keys, which have no `TopicConfig` property. */
 const notInTopicConfig: ReadonlySet<string> = new Set(
   [...topicConfigs.keys()].filter(name => /^(?:remote|local)\./.test(name)),
 )
@@ -54,10 +54,10 @@ const notInTopicConfig: ReadonlySet<string> = new Set(
 const scaleOf = (synonym: string): number =>
   synonym.endsWith('.hours') ? 3_600_000 : synonym.endsWith('.minutes') ? 60_000 : 1
 
-/** A broker key takes any negative time as no limit, a topic key only this one. */
+/** Broker keys treat any negative time as unlimited, but topic keys accept only this value. */
 const noLimit = '-1'
 
-/** Returns the default of a topic key as text: what broker keys set, in the unit of the topic key. */
+/** Returns a topic key's default from the broker config, converted to the topic key's unit. */
 export function topicDefaultText(def: ConfigDef, layers: readonly BrokerConfigLayer[]): string {
   const [synonym] = synonymsOf(def.brokerSynonyms, layers)
   if (synonym === undefined) return must(def.defaultValue, `${def.name} has a default`)
@@ -89,10 +89,10 @@ const cache = new LayeredCache<TopicConfig>(
 )
 
 /**
- * Each value is the topic's override, else that of the broker's synonyms (set for the broker, for all brokers, in its
- * file), else the default. Cheap enough for every request: the configuration is resolved anew only when something that
- * counts has changed, and is another object then. Throws ClusterError BAD_CONFIG if the static configuration has an
- * invalid value.
+ * Returns a topic's effective config. Precedence: topic override, per-broker dynamic config,
+ * cluster-wide dynamic config, static config, default. The result is cached, so this is cheap
+ * enough for every request, and returns the same object until a relevant config changes. Throws
+ * ClusterError BAD_CONFIG if the static config has an invalid value.
  */
 export function effectiveTopicConfig(
   image: Image,
